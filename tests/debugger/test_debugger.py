@@ -371,6 +371,15 @@ def test_a_narrow_screen_wraps_events_and_marks_what_it_cuts(t):
         assert len(drops) == 2 and ("…" in shown) == (name != "c"), shown
 
 
+def test_a_narrow_screen_shows_views_of_the_members_that_differ(t):
+    start = "cluster 5\nlearner n6\nelect n3\npartition n1 n2 n3 | n4 n5 n6\n"
+    trace = traced(t, start + "remove n3\nsettle\n")
+    shown = frame(t, 80, ":until n2 last 2\r:step 12\r", trace)
+    assert "config of n1 n2 n3: n1 n2 n4 n5 learners n6\n" in shown, shown
+    assert "config of n4 n5 n6: n1 n2 n3 n4 n5 learners n6\n" in shown, shown
+    assert "config of" not in frame(t, 80, ":until n3 leader\r", trace)
+
+
 def test_the_causes_of_a_failure_open_at_the_failure(t):
     needs_bugs(t)
     screen = Screen(t, 12, 60, "replay", "--step", traced(t, BUGGY))

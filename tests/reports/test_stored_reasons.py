@@ -206,6 +206,94 @@ CASES = {
         {5, 6, 7},
         "n3 is down",
     ),
+    "an election without a voter that is cut off and down": (
+        "cluster 3; elect n1; isolate n3; crash n3; crash n1; await leader within 1s",
+        "native",
+        {3, 4, 5},
+        "n3 does not hear n2",
+    ),
+    "a stopped voter whose way back is cut": (
+        'cluster 3; elect n1; crash n3; cut n3 -> n1; pause n2; propose n1 "add 1" as w; '
+        "await w ok within 100ms",
+        "native",
+        {3, 4, 5},
+        "n1 does not hear n3",
+    ),
+    "a stopped voter of an isolated leader": (
+        'cluster 5; elect n1; isolate n1; crash n3; propose n1 "add 1" as w; await w ok '
+        "within 100ms",
+        "native",
+        {3, 4},
+        "n3 is down",
+    ),
+    "an awaited follower that is cut off and paused": (
+        'cluster 3; elect n1; isolate n3; pause n3; propose n1 "add 1" as w; await n3 has w '
+        "within 100ms",
+        "native",
+        {3, 4},
+        "n3 is paused",
+    ),
+    "an awaited leader that is cut off and paused": (
+        "cluster 3; elect n1; pause n3; isolate n3; await n3 leader within 1s",
+        "native",
+        {3, 4},
+        "n3 is paused",
+    ),
+    "a cut keeps no node down": (
+        "cluster 3; elect n1; isolate n3; crash n3; await n3 up within 10ms",
+        "native",
+        {4},
+        "n3 is down",
+    ),
+    "a cut that a forwarded read has not met": (
+        'cluster 3; elect n1; link n2 -> n1 latency 100ms; read n2 "get" as r; cut n1 -> n2; '
+        "await r ok within 20ms",
+        "native",
+        {3},
+        "still in flight",
+    ),
+    "a removed node that campaigns": (
+        "cluster 3; preset elected n1; isolate n3; remove n3; advance 1s; heal; advance 1s; "
+        "expect elections at most 1",
+        "native",
+        {3, 4},
+        "n3 still takes itself for a voter, despite `remove n3`",
+    ),
+    "a removed node that disrupts": (
+        'cluster 3; elect n1; load "add 1" every 20ms; isolate n3; remove n3; advance 1s; '
+        "heal; advance 400ms; expect outage at most 50ms",
+        "etcd.so",
+        {4, 5},
+        "n3 still takes itself for a voter",
+    ),
+    "a voter that has restarted behind a cut": (
+        "cluster 3; option check_quorum on; elect n1; crash n2; advance 10ms; isolate n1; "
+        "advance 10ms; restart n2; advance 600ms; expect n1 leader",
+        "native",
+        {6},
+        "the links from n1 to n2 and n3 were cut",
+    ),
+    "a client whose site has lost the leader": (
+        'cluster 3; elect n1; load bob "add 1" every 50ms at n1; advance 300ms; crash n1; '
+        "advance 900ms; isolate n1; advance 2s; expect outage at most 1s",
+        "native",
+        {3, 5, 7},
+        "n1 led term 1 until it crashed",
+    ),
+    "late acknowledgments": (
+        'cluster 3; elect n1; load "add 1" every 50ms; crash n2; advance 200ms; disk n3 slow '
+        "400ms; advance 3s; expect outage at most 100ms",
+        "hashicorp.so",
+        {4, 6},
+        "n1 ignores 8 AppendEntriesReply from n3, because they come after their calls have ended",
+    ),
+    "a lossy link to a node that is down": (
+        'cluster 3; elect n1; load "add 1" every 50ms; crash n2 n3; link n1 -> n3 loss 50%; '
+        "advance 1s; expect outage at most 100ms",
+        "native",
+        {4},
+        "n2 and n3 are down",
+    ),
     "same snapshot": (
         'cluster 3; option snapshot_every 10; elect n1; load api "add 1" every 50ms; crash '
         'n3; advance 1500ms; disk n3 slow 300ms; restart n3; advance 50ms; crash n2; advance '
@@ -280,7 +368,10 @@ def test_failed_elections_come_first_if_they_take_the_time(t):
     assert re.search(r"line (\d+)", told)[1] == "7", told
 
 
-@pytest.mark.parametrize(("name", "lines"), [("summary cause", {9, 11}), ("election bound", {5})])
+@pytest.mark.parametrize(
+    ("name", "lines"),
+    [("summary cause", {9, 11}), ("election bound", {5}), ("a removed node that disrupts", {4, 5})],
+)
 def test_the_summary_has_the_same_causes(t, name, lines):
     script, engine, *_ = CASES[name]
     path = write(t, script.rpartition("; ")[0])
@@ -311,6 +402,11 @@ def test_the_table_of_nodes_shows_views_that_differ(t):
     out = debug(t, CASES["removed then split"][0], "f\n").rpartition("FAILED")[2]
     assert re.search(r"^  n1 .* n1 n2 n4 n5 ", out, re.MULTILINE), out
     assert re.search(r"^  n4 .* n1 n2 n3 n4 n5 ", out, re.MULTILINE), out
+
+
+def test_a_leader_is_not_said_to_stay_out_of_the_election(t):
+    told = reason_lines(t, CASES["removed then split"][0])
+    assert "n3 is not a voter" in told and "does not stand" not in told, told
 
 
 def test_a_failed_request_is_found_behind_many_later_ones(t):

@@ -1,6 +1,7 @@
 /* debugger_view.c - the screen of `replay --step` (see debugger_view.h). */
 #include "tools/replay/debugger_view.h"
 #include "sim/base/memory.h"
+#include "sim/membership.h"
 #include "tools/bugs.h"
 #include "tools/io/terminal.h"
 #include "tools/load.h"
@@ -8,6 +9,7 @@
 #include "tools/replay/debugger_summary.h"
 #include "tools/replay/log_view.h"
 #include "tools/replay/node_details.h"
+#include "traces/model/phrases.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/text/harm.h"
 #include "traces/text/library_text.h"
@@ -439,6 +441,27 @@ static int first_shown(const debugger *s, int nodes, int shown)
     return first + shown > nodes ? nodes - shown : first;
 }
 
+/* Adds a line for each view of the members, unless all nodes have the same. */
+static void add_views(const debugger *s, int rows, sim_text *out)
+{
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(s->model, &n);
+    for (sim_set left = sim_first_nodes(n); left && rows-- > 0;) {
+        const sim_membership *view = &nodes[sim_next(left, 0) - 1].members;
+        sim_set same = 0;
+        for (sim_id id = 0; (id = sim_next(left, id));)
+            same |= sim_membership_equal(&nodes[id - 1].members, view) ? sim_one(id) : 0;
+        if (same == sim_first_nodes(n))
+            return;
+        sim_text_put(out, "  config of ");
+        trace_put_names(s->trace, same, out);
+        sim_text_put(out, ": ");
+        sim_membership_put(view, s->trace->names, out);
+        sim_text_char(out, '\n');
+        left &= ~same;
+    }
+}
+
 /* Adds the table of the nodes, as many as fit into the rows; one that is wider than the
  * screen gets one blank between its columns. The logs take the remaining width.  False: it has
  * no logs. */
@@ -469,6 +492,8 @@ static bool add_table(const debugger *s, int rows, int columns, sim_text *out)
     if (shown < nodes)
         sim_text_format(out, "  %sand %d more node%s%s\n", dim(s), nodes - shown,
                         sim_plural((uint64_t)(nodes - shown)), plain(s));
+    if (width > (size_t)columns) /* the column `config` may be cut off */
+        add_views(s, rows / 2, out);
     sim_text_free(&table);
     return has_logs;
 }

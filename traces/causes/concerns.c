@@ -8,6 +8,7 @@
 #include "traces/causes/circle.h"
 #include "traces/faults.h"
 #include "traces/model/contacts.h"
+#include "traces/model/event_lists.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/node_states.h"
 #include "traces/reason.h"
@@ -35,12 +36,9 @@ static void add(finder *f, concern c)
 
 /* The latest event up to `at` that has changed this part of the node's state, or NULL. */
 static const trace_event *last_change(const finder *f, const trace_event *at, sim_id id,
-                                      uint32_t field)
+                                      node_list part)
 {
-    for (const trace_event *e = at + 1; e-- > f->t->events;)
-        if (e->node_id == id && e->delta->changed & field)
-            return e;
-    return NULL;
+    return id ? event_up_to(events_of(f->model, id, part), at) : NULL;
 }
 
 static uint64_t step_of(const finder *f, const trace_event *e)
@@ -88,7 +86,7 @@ static void ask_violation(finder *f)
     for (int i = 0; i < 2; i++) {
         const uint64_t seq = f->d->facts[i], index = f->d->evidence[i];
         const trace_event *fact = seq ? &f->t->events[seq - 1] : f->failure;
-        const trace_event *entered = last_change(f, fact, fact->node_id, SIM_STATE_TERM);
+        const trace_event *entered = last_change(f, fact, fact->node_id, LIST_TERMS);
         term.whose |= fact->node_id ? sim_one(fact->node_id) : 0;
         if (entered && entered->delta->term > term.terms.max)
             term.terms = (concern_range){entered->delta->term, entered->delta->term};
@@ -148,7 +146,7 @@ static void wait_for_leader(finder *f, sim_set candidates)
         const sim_set partners = partners_of(f, id);
         if (!is_quorum(f, id, partners))
             continue;
-        const uint64_t entered = step_of(f, last_change(f, f->failure, id, SIM_STATE_TERM));
+        const uint64_t entered = step_of(f, last_change(f, f->failure, id, LIST_TERMS));
         add(f, (concern){TOPIC(NO_CAMPAIGN), sim_one(id),
                          .since = entered > since ? entered : since});
         add(f, (concern){TOPIC(NO_BALLOT) | TOPIC(NO_VICTORY), sim_one(id), partners,
@@ -160,7 +158,7 @@ static void wait_for_leader(finder *f, sim_set candidates)
 static void wait_in_office(finder *f, uint32_t topics, sim_id whose, uint64_t has,
                            uint64_t needs)
 {
-    const trace_event *elected = last_change(f, f->failure, f->leader, SIM_STATE_ROLE);
+    const trace_event *elected = last_change(f, f->failure, f->leader, LIST_ROLES);
     add(f, (concern){topics, sim_one(whose), .indexes = {has + 1, needs},
                      .since = step_of(f, elected)});
 }
@@ -236,13 +234,11 @@ static void wait_for_answer(finder *f, const char *name)
             request = e;
     if (!request)
         return;
-    const trace_event *append = request;
-    while (append < f->failure &&
-           !(append->kind == SIM_EVENT_APPEND && append->node_id == f->leader))
-        append++;
+    const trace_event *append =
+        event_after(events_of(f->model, f->leader, LIST_APPENDS), request);
     if (!f->leader || request->as->request.linearizable)
         wait_for_entry(f, request->node_id, SIM_STATE_COMMIT, 0);
-    else if (append < f->failure)
+    else if (append && append < f->failure)
         wait_for_entry(f, request->node_id, SIM_STATE_COMMIT, append->as->append.index);
     else
         add(f, (concern){TOPIC(NO_APPEND), sim_one(request->node_id), .since = request->seq});
@@ -278,7 +274,7 @@ static void ask_origin_of_term(finder *f, sim_id id)
 
 static bool was_deposed(const finder *f, sim_id id)
 {
-    const trace_event *e = last_change(f, f->failure, id, SIM_STATE_ROLE);
+    const trace_event *e = last_change(f, f->failure, id, LIST_ROLES);
     return e && e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER;
 }
 

@@ -9,6 +9,8 @@
 #include "traces/causes/idle_lines.h"
 #include "traces/causes/losses.h"
 #include "traces/causes/marks.h"
+#include "traces/model/event_lists.h"
+#include "traces/model/event_times.h"
 #include "traces/model/request_steps.h"
 #include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
@@ -48,34 +50,35 @@ typedef enum state_use {
 } state_use;
 
 /* The distance to the last change of each part; 0: it does not use that part. */
-static const uint8_t uses[USE_COUNT][PART_COUNT] = {
-    [USE_FACT] = {[PART_TERM] = 2,
-                  [PART_VOTE] = 2,
-                  [PART_ROLE] = 1,
-                  [PART_MEMBERS] = 1,
-                  [PART_LOG] = 1,
-                  [PART_COMMIT] = 3,
-                  [PART_SNAPSHOT] = 1,
-                  [PART_TRANSFER] = 1,
-                  [PART_LIFECYCLE] = 1},
-    [USE_VOTE] = {[PART_VOTE] = 2, [PART_LOG] = 2},
-    [USE_ELECTION] = {[PART_ROLE] = 1, [PART_MEMBERS] = 1, [PART_LOG] = 2, [PART_SUPPORT] = 1},
-    [USE_ROLE] = {[PART_ROLE] = 3},
-    [USE_COMMIT] = {[PART_ROLE] = 2, [PART_MEMBERS] = 1, [PART_DURABLE] = 2},
-    [USE_LOG] = {[PART_LOG] = 2},
-    [USE_MEMBERS] = {[PART_MEMBERS] = 1},
-    [USE_SNAPSHOT] = {[PART_LOG] = 2, [PART_MEMBERS] = 1},
-    [USE_SEND_ENTRIES] = {[PART_ROLE] = 2, [PART_LOG] = 2},
-    [USE_SEND_SNAPSHOT] = {[PART_SNAPSHOT] = 1},
-    [USE_REFUSE_VOTE] = {[PART_VOTE] = 3, [PART_LOG] = 3},
-    [USE_REFUSE_ENTRIES] = {[PART_LOG] = 3},
-    [USE_RESTART] = {[PART_LIFECYCLE] = 1,
-                     [PART_TERM] = 2,
-                     [PART_VOTE] = 2,
-                     [PART_LOG] = 2,
-                     [PART_MEMBERS] = 2,
-                     [PART_SNAPSHOT] = 1},
-    [USE_READ] = {[PART_SUPPORT] = 2, [PART_COMMIT] = 3, [PART_REQUEST] = 3},
+static const uint8_t uses[USE_COUNT][NODE_LISTS] = {
+    [USE_FACT] = {[LIST_TERMS] = 2,
+                  [LIST_VOTES] = 2,
+                  [LIST_ROLES] = 1,
+                  [LIST_MEMBERS] = 1,
+                  [LIST_LAST] = 1,
+                  [LIST_COMMITS] = 3,
+                  [LIST_SNAPSHOTS] = 1,
+                  [LIST_TRANSFERS] = 1,
+                  [LIST_LIFECYCLE] = 1},
+    [USE_VOTE] = {[LIST_VOTES] = 2, [LIST_LAST] = 2},
+    [USE_ELECTION] =
+        {[LIST_ROLES] = 1, [LIST_MEMBERS] = 1, [LIST_LAST] = 2, [LIST_SUPPORT] = 1},
+    [USE_ROLE] = {[LIST_ROLES] = 3},
+    [USE_COMMIT] = {[LIST_ROLES] = 2, [LIST_MEMBERS] = 1, [LIST_STORED] = 2},
+    [USE_LOG] = {[LIST_LAST] = 2},
+    [USE_MEMBERS] = {[LIST_MEMBERS] = 1},
+    [USE_SNAPSHOT] = {[LIST_LAST] = 2, [LIST_MEMBERS] = 1},
+    [USE_SEND_ENTRIES] = {[LIST_ROLES] = 2, [LIST_LAST] = 2},
+    [USE_SEND_SNAPSHOT] = {[LIST_SNAPSHOTS] = 1},
+    [USE_REFUSE_VOTE] = {[LIST_VOTES] = 3, [LIST_LAST] = 3},
+    [USE_REFUSE_ENTRIES] = {[LIST_LAST] = 3},
+    [USE_RESTART] = {[LIST_LIFECYCLE] = 1,
+                     [LIST_TERMS] = 2,
+                     [LIST_VOTES] = 2,
+                     [LIST_LAST] = 2,
+                     [LIST_MEMBERS] = 2,
+                     [LIST_SNAPSHOTS] = 1},
+    [USE_READ] = {[LIST_SUPPORT] = 2, [LIST_COMMITS] = 3, [LIST_REQUESTS] = 3},
 };
 
 static state_use use_of_send(const trace_event *e)
@@ -116,28 +119,33 @@ static state_use use_of(const trace_event *e)
 typedef struct walk {
     const trace *t;
     trace_dependencies *d;
-    state_changes *changes;
+    trace_model *model;
     sim_set fact_nodes;
 } walk;
 
-static uint64_t changed_before(const walk *w, const trace_event *e, state_part part)
+/* The seq of the last change before that seq, or 0. */
+static uint64_t changed_before(const walk *w, sim_id node, node_list part, uint64_t seq)
 {
-    return state_changed_by(w->changes, e->node_id, part, w->d->step[e->seq]);
+    const trace_event *e =
+        event_up_to(events_of(w->model, node, part), trace_event_numbered(w->t, seq - 1));
+    return e ? e->seq : 0;
 }
 
 static void follow_state(const walk *w, const trace_event *e, state_use use, uint32_t distance)
 {
-    for (state_part part = 0; part < PART_COUNT; part++)
+    for (node_list part = 0; part < NODE_LISTS; part++)
         if (uses[use][part])
-            distance_lower(w->d, changed_before(w, e, part), distance + uses[use][part]);
+            distance_lower(w->d, changed_before(w, e->node_id, part, w->d->step[e->seq]),
+                           distance + uses[use][part]);
 }
 
 static void follow_chunks(const walk *w, const trace_event *arrival, uint32_t distance)
 {
-    const uint64_t previous = changed_before(w, arrival, PART_SNAPSHOT);
+    const uint64_t previous =
+        changed_before(w, arrival->node_id, LIST_SNAPSHOTS, w->d->step[arrival->seq]);
     uint64_t seq = arrival->seq;
     for (uint32_t i = 0; i < CHUNKS_MAX; i++) {
-        seq = state_changed_by(w->changes, arrival->node_id, PART_CHUNK, seq);
+        seq = changed_before(w, arrival->node_id, LIST_CHUNKS, seq);
         if (seq <= previous)
             return;
         distance_lower(w->d, seq, distance + 1);
@@ -148,7 +156,7 @@ static void follow_request(const walk *w, const trace_event *response, uint32_t 
 {
     uint64_t seq = response->seq;
     for (uint32_t i = 0; i < REQUESTS_OPEN_MAX; i++) {
-        seq = state_changed_by(w->changes, response->node_id, PART_REQUEST, seq);
+        seq = changed_before(w, response->node_id, LIST_REQUESTS, seq);
         if (!seq || w->t->events[seq - 1].as->request.id == response->as->request.id) {
             distance_lower(w->d, seq, distance + 1);
             return;
@@ -164,7 +172,7 @@ static void follow_membership(const walk *w, const trace_event *e, uint32_t dist
     for (sim_id id = 1; e->as->config.index && id <= w->t->header.nodes_n; id++) {
         uint64_t seq = first;
         for (uint32_t i = 0; i < MEMBERSHIPS_MAX && seq; i++) {
-            seq = state_changed_by(w->changes, id, PART_MEMBERS, seq);
+            seq = changed_before(w, id, LIST_MEMBERS, seq);
             const trace_event *other = seq ? &w->t->events[seq - 1] : NULL;
             if (other && other->kind == SIM_EVENT_CONFIG &&
                 other->as->config.index == e->as->config.index &&
@@ -409,7 +417,7 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
     for (uint32_t i = 0; i < d->handling_n; i++)
         distance_lower(d, d->handling[i], 1);
     start_at_stops(t, d);
-    walk w = {.t = t, .d = d, .changes = state_changes_new(t)};
+    walk w = {.t = t, .d = d, .model = trace_model_new(t)};
     for (int i = 0; i < 2; i++)
         if (d->facts[i] && t->events[d->facts[i] - 1].node_id)
             w.fact_nodes |= sim_one(t->events[d->facts[i] - 1].node_id);
@@ -438,7 +446,7 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
         marks_add_breaches(t, d);
         walk_backward(&w);
     }
-    state_changes_free(w.changes);
+    trace_model_free(w.model);
     blamed_faults_add(t, d);
     marks_add_symptoms(t, d);
     d->blames = is_violation || crash || circles || trace_guilty_step(d);

@@ -2,8 +2,8 @@
 #include "traces/model/entry_history.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
+#include "traces/model/node_states.h"
 #include "traces/model/request_records.h"
-#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -37,50 +37,18 @@ history_entry *history_find(const history_list *list, uint64_t index)
 
 /* ---- what was written -------------------------------------------------------------------- */
 
-static int compare_written(const void *left, const void *right)
-{
-    const history_entry *a = left;
-    const history_entry *b = right;
-    if (a->id.index != b->id.index)
-        return a->id.index < b->id.index ? -1 : 1;
-    return (a->event->seq > b->event->seq) - (a->event->seq < b->event->seq);
-}
-
-static void read_appends(entry_history *h, const trace_event *end)
-{
-    for (const trace_event *e = h->t->events; e < end; e++) {
-        for (uint32_t i = 0; e->kind == SIM_EVENT_APPEND && i < e->as->append.n; i++) {
-            const sim_entry *content = &e->as->append.entries[i];
-            add(&h->written, (history_entry){.id = {e->as->append.index + i, content->term},
-                                             .content = content,
-                                             .text = e->as->append.texts[i],
-                                             .members = i < e->as->append.members_n
-                                                            ? e->as->append.members[i]
-                                                            : NULL,
-                                             .event = e});
-        }
-    }
-    if (h->written.n)
-        qsort(h->written.at, h->written.n, sizeof *h->written.at, compare_written);
-}
-
 /* The model says which entry the log has, also after a restart has undone a truncation.  The
  * event that wrote it has its bytes. */
 history_entry history_entry_of(entry_history *h, sim_id node, uint64_t index, uint64_t seq)
 {
-    history_entry found = {.id.index = index};
     trace_model_seek(h->model, seq);
-    if (!node || !trace_model_entry(h->model, node - 1U, index, &found.id.term, &found.text))
-        return found;
-    for (size_t i = position_of(&h->written, index); i < h->written.n; i++) {
-        const history_entry *w = &h->written.at[i];
-        if (w->id.index != index || w->event->seq > seq)
-            break;
-        if ((w->event->node_id == node || !found.content) && /* its disk may be a copy */
-            w->id.term == found.id.term && w->text == found.text)
-            found = *w;
-    }
-    return found;
+    const trace_event *e = node ? trace_model_append(h->model, node, index) : NULL;
+    if (!e)
+        return (history_entry){.id.index = index};
+    const uint64_t item = index - e->as->append.index;
+    const sim_entry *content = &e->as->append.entries[item];
+    return (history_entry){
+        {index, content->term}, content, e->as->append.texts[item], .append = e, .event = e};
 }
 
 /* ---- what became of it ------------------------------------------------------------------- */
@@ -167,7 +135,6 @@ void history_read(entry_history *h, const trace *t, const trace_event *violation
         const uint64_t seq = trace_violation_seq(violation, fact);
         h->facts[fact] = seq && seq < violation->seq ? &t->events[seq - 1] : NULL;
     }
-    read_appends(h, end);
     for (const trace_event *e = t->events; e < end; e++) {
         if (!e->node_id)
             continue;
@@ -181,7 +148,6 @@ void history_read(entry_history *h, const trace *t, const trace_event *violation
 void history_free(entry_history *h)
 {
     trace_model_free(h->model);
-    free(h->written.at);
     free(h->acknowledged.at);
     free(h->committed.at);
     free(h->applied[0].at);

@@ -12,11 +12,11 @@ typedef enum history_effect { /* of a session's request, which may be a repetiti
 } history_effect;
 
 typedef struct history_entry {
-    sim_entry_id id;          /* term 0 without content: unknown */
-    const sim_entry *content; /* NULL: the trace does not have it */
-    const char *text;         /* as in the trace; equal contents share it */
-    const char *members;      /* as in sim_event_data.append, or NULL */
-    const trace_event *event; /* that wrote, committed, applied or acknowledged it */
+    sim_entry_id id;           /* term 0 without content: unknown */
+    const sim_entry *content;  /* NULL: the trace does not have it */
+    const char *text;          /* as in the trace; equal contents share it */
+    const trace_event *append; /* that has the content, or NULL */
+    const trace_event *event;  /* that wrote, committed, applied or acknowledged it */
     history_effect effect;
 } history_entry;
 
@@ -29,7 +29,6 @@ typedef struct entry_history {
     const trace *t;
     trace_model *model;
     const trace_event *facts[2]; /* the events of the violation's facts, or NULL */
-    history_list written;        /* by index, then by event */
     history_list acknowledged;   /* in the order of their responses */
     /* These have one entry for each index, in order, and may have gaps. */
     history_list committed;

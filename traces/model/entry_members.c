@@ -1,11 +1,9 @@
 /* entry_members.c - see entry_members.h. */
 #include "traces/model/entry_members.h"
 #include "sim/membership.h"
-#include "traces/model/event_lists.h"
-#include "traces/model/event_times.h"
 #include "traces/model/members.h"
+#include "traces/model/node_states.h"
 #include "traces/model/request_records.h"
-#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 
@@ -71,10 +69,7 @@ bool entry_members_put(const trace *t, const trace_event *append, uint32_t item,
 
 bool entry_members_put_stored(const trace_model *m, sim_id node, sim_entry_id id, sim_text *out)
 {
-    const trace *t = trace_model_trace(m);
-    const trace_event *e =
-        event_append_of(m, node, id.index, trace_event_numbered(t, trace_model_seq(m)));
-    const uint64_t item = e ? id.index - e->as->append.index : 0;
-    return e && item < e->as->append.n && e->as->append.entries[item].term == id.term &&
-           entry_members_put(t, e, (uint32_t)item, "\"", out);
+    const trace_event *e = trace_model_append(m, node, id.index);
+    return e && entry_members_put(trace_model_trace(m), e,
+                                  (uint32_t)(id.index - e->as->append.index), "\"", out);
 }

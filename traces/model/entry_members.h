@@ -14,8 +14,7 @@
  * the entry is no configuration, or its own text is the best there is. */
 bool entry_members_put(const trace *t, const trace_event *append, uint32_t item,
                        const char *quote, sim_text *out);
-/* The same for the entry in a server's log at the model's moment, in double quotes.  It
- * searches for the entry's event, so ask only about configurations. */
+/* The same for the entry in a server's log at the model's moment, in double quotes. */
 bool entry_members_put_stored(const trace_model *m, sim_id node, sim_entry_id id,
                               sim_text *out);
 

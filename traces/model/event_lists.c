@@ -99,24 +99,34 @@ static void read_write(event_lists *all, const trace *t, const trace_event *e)
 
 static void read_node(event_lists *all, const trace_event *e)
 {
-    static const uint32_t values[NODE_LISTS] = {
-        [LIST_COMMITS] = SIM_STATE_COMMIT,  [LIST_LAST] = SIM_STATE_LAST,
-        [LIST_DURABLE] = SIM_STATE_DURABLE, [LIST_TERMS] = SIM_STATE_TERM,
-        [LIST_MEMBERS] = SIM_STATE_CONFIG,
+    const uint32_t changed = e->delta->changed;
+    const bool belongs[NODE_LISTS] = {
+        [LIST_STATUS] = e->kind == SIM_EVENT_ROLE || changed & SIM_STATE_ROLE ||
+                        (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME),
+        [LIST_VICTORIES] = changed & SIM_STATE_ROLE && e->delta->role == SIM_LEADER,
+        [LIST_APPENDS] = e->kind == SIM_EVENT_APPEND && e->as->append.n,
+        [LIST_COMMITS] = changed & SIM_STATE_COMMIT,
+        [LIST_LAST] = changed & SIM_STATE_LAST,
+        [LIST_DURABLE] = changed & SIM_STATE_DURABLE,
+        [LIST_TERMS] = changed & SIM_STATE_TERM,
+        [LIST_VOTES] = changed & SIM_STATE_VOTE,
+        [LIST_ROLES] = changed & SIM_STATE_ROLE,
+        [LIST_SNAPSHOTS] = changed & SIM_STATE_SNAPSHOT,
+        [LIST_TRANSFERS] = changed & SIM_STATE_TRANSFERRING,
+        [LIST_MEMBERS] = changed & SIM_STATE_CONFIG,
+        [LIST_CHUNKS] = trace_snapshot_op(e) == SIM_SNAPSHOT_OP_CHUNK,
+        [LIST_LIFECYCLE] = e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART,
+        [LIST_REQUESTS] = e->kind == SIM_EVENT_REQUEST,
+        [LIST_STORED] = changed & SIM_STATE_DURABLE || trace_disk_op(e) == SIM_DISK_OP_NOTIFIED,
+        [LIST_SUPPORT] = e->kind == SIM_EVENT_DELIVER && !e->as->message.ignored &&
+                         trace_envelope_of(e)->reply &&
+                         trace_envelope_of(e)->answer == TRACE_YES,
     };
-    for (node_list which = LIST_COMMITS; which <= LIST_MEMBERS; which++)
-        if (e->delta->changed & values[which])
-            event_list_add(of_node(all, e->node_id, which), e);
-    if (e->delta->changed & SIM_STATE_CONFIG)
-        event_list_add(of_node(all, 0, LIST_MEMBERS), e);
-    if (e->delta->changed & SIM_STATE_ROLE && e->delta->role == SIM_LEADER)
-        event_list_add(of_node(all, 0, LIST_VICTORIES), e);
-    if (e->kind == SIM_EVENT_APPEND && e->as->append.n)
-        event_list_add(of_node(all, e->node_id, LIST_APPENDS), e);
-    if (e->kind == SIM_EVENT_ROLE || e->delta->changed & SIM_STATE_ROLE ||
-        (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)) {
-        event_list_add(of_node(all, e->node_id, LIST_STATUS), e);
-        event_list_add(of_node(all, 0, LIST_STATUS), e);
+    for (node_list which = 0; which < NODE_LISTS; which++) {
+        if (!belongs[which])
+            continue;
+        event_list_add(of_node(all, e->node_id, which), e);
+        event_list_add(of_node(all, 0, which), e);
     }
 }
 

@@ -16,18 +16,27 @@ typedef struct event_list { /* in the order of the trace */
 /* For a list of the caller, who frees `at`. */
 void event_list_add(event_list *list, const trace_event *e);
 
-/* Node 0 has the STATUS, VICTORIES, MEMBERS and faults of all nodes. */
+/* Node 0 has the events of all nodes, apart from their writes and TCP stalls. */
 typedef enum node_list {
-    LIST_STATUS,    /* its role changes, or it stops or starts */
-    LIST_VICTORIES, /* only node 0 has these */
+    LIST_STATUS, /* its role changes, or it stops or starts */
+    LIST_VICTORIES,
     LIST_APPENDS,
-    LIST_COMMITS, /* this and the next four: that value changes */
+    LIST_COMMITS, /* this and the next eight: that value changes */
     LIST_LAST,
     LIST_DURABLE,
     LIST_TERMS,
+    LIST_VOTES,
+    LIST_ROLES,
+    LIST_SNAPSHOTS,
+    LIST_TRANSFERS,
     LIST_MEMBERS,
-    LIST_WRITES,  /* their submissions */
-    LIST_CHANGES, /* a fault or a TCP stall begins or ends on it, or on one of its links */
+    LIST_CHUNKS,    /* the chunks of a snapshot that it has received */
+    LIST_LIFECYCLE, /* a crash or a restart */
+    LIST_REQUESTS,  /* its clients' requests */
+    LIST_STORED,    /* what it knows to be on its disk changes */
+    LIST_SUPPORT,   /* the deliveries of replies that grant or accept */
+    LIST_WRITES,    /* their submissions */
+    LIST_CHANGES,   /* a fault or a TCP stall begins or ends on it, or on one of its links */
     NODE_LISTS
 } node_list;
 

@@ -26,12 +26,13 @@ const log_entry *log_at(const log_store *s, const entry_log *l, uint64_t index)
     return e;
 }
 
-void log_put(log_store *s, entry_log *l, sim_entry_id id, const char *kind_and_text)
+void log_put(log_store *s, entry_log *l, sim_entry_id id, const char *kind_and_text,
+             uint64_t append)
 {
     s->at = sim_grow(s->at, &s->capacity, s->n + 1, sizeof *s->at);
     const log_entry *before = log_at(s, l, id.index - 1);
     *l = (entry_log){before ? l->base : id.index - 1, id.index, (uint32_t)s->n++};
-    log_entry e = {id, kind_and_text, l->top, l->top};
+    log_entry e = {id, kind_and_text, append, l->top, l->top};
     if (before) {
         const log_entry *far = &s->at[before->jump];
         e.before = e.jump = (uint32_t)(before - s->at);

@@ -13,6 +13,13 @@ static inline const trace_node *trace_model_node(const trace_model *m, sim_id id
     return &nodes[id - 1];
 }
 
+/* This one moves the model to the moment after event seq. */
+static inline trace_node trace_node_after(trace_model *m, sim_id id, uint64_t seq)
+{
+    trace_model_seek(m, seq);
+    return *trace_model_node(m, id);
+}
+
 static inline bool trace_node_leads(const trace_node *n)
 {
     return !n->crashed && n->role_id == SIM_LEADER;
@@ -29,6 +36,9 @@ static inline sim_id trace_model_leader(const trace_model *m, sim_set nodes)
     }
     return best;
 }
+
+/* The event that has written this entry of its log, or NULL. */
+const trace_event *trace_model_append(const trace_model *m, sim_id node, uint64_t index);
 
 /* Its term is 0 if the node's log does not show it. */
 static inline sim_entry_id trace_entry_at(const trace_model *m, sim_id id, uint64_t index)

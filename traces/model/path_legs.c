@@ -89,15 +89,9 @@ trace_fault walk_stop_of(const path_walk *w, sim_id node, const trace_event *e)
 
 const trace_event *walk_office(const path_walk *w, sim_id node, const trace_event *e)
 {
-    const event_list *status = events_of(w->m, node, LIST_STATUS);
-    for (size_t i = events_up_to(status, e); i--;) {
-        const trace_event *change = status->at[i];
-        if (change->kind == SIM_EVENT_CRASH)
-            return NULL;
-        if (change->delta->changed & SIM_STATE_ROLE)
-            return change->delta->role == SIM_LEADER ? change : NULL;
-    }
-    return NULL;
+    const trace_event *role = event_up_to(events_of(w->m, node, LIST_ROLES), e);
+    const trace_event *life = event_up_to(events_of(w->m, node, LIST_LIFECYCLE), e);
+    return role && role->delta->role == SIM_LEADER && (!life || life < role) ? role : NULL;
 }
 
 sim_id walk_leader(const path_walk *w, const trace_event *e)
@@ -122,16 +116,13 @@ static bool outlasts_flight(const path_walk *w, const trace_fault *stop,
            trace_model_transit(w->m, send, whole->ended->seq - 1).state != TRACE_TRANSIT_FLYING;
 }
 
-bool trace_reply_is_late(const trace_model *m, const trace_event *send)
+bool walk_reply_is_late(const path_walk *w, const trace_event *send)
 {
     const trace_event *e = send;
     while (e && e->kind != SIM_EVENT_DELIVER)
-        e = event_sequel(m, e);
-    const trace_event *status =
-        e ? event_up_to(events_of(m, e->node_id, LIST_STATUS), e) : NULL;
+        e = event_sequel(w->m, e);
     return e && e->as->message.ignored && trace_envelope_of(send)->answer != TRACE_NO &&
-           status && status->delta->changed & SIM_STATE_ROLE &&
-           status->delta->role == SIM_LEADER;
+           walk_office(w, e->node_id, e);
 }
 
 static trace_path_leg leg_of_message(const path_walk *w, const trace_event *send,
@@ -150,15 +141,16 @@ static trace_path_leg leg_of_message(const path_walk *w, const trace_event *send
                           .dials = why.dials};
     if (why.state == TRACE_TRANSIT_LOST)
         leg.outcome = TRACE_LEG_LOST;
-    else if (is_reply && trace_reply_is_late(w->m, send))
+    else if (is_reply && walk_reply_is_late(w, send))
         leg.outcome = TRACE_LEG_LATE;
     else if (is_reply && m->answer == TRACE_NO)
         leg.outcome = TRACE_LEG_REFUSED;
     const trace_fault stop = walk_stop_of(w, w->context.voter, w->at);
     if (!stop.set || stop.set == why.fault.set || is_reply)
         return leg;
-    if (why.state == TRACE_TRANSIT_FLYING && why.fault.set && outlasts_flight(w, &stop, send))
-        leg.fault = stop; /* a faster link would not help */
+    if ((why.fault.kind == TRACE_FAULT_LOSSY && stop.kind == TRACE_FAULT_DOWN) ||
+        (why.state == TRACE_TRANSIT_FLYING && why.fault.set && outlasts_flight(w, &stop, send)))
+        leg.fault = stop; /* a better link would not help */
     else
         leg.hidden = stop;
     return leg;

@@ -196,7 +196,7 @@ static const trace_event *request_of(const path_walk *w, const trace_event *repl
 static bool acknowledges(const path_walk *w, path_round round, const trace_event *reply)
 {
     uint64_t index;
-    if (trace_envelope_of(reply)->answer == TRACE_NO || trace_reply_is_late(w->m, reply))
+    if (trace_envelope_of(reply)->answer == TRACE_NO || walk_reply_is_late(w, reply))
         return false;
     if (round.index && trace_model_acknowledged(w->m, reply, &index))
         return index >= round.index;

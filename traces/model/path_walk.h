@@ -39,6 +39,8 @@ void walk_add(path_walk *w, trace_path_leg leg, const trace_event *until);
 void walk_add_until_time(path_walk *w, trace_path_leg leg, const trace_event *until, sim_us us);
 /* Lets the last legs last until this time, before which no further event happens. */
 void walk_prolong(path_walk *w, sim_us us);
+/* Whether this reply accepts a call, but the leader no longer waits for it and ignores it. */
+bool walk_reply_is_late(const path_walk *w, const trace_event *send);
 /* Stops at its arrival.  A lost message stays the leg up to `until`. */
 void walk_message(path_walk *w, const trace_event *send, const trace_event *until);
 /* Adds what keeps this node busy, and the leg `idle` where nothing does. */

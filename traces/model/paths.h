@@ -128,8 +128,6 @@ static inline bool trace_leg_is_hindered(const trace_path_leg *leg)
            (leg->is_detour && !leg->is_withheld);
 }
 
-/* Whether this reply accepts a call, but the leader no longer waits for it and ignores it. */
-bool trace_reply_is_late(const trace_model *m, const trace_event *send);
 /* Whether it is the RETRY after a leader has refused the client because it hands over. */
 bool trace_leg_follows_transfer(const trace_path_leg *leg);
 /* The first attempt of the request that this event makes, answers or ends; or NULL. */

@@ -1,18 +1,18 @@
 /* refusal.c - see refusal.h. */
 #include "traces/model/refusal.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
 #include "traces/model/rules.h"
 
 #include <assert.h>
 #include <inttypes.h>
 
-static void put_log_at(const trace_model *model, uint32_t node, uint64_t index, sim_text *out)
+static void put_log_at(const trace_model *model, sim_id node, uint64_t index, sim_text *out)
 {
-    uint32_t n;
-    const trace_node *receiver = &trace_model_nodes(model, &n)[node];
+    const trace_node *receiver = trace_model_node(model, node);
     uint64_t term;
-    if (trace_model_entry(model, node, index, &term, NULL))
+    if (trace_model_entry(model, node - 1U, index, &term, NULL))
         sim_text_format(out, "%s in its log", trace_entry((sim_entry_id){index, term}).text);
     else if (index && index <= receiver->snapshot.index)
         sim_text_format(out, "its snapshot up to %s", trace_entry(receiver->snapshot).text);
@@ -21,14 +21,11 @@ static void put_log_at(const trace_model *model, uint32_t node, uint64_t index, 
 }
 
 /* The consistency check of an append (thesis 3.5). */
-static const char *mismatch_of(const trace_model *model, uint32_t node, sim_entry_id prev)
+static const char *mismatch_of(const trace_model *model, sim_id node, sim_entry_id prev)
 {
-    uint32_t n;
-    uint64_t term = 0;
-    if (prev.index > trace_model_nodes(model, &n)[node].last.index)
+    if (prev.index > trace_model_node(model, node)->last.index)
         return "missing entry";
-    trace_model_entry(model, node, prev.index, &term, NULL);
-    return term && prev.term && term != prev.term ? "conflicting entry" : NULL;
+    return trace_has_entry(model, node, prev) ? NULL : "conflicting entry";
 }
 
 const char *trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out)
@@ -39,8 +36,7 @@ const char *trace_refusal_compared(const trace *t, const trace_event *delivery, 
     const trace_fields f = trace_fields_of(m);
     trace_model *model = trace_model_new(t);
     trace_model_seek(model, delivery->seq - 1);
-    uint32_t n;
-    const trace_node *receiver = &trace_model_nodes(model, &n)[m->head.to - 1];
+    const trace_node *receiver = trace_model_node(model, m->head.to);
     const sim_entry_id id = is_append ? f.prev : f.last;
     const char *reason = NULL;
     if (!m->term_unknown && !(receiver->unknown & SIM_STATE_TERM) &&
@@ -52,8 +48,8 @@ const char *trace_refusal_compared(const trace *t, const trace_event *delivery, 
                !t->imported) {
         sim_text_format(out, "%s %s against ", is_append ? "prev" : "last",
                         trace_entry(id).text);
-        put_log_at(model, m->head.to - 1U, is_append ? id.index : 0, out);
-        reason = is_append && !t->foreign ? mismatch_of(model, m->head.to - 1U, id) : NULL;
+        put_log_at(model, m->head.to, is_append ? id.index : 0, out);
+        reason = is_append && !t->foreign ? mismatch_of(model, m->head.to, id) : NULL;
     }
     trace_model_free(model);
     return reason;

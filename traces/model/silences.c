@@ -40,14 +40,15 @@ static bool finds_closed_link(search *s, sim_id from, sim_id to)
            finds(s, TRACE_FAULT_LINK_HELD, from, to, false);
 }
 
-/* A voter that was cut off from its leader before it stopped was silent for the cut. */
+/* A voter that was cut off from its leader before it stopped, or that runs again and is still
+ * cut off, was silent for the cut. */
 static bool finds_stop_or_earlier_cut(search *s, sim_id leader, sim_id voter)
 {
     if (!finds_stop(s, voter))
         return false;
     search cut = *s;
     if ((finds_closed_link(&cut, leader, voter) || finds_closed_link(&cut, voter, leader)) &&
-        cut.found.fault.set->at_us <= s->found.fault.set->at_us)
+        (s->found.fault.ended || cut.found.fault.set->at_us <= s->found.fault.set->at_us))
         *s = cut;
     return true;
 }

@@ -5,6 +5,7 @@
 #include "sim/pre_vote.h"
 #include "sim/quorum.h"
 #include "traces/model/election_reader.h"
+#include "traces/model/event_lists.h"
 #include "traces/model/members.h"
 #include "traces/model/node_options.h"
 #include "traces/model/node_states.h"
@@ -104,9 +105,10 @@ const char *trace_role_reason(const trace *t, const trace_event *role)
 const trace_event *trace_removal_of(const trace_model *m, uint64_t seq, sim_id node)
 {
     const trace *t = trace_model_trace(m);
-    for (const trace_event *e = t->events + seq; e-- > t->events;) {
-        if (e->kind != SIM_EVENT_REQUEST ||
-            request_record_of(m, e)->kind != TRACE_REQUEST_CHANGE)
+    const event_list *requests = events_of(m, 0, LIST_REQUESTS);
+    for (size_t i = requests->n; i--;) {
+        const trace_event *e = requests->at[i];
+        if (e->seq > seq || request_record_of(m, e)->kind != TRACE_REQUEST_CHANGE)
             continue;
         const trace_event *answer = request_record_of(m, e)->outcome;
         const bool is_refused =

@@ -651,3 +651,8 @@ bool trace_compared_numbers(const trace_event *e, const char *phrase, uint64_t *
            number_after(e->as->expect.condition, phrase, wanted) &&
            number_after(e->as->expect.actual, phrase, found);
 }
+
+bool trace_reason_is_ended_call(const char *why)
+{
+    return why && strstr(why, "call has") && strstr(why, "ended");
+}

@@ -89,6 +89,8 @@ bool trace_note_adds_error(const trace_event *note, const trace_event *other);
 bool trace_reason_is_leader(const char *why);
 /* The same for a node that says that the candidate is not a member. */
 bool trace_reason_is_membership(const char *why);
+/* The same for a binding that ignores a reply because its call has ended.  NULL is fine. */
+bool trace_reason_is_ended_call(const char *why);
 /* The other servers that a transfer or a membership change waits for; 0 for other requests. */
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters);
 /* Changes the members as the request asks.  False: it is no change of members. */

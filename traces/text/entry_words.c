@@ -77,38 +77,23 @@ static bool has_command(const entry_history *h, const history_entry *entry)
     return entry_words_is_write(entry) && (entry->content->data || !h->t->foreign);
 }
 
-static bool put_derived_members(const entry_history *h, const history_entry *entry,
-                                sim_text *out)
-{
-    const history_entry *written = h->written.at;
-    while (written < h->written.at + h->written.n && written->content != entry->content)
-        written++;
-    if (written == h->written.at + h->written.n)
-        return false;
-    sim_text members = {0};
-    const trace_event *append = written->event;
-    const bool found = entry_members_put(
-        h->t, append, (uint32_t)(written->id.index - append->as->append.index), "", &members);
-    if (found)
-        sim_text_format(out, "the membership %s", members.at);
-    sim_text_free(&members);
-    return found;
-}
-
 static void put_membership(const entry_history *h, const history_entry *entry,
                            const char *article, sim_text *out)
 {
-    if (!(entry->members && *entry->members) && put_derived_members(h, entry, out))
-        return;
-    const char *members = entry->members ? entry->members : (const char *)entry->content->data;
-    const size_t bytes = entry->members ? strlen(members) : entry->content->bytes;
-    if (bytes) {
+    const uint32_t item = (uint32_t)(entry->content - entry->append->as->append.entries);
+    sim_text derived = {0};
+    const bool is_derived = entry_members_put(h->t, entry->append, item, "", &derived);
+    const char *members = is_derived ? derived.at : (const char *)entry->content->data;
+    const size_t bytes = is_derived ? derived.len : entry->content->bytes;
+    if (bytes && (is_derived || item >= entry->append->as->append.members_n ||
+                  *entry->append->as->append.members[item])) {
         sim_text_put(out, "the membership ");
         if (put_escaped(members, bytes, (size_t)4 * SHOWN_BYTES, out) < bytes)
             sim_text_put(out, "…");
     } else {
         sim_text_format(out, "%s membership change", article);
     }
+    sim_text_free(&derived);
 }
 
 /* `session`: also says whose request it is. */

@@ -2,6 +2,7 @@
 #include "traces/text/node_changes.h"
 #include "sim/membership.h"
 #include "traces/faults.h"
+#include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
 #include "traces/text/link_words.h"
 
@@ -105,11 +106,6 @@ static bool is_same_entry(sim_entry_id a, sim_entry_id b)
     return a.index == b.index && a.term == b.term;
 }
 
-static bool is_leader(const trace_node *n)
-{
-    return !n->crashed && n->role_id == SIM_LEADER;
-}
-
 static bool is_passive(const trace_node *n)
 {
     return n->role_id == SIM_FOLLOWER || n->role_id == SIM_LEARNER;
@@ -126,8 +122,8 @@ static uint32_t shown_of_log(const trace_node *was, const trace_node *is)
     const bool appended = !is_same_entry(was->last, is->last);
     const bool committed = was->commit != is->commit;
     /* A follower learns of a commit one message after it gets the entry. */
-    const bool trails =
-        appended && !is_leader(is) && is->commit < is->last.index && is->commit >= was->commit;
+    const bool trails = appended && !trace_node_leads(is) && is->commit < is->last.index &&
+                        is->commit >= was->commit;
     const bool wrote = was->durable != is->durable, applied = was->applied != is->applied;
     return bit_if(committed && !trails, SIM_STATE_COMMIT) |
            bit_if(is->durable == is->last.index ? wrote && !appended : wrote || appended,
@@ -389,7 +385,7 @@ void trace_put_node_changes(const trace_node_comparison *c, sim_text *out)
             shown_of(&c->before[i], &c->after[i], &c->history[i], damaged) |
             bit_if(next_disk_change(c, id, c->since) || c->history[i].synced_n, SHOWS_DISK) |
             bit_if(c->history[i].backup != NULL, SHOWS_BACKUP);
-        if (shown[i] & SIM_STATE_ROLE && is_leader(&c->after[i]) &&
+        if (shown[i] & SIM_STATE_ROLE && trace_node_leads(&c->after[i]) &&
             (!elected || c->after[i].term > elected->term))
             elected = &c->after[i];
     }

@@ -1,5 +1,6 @@
 /* race_sentence.c - see race_sentence.h. */
 #include "traces/text/race_sentence.h"
+#include "traces/model/node_states.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -93,9 +94,7 @@ static void put_phrases(phrases *p, const char *node, sim_text *out)
 static uint64_t term_at(const trace *t, const trace_event *e)
 {
     trace_model *model = trace_model_new(t);
-    uint32_t n;
-    trace_model_seek(model, e->seq);
-    const uint64_t term = trace_model_nodes(model, &n)[e->node_id - 1].term;
+    const uint64_t term = trace_node_after(model, e->node_id, e->seq).term;
     trace_model_free(model);
     return term;
 }

@@ -4,6 +4,7 @@
 #include "sim/membership.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/data.h"
+#include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/shorthand.h"
@@ -24,13 +25,6 @@ typedef struct account {
     bool has_given_up;    /* some acknowledged write */
 } account;
 
-static trace_node node_after(const account *a, sim_id id, uint64_t seq)
-{
-    uint32_t n;
-    trace_model_seek(a->h->model, seq);
-    return trace_model_nodes(a->h->model, &n)[id - 1];
-}
-
 static void put_range(sim_entry_id first, sim_entry_id last, sim_text *out)
 {
     sim_text_format(out, "%s", trace_entry(first).text);
@@ -41,7 +35,7 @@ static void put_range(sim_entry_id first, sim_entry_id last, sim_text *out)
 /* A snapshot is taken to have the committed entries that it covers. */
 static bool lacks(const account *a, sim_id node, const history_entry *entry, uint64_t seq)
 {
-    if (entry->id.index <= node_after(a, node, seq).snapshot.index)
+    if (entry->id.index <= trace_node_after(a->h->model, node, seq).snapshot.index)
         return false;
     const history_entry own = history_entry_of(a->h, node, entry->id.index, seq);
     return own.id.term != entry->id.term ||
@@ -72,7 +66,7 @@ static bool has_healed(const account *a, const trace_event *restart, const trace
     for (const trace_event *e = restart; e->seq < a->violation->seq; e++) {
         if (e->node_id != restart->node_id)
             continue;
-        const trace_node n = node_after(a, e->node_id, e->seq);
+        const trace_node n = trace_node_after(a->h->model, e->node_id, e->seq);
         if (has_log && e->kind == SIM_EVENT_RESTART && n.term < was->term)
             break; /* another loss, which has its own consequences */
         if (e->kind == SIM_EVENT_VOTE && (!has_log || n.term <= was->term))
@@ -88,8 +82,8 @@ static void put_rollback(account *a, const trace_event *restart)
     const uint64_t copied = restart->as->lifecycle.copied;
     const trace_event *copy =
         copied && copied < restart->seq ? &a->h->t->events[copied - 1] : NULL;
-    const trace_node was = node_after(a, restart->node_id, restart->seq - 1);
-    const trace_node is = node_after(a, restart->node_id, restart->seq);
+    const trace_node was = trace_node_after(a->h->model, restart->node_id, restart->seq - 1);
+    const trace_node is = trace_node_after(a->h->model, restart->node_id, restart->seq);
     if (copy && copy->node_id != restart->node_id)
         sim_text_format(a->out, "%s gets a copy of the disk of %s.\n", is.name, copy->node);
     const size_t start = a->out->len;
@@ -186,7 +180,7 @@ static sim_id find_rival(const account *a, const trace_event *forcing, trace_nod
             continue;
         for (sim_id id = 0;
              (id = sim_next(sim_first_nodes(t->header.nodes_n) & ~changed, id));) {
-            *rival = node_after(a, id, seq);
+            *rival = trace_node_after(a->h->model, id, seq);
             if (!rival->crashed && rival->role_id == SIM_LEADER &&
                 !sim_membership_equal(&rival->members, &forcing->delta->config))
                 return id;
@@ -267,7 +261,7 @@ static void put_cost(const account *a, sim_set recovered)
     const trace_event *fact = a->h->facts[!has_stopped];
     sim_set nodes = sim_one(fact ? fact->node_id : 0);
     for (sim_id id = 0; !has_stopped && (id = sim_next(recovered, id));) {
-        const trace_node n = node_after(a, id, a->violation->seq - 1);
+        const trace_node n = trace_node_after(a->h->model, id, a->violation->seq - 1);
         nodes |= !n.crashed && n.role_id == SIM_LEADER ? sim_one(id) : 0;
     }
     size_t lost = 0;
@@ -378,10 +372,11 @@ static bool put_old_leader(const account *a, const trace_event *restart)
 {
     if (check_rule_named(a->violation->as->violation.rule) != RULE_two_leaders)
         return false;
-    const uint64_t term = node_after(a, a->violation->node_id, a->violation->seq - 1).term;
+    const uint64_t term =
+        trace_node_after(a->h->model, a->violation->node_id, a->violation->seq - 1).term;
     for (sim_id id = 1; id <= a->h->t->header.nodes_n; id++) {
-        const trace_node was = node_after(a, id, restart->seq);
-        const trace_node is = node_after(a, id, a->violation->seq - 1);
+        const trace_node was = trace_node_after(a->h->model, id, restart->seq);
+        const trace_node is = trace_node_after(a->h->model, id, a->violation->seq - 1);
         if (id == a->violation->node_id || !leads_term(&was, term) || !leads_term(&is, term))
             continue;
         sim_text_format(a->out, "%s has led term %" PRIu64 " since before the recovery. ",

@@ -160,8 +160,6 @@ static void explain_term(inquiry *q, const goal *g)
 
 static void explain_follows(inquiry *q, const goal *g)
 {
-    if (wait_name_stopped(q, sim_one(g->id)))
-        return;
     /* `follows leader` names no server while there is no leader. */
     if (!g->named && !q->leader)
         wait_for_election(q, q->all);
@@ -175,7 +173,7 @@ static void explain_follows(inquiry *q, const goal *g)
 
 static void explain_vote(inquiry *q, const goal *g)
 {
-    if (!g->named || wait_name_stopped(q, sim_one(g->id)))
+    if (!g->named)
         return;
     const trace_campaign *c = wait_elector(q, g->named)->campaign;
     const trace_node *voter = wait_node(q, g->id);
@@ -263,11 +261,6 @@ static void explain_match(inquiry *q, const goal *g)
         wait_for_calls(q, g->id, sim_one(g->named));
 }
 
-static void explain_up(inquiry *q, const goal *g)
-{
-    wait_name_stopped(q, sim_one(g->id));
-}
-
 static void explain_request(inquiry *q, const goal *g)
 {
     const bool pending = wait_is(g->part->found, "pending");
@@ -302,14 +295,15 @@ static const struct {
     uint32_t stage;
     const char *count; /* the name of a value whose history the model lacks, or NULL */
     bool needs_no_node, is_about_election;
+    bool needs_to_run; /* nothing else matters while its node is down or paused */
 } explanations[] = {
     {"leader", .explain = explain_leader, .needs_no_node = true, .is_about_election = true},
-    {"follower", .explain = explain_role, .is_about_election = true},
+    {"follower", .explain = explain_role, .is_about_election = true, .needs_to_run = true},
     {"candidate", .explain = explain_role, .is_about_election = true},
     {"pre_candidate", .explain = explain_role, .is_about_election = true},
     {"term", .explain = explain_term, .is_about_election = true},
-    {"follows", .explain = explain_follows, .is_about_election = true},
-    {"vote", .explain = explain_vote, .is_about_election = true},
+    {"follows", .explain = explain_follows, .is_about_election = true, .needs_to_run = true},
+    {"vote", .explain = explain_vote, .is_about_election = true, .needs_to_run = true},
     {"last", .explain = explain_index, .stage = SIM_STATE_LAST},
     {"durable", .explain = explain_index, .stage = SIM_STATE_DURABLE},
     {"commit", .explain = explain_index, .stage = SIM_STATE_COMMIT},
@@ -326,7 +320,7 @@ static const struct {
     {"transferring", .explain = explain_transfer},
     {"has", .explain = explain_has},
     {"sees", .explain = explain_match},
-    {"up", .explain = explain_up},
+    {"up", .needs_to_run = true},
     {"pending", .explain = explain_request, .needs_no_node = true},
     {"committed", .explain = explain_request, .needs_no_node = true},
 };
@@ -370,7 +364,7 @@ static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nod
     }
     if (wait_is(part->wanted, "equal") && !wait_is(part->subject, "has")) {
         explain_laggard(q, wait_is(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
-        wait_name_stopped(q, members_of_leader(q));
+        wait_blame(q, members_of_leader(q), WAIT_STOPS);
         wait_say_running_load(q);
         return;
     }
@@ -380,6 +374,9 @@ static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nod
             (g.id || explanations[i].needs_no_node)) {
             q->is_about_election |= explanations[i].is_about_election;
             g.id = g.id ? furthest_from_goal(q, &g, nodes) : 0;
+            if (explanations[i].needs_to_run)
+                wait_blame_paths(q, explanations[i].is_about_election ? q->leader : 0,
+                                 sim_one(g.id) & ~q->running, false);
             if (explanations[i].count)
                 wait_say_passed(q, explanations[i].count, g.id, part->subject);
             if (explanations[i].explain && !has_findings(q))
@@ -486,25 +483,22 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
         wait_say_whole_wait(q);
         say_failed_request(q);
     }
-    const bool is_explained =
-        q->explained ||
-        (q->delays.n &&
-         !wait_has_stopped_thread(q)); /* a stopped thread is named, but explains nothing */
-    if (waits)
-        wait_say_obstacles(q);
-    const bool found = is_explained || q->named;
+    const bool has_cause = q->explained || q->named;
     if (waits) {
+        wait_say_obstacles(q);
         wait_say_non_voters(q);
         wait_say_scripted_options(q);
         /* Without any other sentence, differences.c takes over. */
         if (q->sentences_n)
             wait_say_scripted_faults(q, q->is_about_election || !certain);
     }
+    /* A stopped thread is named, but explains nothing. */
+    const bool found = has_cause || (q->delays.n && !q->has_stopped_thread);
     *out = (trace_waiting){.unknown = waits && !(found && certain),
                            .has_failed = q->has_failed || is_plain_expect(q),
                            .request = wait_seq(q->awaited),
                            .append = wait_seq(q->stuck_append)};
-    const char *doubt = found || wait_has_stopped_thread(q)
+    const char *doubt = found || q->has_stopped_thread
                             ? "The condition may wait for something else."
                             : "The cause is unknown.";
     if (waits)

@@ -1,5 +1,4 @@
 /* counts.c - counts what each server did during the whole wait. */
-#include "sim/quorum.h"
 #include "traces/model/hindrances.h"
 #include "traces/waiting/inquiry.h"
 
@@ -64,12 +63,10 @@ static void count_delivery(counter *c, const trace_event *e, const trace_envelop
     to->replies[m->rpc] += sim_has(wait_voters(c->q, id), m->head.from);
     if (!counts_toward_quorum(c, m))
         return;
-    const sim_membership *members = &c->q->servers[id].members;
     sim_set *agreed = &c->agreed[id][m->rpc];
     *agreed |= sim_one(m->head.from);
     to->agreements[m->rpc]++;
-    to->had_quorum[m->rpc] |=
-        sim_is_quorum(*agreed | sim_one(id), members->voters, members->outgoing, false);
+    to->had_quorum[m->rpc] |= !wait_lacking_quorum(c->q, id, *agreed | sim_one(id), false);
 }
 
 static void count_send(counter *c, const trace_event *e, const trace_envelope *m)
@@ -153,28 +150,25 @@ const wait_counts *wait_count(inquiry *q)
     /* A recording may omit events, so it never shows that something did not happen. */
     if (q->counts || !(q->timers_run || q->endless) || q->t->foreign || !q->seq)
         return q->counts;
-    counter c = {q, trace_model_new(q->t), .out = sim_arena_take(&q->arena, sizeof *c.out)};
+    counter c = {q, q->past, .out = sim_arena_take(&q->arena, sizeof *c.out)};
     uint32_t nodes_n;
     c.nodes = trace_model_nodes(c.model, &nodes_n);
     *c.out = (wait_counts){.since = first_event_of_wait(q),
                            .of = sim_arena_take(&q->arena, (nodes_n + 1) * sizeof *c.out->of)};
     memset(c.out->of, 0, (nodes_n + 1) * sizeof *c.out->of);
     assert(c.out->since >= 1);
-    for (uint64_t i = 0; i < q->seq; i++) {
-        const trace_event *e = &q->t->events[i];
-        if (e->seq > c.out->since) {
-            for (sim_id id = 0; e->at_us > e[-1].at_us && (id = sim_next(q->all, id));)
-                if (trace_node_leads(&c.nodes[id - 1]))
-                    count_time_as_leader(&c.out->of[id], e->at_us - e[-1].at_us);
-            if (e->node_id)
-                count_hindrance(&c, e->node_id, e);
-            count_event(&c, e);
-        }
+    trace_model_seek(c.model, c.out->since);
+    for (const trace_event *e = q->t->events + c.out->since; e <= q->now; e++) {
+        for (sim_id id = 0; e->at_us > e[-1].at_us && (id = sim_next(q->all, id));)
+            if (trace_node_leads(&c.nodes[id - 1]))
+                count_time_as_leader(&c.out->of[id], e->at_us - e[-1].at_us);
+        if (e->node_id)
+            count_hindrance(&c, e->node_id, e);
+        count_event(&c, e);
         trace_model_step(c.model);
     }
     for (sim_id id = 0; (id = sim_next(q->all, id));)
         count_hindrance(&c, id, q->now);
     c.out->lasted_us = q->now_us - q->t->events[c.out->since - 1].at_us;
-    trace_model_free(c.model);
     return q->counts = c.out;
 }

@@ -144,7 +144,8 @@ static bool say_needless_snapshot(inquiry *q, sim_id id)
 static void say_arrival(inquiry *q, sim_id id, uint64_t index)
 {
     const sim_entry_id entry = trace_entry_at(q->model, id, index);
-    const trace_event *delivery = arrival_of(q, id, entry);
+    const trace_event *delivery =
+        trace_model_append(q->model, id, index) ? arrival_of(q, id, entry) : NULL;
     if (!delivery)
         return;
     const trace_event *send = trace_send_of(q->t, delivery);
@@ -404,7 +405,7 @@ static void explain_missing_role(inquiry *q, sim_id id)
     const trace_office *office = trace_latest_office(q->account);
     q->is_about_election = true;
     if (id)
-        wait_name_stopped(q, sim_one(id));
+        wait_blame(q, sim_one(id), WAIT_STOPS);
     else if (office && office->ended)
         wait_say_office_end(q, office);
     else if (!office)

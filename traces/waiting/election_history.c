@@ -197,12 +197,30 @@ static const char *attempt_words(inquiry *q, const trace_campaign *c)
     return wait_format(q, "%s campaigned in term %" PRIu64, name, c->term);
 }
 
+/* A node that has missed its removal keeps campaigning, even after the fault has ended (thesis
+ * 4.2.3).  "": that is not the case, or it has been said. */
+static const char *unaware_words(inquiry *q, const trace_campaign *c)
+{
+    const trace_view view = trace_model_view(q->model, c->node);
+    const bool is_unaware =
+        sim_has(trace_voters(view.own) & ~trace_voters(view.newest), c->node);
+    const trace_event *removal =
+        is_unaware ? trace_removal_of(q->model, q->seq, c->node) : NULL;
+    if (!removal || c->motive != TRACE_MOTIVE_TIMER ||
+        wait_shows_line(&q->draft, 1, removal->line))
+        return "";
+    return wait_format(q, WAIT_AND "%s still takes itself for a voter, despite %s",
+                       wait_name(q, c->node),
+                       wait_command_words(q, wait_command_at(q->t, removal)));
+}
+
 static void say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c, int depth)
 {
     if (!c || q->t->foreign) /* a recording omits the causes */
         return;
     const char *attempt = attempt_words(q, c);
-    wait_say(q, rank, "%s%s", attempt, motive_words(q, c));
+    const char *motive = motive_words(q, c);
+    wait_say(q, rank, "%s%s%s", attempt, motive, unaware_words(q, c));
     if (c->silence.cause == TRACE_SILENCE_NO_OFFICE && depth < OFFICES_MAX)
         say_office_end(q, rank, c->missed, depth);
     else if (c->silence.rival)
@@ -227,18 +245,6 @@ static const char *higher_term_words(inquiry *q, const trace_office *o)
         o->rival && o->rival->node != messenger
             ? wait_format(q, ", which %s had begun", wait_name(q, o->rival->node))
             : "");
-}
-
-/* The order of a storage error that the node has had in the same step as this event, or NULL.
- */
-static const trace_fault *storage_errors_at(const inquiry *q, const trace_event *role)
-{
-    for (const trace_event *e = q->t->events + role->cause;
-         role->cause && e < q->t->events + q->seq && e->at_us <= role->at_us; e++)
-        if (e->node_id == role->node_id && trace_is_storage_error(e))
-            return trace_model_fault_before(q->model, trace_fault_of_error(e), e->node_id, 0,
-                                            e);
-    return NULL;
 }
 
 /* For an office that has ended while its leader ran.  "": the reason is unknown. */
@@ -272,10 +278,14 @@ static const char *step_down_reason(inquiry *q, const trace_office *o)
     case TRACE_OFFICE_UNEXPLAINED:
         break;
     }
-    const trace_fault *errors = storage_errors_at(q, o->ended);
+    const trace_event *input = trace_event_numbered(q->t, o->ended->cause);
+    const trace_event *last =
+        trace_event_numbered(q->t, trace_events_until(q->t, o->ended->at_us));
+    const trace_event *errors =
+        input ? wait_storage_error(q, o->leader, input, last < q->now ? last : q->now) : NULL;
     return wait_format(
         q, "%s%s", o->ended->kind == SIM_EVENT_ROLE ? trace_role_reason(q->t, o->ended) : "",
-        errors ? wait_format(q, " (%s)", wait_place(q, errors->set)) : "");
+        errors ? wait_format(q, " (%s)", wait_place(q, errors)) : "");
 }
 
 static void say_office_end(inquiry *q, wait_rank rank, const trace_office *o, int depth)
@@ -316,9 +326,11 @@ static const char *brief_end(inquiry *q, const trace_office *o, int depth)
                            : o->because->kind == SIM_EVENT_DISK ? "stopped when its disk failed"
                                                                 : "crashed",
                            wait_place(q, o->because));
-    if (o->end == TRACE_OFFICE_HIGHER_TERM && o->rival && !q->t->foreign)
-        return wait_format(q, "%s deposed %s%s", wait_name(q, o->rival->node), name,
-                           brief_motive(q, o->rival, depth + 1));
+    if (o->end == TRACE_OFFICE_HIGHER_TERM && o->rival && !q->t->foreign) {
+        const char *motive = brief_motive(q, o->rival, depth + 1);
+        return wait_format(q, "%s deposed %s%s%s", wait_name(q, o->rival->node), name, motive,
+                           unaware_words(q, o->rival));
+    }
     if (o->end == TRACE_OFFICE_STEP_DOWN)
         return wait_format(q, "%s stepped down (%s)", name, wait_place(q, o->because));
     if (o->end == TRACE_OFFICE_LOST_QUORUM) {
@@ -369,7 +381,7 @@ void wait_say_instability(inquiry *q)
     trace_election_sum sum;
     trace_sum_elections(q->account, &q->t->events[q->changed], q->now, &sum);
     trace_delays_add(&q->delays, &sum.delays, true);
-    wait_blame(q, wait_voters(q, o->leader) & q->running, WAIT_APP_FAILS, WAIT_APP_FAILS);
+    wait_blame(q, wait_voters(q, o->leader) & q->running, WAIT_FAULT(APP_FAILS));
 }
 
 /* ---- one server ---- */
@@ -441,13 +453,10 @@ static void say_missed_entry(inquiry *q, sim_id id, const trace_call *refused)
         call = call->previous;
     /* The first call that could have brought the entry counts.  A later one may have met
      * another fault. */
-    const trace_event *appended = refused->request.send;
-    while (call && appended > o->began &&
-           !(appended->kind == SIM_EVENT_APPEND && appended->node_id == o->leader &&
-             appended->as->append.index <= entry.index))
-        appended--;
+    const trace_event *appended =
+        call ? event_append_of(q->model, o->leader, entry.index, refused->request.send) : NULL;
     const trace_call *missed = NULL;
-    for (; call && call->request.send > (missed ? appended : o->began) &&
+    for (; call && call->request.send > (missed && appended ? appended : o->began) &&
            !trace_message_arrived(call->request);
          call = call->previous)
         missed = call->request.end ? call : missed;
@@ -498,13 +507,10 @@ void wait_say_forgotten_term(inquiry *q, sim_id id)
     const trace_event *entered = wait_elector(q, id)->new_term;
     if (!entered || entered->as->term.to <= wait_node(q, id)->term)
         return;
-    for (const trace_event *e = entered; e < q->t->events + q->seq; e++)
-        if (e->kind == SIM_EVENT_RESTART && e->node_id == id &&
-            e->delta->term < entered->as->term.to) {
-            wait_say(q, WAIT_DETAIL, "%s had term %" PRIu64 ", but restarted without it (%s)",
-                     e->node, entered->as->term.to, wait_place(q, e));
-            return;
-        }
+    const trace_event *e = wait_lowering_restart(q, id, SIM_STATE_TERM, entered->as->term.to);
+    if (e)
+        wait_say(q, WAIT_DETAIL, "%s had term %" PRIu64 ", but restarted without it (%s)",
+                 e->node, entered->as->term.to, wait_place(q, e));
 }
 
 /* If another node that kept campaigning has deposed the leader, that node has driven the term

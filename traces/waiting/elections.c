@@ -50,11 +50,7 @@ static const char *election_result(inquiry *q, sim_id id)
     wait_cite(q, c->stood);
     if (*text || !unasked)
         return text;
-    bool asked = false;
-    for (sim_id peer = 0; (peer = sim_next(q->all, peer));) {
-        const trace_call *call = wait_latest_call(q, id, peer, TRACE_CALL_VOTE);
-        asked |= call && call->request.send >= first;
-    }
+    const bool asked = c->calls || c->first->calls;
     if (!q->t->foreign)
         return wait_format(q, "no vote request has been sent%s%s yet%s", asked ? " to " : "",
                            asked ? wait_names(q, unasked) : "",
@@ -130,7 +126,7 @@ static sim_id most_up_to_date(const inquiry *q, sim_set set)
 /* A change of members that only stopped nodes have does not bind the others' election. */
 sim_id wait_best_informed(const inquiry *q)
 {
-    const sim_set informed = wait_informed(q);
+    const sim_set informed = q->forced ? q->forced : q->all;
     const sim_id best = most_up_to_date(q, informed);
     const sim_id running = most_up_to_date(q, informed & q->running);
     const bool can_elect =
@@ -200,7 +196,7 @@ static bool explain_too_few(inquiry *q, sim_id informed)
     const sim_set left = lacking & q->running;
     if (!lacking)
         return false;
-    wait_name_stopped(q, wait_voters(q, informed));
+    wait_blame_paths(q, sim_next(left, 0), wait_voters(q, informed) & ~q->running, false);
     const sim_membership *members = &q->servers[informed].members;
     const char *half = !members->outgoing           ? ""
                        : lacking == members->voters ? "of the new voters, "
@@ -222,9 +218,11 @@ static void name_elections(inquiry *q, sim_set started)
     q->has_path |= sum.us > 0;
     wait_name_campaigns(q, started);
     if (!q->leader)
-        wait_name_stopped(q, q->t->foreign ? wait_voters(q, wait_best_informed(q))
-                             : office      ? sim_one(office->leader)
-                                           : 0);
+        wait_blame(q,
+                   q->t->foreign ? wait_voters(q, wait_best_informed(q))
+                   : office      ? sim_one(office->leader)
+                                 : 0,
+                   WAIT_STOPS);
 }
 
 void wait_for_election(inquiry *q, sim_set candidates)
@@ -250,7 +248,7 @@ void wait_for_election(inquiry *q, sim_set candidates)
         return;
     for (sim_id id = 0; !able && (id = sim_next(candidates, id));) /* none can act */
         wait_blame_paths(q, id,
-                         wait_fault_of(q, id, WAIT_DISK_HELD)
+                         trace_model_fault(q->model, TRACE_FAULT_DISK_HELD, id, 0)
                              ? sim_one(id) | (wait_voters(q, id) & ~q->running)
                              : wait_voters(q, id),
                          true);

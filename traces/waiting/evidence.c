@@ -102,6 +102,7 @@ static void read_server_event(inquiry *q, const trace_event *e)
         s->seen = e;
         s->missed_calls = s->missed_elections = 0;
     }
+    q->forced |= trace_is_recovery(e) && e->as->lifecycle.forced ? sim_one(e->node_id) : 0;
     if (e->delta->changed & SIM_STATE_CONFIG)
         s->members = e->delta->config;
     if (e->delta->changed & SIM_STATE_TRANSFERRING)

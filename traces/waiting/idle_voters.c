@@ -48,7 +48,7 @@ static void say_busy_voters(inquiry *q, quiet_group g)
              wait_names(q, g.servers), wait_number(q, g.count), sim_plural(g.count),
              wait_names(q, g.senders),
              wait_verb(g.servers, "its election timer", "their election timers"));
-    wait_name_stopped(q, g.senders);
+    wait_blame(q, g.senders, WAIT_STOPS);
     wait_name_campaigns(q, g.senders);
 }
 

@@ -53,24 +53,9 @@
 
 #include <inttypes.h>
 
-typedef enum wait_link_fault { WAIT_CUT, WAIT_HELD, WAIT_LINK_FAULTS } wait_link_fault;
-typedef enum wait_fault { /* the faults of the model, as the sentences tell them apart */
-                          WAIT_DOWN,
-                          WAIT_DOWN_DISK_FULL,
-                          WAIT_DOWN_DISK_FAILED,
-                          WAIT_DOWN_STORAGE_ERROR,
-                          WAIT_DOWN_VOTE_CORRUPT,
-                          WAIT_DOWN_SNAPSHOT_CORRUPT,
-                          WAIT_PAUSED,
-                          WAIT_SILENT, /* in a recording; the last of the faults that stop a
-                                          server */
-                          WAIT_DISK_HELD,
-                          WAIT_REPORTS_HELD,  /* some engines reply without the report */
-                          WAIT_STORAGE_ERROR, /* it runs, and has stored nothing since */
-                          WAIT_DISK_SLOW,
-                          WAIT_APP_FAILS,
-                          WAIT_FAULTS
-} wait_fault;
+/* Sets of kinds of faults, which can be joined with |. */
+#define WAIT_FAULT(kind) (1U << TRACE_FAULT_##kind)
+#define WAIT_STOPS       (WAIT_FAULT(DOWN) | WAIT_FAULT(REFUSES_START) | WAIT_FAULT(PAUSED))
 
 typedef struct wait_server {
     const trace_event
@@ -82,7 +67,7 @@ typedef struct wait_server {
     uint64_t config_index;
     uint64_t longest_silence_us, missed_calls, missed_elections;
     const trace_event *sent[SIM_NODES_MAX + 1]; /* its latest message to each server */
-    sim_set blamed_links[WAIT_LINK_FAULTS];
+    sim_set blamed[TRACE_FAULT_COUNT];          /* itself, or the receivers on its links */
 } wait_server;
 
 typedef struct wait_link_counts {
@@ -137,6 +122,7 @@ typedef struct inquiry {
     const trace_node *nodes;  /* [id - 1] */
     wait_server *servers;
     sim_set all, running;
+    sim_set forced; /* by an operator; if there are any, only their members count */
     sim_id leader;  /* the running leader of the highest term, or 0 */
     sim_id lagging; /* the follower that the text is about, or 0 */
     bool timers_run;
@@ -157,14 +143,15 @@ typedef struct inquiry {
     const trace_event *stalled_send; /* the awaited message that TCP repeats first, or NULL */
     trace_transit stalled;           /* about that message */
 
-    trace_delays delays; /* of all paths that were followed */
-    bool has_path;       /* one was followed while time flowed, or none can exist */
-    sim_set blamed[WAIT_FAULTS];
-    sim_set lacking;        /* the voters whose acknowledgment a leader waits for */
-    sim_id short_of_voters; /* a server of which the text says that it lacks a quorum, or 0 */
-    sim_set counted;        /* the subjects of WAIT_COUNTED sentences */
-    bool explained;         /* a cause was found */
-    bool named;             /* an omission was found */
+    trace_delays delays;     /* of all paths that were followed */
+    bool has_path;           /* one was followed while time flowed, or none can exist */
+    sim_set lacking;         /* the voters whose acknowledgment a leader waits for */
+    sim_id short_of_voters;  /* a server of which the text says that it lacks a quorum, or 0 */
+    sim_set late;            /* the voters whose late replies have been counted */
+    sim_set counted;         /* the subjects of WAIT_COUNTED sentences */
+    bool explained;          /* a cause was found */
+    bool named;              /* an omission was found */
+    bool has_stopped_thread; /* one has been named */
     bool advises_wait;
     bool blocked; /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
@@ -227,14 +214,6 @@ static inline sim_set wait_voters(const inquiry *q, sim_id id)
     return q->servers[id].members.voters | q->servers[id].members.outgoing;
 }
 
-/* The nodes whose members count: those that an operator has forced, or else all. */
-static inline sim_set wait_informed(const inquiry *q)
-{
-    sim_set forced = 0;
-    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++)
-        forced |= trace_is_recovery(e) && e->as->lifecycle.forced ? sim_one(e->node_id) : 0;
-    return forced ? forced : q->all;
-}
 static inline uint64_t wait_seq(const trace_event *e)
 {
     return e ? e->seq : 0;
@@ -349,8 +328,9 @@ void wait_say_no_majority(inquiry *q, sim_set candidates);
 
 /* ---- obstacles.c ---- */
 
-/* The event to cite for a fault in force, or NULL. */
-const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault);
+/* The order of the node's latest storage error between these events, or NULL. */
+const trace_event *wait_storage_error(const inquiry *q, sim_id id, const trace_event *first,
+                                      const trace_event *last);
 /* Those of the peers that can answer the caller, and write first if `writes` is set. */
 sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writes);
 /* Adds the fault of this leg to the obstacles.  False: it has none, or the leg's message says
@@ -362,18 +342,16 @@ void wait_name_path(inquiry *q, trace_path *path);
 void wait_name_campaigns(inquiry *q, sim_set nodes);
 /* The same for the node's own writes.  False: no fault holds them up. */
 bool wait_name_disk(inquiry *q, sim_id id);
-/* Says that these nodes are down or paused.  False: all run. */
-bool wait_name_stopped(inquiry *q, sim_set nodes);
 
 /* The next two name faults that are merely in force.  They are only for recordings, and for
  * nodes that cannot act or have not asked yet. */
-/* Blames the faults that keep the other peers from answering. Returns the same set. */
+/* Blames the faults that keep the other peers from answering, and returns the peers that can.
+ * With caller 0, no link counts. */
 sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes);
-/* Blames the faults first..last of these servers. False: they have none. */
-bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last);
+/* Blames these servers' faults of these kinds. False: they have none. */
+bool wait_blame(inquiry *q, sim_set servers, uint32_t kinds);
 /* Names the blamed faults, and those of the legs. */
 void wait_say_obstacles(inquiry *q);
-bool wait_has_stopped_thread(const inquiry *q); /* on any server */
 
 /* ---- scripted_faults.c and scenario_settings.c: these come after all other sentences ---- */
 
@@ -406,8 +384,8 @@ const char *wait_undelivered(inquiry *q, trace_call_message leg);
 
 /* " is held (line 5)" or the like.  NULL if nothing keeps the message back after event seq. */
 const char *wait_kept_back(inquiry *q, const trace_event *send, uint64_t seq, bool is_past);
-/* For a fault that has ended: its last return in the same place that is over by this time. */
-const trace_fault *wait_last_return(const inquiry *q, const trace_fault *f, sim_us us);
+/* "the cut ended at 2s (line 7)".  If it has returned, that is its last end by this time. */
+const char *wait_heal_words(inquiry *q, const trace_fault *f, sim_us us);
 /* Says when TCP repeats a message that wait_kept_back() has named, if its fault is over. */
 void wait_say_silence_after_heal(inquiry *q);
 /* " was dropped (line 5)" or the like.  drop: NULL if a recording has none. */
@@ -426,6 +404,9 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
 /* For a peer that lacks an entry and accepts the leader's calls.  False: it said nothing. */
 bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
 
+/* The latest restart with which this value of the node has fallen below `had`, or NULL. */
+const trace_event *wait_lowering_restart(const inquiry *q, sim_id id, uint32_t value,
+                                         uint64_t had);
 /* "; it had that index before its restart (wiped, line 6)", or "". */
 const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index);
 /* "; its restart (line 6) reset its commit index" if the node had committed this index before.
@@ -437,8 +418,8 @@ const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index);
 /* "n3 has been sent 10 snapshots in a row, and …", as of this time.  "": it has not. */
 const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us);
 
-/* Says nothing unless the replies of this node have come too late again and again. */
-void wait_say_late_replies(inquiry *q, sim_id leader, sim_id id);
+/* Names the voters on this path whose replies have come too late again and again. */
+void wait_say_late_replies(inquiry *q, const trace_path *path);
 
 /* ---- counts.c ---- */
 
@@ -481,8 +462,6 @@ bool wait_has_client(const inquiry *q, const trace_event *attempt);
 const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event *latest);
 /* The latest one that is older than the request that the text is about. */
 wait_request wait_failed_request(const inquiry *q);
-/* False: no message of the request itself, such as a forwarded read, was lost. */
-bool wait_say_lost_message(inquiry *q, wait_request r);
 /* Whether it has an answer, and its client makes no further attempt. */
 bool wait_has_ended(const inquiry *q, wait_request r);
 /* As wait_find_request() without a name, unless that has ended and could add no entry. */
@@ -492,26 +471,18 @@ bool wait_say_given_up(inquiry *q, wait_request r);
 /* Whether some server has committed the entry of the request, whatever its response says. */
 bool wait_is_committed(const inquiry *q, wait_request r);
 /* Names the storage error behind the answer `disk_failed`.  False: there is none. */
-bool wait_say_failed_write(inquiry *q, wait_request r);
+bool wait_say_failed_write(inquiry *q, const trace_event *response);
 /* Whether the node has applied the entry of the request, whatever its response says. */
 bool wait_has_applied(const inquiry *q, sim_id id, wait_request r);
 void wait_say_failed_transfer(inquiry *q, wait_request r);
 
 /* ---- request_progress.c ---- */
 
-typedef enum wait_read_stage {
-    WAIT_READ_UNKNOWN,
-    WAIT_READ_FORWARDED, /* it waits at the server that it was forwarded to */
-    WAIT_READ_UNAPPLIED, /* its server has yet to apply the read index */
-    WAIT_READ_EXPLAINED,
-} wait_read_stage;
-typedef struct wait_read {
-    wait_read_stage stage;
-    const trace_event *arrival; /* WAIT_READ_FORWARDED: the delivery that brought it there */
-    uint64_t index;             /* WAIT_READ_UNAPPLIED */
-} wait_read;
-/* For a pending read at a server that does not lead. */
-wait_read wait_follow_read(inquiry *q, wait_request r);
+/* For a pending read.  False: its leader may explain more.  *arrival: the delivery that has
+ * brought it to the server at which it waits, if it was forwarded. */
+bool wait_follow_read(inquiry *q, wait_request r, const trace_event **arrival);
+/* False: no message of the request itself, such as a forwarded read, was lost. */
+bool wait_say_lost_message(inquiry *q, wait_request r);
 /* begun: the request for the transfer. */
 void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target);
 /* For a pending request at a leader. */

@@ -56,24 +56,17 @@ static const char *tag_of(inquiry *q, const trace_fault *f)
 static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
 {
     const trace_path_leg *leg = c->leg;
-    const char *name = leg->fault.kind == TRACE_FAULT_CUT ? "cut" : "loss";
     if (leg->transit != TRACE_TRANSIT_STALLED)
         return wait_format(q, "messages %s were lost (%s)", way_of(q, e),
                            tag_of(q, &leg->fault));
-    const char *own = wait_has_cited_line(q, leg->fault.set->line)
-                          ? ""
-                          : wait_format(q, " of %s", place_of(q, &leg->fault));
     const trace_path_leg *next = c->next_attempt;
-    const trace_event *end =
-        wait_last_return(q, &leg->fault, next ? next->until_us : q->now_us)->ended;
-    const char *fault = wait_format(q, "the %s%s %sended at %s (%s)", name, own,
-                                    end > leg->fault.ended ? "last " : "",
-                                    wait_instant(q, end->at_us), wait_place(q, end));
+    const char *fault = wait_heal_words(q, &leg->fault, next ? next->until_us : q->now_us);
     if (!next)
         return wait_format(q, "%s, but TCP is still stalled", fault);
     const char *verb = next->dials ? "reconnect" : "retransmit";
     const char *time = wait_instant(q, next->until_us);
-    const bool is_peer_unnamed = *own && next->node == next->leader;
+    const bool is_peer_unnamed =
+        !wait_has_cited_line(q, leg->fault.set->line) && next->node == next->leader;
     if (!c->has_later_attempt || sim_count(c->nodes) == 1)
         return wait_format(q, "%s, but %s %ss only at %s%s", fault, wait_name(q, next->node),
                            verb, time,
@@ -196,14 +189,10 @@ const char *wait_delay_words(inquiry *q, const trace_delay *d)
         return wait_format(q, "the last heartbeats of %s reach %s late (%s%s)",
                            wait_name(q, d->leg.leader), wait_names(q, d->voters),
                            is_slow ? "slow link, " : "", tag_of(q, f));
-    if (trace_leg_outlasts_fault(&d->leg)) {
-        const trace_event *end = wait_last_return(q, f, q->now_us)->ended;
-        return wait_format(
-            q, "the %s of %s ended at %s (%s), but TCP from %s to %s is still stalled",
-            f->kind == TRACE_FAULT_CUT ? "cut" : "loss", place_of(q, f),
-            wait_instant(q, end->at_us), wait_place(q, end), wait_name(q, d->leg.node),
-            wait_name(q, d->leg.peer));
-    }
+    if (trace_leg_outlasts_fault(&d->leg))
+        return wait_format(q, "%s, but TCP from %s to %s is still stalled",
+                           wait_heal_words(q, f, q->now_us), wait_name(q, d->leg.node),
+                           wait_name(q, d->leg.peer));
     if (is_slow || (f->kind == TRACE_FAULT_LOSSY && !f->ended))
         return wait_format(q, "votes between %s are %s%s)", wait_names(q, d->nodes | d->peers),
                            is_slow ? "slow (link latency, " : "lost (", tag_of(q, f));

@@ -88,7 +88,7 @@ void wait_say_member_views(inquiry *q)
             outdated |= views[id].lag ? sim_one(id) : 0;
         else if (sim_has(trace_voters(views[id].newest), id))
             say_unaware_voter(q, id, views[id]);
-        else if (counted_by(q, id) && !wait_elector(q, id)->campaigns &&
+        else if (counted_by(q, id) && !wait_elector(q, id)->campaigns && id != q->leader &&
                  trace_removal_of(q->model, q->seq, id))
             say_leaving_voter(q, id);
     }

@@ -106,23 +106,28 @@ const char *wait_loss(inquiry *q, const trace_event *drop)
                        place);
 }
 
-const trace_fault *wait_last_return(const inquiry *q, const trace_fault *f, sim_us us)
+const char *wait_heal_words(inquiry *q, const trace_fault *f, sim_us us)
 {
     const trace_event *then = &q->t->events[trace_events_until(q->t, us) - 1];
     const trace_fault *last =
         trace_model_fault_before(q->model, f->kind, f->node, f->peer, then);
-    return last && last->ended && last->ended <= then && last->set->line == f->set->line ? last
-                                                                                         : f;
+    const bool has_returned = last && last->ended && last->ended > f->ended &&
+                              last->ended <= then && last->set->line == f->set->line;
+    const trace_event *end = has_returned ? last->ended : f->ended;
+    const char *own = wait_has_cited_line(q, f->set->line)
+                          ? ""
+                          : wait_format(q, " of %s", wait_place(q, f->set));
+    return wait_format(
+        q, "the %s%s %sended at %s (%s)", f->kind == TRACE_FAULT_CUT ? "cut" : "loss", own,
+        has_returned ? "last " : "", wait_instant(q, end->at_us), wait_place(q, end));
 }
 
 void wait_say_silence_after_heal(inquiry *q)
 {
     const trace_event *send = q->stalled_send;
-    const trace_fault *f = send ? wait_last_return(q, &q->stalled.fault, q->now_us) : NULL;
     if (send)
-        wait_say(q, WAIT_CONTEXT, "the %s ended at %s (%s), but %s %s only at %s (to %s)",
-                 f->kind == TRACE_FAULT_CUT ? "cut" : "loss", wait_instant(q, f->ended->at_us),
-                 wait_place(q, f->ended), send->node,
+        wait_say(q, WAIT_CONTEXT, "%s, but %s %s only at %s (to %s)",
+                 wait_heal_words(q, &q->stalled.fault, q->now_us), send->node,
                  q->stalled.dials ? "reconnects" : "retransmits",
                  wait_instant(q, q->stalled.until_us),
                  wait_name(q, trace_envelope_of(send)->head.to));

@@ -6,98 +6,45 @@
 
 enum { LINK_SENTENCES_MAX = 5 }; /* further links get only their lines */
 
-static const struct {
-    trace_fault_kind kind;
-    const char *how; /* stands before its line */
-} ways[WAIT_FAULTS] = {
-    [WAIT_DOWN] = {TRACE_FAULT_DOWN, ""},
-    [WAIT_DOWN_DISK_FULL] = {TRACE_FAULT_DOWN, "disk full, "},
-    [WAIT_DOWN_DISK_FAILED] = {TRACE_FAULT_DOWN, "disk failed, "},
-    [WAIT_DOWN_STORAGE_ERROR] = {TRACE_FAULT_DOWN, "storage error, "},
-    [WAIT_DOWN_VOTE_CORRUPT] = {TRACE_FAULT_REFUSES_START, "corrupt vote, "},
-    [WAIT_DOWN_SNAPSHOT_CORRUPT] = {TRACE_FAULT_REFUSES_START, "corrupt snapshot, "},
-    [WAIT_PAUSED] = {TRACE_FAULT_PAUSED, ""},
-    [WAIT_SILENT] = {TRACE_FAULT_DOWN, "last event "},
-    [WAIT_DISK_HELD] = {TRACE_FAULT_DISK_HELD, ""},
-    [WAIT_REPORTS_HELD] = {TRACE_FAULT_REPORTS_HELD, "held, "},
-    [WAIT_STORAGE_ERROR] = {TRACE_FAULT_WRITE_ERRORS, ""},
-    [WAIT_DISK_SLOW] = {TRACE_FAULT_DISK_SLOW, ""},
-    [WAIT_APP_FAILS] = {TRACE_FAULT_APP_FAILS, ""},
-};
-
-/* Which of the ways to be down it is.  *cited: the event that explains it. */
-static wait_fault way_down(const inquiry *q, sim_id id, const trace_event **cited)
+const trace_event *wait_storage_error(const inquiry *q, sim_id id, const trace_event *first,
+                                      const trace_event *last)
 {
-    *cited = trace_model_fault(q->model, TRACE_FAULT_REFUSES_START, id, 0);
-    if (*cited)
-        return (*cited)->as->disk.what_id == SIM_DISK_WHAT_VOTE ? WAIT_DOWN_VOTE_CORRUPT
-                                                                : WAIT_DOWN_SNAPSHOT_CORRUPT;
-    const trace_fault *down = trace_model_latest_fault(q->model, TRACE_FAULT_DOWN, id, 0);
-    if (!down || down->ended)
-        return WAIT_FAULTS;
-    const sim_how how = down->set->as->lifecycle.how_id;
-    *cited = trace_fault_origin(down);
-    if (how == SIM_HOW_STORAGE_ERROR)
-        return WAIT_DOWN_STORAGE_ERROR;
-    return how == SIM_HOW_DISK_FULL     ? WAIT_DOWN_DISK_FULL
-           : how == SIM_HOW_DISK_FAILED ? WAIT_DOWN_DISK_FAILED
-                                        : WAIT_DOWN;
-}
-
-/* The order of the server's latest storage error, unless it has since stored or stopped. */
-static const trace_event *order_of_recent_error(const inquiry *q, sim_id id)
-{
-    if (!trace_model_latest_fault(q->model, TRACE_FAULT_WRITE_ERRORS, id, 0) &&
-        !trace_model_latest_fault(q->model, TRACE_FAULT_READ_ERRORS, id, 0))
-        return NULL;
-    for (uint64_t seq = trace_model_seq(q->model); seq; seq--) {
-        const trace_event *e = &q->t->events[seq - 1];
-        if (e->node_id != id)
-            continue;
-        if (e->kind == SIM_EVENT_CRASH || trace_disk_op(e) == SIM_DISK_OP_SUBMITTED)
-            return NULL;
-        if (!trace_is_storage_error(e))
+    for (uint64_t seq = wait_seq(last); seq > wait_seq(first); seq--) {
+        const trace_event *e = trace_event_numbered(q->t, seq);
+        if (e->node_id != id || !trace_is_storage_error(e))
             continue;
         const trace_fault *order =
-            trace_model_latest_fault(q->model, trace_fault_of_error(e), id, 0);
-        return order && order->set < e ? order->set : e;
+            trace_model_fault_before(q->model, trace_fault_of_error(e), id, 0, e);
+        return order ? order->set : e;
     }
     return NULL;
 }
 
-const trace_event *wait_fault_of(const inquiry *q, sim_id id, wait_fault fault)
+/* The event to cite for a fault in force, or NULL.  A storage error counts until its node
+ * stores something or stops, and the silent server of a recording counts as down. */
+static const trace_event *fault_of(const inquiry *q, trace_fault_kind kind, sim_id id,
+                                   sim_id peer)
 {
-    if (fault == WAIT_SILENT)
-        return q->servers[id].silent_since;
-    if (fault == WAIT_STORAGE_ERROR)
-        return order_of_recent_error(q, id);
-    if (fault < WAIT_PAUSED) {
-        const trace_event *cited;
-        return way_down(q, id, &cited) == fault ? cited : NULL;
+    if (kind == TRACE_FAULT_WRITE_ERRORS) {
+        const trace_event *write = event_up_to(events_of(q->model, id, LIST_WRITES), q->now);
+        const trace_fault *down = trace_model_latest_fault(q->model, TRACE_FAULT_DOWN, id, 0);
+        return wait_storage_error(
+            q, id, down && wait_seq(down->set) > wait_seq(write) ? down->set : write, q->now);
     }
-    const trace_fault *found = trace_model_latest_fault(q->model, ways[fault].kind, id, 0);
-    if (!found || found->ended)
+    if (!q->now || (kind == TRACE_FAULT_DOWN && fault_of(q, TRACE_FAULT_REFUSES_START, id, 0)))
         return NULL;
-    return trace_fault_origin(found);
+    const trace_fault f = trace_model_fault_at(q->model, kind, id, peer, q->now);
+    return !f.set && kind == TRACE_FAULT_DOWN ? q->servers[id].silent_since
+                                              : trace_fault_origin(&f);
 }
 
-static const trace_event *link_fault(const inquiry *q, sim_id from, sim_id to,
-                                     wait_link_fault fault)
-{
-    return q->seq ? trace_model_fault_at(
-                        q->model, fault == WAIT_CUT ? TRACE_FAULT_CUT : TRACE_FAULT_LINK_HELD,
-                        from, to, q->now)
-                        .set
-                  : NULL;
-}
-
-bool wait_blame(inquiry *q, sim_set servers, wait_fault first, wait_fault last)
+bool wait_blame(inquiry *q, sim_set servers, uint32_t kinds)
 {
     bool found = false;
     for (sim_id id = 0; (id = sim_next(servers, id));)
-        for (wait_fault fault = first; fault <= last; fault++)
-            if (wait_fault_of(q, id, fault)) {
-                q->blamed[fault] |= sim_one(id);
+        for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+            if (kinds >> kind & 1 && fault_of(q, kind, id, 0)) {
+                q->servers[id].blamed[kind] = sim_one(id);
                 found = q->explained = q->blocked = true;
             }
     return found;
@@ -113,38 +60,35 @@ sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writ
 {
     sim_set reachable = trace_model_reachable(q->model, caller, peers & q->running);
     for (sim_id id = 0; writes && (id = sim_next(reachable, id));)
-        reachable &= wait_fault_of(q, id, WAIT_DISK_HELD) ? ~sim_one(id) : q->all;
+        reachable &= fault_of(q, TRACE_FAULT_DISK_HELD, id, 0) ? ~sim_one(id) : q->all;
     return reachable;
+}
+
+/* False: neither direction between the two has such a fault. */
+static bool mark_link(inquiry *q, trace_fault_kind kind, sim_id caller, sim_id peer)
+{
+    const trace_event *out = fault_of(q, kind, caller, peer);
+    const trace_event *back = fault_of(q, kind, peer, caller);
+    q->servers[caller].blamed[kind] |= out ? sim_one(peer) : 0;
+    q->servers[peer].blamed[kind] |= back && !same_command(back, out) ? sim_one(caller) : 0;
+    return out || back;
 }
 
 sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
 {
     const sim_set reachable = wait_reachable(q, caller, peers, writes);
-    wait_blame(q, peers, WAIT_DOWN, WAIT_SILENT);
-    if (writes) {
-        wait_blame(q, peers & q->running, WAIT_DISK_HELD, WAIT_DISK_HELD);
-        wait_blame(q, (reachable | sim_one(caller)) & q->running, WAIT_STORAGE_ERROR,
-                   WAIT_STORAGE_ERROR);
+    for (sim_id id = 0; (id = sim_next(peers, id));) {
+        const uint32_t of_disk =
+            sim_has(reachable, id) ? WAIT_FAULT(WRITE_ERRORS) : WAIT_FAULT(DISK_HELD);
+        wait_blame(q, sim_one(id), writes && sim_has(q->running, id) ? of_disk : WAIT_STOPS);
+        /* A hold behind the cut adds nothing to an outage, or for a stopped peer. */
+        if (!mark_link(q, TRACE_FAULT_CUT, caller, id) ||
+            (!q->is_in_outage && sim_has(q->running, id)))
+            mark_link(q, TRACE_FAULT_LINK_HELD, caller, id);
     }
-    for (sim_id id = 0; (id = sim_next(peers & q->running & ~reachable, id));) {
+    if (reachable != peers)
         q->explained = q->blocked = true;
-        for (wait_link_fault fault = 0; fault < WAIT_LINK_FAULTS; fault++) {
-            const trace_event *out = link_fault(q, caller, id, fault),
-                              *back = link_fault(q, id, caller, fault);
-            if (out)
-                q->servers[caller].blamed_links[fault] |= sim_one(id);
-            if (back && !same_command(back, out))
-                q->servers[id].blamed_links[fault] |= sim_one(caller);
-            if (q->is_in_outage && fault == WAIT_CUT && (out || back))
-                break; /* a hold behind the cut adds nothing to the outage */
-        }
-    }
     return reachable;
-}
-
-bool wait_name_stopped(inquiry *q, sim_set nodes)
-{
-    return wait_blame(q, nodes, WAIT_DOWN, WAIT_SILENT);
 }
 
 /* ---- the faults of legs ---- */
@@ -152,43 +96,39 @@ bool wait_name_stopped(inquiry *q, sim_set nodes)
 /* Marks the places of the delay in which its fault is still in force.  False: there is none. */
 static bool mark(inquiry *q, const trace_delay *d)
 {
+    const uint32_t kinds = WAIT_STOPS | WAIT_FAULT(APP_FAILS) | WAIT_FAULT(DISK_HELD) |
+                           WAIT_FAULT(REPORTS_HELD) | WAIT_FAULT(DISK_SLOW) | WAIT_FAULT(CUT) |
+                           WAIT_FAULT(LINK_HELD);
     const trace_fault *f = &d->leg.fault;
-    const wait_link_fault link = f->kind == TRACE_FAULT_CUT ? WAIT_CUT : WAIT_HELD;
     bool found = false;
-    for (sim_id id = 0; f->set && (id = sim_next(d->nodes, id));) {
-        const trace_event *now = f->peer ? NULL : trace_model_fault(q->model, f->kind, id, 0);
-        if (now && (now->line == f->set->line || f->kind != TRACE_FAULT_DISK_SLOW))
-            for (wait_fault way = 0; way < WAIT_FAULTS; way++)
-                if (ways[way].kind == f->kind ||
-                    (f->kind == TRACE_FAULT_DOWN && way < WAIT_PAUSED))
-                    found |= wait_blame(q, sim_one(id), way, way);
-        for (sim_id to = 0; (to = sim_next(d->peers, to));) {
-            if (!same_command(link_fault(q, id, to, link), f->set))
+    for (sim_id id = 0; f->set && kinds >> f->kind & 1 && (id = sim_next(d->nodes, id));) {
+        const bool refuses =
+            f->kind == TRACE_FAULT_DOWN && fault_of(q, TRACE_FAULT_REFUSES_START, id, 0);
+        const trace_fault_kind kind = refuses ? TRACE_FAULT_REFUSES_START : f->kind;
+        for (sim_id to = 0; (to = sim_next(f->peer ? d->peers : sim_one(id), to));) {
+            const trace_event *now = fault_of(q, kind, id, f->peer ? to : 0);
+            if (!now ||
+                ((f->peer || kind == TRACE_FAULT_DISK_SLOW) && now->line != f->set->line))
                 continue;
-            q->servers[id].blamed_links[link] |= sim_one(to);
+            q->servers[id].blamed[kind] |= sim_one(to);
             found = q->explained = q->blocked = true;
         }
     }
-    return found;
+    /* A voter that is both stopped and cut off needs both repairs, whichever fault the leg has
+     * met. */
+    const sim_set stopped = d->voters & ~q->running;
+    if (!stopped || !sim_has(q->running, d->leg.leader) ||
+        !(d->leg.hidden.set || (found && (WAIT_STOPS | WAIT_FAULT(CUT)) >> f->kind & 1)))
+        return found;
+    wait_blame_paths(q, d->leg.leader, stopped, false);
+    return true;
 }
 
 bool wait_name_leg(inquiry *q, const trace_path_leg *leg)
 {
     const trace_delays own = {{trace_delay_of(leg)}, leg->fault.set != NULL};
-    const bool is_closed =
-        leg->fault.kind == TRACE_FAULT_CUT || leg->fault.kind == TRACE_FAULT_LINK_HELD;
-    /* A leader that is cut off from all would have a quorum without the stopped voter. */
-    const bool is_spare =
-        is_closed && sim_has(q->lacking, leg->voter) &&
-        wait_reachable(q, leg->leader, q->all, false) == sim_one(leg->leader) &&
-        !trace_lacking_quorum(&q->servers[leg->leader].members,
-                              q->running & ~sim_one(leg->leader), false)
-             .voters;
-    if (leg->hidden.set && !is_spare && wait_name_stopped(q, sim_one(leg->hidden.node))) {
-        if (is_closed)
-            mark(q, own.at);
+    if (leg->hidden.set && mark(q, own.at))
         return true;
-    }
     trace_delays_add(&q->delays, &own, true);
     const bool is_acknowledgment = leg->kind == TRACE_LEG_REPLY && !leg->is_detour;
     if (!own.n || is_acknowledgment)
@@ -203,6 +143,7 @@ void wait_name_path(inquiry *q, trace_path *path)
         trace_delays_of_path(path, q->now_us - path->legs->from_us, &own);
         trace_delays_add(&q->delays, &own, true);
         q->has_path = true;
+        wait_say_late_replies(q, path);
     }
     trace_path_free(path);
 }
@@ -246,56 +187,45 @@ static void say_delay(inquiry *q, const trace_delay *d)
 
 /* ---- the sentences ---- */
 
-/* Whether "n1 and n2 are down (lines 8 and 10)" gives each node its own line. */
-static bool have_matching_lines(const inquiry *q, sim_set set, wait_fault fault)
+/* "disk full, " or the like, which stands before the line; or "". */
+static const char *how_words(inquiry *q, trace_fault_kind kind, sim_id id)
 {
-    bool are_equal = true;
-    bool ascend = true;
-    uint32_t previous = 0;
-    for (sim_id id = 0; (id = sim_next(set, id));) {
-        const trace_event *e = wait_fault_of(q, id, fault);
-        if (!e || !e->line) /* a recording */
-            return true;
-        are_equal &= !previous || e->line == previous;
-        ascend &= e->line > previous;
-        previous = e->line;
+    const trace_fault f = trace_model_fault_at(q->model, kind, id, 0, q->now);
+    if (kind == TRACE_FAULT_REFUSES_START)
+        return wait_format(q, "corrupt %s, ", f.set->as->disk.what);
+    if (kind == TRACE_FAULT_DOWN && !f.set)
+        return "last event ";
+    if (kind == TRACE_FAULT_DOWN && f.because && f.set->as->lifecycle.how)
+        return wait_format(q, "%s, ", f.set->as->lifecycle.how);
+    return kind == TRACE_FAULT_REPORTS_HELD ? "held, " : "";
+}
+
+/* Later nodes share the sentence if they all have the same line, or if "n1 and n2 are down
+ * (lines 8 and 10)" gives each its own. */
+static void say_servers(inquiry *q, trace_fault_kind kind, sim_id first)
+{
+    const char *how = how_words(q, kind, first);
+    const bool is_silent = kind == TRACE_FAULT_DOWN && q->servers[first].silent_since;
+    const uint32_t first_line = fault_of(q, kind, first, 0)->line;
+    uint32_t line = first_line;
+    sim_set set = 0;
+    for (sim_id id = 0; (id = sim_next(q->all, id));) {
+        const trace_event *e = q->servers[id].blamed[kind] ? fault_of(q, kind, id, 0) : NULL;
+        if (!e || e->line < line || !wait_is(how, how_words(q, kind, id)) ||
+            (sim_count(set) > 1 && (e->line == line) != (line == first_line)))
+            continue;
+        wait_cite(q, !is_silent || q->servers[id].seen ? e : NULL);
+        q->servers[id].blamed[kind] = 0;
+        set |= sim_one(id);
+        line = e->line;
     }
-    return are_equal || ascend;
-}
-
-/* The nodes of the set whose fault has the same line as that of its first. */
-static sim_set with_first_line(const inquiry *q, sim_set set, wait_fault fault)
-{
-    const uint32_t line = wait_fault_of(q, sim_next(set, 0), fault)->line;
-    sim_set same = 0;
-    for (sim_id id = 0; (id = sim_next(set, id));)
-        same |= wait_fault_of(q, id, fault)->line == line ? sim_one(id) : 0;
-    return same;
-}
-
-static void say_together(inquiry *q, sim_set set, wait_fault fault)
-{
-    const trace_fault_phrases *words = &trace_fault_words[ways[fault].kind];
-    const char *phrase = fault == WAIT_SILENT ? "% is silent|% are silent"
-                         : words->in_force    ? words->in_force
-                                              : words->present;
-    for (sim_id id = 0; (id = sim_next(set, id));)
-        if (fault != WAIT_SILENT || q->servers[id].seen)
-            wait_cite(q, wait_fault_of(q, id, fault));
+    const trace_fault_phrases *words = &trace_fault_words[kind];
+    const char *phrase = is_silent         ? "% is silent|% are silent"
+                         : words->in_force ? words->in_force
+                                           : words->present;
     wait_say(q, WAIT_OBSTACLE, "%s (%s)", wait_phrase(q, phrase, set),
-             q->draft.events_n ? wait_format(q, "%s%s", ways[fault].how, wait_places(q))
+             q->draft.events_n ? wait_format(q, "%s%s", how, wait_places(q))
                                : "no event recorded");
-}
-
-static void say_servers(inquiry *q, wait_fault fault)
-{
-    sim_set left = q->blamed[fault];
-    while (left) {
-        const sim_set set =
-            have_matching_lines(q, left, fault) ? left : with_first_line(q, left, fault);
-        say_together(q, set, fault);
-        left &= ~set;
-    }
 }
 
 /* In the functions below, links[id] holds the receivers of that sender. */
@@ -310,29 +240,28 @@ static sim_set senders_to(const inquiry *q, const sim_set *links, sim_set set)
 }
 
 /* Moves the blamed links of the earliest command into `links`. Returns its event, or NULL. */
-static const trace_event *take_links(inquiry *q, wait_link_fault fault, sim_set *links)
+static const trace_event *take_links(inquiry *q, trace_fault_kind fault, sim_set *links)
 {
     const trace_event *first = NULL;
     for (sim_id from = 0; (from = sim_next(q->all, from));)
-        for (sim_id to = 0; (to = sim_next(q->servers[from].blamed_links[fault], to));) {
-            const trace_event *e = link_fault(q, from, to, fault);
+        for (sim_id to = 0; (to = sim_next(q->servers[from].blamed[fault], to));) {
+            const trace_event *e = fault_of(q, fault, from, to);
             first = !first || e->seq < first->seq ? e : first;
         }
     bool mutual = false;
     for (sim_id from = 0; (from = sim_next(q->all, from));) {
         wait_server *s = &q->servers[from];
-        for (sim_id to = 0; (to = sim_next(s->blamed_links[fault], to));)
-            if (same_command(link_fault(q, from, to, fault), first)) {
+        for (sim_id to = 0; (to = sim_next(s->blamed[fault], to));)
+            if (same_command(fault_of(q, fault, from, to), first)) {
                 links[from] |= sim_one(to);
-                s->blamed_links[fault] &= ~sim_one(to);
+                s->blamed[fault] &= ~sim_one(to);
                 mutual |= sim_has(links[to], from);
             }
     }
     for (sim_id from = 0;
          mutual && (from = sim_next(q->all, from));) /* for a shorter sentence */
         for (sim_id to = 0; (to = sim_next(links[from], to));)
-            links[to] |=
-                same_command(link_fault(q, to, from, fault), first) ? sim_one(from) : 0;
+            links[to] |= same_command(fault_of(q, fault, to, from), first) ? sim_one(from) : 0;
     return first;
 }
 
@@ -366,9 +295,9 @@ static const char *take_block(inquiry *q, sim_set *links)
                        wait_verb(receivers, "does", "do"), wait_names(q, senders));
 }
 
-static void say_links(inquiry *q, wait_link_fault fault)
+static void say_links(inquiry *q, trace_fault_kind fault)
 {
-    const char *how = fault == WAIT_CUT ? "cut" : "held";
+    const char *how = trace_fault_words[fault].adjective;
     sim_set links[SIM_NODES_MAX + 1] = {0};
     uint32_t blocks = 0;
     for (const trace_event *e; (e = take_links(q, fault, links));)
@@ -391,6 +320,7 @@ static void say_stopped_threads(inquiry *q, sim_id id)
     for (size_t i = 0; i < n; i++) {
         if (all[i].ended)
             continue;
+        q->has_stopped_thread = true;
         sim_text_clear(&place);
         trace_put_thread_place(all[i].set, &place);
         wait_say(q, WAIT_OBSTACLE, "on %s, the %s is stopped at %s (since %s)",
@@ -400,26 +330,20 @@ static void say_stopped_threads(inquiry *q, sim_id id)
     sim_text_free(&place);
 }
 
-bool wait_has_stopped_thread(const inquiry *q)
-{
-    sim_id id = sim_next(q->all, 0);
-    while (id && !trace_model_fault(q->model, TRACE_FAULT_THREAD_STOPPED, id, 0))
-        id = sim_next(q->all, id);
-    return id != 0;
-}
-
 void wait_say_obstacles(inquiry *q)
 {
     wait_drop_citations(q);
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
         if (!wait_has_cited_line(q, trace_fault_origin(&d->leg.fault)->line) || !d->peers)
             mark(q, d);
-    for (wait_fault fault = 0; fault < WAIT_FAULTS; fault++)
-        say_servers(q, fault);
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+        for (sim_id id = 0; (id = sim_next(q->all, id));)
+            if (q->servers[id].blamed[kind] && !trace_fault_kinds[kind].is_of_link)
+                say_servers(q, kind, id);
     for (sim_id id = 0; (id = sim_next(q->all, id));)
         say_stopped_threads(q, id);
-    say_links(q, WAIT_CUT);
-    say_links(q, WAIT_HELD);
+    say_links(q, TRACE_FAULT_CUT);
+    say_links(q, TRACE_FAULT_LINK_HELD);
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
         say_delay(q, d);
 }

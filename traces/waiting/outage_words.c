@@ -3,6 +3,7 @@
 #include "traces/model/attempts.h"
 #include "traces/model/delays.h"
 #include "traces/model/event_times.h"
+#include "traces/model/members.h"
 #include "traces/model/phrases.h"
 
 #include <inttypes.h>
@@ -89,6 +90,15 @@ static void add_office_end(causes *all, const trace_elections *account, sim_us u
         const bool is_ordered = first->motive == TRACE_MOTIVE_COMMAND;
         if (first->silence.fault.set)
             add_fault(all, &first->silence.fault);
+        const trace_model *m = trace_elections_model(account);
+        const sim_set members =
+            trace_all_members(trace_members_at(m, office->leader, office->ended));
+        const trace_event *removal = sim_has(members, first->node)
+                                         ? NULL
+                                         : trace_removal_of(m, office->ended->seq, first->node);
+        if (removal)
+            add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_REMOVED], removal,
+                                   sim_one(first->node)});
         add_cause(all, (cause){"a campaign of %", is_ordered ? first->trigger : NULL,
                                sim_one(first->node)});
     }

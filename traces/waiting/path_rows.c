@@ -43,14 +43,14 @@ static bool is_message(const trace_path_leg *leg)
     return leg->kind == TRACE_LEG_MESSAGE || leg->kind == TRACE_LEG_REPLY;
 }
 
-static bool have_same_answer(const trace_event *a, const trace_event *b)
+static bool have_same_answer(const trace_event *a, const trace_event *b, bool with_hint)
 {
     if (!a || !b)
         return a == b;
     if (a->kind != SIM_EVENT_RESPONSE || b->kind != SIM_EVENT_RESPONSE)
         return a->kind == b->kind;
     return a->as->request.status == b->as->request.status &&
-           a->as->request.leader == b->as->request.leader &&
+           (!with_hint || a->as->request.leader == b->as->request.leader) &&
            strcmp(trace_or_empty(a->as->request.answer),
                   trace_or_empty(b->as->request.answer)) == 0;
 }
@@ -66,7 +66,7 @@ bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
         (a->kind == TRACE_LEG_RETRY) != (b->kind == TRACE_LEG_RETRY))
         return false;
     if (a->kind == TRACE_LEG_RETRY &&
-        (a->outcome != b->outcome || !have_same_answer(a->evidence, b->evidence)))
+        (a->outcome != b->outcome || !have_same_answer(a->evidence, b->evidence, true)))
         return false;
     if (!a->fault.set && (a->has_higher_term || b->has_higher_term))
         return a->has_higher_term == b->has_higher_term;
@@ -387,14 +387,9 @@ static const wait_row *standing_refusal(const table *rows, const trace_path *pat
     }
     if (!first || first->kind != TRACE_LEG_RETRY || first->fault.set ||
         first->outcome != TRACE_LEG_REFUSED || path->is_served ||
-        last->kind != TRACE_LEG_RETRY || last->fault.set)
-        return NULL;
-    const trace_event *a = first->evidence;
-    const trace_event *b = last->evidence;
-    if (!b || a->kind != SIM_EVENT_RESPONSE || b->kind != SIM_EVENT_RESPONSE ||
-        a->as->request.status != b->as->request.status ||
-        strcmp(trace_or_empty(a->as->request.answer), trace_or_empty(b->as->request.answer)) !=
-            0)
+        last->kind != TRACE_LEG_RETRY || last->fault.set ||
+        first->evidence->kind != SIM_EVENT_RESPONSE ||
+        !have_same_answer(first->evidence, last->evidence, false))
         return NULL;
     for (const wait_row *row = rows->at; row < rows->at + rows->n; row++)
         if (row->place == WAIT_AT_CLIENT && wait_legs_are_alike(row->leg, first))

@@ -14,9 +14,9 @@ typedef struct teller {
     const wait_subject *subject;
     const trace_path *path;
     wait_rows rows;
-    const trace_office *told; /* the latest office whose end has been told, or NULL */
-    uint64_t timeouts;        /* that have been told */
-    const sim_turn *turn;     /* the latest request of the load that has been told, or NULL */
+    const trace_event *told; /* the latest end of an office that has been told, or NULL */
+    uint64_t timeouts;       /* that have been told */
+    const sim_turn *turn;    /* the latest request of the load that has been told, or NULL */
     trace_election_sum elections;
 } teller;
 
@@ -72,8 +72,7 @@ static inquiry *inquiry_at(const teller *s, sim_us us)
 }
 
 /* The sentences of another inquiry that show a new line, or a further node with the fault of an
- * old one, as clauses.    Closes
- * that inquiry. */
+ * old one, as clauses.  Closes that inquiry. */
 static const char *news_of(const teller *s, inquiry *then)
 {
     inquiry *q = s->q;
@@ -118,9 +117,9 @@ static const trace_office *office_before(const inquiry *q, sim_us us)
 
 static const char *office_end_words(teller *s, const trace_office *office)
 {
-    if (!office || !office->ended || office == s->told)
+    if (!office || !office->ended || office->ended == s->told)
         return "";
-    s->told = office;
+    s->told = office->ended;
     return wait_office_end_briefly(s->q, office);
 }
 
@@ -442,9 +441,7 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
     inquiry *q = s->q;
     const sim_id id = c->leg->node;
     const sim_id leader = then->leader;
-    const trace_office *own = NULL;
-    for (const trace_office *o = trace_latest_office(q->account); o && !own; o = o->previous)
-        own = o->leader == id && o->ended && o->ended <= c->leg->evidence ? o : NULL;
+    const trace_office *own = wait_elector(then, id)->office;
     if (leader &&
         !sim_has(wait_voters(then, leader) | then->servers[leader].members.learners, id)) {
         const char *since = wait_no_vote_since(then, id);
@@ -467,7 +464,7 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
                                                 .nodes = sim_one(id),
                                                 .next_attempt = call.until_us ? &call : NULL});
     }
-    if (own && own->ended->at_us + election_timeout(q) >= s->path->legs->from_us)
+    if (own && own->ended && own->ended->at_us + election_timeout(q) >= s->path->legs->from_us)
         return office_end_words(s, own);
     if (!leader || leader == id || c->leg->evidence->as->request.leader)
         return "";
@@ -481,43 +478,28 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
                : "";
 }
 
-/* A leader refuses during a transfer, after a storage error, or because it gets nothing done.
- */
-static void ask_refusing_leader(inquiry *then, const trace_event *response)
-{
-    const sim_id id = response->node_id;
-    if (then->servers[id].transfer)
-        wait_for_step_down(then, id);
-    else if (!wait_say_failed_write(
-                 then, wait_request_of(
-                           then, request_record_of(then->model, response)->first_attempt)) &&
-             !wait_reaches_quorum(then, id))
-        wait_blame_paths(then, id, wait_voters(then, id), true);
-}
-
 static const char *refusal_words(teller *s, const wait_clause *c)
 {
     inquiry *q = s->q;
     const trace_event *response = c->leg->evidence;
     const sim_id hint = response->as->request.leader;
-    const char *names = wait_names(q, c->nodes);
     inquiry *then = wait_open(q->t, response->seq);
     then->is_in_outage = true;
-    const char *text;
-    if (response->as->request.status == SIM_STATUS_REDIRECT) {
-        text =
-            hint ? wait_format(q, "%s %s to %s", names,
-                               wait_verb(c->nodes, "redirects", "redirect"), wait_name(q, hint))
-                 : wait_format(q, "%s %s no leader", names,
-                               wait_verb(c->nodes, "knows", "know"));
-    } else {
-        text = wait_format(q, "%s %s '%.*s'", names, wait_verb(c->nodes, "answers", "answer"),
+    const char *text = wait_phrase(q, "% knows no leader|% know no leader", c->nodes);
+    if (response->as->request.status != SIM_STATUS_REDIRECT)
+        text = wait_format(q, "%s '%.*s'", wait_phrase(q, "% answers|% answer", c->nodes),
                            SIM_SHORTENED(wait_answer(response), 60));
-    }
-    if (!wait_role_is(then, response->node_id, SIM_LEADER))
+    else if (hint)
+        text = wait_format(q, "%s to %s", wait_phrase(q, "% redirects|% redirect", c->nodes),
+                           wait_name(q, hint));
+    /* A leader refuses during a transfer, after a storage error, or because it gets nothing
+     * done. */
+    const sim_id id = response->node_id;
+    if (!wait_role_is(then, id, SIM_LEADER))
         text = wait_join(q, text, ": ", stranger_words(s, c, then));
-    else
-        ask_refusing_leader(then, response);
+    else if (then->servers[id].transfer ||
+             (!wait_say_failed_write(then, response) && !wait_reaches_quorum(then, id)))
+        wait_for_step_down(then, id);
     if (strcmp(wait_answer(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
         !trace_model_options(then->model, response->node_id)->lease_reads)
         text = wait_join(q, text, ": ", "the option lease_reads is off");
@@ -577,6 +559,19 @@ static const char *row_words(teller *s, const wait_row *row)
     return node_words(s, row);
 }
 
+/* A client meets a cut only because it has to leave its site, whose leader is down. */
+static void say_lost_site(const teller *s, const trace_path_leg *leg)
+{
+    inquiry *q = s->q;
+    const sim_id site = s->subject->load ? s->subject->load->as->command.site : 0;
+    const trace_event *crash =
+        trace_model_fault_at(q->model, TRACE_FAULT_DOWN, site, 0, leg->began).set;
+    const trace_office *office = crash ? trace_office_at(q->account, crash->at_us) : NULL;
+    if (office && office->ended == crash && leg->fault.kind == TRACE_FAULT_CUT &&
+        !is_shown(q, office->because->line))
+        wait_say_office_end(q, office);
+}
+
 void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
 {
     enum { REST_SHARE = 6 };
@@ -602,15 +597,9 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
                                               : "shorter waits");
     if (!electing && !is_main)
         say_no_successor(&s);
-    sim_set late = 0;
-    for (size_t i = 0; i < path->legs_n + path->lacking_n; i++) {
-        const trace_path_leg *leg =
-            i < path->legs_n ? &path->legs[i] : &path->lacking[i - path->legs_n];
-        if (leg->outcome != TRACE_LEG_LATE || sim_has(late, leg->voter))
-            continue;
-        late |= sim_one(leg->voter);
-        wait_say_late_replies(q, leg->leader, leg->voter);
-    }
+    if (s.rows.n && s.rows.at->place == WAIT_ON_THE_WAY)
+        say_lost_site(&s, s.rows.at->leg);
+    wait_say_late_replies(q, path);
     if (subject->load && s.rows.timeouts && !s.timeouts)
         wait_say(q, WAIT_DETAIL, "%s %s%s timed out after %s (%s)",
                  wait_number(q, s.rows.timeouts), subject->noun, sim_plural(s.rows.timeouts),

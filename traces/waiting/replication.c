@@ -6,36 +6,6 @@
 
 enum { HEARTBEATS_MIN = 4 }; /* in a row, before they show that the leader sends nothing else */
 
-/* The accepting replies of one server that confirm less than the entry, although it has it. */
-typedef struct short_replies {
-    const trace_event *first;
-    uint64_t count, highest;
-} short_replies;
-
-static void add_short_reply(inquiry *q, short_replies *replies, const trace_event *delivery,
-                            uint64_t index, uint64_t confirmed)
-{
-    const trace_event *send = trace_send_of(q->t, delivery);
-    if (!replies->first) {
-        uint32_t n;
-        trace_model_seek(q->past, send->seq);
-        if (!send->node_id || trace_model_nodes(q->past, &n)[send->node_id - 1].durable < index)
-            return;
-        replies->first = send;
-    }
-    replies->count++;
-    replies->highest = confirmed > replies->highest ? confirmed : replies->highest;
-}
-
-static void say_short_replies(inquiry *q, sim_id id, const short_replies *replies)
-{
-    if (replies->count < HEARTBEATS_MIN)
-        return;
-    wait_cite(q, replies->first);
-    wait_say(q, WAIT_OMISSION, "%s has the entry, but its %s acknowledge only index %" PRIu64,
-             wait_name(q, id), trace_envelope_of(replies->first)->type, replies->highest);
-}
-
 void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64_t index,
                               uint64_t since)
 {
@@ -44,7 +14,11 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
     const trace_event *lost[SIM_NODES_MAX + 1] = {0};
     sim_set heard = 0; /* a reply has arrived that acknowledges the entry, or may do so */
     sim_set sure = sim_one(leader); /* such a reply is known to acknowledge it */
-    short_replies lower[SIM_NODES_MAX + 1] = {0};
+    struct { /* the accepting replies that confirm less than the entry, although their sender
+                has it */
+        const trace_event *first;
+        uint64_t count, highest;
+    } lower[SIM_NODES_MAX + 1] = {0};
     bool all_accepted = true;
     for (const trace_event *e = q->t->events + since; e < q->t->events + q->seq; e++) {
         if (e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_DROP)
@@ -63,8 +37,13 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
         else if (is_lost && confirmed >= index)
             lost[m->head.from] = e;
         sure |= !is_lost && confirmed >= index ? sim_one(m->head.from) : 0;
-        if (!is_lost && is_known && confirmed < index)
-            add_short_reply(q, &lower[m->head.from], e, index, confirmed);
+        const trace_event *send = trace_send_of(q->t, e);
+        const sim_id id = m->head.from;
+        if (is_lost || !is_known || confirmed >= index ||
+            event_state_at(q->model, id, LIST_DURABLE, send)->durable < index)
+            continue;
+        lower[id].first = lower[id].count++ ? lower[id].first : send;
+        lower[id].highest = confirmed > lower[id].highest ? confirmed : lower[id].highest;
     }
     if (!wait_lacking_quorum(q, leader, sim_one(leader) & holders, true))
         wait_say(q, WAIT_OMISSION, "%s is a quorum by itself", wait_name(q, leader));
@@ -76,16 +55,21 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
     if (!wait_lacking_quorum(q, leader, heard | sim_one(leader), true))
         return;
     for (sim_id id = 0; (id = sim_next(holders & ~heard, id));) {
-        if (!lost[id]) {
-            say_short_replies(q, id, &lower[id]);
-            continue;
+        if (lost[id]) {
+            wait_cite(q, lost[id]);
+            wait_say(
+                q, WAIT_DETAIL,
+                "the %s in which %s acknowledged it%s, and no other acknowledgment of it has "
+                "arrived from %s",
+                trace_envelope_of(lost[id])->type, wait_name(q, id), wait_loss(q, lost[id]),
+                wait_name(q, id));
+        } else if (lower[id].count >= HEARTBEATS_MIN) {
+            wait_cite(q, lower[id].first);
+            wait_say(q, WAIT_OMISSION,
+                     "%s has the entry, but its %s acknowledge only index %" PRIu64,
+                     wait_name(q, id), trace_envelope_of(lower[id].first)->type,
+                     lower[id].highest);
         }
-        wait_cite(q, lost[id]);
-        wait_say(q, WAIT_DETAIL,
-                 "the %s in which %s acknowledged it%s, and no other acknowledgment of it has "
-                 "arrived from %s",
-                 trace_envelope_of(lost[id])->type, wait_name(q, id), wait_loss(q, lost[id]),
-                 wait_name(q, id));
     }
 }
 
@@ -165,25 +149,31 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
     return true;
 }
 
-const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index)
+const trace_event *wait_lowering_restart(const inquiry *q, sim_id id, uint32_t value,
+                                         uint64_t had)
 {
+    const event_list *lives = events_of(q->model, id, LIST_LIFECYCLE);
     const trace_event *restart = NULL;
-    const trace_event *damage = NULL;
     bool has_it = false;
-    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
-        if (e->node_id != id)
-            continue;
-        damage = trace_disk_op(e) == SIM_DISK_OP_DAMAGED && !restart ? e : damage;
-        if (!(e->delta->changed & SIM_STATE_LAST))
-            continue;
-        if (e->kind == SIM_EVENT_RESTART && has_it && e->delta->last.index < index)
-            restart = e;
-        has_it = e->delta->last.index >= index;
+    for (size_t i = 0; i < events_up_to(lives, q->now); i++) {
+        const trace_event *e = lives->at[i];
+        const bool starts = e->kind == SIM_EVENT_RESTART;
+        const trace_node n = trace_node_after(q->past, id, e->seq - !starts);
+        restart = starts && has_it ? e : restart;
+        has_it = wait_value_of(&n, value) >= had;
         restart = has_it ? NULL : restart;
     }
+    return wait_value_of(wait_node(q, id), value) < had ? restart : NULL;
+}
+
+const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index)
+{
+    const trace_event *restart = wait_lowering_restart(q, id, SIM_STATE_LAST, index);
     if (!restart)
         return "";
     const char *how = restart->as->lifecycle.how;
+    const trace_event *damage =
+        trace_model_fault_at(q->model, TRACE_FAULT_ENTRY_DAMAGED, id, 0, restart - 1).set;
     const bool is_damaged = damage && damage->as->disk.index == restart->delta->last.index + 1;
     return wait_format(
         q, "; it had that index before its restart (%s%s%s)%s", trace_or_empty(how),
@@ -193,14 +183,7 @@ const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index)
 
 const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index)
 {
-    const trace_event *restart = NULL;
-    bool has_known = false;
-    for (const trace_event *e = q->t->events; e < q->t->events + q->seq; e++) {
-        if (e->node_id != id)
-            continue;
-        has_known |= e->kind == SIM_EVENT_COMMIT && e->as->range.to >= index;
-        restart = has_known && e->kind == SIM_EVENT_RESTART ? e : restart;
-    }
+    const trace_event *restart = wait_lowering_restart(q, id, SIM_STATE_COMMIT, index);
     return restart ? wait_format(q, "; its restart (%s) reset its commit index",
                                  wait_place(q, restart))
                    : "";

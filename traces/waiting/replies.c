@@ -112,18 +112,6 @@ static const char *reply_fields(inquiry *q, const trace_call *call)
     return text;
 }
 
-/* "; prev 5@2 against 5@1 in its log", or "".  Sets *rule if they demand a refusal. */
-static const char *compared_values(inquiry *q, const trace_call *call, const char **rule)
-{
-    sim_text values = {0};
-    if (!call->is_reply_unpaired && call->request.end &&
-        call->request.end->kind == SIM_EVENT_DELIVER)
-        *rule = trace_refusal_compared(q->t, call->request.end, &values);
-    const char *text = values.len ? wait_format(q, "; %s", values.at) : "";
-    sim_text_free(&values);
-    return text;
-}
-
 static clause has_leader(inquiry *q, const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
@@ -182,7 +170,11 @@ static clause other_refusal(inquiry *q, const trace_call *call)
     const trace_envelope *m = trace_envelope_of(call->request.send);
     const char *why = trace_call_reason(call);
     const char *rule = NULL;
-    const char *values = compared_values(q, call, &rule);
+    sim_text compared = {0}; /* such as "prev 5@2 against 5@1 in its log" */
+    if (!call->is_reply_unpaired && trace_message_arrived(call->request))
+        rule = trace_refusal_compared(q->t, call->request.end, &compared);
+    const char *values = compared.len ? wait_format(q, "; %s", compared.at) : "";
+    sim_text_free(&compared);
     const bool is_stale = !m->term_unknown && m->head.term < call->voter.term;
     if (!call->reply.send && why)
         return verbs(q, "ignores", "ignore",

@@ -21,9 +21,9 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
 {
     const bool has_lasting_leader = q->leader && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS;
     const trace_event *since_change = NULL;
-    for (const trace_event *e = q->t->events; e <= latest; e++) {
-        if (e->kind != SIM_EVENT_REQUEST || e->as->request.id != latest->as->request.id ||
-            !e->node_id)
+    for (const trace_event *e = request_record_of(q->model, latest)->first_attempt;
+         e && e <= latest; e = event_sequel(q->model, e)) {
+        if (e->kind != SIM_EVENT_REQUEST || !e->node_id)
             continue;
         if (has_lasting_leader && e->node_id == q->leader &&
             e->seq > wait_seq(wait_elected(q, q->leader)))
@@ -61,43 +61,6 @@ wait_request wait_failed_request(const inquiry *q)
     while (r.attempt && !r.has_failed)
         r = wait_request_before(q, r.attempt->seq);
     return r;
-}
-
-/* The latest message of a type outside the four calls that the request's server sent or was
- * sent after the attempt, such as a forwarded read.  *end: its delivery or drop, or NULL. */
-static const trace_event *latest_own_message(const inquiry *q, wait_request r,
-                                             const trace_event **end)
-{
-    const trace_event *send = NULL;
-    const sim_id id = r.attempt->node_id;
-    *end = NULL;
-    for (uint64_t i = r.attempt->seq; i < (r.response ? r.response->seq : q->seq); i++) {
-        const trace_event *e = &q->t->events[i];
-        const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
-        if (!m || m->rpc || (m->head.from != id && m->head.to != id))
-            continue;
-        if (e->kind == SIM_EVENT_SEND) {
-            send = e;
-            *end = NULL;
-        } else if (trace_send_of(q->t, e) == send &&
-                   (e->kind == SIM_EVENT_DELIVER || (e->kind == SIM_EVENT_DROP && !*end))) {
-            *end = e;
-        }
-    }
-    return send;
-}
-
-bool wait_say_lost_message(inquiry *q, wait_request r)
-{
-    const trace_event *end, *send = latest_own_message(q, r, &end);
-    if (!send || !end || end->kind != SIM_EVENT_DROP || q->t->foreign)
-        return false;
-    const trace_envelope *m = trace_envelope_of(send);
-    if (!wait_reachable(q, m->head.from, sim_one(m->head.to), false))
-        return false; /* the fault in force is named instead */
-    wait_say(q, WAIT_DETAIL, "the %s to %s%s", m->type, wait_name(q, m->head.to),
-             wait_loss(q, end));
-    return true;
 }
 
 bool wait_is_committed(const inquiry *q, wait_request r)
@@ -142,22 +105,17 @@ bool wait_has_applied(const inquiry *q, sim_id id, wait_request r)
 }
 
 /* The node may have stored something since, or have been restarted. */
-bool wait_say_failed_write(inquiry *q, wait_request r)
+bool wait_say_failed_write(inquiry *q, const trace_event *response)
 {
-    if (strcmp(wait_answer(r.response), "disk_failed") != 0)
-        return false;
-    const sim_id id = r.attempt->node_id;
-    const trace_event *error = r.response;
-    while (error > r.attempt && !(error->node_id == id && trace_is_storage_error(error)))
-        error--;
-    if (error == r.attempt)
-        return false;
-    trace_model_seek(q->past, error->seq);
-    const trace_fault *order =
-        trace_model_latest_fault(q->past, trace_fault_of_error(error), id, 0);
-    wait_say(q, WAIT_OBSTACLE, "%s had a storage error (%s)", r.attempt->node,
-             wait_place(q, order ? order->set : error));
-    return true;
+    const request_record *r = request_record_of(q->model, response);
+    const trace_event *order =
+        r && wait_is(wait_answer(response), "disk_failed")
+            ? wait_storage_error(q, response->node_id, r->first_attempt, response)
+            : NULL;
+    if (order)
+        wait_say(q, WAIT_OBSTACLE, "%s had a storage error (%s)", response->node,
+                 wait_place(q, order));
+    return order != NULL;
 }
 
 /* A target wins only if its log is as complete as the leader's (thesis 3.10). */

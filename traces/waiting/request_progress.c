@@ -12,14 +12,64 @@ static bool sends_own_type(const trace_event *e, sim_id from, bool reply)
            trace_envelope_of(e)->reply == reply;
 }
 
-static void explain_undelivered(inquiry *q, trace_call_message leg)
+/* True: its fault is still in force. */
+static bool explain_undelivered(inquiry *q, trace_call_message message)
 {
-    const sim_message *m = &trace_envelope_of(leg.send)->head;
-    if (wait_blame_paths(q, m->from, sim_one(m->to), false))
-        wait_say(q, WAIT_DETAIL, "%s", wait_undelivered(q, leg));
+    const sim_message *m = &trace_envelope_of(message.send)->head;
+    const trace_path_leg leg = {TRACE_LEG_MESSAGE, .send = message.send,
+                                .fault =
+                                    trace_model_transit(q->model, message.send, q->seq).fault,
+                                .leader = m->from, .voter = m->to};
+    if (wait_name_leg(q, &leg))
+        return true;
+    wait_say(q, WAIT_DETAIL, "%s", wait_undelivered(q, message));
+    return false;
 }
 
-/* ---- reads at followers (thesis 6.4) ---- */
+bool wait_say_lost_message(inquiry *q, wait_request r)
+{
+    for (const trace_event *e = r.response ? r.response : q->now;
+         !q->t->foreign && e > r.attempt; e--) {
+        const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
+        if (!m || m->rpc ||
+            (m->head.from != r.attempt->node_id && m->head.to != r.attempt->node_id))
+            continue;
+        const trace_transit then =
+            trace_model_transit(q->model, e, r.response ? r.response->seq : q->seq);
+        return then.state == TRACE_TRANSIT_LOST &&
+               !explain_undelivered(q, wait_message_of(q, e));
+    }
+    return false;
+}
+
+/* ---- reads (thesis 6.4) ---- */
+
+/* For a missing entry, wait_for_entry() would come back to the open read. */
+static void explain_read_index(inquiry *q, sim_id id, uint64_t index)
+{
+    if (q->leader && wait_node(q, q->leader)->last.index < index)
+        wait_say(q, WAIT_DETAIL, "the leader %s has no entry %" PRIu64, wait_name(q, q->leader),
+                 index);
+    else
+        wait_for_entry(q, id, SIM_STATE_APPLIED, index);
+}
+
+/* A library that has confirmed the read has done its part, unless that index never comes. */
+static bool explain_confirmed_read(inquiry *q, wait_request r)
+{
+    const trace_node *n = wait_node(q, r.attempt->node_id);
+    uint64_t index;
+    const trace_event *ready = trace_read_ready(q->t, r.attempt, q->seq, &index);
+    if (!ready || index <= n->applied)
+        return false;
+    wait_cite(q, ready);
+    wait_say(q, WAIT_SUBJECT,
+             "the library has confirmed the read at index %" PRIu64
+             ", and %s has applied only up to %" PRIu64,
+             index, n->name, n->applied);
+    explain_read_index(q, r.attempt->node_id, index);
+    return true;
+}
 
 static const trace_value *ticket_of(const trace_event *send)
 {
@@ -79,7 +129,7 @@ static const trace_event *find_reply(const inquiry *q, trace_call_message forwar
     return NULL;
 }
 
-static wait_read explain_reply(inquiry *q, trace_call_message reply)
+static void explain_reply(inquiry *q, trace_call_message reply)
 {
     const trace_envelope *m = trace_envelope_of(reply.send);
     const trace_value *index = trace_own(m, "index", TRACE_NUMBER);
@@ -92,45 +142,51 @@ static wait_read explain_reply(inquiry *q, trace_call_message reply)
                                      : "replied");
     if (!trace_message_arrived(reply)) {
         explain_undelivered(q, reply);
-        return (wait_read){.stage = WAIT_READ_EXPLAINED};
+        return;
     }
     wait_cite(q, reply.end);
     if (has_index && reader->applied < index->number) {
         wait_say(q, WAIT_SUBJECT, "%s received the %s, and must apply that index first",
                  reader->name, m->type);
-        return (wait_read){WAIT_READ_UNAPPLIED, .index = index->number};
+        explain_read_index(q, m->head.to, index->number);
+        return;
     }
     wait_say(q, has_index ? WAIT_DETAIL : WAIT_OMISSION,
              "%s received the %s%s, but has not answered the read", reader->name, m->type,
              has_index ? " and has applied that index" : "");
-    return (wait_read){.stage = WAIT_READ_EXPLAINED};
 }
 
-wait_read wait_follow_read(inquiry *q, wait_request r)
+bool wait_follow_read(inquiry *q, wait_request r, const trace_event **arrival)
 {
-    assert(r.attempt->as->request.linearizable && !r.response);
+    assert(!r.response);
+    if (explain_confirmed_read(q, r))
+        return true;
+    if (!r.attempt->as->request.linearizable || wait_role_is(q, r.attempt->node_id, SIM_LEADER))
+        return false;
     bool others;
     const trace_event *send = find_forward(q, r.attempt, &others);
     if (!send && !others)
         wait_say(q, WAIT_OMISSION, "%s has not forwarded it", r.attempt->node);
     if (!send)
-        return (wait_read){.stage = WAIT_READ_UNKNOWN};
+        return false;
     const trace_call_message forward = wait_message_of(q, send);
     const trace_envelope *m = trace_envelope_of(send);
     if (!trace_message_arrived(forward)) {
         explain_undelivered(q, forward);
-        return (wait_read){.stage = WAIT_READ_EXPLAINED};
+        return true;
     }
     const trace_event *own = find_reply(q, forward, true);
     const trace_event *reply = own ? own : find_reply(q, forward, false);
     wait_cite(q, forward.end);
-    if (own || (reply && !ticket_of(reply) && !others && !follows_open_forward(q, send)))
-        return explain_reply(q, wait_message_of(q, reply));
+    if (own || (reply && !ticket_of(reply) && !others && !follows_open_forward(q, send))) {
+        explain_reply(q, wait_message_of(q, reply));
+        return true;
+    }
     wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s, %s", r.attempt->node,
              wait_name(q, m->head.to),
              reply ? "whose replies may be for other reads" : "which has not replied");
-    return reply ? (wait_read){.stage = WAIT_READ_UNKNOWN}
-                 : (wait_read){WAIT_READ_FORWARDED, .arrival = forward.end};
+    *arrival = reply ? NULL : forward.end;
+    return false;
 }
 
 /* ---- transfers (thesis 3.10) ---- */

@@ -7,7 +7,6 @@
  * it reaches a fault, and where it ends depends on the engine.  This part starts from the
  * faults instead.  It says what each one has done, and does not claim that it is the cause.  It
  * adds nothing when a leg explains the wait. */
-#include "traces/model/message_fields.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -17,44 +16,13 @@ enum {
     EXAMINED_MAX = 32, /* of the latest faults; each takes a pass over the later events */
 };
 
-/* What one command has set, as far as it is known at the inquiry's moment. */
-typedef struct scripted_fault {
-    const trace_event *command;
-    const trace_fault_span *span; /* NULL: it sets no lasting fault, like `drop` */
-    trace_fault_kind kind;        /* TRACE_FAULT_COUNT without a span */
-    const trace_event *ended;     /* the end of its last part; NULL: some part is in force */
-    bool has_ended_part;
-    sim_set nodes; /* of a link: the senders */
-} scripted_fault;
-
-/* ---- which commands are faults ---- */
-
-static scripted_fault fault_of(const inquiry *q, const trace_event *command)
+/* Here, a span has no end that comes after the inquiry's moment. */
+static bool has_ended_in_part(const inquiry *q, const trace_fault_span *f)
 {
-    const trace_fault_span *span = NULL;
-    while ((span = trace_model_fault_during(q->model, command->seq, q->seq, span)))
-        if (span->command == command && span->kind != TRACE_FAULT_THREAD_STOPPED &&
-            span->kind != TRACE_FAULT_REFUSES_START) /* obstacles.c names these */
-            break;
-    if (!span)
-        return (scripted_fault){command, .kind = TRACE_FAULT_COUNT, .ended = command};
-    scripted_fault f = {command, span, span->kind, .nodes = span->nodes};
-    f.ended = wait_seq(span->ended) <= q->seq ? span->ended : NULL;
-    for (size_t i = 0; i < span->parts_n; i++)
-        f.has_ended_part |= span->parts[i].ended && span->parts[i].ended->seq <= q->seq;
-    return f;
-}
-
-/* `pause`, `disk` and `shutdown` have no verb of their own. */
-static bool may_set_fault(const trace_event *e)
-{
-    static const bool verbs[SIM_VERB_COUNT] = {
-        [SIM_VERB_OTHER] = true,     [SIM_VERB_CORRUPT] = true, [SIM_VERB_CRASH] = true,
-        [SIM_VERB_CUT] = true,       [SIM_VERB_DRIFT] = true,   [SIM_VERB_FAIL] = true,
-        [SIM_VERB_HOLD] = true,      [SIM_VERB_ISOLATE] = true, [SIM_VERB_LINK] = true,
-        [SIM_VERB_PARTITION] = true, [SIM_VERB_SKEW] = true,
-    };
-    return verbs[trace_verb(e)];
+    for (size_t i = 0; !f->ended && i < f->parts_n; i++)
+        if (trace_fault_as_of(&f->parts[i], q->now).ended)
+            return true;
+    return false;
 }
 
 /* ---- what a fault has done ---- */
@@ -64,34 +32,25 @@ typedef struct effects { /* while it was in force */
     bool has_write, has_campaign, has_stall;
 } effects;
 
-static bool is_lost_to(const scripted_fault *f, const trace_event *drop)
-{
-    const sim_message *m = &trace_envelope_of(drop)->head;
-    const sim_drop reason = drop->as->message.drop;
-    if (f->kind == TRACE_FAULT_DOWN)
-        return reason == SIM_DROP_CRASHED && trace_fault_covers(f->span, m->to, 0, drop->seq);
-    return trace_fault_covers(f->span, m->from, m->to, drop->seq) &&
-           ((f->kind == TRACE_FAULT_CUT && reason == SIM_DROP_CUT) ||
-            (f->kind == TRACE_FAULT_LOSSY && reason == SIM_DROP_LOSSY));
-}
-
-static bool is_stalled_by(const scripted_fault *f, const trace_event *e)
+static bool is_stalled_by(const trace_fault_span *f, const trace_event *e)
 {
     const sim_id from = e->as->connection.from, to = e->as->connection.to;
     return (f->kind == TRACE_FAULT_CUT || f->kind == TRACE_FAULT_LOSSY) &&
            e->as->connection.op == SIM_CONNECTION_STALLED &&
-           (trace_fault_covers(f->span, from, to, e->seq) ||
-            trace_fault_covers(f->span, to, from, e->seq));
+           (trace_fault_covers(f, from, to, e->seq) || trace_fault_covers(f, to, from, e->seq));
 }
 
-static effects effects_of(const inquiry *q, const scripted_fault *f)
+static effects effects_of(const inquiry *q, const trace_fault_span *f)
 {
     /* Ordered errors end with the write that gets the last of them. */
     effects seen = {.has_write = f->ended && trace_disk_op(f->ended) == SIM_DISK_OP_FAILED};
     const trace_event *end = f->ended ? f->ended : q->t->events + q->seq;
     for (const trace_event *e = f->command; e < end; e++) {
         const sim_disk_op op = trace_disk_op(e);
-        seen.lost += e->kind == SIM_EVENT_DROP && is_lost_to(f, e);
+        const trace_fault loss = e->kind == SIM_EVENT_DROP
+                                     ? trace_model_loss(q->model, e, e->seq)
+                                     : (trace_fault){0};
+        seen.lost += loss.set && loss.kind == f->kind && loss.set->line == f->command->line;
         seen.has_stall |= e->kind == SIM_EVENT_CONNECTION && is_stalled_by(f, e);
         seen.has_write |= sim_has(f->nodes, e->node_id) &&
                           (op == SIM_DISK_OP_SUBMITTED || op == SIM_DISK_OP_DURABLE ||
@@ -105,10 +64,10 @@ static effects effects_of(const inquiry *q, const scripted_fault *f)
     return seen;
 }
 
-static const char *duration_words(inquiry *q, const scripted_fault *f)
+static const char *duration_words(inquiry *q, const trace_fault_span *f)
 {
     const uint64_t us = (f->ended ? f->ended->at_us : q->now_us) - f->command->at_us;
-    if (!f->ended && f->has_ended_part)
+    if (has_ended_in_part(q, f))
         return "is still in force in part";
     if (!f->ended)
         return us ? wait_format(q, "has been in force for %s", wait_time(q, us))
@@ -118,7 +77,7 @@ static const char *duration_words(inquiry *q, const scripted_fault *f)
 }
 
 /* NULL: the fault does not wait for an occasion, or has had one. */
-static const char *dormant_words(inquiry *q, const scripted_fault *f, effects seen)
+static const char *dormant_words(inquiry *q, const trace_fault_span *f, effects seen)
 {
     const char *names = wait_names(q, f->nodes);
     const char *have = wait_verb(f->nodes, "has", "have");
@@ -134,7 +93,7 @@ static const char *dormant_words(inquiry *q, const scripted_fault *f, effects se
     return NULL;
 }
 
-static const char *clock_words(inquiry *q, const scripted_fault *f)
+static const char *clock_words(inquiry *q, const trace_fault_span *f)
 {
     int64_t amount = 0;
     trace_clock_change(f->command, &amount);
@@ -146,7 +105,7 @@ static const char *clock_words(inquiry *q, const scripted_fault *f)
                            : (amount > 0 ? "run fast" : "run slow"));
 }
 
-static const char *effect_words(inquiry *q, const scripted_fault *f)
+static const char *effect_words(inquiry *q, const trace_fault_span *f)
 {
     assert(f->nodes);
     if (f->kind == TRACE_FAULT_CLOCK_SKEWED || f->kind == TRACE_FAULT_CLOCK_DRIFTS)
@@ -177,14 +136,14 @@ static const char *effect_words(inquiry *q, const scripted_fault *f)
 /* ---- which faults are named ---- */
 
 /* A sentence about a restart also tells of the crash. */
-static bool is_cited(const inquiry *q, const scripted_fault *f)
+static bool is_cited(const inquiry *q, const trace_fault_span *f)
 {
     return wait_has_cited_line(q, f->command->line) ||
            (f->kind == TRACE_FAULT_DOWN && f->ended && wait_has_cited_line(q, f->ended->line));
 }
 
 /* Whether the fault has done less than an author may expect of it. */
-static bool falls_short(inquiry *q, const scripted_fault *f)
+static bool falls_short(inquiry *q, const trace_fault_span *f)
 {
     const effects seen = effects_of(q, f);
     if (!q->sentences_n || dormant_words(q, f, seen))
@@ -201,12 +160,12 @@ static bool would_be_on_leg(trace_fault_kind kind)
     return is->is_of_link || is->blocks || is->waits_for_write;
 }
 
-static bool is_worth_naming(inquiry *q, const scripted_fault *f, bool expects_effect,
+static bool is_worth_naming(inquiry *q, const trace_fault_span *f, bool expects_effect,
                             bool has_fault)
 {
-    if (f->kind == TRACE_FAULT_DOWN && f->has_ended_part && !f->ended)
+    if (f->kind == TRACE_FAULT_DOWN && has_ended_in_part(q, f))
         return false; /* obstacles.c names those of its nodes that are still in the way */
-    if (!f->nodes || (q->has_path && !(f->nodes & q->counted) && would_be_on_leg(f->kind)))
+    if (q->has_path && !(f->nodes & q->counted) && would_be_on_leg(f->kind))
         return false;
     /* A count must not accuse a node of what its fault may explain. */
     if (!f->ended && !q->is_settled && f->kind != TRACE_FAULT_DOWN &&
@@ -225,23 +184,25 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
         if (wait_has_cited_line(q, trace_fault_origin(&d->leg.fault)->line))
             return;
-    bool has_fault = false; /* some sentence cites one */
-    scripted_fault faults[EXAMINED_MAX];
-    uint32_t n = 0;
-    for (const trace_event *e = q->t->events + q->seq;
-         e-- > q->t->events && n < EXAMINED_MAX;) {
-        if (e->kind != SIM_EVENT_COMMAND || !e->line || !may_set_fault(e))
+    bool has_fault = false;                /* some sentence cites one */
+    trace_fault_span latest[EXAMINED_MAX]; /* a ring */
+    size_t n = 0;
+    for (const trace_fault_span *f = NULL;
+         (f = trace_model_fault_during(q->model, 0, q->seq, f));) {
+        if (f->command->kind != SIM_EVENT_COMMAND || !f->command->line ||
+            f->kind == TRACE_FAULT_THREAD_STOPPED ||
+            f->kind == TRACE_FAULT_REFUSES_START) /* obstacles.c names the last two */
             continue;
-        scripted_fault *f = &faults[n++];
-        *f = fault_of(q, e);
-        has_fault |= f->nodes && is_cited(q, f);
+        trace_fault_span *known = &latest[n++ % EXAMINED_MAX];
+        *known = *f;
+        known->ended = wait_seq(f->ended) <= q->seq ? f->ended : NULL;
+        has_fault |= is_cited(q, known);
     }
-    wait_drop_citations(q);
-    for (uint32_t i = 0, named = 0; i < n && named < NAMED_MAX; i++) {
-        if (!is_cited(q, &faults[i]) &&
-            is_worth_naming(q, &faults[i], expects_effect, has_fault)) {
-            const char *command = wait_command_words(q, faults[i].command);
-            wait_say(q, WAIT_SCRIPTED, "%s %s", command, effect_words(q, &faults[i]));
+    for (size_t i = n, named = 0; i && n - i < EXAMINED_MAX && named < NAMED_MAX;) {
+        const trace_fault_span *f = &latest[--i % EXAMINED_MAX];
+        if (!is_cited(q, f) && is_worth_naming(q, f, expects_effect, has_fault)) {
+            const char *command = wait_command_words(q, f->command);
+            wait_say(q, WAIT_SCRIPTED, "%s %s", command, effect_words(q, f));
             named++;
         }
     }

@@ -1,4 +1,5 @@
-/* snapshot_series.c - finds snapshots that follow each other without progress (thesis 5.1). */
+/* snapshot_series.c - finds snapshots and appends that follow each other without progress
+ * (thesis 5.1). */
 #include "traces/waiting/inquiry.h"
 
 typedef struct snapshot_series { /* those that a node has got since it last appended an entry */
@@ -45,23 +46,46 @@ const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us)
                     : "it has arrived in full");
 }
 
-void wait_say_late_replies(inquiry *q, sim_id leader, sim_id id)
+/* leg: the first with such a reply. */
+static void say_late_voter(inquiry *q, const trace_path_leg *leg)
 {
-    const event_list *replies = events_on(q->model, id, leader, LIST_REPLIES);
-    uint64_t late = 0, installs = 0, index = 0;
-    for (size_t i = events_up_to(replies, wait_elected(q, leader));
-         i < replies->n && replies->at[i]->seq <= q->seq; i++)
-        late += trace_envelope_of(replies->at[i])->rpc == TRACE_RPC_SNAPSHOT &&
-                trace_reply_is_late(q->model, replies->at[i]);
-    for (const trace_event *e = q->t->events; late && e < q->t->events + q->seq; e++) {
-        if (e->node_id != id || trace_snapshot_op(e) != SIM_SNAPSHOT_OP_INSTALLED)
+    const event_list *replies = events_on(q->model, leg->voter, leg->leader, LIST_REPLIES);
+    uint64_t late[TRACE_RPC_COUNT] = {0}, installs = 0, index = 0;
+    for (size_t i = events_up_to(replies, leg->send - 1); i < events_up_to(replies, q->now);
+         i++) {
+        const trace_call_message reply = wait_message_of(q, replies->at[i]);
+        late[trace_envelope_of(reply.send)->rpc] +=
+            trace_message_arrived(reply) &&
+            trace_reason_is_ended_call(reply.end->as->message.ignored);
+    }
+    for (const trace_event *e = q->t->events; late[TRACE_RPC_SNAPSHOT] > 1 && e <= q->now;
+         e++) {
+        if (e->node_id != leg->voter || trace_snapshot_op(e) != SIM_SNAPSHOT_OP_INSTALLED)
             continue;
         installs = e->as->snapshot.last.index == index ? installs + 1 : 1;
         index = e->as->snapshot.last.index;
     }
-    if (late > 1 && installs > 1)
+    if (installs > 1)
         wait_say(q, WAIT_DETAIL,
                  "%s installs the same snapshot %s times, because its replies come after their "
                  "calls have ended",
-                 wait_name(q, id), wait_number(q, installs));
+                 wait_name(q, leg->voter), wait_number(q, installs));
+    else if (late[TRACE_RPC_APPEND] > 1)
+        wait_say(q, WAIT_DETAIL,
+                 "%s ignores %s AppendEntriesReply from %s, because they come after their "
+                 "calls have ended",
+                 wait_name(q, leg->leader), wait_number(q, late[TRACE_RPC_APPEND]),
+                 wait_name(q, leg->voter));
+}
+
+void wait_say_late_replies(inquiry *q, const trace_path *path)
+{
+    for (size_t i = 0; i < path->legs_n + path->lacking_n; i++) {
+        const trace_path_leg *leg =
+            i < path->legs_n ? &path->legs[i] : &path->lacking[i - path->legs_n];
+        if (leg->outcome != TRACE_LEG_LATE || sim_has(q->late, leg->voter))
+            continue;
+        q->late |= sim_one(leg->voter);
+        say_late_voter(q, leg);
+    }
 }

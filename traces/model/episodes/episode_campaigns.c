@@ -3,7 +3,6 @@
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/episodes/episode_survey.h"
-#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -49,14 +48,13 @@ static bool is_overtaken_pre_vote(const trace *t, const trace_campaign *c)
     return !c->term && c->ended && trace_delivery_behind(t, c->ended);
 }
 
-static void read_call(const episode_survey *s, const trace_call *call)
+static void read_call(const episode_survey *s, const trace_call *call, campaign_result *result)
 {
     const trace_campaign *c = call->campaign;
     const trace_envelope *asked = trace_envelope_of(call->request.send);
     const sim_set voter = sim_one(asked->head.to);
-    if (!c || c->won || (asked->rpc == TRACE_RPC_PRE_VOTE) != !c->term || c->votes & voter)
+    if ((asked->rpc == TRACE_RPC_PRE_VOTE) != !c->term || c->votes & voter)
         return;
-    campaign_result *result = s->results[c->stood->seq];
     result->is_unsent = false;
     const bool is_answered =
         trace_message_arrived(call->reply) &&
@@ -86,34 +84,12 @@ static int by_value(const void *a, const void *b)
     return (*one > *other) - (*one < *other);
 }
 
-void episode_judge_campaigns(episode_survey *s)
+void episode_list_led_terms(episode_survey *s)
 {
-    size_t n = 0;
+    s->led = sim_alloc(((size_t)s->t->events_n + 1) * sizeof *s->led);
     for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
-        n++;
-    uint64_t *led = sim_alloc((n + 1) * sizeof *led); /* the terms that have a leader */
-    n = 0;
-    for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
-        led[n++] = o->term;
-    qsort(led, n, sizeof *led, by_value);
-    s->results =
-        (campaign_result **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof(campaign_result *));
-    for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous) {
-        campaign_result *result = sim_arena_take(&s->out->arena, sizeof *result);
-        result->has_winner = bsearch(&c->term, led, n, sizeof *led, by_value) != NULL;
-        result->is_unsent = !c->ended && !result->has_winner && !s->t->foreign;
-        s->results[c->stood->seq] = result;
-    }
-    free(led);
-    if (s->t->foreign) /* a recording may omit answers */
-        return;
-    const trace_calls *calls = trace_elections_calls(s->elections);
-    const sim_set all = sim_first_nodes(s->t->header.nodes_n);
-    for (sim_id from = 0; (from = sim_next(all, from));)
-        for (sim_id to = 0; (to = sim_next(all, to));)
-            for (const trace_call *call = trace_latest_call(calls, from, to, TRACE_CALL_VOTE);
-                 call; call = call->previous)
-                read_call(s, call);
+        s->led[s->led_n++] = o->term;
+    qsort(s->led, s->led_n, sizeof *s->led, by_value);
 }
 
 /* A node that keeps trying adds to its episode, and others join one that is still open. */
@@ -136,7 +112,12 @@ static size_t place_for(episode_survey *s, const trace_campaign *c)
 void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
 {
     assert(!c->won);
-    const campaign_result *result = s->results[c->stood->seq];
+    campaign_result result = {0};
+    result.has_winner = bsearch(&c->term, s->led, s->led_n, sizeof *s->led, by_value) != NULL;
+    result.is_unsent = !c->ended && !result.has_winner && !s->t->foreign;
+    /* A recording may omit answers. */
+    for (const trace_call *call = c->calls; call && !s->t->foreign; call = call->of_campaign)
+        read_call(s, call, &result);
     const size_t place = s->electors[c->node].campaigns = place_for(s, c);
     trace_episode *x = episode_at(s, place);
     episode_involve(s, place, sim_one(c->node));
@@ -144,14 +125,14 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
         episode_at(s, s->electors[c->node].refused)->is_meanwhile = true;
     x->nodes |= sim_one(c->node);
     x->count++;
-    x->term.undecided += result->awaited || result->is_unsent;
+    x->term.undecided += result.awaited || result.is_unsent;
     for (int i = 0; i < TRACE_SETBACK_COUNT; i++)
-        x->term.setbacks[i] |= result->setbacks[i];
+        x->term.setbacks[i] |= result.setbacks[i];
     x->term.pre_votes += !c->term;
     if (!c->term)
         return;
     /* Candidates can split the votes without hearing each other, as in a partition. */
-    if (c->term == x->term.last && !result->has_winner && !x->term.undecided &&
+    if (c->term == x->term.last && !result.has_winner && !x->term.undecided &&
         sim_count(c->votes) > 1)
         x->term.setbacks[TRACE_SETBACK_SPLIT] |= c->votes;
     x->term.votes[c->node - 1] = c->votes;

@@ -6,11 +6,6 @@
 
 #include <stdlib.h>
 
-static bool leads(const trace_node *n)
-{
-    return !n->crashed && n->role_id == SIM_LEADER;
-}
-
 static uint64_t known_term(const trace_node *n)
 {
     return n->unknown & SIM_STATE_TERM ? 0 : n->term;
@@ -101,7 +96,7 @@ void episode_begin_leaders(episode_survey *s)
         (const trace_office **)sim_alloc(((size_t)s->t->events_n + 1) * sizeof(trace_office *));
     for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
         s->offices[o->ended ? o->ended->seq : 0] = o;
-    episode_judge_campaigns(s);
+    episode_list_led_terms(s);
 }
 
 void episode_read_leaders(episode_survey *s, const trace_event *e)
@@ -111,10 +106,10 @@ void episode_read_leaders(episode_survey *s, const trace_event *e)
     const trace_node *n = episode_node(s, e->node_id);
     const trace_campaign *campaign = s->campaigns[e->seq];
     const bool is_role = e->kind == SIM_EVENT_ROLE;
-    if (leads(n) &&
-        (!leads(&s->before) || is_role || trace_opens(e->kind, e->unknown, e->delta)))
+    if (trace_node_leads(n) && (!trace_node_leads(&s->before) || is_role ||
+                                trace_opens(e->kind, e->unknown, e->delta)))
         read_election(s, e);
-    else if (leads(&s->before) && is_role)
+    else if (trace_node_leads(&s->before) && is_role)
         read_step_down(s, e);
     if (campaign && !campaign->won)
         episode_add_failed_campaign(s, campaign);
@@ -127,5 +122,5 @@ void episode_end_leaders(episode_survey *s)
     trace_elections_free(s->elections);
     free((void *)s->campaigns);
     free((void *)s->offices);
-    free((void *)s->results);
+    free(s->led);
 }

@@ -9,7 +9,6 @@
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/outages.h"
-#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -28,8 +27,7 @@ typedef struct write_survey {
     /* The latest places with an answer: any, one to another request than a write, and one of
      * each node. */
     size_t answered, answered_other, answered_by[SIM_NODES_MAX + 1];
-    size_t committed_by[SIM_NODES_MAX + 1];         /* the place of each node's latest commit */
-    const trace_envelope *heard[SIM_NODES_MAX + 1]; /* the latest request from a leader */
+    size_t committed_by[SIM_NODES_MAX + 1]; /* the place of each node's latest commit */
     sim_arena arena;
 } write_survey;
 
@@ -430,7 +428,9 @@ static bool is_anywhere(const episode_survey *s, const followed_entry *x)
 static sim_id committer_of(const episode_survey *s, const followed_entry *x,
                            const trace_event *e)
 {
-    const trace_envelope *heard = s->writes->heard[e->node_id];
+    const trace_event *call =
+        trace_model_heard(s->model, e->node_id, 0, TRACE_REQUESTS(TRACE_RPC_APPEND));
+    const trace_envelope *heard = call ? trace_envelope_of(call) : NULL;
     return heard && trace_fields_of(heard).commit >= x->is.entry.index &&
                    has_in_log(s, heard->head.from, x)
                ? heard->head.from
@@ -543,9 +543,6 @@ void episode_read_writes(episode_survey *s, const trace_event *e, sim_entry_id r
         read_append(s, e);
     else if (e->kind == SIM_EVENT_LOSS)
         give_up_entries(s, e);
-    else if (e->kind == SIM_EVENT_DELIVER &&
-             sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_APPEND))
-        s->writes->heard[e->node_id] = trace_envelope_of(e);
     if (e->delta->changed & SIM_STATE_COMMIT)
         read_commit(s, e);
     if (removed.index)
