@@ -219,9 +219,8 @@ CASES = {
         {3, 4, 5},
         "n1 does not hear n3",
     ),
-    "a stopped voter of an isolated leader": (
-        'cluster 5; elect n1; isolate n1; crash n3; propose n1 "add 1" as w; await w ok '
-        "within 100ms",
+    "a stopped voter that an isolated leader would need": (
+        'cluster 3; elect n1; isolate n1; crash n3; propose n1 "add 1" as w; await w ok within 1s',
         "native",
         {3, 4},
         "n3 is down",

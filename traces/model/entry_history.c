@@ -3,7 +3,6 @@
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/node_states.h"
-#include "traces/model/request_records.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -168,23 +167,6 @@ const trace_event *history_acknowledgment(const entry_history *h, const history_
 
 /* ---- the application --------------------------------------------------------------------- */
 
-const uint8_t *history_command(const sim_entry *content, uint32_t *bytes)
-{
-    uint32_t skipped = 0;
-    for (int numbers = 0; content->kind == SIM_ENTRY_REQUEST && numbers < 2; numbers++) {
-        uint32_t end = skipped;
-        while (end < content->bytes && content->data[end] >= '0' && content->data[end] <= '9')
-            end++;
-        const bool is_number =
-            end > skipped && end < content->bytes && content->data[end] == ' ';
-        skipped = is_number ? end + 1 : 0;
-        if (!is_number)
-            break;
-    }
-    *bytes = content->bytes - skipped;
-    return *bytes ? content->data + skipped : (const uint8_t *)"";
-}
-
 const sim_app *history_app(const entry_history *h)
 {
     return h->t->foreign || !h->t->header.app ? NULL : sim_app_find(h->t->header.app);
@@ -203,7 +185,7 @@ void *history_replay(const entry_history *h, const history_list *applied, uint64
             return NULL;
         if (entry->content->kind == SIM_ENTRY_COMMAND || entry->effect == HISTORY_TOOK_EFFECT) {
             uint32_t bytes;
-            const uint8_t *command = history_command(entry->content, &bytes);
+            const uint8_t *command = request_command_in(entry->content, &bytes);
             app->apply(state, command, bytes, NULL);
         }
     }

@@ -3,7 +3,7 @@
 #ifndef TRACES_MODEL_ENTRY_HISTORY_H
 #define TRACES_MODEL_ENTRY_HISTORY_H
 #include "sim/app.h"
-#include "traces/trace.h"
+#include "traces/model/request_records.h"
 
 typedef enum history_effect { /* of a session's request, which may be a repetition */
                               HISTORY_NOT_APPLIED,
@@ -46,8 +46,6 @@ history_entry history_entry_of(entry_history *h, sim_id node, uint64_t index, ui
 history_entry *history_find(const history_list *list, uint64_t index);
 /* The response that acknowledged this entry, or NULL. */
 const trace_event *history_acknowledgment(const entry_history *h, const history_entry *entry);
-/* The bytes that the application gets: a request's entry without its session and serial. */
-const uint8_t *history_command(const sim_entry *content, uint32_t *bytes);
 
 /* Applies the entries up to `last` to a new instance of the trace's application.  Entries come
  * from `applied` (or NULL) where it has them, else from the committed ones.  Returns NULL if

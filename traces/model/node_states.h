@@ -3,16 +3,6 @@
 #define TRACES_MODEL_NODE_STATES_H
 #include "traces/model/typed_fields.h"
 
-#include <assert.h>
-
-static inline const trace_node *trace_model_node(const trace_model *m, sim_id id)
-{
-    uint32_t n;
-    const trace_node *nodes = trace_model_nodes(m, &n);
-    assert(id >= 1 && id <= n);
-    return &nodes[id - 1];
-}
-
 /* This one moves the model to the moment after event seq. */
 static inline trace_node trace_node_after(trace_model *m, sim_id id, uint64_t seq)
 {

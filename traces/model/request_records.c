@@ -1,7 +1,6 @@
 /* request_records.c - see request_records.h. */
 #include "traces/model/request_records.h"
 #include "sim/base/memory.h"
-#include "traces/model/entry_history.h"
 #include "traces/model/outages.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/whole_trace.h"
@@ -91,13 +90,30 @@ static void read_attempt(const trace *t, request_table *table, const trace_event
         start_waiting(&table->unplaced[e->node_id], r);
 }
 
+const uint8_t *request_command_in(const sim_entry *content, uint32_t *bytes)
+{
+    uint32_t skipped = 0;
+    for (int numbers = 0; content->kind == SIM_ENTRY_REQUEST && numbers < 2; numbers++) {
+        uint32_t end = skipped;
+        while (end < content->bytes && content->data[end] >= '0' && content->data[end] <= '9')
+            end++;
+        const bool is_number =
+            end > skipped && end < content->bytes && content->data[end] == ' ';
+        skipped = is_number ? end + 1 : 0;
+        if (!is_number)
+            break;
+    }
+    *bytes = content->bytes - skipped;
+    return *bytes ? content->data + skipped : (const uint8_t *)"";
+}
+
 /* A request with a session begins with its client's name. */
 static bool asks_for(const table_row *r, const sim_entry *entry)
 {
     if (r->record.kind == TRACE_REQUEST_CHANGE || entry->kind == SIM_ENTRY_CONFIG)
         return r->record.kind == TRACE_REQUEST_CHANGE && entry->kind == SIM_ENTRY_CONFIG;
     uint32_t bytes;
-    const uint8_t *command = history_command(entry, &bytes);
+    const uint8_t *command = request_command_in(entry, &bytes);
     const char *asked = r->record.last_attempt->as->request.command;
     const size_t len = strlen(asked);
     return (len == bytes || (len > bytes && entry->kind == SIM_ENTRY_REQUEST)) &&

@@ -44,6 +44,8 @@ typedef struct request_record {
     const request_entry *entry; /* its newest, or NULL */
 } request_record;
 
+/* The bytes that the application gets: a request's entry without its session and serial. */
+const uint8_t *request_command_in(const sim_entry *content, uint32_t *bytes);
 size_t request_records_n(const trace_model *m);
 /* Of a request or a response; NULL if a recording has only the response. */
 const request_record *request_record_of(const trace_model *m, const trace_event *e);

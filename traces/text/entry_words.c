@@ -102,7 +102,7 @@ static void put_value(const entry_history *h, const history_entry *entry, size_t
 {
     if (has_command(h, entry)) {
         uint32_t bytes;
-        const uint8_t *command = history_command(entry->content, &bytes);
+        const uint8_t *command = request_command_in(entry->content, &bytes);
         quote_from((const char *)command, bytes, from, out);
         if (session && bytes < entry->content->bytes) {
             const char *numbers = (const char *)entry->content->data;
@@ -130,8 +130,8 @@ void entry_words_values(const entry_history *h, const history_entry entries[2], 
     if (has_command(h, &entries[0]) && has_command(h, &entries[1])) {
         uint32_t a_bytes;
         uint32_t b_bytes;
-        const char *a = (const char *)history_command(entries[0].content, &a_bytes);
-        const char *b = (const char *)history_command(entries[1].content, &b_bytes);
+        const char *a = (const char *)request_command_in(entries[0].content, &a_bytes);
+        const char *b = (const char *)request_command_in(entries[1].content, &b_bytes);
         from = common_bytes(a, a_bytes, b, b_bytes);
         same_command = a_bytes == b_bytes && memcmp(a, b, a_bytes) == 0;
     }

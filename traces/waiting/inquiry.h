@@ -478,9 +478,12 @@ void wait_say_failed_transfer(inquiry *q, wait_request r);
 
 /* ---- request_progress.c ---- */
 
-/* For a pending read.  False: its leader may explain more.  *arrival: the delivery that has
- * brought it to the server at which it waits, if it was forwarded. */
-bool wait_follow_read(inquiry *q, wait_request r, const trace_event **arrival);
+typedef struct wait_read {
+    const trace_event *arrival; /* at the server that it was forwarded to, if it waits there */
+    uint64_t index;             /* the read index, if its server has yet to apply that */
+} wait_read;
+/* For a pending read.  False: its leader may explain more. */
+bool wait_follow_read(inquiry *q, wait_request r, wait_read *out);
 /* False: no message of the request itself, such as a forwarded read, was lost. */
 bool wait_say_lost_message(inquiry *q, wait_request r);
 /* begun: the request for the transfer. */

@@ -93,6 +93,15 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes)
 
 /* ---- the faults of legs ---- */
 
+/* A leader that is itself cut off from all would have a quorum without the stopped voter. */
+static bool is_spare(const inquiry *q, const trace_path_leg *leg)
+{
+    const sim_set others = q->running & ~sim_one(leg->leader);
+    return leg->fault.peer && sim_has(q->lacking, leg->voter) &&
+           !wait_reachable(q, leg->leader, others, false) &&
+           !trace_lacking_quorum(&q->servers[leg->leader].members, others, false).voters;
+}
+
 /* Marks the places of the delay in which its fault is still in force.  False: there is none. */
 static bool mark(inquiry *q, const trace_delay *d)
 {
@@ -117,7 +126,7 @@ static bool mark(inquiry *q, const trace_delay *d)
     /* A voter that is both stopped and cut off needs both repairs, whichever fault the leg has
      * met. */
     const sim_set stopped = d->voters & ~q->running;
-    if (!stopped || !sim_has(q->running, d->leg.leader) ||
+    if (!stopped || !sim_has(q->running, d->leg.leader) || is_spare(q, &d->leg) ||
         !(d->leg.hidden.set || (found && (WAIT_STOPS | WAIT_FAULT(CUT)) >> f->kind & 1)))
         return found;
     wait_blame_paths(q, d->leg.leader, stopped, false);

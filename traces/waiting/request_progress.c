@@ -44,18 +44,8 @@ bool wait_say_lost_message(inquiry *q, wait_request r)
 
 /* ---- reads (thesis 6.4) ---- */
 
-/* For a missing entry, wait_for_entry() would come back to the open read. */
-static void explain_read_index(inquiry *q, sim_id id, uint64_t index)
-{
-    if (q->leader && wait_node(q, q->leader)->last.index < index)
-        wait_say(q, WAIT_DETAIL, "the leader %s has no entry %" PRIu64, wait_name(q, q->leader),
-                 index);
-    else
-        wait_for_entry(q, id, SIM_STATE_APPLIED, index);
-}
-
 /* A library that has confirmed the read has done its part, unless that index never comes. */
-static bool explain_confirmed_read(inquiry *q, wait_request r)
+static bool explain_confirmed_read(inquiry *q, wait_request r, wait_read *out)
 {
     const trace_node *n = wait_node(q, r.attempt->node_id);
     uint64_t index;
@@ -67,7 +57,7 @@ static bool explain_confirmed_read(inquiry *q, wait_request r)
              "the library has confirmed the read at index %" PRIu64
              ", and %s has applied only up to %" PRIu64,
              index, n->name, n->applied);
-    explain_read_index(q, r.attempt->node_id, index);
+    out->index = index;
     return true;
 }
 
@@ -129,7 +119,7 @@ static const trace_event *find_reply(const inquiry *q, trace_call_message forwar
     return NULL;
 }
 
-static void explain_reply(inquiry *q, trace_call_message reply)
+static void explain_reply(inquiry *q, trace_call_message reply, wait_read *out)
 {
     const trace_envelope *m = trace_envelope_of(reply.send);
     const trace_value *index = trace_own(m, "index", TRACE_NUMBER);
@@ -148,7 +138,7 @@ static void explain_reply(inquiry *q, trace_call_message reply)
     if (has_index && reader->applied < index->number) {
         wait_say(q, WAIT_SUBJECT, "%s received the %s, and must apply that index first",
                  reader->name, m->type);
-        explain_read_index(q, m->head.to, index->number);
+        out->index = index->number;
         return;
     }
     wait_say(q, has_index ? WAIT_DETAIL : WAIT_OMISSION,
@@ -156,10 +146,10 @@ static void explain_reply(inquiry *q, trace_call_message reply)
              has_index ? " and has applied that index" : "");
 }
 
-bool wait_follow_read(inquiry *q, wait_request r, const trace_event **arrival)
+bool wait_follow_read(inquiry *q, wait_request r, wait_read *out)
 {
     assert(!r.response);
-    if (explain_confirmed_read(q, r))
+    if (explain_confirmed_read(q, r, out))
         return true;
     if (!r.attempt->as->request.linearizable || wait_role_is(q, r.attempt->node_id, SIM_LEADER))
         return false;
@@ -179,13 +169,13 @@ bool wait_follow_read(inquiry *q, wait_request r, const trace_event **arrival)
     const trace_event *reply = own ? own : find_reply(q, forward, false);
     wait_cite(q, forward.end);
     if (own || (reply && !ticket_of(reply) && !others && !follows_open_forward(q, send))) {
-        explain_reply(q, wait_message_of(q, reply));
+        explain_reply(q, wait_message_of(q, reply), out);
         return true;
     }
     wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s, %s", r.attempt->node,
              wait_name(q, m->head.to),
              reply ? "whose replies may be for other reads" : "which has not replied");
-    *arrival = reply ? NULL : forward.end;
+    out->arrival = reply ? NULL : forward.end;
     return false;
 }
 
