@@ -183,6 +183,10 @@ void sim_named_loads_read(sim *t, const sim_report *r)
         sim_trip *trip = &t->loads[i].trip;
         if (trip->stage != SIM_TRIP_WAITING || trip->request != r->request)
             continue;
+        /* A server answers once.  If a cut has taken its "unknown", the client does not hear
+         * the outcome that the simulator learns later. */
+        if (trip->response && !sim_behaves_old(t, SIM_OLD_ANSWERS_TWICE))
+            continue;
         trip->response = r->cause;
         trip->leader = r->leader;
         trip->outcome = r->status == SIM_STATUS_OK        ? SIM_CLIENT_SERVED

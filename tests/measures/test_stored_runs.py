@@ -1,4 +1,4 @@
-"""Traces of 0.8.0 replay with its rules, although their scenarios now have other events."""
+"""Traces of earlier releases replay with their rules, although they now have other events."""
 
 import json
 from pathlib import Path
@@ -9,11 +9,14 @@ from harness import ROOT, Case
 STORED = Path(__file__).with_name("stored")
 
 
-@pytest.mark.parametrize(("name", "library"), [("late_await", ""), ("hidden_unknown", "craft.so")])
+@pytest.mark.parametrize(
+    ("name", "library"),
+    [("late_await", ""), ("hidden_unknown", "craft.so"), ("second_answer", "hashicorp.so")],
+)
 def test_it_replays(t: Case, name: str, library: str) -> None:
     built = Path(ROOT, "build/engines", library)
     if library and not built.exists():
-        pytest.skip("needs `tools/engines craft`")
+        pytest.skip(f"needs `tools/engines {built.stem}`")
     engine = ["--engine", str(built)] if library else []
     stored = STORED / f"{name}.trace.jsonl"
     t.wavetank("replay", *engine, str(stored)).expect(0)

@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from hosted_library import built_engine
 from summary_rules import printed_rows
 from test_load_bands import TRACE, draw
 
@@ -61,3 +62,14 @@ def test_one_lost_request_does_not_label_a_long_outage(t, time, is_named):
     draw(t, START + faults, "--timeline")
     assert any("does not reach the leader" in row for row in rows(t)) == is_named
     assert ("not reach" in t.read("out/timeline/a.svg")) == is_named
+
+
+@pytest.mark.slow
+def test_a_server_whose_answer_is_lost_at_a_cut_gives_no_second_one(t):
+    """It steps down and answers "unknown".  The write is committed after the heal."""
+    text = 'cluster 3\noption check_quorum on\npreset elected n1\nhold disk n2 n3\n'
+    text += 'load bob "add 1" every 5s at n2 to n1 timeout 1s\nadvance 20ms\nisolate n1\n'
+    text += "release disk n2 n3\nadvance 600ms\nheal\nadvance 500ms\n"
+    words = " ".join(draw(t, text, "--engine", built_engine("hashicorp", "hashicorp.so")))
+    assert re.findall(r'"client".*"outcome":"(\w+)"', t.read(TRACE)) == ["answer_cut", "timeout"]
+    assert re.search("outcome unknown lost at a cut.*times out", words)
