@@ -99,8 +99,8 @@ def test_they_mark_the_causes_of_a_failure(t):
 def test_a_repetition_is_one_loop(t):
     start = 'cluster 3\npreset elected n1\nheartbeat n1\nsettle\nsection "A"\n'
     for script, label in (
-        ("advance 520ms\n", "loop n1: 10 heartbeats, all acknowledged, every 50ms\n"),
-        ("repeat 6\nheartbeat n1\nsettle\nend\n", "loop once, then the same 5 times more, every 50ms\n"),
+        ("advance 520ms\n", "loop n1: 10 heartbeats, all acknowledged, every 50 ms\n"),
+        ("repeat 6\nheartbeat n1\nsettle\nend\n", "loop once, then the same 5 times more, every 50 ms\n"),
     ):
         for text in both_dialects(t, start + script, 0, 2):
             in_order(text, label, "n2 : heartbeat T1", "n1 : ok match 1", "\nend\n")

@@ -1,14 +1,16 @@
 """Checks that a diagram under load suggests nothing false, with only its SVG and the trace's JSON.
 
-Each rule yields its name, whether it holds, and what it is about.  The rules about outages cover
+Each rule yields its name, whether it holds, and what it is about.  The rules about red bars cover
 the named loads, since only those have lifelines."""
 
 import re
 from collections import defaultdict
+from itertools import pairwise
 
 from arrow_checks import SVG, Page, fate_of
 
 BAND = re.compile(r"(\w+): \d+ more (?:write|read)s?, (\d+) ms(?: to (\d+) ms)?:")
+LONG_GAP_US = 250_000
 ROW = 60  # pixels from the top of a row to an arrow that leaves it
 
 
@@ -28,6 +30,8 @@ class Diagram:
             x, y, height = (float(bar.get(key)) for key in ("x", "y", "height"))
             self.bars[names[round(x + 4)]].append(((number, y), (number, y + height)))
         for arrow in page.arrows:
+            if len(arrow.findall(SVG + "path")) == 1:
+                continue  # it has its head on a later page
             (start, *_, end), fate = fate_of(arrow)
             sent = self.event(arrow.get("data-from"))
             if name := arrow.get("data-load"):
@@ -72,7 +76,7 @@ def departures(d, name, end):
 
 
 def outage_rules(d, name):
-    ends = {seq for seq, words in d.labels if re.search(r"outage of\s+\S+\s+ends", words)}
+    ends = {seq for seq, words in d.labels if re.search(r"outage of\s+\d+\s+ms\s+ends", words)}
     gaps = list(gaps_of(d, name))
     drawn = [gap for gap in gaps if gap[-1]["seq"] in ends]
     for gap in drawn:
@@ -96,6 +100,29 @@ def outage_rules(d, name):
                 yield "bar at band", d.is_red(name, place) == (own[0] in drawn), (name, ms)
 
 
+def unnamed_load_rules(d):
+    """A success after LONG_GAP_US without one ends an outage.  A write that was under way then,
+    and is served later, belongs to both sides."""
+    loads = {e["seq"] for e in d.events if e.get("text", "").startswith('load "')}
+    writes = {e["id"]: e for e in d.events if e["kind"] == "request" and e["cause"] in loads}
+    answers = [e for e in d.events if e["kind"] == "response" and e["id"] in writes]
+    served = {writes[e["id"]]["at_us"]: e for e in answers[::-1] if e["status"] == "ok"}
+    firsts = {e["at_us"]: e for e in reversed(writes.values())}  # a write may go to all nodes
+    bands = {seq for seq, words in d.labels if re.search(r"more (write|read|message)", words)}
+    for before, end in pairwise(sorted(served.values(), key=lambda e: e["seq"])):
+        if end["at_us"] - before["at_us"] < LONG_GAP_US or d.run.moment[end["seq"] - 1] in bands:
+            continue
+        for us, e in firsts.items():
+            band = d.run.moment[e["seq"] - 1]
+            if band in bands and not e["seq"] < end["seq"] < served.get(us, e)["seq"]:
+                yield "side of write", (band < end["seq"]) == (e["seq"] < end["seq"]), e["seq"]
+
+
+def time_rules(d):
+    for seq, words in d.labels:
+        yield "times in ms", not re.search(r"\d(?:us|ms| ?s|min)\b", re.sub("✓.*", "", words)), seq
+
+
 def commit_rules(d):
     rows = {seq for seq, words in d.labels if "quorum" in words}
     for e in d.events:
@@ -103,6 +130,11 @@ def commit_rules(d):
             for x in map(d.event, e.get("causes", [])):
                 if x["kind"] == "deliver" and x["section"] == e["section"]:
                     yield "quorum of commit", d.shows(x), e["seq"]
+
+
+def drawn_repliers(d, events):
+    replies = [e for e in events if e["kind"] == "deliver" and "Re" in e["type"][2:]]
+    return {e["from"] for e in replies if d.shows(e)}
 
 
 def read_rules(d, name):
@@ -113,9 +145,18 @@ def read_rules(d, name):
     for *_, end in gaps_of(d, name):
         during = [e for e in d.events[: end["seq"]] if e["at_us"] >= end["began_us"]]
         if departures(d, name, end) and during[0]["section"] == end["section"]:
-            replies = [e for e in during if e["kind"] == "deliver" and "Re" in e["type"][2:]]
-            peers = {e["from"] for e in replies if d.shows(e)}
+            peers = drawn_repliers(d, during)
             yield "quorum of read", len(peers) >= len(d.run.nodes) // 2, end["seq"]
+
+
+def scripted_read_rules(d):
+    asked = {e["id"]: e for e in d.events if e["kind"] == "request" and e["cause"]
+             and re.fullmatch(r'read \w+ "get"', d.event(e["cause"]).get("text", ""))}
+    rows = {seq for seq, words in d.labels if "client told" in words}
+    for end in (e for e in d.events if e["kind"] == "response" and e["id"] in asked):
+        if end["status"] == "ok" and d.run.moment[end["seq"] - 1] in rows:
+            peers = drawn_repliers(d, d.events[asked[end["id"]]["seq"] : end["seq"]])
+            yield "quorum of scripted read", len(peers) >= len(d.run.nodes) // 2, end["seq"]
 
 
 def acknowledgment_rules(d):
@@ -149,6 +190,9 @@ def rules_of(d, summary):
         yield from outage_rules(d, name)
         if any(e.get("text", "").startswith(f"load {name} read") for e in d.events):
             yield from read_rules(d, name)
+    yield from unnamed_load_rules(d)
+    yield from time_rules(d)
     yield from commit_rules(d)
+    yield from scripted_read_rules(d)
     yield from acknowledgment_rules(d)
     yield from reach_rules(d, summary)

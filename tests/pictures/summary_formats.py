@@ -81,7 +81,7 @@ def markup_rows(path):
         lines = re.findall(r"(?m)^ *(?:== (.*) ==|(.*?) : (.*))$", text)
         for heading, head, label in lines[page.suffix == ".mmd" :]:  # without the title
             words = re.sub(r"\\n|<br/>", " ", heading or label)
-            words = re.sub(r"^\d+ ms · ", "", words)
+            words = re.sub(r"^[\d.]+m?s · ", "", words)
             if "rnote" in head and re.match(
                 r"(removed node )?([(≤…]|[\d–]+@|empty|not a m)", words
             ):

@@ -203,8 +203,8 @@ def rounds_claims(run, words, events):
         yield "in flight" if "in flight" in words else "no answer", said, dict(unanswered)
     if "all acknowledged" in words:
         yield "all acknowledged", {}, dict(unanswered)
-    if period := re.search(r", every ([\d.]+)(us|ms|s)\b", words):
-        period_us = round(float(period[1]) * {"us": 1, "ms": 1000, "s": 1000000}[period[2]])
+    if period := re.search(r", every ([\d.]+) ms\b", words):
+        period_us = round(float(period[1]) * 1000)
         yield "period", {period_us}, {b["at_us"] - a["at_us"] for a, b in pairwise(timers)}
 
 
@@ -292,7 +292,6 @@ def fold_claims(run, words, events):
         ("pre-votes", r"(\d+) more (?:failed )?pre-vote", lambda: len(pre_votes)),
         ("attempts", r"(\d+) more attempt", lambda: len(of_kind(events, "request"))),
         ("term", r"up to T(\d+)", lambda: max(e["to"] for e in of_kind(events, "term"))),
-        ("traffic", r"(\d+) more appends and answers", lambda: len(delivered)),
         (
             "chunks",
             r"(\d+) more chunk",
@@ -325,7 +324,7 @@ def fold_claims(run, words, events):
         answers = [e["answer"] or e["status"] for e in of_kind(events, "response")]
         yield "first and last answer", found.groups(), (answers[0], answers[-1])
         yield "answers differ", found[1] != found[2], True
-    if "more appends and answers" in words:
+    if "more chunk" in words:
         yield "folded exchanges change no role or term", decisive_among(run, events), []
 
 
@@ -353,7 +352,7 @@ def check_all(t, folder, wanted, is_plain):
 @pytest.mark.slow
 @pytest.mark.long
 def test_in_the_catalogue(t):
-    wanted = "rounds, no answer, period, elections, turns, traffic, chunks, entries, match, time"
+    wanted = "rounds, no answer, period, elections, turns, chunks, entries, match, time"
     check_all(t, os.path.join(ROOT, "scenarios"), wanted, is_plain=False)
 
 

@@ -13,6 +13,7 @@ from hosted_library import built_engine
 from label_claims import of_kind
 from load_runs import CLIENTS, CRASH, CUT_OFF, RETURNS
 from random_scenarios import under_load
+from summary_claims import names
 from svg_checks import look_at, pictures, words_of
 from test_folded_labels import FAULTS, Run, fold_claims
 
@@ -85,11 +86,39 @@ def request_claims(words, folded):
         yield "outcomes", counts, Counter(kind_of(x[2]) for x in own)
 
 
+def campaign_claims(run, words, events):
+    """A band changes a role, a term or a vote only for a campaign that fails."""
+    wins = {(e["node"], run.state(e["node"], e["seq"])["term"])
+            for e in of_kind(run.events, "role") if e["to"] == "leader"}
+    votes = {(e["from"], e["term"]) for e in run.sends.values() if e["type"] == "RequestVote"}
+    found = {"election": [], "pre-vote": []}
+    for timer in of_kind(events, "timer"):
+        node, done = timer["node"], run.effects[timer["seq"]]
+        if not any(e["kind"] == "term" or "PreVote" in e.get("type", "") for e in done):
+            continue
+        later = (e for e in run.events[timer["seq"] :] if e["node"] == node)
+        end = next((e for e in later if e["kind"] == "term" or
+                    ("PreVote" in e.get("type", "") and e["kind"] == "send" and e not in done
+                     and "Re" not in e["type"][2:])), {})
+        stands = end.get("kind") == "term" and (node, end["to"]) in votes
+        found["election" if stands else "pre-vote"].append((node, end["to"] if stands else 0))
+    for noun, own in found.items():
+        said = re.findall(rf"(\d+) more failed {noun}s? of ({run.names})(?:, up to T(\d+))?", words)
+        said = [(int(n), set(names(nodes)), int(term or 0)) for n, nodes, term in said]
+        true = [(len(own), {x for x, _ in own}, max(x for _, x in own))] if own else []
+        yield f"failed {noun}s", said, true
+    yield "hidden win", wins & set(found["election"]), set()
+    yield "hidden office", [e for e in of_kind(events, "role") if "leader" in (e["from"], e["to"])], []
+    cast = {(e["candidate"], e["term"]) for e in of_kind(events, "vote")}
+    yield "hidden vote for a winner", wins & cast, set()
+
+
 def traffic_claims(run, words, events, rises):
     def number(pattern):
         return sum(map(int, re.findall(rf"(\d+) {pattern}", words)))
 
-    notable = (*FAULTS, "role", "term", "vote", "truncate")
+    yield from campaign_claims(run, words, events)
+    notable = (*FAULTS, "truncate")
     yield "hidden", [e for e in events if e["kind"] in notable or e.get("op") == "installed"], []
     ms = [int(x) for found in REQUESTS.findall(words) for x in found[3:5] if x]
     events = [e for e in events if e["at_us"] // 1000 >= min(ms, default=0)]
@@ -328,7 +357,7 @@ def test_the_text_formats_of_a_summary_have_times_and_ranges(t):
     t.wavetank("run", "--summary", "--mermaid", "--plantuml", path).expect(0)
     ms = int(re.search(r'"at_us":(\d+).*"kind":"crash"', t.read(TRACE))[1]) // 1000
     for text in t.read("out/summary/a.mmd"), t.read("out/summary/a.puml"):
-        assert f"{ms} ms · n1 crashes" in text and "1–51@1" in text
+        assert f"{ms}ms · n1 crashes" in text and "1–51@1" in text
 
 
 def test_a_run_removes_every_earlier_picture_but_no_editable_text(t):

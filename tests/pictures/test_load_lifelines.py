@@ -80,13 +80,13 @@ def test_a_request_a_redirect_and_an_answer_are_arrows(t):
 @pytest.mark.parametrize(
     ("fault", "calls", "said"),
     [
-        ("cut n3 -> n1", [("bob", "n1", "lost")], "add 1 lost at a cut.*times out after 40ms"),
+        ("cut n3 -> n1", [("bob", "n1", "lost")], "add 1 lost at a cut.*times out after 40 ms"),
         (
             "cut n1 -> n3",
             [("bob", "n1", "arrives"), ("n1", "bob", "lost")],
-            "ok: 3 lost at a cut.*times out after 40ms",
+            "ok: 3 lost at a cut.*times out after 40 ms",
         ),
-        ("pause n1", [("bob", "n1", "arrives")], "times out after 40ms"),
+        ("pause n1", [("bob", "n1", "arrives")], "times out after 40 ms"),
         ("crash n1", [("bob", "n1", "lost")], "add 1 node is down"),
         (
             "link n1 -> n3 latency 45ms",
@@ -123,7 +123,7 @@ def test_the_bar_of_an_outage_reaches_from_its_first_request_to_the_success(t):
         line, fate = fate_of(arrow)
         ys[fate].append(line[0 if ends_of(arrow, events)[0] == "ann" else -1][1])
     assert 0 < min(ys["lost"]) - top < 30 and abs(max(ys["arrives"]) - top - height) < 5
-    assert re.search(r"outage of \d+ms ends", words_of(path))
+    assert re.search(r"outage of \d+ ms ends", words_of(path))
 
 
 @pytest.mark.parametrize(("count", "lifelines"), [(4, ["c0", "c1", "c2", "c3"]), (5, ["5 loads"])])
@@ -141,7 +141,7 @@ def test_all_formats_have_the_loads_and_their_outages(t):
     look_at(draw(t, CLIENTS, "--plantuml", "--mermaid"))
     for text in t.read("out/plantuml/a_1.puml"), t.read("out/mermaid/a_1.mmd"):
         assert re.findall(r"(?m)^actor .*?(alice|bob|carol)", text) == ["alice", "bob", "carol"]
-        assert re.search(r"load_1 -\S*> n1 : add 1", text) and "times out after 500ms" in text
+        assert re.search(r"load_1 -\S*> n1 : add 1", text) and "times out after 500 ms" in text
         assert re.search(r"n\d -\S*> load_3 : ok", text)
         assert text.count(" activate load_") + text.count("\nactivate load_") >= 3
         assert text.count("activate load_") == 2 * text.count("deactivate load_")
@@ -180,7 +180,7 @@ def test_three_clients_at_a_partition_take_four_pages(t):
     words = " ".join(map(words_of, paths))
     assert len(paths) <= 4
     assert len(re.findall("(?:AppendEntries|heartbeat) → n3 n4 n5 stalled", words)) == 3
-    assert len(re.findall(r"outage of \S+ ends", words)) == 6
+    assert len(re.findall(r"outage of \d+ ms ends", words)) == 6
 
 
 @pytest.mark.slow
@@ -238,7 +238,7 @@ def test_a_slow_load_is_counted_in_short_sections_too(t):
 def test_the_end_of_an_outage_names_its_load_on_a_shared_lifeline(t):
     loads = "".join(f'load {name} "add 1" every 100ms\n' for name in "abcde")
     paths = draw(t, f"{LED}{loads}advance 200ms\ncrash n1\nadvance 1s\n")
-    assert re.search(r"\bc: outage of \d+ms ends", " ".join(map(words_of, paths)))
+    assert re.search(r"\bc: outage of \d+ ms ends", " ".join(map(words_of, paths)))
 
 
 @pytest.mark.parametrize("kind", [[], ["--summary"]], ids=str)

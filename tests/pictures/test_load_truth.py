@@ -1,5 +1,6 @@
 """A diagram under load suggests nothing false, and has one row for what repeats."""
 
+import random
 import re
 from collections import Counter
 from pathlib import Path
@@ -11,6 +12,7 @@ from outage_checks import Diagram, rules_of
 from random_scenarios import under_load, with_outage
 from svg_checks import look_at, words_of
 from test_folded_labels import Run
+from test_load_bands import campaign_claims
 from test_load_lifelines import ENGINE, TRACE, draw, pages
 from test_load_summaries import outages, rows
 
@@ -24,6 +26,7 @@ LOSSY = (
     f"cluster 3\noption network tcp\noption election_timeout 1s..2s\npreset elected n1\n{WRITES}"
     "advance 500ms\nlink n1 <-> others loss 20%\nadvance 3s\nheal\nadvance 1s\n"
 )
+LIBRARIES = [pytest.param(x, marks=pytest.mark.long) for x in ("etcd", "hashicorp", "tikv")]
 MANY = [pytest.param(range(x, x + 20), marks=pytest.mark.long) for x in range(5, 205, 20)]
 
 
@@ -55,6 +58,52 @@ def test_random_runs(t, seeds):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("seeds", [(9, 55), *MANY[:3]], ids=lambda seeds: f"from{seeds[0]}")
+def test_quorums_without_a_load(t, seeds):
+    wrong, checked = [], Counter()
+    for seed in seeds:
+        dice = random.Random(seed)
+        text = f"cluster 5\nseed {seed}\noption network {('tcp', 'messages')[seed % 2]}\n"
+        text += "preset elected n1\nlink n1 <-> others loss 15% latency 1ms..30ms\n"
+        for request in dice.choices(['propose n1 "add 1"', 'read n1 "get"'], k=10):
+            text += f"{request}\nadvance {dice.choice([3, 40, 200])}ms\n"
+        problems, rules = check(t, text)
+        wrong += [f"seed {seed}: {problem}" for problem in problems]
+        checked += rules
+    check_none(wrong[:40])
+    assert checked["quorum of commit"] and checked["quorum of scripted read"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("pre_vote", ["on", "off"])
+@pytest.mark.parametrize("library", ["", *LIBRARIES])
+def test_a_minority_campaigns_once_and_a_band_counts_the_rest(t, library, pre_vote):
+    text = f"cluster 5\noption pre_vote {pre_vote}\npreset elected n1\n"
+    text += f'section "It is split"\n{WRITES}advance 200ms\n'
+    text += 'partition n1 n2 n3 | n4 n5\nadvance 3s\nsection "It heals"\nheal\nadvance 1s\n'
+    engine = built_engine(library, f"{library}.so") if library else "native"
+    check_none(check(t, text, engine)[0])
+    words = words_of(t.path("out/svg/a_1.svg"))
+    assert len(set(re.findall(r"candidate T\d+", words))) == 1 and words.count("more failed") == 1
+    run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
+    ((words, _, events),) = [x for x in run.labels() if re.search(r"\d\d more failed", x[0])]
+    assert not [x for x in campaign_claims(run, words, events) if x[1] != x[2]]
+
+
+def test_elections_that_tcp_delivers_after_the_heal_stay_folded(t):
+    text = f"cluster 3\noption network tcp\npreset elected n1\n{WRITES}advance 200ms\n"
+    words = " ".join(map(words_of, draw(t, text + "isolate n3\nadvance 3s\nheal\nadvance 2s\n")))
+    assert re.search(r"\d\d more failed elections of n3.*earlier elections to n1", words)
+
+
+def test_a_lifeline_takes_the_role_that_a_band_has_counted(t):
+    faults = "advance 200ms\npartition n1 n2 n3 | n4 n5\nadvance 1s\ncrash n4 n5\n"
+    (path,) = draw(t, FIVE + WRITES + faults)
+    assert words_of(path).count("pre-candidate") == 1
+    assert len(set(re.findall(r'class="can pre"[^>]* d="M(\S+)', t.read(path)))) == 2
+
+
+@pytest.mark.slow
 def test_a_partition_of_five_nodes(t):
     wrong, checked = check(t, SIDES)
     check_none(wrong)
@@ -78,6 +127,13 @@ def test_failed_pre_votes_are_counted_in_the_band(t):
     (path,) = draw(t, f"{FIVE}{WRITES}advance 200ms\nisolate n5\nadvance 2s\nheal\nadvance 200ms\n")
     campaigns = len(re.findall(r'"send".*"to":"n1","type":"PreVote"', t.read(TRACE)))
     assert f"{campaigns - 2} more failed pre-votes of n5" in words_of(path)  # one follows the heal
+
+
+def test_a_band_of_slow_heartbeats_does_not_show_a_later_role(t):
+    text = "cluster 3\npreset elected n1\nadvance 120ms\nlink n3 <-> others latency 400ms\n"
+    page = t.read(min(draw(t, text + "advance 700ms\n"), key=len))
+    bar = re.search(r'class="can"[^>]* d="M\S+ ([\d.]+)', page)[1]
+    assert 0 < float(re.search(r'y="([\d.]+)"[^>]*>candidate<', page)[1]) - float(bar) < 15
 
 
 def test_steady_service_is_folded_in_a_range_of_seconds(t):
@@ -110,8 +166,17 @@ def test_plantuml_has_the_times_of_faults_and_elections(t):
         assert re.search(f"{words}.*at {ms} ms", t.read("out/plantuml/a_1.puml"))
 
 
-def test_a_partial_cut_has_a_graph_of_the_links_that_work(t):
+def test_plantuml_has_these_times_in_a_run_that_moves_step_by_step(t):
+    text = "cluster 3\ncrash n3\ntimeout n1\ndrop n1 -> n2\ntimeout n1\nsettle\nstep_down n1\n"
+    draw(t, text, "--plantuml")
+    for words in "crash", "dropped", "timeout again", "leader T2", "follower T2":
+        assert re.search(rf"{words}.*at \d+ ms", t.read("out/plantuml/a_1.puml")), words
+
+
+@pytest.mark.parametrize("medium", ["", "--for slide", "--for paper"])
+def test_a_partial_cut_has_a_graph_of_the_links_that_work(t, medium):
     (path,) = draw(t, f"{FIVE}cut n1 <-> n2 n3\ncut n2 <-> n4\nadvance 20ms\n")
+    t.wavetank("render", *medium.split(), TRACE).expect(0)
     (graph,) = re.findall(r'(?s)<g class="shape">.*?</g>', t.read(path))
     assert graph.count("<path") == 10 - 3
     look_at([path])

@@ -177,7 +177,7 @@ def test_overviews_of_a_long_run_stay_small(t):
     root = load(t, "timeline/a")
     lanes = [texts(rows(root, server)[0]) for server in ("n1", "n2", "n3")]
     check(lanes == [["n1", "leader T1", "301"], ["n2", "down"], ["n3", "1"]], lanes)
-    says(t, "timeline/a", "n1 n2 | n3", "20 s", "commit index 0–301")
+    says(t, "timeline/a", "n1 n2 | n3", "20s", "commit index 0–301")
     check(len(t.read("out/timeline/a.svg")) < 20000, "the timeline grows with the run")
 
 

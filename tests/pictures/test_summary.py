@@ -234,7 +234,7 @@ def test_the_text_formats_have_the_same_sentences(t):
     r = t.wavetank("render", "--summary", "--plantuml", "--mermaid", "--out", "text", TRACE)
     assert r.expect(0).out.split() == ["text/summary/a.puml", "text/summary/a.mmd"]
     for path in r.out.split():
-        labels = re.findall(r" : (?:\d+ ms · )?(.*)", re.sub(r"\\n|<br/>", " ", t.read(path)))
+        labels = re.findall(r" : (?:[\d.]+m?s · )?(.*)", re.sub(r"\\n|<br/>", " ", t.read(path)))
         assert [label for label in labels if label in said] == said
 
 

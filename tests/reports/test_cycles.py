@@ -31,7 +31,7 @@ def count(events, **fields):
 
 def test_one_lost_heartbeat_is_not_all_of_them(t):
     (words,), _ = draw(t, 'cluster 3; elect n1; section "a"; advance 500ms; isolate n1')
-    check("n1: 9 heartbeats, 1 of them still in flight to n2 n3, every 50ms" in words, words)
+    check("n1: 9 heartbeats, 1 of them still in flight to n2 n3, every 50 ms" in words, words)
 
 
 def test_a_heartbeat_whose_reply_is_lost_is_not_acknowledged(t):
@@ -48,7 +48,7 @@ def test_a_failed_election_is_drawn_once_and_counted(t):
     elections = count(events, kind="timer", timer="election")
     label = f"n1: {elections - 1} more × RequestVote, no answer from n2 n3, up to T{elections}"
     check(elections > 10 and label in words, f"{label}\n{words}")
-    period_ms = int(re.search(r"about every (\d+)ms", words)[1])
+    period_ms = int(re.search(r"about every (\d+) ms", words)[1])
     check(abs(period_ms - 5000 / elections) < 30, words)
 
 
@@ -83,7 +83,7 @@ def test_a_table_has_the_same_label_as_the_picture(t):
     script = 'cluster 3; preset elected n1; section "a"; advance 5020ms'
     (words,), _ = draw(t, script)
     t.wavetank("docs", "--quiet", "a.scenario").expect(0)
-    label = re.search(r"n1: \d+ heartbeats, all acknowledged, every 50ms", words)[0]
+    label = re.search(r"n1: \d+ heartbeats, all acknowledged, every 50 ms", words)[0]
     page = "".join(path.read_text("utf-8") for path in Path(t.path("out")).rglob("a.rst"))
     check(label in page and "The table ends here" not in page, page)
 
@@ -99,4 +99,4 @@ def test_a_recording_without_causes_is_folded_by_time(t):
     t.write("r.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
     t.wavetank("render", "--out", "r", "r.jsonl").expect(0)
     (page,) = Path(t.path("r")).rglob("*.svg")
-    check("heartbeats, all acknowledged, every 50ms" in words_of(str(page)), words_of(str(page)))
+    check("heartbeats, all acknowledged, every 50 ms" in words_of(str(page)), words_of(str(page)))

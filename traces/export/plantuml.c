@@ -6,7 +6,6 @@
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 
 enum {
@@ -67,9 +66,8 @@ typedef struct writer {
 static void put_label(writer *w, const statement *x, const char *style, const char *more_marks)
 {
     markup_text(&plantuml, x->text, x->pale ? "<color:" GRAY ">" : style, more_marks, w->out);
-    if (x->at_ms && !w->in_loop)
-        sim_text_format(w->out, "%sat %" PRIu64 " ms",
-                        x->kind == STATEMENT_NOTE ? "\\n" : " · ", x->at_ms);
+    if (x->time && !w->in_loop)
+        sim_text_format(w->out, "%sat %s", x->kind == STATEMENT_NOTE ? "\\n" : " · ", x->time);
 }
 
 static const char *role_fill(const node_state *n)

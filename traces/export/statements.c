@@ -3,7 +3,6 @@
 
 #include "sim/base/memory.h"
 #include "traces/export/mermaid.h"
-#include "traces/model/server_logs/origin.h"
 #include "traces/picture/connection_bands.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/load_lifelines.h"
@@ -30,7 +29,6 @@ typedef struct builder {
     uint64_t folded_us; /* the end of the latest fold */
     uint64_t stated_ms; /* the latest time in a summary */
     sim_text text;      /* of the next statement */
-    bool has_times;
 } builder;
 
 /* ---- text ---- */
@@ -67,9 +65,7 @@ static const char *filtered(excerpt *s, const char *text)
         return text;
     sim_text out = {0};
     s->filter->put(s->filter->self, text, &out);
-    text = sim_arena_text(&s->arena, trace_or_empty(out.at), out.len);
-    sim_text_free(&out);
-    return text;
+    return words_take(&s->arena, &out);
 }
 
 static void begin_line(builder *b)
@@ -160,6 +156,14 @@ const char *statements_role(excerpt *s, const node_state *n)
                       n->paused ? ", paused" : "", NULL);
 }
 
+/* NULL in a run in which no time passes. */
+static const char *time_of(excerpt *s, const moment *m)
+{
+    /* A row may join several votes, of which only the last has the effects. */
+    const trace_event *e = m->effects ? m->effects->e : m->head.first;
+    return s->t->events[s->t->events_n - 1].at_us ? diagram_time(s, e) : NULL;
+}
+
 /* ---- arrows ---- */
 
 /* Negative if the receiver has no column, as in a damaged trace; then there is no arrow. */
@@ -215,6 +219,7 @@ static void add_arrow(builder *b, const moment *m, int32_t from)
                     .from = from,
                     .to = message_to_column(s, part.received),
                     .reply = message_answers(part.received),
+                    .time = moment_is_tampered(&part) ? time_of(s, m) : NULL,
                     .lost = m->kind == MOMENT_LOSS},
         ARROW_COLUMNS);
 }
@@ -296,22 +301,6 @@ static void put_effects(builder *b, const moment *m, statement *note)
     }
 }
 
-/* Times say little in a run that the script moves step by step. */
-static bool lets_time_pass(const trace *t)
-{
-    for (size_t i = 0; i < t->events_n; i++)
-        if (trace_verb(&t->events[i]) == SIM_VERB_ADVANCE ||
-            trace_verb(&t->events[i]) == SIM_VERB_AWAIT)
-            return true;
-    return false;
-}
-
-static uint64_t time_ms(const builder *b, const moment *m)
-{
-    /* A row may join several votes, of which only the last has the effects. */
-    return b->has_times ? (m->effects ? m->effects->e->at_us : m->at_us) / 1000 : 0;
-}
-
 static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
 
 static void add_note(builder *b, const moment *m, size_t row_start)
@@ -341,9 +330,10 @@ static void add_note(builder *b, const moment *m, size_t row_start)
     if (!b->text.len)
         return;
     const statement *before = b->out->n > row_start ? &b->out->at[b->out->n - 1] : NULL;
-    const bool elects = note.role && (note.look == LOOK_LEADER || note.look == LOOK_CANDIDATE ||
-                                      note.look == LOOK_PRE_CANDIDATE);
-    note.at_ms = note.fault || elects ? time_ms(b, m) : 0;
+    const bool stands_again = m->effects && m->effects->again;
+    const bool elects =
+        note.role && (note.look != LOOK_FOLLOWER || b->now[m->column].role_id == SIM_LEADER);
+    note.time = note.fault || elects || stands_again ? time_of(b->s, m) : NULL;
     note.beside = before && before->kind == STATEMENT_NOTE && before->to < note.to;
     add(b, note, NOTE_COLUMNS + 8);
 }
@@ -397,7 +387,7 @@ static void add_band(builder *b, const moment *m)
                     .look = m->text->look,
                     .pale = moment_is_pale(b->s, m),
                     .fault = m->kind == MOMENT_LINKS || connection_band_is_silence(m),
-                    .at_ms = is_timed ? time_ms(b, m) : 0,
+                    .time = is_timed ? time_of(b->s, m) : NULL,
                     .band = m->kind},
         b->limits.band_columns);
 }
@@ -548,7 +538,7 @@ static int32_t height_of(const statements *all, size_t first, size_t end)
                                                                           : 48;
         for (const char *at = x->text; (at = strchr(at, '\n')); at++)
             height += 17;
-        height += x->at_ms && x->kind == STATEMENT_NOTE ? 17 : 0;
+        height += x->time && x->kind == STATEMENT_NOTE ? 17 : 0;
         height += x->frame && (!i || x[-1].frame != x->frame) ? 68 : 0;
         sum += x->beside ? length_max(height - row, 0) : height;
         row = x->beside ? length_max(row, height) : height;
@@ -612,8 +602,8 @@ static size_t add_step(builder *b, size_t first)
     if (changes_links && !first && s->cuts) /* their frame would be empty */
         add_remark(b, words_join(&s->arena, "still cut  ",
                                  trace_cuts_words(&s->arena, s->t, s->cuts), NULL));
-    if (m->silence_us) {
-        sim_text_put(&b->text, silence_words(&s->arena, m->silence_us));
+    if (m->silence) {
+        sim_text_put(&b->text, m->silence);
         add(b, (statement){.kind = STATEMENT_SILENCE}, NOTE_COLUMNS);
     }
     bool is_own = true; /* the statements from `start` on */
@@ -624,8 +614,6 @@ static size_t add_step(builder *b, size_t first)
     add_outages(b, s->moments.at[end - 1]->unserved);
     if (is_own && start < b->out->n)
         b->out->at[start].logs_before = logs;
-    for (const moment *folded = m->fold.all; folded; folded = folded->next_folded)
-        take_state(b, folded);
     if (m->fold.all && m->fold.all_last->at_us > b->folded_us)
         b->folded_us = m->fold.all_last->at_us;
     if (m->fold.until_us > b->folded_us)
@@ -637,7 +625,6 @@ static size_t add_step(builder *b, size_t first)
 static void add_section(builder *b)
 {
     excerpt *s = b->s;
-    b->has_times = lets_time_pass(s->t);
     add_logs(b, s->start);
     if (s->names_at_start)
         add_remark(b, s->names_at_start);
@@ -744,16 +731,11 @@ static void add_leaders(builder *b, const node_state *after)
 /* As in the margin of the SVG, a time is not repeated. */
 static void put_time(builder *b, const moment *m)
 {
-    const trace *t = b->s->t;
-    const trace_origin *origin = m->head.first->origin;
-    if (m->at_us / 1000 == b->stated_ms || (t->imported && !(origin && origin->wall_us)))
+    const char *time = diagram_time(b->s, m->head.first);
+    if (m->at_us / 1000 == b->stated_ms || !time)
         return;
     b->stated_ms = m->at_us / 1000;
-    if (t->imported)
-        trace_time_text(t, origin->wall_us, &b->text);
-    else
-        sim_text_u64(&b->text, b->stated_ms);
-    sim_text_put(&b->text, t->imported ? " · " : " ms · ");
+    sim_text_format(&b->text, "%s · ", time);
 }
 
 static void put_summary_row(builder *b, const moment *m)

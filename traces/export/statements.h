@@ -38,7 +38,7 @@ typedef struct statement {
     moment_kind band;       /* of a band */
     const node_state *logs; /* by column */
     const node_state *logs_before; /* NULL: no page can begin with it */
-    uint64_t at_ms;                /* of a fault or an election; else 0 */
+    const char *time;              /* of a fault or an election; else NULL */
 } statement;
 
 typedef struct statement_limits {

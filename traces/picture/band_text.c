@@ -84,9 +84,7 @@ static const char *loss_sentence(excerpt *s, const trace_loss *loss)
 {
     sim_text text = {0};
     trace_loss_account(s->t, loss, &text);
-    const char *words = words_join(&s->arena, text.at, NULL);
-    sim_text_free(&text);
-    return with_section(s, words, loss->seq);
+    return with_section(s, words_take(&s->arena, &text), loss->seq);
 }
 
 static void add_breaches(excerpt *s, moment *m)
@@ -102,10 +100,8 @@ static void add_breaches(excerpt *s, moment *m)
             sim_text_put(&text, "That breaks the same rule.");
         else
             trace_rule_sentence(stated = mark->rule, &text);
-        moment_add_text(
-            s, m, LOOK_PLAIN, "!",
-            with_section(s, sim_arena_text(&s->arena, text.at, text.len), mark->step));
-        sim_text_free(&text);
+        moment_add_text(s, m, LOOK_PLAIN, "!",
+                        with_section(s, words_take(&s->arena, &text), mark->step));
     }
 }
 
@@ -187,8 +183,6 @@ void band_add_text(excerpt *s, moment *m)
         add_failure(s, m);
     else if (m->fold.routine)
         routine_words(s, m);
-    else if (m->kind == MOMENT_FOLD)
-        moment_add_text(s, m, LOOK_DIM, NULL, fold_words(s, m));
     else
         moment_add_text(s, m, LOOK_PLAIN, NULL,
                         m->reason ? m->reason : m->head.first->as->text.text);

@@ -5,8 +5,6 @@
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 
-#include <stdlib.h>
-
 /* A fault or repair, unless it is folded into a loop. */
 static bool begins_stage(const excerpt *s, const trace_event *e)
 {
@@ -47,11 +45,9 @@ static const char *band_words(excerpt *s, const trace_event *first)
 static const char *silence_words(excerpt *s, const trace_event *e)
 {
     sim_text text = {0};
-    const char *words = trace_put_silence_after(s->model, e, TRACE_IN_MS, &text)
-                            ? words_join(&s->arena, text.at, NULL)
-                            : NULL;
-    sim_text_free(&text);
-    return words;
+    return trace_put_silence_after(s->model, e, TRACE_IN_MS, &text)
+               ? words_take(&s->arena, &text)
+               : NULL;
 }
 
 bool connection_band_is_silence(const moment *m)
@@ -61,8 +57,7 @@ bool connection_band_is_silence(const moment *m)
 
 void connection_bands_add(excerpt *s)
 {
-    moment_list out = {0};
-    size_t at = 0;
+    moment_list bands = {0};
     uint32_t told = 0; /* in this stage, as bits by sim_connection_op */
     for (uint64_t seq = s->first; seq <= s->last; seq++) {
         const trace_event *e = &s->t->events[seq - 1];
@@ -76,22 +71,10 @@ void connection_bands_add(excerpt *s)
         }
         if (!words)
             continue;
-        while (at < s->moments.n && s->moments.at[at]->seq <= seq)
-            moments_add(&out, s->moments.at[at++]);
-        moment *band = sim_arena_take(&s->arena, sizeof *band);
-        *band = (moment){.head.first = e,
-                         .kind = e->kind == SIM_EVENT_CONNECTION ? MOMENT_SETTING : MOMENT_NOTE,
-                         .column = EVERYWHERE,
-                         .seq = seq,
-                         .at_us = e->at_us,
-                         .names = at ? s->moments.at[at - 1]->names : s->names_at_start,
-                         .count = 1,
-                         .led = true};
+        moment *band = moment_new_band(
+            s, e->kind == SIM_EVENT_CONNECTION ? MOMENT_SETTING : MOMENT_NOTE, e);
         moment_add_text(s, band, LOOK_PLAIN, NULL, words);
-        moments_add(&out, band);
+        moments_add(&bands, band);
     }
-    while (at < s->moments.n)
-        moments_add(&out, s->moments.at[at++]);
-    free(s->moments.at);
-    s->moments = out;
+    excerpt_insert_bands(s, &bands);
 }

@@ -2,6 +2,7 @@
  * passed expectations, settings and silences. */
 #include "traces/picture/diagram.h"
 
+#include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/band_text.h"
 #include "traces/picture/load_lifelines.h"
@@ -14,11 +15,16 @@ enum {
     REPEATS_SOUGHT = 256, /* lines among which a repeated one is found */
 };
 
-const char *silence_words(sim_arena *a, uint64_t us)
+const char *diagram_time(excerpt *s, const trace_event *e)
 {
-    const uint64_t ms = us / 1000;
-    return words_join(a, words_number(a, ms < 10000 ? ms : ms / 1000),
-                      ms < 10000 ? " ms" : " s", NULL);
+    if (!s->t->imported && !s->options.summary)
+        return words_ms(&s->arena, e->at_us);
+    sim_text time = {0};
+    if (!s->t->imported)
+        sim_text_us(&time, e->at_us / 1000 * 1000);
+    else if (e->origin && e->origin->wall_us)
+        trace_time_text(s->t, e->origin->wall_us, &time);
+    return time.len ? words_take(&s->arena, &time) : NULL;
 }
 
 /* ---- passed expectations and settings ---- */
@@ -55,10 +61,7 @@ static void count_line(excerpt *s, listed_line **list, listed_line **last, const
 
 static moment *add_band(excerpt *s, moment_list *out, moment_kind kind, const trace_event *e)
 {
-    moment *m = sim_arena_take(&s->arena, sizeof *m);
-    *m = (moment){
-        .kind = kind, .column = EVERYWHERE, .seq = e->seq, .at_us = e->at_us, .count = 1};
-    m->head.first = e;
+    moment *m = moment_new_band(s, kind, e);
     m->names = out->n ? out->at[out->n - 1]->names : s->names_at_start;
     moments_add(out, m);
     return m;
@@ -77,14 +80,12 @@ static const char *line_words(sim_arena *a, const listed_line *line)
         sim_text_put(&text, " ×");
         sim_text_u64(&text, line->count);
     }
-    const char *words = sim_arena_text(a, text.at, text.len);
-    sim_text_free(&text);
-    return words;
+    return words_take(a, &text);
 }
 
 /* Adds the bands for the events from `first` to `last`. The checks of a folded loop share a
  * band, which covers a period. Those that are made at the end get their own, with their own
- * time. */
+ * time, and so does a single setting. */
 static void add_lines(excerpt *s, moment_list *out, uint64_t first, uint64_t last)
 {
     const bool has_margin = !s->as_text && !s->options.medium;
@@ -102,7 +103,10 @@ static void add_lines(excerpt *s, moment_list *out, uint64_t first, uint64_t las
         const char *words = line_words(&s->arena, lines);
         const bool begins_end = band && band->at_us / 1000 != end->e->at_us / 1000 &&
                                 lines->e->at_us / 1000 == end->e->at_us / 1000;
-        if (!band || band->kind != kind || begins_end || bytes + strlen(words) > BAND_BYTES) {
+        const bool is_later =
+            band && !passed && lines->count == 1 && band->at_us != lines->e->at_us;
+        if (!band || band->kind != kind || begins_end || is_later ||
+            bytes + strlen(words) > BAND_BYTES) {
             band = add_band(s, out, kind, lines->e);
             bytes = 0;
         }
@@ -158,7 +162,8 @@ static void add_cuts_and_silences(excerpt *s)
         }
         const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
         if (begins_row && hidden_us <= until_us && m->at_us >= until_us + SILENCE_US)
-            m->silence_us = m->at_us - until_us;
+            m->silence =
+                (s->t->imported ? words_duration : words_ms)(&s->arena, m->at_us - until_us);
         const uint64_t end_us = m->fold.all   ? m->fold.all_last->at_us
                                 : m->until_us ? m->until_us
                                               : m->at_us;

@@ -19,12 +19,14 @@ enum { SILENCE_US = 20000 }; /* a longer one is shown */
 bool diagram_next(excerpt *s);
 /* The round that stands for a folded cycle, in the order of its rows. The caller frees `at`. */
 moment_list diagram_round(excerpt *s, moment *fold);
-/* "50 ms", "59 s" */
-const char *silence_words(sim_arena *a, uint64_t us);
 
 static inline bool moment_is_pale(const excerpt *s, const moment *m)
 {
     return excerpt_is_pale(s, m->led || m->kind >= MOMENT_FAILURE);
 }
+
+/* The time of an event, written like the other times of the picture: "2030 ms", in a summary
+ * "2.03s", and for a log the time of day.  NULL if the log has none. */
+const char *diagram_time(excerpt *s, const trace_event *e);
 
 #endif

@@ -39,7 +39,7 @@ void entry_ranges_add(excerpt *s, entry_ranges *r, named_entry first, named_entr
     r->term = term;
 }
 
-static bool is_evidence(const excerpt *s, uint64_t index)
+bool entry_is_evidence(const excerpt *s, uint64_t index)
 {
     return index == s->focus.evidence[0] || index == s->focus.evidence[1];
 }
@@ -60,7 +60,7 @@ void log_select(const excerpt *s, const node_state *n, int32_t most, shown_log *
     out->later = false;
     for (const log_link *e = newest; has_evidence && most > 1 && is_searched(n, e);
          e = e->before) {
-        if (!is_evidence(s, e->at.index))
+        if (!entry_is_evidence(s, e->at.index))
             continue;
         out->later = n->log->at.index - e->at.index >= (uint64_t)most;
         newest = out->later ? e : newest;
@@ -68,12 +68,11 @@ void log_select(const excerpt *s, const node_state *n, int32_t most, shown_log *
     }
     for (const log_link *e = newest; e && e->at.index > upto && out->n < most - out->later;
          e = e->before)
-        out->at[out->n++] =
-            (shown_entry){.link = e,
-                          .letter = entry_variant_letter(&s->variants, e->at, e->kind_and_text),
-                          .committed = e->at.index <= n->commit,
-                          .unwritten = e->at.index > n->written,
-                          .evidence = is_evidence(s, e->at.index)};
+        out->at[out->n++] = (shown_entry){.link = e,
+                                          .letter = entry_letter(s, e),
+                                          .committed = e->at.index <= n->commit,
+                                          .unwritten = e->at.index > n->written,
+                                          .evidence = entry_is_evidence(s, e->at.index)};
     out->earlier =
         newest && newest->at.index > upto && (uint64_t)out->n < newest->at.index - upto;
 }
@@ -101,7 +100,7 @@ const char *variants_words(excerpt *s, const node_state *columns)
     return words;
 }
 
-static const char *letter_of(const excerpt *s, const log_link *e)
+const char *entry_letter(const excerpt *s, const log_link *e)
 {
     return entry_variant_letter(&s->variants, e->at, e->kind_and_text);
 }
@@ -126,11 +125,11 @@ void log_find_ranges(excerpt *s, const node_state *n, log_ranges *out)
             first = e->at.index;
             e = entry_before(n, e);
         } while (e && e->at.term == last->at.term && e->at.index != n->commit &&
-                 !*letter_of(s, e) && !*letter_of(s, last));
+                 !*entry_letter(s, e) && !*entry_letter(s, last));
         out->at[out->n].committed = last->at.index <= n->commit;
         out->at[out->n].words =
             words_join(a, words_range(a, first, last->at.index), "@",
-                       words_number(a, last->at.term), letter_of(s, last), NULL);
+                       words_number(a, last->at.term), entry_letter(s, last), NULL);
     }
     out->earlier = first > n->snapshot.index + 1;
 }

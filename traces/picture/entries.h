@@ -10,6 +10,8 @@ typedef struct named_entry {
 
 /* "2@1", or "2@1b" if the entry has several versions. */
 const char *entry_name(excerpt *s, named_entry entry);
+const char *entry_letter(const excerpt *s, const log_link *e); /* of its variant, or "" */
+bool entry_is_evidence(const excerpt *s, uint64_t index);
 
 /* Writes ranges of entries as "+2@1…4@1, +7@2". A range never covers an entry that was not
  * added. Start with all but `prefix` zero. */

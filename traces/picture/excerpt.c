@@ -4,6 +4,7 @@
 #include "traces/picture/excerpt.h"
 #include "sim/base/memory.h"
 #include "traces/model/attempts.h"
+#include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/written.h"
 #include "traces/picture/load_lifelines.h"
@@ -14,47 +15,27 @@
 
 const char *names_words(excerpt *s, sim_set nodes)
 {
-    const char *names = "";
-    for (sim_id id = 0; (id = sim_next(nodes, id));)
-        names =
-            words_join(&s->arena, names, *names ? " " : "", s->t->header.nodes[id - 1], NULL);
-    return names;
-}
-
-static const char *next_word(const char *s)
-{
-    s += strcspn(s, " ");
-    return s + strspn(s, " ");
-}
-
-/* Of a node that ends in a number; else 0. */
-static sim_id numbered(const excerpt *s, const char *word)
-{
-    const size_t len = strcspn(word, " ");
-    const bool is = len && word[len - 1] >= '0' && word[len - 1] <= '9';
-    return is ? (sim_id)(trace_node_index(&s->t->header, word, len) + 1) : 0;
+    sim_text names = {0};
+    trace_put_names(s->t, nodes, &names);
+    return words_take(&s->arena, &names);
 }
 
 const char *names_short(excerpt *s, const char *names)
 {
-    enum { RUN_MIN = 5 }; /* fewer are told one by one */
     sim_arena *a = &s->arena;
-    const char *out = "";
-    for (const char *last, *next; *names; names = next) {
-        uint32_t n = 1;
-        last = names;
-        for (next = next_word(names);
-             numbered(s, last) && numbered(s, next) == numbered(s, last) + 1; n++) {
-            last = next;
-            next = next_word(next);
-        }
-        if (n < RUN_MIN)
-            next = next_word(last = names);
-        out = words_join(a, out, *out ? " " : "", sim_arena_text(a, names, strcspn(names, " ")),
-                         last != names ? "–" : NULL,
-                         sim_arena_text(a, last, strcspn(last, " ")), NULL);
+    const char *before = ""; /* the words before `rising` */
+    sim_set rising = 0; /* the latest names, as far as they are in the order of the nodes */
+    const char *all = "";
+    for (size_t len; (len = strcspn(names, " ")); names += len + strspn(names + len, " ")) {
+        const sim_id id = (sim_id)(trace_node_index(&s->t->header, names, len) + 1);
+        const bool goes_on = id && rising && sim_one(id) > rising;
+        before = goes_on ? before : all;
+        rising = (goes_on ? rising : 0) | sim_one(id);
+        all = words_join(
+            a, before, *before ? " " : "",
+            id ? trace_servers_words(a, s->t, rising) : sim_arena_text(a, names, len), NULL);
     }
-    return out;
+    return all;
 }
 
 void moments_add(moment_list *list, moment *m)
@@ -165,10 +146,12 @@ void excerpt_catch_up(const excerpt *s, node_state *columns, uint64_t seq, size_
     for (; *cursor < s->silent_n && s->silent[*cursor].after.seq < seq; ++*cursor) {
         const silent_change *change = &s->silent[*cursor];
         node_state *n = &columns[s->column_of[change->node]];
-        if (n->seq < change->after.seq && change->is_routine)
+        const bool removed = n->removed; /* which is the deed of another node */
+        if (n->seq < change->after.seq && change->is_folded)
             *n = change->after;
         else if (n->seq < change->after.seq && n->log == change->after.log)
             n->written = change->after.written;
+        n->removed = removed;
     }
 }
 
@@ -392,8 +375,6 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     }
     effect *x = sim_arena_take(&s->arena, sizeof *x);
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
-    if (e->kind == SIM_EVENT_RESPONSE && excerpt_load_of(s, e))
-        x->miss = request_record_of(s->model, e)->miss;
     if (e->kind == SIM_EVENT_CRASH) {
         crash_states *states = sim_arena_take(&s->arena, sizeof *states);
         *states = (crash_states){*before, &m->after};
@@ -771,6 +752,8 @@ void excerpt_free(excerpt *s)
     trace_model_free(s->cycles_model);
     if (!s->options.dependencies)
         trace_dependencies_free(&s->focus);
+    if (s->elections)
+        trace_elections_free(s->elections);
     trace_outages_free(&s->outages);
     trace_commits_free(&s->commits);
     sim_arena_free(&s->arena);

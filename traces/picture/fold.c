@@ -1,6 +1,5 @@
 /* fold.c - replaces runs of moments by one line each: the repeats of a cycle (see
- * traces/model/cycles.h), the routine of a load (routine.h), the chunks of a snapshot, and
- * traffic that decides nothing. */
+ * traces/model/cycles.h), the routine of a load (routine.h), and the chunks of a snapshot. */
 #include "sim/base/memory.h"
 #include "traces/model/connections.h"
 #include "traces/model/server_logs/origin.h"
@@ -18,65 +17,17 @@ static bool is_root(const moment *m)
     return m->kind == MOMENT_NODE && !m->received && !m->shown_in;
 }
 
-/* ---- exchanges that change a role or a term ---------------------------------------------- */
-
-static bool changes_role_or_term(const moment *m)
-{
-    for (const effect *x = m->effects; x; x = x->next)
-        if (x->e->kind == SIM_EVENT_ROLE || x->e->kind == SIM_EVENT_TERM)
-            return true;
-    return false;
-}
-
-/* A refusal deposes a leader. The append that was refused looks like any other, but without it
- * the refusal comes from nowhere. So this marks the way back to the sender of the request. */
-static void mark_exchange(const excerpt *s, moment *m)
-{
-    while (m && m->kind == MOMENT_NODE) {
-        m->decisive = true;
-        const message *x = m->received;
-        if (x && !message_is_answer(x->send)) {
-            if (x->from)
-                x->from->decisive = true;
-            return;
-        }
-        const bool waited = !x && m->head.first->kind == SIM_EVENT_SEND; /* for the disk */
-        moment *before = x        ? x->from
-                         : waited ? moments_of(&s->index, m->head.first->cause)
-                                  : NULL;
-        m = before && before->seq < m->seq ? before : NULL;
-    }
-}
-
-/* A load with too few requests for bands still shows the quorum of each commit. */
-static void mark_quorums(const excerpt *s)
-{
-    for (uint64_t seq = s->first; seq <= s->last; seq++) {
-        const trace_event *e = &s->t->events[seq - 1];
-        uint32_t n = 0;
-        const uint64_t *causes = e->kind == SIM_EVENT_COMMIT ? trace_causes(e, &n) : NULL;
-        for (uint32_t i = 0; i < n; i++)
-            mark_exchange(s, moments_of(&s->index, causes[i]));
-    }
-}
-
 /* ---- lines ----------------------------------------------------------------------------- */
 
-static void put_into(moment *line, moment *m)
+static void put_into(excerpt *s, moment *line, moment *m)
 {
     if (m->shown_in)
         return;
     m->shown_in = line;
     line->led |= m->led;
+    routine_keep_state(s, m);
     line->fold.has_links |= m->kind == MOMENT_LINKS;
     line->cuts = m->kind == MOMENT_LINKS ? m->cuts : line->cuts;
-    for (const effect *x = m->effects; x; x = x->next) {
-        if (x->e->kind != SIM_EVENT_COMMIT)
-            continue;
-        const uint64_t from = x->e->as->range.from, to = x->e->as->range.to;
-        line->fold.first = line->fold.last && line->fold.first < from ? line->fold.first : from;
-        line->fold.last = line->fold.last > to ? line->fold.last : to;
-    }
     if (line->fold.all)
         line->fold.all_last->next_folded = m;
     else
@@ -174,6 +125,34 @@ static void assign_cycles(const excerpt *s, trace_cycles *cycles)
     free(counted);
 }
 
+/* The reply to a heartbeat that looks like any other can belong to the quorum of a commit or of
+ * a read.  Then it is taken out of its cycle.  For a read, the latest reply of each node
+ * counts. */
+static void unfold_quorum(const excerpt *s, const trace_event *e)
+{
+    uint32_t n = 0;
+    const uint64_t *causes = e->kind == SIM_EVENT_COMMIT ? trace_causes(e, &n) : NULL;
+    for (uint32_t i = 0; i < n; i++) {
+        moment *m = moments_of(&s->index, causes[i]);
+        if (m && m->received && !m->effects)
+            m->cycle = 0;
+    }
+    const request_record *r =
+        e->kind == SIM_EVENT_RESPONSE ? request_record_of(s->model, e) : NULL;
+    if (!r || !r->last_attempt->as->request.linearizable ||
+        e->as->request.status != SIM_STATUS_OK)
+        return;
+    sim_set heard = 0;
+    for (uint64_t seq = e->seq; seq > r->last_attempt->seq; seq--) {
+        moment *m = moments_of(&s->index, seq);
+        if (m && m->received && m->head.node == e->node_id &&
+            !sim_has(heard, message_from(m->received))) {
+            heard |= sim_one(message_from(m->received));
+            m->cycle = 0;
+        }
+    }
+}
+
 static bool stays_drawn(const void *self, const trace_event *e)
 {
     const excerpt *s = self;
@@ -185,10 +164,10 @@ static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycle
 {
     sim_text label = {0};
     moment *line = fold_new_line(s, m, FOLD_CYCLE);
-    trace_cycle_label(s->t, cycles, &cycles->at[m->cycle - 1], &label);
-    line->fold.label = words_join(&s->arena, label.at, NULL);
+    trace_cycle_label(s->t, cycles, &cycles->at[m->cycle - 1],
+                      s->t->imported ? TRACE_AS_SCENARIO : TRACE_AS_MS, &label);
+    moment_add_text(s, line, LOOK_DIM, NULL, words_take(&s->arena, &label));
     line->fold.rounds = cycles->at[m->cycle - 1].rounds.count;
-    sim_text_free(&label);
     return line;
 }
 
@@ -204,20 +183,6 @@ static bool overtakes_script(const moment *m, const moment *fold, const moment *
     return true;
 }
 
-/* Over TCP, an exchange may end long after its line, which must not show the state of that time.
- */
-static void put_into_cycle(excerpt *s, moment *line, moment *m, const trace_cycle *cycle)
-{
-    if (!cycle->node || m->typical || m->head.first->kind == SIM_EVENT_TIMER ||
-        !trace_model_stalls(s->model)->n) {
-        put_into(line, m);
-        return;
-    }
-    m->shown_in = line;
-    line->led |= m->led;
-    routine_keep_state(s, m);
-}
-
 static void fold_cycles(excerpt *s)
 {
     const drawing_rule rule = {s, first_turning_election(s)};
@@ -226,6 +191,12 @@ static void fold_cycles(excerpt *s)
     trace_cycles cycles;
     trace_cycles_find(s->t, &range, &cycles);
     assign_cycles(s, &cycles);
+    for (size_t i = s->moments.n; i-- > 0;) {
+        const moment *m = s->moments.at[i];
+        for (const effect *x = m->effects; x && !m->cycle && m->load.part != LOAD_ROUTINE;
+             x = x->next)
+            unfold_quorum(s, x->e);
+    }
     trace_cycles_recount(s->t, &cycles, stays_drawn, s);
     moment **lines = sim_alloc((cycles.n + 1) * sizeof *lines);
     moment *hidden = sim_arena_take(&s->arena, sizeof *hidden); /* collects their script */
@@ -246,7 +217,7 @@ static void fold_cycles(excerpt *s)
             lines[m->cycle] = lines[m->cycle] ? lines[m->cycle] : cycle_line(s, m, &cycles);
             moment *line = lines[m->cycle];
             fold_add_script(overtakes_script(m, line, lowest) ? hidden : line, m);
-            put_into_cycle(s, line, m, &cycles.at[m->cycle - 1]);
+            put_into(s, line, m);
         }
         const moment *drawn = m->shown_in ? m->shown_in : m;
         if (!is_empty && drawn->script && (!lowest || drawn->seq > lowest->seq))
@@ -319,10 +290,12 @@ static void fold_requests(excerpt *s, size_t i)
     }
 }
 
+/* If its answer deposes the leader, a chunk is drawn, or the answer would come from nowhere. */
 static bool is_chunk(const moment *m)
 {
-    return m->kind == MOMENT_NODE && m->received && !m->effects && !m->script && !m->decisive &&
-           message_look(m->received->send) == LOOK_SNAPSHOT;
+    const moment *next = m->sent && message_answers(m->sent) ? m->sent->to : NULL;
+    return m->kind == MOMENT_NODE && m->received && !m->effects && !m->script &&
+           !(next && next->effects) && message_look(m->received->send) == LOOK_SNAPSHOT;
 }
 
 /* The first and the last one are drawn. */
@@ -336,15 +309,20 @@ static void fold_chunks(excerpt *s, size_t i)
         return;
     moment *line = fold_new_line(s, at[i + 1], FOLD_CHUNKS);
     sim_set senders = 0;
+    uint64_t chunks = 0;
     for (size_t j = i + 1; j + 1 < end; j++) {
         if (message_is_answer(at[j]->received->send))
             continue;
-        line->fold.count++;
+        chunks++;
         senders |= message_from(at[j]->received) ? sim_one(message_from(at[j]->received)) : 0;
     }
-    line->fold.node = sim_count(senders) == 1 ? sim_next(senders, 0) : 0;
-    for (size_t j = i + 1; line->fold.count && j + 1 < end; j++)
-        put_into(line, at[j]);
+    const sim_id sender = sim_count(senders) == 1 ? sim_next(senders, 0) : 0;
+    moment_add_text(s, line, LOOK_DIM, NULL,
+                    words_join(&s->arena, s->t->names[sender], sender ? ": " : "",
+                               words_count(&s->arena, chunks, "more chunk"), " of the snapshot",
+                               NULL));
+    for (size_t j = i + 1; chunks && j + 1 < end; j++)
+        put_into(s, line, at[j]);
 }
 
 static void fold_rows(excerpt *s, bool (*begins)(const moment *),
@@ -354,48 +332,6 @@ static void fold_rows(excerpt *s, bool (*begins)(const moment *),
         const moment *m = s->moments.at[i];
         if (!m->shown_in && begins(m))
             fold(s, i);
-    }
-}
-
-/* ---- much traffic ---------------------------------------------------------------------- */
-
-enum { BUSY_MIN = 40 /* milliseconds with something in them */, TRAFFIC_MIN = 3 };
-
-/* Entries on their way, and answers that decide nothing yet. */
-static bool is_traffic(const moment *m)
-{
-    bool traffic = m->kind == MOMENT_NODE && !m->script && !m->marks && !m->decisive &&
-                   !m->load.part && (!m->received || message_is_append(m->received->send));
-    for (const effect *x = m->effects; x; x = x->next)
-        traffic &=
-            x->e->kind == SIM_EVENT_SEND ||
-            (x->e->kind == SIM_EVENT_COMMIT && look_of_role(m->after.role_id) != LOOK_LEADER);
-    for (const message *x = m->sent; x; x = x->next_sent)
-        traffic &= message_is_append(x->send);
-    return traffic;
-}
-
-/* Where links are slow and commands come fast, a long section tells when something is decided,
- * and how many messages passed in between. */
-static void fold_traffic(excerpt *s)
-{
-    moment **at = s->moments.at;
-    uint64_t ms = UINT64_MAX, busy = 0;
-    for (size_t i = 0; i < s->moments.n; i++) {
-        busy += !at[i]->shown_in && at[i]->at_us / 1000 != ms;
-        ms = at[i]->shown_in ? ms : at[i]->at_us / 1000;
-    }
-    for (size_t i = 0, end; i < s->moments.n && busy > BUSY_MIN; i = end + 1) {
-        uint32_t n = 0;
-        for (end = i; !at[i]->shown_in && end < s->moments.n &&
-                      (at[end]->shown_in || is_traffic(at[end]));
-             end++)
-            n += !at[end]->shown_in && at[end]->received;
-        moment *line = n >= TRAFFIC_MIN ? fold_new_line(s, at[i], FOLD_TRAFFIC) : NULL;
-        for (size_t j = i; line && j < end; j++)
-            put_into(line, at[j]);
-        if (line)
-            line->fold.count = n;
     }
 }
 
@@ -466,20 +402,14 @@ static int by_seq(const void *a, const void *b)
 
 void excerpt_fold(excerpt *s)
 {
-    for (size_t i = 0; i < s->moments.n; i++)
-        if (changes_role_or_term(s->moments.at[i]))
-            mark_exchange(s, s->moments.at[i]);
-    if (excerpt_is_loaded(s))
-        mark_quorums(s);
     s->has_routine = routine_choose(s);
     fold_rows(s, is_lone_request, fold_requests);
     fold_cycles(s);
     if (s->has_routine)
         routine_fold(s);
+    fold_rows(s, is_chunk, fold_chunks);
     if (s->silent_n)
         qsort(s->silent, s->silent_n, sizeof *s->silent, by_seq);
-    fold_rows(s, is_chunk, fold_chunks);
-    fold_traffic(s);
     if (excerpt_is_loaded(s)) {
         routine_add_unasked(s);
         load_lifelines_add_arrows(s);
@@ -503,26 +433,4 @@ void excerpt_fold(excerpt *s)
     free(in.at);
     s->moments = out;
     connection_bands_add(s);
-}
-
-/* ---- words ----------------------------------------------------------------------------- */
-
-const char *fold_words(excerpt *s, const moment *line)
-{
-    sim_arena *a = &s->arena;
-    const char *count = words_number(a, line->fold.count);
-    switch (line->fold.kind) {
-    case FOLD_CHUNKS:
-        return words_join(a, s->t->names[line->fold.node], line->fold.node ? ": " : "", count,
-                          " more chunk", sim_plural(line->fold.count), " of the snapshot",
-                          NULL);
-    case FOLD_TRAFFIC:
-        return words_join(a, count, " more appends and answers",
-                          line->fold.last ? ": followers commit " : NULL,
-                          words_range(a, line->fold.first, line->fold.last), NULL);
-    case FOLD_CYCLE:
-    case FOLD_ROUTINE:
-        break;
-    }
-    return line->fold.label;
 }

@@ -1,11 +1,38 @@
-/* fold_line.c - the line that stands for folded moments, and the script beside it. */
+/* fold_line.c - the lines across all columns, such as folds, and the script beside them. */
 #include "traces/picture/excerpt.h"
+
+#include <stdlib.h>
+
+moment *moment_new_band(excerpt *s, moment_kind kind, const trace_event *e)
+{
+    moment *m = sim_arena_take(&s->arena, sizeof *m);
+    *m = (moment){
+        .kind = kind, .column = EVERYWHERE, .seq = e->seq, .at_us = e->at_us, .count = 1};
+    m->head.first = e;
+    return m;
+}
+
+void excerpt_insert_bands(excerpt *s, moment_list *bands)
+{
+    moment_list out = {0};
+    size_t at = 0;
+    for (size_t i = 0; i < bands->n; i++) {
+        while (at < s->moments.n && s->moments.at[at]->seq <= bands->at[i]->seq)
+            moments_add(&out, s->moments.at[at++]);
+        bands->at[i]->names = at ? s->moments.at[at - 1]->names : s->names_at_start;
+        bands->at[i]->led = true;
+        moments_add(&out, bands->at[i]);
+    }
+    while (at < s->moments.n)
+        moments_add(&out, s->moments.at[at++]);
+    free(bands->at);
+    free(s->moments.at);
+    s->moments = out;
+}
 
 moment *fold_new_line(excerpt *s, const moment *like, fold_kind kind)
 {
-    moment *m = sim_arena_take(&s->arena, sizeof *m);
-    *m = (moment){.kind = MOMENT_FOLD, .column = EVERYWHERE, .count = 1};
-    m->head.first = like->head.first;
+    moment *m = moment_new_band(s, MOMENT_FOLD, like->head.first);
     m->seq = like->seq;
     m->at_us = like->at_us;
     m->fold.kind = kind;

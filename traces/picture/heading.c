@@ -70,8 +70,7 @@ static void draw_titles(const page *p, sim_text *o)
     } else if (first <= s->t->events_n && s->t->events[first - 1].origin->wall_us) {
         sim_text time = {0};
         trace_wall_text(s->t, s->t->events[first - 1].origin->wall_us, &time);
-        svg_text(o, "u d", 8 * PX, unit_y, SVG_START, time.at);
-        sim_text_free(&time);
+        svg_text(o, "u d", 8 * PX, unit_y, SVG_START, words_take(a, &time));
     }
 }
 
@@ -125,9 +124,9 @@ bool heading_can_be_flat(const layout *l)
     for (size_t i = 0; fits && i < s->moments.n; i++) {
         const moment *m = s->moments.at[i];
         fits = m->kind != MOMENT_NODE || fits_flat(l, m->column, &m->after);
-        for (const moment *f = m->fold.all; fits && f; f = f->next_folded)
-            fits = f->kind != MOMENT_NODE || !f->effects || fits_flat(l, f->column, &f->after);
     }
+    for (size_t i = 0; fits && i < s->silent_n; i++)
+        fits = fits_flat(l, s->column_of[s->silent[i].node], &s->silent[i].after);
     return fits;
 }
 

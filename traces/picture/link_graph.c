@@ -1,5 +1,6 @@
 /* link_graph.c - see link_graph.h. */
 #include "traces/picture/link_graph.h"
+#include "traces/picture/page.h"
 
 /* The corners of a regular polygon, in thousandths of its radius. */
 static const spot corners[LINK_GRAPH_NODES_MAX + 1][LINK_GRAPH_NODES_MAX] = {
@@ -13,15 +14,10 @@ static const spot corners[LINK_GRAPH_NODES_MAX + 1][LINK_GRAPH_NODES_MAX] = {
 static void draw_arrowhead(sim_text *o, spot from, spot to, int32_t node_radius)
 {
     const spot d = {to.x - from.x, to.y - from.y};
-    int32_t length = 1;
-    while (length * length < (d.x * d.x) + (d.y * d.y))
-        length++;
-    const spot step = {d.x * 2 * PX / length, d.y * 2 * PX / length};
-    const spot tip = {to.x - (d.x * (node_radius + PX) / length),
-                      to.y - (d.y * (node_radius + PX) / length)};
-    for (int32_t side = -1; side <= 1; side += 2)
-        svg_line(o, "s", tip.x - (2 * step.x) + (side * step.y),
-                 tip.y - (2 * step.y) - (side * step.x), tip.x, tip.y);
+    const int32_t length = stroke_length(d.x, d.y);
+    const stroke shaft = {from.x, from.y, to.x - stroke_part(d.x, node_radius + PX, length),
+                          to.y - stroke_part(d.y, node_radius + PX, length)};
+    page_draw_tip(o, "s", &shaft, 4 * PX);
 }
 
 void link_graph_draw(sim_text *o, const link_graph *g, spot middle, spot *at)

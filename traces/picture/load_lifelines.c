@@ -272,14 +272,12 @@ static void draw_end(drawing *d, const trace_outage *ended)
         moment_add_text(s, m, LOOK_TROUBLE, NULL, with_name(d, "times out"));
         moment_add_text(s, m, LOOK_DIM, NULL,
                         words_join(&s->arena, "after ",
-                                   words_duration(&s->arena, d->turn->ended - d->turn->due),
-                                   NULL));
+                                   words_ms(&s->arena, d->turn->ended - d->turn->due), NULL));
     } else if (ended) {
-        moment_add_text(
-            s, m, LOOK_DIM, NULL,
-            with_name(d, words_join(&s->arena, "outage of ",
-                                    words_duration(&s->arena, sim_gap_length(ended->gap)),
-                                    " ends", NULL)));
+        moment_add_text(s, m, LOOK_DIM, NULL,
+                        with_name(d, words_join(&s->arena, "outage of ",
+                                                words_ms(&s->arena, sim_gap_length(ended->gap)),
+                                                " ends", NULL)));
     }
 }
 

@@ -17,11 +17,6 @@ bool message_is_refusal(const trace_event *send)
     return m->answer == TRACE_NO && (m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_OTHER);
 }
 
-bool message_is_append(const trace_event *send)
-{
-    return trace_envelope_of(send)->kind.topic == SIM_RPC_APPEND;
-}
-
 /* An engine may give its list of entries any name. */
 static const trace_value *first_list(const trace_envelope *m)
 {

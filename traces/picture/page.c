@@ -64,10 +64,8 @@ static void draw_bar(const page *p, sim_text *o, int32_t column, const bar *b, i
                   p->l->s->options.summary ? words_join(&p->l->s->arena, b->css, " slim", NULL)
                                            : b->css);
     svg_count(o, "data-seq", b->seq);
-    sim_text_put(o, " d=\"M");
-    svg_number(o, x);
-    sim_text_char(o, ' ');
-    svg_number(o, b->y);
+    sim_text_put(o, " d=\"");
+    svg_point(o, 'M', x, b->y);
     sim_text_char(o, 'V');
     svg_number(o, y);
     sim_text_put(o, "\"/>");
@@ -163,17 +161,15 @@ void page_draw_lifelines(page *p)
         bars[i] = (bar){bar_of(p, &p->now[i]), p->start, 0};
     for (int32_t i = p->from; i < p->to; i++) {
         const layout_row *r = &p->l->rows[i];
-        if (r->moments->silence_us)
+        if (r->moments->silence)
             svg_line(o, "ln dot", p->l->compact ? EDGE : 58 * PX, silence_y(p, i),
                      p->l->width - EDGE, silence_y(p, i));
         for (const moment *m = r->moments; m; m = m->next_in_row) {
             if (m->kind == MOMENT_NODE)
                 take_state(p, o, bars, m, i);
-            for (const moment *f = m->fold.all; f; f = f->next_folded) {
-                if (f->kind == MOMENT_NODE)
-                    take_state(p, o, bars, f, i);
-            }
         }
+        if (!r->moments->summary)
+            excerpt_catch_up(p->l->s, p->now, r[1].first_seq, &p->silent_changes);
         if (r->moments->summary)
             take_summary_row(p, o, bars, r->moments);
         else
@@ -503,15 +499,12 @@ static void draw_script_line(const page *p, sim_text *o, const label *line, int3
 /* ---- moments --------------------------------------------------------------------------- */
 
 /* A log's wall clock and file:line take the place of a run's time and script. */
-static void draw_origin(excerpt *s, sim_text *o, const trace_origin *origin, int32_t y)
+static void draw_origin(excerpt *s, sim_text *o, const trace_event *e, int32_t y)
 {
     enum { SOURCE_X = 70 * PX };
-    sim_text time = {0};
-    trace_time_text(s->t, origin->wall_us, &time);
-    if (origin->wall_us)
-        svg_text(o, "u d", 8 * PX, y, SVG_START, time.at);
-    sim_text_free(&time);
-    const char *whole = words_join(&s->arena, origin->source, NULL), *end = whole;
+    if (e->origin->wall_us)
+        svg_text(o, "u d", 8 * PX, y, SVG_START, diagram_time(s, e));
+    const char *whole = words_join(&s->arena, e->origin->source, NULL), *end = whole;
     while (words_width(end, 8, false) > MARGIN - SOURCE_X - 10 * PX)
         words_next(&end);
     end = end != whole && strchr(end, '/') ? strchr(end, '/') : end;
@@ -543,15 +536,15 @@ static void draw_time(page *p, sim_text *o, const layout_row *r, int32_t row_at,
     const uint64_t ms = r->at_us / 1000;
     const bool is_period = r->moments->until_us / 1000 > ms;
     if (!p->l->compact && p->l->s->t->imported)
-        draw_origin(p->l->s, o, p->l->s->t->events[r->moments->seq - 1].origin, y + 11 * PX);
+        draw_origin(p->l->s, o, &p->l->s->t->events[r->moments->seq - 1], y + 11 * PX);
     else if (!p->l->compact && (is_period || ms != r->before_us / 1000 || row_at == p->from))
         svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_END, words_number(a, ms));
     if (!p->l->compact && is_period)
         svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_START,
                  words_join(a, "–", words_number(a, r->moments->until_us / 1000), NULL));
-    if (!r->moments->silence_us)
+    if (!r->moments->silence)
         return;
-    const char *silence = words_join(a, "+", silence_words(a, r->moments->silence_us), NULL);
+    const char *silence = words_join(a, "+", r->moments->silence, NULL);
     const int32_t line = silence_y(p, row_at);
     const int32_t width = words_width(silence, 10, false);
     const int32_t x = p->l->compact ? silence_x(p, line, width) : 8 * PX;
@@ -600,8 +593,7 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
     if (s->t->imported) {
         sim_text quote = {0};
         trace_origin_quote(s->t, s->t->events[m->seq - 1].origin, &quote);
-        svg_title(o, trace_or_empty(quote.at));
-        sim_text_free(&quote);
+        svg_title(o, words_take(&s->arena, &quote));
     }
     for (const label *line = m->labels; line; line = line->next) {
         if (!line->side)
@@ -670,7 +662,6 @@ void page_draw(page *p)
     draw_rows(p, o);
     groups_draw_borders(p);
     partial_cuts_mark(p);
-    excerpt_catch_up(l->s, p->now, l->rows[p->to].first_seq, &p->silent_changes);
     for (int32_t i = 0; p->to == l->rows_n && i < l->s->columns_n; i++)
         p->now[i] = l->s->end[l->s->columns[i].first];
     heading_draw(p, first);

@@ -13,7 +13,7 @@ static int32_t draw_signs(const layout *l, page *p, const server_cuts *cuts, int
 static bool is_change(const layout *l, int32_t row)
 {
     return row < l->rows_n && l->rows[row].moments->kind == MOMENT_LINKS &&
-           !l->rows[row].moments->silence_us;
+           !l->rows[row].moments->silence;
 }
 
 /* A further slide of a section does without the words, if boxes and signs show every cut. */
@@ -84,19 +84,21 @@ static void draw_change_words(page *p, const moment *m, int32_t y)
 }
 
 /* Signs on three or more lifelines are hard to combine, so a graph shows the links that work.
- * It stands left of all lifelines, where no arrow passes.  Returns its height; 0 if it does not
- * fit. */
+ * It stands at the left, and covers the lifelines there if it needs their room.  Returns its
+ * height. */
 static int32_t draw_shape(const layout *l, page *p, const server_cuts *cuts, int32_t y)
 {
-    enum { RADIUS = 23 * PX, NODE = 8 * PX, FONT = 8 };
+    enum { RADIUS = 23 * PX, NODE = 8 * PX, NODE_MAX = 20 * PX };
+    const char *const caption = "working links";
+    const int32_t font = l->compact ? 10 : 8;
     const trace *t = l->s->t;
     link_graph g = {t->header.nodes_n, RADIUS, .node_radius = NODE};
-    if (!cuts || l->compact || g.n > LINK_GRAPH_NODES_MAX)
+    if (!cuts || g.n > LINK_GRAPH_NODES_MAX)
         return 0;
     sim_set ends = 0;
     for (sim_id from = 0; (from = sim_next(sim_first_nodes(g.n), from));) {
         ends |= cuts[from].inside ? cuts[from].inside | sim_one(from) : 0;
-        const int32_t half = words_width(t->names[from], FONT, false) / 2;
+        const int32_t half = words_width(t->names[from], font, false) / 2;
         g.node_radius = length_max(g.node_radius, half + PX);
         for (sim_id to = 0; (to = sim_next(sim_first_nodes(g.n), to));)
             g.is_cut[from - 1][to - 1] = !sim_has(cuts[from].group & ~cuts[from].inside, to);
@@ -104,21 +106,25 @@ static int32_t draw_shape(const layout *l, page *p, const server_cuts *cuts, int
     g.radius += 2 * (g.node_radius - NODE);
     const int32_t r = g.node_radius;
     const int32_t half = g.radius + r + (2 * PX);
-    if (sim_count(ends) < 3 || l->x[0] - l->beside - l->margin < 2 * half)
+    const int32_t width = length_max(2 * half, words_width(caption, font, false)) + (4 * PX);
+    const int32_t middle = l->margin + (width / 2);
+    if (sim_count(ends) < 3 || r > NODE_MAX)
         return 0;
     if (p) {
         sim_text *o = &p->sheet.body;
         spot at[LINK_GRAPH_NODES_MAX];
         sim_text_put(o, "<g class=\"shape\">");
-        link_graph_draw(o, &g, (spot){l->margin + half, y + half}, at);
+        svg_rect(o, "bg ln", l->margin, y, width, (2 * half) + LINE, 3 * PX);
+        link_graph_draw(o, &g, (spot){middle, y + half}, at);
         for (uint32_t i = 0; i < g.n; i++) {
             svg_rect(o, "pf rim", at[i].x - r, at[i].y - r, 2 * r, 2 * r, r);
-            svg_text(o, "u", at[i].x, at[i].y + (3 * PX), SVG_MIDDLE, t->names[i + 1]);
+            svg_text(o, l->compact ? "" : "u", at[i].x, at[i].y + (3 * PX), SVG_MIDDLE,
+                     t->names[i + 1]);
         }
-        svg_text(o, "d u", l->margin + half, y + (2 * half) + NODE, SVG_MIDDLE,
-                 "working links");
+        svg_text(o, l->compact ? "d" : "d u", middle, y + (2 * half) + NODE, SVG_MIDDLE,
+                 caption);
         sim_text_put(o, "</g>");
-        page_cover(p, l->margin, y, 2 * half, (2 * half) + LINE);
+        page_cover(p, l->margin, y, width, (2 * half) + LINE);
     }
     return (2 * half) + LINE;
 }
@@ -135,6 +141,8 @@ int32_t partition_change(const layout *l, page *p, const moment *m, int32_t y)
     if (p)
         draw_change_words(p, m, y);
     const int32_t height = LINE + partition_after(l, p, m, y + LINE);
-    const bool is_final = !is_change(l, m->row + 1);
-    return height + (cut && is_final ? draw_shape(l, p, m->cuts, y + height) : 0);
+    int32_t next = m->row + 1; /* after the messages that this cut has taken */
+    while (next < l->rows_n && l->rows[next].moments->kind == MOMENT_LOSS)
+        next++;
+    return height + (is_change(l, next) ? 0 : draw_shape(l, p, m->cuts, y + height));
 }

@@ -172,7 +172,7 @@ static void break_piece(layout *l, const piece *p, int32_t room, wrapped *out)
     if (fits(l, p, p->text, room)) {
         add_part(out, p, p->text);
     } else if (!look_is_box(p->look)) {
-        static const char *const marks[] = {": ", ", ", "elected by ", "quorum "};
+        static const char *const marks[] = {": ", ", ", "elected by ", "quorum ", "outage of "};
         for (size_t i = 0; i < sizeof marks / sizeof *marks; i++)
             if (break_after(l, p, marks[i], room, out))
                 return;

@@ -2,15 +2,11 @@
 #include "traces/picture/refusals.h"
 
 #include "traces/model/message_fields.h"
+#include "traces/model/phrases.h"
 #include "traces/model/replies.h"
 #include "traces/model/rules.h"
 
 #include <assert.h>
-
-static const char *point_words(sim_arena *a, uint64_t index, uint64_t term)
-{
-    return words_join(a, words_number(a, index), "@", words_number(a, term), NULL);
-}
 
 const char *refusal_objection(excerpt *s, const trace_event *delivery)
 {
@@ -37,11 +33,10 @@ const char *refusal_objection(excerpt *s, const trace_event *delivery)
     if (prev.index > server->last.index && !server->last.index)
         return "log is empty";
     if (prev.index > server->last.index)
-        return words_join(a, "log ends at ",
-                          point_words(a, server->last.index, server->last.term), NULL);
+        return words_join(a, "log ends at ", trace_entry(server->last).text, NULL);
     if (trace_model_entry(s->model, position, prev.index, &term, NULL) && term != prev.term)
-        return words_join(a, "has ", point_words(a, prev.index, term), ", not ",
-                          point_words(a, prev.index, prev.term), NULL);
+        return words_join(a, "has ", trace_entry((sim_entry_id){prev.index, term}).text,
+                          ", not ", trace_entry(prev).text, NULL);
     return NULL;
 }
 

@@ -2,7 +2,7 @@
 #include "traces/picture/routine.h"
 
 #include "traces/model/attempts.h"
-#include "traces/model/campaign_counts.h"
+#include "traces/model/event_times.h"
 #include "traces/model/paths.h"
 #include "traces/model/replies.h"
 
@@ -15,11 +15,6 @@ enum {
     CHOSEN_TURNS_MAX = 3, /* the first requests of an outage, if only its load is drawn */
     DETOURS_MAX = 2,      /* messages of a path that had to be sent again */
 };
-
-static const trace_event *event_at(const excerpt *s, uint64_t seq)
-{
-    return seq ? &s->t->events[seq - 1] : NULL;
-}
 
 /* ---- where a load runs ---- */
 
@@ -114,7 +109,7 @@ static void find_stages(excerpt *s)
     uint64_t began = s->first;
     uint64_t changed[SIM_NODES_MAX + 1] = {0};
     for (uint64_t seq = 1; seq <= s->last; seq++) {
-        const trace_event *e = event_at(s, seq);
+        const trace_event *e = trace_event_numbered(s->t, seq);
         moment *m = moments_of(&s->index, seq);
         if (seq >= s->first && begins_stage(e)) {
             stage++;
@@ -139,49 +134,106 @@ static void find_stages(excerpt *s)
     }
 }
 
-static bool is_win(const effect *x)
+/* ---- campaigns that decide nothing ---- */
+
+/* The node that wins the term after this event, or 0. */
+static sim_id winner_of(const excerpt *s, uint64_t term, const trace_event *after)
 {
-    return x->e->kind == SIM_EVENT_ROLE && x->e->as->role.to == SIM_LEADER;
+    const trace_office *office = trace_latest_office(s->elections);
+    while (office && office->began >= after && office->term != term)
+        office = office->previous;
+    return office && office->began >= after ? office->leader : 0;
 }
 
-/* In a term that has a winner, a request that gets no vote decides nothing, nor does a denial.
- * The winner may come before or after them, so this reads in both directions. */
-static void find_idle_votes(const excerpt *s, bool backward)
+/* In an election that has a winner, a request that gets no vote decides nothing, nor does a
+ * denial.
+ */
+static bool is_idle_vote(const excerpt *s, const moment *m)
 {
-    const effect *win = NULL;
-    for (size_t i = 0; i < s->moments.n; i++) {
-        moment *m = s->moments.at[backward ? s->moments.n - 1 - i : i];
-        for (const effect *x = m->effects; x; x = x->next)
-            win = is_win(x) ? x : win;
-        if (!win || !m->received || m->effects || m->marks || m->kind != MOMENT_NODE)
+    if (!m->received || m->effects || m->marks || m->kind != MOMENT_NODE)
+        return false;
+    const trace_envelope *is = trace_envelope_of(m->received->send);
+    const trace_event *asked =
+        is->rpc == TRACE_RPC_VOTE ? request_of(s, m->received->send) : NULL;
+    const sim_id winner = asked ? winner_of(s, trace_envelope_of(asked)->head.term, asked) : 0;
+    return winner && !(is->answer == TRACE_YES && is->head.to == winner);
+}
+
+/* Marks where each begins, and where a failed pre-vote makes its node a follower again. */
+static void place_failed_campaigns(excerpt *s)
+{
+    for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous) {
+        moment *first = moments_of(&s->index, c->began->seq);
+        if (!first || !c->ended || c->motive != TRACE_MOTIVE_TIMER ||
+            winner_of(s, c->term, c->began))
             continue;
-        const trace_envelope *is = trace_envelope_of(m->received->send);
-        m->load.is_idle |= is->rpc == TRACE_RPC_VOTE && is->head.term == win->term &&
-                           !(is->answer == TRACE_YES && is->head.to == win->e->node_id);
+        first->load.campaign = sim_arena_take(&s->arena, sizeof *first->load.campaign);
+        *first->load.campaign = (failed_campaign){c, first, .is_counted = false};
+        moment *end = moments_of(&s->index, c->ended->seq);
+        if (end && !end->load.campaign && !c->term && end->after.term == first->after.term &&
+            end->load.stage == first->load.stage)
+            end->load.campaign = first->load.campaign;
     }
 }
 
-static bool begins_failed_pre_vote(const excerpt *s, const moment *m)
+/* The campaign whose message the moment receives, or for whose write it has waited; or NULL. */
+static failed_campaign *continued_campaign(const excerpt *s, const moment *m)
 {
-    trace_campaign_counts counts = {0};
-    if (trace_timer_campaigns(s->t, s->t->events_n, m->head.first, false))
-        trace_campaign_count(s->t, s->t->events_n, &counts, m->head.first);
-    return counts.pre_votes && !counts.some_undecided;
+    const trace_event *send = m->received ? m->received->send : m->head.first;
+    if (send->kind != SIM_EVENT_SEND || message_look(send) != LOOK_VOTE)
+        return NULL;
+    const moment *before = m->received ? m->received->from : moments_of(&s->index, send->cause);
+    return before ? before->load.campaign : NULL;
 }
 
-/* After the first failed pre-vote of a stage, those that change no role are routine. */
-static void find_repeated_pre_votes(const excerpt *s)
+static bool deposes_leader(const moment *m)
 {
-    uint32_t stage = 0; /* of the latest one */
+    for (const effect *x = m->effects; x; x = x->next)
+        if (x->e->kind == SIM_EVENT_ROLE && x->e->as->role.from == SIM_LEADER)
+            return true;
+    return false;
+}
+
+/* A campaign that begins between a drawn request for a vote and its answer is drawn too.  It
+ * may have split the vote, and a band for it would part the arrows. */
+static void show_rivals(const excerpt *s, const moment *m)
+{
+    const message *x = m->received;
+    if (!x || !message_answers(x) || message_look(x->send) != LOOK_VOTE || m->load.is_late ||
+        routine_counts_campaign(m))
+        return;
+    const trace_campaign *own = trace_campaign_after(s->elections, message_to(x), x->send);
+    for (uint64_t seq = own ? own->began->seq : m->seq; seq < m->seq; seq++) {
+        const moment *between = moments_of(&s->index, seq);
+        if (between && between->load.campaign && between->load.campaign->first == between)
+            between->load.campaign->is_counted = false;
+    }
+}
+
+/* A stage shows its first failed pre-vote and its first failed election.  Later ones are only
+ * counted, unless they depose a leader or are evidence. */
+static void find_futile_campaigns(excerpt *s)
+{
+    const failed_campaign *pre_vote = NULL;
+    const failed_campaign *election = NULL;
+    place_failed_campaigns(s);
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
-        if (m->load.part && begins_failed_pre_vote(s, m)) {
-            m->load.fails_again = stage == m->load.stage && !m->marks && !m->effects;
-            stage = m->load.stage;
-        } else if (m->received && !m->effects && message_look(m->received->send) == LOOK_VOTE) {
-            const trace_event *asked = request_of(s, m->received->send);
-            const moment *start = asked ? moments_of(&s->index, asked->seq) : NULL;
-            m->load.is_idle |= start && start->load.fails_again;
+        m->load.is_idle |= is_idle_vote(s, m);
+        m->load.campaign = m->load.campaign ? m->load.campaign : continued_campaign(s, m);
+        failed_campaign *c = m->load.campaign;
+        if (!c || c == election || c == pre_vote)
+            show_rivals(s, m);
+        if (!c)
+            continue;
+        const failed_campaign **example = c->of->term ? &election : &pre_vote;
+        if (c->first == m && *example && (*example)->first->load.stage == m->load.stage)
+            c->is_counted = true;
+        else if (c->first == m)
+            *example = c;
+        if (!m->load.part || m->marks || deposes_leader(m)) {
+            c->is_counted = false;
+            m->load.campaign = NULL;
         }
     }
 }
@@ -425,7 +477,7 @@ static void draw_turn(const excerpt *s, const sim_service_client *c, const sim_t
         draw_event(s, a.response, until);
         draw_event(s, a.end, until);
     }
-    for (const trace_event *e = event_at(s, turn->request);
+    for (const trace_event *e = trace_event_numbered(s->t, turn->request);
          !*c->name && e && e < s->t->events + s->t->events_n && e->at_us == turn->due; e++)
         if (e->kind == SIM_EVENT_REQUEST && e->cause == turn->command)
             draw_attempt(s, e, LOAD_KEPT, until);
@@ -507,7 +559,7 @@ static void draw_outages(const excerpt *s, const sim_service_client *c)
             continue;
         bool is_new_stage = false;
         for (; seq <= o->began->seq; seq++)
-            is_new_stage |= begins_stage(event_at(s, seq));
+            is_new_stage |= begins_stage(trace_event_numbered(s->t, seq));
         if (is_new_stage && longest)
             draw_outage(s, longest);
         in_stage = is_new_stage ? 1 : in_stage + 1;
@@ -545,7 +597,7 @@ static void draw_chosen_request(const excerpt *s, const sim_service_client *c)
         if (c->turns[i].request == s->options.request)
             draw_turn(s, c, &c->turns[i], true);
     if (!*c->name)
-        draw_request(s, event_at(s, s->options.request), LOAD_KEPT);
+        draw_request(s, trace_event_numbered(s->t, s->options.request), LOAD_KEPT);
 }
 
 static void draw_loads(const excerpt *s)
@@ -566,7 +618,7 @@ static void draw_loads(const excerpt *s)
 
 /* ---- all that is not routine ---- */
 
-static load_part part_of_effect(const excerpt *s, const trace_event *e)
+static load_part part_of_effect(const excerpt *s, const trace_event *e, load_part of_campaign)
 {
     if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
         return excerpt_load_of(s, e) ? LOAD_ROUTINE : LOAD_DRAWN;
@@ -578,16 +630,14 @@ static load_part part_of_effect(const excerpt *s, const trace_event *e)
         return LOAD_ROUTINE;
     const bool campaigns = e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_VOTE ||
                            (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_LEADER);
-    return campaigns ? LOAD_DRAWN : LOAD_KEPT;
+    return campaigns ? of_campaign : LOAD_KEPT;
 }
 
 static bool is_scripted(const excerpt *s, const moment *m)
 {
     const trace_event *e = m->head.first;
-    const sim_verb verb = trace_verb(event_at(s, e->cause));
-    return (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT) ||
-           (m->received && (m->received->forged || m->received->delayed)) ||
-           verb == SIM_VERB_HEARTBEAT || verb == SIM_VERB_SNAPSHOT;
+    const sim_verb verb = trace_verb(trace_event_numbered(s->t, e->cause));
+    return moment_is_tampered(m) || verb == SIM_VERB_HEARTBEAT || verb == SIM_VERB_SNAPSHOT;
 }
 
 static load_part part_of(const excerpt *s, const moment *m)
@@ -598,11 +648,11 @@ static load_part part_of(const excerpt *s, const moment *m)
     for (const message *x = m->sent; x; x = x->next_sent)
         votes |= message_look(x->send) == LOOK_VOTE && !message_answers(x) &&
                  !(x->to && x->to->load.is_idle);
-    load_part part = (votes && !m->load.is_idle && !m->load.fails_again) || is_scripted(s, m)
-                         ? LOAD_DRAWN
-                         : LOAD_ROUTINE;
+    const load_part of_campaign = routine_counts_campaign(m) ? LOAD_ROUTINE : LOAD_DRAWN;
+    load_part part = votes && !m->load.is_idle ? of_campaign : LOAD_ROUTINE;
+    part = is_scripted(s, m) ? LOAD_DRAWN : part;
     for (const effect *x = m->effects; x; x = x->next) {
-        const load_part own = part_of_effect(s, x->e);
+        const load_part own = part_of_effect(s, x->e, of_campaign);
         part = own > part ? own : part;
     }
     return part;
@@ -635,28 +685,19 @@ static void draw_if_notable(const excerpt *s, moment *m, uint32_t *caught_up)
         draw_exchange(s, m, part);
 }
 
-/* A refusal has an arrow whenever its arrival is drawn, and makes no sense without its request.
- */
-static void draw_refused_request(const excerpt *s, const moment *m)
+/* A refusal makes no sense without its request, nor does a commit without its whole quorum. */
+static void draw_grounds(const excerpt *s, moment *m)
 {
-    if (m->load.part == LOAD_ROUTINE || !m->received || !message_is_refusal(m->received->send))
-        return;
-    const trace_event *asked = trace_model_request(s->model, m->received->send);
-    moment *arrival = asked ? moments_of(&s->index, asked->seq) : NULL;
-    if (arrival && arrival->load.part == LOAD_ROUTINE)
-        draw(arrival, m->load.part ? m->load.part : LOAD_DRAWN);
-}
-
-static void draw_quorums(const excerpt *s, const moment *m)
-{
-    for (const effect *x = m->effects; x && m->load.part != LOAD_ROUTINE; x = x->next) {
+    const load_part part = m->load.part ? m->load.part : LOAD_DRAWN;
+    if (m->received && message_is_refusal(m->received->send))
+        draw_exchange(s, m, part);
+    for (const effect *x = m->effects; x; x = x->next) {
         uint32_t n = 0;
         const uint64_t *causes =
             x->e->kind == SIM_EVENT_COMMIT ? trace_causes(x->last, &n) : NULL;
         for (uint32_t i = 0; i < n; i++)
             if (s->t->events[causes[i] - 1].kind == SIM_EVENT_DELIVER)
-                draw_exchange(s, moments_of(&s->index, causes[i]),
-                              m->load.part ? m->load.part : LOAD_DRAWN);
+                draw_exchange(s, moments_of(&s->index, causes[i]), part);
     }
 }
 
@@ -688,16 +729,15 @@ bool routine_choose(excerpt *s)
         if (s->outages.service->clients[i].turns_n)
             mark_loaded_times(s, &s->outages.service->clients[i]);
     find_stages(s);
-    find_idle_votes(s, false);
-    find_idle_votes(s, true);
-    find_repeated_pre_votes(s);
+    if (!s->elections)
+        s->elections = trace_elections_until(s->t, s->t->events_n);
+    find_futile_campaigns(s);
     draw_loads(s);
     for (size_t i = 0; i < s->moments.n; i++)
         if (s->moments.at[i]->load.part)
             draw_if_notable(s, s->moments.at[i], &caught_up[s->moments.at[i]->head.node]);
     for (size_t i = s->moments.n; i-- > 0;) /* a reply that it adds may commit too */
-        draw_quorums(s, s->moments.at[i]);
-    for (size_t i = 0; i < s->moments.n; i++)
-        draw_refused_request(s, s->moments.at[i]);
+        if (s->moments.at[i]->load.part != LOAD_ROUTINE)
+            draw_grounds(s, s->moments.at[i]);
     return true;
 }

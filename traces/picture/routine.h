@@ -13,7 +13,7 @@
  * failure.  Of each outage, the first request, the longest one and the success that ends it are
  * drawn, with the messages on their paths (traces/model/paths.h).  So is one request of the
  * steady service. A *stage* lasts from one fault, repair or new leader to the next, and has its
- * own bands.
+ * own bands.  They also count the failed campaigns after the first of the stage.
  *
  *     routine.c        chooses the moments that are drawn
  *     routine_bands.c  puts the others into bands
@@ -30,6 +30,19 @@ static inline uint64_t routine_turn_seq(const sim_turn *turn)
     return turn->request ? turn->request : turn->answer;
 }
 
+typedef struct failed_campaign {
+    const trace_campaign *of;
+    const moment *first;
+    bool is_counted; /* by a band, because it only repeats an earlier one of its stage */
+} failed_campaign;
+
+/* What arrives after the end of a failed campaign is counted too. */
+static inline bool routine_counts_campaign(const moment *m)
+{
+    const failed_campaign *c = m->load.campaign;
+    return c && (c->is_counted || m->seq > c->of->ended->seq);
+}
+
 /* Sets `load` in each moment.  Returns false if no moment is routine. */
 bool routine_choose(excerpt *s);
 /* Whether a band only counts this outage, which then has no red bar. */
@@ -39,7 +52,7 @@ void routine_fold(excerpt *s);
 /* Whether the band of a routine moment counts it.  A band also hides stray messages from before
  * the period that it names. */
 bool routine_is_counted(const moment *m);
-/* A band need not stand at the place of its moments, so the logs follow these one by one.  The
+/* A band need not stand at the place of its moments, so the states follow these one by one. The
  * caller sorts s->silent afterwards. */
 void routine_keep_state(excerpt *s, const moment *m);
 /* Adds a band for each series of writes that found no leader, and so have no event. */
@@ -47,7 +60,6 @@ void routine_add_unasked(excerpt *s);
 
 /* Gives a band its text. */
 void routine_words(excerpt *s, moment *band);
-const char *routine_unasked_words(excerpt *s, const sim_turn *turn);
 /* "2200 ms to 5300 ms", in the unit of the margin */
 const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us);
 

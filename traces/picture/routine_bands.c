@@ -3,7 +3,7 @@
  * Routine goes on between the rows of an election or of an example.  A band in each of those
  * gaps would tear them apart.  So only a long stretch that no arrow crosses gets a band of its
  * own, and the other stretches count for the next band of their stage, or else for its last.
- * But a request never counts for a band beyond an end of a red bar of its load. */
+ * But a request never counts for a band beyond an end of a drawn outage of its load. */
 #include "traces/picture/routine.h"
 
 #include "sim/base/memory.h"
@@ -23,6 +23,7 @@ typedef struct stretch { /* routine moments between two that are drawn */
     size_t turns;
     uint32_t stage;
     bool is_crossed;
+    bool campaigns; /* a role or a term changes in it, which only a band here can explain */
     moment *band;
     moment *above, *below; /* the nearest bands; `above` is of its stage, and may be its own */
 } stretch;
@@ -77,6 +78,7 @@ static void find_stretches(const excerpt *s, stretches *out)
         open->end = i + 1;
         open->weight += m->received || m->load.turns;
         open->turns += m->load.turns != NULL;
+        open->campaigns |= routine_counts_campaign(m) && m->effects;
         if (open->turns >= MANY_TURNS) /* its band parts all arrows so far */
             arrows_until = 0;
     }
@@ -92,7 +94,8 @@ static void add_band(excerpt *s, stretch *x)
 
 static bool deserves_band(const stretch *x)
 {
-    return x->turns >= MANY_TURNS || (x->weight >= LONG_STRETCH && !x->is_crossed);
+    return x->campaigns || x->turns >= MANY_TURNS ||
+           (x->weight >= LONG_STRETCH && !x->is_crossed);
 }
 
 /* What follows the last band of a stage gets another one if it has requests, unless they are
@@ -126,44 +129,41 @@ static void add_bands_of_stage(excerpt *s, stretch *first, const stretch *end, b
         x->band = x->band ? x->band : x[-1].band;
 }
 
-/* Gives the limits to the requests from number `next` on that begin before event `until`. */
-static void limit_turns(const excerpt *s, const sim_service_client *c, size_t *next,
-                        uint64_t from, uint64_t until)
+/* The requests of the load without a name overlap, so one may begin before the end of an outage
+ * and be served after it.  That one may count on either side. */
+static void limit_turns_by_outages(excerpt *s, const sim_service_client *c)
 {
-    for (; *next < c->turns_n && routine_turn_seq(&c->turns[*next]) < until; ++*next) {
-        const moment *m = moments_of(&s->index, routine_turn_seq(&c->turns[*next]));
-        for (load_turn *x = m ? m->load.turns : NULL; x; x = x->next) {
-            x->from = from;
-            x->until = until;
-        }
-    }
-}
-
-static void limit_turns_by_bars(const excerpt *s, const sim_service_client *c)
-{
-    size_t next = 0;
-    uint64_t end = 0;
+    uint64_t *ends = sim_arena_take(&s->arena, 2 * (s->outages.n + 1) * sizeof *ends);
+    size_t n = 1; /* after a 0, the first and the last event of each drawn outage */
     for (size_t i = 0; i < s->outages.n; i++) {
         const trace_outage *o = &s->outages.at[i];
         if (o->client != c || !o->gap->turns_n || routine_hides_outage(s, o))
             continue;
         const uint64_t asked = routine_turn_seq(&c->turns[o->gap->first_turn]);
         const uint64_t due = trace_events_until(s->t, o->gap->began) + 1;
-        const uint64_t begin = asked && asked < due ? asked : due;
-        limit_turns(s, c, &next, end, begin);
-        end = o->gap->ended_by ? o->gap->ended_by : UINT64_MAX;
-        limit_turns(s, c, &next, begin, end);
+        ends[n++] = asked && asked < due ? asked : due;
+        ends[n++] = o->gap->ended_by ? o->gap->ended_by : UINT64_MAX;
     }
-    limit_turns(s, c, &next, end, UINT64_MAX);
+    ends[n] = UINT64_MAX;
+    for (size_t i = 0; i < c->turns_n; i++) {
+        const sim_turn *turn = &c->turns[i];
+        const moment *m = moments_of(&s->index, routine_turn_seq(turn));
+        while (ends[1] <= routine_turn_seq(turn))
+            ends++;
+        for (load_turn *x = m ? m->load.turns : NULL; x; x = x->next) {
+            x->from = ends[0];
+            x->until = ends[turn->fate == SIM_TURN_SERVED && turn->answer > ends[1] ? 2 : 1];
+        }
+    }
 }
 
 static bool may_count(const moment *band, const moment *m)
 {
     const load_turn *x = m->load.turns;
-    return band && (!x || !x->until || (band->seq >= x->from && band->seq < x->until));
+    return band && (!x || (band->seq >= x->from && band->seq < x->until));
 }
 
-/* NULL if no band nearby is on the right side of the red bars. */
+/* NULL if no band nearby is on the right side of the outages. */
 static moment *band_for(const stretch *x, const moment *m)
 {
     return may_count(x->band, m)    ? x->band
@@ -224,8 +224,7 @@ static void add_bands(excerpt *s)
         add_bands_of_stage(s, &all.at[first], all.at + end, end == all.n);
     }
     for (size_t i = 0; i < s->outages.service->clients_n; i++)
-        if (*s->outages.service->clients[i].name)
-            limit_turns_by_bars(s, &s->outages.service->clients[i]);
+        limit_turns_by_outages(s, &s->outages.service->clients[i]);
     complete_bands(s, &all);
     for (size_t i = all.n; i-- > 0;)
         fill_band(s, &all.at[i]);
@@ -340,12 +339,10 @@ void routine_fold(excerpt *s)
 
 void routine_add_unasked(excerpt *s)
 {
-    const sim_service_client *c =
-        s->outages.service ? sim_service_client_named(s->outages.service, "") : NULL;
+    const sim_service_client *c = sim_service_client_named(s->outages.service, "");
     if (!c)
         return;
-    moment_list out = {0};
-    size_t at = 0;
+    moment_list bands = {0};
     uint64_t seq = s->first - 1; /* the last event before the series */
     for (size_t i = 0; i < c->turns_n; i++) {
         const sim_turn *turn = &c->turns[i];
@@ -353,19 +350,15 @@ void routine_add_unasked(excerpt *s)
             seq++;
         if (turn->fate != SIM_TURN_NO_LEADER || seq < s->first || seq > s->last)
             continue;
-        while (at < s->moments.n && s->moments.at[at]->seq <= seq)
-            moments_add(&out, s->moments.at[at++]);
-        const moment like = {.head.first = &s->t->events[seq - 1],
-                             .seq = seq,
-                             .at_us = turn->due,
-                             .names = at ? s->moments.at[at - 1]->names : s->names_at_start};
-        moment *band = fold_new_line(s, &like, FOLD_ROUTINE);
-        band->led = true;
-        moment_add_text(s, band, LOOK_TROUBLE, NULL, routine_unasked_words(s, turn));
-        moments_add(&out, band);
+        moment *band = moment_new_band(s, MOMENT_FOLD, &s->t->events[seq - 1]);
+        band->fold.kind = FOLD_ROUTINE;
+        band->at_us = turn->due;
+        moment_add_text(s, band, LOOK_TROUBLE, NULL,
+                        words_join(&s->arena, words_count(&s->arena, turn->intervals, "write"),
+                                   ", ",
+                                   routine_period_words(&s->arena, turn->due, turn->ended),
+                                   ": no leader", NULL));
+        moments_add(&bands, band);
     }
-    while (at < s->moments.n)
-        moments_add(&out, s->moments.at[at++]);
-    free(s->moments.at);
-    s->moments = out;
+    excerpt_insert_bands(s, &bands);
 }

@@ -33,11 +33,6 @@ static const char *routine_outcome(excerpt *s, const sim_turn *turn)
 
 /* ---- times and counts ---- */
 
-static const char *time_words(sim_arena *a, uint64_t us)
-{
-    return words_join(a, words_number(a, us / 1000), " ms", NULL);
-}
-
 bool routine_is_counted(const moment *m)
 {
     const sim_turn *earliest = m->shown_in->fold.earliest;
@@ -46,13 +41,8 @@ bool routine_is_counted(const moment *m)
 
 const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us)
 {
-    return words_join(a, time_words(a, from_us), to_us / 1000 > from_us / 1000 ? " to " : NULL,
-                      time_words(a, to_us), NULL);
-}
-
-static const char *count_words(sim_arena *a, uint64_t n, const char *noun)
-{
-    return words_join(a, words_number(a, n), " ", noun, sim_plural(n), NULL);
+    return words_join(a, words_ms(a, from_us), to_us / 1000 > from_us / 1000 ? " to " : NULL,
+                      words_ms(a, to_us), NULL);
 }
 
 static const char *listed(sim_arena *a, const char *list, const char *item)
@@ -60,11 +50,11 @@ static const char *listed(sim_arena *a, const char *list, const char *item)
     return words_join(a, list, *list && *item ? ", " : "", item, NULL);
 }
 
-const char *routine_unasked_words(excerpt *s, const sim_turn *turn)
+/* Adds "2 late messages" to the list, or nothing if there are none. */
+static const char *with_count(sim_arena *a, const char *list, uint64_t n, const char *noun,
+                              const char *rest)
 {
-    sim_arena *a = &s->arena;
-    return words_join(a, count_words(a, turn->intervals, "write"), ", ",
-                      routine_period_words(a, turn->due, turn->ended), ": no leader", NULL);
+    return n ? listed(a, list, words_join(a, words_count(a, n, noun), rest, NULL)) : list;
 }
 
 /* ---- the requests of one client ---- */
@@ -112,29 +102,48 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
     const char *late = of->late < of->n || of->counts[1] ? words_number(a, of->late) : "";
     if (of->late && of->late_until_us - end_us >= LATE_US)
         outcomes = words_join(a, outcomes, " (", late, *late ? " " : "", "ended later, by ",
-                              time_words(a, of->late_until_us), ")", NULL);
+                              words_ms(a, of->late_until_us), ")", NULL);
     return words_join(a, c->name, *c->name ? ": " : "",
-                      count_words(a, of->n, c->reads ? "more read" : "more write"), ", ",
+                      words_count(a, of->n, c->reads ? "more read" : "more write"), ", ",
                       routine_period_words(a, of->first->due, of->last->due), ": ", outcomes,
                       NULL);
 }
 
 /* ---- the nodes ---- */
 
+typedef struct campaigns {
+    uint64_t n, highest_term;
+    sim_set nodes;
+} campaigns;
+
 typedef struct traffic {
-    uint64_t messages, lost, late, refusals, chunks, snapshots, outages, pre_votes;
-    sim_set candidates;
+    uint64_t messages, lost, late, refusals, chunks, snapshots, outages;
+    campaigns pre_votes, elections;
+    campaigns
+        earlier; /* whose terms arrive in the band; `nodes` are those that they change here */
     sim_set missed, catching_up; /* missed: the receivers of the lost messages */
     uint64_t last_due_us, end_us;
 } traffic;
+
+static void count_campaign(campaigns *to, const moment *m, uint64_t term)
+{
+    to->n++;
+    to->nodes |= sim_one(m->head.node);
+    to->highest_term = term > to->highest_term ? term : to->highest_term;
+}
 
 static traffic traffic_of(const moment *band)
 {
     traffic sum = {0};
     for (const moment *m = band->fold.routine; m; m = m->next_folded) {
         sum.end_us = m->at_us;
-        sum.pre_votes += m->load.fails_again;
-        sum.candidates |= m->load.fails_again ? sim_one(m->head.node) : 0;
+        const failed_campaign *c = m->load.campaign;
+        if (c && c->first == m)
+            count_campaign(c->of->term ? &sum.elections : &sum.pre_votes, m, c->of->term);
+        else if (c && m->effects && m->received &&
+                 (c->of->term || m->after.term > c->first->after.term) &&
+                 m->after.term > sum.elections.highest_term)
+            count_campaign(&sum.earlier, m, m->after.term);
         if (!routine_is_counted(m))
             continue;
         for (const load_turn *x = m->load.turns; x; x = x->next) {
@@ -160,6 +169,19 @@ static traffic traffic_of(const moment *band)
     return sum;
 }
 
+/* "7 more failed elections of n4 n5, up to T11" */
+static void add_campaigns(excerpt *s, moment *band, const campaigns *of, const char *noun,
+                          const char *link)
+{
+    sim_arena *a = &s->arena;
+    if (of->n)
+        moment_add_text(s, band, LOOK_VOTE, NULL,
+                        words_join(a, words_count(a, of->n, noun), link,
+                                   trace_servers_words(a, s->t, of->nodes),
+                                   of->highest_term ? ", up to T" : NULL,
+                                   words_number(a, of->highest_term), NULL));
+}
+
 /* "n3 gets missed entries, 12 messages to n1 lost", or "". */
 static const char *traffic_words(excerpt *s, const traffic *of)
 {
@@ -169,31 +191,16 @@ static const char *traffic_words(excerpt *s, const traffic *of)
         words = words_join(a, trace_servers_words(a, s->t, of->catching_up),
                            sim_count(of->catching_up) > 1 ? " get" : " gets", " missed entries",
                            NULL);
-    if (of->pre_votes)
-        words = listed(a, words,
-                       words_join(a, count_words(a, of->pre_votes, "more failed pre-vote"),
-                                  " of ", trace_servers_words(a, s->t, of->candidates), NULL));
-    if (of->outages)
-        words = listed(a, words, count_words(a, of->outages, "more outage"));
-    if (of->lost)
-        words =
-            listed(a, words,
-                   words_join(a, count_words(a, of->lost, "message"),
-                              sim_count(of->missed) > 2
-                                  ? ""
-                                  : words_join(a, " to ",
-                                               trace_servers_words(a, s->t, of->missed), NULL),
-                              " lost", NULL));
-    if (of->late)
-        words = listed(a, words, count_words(a, of->late, "late message"));
-    if (of->refusals)
-        words = listed(a, words, count_words(a, of->refusals, "refused append"));
-    if (of->chunks)
-        words = listed(a, words, count_words(a, of->chunks, "snapshot chunk"));
-    if (of->snapshots)
-        words = listed(
-            a, words, words_join(a, count_words(a, of->snapshots, "snapshot"), " taken", NULL));
-    return words;
+    const char *lost =
+        sim_count(of->missed) > 2
+            ? " lost"
+            : words_join(a, " to ", trace_servers_words(a, s->t, of->missed), " lost", NULL);
+    words = with_count(a, words, of->outages, "more outage", "");
+    words = with_count(a, words, of->lost, "message", lost);
+    words = with_count(a, words, of->late, "late message", "");
+    words = with_count(a, words, of->refusals, "refused append", "");
+    words = with_count(a, words, of->chunks, "snapshot chunk", "");
+    return with_count(a, words, of->snapshots, "snapshot", " taken");
 }
 
 void routine_words(excerpt *s, moment *band)
@@ -214,13 +221,13 @@ void routine_words(excerpt *s, moment *band)
         moment_add_text(
             s, band, LOOK_DIM, NULL,
             words_join(a,
-                       sum.messages ? count_words(a, sum.messages, "more message")
+                       sum.messages ? words_count(a, sum.messages, "more message")
                                     : "no message arrives",
                        ", ", routine_period_words(a, band->fold.routine->at_us, sum.end_us),
                        NULL));
     const char *rest = traffic_words(s, &sum);
     if (*rest && band->fold.earliest && sum.end_us >= sum.last_due_us + LATE_US)
-        rest = words_join(a, rest, " (by ", time_words(a, sum.end_us), ")", NULL);
+        rest = words_join(a, rest, " (by ", words_ms(a, sum.end_us), ")", NULL);
     const char *commit = band->fold.last
                              ? words_join(a, "commit ", words_number(a, band->fold.first - 1),
                                           " to ", words_number(a, band->fold.last), NULL)
@@ -229,6 +236,9 @@ void routine_words(excerpt *s, moment *band)
         rest = listed(a, commit, rest);
     else
         band->text->text = listed(a, band->text->text, commit);
+    add_campaigns(s, band, &sum.pre_votes, "more failed pre-vote", " of ");
+    add_campaigns(s, band, &sum.elections, "more failed election", " of ");
+    add_campaigns(s, band, &sum.earlier, "message", " of earlier elections to ");
     if (*rest)
         moment_add_text(s, band, LOOK_DIM, NULL, rest);
 }

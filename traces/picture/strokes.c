@@ -63,16 +63,10 @@ void page_draw_tip(sim_text *o, const char *css, const stroke *s, int32_t length
     const int32_t x = s->x1 - stroke_part(dx, length, n),
                   y = s->y1 - stroke_part(dy, length, n);
     const int32_t over = stroke_part(dx, half, n), aside = stroke_part(dy, half, n);
-    sim_text_put(o, "<path");
-    svg_attribute(o, "class", css);
-    sim_text_put(o, " d=\"");
-    const int32_t at[3][2] = {{x - aside, y + over}, {s->x1, s->y1}, {x + aside, y - over}};
-    for (int i = 0; i < 3; i++) {
-        sim_text_char(o, i ? 'L' : 'M');
-        svg_number(o, at[i][0]);
-        sim_text_char(o, ' ');
-        svg_number(o, at[i][1]);
-    }
+    svg_open_path(o, css);
+    svg_point(o, 'M', x - aside, y + over);
+    svg_point(o, 'L', s->x1, s->y1);
+    svg_point(o, 'L', x + aside, y - over);
     sim_text_put(o, "\"/>");
 }
 

@@ -8,6 +8,8 @@
  * are left out. */
 #include "traces/picture/summary_page.h"
 
+#include "traces/picture/entries.h"
+
 #include <stdlib.h>
 
 enum {
@@ -82,16 +84,6 @@ static const log_link *entry_at(const node_state *n, uint64_t index)
     return is_kept(n, e) && e->at.index == index ? e : NULL;
 }
 
-static const char *letter_of(const log_table *t, const log_link *e)
-{
-    return entry_variant_letter(&t->l->s->variants, e->at, e->kind_and_text);
-}
-
-static bool is_evidence(const log_table *t, uint64_t index)
-{
-    return index == t->l->s->focus.evidence[0] || index == t->l->s->focus.evidence[1];
-}
-
 /* The highest index below `end` after which this log changes in any way. */
 static uint64_t change_before(const log_table *t, const node_state *n, uint64_t end)
 {
@@ -104,8 +96,9 @@ static uint64_t change_before(const log_table *t, const node_state *n, uint64_t 
         return n->snapshot.index;
     const log_link *e = newest;
     while (is_kept(n, e->before) && e->before->at.term == newest->at.term &&
-           e->before->at.index != n->commit && !*letter_of(t, e) && !*letter_of(t, e->before) &&
-           !is_evidence(t, e->at.index) && !is_evidence(t, e->before->at.index))
+           e->before->at.index != n->commit && !*entry_letter(t->l->s, e) &&
+           !*entry_letter(t->l->s, e->before) && !entry_is_evidence(t->l->s, e->at.index) &&
+           !entry_is_evidence(t->l->s, e->before->at.index))
         e = e->before;
     return e->at.index - 1;
 }
@@ -119,7 +112,7 @@ static const char *box_words(const log_table *t, const node_state *n, int32_t sl
         return words_join(a, "≤", words_number(a, last), NULL);
     const log_link *e = entry_at(n, last);
     return e ? words_join(a, words_range(a, t->ends[slot + 1] + 1, last), "@",
-                          words_number(a, e->at.term), letter_of(t, e), NULL)
+                          words_number(a, e->at.term), entry_letter(t->l->s, e), NULL)
              : NULL;
 }
 
@@ -161,7 +154,8 @@ static void draw_box(sim_text *o, const log_table *t, const node_state *n, int32
     sim_arena *a = &t->l->s->arena;
     const log_link *e = entry_at(n, t->ends[slot]);
     const bool is_committed = !e || e->at.index <= n->commit;
-    const uint64_t color = e ? entry_color(e->at.term, letter_of(t, e)) : n->snapshot.term % 8;
+    const uint64_t color =
+        e ? entry_color(e->at.term, entry_letter(t->l->s, e)) : n->snapshot.term % 8;
     const int32_t width = at.right - at.left - PX;
     const int32_t height = (t->l->compact ? 11 : 13) * PX;
     const int32_t baseline = at.top + (9 * PX);
@@ -175,7 +169,7 @@ static void draw_box(sim_text *o, const log_table *t, const node_state *n, int32
              at.left, at.top, width, height, e ? 0 : 5 * PX);
     if (e && is_committed)
         svg_line(o, "act", at.left, at.top + height, at.left + width, at.top + height);
-    if (e && is_evidence(t, e->at.index))
+    if (e && entry_is_evidence(t->l->s, e->at.index))
         svg_rect(o, "proof", at.left, at.top, width, height, 0);
     svg_text(o, "x", at.left + (width / 2), baseline, SVG_MIDDLE, box_words(t, n, slot));
     sim_text_put(o, "</g>");

@@ -5,10 +5,9 @@
  * stand side by side, and then its details are left out.  A step is taken only if it leads to a
  * single slide. */
 #include "traces/picture/summary_page.h"
-#include "traces/model/server_logs/origin.h"
 
 enum {
-    TIME_WIDTH = 48 * PX,
+    TIME_WIDTH = 56 * PX,
     CLOCK_WIDTH = 86 * PX, /* for imported logs */
     GUTTER = 7 * PX,       /* between the lifelines and the sentences */
     SIGN_HEIGHT = 11 * PX,
@@ -213,7 +212,7 @@ static void draw_head(page *p)
         svg_text(o, "b", l->x[i], y, SVG_MIDDLE,
                  words_cut(a, column_words(l, i), l->lane - (2 * PX), name_px(l), true));
     if (!l->compact && !l->s->t->imported)
-        svg_text(o, "d", l->margin - (8 * PX), y, SVG_END, "ms");
+        svg_text(o, "d", l->margin - (8 * PX), y, SVG_END, "time");
     const char *const parts[] = {p->count > 1
                                      ? words_join(a, "page ", words_number(a, p->number),
                                                   " of ", words_number(a, p->count), NULL)
@@ -421,19 +420,13 @@ static void draw_time(page *p, int32_t at, int32_t y)
 {
     const layout *l = p->l;
     const moment *m = l->rows[at].moments;
-    const trace_origin *origin = m->head.first->origin;
-    sim_text time = {0};
     if (at > p->from && m->at_us / 1000 == l->rows[at - 1].at_us / 1000)
         return;
-    if (!l->s->t->imported)
-        sim_text_u64(&time, m->at_us / 1000);
-    else if (origin && origin->wall_us)
-        trace_time_text(l->s->t, origin->wall_us, &time);
-    if (time.len)
+    const char *time = diagram_time(l->s, m->head.first);
+    if (time)
         svg_text(&p->sheet.body,
-                 words_width(time.at, 10, false) > l->margin - (8 * PX) ? "u d" : "d",
-                 l->margin - (8 * PX), y, SVG_END, time.at);
-    sim_text_free(&time);
+                 words_width(time, 10, false) > l->margin - (8 * PX) ? "u d" : "d",
+                 l->margin - (8 * PX), y, SVG_END, time);
 }
 
 /* Rows across the lifelines hide them.  The rows of a failure share one frame. */

@@ -95,7 +95,14 @@ void svg_rect(sim_text *o, const char *css, int32_t x, int32_t y, int32_t width,
     sim_text_put(o, "/>");
 }
 
-static void point(sim_text *o, char command, int32_t x, int32_t y)
+void svg_open_path(sim_text *o, const char *css)
+{
+    sim_text_put(o, "<path");
+    svg_attribute(o, "class", css);
+    open_attribute(o, "d");
+}
+
+void svg_point(sim_text *o, char command, int32_t x, int32_t y)
 {
     sim_text_char(o, command);
     svg_number(o, x);
@@ -105,55 +112,48 @@ static void point(sim_text *o, char command, int32_t x, int32_t y)
 
 void svg_line(sim_text *o, const char *css, int32_t x0, int32_t y0, int32_t x1, int32_t y1)
 {
-    sim_text_put(o, "<path");
-    svg_attribute(o, "class", css);
-    open_attribute(o, "d");
-    point(o, 'M', x0, y0);
-    point(o, 'L', x1, y1);
+    svg_open_path(o, css);
+    svg_point(o, 'M', x0, y0);
+    svg_point(o, 'L', x1, y1);
     sim_text_put(o, "\"/>");
 }
 
 void svg_corner(sim_text *o, const char *css, int32_t x, int32_t y, int32_t size)
 {
-    sim_text_put(o, "<path");
-    svg_attribute(o, "class", css);
-    open_attribute(o, "d");
-    point(o, 'M', x, y);
-    point(o, 'l', size, 0);
-    point(o, 'l', -size, size);
+    svg_open_path(o, css);
+    svg_point(o, 'M', x, y);
+    svg_point(o, 'l', size, 0);
+    svg_point(o, 'l', -size, size);
     sim_text_put(o, "\"/>");
 }
 
 void svg_curve(sim_text *o, const char *css, int32_t x0, int32_t y0, int32_t x1, int32_t y1)
 {
-    sim_text_put(o, "<path");
-    svg_attribute(o, "class", css);
-    open_attribute(o, "d");
-    point(o, 'M', x0, y0);
-    point(o, 'Q', x1, y0);
-    point(o, ' ', x1, y1);
+    svg_open_path(o, css);
+    svg_point(o, 'M', x0, y0);
+    svg_point(o, 'Q', x1, y0);
+    svg_point(o, ' ', x1, y1);
     sim_text_put(o, "\"/>");
 }
 
 void svg_path_cross(sim_text *path, int32_t x, int32_t y, int32_t size)
 {
-    point(path, 'M', x - size / 2, y - size / 2);
-    point(path, 'l', size, size);
-    point(path, 'm', 0, -size);
-    point(path, 'l', -size, size);
+    svg_point(path, 'M', x - size / 2, y - size / 2);
+    svg_point(path, 'l', size, size);
+    svg_point(path, 'm', 0, -size);
+    svg_point(path, 'l', -size, size);
 }
 
 void svg_path_chevron(sim_text *path, int32_t x, int32_t y, int32_t toward)
 {
-    point(path, 'M', x - 2 * PX * toward, y - 3 * PX);
-    point(path, 'l', 4 * PX * toward, 3 * PX);
-    point(path, 'l', -4 * PX * toward, 3 * PX);
+    svg_point(path, 'M', x - 2 * PX * toward, y - 3 * PX);
+    svg_point(path, 'l', 4 * PX * toward, 3 * PX);
+    svg_point(path, 'l', -4 * PX * toward, 3 * PX);
 }
 
 void svg_cross(sim_text *o, int32_t x, int32_t y, int32_t size)
 {
-    sim_text_put(o, "<path class=\"r\"");
-    open_attribute(o, "d");
+    svg_open_path(o, "r");
     svg_path_cross(o, x, y, size);
     sim_text_put(o, "\"/>");
 }

@@ -443,11 +443,9 @@ static int32_t draw_period_of_logs(timeline *l, int32_t y)
     trace_wall_text(l->sheet.t, l->wall_start, &text);
     sim_text_put(&text, " to ");
     trace_wall_text(l->sheet.t, l->wall_start + l->span, &text);
-    const int32_t height =
-        sheet_paragraph(&l->sheet.body, &l->arena, (piece){LOOK_DIM, 0, text.at}, SHEET_EDGE,
-                        y - SPACE, l->sheet.width - 2 * SHEET_EDGE, 2);
-    sim_text_free(&text);
-    return height;
+    return sheet_paragraph(&l->sheet.body, &l->arena,
+                           (piece){LOOK_DIM, 0, words_take(&l->arena, &text)}, SHEET_EDGE,
+                           y - SPACE, l->sheet.width - 2 * SHEET_EDGE, 2);
 }
 
 /* Shades a server's lane for as long as it is cut off. */
@@ -546,9 +544,7 @@ static const char *clock_words(timeline *l, uint64_t local_us, uint64_t step)
     trace_local_text(local_us, step / SECOND_US >= MINUTE ? coarse : TRACE_SECONDS, &text);
     if (step < SECOND_US)
         sim_text_format(&text, ".%03u", (unsigned)(local_us / 1000 % 1000));
-    const char *words = words_join(&l->arena, text.at, NULL);
-    sim_text_free(&text);
-    return words;
+    return words_take(&l->arena, &text);
 }
 
 static uint64_t tick_step(const timeline *l)
@@ -576,10 +572,9 @@ static const char *tick_words(timeline *l, uint64_t value, uint64_t step)
     sim_text text = {0};
     sim_text_put(&text, l->timed ? "" : TRACE_EVENT_SIGN);
     sim_text_decimal(&text, value, l->timed ? seconds ? 1000000 : 1000 : 1);
-    const char *words =
-        words_join(&l->arena, text.at, l->timed ? " " : NULL, seconds ? "s" : "ms", NULL);
-    sim_text_free(&text);
-    return words;
+    if (l->timed)
+        sim_text_put(&text, seconds ? "s" : "ms");
+    return words_take(&l->arena, &text);
 }
 
 static void draw_axis(timeline *l, int32_t top, int32_t y)

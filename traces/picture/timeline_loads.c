@@ -28,16 +28,6 @@ static bool is_on_axis(const load_lanes *l, uint64_t from_us, uint64_t to_us)
     return to_us >= l->start_us && from_us <= l->start_us + l->span_us;
 }
 
-/* As in the table of measures. */
-static const char *time_words(const load_lanes *l, uint64_t us)
-{
-    sim_text text = {0};
-    sim_text_us(&text, words_three_digits(us, false));
-    const char *words = words_join(l->arena, text.at, NULL);
-    sim_text_free(&text);
-    return words;
-}
-
 static void draw_path(const load_lanes *l, const char *css, sim_text *data)
 {
     if (data->len)
@@ -90,8 +80,9 @@ static void draw_scale(const load_lanes *l, levels scale, int32_t top, int32_t b
         const int32_t y = y_of(scale, level, top, bottom);
         svg_line(&l->sheet->body, "ln half", l->left, y, right, y);
         if (has_room || level == scale.low || level == scale.high)
-            svg_text(&l->sheet->body, "d", right + GAP, y + (3 * PX), SVG_START,
-                     words_cut(l->arena, time_words(l, us), LOAD_SCALE_WIDTH, 10, false));
+            svg_text(
+                &l->sheet->body, "d", right + GAP, y + (3 * PX), SVG_START,
+                words_cut(l->arena, words_duration(l->arena, us), LOAD_SCALE_WIDTH, 10, false));
     }
 }
 
@@ -191,7 +182,9 @@ static const char *outage_words(const load_lanes *l, const trace_outage *x, word
 {
     const char *words = words_join(
         l->arena, how > WORDING_LENGTH ? "outage " : "", x->gap->is_served ? "" : ">",
-        time_words(l, words_three_digits(sim_gap_length(x->gap), !x->gap->is_served)), NULL);
+        words_duration(l->arena,
+                       words_three_digits(sim_gap_length(x->gap), !x->gap->is_served)),
+        NULL);
     if (!x->is_mostly_unreached || how < WORDING_BRIEF)
         return words;
     const char *leader = l->sheet->t->names[x->unreached];
@@ -224,8 +217,9 @@ static void draw_shades(load_lanes *l, const sim_service_client *c, int32_t top,
             longest = is_shown(l, x, c) && is_longer(x, longest) ? x : longest;
         }
         sim_text_put(o, "<g>");
-        svg_title(o, words_join(l->arena, "from ", time_words(l, longest->gap->began), ", ",
-                                outage_words(l, longest, WORDING_WHOLE), NULL));
+        svg_title(o,
+                  words_join(l->arena, "from ", words_duration(l->arena, longest->gap->began),
+                             ", ", outage_words(l, longest, WORDING_WHOLE), NULL));
         svg_rect(o, "t7", left, top, right - left, height, 0);
         sim_text_put(o, "</g>");
         l->has_outage = true;

@@ -84,6 +84,23 @@ const char *words_range(sim_arena *a, uint64_t from, uint64_t to)
                       NULL);
 }
 
+const char *words_count(sim_arena *a, uint64_t n, const char *noun)
+{
+    return words_join(a, words_number(a, n), " ", noun, sim_plural(n), NULL);
+}
+
+const char *words_ms(sim_arena *a, uint64_t us)
+{
+    return words_join(a, words_number(a, us / 1000), " ms", NULL);
+}
+
+const char *words_take(sim_arena *a, sim_text *text)
+{
+    const char *words = sim_arena_text(a, trace_or_empty(text->at), text->len);
+    sim_text_free(text);
+    return words;
+}
+
 /* ---- characters ------------------------------------------------------------------------ */
 
 uint32_t words_next(const char **at)
@@ -281,9 +298,7 @@ const char *words_duration(sim_arena *a, uint64_t us)
 {
     sim_text text = {0};
     sim_text_us(&text, words_three_digits(us, false));
-    const char *words = sim_arena_text(a, text.at, text.len);
-    sim_text_free(&text);
-    return words;
+    return words_take(a, &text);
 }
 
 uint64_t words_three_digits(uint64_t value, bool down)

@@ -413,7 +413,7 @@ static void put_cycle(condenser *c, const cell *at, uint32_t *script, bool *labe
     *labeled = true;
     c->out->nodes |= sim_one(at->head.node);
     trace_condensed_row *row = new_row(c, script, at->script, at->head.first->at_us);
-    trace_cycle_label(c->t, &c->cycles, at->cycle, &c->text);
+    trace_cycle_label(c->t, &c->cycles, at->cycle, TRACE_AS_MS, &c->text);
     row->repeats = move_text(c);
 }
 

@@ -4,7 +4,8 @@
 
 #include <inttypes.h>
 
-void trace_rhythm_words(const trace_rhythm *r, sim_text *out)
+/* ", every 50ms", ", about every 220ms", or nothing if there is no period. */
+static void put_period(const trace_rhythm *r, trace_time_notation notation, sim_text *out)
 {
     const uint64_t period_us = trace_rhythm_period_us(r);
     const bool steady = r->shortest_us == r->longest_us;
@@ -14,7 +15,13 @@ void trace_rhythm_words(const trace_rhythm *r, sim_text *out)
     while (!steady && period_us / unit >= 100) /* two significant digits */
         unit *= 10;
     sim_text_put(out, steady ? ", every " : ", about every ");
-    sim_text_us(out, (period_us + unit / 2) / unit * unit);
+    const uint64_t us = (period_us + unit / 2) / unit * unit;
+    if (notation == TRACE_AS_MS) {
+        sim_text_decimal(out, us, 1000);
+        sim_text_put(out, " ms");
+    } else {
+        sim_text_us(out, us);
+    }
 }
 
 static void put_names(const trace *t, sim_set set, sim_text *out)
@@ -154,7 +161,7 @@ static void put_included(const trace_cycle *c, sim_text *out)
 }
 
 void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycle *cycle,
-                       sim_text *out)
+                       trace_time_notation notation, sim_text *out)
 {
     const trace_event *first = cycle->rounds.first;
     switch (cycle->kind) {
@@ -186,6 +193,6 @@ void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycl
     if (cycle->kind != TRACE_CYCLE_RETRIES ||
         cycle->campaigns.elections + cycle->campaigns.pre_votes + cycle->attempts ==
             cycle->rounds.count)
-        trace_rhythm_words(&cycle->rounds, out);
+        put_period(&cycle->rounds, notation, out);
     put_included(cycle, out);
 }

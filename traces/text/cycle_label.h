@@ -4,11 +4,14 @@
 #define TRACES_TEXT_CYCLE_LABEL_H
 #include "traces/model/cycles.h"
 
+typedef enum trace_time_notation {
+    TRACE_AS_SCENARIO, /* "220ms", "1.5s" */
+    TRACE_AS_MS,       /* "220 ms", "1500 ms" */
+} trace_time_notation;
+
 /* "n1: 41 more × PreVote, no answer from n3, about every 220ms" */
 void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycle *cycle,
-                       sim_text *out);
-/* ", every 50ms", ", about every 220ms", or nothing if there is no period. */
-void trace_rhythm_words(const trace_rhythm *r, sim_text *out);
+                       trace_time_notation notation, sim_text *out);
 /* A timer that had no effect, and for which the engine gave no reason, is not worth a label. */
 static inline bool trace_cycle_has_label(const trace_cycle *cycle)
 {

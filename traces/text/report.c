@@ -53,7 +53,7 @@ static void add_cycles(trace_model *model, uint64_t seq, sim_text *out)
         if (!longest)
             break;
         sim_text_format(out, "repeated from " TRACE_PRI_EVENT ": ", longest->rounds.first->seq);
-        trace_cycle_label(t, &cycles, longest, out);
+        trace_cycle_label(t, &cycles, longest, TRACE_AS_SCENARIO, out);
         sim_text_char(out, '\n');
         longest->rounds.count = 0;
     }
