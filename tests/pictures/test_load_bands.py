@@ -108,7 +108,8 @@ def campaign_claims(run, words, events):
         true = [(len(own), {x for x, _ in own}, max(x for _, x in own))] if own else []
         yield f"failed {noun}s", said, true
     yield "hidden win", wins & set(found["election"]), set()
-    yield "hidden office", [e for e in of_kind(events, "role") if "leader" in (e["from"], e["to"])], []
+    roles = of_kind(events, "role")
+    yield "hidden office", [e for e in roles if "leader" in (e["from"], e["to"])], []
     cast = {(e["candidate"], e["term"]) for e in of_kind(events, "vote")}
     yield "hidden vote for a winner", wins & cast, set()
 

@@ -166,6 +166,12 @@ def test_plantuml_has_the_times_of_faults_and_elections(t):
         assert re.search(f"{words}.*at {ms} ms", t.read("out/plantuml/a_1.puml"))
 
 
+def test_plantuml_says_when_a_disk_is_released(t):
+    faults = "hold disk n2\nadvance 500ms\nrelease disk n2\nadvance 500ms\n"
+    draw(t, FIVE + WRITES + faults, "--plantuml")
+    assert re.search(r"release disk n2 · at \d+ ms", t.read("out/plantuml/a_1.puml"))
+
+
 def test_plantuml_has_these_times_in_a_run_that_moves_step_by_step(t):
     text = "cluster 3\ncrash n3\ntimeout n1\ndrop n1 -> n2\ntimeout n1\nsettle\nstep_down n1\n"
     draw(t, text, "--plantuml")

@@ -38,8 +38,10 @@ typedef struct listed_line { /* an expectation or a setting, with its repeats */
 /* Under load, the repair of a disk divides two bands, so it must be seen too. */
 static bool is_setting(const excerpt *s, const trace_event *e)
 {
-    return script_is_setting(e) || (s->outages.service && e->kind == SIM_EVENT_COMMAND &&
-                                    e->seq < s->last && trace_disk_op(e + 1) == SIM_DISK_OP_OK);
+    const bool has_next =
+        s->outages.service && e->kind == SIM_EVENT_COMMAND && e->seq < s->last;
+    return script_is_setting(e) || (has_next && (trace_disk_op(e + 1) == SIM_DISK_OP_OK ||
+                                                 trace_disk_op(e + 1) == SIM_DISK_OP_RELEASED));
 }
 
 /* A folded loop passes the same lines many times. Each is listed once, with its count. */

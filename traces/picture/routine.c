@@ -203,7 +203,7 @@ static void show_rivals(const excerpt *s, const moment *m)
         routine_counts_campaign(m))
         return;
     const trace_campaign *own = trace_campaign_after(s->elections, message_to(x), x->send);
-    for (uint64_t seq = own ? own->began->seq : m->seq; seq < m->seq; seq++) {
+    for (uint64_t seq = own ? own->began->seq + 1 : m->seq; seq < m->seq; seq++) {
         const moment *between = moments_of(&s->index, seq);
         if (between && between->load.campaign && between->load.campaign->first == between)
             between->load.campaign->is_counted = false;

@@ -191,12 +191,12 @@ static const char *traffic_words(excerpt *s, const traffic *of)
         words = words_join(a, trace_servers_words(a, s->t, of->catching_up),
                            sim_count(of->catching_up) > 1 ? " get" : " gets", " missed entries",
                            NULL);
-    const char *lost =
+    const char *fate =
         sim_count(of->missed) > 2
             ? " lost"
             : words_join(a, " to ", trace_servers_words(a, s->t, of->missed), " lost", NULL);
     words = with_count(a, words, of->outages, "more outage", "");
-    words = with_count(a, words, of->lost, "message", lost);
+    words = with_count(a, words, of->lost, "message", fate);
     words = with_count(a, words, of->late, "late message", "");
     words = with_count(a, words, of->refusals, "refused append", "");
     words = with_count(a, words, of->chunks, "snapshot chunk", "");

@@ -232,7 +232,7 @@ static int32_t page_room(const layout *l)
         return SCREEN_PAGE;
     const int32_t legend = summary_legend_draw(l, 0, l->rows_n, NULL, 0);
     if (layout_is_slide(l))
-        return SLIDE_HEIGHT - head_height(l) - legend - (4 * PX);
+        return SLIDE_HEIGHT - head_height(l) - legend - (2 * PX);
     return PAPER_HEIGHT - head_height(l) - SHEET_LINE - legend;
 }
 
