@@ -161,4 +161,4 @@ def test_the_picture_has_the_working_links_of_each_harmful_shape(t):
         cuts = cuts_in(t, "x@" + cell[0].text)
         ways = [((a, b) in cuts) + ((b, a) in cuts) for a, b in itertools.combinations(range(3), 2)]
         lines = [path.get("class") for path in cell.findall("{*}path")]
-        assert (lines.count("a"), lines.count("s")) == (ways.count(0), 3 * ways.count(1))
+        assert (lines.count("a"), lines.count("s")) == (ways.count(0), 2 * ways.count(1))
