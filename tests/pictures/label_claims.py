@@ -177,7 +177,7 @@ def log_claims(run, words, events):
     while found := words.take(r"commits (\d+(?:–\d+)?)"):
         said |= numbers(found[1])
     yield "commits", said, {n for e in commits for n in range(e["from"], e["to"] + 1)}
-    while found := words.take(rf"quorum ({run.names})"):
+    while found := words.take(rf"(?:quorum|supported by) ({run.names})"):
         known = set().union(*(run.acknowledgers(e) for e in commits))
         yield "quorum", run.servers(found[1]) - known, set()
     for e in of_kind(events, "snapshot"):

@@ -124,7 +124,7 @@ def time_rules(d):
 
 
 def commit_rules(d):
-    rows = {seq for seq, words in d.labels if "quorum" in words}
+    rows = {seq for seq, words in d.labels if re.search("quorum|supported", words)}
     for e in d.events:
         if e["kind"] == "commit" and d.run.moment[e["seq"] - 1] in rows:
             for x in map(d.event, e.get("causes", [])):

@@ -6,7 +6,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from harness import check_none
+from harness import check_none, needs_bugs
 from hosted_library import built_engine
 from outage_checks import Diagram, rules_of
 from random_scenarios import under_load, with_outage
@@ -134,6 +134,13 @@ def test_a_band_of_slow_heartbeats_does_not_show_a_later_role(t):
     page = t.read(min(draw(t, text + "advance 700ms\n"), key=len))
     bar = re.search(r'class="can"[^>]* d="M\S+ ([\d.]+)', page)[1]
     assert 0 < float(re.search(r'y="([\d.]+)"[^>]*>candidate<', page)[1]) - float(bar) < 15
+
+
+def test_a_minority_is_not_called_a_quorum(t):
+    needs_bugs(t)
+    text = 'cluster 4\nbug half_is_quorum\npreset elected n1\ncrash n3 n4\npropose n1 "add 1"\n'
+    t.wavetank("run", "--mermaid", t.write("a.scenario", text + "settle\n")).expect(1)
+    assert re.search(r"commits \d\W+(br/>)?supported by", t.read("out/mermaid/a_1.mmd"))
 
 
 def test_steady_service_is_folded_in_a_range_of_seconds(t):

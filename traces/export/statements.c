@@ -128,9 +128,7 @@ const char *statements_title(excerpt *s, size_t columns)
         sim_text_put(&text, words_join(a, "\n", library, NULL));
     if (h->bugs_n)
         sim_text_put(&text, words_join(a, "\n", sheet_planted_words(a, s->t), NULL));
-    const char *title = wrapped(a, filtered(s, text.at), columns);
-    sim_text_free(&text);
-    return title;
+    return wrapped(a, filtered(s, words_take(a, &text)), columns);
 }
 
 const char *statements_column_name(excerpt *s, int32_t column)

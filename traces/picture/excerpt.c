@@ -4,6 +4,7 @@
 #include "traces/picture/excerpt.h"
 #include "sim/base/memory.h"
 #include "traces/model/attempts.h"
+#include "traces/model/majorities.h"
 #include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/written.h"
@@ -375,6 +376,8 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     }
     effect *x = sim_arena_take(&s->arena, sizeof *x);
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
+    const sim_membership *members = &trace_model_node(s->model, e->node_id)->members;
+    x->lacks_quorum = trace_lacking_quorum(members, trace_quorum(s->t, e), false).voters != 0;
     if (e->kind == SIM_EVENT_CRASH) {
         crash_states *states = sim_arena_take(&s->arena, sizeof *states);
         *states = (crash_states){*before, &m->after};

@@ -1,8 +1,6 @@
 /* load_arrows.c - see load_arrows.h. */
 #include "traces/picture/load_arrows.h"
 
-#include <stdlib.h>
-
 static bool is_in_band(moment *m)
 {
     return moment_shown_in(m)->column == EVERYWHERE;

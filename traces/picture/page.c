@@ -196,10 +196,10 @@ static void draw_hint(const page *p, sim_text *o, const message *x)
         return;
     }
     trace_message_words(x->send, &words);
-    svg_title(o, words_join(a, "#", words_number(a, x->id), " ",
-                            p->l->s->t->names[message_from(x)], " → ",
-                            p->l->s->t->names[message_to(x)], ": ", words.at, NULL));
-    sim_text_free(&words);
+    svg_title(o,
+              words_join(a, "#", words_number(a, x->id), " ",
+                         p->l->s->t->names[message_from(x)], " → ",
+                         p->l->s->t->names[message_to(x)], ": ", words_take(a, &words), NULL));
 }
 
 static bool is_lost(const moment *m)
