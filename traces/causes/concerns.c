@@ -30,8 +30,7 @@ typedef struct finder {
 
 static void add(finder *f, concern c)
 {
-    f->list.at = sim_grow(f->list.at, &f->list.capacity, f->list.n + 1, sizeof c);
-    f->list.at[f->list.n++] = c;
+    SIM_LIST_ADD(&f->list, c);
 }
 
 /* The latest event up to `at` that has changed this part of the node's state, or NULL. */

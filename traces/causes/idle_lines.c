@@ -58,8 +58,7 @@ static void find_links(line_search *s)
         link_state now = {.seq = seq};
         for (uint32_t i = 0; i < n; i++)
             now.cut_to[i] = nodes[i].cut_to;
-        s->links = sim_grow(s->links, &s->capacity, s->links_n + 1, sizeof now);
-        s->links[s->links_n++] = now;
+        SIM_APPEND(s->links, s->links_n, s->capacity, now);
     }
     trace_model_free(model);
 }

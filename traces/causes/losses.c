@@ -6,7 +6,6 @@
 #include "traces/causes/losses.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
-#include "traces/model/node_states.h"
 #include "traces/model/typed_fields.h"
 
 #include <stdlib.h>

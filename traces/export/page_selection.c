@@ -104,8 +104,7 @@ static void put_outage(trace_out *o, const trace *t, const trace_outage *x,
 void page_put_outage(trace_out *o, const trace *t, const trace_outages *all, size_t index,
                      const trace_picture_options *usual, bool draws)
 {
-    sim_text what = {0};
-    sim_text_format(&what, "outage=%zu", index);
+    sim_text what = sim_text_formatted("outage=%zu", index);
     trace_out_json_text(o, what.at);
     trace_out_put(o, ":{");
     put_outage(o, t, &all->at[index], usual, draws);
@@ -218,8 +217,7 @@ static void put_request(trace_out *o, const trace *t, const trace_event *e,
     }
     first = request && request < first ? request : first;
     const sim_us from_us = path->legs_n ? path->legs->from_us : e->at_us;
-    sim_text name = {0};
-    sim_text_put(&name, "request at ");
+    sim_text name = sim_text_of("request at ");
     put_time(from_us, &name);
     put_place(o, &name, e->seq, from_us,
               path->legs_n ? path->legs[path->legs_n - 1].to_us : e->at_us);

@@ -100,8 +100,7 @@ static void add(builder *b, statement made, size_t columns)
     made.frame = b->frame;
     sim_text_clear(&b->text);
     out->has_pale |= made.pale;
-    out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
-    out->at[out->n++] = made;
+    SIM_LIST_ADD(out, made);
 }
 
 /* Moves the last statement before the one at `place`. */
@@ -118,8 +117,7 @@ const char *statements_title(excerpt *s, size_t columns)
     sim_arena *a = &s->arena;
     const trace_header *h = &s->t->header;
     const char *section = excerpt_title(s), *library = sheet_library(&s->arena, s->t);
-    sim_text text = {0};
-    sim_text_put(&text, *h->title ? words_join(a, h->title, NULL) : "A run");
+    sim_text text = sim_text_of(*h->title ? words_join(a, h->title, NULL) : "A run");
     if (s->options.summary && s->moments.n < s->summary.n)
         sim_text_put(&text, words_join(a, "\npage ", words_number(a, s->view), NULL));
     if (!s->options.summary && *section && strcmp(section, h->title) != 0)
@@ -319,8 +317,7 @@ static void add_note(builder *b, const moment *m, size_t row_start)
     if (m->marks) {
         const char *words =
             sim_arena_text(&b->s->arena, trace_or_empty(b->text.at), b->text.len);
-        sim_text_clear(&b->text);
-        sim_text_put(&b->text, fact_signs[m->marks & 3]);
+        sim_text_set(&b->text, fact_signs[m->marks & 3]);
         sim_text_put(&b->text, words);
         add_look(&note, LOOK_TROUBLE);
         note.fault = true;

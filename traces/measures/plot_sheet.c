@@ -86,8 +86,7 @@ const char *plot_other_settings(plot *g, const measure_series *s)
 
 int32_t plot_caption(plot *g, const char *text, int32_t y)
 {
-    sim_text all = {0};
-    sim_text_put(&all, text);
+    sim_text all = sim_text_of(text);
     measure_put_circumstances(g->m, &all);
     for (char *at = all.at; (at = strchr(at, '\n'));)
         *at = ' ';

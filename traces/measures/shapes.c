@@ -7,8 +7,6 @@
 #include "traces/measures/plot_sheet.h"
 #include "traces/picture/link_graph.h"
 
-#include <inttypes.h>
-
 enum {
     CELL_WIDTH = 70 * PX,
     GRAPH_HEIGHT = 60 * PX,
@@ -43,8 +41,7 @@ static void draw_cell(plot *g, const measure_outage *outage, spot corner, spot s
     sim_text *o = &g->sheet.body;
     const measure_series *s = outage->series;
     const int32_t middle = corner.x + (size.x / 2);
-    sim_text words = {0};
-    sim_text_put(&words, !s->failed ? "" : outage->worst ? "✗ " : "✗ failed");
+    sim_text words = sim_text_of(!s->failed ? "" : outage->worst ? "✗ " : "✗ failed");
     if (outage->worst)
         measure_put_statistic(&outage->sample, SIM_MEASURE_OUTAGE, MEASURE_MAXIMUM, &words);
     sim_text_put(o, "<g class=\"shape\">");
@@ -81,9 +78,8 @@ static bool is_harmless(const measure_outage *o)
 
 static void draw_heading(plot *g, const group *x, size_t drawn, int32_t y)
 {
-    sim_text text = {0};
-    sim_text_format(&text, "%zu failed, %zu passed with an outage, %zu harmless", x->failed,
-                    x->harmful - x->failed, x->n - x->harmful);
+    sim_text text = sim_text_formatted("%zu failed, %zu passed with an outage, %zu harmless",
+                                       x->failed, x->harmful - x->failed, x->n - x->harmful);
     if (x->harmless_us)
         sim_text_format(&text, " (up to %s)", words_duration(&g->arena, x->harmless_us));
     const char *title =

@@ -1,5 +1,6 @@
 /* statistics.c - see statistics.h. */
 #include "traces/measures/statistics.h"
+#include "sim/base/compare.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "sim/shapes.h"
@@ -23,26 +24,18 @@ static int compare_keys(measure_key a, measure_key b)
     return strcmp(a.client ? a.client : "", b.client ? b.client : "");
 }
 
-static int compare_numbers(const void *one, const void *other)
-{
-    const uint64_t a = *(const uint64_t *)one;
-    const uint64_t b = *(const uint64_t *)other;
-    return (a > b) - (a < b);
-}
-
 static int compare_values(const void *one, const void *other)
 {
     const sim_measure_value *a = one;
     const sim_measure_value *b = other;
     const int order = compare_keys(measure_key_of(a), measure_key_of(b));
-    return order ? order : compare_numbers(&a->seed, &b->seed);
+    return order ? order : sim_order_of_u64(&a->seed, &b->seed);
 }
 
 void measurement_sort(const measurement *m)
 {
     for (const measure_series *s = m->series; s < m->series + m->series_n; s++)
-        if (s->values_n)
-            qsort(s->values, s->values_n, sizeof *s->values, compare_values);
+        SIM_SORT(s->values, s->values_n, compare_values);
 }
 
 /* Where the values of this measure begin, or end. */
@@ -100,11 +93,11 @@ measure_sample measure_sample_of(const measure_series *series, measure_key key)
     s.has_worst = first < end && (!missing || s.complete_n < s.all_n);
     s.all_n += missing;
     assert(s.all_n <= series->runs);
-    qsort(s.complete, s.complete_n, sizeof *s.complete, compare_numbers);
+    qsort(s.complete, s.complete_n, sizeof *s.complete, sim_order_of_u64);
     if (s.complete_n == s.all_n)
         memcpy(s.all, s.complete, bytes);
     else
-        qsort(s.all, s.all_n, sizeof *s.all, compare_numbers);
+        qsort(s.all, s.all_n, sizeof *s.all, sim_order_of_u64);
     return s;
 }
 
@@ -191,7 +184,7 @@ static int by_harm(const void *one, const void *other)
         return a->series->failed ? -1 : 1;
     const uint64_t us[] = {words_three_digits(a->worst, a->is_incomplete),
                            words_three_digits(b->worst, b->is_incomplete)};
-    return us[0] != us[1] ? compare_numbers(&us[1], &us[0])
+    return us[0] != us[1] ? sim_order_of_u64(&us[1], &us[0])
                           : (a->series > b->series) - (a->series < b->series);
 }
 

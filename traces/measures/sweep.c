@@ -126,8 +126,7 @@ static void draw_point(const chart *c, const point *p)
     sim_text *o = &c->g->sheet.body;
     const int32_t y = y_of(c, p->outage->median);
     const int32_t top = y_of(c, p->outage->worst);
-    sim_text title = {0};
-    sim_text_format(&title, "%s: ", p->outage->series->label);
+    sim_text title = sim_text_formatted("%s: ", p->outage->series->label);
     measure_put_statistic(&p->outage->sample, SIM_MEASURE_OUTAGE, MEASURE_MEDIAN, &title);
     sim_text_put(o, "<g class=\"point\">");
     svg_title(o, title.at);

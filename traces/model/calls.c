@@ -3,7 +3,6 @@
 #include "sim/base/memory.h"
 #include "traces/faults.h"
 #include "traces/model/message_fields.h"
-#include "traces/model/node_states.h"
 #include "traces/model/replies.h"
 #include "traces/model/typed_fields.h"
 

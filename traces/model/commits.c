@@ -3,7 +3,6 @@
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/members.h"
-#include "traces/model/node_states.h"
 
 #include <stdlib.h>
 
@@ -24,8 +23,7 @@ static void read_entries(trace_commits *c, const trace_model *m, const trace_eve
             last->last = index;
             continue;
         }
-        c->at = sim_grow(c->at, &c->capacity, c->n + 1, sizeof *c->at);
-        c->at[c->n++] = (trace_commit){e->seq, index, index, term};
+        SIM_LIST_ADD(c, (trace_commit){e->seq, index, index, term});
     }
 }
 
@@ -41,9 +39,7 @@ static void give_up(trace_commits *c, const trace_event *loss)
             last->last = kept;
             gone.entries.first = kept + 1;
         }
-        c->given_up = sim_grow(c->given_up, &c->given_up_capacity, c->given_up_n + 1,
-                               sizeof *c->given_up);
-        c->given_up[c->given_up_n++] = gone;
+        SIM_APPEND(c->given_up, c->given_up_n, c->given_up_capacity, gone);
     }
 }
 
@@ -66,9 +62,8 @@ static void read_members(trace_commits *c, member_survey *s, const trace_node *n
     const sim_set removed = s->ever & ~trace_all_members(n->members);
     if (removed == trace_commits_removed(c, e->seq))
         return;
-    c->removals =
-        sim_grow(c->removals, &c->removals_capacity, c->removals_n + 1, sizeof *c->removals);
-    c->removals[c->removals_n++] = (trace_removal){e->seq, removed};
+    SIM_APPEND(c->removals, c->removals_n, c->removals_capacity,
+               (trace_removal){e->seq, removed});
 }
 
 void trace_commits_find(const trace *t, trace_commits *out)

@@ -48,9 +48,8 @@ static void read_connection(const trace *t, trace_stalls *all, const trace_event
     trace_stall *s =
         n && all->at[n - 1].began->seq == as->connection.stall ? &all->at[n - 1] : NULL;
     if (as->connection.op == SIM_CONNECTION_STALLED) {
-        all->at = sim_grow(all->at, &all->capacity, all->n + 1, sizeof *all->at);
-        all->at[all->n++] = (trace_stall){as->connection.from, as->connection.to, .began = e,
-                                          .holds_data = holds_data(t, e)};
+        SIM_LIST_ADD(all, (trace_stall){as->connection.from, as->connection.to, .began = e,
+                                        .holds_data = holds_data(t, e)});
     } else if (s && as->connection.op == SIM_CONNECTION_WAITS) {
         s->waits = e->cause && e->cause < e->seq ? e : NULL;
         s->cut_again = NULL;

@@ -159,8 +159,7 @@ static bool is_skipped(const finder *f, const trace_event *e)
 static uint32_t add_cycle(finder *f, const trace_cycle *cycle)
 {
     trace_cycles *out = f->out;
-    out->at = sim_grow(out->at, &f->cycles_capacity, out->n + 1, sizeof *out->at);
-    out->at[out->n++] = *cycle;
+    SIM_APPEND(out->at, out->n, f->cycles_capacity, *cycle);
     return (uint32_t)out->n;
 }
 
@@ -433,9 +432,8 @@ static const trace_event *add_to_series(finder *f, const trace_event *e, bool *i
     *is_new = slot->epoch != f->epoch;
     slot->epoch = f->epoch;
     if (!slot->series) {
-        out->series =
-            sim_grow(out->series, &f->series_capacity, out->series_n + 1, sizeof *out->series);
-        out->series[out->series_n++] = (trace_series){.identical = true};
+        SIM_APPEND(out->series, out->series_n, f->series_capacity,
+                   (trace_series){.identical = true});
         slot->series = (uint32_t)out->series_n;
     }
     trace_series *series = &out->series[slot->series - 1];
@@ -616,13 +614,12 @@ static void read_in_exchange(finder *f, const trace_event *e)
     assert(!parent || parent->seq < e->seq);
     note->exchange = continued_exchange(f, e, previous != NULL);
     if (!note->exchange) {
-        f->exchanges = sim_grow(f->exchanges, &f->exchanges_capacity, f->exchanges_n + 1,
-                                sizeof *f->exchanges);
-        f->exchanges[f->exchanges_n++] =
+        SIM_APPEND(
+            f->exchanges, f->exchanges_n, f->exchanges_capacity,
             (exchange){.first = e,
                        .is_kept = !e->node_id ||
                                   (e->kind != SIM_EVENT_TIMER && e->kind != SIM_EVENT_SEND) ||
-                                  (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->reply)};
+                                  (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->reply)});
         note->exchange = (uint32_t)f->exchanges_n;
     }
     assert(f->exchanges && note->exchange <= f->exchanges_n);

@@ -11,8 +11,7 @@
 
 static void add(history_list *list, history_entry entry)
 {
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
-    list->at[list->n++] = entry;
+    SIM_LIST_ADD(list, entry);
 }
 
 static uint64_t last_index(const history_list *list)

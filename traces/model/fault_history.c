@@ -1,22 +1,21 @@
 /* fault_history.c - see fault_history.h. */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/fault_table.h"
 
 #include <stdlib.h>
 
-#define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
-
 static int by_place(const void *one, const void *other)
 {
     const trace_fault *a = one;
     const trace_fault *b = other;
-    return a->node != b->node ? COMPARE(a->node, b->node) : COMPARE(a->peer, b->peer);
+    return a->node != b->node ? SIM_COMPARE(a->node, b->node) : SIM_COMPARE(a->peer, b->peer);
 }
 
 static int by_identity(const trace_fault *a, const trace_fault *b)
 {
     if (a->kind != b->kind)
-        return COMPARE(a->kind, b->kind);
+        return SIM_COMPARE(a->kind, b->kind);
     return by_place(a, b) ? by_place(a, b) : fault_compare(a, b);
 }
 
@@ -27,7 +26,7 @@ static int by_identity_and_time(const void *one, const void *other)
     const trace_fault *b = other;
     if (by_identity(a, b))
         return by_identity(a, b);
-    return a->set != b->set ? COMPARE(a->set, b->set) : COMPARE(!b->ended, !a->ended);
+    return a->set != b->set ? SIM_COMPARE(a->set, b->set) : SIM_COMPARE(!b->ended, !a->ended);
 }
 
 int faults_by_place_and_time(const void *one, const void *other)
@@ -35,10 +34,10 @@ int faults_by_place_and_time(const void *one, const void *other)
     const trace_fault *a = one;
     const trace_fault *b = other;
     if (a->kind != b->kind)
-        return COMPARE(a->kind, b->kind);
+        return SIM_COMPARE(a->kind, b->kind);
     if (by_place(a, b))
         return by_place(a, b);
-    return a->set != b->set ? COMPARE(a->set, b->set) : by_identity_and_time(a, b);
+    return a->set != b->set ? SIM_COMPARE(a->set, b->set) : by_identity_and_time(a, b);
 }
 
 static const trace_event *command_of(const trace_fault *f)
@@ -54,7 +53,7 @@ static int by_command(const void *one, const void *other)
 {
     const trace_event *a = command_of(one);
     const trace_event *b = command_of(other);
-    return a != b ? COMPARE(a, b) : by_identity_and_time(one, other);
+    return a != b ? SIM_COMPARE(a, b) : by_identity_and_time(one, other);
 }
 
 /* For the parts that were still in force when their place got the same fault again. */

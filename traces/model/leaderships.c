@@ -147,8 +147,7 @@ static trace_leadership *find(const succession *s, sim_id leader, uint64_t term,
 
 static void begin(succession *s, trace_leadership added)
 {
-    s->all = sim_grow(s->all, &s->capacity, s->n + 1, sizeof *s->all);
-    s->all[s->n++] = added;
+    SIM_APPEND(s->all, s->n, s->capacity, added);
     s->servers[added.leader].leadership = s->n;
     const trace_leadership *newest = at(s, s->newest);
     if (newest && !newest->ended && added.term && added.term < newest->term) {

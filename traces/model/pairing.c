@@ -26,8 +26,7 @@ typedef struct batch {
 static void seq_list_add(seq_list *list, uint64_t seq)
 {
     assert(seq && seq < UNKNOWN);
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
-    list->at[list->n++] = (uint32_t)seq;
+    SIM_LIST_ADD(list, (uint32_t)seq);
 }
 
 static const trace_envelope *message_at(const trace *t, uint64_t seq)

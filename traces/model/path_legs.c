@@ -46,8 +46,7 @@ void walk_add_until_time(path_walk *w, trace_path_leg leg, const trace_event *un
         last->to_us = leg.to_us;
         return;
     }
-    p->legs = sim_grow(p->legs, &p->legs_capacity, p->legs_n + 1, sizeof leg);
-    p->legs[p->legs_n++] = leg;
+    SIM_APPEND(p->legs, p->legs_n, p->legs_capacity, leg);
 }
 
 void walk_add(path_walk *w, trace_path_leg leg, const trace_event *until)

@@ -3,7 +3,6 @@
  * What the node waits for depends on its state.  A leader waits for a quorum, and then for its
  * own work.  Another node waits for the leader to which it has forwarded the request, for news
  * from a leader, or for an election. */
-#include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/members.h"
 #include "traces/model/path_walk.h"

@@ -1,6 +1,5 @@
 /* request_records.c - see request_records.h. */
 #include "traces/model/request_records.h"
-#include "sim/base/memory.h"
 #include "traces/model/outages.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/whole_trace.h"
@@ -247,20 +246,15 @@ static void read_append(const trace *t, request_table *table, const trace_event 
     }
 }
 
-static void *take_zeros(sim_arena *arena, size_t bytes)
-{
-    return memset(sim_arena_take(arena, bytes), 0, bytes);
-}
-
 static request_table *empty_table(const trace *t, sim_arena *arena)
 {
-    request_table *table = take_zeros(arena, sizeof *table);
+    request_table *table = sim_arena_take(arena, sizeof *table);
     size_t n = 0;
     for (uint64_t i = 0; i < t->events_n; i++)
         n += t->events[i].kind == SIM_EVENT_REQUEST;
-    table->entries = (const request_entry **)take_zeros(arena, ((size_t)t->events_n + 1) *
-                                                                   sizeof(request_entry *));
-    table_row *all = table->requests = take_zeros(arena, (n + 1) * sizeof *all);
+    table->entries = (const request_entry **)sim_arena_take(arena, ((size_t)t->events_n + 1) *
+                                                                       sizeof(request_entry *));
+    table_row *all = table->requests = sim_arena_take(arena, (n + 1) * sizeof *all);
     n = 0;
     for (uint64_t i = 0; i < t->events_n; i++)
         if (t->events[i].kind == SIM_EVENT_REQUEST)

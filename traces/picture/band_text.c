@@ -94,8 +94,7 @@ static void add_breaches(excerpt *s, moment *m)
          mark++) {
         if (!mark->rule)
             continue;
-        sim_text text = {0};
-        sim_text_format(&text, "%s ", mark->deed);
+        sim_text text = sim_text_formatted("%s ", mark->deed);
         if (mark->rule == stated)
             sim_text_put(&text, "That breaks the same rule.");
         else

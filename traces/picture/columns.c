@@ -71,11 +71,8 @@ static void survey_links(const trace *t, sim_set shown, link_survey *out)
             trace_model_step(model);
         add_links(model, out->histories);
         const node_groups now = groups_now(model, shown);
-        if (now.n > 1 && memcmp(now.at, before.at, sizeof now.at) != 0) {
-            out->partitions = sim_grow(out->partitions, &out->partitions_capacity,
-                                       out->partitions_n + 1, sizeof now);
-            out->partitions[out->partitions_n++] = now;
-        }
+        if (now.n > 1 && memcmp(now.at, before.at, sizeof now.at) != 0)
+            SIM_APPEND(out->partitions, out->partitions_n, out->partitions_capacity, now);
         before = now;
     }
     trace_model_free(model);

@@ -89,9 +89,8 @@ static void shade_boxes(page *p, const server_cuts *cuts, int32_t top, int32_t b
         page_add_stroke(p, b->right, top, b->right, bottom);
         svg_rect(&p->sheet.body, b->split < 0 ? "cut" : tinted(p->l, "cut tint", b->split),
                  b->left, top, b->right - b->left, bottom - top, CORNER);
-        p->shades =
-            sim_grow(p->shades, &p->shades_capacity, p->shades_n + 1, sizeof *p->shades);
-        p->shades[p->shades_n++] = (stroke){b->left, top, b->right, bottom};
+        SIM_APPEND(p->shades, p->shades_n, p->shades_capacity,
+                   (stroke){b->left, top, b->right, bottom});
         p->legend |= b->split < 0 ? 0 : LINKS_SHOW_SPLIT_GROUP;
     }
 }

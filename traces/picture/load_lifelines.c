@@ -1,6 +1,7 @@
 /* load_lifelines.c - see load_lifelines.h. */
 #include "traces/picture/load_lifelines.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
@@ -95,8 +96,7 @@ static void take_earlier_lines(moment *to, moment *from)
 static void merge_insertions(drawing *d)
 {
     excerpt *s = d->s;
-    if (d->added_n)
-        qsort(d->added, d->added_n, sizeof *d->added, by_place);
+    SIM_SORT(d->added, d->added_n, by_place);
     moment_list out = {0};
     moment waiting = {0};
     size_t at = 0;

@@ -6,6 +6,7 @@
  * set that lies within one block is dealt with when that block is arranged. */
 #include "traces/picture/order.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>
@@ -163,12 +164,6 @@ static void want(search *s, const sim_set *groups, uint32_t n)
     }
 }
 
-static int compare_sets(const void *a, const void *b)
-{
-    const sim_set one = *(const sim_set *)a, other = *(const sim_set *)b;
-    return (one > other) - (one < other);
-}
-
 /* An order has fewer stretches of neighbors than this, which bounds the work. */
 enum { SETS_MAX = SIM_NODES_MAX * SIM_NODES_MAX / 2 };
 
@@ -176,7 +171,7 @@ static bool suit_all(search *s, const node_groups *all, size_t n, node_order *ou
 {
     for (size_t i = 0; i < n; i++)
         want(s, all[i].at, all[i].n);
-    qsort(s->wanted, s->wanted_n, sizeof *s->wanted, compare_sets);
+    qsort(s->wanted, s->wanted_n, sizeof *s->wanted, sim_order_of_u64);
     size_t distinct = 0;
     for (size_t i = 0; i < s->wanted_n; i++)
         if (!distinct || s->wanted[i] != s->wanted[distinct - 1])

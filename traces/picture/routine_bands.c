@@ -295,8 +295,8 @@ void routine_keep_state(excerpt *s, const moment *m)
 {
     if (m->kind != MOMENT_NODE)
         return;
-    s->silent = sim_grow(s->silent, &s->silent_capacity, s->silent_n + 1, sizeof *s->silent);
-    s->silent[s->silent_n++] = (silent_change){m->head.node, m->after, true};
+    SIM_APPEND(s->silent, s->silent_n, s->silent_capacity,
+               (silent_change){m->head.node, m->after, true});
 }
 
 void routine_fold(excerpt *s)

@@ -143,8 +143,7 @@ static void put_size(const sheet *s, sim_text *o)
 bool sheet_write(sheet *s, trace_files files, const char *suffix)
 {
     sim_arena arena = {0};
-    sim_text svg = {0};
-    sim_text_put(&svg, "<svg xmlns=\"http://www.w3.org/2000/svg\"");
+    sim_text svg = sim_text_of("<svg xmlns=\"http://www.w3.org/2000/svg\"");
     put_size(s, &svg);
     sim_text_put(&svg, " role=\"img\" xml:space=\"preserve\"");
     if (s->small)

@@ -46,12 +46,6 @@ typedef struct strip {
     bool snapshots, unwritten; /* the legend has to explain them */
 } strip;
 
-static const trace_node *server_of(const trace_model *model, sim_id id)
-{
-    uint32_t n;
-    return &trace_model_nodes(model, &n)[id - 1];
-}
-
 static const char *term_words(strip *s, uint64_t term)
 {
     return words_join(&s->arena, "T", words_number(&s->arena, term), NULL);
@@ -64,7 +58,7 @@ static piece status_of(const strip *s, sim_id id)
                                                   [LOOK_CANDIDATE] = "candidate",
                                                   [LOOK_LEADER] = "leader",
                                                   [LOOK_LEARNER] = "learner"};
-    const trace_node *n = server_of(s->now, id);
+    const trace_node *n = trace_model_node(s->now, id);
     const look role = look_of_role(n->role_id);
     if (n->crashed || n->paused)
         return (piece){LOOK_TROUBLE, 0, n->crashed ? "down" : "paused"};
@@ -109,7 +103,7 @@ static void measure_panel(strip *s, panel *p)
     bool unwritten = false;
     int32_t status = 0;
     for (sim_id id = 0; (id = sim_next(servers, id));) {
-        const trace_node *n = server_of(s->now, id);
+        const trace_node *n = trace_model_node(s->now, id);
         const piece role = status_of(s, id), in_term = {LOOK_DIM, 0, term_words(s, n->term)};
         last = n->last.index > last ? n->last.index : last;
         term = n->last.term > term ? n->last.term : term;
@@ -131,7 +125,7 @@ static void measure_panel(strip *s, panel *p)
     add_index(p, last, room);
     for (int i = 0; i < 3; i++)
         for (sim_id id = 0; (id = sim_next(servers, id));) {
-            const trace_node *n = server_of(s->now, id);
+            const trace_node *n = trace_model_node(s->now, id);
             add_index(p, (uint64_t[]){n->last.index, n->commit, n->snapshot.index}[i], room);
         }
     const bool whole = last <= SLOTS_MAX;
@@ -143,10 +137,10 @@ static void measure_panel(strip *s, panel *p)
 
 static bool logs_differ(const strip *s)
 {
-    const sim_entry_id first = server_of(s->now, 1)->last;
+    const sim_entry_id first = trace_model_node(s->now, 1)->last;
     bool differ = false;
     for (sim_id id = 2; id <= s->sheet.t->header.nodes_n; id++) {
-        const sim_entry_id last = server_of(s->now, id)->last;
+        const sim_entry_id last = trace_model_node(s->now, id)->last;
         differ |= last.index != first.index || last.term != first.term;
     }
     return differ;
@@ -211,7 +205,7 @@ static void draw_entry(strip *s, const panel *p, sim_id id, uint64_t index, int3
     }
     const bool is_new = trace_model_entry(s->before, id - 1U, index, &old_term, &old_text)
                             ? old_term != term || strcmp(old_text, text) != 0
-                            : index > server_of(s->before, id)->last.index;
+                            : index > trace_model_node(s->before, id)->last.index;
     const char *letter = entry_variant_letter(&s->variants, (sim_entry_id){index, term}, text);
     const bool unwritten = index > trace_model_written(s->now, id - 1U);
     sim_text_put(o, "<g>");
@@ -238,7 +232,7 @@ static int32_t width_up_to(const panel *p, uint64_t index)
 static void draw_log(strip *s, const panel *p, sim_id id, int32_t x, int32_t y)
 {
     sim_text *o = &s->sheet.body;
-    const trace_node *n = server_of(s->now, id);
+    const trace_node *n = trace_model_node(s->now, id);
     const int32_t snapshot = width_up_to(p, n->snapshot.index),
                   committed = width_up_to(p, trace_commits_index(&s->commits, s->now, id));
     if (snapshot) {
@@ -246,7 +240,8 @@ static void draw_log(strip *s, const panel *p, sim_id id, int32_t x, int32_t y)
         const char *words = words_join(&s->arena, "snapshot ", term, NULL);
         draw_box(s, words_width(words, 10, true) + 6 * PX < snapshot ? words : term,
                  n->snapshot.term,
-                 server_of(s->before, id)->snapshot.index != n->snapshot.index ? " new" : "",
+                 trace_model_node(s->before, id)->snapshot.index != n->snapshot.index ? " new"
+                                                                                      : "",
                  x + PADDING, y, snapshot, BOX_HEIGHT / 2);
     }
     for (int32_t i = 0; i < p->slots && p->indexes[i] <= n->last.index; i++) {
@@ -264,7 +259,7 @@ static void draw_log(strip *s, const panel *p, sim_id id, int32_t x, int32_t y)
 static void draw_server(strip *s, const panel *p, sim_id id, int32_t x, int32_t y)
 {
     sim_text *o = &s->sheet.body;
-    const trace_node *n = server_of(s->now, id);
+    const trace_node *n = trace_model_node(s->now, id);
     const piece status = status_of(s, id);
     const int32_t right = x + p->width - PADDING - 2 * PX;
     sim_text_put(o, "<g");

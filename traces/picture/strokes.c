@@ -4,9 +4,7 @@
 
 void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1)
 {
-    p->strokes =
-        sim_grow(p->strokes, &p->strokes_capacity, p->strokes_n + 1, sizeof *p->strokes);
-    p->strokes[p->strokes_n++] = (stroke){x0, y0, x1, y1};
+    SIM_APPEND(p->strokes, p->strokes_n, p->strokes_capacity, (stroke){x0, y0, x1, y1});
 }
 
 void page_cover(page *p, int32_t x, int32_t y, int32_t width, int32_t height)

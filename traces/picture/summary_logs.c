@@ -10,8 +10,6 @@
 
 #include "traces/picture/entries.h"
 
-#include <stdlib.h>
-
 enum {
     SLOTS_MAX = 24,
     DEPTH_MAX = 100000, /* entries from the end of a log that are looked at */

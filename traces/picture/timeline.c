@@ -15,8 +15,6 @@
 #include "traces/picture/timeline_loads.h"
 #include "traces/text/notation.h"
 
-#include <stdlib.h>
-
 enum {
     TIMELINE_WIDTH = 660 * PX,
     BAR = 13 * PX,
@@ -424,8 +422,7 @@ static int32_t draw_leader_periods(timeline *l, bool proven, int32_t y)
             to++;
         if (!since)
             continue;
-        sim_text_clear(&hint);
-        sim_text_put(&hint, proven ? "no leader since " : "leader unknown since ");
+        sim_text_set(&hint, proven ? "no leader since " : "leader unknown since ");
         trace_origin_text(l->sheet.t, since->origin, &hint);
         const uint64_t length = l->pixels[from].periods[proven].length;
         draw_span(l, proven ? "ring" : "pf rim", from, to, y,
@@ -569,8 +566,7 @@ static const char *tick_words(timeline *l, uint64_t value, uint64_t step)
     if (l->wall_start)
         return clock_words(l, value, step);
     const bool seconds = step >= 500000;
-    sim_text text = {0};
-    sim_text_put(&text, l->timed ? "" : TRACE_EVENT_SIGN);
+    sim_text text = sim_text_of(l->timed ? "" : TRACE_EVENT_SIGN);
     sim_text_decimal(&text, value, l->timed ? seconds ? 1000000 : 1000 : 1);
     if (l->timed)
         sim_text_put(&text, seconds ? "s" : "ms");

@@ -269,9 +269,7 @@ static void add_event(condenser *c, const trace_event *e)
     const trace_node *state = &trace_model_nodes(c->model, &n)[node ? node - 1 : 0];
     cell *at = NULL;
     if (e->kind == SIM_EVENT_COMMAND) {
-        c->scripts =
-            sim_grow(c->scripts, &c->scripts_capacity, c->scripts_n + 1, sizeof *c->scripts);
-        c->scripts[c->scripts_n++] = e->as->text.text;
+        SIM_APPEND(c->scripts, c->scripts_n, c->scripts_capacity, e->as->text.text);
     } else if (trace_is_failure(e)) {
         add_failure(c, e);
     } else if (node && is_shown(c, e)) {

@@ -1,7 +1,6 @@
 /* harm.c - fills in the placeholders of a rule's harm (see harm.h and rules.h). */
 #include "traces/text/harm.h"
 #include "sim/checker/rules.h"
-#include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
 #include "traces/model/request_records.h"
 #include "traces/model/typed_fields.h"
@@ -337,8 +336,7 @@ static bool answer_after(const harm *x, uint64_t index, const char *query, size_
 {
     sim_pool *pool = sim_pool_new(NULL);
     const void *state = history_replay(&x->history, NULL, index, pool);
-    sim_text_clear(out);
-    sim_text_put(out, "");
+    sim_text_set(out, "");
     if (state)
         history_app(&x->history)->query(state, query, bytes, out);
     sim_pool_free(pool);

@@ -101,11 +101,6 @@ enum {
     SHOWS_BACKUP = SHOWS_CRASH << 5,
 };
 
-static bool is_same_entry(sim_entry_id a, sim_entry_id b)
-{
-    return a.index == b.index && a.term == b.term;
-}
-
 static bool is_passive(const trace_node *n)
 {
     return n->role_id == SIM_FOLLOWER || n->role_id == SIM_LEARNER;
@@ -119,7 +114,7 @@ static uint32_t bit_if(bool condition, uint32_t bit)
 /* Values that usually follow from others are shown only where they do not. */
 static uint32_t shown_of_log(const trace_node *was, const trace_node *is)
 {
-    const bool appended = !is_same_entry(was->last, is->last);
+    const bool appended = !sim_same_entry(was->last, is->last);
     const bool committed = was->commit != is->commit;
     /* A follower learns of a commit one message after it gets the entry. */
     const bool trails = appended && !trace_node_leads(is) && is->commit < is->last.index &&
@@ -136,8 +131,8 @@ static uint32_t shown_of(const trace_node *was, const trace_node *is,
                          const trace_node_history *history, bool damaged)
 {
     uint32_t shown = bit_if(was->term != is->term, SIM_STATE_TERM) |
-                     bit_if(!is_same_entry(was->last, is->last), SIM_STATE_LAST) |
-                     bit_if(!is_same_entry(was->snapshot, is->snapshot), SIM_STATE_SNAPSHOT);
+                     bit_if(!sim_same_entry(was->last, is->last), SIM_STATE_LAST) |
+                     bit_if(!sim_same_entry(was->snapshot, is->snapshot), SIM_STATE_SNAPSHOT);
     /* How much of a torn write or a damaged log is whole shows only at the restart. */
     const bool torn = history->crash && history->crash->lifecycle.how_id == SIM_HOW_TORN;
     if (is->crashed && (torn || damaged))
@@ -335,7 +330,7 @@ static void omit_followers(const trace_node_comparison *c, const trace_node *lea
     sim_set omitted = 0, behind = 0;
     for (sim_id id = 0; (id = sim_next(m->voters | m->outgoing | m->learners, id));) {
         const trace_node *n = &c->after[id - 1];
-        const bool follows = n->term == leader->term && is_same_entry(n->last, leader->last) &&
+        const bool follows = n->term == leader->term && sim_same_entry(n->last, leader->last) &&
                              strcmp(n->leader, leader->name) == 0;
         if (!n->crashed && follows && !(shown[id - 1] & ~usual))
             omitted |= sim_one(id);

@@ -3,7 +3,6 @@
 #include "sim/checker/rules.h"
 #include "sim/membership.h"
 #include "traces/causes/dependencies.h"
-#include "traces/model/data.h"
 #include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"

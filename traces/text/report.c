@@ -81,9 +81,8 @@ void trace_moment(const trace *t, uint64_t seq, uint32_t events_max, bool colour
     sim_text part = {0};
     uint32_t queue_n = 0;
 
-    sim_text title = {0};
-    sim_text_format(&title, "Nodes after event %" PRIu64 " of %" PRIu64 ", at ", seq,
-                    t->events_n);
+    sim_text title = sim_text_formatted("Nodes after event %" PRIu64 " of %" PRIu64 ", at ",
+                                        seq, t->events_n);
     sim_text_us(&title, trace_model_at_us(model));
     heading(title.at, colour, out);
     trace_model_table(model, colour, out);

@@ -47,15 +47,10 @@ struct trace_settings {
     bool healed;     /* the range has a plain `heal` */
 };
 
-static bool is_same(const char *a, const char *b)
-{
-    return strcmp(a, b) == 0;
-}
-
 /* The new value, or "" if it is the old one. */
 static const char *change_of(value v)
 {
-    return is_same(v.was, v.is) ? "" : v.is;
+    return sim_equals(v.was, v.is) ? "" : v.is;
 }
 
 /* ---- names ---------------------------------------------------------------------------- */
@@ -63,7 +58,7 @@ static const char *change_of(value v)
 static void set_name(trace_settings *s, const char *name, const char *nodes)
 {
     size_t i = 0;
-    while (i < s->names_n && !is_same(s->names[i].name, name))
+    while (i < s->names_n && !sim_equals(s->names[i].name, name))
         i++;
     if (i == s->names_n) {
         s->names = sim_grow(s->names, &s->names_capacity, i + 1, sizeof *s->names);
@@ -93,7 +88,7 @@ static const struct property_command {
 static property *property_named(const trace_settings *s, const char *name)
 {
     for (size_t i = 0; i < s->properties_n; i++)
-        if (is_same(s->properties[i].name, name))
+        if (sim_equals(s->properties[i].name, name))
             return &s->properties[i];
     return NULL;
 }
@@ -125,7 +120,7 @@ static void put_property(const trace *t, const property *p, sim_text *out)
         const char *change = change_of(p->of[first - 1]);
         sim_set same = 0;
         for (sim_id id = 0; *change && (id = sim_next(rest, id));)
-            same |= is_same(change_of(p->of[id - 1]), change) ? sim_one(id) : 0;
+            same |= sim_equals(change_of(p->of[id - 1]), change) ? sim_one(id) : 0;
         rest &= ~same;
         if (same && trace_begin_clause(out)) {
             trace_put_names(t, same, out);
@@ -237,7 +232,7 @@ static void put_link_qualities(const trace_settings *s, sim_text *out)
             continue;
         sim_set same[SIM_NODES_MAX] = {0};
         for (size_t i = first; i < links_n(s->t); i++)
-            if (is_same(new_loss(s, i), loss) && is_same(new_latency(s, i), latency)) {
+            if (sim_equals(new_loss(s, i), loss) && sim_equals(new_latency(s, i), latency)) {
                 same[i / n] |= sim_one((sim_id)(i % n + 1));
                 done[i / n] |= same[i / n];
             }
@@ -260,8 +255,8 @@ static void add_selection(trace_settings *s, sim_verb verb, const trace_event *e
     size_t i = 0;
     for (; i < s->selections_n; i++) {
         const selection *x = &s->selections[i];
-        if (x->verb == verb && is_same(x->messages, messages) &&
-            (verb == SIM_VERB_HOLD ? !*x->on == !*on : is_same(x->on, on)))
+        if (x->verb == verb && sim_equals(x->messages, messages) &&
+            (verb == SIM_VERB_HOLD ? !*x->on == !*on : sim_equals(x->on, on)))
             break;
     }
     if (i == s->selections_n) {
@@ -282,7 +277,7 @@ static bool has_hold(const trace_model *m, const char *messages, sim_id from, si
         m, *messages == '#' ? TRACE_FAULT_MESSAGE_HELD : TRACE_FAULT_TYPE_HELD, from, to, &n);
     for (size_t i = 0; i < n; i++)
         if (!holds[i].ended &&
-            is_same(trace_command_messages(trace_model_trace(m), holds[i].set), messages))
+            sim_equals(trace_command_messages(trace_model_trace(m), holds[i].set), messages))
             return true;
     return false;
 }

@@ -119,7 +119,7 @@ static void explain_role(inquiry *q, const goal *g)
 
 static void explain_leader(inquiry *q, const goal *g)
 {
-    if (q->leader && g->id == q->leader && wait_is(g->part->wanted, SIM_WANTS_ANOTHER_NODE))
+    if (q->leader && g->id == q->leader && sim_equals(g->part->wanted, SIM_WANTS_ANOTHER_NODE))
         wait_for_successor(q);
     else if (g->named && g->named != q->leader)
         wait_for_leadership(q, g->named);
@@ -263,11 +263,11 @@ static void explain_match(inquiry *q, const goal *g)
 
 static void explain_request(inquiry *q, const goal *g)
 {
-    const bool pending = wait_is(g->part->found, "pending");
+    const bool pending = sim_equals(g->part->found, "pending");
     wait_request request = wait_find_request(q, g->part->about);
     if (!pending &&
         (request.status == SIM_STATUS_OK ||
-         !(wait_is(g->part->wanted, "ok") || wait_is(g->part->subject, "committed"))))
+         !(sim_equals(g->part->wanted, "ok") || sim_equals(g->part->subject, "committed"))))
         return;
     if (!request.attempt && pending) {
         wait_say(q, WAIT_SUBJECT, "request '%s' is queued behind another of its client",
@@ -328,7 +328,7 @@ static const struct {
 bool wait_is_about_election(const char *subject)
 {
     for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++)
-        if (wait_is(subject, explanations[i].subject))
+        if (sim_equals(subject, explanations[i].subject))
             return explanations[i].is_about_election;
     return false;
 }
@@ -336,7 +336,7 @@ bool wait_is_about_election(const char *subject)
 /* For a condition that several nodes must meet, and that this one is behind in. */
 static sim_id furthest_from_goal(const inquiry *q, const goal *g, sim_set nodes)
 {
-    const uint32_t stage = wait_is(g->part->subject, "state") ? SIM_STATE_APPLIED : g->stage;
+    const uint32_t stage = sim_equals(g->part->subject, "state") ? SIM_STATE_APPLIED : g->stage;
     nodes &= q->running & (q->leader ? members_of_leader(q) : q->all);
     if (!stage || !sim_has(nodes, g->id) ||
         (g->stage && wait_value_of(wait_node(q, g->id), stage) >= g->number))
@@ -352,9 +352,9 @@ static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nod
 {
     goal g = {part, .id = wait_id(q, part->about), .named = wait_id(q, part->wanted)};
     trace_parse_u64(part->wanted, &g.number);
-    if (wait_is(part->wanted, "leader")) /* a selector in a trace without typed fields */
+    if (sim_equals(part->wanted, "leader")) /* a selector in a trace without typed fields */
         g.named = q->leader;
-    if (wait_is(part->found, "holds")) { /* it is negated */
+    if (sim_equals(part->found, "holds")) { /* it is negated */
         if (sim_role_named(part->subject) == SIM_LEADER && g.id &&
             wait_role_is(q, g.id, SIM_LEADER)) {
             q->is_about_election = true;
@@ -362,15 +362,16 @@ static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nod
         }
         return;
     }
-    if (wait_is(part->wanted, "equal") && !wait_is(part->subject, "has")) {
-        explain_laggard(q, wait_is(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
+    if (sim_equals(part->wanted, "equal") && !sim_equals(part->subject, "has")) {
+        explain_laggard(q,
+                        sim_equals(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
         wait_blame(q, members_of_leader(q), WAIT_STOPS);
         wait_say_running_load(q);
         return;
     }
     for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++) {
         g.stage = explanations[i].stage;
-        if (wait_is(part->subject, explanations[i].subject) &&
+        if (sim_equals(part->subject, explanations[i].subject) &&
             (g.id || explanations[i].needs_no_node)) {
             q->is_about_election |= explanations[i].is_about_election;
             g.id = g.id ? furthest_from_goal(q, &g, nodes) : 0;
@@ -395,7 +396,8 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     trace_parts_of(q->t, e, &q->arena, &parts);
     bool explained = false;
     for (uint32_t i = 0; i < parts.n; i++) {
-        if (i && !wait_is(parts.at[i].about, parts.at[i - 1].about)) { /* one cause for each */
+        if (i &&
+            !sim_equals(parts.at[i].about, parts.at[i - 1].about)) { /* one cause for each */
             q->earlier_sentences = q->sentences_n;
             q->explained = false;
         }
@@ -409,8 +411,8 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     q->explained = explained;
     if (has_findings(q) || q->is_about_election || q->is_settled) /* see "Why it differs" */
         return true;
-    *waits =
-        in_command || (parts.n && !*parts.at[0].about && wait_is(parts.at[0].found, "pending"));
+    *waits = in_command ||
+             (parts.n && !*parts.at[0].about && sim_equals(parts.at[0].found, "pending"));
     if (*waits)
         explain_cluster(q);
     return false;

@@ -15,7 +15,7 @@ enum { LISTED_MAX = 4 }; /* entries or elections in one sentence */
 
 static bool wants(const sim_condition_part *part, sim_status status)
 {
-    return wait_is(part->wanted, sim_status_name(status));
+    return sim_equals(part->wanted, sim_status_name(status));
 }
 
 static const char *join(inquiry *q, const char *const *items, uint32_t n)
@@ -362,39 +362,39 @@ static void say_role(inquiry *q, sim_id id, sim_role named)
 static void explain_node(inquiry *q, sim_id id, const char *subject)
 {
     const trace_node *n = wait_node(q, id);
-    if (sim_role_named(subject) != SIM_ROLE_COUNT || wait_is(subject, "role_changes")) {
+    if (sim_role_named(subject) != SIM_ROLE_COUNT || sim_equals(subject, "role_changes")) {
         say_role(q, id, sim_role_named(subject));
-    } else if (wait_is(subject, "follows")) {
+    } else if (sim_equals(subject, "follows")) {
         if (!*n->leader && n->role_id == SIM_FOLLOWER) /* a new term has no leader at first */
             wait_say_term(q, id);
         if (!q->sentences_n || wait_elector(q, id)->office)
             wait_say_role(q, *n->leader ? wait_id(q, n->leader) : id);
-    } else if (wait_is(subject, "term")) {
+    } else if (sim_equals(subject, "term")) {
         say_elections(q);
         wait_say_term(q, id);
-    } else if (wait_is(subject, "vote")) {
+    } else if (sim_equals(subject, "vote")) {
         say_vote(q, id);
-    } else if (wait_is(subject, "commit") || wait_is(subject, "applied")) {
-        const uint64_t index = wait_is(subject, "commit") ? n->commit : n->applied;
+    } else if (sim_equals(subject, "commit") || sim_equals(subject, "applied")) {
+        const uint64_t index = sim_equals(subject, "commit") ? n->commit : n->applied;
         say_kinds(q, id, index);
         say_commit(q, index);
-    } else if (wait_is(subject, "last") || wait_is(subject, "log") ||
-               wait_is(subject, "durable")) {
-        const uint64_t index = wait_is(subject, "durable") ? n->durable : n->last.index;
+    } else if (sim_equals(subject, "last") || sim_equals(subject, "log") ||
+               sim_equals(subject, "durable")) {
+        const uint64_t index = sim_equals(subject, "durable") ? n->durable : n->last.index;
         if (n->snapshot.index)
             say_snapshot(q, id);
         say_kinds(q, id, index);
         say_arrival(q, id, index);
-    } else if (wait_is(subject, "snapshot") || wait_is(subject, "first")) {
+    } else if (sim_equals(subject, "snapshot") || sim_equals(subject, "first")) {
         say_snapshot(q, id);
         if (n->snapshot.index || latest_of(q, id, SIM_EVENT_SNAPSHOT) ||
             !say_needless_snapshot(q, id))
             say_kinds(q, id, n->last.index);
-    } else if (wait_is(subject, "sees")) {
+    } else if (sim_equals(subject, "sees")) {
         say_kinds(q, id, n->last.index);
-    } else if (wait_is(subject, "state")) {
+    } else if (sim_equals(subject, "state")) {
         say_commands(q, id, "has");
-    } else if (wait_is(subject, "config") || wait_is(subject, "learners")) {
+    } else if (sim_equals(subject, "config") || sim_equals(subject, "learners")) {
         say_membership(q, id);
     }
 }
@@ -418,11 +418,11 @@ static inquiry *explain_request(inquiry *q, const sim_condition_part *part)
 {
     const wait_request r = wait_find_request(q, part->about);
     const bool is_ok = r.status == SIM_STATUS_OK;
-    if (wait_is(part->subject, "committed") && wait_is(part->found, "holds")) {
+    if (sim_equals(part->subject, "committed") && sim_equals(part->found, "holds")) {
         say_commit(q, r.index);
-    } else if (wait_is(part->subject, "committed") && wait_say_given_up(q, r)) {
+    } else if (sim_equals(part->subject, "committed") && wait_say_given_up(q, r)) {
         return q;
-    } else if (is_ok && wants(part, SIM_STATUS_OK) && !wait_is(part->found, "holds")) {
+    } else if (is_ok && wants(part, SIM_STATUS_OK) && !sim_equals(part->found, "holds")) {
         const trace *t = q->t;
         wait_close(q);
         q = wait_open(t, r.response->seq);
@@ -449,18 +449,20 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
     trace_parts_of(t, e, &arena, &parts);
     const sim_condition_part *part = parts.n ? parts.at : NULL;
     const sim_id id = part ? wait_id(q, part->about) : 0;
-    if (part && (wait_is(part->subject, "pending") || wait_is(part->subject, "committed")))
+    if (part &&
+        (sim_equals(part->subject, "pending") || sim_equals(part->subject, "committed")))
         q = *part->about ? explain_request(q, part) : q;
-    else if (part && (wait_is(part->subject, "queue") || wait_is(part->subject, "message")))
+    else if (part &&
+             (sim_equals(part->subject, "queue") || sim_equals(part->subject, "message")))
         say_queue(q);
-    else if (id && wait_is(part->subject, "has") && wait_is(part->found, "holds"))
+    else if (id && sim_equals(part->subject, "has") && sim_equals(part->found, "holds"))
         say_arrival(q, id, wait_find_request(q, part->wanted).index);
-    else if (id && wait_is(part->subject, "has"))
+    else if (id && sim_equals(part->subject, "has"))
         wait_say_given_up(q, wait_find_request(q, part->wanted));
-    else if (id && (!wait_node(q, id)->crashed || wait_is(part->subject, "snapshot")))
+    else if (id && (!wait_node(q, id)->crashed || sim_equals(part->subject, "snapshot")))
         explain_node(q, id, part->subject);
     else if (part && (sim_role_named(part->subject) != SIM_ROLE_COUNT ||
-                      (id && wait_is(part->subject, "role_changes"))))
+                      (id && sim_equals(part->subject, "role_changes"))))
         explain_missing_role(q, id);
     q->is_about_election |= part && wait_is_about_election(part->subject);
     q->is_settled = id && q->sentences_n;

@@ -167,10 +167,6 @@ typedef struct inquiry {
     sim_arena arena;
 } inquiry;
 
-static inline bool wait_is(const char *word, const char *other)
-{
-    return strcmp(word, other) == 0;
-}
 static inline const trace_node *wait_node(const inquiry *q, sim_id id)
 {
     return &q->nodes[id - 1];

@@ -220,7 +220,7 @@ static void say_servers(inquiry *q, trace_fault_kind kind, sim_id first)
     sim_set set = 0;
     for (sim_id id = 0; (id = sim_next(q->all, id));) {
         const trace_event *e = q->servers[id].blamed[kind] ? fault_of(q, kind, id, 0) : NULL;
-        if (!e || e->line < line || !wait_is(how, how_words(q, kind, id)) ||
+        if (!e || e->line < line || !sim_equals(how, how_words(q, kind, id)) ||
             (sim_count(set) > 1 && (e->line == line) != (line == first_line)))
             continue;
         wait_cite(q, !is_silent || q->servers[id].seen ? e : NULL);

@@ -1,7 +1,6 @@
 /* replies.c - says what became of a server's recent calls. Peers with the same fate share a
  * clause. */
 #include "traces/model/refusal.h"
-#include "traces/model/rules.h"
 #include "traces/waiting/inquiry.h"
 #include <assert.h>
 

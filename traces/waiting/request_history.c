@@ -109,7 +109,7 @@ bool wait_say_failed_write(inquiry *q, const trace_event *response)
 {
     const request_record *r = request_record_of(q->model, response);
     const trace_event *order =
-        r && wait_is(wait_answer(response), "disk_failed")
+        r && sim_equals(wait_answer(response), "disk_failed")
             ? wait_storage_error(q, response->node_id, r->first_attempt, response)
             : NULL;
     if (order)

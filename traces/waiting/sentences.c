@@ -199,8 +199,7 @@ const char *wait_places(inquiry *q)
     if (!lines.shown[0])
         return wait_place(q, &q->t->events[q->draft.events[q->draft.events_n - 1] - 1]);
     wait_cite_sentence(q, &lines);
-    sim_text text = {0};
-    sim_text_format(&text, "line%s ", sim_plural(lines.shown_n));
+    sim_text text = sim_text_formatted("line%s ", sim_plural(lines.shown_n));
     for (uint32_t i = 0; i < lines.shown_n; i++)
         sim_text_format(&text, "%s%" PRIu64, sim_list_separator(i, lines.shown_n),
                         lines.shown[i]);
@@ -301,7 +300,7 @@ void wait_forget_symptoms(inquiry *q)
 void wait_retract(inquiry *q, const char *text)
 {
     for (uint32_t i = q->sentences_n; i--;)
-        if (wait_is(q->sentences[i].text, wait_format(q, "%s.", text)))
+        if (sim_equals(q->sentences[i].text, wait_format(q, "%s.", text)))
             remove_sentence(q, i);
 }
 

@@ -28,10 +28,10 @@ static const trace_event *start_of_wait(const trace *t, const trace_event *e)
 static const trace_event *request_command(const trace *t, const trace_event *e)
 {
     sim_condition_part part;
-    if (!only_part(e, &part) || !wait_is(part.subject, "pending") || !*part.about)
+    if (!only_part(e, &part) || !sim_equals(part.subject, "pending") || !*part.about)
         return NULL;
     while (e-- > t->events)
-        if (e->kind == SIM_EVENT_COMMAND && wait_is(trace_command_request(e), part.about))
+        if (e->kind == SIM_EVENT_COMMAND && sim_equals(trace_command_request(e), part.about))
             return e;
     return NULL;
 }
@@ -81,7 +81,7 @@ bool trace_unmet_request(const trace *t, const trace_event *e, sim_text *out)
         return false;
     inquiry *q = wait_open(t, e->seq);
     const wait_request r = wait_find_request(q, trace_command_request(command));
-    const bool is_pending = wait_is(*e->as->expect.found, "pending");
+    const bool is_pending = sim_equals(*e->as->expect.found, "pending");
     const bool is_known = wait_seq(r.attempt) > command->seq && (is_pending || r.has_failed);
     if (is_known) {
         const uint64_t waited_us = e->at_us - command->at_us;
@@ -124,19 +124,19 @@ static const char *state_words(inquiry *q, sim_condition_part part)
         return role == SIM_LEADER && !q->leader && q->running == q->all ? "no node leads"
                                                                         : NULL;
     const trace_node *n = wait_node(q, id);
-    if ((role != SIM_ROLE_COUNT && role != SIM_LEARNER) || wait_is(part.subject, "follows") ||
-        wait_is(part.subject, "term"))
+    if ((role != SIM_ROLE_COUNT && role != SIM_LEARNER) ||
+        sim_equals(part.subject, "follows") || sim_equals(part.subject, "term"))
         return role_words(q, id);
     if (n->crashed)
         return NULL;
-    if (wait_is(part.subject, "commit"))
+    if (sim_equals(part.subject, "commit"))
         return wait_format(q, "the commit index of %s is %" PRIu64, n->name, n->commit);
-    if (wait_is(part.subject, "applied"))
+    if (sim_equals(part.subject, "applied"))
         return wait_format(q, "%s has applied up to index %" PRIu64, n->name, n->applied);
-    if (wait_is(part.subject, "durable"))
+    if (sim_equals(part.subject, "durable"))
         return wait_format(q, "the log of %s is on disk up to index %" PRIu64, n->name,
                            n->durable);
-    if (wait_is(part.subject, "last"))
+    if (sim_equals(part.subject, "last"))
         return wait_format(q, "the log of %s ends at index %" PRIu64 " with term %" PRIu64,
                            n->name, n->last.index, n->last.term);
     return NULL;
@@ -145,7 +145,7 @@ static const char *state_words(inquiry *q, sim_condition_part part)
 bool trace_unmet_state(const trace *t, const trace_event *e, sim_text *out)
 {
     sim_condition_part part;
-    if (!only_part(e, &part) || wait_is(part.wanted, "equal"))
+    if (!only_part(e, &part) || sim_equals(part.wanted, "equal"))
         return false;
     inquiry *q = wait_open(t, e->seq);
     const char *words = state_words(q, part);

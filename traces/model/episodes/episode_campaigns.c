@@ -1,5 +1,6 @@
 /* episode_campaigns.c - the episodes of campaigns that elect nobody, and what the voters had
  * against them. */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/episodes/episode_survey.h"
@@ -77,19 +78,12 @@ static void read_call(const episode_survey *s, const trace_call *call, campaign_
     result->setbacks[TRACE_SETBACK_SILENCE] &= ~result->answered; /* it may be asked twice */
 }
 
-static int by_value(const void *a, const void *b)
-{
-    const uint64_t *one = a;
-    const uint64_t *other = b;
-    return (*one > *other) - (*one < *other);
-}
-
 void episode_list_led_terms(episode_survey *s)
 {
     s->led = sim_alloc(((size_t)s->t->events_n + 1) * sizeof *s->led);
     for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous)
         s->led[s->led_n++] = o->term;
-    qsort(s->led, s->led_n, sizeof *s->led, by_value);
+    qsort(s->led, s->led_n, sizeof *s->led, sim_order_of_u64);
 }
 
 /* A node that keeps trying adds to its episode, and others join one that is still open. */
@@ -113,7 +107,8 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
 {
     assert(!c->won);
     campaign_result result = {0};
-    result.has_winner = bsearch(&c->term, s->led, s->led_n, sizeof *s->led, by_value) != NULL;
+    result.has_winner =
+        bsearch(&c->term, s->led, s->led_n, sizeof *s->led, sim_order_of_u64) != NULL;
     result.is_unsent = !c->ended && !result.has_winner && !s->t->foreign;
     /* A recording may omit answers. */
     for (const trace_call *call = c->calls; call && !s->t->foreign; call = call->of_campaign)

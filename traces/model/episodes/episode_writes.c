@@ -2,13 +2,13 @@
  *
  * An answer does not always tell the fate of a write: after a timeout, it may still be
  * committed or lost.  So the entry of each write is followed through the logs. */
+#include "sim/base/compare.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/entry_members.h"
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/message_fields.h"
-#include "traces/model/outages.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -37,11 +37,6 @@ static followed_request *followed(const episode_survey *s, const trace_event *e)
 {
     const request_record *record = request_record_of(s->model, e);
     return record ? &s->writes->requests[record->number] : NULL;
-}
-
-static bool is_same_entry(sim_entry_id a, sim_entry_id b)
-{
-    return a.index == b.index && a.term == b.term;
 }
 
 static int by_index(const void *a, const void *b)
@@ -194,7 +189,7 @@ static followed_entry *answered_entry(const write_survey *w, const followed_requ
 {
     const size_t slot = slots_from(w, point.index);
     for (followed_entry *x = slot < w->slots_n ? w->slots[slot].entries : NULL; x; x = x->next)
-        if (x->request == r && r->is_retried && is_same_entry(x->is.entry, point))
+        if (x->request == r && r->is_retried && sim_same_entry(x->is.entry, point))
             return x;
     return r->entry;
 }
@@ -250,7 +245,7 @@ static void read_response(episode_survey *s, const trace_event *e)
     if (r->record->kind == TRACE_REQUEST_SNAPSHOT)
         s->asked_for_snapshot &= ~sim_one(e->node_id);
     followed_entry *x = status == SIM_STATUS_FAILED ? r->entry : NULL;
-    if (x && x->fate == TRACE_FATE_OPEN && is_same_entry(e->as->request.point, x->is.entry))
+    if (x && x->fate == TRACE_FATE_OPEN && sim_same_entry(e->as->request.point, x->is.entry))
         tell_loss(s, x, e);
     trace_episode *told = episode_at(s, r->place);
     if (x && told->asked.fate == TRACE_FATE_LOST) /* that says it already */
@@ -526,11 +521,6 @@ static bool can_be_committed(const episode_survey *s, const followed_entry *x)
 
 /* ---- all events ---- */
 
-static uint64_t least(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
 void episode_read_writes(episode_survey *s, const trace_event *e, sim_entry_id removed)
 {
     if (!e->node_id)
@@ -548,13 +538,14 @@ void episode_read_writes(episode_survey *s, const trace_event *e, sim_entry_id r
     if (removed.index)
         find_losses(s, e, removed.index - 1, is_anywhere);
     else if (e->kind == SIM_EVENT_RESTART)
-        find_losses(s, e, least(episode_node(s, e->node_id)->last.index, s->before.last.index),
+        find_losses(s, e,
+                    sim_min(episode_node(s, e->node_id)->last.index, s->before.last.index),
                     is_anywhere);
     else if (trace_snapshot_op(e) ==
              SIM_SNAPSHOT_OP_INSTALLED) /* `commit` may have risen already */
         find_losses(s, e, s->before.applied, is_anywhere);
     else if (e->kind == SIM_EVENT_CRASH)
-        find_losses(s, e, least(s->before.commit, s->before.durable), is_anywhere);
+        find_losses(s, e, sim_min(s->before.commit, s->before.durable), is_anywhere);
 }
 
 static void make_slots(const trace *t, write_survey *w)
@@ -563,13 +554,10 @@ static void make_slots(const trace *t, write_survey *w)
     size_t capacity = 0;
     for (uint64_t i = 0; i < t->events_n; i++) {
         const trace_event *e = &t->events[i];
-        for (uint32_t k = 0; e->kind == SIM_EVENT_APPEND && k < e->as->append.n; k++) {
-            w->slots = sim_grow(w->slots, &capacity, n + 1, sizeof *w->slots);
-            w->slots[n++] = (log_slot){.index = e->as->append.index + k};
-        }
+        for (uint32_t k = 0; e->kind == SIM_EVENT_APPEND && k < e->as->append.n; k++)
+            SIM_APPEND(w->slots, n, capacity, (log_slot){.index = e->as->append.index + k});
     }
-    if (n)
-        qsort(w->slots, n, sizeof *w->slots, by_index);
+    SIM_SORT(w->slots, n, by_index);
     for (size_t i = 0; i < n; i++)
         if (i + 1 == n || w->slots[i].index != w->slots[i + 1].index)
             w->slots[w->slots_n++] = w->slots[i];

@@ -436,8 +436,7 @@ static void enter_state(sweep *s, const trace_event *now, trace_period state)
     }
     if (!state.from)
         return;
-    h->periods = sim_grow(h->periods, &s->capacity, h->periods_n + 1, sizeof *h->periods);
-    h->periods[h->periods_n++] = state;
+    SIM_APPEND(h->periods, h->periods_n, s->capacity, state);
     s->in_period = true;
 }
 
