@@ -338,6 +338,19 @@ CASES = {
         {11, 15},
         "n1 has not told the client that a later leader replaced its entry",
     ),
+    "a slow disk whose write took no time": (
+        'cluster 3; elect n1; disk n1 n2 slow 300ms; crash n3; propose n1 "add 1" as w; '
+        "await w ok within 100ms",
+        "hashicorp.so",
+        {3, 4},
+        "n2 has a slow disk",
+    ),
+    "a candidate whose requests arrive": (
+        "cluster 3; cut n2 n3 -> n1; campaign n1; await n1 leader within 100ms",
+        "native",
+        {2},
+        "n1 has two-way contact with no other voter",
+    ),
 }
 MARKS = {"native": [], "etcd.so": [pytest.mark.slow], "hashicorp.so": [pytest.mark.slow]}
 
@@ -406,6 +419,15 @@ def test_the_table_of_nodes_shows_views_that_differ(t):
 def test_a_leader_is_not_said_to_stay_out_of_the_election(t):
     told = reason_lines(t, CASES["removed then split"][0])
     assert "n3 is not a voter" in told and "does not stand" not in told, told
+
+
+def test_a_heartbeat_in_flight_is_no_reason_if_replies_are_cut(t):
+    script = (
+        'cluster 3; elect n1; hold disk n2; cut n3 -> n1; propose n1 "add 1" as w; '
+        "await w committed within 100ms"
+    )
+    told = reason_lines(t, script)
+    assert cited_lines(told) == {3, 4} and "in flight" not in told, told
 
 
 def test_a_failed_request_is_found_behind_many_later_ones(t):

@@ -200,12 +200,16 @@ const trace_event *walk_open_write(const path_walk *w, sim_id node, const trace_
     return low < n ? writes->at[low] : NULL;
 }
 
-/* A write gets its duration when it is submitted, so `disk ok` does not speed it up. */
+/* A write gets its duration when it is submitted, so `disk ok` does not speed it up.  In manual
+ * mode, it takes no time even on a slow disk. */
 static trace_fault fault_of_write(const path_walk *w, const trace_event *write)
 {
     const sim_id node = write->node_id;
     const trace_fault held = trace_model_fault_at(w->m, TRACE_FAULT_DISK_HELD, node, 0, w->at);
-    return held.set ? held : trace_model_fault_at(w->m, TRACE_FAULT_DISK_SLOW, node, 0, write);
+    const trace_event *end = event_sequel(w->m, write);
+    if (held.set || (end && end->at_us == write->at_us))
+        return held;
+    return trace_model_fault_at(w->m, TRACE_FAULT_DISK_SLOW, node, 0, write);
 }
 
 /* The latest write, if it is durable and the node has not been told so; else NULL. */

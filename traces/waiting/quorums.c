@@ -82,8 +82,13 @@ void wait_say_no_majority(inquiry *q, sim_set candidates)
     const sim_set voters = wait_voters(q, best) & q->running;
     const char *quorum = wait_quorum(q, best, side, false);
     const char *sides = sides_of(q, voters);
+    bool is_heard = false; /* by a voter that cannot answer */
+    for (sim_id id = 0; (id = sim_next(voters & ~side, id));)
+        is_heard |= !trace_model_fault(q->model, TRACE_FAULT_CUT, best, id) &&
+                    !trace_model_fault(q->model, TRACE_FAULT_LINK_HELD, best, id);
     if (sim_count(candidates) == 1)
-        wait_say(q, WAIT_DETAIL, "%s reaches %s; %s", wait_name(q, best),
+        wait_say(q, WAIT_DETAIL, "%s %s %s; %s", wait_name(q, best),
+                 is_heard ? "has two-way contact with" : "reaches",
                  others ? wait_format(q, "only %s", wait_names(q, others)) : "no other voter",
                  quorum);
     else if (!best_minority(q, voters))
