@@ -4,6 +4,7 @@
 #include "tools/load.h"
 #include "tools/replay/compare.h"
 #include "traces/export/summary_text.h"
+#include "traces/model/phrases.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -24,19 +25,15 @@ static const char *result_of(const trace *t)
     return t->complete ? t->footer.result : "cut short";
 }
 
-static json_t *entry_json(sim_entry_id id)
-{
-    return json_sprintf("%" PRIu64 "@%" PRIu64, id.index, id.term);
-}
-
 static json_t *node_json(const trace_node *n)
 {
-    json_t *node = json_pack(
-        "{ss ss sI ss ss sI sI so sI ss so sb sb}", "node", n->name, "role", n->role, "term",
-        (json_int_t)n->term, "vote", n->vote, "leader", n->leader, "commit",
-        (json_int_t)n->commit, "applied", (json_int_t)n->applied, "last", entry_json(n->last),
-        "durable", (json_int_t)n->durable, "config", n->config, "snapshot",
-        entry_json(n->snapshot), "crashed", n->crashed, "paused", n->paused);
+    json_t *node =
+        json_pack("{ss ss sI ss ss sI sI so sI ss so sb sb}", "node", n->name, "role", n->role,
+                  "term", (json_int_t)n->term, "vote", n->vote, "leader", n->leader, "commit",
+                  (json_int_t)n->commit, "applied", (json_int_t)n->applied, "last",
+                  json_string(trace_entry(n->last).text), "durable", (json_int_t)n->durable,
+                  "config", n->config, "snapshot", json_string(trace_entry(n->snapshot).text),
+                  "crashed", n->crashed, "paused", n->paused);
     const uint32_t absent = n->unknown | (n->crashed ? SIM_STATE_ROLE : 0);
     for (uint32_t bit = 0; sim_state_values[bit].name; bit++)
         if (absent & 1U << bit)
@@ -49,11 +46,9 @@ static json_t *side_json(const trace *t, uint64_t seq)
 {
     trace_model *model = trace_model_new(t);
     trace_model_seek(model, seq ? seq : t->events_n);
-    uint32_t nodes_n;
-    const trace_node *nodes = trace_model_nodes(model, &nodes_n);
     json_t *list = json_array();
-    for (uint32_t i = 0; i < nodes_n; i++)
-        json_array_append_new(list, node_json(&nodes[i]));
+    for (sim_id id = 1; id <= t->header.nodes_n; id++)
+        json_array_append_new(list, node_json(trace_model_node(model, id)));
     sim_text event = {0};
     if (seq)
         trace_event_line(t, &t->events[seq - 1], false, &event);

@@ -25,9 +25,8 @@ static const cmd_option options[] = {
 /* The name differs from the original's, which may be in the same folder. */
 static void name_result(const char *folder, const char *original, sim_text *out)
 {
-    const char *slash = strrchr(original, '/');
     sim_text_clear(out);
-    files_join(out, folder, slash ? slash + 1 : original);
+    files_join(out, folder, sim_file_name(original));
     if (files_ends_in(out->at, ".scenario"))
         out->len -= strlen(".scenario");
     sim_text_put(out, "-shrunk.scenario");
@@ -60,7 +59,8 @@ static int shrink(campaign *c, const char *path)
                            "shrink: %s passes, so there is no failure to shrink%s%s", path,
                            *verdict.message ? "; but " : "", verdict.message);
     if (code == CMD_OK) {
-        finding *f = findings_add(&c->findings, verdict.cause, verdict.title);
+        finding *f = findings_add_on(&c->findings, verdict.cause, verdict.title, BUILD_NEW,
+                                     (known_excess){0});
         f->runs = 1;
         name_result(c->folder, path, &f->path);
         finding_example *example = finding_add_example(f, 0, text.at, &verdict);

@@ -64,9 +64,8 @@ static int add_found(load_list *out, const char *path, const char *given, bool i
         load_name_free(&name);
         return CMD_USAGE;
     }
-    out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
     name.is_in_sweep = is_sweep;
-    out->at[out->n++] = name;
+    SIM_LIST_ADD(out, name);
     return CMD_OK;
 }
 

@@ -375,7 +375,6 @@ static void match_command(matcher *m, const scenario_command_info *command)
 /* The parser knows a variable only once it is used, so they are taken from the outline. */
 static void offer_variables(const matcher *m, const scenario_outline *outline)
 {
-    sim_text word = {0};
     for (const scenario_line *l = outline->lines; l < outline->lines + outline->lines_n; l++) {
         if (l->words_n < 3 || strcmp(l->words[0].text, "with") != 0 ||
             is_setting(l->words[1].text))
@@ -383,11 +382,10 @@ static void offer_variables(const matcher *m, const scenario_outline *outline)
         if (strcmp(l->words[2].text, "every") == 0 &&
             (m->n > 1 || strcmp(m->command, "cut") != 0))
             continue;
-        sim_text_clear(&word);
-        sim_text_format(&word, "$%s", l->words[1].text);
+        sim_text word = sim_text_formatted("$%s", l->words[1].text);
         offer(m, "keyword", word.at, "with");
+        sim_text_free(&word);
     }
-    sim_text_free(&word);
 }
 
 static bool is_in_comment(const scenario_line *line, uint32_t column)

@@ -8,9 +8,8 @@
 static bool is_disturbance(const char *command, const char *spare, bool is_request)
 {
     sim_text lines = {0};
-    sim_text wanted = {0};
     sim_text_char(&lines, '\n');
-    sim_text_format(&wanted, "\n%s\n", command);
+    sim_text wanted = sim_text_formatted("\n%s\n", command);
     for (uint32_t number = 1; lang_disturbance_at(number); number++) {
         const lang_disturbance *d = lang_disturbance_at(number);
         const char *node = d->target == LANG_TARGET_SPARE ? spare : DRILL_FOLLOWER;

@@ -34,9 +34,8 @@ bool scenario_override_options(const scenario_overrides *o, sim_options *options
     for (uint32_t i = 0; i < o->options_n && !wrong; i++) {
         const char *setting = o->options[i];
         const size_t len = strcspn(setting, "=");
-        sim_text name = {0};
         sim_text why = {0};
-        sim_text_format(&name, "%.*s", (int)len, setting);
+        sim_text name = sim_text_formatted("%.*s", (int)len, setting);
         wrong = setting[len] ? sim_options_set(options, name.at, setting + len + 1, &why)
                              : "write NAME=VALUE, such as pre_vote=on";
         if (wrong) {

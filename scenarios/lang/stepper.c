@@ -96,14 +96,6 @@ bool scenario_step_is_line(const scenario_step *step, const char *line)
     return sim_starts_with(line + strspn(line, " \t"), step->text);
 }
 
-static bool is_among(const char *name, const char *const *names, size_t n)
-{
-    for (size_t i = 0; i < n; i++)
-        if (strcmp(names[i], name) == 0)
-            return true;
-    return false;
-}
-
 static bool is_overridden(const char *line, const scenario_overrides *over)
 {
     if (!sim_starts_with(line, "option "))
@@ -129,8 +121,8 @@ void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim
     if (over->seed)
         sim_text_format(out, "seed %" PRIu64 "\n", *over->seed);
     for (uint32_t i = 0; i < over->bugs_n; i++)
-        if (!is_among(over->bugs[i], s->bugs, s->bugs_n) &&
-            !is_among(over->bugs[i], over->bugs, i))
+        if (!lang_is_in(s->bugs, (uint32_t)s->bugs_n, over->bugs[i]) &&
+            !lang_is_in(over->bugs, i, over->bugs[i]))
             sim_text_format(out, "bug %s\n", over->bugs[i]);
 }
 

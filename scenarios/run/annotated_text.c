@@ -82,13 +82,12 @@ void annotated_text(const trace *t, const scenario *s, const line_effects *effec
 /* The words of a line, without indentation, and cut to one short line. */
 static void put_words(const scenario_line *line, sim_text *out)
 {
-    sim_text words = {0};
     const char *start = line->start + strspn(line->start, " \t"), *end = start;
     for (int n = 0; n < REPORT_COLUMNS_MAX && end < line->words_end && !strchr("\r\n", *end);
          n++)
         end += sim_text_next(end, (size_t)(line->words_end - end), &(bool){false});
-    sim_text_format(&words, "%.*s%s", (int)(end - start), start,
-                    end < line->words_end ? "…" : "");
+    sim_text words = sim_text_formatted("%.*s%s", (int)(end - start), start,
+                                        end < line->words_end ? "…" : "");
     trace_put_printable(words.at, out);
     sim_text_free(&words);
 }

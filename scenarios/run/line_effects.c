@@ -4,8 +4,10 @@
  * events are matched with the scenario's steps, which know both. */
 #include "scenarios/run/line_effects.h"
 #include "scenarios/lang/outline.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/typed_fields.h"
+#include "traces/picture/words.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -91,8 +93,7 @@ bool line_calls_find(const trace *t, const scenario *s, uint32_t line, line_call
 
 static int by_line(const void *a, const void *b)
 {
-    const uint32_t one = ((const line_span *)a)->line, other = ((const line_span *)b)->line;
-    return (one > other) - (one < other);
+    return SIM_COMPARE(((const line_span *)a)->line, ((const line_span *)b)->line);
 }
 
 /* Without the scenario, blocks are unknown.  Lines that run again are left out. */
@@ -119,8 +120,7 @@ static void match_lines(const trace *t, span_list *spans)
 
 static int by_first(const void *a, const void *b)
 {
-    const uint64_t one = ((const line_span *)a)->first, other = ((const line_span *)b)->first;
-    return (one > other) - (one < other);
+    return SIM_COMPARE(((const line_span *)a)->first, ((const line_span *)b)->first);
 }
 
 const line_span *line_spans_find(const trace *t, const scenario *s, sim_arena *arena, size_t *n)
@@ -145,21 +145,18 @@ const line_span *line_spans_find(const trace *t, const scenario *s, sim_arena *a
 static void describe_spans(const trace *t, const line_span *spans, size_t n, line_effects *out)
 {
     trace_change_reader *reader = trace_change_reader_new(t);
-    sim_text text = {0};
     out->at = sim_arena_take(&out->arena, (n + 1) * sizeof *out->at);
     out->n = n;
     for (size_t i = 0; i < n; i++) {
         const trace_changes *c =
             trace_changes_read(reader, spans[i].line, spans[i].first, spans[i].last);
-        sim_text_clear(&text);
-        sim_text_format(&text, "%s%s%s", c->text.at, c->text.len && c->failure.len ? "; " : "",
-                        c->failure.at);
-        out->at[i] = (line_effect){
-            spans[i], c->kind, sim_arena_text(&out->arena, text.at, text.len),
-            sim_arena_text(&out->arena, c->text.at, c->text.len), c->failure.len > 0};
+        sim_text text = sim_text_formatted(
+            "%s%s%s", c->text.at, c->text.len && c->failure.len ? "; " : "", c->failure.at);
+        out->at[i] = (line_effect){spans[i], c->kind, words_take(&out->arena, &text),
+                                   sim_arena_text(&out->arena, c->text.at, c->text.len),
+                                   c->failure.len > 0};
     }
     qsort(out->at, n, sizeof *out->at, by_line); /* an effect begins with its span */
-    sim_text_free(&text);
     trace_change_reader_free(reader);
 }
 

@@ -2,8 +2,6 @@
 #include "scenarios/search/activity.h"
 #include "sim/checker/rules.h"
 
-#include <string.h>
-
 void search_activity_observe(void *activity, const sim_event *e)
 {
     uint32_t *bits = activity;
@@ -55,9 +53,7 @@ void search_activity_follow(search_activity *a, const sim *cluster, const sim_ev
 
 static bool is_election_rule(const char *id)
 {
-    check_rule rule = 0;
-    while (strcmp(check_rules[rule].id, id) != 0)
-        rule++;
+    const check_rule rule = check_rule_named(id);
     return check_rules[rule].invariant == check_rules[RULE_two_votes].invariant ||
            check_rules[rule].invariant == check_rules[RULE_term_falls].invariant;
 }

@@ -21,24 +21,12 @@ bool search_has_errors(const sim_engine *engine, uint64_t seed)
     return engine->storage_errors && sim_hash_final(seed ^ SALT) % 4 == 0;
 }
 
-static void fail_next_write(search_generator *g, sim_id id)
-{
-    search_add_verb(g, MOVE_WRITE_ERROR, id, 0);
-}
-
 static void fail_either(search_generator *g, sim_id id)
 {
     search_add_verb(g, search_one_in(g, 3) ? MOVE_READ_ERROR : MOVE_WRITE_ERROR, id, 0);
 }
 
 /* ---- the work; each returns the node of the error ---------------------------------------- */
-
-static sim_id in_any_work(search_generator *g)
-{
-    const sim_id id = search_any_node(g);
-    fail_either(g, id);
-    return id;
-}
 
 static sim_id in_replication(search_generator *g)
 {
@@ -112,25 +100,20 @@ static sim_id in_catch_up(search_generator *g)
 {
     const sim_id leader = find_leader(g), behind = another_node(g, leader);
     step(g, MOVE_ISOLATE, behind, 0);
-    propose_several(g, leader, 4);
-    step(g, MOVE_SETTLE, 0, 0);
+    settle_proposals(g, leader, 4);
     maybe(g, 2, MOVE_SNAPSHOT, leader, 0);
     const bool hits_leader = search_one_in(g, 2);
-    if (hits_leader)
-        search_add_verb(g, MOVE_READ_ERROR, leader, 0);
-    else
-        fail_next_write(g, behind);
+    const sim_id id = hits_leader ? leader : behind;
+    search_add_verb(g, hits_leader ? MOVE_READ_ERROR : MOVE_WRITE_ERROR, id, 0);
     step(g, MOVE_HEAL, 0, 0);
-    step(g, MOVE_HEARTBEAT, leader, 0);
-    step(g, MOVE_SETTLE, 0, 0);
-    return hits_leader ? leader : behind;
+    settle_heartbeat(g, leader);
+    return id;
 }
 
 static sim_id in_snapshot(search_generator *g)
 {
     const sim_id leader = find_leader(g), id = search_any_node(g);
-    propose_several(g, leader, 3);
-    step(g, MOVE_SETTLE, 0, 0);
+    settle_proposals(g, leader, 3);
     fail_either(g, id);
     step(g, MOVE_SNAPSHOT, id, 0);
     return id;
@@ -175,7 +158,7 @@ void search_storage_error(search_generator *g)
         in_repair,      in_repair,      in_catch_up,    in_snapshot, in_start,
     };
     if (search_one_in(g, 4)) { /* the next tactic is the work */
-        in_any_work(g);
+        fail_either(g, search_any_node(g));
         return;
     }
     bool allowed[MOVE_COUNT];

@@ -155,3 +155,12 @@ void search_fold_repeats(const char *text, sim_text *out)
     }
     free(lines.at);
 }
+
+bool search_uses_builds(const char *flat)
+{
+    scenario_editor e = {0};
+    scenario_editor_read(&e, flat);
+    const bool uses_them = scenario_uses_builds(e.parsed);
+    scenario_editor_free(&e);
+    return uses_them;
+}

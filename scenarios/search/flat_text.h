@@ -38,4 +38,6 @@ void search_fold_repeats(const char *text, sim_text *out);
 /* Appends the word, a blank and the text in quotes, such that it has no variable. */
 void search_write_quoted(const char *word, const char *text, sim_text *out);
 
+bool search_uses_builds(const char *flat);
+
 #endif

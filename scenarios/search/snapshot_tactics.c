@@ -45,8 +45,7 @@ void search_snapshot_over_tail(search_generator *g)
 static void compact_without(search_generator *g, sim_id leader, sim_id follower)
 {
     step(g, MOVE_CUT, leader, follower);
-    propose_several(g, leader, 3);
-    step(g, MOVE_SETTLE, 0, 0);
+    settle_proposals(g, leader, 3);
     step(g, MOVE_SNAPSHOT, leader, 0);
     step(g, MOVE_HEAL, 0, 0);
 }
@@ -81,8 +80,7 @@ void search_snapshot_while_writing(search_generator *g)
     const search_verb stall = search_one_in(g, 2) ? MOVE_HOLD_DISK : MOVE_HOLD_PERSISTED;
     compact_without(g, leader, id);
     if (search_one_in(g, 3)) {
-        step(g, MOVE_HEARTBEAT, leader, 0);
-        step(g, MOVE_SETTLE, 0, 0);
+        settle_heartbeat(g, leader);
         step(g, MOVE_PROPOSE, leader, 0);
     } else {
         provoke_snapshot(g, leader, id);
@@ -97,10 +95,8 @@ void search_snapshot_while_writing(search_generator *g)
         next = another_node(g, id);
         elect(g, next, all_nodes(g));
     }
-    for (int beats = 2; beats; beats--) {
-        step(g, MOVE_HEARTBEAT, next, 0);
-        step(g, MOVE_SETTLE, 0, 0);
-    }
+    for (int beats = 2; beats; beats--)
+        settle_heartbeat(g, next);
     step(g, stall == MOVE_HOLD_DISK ? MOVE_RELEASE_DISK : MOVE_RELEASE_PERSISTED, id, 0);
 }
 
@@ -116,8 +112,7 @@ void search_late_snapshot(search_generator *g)
         return;
     deliver_on_link(g, leader, id, originals);
     step(g, MOVE_HOLD_TYPE, leader, id);
-    propose_several(g, leader, 2);
-    step(g, MOVE_SETTLE, 0, 0);
+    settle_proposals(g, leader, 2);
     maybe(g, 2, MOVE_SNAPSHOT, id, 0);
     maybe(g, 2, MOVE_PROPOSE, leader, 0);
     maybe(g, 2, MOVE_DELIVER, leader, id);
@@ -163,8 +158,7 @@ void search_append_into_snapshot(search_generator *g)
                                     .amount = (int64_t)heartbeat + SEARCH_MS});
     }
     step(g, MOVE_SETTLE, 0, 0);
-    step(g, MOVE_HEARTBEAT, leader, 0);
-    step(g, MOVE_SETTLE, 0, 0);
+    settle_heartbeat(g, leader);
     step(g, MOVE_SNAPSHOT, follower, 0);
     step(g, MOVE_HEAL, 0, 0);
     propose_several(g, leader, 2);

@@ -105,6 +105,18 @@ static inline void propose_several(search_generator *g, sim_id leader, uint32_t 
         step(g, MOVE_PROPOSE, leader, 0);
 }
 
+static inline void settle_proposals(search_generator *g, sim_id leader, uint32_t most)
+{
+    propose_several(g, leader, most);
+    step(g, MOVE_SETTLE, 0, 0);
+}
+
+static inline void settle_heartbeat(search_generator *g, sim_id leader)
+{
+    step(g, MOVE_HEARTBEAT, leader, 0);
+    step(g, MOVE_SETTLE, 0, 0);
+}
+
 static inline void on_links_to(search_generator *g, search_verb verb, sim_id to)
 {
     for (sim_id id = 1; id <= g->nodes; id++)
@@ -169,8 +181,7 @@ void search_demand_recovery(search_generator *g);
 static inline void calm(search_generator *g)
 {
     search_heal_all(g);
-    step(g, MOVE_HEARTBEAT, find_leader(g), 0);
-    step(g, MOVE_SETTLE, 0, 0);
+    settle_heartbeat(g, find_leader(g));
 }
 
 static inline void let_time_flow(search_generator *g, uint32_t most_ms)

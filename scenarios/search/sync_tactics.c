@@ -17,8 +17,7 @@ void search_torn_and_written_again(search_generator *g)
         step(g, MOVE_CRASH, id, 0);
         step(g, MOVE_RELEASE_DISK, id, 0);
         step(g, MOVE_RESTART, id, 0);
-        propose_several(g, find_leader(g), 2);
-        step(g, MOVE_SETTLE, 0, 0);
+        settle_proposals(g, find_leader(g), 2);
     }
     reboot(g, id);
 }
@@ -115,8 +114,7 @@ static bool interrupt_catch_up(search_generator *g, sim_id id)
 /* The node takes a snapshot, votes, or appends. */
 static bool interrupt_work(search_generator *g, sim_id id, sim_id leader)
 {
-    propose_several(g, leader, 3);
-    step(g, MOVE_SETTLE, 0, 0);
+    settle_proposals(g, leader, 3);
     if (maybe(g, 2, MOVE_PROPOSE, leader, 0)) /* a follower's log then goes beyond its commit */
         step(g, MOVE_SETTLE, 0, 0);
     step(g, MOVE_HOLD_DISK, id, 0);

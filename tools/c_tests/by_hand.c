@@ -1,6 +1,7 @@
 /* by_hand.c - records and judges a cluster that a test drives itself (see wavetank_test.h). */
 #include "sim/base/memory.h"
 #include "tools/c_tests/inner.h"
+#include "traces/picture/words.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -51,13 +52,8 @@ static void recording_free(recording *r)
 static const char *const *default_names(uint32_t nodes, sim_arena *arena)
 {
     const char **names = sim_arena_take(arena, nodes * sizeof *names);
-    sim_text name = {0};
-    for (uint32_t i = 0; i < nodes; i++) {
-        sim_text_clear(&name);
-        sim_text_format(&name, "n%u", i + 1);
-        names[i] = sim_arena_text(arena, name.at, name.len);
-    }
-    sim_text_free(&name);
+    for (uint32_t i = 0; i < nodes; i++)
+        names[i] = words_join(arena, "n", words_number(arena, i + 1), NULL);
     return names;
 }
 
@@ -142,8 +138,7 @@ static void blame_violation(recording *r, const sim_violation_info *v, scenario_
         sim_text_format(&text, ": \"%s\"", v->assertion);
     out->result = SCENARIO_VIOLATION;
     out->violated = v->invariant;
-    out->where.text = out->headline = keep(r, text.at);
-    sim_text_free(&text);
+    out->where.text = out->headline = words_take(&r->arena, &text);
 }
 
 /* As in a scenario, the first failure counts.  A later violation may follow from it. */
@@ -168,13 +163,12 @@ static void judge(recording *r, const trace *t, const char *message, scenario_ou
 /* `message` is that of a failed assertion, if that is the run's first failure. */
 static wavetank_result finish(recording *r, const char *message)
 {
-    sim_text why = {0}, path = {0}, report = {0};
+    sim_text why = sim_text_of(""), path = {0}, report = {0};
     const uint64_t digest = sim_digest(r->cluster);
     run ran = {.trace = trace_recorder_finish(r->recorder, "", "", digest)};
     r->recorder = NULL;
     judge(r, ran.trace, message, &ran.outcome);
     wavetank_result result = c_test_result_of_run(&ran);
-    sim_text_put(&why, "");
     run_why(&ran.outcome, &why);
     ran.trace->footer.result = run_ending_name(run_ending_of(&ran.outcome));
     ran.trace->footer.why = why.at;

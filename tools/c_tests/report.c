@@ -30,13 +30,12 @@ void c_test_print(const char *text)
 wavetank_result c_test_result(wavetank_verdict verdict, uint32_t line, const char *format, ...)
 {
     assert(verdict != WAVETANK_PASSED);
-    sim_text raw = {0}, why = {0};
-    sim_text_put(&raw, verdict == WAVETANK_NOT_APPLICABLE ? "not applicable: " : "");
+    sim_text raw = sim_text_of(verdict == WAVETANK_NOT_APPLICABLE ? "not applicable: " : "");
     va_list arguments;
     va_start(arguments, format);
     sim_text_vformat(&raw, format, arguments);
     va_end(arguments);
-    sim_text_put(&why, "");
+    sim_text why = sim_text_of("");
     sim_text_plain(&why, raw.at, raw.len);
     const size_t len = sim_text_fitting(why.at, strcspn(why.at, "\n"), WAVETANK_WHY_BYTES - 1);
     wavetank_result result = {.verdict = verdict, .line = line};

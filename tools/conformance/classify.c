@@ -3,6 +3,7 @@
  * Violations, crashes and lack of progress have the causes of `wavetank fuzz`.  Any other
  * failure is grouped by the subject of the first deviation, because later ones follow from it.
  */
+#include "sim/base/word_matching.h"
 #include "tools/conformance/conformance.h"
 
 #include <string.h>
@@ -42,20 +43,13 @@ static const struct {
 };
 enum { SUBJECTS = sizeof subjects / sizeof *subjects };
 
-static bool is_among(const char *name, const char *names)
-{
-    for (size_t len; (len = strcspn(names, " ")); names += len + (names[len] != '\0'))
-        if (strlen(name) == len && memcmp(name, names, len) == 0)
-            return true;
-    return false;
-}
-
 static const char *subject_title(const search_verdict *verdict)
 {
     if (verdict->pending && strcmp(verdict->subject, "pending") == 0)
         return "a request is not answered yet";
     size_t i = 0;
-    while (i < SUBJECTS - 1 && !is_among(verdict->subject, subjects[i].names))
+    while (i < SUBJECTS - 1 &&
+           !sim_has_word(subjects[i].names, verdict->subject, strlen(verdict->subject)))
         i++;
     return subjects[i].title;
 }

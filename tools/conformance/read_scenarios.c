@@ -110,9 +110,8 @@ int conformance_read_known(conformance *c, const char *const *folders, uint32_t 
 
 int conformance_read_scenarios(conformance *c, const char **paths, int paths_n)
 {
-    sim_text catalogue = {0};
     load_list list = {0};
-    sim_text_put(&catalogue, "");
+    sim_text catalogue = sim_text_of("");
     const bool found =
         load_beside_program("scenarios", "share/wavetank/scenarios", ".scenario", &catalogue);
     int code;

@@ -6,6 +6,7 @@
 #include "tools/import/import_coincidences.h"
 #include "tools/import/import_text.h"
 #include "tools/import/import_unexplained.h"
+#include "traces/model/phrases.h"
 #include "traces/model/server_logs/origin.h"
 
 #include <assert.h>
@@ -519,7 +520,7 @@ void import_put_diagnoses(const import_summary *s, bool all, bool colour, sim_te
     const patterns found = find_patterns(s);
     size_t left_out = 0;
     if (found.n && found.at[0].example->cause)
-        import_put_heading("Diagnoses", colour, out);
+        trace_put_heading("Diagnoses", colour, out);
     for (size_t i = 0; all && i < s->diagnoses.n; i++)
         if (s->diagnoses.at[i].cause)
             put_diagnosis(s->t, &s->diagnoses.at[i], 0, out);

@@ -4,6 +4,7 @@
 #include "tools/import/import_text.h"
 #include "tools/import/import_unexplained.h"
 #include "traces/import/key_table.h"
+#include "traces/model/phrases.h"
 #include "traces/model/server_logs/origin.h"
 
 #include <inttypes.h>
@@ -101,7 +102,7 @@ static void put_groups(const import_summary *s, bool all, bool colour, sim_text 
 {
     const log_result *r = s->result;
     uint32_t shown = 0, left_out = 0, room = LISTED_MAX, unknown = 0;
-    import_put_heading("Raft groups", colour, out);
+    trace_put_heading("Raft groups", colour, out);
     for (const log_group *g = r->groups; g < r->groups + r->groups_n; g++) {
         const char *end = import_group_end(s, g);
         const bool is_unknown = end && strcmp(end, "leader_unknown") == 0;
@@ -443,7 +444,7 @@ static void put_topics(const import_summary *s, bool colour, sim_text *out)
     }
     if (!s->topics_n || ended < COUNTED_FROM)
         return;
-    import_put_heading("Observed before a leadership ended", colour, out);
+    trace_put_heading("Observed before a leadership ended", colour, out);
     for (size_t i = 0; i < s->topics_n; i++)
         sim_text_format(out, "  %zu of %zu times: %s\n", s->topics[i].count, ended,
                         s->topics[i].name);
@@ -490,8 +491,8 @@ static void put_total_time(const import_summary *s, import_gaps gaps, bool prove
     }
     if (n < 2 || !total_us)
         return;
-    import_put_heading(proven ? "Time without a leader" : "Time with an unknown leader", colour,
-                       out);
+    trace_put_heading(proven ? "Time without a leader" : "Time with an unknown leader", colour,
+                      out);
     import_put_span(s, "  ", total_us, at_least, out);
     sim_text_format(out, " in %zu periods%s. The longest:\n", n,
                     s->result->group_sections ? ", summed over the groups" : "");
@@ -527,7 +528,7 @@ static void put_complaints(const import_summary *s, bool colour, sim_text *out)
 {
     const trace_obstacles open = import_latest_complaints(s);
     if (open.n)
-        import_put_heading("Latest complaints", colour, out);
+        trace_put_heading("Latest complaints", colour, out);
     for (uint32_t i = open.n; i && open.n - i < COMPLAINTS_MAX; i--)
         put_note(s->t, "  ", open.at[i - 1], out);
 }
@@ -537,7 +538,7 @@ static void put_further_unexplained(const import_summary *s, bool all, bool colo
 {
     if (s->unexplained_n <= IMPORT_QUOTED_MAX)
         return;
-    import_put_heading("Further unexplained lines", colour, out);
+    trace_put_heading("Further unexplained lines", colour, out);
     for (size_t i = IMPORT_QUOTED_MAX; all && i < s->unexplained_n; i++) {
         sim_text_put(out, "  ");
         import_put_unexplained(s, &s->unexplained[i], out);
@@ -551,7 +552,7 @@ void import_put_samples(const log_result *result, const trace *t, bool colour, s
 {
     const log_tally *tally = &result->tally;
     if (tally->samples_n)
-        import_put_heading("Samples of Raft lines that were not understood", colour, out);
+        trace_put_heading("Samples of Raft lines that were not understood", colour, out);
     for (const log_sample *sample = tally->samples; sample < tally->samples + tally->samples_n;
          sample++) {
         sim_text_put(out, "  ");
@@ -565,7 +566,7 @@ void import_put_samples(const log_result *result, const trace *t, bool colour, s
 void import_put_warnings(const log_result *result, bool colour, sim_text *out)
 {
     if (result->warnings_n)
-        import_put_heading("Warnings", colour, out);
+        trace_put_heading("Warnings", colour, out);
     for (uint32_t i = 0; i < result->warnings_n; i++) {
         sim_text_put(out, "  ");
         trace_put_printable(result->warnings[i], out);
@@ -581,14 +582,14 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
     put_overview(summary, out);
     if (summary->result->groups_n > 1)
         put_groups(summary, all, colour, out);
-    import_put_heading("Servers", colour, out);
+    trace_put_heading("Servers", colour, out);
     for (uint32_t id = 1; id <= summary->result->servers_n; id++)
         put_server(summary->t, &summary->result->servers[id], out);
-    import_put_heading("Who led when", colour, out);
+    trace_put_heading("Who led when", colour, out);
     put_leaderships(summary, gaps, all, out);
     put_limits(summary, out);
     if (summary->history.leaderships_n > LISTED_MAX) {
-        import_put_heading("In total", colour, out);
+        trace_put_heading("In total", colour, out);
         sim_text_format(out, "  %zu leaderships\n", summary->history.leaderships_n);
         for (sim_id id = 1; id <= summary->result->servers_n; id++)
             put_counts(summary, id, out);
@@ -609,7 +610,7 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
     import_put_warnings(summary->result, colour, out);
     if (!summary->path)
         return;
-    import_put_heading("What next", false, out);
+    trace_put_heading("What next", false, out);
     sim_text_put(out, "  ");
     import_put_command(summary, "render --timeline", out);
     sim_text_put(out, "\n  ");

@@ -20,9 +20,8 @@ static int64_t cpu_us(void)
 
 static void print_formats(void)
 {
-    sim_text text = {0};
     log_format *format;
-    sim_text_put(&text, "\nBuilt-in formats\n");
+    sim_text text = sim_text_of("\nBuilt-in formats\n");
     for (uint32_t i = 0; (format = log_format_built_in(i)); i++) {
         sim_text_format(&text, "  %-10s %s\n", format->name, format->about);
         log_format_free(format);
@@ -116,11 +115,7 @@ static const char *common_folder(trace *t)
     for (const trace_event *e = t->events; len && e < t->events + t->events_n; e++)
         while (len && (first[len - 1] != '/' || strncmp(first, e->origin->source, len) != 0))
             len--;
-    if (!len)
-        return NULL;
-    char *folder = sim_arena_take(&t->arena, len + 1);
-    (void)snprintf(folder, len + 1, "%.*s", (int)len, first);
-    return folder;
+    return len ? sim_arena_text(&t->arena, first, len) : NULL;
 }
 
 /* This breaks no invariant that `check` can judge, but it can split the cluster. */

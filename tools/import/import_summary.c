@@ -69,9 +69,8 @@ static void count_topics(import_summary *s)
             size_t at = 0;
             while (at < s->topics_n && strcmp(s->topics[at].name, name) != 0)
                 at++;
-            s->topics = sim_grow(s->topics, &capacity, at + 1, sizeof *s->topics);
             if (at == s->topics_n)
-                s->topics[s->topics_n++] = (import_topic){name, 0};
+                SIM_APPEND(s->topics, s->topics_n, capacity, (import_topic){name, 0});
             s->topics[at].count++;
         }
     }

@@ -5,12 +5,6 @@
 
 #include <inttypes.h>
 
-void import_put_heading(const char *heading, bool colour, sim_text *out)
-{
-    sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", heading,
-                    colour ? "\033[0m" : "");
-}
-
 void import_put_span(const import_summary *s, const char *words, uint64_t us, bool at_least,
                      sim_text *out)
 {

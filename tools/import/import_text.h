@@ -9,7 +9,6 @@ static inline uint64_t import_wall_us(const trace_event *e)
     return e->origin ? e->origin->wall_us : 0;
 }
 
-void import_put_heading(const char *heading, bool colour, sim_text *out);
 /* Appends the words and a duration, no more exactly than the stamps give it. */
 void import_put_span(const import_summary *s, const char *words, uint64_t us, bool at_least,
                      sim_text *out);

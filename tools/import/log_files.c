@@ -124,10 +124,8 @@ static int read_log(const char *path, bool in_folder, log_import *import, readin
 
 static bool is_in_folder(const cmd_args *args, const char *path)
 {
-    for (int i = 0; i < args->rest_n; i++)
-        if (strcmp(args->rest[i], path) == 0)
-            return false;
-    return !is_stdin(path);
+    const files_list named = {.at = args->rest, .n = (size_t)args->rest_n};
+    return !files_list_has(&named, path) && !is_stdin(path);
 }
 
 static int64_t size_of(const char *path)

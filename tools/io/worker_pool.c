@@ -545,9 +545,8 @@ void pool_clear_progress(void)
 
 static void show_progress(const pool_client *client)
 {
-    sim_text line = {0};
     int rows, columns;
-    sim_text_put(&line, "");
+    sim_text line = sim_text_of("");
     client->describe(client->self, &line);
     terminal_size(&rows, &columns);
     terminal_clear_line();
@@ -682,9 +681,8 @@ void pool_explain_loss(const pool_loss *loss, const char *during, sim_text *out)
 
 int pool_report_loss(const pool_loss *loss, const char *during)
 {
-    sim_text text = {0};
     pool_clear_progress();
-    sim_text_put(&text, "");
+    sim_text text = sim_text_of("");
     sim_text_plain(&text, loss->output.at, loss->output.len);
     fputs(text.at, stderr);
     sim_text_clear(&text);

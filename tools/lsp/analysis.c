@@ -189,7 +189,6 @@ static void count_event(void *self, const sim_event *event)
 static void set_hints(analysis *a, const run *r, bool is_whole)
 {
     line_effects effects;
-    sim_text label = {0};
     line_effects_of_run(r, &effects);
     json_array_clear(a->hints);
     for (const line_effect *e = effects.at; e < effects.at + effects.n; e++) {
@@ -198,15 +197,14 @@ static void set_hints(analysis *a, const run *r, bool is_whole)
         const bool ends = e->failed && is_whole;
         if (!line || (!*text && !ends))
             continue;
-        sim_text_clear(&label);
-        sim_text_format(&label, "# %s%s%s", text, ends && *text ? "; " : "",
-                        ends ? "the run ends here" : "");
+        sim_text label = sim_text_formatted("# %s%s%s", text, ends && *text ? "; " : "",
+                                            ends ? "the run ends here" : "");
         json_array_append_new(
             a->hints, json_pack("{sososb}", "position",
                                 lsp_position(a->document, line->last_number, LSP_LINE_END),
                                 "label", lsp_string(label.at), "paddingLeft", true));
+        sim_text_free(&label);
     }
-    sim_text_free(&label);
     line_effects_free(&effects);
 }
 
@@ -354,9 +352,8 @@ static void put_reason(const analysis *a, sim_text *out)
 static void add_reruns(const analysis *a)
 {
     rerun_result found;
-    sim_text message = {0};
     rerun_find(a->failed, &(scenario_overrides){0}, RERUN_EVENTS_MAX, &found);
-    sim_text_put(&message, json_string_value(json_object_get(a->failure, "message")));
+    sim_text message = sim_text_of(json_string_value(json_object_get(a->failure, "message")));
     const size_t first_part = message.len;
     put_reason(a, &message);
     trace_reruns_print(&found.report, false, &message);

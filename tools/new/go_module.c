@@ -105,9 +105,8 @@ static void require_go_1_22(sim_text *text)
 void go_module_adapt(const go_module *module, file_set *files, size_t first)
 {
     assert(!go_module_objection(module));
-    sim_text binding = {0}, library = {0};
-    sim_text_format(&binding, "\n\t\"%s/wavetank", module->import_path.at);
-    sim_text_format(&library, "\n\t\"%s/raft", module->import_path.at);
+    sim_text binding = sim_text_formatted("\n\t\"%s/wavetank", module->import_path.at);
+    sim_text library = sim_text_formatted("\n\t\"%s/raft", module->import_path.at);
     const file_set_replacement replacements[] = {
         {"\n\t\"wavetank", binding.at},
         {"\n\t\"engine/raft", library.at},

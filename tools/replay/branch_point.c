@@ -228,8 +228,7 @@ static bool try_part(splitter *s, sim_text *line, uint64_t low, uint64_t high)
     if (fits) {
         s->end = end;
         s->point->violated = trial.result.trace->violated != NULL;
-        sim_text_clear(&s->part);
-        append(&s->part, line);
+        sim_text_set(&s->part, trace_or_empty(line->at));
     } else {
         s->point->awaited = awaited;
     }
@@ -255,13 +254,11 @@ static bool split_after(splitter *s)
 /* Adds the command with another duration, or only an `advance`. */
 static void add_timed(const splitter *s, sim_text *out, bool only_advance, sim_us us)
 {
-    sim_text duration = {0};
-    sim_text_us(&duration, us);
     if (only_advance)
-        add_line(s, out, "advance %s", duration.at);
+        add_line(s, out, "advance %s", trace_duration(us).text);
     else
-        add_line(s, out, "%.*s %s", s->command.stem_len, s->command.text, duration.at);
-    sim_text_free(&duration);
+        add_line(s, out, "%.*s %s", s->command.stem_len, s->command.text,
+                 trace_duration(us).text);
 }
 
 /* Tries to stop the command at a condition. Frees the condition. */

@@ -63,9 +63,8 @@ static void print_event(const tree_printer *p, uint64_t seq, const char *margin,
     }
     for (uint32_t i = 0; i < causes.n; i++) {
         const bool is_last = i + 1 == causes.n;
-        sim_text inner = {0};
         sim_text_put(p->out, margin);
-        sim_text_put(&inner, margin);
+        sim_text inner = sim_text_of(margin);
         if (causes.n > 1) {
             sim_text_put(p->out, is_last ? "└ " : "├ ");
             sim_text_put(&inner, is_last ? "  " : "│ ");

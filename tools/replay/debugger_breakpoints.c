@@ -8,6 +8,7 @@
 #include "tools/replay/debugger_words.h"
 #include "tools/replay/node_details.h"
 #include "tools/replay/probe.h"
+#include "traces/picture/words.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -61,8 +62,7 @@ static const char *as_condition(debugger *d, const char *text)
             strncmp(name, text, len) != 0 || *debugger_next_word(text) != '#')
             continue;
         sim_text condition = sim_text_formatted("event %s", text);
-        text = keep(d, condition.at);
-        sim_text_free(&condition);
+        text = words_take(&d->arena, &condition);
     }
     return text;
 }
@@ -224,9 +224,7 @@ bool debugger_break_once(debugger *d, const char *place)
 static const char *join(debugger *d, const char *first, const char *second)
 {
     sim_text text = sim_text_formatted("%s %s", first, second);
-    const char *kept = keep(d, text.at);
-    sim_text_free(&text);
-    return kept;
+    return words_take(&d->arena, &text);
 }
 
 /* Whether the words mean the same nodes at every event. */

@@ -2,6 +2,7 @@
 #include "tools/replay/debugger_commands.h"
 #include "scenarios/lang/outline.h"
 #include "sim/base/input.h"
+#include "sim/base/word_matching.h"
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
 #include "tools/load.h"
@@ -461,20 +462,12 @@ static const struct command {
 };
 enum { COMMANDS = sizeof commands / sizeof *commands };
 
-static bool has_word(const char *words, const char *word, size_t len)
-{
-    for (; *words; words = debugger_next_word(words))
-        if (debugger_word_len(words) == len && strncmp(words, word, len) == 0)
-            return true;
-    return false;
-}
-
 /* By its name or an alias. */
 static const struct command *command_named(const char *line)
 {
     const size_t len = debugger_word_len(line);
     for (const struct command *c = commands; c < commands + COMMANDS; c++)
-        if (has_word(c->name, line, len) || has_word(c->aliases, line, len))
+        if (sim_has_word(c->name, line, len) || sim_has_word(c->aliases, line, len))
             return c;
     return NULL;
 }
@@ -484,7 +477,7 @@ static const struct command *command_of(const char *line)
 {
     const size_t len = debugger_word_len(line);
     const struct command *found = command_named(line);
-    if (found || len < 2 || has_word("do", line, len)) /* the web page has no :do */
+    if (found || len < 2 || sim_has_word("do", line, len)) /* the web page has no :do */
         return found;
     for (const struct command *c = commands; c < commands + COMMANDS; c++) {
         if (strncmp(c->name, line, len) != 0)
@@ -508,6 +501,15 @@ static void list_command(const struct command *c, sim_text *out)
     sim_text_format(out, "%s\n", c->help);
 }
 
+static void put_fields(bool with_details, const char *before, const char *after, sim_text *out)
+{
+    for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
+        sim_text_format(out, "%s%s%s", before, debugger_fields[i].name, after);
+    for (node_detail i = 0; i < DETAIL_ALL; i++)
+        if (with_details || i == DETAIL_MATCH)
+            sim_text_format(out, "%s%s%s", before, node_detail_names[i], after);
+}
+
 void debugger_list_commands(sim_text *out)
 {
     for (const struct command *c = commands; c < commands + COMMANDS; c++)
@@ -527,11 +529,7 @@ static void explain_command(const struct command *c, sim_text *out)
     if (c->run != debugger_watch && !(c->flags & TAKES_DETAIL))
         return;
     sim_text_put(out, "  Fields:");
-    for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
-        sim_text_format(out, " %s", debugger_fields[i].name);
-    for (node_detail i = 0; i < DETAIL_ALL; i++)
-        if (c->flags & TAKES_DETAIL || i == DETAIL_MATCH)
-            sim_text_format(out, " %s", node_detail_names[i]);
+    put_fields(c->flags & TAKES_DETAIL, " ", "", out);
     sim_text_char(out, '\n');
 }
 
@@ -635,15 +633,6 @@ static void offer_word(void *self, const char *kind, const char *name)
         sim_text_format(filter->out, "%s\n", name);
 }
 
-static void offer_fields(bool with_details, sim_text *out)
-{
-    for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
-        sim_text_format(out, "%s\n", debugger_fields[i].name);
-    for (node_detail i = 0; i < DETAIL_ALL; i++)
-        if (with_details || i == DETAIL_MATCH)
-            sim_text_format(out, "%s\n", node_detail_names[i]);
-}
-
 void debugger_complete(void *self, const char *start, sim_text *out)
 {
     const trace *t = ((const debugger *)self)->trace;
@@ -665,7 +654,7 @@ void debugger_complete(void *self, const char *start, sim_text *out)
     if (c->run == command_info)
         sim_text_put(out, "breakpoints\ndisplay\nframe\nlocals\n");
     if (!is_first && (is_watch || c->flags & TAKES_DETAIL))
-        offer_fields(!is_watch, out);
+        put_fields(!is_watch, "", "\n", out);
     if (!is_first && (is_watch || strstr(c->arguments, "PLACE")))
         sim_text_put(out, "if\n");
     if (!takes_condition && !(is_first && (is_watch || c->run == command_log)))

@@ -144,16 +144,15 @@ static bool find_in_selection(branches *b, debugger_stop stop, const stop_range 
                               stop_hit *hit, sim_text *error)
 {
     selection_watch w = {stop, branches_trace(b), {probe_new_selector(b, error)}, 1};
-    sim_text condition = {0};
     bool valid = true;
     while (valid && w.probes_n <= w.trace->header.nodes_n) {
-        sim_text_clear(&condition);
-        sim_text_format(&condition, "%s %s", w.trace->names[w.probes_n], stop.condition);
+        sim_text condition =
+            sim_text_formatted("%s %s", w.trace->names[w.probes_n], stop.condition);
         w.probes[w.probes_n] = probe_new(b, condition.at, error);
         valid = w.probes[w.probes_n] != NULL;
         w.probes_n += valid;
+        sim_text_free(&condition);
     }
-    sim_text_free(&condition);
     if (valid)
         find_selection_change(&w, range, hit);
     while (w.probes_n)

@@ -59,15 +59,13 @@ static probe *try_probe(debugger *d, const char *subject, size_t len, const char
 
 static bool print_field(debugger *d, sim_set nodes, const debugger_field *field)
 {
-    sim_text condition = {0};
     bool valid = true;
     for (sim_id id = 0; valid && (id = sim_next(nodes, id));) {
-        sim_text_clear(&condition);
-        sim_text_format(&condition, "%s %s", d->trace->names[id], field->condition);
+        sim_text condition = sim_text_formatted("%s %s", d->trace->names[id], field->condition);
         probe *p = probe_new(&d->branches, condition.at, &d->answer);
         valid = p && answer_with(d, p, false);
+        sim_text_free(&condition);
     }
-    sim_text_free(&condition);
     return valid;
 }
 

@@ -42,12 +42,10 @@ static bool note_call(sim_id node, const char *name, uintptr_t function)
 
 static void note_messages(const sim_actions *todo)
 {
-    seen.messages = sim_grow(seen.messages, &seen.messages_capacity,
-                             seen.messages_n + todo->n + 1, sizeof(made_message));
     for (uint32_t i = 0; i < todo->n; i++)
         if (todo->at[i].kind == SIM_DO_SEND)
-            seen.messages[seen.messages_n++] =
-                (made_message){todo->at[i].message, seen.calls_n, 0};
+            SIM_APPEND(seen.messages, seen.messages_n, seen.messages_capacity,
+                       (made_message){todo->at[i].message, seen.calls_n, 0});
 }
 
 /* A message's address is used again, so the newest one with it is meant. */

@@ -85,10 +85,8 @@ static unsigned char complete(EditLine *libedit, int key)
     while (typed > line->buffer && typed[-1] != ' ')
         typed--;
     const size_t typed_len = (size_t)(line->cursor - typed);
-    sim_text start = {0}, words = {0}, matches = {0}, spaced = {0};
+    sim_text start = {0}, words = sim_text_of(""), matches = sim_text_of(" "), spaced = {0};
     sim_text_format(&start, "%.*s", (int)(typed - line->buffer), line->buffer);
-    sim_text_put(&words, "");
-    sim_text_put(&matches, " ");
     editor->words(editor->self, start.at, &words);
     size_t common = SIZE_MAX; /* bytes of the first match, with its blanks */
     for (const char *word = words.at; *word; word = strchr(word, '\n') + 1) {

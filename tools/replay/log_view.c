@@ -3,6 +3,7 @@
 #include "traces/model/entry_members.h"
 #include "traces/model/phrases.h"
 #include "traces/picture/cuts.h"
+#include "traces/picture/words.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -27,8 +28,7 @@ static int entry_width(uint64_t index, uint64_t term)
 
 void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
 {
-    uint32_t nodes_n;
-    const trace_node *server = &trace_model_nodes(model, &nodes_n)[node];
+    const trace_node *server = trace_model_node(model, (sim_id)(node + 1));
     const sim_entry_id snapshot = server->snapshot, last = server->last;
     sim_text_format(out, "Log of %s%s\n", server->name, server->crashed ? ", on its disk" : "");
     if (snapshot.index)
@@ -93,17 +93,14 @@ void log_view_strip(const trace_model *model, int node, int columns, sim_text *o
 static const char *strip_words(sim_arena *a, const trace_model *model, uint32_t node,
                                int columns)
 {
-    uint32_t nodes_n;
-    const trace_node *server = &trace_model_nodes(model, &nodes_n)[node];
+    const trace_node *server = trace_model_node(model, (sim_id)(node + 1));
     sim_text text = {0};
     log_view_strip(model, (int)node, columns, &text);
     if (text.len && !server->last.index)
         sim_text_put(&text, server->unknown & SIM_STATE_LAST ? " not recorded" : " empty");
     else if (text.len == strlen("…"))
         sim_text_format(&text, " ends at %s", trace_entry(server->last).text);
-    const char *words = sim_arena_text(a, trace_or_empty(text.at), text.len);
-    sim_text_free(&text);
-    return words;
+    return words_take(a, &text);
 }
 
 void log_view_lines(const trace_model *model, int columns, sim_text *out)

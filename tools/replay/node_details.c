@@ -3,7 +3,9 @@
 #include "tools/cmd.h"
 #include "traces/faults.h"
 #include "traces/model/contacts.h"
+#include "traces/model/members.h"
 #include "traces/model/node_options.h"
+#include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/shorthand.h"
 #include "traces/text/notation.h"
@@ -48,9 +50,7 @@ static sampled_state *samples_of(debugger *d, sample_kind kind)
 
 static void put_us(const details *x, const char *before, uint64_t us, const char *after)
 {
-    sim_text_put(x->out, before);
-    sim_text_us(x->out, us);
-    sim_text_put(x->out, after);
+    sim_text_format(x->out, "%s%s%s", before, trace_duration(us).text, after);
 }
 
 static void put_ago(const details *x, const char *before, const trace_event *e)
@@ -72,8 +72,7 @@ static bool leads(const details *x)
 /* The members, and a server that catches up before it becomes one. */
 static sim_set peers_of(const details *x)
 {
-    const sim_membership *m = &x->state->members;
-    sim_set peers = m->voters | m->outgoing | m->learners;
+    sim_set peers = trace_all_members(x->state->members);
     for (uint32_t id = 1; id <= x->trace->header.nodes_n; id++)
         peers |= x->contacts.peers[id].heard ? sim_one((sim_id)id) : 0;
     return peers & sim_first_nodes(x->trace->header.nodes_n) & ~sim_one(x->node);
@@ -162,8 +161,7 @@ static void put_peer_contacts(const details *x)
  */
 static void put_match(const details *x, sampled_state *own)
 {
-    const sim_membership *m = &x->state->members;
-    const sim_set peers = peers_of(x), members = m->voters | m->outgoing | m->learners;
+    const sim_set peers = peers_of(x), members = trace_all_members(x->state->members);
     sim_text_put(x->out, peers ? "" : "it has no peers");
     for (sim_id id = 0; (id = sim_next(peers, id));) {
         const trace_peer_contact *peer = &x->contacts.peers[id];

@@ -1,5 +1,6 @@
 /* sampled_state.c - reads the simulator at the events that change a value. */
 #include "tools/replay/sampled_state.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 
@@ -11,7 +12,6 @@ enum { TEXT_MIB_MAX = 256 };
 typedef struct sample_list {
     sample *at;
     size_t n, capacity;
-    size_t passed; /* the samples up to the latest look-up */
 } sample_list;
 
 struct sampled_state {
@@ -161,11 +161,9 @@ sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
 sample sampled_state_at(sampled_state *state, sim_id node, sim_id peer, uint64_t seq)
 {
     sample_list *list = &state->lists[node][peer];
-    while (list->passed && list->at[list->passed - 1].seq > seq)
-        list->passed--;
-    while (list->passed < list->n && list->at[list->passed].seq <= seq)
-        list->passed++;
-    return list->passed ? list->at[list->passed - 1] : (sample){0};
+    size_t passed = 0;
+    SIM_LOWER_BOUND(passed, list->n, list->at[passed].seq <= seq);
+    return passed ? list->at[passed - 1] : (sample){0};
 }
 
 void sampled_state_free(sampled_state *state)

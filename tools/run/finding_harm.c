@@ -5,6 +5,7 @@
 #include "scenarios/search/majority.h"
 #include "scenarios/search/probe_matcher.h"
 #include "tools/io/worker_pool.h"
+#include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/crash_output.h"
 #include "traces/text/harm.h"
@@ -137,11 +138,8 @@ static void put_expectation(const finding_run *f, sim_text *out)
         sim_text_us(out, waited_us);
     sim_text_format(out, "%s \"%s\", but ", waits ? " for" : "expects",
                     outcome->expected ? outcome->expected : e->as->expect.condition);
-    if (waited_us && !waits) {
-        sim_text_put(out, "after ");
-        sim_text_us(out, waited_us);
-        sim_text_char(out, ' ');
-    }
+    if (waited_us && !waits)
+        sim_text_format(out, "after %s ", trace_duration(waited_us).text);
     if (!trace_unmet_state(t, e, out))
         sim_text_format(out, "finds \"%s\"",
                         outcome->actual ? outcome->actual : e->as->expect.actual);

@@ -5,6 +5,7 @@
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/story.h"
 #include "sim/base/hash.h"
+#include "sim/base/word_matching.h"
 #include "sim/builds.h"
 #include "sim/engine_settings.h"
 #include "sim/engines/outside/outside.h"
@@ -130,9 +131,8 @@ static void add_heading(report *r, const char *title, const char *const *bugs, u
 /* The scenario as a search would judge it, with what the command line has set. */
 static void put_flat_text(const report *r, sim_text *out)
 {
-    sim_text flat = {0};
     search_lines lines = {0};
-    sim_text_put(&flat, "");
+    sim_text flat = sim_text_of("");
     scenario_flatten(r->scenario, &flat);
     search_lines_split(&lines, flat.at);
     scenario_write_setup(r->scenario, &r->settings->over, out);
@@ -336,24 +336,15 @@ static void add_library_log(report *r)
         sim_text_put(&r->out, "The library printed nothing at these steps.\n\n");
 }
 
-/* The names that tools/engines takes are those that these adapters give themselves. */
-static bool has_bundled_adapter(const char *name)
-{
-    static const char *const libraries[] = {"etcd", "hashicorp", "craft",
-                                            "tikv", "microraft", "openraft"};
-    for (size_t i = 0; i < sizeof libraries / sizeof *libraries; i++)
-        if (strcmp(name, libraries[i]) == 0)
-            return true;
-    return false;
-}
-
 static void add_introduction(report *r)
 {
     const sim_engine *engine = scenario_config(r->scenario)->engine;
     sim_text_put(&r->out, "## Reproduce\n\nWavetank is a deterministic simulator for Raft "
                           "clusters, in which a script controls messages, disks and time. In a "
                           "copy of its source tree, `tools/demo` builds `build/wavetank`.");
-    const bool is_bundled = has_bundled_adapter(engine->name);
+    /* The names that tools/engines takes are those that these adapters give themselves. */
+    const bool is_bundled = sim_has_word("etcd hashicorp craft tikv microraft openraft",
+                                         engine->name, strlen(engine->name));
     if (is_bundled && strstr(trace_or_empty(r->settings->foreign), "build/engines/")) {
         sim_text_format(&r->out, " `tools/engines %s` builds the library with its adapter.",
                         engine->name);
@@ -389,8 +380,7 @@ static void add_scenario(report *r, const char *file)
 
 static void add_command(report *r, const char *file)
 {
-    sim_text typed = {0}, command = {0};
-    sim_text_put(&typed, "wavetank run");
+    sim_text typed = sim_text_of("wavetank run"), command = {0};
     run_put_settings(r->settings, &typed);
     sim_text_format(&typed, " %s", file);
     machine_paths_remove_from_command(typed.at, &command);
@@ -429,11 +419,9 @@ static void put_file_name(const char *name, sim_text *out)
 
 static bool is_description(const scenario_line *line)
 {
-    static const char *const words[] = {"scenario", "about", "cite", "include"};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
-        if (strcmp(line->words[0].text, words[i]) == 0)
-            return true;
-    return scenario_line_section(line) != NULL;
+    const char *word = line->words[0].text;
+    return sim_has_word("scenario about cite include", word, strlen(word)) ||
+           scenario_line_section(line);
 }
 
 /* The commands as they are written, which the copy has, and as they run, which the events have:

@@ -15,14 +15,6 @@ static const char *copy(measure_plan *plan, const char *text)
     return sim_arena_text(&plan->arena, text, strlen(text));
 }
 
-/* Empties the text. */
-static const char *keep(measure_plan *plan, sim_text *text)
-{
-    const char *kept = copy(plan, trace_or_empty(text->at));
-    sim_text_free(text);
-    return kept;
-}
-
 /* ---- engines ----------------------------------------------------------------------------- */
 
 int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
@@ -41,8 +33,8 @@ int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
         outside_switch(&sim_engine_native);
         code = outside_use_option("run", "engine", given[i]);
         measure_engine *added = &plan->engines[plan->engines_n++];
-        *added =
-            (measure_engine){sim_engine_used(), sim_engine_used()->name, keep(plan, &words)};
+        *added = (measure_engine){sim_engine_used(), sim_engine_used()->name,
+                                  words_take(&plan->arena, &words)};
         for (uint32_t k = 0; k < i && code == CMD_OK; k++) {
             if (strcmp(given[k], given[i]) == 0)
                 code = cmd_mistake(NULL, "run: --engine %s is given twice", given[i]);
@@ -66,7 +58,7 @@ int measure_mix_engine(measure_plan *plan, const char *old)
     sim_text words = sim_text_of(plan->engines->option);
     mixed_builds_put_option(old, &words);
     plan->engines->engine = sim_engine_used();
-    plan->engines->option = keep(plan, &words);
+    plan->engines->option = words_take(&plan->arena, &words);
     return CMD_OK;
 }
 
@@ -114,10 +106,9 @@ static const char *as_part_of_file_name(measure_plan *plan, const char *name)
  */
 static void add_entry(measure_plan *plan, const load_name *name, measure_row row, load_list *to)
 {
-    to->at = sim_grow(to->at, &to->capacity, to->n + 1, sizeof *to->at);
     plan->rows[to->n] = row;
-    load_name *added = &to->at[to->n++];
-    *added = (load_name){.is_in_sweep = name->is_in_sweep};
+    SIM_LIST_ADD(to, (load_name){.is_in_sweep = name->is_in_sweep});
+    load_name *added = &to->at[to->n - 1];
     sim_text_put(&added->path, name->path.at);
     sim_text_put(&added->root, trace_or_empty(name->root.at));
     sim_text_put(&added->file, name->file.at);
@@ -196,7 +187,7 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
                             .label = words_join(&plan->arena, engine,
                                                 *engine && *row->combination ? ", " : "",
                                                 row->combination, NULL),
-                            .command = keep(plan, &command),
+                            .command = words_take(&plan->arena, &command),
                             .trace_path = is_single ? result->trace.at : NULL,
                             .trace_name = s->list->at[i].short_name.at,
                             .result = run_verdict_name(result->verdict),

@@ -48,23 +48,16 @@ bool run_order_files_include(const files_list *existing, const char *path)
     return false;
 }
 
-static bool is_given(char *const *given, int given_n, const char *path)
-{
-    for (int i = 0; i < given_n; i++)
-        if (strcmp(given[i], path) == 0)
-            return true;
-    return false;
-}
-
 void run_order_files_skip(const char *found, char *const *given, int given_n, load_list *list)
 {
+    const files_list named = {.at = (char **)given, .n = (size_t)given_n};
     files_list usual = {0}, existing = {0};
     run_order_files_list(found, list, &usual);
     run_order_files_existing(&usual, &existing);
     size_t kept = 0;
     for (size_t i = 0; i < list->n; i++) {
         const char *path = list->at[i].path.at;
-        if (run_order_files_include(&existing, path) && !is_given(given, given_n, path))
+        if (run_order_files_include(&existing, path) && !files_list_has(&named, path))
             load_name_free(&list->at[i]);
         else
             list->at[kept++] = list->at[i];

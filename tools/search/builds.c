@@ -73,9 +73,7 @@ int builds_compare_with(const char *command, const char *const *bugs)
 {
     assert(!builds_are_compared() && bugs);
     engines[BUILD_NEW] = sim_engine_used();
-    planted[BUILD_NEW].bugs = bugs;
-    while (bugs[planted[BUILD_NEW].bugs_n])
-        planted[BUILD_NEW].bugs_n++;
+    planted[BUILD_NEW] = search_planting(bugs);
     outside_switch(&sim_engine_native);
     const int code = outside_use_option("fuzz", "against", command);
     engines[BUILD_OLD] = code == CMD_OK ? sim_engine_used() : NULL;

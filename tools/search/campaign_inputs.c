@@ -235,15 +235,6 @@ static bool sets_build_of_cluster(const char *flat)
     return sets_it;
 }
 
-static bool uses_builds(const char *flat)
-{
-    scenario_editor e = {0};
-    scenario_editor_read(&e, flat);
-    const bool uses_them = scenario_uses_builds(e.parsed);
-    scenario_editor_free(&e);
-    return uses_them;
-}
-
 /* Keeps the set-up and the commands, up to the first `await` or `never` that fails. */
 static int make_start(const campaign *c, const char *path, const char *flat, search_start *out)
 {
@@ -310,7 +301,7 @@ int campaign_read_starts(campaign *c, char **paths, int n)
         if (flat.len && space->steers_no_thread)
             remove_shuffling(&flat);
         const uint32_t fails_on_purpose = SCENARIO_PLANTS_BUG | SCENARIO_EXPECTS_VIOLATION;
-        const bool lacks_builds = flat.len && !space->mixing && uses_builds(flat.at);
+        const bool lacks_builds = flat.len && !space->mixing && search_uses_builds(flat.at);
         if (lacks_builds && list.n == 1)
             code = cmd_mistake("add --mixed, with --engine NEW --against OLD",
                                "fuzz: %s: " SCENARIO_NEEDS_BUILDS " in one cluster", path);

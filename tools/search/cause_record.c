@@ -2,6 +2,7 @@
 #include "tools/search/cause_record.h"
 #include "scenarios/search/crash_cause.h"
 #include "sim/base/former_wording.h"
+#include "sim/base/word_matching.h"
 #include "sim/checker/rules.h"
 
 #include <inttypes.h>
@@ -22,14 +23,6 @@ void cause_record_write(const char *cause, const search_crash_site *site, sim_te
     if (site->has_place)
         sim_text_format(out, "%s%s%s%" PRIu64 "]", site_opening,
                         *site->function ? site->function : "?", site_middle, site->inputs);
-}
-
-/* Moves *at behind `word` if it begins with that. */
-static bool skip(const char **at, const char *word)
-{
-    const bool is_there = sim_starts_with(*at, word);
-    *at += is_there ? strlen(word) : 0;
-    return is_there;
 }
 
 /* Cuts " [in FUNCTION, input N]" off the end of the line, if it has that. */
@@ -55,10 +48,10 @@ static void take_site(char *line, search_crash_site *site)
 static bool skip_comment_opening(const char **at, const char *words)
 {
     *at += strspn(*at, " \t");
-    if (!skip(at, "#"))
+    if (!sim_skip(at, "#"))
         return false;
     *at += strspn(*at, " \t");
-    return skip(at, words);
+    return sim_skip(at, words);
 }
 
 /* `at` is the beginning of a line. */
@@ -66,8 +59,8 @@ static bool read_line(const char *at, cause_record *out)
 {
     if (!skip_comment_opening(&at, opening))
         return false;
-    *out = (cause_record){.while_passing = skip(&at, while_passing)};
-    if (!skip(&at, ":"))
+    *out = (cause_record){.while_passing = sim_skip(&at, while_passing)};
+    if (!sim_skip(&at, ":"))
         return false;
     at += strspn(at, " \t");
     size_t len = strcspn(at, "\n");
@@ -149,7 +142,7 @@ search_grade cause_record_read_grade(const char *text)
 {
     text = next_comment(text, grade_opening);
     search_grade grade = text ? GRADE_OUTAGE : GRADE_NONE;
-    while (grade > GRADE_TRANSIENT && !skip(&text, search_grades[grade].name))
+    while (grade > GRADE_TRANSIENT && !sim_skip(&text, search_grades[grade].name))
         grade--;
     return grade;
 }
@@ -157,7 +150,7 @@ search_grade cause_record_read_grade(const char *text)
 static bool is_cause_or_symptom(const char *recorded, const char *cause)
 {
     const char *rest = sim_wording_after(cause, recorded);
-    return rest && (!rest[strspn(rest, " ")] || skip(&rest, SEARCH_STEP_SEPARATOR));
+    return rest && (!rest[strspn(rest, " ")] || sim_skip(&rest, SEARCH_STEP_SEPARATOR));
 }
 
 /* Up to 0.5.0, a step-down could be recorded with a reason that it did not have. */
@@ -190,7 +183,7 @@ static bool was_assertion(const char *recorded, const char *cause)
          RULE_leads_without_majority},
         {"a leader's request names no entry of a later term", RULE_sends_later_entry},
     };
-    if (!skip(&recorded, "assertion: does not hold: "))
+    if (!sim_skip(&recorded, "assertion: does not hold: "))
         return false;
     for (size_t i = 0; i < sizeof moved / sizeof *moved; i++)
         if (strcmp(recorded, moved[i].name) == 0 &&
@@ -206,7 +199,7 @@ bool cause_record_has(const cause_record *record, const char *cause)
         was_assertion(recorded, cause))
         return true;
     /* For a lab, 0.4.0 has recorded "deadlock: deadlock GetState never returns". */
-    return skip(&recorded, "deadlock: deadlock ") && skip(&cause, "deadlock: ") &&
+    return sim_skip(&recorded, "deadlock: deadlock ") && sim_skip(&cause, "deadlock: ") &&
            is_cause_or_symptom(recorded, cause);
 }
 

@@ -32,16 +32,8 @@ static void free_runs(build_run runs[BUILDS])
 
 bool difference_has_cause(const char *cause)
 {
-    static const char *const titles[] = {"difference", SEARCH_NOT_REPEATABLE};
-    for (size_t i = 0; i < sizeof titles / sizeof *titles; i++)
-        if (sim_starts_with(cause, titles[i]))
-            return true;
-    return false;
-}
-
-void difference_blame_chance(search_verdict *out)
-{
-    *out = second_look_verdict(BUILDS, VERDICT_PASSED);
+    return sim_starts_with(cause, "difference") ||
+           sim_starts_with(cause, SEARCH_NOT_REPEATABLE);
 }
 
 static void report_unrepeatable(build_side side, difference *out)

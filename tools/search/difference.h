@@ -28,8 +28,6 @@ typedef struct difference {
 void difference_find(const difference_trial *trial, difference *out);
 /* Whether a comparison of events gives this cause or title.  A drill can also give others. */
 bool difference_has_cause(const char *cause);
-/* Makes the verdict "not repeatable" for two comparisons of one scenario that disagree. */
-void difference_blame_chance(search_verdict *out);
 /* For the shrinker and for --known.  They ignore the trial's bugs. */
 search_judge_fn difference_judge_here, difference_judge_isolated;
 

@@ -2,6 +2,7 @@
 #include "tools/search/differing_step.h"
 #include "tools/replay/compare.h"
 #include "traces/faults.h"
+#include "traces/model/phrases.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -180,9 +181,7 @@ static void name_lone_input(const side sides[BUILDS], const side *first, sim_tex
 {
     put_input(first, "a node", cause);
     sim_text_put(cause, " in one build only");
-    sim_text_put(message, "at ");
-    sim_text_us(message, first->input->at_us);
-    sim_text_put(message, ", ");
+    sim_text_format(message, "at %s, ", trace_duration(first->input->at_us).text);
     put_input(first, node_of(first->input), message);
     sim_text_format(message, " in the %s build, but not in the %s one",
                     build_names[first - sides], build_names[first == sides]);

@@ -3,6 +3,7 @@
 #include "scenarios/search/story.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/base/word_matching.h"
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
 #include "tools/search/cause_record.h"
@@ -64,16 +65,6 @@ finding *findings_add_on(finding_list *list, const char *cause, const char *titl
     sim_text_put(&f->cause, cause);
     sim_text_put(&f->title, title);
     return f;
-}
-
-finding *findings_add(finding_list *list, const char *cause, const char *title)
-{
-    return findings_add_on(list, cause, title, BUILD_NEW, (known_excess){0});
-}
-
-bool findings_have(const finding_list *list, const char *cause)
-{
-    return findings_find(list, cause, BUILD_NEW) != NULL;
 }
 
 bool finding_is_not_repeatable(const finding *f)
@@ -242,14 +233,9 @@ static void put_common_words(const char *words, const char *others, sim_text *ou
 {
     const size_t start = out->len;
     sim_text_put(out, "");
-    for (size_t len; (len = strcspn(words, " ")); words += len + (words[len] == ' ')) {
-        bool is_common = false;
-        const char *at = others;
-        for (size_t other; (other = strcspn(at, " ")); at += other + (at[other] == ' '))
-            is_common |= other == len && memcmp(at, words, len) == 0;
-        if (is_common)
+    for (size_t len; (len = strcspn(words, " ")); words += len + (words[len] == ' '))
+        if (sim_has_word(others, words, len))
             sim_text_format(out, "%s%.*s", out->len > start ? " " : "", (int)len, words);
-    }
 }
 
 void finding_note_modes(finding *f, const char *modes)

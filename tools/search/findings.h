@@ -104,16 +104,15 @@ typedef struct finding_list {
     bool is_mixed; /* they are from `fuzz --mixed` */
 } finding_list;
 
-/* Returns the finding of that cause, which is added if necessary.  Adding moves the others. */
-finding *findings_add(finding_list *list, const char *cause, const char *title);
-/* The same for one of two builds, and beside a known cause.  A single build is the new one. */
+/* Returns the finding of that cause, which is added if necessary.  Adding moves the others.
+ * It is for one of two builds, and may stand beside a known cause.  A single build is the new
+ * one. */
 finding *findings_add_on(finding_list *list, const char *cause, const char *title,
                          build_side side, known_excess excess);
 /* NULL if there is none.  The second one finds no finding that has an excess. */
 finding *findings_find_with(const finding_list *list, const char *cause, build_side side,
                             known_excess excess);
 finding *findings_find(const finding_list *list, const char *cause, build_side side);
-bool findings_have(const finding_list *list, const char *cause);
 /* The last finding takes its place. */
 void findings_remove(finding_list *list, size_t at);
 void findings_free(finding_list *list);

@@ -18,26 +18,22 @@
 
 int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out)
 {
-    for (uint32_t i = 0; i < folders_n; i++) {
-        files_list files = {0};
-        files_error error;
-        const bool is_read = files_walk(folders[i], ".scenario", &files, &error);
-        for (size_t k = 0; k < files.n; k++)
-            files_list_add(out, files.at[k]);
-        files_list_free(&files);
-        if (!is_read)
+    files_error error;
+    for (uint32_t i = 0; i < folders_n; i++)
+        if (!files_walk(folders[i], ".scenario", out, &error))
             return cmd_system_failed(error.text);
-    }
     return CMD_OK;
 }
 
 /* A file that cannot be read has no records.  Loading it as a scenario reports that. */
-static void read_source(const char *path, sim_text *out)
+static sim_text read_source(const char *path)
 {
-    if (!files_read(path, SCENARIO_TEXT_MAX, out, &(files_error){0}) ||
-        !sim_text_decode(out, &(sim_decode_error){0}))
-        sim_text_clear(out);
-    sim_text_put(out, "");
+    sim_text text = {0};
+    if (!files_read(path, SCENARIO_TEXT_MAX, &text, &(files_error){0}) ||
+        !sim_text_decode(&text, &(sim_decode_error){0}))
+        sim_text_clear(&text);
+    sim_text_put(&text, "");
+    return text;
 }
 
 static bool records_failure(const char *source, const search_verdict *failure)
@@ -87,8 +83,7 @@ static void look_behind_expectations(const char *path, const char *const *bugs,
                                      search_judge_fn *judge, sim_text *text,
                                      search_verdict *verdict)
 {
-    sim_text source = {0};
-    read_source(path, &source);
+    sim_text source = read_source(path);
     const char *rest = source.at;
     search_verdict later = {0};
     if (cause_record_next(&rest, &(cause_record){0}) && !cmd_interrupted)
@@ -177,8 +172,7 @@ bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn
 static void look_again(const char *path, const char *const *bugs, search_judge_fn *judge,
                        const char *text, search_verdict *verdict)
 {
-    sim_text source = {0};
-    read_source(path, &source);
+    sim_text source = read_source(path);
     search_verdict again = *verdict;
     if (verdict->result >= VERDICT_CRASH && !verdict->hung &&
         !records_failure(source.at, verdict) && !cmd_interrupted)
@@ -318,8 +312,7 @@ static void warn_of_unshown_records(const char *path, size_t records_n)
 
 bool known_is_surprise(const char *path, const search_verdict *verdict)
 {
-    sim_text source = {0};
-    read_source(path, &source);
+    sim_text source = read_source(path);
     const char *rest = source.at;
     const bool surprises = search_is_finding(verdict->result) && !verdict->excuse &&
                            cause_record_next(&rest, &(cause_record){0}) &&
@@ -341,18 +334,13 @@ static void warn_of_no_finding(const char *path, const search_verdict *verdict,
 /* One folder serves the searches with and without --mixed, so such a file gets no warning. */
 static bool is_for_mixed_search(const char *text)
 {
-    scenario_editor e = {0};
-    scenario_editor_read(&e, text);
-    const bool is_mixed = scenario_uses_builds(e.parsed);
-    scenario_editor_free(&e);
-    return is_mixed && !sim_builds_of(sim_engine_used());
+    return search_uses_builds(text) && !sim_builds_of(sim_engine_used());
 }
 
 void known_learn(known_list *list, const char *path, const char *text,
                  const search_verdict *verdict, const char *engine)
 {
-    sim_text source = {0};
-    read_source(path, &source);
+    sim_text source = read_source(path);
     const bool fails = search_is_finding(verdict->result);
     const size_t before = list->causes_n;
     size_t records_n = 0;
@@ -392,8 +380,7 @@ void known_learn(known_list *list, const char *path, const char *text,
 
 void known_trust(known_list *list, const char *path)
 {
-    sim_text source = {0};
-    read_source(path, &source);
+    sim_text source = read_source(path);
     const char *rest = source.at;
     const size_t before = list->causes_n;
     for (cause_record record; cause_record_next(&rest, &record);)

@@ -102,10 +102,9 @@ static void work(void *self, pool_message *task)
     const bool shares_process =
         outside_is_process(sim_engine_used()) &&
         (!builds_are_compared() || outside_is_process(builds_engine(BUILD_OLD)));
-    sim_text text = {0};
     search_verdict verdict;
     outside_reuse(shares_process);
-    sim_text_put(&text, "");
+    sim_text text = sim_text_of("");
     bool is_measured = false;
     const bool compares = builds_are_compared() && !builds_are_mixed() &&
                           choose_comparison(path, &is_measured, &verdict);

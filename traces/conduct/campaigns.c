@@ -105,13 +105,14 @@ static void judge_requests(review *r, server *s, const trace_node *after,
         review_accuse(r, s, FIGURE_2_candidate_names_its_log, re->input,
                       "names %s, but its log ends at %s", trace_entry(f.last).text,
                       trace_entry(after->last).text);
-    if (!re->is_complete || !sim_has(voters_of(after), s->id) || after->term == re->before.term)
+    if (!re->is_complete || !sim_has(trace_voters(after->members), s->id) ||
+        after->term == re->before.term)
         return;
     if (trace_node_of(r->t, after->vote) + 1 != s->id)
         review_accuse(r, s, FIGURE_2_candidate_votes_for_itself, re->input,
                       "campaigns in term %" PRIu64 " without saving a vote for itself",
                       after->term);
-    sim_set left_out = voters_of(after) & ~sim_one(s->id);
+    sim_set left_out = trace_voters(after->members) & ~sim_one(s->id);
     for (size_t i = 0; i < re->effects.n; i++)
         if (re->effects.at[i]->kind == SIM_EVENT_SEND)
             left_out &= ~sim_one(trace_envelope_of(re->effects.at[i])->head.to);
@@ -188,7 +189,7 @@ static void judge_leader_heard(review *r, server *s, const trace_node *after)
     const reaction *re = &s->reaction;
     const trace_envelope *m = re->message;
     if (m->head.term != after->term || m->head.term != re->before.term || !s->campaign ||
-        r->has_other_votes || !sim_has(voters_of(after), m->head.from))
+        r->has_other_votes || !sim_has(trace_voters(after->members), m->head.from))
         return;
     const bool is_own_idea = is_timer(s->campaign, SIM_TIMER_ELECTION) ||
                              (s->campaign->kind == SIM_EVENT_DELIVER &&

@@ -57,7 +57,7 @@ static void judge_by_thesis(review *r, server *s, const trace_event *e, uint64_t
                       "begins a change at index %" PRIu64 ", while that at index %" PRIu64
                       " is not committed",
                       second, first);
-    if (verdict == RULE_learner_campaigns && !sim_has(voters_of(n), s->id))
+    if (verdict == RULE_learner_campaigns && !sim_has(trace_voters(n->members), s->id))
         review_accuse(r, s, THESIS_only_voters_campaign, e,
                       "campaigns, although it is no voter among %s",
                       review_members(r, &n->members));

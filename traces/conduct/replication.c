@@ -14,7 +14,7 @@ static bool leads(const review *r, const server *s)
 static sim_set others_of(const review *r, const server *s)
 {
     const trace_node *n = review_node(r, s->id);
-    return (voters_of(n) | n->members.learners) & ~sim_one(s->id);
+    return (trace_voters(n->members) | n->members.learners) & ~sim_one(s->id);
 }
 
 static void take_office(const review *r, server *s, const trace_event *e)

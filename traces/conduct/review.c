@@ -71,10 +71,9 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                             const trace_event *step, const char *format, ...)
 {
     assert(step && rule < CONDUCT_RULE_COUNT);
-    sim_text deed = {0};
     va_list args;
     va_start(args, format);
-    sim_text_format(&deed, "%s ", s->name);
+    sim_text deed = sim_text_formatted("%s ", s->name);
     sim_text_vformat(&deed, format, args);
     sim_text_char(&deed, '.');
     va_end(args);

@@ -29,6 +29,7 @@
 #include "traces/faults.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/hindrances.h"
+#include "traces/model/members.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
 #include "traces/model/phrases.h"
@@ -237,10 +238,6 @@ static inline bool is_yes(const trace_event *reply)
 {
     return reply && trace_envelope_of(reply)->answer == TRACE_YES;
 }
-static inline sim_set voters_of(const trace_node *n)
-{
-    return n->members.voters | n->members.outgoing;
-}
 /* Whether the input is stale by a term that the server has heard before, and saves only now. */
 static inline bool is_of_passed_term(const review *r, const server *s)
 {
@@ -250,7 +247,7 @@ static inline bool is_of_passed_term(const review *r, const server *s)
 /* A server may have changed its members before the step in which it reports that. */
 static inline sim_set certain_voters(const reaction *re)
 {
-    return reaction_effect(re, SIM_EVENT_CONFIG) ? 0 : voters_of(&re->before);
+    return reaction_effect(re, SIM_EVENT_CONFIG) ? 0 : trace_voters(re->before.members);
 }
 
 /* Does nothing if the duty is open already. */

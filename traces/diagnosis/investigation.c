@@ -30,10 +30,8 @@ static trace_diagnosis with_sorted_evidence(trace_diagnosis d)
 
 size_t diagnosis_add(investigation *in, trace_diagnosis d)
 {
-    trace_diagnoses *found = in->found;
-    found->at = sim_grow(found->at, &found->capacity, found->n + 1, sizeof *found->at);
-    found->at[found->n] = with_sorted_evidence(d);
-    return ++found->n;
+    SIM_LIST_ADD(in->found, with_sorted_evidence(d));
+    return in->found->n;
 }
 
 void diagnosis_replace(investigation *in, size_t place, trace_diagnosis d)

@@ -1,4 +1,5 @@
 /* words.c - the sentences about a diagnosis (see traces/diagnosis/diagnoses.h). */
+#include "sim/base/word_matching.h"
 #include "traces/diagnosis/diagnoses.h"
 #include "traces/model/server_logs/origin.h"
 
@@ -90,13 +91,6 @@ void trace_put_duration(uint64_t us, sim_text *out)
         sim_text_us(out, us < 1000 ? us : us - us % 1000);
 }
 
-static bool skips(const char **text, const char *field)
-{
-    const bool found = sim_starts_with(*text, field);
-    *text += found ? strlen(field) : 0;
-    return found;
-}
-
 /* Appends the text up to its next field, and returns that length. */
 static size_t put_plain_part(const char *text, sim_text *out)
 {
@@ -117,24 +111,24 @@ static void put_filled(const trace *t, const trace_diagnosis *d, const char *tex
                        sim_text *out)
 {
     while (*text) {
-        if (skips(&text, "{server}"))
+        if (sim_skip(&text, "{server}"))
             sim_text_put(out, t->names[d->server]);
-        else if (skips(&text, "{peer}"))
+        else if (sim_skip(&text, "{peer}"))
             sim_text_put(out, d->peer ? t->names[d->peer] : "a peer");
-        else if (skips(&text, "{servers}"))
+        else if (sim_skip(&text, "{servers}"))
             trace_put_nodes(t, d->servers, SIM_NODES_MAX, out);
-        else if (skips(&text, "{were}"))
+        else if (sim_skip(&text, "{were}"))
             sim_text_put(out, sim_count(d->servers) > 1 ? "were" : "was");
-        else if (skips(&text, "{given}"))
+        else if (sim_skip(&text, "{given}"))
             sim_text_put(out, trace_last_evidence(d)->kind == SIM_EVENT_RESTART
                                   ? "restarted with"
                                   : "given");
-        else if (skips(&text, "{lasted}"))
+        else if (sim_skip(&text, "{lasted}"))
             trace_put_duration(
                 d->lasted_us - (d->lasted_us > 1000000 ? d->lasted_us % 1000000 : 0), out);
-        else if (skips(&text, "{elections}"))
+        else if (sim_skip(&text, "{elections}"))
             sim_text_u64(out, d->elections);
-        else if (skips(&text, "{refusals}"))
+        else if (sim_skip(&text, "{refusals}"))
             put_refusals(d, out);
         else
             text += put_plain_part(text, out);

@@ -41,15 +41,11 @@ static bool add_node(census *c, uint32_t label)
     return true;
 }
 
-static const log_stream *stream_of(const census *c, const log_fact *fact)
-{
-    return &c->labels.streams[c->labels.import->parts[fact->part].stream];
-}
-
 /* A run of an unknown server stands for its whole stream if there is no other node. */
 static uint32_t label_of_run(const census *c, const log_run *run)
 {
-    return run->first.server ? run->first.server : stream_of(c, &run->first)->place;
+    return run->first.server ? run->first.server
+                             : log_stream_of(&c->labels, &run->first)->place;
 }
 
 /* Logs without a line about an election still have servers. Any beyond the limit keep only
@@ -102,7 +98,7 @@ static void describe_nodes(census *c)
     c->members = 0;
     for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
          fact++) {
-        const log_stream *stream = stream_of(c, fact);
+        const log_stream *stream = log_stream_of(&c->labels, fact);
         node *own = &c->nodes[node_of(c, fact->server)];
         const sim_id peer = node_of(c, fact->peer);
         if (!own->stream || fact->at_us < own->first_us)
@@ -118,7 +114,8 @@ static void describe_nodes(census *c)
     }
     for (size_t i = 0; c->only_runs && i < import->runs_n; i++) {
         node *own = &c->nodes[node_of(c, label_of_run(c, &import->runs[i]))];
-        own->stream = own->stream ? own->stream : stream_of(c, &import->runs[i].first);
+        own->stream =
+            own->stream ? own->stream : log_stream_of(&c->labels, &import->runs[i].first);
     }
 }
 
@@ -164,7 +161,7 @@ static bool identify_by_announcement(census *c)
         if (fact->kind <= FACT_CAMPAIGN)
             roles[node_of(c, fact->server)] = fact;
         if (fact->kind != FACT_SEES_LEADER || fact->has_term ||
-            c->labels.streams[c->labels.import->parts[fact->part].stream].author.second)
+            log_stream_of(&c->labels, fact)->author.second)
             continue;
         const sim_id own = node_of(c, fact->server), named = node_of(c, fact->peer);
         const log_fact *role = roles[own];

@@ -32,11 +32,6 @@ void log_labels_join(log_labels *labels, uint32_t one, uint32_t other)
     join(labels, one, other, 1U << LABEL_ID | 1U << LABEL_GIVEN);
 }
 
-static log_stream *stream_of(const log_labels *labels, const log_fact *fact)
-{
-    return &labels->streams[labels->import->parts[fact->part].stream];
-}
-
 /* A word without a port can be both an ID and an address. It then counts as an ID. */
 static uint8_t sort_of(const key_entry *label)
 {
@@ -86,7 +81,7 @@ static log_stream *open_stream(log_labels *labels, const log_fact *fact)
 {
     log_import *import = labels->import;
     const log_part *part = &import->parts[fact->part];
-    log_stream *stream = stream_of(labels, fact);
+    log_stream *stream = log_stream_of(labels, fact);
     if (stream->stem)
         return stream;
     const bool is_host =
@@ -218,7 +213,7 @@ static void hear_author(const log_labels *labels, log_author *author, const log_
 /* NULL if lines of several servers are mixed there. */
 static const log_author *author_of(const log_labels *labels, const log_fact *fact)
 {
-    const log_stream *stream = stream_of(labels, fact);
+    const log_stream *stream = log_stream_of(labels, fact);
     if (!stream->author.second)
         return &stream->author;
     return stream->interleaved ? NULL : &labels->parts[fact->part];
@@ -229,7 +224,7 @@ static void link_authors(log_labels *labels)
     log_import *import = labels->import;
     const log_fact *const end = import->facts.at + import->facts.n;
     for (const log_fact *fact = import->facts.at; fact < end; fact++) {
-        log_stream *stream = stream_of(labels, fact);
+        log_stream *stream = log_stream_of(labels, fact);
         hear_author(labels, &stream->author, fact);
         hear_author(labels, &labels->parts[fact->part], fact);
         stream->interleaved |=
@@ -324,7 +319,7 @@ static uint32_t partner_of(const log_labels *labels, log_fact *fact, bool *claim
         const log_fact *other = &all.at[i];
         if (other->kind == (fact->kind == FACT_START ? FACT_FOLLOWER : FACT_LEADER) &&
             other->server && !other->has_term && !claimed[i] &&
-            stream_of(labels, other) == stream_of(labels, fact) &&
+            log_stream_of(labels, other) == log_stream_of(labels, fact) &&
             llabs(other->at_us - fact->at_us) <= LOG_SECOND) {
             claimed[i] = true;
             return other->server;
@@ -335,7 +330,7 @@ static uint32_t partner_of(const log_labels *labels, log_fact *fact, bool *claim
 
 static uint32_t server_of(const log_labels *labels, log_fact *fact, bool *claimed)
 {
-    const log_stream *stream = stream_of(labels, fact);
+    const log_stream *stream = log_stream_of(labels, fact);
     const uint32_t author = label_of_author(labels, author_of(labels, fact));
     if (fact->server && !labels->at[fact->server].contested)
         return fact->server;
@@ -399,7 +394,7 @@ static void assign_writers(const log_labels *labels)
     for (size_t i = 0; i < import->runs_n; i++) {
         log_run *run = &import->runs[i];
         log_fact *first = &run->first;
-        const log_stream *stream = stream_of(labels, first);
+        const log_stream *stream = log_stream_of(labels, first);
         const uint32_t named = first->server;
         first->kind = first->kind == FACT_START || first->kind == FACT_LEADER ? FACT_REMOVED
                                                                               : first->kind;
@@ -437,9 +432,9 @@ bool log_labels_resolve(log_labels *labels, log_import *import)
         return false;
     for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
          fact++)
-        if (fact->server && stream_of(labels, fact)->author.labels[LABEL_GIVEN] &&
+        if (fact->server && log_stream_of(labels, fact)->author.labels[LABEL_GIVEN] &&
             labels->at[fact->server].sort != LABEL_ID)
-            log_labels_join(labels, stream_of(labels, fact)->author.labels[LABEL_GIVEN],
+            log_labels_join(labels, log_stream_of(labels, fact)->author.labels[LABEL_GIVEN],
                             fact->server);
     link_authors(labels);
     join_links(labels);

@@ -48,4 +48,9 @@ void log_labels_join(log_labels *labels, uint32_t one, uint32_t other);
 void log_remove_mixtures(log_labels *labels);
 void log_labels_free(log_labels *labels);
 
+static inline log_stream *log_stream_of(const log_labels *labels, const log_fact *fact)
+{
+    return &labels->streams[labels->import->parts[fact->part].stream];
+}
+
 #endif

@@ -15,11 +15,6 @@ static bool is_letter(char c)
     return (unsigned)((c | 0x20) - 'a') < 26;
 }
 
-static bool is_digit(char c)
-{
-    return (unsigned)(c - '0') < 10;
-}
-
 log_level log_level_named(log_span word)
 {
     static const struct {
@@ -50,7 +45,7 @@ static log_level level_of_letter(const char *letter, const char *end)
     const char *after = letter + 1;
     if (!strchr("DINWECF", *letter))
         return LOG_LEVEL_NONE;
-    while (after < end && is_digit(*after))
+    while (after < end && log_is_digit(*after))
         after++;
     if (end - after < 2 || *after != ' ' ||
         (after == letter + 1 ? after[1] != '|' : after - letter <= KLOG_DIGITS_MIN))
@@ -88,7 +83,7 @@ log_level log_level_in(log_span line)
             s++;
         word.len = (size_t)(s - word.at);
         log_level level = LOG_LEVEL_NONE;
-        if (word.len == 1 && (word.at == line.at || !is_digit(word.at[-1])))
+        if (word.len == 1 && (word.at == line.at || !log_is_digit(word.at[-1])))
             level = level_of_letter(word.at, end);
         else if (word.len == strlen("panicked") && memcmp(word.at, "panicked", word.len) == 0)
             level = LOG_LEVEL_FATAL; /* Rust: "thread 'main' panicked at" */

@@ -16,4 +16,9 @@ log_level log_level_in(log_span line);
 /* The level that a field of a JSON record names. */
 log_level log_level_named(log_span word);
 
+static inline bool log_is_digit(char c)
+{
+    return (unsigned)(c - '0') < 10;
+}
+
 #endif

@@ -164,7 +164,7 @@ static void report(log_labels *labels, log_stream *stream, contradiction found)
 /* NULL if the fact's stream is not taken for one server, or if the user has said that it is. */
 static log_stream *suspect_of(const log_labels *labels, const log_fact *fact)
 {
-    log_stream *stream = &labels->streams[labels->import->parts[fact->part].stream];
+    log_stream *stream = log_stream_of(labels, fact);
     return stream->author.second || stream->author.labels[LABEL_GIVEN] || stream->is_mixture ||
                    fact->group || fact->cluster
                ? NULL
@@ -206,7 +206,7 @@ static void remove_mixtures(const log_labels *labels)
 {
     log_import *import = labels->import;
     for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
-        if (!labels->streams[import->parts[fact->part].stream].is_mixture)
+        if (!log_stream_of(labels, fact)->is_mixture)
             continue;
         if (fact == import->facts.at || !is_same_line(fact - 1, fact))
             log_discount_lines(import, 1U + fact->replaced);

@@ -4,6 +4,7 @@
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "traces/import/log_level.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -21,11 +22,6 @@ enum {
 
 /* ---- reading ---- */
 
-static bool is_digit(char c)
-{
-    return (unsigned)(c - '0') < 10;
-}
-
 uint64_t log_shape_of(log_span text)
 {
     const size_t len = text.len;
@@ -37,8 +33,8 @@ uint64_t log_shape_of(log_span text)
         uint64_t word = 0;
         for (; i < len && (uint8_t)text.at[i] >= 'A'; i++)
             word = 33 * word + (uint8_t)text.at[i];
-        const bool touches_digit =
-            (start && is_digit(text.at[start - 1])) || (i < len && is_digit(text.at[i]));
+        const bool touches_digit = (start && log_is_digit(text.at[start - 1])) ||
+                                   (i < len && log_is_digit(text.at[i]));
         if (!touches_digit && ++words <= SHAPE_WORDS_MAX)
             shape = sim_hash_mix(shape, word);
     }
@@ -103,18 +99,16 @@ log_run *log_count_line(log_import *import, const log_counted_line *line)
         return NULL;
     *kinds_n += !*latest;
     const uint32_t earlier_n = *latest ? import->runs[*latest - 1].earlier_n + 1 : 0;
-    import->runs = sim_grow(import->runs, &import->runs_capacity, import->runs_n + 1,
-                            sizeof *import->runs);
-    import->runs[import->runs_n] =
-        (log_run){.first = *fact,
-                  .last = fact->stamp,
-                  .last_line = fact->line,
-                  .count = 1,
-                  .shape = is_surplus ? class : shape,
-                  .earlier_n = earlier_n,
-                  .level = line->level,
-                  .subject = is_surplus ? LOG_ABOUT_ANYTHING : line->subject};
-    *latest = (uint32_t)++import->runs_n;
+    SIM_APPEND(import->runs, import->runs_n, import->runs_capacity,
+               (log_run){.first = *fact,
+                         .last = fact->stamp,
+                         .last_line = fact->line,
+                         .count = 1,
+                         .shape = is_surplus ? class : shape,
+                         .earlier_n = earlier_n,
+                         .level = line->level,
+                         .subject = is_surplus ? LOG_ABOUT_ANYTHING : line->subject});
+    *latest = (uint32_t)import->runs_n;
     return &import->runs[*latest - 1];
 }
 

@@ -151,9 +151,8 @@ static bool take_utf16(scanner *s, char *chunk, size_t *len, bool big_endian)
                               (uint8_t)chunk[whole - 2 + big_endian];
         whole -= last == '\r' || (last & 0xFC00) == 0xD800 ? 2 : 0;
     }
-    sim_text text = {0};
     sim_decode_error error;
-    sim_text_put(&text, big_endian ? "\xFE\xFF" : "\xFF\xFE");
+    sim_text text = sim_text_of(big_endian ? "\xFE\xFF" : "\xFF\xFE");
     sim_text_add(&text, chunk, whole);
     *len -= whole;
     memmove(chunk, chunk + whole, *len);

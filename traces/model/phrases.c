@@ -11,6 +11,18 @@ trace_entry_text trace_entry(sim_entry_id id)
     return entry;
 }
 
+trace_entry_text trace_duration(uint64_t us)
+{
+    trace_entry_text duration; /* has room for the longest, so the text never grows */
+    sim_text_us(&(sim_text){.at = duration.text, .capacity = sizeof duration.text}, us);
+    return duration;
+}
+
+void trace_put_heading(const char *text, bool colour, sim_text *out)
+{
+    sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", text, colour ? "\033[0m" : "");
+}
+
 void trace_put_names(const trace *t, sim_set nodes, sim_text *out)
 {
     const char *blank = "";

@@ -12,6 +12,10 @@ typedef struct trace_entry_text {
     char text[sizeof "18446744073709551615@18446744073709551615"];
 } trace_entry_text;
 trace_entry_text trace_entry(sim_entry_id id);
+/* "1.5ms", in the same way. */
+trace_entry_text trace_duration(uint64_t us);
+
+void trace_put_heading(const char *text, bool colour, sim_text *out);
 
 /* "n1 n2 n3", as in a scenario. */
 void trace_put_names(const trace *t, sim_set nodes, sim_text *out);

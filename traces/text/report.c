@@ -1,15 +1,11 @@
 /* report.c - a moment of a trace, and the one at which a person wants to look first. */
+#include "traces/model/phrases.h"
 #include "traces/text/cycle_label.h"
 #include "traces/text/notation.h"
 #include "traces/trace.h"
 
 #include <inttypes.h>
 #include <string.h>
-
-static void heading(const char *text, bool colour, sim_text *out)
-{
-    sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", text, colour ? "\033[0m" : "");
-}
 
 static void add_events(const trace *t, uint64_t seq, uint32_t events_max, bool colour,
                        sim_text *out)
@@ -84,17 +80,17 @@ void trace_moment(const trace *t, uint64_t seq, uint32_t events_max, bool colour
     sim_text title = sim_text_formatted("Nodes after event %" PRIu64 " of %" PRIu64 ", at ",
                                         seq, t->events_n);
     sim_text_us(&title, trace_model_at_us(model));
-    heading(title.at, colour, out);
+    trace_put_heading(title.at, colour, out);
     trace_model_table(model, colour, out);
 
     trace_model_queue(model, &queue_n);
     sim_text_clear(&title);
     sim_text_format(&title, "Queue (%u message%s in flight)", queue_n, sim_plural(queue_n));
-    heading(title.at, colour, out);
+    trace_put_heading(title.at, colour, out);
     add_queue(model, queue_n, colour, out);
 
     if (events_max > 0 && seq > 0) {
-        heading(seq > 1 ? "Last events" : "Last event", colour, out);
+        trace_put_heading(seq > 1 ? "Last events" : "Last event", colour, out);
         add_cycles(model, seq, &part);
         add_events(t, seq, events_max, colour, &part);
         sim_text_lines(out, part.at ? part.at : "", "  ");

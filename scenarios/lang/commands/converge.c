@@ -66,10 +66,9 @@ static bool give_up(lang_run *r, char *expected, char *actual, const lang_parts 
 static bool fail_without_leader(lang_run *r)
 {
     const sim_id paused = lang_leader(r);
-    sim_text expected = {0};
-    sim_text actual = {0};
-    sim_text_put(&expected, paused ? "leader up" : "leader");
-    sim_text_format(&actual, "%s%s", lang_name(r, paused), paused ? " paused" : "no leader");
+    sim_text expected = sim_text_of(paused ? "leader up" : "leader");
+    sim_text actual =
+        sim_text_formatted("%s%s", lang_name(r, paused), paused ? " paused" : "no leader");
     r->error =
         (sim_error){.text = "converge cannot finish: no leader is running",
                     .hint = "it starts no election; use 'elect' or 'await leader within 5s'"};

@@ -193,11 +193,10 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
 
 static const char *write_hint(mender *m, const draft *written, const drafts *found)
 {
-    sim_text hint = {0};
     const draft *first = found->at;
     const draft *last = first + found->n - 1;
-    sim_text_put(&hint,
-                 first->is_example || first->ignored_n ? "write, for instance: " : "write: ");
+    sim_text hint = sim_text_of(first->is_example || first->ignored_n ? "write, for instance: "
+                                                                      : "write: ");
     for (const draft *d = first; d <= last; d++) {
         sim_text_format(&hint, "%s%s", d == first ? "" : ", or ", draft_line(m, d));
         const char *note = d->note ? d->note : draft_difference(written, d);

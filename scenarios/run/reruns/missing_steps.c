@@ -3,6 +3,7 @@
 #include "scenarios/run/reruns/candidates.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "traces/model/phrases.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -292,16 +293,14 @@ static void offer_head_starts(rerun_candidates *out, size_t step, sim_set rivals
     const sim_config *config = scenario_config(x->s);
     const rerun_idea idea = {RERUN_HEAD_START, rerun_line_of(x, step), 0};
     const sim_set voters = sim_first_nodes(config->nodes) & ~rivals;
-    sim_text line = {0};
     for (sim_id loser = 0; (loser = sim_next(rivals & ~x->unchanged.leaders, loser));) {
         for (sim_id voter = 0; (voter = sim_next(voters, voter));) {
-            sim_text_clear(&line);
-            sim_text_format(&line, "deliver %s -> %s", config->names[loser - 1],
-                            config->names[voter - 1]);
+            sim_text line = sim_text_formatted("deliver %s -> %s", config->names[loser - 1],
+                                               config->names[voter - 1]);
             offer_before(out, idea, step, line.at);
+            sim_text_free(&line);
         }
     }
-    sim_text_free(&line);
 }
 
 void rerun_list_head_starts(rerun_candidates *out)
@@ -332,14 +331,10 @@ static void offer_longer_waits(rerun_candidates *out, size_t step)
     const uint64_t us = scenario_step_at(out->subject->s, step).amount;
     const uint64_t durations[] = {3 * us, 10 * us,
                                   10 * us < RERUN_AMPLE_US ? RERUN_AMPLE_US : 0};
-    sim_text word = {0};
-    for (size_t i = 0; part && i < sizeof durations / sizeof *durations; i++) {
-        sim_text_clear(&word);
-        sim_text_us(&word, durations[i]);
+    for (size_t i = 0; part && i < sizeof durations / sizeof *durations; i++)
         if (durations[i] > us)
-            rerun_offer_variant(out, idea, part->first, part->end, word.at);
-    }
-    sim_text_free(&word);
+            rerun_offer_variant(out, idea, part->first, part->end,
+                                trace_duration(durations[i]).text);
 }
 
 void rerun_list_near_waits(rerun_candidates *out)

@@ -2,6 +2,7 @@
  * None of them makes the failed line demand less than it says. */
 #include "scenarios/run/reruns/candidates.h"
 #include "sim/base/hash.h"
+#include "traces/model/event_times.h"
 
 #include <string.h>
 
@@ -12,7 +13,6 @@ static void offer_let_names(rerun_candidates *out, rerun_idea idea, const scenar
                             const char *lead)
 {
     const scenario_editor *text = &out->subject->text;
-    sim_text words = {0};
     uint32_t n = 0;
     for (const scenario_parsed_line *line = idea.about;
          line-- > text->lines && n < NAMES_MAX;) {
@@ -20,12 +20,11 @@ static void offer_let_names(rerun_candidates *out, rerun_idea idea, const scenar
         if (!given)
             continue;
         const scenario_span name = scenario_words(line, given->first, given->end);
-        sim_text_clear(&words);
-        sim_text_format(&words, "%s%.*s", lead, (int)name.len, name.at);
+        sim_text words = sim_text_formatted("%s%.*s", lead, (int)name.len, name.at);
         rerun_offer_variant(out, idea, part->first, part->end, words.at);
         n++;
+        sim_text_free(&words);
     }
-    sim_text_free(&words);
 }
 
 /* ---- nodes ------------------------------------------------------------------------------- */
@@ -125,9 +124,8 @@ uint64_t rerun_scale(uint64_t amount, int factor)
     if (factor > 0)
         return amount < UINT64_MAX / (uint64_t)factor ? amount * (uint64_t)factor : amount;
     const uint64_t divisor = (uint64_t)-factor;
-    uint64_t unit = 1; /* that leaves two significant digits */
-    while (amount / divisor / unit >= 100)
-        unit *= 10;
+    /* The unit that leaves two significant digits. */
+    const uint64_t unit = trace_last_digit(amount / divisor, 2);
     return amount < divisor ? amount != 0 : amount / divisor / unit * unit;
 }
 
