@@ -90,6 +90,41 @@ def test_a_minority_campaigns_once_and_a_band_counts_the_rest(t, library, pre_vo
     assert not [x for x in campaign_claims(run, words, events) if x[1] != x[2]]
 
 
+@pytest.mark.parametrize(("network", "pre_vote"), [("messages", "off"), ("tcp", "on")])
+def test_a_minority_is_folded_without_a_load(t, network, pre_vote):
+    text = f"cluster 5\noption network {network}\noption pre_vote {pre_vote}\npreset elected n1\n"
+    check_none(check(t, text + "partition n1 n2 n3 | n4 n5\nadvance 3s\nheal\nadvance 1s\n")[0])
+    (path,) = pages(t)
+    assert re.search(r"n1 n2 n3 (cut|stalled).*\d\d more failed \S+ of n4 n5", words_of(path))
+    assert not re.search("heard the leader.*more failed", words_of(path))
+    run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
+    words, _, events = next(x for x in run.labels() if "more failed" in x[0])
+    assert not [x for x in campaign_claims(run, words, events) if x[1] != x[2]]
+
+
+def test_a_deaf_leader_campaigns_once_and_no_reply_comes_from_nowhere(t):
+    text = "cluster 5\nseed 76\noption check_quorum on\noption pre_vote on\npreset elected n1\n"
+    text += 'load "add 1" every 25ms\nadvance 400ms\ncut others -> n1\nadvance 3s\nheal\n'
+    draw(t, text + "advance 100ms\n", "--plantuml")
+    during = t.read("out/plantuml/a_1.puml").split("== ", 1)[1]
+    assert during.count("more failed pre-votes of n1") == 1  # some denials wait for a disk
+    assert during.index("heartbeat T1") < during.index("ok lost")
+
+
+@pytest.mark.slow
+def test_heartbeats_name_a_member_that_gets_none(t):
+    text = 'cluster 3\noption network tcp\npreset elected n1\npause n3\nadvance 1s\n'
+    check(t, text + 'section "Later"\nadvance 300ms\n', built_engine("hashicorp", "hashicorp.so"))
+    first, later = map(words_of, pages(t))
+    assert "of them not sent to n3" in first
+    assert "heartbeats, not sent to n3" in later and "all acknowledged" not in later
+
+
+def test_heartbeats_do_not_name_a_removed_node(t):
+    text = 'cluster 3\npreset elected n1\nremove n3\nadvance 100ms\ncrash n3\nsection "Later"\n'
+    assert "not sent" not in words_of(draw(t, text + "advance 300ms\n")[-1])
+
+
 def test_elections_that_tcp_delivers_after_the_heal_stay_folded(t):
     text = f"cluster 3\noption network tcp\npreset elected n1\n{WRITES}advance 200ms\n"
     words = " ".join(map(words_of, draw(t, text + "isolate n3\nadvance 3s\nheal\nadvance 2s\n")))

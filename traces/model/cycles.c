@@ -4,6 +4,7 @@
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/membership.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/replies.h"
 #include "traces/model/transit.h"
@@ -111,7 +112,7 @@ typedef struct event_note {
 typedef struct exchange {
     const trace_event *first;
     uint64_t types, term;
-    sim_set asked, heard, refusers, stalled;
+    sim_set members, asked, heard, refusers, stalled;
     sim_set flying_to, flying_from; /* when its epoch ended */
     uint32_t events, flying, requests, answers;
     uint32_t cycle;      /* as in trace_cycles.of */
@@ -557,6 +558,7 @@ static void read_send(finder *f, exchange *x, const trace_event *e)
         x->is_kept |= !type;
         x->types |= type;
         x->asked |= sim_one(to);
+        x->members = sim_members_of(&trace_model_node(f->range->model, node)->members);
         x->requests++;
     } else if (m->reply && !answers_own_exchange(f, e)) {
         f->late[to] |= sim_one(from);
@@ -681,6 +683,9 @@ static void add_repeat(finder *f, exchange *x, size_t open)
     c->term = x->term > c->term ? x->term : c->term;
     c->refusers &= x->refusers & ~x->stalled;
     c->all_answered &= x->answers >= x->requests;
+    c->heard |= x->heard;
+    for (sim_id id = 0; (id = sim_next(x->members & ~x->asked & ~sim_one(node), id));)
+        c->unasked[id]++;
     for (sim_id id = 0; (id = sim_next(x->stalled, id));)
         c->stalled[id]++;
     for (sim_id id = 0; (id = sim_next(x->asked & ~x->heard & ~x->stalled, id));) {

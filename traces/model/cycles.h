@@ -53,7 +53,9 @@ typedef struct trace_cycle {
     uint64_t types;   /* that it sends in each round, as bits for trace_cycles.types */
     sim_set refusers; /* in every round */
     sim_set late;     /* servers that also send it replies outside the round of the request */
+    sim_set heard;    /* servers that answer in some round */
     bool all_answered;
+    uint64_t unasked[SIM_NODES_MAX + 1];    /* by id: rounds that sent nothing to this member */
     uint64_t unanswered[SIM_NODES_MAX + 1]; /* by id: rounds that asked it and got no answer */
     /* Rounds that got no answer either, but whose request or answer was still in flight at the
      * fault or repair that ends the cycle. They are not in `unanswered`. */

@@ -13,6 +13,7 @@ enum {
     LONG_RANGE_US = 1000000,
     OUTAGES_MAX = 3, /* of a client in one stage; of the others, only the longest is drawn */
     CHOSEN_TURNS_MAX = 3, /* the first requests of an outage, if only its load is drawn */
+    GRANTS_MIN = 3,       /* in repeated campaigns, for a band without a load */
     DETOURS_MAX = 2,      /* messages of a path that had to be sent again */
 };
 
@@ -28,7 +29,7 @@ static moment *moment_of_turn(const excerpt *s, const sim_turn *turn)
 static size_t place_turns(excerpt *s)
 {
     size_t n = 0;
-    for (size_t i = 0; i < s->outages.service->clients_n; i++) {
+    for (size_t i = 0; i < routine_loads_n(s); i++) {
         const sim_service_client *c = &s->outages.service->clients[i];
         for (size_t k = c->turns_n; k-- > 0;) {
             moment *m = moment_of_turn(s, &c->turns[k]);
@@ -145,9 +146,7 @@ static sim_id winner_of(const excerpt *s, uint64_t term, const trace_event *afte
     return office && office->began >= after ? office->leader : 0;
 }
 
-/* In an election that has a winner, a request that gets no vote decides nothing, nor does a
- * denial.
- */
+/* If an election has a winner, a denial or a request that gets no vote decides nothing. */
 static bool is_idle_vote(const excerpt *s, const moment *m)
 {
     if (!m->received || m->effects || m->marks || m->kind != MOMENT_NODE)
@@ -171,7 +170,7 @@ static void place_failed_campaigns(excerpt *s)
         *first->load.campaign = (failed_campaign){c, first, .is_counted = false};
         moment *end = moments_of(&s->index, c->ended->seq);
         if (end && !end->load.campaign && !c->term && end->after.term == first->after.term &&
-            end->load.stage == first->load.stage)
+            end->load.stage == first->load.stage && (end->load.part || !end->received))
             end->load.campaign = first->load.campaign;
     }
 }
@@ -182,7 +181,9 @@ static failed_campaign *continued_campaign(const excerpt *s, const moment *m)
     const trace_event *send = m->received ? m->received->send : m->head.first;
     if (send->kind != SIM_EVENT_SEND || message_look(send) != LOOK_VOTE)
         return NULL;
+    const trace_event *asked = request_of(s, send); /* its answer may wait for another write */
     const moment *before = m->received ? m->received->from : moments_of(&s->index, send->cause);
+    before = asked && asked != send ? moments_of(&s->index, asked->seq) : before;
     return before ? before->load.campaign : NULL;
 }
 
@@ -231,11 +232,27 @@ static void find_futile_campaigns(excerpt *s)
             c->is_counted = true;
         else if (c->first == m)
             *example = c;
-        if (!m->load.part || m->marks || deposes_leader(m)) {
+        if (m->marks || deposes_leader(m)) {
             c->is_counted = false;
             m->load.campaign = NULL;
         }
     }
+}
+
+/* Makes the counted campaigns routine even without a load, if they keep getting some votes. */
+static bool mark_minority(const excerpt *s)
+{
+    size_t grants = 0;
+    for (size_t i = 0; i < s->moments.n; i++) {
+        const moment *m = s->moments.at[i];
+        grants += m->load.campaign && m->load.campaign->is_counted && m->received &&
+                  trace_envelope_of(m->received->send)->answer == TRACE_YES &&
+                  m->kind == MOMENT_NODE;
+    }
+    for (size_t i = 0; grants >= GRANTS_MIN && i < s->moments.n; i++)
+        if (!s->moments.at[i]->load.part && routine_counts_campaign(s->moments.at[i]))
+            s->moments.at[i]->load.part = LOAD_ROUTINE;
+    return grants >= GRANTS_MIN;
 }
 
 /* ---- a moment, with the messages that explain it ---- */
@@ -313,6 +330,9 @@ static void draw_leg(const excerpt *s, const trace_path_leg *leg, load_part part
     message *x = leg->send ? excerpt_message(s, leg->send) : NULL;
     if (!x)
         return;
+    const trace_event *asked =
+        message_answers(x) ? trace_model_request(s->model, x->send) : NULL;
+    draw(asked ? moments_of(&s->index, asked->seq) : NULL, part);
     if (x->to && x->to->seq <= leg->ended->seq)
         draw(x->to, part);
     else
@@ -602,11 +622,10 @@ static void draw_chosen_request(const excerpt *s, const sim_service_client *c)
 
 static void draw_loads(const excerpt *s)
 {
-    const sim_service *service = s->outages.service;
     if (!s->options.load)
         draw_example(s);
-    for (const sim_service_client *c = service->clients;
-         c < service->clients + service->clients_n; c++) {
+    for (size_t i = 0; i < routine_loads_n(s); i++) {
+        const sim_service_client *c = &s->outages.service->clients[i];
         if (s->options.load && strcmp(s->options.load, c->name) != 0)
             continue;
         if (s->options.request)
@@ -711,28 +730,30 @@ static bool is_of_load(const excerpt *s, const moment *m)
 
 bool routine_choose(excerpt *s)
 {
-    const size_t turns = s->outages.service ? place_turns(s) : 0;
+    const size_t turns = place_turns(s);
     size_t of_run = 0;
-    for (size_t i = 0; turns && i < s->outages.service->clients_n; i++)
+    for (size_t i = 0; turns && i < routine_loads_n(s); i++)
         of_run += s->outages.service->clients[i].turns_n;
     const sim_us us = s->t->events[s->last - 1].at_us - s->t->events[s->first - 1].at_us;
     const size_t drawn_max = us > LONG_RANGE_US ? LONG_RANGE_MAX : SHORT_RANGE_MAX;
     const bool is_short = (s->options.first || s->options.last) && turns <= drawn_max;
-    if (of_run < FOLDED_FROM || (is_short && !s->options.load)) {
-        for (size_t i = 0; s->outages.service && i < s->moments.n; i++)
-            s->moments.at[i]->load.part =
-                is_of_load(s, s->moments.at[i]) ? LOAD_KEPT : LOAD_NONE;
+    const bool folds_loads = of_run >= FOLDED_FROM && (!is_short || s->options.load);
+    for (size_t i = 0; !folds_loads && s->outages.service && i < s->moments.n; i++)
+        s->moments.at[i]->load.part = is_of_load(s, s->moments.at[i]) ? LOAD_KEPT : LOAD_NONE;
+    if (!folds_loads && (us < LONG_RANGE_US || trace_is_recording(s->t)))
         return false;
-    }
     uint32_t caught_up[SIM_NODES_MAX + 1] = {0};
-    for (size_t i = 0; i < s->outages.service->clients_n; i++)
+    for (size_t i = 0; folds_loads && i < routine_loads_n(s); i++)
         if (s->outages.service->clients[i].turns_n)
             mark_loaded_times(s, &s->outages.service->clients[i]);
     find_stages(s);
     if (!s->elections)
         s->elections = trace_elections_until(s->t, s->t->events_n);
     find_futile_campaigns(s);
-    draw_loads(s);
+    if (!mark_minority(s) && !folds_loads)
+        return false;
+    if (folds_loads)
+        draw_loads(s);
     for (size_t i = 0; i < s->moments.n; i++)
         if (s->moments.at[i]->load.part)
             draw_if_notable(s, s->moments.at[i], &caught_up[s->moments.at[i]->head.node]);

@@ -13,7 +13,8 @@
  * failure.  Of each outage, the first request, the longest one and the success that ends it are
  * drawn, with the messages on their paths (traces/model/paths.h).  So is one request of the
  * steady service. A *stage* lasts from one fault, repair or new leader to the next, and has its
- * own bands.  They also count the failed campaigns after the first of the stage.
+ * own bands.  They also count the failed campaigns after the first of the stage.  While no
+ * load runs, only these are routine, and only if they get votes.  Otherwise they are cycles.
  *
  *     routine.c        chooses the moments that are drawn
  *     routine_bands.c  puts the others into bands
@@ -23,6 +24,11 @@
 #ifndef TRACES_PICTURE_ROUTINE_H
 #define TRACES_PICTURE_ROUTINE_H
 #include "traces/picture/excerpt.h"
+
+static inline size_t routine_loads_n(const excerpt *s)
+{
+    return excerpt_is_loaded(s) ? s->outages.service->clients_n : 0;
+}
 
 /* The first event of a request, or 0. */
 static inline uint64_t routine_turn_seq(const sim_turn *turn)

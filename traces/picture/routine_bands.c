@@ -8,6 +8,7 @@
 
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
+#include "traces/model/transit.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -78,7 +79,9 @@ static void find_stretches(const excerpt *s, stretches *out)
         open->end = i + 1;
         open->weight += m->received || m->load.turns;
         open->turns += m->load.turns != NULL;
-        open->campaigns |= routine_counts_campaign(m) && m->effects;
+        open->campaigns |=
+            routine_counts_campaign(m) &&
+            (m->effects || (!excerpt_is_loaded(s) && m->load.campaign->first == m));
         if (open->turns >= MANY_TURNS) /* its band parts all arrows so far */
             arrows_until = 0;
     }
@@ -223,7 +226,7 @@ static void add_bands(excerpt *s)
             end++;
         add_bands_of_stage(s, &all.at[first], all.at + end, end == all.n);
     }
-    for (size_t i = 0; i < s->outages.service->clients_n; i++)
+    for (size_t i = 0; i < routine_loads_n(s); i++)
         limit_turns_by_outages(s, &s->outages.service->clients[i]);
     complete_bands(s, &all);
     for (size_t i = all.n; i-- > 0;)
@@ -279,10 +282,11 @@ static moment *split_off_sends(excerpt *s, moment *m)
 }
 
 /* A message whose arrival is routine has no arrow, unless it belongs to an example. */
-static void drop_routine_sends(moment *m)
+static void drop_routine_sends(const excerpt *s, moment *m)
 {
     for (message **at = &m->sent, *x; (x = *at);) {
-        if (x->to && is_routine(x->to) && x->followed)
+        if (x->to && is_routine(x->to) &&
+            (x->followed || (!m->load.part && trace_is_sent_into_stall(s->model, x->send))))
             x->to = NULL;
         if (x->to && is_routine(x->to))
             *at = x->next_sent;
@@ -317,7 +321,7 @@ void routine_fold(excerpt *s)
         if (begins_row || !is_routine(m))
             moments_add(&out, m);
         if (!is_routine(m)) {
-            drop_routine_sends(m);
+            drop_routine_sends(s, m);
             continue;
         }
         const bool is_in_lowest =
@@ -327,7 +331,7 @@ void routine_fold(excerpt *s)
         routine_keep_state(s, m);
         moment *sender = split_off_sends(s, m);
         if (sender) {
-            drop_routine_sends(sender);
+            drop_routine_sends(s, sender);
             moments_add(&out, sender);
         }
     }

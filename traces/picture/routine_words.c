@@ -208,11 +208,11 @@ void routine_words(excerpt *s, moment *band)
     sim_arena *a = &s->arena;
     assert(band->fold.routine);
     const traffic sum = traffic_of(band);
-    tally *tallies = sim_arena_take(a, s->outages.service->clients_n * sizeof *tallies);
+    tally *tallies = sim_arena_take(a, routine_loads_n(s) * sizeof *tallies);
     for (const moment *m = band->fold.routine; m; m = m->next_folded)
         for (const load_turn *x = m->load.turns; x; x = x->next)
             count_turn(s, &tallies[x->client - s->outages.service->clients], x, sum.end_us);
-    for (size_t i = 0; i < s->outages.service->clients_n; i++)
+    for (size_t i = 0; i < routine_loads_n(s); i++)
         if (tallies[i].n)
             moment_add_text(
                 s, band, tallies[i].failed < tallies[i].n ? LOOK_CLIENT : LOOK_TROUBLE, NULL,

@@ -187,7 +187,7 @@ static bool answers_alongside(const moment *before, const moment *m)
 static int32_t shared_row(const excerpt *s, const moment *m, const moment *above, int32_t fence,
                           int32_t otherwise)
 {
-    if (!s->has_routine || m->script || m->marks)
+    if (!s->has_routine || !excerpt_is_loaded(s) || m->script || m->marks)
         return otherwise;
     if (above && above->row > fence && answers_alongside(above, m) && is_same(s, above, m))
         return length_min(above->row, otherwise);

@@ -73,6 +73,8 @@ static bool put_unanswered(const trace *t, const trace_cycle *c, sim_text *out)
         {c->flying_to, all, "still in flight to", "still in flight to"},
         {c->flying_from, all, "answer still in flight from",
          "with the answer still in flight from"},
+        {c->unasked, c->kind == TRACE_CYCLE_HEARTBEATS ? ~c->heard : 0, "not sent to",
+         "not sent to"},
     };
     bool any = false;
     for (size_t i = 0; i < sizeof clauses / sizeof *clauses; i++)
