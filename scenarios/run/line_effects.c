@@ -7,7 +7,6 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/typed_fields.h"
-#include "traces/picture/words.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -152,7 +151,7 @@ static void describe_spans(const trace *t, const line_span *spans, size_t n, lin
             trace_changes_read(reader, spans[i].line, spans[i].first, spans[i].last);
         sim_text text = sim_text_formatted(
             "%s%s%s", c->text.at, c->text.len && c->failure.len ? "; " : "", c->failure.at);
-        out->at[i] = (line_effect){spans[i], c->kind, words_take(&out->arena, &text),
+        out->at[i] = (line_effect){spans[i], c->kind, sim_arena_keep(&out->arena, &text),
                                    sim_arena_text(&out->arena, c->text.at, c->text.len),
                                    c->failure.len > 0};
     }

@@ -73,6 +73,13 @@ char *sim_arena_text(sim_arena *a, const char *s, size_t len)
     return copy;
 }
 
+char *sim_arena_keep(sim_arena *a, sim_text *text)
+{
+    char *kept = sim_arena_text(a, text->at, text->len);
+    sim_text_free(text);
+    return kept;
+}
+
 void sim_arena_clear(sim_arena *a)
 {
     block *keep = a->head;

@@ -8,7 +8,7 @@
  * sim_arena_clear(). */
 #ifndef SIM_BASE_ARENA_H
 #define SIM_BASE_ARENA_H
-#include "sim/base/pool.h"
+#include "sim/base/text.h"
 
 #ifdef __cplusplus
 extern "C" {
@@ -23,6 +23,12 @@ typedef struct sim_arena {
 void *sim_arena_take(sim_arena *a, size_t bytes);
 /* A copy of len bytes, with a NUL behind. */
 char *sim_arena_text(sim_arena *a, const char *s, size_t len);
+static inline char *sim_arena_string(sim_arena *a, const char *s)
+{
+    return sim_arena_text(a, s, strlen(s));
+}
+/* A copy of the text, which is then freed. */
+char *sim_arena_keep(sim_arena *a, sim_text *text);
 /* Forgets all pieces and keeps the largest block for the next ones. */
 void sim_arena_clear(sim_arena *a);
 void sim_arena_free(sim_arena *a);

@@ -70,7 +70,7 @@ static const char *join(reader *r, const char *one, const char *gap, const char 
 {
     char text[3 * LINE_BYTES];
     (void)snprintf(text, sizeof text, "%s%s%s", one, gap, other);
-    return sim_arena_text(&r->stack->arena, text, strlen(text));
+    return sim_arena_string(&r->stack->arena, text);
 }
 
 /* `call` is a function, perhaps followed by parentheses.  `place` is a path, and its line

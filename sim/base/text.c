@@ -54,10 +54,7 @@ void sim_text_hex16(sim_text *t, uint64_t v)
 
 void sim_text_format(sim_text *t, const char *format, ...)
 {
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(t, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(t, format);
 }
 
 void sim_text_vformat(sim_text *t, const char *format, va_list args)
@@ -169,10 +166,7 @@ sim_text sim_text_of(const char *s)
 sim_text sim_text_formatted(const char *format, ...)
 {
     sim_text t = {0};
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&t, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&t, format);
     return t;
 }
 

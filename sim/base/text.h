@@ -42,6 +42,14 @@ void sim_text_format(sim_text *t, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void sim_text_vformat(sim_text *t, const char *format, va_list args)
     __attribute__((format(printf, 2, 0)));
+/* The same with the arguments of the enclosing function, whose last named one is `format`. */
+#define SIM_TEXT_FORMAT_REST(t, format)                                                        \
+    do {                                                                                       \
+        va_list sim_rest;                                                                      \
+        va_start(sim_rest, format);                                                            \
+        sim_text_vformat(t, format, sim_rest);                                                 \
+        va_end(sim_rest);                                                                      \
+    } while (0)
 /* Each line of text, behind what stands before each that is not empty. */
 void sim_text_lines(sim_text *t, const char *text, const char *before);
 /* Text with lines broken between words, indented by blanks; the first goes on at column. */

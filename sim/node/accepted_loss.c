@@ -107,11 +107,6 @@ static uint32_t mark_writes(sim *t, const sim_event_data *as, survivor log, uint
     return n;
 }
 
-static const char *keep(sim *t, const char *text)
-{
-    return sim_arena_text(&t->arena, text, strlen(text));
-}
-
 static void list_writes(sim *t, sim_event_data *as, survivor log, uint64_t seq)
 {
     const uint32_t n = mark_writes(t, as, log, seq);
@@ -126,13 +121,13 @@ static void list_writes(sim *t, sim_event_data *as, survivor log, uint64_t seq)
         const sim_record *r = sim_request_record(t, id);
         char text[48];
         (void)snprintf(text, sizeof text, "%" PRIu64, id);
-        requests[i] = keep(t, r->name ? r->name : text);
+        requests[i] = sim_arena_string(&t->arena, r->name ? r->name : text);
         commands[i] = r->args
                           ? sim_arena_text(&t->arena, r->args->query, r->args->query_len)
                           : sim_arena_text(&t->arena, (const char *)r->command, r->command_len);
         (void)snprintf(text, sizeof text, "%" PRIu64 "@%" PRIu64, r->point.index,
                        r->point.term);
-        entries[i++] = keep(t, text);
+        entries[i++] = sim_arena_string(&t->arena, text);
     }
     as->loss.requests = requests;
     as->loss.commands = commands;

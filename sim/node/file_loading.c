@@ -267,9 +267,7 @@ static const char *describe_lost_preset(sim *t)
         SIM_UNSUPPORTED "the engine '%s' does not start with what a preset puts on "
                         "its disk, as if it kept its own files",
         t->engine->name);
-    const char *kept = sim_arena_text(&t->arena, why.at, why.len);
-    sim_text_free(&why);
-    return kept;
+    return sim_arena_keep(&t->arena, &why);
 }
 
 const sim_actions *sim_mirror_review_start(sim *t, const sim_node *n)

@@ -58,7 +58,7 @@ void sim_node_backup(sim *t, sim_node *n, const char *name, uint64_t cause)
     sim_disk_backup *backup = sim_backup_named(t, name);
     if (!backup) {
         backup = sim_pool_alloc(t->pool, sizeof *backup);
-        backup->name = sim_arena_text(&t->arena, name, strlen(name));
+        backup->name = sim_arena_string(&t->arena, name);
         backup->disk.pool = t->pool;
         backup->next = t->backups;
         t->backups = backup;

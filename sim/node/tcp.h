@@ -94,8 +94,6 @@ void tcp_stream_due(sim *t, tcp_stream *s);
 void tcp_stream_sender_changed(sim *t, tcp_stream *s, const sim_node *n);
 /* The record names this stream, whether the timer is its own or its connection's. */
 void tcp_timer_start(sim *t, tcp_timer *timer, const tcp_stream *s, sim_us at);
-/* Whether no packet can get through in one of the two directions. */
-bool tcp_is_cut(const sim *t, const tcp_stream *s);
 /* Emits the reset, loses the waiting messages, and forgets all segments.  Returns the event. */
 uint64_t tcp_stream_reset(sim *t, tcp_stream *s, sim_connection_why why, uint64_t cause);
 /* Sends a segment without a message until it is acknowledged. */

@@ -41,7 +41,8 @@ static bool passes(sim *t, sim_id from, sim_id to)
                      sim_choose(t, SIM_CHOOSE_LOSS, from, 0, SIM_LOSS_ALL - 1) >= loss);
 }
 
-bool tcp_is_cut(const sim *t, const tcp_stream *s)
+/* Whether no packet can get through in one of the two directions. */
+static bool tcp_is_cut(const sim *t, const tcp_stream *s)
 {
     return loss_ppm(t, s->from, s->to) == SIM_LOSS_ALL ||
            loss_ppm(t, s->to, s->from) == SIM_LOSS_ALL;

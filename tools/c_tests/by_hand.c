@@ -138,7 +138,7 @@ static void blame_violation(recording *r, const sim_violation_info *v, scenario_
         sim_text_format(&text, ": \"%s\"", v->assertion);
     out->result = SCENARIO_VIOLATION;
     out->violated = v->invariant;
-    out->where.text = out->headline = words_take(&r->arena, &text);
+    out->where.text = out->headline = sim_arena_keep(&r->arena, &text);
 }
 
 /* As in a scenario, the first failure counts.  A later violation may follow from it. */

@@ -32,7 +32,7 @@ static bool add_below(const char *folder, files_list *out, files_error *error)
 /* A case has its file's name without the suffix, unless another case has that name. */
 static wavetank_case case_of(const char *path, const wavetank_case *earlier, int earlier_n)
 {
-    const char *file = sim_arena_text(&names, path, strlen(path));
+    const char *file = sim_arena_string(&names, path);
     const char *name = sim_arena_text(&names, path, strlen(path) - strlen(suffix));
     bool is_taken = strcmp(name, search) == 0;
     for (int i = 0; i < earlier_n; i++)

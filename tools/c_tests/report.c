@@ -8,7 +8,6 @@
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -31,10 +30,7 @@ wavetank_result c_test_result(wavetank_verdict verdict, uint32_t line, const cha
 {
     assert(verdict != WAVETANK_PASSED);
     sim_text raw = sim_text_of(verdict == WAVETANK_NOT_APPLICABLE ? "not applicable: " : "");
-    va_list arguments;
-    va_start(arguments, format);
-    sim_text_vformat(&raw, format, arguments);
-    va_end(arguments);
+    SIM_TEXT_FORMAT_REST(&raw, format);
     sim_text why = sim_text_of("");
     sim_text_plain(&why, raw.at, raw.len);
     const size_t len = sim_text_fitting(why.at, strcspn(why.at, "\n"), WAVETANK_WHY_BYTES - 1);

@@ -322,19 +322,6 @@ static void shrink_script(task_state *x, const char *script, uint64_t rule)
 
 /* ---- replaying --------------------------------------------------------------------------- */
 
-static bool open_picture(void *pictures, const char *suffix, trace_sink *sink)
-{
-    (void)suffix;
-    *sink = trace_text_sink(pictures);
-    return true;
-}
-
-static bool close_picture(void *pictures)
-{
-    (void)pictures;
-    return true;
-}
-
 static void draw_failure(const run *ran, sim_text *out)
 {
     const uint64_t last = run_failing_seq(ran);
@@ -344,8 +331,7 @@ static void draw_failure(const run *ran, sim_text *out)
         .prepare = true,
         .bare = true,
     };
-    trace_export_pictures(ran->trace, &options,
-                          (trace_files){open_picture, close_picture, out});
+    trace_export_pictures(ran->trace, &options, trace_text_files(out));
 }
 
 static bool confirms(const scenario_outcome *outcome, search_result grade)

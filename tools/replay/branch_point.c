@@ -66,10 +66,7 @@ __attribute__((format(printf, 3, 4))) static void add_line(const splitter *s, si
                                                            const char *format, ...)
 {
     sim_text line = {0};
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&line, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&line, format);
     sim_text_format(out, "%*s", s->point->indent, "");
     append_literally(out, line.at);
     sim_text_char(out, '\n');

@@ -8,15 +8,9 @@
 #include "tools/replay/debugger_words.h"
 #include "tools/replay/node_details.h"
 #include "tools/replay/probe.h"
-#include "traces/picture/words.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static const char *keep(debugger *d, const char *text)
-{
-    return sim_arena_text(&d->arena, text, strlen(text));
-}
 
 /* ---- places ------------------------------------------------------------------------------ */
 
@@ -43,13 +37,13 @@ static const char *split_guard(debugger *d, const char *text, const char **guard
         if (quoted || (at > text && !strchr(" \t", at[-1])) || debugger_word_len(at) != 2 ||
             strncmp(at, "if", 2) != 0)
             continue;
-        *guard = keep(d, debugger_next_word(at));
+        *guard = sim_arena_string(&d->arena, debugger_next_word(at));
         while (at > text && strchr(" \t", at[-1]))
             at--;
         return is_condition(d, *guard) ? sim_arena_text(&d->arena, text, (size_t)(at - text))
                                        : NULL;
     }
-    return keep(d, text);
+    return sim_arena_string(&d->arena, text);
 }
 
 /* `deliver #7` is short for the condition `event deliver #7`. */
@@ -62,7 +56,7 @@ static const char *as_condition(debugger *d, const char *text)
             strncmp(name, text, len) != 0 || *debugger_next_word(text) != '#')
             continue;
         sim_text condition = sim_text_formatted("event %s", text);
-        text = words_take(&d->arena, &condition);
+        text = sim_arena_keep(&d->arena, &condition);
     }
     return text;
 }
@@ -224,7 +218,7 @@ bool debugger_break_once(debugger *d, const char *place)
 static const char *join(debugger *d, const char *first, const char *second)
 {
     sim_text text = sim_text_formatted("%s %s", first, second);
-    return words_take(&d->arena, &text);
+    return sim_arena_keep(&d->arena, &text);
 }
 
 /* Whether the words mean the same nodes at every event. */
@@ -397,7 +391,7 @@ bool debugger_condition(debugger *d, const char *argument)
         return false;
     for (size_t i = 0; i < d->stops_n; i++)
         if (d->stops[i].number == number)
-            d->stops[i].guard = *guard ? keep(d, guard) : NULL;
+            d->stops[i].guard = *guard ? sim_arena_string(&d->arena, guard) : NULL;
     return list_stops(d);
 }
 

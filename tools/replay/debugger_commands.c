@@ -81,7 +81,7 @@ static bool command_display(debugger *d, const char *what)
         sim_text_put(&d->answer, "too much is displayed\n  = :undisplay N removes one\n");
         return false;
     }
-    d->displays[i] = sim_arena_text(&d->arena, what, strlen(what));
+    d->displays[i] = sim_arena_string(&d->arena, what);
     if (!show_display(d, i))
         d->displays[i] = NULL;
     return d->displays[i] != NULL;
@@ -615,7 +615,7 @@ void debugger_command(debugger *d, char *line)
     if (!(c->flags & REPEATS))
         d->repeated = NULL;
     else if (!d->repeated || strcmp(d->repeated, text) != 0)
-        d->repeated = sim_arena_text(&d->arena, text, strlen(text));
+        d->repeated = sim_arena_string(&d->arena, text);
     debugger_show_displays(d);
 }
 

@@ -3,7 +3,6 @@
 #include "traces/model/entry_members.h"
 #include "traces/model/phrases.h"
 #include "traces/picture/cuts.h"
-#include "traces/picture/words.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -100,7 +99,7 @@ static const char *strip_words(sim_arena *a, const trace_model *model, uint32_t 
         sim_text_put(&text, server->unknown & SIM_STATE_LAST ? " not recorded" : " empty");
     else if (text.len == strlen("…"))
         sim_text_format(&text, " ends at %s", trace_entry(server->last).text);
-    return words_take(a, &text);
+    return sim_arena_keep(a, &text);
 }
 
 void log_view_lines(const trace_model *model, int columns, sim_text *out)

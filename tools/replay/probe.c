@@ -278,9 +278,8 @@ static bool request_named(void *self, const char *name, sim_request *out)
         request = request->next;
     if (!request) {
         request = sim_arena_take(&p->arena, sizeof *request);
-        *request =
-            (tracked_request){.is.state.name = sim_arena_text(&p->arena, name, strlen(name)),
-                              .next = p->requests};
+        *request = (tracked_request){.is.state.name = sim_arena_string(&p->arena, name),
+                                     .next = p->requests};
         p->requests = request;
     }
     for (; request->seq < p->seq; request->seq++) {

@@ -10,11 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *copy(measure_plan *plan, const char *text)
-{
-    return sim_arena_text(&plan->arena, text, strlen(text));
-}
-
 /* ---- engines ----------------------------------------------------------------------------- */
 
 int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
@@ -34,7 +29,7 @@ int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
         code = outside_use_option("run", "engine", given[i]);
         measure_engine *added = &plan->engines[plan->engines_n++];
         *added = (measure_engine){sim_engine_used(), sim_engine_used()->name,
-                                  words_take(&plan->arena, &words)};
+                                  sim_arena_keep(&plan->arena, &words)};
         for (uint32_t k = 0; k < i && code == CMD_OK; k++) {
             if (strcmp(given[k], given[i]) == 0)
                 code = cmd_mistake(NULL, "run: --engine %s is given twice", given[i]);
@@ -58,7 +53,7 @@ int measure_mix_engine(measure_plan *plan, const char *old)
     sim_text words = sim_text_of(plan->engines->option);
     mixed_builds_put_option(old, &words);
     plan->engines->engine = sim_engine_used();
-    plan->engines->option = words_take(&plan->arena, &words);
+    plan->engines->option = sim_arena_keep(&plan->arena, &words);
     return CMD_OK;
 }
 
@@ -73,15 +68,17 @@ static const sim_engine *read_scenario(measure_plan *plan, const char *path, mea
         outside_switch(i < plan->engines_n ? plan->engines[i].engine : &sim_engine_native);
         is_loaded = load_scenario(&file, path, NULL);
         if (is_loaded) {
-            row->title = copy(plan, scenario_title(file.scenario));
-            row->combination = copy(plan, scenario_combination(file.scenario));
+            row->title = sim_arena_string(&plan->arena, scenario_title(file.scenario));
+            row->combination =
+                sim_arena_string(&plan->arena, scenario_combination(file.scenario));
             if (*row->combination) /* the title ends with it, in parentheses */
                 row->title = sim_arena_text(&plan->arena, row->title,
                                             strlen(row->title) - strlen(row->combination) -
                                                 strlen(" ()"));
             const scenario_variable v = scenario_main_variable(file.scenario);
             if (v.label)
-                row->variable = (scenario_variable){copy(plan, v.label), copy(plan, v.value)};
+                row->variable = (scenario_variable){sim_arena_string(&plan->arena, v.label),
+                                                    sim_arena_string(&plan->arena, v.value)};
             row->nodes = scenario_config(file.scenario)->nodes;
             scenario_flatten(file.scenario, &setup);
         }
@@ -95,7 +92,7 @@ static const sim_engine *read_scenario(measure_plan *plan, const char *path, mea
 
 static const char *as_part_of_file_name(measure_plan *plan, const char *name)
 {
-    char *part = sim_arena_text(&plan->arena, name, strlen(name));
+    char *part = sim_arena_string(&plan->arena, name);
     for (char *at = part; *at; at++)
         if (*at == '/' || *at == '\\' || (unsigned char)*at < ' ')
             *at = '_';
@@ -187,7 +184,7 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
                             .label = words_join(&plan->arena, engine,
                                                 *engine && *row->combination ? ", " : "",
                                                 row->combination, NULL),
-                            .command = words_take(&plan->arena, &command),
+                            .command = sim_arena_keep(&plan->arena, &command),
                             .trace_path = is_single ? result->trace.at : NULL,
                             .trace_name = s->list->at[i].short_name.at,
                             .result = run_verdict_name(result->verdict),

@@ -2,7 +2,6 @@
 #include "tools/trials/trial.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
 
 bool trial_record(trial *a, bool is_done, const char *format, ...)
@@ -12,10 +11,7 @@ bool trial_record(trial *a, bool is_done, const char *format, ...)
     /* Some trials go on after a command that was impossible, but a scenario would not. */
     if (!is_done && !sim_violation(a->t) && !a->error.no_progress)
         sim_text_put(&a->script, "# impossible: ");
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&a->script, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&a->script, format);
     sim_text_char(&a->script, '\n');
     return is_done;
 }

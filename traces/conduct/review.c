@@ -21,13 +21,6 @@ const trace_rule *trace_rule_named(const char *name)
     return rule->name ? rule : NULL;
 }
 
-static const char *keep_text(review *r, sim_text *text)
-{
-    const char *kept = sim_arena_text(&r->out->arena, text->at, text->len);
-    sim_text_free(text);
-    return kept;
-}
-
 static void widen_terms(trace_breach *b, const trace_event *e)
 {
     const bool is_message = sim_event_is_message(e->kind);
@@ -84,7 +77,7 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
     *b = (trace_breach){.rule = &trace_rules[rule],
                         .seq = step->seq,
                         .node = s->id,
-                        .deed = keep_text(r, &deed),
+                        .deed = sim_arena_keep(&r->out->arena, &deed),
                         .topic = trace_rules[rule].topic,
                         .whose = s->id,
                         .index_max = UINT64_MAX};
@@ -158,7 +151,7 @@ const char *review_names(review *r, sim_set set)
     assert(set);
     sim_text names = {0};
     trace_put_nodes(r->t, set, SIM_NODES_MAX, &names);
-    return keep_text(r, &names);
+    return sim_arena_keep(&r->out->arena, &names);
 }
 
 const char *review_members(review *r, const sim_membership *members)
@@ -167,14 +160,14 @@ const char *review_members(review *r, const sim_membership *members)
                                        r->is_hosted ? "its adapter" : "it");
     sim_membership_put(members, r->t->names, &text);
     sim_text_char(&text, ')');
-    return keep_text(r, &text);
+    return sim_arena_keep(&r->out->arena, &text);
 }
 
 const char *review_duration(review *r, sim_us us)
 {
     sim_text text = {0};
     sim_text_us(&text, us - (us < 1000 ? 0 : us % 1000));
-    return keep_text(r, &text);
+    return sim_arena_keep(&r->out->arena, &text);
 }
 
 const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to)

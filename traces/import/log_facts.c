@@ -43,24 +43,18 @@ void log_warn(log_import *import, const char *format, ...)
 {
     log_result *result = &import->result;
     sim_text text = {0};
-    va_list args;
     if (result->warnings_n == LOG_WARNINGS_MAX) {
         result->warnings[LOG_WARNINGS_MAX - 1] = "Further warnings are omitted.";
         return;
     }
-    va_start(args, format);
-    sim_text_vformat(&text, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&text, format);
     result->warnings[result->warnings_n++] = take(import, &text);
 }
 
 bool log_refuse(log_import *import, const char *hint, const char *format, ...)
 {
     sim_text text = {0};
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&text, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&text, format);
     import->result.error = take(import, &text);
     import->result.hint = hint;
     return false;

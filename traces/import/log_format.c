@@ -68,14 +68,11 @@ __attribute__((format(printf, 4, 5))) static void
 mistake(parser *p, const char *at, const char *hint, const char *format, ...)
 {
     const size_t column = sim_text_columns(p->line, (size_t)(at - p->line));
-    va_list args;
     if (p->mistakes++ >= MISTAKES_MAX)
         return;
     sim_text_format(p->errors, "%s:%" PRIu32 ":%zu: error: ", p->format->path, p->line_number,
                     column + 1);
-    va_start(args, format);
-    sim_text_vformat(p->errors, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(p->errors, format);
     if (column < SHOWN_BYTES_MAX)
         sim_text_format(p->errors, "\n  %.*s\n  %*s^", SHOWN_BYTES_MAX, p->line, (int)column,
                         "");

@@ -92,7 +92,7 @@ static sim_json *convert(json_t *from, sim_arena *arena)
         sim_json *child = convert(
             member ? json_object_iter_value(member) : json_array_get(from, to->n), arena);
         const char *key = json_object_iter_key(member);
-        child->name = key ? sim_arena_text(arena, key, strlen(key)) : NULL;
+        child->name = key ? sim_arena_string(arena, key) : NULL;
         *end = child;
         end = &child->next;
         member = json_object_iter_next(from, member);

@@ -144,11 +144,6 @@ static bool has_id(sim_event_kind kind)
            kind == SIM_EVENT_RESPONSE;
 }
 
-static void add_line(server *s, line l)
-{
-    SIM_APPEND(s->lines, s->n, s->capacity, l);
-}
-
 /* Reads what the order depends on. The rest is checked when the line is written. */
 static bool read_event(merge *m, server *s, sim_json *event, line l)
 {
@@ -180,9 +175,10 @@ static bool read_event(merge *m, server *s, sim_json *event, line l)
     }
     /* A killed server records no crash, so it is taken to have stopped after its last line. */
     if (kind == SIM_EVENT_RESTART && before && before->kind != SIM_EVENT_CRASH)
-        add_line(s,
-                 (line){NULL, before->at_us, 0, before->number, before->file, SIM_EVENT_CRASH});
-    add_line(s, l);
+        SIM_APPEND(
+            s->lines, s->n, s->capacity,
+            (line){NULL, before->at_us, 0, before->number, before->file, SIM_EVENT_CRASH});
+    SIM_APPEND(s->lines, s->n, s->capacity, l);
     return true;
 }
 

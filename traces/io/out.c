@@ -31,6 +31,24 @@ trace_sink trace_text_sink(sim_text *text)
     return (trace_sink){add_to_text, text};
 }
 
+static bool open_text(void *text, const char *suffix, trace_sink *sink)
+{
+    (void)suffix;
+    *sink = trace_text_sink(text);
+    return true;
+}
+
+static bool close_text(void *text)
+{
+    (void)text;
+    return true;
+}
+
+trace_files trace_text_files(sim_text *text)
+{
+    return (trace_files){open_text, close_text, text};
+}
+
 static void push(trace_out *o, const char *s, size_t len)
 {
     if (len && !o->failed)

@@ -180,19 +180,6 @@ static bool compares_engines(const measurement *m)
     return false;
 }
 
-static bool open_text(void *svg, const char *suffix, trace_sink *sink)
-{
-    (void)suffix;
-    *sink = trace_text_sink(svg);
-    return true;
-}
-
-static bool close_text(void *svg)
-{
-    (void)svg;
-    return true;
-}
-
 static bool next_panel(const measurement *m, measure_key *key)
 {
     while (measure_key_next(m, key))
@@ -259,6 +246,6 @@ void measurement_plot(const measurement *m, const trace_picture_options *options
         plot_shapes(&g, y);
     else if (!plot_sweep(&g, y))
         draw_distributions(&g, panels, y);
-    (void)sheet_write(s, (trace_files){open_text, close_text, svg}, "");
+    (void)sheet_write(s, trace_text_files(svg), "");
     sim_arena_free(&g.arena);
 }

@@ -2,15 +2,11 @@
 #include "traces/model/contacts.h"
 #include "traces/model/node_options.h"
 #include "traces/model/replies.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 
 /* ---- a follower -------------------------------------------------------------------------- */
-
-static bool is_replication(const trace_envelope *m)
-{
-    return m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_SNAPSHOT;
-}
 
 /* An engine may have its own type for heartbeats.  Only the sender tells it from others. */
 static void find_leader(const trace *t, uint64_t seq, sim_id node, const trace_node *now,
@@ -30,7 +26,7 @@ static void find_leader(const trace *t, uint64_t seq, sim_id node, const trace_n
         if (!m || m->kind.seems_reply || !m->head.from ||
             (m->head.term < term && !m->term_unknown))
             continue;
-        if (is_replication(m) || (!m->kind.topic && m->head.from == leader))
+        if (trace_is_replication(m) || (!m->kind.topic && m->head.from == leader))
             out->leader = e;
         else if (!m->kind.rpc && m->kind.topic != SIM_RPC_VOTE &&
                  m->kind.topic != SIM_RPC_PRE_VOTE)
@@ -53,7 +49,7 @@ static void read_delivery(const trace_model *model, const trace_event *e, peer_s
     peer->heard = peer->heard ? peer->heard : e;
     search->may_have_acknowledged |=
         !is_built_in && !m->kind.rpc && m->kind.topic != SIM_RPC_VOTE;
-    if (!m->reply || !is_replication(m))
+    if (!m->reply || !trace_is_replication(m))
         return;
     uint64_t index;
     search->may_have_acknowledged |= m->answer != TRACE_NO;
@@ -109,9 +105,8 @@ static trace_lease promise_of(const trace_model *m, sim_id node, const trace_nod
 void trace_model_contacts(const trace_model *m, sim_id node, trace_contacts *out)
 {
     const trace *t = trace_model_trace(m);
-    uint32_t n;
-    const trace_node *now = &trace_model_nodes(m, &n)[node - 1];
-    assert(node && node <= n && !now->crashed);
+    const trace_node *now = trace_model_node(m, node);
+    assert(!now->crashed);
     *out = (trace_contacts){.incomplete =
                                 t->imported || (t->foreign && !t->has[SIM_EVENT_DELIVER])};
     out->lease_reads = trace_model_options(m, node)->lease_reads == SIM_ON;

@@ -22,7 +22,7 @@ enum {
     FORMS_AT_FIRST = 64,
 };
 
-void trace_rhythm_add(trace_rhythm *r, const trace_event *e)
+static void trace_rhythm_add(trace_rhythm *r, const trace_event *e)
 {
     assert(!r->count || r->last);
     const uint64_t gap_us = r->count ? e->at_us - r->last->at_us : 0;

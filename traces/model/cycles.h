@@ -113,7 +113,6 @@ static inline const trace_cycle *trace_cycle_at(const trace_cycles *c, uint64_t 
     return i < c->events_n && c->of[i] ? &c->at[c->of[i] - 1] : NULL;
 }
 
-void trace_rhythm_add(trace_rhythm *r, const trace_event *e);
 /* The mean time between two occurrences; 0 if there are fewer than three. */
 uint64_t trace_rhythm_period_us(const trace_rhythm *r);
 

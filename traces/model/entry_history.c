@@ -9,11 +9,6 @@
 
 /* ---- lists ------------------------------------------------------------------------------- */
 
-static void add(history_list *list, history_entry entry)
-{
-    SIM_LIST_ADD(list, entry);
-}
-
 static uint64_t last_index(const history_list *list)
 {
     return list->n ? list->at[list->n - 1].id.index : 0;
@@ -64,7 +59,7 @@ static void add_range(entry_history *h, history_list *list, const trace_event *e
     while (before < last) {
         history_entry entry = history_entry_of(h, e->node_id, ++before, e->seq);
         entry.event = e;
-        add(list, entry);
+        SIM_LIST_ADD(list, entry);
     }
 }
 
@@ -120,7 +115,7 @@ static void follow_cluster(entry_history *h, const trace_event *e)
         entry.text = entry.id.term == e->as->request.point.term ? entry.text : NULL;
         entry.id = e->as->request.point;
         entry.event = e;
-        add(&h->acknowledged, entry);
+        SIM_LIST_ADD(&h->acknowledged, entry);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
 #include "traces/model/replies.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 
@@ -73,11 +74,6 @@ static void renew(term_walk *w)
     w->lease.from_us = sent ? sent->at_us : 0;
 }
 
-static bool is_replication(const trace_envelope *m)
-{
-    return m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_SNAPSHOT;
-}
-
 static void read_send(term_walk *w, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
@@ -100,7 +96,7 @@ static void read_send(term_walk *w, const trace_event *e)
 static void read_delivery(term_walk *w, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
-    const bool is_answer = m->reply && is_replication(m);
+    const bool is_answer = m->reply && trace_is_replication(m);
     uint64_t mark = 0;
     if (w->by_rounds && is_answer) {
         const uint64_t round = trace_fields_of(m).round;

@@ -1,6 +1,7 @@
 /* typed_fields.c - see typed_fields.h.  The words here are those of release 0.2.0, so a new
  * command or condition needs no change. */
 #include "traces/model/typed_fields.h"
+#include "sim/base/word_matching.h"
 #include "sim/options.h"
 #include "traces/model/rules.h"
 #include "traces/model/server_logs/origin.h"
@@ -104,13 +105,9 @@ static words split(sim_arena *arena, const char *text)
     return all;
 }
 
-/* list: words with a blank between them. */
 static bool is(const char *word, const char *list)
 {
-    for (size_t len; (len = strcspn(list, " ")); list += len + (list[len] != '\0'))
-        if (strlen(word) == len && memcmp(word, list, len) == 0)
-            return true;
-    return false;
+    return sim_has_word(list, word, strlen(word));
 }
 
 static bool ends_atom(const char *word)
@@ -655,4 +652,10 @@ bool trace_compared_numbers(const trace_event *e, const char *phrase, uint64_t *
 bool trace_reason_is_ended_call(const char *why)
 {
     return why && strstr(why, "call has") && strstr(why, "ended");
+}
+
+const char *trace_answer_words(const trace_event *response)
+{
+    const char *answer = trace_or_empty(response->as->request.answer);
+    return *answer ? answer : sim_status_name(response->as->request.status);
 }

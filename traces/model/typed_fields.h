@@ -26,6 +26,12 @@ bool trace_command_failed(const trace *t, const trace_event *command);
 /* Adds `every_us` or `ends_load` to a copy of a command's values, for a `load` of 0.7.0.
  */
 void trace_complete_load(const trace *t, const trace_event *command, sim_event_data *as);
+static inline bool trace_is_replication(const trace_envelope *m)
+{
+    return m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_SNAPSHOT;
+}
+/* The answer of a response, or else the name of its status. */
+const char *trace_answer_words(const trace_event *response);
 /* Whether timers fire by themselves during this command.  NULL is fine. */
 static inline bool trace_lets_time_flow(const trace_event *command)
 {

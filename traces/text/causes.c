@@ -431,9 +431,8 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
         if (between)
             sim_text_format(&words, "after " TRACE_PRI_EVENT " ", head_of(p->t, between)->seq);
         if (e->at_us != at_us) {
-            sim_text_put(&words, "at ");
-            sim_text_us(&words, at_us = e->at_us);
-            sim_text_char(&words, ' ');
+            at_us = e->at_us;
+            sim_text_format(&words, "at %s ", trace_duration(at_us).text);
         }
         if (count == EFFECTS_MAX + 1 && !is_kept)
             sim_text_put(&words, "…");

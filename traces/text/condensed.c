@@ -333,9 +333,7 @@ static const char *operations_of(condenser *c, cell *at)
         if (*o->why)
             sim_text_format(&all, " (%s)", o->why);
     }
-    const char *copy = sim_arena_text(&c->out->arena, all.at, all.len);
-    sim_text_free(&all);
-    return copy;
+    return sim_arena_keep(&c->out->arena, &all);
 }
 
 static void put_change(sim_text *out, const char *name, const char *value)

@@ -1,6 +1,7 @@
 /* cycle_label.c - see cycle_label.h. */
 #include "traces/text/cycle_label.h"
 #include "traces/model/phrases.h"
+#include "traces/model/typed_fields.h"
 
 #include <inttypes.h>
 
@@ -138,20 +139,15 @@ static void put_retries(const trace_cycle *c, sim_text *out)
                 out);
 }
 
-static const char *answer_of(const trace_event *response)
-{
-    const char *answer = trace_or_empty(response->as->request.answer);
-    return *answer ? answer : sim_status_name(response->as->request.status);
-}
-
 static void put_loop(const trace_cycle *c, sim_text *out)
 {
     sim_text_format(out, "%s%" PRIu64 " times more%s", c->answers_differ ? "" : "the same ",
                     c->rounds.count, c->answers_differ ? ", with different answers" : "");
     if (c->answers_differ && c->first_response &&
-        strcmp(answer_of(c->first_response), answer_of(c->last_response)) != 0)
-        sim_text_format(out, " (%s … %s)", answer_of(c->first_response),
-                        answer_of(c->last_response));
+        strcmp(trace_answer_words(c->first_response), trace_answer_words(c->last_response)) !=
+            0)
+        sim_text_format(out, " (%s … %s)", trace_answer_words(c->first_response),
+                        trace_answer_words(c->last_response));
 }
 
 /* What timers did during the turns, and the rest of the label does not count. */

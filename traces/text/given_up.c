@@ -31,9 +31,7 @@ const char *given_up_range(sim_arena *arena, const sim_event_data *as)
 {
     sim_text text = {0};
     given_up_put_range(as, &text);
-    const char *kept = sim_arena_text(arena, text.at, text.len);
-    sim_text_free(&text);
-    return kept;
+    return sim_arena_keep(arena, &text);
 }
 
 const char *given_up_writes(sim_arena *arena, const sim_event_data *as)
@@ -44,7 +42,7 @@ const char *given_up_writes(sim_arena *arena, const sim_event_data *as)
     (void)snprintf(text, sizeof text, "(%s%" PRIu32 " acknowledged write%s)",
                    as->loss.regained > as->loss.kept ? "at the cost of " : "", n,
                    sim_plural(n));
-    return n ? sim_arena_text(arena, text, strlen(text)) : "";
+    return n ? sim_arena_string(arena, text) : "";
 }
 
 static void put_start(const sim_event *loss, const char *indent, const char *what,

@@ -464,7 +464,7 @@ static void say_failed_request(inquiry *q)
     wait_cite(q, r.response);
     wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.*s'%s",
              wait_request_name(q, r.attempt), r.attempt->node, wait_place(q, r.attempt),
-             SIM_SHORTENED(wait_answer(r.response), 60), wait_past_obstacle(q, r));
+             SIM_SHORTENED(trace_answer_words(r.response), 60), wait_past_obstacle(q, r));
 }
 
 /* Whether the inquiry is about a failed line that has only looked at the cluster. */

@@ -179,7 +179,7 @@ static const char *command_words(inquiry *q, sim_id id, sim_entry_id entry)
         q, "\"%.*s\" (%s, %s%s)", SIM_SHORTENED(attempt->as->request.command, 40),
         wait_entry(q, entry), wait_place(q, attempt),
         r.has_failed ? wait_format(q, ", committed although its request returned '%.*s'",
-                                   SIM_SHORTENED(wait_answer(r.response), 40))
+                                   SIM_SHORTENED(trace_answer_words(r.response), 40))
                      : "");
 }
 
@@ -211,7 +211,8 @@ static void say_commands(inquiry *q, sim_id id, const char *verb)
     if (failed.attempt && !wait_has_applied(q, id, failed))
         wait_say(q, WAIT_DETAIL, "%s to %s (%s) returned '%.*s'%s",
                  wait_request_name(q, failed.attempt), failed.attempt->node,
-                 wait_place(q, failed.attempt), SIM_SHORTENED(wait_answer(failed.response), 60),
+                 wait_place(q, failed.attempt),
+                 SIM_SHORTENED(trace_answer_words(failed.response), 60),
                  wait_past_obstacle(q, failed));
 }
 

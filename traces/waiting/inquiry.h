@@ -451,7 +451,6 @@ void wait_say_passed(inquiry *q, const char *what, sim_id id, const char *words)
 /* ---- request_history.c ---- */
 
 const char *wait_request_name(inquiry *q, const trace_event *attempt); /* "request 'w'" */
-const char *wait_answer(const trace_event *response);
 /* Whether a client makes the request, and so tries again until it has a result. */
 bool wait_has_client(const inquiry *q, const trace_event *attempt);
 /* Of a request that is retried, the attempt with which the present wait began. */

@@ -488,7 +488,7 @@ static const char *refusal_words(teller *s, const wait_clause *c)
     const char *text = wait_phrase(q, "% knows no leader|% know no leader", c->nodes);
     if (response->as->request.status != SIM_STATUS_REDIRECT)
         text = wait_format(q, "%s '%.*s'", wait_phrase(q, "% answers|% answer", c->nodes),
-                           SIM_SHORTENED(wait_answer(response), 60));
+                           SIM_SHORTENED(trace_answer_words(response), 60));
     else if (hint)
         text = wait_format(q, "%s to %s", wait_phrase(q, "% redirects|% redirect", c->nodes),
                            wait_name(q, hint));
@@ -500,7 +500,7 @@ static const char *refusal_words(teller *s, const wait_clause *c)
     else if (then->servers[id].transfer ||
              (!wait_say_failed_write(then, response) && !wait_reaches_quorum(then, id)))
         wait_for_step_down(then, id);
-    if (strcmp(wait_answer(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
+    if (strcmp(trace_answer_words(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
         !trace_model_options(then->model, response->node_id)->lease_reads)
         text = wait_join(q, text, ": ", "the option lease_reads is off");
     return wait_join(q, text, ": ", news_of(s, then));

@@ -265,7 +265,7 @@ static bool say_missing_acknowledgments(inquiry *q, wait_request r)
 bool wait_explain_refusal(inquiry *q, wait_request r)
 {
     assert(r.response);
-    const reason *given = reason_named(wait_answer(r.response));
+    const reason *given = reason_named(trace_answer_words(r.response));
     if (!given || q->t->foreign) /* a recording may omit what would confirm it */
         return given && given->is_final;
     const uint64_t before = r.response->seq - 1;

@@ -10,12 +10,6 @@ const char *wait_request_name(inquiry *q, const trace_event *attempt)
                  : wait_format(q, "request %" PRIu64, attempt->as->request.id);
 }
 
-const char *wait_answer(const trace_event *response)
-{
-    const char *answer = trace_or_empty(response->as->request.answer);
-    return *answer ? answer : sim_status_name(response->as->request.status);
-}
-
 /* A client's first attempts may meet an ordinary election, or a fault that is over by now. */
 const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event *latest)
 {
@@ -109,7 +103,7 @@ bool wait_say_failed_write(inquiry *q, const trace_event *response)
 {
     const request_record *r = request_record_of(q->model, response);
     const trace_event *order =
-        r && sim_equals(wait_answer(response), "disk_failed")
+        r && sim_equals(trace_answer_words(response), "disk_failed")
             ? wait_storage_error(q, response->node_id, r->first_attempt, response)
             : NULL;
     if (order)

@@ -7,21 +7,11 @@
 
 enum { NAMES_MAX = 8 };
 
-static const char *keep(inquiry *q, sim_text *text)
-{
-    const char *kept = sim_arena_text(&q->arena, trace_or_empty(text->at), text->len);
-    sim_text_free(text);
-    return kept;
-}
-
 const char *wait_format(inquiry *q, const char *format, ...)
 {
     sim_text text = {0};
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&text, format, args);
-    va_end(args);
-    return keep(q, &text);
+    SIM_TEXT_FORMAT_REST(&text, format);
+    return sim_arena_keep(&q->arena, &text);
 }
 
 const char *wait_join(inquiry *q, const char *text, const char *separator, const char *more)
@@ -33,14 +23,14 @@ const char *wait_names(inquiry *q, sim_set set)
 {
     sim_text text = {0};
     trace_put_nodes(q->t, set, sim_count(set) > NAMES_MAX ? NAMES_MAX / 2 : NAMES_MAX, &text);
-    return keep(q, &text);
+    return sim_arena_keep(&q->arena, &text);
 }
 
 const char *wait_phrase(inquiry *q, const char *phrase, sim_set nodes)
 {
     sim_text text = {0};
     trace_put_phrase(phrase, wait_names(q, nodes), sim_count(nodes), &text);
-    return keep(q, &text);
+    return sim_arena_keep(&q->arena, &text);
 }
 
 const char *wait_entry(inquiry *q, sim_entry_id id)
@@ -67,7 +57,7 @@ const char *wait_time(inquiry *q, uint64_t us)
 {
     sim_text text = {0};
     sim_text_us(&text, trace_rounded_us(us, DIGITS));
-    return keep(q, &text);
+    return sim_arena_keep(&q->arena, &text);
 }
 
 const char *wait_instant(inquiry *q, uint64_t at_us)
@@ -179,7 +169,7 @@ const char *wait_place(inquiry *q, const trace_event *e)
         return e->origin->source;
     sim_text text = {0};
     trace_origin_text(q->t, e->origin, &text);
-    return keep(q, &text);
+    return sim_arena_keep(&q->arena, &text);
 }
 
 const char *wait_moment(inquiry *q, const trace_event *e)
@@ -203,7 +193,7 @@ const char *wait_places(inquiry *q)
     for (uint32_t i = 0; i < lines.shown_n; i++)
         sim_text_format(&text, "%s%" PRIu64, sim_list_separator(i, lines.shown_n),
                         lines.shown[i]);
-    return keep(q, &text);
+    return sim_arena_keep(&q->arena, &text);
 }
 
 const char *wait_command_words(inquiry *q, const trace_event *command)
@@ -330,10 +320,7 @@ static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_r
 void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
 {
     sim_text text = {0};
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&text, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&text, format);
     sim_text_char(&text, '.');
     size_t word = strcspn(text.at, " ,");
     word -= word && text.at[word - 1] == ':';

@@ -89,7 +89,7 @@ bool trace_unmet_request(const trace *t, const trace_event *e, sim_text *out)
         sim_text_put(out, request_words(q, command, r.attempt));
         if (!is_pending)
             sim_text_format(out, " fails with \"%.*s\"",
-                            SIM_SHORTENED(wait_answer(r.response), 60));
+                            SIM_SHORTENED(trace_answer_words(r.response), 60));
         else if (waited_us)
             sim_text_format(out, " gets no %s in %s", retries ? "result" : "answer",
                             wait_time(q, waited_us));

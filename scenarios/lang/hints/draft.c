@@ -184,7 +184,7 @@ draft_verdict draft_judge(mender *m, const draft *d)
     v.at = mistakes.errors ? mistakes.at->column - 1 : d->n;
     v.wants_quotes = p->wants_quotes;
     if (p->similar.name && p->similar.column == v.at + 1)
-        v.similar = sim_arena_text(&m->arena, p->similar.name, strlen(p->similar.name));
+        v.similar = sim_arena_string(&m->arena, p->similar.name);
     scenario_free(p->s);
     free(p);
     scenario_diagnostics_free(&mistakes);

@@ -349,7 +349,7 @@ void lang_mend(lang_parser *p, uint32_t first)
     *found = (drafts){0};
     const char *hint = is_plain(p) ? find_hint(&m, found) : NULL;
     if (hint) {
-        mistake->hint = *hint ? sim_arena_text(&p->diags->arena, hint, strlen(hint)) : NULL;
+        mistake->hint = *hint ? sim_arena_string(&p->diags->arena, hint) : NULL;
     }
     if (hint && found->n) {
         p->diags->n = p->diags->errors = first + 1;

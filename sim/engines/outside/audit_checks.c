@@ -9,7 +9,6 @@
 #include "sim/message.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
 
 #define ENTRY_ID "%" PRIu64 "@%" PRIu64
@@ -22,13 +21,12 @@ void audit_note(audit *a, const audit_node *n, outside_contradiction kind, const
     a->found[kind].order = ++a->found_n;
     a->found[kind].node = n->id;
     sim_text_clear(&a->found[kind].facts);
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&a->found[kind].facts, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&a->found[kind].facts, format);
 }
 
-void audit_withdraw(audit *a, const audit_node *n, outside_contradiction kind)
+/* A report has come late, and explains what was noted.  n: the node it was noted for, or NULL.
+ */
+static void audit_withdraw(audit *a, const audit_node *n, outside_contradiction kind)
 {
     if (!n || a->found[kind].node == n->id)
         a->found[kind].order = 0;

@@ -109,9 +109,6 @@ typedef struct audit {
 /* Records a contradiction, unless there is one of its kind. */
 void audit_note(audit *a, const audit_node *n, outside_contradiction kind, const char *format,
                 ...) __attribute__((format(printf, 4, 5)));
-/* A report has come late, and explains what was noted.  n: the node it was noted for, or NULL.
- */
-void audit_withdraw(audit *a, const audit_node *n, outside_contradiction kind);
 /* The node's entry, or NULL if it has none or that is unknown. */
 audit_entry *audit_entry_at(const audit_node *n, uint64_t index);
 

@@ -5,7 +5,6 @@
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
 
 #define ENTRY_ID "%" PRIu64 "@%" PRIu64
@@ -171,10 +170,7 @@ SIM_COLD static bool refuse(outside_call *c, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 SIM_COLD static bool refuse(outside_call *c, const char *format, ...)
 {
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&c->mistake, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&c->mistake, format);
     c->names_call = true;
     c->may_be_true = true;
     return false;

@@ -2,7 +2,6 @@
 #include "sim/engines/outside/contract.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
 
 static const char negative[] = ", perhaps by a negative count";
@@ -12,10 +11,7 @@ SIM_COLD static bool refuse(outside_call *c, const char *rest, const char *forma
     __attribute__((format(printf, 3, 4)));
 SIM_COLD static bool refuse(outside_call *c, const char *rest, const char *format, ...)
 {
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&c->mistake, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&c->mistake, format);
     if (!c->is_program)
         sim_text_format(&c->mistake, " in %s() of %s", c->function, c->node);
     sim_text_put(&c->mistake, rest);
