@@ -4,7 +4,6 @@
 #include "sim/message_kind.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
 
 /* ---- what is wrong ----------------------------------------------------------------------- */
@@ -25,10 +24,7 @@ bool trial_expect(trial *a, bool good, const char *format, ...)
         if (v->detail && *v->detail)
             sim_text_format(&a->wrong, ": %.*s", (int)strcspn(v->detail, "\n"), v->detail);
     } else {
-        va_list args;
-        va_start(args, format);
-        sim_text_vformat(&a->wrong, format, args);
-        va_end(args);
+        SIM_TEXT_FORMAT_REST(&a->wrong, format);
     }
     return false;
 }

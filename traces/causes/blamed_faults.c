@@ -112,7 +112,7 @@ static void blame_healing(fault_history *h, const trace_event *e)
 static void remember_history(fault_history *h, const trace_event *e)
 {
     server_history *server = &h->at[e->node_id];
-    if (e->kind == SIM_EVENT_DROP && trace_fields_of(trace_envelope_of(e)).entries_n) {
+    if (e->kind == SIM_EVENT_DROP && trace_event_fields(e).entries_n) {
         h->at[trace_envelope_of(e)->head.to].missed = reason_for_drop(h, e);
     } else if (e->kind == SIM_EVENT_ROLE &&
                (e->as->role.from == SIM_LEADER || e->as->role.to == SIM_LEADER)) {
@@ -202,7 +202,7 @@ static void blame_faults(fault_history *h, const trace_event *e)
 
 static bool carries_evidence(const fault_history *h, const trace_event *e)
 {
-    const trace_fields f = trace_fields_of(trace_envelope_of(e));
+    const trace_fields f = trace_event_fields(e);
     uint64_t first;
     return f.entries_n && trace_parse_u64(f.entries[0], &first) &&
            h->d->evidence[0] - first < f.entries_n;

@@ -55,7 +55,7 @@ static bool changes_log(const reaction *re)
 static void judge_stale(review *r, server *s, const trace_fields *f, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
-    const bool acknowledges = is_yes(reply) && trace_fields_of(trace_envelope_of(reply)).match;
+    const bool acknowledges = is_yes(reply) && trace_event_fields(reply).match;
     const bool follows = re->input->delta->changed & SIM_STATE_LEADER &&
                          re->input->delta->leader == re->message->head.from;
     if (acknowledges || follows || changes_log(re)) {
@@ -174,8 +174,7 @@ static void judge_acceptance(review *r, server *s, const trace_fields *f,
                              const trace_event *reply)
 {
     const reaction *re = &s->reaction;
-    const trace_fields answer =
-        is_yes(reply) ? trace_fields_of(trace_envelope_of(reply)) : (trace_fields){0};
+    const trace_fields answer = is_yes(reply) ? trace_event_fields(reply) : (trace_fields){0};
     const uint64_t acknowledged = answer.has_match ? answer.match : is_yes(reply) ? f->end : 0;
     if (re->fit == FIT_DIFFERS) {
         if (f->prev.index > re->before.commit &&

@@ -91,8 +91,7 @@ static bool find_offered_previous(const server *s, sim_entry_id entry, sim_entry
 {
     enum { REQUESTS_MAX = 256 };
     for (size_t age = 1; age <= s->requests.n && age <= REQUESTS_MAX; age++) {
-        const trace_fields f =
-            trace_fields_of(trace_envelope_of(s->requests.at[s->requests.n - age]));
+        const trace_fields f = trace_event_fields(s->requests.at[s->requests.n - age]);
         if (entry.index <= f.prev.index || entry.index > f.end ||
             trace_fields_entry_term(&f, entry.index) != entry.term)
             continue;
@@ -144,8 +143,7 @@ static void judge_late_request(review *r, server *s, const trace_event *send)
 
 static uint64_t promised_by(const trace_event *e)
 {
-    return e->kind == SIM_EVENT_COMMIT ? e->as->range.to
-                                       : trace_fields_of(trace_envelope_of(e)).match;
+    return e->kind == SIM_EVENT_COMMIT ? e->as->range.to : trace_event_fields(e).match;
 }
 
 /* Forgets the promises of entries from `index` on, and returns the first of them, or NULL. */

@@ -57,7 +57,7 @@ static void note_acceptance(server *s, progress *p, const trace_envelope *m, uin
     const reaction *re = &s->reaction;
     const trace_fields f = trace_fields_of(m);
     const trace_fields asked =
-        re->request ? trace_fields_of(trace_envelope_of(re->request)) : (trace_fields){0};
+        re->request ? trace_event_fields(re->request) : (trace_fields){0};
     uint64_t most = f.has_match ? f.match : last;
     if (!f.has_match && m->rpc == TRACE_RPC_APPEND && (asked.has_range || asked.has_commit))
         most = asked.has_prev && !asked.has_range ? last : asked.end;
@@ -82,9 +82,8 @@ static void note_refusal(const review *r, server *s)
         re->message->head.term != review_node(r, s->id)->term || (!re->is_awaited && !retry) ||
         p->is_installing)
         return;
-    const uint64_t prev = trace_fields_of(trace_envelope_of(re->request)).prev.index;
-    const bool steps_back =
-        retry && trace_fields_of(trace_envelope_of(retry)).prev.index < prev;
+    const uint64_t prev = trace_event_fields(re->request).prev.index;
+    const bool steps_back = retry && trace_event_fields(retry).prev.index < prev;
     if (trace_fields_of(re->message).match < prev && prev > p->acknowledged_max &&
         !steps_back) {
         duty_open(&p->retry, s, re->input, prev);

@@ -5,7 +5,6 @@
 #include "traces/model/replies.h"
 
 #include <assert.h>
-#include <stdarg.h>
 
 #define FIGURE_2_ROW(name, part, topic, statement)                                             \
     {#name, part, statement, TRACE_TOPIC_##topic, true},
@@ -64,12 +63,9 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                             const trace_event *step, const char *format, ...)
 {
     assert(step && rule < CONDUCT_RULE_COUNT);
-    va_list args;
-    va_start(args, format);
     sim_text deed = sim_text_formatted("%s ", s->name);
-    sim_text_vformat(&deed, format, args);
+    SIM_TEXT_FORMAT_REST(&deed, format);
     sim_text_char(&deed, '.');
-    va_end(args);
     trace_breaches *out = r->out;
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
     trace_breach *b = &out->at[out->n];

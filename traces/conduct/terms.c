@@ -43,7 +43,7 @@ static bool must_heed_term(const reaction *re)
         return false;
     if (!m->reply)
         return m->rpc != TRACE_RPC_VOTE || !re->may_guard;
-    return re->is_awaited && !trace_fields_of(trace_envelope_of(re->request)).is_bare &&
+    return re->is_awaited && !trace_event_fields(re->request).is_bare &&
            re->before.role_id == (m->rpc == TRACE_RPC_VOTE ? SIM_CANDIDATE : SIM_LEADER);
 }
 

@@ -65,7 +65,7 @@ static const char *filtered(excerpt *s, const char *text)
         return text;
     sim_text out = {0};
     s->filter->put(s->filter->self, text, &out);
-    return words_take(&s->arena, &out);
+    return sim_arena_keep(&s->arena, &out);
 }
 
 static void begin_line(builder *b)
@@ -126,7 +126,7 @@ const char *statements_title(excerpt *s, size_t columns)
         sim_text_put(&text, words_join(a, "\n", library, NULL));
     if (h->bugs_n)
         sim_text_put(&text, words_join(a, "\n", sheet_planted_words(a, s->t), NULL));
-    return wrapped(a, filtered(s, words_take(a, &text)), columns);
+    return wrapped(a, filtered(s, sim_arena_keep(a, &text)), columns);
 }
 
 const char *statements_column_name(excerpt *s, int32_t column)

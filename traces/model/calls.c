@@ -146,7 +146,7 @@ const char *trace_call_reason(const trace_call *call)
 
 static bool has_newer_log(const trace *t, const trace_call *call)
 {
-    const trace_fields offered = trace_fields_of(trace_envelope_of(call->request.send));
+    const trace_fields offered = trace_event_fields(call->request.send);
     return offered.has_last && !call->is_reply_unpaired &&
            trace_log_is_ahead(call->voter.last, offered.last) &&
            /* else the entries' leaders decide, which a trace does not give */

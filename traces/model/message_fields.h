@@ -26,6 +26,10 @@ typedef struct trace_fields {
 } trace_fields;
 
 trace_fields trace_fields_of(const trace_envelope *m);
+static inline trace_fields trace_event_fields(const trace_event *e)
+{
+    return trace_fields_of(trace_envelope_of(e));
+}
 /* The term of the request's entry at this index, which is after `prev` and at most `end`. */
 uint64_t trace_fields_entry_term(const trace_fields *f, uint64_t index);
 

@@ -253,7 +253,7 @@ const trace_event *pairing_request(pairing *p, const trace *t, const trace_event
 
 bool pairing_acknowledged(pairing *p, const trace *t, const trace_event *send, uint64_t *index)
 {
-    const trace_fields answer = trace_fields_of(trace_envelope_of(send));
+    const trace_fields answer = trace_event_fields(send);
     if (answer.has_match || answer.has_last) {
         *index = answer.has_match ? answer.match : answer.last.index;
         return true;
@@ -261,7 +261,7 @@ bool pairing_acknowledged(pairing *p, const trace *t, const trace_event *send, u
     const trace_event *request = pairing_request(p, t, send);
     if (!request)
         return false;
-    const trace_fields asked = trace_fields_of(trace_envelope_of(request));
+    const trace_fields asked = trace_event_fields(request);
     const bool is_snapshot = trace_envelope_of(request)->rpc == TRACE_RPC_SNAPSHOT;
     if (is_snapshot ? !asked.has_last : !asked.has_range)
         return false;

@@ -24,11 +24,6 @@ typedef struct call {
     const trace_event *end;                    /* NULL: it is under way */
 } call;
 
-static trace_fields fields_of(const trace_event *send)
-{
-    return trace_fields_of(trace_envelope_of(send));
-}
-
 /* The message's delivery or drop, or NULL. */
 static const trace_event *end_of(const path_walk *w, const trace_event *send,
                                  const trace_event *until)
@@ -98,12 +93,12 @@ static bool is_refused(const call *c)
 /* A bare heartbeat says nothing about the log, so it does not make up for lost entries. */
 static const trace_event *loss_after(const call *c, const trace_event *loss, bool needs_entries)
 {
-    const bool is_minor = needs_entries && fields_of(c->send).is_bare;
+    const bool is_minor = needs_entries && trace_event_fields(c->send).is_bare;
     if (c->lost)
         return c->lost;
     if (!loss || !c->reply || !c->end)
         return loss;
-    return is_minor && !fields_of(loss).is_bare ? loss : NULL;
+    return is_minor && !trace_event_fields(loss).is_bare ? loss : NULL;
 }
 
 /* For a call that is under way at the walk's event. */
@@ -125,7 +120,7 @@ static size_t first_call(const path_walk *w, const event_list *calls)
     size_t i = n;
     for (; i && n - i < EARLIER_CALLS_MAX && (!elected || calls->at[i - 1] > elected); i--) {
         const call c = call_of(w, calls->at[i - 1], w->at);
-        if (fields_of(c.send).is_bare)
+        if (trace_event_fields(c.send).is_bare)
             continue;
         if (is_accepted(&c))
             break;
@@ -178,7 +173,7 @@ void walk_news(path_walk *w, sim_id leader, sim_id node, const trace_event *unti
 /* Whether an accepting reply to this call would be the acknowledgment. */
 static bool asks_for(path_round round, const trace_event *send)
 {
-    const trace_fields f = fields_of(send);
+    const trace_fields f = trace_event_fields(send);
     if (!round.index || !(f.has_range || f.is_bare))
         return send > round.since;
     return !f.is_bare && f.end >= round.index;

@@ -54,7 +54,8 @@ static void add_operations(excerpt *s, moment *m)
         moment_add_text(
             s, m, end && end->seq == s->focus.facts[1] ? LOOK_TROUBLE : LOOK_CLIENT, NULL,
             words_join(a, name, *name ? ": " : "", begin->as->request.command, " → ",
-                       end ? answer_words(end) : "no answer yet", "  (", begin->node, ", ",
+                       end ? trace_answer_words(end) : "no answer yet", "  (", begin->node,
+                       ", ",
                        words_range(a, begin->at_us / 1000, (end ? end : begin)->at_us / 1000),
                        " ms)", NULL));
     }
@@ -84,7 +85,7 @@ static const char *loss_sentence(excerpt *s, const trace_loss *loss)
 {
     sim_text text = {0};
     trace_loss_account(s->t, loss, &text);
-    return with_section(s, words_take(&s->arena, &text), loss->seq);
+    return with_section(s, sim_arena_keep(&s->arena, &text), loss->seq);
 }
 
 static void add_breaches(excerpt *s, moment *m)
@@ -100,7 +101,7 @@ static void add_breaches(excerpt *s, moment *m)
         else
             trace_rule_sentence(stated = mark->rule, &text);
         moment_add_text(s, m, LOOK_PLAIN, "!",
-                        with_section(s, words_take(&s->arena, &text), mark->step));
+                        with_section(s, sim_arena_keep(&s->arena, &text), mark->step));
     }
 }
 

@@ -46,7 +46,7 @@ static const char *silence_words(excerpt *s, const trace_event *e)
 {
     sim_text text = {0};
     return trace_put_silence_after(s->model, e, TRACE_IN_MS, &text)
-               ? words_take(&s->arena, &text)
+               ? sim_arena_keep(&s->arena, &text)
                : NULL;
 }
 

@@ -24,7 +24,7 @@ const char *diagram_time(excerpt *s, const trace_event *e)
         sim_text_us(&time, e->at_us / 1000 * 1000);
     else if (e->origin && e->origin->wall_us)
         trace_time_text(s->t, e->origin->wall_us, &time);
-    return time.len ? words_take(&s->arena, &time) : NULL;
+    return time.len ? sim_arena_keep(&s->arena, &time) : NULL;
 }
 
 /* ---- passed expectations and settings ---- */
@@ -82,7 +82,7 @@ static const char *line_words(sim_arena *a, const listed_line *line)
         sim_text_put(&text, " ×");
         sim_text_u64(&text, line->count);
     }
-    return words_take(a, &text);
+    return sim_arena_keep(a, &text);
 }
 
 /* Adds the bands for the events from `first` to `last`. The checks of a folded loop share a

@@ -18,7 +18,7 @@ const char *names_words(excerpt *s, sim_set nodes)
 {
     sim_text names = {0};
     trace_put_names(s->t, nodes, &names);
-    return words_take(&s->arena, &names);
+    return sim_arena_keep(&s->arena, &names);
 }
 
 const char *names_short(excerpt *s, const char *names)

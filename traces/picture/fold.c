@@ -166,7 +166,7 @@ static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycle
     moment *line = fold_new_line(s, m, FOLD_CYCLE);
     trace_cycle_label(s->t, cycles, &cycles->at[m->cycle - 1],
                       s->t->imported ? TRACE_AS_SCENARIO : TRACE_AS_MS, &label);
-    moment_add_text(s, line, LOOK_DIM, NULL, words_take(&s->arena, &label));
+    moment_add_text(s, line, LOOK_DIM, NULL, sim_arena_keep(&s->arena, &label));
     line->fold.rounds = cycles->at[m->cycle - 1].rounds.count;
     return line;
 }

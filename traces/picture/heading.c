@@ -70,7 +70,7 @@ static void draw_titles(const page *p, sim_text *o)
     } else if (first <= s->t->events_n && s->t->events[first - 1].origin->wall_us) {
         sim_text time = {0};
         trace_wall_text(s->t, s->t->events[first - 1].origin->wall_us, &time);
-        svg_text(o, "u d", 8 * PX, unit_y, SVG_START, words_take(a, &time));
+        svg_text(o, "u d", 8 * PX, unit_y, SVG_START, sim_arena_keep(a, &time));
     }
 }
 

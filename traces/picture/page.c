@@ -199,7 +199,7 @@ static void draw_hint(const page *p, sim_text *o, const message *x)
     svg_title(o,
               words_join(a, "#", words_number(a, x->id), " ",
                          p->l->s->t->names[message_from(x)], " → ",
-                         p->l->s->t->names[message_to(x)], ": ", words_take(a, &words), NULL));
+                         p->l->s->t->names[message_to(x)], ": ", sim_arena_keep(a, &words), NULL));
 }
 
 static bool is_lost(const moment *m)
@@ -593,7 +593,7 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
     if (s->t->imported) {
         sim_text quote = {0};
         trace_origin_quote(s->t, s->t->events[m->seq - 1].origin, &quote);
-        svg_title(o, words_take(&s->arena, &quote));
+        svg_title(o, sim_arena_keep(&s->arena, &quote));
     }
     for (const label *line = m->labels; line; line = line->next) {
         if (!line->side)

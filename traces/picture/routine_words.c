@@ -1,6 +1,7 @@
 /* routine_words.c - counts what a band of routine stands for; see routine.h.
  *
  * A request counts for the band in which it begins, with the outcome that it has in the end. */
+#include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 
 #include "traces/model/attempts.h"
@@ -26,7 +27,8 @@ static const char *routine_outcome(excerpt *s, const sim_turn *turn)
         return "outcome unknown";
     if (e->as->request.status == SIM_STATUS_REDIRECT)
         return "redirected";
-    const char *answer = answer_words(e); /* details follow a colon: "lost: replaced by 9@2" */
+    const char *answer =
+        trace_answer_words(e); /* details follow a colon: "lost: replaced by 9@2" */
     return words_join(&s->arena, "told \"",
                       sim_arena_text(&s->arena, answer, strcspn(answer, ":")), "\"", NULL);
 }

@@ -441,7 +441,7 @@ static int32_t draw_period_of_logs(timeline *l, int32_t y)
     sim_text_put(&text, " to ");
     trace_wall_text(l->sheet.t, l->wall_start + l->span, &text);
     return sheet_paragraph(&l->sheet.body, &l->arena,
-                           (piece){LOOK_DIM, 0, words_take(&l->arena, &text)}, SHEET_EDGE,
+                           (piece){LOOK_DIM, 0, sim_arena_keep(&l->arena, &text)}, SHEET_EDGE,
                            y - SPACE, l->sheet.width - 2 * SHEET_EDGE, 2);
 }
 
@@ -541,7 +541,7 @@ static const char *clock_words(timeline *l, uint64_t local_us, uint64_t step)
     trace_local_text(local_us, step / SECOND_US >= MINUTE ? coarse : TRACE_SECONDS, &text);
     if (step < SECOND_US)
         sim_text_format(&text, ".%03u", (unsigned)(local_us / 1000 % 1000));
-    return words_take(&l->arena, &text);
+    return sim_arena_keep(&l->arena, &text);
 }
 
 static uint64_t tick_step(const timeline *l)
@@ -570,7 +570,7 @@ static const char *tick_words(timeline *l, uint64_t value, uint64_t step)
     sim_text_decimal(&text, value, l->timed ? seconds ? 1000000 : 1000 : 1);
     if (l->timed)
         sim_text_put(&text, seconds ? "s" : "ms");
-    return words_take(&l->arena, &text);
+    return sim_arena_keep(&l->arena, &text);
 }
 
 static void draw_axis(timeline *l, int32_t top, int32_t y)

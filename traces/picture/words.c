@@ -94,13 +94,6 @@ const char *words_ms(sim_arena *a, uint64_t us)
     return words_join(a, words_number(a, us / 1000), " ms", NULL);
 }
 
-const char *words_take(sim_arena *a, sim_text *text)
-{
-    const char *words = sim_arena_text(a, trace_or_empty(text->at), text->len);
-    sim_text_free(text);
-    return words;
-}
-
 /* ---- characters ------------------------------------------------------------------------ */
 
 uint32_t words_next(const char **at)
@@ -298,7 +291,7 @@ const char *words_duration(sim_arena *a, uint64_t us)
 {
     sim_text text = {0};
     sim_text_us(&text, words_three_digits(us, false));
-    return words_take(a, &text);
+    return sim_arena_keep(a, &text);
 }
 
 uint64_t words_three_digits(uint64_t value, bool down)

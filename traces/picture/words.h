@@ -63,8 +63,6 @@ const char *words_join(sim_arena *a, const char *first, ...) __attribute__((sent
 const char *words_number(sim_arena *a, uint64_t n);
 const char *words_range(sim_arena *a, uint64_t from, uint64_t to); /* "2–5", or "2" */
 const char *words_count(sim_arena *a, uint64_t n, const char *noun); /* "1 write", "2 writes" */
-/* Moves the whole text into the arena, and frees it. */
-const char *words_take(sim_arena *a, sim_text *text);
 /* "2030 ms": each instant and duration of a sequence diagram, in the unit of its margin. */
 const char *words_ms(sim_arena *a, uint64_t us);
 const char *words_duration(sim_arena *a, uint64_t us); /* three digits: "4.01s", "210ms" */

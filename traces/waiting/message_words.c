@@ -27,7 +27,7 @@ static const char *hold_words(inquiry *q, trace_transit why, bool is_past)
 static void note_next_attempt(inquiry *q, const trace_event *send, trace_transit why)
 {
     const trace_stalls *all = trace_model_stalls(q->model);
-    for (size_t i = 0; !trace_fields_of(trace_envelope_of(send)).entries_n && i < all->n; i++) {
+    for (size_t i = 0; !trace_event_fields(send).entries_n && i < all->n; i++) {
         const trace_event *waits = trace_stall_wait(&all->at[i], q->seq);
         if (waits && all->at[i].from == send->node_id &&
             all->at[i].to == trace_envelope_of(send)->head.to &&

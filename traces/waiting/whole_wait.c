@@ -167,16 +167,11 @@ static bool carries_data(const trace_envelope *m)
     return m->rpc == TRACE_RPC_SNAPSHOT || trace_fields_of(m).entries_n;
 }
 
-static trace_fields fields_of(const trace_event *send)
-{
-    return trace_fields_of(trace_envelope_of(send));
-}
-
 /* Two requests without that field count as the same. */
 static bool have_same_prev(const trace_event *a, const trace_event *b)
 {
-    const trace_fields one = fields_of(a);
-    const trace_fields other = fields_of(b);
+    const trace_fields one = trace_event_fields(a);
+    const trace_fields other = trace_event_fields(b);
     return one.has_prev == other.has_prev && one.prev.index == other.prev.index &&
            one.prev.term == other.prev.term;
 }
@@ -225,7 +220,8 @@ static uint64_t count_with_same_prev(const inquiry *q, const trace_event *exampl
     const sim_message *m = &trace_envelope_of(example)->head;
     uint64_t count = 0;
     for (const trace_call *call = wait_latest_call(q, m->from, m->to, TRACE_CALL_LOG);
-         fields_of(example).has_prev && call && call->request.send->seq > q->counts->since;
+         trace_event_fields(example).has_prev && call &&
+         call->request.send->seq > q->counts->since;
          call = call->previous)
         count += trace_envelope_of(call->request.send)->rpc == TRACE_RPC_APPEND &&
                  have_same_prev(call->request.send, example);
@@ -262,7 +258,7 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
              "%s sent %s to %s %s times %s%s, although %s %s (%s, event %" PRIu64 ")",
              wait_name(q, m->head.from),
              is_part             ? wait_format(q, "%s with prev %s", m->type,
-                                               wait_entry(q, fields_of(send).prev))
+                                               wait_entry(q, trace_event_fields(send).prev))
              : series->identical ? wait_format(q, "the same %s", m->type)
                                  : wait_format(q, "%s with the same indexes", m->type),
              wait_name(q, m->head.to), wait_number(q, count), since(q),

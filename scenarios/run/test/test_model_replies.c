@@ -152,7 +152,7 @@ static bool is_its_request(const trace_event *reply, const trace_event *request)
 {
     const trace_envelope *m = trace_envelope_of(reply);
     const trace_fields answer = trace_fields_of(m);
-    const trace_fields asked = trace_fields_of(trace_envelope_of(request));
+    const trace_fields asked = trace_event_fields(request);
     if (trace_envelope_of(request)->rpc != m->rpc || request->node_id != reply->node_id ||
         trace_envelope_of(request)->head.from != m->head.to)
         return false;
