@@ -1,7 +1,6 @@
 /* import_coincidences.c - see import_coincidences.h. */
 #include "tools/import/import_coincidences.h"
 
-#include "sim/base/compare.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "tools/import/import_text.h"
@@ -17,7 +16,8 @@
 
 static void add(import_summary *s, size_t *capacity, import_incident incident)
 {
-    SIM_APPEND(s->incidents, s->incidents_n, *capacity, incident);
+    s->incidents = sim_grow(s->incidents, capacity, s->incidents_n + 1, sizeof incident);
+    s->incidents[s->incidents_n++] = incident;
 }
 
 static import_incident incident_of(const import_summary *s, import_incident_kind kind,
@@ -131,7 +131,8 @@ void import_find_incidents(import_summary *s)
     size_t capacity = 0;
     add_events(s, &capacity);
     add_remarks(s, &capacity);
-    SIM_SORT(s->incidents, s->incidents_n, by_time);
+    if (s->incidents_n)
+        qsort(s->incidents, s->incidents_n, sizeof *s->incidents, by_time);
     for (size_t i = 0; i < s->incidents_n; i++) {
         import_incident *incident = &s->incidents[i];
         incident->is_redundant = incident->kind == IMPORT_MEMBERS &&
