@@ -79,7 +79,8 @@ static const struct {
      "cluster 2\nspare n3\npreset elected n1\nremove n1\ndrop all\ncrash n1 n3\nrestart n1\n",
      false},
     {"a deposed leader needs the vote of a learner that has a later leader's log",
-     "cluster 4\nlearner n4\npreset elected n1\nisolate n1\npromote n4\ndisk n2 full\nelect "
+     "cluster 4\nlearner n4\ntolerant\n"
+     "preset elected n1\nisolate n1\npromote n4\ndisk n2 full\nelect "
      "n2\n"
      "disk n2 ok\nrestart n2\nheal\ncrash n3\n",
      true},
