@@ -185,10 +185,12 @@ static inline void sim_outbox_term(sim_outbox *o, uint64_t term)
 
 /* Writes entries from index on; what stood there and behind goes.  Entries that the log already
  * has at their places stay, unless the engine declares leaders_ordered_by_node.  If the library
- * really deletes them first, call sim_outbox_truncate(). */
+ * really deletes them first, call sim_outbox_truncate().  Without entries, it does nothing. */
 static inline void sim_outbox_append(sim_outbox *o, uint64_t index, const sim_entry *entries,
                                      uint32_t n)
 {
+    if (!n)
+        return;
     if (index <= o->view.last.index) {
         sim_action *cut = sim_outbox_add(o, SIM_DO_TRUNCATE);
         cut->index = index;

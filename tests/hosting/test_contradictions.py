@@ -388,6 +388,13 @@ def test_a_bug_of_the_library_is_no_contradiction(t, request, old, new):
     t.wavetank("check", "--engine", engine).expect(1, not_out="contradiction")
 
 
+def test_an_append_without_entries_changes_nothing(t):
+    call = "sim_outbox_append(&s->out, index,"
+    engine = c_engine(t, (call, f"sim_outbox_append(&s->out, 1, NULL, 0);\n{call}"))
+    text = 'cluster 3\nelect n1\npropose n1 "add 1"\nconverge\n'
+    t.wavetank("run", "--engine", engine, t.write("a.scenario", text)).expect(0)
+
+
 # An adapter often does this, but a library can do it too.
 BROKEN_RULES = {
     "hole": (
