@@ -62,8 +62,7 @@ void search_upgrade_too_fast(search_generator *g)
     const sim_id leader = find_leader(g);
     const sim_id late = another_node(g, leader);
     step(g, MOVE_CRASH, late, 0);
-    propose_several(g, leader, 3);
-    step(g, MOVE_SETTLE, 0, 0);
+    settle_proposals(g, leader, 3);
     sim_set minority = all_nodes(g) & ~bare_majority(g, late);
     if (minority && !sim_has(minority, leader))
         minority ^= sim_one(one_of(g, minority)) | sim_one(leader);

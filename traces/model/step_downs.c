@@ -239,8 +239,7 @@ static void explain_step_down(trace_elections *a, trace_office *o)
     const trace_event *input = input_behind(a->t, o->ended);
     const trace_event *failing =
         trace_model_fault(a->model, TRACE_FAULT_APP_FAILS, o->leader, 0);
-    /* A leader that has committed its own removal hears nobody any more, and that is no fault.
-     */
+    /* A leader that has committed its own removal gets no more replies, which is no fault. */
     const trace_node *n = &a->nodes[o->leader - 1];
     const bool has_committed_members = !a->t->foreign && !n->members.outgoing &&
                                        !trace_change_after(a->model, o->leader, n->commit);
