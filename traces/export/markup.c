@@ -108,9 +108,8 @@ static void put_ranges(const markup *is, excerpt *s, const node_state *n, int32_
     for (int32_t i = 0; i < log.n; i++) {
         const bool committed = log.at[log.n - 1 - i].committed;
         sim_text_put(out, !i ? "" : 2 * i % per_line == 0 ? is->line_break : " ");
-        sim_text_put(out, committed ? is->committed[0] : "(");
-        sim_text_put(out, log.at[log.n - 1 - i].words);
-        sim_text_put(out, committed ? is->committed[1] : ")");
+        sim_text_format(out, "%s%s%s", committed ? is->committed[0] : "(",
+                        log.at[log.n - 1 - i].words, committed ? is->committed[1] : ")");
     }
 }
 

@@ -77,9 +77,7 @@ typedef struct writer {
 
 static void begin_line(writer *w, const char *keyword)
 {
-    sim_text_put(w->out, w->frame ? "  " : "");
-    sim_text_put(w->out, w->in_loop ? "  " : "");
-    sim_text_put(w->out, keyword);
+    sim_text_format(w->out, "%s%s%s", w->frame ? "  " : "", w->in_loop ? "  " : "", keyword);
 }
 
 static void put_label(writer *w, const statement *x)

@@ -60,13 +60,12 @@ typedef struct writer {
     sim_text *out;
     statements all;
     uint32_t legend; /* MARKUP_ bits */
-    bool in_loop;
 } writer;
 
 static void put_label(writer *w, const statement *x, const char *style, const char *more_marks)
 {
     markup_text(&plantuml, x->text, x->pale ? "<color:" GRAY ">" : style, more_marks, w->out);
-    if (x->time && !w->in_loop)
+    if (x->time)
         sim_text_format(w->out, "%sat %s", x->kind == STATEMENT_NOTE ? "\\n" : " · ", x->time);
 }
 
@@ -106,24 +105,17 @@ static void put_participants(writer *w)
         }
         sim_text_put(w->out, "\" as ");
         markup_participant(w->s, i, w->out);
-        sim_text_char(w->out, ' ');
-        sim_text_put(w->out, is_load     ? fills[LOOK_CLIENT]
-                             : has_roles ? role_fill(n)
-                                         : "#FFFFFF");
-        sim_text_char(w->out, '\n');
+        const char *node_fill = has_roles && !is_load ? role_fill(n) : "#FFFFFF";
+        sim_text_format(w->out, " %s\n", is_load ? fills[LOOK_CLIENT] : node_fill);
     }
 }
 
 static void begin_note(writer *w, bool beside, const char *shape, int32_t from, int32_t to,
                        const char *fill)
 {
-    sim_text_put(w->out, beside ? "$beside " : "");
-    sim_text_put(w->out, shape);
-    sim_text_put(w->out, " over ");
+    sim_text_format(w->out, "%s%s over ", beside ? "$beside " : "", shape);
     markup_participants(w->s, from, to, w->out);
-    sim_text_char(w->out, ' ');
-    sim_text_put(w->out, fill);
-    sim_text_put(w->out, " : ");
+    sim_text_format(w->out, " %s : ", fill);
 }
 
 static void put_logs(writer *w, const statement *x)
@@ -133,8 +125,7 @@ static void put_logs(writer *w, const statement *x)
     const int32_t first = w->s->load_columns_n;
     for (int32_t i = first; with_roles && i < w->s->columns_n; i++) {
         begin_note(w, i > first, "hnote", i, i, role_fill(&x->logs[i]));
-        sim_text_put(w->out, statements_role(w->s, &x->logs[i]));
-        sim_text_char(w->out, '\n');
+        sim_text_format(w->out, "%s\n", statements_role(w->s, &x->logs[i]));
     }
     for (int32_t i = first, end; statement_has_entries(w->s, x) && i < w->s->columns_n;
          i = end) {
@@ -157,10 +148,8 @@ static void put_logs(writer *w, const statement *x)
 static void put_arrow(writer *w, const statement *x)
 {
     markup_participant(w->s, x->from, w->out);
-    sim_text_put(w->out, " -[");
-    sim_text_put(w->out, x->pale ? "#AAB6C3" : arrow_colors[x->look]);
-    sim_text_put(w->out, x->reply ? "]->" : "]>");
-    sim_text_put(w->out, x->lost ? "x " : " ");
+    sim_text_format(w->out, " -[%s]%s%s ", x->pale ? "#AAB6C3" : arrow_colors[x->look],
+                    x->reply ? "->" : ">", x->lost ? "x" : "");
     markup_participant(w->s, x->to, w->out);
     sim_text_put(w->out, " : ");
     put_label(w, x, x->lost ? "<color:" RED ">" : "", "");
@@ -224,9 +213,7 @@ static void put_statement(writer *w, const statement *x)
         put_band(w, x);
         break;
     case STATEMENT_SILENCE:
-        sim_text_put(out, "... ");
-        sim_text_put(out, x->text);
-        sim_text_put(out, " ...");
+        sim_text_format(out, "... %s ...", x->text);
         break;
     case STATEMENT_LINKS:
         if (w->s->options.summary) { /* there the dividers are the headings */
@@ -259,6 +246,7 @@ static void put_statement(writer *w, const statement *x)
 static void put_statements(writer *w)
 {
     const char *frame = NULL;
+    bool in_loop = false;
     for (const statement *x = w->all.at; x < w->all.at + w->all.n; x++) {
         sim_text_put(w->out, frame && x->frame != frame ? "end\n" : "");
         if (x->frame && x->frame != frame) {
@@ -270,10 +258,10 @@ static void put_statements(writer *w)
             put_hidden_arrow(w);
         }
         frame = x->frame;
-        w->in_loop &= x->kind != STATEMENT_LOOP_END;
+        in_loop &= x->kind != STATEMENT_LOOP_END;
         sim_text_put(w->out, frame ? "  " : "");
-        sim_text_put(w->out, w->in_loop ? "  " : "");
-        w->in_loop |= x->kind == STATEMENT_LOOP;
+        sim_text_put(w->out, in_loop ? "  " : "");
+        in_loop |= x->kind == STATEMENT_LOOP;
         put_statement(w, x);
     }
 }

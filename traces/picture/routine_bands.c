@@ -79,9 +79,9 @@ static void find_stretches(const excerpt *s, stretches *out)
         open->end = i + 1;
         open->weight += m->received || m->load.turns;
         open->turns += m->load.turns != NULL;
-        open->campaigns |=
-            routine_counts_campaign(m) &&
-            (m->effects || (!excerpt_is_loaded(s) && m->load.campaign->first == m));
+        const bool changes = m->effects && m->effects_last->e->kind != SIM_EVENT_SEND;
+        open->campaigns |= routine_counts_campaign(m) &&
+                           (changes || (!excerpt_is_loaded(s) && m->load.campaign->first == m));
         if (open->turns >= MANY_TURNS) /* its band parts all arrows so far */
             arrows_until = 0;
     }

@@ -55,9 +55,7 @@ enum { DIGITS = 3, DIGITS_MAX = 19 };
 
 const char *wait_time(inquiry *q, uint64_t us)
 {
-    sim_text text = {0};
-    sim_text_us(&text, trace_rounded_us(us, DIGITS));
-    return sim_arena_keep(&q->arena, &text);
+    return wait_format(q, "%s", trace_duration(trace_rounded_us(us, DIGITS)).text);
 }
 
 const char *wait_instant(inquiry *q, uint64_t at_us)
@@ -87,8 +85,9 @@ static bool looks_like_another(const inquiry *q, uint64_t us, uint32_t digits)
     return false;
 }
 
-static void put_instants(const inquiry *q, const char *text, sim_text *out)
+static void put_instants(const inquiry *q, const char *text, bool in_ms, sim_text *out)
 {
+    sim_text_set(out, "");
     while (*text) {
         uint64_t us;
         const size_t len = read_instant(text, &us);
@@ -98,7 +97,9 @@ static void put_instants(const inquiry *q, const char *text, sim_text *out)
             digits++;
         while (len && looks_like_another(q, us, digits))
             digits++;
-        if (len)
+        if (len && in_ms)
+            sim_text_format(out, "%" PRIu64 " ms", us / 1000);
+        else if (len)
             sim_text_us(out, trace_rounded_us(us, digits));
         else
             sim_text_char(out, *text);
@@ -219,9 +220,9 @@ bool wait_has_cited_line(const inquiry *q, uint32_t line)
 /* ---- lines ---- */
 
 /* Replaces control characters, and ends a text that is too long with an ellipsis. */
-static void append(trace_waiting_line *line, const char *text)
+static void append(char line[TRACE_WAITING_TEXT_BYTES], const char *text)
 {
-    size_t len = strlen(line->text);
+    size_t len = strlen(line);
     for (size_t rest = strlen(text); rest;) {
         bool printable;
         uint64_t us;
@@ -235,14 +236,14 @@ static void append(trace_waiting_line *line, const char *text)
             bytes = read_instant(text, &us);
             printable = true;
         }
-        if (len + bytes + sizeof "…" > sizeof line->text) {
-            if (len + sizeof "…" <= sizeof line->text)
-                memcpy(line->text + len, "…", sizeof "…");
+        if (len + bytes + sizeof "…" > TRACE_WAITING_TEXT_BYTES) {
+            if (len + sizeof "…" <= TRACE_WAITING_TEXT_BYTES)
+                memcpy(line + len, "…", sizeof "…");
             return;
         }
-        memcpy(line->text + len, printable ? text : "?", printable ? bytes : 1);
+        memcpy(line + len, printable ? text : "?", printable ? bytes : 1);
         len += printable ? bytes : 1;
-        line->text[len] = '\0';
+        line[len] = '\0';
         text += bytes;
         rest -= bytes;
     }
@@ -269,8 +270,8 @@ static void join_shortest(inquiry *q)
         }
     }
     trace_waiting_line *first = &q->sentences[best], *second = first + 1;
-    append(first, first->is_row ? "; " : " ");
-    append(first, second->text + strspn(second->text, " "));
+    append(first->text, first->is_row ? "; " : " ");
+    append(first->text, second->text + strspn(second->text, " "));
     add_citations(first, second);
     remove_sentence(q, best + 1);
 }
@@ -298,7 +299,7 @@ static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_r
 {
     trace_waiting_line sentence = q->draft;
     wait_drop_citations(q);
-    append(&sentence, text);
+    append(sentence.text, text);
     sentence.is_row = is_row;
     q->explained |=
         place_of(rank) != WAIT_SUBJECT && rank != WAIT_SCRIPTED && rank != WAIT_CONTEXT;
@@ -373,7 +374,7 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
         join_shortest(q);
     if (doubt) {
         q->sentences[q->sentences_n] = (trace_waiting_line){0};
-        append(&q->sentences[q->sentences_n++], doubt);
+        append(q->sentences[q->sentences_n++].text, doubt);
     }
     out->advises_wait = q->advises_wait;
     out->has_doubt = doubt != NULL;
@@ -382,10 +383,12 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
     out->counted_since = q->counted && q->counts ? q->counts->since : 0;
     for (uint32_t i = 0; i < q->sentences_n; i++) {
         sim_text text = {0};
-        put_instants(q, q->sentences[i].text, &text);
         out->lines[i] = q->sentences[i];
         out->lines[i].text[0] = '\0';
-        append(&out->lines[i], trace_or_empty(text.at));
+        put_instants(q, q->sentences[i].text, false, &text);
+        append(out->lines[i].text, text.at);
+        put_instants(q, q->sentences[i].text, true, &text);
+        append(out->lines[i].in_ms, text.at);
         sim_text_free(&text);
     }
 }

@@ -23,6 +23,7 @@ enum {
 
 typedef struct trace_waiting_line {
     char text[TRACE_WAITING_TEXT_BYTES];       /* printable UTF-8: "n2 is down (line 6)." */
+    char in_ms[TRACE_WAITING_TEXT_BYTES];      /* the same, with points in time as "2030 ms" */
     uint64_t events[TRACE_WAITING_EVENTS_MAX]; /* the seq of each event that it rests on */
     uint32_t events_n;                         /* 0 if the line states an absence */
     /* The lines of the scenario that its text shows.  It rests on more events than it shows,
