@@ -132,12 +132,15 @@ def commit_rules(d):
                     yield "quorum of commit", d.shows(x), e["seq"]
 
 
+REPLY = r"(Append|Heartbeat).*Re"
+
+
 def drawn_repliers(d, events):
-    replies = [e for e in events if e["kind"] == "deliver" and "Re" in e["type"][2:]]
+    replies = [e for e in events if e["kind"] == "deliver" and re.match(REPLY, e["type"])]
     return {e["from"] for e in replies if d.shows(e)}
 
 
-def read_rules(d, name):
+def request_rules(d, name, kind):
     """A read with a lease needs no messages, and a change of members alters the quorum."""
     exempt = r"remove|add|demote|load .* (lease|stale)"
     if any(re.match(exempt, e.get("text", "")) for e in d.events):
@@ -146,7 +149,7 @@ def read_rules(d, name):
         during = [e for e in d.events[: end["seq"]] if e["at_us"] >= end["began_us"]]
         if departures(d, name, end) and during[0]["section"] == end["section"]:
             peers = drawn_repliers(d, during)
-            yield "quorum of read", len(peers) >= len(d.run.nodes) // 2, end["seq"]
+            yield f"quorum of {kind}", len(peers) >= len(d.run.nodes) // 2, end["seq"]
 
 
 def scripted_read_rules(d):
@@ -188,8 +191,8 @@ def reach_rules(d, summary):
 def rules_of(d, summary):
     for name in list(d.calls):
         yield from outage_rules(d, name)
-        if any(e.get("text", "").startswith(f"load {name} read") for e in d.events):
-            yield from read_rules(d, name)
+        reads = any(e.get("text", "").startswith(f"load {name} read") for e in d.events)
+        yield from request_rules(d, name, "read" if reads else "write")
     yield from unnamed_load_rules(d)
     yield from time_rules(d)
     yield from commit_rules(d)

@@ -15,6 +15,7 @@ typedef struct attempt {
     const trace_event *request;
     const trace_event *arrival; /* at the node that has it now */
     uint64_t index;             /* of its entry, or the index of a read; 0: unknown */
+    const trace_event *served;  /* the append of its entry, or else its success; or NULL */
 } attempt;
 
 /* ---- entries ---- */
@@ -101,16 +102,28 @@ static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
 
 /* ---- nodes that do not lead ---- */
 
-/* The message with which the node passes the request on, or NULL. */
-static const trace_event *forward_of(const path_walk *w, const trace_event *request)
+/* The next message after `last` that passes the request on, or NULL.  A node may do so after a
+ * write, and repeat a read for the next leader.  Then only the type tells what is passed on. */
+static const trace_event *forward_after(const path_walk *w, const attempt *a,
+                                        const trace_event *last)
 {
+    const bool reads = a->request->as->request.linearizable, is_first = last == a->request;
     const trace_event *end = w->t->events + w->t->events_n;
-    for (const trace_event *e = request + 1;
-         e < end && e < request + STEP_EVENTS_MAX && e->at_us == request->at_us; e++)
-        if (e->kind == SIM_EVENT_SEND && e->cause == request->seq &&
-            !trace_envelope_of(e)->rpc && !trace_envelope_of(e)->reply &&
-            trace_envelope_of(e)->head.to)
+    const trace_event *served = a->served && (is_first || reads) ? a->served : last;
+    for (const trace_event *e = last + 1;
+         e < served || (e < end && e < last + STEP_EVENTS_MAX && e->at_us == last->at_us);
+         e++) {
+        const trace_envelope *m =
+            e->kind == SIM_EVENT_SEND && e->cause ? trace_envelope_of(e) : NULL;
+        if (!m || m->rpc || m->reply || !m->head.to || e->node_id != last->node_id)
+            continue;
+        const bool is_late = e < served &&
+                             w->t->events[e->cause - 1].kind != SIM_EVENT_REQUEST &&
+                             sim_starts_with(m->type, "Read") == reads;
+        if (is_first ? is_late || e->cause == last->seq
+                     : is_late && m->head.term != trace_envelope_of(last)->head.term)
             return e;
+    }
     return NULL;
 }
 
@@ -120,19 +133,20 @@ static const trace_event *next_status(const path_walk *w, sim_id node, const tra
 }
 
 /* Stops when the leader has done its part, or has lost its office. */
-static void walk_forward(path_walk *w, const attempt *a, const trace_event *until)
+static void walk_forward(path_walk *w, const attempt *a, const trace_event *send,
+                         const trace_event *until)
 {
     const sim_id node = a->request->node_id;
-    const trace_event *send = forward_of(w, a->request);
-    if (!send || send > until || walk_office(w, node, a->request))
-        return;
+    if (a->served &&
+        walk_office(w, node, a->served) > send) /* it has served the request itself */
+        until = walk_earlier(walk_office(w, node, a->served), until);
     const trace_transit why = trace_model_transit(w->m, send, until->seq);
     const sim_id leader = trace_envelope_of(send)->head.to;
     w->context.purpose = TRACE_FOR_FORWARD;
     walk_add(w, (trace_path_leg){TRACE_LEG_NODE, .node = node}, send);
     walk_message(w, send, until);
     w->context.purpose = TRACE_FOR_CLIENT;
-    const attempt there = {a->request, why.because, a->index};
+    const attempt there = {a->request, why.because, a->index, a->served};
     while (why.state == TRACE_TRANSIT_ARRIVED && w->at < until &&
            walk_office(w, leader, w->at)) {
         const trace_event *next = next_status(w, leader, until);
@@ -188,18 +202,28 @@ void walk_attempt(path_walk *w, const trace_event *request, const trace_event *u
     const trace_event *response = walk_response(w, request);
     const request_entry *entry = request_entry_of(w->m, request, w->t->events_n);
     const uint64_t answered = response ? response->as->request.point.index : 0;
-    const attempt a = {request, request, entry ? entry->id.index : answered};
+    const trace_event *success =
+        response && response->as->request.status == SIM_STATUS_OK ? response : NULL;
+    const attempt a = {request, request, entry ? entry->id.index : answered,
+                       entry ? entry->append : success};
     until = walk_earlier(response, until);
     w->context = (trace_path_leg){.request = request};
     if (response && response->cause == request->seq) /* it needs no other node */
         walk_add(w, (trace_path_leg){TRACE_LEG_NODE, .node = node}, until);
-    walk_forward(w, &a, until);
+    const trace_event *send =
+        walk_office(w, node, request) ? NULL : forward_after(w, &a, request);
     while (w->at < until) {
-        const trace_event *next = next_status(w, node, until);
+        if (send && send <= until && send->at_us <= w->at_us) {
+            const trace_event *again = forward_after(w, &a, send);
+            walk_forward(w, &a, send, walk_earlier(again, until));
+            send = again;
+            continue;
+        }
+        const trace_event *next = next_status(w, node, walk_earlier(send, until));
         const bool runs = !walk_stop_of(w, node, w->at).set;
         if (runs && walk_office(w, node, w->at))
             walk_leading(w, &a, node, next);
-        else if (runs)
+        else if (runs && !(send && walk_open_write(w, node, w->at)))
             walk_following(w, &a, next);
         walk_answer(w, node, next);
     }

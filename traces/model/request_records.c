@@ -18,9 +18,11 @@ struct request_table {
     table_row *requests; /* by id */
     size_t requests_n;
     const request_entry **entries; /* by the seq of their append */
-    /* The head of each node's ring of attempts that wait for an entry. */
+    /* The head of each node's ring of attempts that wait for an entry; at 0, those under way.
+     */
     table_row unplaced[SIM_NODES_MAX + 1];
-    table_row *retried; /* the latest that has got a second attempt, or NULL */
+    const trace_event **answers; /* that name an entry, at its index modulo events_n */
+    table_row *retried;          /* the latest that has got a second attempt, or NULL */
 };
 
 static void stop_waiting(table_row *r)
@@ -169,6 +171,11 @@ static table_row *owner_of(const trace *t, request_table *table, const trace_eve
 {
     const sim_entry *entry = &append->as->append.entries[item];
     const trace_event *cause = append->as->append.n == 1 ? request_behind(t, append) : NULL;
+    const uint64_t index = append->as->append.index + item;
+    const trace_event *answer = table->answers[index % t->events_n];
+    if (!cause && answer && answer->as->request.point.index == index &&
+        answer->as->request.point.term == entry->term)
+        cause = answer;
     table_row *best = cause ? find_id(table, cause->as->request.id) : NULL;
     if (best && best->record.last_attempt &&
         (asks_for(best, entry) || (best->newer && append->cause == cause->seq)))
@@ -181,7 +188,19 @@ static table_row *owner_of(const trace *t, request_table *table, const trace_eve
         table_row *r = oldest_asking(&table->unplaced[id], entry);
         best = r && (!best || r->record.last_attempt < best->record.last_attempt) ? r : best;
     }
+    best = best ? best : oldest_asking(&table->unplaced[0], entry);
     return best ? best : retried_request(table, append, item, false);
+}
+
+/* A request that a follower forwards waits where its message is. */
+static void follow_forward(const trace *t, request_table *table, const trace_event *e)
+{
+    const trace_event *request = trace_envelope_of(e)->rpc ? NULL : request_behind(t, e);
+    table_row *r = request ? find_id(table, request->as->request.id) : NULL;
+    if (!r || !r->newer)
+        return;
+    stop_waiting(r);
+    start_waiting(&table->unplaced[e->kind == SIM_EVENT_SEND ? 0 : e->node_id], r);
 }
 
 /* A client also times out after a cut has taken its answer. */
@@ -250,8 +269,12 @@ static request_table *empty_table(const trace *t, sim_arena *arena)
 {
     request_table *table = sim_arena_take(arena, sizeof *table);
     size_t n = 0;
-    for (uint64_t i = 0; i < t->events_n; i++)
-        n += t->events[i].kind == SIM_EVENT_REQUEST;
+    table->answers = (const trace_event **)sim_arena_take(arena, t->events_n * sizeof(void *));
+    for (const trace_event *e = t->events + t->events_n; e > t->events;) {
+        n += (--e)->kind == SIM_EVENT_REQUEST;
+        if (e->kind == SIM_EVENT_RESPONSE && e->as->request.point.term)
+            table->answers[e->as->request.point.index % t->events_n] = e;
+    }
     table->entries = (const request_entry **)sim_arena_take(arena, ((size_t)t->events_n + 1) *
                                                                        sizeof(request_entry *));
     table_row *all = table->requests = sim_arena_take(arena, (n + 1) * sizeof *all);
@@ -288,6 +311,8 @@ static const request_table *table_of(const trace_model *m)
             read_response(t, table, e);
         else if (e->kind == SIM_EVENT_CLIENT)
             note_miss(table, e);
+        else if (e->kind == (leads[e->node_id] ? SIM_EVENT_DELIVER : SIM_EVENT_SEND))
+            follow_forward(t, table, e);
         else if (e->kind == SIM_EVENT_APPEND && leads[e->node_id] &&
                  (e->cause || trace_is_recording(t)))
             read_append(t, table, e, &whole->arena);
