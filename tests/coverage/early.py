@@ -42,7 +42,7 @@ def start(folder, scenarios, *options):
 def failed(folder):
     run = start(folder, {"fails": "cluster 3\nelect n1\nexpect n2 leader\n"})
     assert run.wait() == 1
-    assert counts(folder)["run_report_short"] == 2  # before and after the reruns
+    assert counts(folder)["run_report_short"] == 3  # at once, then with and without reruns
 
 
 def parallel(folder):
