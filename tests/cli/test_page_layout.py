@@ -50,6 +50,17 @@ def test_the_diagram_of_an_outage_gets_the_window(t):
     assert "n1n2n3n4n5" in b.value("$('names').textContent")
 
 
+def test_an_event_without_a_row_shows_the_next_row(t):
+    text = 'cluster 5\noption network tcp\npreset elected n1\nload a "add 1" every 100ms\n'
+    b, _ = on_a_laptop(t, text + "advance 1s\nisolate n1\nadvance 3s\nexpect outage at most 1ms\n")
+    stall = "shown.events.words.findIndex((x, i) => /stall/.test(x) && !moments[i])"
+    assert b.value(f"shown.fault = {stall} + 1")
+    b.press("End")
+    bottom = b.value("$('main').scrollTop")
+    b.press("f")
+    assert 0 < b.value("$('main').scrollTop") < bottom - 200
+
+
 def test_a_violation_opens_at_its_guilty_step(t):
     with open(f"{ROOT}/scenarios/bugs/snapshot_ack_early.scenario", encoding="utf-8") as file:
         b, _ = on_a_laptop(t, re.sub(r"(?m)^ *expect violation.*", "", file.read()))

@@ -102,6 +102,26 @@ def test_a_minority_is_folded_without_a_load(t, network, pre_vote):
     assert not [x for x in campaign_claims(run, words, events) if x[1] != x[2]]
 
 
+def test_a_fault_on_the_other_side_does_not_draw_the_same_campaign_again(t):
+    faults = "partition n1 n2 n3 | n4 n5\nadvance 1s\npause n3\nadvance 1s\n"
+    (path,) = draw(t, FIVE.replace("pre_vote on", "pre_vote off") + WRITES + faults)
+    assert len(set(re.findall(r"candidate T\d+", words_of(path)))) == 2  # the last is still open
+
+
+def test_the_outages_of_a_repeated_fault_share_a_row(t):
+    faults = "repeat 4\nadvance 500ms\npause n2\nadvance 400ms\nresume n2\nend\n"
+    draw(t, f"{FIVE}crash n4 n5\n{WRITES}{faults}{faults}advance 500ms\n")
+    summary = t.wavetank("render", "--summary", "--text", TRACE).expect(0).out
+    assert summary.count("outage of web") == summary.count("and 3 similar outages") == 2
+
+
+def test_no_delay_of_plantuml_breaks_a_red_bar(t):
+    draw(t, f"{FIVE}{WRITES}advance 300ms\npause n1\nadvance 2s\n", "--plantuml")
+    during = re.search(r"(?s)activate.*deactivate", t.read("out/plantuml/a_1.puml"))[0]
+    assert " : ... " in during
+    assert not re.search(r"(?m)^ *\.\.\. ", during)
+
+
 def test_a_deaf_leader_campaigns_once_and_no_reply_comes_from_nowhere(t):
     text = "cluster 5\nseed 76\noption check_quorum on\noption pre_vote on\npreset elected n1\n"
     text += 'load "add 1" every 25ms\nadvance 400ms\ncut others -> n1\nadvance 3s\nheal\n'

@@ -278,7 +278,7 @@ function go(seq, remember) {
     following = false;
     if (remember) back.push(at);
     moveTo(seq, true);
-    if (moments[at - 1]) reveal(moments[at - 1]);
+    reveal(moments.find((moment, i) => moment && i >= at - 1)); // a stall of TCP has no row
 }
 // The rows of the summary are [event, text]. Several may begin at one event; then the current one
 // is the one that a key has chosen, or else the first. Before the first row, it is -1.

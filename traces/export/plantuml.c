@@ -213,6 +213,8 @@ static void put_statement(writer *w, const statement *x)
         put_band(w, x);
         break;
     case STATEMENT_SILENCE:
+        if (x->wide) /* a delay would break the red bar of an outage */
+            begin_note(w, false, "rnote", w->s->load_columns_n, w->s->columns_n - 1, "#FFFFFF");
         sim_text_format(out, "... %s ...", x->text);
         break;
     case STATEMENT_LINKS:

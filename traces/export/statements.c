@@ -599,7 +599,7 @@ static size_t add_step(builder *b, size_t first)
                                  trace_cuts_words(&s->arena, s->t, s->cuts), NULL));
     if (m->silence) {
         sim_text_put(&b->text, m->silence);
-        add(b, (statement){.kind = STATEMENT_SILENCE}, NOTE_COLUMNS);
+        add(b, (statement){.kind = STATEMENT_SILENCE, .wide = b->unserved != 0}, NOTE_COLUMNS);
     }
     bool is_own = true; /* the statements from `start` on */
     if (m->kind == MOMENT_FOLD)

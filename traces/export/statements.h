@@ -30,7 +30,7 @@ typedef struct statement {
     look look;
     bool pale;
     int32_t from, to;       /* columns; a note has only `to`, unless it is wide */
-    bool wide;              /* a note that spans the columns `from` to `to` */
+    bool wide;              /* a note from `from` to `to`, or a silence during an outage */
     bool reply, lost;       /* of an arrow */
     bool role;              /* a note that tells of a new role */
     bool fault;             /* a crash, a pause, a cut or the like, or a violation's fact */

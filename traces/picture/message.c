@@ -241,7 +241,7 @@ static const char *fields_of(excerpt *s, const moment *m, bool with_prev)
         /* etcd and raft-rs answer a heartbeat without an index, and "match 0" would claim that
          * the logs have nothing in common. */
         const char *match = own_words(a, m, "match ", TRACE_FIELD_MATCH, "");
-        return strcmp(match, "match 0") != 0 ? match : terms_words(a, m);
+        return sim_starts_with(match, "match 0") ? terms_words(a, m) : match;
     }
     if (is->rpc == TRACE_RPC_SNAPSHOT && !is->reply)
         return chunk_words(a, m);

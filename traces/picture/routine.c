@@ -211,8 +211,14 @@ static void show_rivals(const excerpt *s, const moment *m)
     }
 }
 
-/* A stage shows its first failed pre-vote and its first failed election.  Later ones are only
- * counted, unless they depose a leader or are evidence. */
+static bool fails_like(const failed_campaign *c, const failed_campaign *example)
+{
+    return c->first->load.stage == example->first->load.stage ||
+           (c->of->missed == example->of->missed && !(c->of->votes & ~example->of->votes));
+}
+
+/* After each cut or heal, the first failed pre-vote and election are drawn.  Those that fail
+ * like them are only counted, unless they depose a leader or are evidence. */
 static void find_futile_campaigns(excerpt *s)
 {
     const failed_campaign *pre_vote = NULL;
@@ -220,6 +226,8 @@ static void find_futile_campaigns(excerpt *s)
     place_failed_campaigns(s);
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
+        if (m->kind == MOMENT_LINKS)
+            pre_vote = election = NULL;
         m->load.is_idle |= is_idle_vote(s, m);
         m->load.campaign = m->load.campaign ? m->load.campaign : continued_campaign(s, m);
         failed_campaign *c = m->load.campaign;
@@ -228,7 +236,7 @@ static void find_futile_campaigns(excerpt *s)
         if (!c)
             continue;
         const failed_campaign **example = c->of->term ? &election : &pre_vote;
-        if (c->first == m && *example && (*example)->first->load.stage == m->load.stage)
+        if (c->first == m && *example && fails_like(c, *example))
             c->is_counted = true;
         else if (c->first == m)
             *example = c;
@@ -420,9 +428,11 @@ static void draw_confirmations(const excerpt *s, const trace_path_leg *last, sim
     }
 }
 
+/* What looks like a leader's own work may be a later round than the first possible one. */
 static bool awaits_quorum(const trace_path_leg *leg)
 {
-    return leg->purpose == TRACE_FOR_QUORUM || leg->kind == TRACE_LEG_QUORUM;
+    return leg->purpose == TRACE_FOR_QUORUM || leg->kind == TRACE_LEG_QUORUM ||
+           (leg->kind == TRACE_LEG_NODE && !leg->leader && leg->to_us > leg->from_us);
 }
 
 static bool is_of_confirmed_read(const excerpt *s, const trace_path_leg *leg)

@@ -13,7 +13,7 @@
  * failure.  Of each outage, the first request, the longest one and the success that ends it are
  * drawn, with the messages on their paths (traces/model/paths.h).  So is one request of the
  * steady service. A *stage* lasts from one fault, repair or new leader to the next, and has its
- * own bands.  They also count the failed campaigns after the first of the stage.  While no
+ * own bands.  They also count the failed campaigns that repeat an earlier one.  While no
  * load runs, only these are routine, and only if they get votes.  Otherwise they are cycles.
  *
  *     routine.c        chooses the moments that are drawn
@@ -39,7 +39,7 @@ static inline uint64_t routine_turn_seq(const sim_turn *turn)
 typedef struct failed_campaign {
     const trace_campaign *of;
     const moment *first;
-    bool is_counted; /* by a band, because it only repeats an earlier one of its stage */
+    bool is_counted; /* by a band, because it only repeats an earlier one */
 } failed_campaign;
 
 /* What arrives after the end of a failed campaign is counted too. */
