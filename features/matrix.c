@@ -3,6 +3,7 @@
  * A grid of all features by all scenarios fits no terminal, so each feature is a line that
  * names the scenarios that test it and those that only use it. */
 #include "features/registry.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include <assert.h>
 #include <stdlib.h>
@@ -48,11 +49,6 @@ static void flow_word(flow *f, const char *before, const char *word, const char 
     f->column += columns;
 }
 
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* The scenarios with this relation to the feature, by name; the caller frees them. */
 static const char **scenarios_of(const feature_registry *r, const char *name, bool tests,
                                  uint32_t *n)
@@ -62,7 +58,7 @@ static const char **scenarios_of(const feature_registry *r, const char *name, bo
     for (uint32_t i = 0; i < r->relations_n; i++)
         if (r->relations[i].tests == tests && strcmp(r->relations[i].name, name) == 0)
             found[(*n)++] = r->scenarios[r->relations[i].scenario];
-    qsort(found, *n, sizeof *found, by_text);
+    qsort(found, *n, sizeof *found, sim_order_of_strings);
     return found;
 }
 
@@ -77,8 +73,7 @@ static void names_lines(const feature_registry *r, const feature *f, bool tests,
         flow_word(line, colour, label, off);
     }
     for (uint32_t i = 0; i < n; i++) {
-        sim_text word = {0};
-        sim_text_put(&word, names[i]);
+        sim_text word = sim_text_of(names[i]);
         if (i + 1 < n)
             sim_text_char(&word, ',');
         flow_word(line, "", word.at, "");

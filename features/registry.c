@@ -1,6 +1,7 @@
 /* registry.c - the registry of features: reads feature files, finds names, keeps which
  * scenario tests or uses what. */
 #include "features/registry.h"
+#include "sim/base/compare.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include <assert.h>
@@ -40,10 +41,9 @@ static const char *keep(feature_registry *r, const char *s)
 static bool problem(feature_registry *r, const char *path, uint32_t line, const char *text,
                     const char *hint)
 {
-    r->problems = sim_grow(r->problems, &r->problems_capacity, (size_t)r->problems_n + 1,
-                           sizeof *r->problems);
-    r->problems[r->problems_n++] =
-        (feature_problem){keep(r, path), line, keep(r, text), hint ? keep(r, hint) : NULL};
+    SIM_APPEND(
+        r->problems, r->problems_n, r->problems_capacity,
+        (feature_problem){keep(r, path), line, keep(r, text), hint ? keep(r, hint) : NULL});
     return false;
 }
 
@@ -255,8 +255,7 @@ static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_hea
     sim_text_add(&summary, line, len);
     if (!*is_heading)
         take_wrapped_lines(l, &summary);
-    f->summary = sim_arena_text(&r->arena, summary.at, summary.len);
-    sim_text_free(&summary);
+    f->summary = sim_arena_keep(&r->arena, &summary);
     if (sim_text_columns(f->summary, strlen(f->summary)) > FEATURE_SUMMARY_MAX)
         return problem(r, f->path, number, "the short description is too long",
                        "at most 120 characters; the narrative starts after an empty line");
@@ -345,9 +344,7 @@ static bool read_feature(feature_registry *r, feature *f, sim_text *text)
 
 static void add_feature(feature_registry *r, const feature *f)
 {
-    r->features = sim_grow(r->features, &r->features_capacity, (size_t)r->features_n + 1,
-                           sizeof *r->features);
-    r->features[r->features_n++] = *f;
+    SIM_APPEND(r->features, r->features_n, r->features_capacity, *f);
     r->sealed = false;
 }
 
@@ -405,10 +402,8 @@ static int by_path(const void *a, const void *b)
 
 void feature_registry_seal(feature_registry *r)
 {
-    if (r->features_n)
-        qsort(r->features, r->features_n, sizeof *r->features, by_name);
-    if (r->problems_n)
-        qsort(r->problems, r->problems_n, sizeof *r->problems, by_path);
+    SIM_SORT(r->features, r->features_n, by_name);
+    SIM_SORT(r->problems, r->problems_n, by_path);
     r->sealed = true;
 }
 
@@ -495,8 +490,7 @@ const feature_problem *feature_problem_of(const feature_registry *r, const char 
 
 const char *feature_problem_text(feature_registry *r, const feature_problem *p)
 {
-    sim_text text = {0};
-    sim_text_put(&text, r->folder ? r->folder : "");
+    sim_text text = sim_text_of(r->folder ? r->folder : "");
     sim_text_put(&text, text.len && text.at[text.len - 1] != '/' ? "/" : "");
     sim_text_put(&text, p->path);
     if (p->line)
@@ -537,9 +531,8 @@ void feature_use(feature_registry *r, const char *scenario, const char *name, bo
         if (known->scenario == index && known->tests == tests && !strcmp(known->name, name))
             return;
     }
-    r->relations = sim_grow(r->relations, &r->relations_capacity, (size_t)r->relations_n + 1,
-                            sizeof *r->relations);
-    r->relations[r->relations_n++] = (feature_relation){index, keep(r, name), tests};
+    SIM_APPEND(r->relations, r->relations_n, r->relations_capacity,
+               (feature_relation){index, keep(r, name), tests});
 }
 
 uint32_t feature_relations_count(const feature_registry *r, const char *name, bool tests)

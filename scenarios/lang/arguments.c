@@ -103,8 +103,7 @@ const char *lang_hint_nearest(lang_parser *p, const lang_token *t, const char *c
 
 const char *lang_hint_list(lang_parser *p, const char *lead, const char *const *names)
 {
-    sim_text t = {0};
-    sim_text_put(&t, lead);
+    sim_text t = sim_text_of(lead);
     for (; *names; names++) {
         sim_text_char(&t, ' ');
         sim_text_put(&t, *names);
@@ -120,10 +119,7 @@ bool lang_choose(lang_parser *p, const lang_token *t, const char *const *names, 
             return true;
     const char *all = lead ? lang_hint_list(p, lead, names) : lang_hint_forms(p);
     sim_text text = {0};
-    va_list args;
-    va_start(args, complaint);
-    sim_text_vformat(&text, complaint, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&text, complaint);
     lang_mistake(p, t, lang_hint_nearest(p, t, names, *at, all), "%s %s", text.at,
                  lang_q(p, t));
     sim_text_free(&text);
@@ -326,8 +322,7 @@ bool lang_parse_number(lang_parser *p, const char *what, uint64_t low, uint64_t 
                             lang_q(p, t));
     if (valid && *out >= low && *out <= high)
         return true;
-    sim_text range = {0};
-    sim_text_format(&range, "at least %" PRIu64, low);
+    sim_text range = sim_text_formatted("at least %" PRIu64, low);
     if (high != UINT64_MAX)
         sim_text_format(&range, " and at most %" PRIu64, high);
     else if (!valid)
@@ -470,8 +465,7 @@ uint32_t lang_request_named(lang_parser *p, const char *name)
         for (size_t i = 0; i < s->names_n; i++)
             s->names_slots[slot_of(s, s->names[i])] = (uint32_t)i + 1;
     }
-    s->names = sim_grow(s->names, &s->names_capacity, s->names_n + 1, sizeof *s->names);
-    s->names[s->names_n++] = name;
+    SIM_APPEND(s->names, s->names_n, s->names_capacity, name);
     s->names_slots[slot_of(s, name)] = (uint32_t)s->names_n;
     return (uint32_t)s->names_n - 1;
 }

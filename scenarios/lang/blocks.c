@@ -165,14 +165,13 @@ static void collect_definition(unroller *x, lang_lines *lines, uint32_t at)
         lang_mistake(x->p, &l->tokens[0], NULL, "there are too many definitions");
         return;
     }
-    x->defines =
-        sim_grow(x->defines, &x->defines_capacity, x->defines_n + 1, sizeof *x->defines);
-    x->defines[x->defines_n++] = (definition){.name = l->tokens[1].text,
-                                              .lines = lines,
-                                              .at = at,
-                                              .frame = x->p->frame,
-                                              .parameters = l->tokens + 2,
-                                              .parameters_n = l->n - 2};
+    SIM_APPEND(x->defines, x->defines_n, x->defines_capacity,
+               (definition){.name = l->tokens[1].text,
+                            .lines = lines,
+                            .at = at,
+                            .frame = x->p->frame,
+                            .parameters = l->tokens + 2,
+                            .parameters_n = l->n - 2});
 }
 
 /* ---- files ------------------------------------------------------------------------- */

@@ -37,10 +37,7 @@ char *lang_keep(sim_arena *a, sim_text *t)
 const char *lang_format(sim_arena *a, const char *format, ...)
 {
     sim_text t = {0};
-    va_list args;
-    va_start(args, format);
-    sim_text_vformat(&t, format, args);
-    va_end(args);
+    SIM_TEXT_FORMAT_REST(&t, format);
     return lang_keep(a, &t);
 }
 

@@ -156,8 +156,7 @@ static void list_events(sim_text *out)
     sim_text values = {0};
     sim_text_put(out, "\nEvents and their values\n\n");
     for (uint32_t i = 0; i < SIM_EVENT_COUNT; i++) {
-        sim_text_clear(&values);
-        sim_text_put(&values, "");
+        sim_text_set(&values, "");
         for (const sim_event_value *v = sim_event_values((sim_event_kind)i); v->name; v++)
             sim_text_format(&values, "%s%s", values.len ? " " : "", v->name);
         put_name(out, sim_event_kind_name((sim_event_kind)i), values.at);
@@ -256,8 +255,7 @@ static const sim_option_info *option_of(const lang_guess_cursor *c)
 /* `word` may be two, with a blank between them. */
 static bool next_guess_for(const char *word, lang_guess_cursor *c)
 {
-    sim_text joined = {0};
-    sim_text_put(&joined, "");
+    sim_text joined = sim_text_of("");
     for (; *word; word++)
         sim_text_char(&joined, *word == ' ' ? '-' : *word);
     while (lang_next_guess(c) && !lang_lists_word(c->guess->words, joined.at, NULL))

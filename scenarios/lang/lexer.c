@@ -108,17 +108,17 @@ static void skip(lexer *x, size_t bytes)
 static void add_token(lexer *x, const char *text, size_t len, uint32_t column, bool quoted)
 {
     x->line.end = x->s;
-    x->tokens = sim_grow(x->tokens, &x->capacity, x->n + 1, sizeof *x->tokens);
-    x->tokens[x->n++] = (lang_token){
-        .text = sim_arena_text(x->arena, text, len),
-        .len = (uint32_t)len,
-        .column = column,
-        .width = x->column - column,
-        .offset = (uint32_t)(x->word - x->line.source),
-        .end_offset = (uint32_t)(x->s - x->line.source),
-        .quoted = quoted,
-        .dollar = memchr(text, '$', len) || memchr(text, LANG_DOLLAR, len),
-    };
+    SIM_APPEND(x->tokens, x->n, x->capacity,
+               (lang_token){
+                   .text = sim_arena_text(x->arena, text, len),
+                   .len = (uint32_t)len,
+                   .column = column,
+                   .width = x->column - column,
+                   .offset = (uint32_t)(x->word - x->line.source),
+                   .end_offset = (uint32_t)(x->s - x->line.source),
+                   .quoted = quoted,
+                   .dollar = memchr(text, '$', len) || memchr(text, LANG_DOLLAR, len),
+               });
 }
 
 static size_t left(const lexer *x)
@@ -373,8 +373,7 @@ static void add_line(lexer *x)
     memcpy(tokens, x->tokens, x->n * sizeof *tokens);
     x->line.tokens = tokens;
     x->line.n = (uint32_t)x->n;
-    out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
-    out->at[out->n++] = x->line;
+    SIM_LIST_ADD(out, x->line);
 }
 
 static void lex_file(lexer x)

@@ -7,8 +7,7 @@
 
 static const char *base_name(sim_arena *a, const char *path, const char *combination)
 {
-    const char *slash = strrchr(path, '/');
-    const char *name = slash ? slash + 1 : path;
+    const char *name = sim_file_name(path);
     const char *dot = strrchr(name, '.');
     size_t len = dot && dot > name ? (size_t)(dot - name) : strlen(name);
     const size_t suffix = strlen(combination) + 1; /* as in the path that a trace has */

@@ -25,8 +25,7 @@ static bool parse_cite(lang_parser *p, lang_args *out)
     const char *text;
     if (!lang_parse_text(p, "the source", &text, NULL) || !lang_parse_done(p))
         return false;
-    s->cites = sim_grow(s->cites, &s->cites_capacity, s->cites_n + 1, sizeof *s->cites);
-    s->cites[s->cites_n++] = text;
+    SIM_APPEND(s->cites, s->cites_n, s->cites_capacity, text);
     return true;
 }
 
@@ -44,10 +43,9 @@ static bool parse_section(lang_parser *p, lang_args *out)
         p->stopped = true;
         return lang_mistake(p, &p->tokens[0], "repeat less", "there are too many sections");
     }
-    s->sections =
-        sim_grow(s->sections, &s->sections_capacity, s->sections_n + 1, sizeof *s->sections);
-    s->sections[s->sections_n++] =
-        (scenario_section){.title = title, .prepare = prepare, .line = lang_trace_line(p)};
+    SIM_APPEND(
+        s->sections, s->sections_n, s->sections_capacity,
+        (scenario_section){.title = title, .prepare = prepare, .line = lang_trace_line(p)});
     return true;
 }
 

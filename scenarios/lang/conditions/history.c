@@ -136,9 +136,7 @@ static bool parse_times(lang_parser *p, lang_predicate *out, lang_match *m)
     lang_section_now(p);
     m->section = (uint32_t)s->sections_n;
     m->counter = (uint32_t)s->counters_n;
-    s->counters =
-        sim_grow(s->counters, &s->counters_capacity, s->counters_n + 1, sizeof *s->counters);
-    s->counters[s->counters_n++] = m;
+    SIM_APPEND(s->counters, s->counters_n, s->counters_capacity, m);
     return true;
 }
 
@@ -209,10 +207,7 @@ static bool parse_kind(lang_parser *p, sim_event_kind *out)
 
 static uint32_t add_name(const char **names, uint32_t n, uint32_t max, const char *name)
 {
-    for (uint32_t i = 0; i < n; i++)
-        if (!strcmp(names[i], name))
-            return n;
-    if (n + 1 < max)
+    if (!lang_is_in(names, n, name) && n + 1 < max)
         names[n++] = name;
     return n;
 }

@@ -382,10 +382,9 @@ static scenario_edit *list_what_must_go(const scenario_editor *text, uint32_t cl
     size_t capacity = 0;
     *n = 0;
     for (const scenario_parsed_line *line = text->lines; line < text->lines + text->n; line++) {
-        if (line->head.classes & classes) {
-            edits = sim_grow(edits, &capacity, *n + 1, sizeof *edits);
-            edits[(*n)++] = (scenario_edit){.op = SCENARIO_REMOVE, .at = line->place};
-        }
+        if (line->head.classes & classes)
+            SIM_APPEND(edits, *n, capacity,
+                       (scenario_edit){.op = SCENARIO_REMOVE, .at = line->place});
     }
     return edits;
 }
