@@ -130,8 +130,7 @@ static bool try_modes(trial *a)
 
 static void tell(const char *result, size_t i, const char *says)
 {
-    sim_text line = {0};
-    sim_text_put(&line, result);
+    sim_text line = sim_text_of(result);
     sim_text_pad(&line, NAME_COLUMN);
     sim_text_put(&line, trials[i].name);
     sim_text_pad(&line, SAYS_COLUMN);
@@ -321,12 +320,11 @@ static bool play(session *s, size_t i)
         try_correction(s, i, &a.contradiction);
     if (is_wrong && a.contradiction.len)
         sim_text_put(&s->contradiction, a.contradiction.at);
-    sim_text says = {0};
-    sim_text_format(&says, "%s%s",
-                    passes    ? trials[i].says
-                    : offered ? ""
-                              : "not offered",
-                    a.remark.len ? a.remark.at : "");
+    sim_text says = sim_text_formatted("%s%s",
+                                       passes    ? trials[i].says
+                                       : offered ? ""
+                                                 : "not offered",
+                                       a.remark.len ? a.remark.at : "");
     if (is_wrong && !s->is_short)
         tell_wrong(&a, i);
     else if (!s->quiet)
@@ -358,9 +356,9 @@ static void tell_stopping_points(const sim_engine *e)
     const char *const *packages = outside_stopping_points(e);
     if (!packages)
         return;
-    sim_text text = {0};
-    sim_text_put(&text, *packages ? "stopping points are in these packages:"
-                                  : "no package has stopping points, so no race is tried");
+    sim_text text =
+        sim_text_of(*packages ? "stopping points are in these packages:"
+                              : "no package has stopping points, so no race is tried");
     for (; *packages; packages++) {
         sim_text_put(&text, "\n  ");
         sim_text_plain(&text, *packages, strcspn(*packages, "\n"));

@@ -260,9 +260,7 @@ static void run_stale(docs *d, const outputs *made)
     for (size_t i = 0; i < d->n; i++) {
         if (d->sources[i].fresh || !d->sources[i].scenario)
             continue;
-        d->stale.at =
-            sim_grow(d->stale.at, &d->stale.capacity, d->stale.n + 1, sizeof *d->stale.at);
-        d->stale.at[d->stale.n++] = *d->sources[i].scenario; /* it stays the owner */
+        SIM_LIST_ADD(&d->stale, *d->sources[i].scenario); /* it stays the owner */
     }
     run_settings settings = {.out = d->pages.out,
                              .outputs = made,

@@ -63,17 +63,11 @@ typedef struct words {
     size_t n, capacity;
 } words;
 
-static void add_name(words *w, const char *name)
-{
-    w->at = sim_grow(w->at, &w->capacity, w->n + 1, sizeof *w->at);
-    w->at[w->n++] = name;
-}
-
 static void add_helped(void *self, const char *kind, const char *name)
 {
     if (strcmp(kind, "command") == 0 || strcmp(kind, "condition") == 0 ||
         strcmp(kind, "option") == 0 || strcmp(kind, "refusal") == 0 || strcmp(kind, "app") == 0)
-        add_name(self, name);
+        SIM_LIST_ADD((words *)self, name);
 }
 
 /* Every word that `wavetank help` explains. */
@@ -81,12 +75,12 @@ static words all_words(const cmd *const *all)
 {
     words w = {0};
     for (const cmd *const *c = all; *c; c++)
-        add_name(&w, (*c)->name);
+        SIM_LIST_ADD(&w, (*c)->name);
     scenario_names(add_helped, &w);
     for (const char *const *bug = sim_engine_native.bug_names; *bug; bug++)
-        add_name(&w, *bug);
-    add_name(&w, "language");
-    add_name(&w, "notation");
+        SIM_LIST_ADD(&w, *bug);
+    SIM_LIST_ADD(&w, "language");
+    SIM_LIST_ADD(&w, "notation");
     return w;
 }
 

@@ -68,8 +68,7 @@ static const char template[] =
 /* The name as a title: the last part, with blanks for underscores. */
 static void title_of(const char *name, sim_text *out)
 {
-    const char *slash = strrchr(name, '/');
-    const char *at = slash ? slash + 1 : name;
+    const char *at = sim_file_name(name);
     size_t len = strlen(at);
     if (files_ends_in(at, ".scenario"))
         len -= strlen(".scenario");
@@ -151,8 +150,7 @@ static bool add_gitignore(file_set *files, const char *engines, const char *lang
                           const char *name, files_error *error)
 {
     const file_set_replacement replacements[] = {{"my_raft", name}, {0}};
-    sim_text from = {0};
-    sim_text_format(&from, "%s/new/%s.gitignore", engines, language);
+    sim_text from = sim_text_formatted("%s/new/%s.gitignore", engines, language);
     const bool good = file_set_add(files, from.at, ".gitignore",
                                    &(file_set_options){.replacements = replacements}, error);
     sim_text_free(&from);
@@ -218,13 +216,12 @@ static void find_library(sim_text *out)
 {
     static const char library[] = "libwavetank.a", marker[] = "wavetank.checkout";
     if (load_beside_program(marker, marker, NULL, out)) {
-        sim_text path = {0};
-        sim_text_format(&path, "%.*s%s", (int)(out->len - strlen(marker)), out->at, library);
+        sim_text path =
+            sim_text_formatted("%.*s%s", (int)(out->len - strlen(marker)), out->at, library);
         sim_text_free(out);
         *out = path;
     } else if (!load_beside_program(library, WAVETANK_LIBDIR "/libwavetank.a", NULL, out)) {
-        sim_text_clear(out);
-        sim_text_put(out, "-lwavetank"); /* as with an absolute --libdir */
+        sim_text_set(out, "-lwavetank"); /* as with an absolute --libdir */
     }
 }
 

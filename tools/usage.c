@@ -18,8 +18,7 @@ static void add_option(const char *title, const cmd_option *o, sim_text *out)
     enum { COLUMN = 24 };
     if (title)
         sim_text_format(out, "\n%s:\n", title);
-    sim_text form = {0};
-    sim_text_put(&form, o->letter ? "  " : "      ");
+    sim_text form = sim_text_of(o->letter ? "  " : "      ");
     cmd_option_form(o, &form);
     size_t wide = sim_text_columns(form.at, form.len);
     sim_text_put(out, form.at);
@@ -51,9 +50,8 @@ void cmd_examples(const char *examples, const char *before, const char *between,
 
 void cmd_usage(const cmd *c, FILE *to)
 {
-    sim_text out = {0};
-    sim_text_format(&out, "Usage: wavetank %s%s%s\n\n", c->name, *c->usage ? " " : "",
-                    c->usage);
+    sim_text out = sim_text_formatted("Usage: wavetank %s%s%s\n\n", c->name,
+                                      *c->usage ? " " : "", c->usage);
     sim_text_wrap(&out, c->text, 0, 0);
     cmd_list_options(c, &out, add_option);
     add_option(c->options->name ? NULL : "Options", &help_option, &out);

@@ -1,5 +1,6 @@
 /* files.c - reading and walking files (see files.h). */
 #include "tools/io/files.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include <dirent.h>
 #include <errno.h>
@@ -20,11 +21,6 @@ bool files_fail(files_error *error, const char *what, const char *path)
     return false;
 }
 
-static int by_bytes(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 /* The same for a file that is to be read.  When it is not there, its folder may have one that
  * is called nearly so. */
 static bool fail_to_read(files_error *error, const char *path)
@@ -42,8 +38,7 @@ static bool fail_to_read(files_error *error, const char *path)
             files_list_add(&beside, e->d_name);
     if (at)
         closedir(at);
-    if (beside.n)
-        qsort(beside.at, beside.n, sizeof *beside.at, by_bytes);
+    SIM_SORT(beside.at, beside.n, sim_order_of_strings);
     const char *near = sim_text_nearest(name, (const char *const *)beside.at, beside.n);
     const size_t len = strlen(error->text);
     if (near)
@@ -113,9 +108,8 @@ void files_join(sim_text *out, const char *a, const char *b)
 
 void files_tidy(sim_text *path)
 {
-    sim_text out = {0};
     const size_t root = path->at[0] == '/';
-    sim_text_put(&out, root ? "/" : "");
+    sim_text out = sim_text_of(root ? "/" : "");
     size_t floor = root; /* nothing before this can be taken back */
     for (const char *at = path->at; *at;) {
         const size_t len = strcspn(at, "/");
@@ -224,16 +218,10 @@ bool files_read(const char *path, size_t max, sim_text *out, files_error *error)
 
 /* ---- walking ---------------------------------------------------------------------- */
 
-static char *copy_of(const char *path)
-{
-    const size_t bytes = strlen(path) + 1;
-    return memcpy(sim_alloc(bytes), path, bytes);
-}
-
 void files_list_add(files_list *list, const char *path)
 {
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
-    list->at[list->n++] = copy_of(path);
+    const size_t bytes = strlen(path) + 1;
+    SIM_LIST_ADD(list, memcpy(sim_alloc(bytes), path, bytes));
 }
 
 bool files_list_has(const files_list *list, const char *path)
@@ -304,7 +292,7 @@ bool files_walk_all(const char *path, const char *suffix, files_list *out, files
     const size_t before = out->n;
     const bool good = walk(path, suffix, NULL, out, error);
     if (out->n > before)
-        qsort(out->at + before, out->n - before, sizeof *out->at, by_bytes);
+        qsort(out->at + before, out->n - before, sizeof *out->at, sim_order_of_strings);
     return good;
 }
 

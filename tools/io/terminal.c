@@ -209,9 +209,8 @@ void terminal_show_above(const char *text)
 {
     int rows, columns;
     terminal_size(&rows, &columns);
-    sim_text out = {0};
     const size_t len = terminal_fitting(text, strlen(text), columns - 1);
-    sim_text_format(&out, "\0337\033[%d;1H\033[K", rows - 1);
+    sim_text out = sim_text_formatted("\0337\033[%d;1H\033[K", rows - 1);
     cmd_clean(text, len, false, &out);
     sim_text_put(&out, text[len] ? "…\0338" : "\0338");
     put(out.at, out.len);
@@ -303,13 +302,12 @@ static void remove_last(sim_text *text)
 
 bool terminal_ask(const char *prompt, sim_text *answer)
 {
-    sim_text_clear(answer);
-    sim_text_put(answer, "");
+    sim_text_set(answer, "");
     for (;;) {
         int rows, columns;
         terminal_size(&rows, &columns);
-        sim_text line = {0};
-        sim_text_format(&line, "\033[%d;1H%s%s\033[K\033[?25h", rows, prompt, answer->at);
+        sim_text line =
+            sim_text_formatted("\033[%d;1H%s%s\033[K\033[?25h", rows, prompt, answer->at);
         put(line.at, line.len);
         sim_text_free(&line);
         int key = terminal_key();

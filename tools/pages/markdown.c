@@ -410,9 +410,8 @@ static void put_nested(document *d, cmark_node *parent, const char *first, int i
                        int depth, sim_text *out)
 {
     sim_text inner = {0};
-    sim_text blanks = {0};
     put_blocks(d, parent, depth + 1, &inner);
-    sim_text_format(&blanks, "%*s", indent, "");
+    sim_text blanks = sim_text_formatted("%*s", indent, "");
     put_indented(&inner, first, blanks.at, out);
     sim_text_free(&inner);
     sim_text_free(&blanks);

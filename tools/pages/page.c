@@ -34,8 +34,7 @@ static void put_features(page *p, const char *const *names, uint32_t n, const ch
         const feature *f = use->features ? feature_find(use->features, names[i]) : NULL;
         sim_text_format(&p->out, "- %s ", what);
         if (f) {
-            sim_text target = {0};
-            sim_text_format(&target, "features/%s", f->name);
+            sim_text target = sim_text_formatted("features/%s", f->name);
             rst_link(&p->out, p->place, target.at, f->name);
             sim_text_free(&target);
             sim_text_put(&p->out, ": ");
@@ -102,8 +101,7 @@ static bool put_image(page *p, const char *file, const char *css, const char *ti
 
 static void put_strip(page *p)
 {
-    sim_text file = {0};
-    sim_text_format(&file, "logs/%s.svg", p->place);
+    sim_text file = sim_text_formatted("logs/%s.svg", p->place);
     (void)put_image(p, file.at, "strip", "The logs after each section");
     sim_text_free(&file);
 }
@@ -122,8 +120,7 @@ static const char *picture_file(const page *p, uint32_t section, uint32_t number
 
 static void put_timeline(page *p)
 {
-    sim_text file = {0};
-    sim_text_format(&file, "timeline/%s.svg", p->place);
+    sim_text file = sim_text_formatted("timeline/%s.svg", p->place);
     (void)put_image(p, file.at, "timeline", "Clients and nodes over time");
     sim_text_free(&file);
 }
@@ -173,8 +170,7 @@ static void put_node_cells(page *p, const trace_condensed_cell *cell)
 /* The commands, a line each, and the time where it moves. */
 static void put_first_cell(page *p, const trace_condensed_row *row, uint64_t *at_us)
 {
-    sim_text_clear(&p->cell);
-    sim_text_put(&p->cell, "");
+    sim_text_set(&p->cell, "");
     if (row->at_us != *at_us) {
         sim_text_us(&p->cell, row->at_us);
         *at_us = row->at_us;

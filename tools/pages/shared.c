@@ -1,4 +1,5 @@
 /* shared.c - the pages that runs have in common, made of their metadata alone. */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "tools/pages/markdown.h"
 #include "tools/pages/pages.h"
@@ -33,8 +34,7 @@ bool pages_add(const pages *p, const char *name, pages_list *list)
     if (!metadata)
         return false;
     add_outage(p, name, metadata);
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
-    list->at[list->n++] = (pages_run){name, metadata};
+    SIM_LIST_ADD(list, (pages_run){name, metadata});
     return true;
 }
 
@@ -368,8 +368,7 @@ static bool write_feature(maker *m, const feature *f)
 
 static void put_primary(maker *m, const char *primary)
 {
-    sim_text title = {0};
-    sim_text_format(&title, "%s/", primary);
+    sim_text title = sim_text_formatted("%s/", primary);
     sim_text name = {0};
     put_folder_name(&name, title.at);
     rst_heading(&m->out, name.at, '-');
@@ -497,8 +496,7 @@ static bool write_legend(maker *m)
 
 bool pages_is_shared(const pages *p, const char *place)
 {
-    const char *slash = strrchr(place, '/');
-    bool taken = !strcmp(slash ? slash + 1 : place, "index") || !strcmp(place, "matrix") ||
+    bool taken = !strcmp(sim_file_name(place), "index") || !strcmp(place, "matrix") ||
                  !strcmp(place, "legend");
     uint32_t n = 0;
     const feature *all = p->features ? feature_list(p->features, &n) : NULL;
@@ -515,8 +513,7 @@ bool pages_is_shared(const pages *p, const char *place)
 bool pages_shared(const pages *p, const pages_list *list, pages_write *write, void *self)
 {
     maker m = {.p = p, .list = list, .write = write, .self = self};
-    if (list->n)
-        qsort(list->at, list->n, sizeof *list->at, by_folder);
+    SIM_SORT(list->at, list->n, by_folder);
     const bool good =
         write_index(&m) && write_features(&m) && write_matrix(&m) && write_legend(&m);
     sim_text_free(&m.out);

@@ -23,8 +23,7 @@
 
 static void say(debugger *s, const char *text)
 {
-    sim_text_clear(&s->message);
-    sim_text_put(&s->message, text);
+    sim_text_set(&s->message, text);
 }
 
 static const trace_event *event_at(const debugger *s, uint64_t seq)
@@ -135,8 +134,7 @@ static void go_to(debugger *s, const char *argument)
 static void search(debugger *s, const char *argument)
 {
     if (*argument) {
-        sim_text_clear(&s->wanted);
-        sim_text_put(&s->wanted, argument);
+        sim_text_set(&s->wanted, argument);
     }
     if (s->wanted.len == 0)
         return;
@@ -162,8 +160,7 @@ static void remember_jump(debugger *s, uint64_t from)
 {
     if (s->seq == from)
         return;
-    s->jumps = sim_grow(s->jumps, &s->jumps_capacity, s->jumps_n + 1, sizeof *s->jumps);
-    s->jumps[s->jumps_n++] = from;
+    SIM_APPEND(s->jumps, s->jumps_n, s->jumps_capacity, from);
 }
 
 static void jump_back(debugger *s, const char *a)
@@ -429,8 +426,7 @@ static void do_key(debugger *s, line_editor *editor, int code)
         say(s, "h lists the keys");
         return;
     }
-    sim_text answer = {0};
-    sim_text_put(&answer, "");
+    sim_text answer = sim_text_of("");
     if (!k->ask || terminal_ask(k->ask, &answer))
         press(s, k, answer.at);
     sim_text_free(&answer);

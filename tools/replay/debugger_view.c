@@ -1,5 +1,6 @@
 /* debugger_view.c - the screen of `replay --step` (see debugger_view.h). */
 #include "tools/replay/debugger_view.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "tools/bugs.h"
@@ -171,15 +172,10 @@ static void add_title(const debugger *s, sim_text *out)
     sim_text_us(out, e->at_us);
     if (e->section > 0) {
         sim_text_format(out, ", section %u", e->section);
-        const trace_event *low = s->trace->events, *high = e;
-        while (low < high) { /* to the section's first event */
-            const trace_event *middle = low + (high - low) / 2;
-            if (middle->section < e->section)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-        sim_text_format(out, ": %s", low->as->section.title);
+        const trace_event *events = s->trace->events;
+        size_t first = 0; /* the section's first event */
+        SIM_LOWER_BOUND(first, (size_t)(e - events), events[first].section < e->section);
+        sim_text_format(out, ": %s", events[first].as->section.title);
     }
     sim_text_format(out, "%s\n", plain(s));
 }
@@ -269,8 +265,7 @@ static void add_queue(const debugger *s, int rows, int columns, sim_text *out)
     const char *at = lines.at;
     rows--;
     for (uint32_t i = 0; i < n && rows > 0; i++) {
-        sim_text_clear(&one);
-        sim_text_put(&one, "  ");
+        sim_text_set(&one, "  ");
         at = add_rows(at, "          ", rows < LINE_ROWS ? rows : LINE_ROWS, columns - 2, &one);
         rows -= count_lines(&one);
         if (i && i + 1 < n && rows < 1)

@@ -45,9 +45,7 @@ static void sample_node(sampled_state *state, sim_id node, uint64_t seq)
         sim_text text = sim_text_of("");
         sim_app_show(cluster, node, &text);
         state->text_bytes += text.len;
-        add_sample(lists,
-                   (sample){seq, .text = sim_arena_text(&state->texts, text.at, text.len)});
-        sim_text_free(&text);
+        add_sample(lists, (sample){seq, .text = sim_arena_keep(&state->texts, &text)});
     } else if (state->kind == SAMPLE_SESSIONS) {
         add_sample(lists, (sample){seq, .number = sim_sessions(cluster, node)});
     } else if (sim_lifecycle_of(cluster, node) != SIM_CRASHED &&
@@ -61,8 +59,9 @@ static void sample_node(sampled_state *state, sim_id node, uint64_t seq)
 /* Arming a timer has no event, and usually follows the last event of a step.  So the deadlines
  * after an event are read when the next one comes, or at the end (next is NULL).  By then, a
  * timer that fires in the next event is disarmed already, and so are those of a crash. */
-static void sample_deadlines(sampled_state *state, const sim_event *next)
+static void sample_deadlines(void *self, const sim_event *next)
 {
+    sampled_state *state = self;
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(sim_nodes(state->cluster)), id));)
         for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++) {
             const bool is_next = next && next->node == id;
@@ -77,11 +76,6 @@ static void sample_deadlines(sampled_state *state, const sim_event *next)
         }
     state->seq = next ? next->seq : state->seq;
     state->rearming = next && next->kind != SIM_EVENT_RESUME ? next->node : 0;
-}
-
-static void observe_deadlines(void *self, const sim_event *e)
-{
-    sample_deadlines(self, e);
 }
 
 static void observe(void *self, const sim_event *e)
@@ -121,7 +115,7 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
             sample_deadlines(state, NULL);
         for (uint32_t node = 1; !of_timers && node <= sim_nodes(cluster); node++)
             sample_node(state, (sim_id)node, 0);
-        sim_observe(cluster, (sim_observer){of_timers ? observe_deadlines : observe, state});
+        sim_observe(cluster, (sim_observer){of_timers ? sample_deadlines : observe, state});
         scenario_outcome outcome;
         scenario_run_with(source->scenario, cluster, &source->options.over, &cmd_interrupted,
                           &outcome);

@@ -113,8 +113,7 @@ bool golden_check(const run_settings *s, const load_name *name, const trace *t,
 {
     if (!s->outputs->text)
         return check_file(s, name, bytes, out, error);
-    sim_text summary = {0};
-    sim_text_put(&summary, FILE_SUMMARY_LINE "\n");
+    sim_text summary = sim_text_of(FILE_SUMMARY_LINE "\n");
     trace_summary_story(t, &summary);
     const bool good = check_file(s, name, &summary, out, error);
     sim_text_free(&summary);

@@ -141,9 +141,9 @@ static void say_failure_vanished(const batch *b, run_result *r)
     if (r->code != CMD_OK)
         return;
     run_result_set(r, RUN_FAILED);
-    sim_text_clear(&r->why);
-    sim_text_put(&r->why, "the engine is not deterministic: it crashed or hung, but not when the "
-                          "run was repeated in a process of its own");
+    sim_text_set(&r->why,
+                 "the engine is not deterministic: it crashed or hung, but not when the "
+                 "run was repeated in a process of its own");
     sim_text_put(&r->mistakes, "wavetank: " RUN_RESET_HINT "\n");
     add_output(b->settings, &b->lost_output, r);
 }

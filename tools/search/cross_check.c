@@ -116,11 +116,10 @@ static bool try_seed(checker *x, search_start *start, uint64_t seed)
 
 static void read_without_blocks(const checker *x, const char *text, scenario_editor *out)
 {
-    sim_text flat = {0};
     sim_text limited = {0};
     builds_use(x->job->side);
     scenario_editor_read(out, text);
-    sim_text_put(&flat, "");
+    sim_text flat = sim_text_of("");
     scenario_flatten(out->parsed, &flat);
     const bool is_added = search_add_settle_limit(flat.at, SEARCH_SETTLE_LIMIT, &limited);
     scenario_editor_read(out, is_added ? limited.at : flat.at);
