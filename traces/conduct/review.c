@@ -161,9 +161,8 @@ const char *review_members(review *r, const sim_membership *members)
 
 const char *review_duration(review *r, sim_us us)
 {
-    sim_text text = {0};
-    sim_text_us(&text, us - (us < 1000 ? 0 : us % 1000));
-    return sim_arena_keep(&r->out->arena, &text);
+    return sim_arena_string(&r->out->arena,
+                            trace_duration(us - (us < 1000 ? 0 : us % 1000)).text);
 }
 
 const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to)

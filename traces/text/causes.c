@@ -337,8 +337,7 @@ static void put_last_contact(const step_printer *p, const trace_event *first, si
         return;
     sim_text_format(out, ", last %s from %s ", trace_envelope_of(e)->type,
                     p->t->names[trace_envelope_of(e)->head.from]);
-    sim_text_us(out, first->at_us - e->at_us);
-    sim_text_put(out, " ago");
+    sim_text_format(out, "%s ago", trace_duration(first->at_us - e->at_us).text);
 }
 
 /* What the server was before the step: the reader needs it to judge the step. */

@@ -26,8 +26,7 @@ static void print_shown(selection *s, bool colour, sim_text *out)
     for (uint64_t seq = 1; seq <= s->d->failure; seq++) {
         if (!s->is_shown[seq])
             continue;
-        s->steps = sim_grow(s->steps, &s->capacity, (size_t)n + 1, sizeof *s->steps);
-        s->steps[n++] = seq;
+        SIM_APPEND(s->steps, n, s->capacity, seq);
     }
     trace_these_steps_print(s->model, s->d, s->steps, n, colour, out);
 }

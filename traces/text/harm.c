@@ -558,8 +558,7 @@ void trace_harm_report(const trace *t, const trace_event *violation, bool colour
     describe(t, violation, &sentences[0], &sentences[1], &sentences[2]);
     for (int i = 0; i < 3; i++) {
         if (sentences[i].len) {
-            sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", headings[i],
-                            colour ? "\033[0m" : "");
+            trace_put_heading(headings[i], colour, out);
             sim_text_lines(out, sentences[i].at, "  ");
         }
         sim_text_free(&sentences[i]);

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/checker/rules.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
@@ -148,8 +149,7 @@ static void put_output(const trace *t, const trace_event *failure, const char *s
         if (!chosen[e->seq] || !has_lines(e, shows_reports))
             continue;
         if (heading)
-            sim_text_format(out, "\n%s%s%s\n", colour ? "\033[1m" : "", heading,
-                            colour ? "\033[0m" : "");
+            trace_put_heading(heading, colour, out);
         heading = NULL;
         sim_text_put(out, "  ");
         trace_event_line(t, e, colour, out);

@@ -60,10 +60,8 @@ static void set_name(trace_settings *s, const char *name, const char *nodes)
     size_t i = 0;
     while (i < s->names_n && !sim_equals(s->names[i].name, name))
         i++;
-    if (i == s->names_n) {
-        s->names = sim_grow(s->names, &s->names_capacity, i + 1, sizeof *s->names);
-        s->names[s->names_n++] = (let_name){name, {"", ""}};
-    }
+    if (i == s->names_n)
+        SIM_APPEND(s->names, s->names_n, s->names_capacity, (let_name){name, {"", ""}});
     s->names[i].nodes.is = nodes;
 }
 
@@ -259,11 +257,9 @@ static void add_selection(trace_settings *s, sim_verb verb, const trace_event *e
             (verb == SIM_VERB_HOLD ? !*x->on == !*on : sim_equals(x->on, on)))
             break;
     }
-    if (i == s->selections_n) {
-        s->selections =
-            sim_grow(s->selections, &s->selections_capacity, i + 1, sizeof *s->selections);
-        s->selections[s->selections_n++] = (selection){verb, on, .messages = messages};
-    }
+    if (i == s->selections_n)
+        SIM_APPEND(s->selections, s->selections_n, s->selections_capacity,
+                   (selection){verb, on, .messages = messages});
     trace_parse_links(&s->t->header, *on ? on : "all", s->selections[i].links);
 }
 

@@ -72,8 +72,7 @@ bool voters_have_majority(const voter_evidence *v, sim_set servers)
 {
     const sim_set all = v->listed | v->active;
     return servers && voters_are_known(v) && sim_count(servers & all) >= v->quorum &&
-           sim_has_quorum_of(servers, all, false) &&
-           (!v->listed || sim_has_quorum_of(servers, v->listed, false));
+           sim_is_quorum(servers, all, v->listed, false);
 }
 
 sim_set voters_all_candidates(const voter_evidence *v)
