@@ -6,6 +6,11 @@
 
 enum { LOG_SHOWN_MAX = 40 }; /* entries of a log in a report */
 
+static const sim_view *view(const lang_run *r, sim_id node)
+{
+    return lang_view(r, node);
+}
+
 static bool is_crashed(const lang_run *r, sim_id node)
 {
     return r->source->lifecycle(r->self, node) == SIM_CRASHED;
@@ -32,7 +37,7 @@ static void show_word(lang_run *r, const lang_predicate *t, sim_id node, sim_tex
 /* A crashed node has no role. */
 static const char *role(const lang_run *r, sim_id node)
 {
-    return is_crashed(r, node) ? "crashed" : sim_role_name(lang_view(r, node)->role);
+    return is_crashed(r, node) ? "crashed" : sim_role_name(view(r, node)->role);
 }
 
 static const char *lifecycle(const lang_run *r, sim_id node)
@@ -57,12 +62,12 @@ static void show_number(lang_run *r, const lang_predicate *t, sim_id node, sim_t
 
 static uint64_t term(const lang_run *r, sim_id node)
 {
-    return lang_view(r, node)->term;
+    return view(r, node)->term;
 }
 
 static uint64_t commit(const lang_run *r, sim_id node)
 {
-    return lang_view(r, node)->commit;
+    return view(r, node)->commit;
 }
 
 static uint64_t applied(const lang_run *r, sim_id node)
@@ -72,7 +77,7 @@ static uint64_t applied(const lang_run *r, sim_id node)
 
 static uint64_t first(const lang_run *r, sim_id node)
 {
-    return lang_view(r, node)->first;
+    return view(r, node)->first;
 }
 
 static uint64_t durable(const lang_run *r, sim_id node)
@@ -135,13 +140,13 @@ static void show_node(lang_run *r, const lang_predicate *t, sim_id node, sim_tex
 
 static uint64_t vote(const lang_run *r, sim_id node)
 {
-    return lang_view(r, node)->vote;
+    return view(r, node)->vote;
 }
 
 /* A leader follows nobody. */
 static uint64_t followed(const lang_run *r, sim_id node)
 {
-    const sim_view *v = lang_view(r, node);
+    const sim_view *v = view(r, node);
     return is_crashed(r, node) ? NO_NODE : v->role == SIM_LEADER ? 0 : v->leader;
 }
 
@@ -174,7 +179,7 @@ void lang_add_follows(lang_run *r, const lang_atom *a, sim_id node, sim_text *ou
             return;
         other_role |= t->what->ops->word == role && !is_word(r, t, node);
     }
-    const sim_view *v = lang_view(r, node);
+    const sim_view *v = view(r, node);
     if (other_role && v->role == SIM_FOLLOWER && v->leader && !is_crashed(r, node))
         sim_text_format(out, " follows %s", lang_name(r, v->leader));
 }
@@ -223,12 +228,12 @@ static void show_named_set(lang_run *r, const lang_predicate *t, sim_id node, si
 
 static uint64_t learners(const lang_run *r, sim_id node)
 {
-    return lang_view(r, node)->learners;
+    return view(r, node)->learners;
 }
 
 static uint64_t transferring(const lang_run *r, sim_id node)
 {
-    return sim_one(lang_view(r, node)->transferring_to);
+    return sim_one(view(r, node)->transferring_to);
 }
 
 static bool parse_members(lang_parser *p, lang_predicate *out)
@@ -244,14 +249,14 @@ static bool parse_members(lang_parser *p, lang_predicate *out)
 
 static bool is_config(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    const sim_view *v = lang_view(r, node);
+    const sim_view *v = view(r, node);
     return v->voters == set_of(r, t->node) && v->outgoing == set_of(r, t->old);
 }
 
 static void show_config(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
     (void)t;
-    const sim_view *v = lang_view(r, node);
+    const sim_view *v = view(r, node);
     sim_text_put(out, "config");
     if (v->outgoing) {
         show_set(r, v->outgoing, out);
@@ -280,7 +285,7 @@ static bool parse_last(lang_parser *p, lang_predicate *out)
 
 static bool is_last(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    sim_entry_id last = lang_view(r, node)->last;
+    sim_entry_id last = view(r, node)->last;
     if (t->given)
         return last.index == t->point.index && last.term == t->point.term;
     return lang_number_is(t, last.index);
@@ -288,7 +293,7 @@ static bool is_last(lang_run *r, const lang_predicate *t, sim_id node)
 
 static void show_last(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
-    const sim_entry_id last = lang_view(r, node)->last;
+    const sim_entry_id last = view(r, node)->last;
     sim_text_format(out, "last %" PRIu64, last.index);
     if (t->given)
         sim_text_format(out, "@%" PRIu64, last.term);
@@ -327,7 +332,7 @@ static bool parse_log(lang_parser *p, lang_predicate *out)
 
 static bool is_log(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    const sim_view *v = lang_view(r, node);
+    const sim_view *v = view(r, node);
     if (v->last.index + 1 - v->first != t->points_n)
         return false;
     for (uint64_t i = t->points_n; i > 0; i--) {
@@ -342,7 +347,7 @@ static bool is_log(lang_run *r, const lang_predicate *t, sim_id node)
 
 void lang_put_log(const lang_run *r, sim_id node, sim_text *out)
 {
-    const sim_view *v = lang_view(r, node);
+    const sim_view *v = view(r, node);
     uint64_t first = v->first, last = v->last.index;
     sim_text_put(out, "log \"");
     for (uint64_t i = first; i <= last; i++) {
@@ -380,14 +385,14 @@ static bool parse_snapshot(lang_parser *p, lang_predicate *out)
 
 static bool is_snapshot(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    sim_entry_id p = lang_view(r, node)->snapshot;
+    sim_entry_id p = view(r, node)->snapshot;
     return p.index == t->point.index && p.term == t->point.term;
 }
 
 static void show_snapshot(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
     (void)t;
-    sim_entry_id p = lang_view(r, node)->snapshot;
+    sim_entry_id p = view(r, node)->snapshot;
     sim_text_format(out, "snapshot %" PRIu64 "@%" PRIu64, p.index, p.term);
 }
 
