@@ -68,7 +68,9 @@ func (f *files) save() error {
         must(os.Rename(path+".new", path))
         f.saved[name] = data
     }
-    return nil
+    folder, err := os.Open(f.folder) // a loss of power would undo the last rename
+    must(err)
+    return cmp.Or(folder.Sync(), folder.Close())
 }
 """
 

@@ -176,7 +176,7 @@ def test_check_and_a_search_find_nothing(t, threaded, stepped):
         env = {"SYNC": "call"}
         t.wavetank("check", "--engine", engine, env=env).expect(0, out=" 0 wrong")
         t.wavetank("fuzz", "--engine", engine, "--seeds", "1..60", env=env).expect(
-            0, not_out="unsynced")
+            0, not_out="unsynced writes")
 
 
 @pytest.mark.parametrize("case", EITHER_BINDING)
