@@ -10,12 +10,15 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 static void add_outage(const pages *p, const char *name, json_t *metadata)
 {
     sim_text path = {0}, page = {0};
     outputs_path(p->out, pages_rst.kind, name, pages_rst.ending, &path);
-    const bool is_read = files_read(path.at, INT32_MAX, &page, &(files_error){0}) && page.len;
+    struct stat file; /* the page may have gone into a pipe */
+    const bool is_read = stat(path.at, &file) == 0 && S_ISREG(file.st_mode) &&
+                         files_read(path.at, INT32_MAX, &page, &(files_error){0}) && page.len;
     const char *outage = is_read ? strstr(page.at, PAGES_OUTAGE) : NULL;
     if (outage) {
         outage += strlen(PAGES_OUTAGE);

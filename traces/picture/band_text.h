@@ -15,7 +15,5 @@ typedef struct operation {
 /* The operations of a MOMENT_CLIENTS, oldest first, as its text lists them after the heading:
  * the stale read, the write that it missed, and the latest others. Returns their number. */
 int32_t operations_find(const excerpt *s, operation *out);
-/* Writes the "1.5s" of a report as "1500 ms", except in quotations, which are the user's. */
-const char *band_restate_times(excerpt *s, const char *sentence);
 
 #endif
