@@ -43,7 +43,7 @@ def check(t, text, engine=ENGINE):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [range(1, 5), *MANY], ids=lambda seeds: f"from{seeds[0]}")
+@pytest.mark.parametrize("seeds", [(1, 2, 3, 4, 135, 144), *MANY], ids=lambda seeds: f"from{seeds[0]}")
 def test_random_runs(t, seeds):
     wrong, checked = [], Counter()
     for seed in seeds:

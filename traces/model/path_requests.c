@@ -103,7 +103,8 @@ static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
 /* ---- nodes that do not lead ---- */
 
 /* The next message after `last` that passes the request on, or NULL.  A node may do so after a
- * write, and repeat a read for the next leader.  Then only the type tells what is passed on. */
+ * write, and repeat a read after a loss or an election.  Then only the type tells what is
+ * passed on. */
 static const trace_event *forward_after(const path_walk *w, const attempt *a,
                                         const trace_event *last)
 {
@@ -121,7 +122,9 @@ static const trace_event *forward_after(const path_walk *w, const attempt *a,
                              w->t->events[e->cause - 1].kind != SIM_EVENT_REQUEST &&
                              sim_starts_with(m->type, "Read") == reads;
         if (is_first ? is_late || e->cause == last->seq
-                     : is_late && m->head.term != trace_envelope_of(last)->head.term)
+                     : is_late && (m->head.term != trace_envelope_of(last)->head.term ||
+                                   trace_model_transit(w->m, last, e->seq).state ==
+                                       TRACE_TRANSIT_LOST))
             return e;
     }
     return NULL;

@@ -659,3 +659,23 @@ const char *trace_answer_words(const trace_event *response)
     const char *answer = trace_or_empty(response->as->request.answer);
     return *answer ? answer : sim_status_name(response->as->request.status);
 }
+
+const char *trace_times_in_ms(const trace *t, sim_arena *arena, const char *sentence)
+{
+    sim_text text = {0};
+    for (size_t len; *sentence; sentence += len) {
+        const char *quote_end =
+            strchr("`\"'", *sentence) ? strchr(sentence + 1, *sentence) : NULL;
+        len = quote_end ? (size_t)(quote_end + 1 - sentence) : strcspn(sentence, " (),;:");
+        len = len ? len - (len > 1 && sentence[len - 1] == '.') : 1;
+        sim_us us;
+        if (!t->imported && strchr("snh", sentence[len - 1]) &&
+            sim_parse_us(sentence, len, &us)) {
+            sim_text_decimal(&text, us, 1000);
+            sim_text_put(&text, " ms");
+        } else {
+            sim_text_add(&text, sentence, len);
+        }
+    }
+    return sim_arena_keep(arena, &text);
+}

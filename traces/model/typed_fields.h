@@ -121,5 +121,8 @@ const char *trace_blocked_handler(const trace *t, const trace_event *e, sim_id n
  * not applied then, or NULL. */
 const trace_event *trace_read_ready(const trace *t, const trace_event *request, uint64_t seq,
                                     uint64_t *index);
+/* For a diagram: "1.5s" becomes "1500 ms", except in quotations and in an imported recording.
+ */
+const char *trace_times_in_ms(const trace *t, sim_arena *arena, const char *sentence);
 
 #endif

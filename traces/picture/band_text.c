@@ -1,7 +1,6 @@
 /* band_text.c - see band_text.h. */
 #include "traces/picture/band_text.h"
 
-#include "sim/options.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 #include "traces/text/crash_output.h"
@@ -64,26 +63,6 @@ static void add_operations(excerpt *s, moment *m)
 
 /* ---- failures ---- */
 
-const char *band_restate_times(excerpt *s, const char *sentence)
-{
-    sim_text text = {0};
-    for (size_t len; *sentence; sentence += len) {
-        const char *quote_end =
-            strchr("`\"'", *sentence) ? strchr(sentence + 1, *sentence) : NULL;
-        len = quote_end ? (size_t)(quote_end + 1 - sentence) : strcspn(sentence, " (),;:");
-        len = len ? len - (len > 1 && sentence[len - 1] == '.') : 1;
-        sim_us us;
-        if (!s->t->imported && strchr("snh", sentence[len - 1]) &&
-            sim_parse_us(sentence, len, &us)) {
-            sim_text_decimal(&text, us, 1000);
-            sim_text_put(&text, " ms");
-        } else {
-            sim_text_add(&text, sentence, len);
-        }
-    }
-    return sim_arena_keep(&s->arena, &text);
-}
-
 /* Adds the section of the event, if that is another one. */
 static const char *with_section(excerpt *s, const char *words, uint64_t seq)
 {
@@ -116,7 +95,8 @@ static void add_breaches(excerpt *s, moment *m)
          mark++) {
         if (!mark->rule)
             continue;
-        sim_text text = sim_text_formatted("%s ", band_restate_times(s, mark->deed));
+        sim_text text =
+            sim_text_formatted("%s ", trace_times_in_ms(s->t, &s->arena, mark->deed));
         if (mark->rule == stated)
             sim_text_put(&text, "That breaks the same rule.");
         else
@@ -154,7 +134,8 @@ static void add_failure(excerpt *s, moment *m)
                         words_join(a, "Expected:  ", e->as->expect.condition, NULL));
         const char *actual = words_join(a, "Actually:  ", e->as->expect.actual, NULL);
         moment_add_text(s, m, LOOK_PLAIN, NULL,
-                        trace_is_bound(e) ? band_restate_times(s, actual) : actual);
+                        trace_is_bound(e) ? trace_times_in_ms(s->t, &s->arena, actual)
+                                          : actual);
     } else {
         moment_add_text(s, m, LOOK_TROUBLE, NULL,
                         words_join(a, "Violated: ", e->as->violation.invariant, "  (",

@@ -8,7 +8,6 @@
 #include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/written.h"
-#include "traces/picture/band_text.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/refusals.h"
 #include "traces/text/harm.h"
@@ -282,7 +281,8 @@ static void say_waiting(excerpt *s, const trace_event *e)
     const char *heading = trace_picture_reasons(s->t, &s->focus, &why);
     moment *band = NULL;
     for (uint32_t i = 0; i < why.lines_n; i++)
-        band = say_reason(s, band, e, heading, band_restate_times(s, why.lines[i].in_ms));
+        band = say_reason(s, band, e, heading,
+                          trace_times_in_ms(s->t, &s->arena, why.lines[i].in_ms));
 }
 
 static void say_harm(excerpt *s, const trace_event *violation)

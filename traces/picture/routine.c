@@ -442,6 +442,19 @@ static bool is_of_confirmed_read(const excerpt *s, const trace_path_leg *leg)
            r->outcome->as->request.status == SIM_STATUS_OK;
 }
 
+/* If a successor commits the entry of a write, its path has only the news of that. */
+static void draw_commit(const excerpt *s, const trace_path_leg *leg, load_part part)
+{
+    const request_record *r = leg->request ? request_record_of(s->model, leg->request) : NULL;
+    if (!r || !r->entry || r->outcome != leg->ended ||
+        r->outcome->as->request.status != SIM_STATUS_OK)
+        return;
+    for (size_t i = 0; i < s->commits.n; i++)
+        if (s->commits.at[i].first <= r->entry->id.index &&
+            r->entry->id.index <= s->commits.at[i].last)
+            draw(moments_of(&s->index, s->commits.at[i].seq), part);
+}
+
 /* `has_waited`: it has failed or was slow, so it matters why the other voters did not help. */
 static void draw_path(const excerpt *s, trace_path *path, load_part part, bool has_waited)
 {
@@ -451,6 +464,7 @@ static void draw_path(const excerpt *s, trace_path *path, load_part part, bool h
         detours += leg->is_detour && leg->send;
         if (!leg->is_detour || (has_waited && detours <= DETOURS_MAX))
             draw_leg(s, leg, part);
+        draw_commit(s, leg, part);
         if (!awaits_quorum(leg))
             waits_from_us = leg->to_us;
         else if ((leg + 1 == path->legs + path->legs_n || !awaits_quorum(leg + 1)) &&
