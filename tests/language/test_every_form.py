@@ -49,9 +49,12 @@ def choices(form: str) -> list[str]:
 
 def spellings(form: str) -> list[str]:
     """Without any optional part, with each one alone, and with all."""
+    form = form.replace("[TYPE [FIELD VALUE]…]", "[TYPE] [FIELD VALUE]…")
     parts = [m.start() for m in re.finditer(OPTIONAL, form)]
     kept = [[], *([part] for part in parts), parts]
     forms = [re.sub(OPTIONAL, lambda m, k=k: f" {m[1]}" * (m.start() in k), form) for k in kept]
+    if "TYPE" in form:  # fields belong to a type
+        forms = [x for x in forms if "TYPE" in x or "FIELD" not in x]
     return list(dict.fromkeys(choice for form in forms for choice in choices(form)))
 
 
@@ -63,7 +66,8 @@ WORDS = {
     "STATEMENT": STATEMENT, '"command"': '"add 1"', '"query"': '"get"', "  …": "  settle",
     "NODES | NODES | NODES": "n1 | n2 | n3", "NODES | NODES": "n1 | n2 n3", "#ID": "#11",
     "not CONDITION": "not n1 paused", "than NODES": "than n5", "as NAME": "as fresh",
-    "NODE -> NODE": "n1 -> n2", "cluster NAME": "cluster n1 n2 n3",
+    "NODE -> NODE": "n1 -> n2", "cluster NAME": "cluster n1 n2 n3", "SHAPE": "L-a",
+    "VARIABLE VALUE": "length 20ms", "VARIABLE": "shape",
 }  # fmt: skip
 
 
@@ -85,6 +89,7 @@ BUSY = [
     'request alice "add 1" as old', 'propose n1 "add 1"', 'propose n1 "add 1"',
 ]  # fmt: skip
 HELD = ["n1 <-> n2", "n1 <-> n2 AppendEntries", "AppendEntries", "#11", "disk n2", "persisted n2"]
+HELD += ["n1 <-> n2 AppendEntries term 1", "AppendEntries term 1"]
 CONTEXTS = [
     [],
     ["cluster 3"],
@@ -92,6 +97,7 @@ CONTEXTS = [
     [*BUSY, "crash n2"],
     [*BUSY, *(f"hold {what}" for what in [*HELD, "noop n2"])],
     [*BUSY, "cut n1 <-> n2"],
+    [*BUSY, "cut L-a"],
     [*BUSY, "converge", "snapshot n2"],
     ["cluster 3", "preset term all 1"],
 ]
@@ -111,6 +117,7 @@ def find_scenario(t: Case, row: Row, form: str, arguments: list[str]) -> tuple[s
             text = "\n".join([*context, line]) + "\n"
             if not re.search(r"^(with )?cluster ", text, re.M):
                 text += "cluster 3\n"
+            text += "advance $length\n" * ("length" in line) + "cut $shape\n" * ("shape" in line)
             if t.wavetank("run", "--annotate", *arguments, t.write("x.scenario", text)).code == 0:
                 return text, line
     text = "\n".join(row.example) + "\n"  # `end` stands in no other place
@@ -168,7 +175,8 @@ def check_form(t: Case, row: Row, form: str, arguments: list[str]) -> None:
         picture.unlink()
     check_reruns(t, text, report, arguments)
 
-    [trace] = Path(t.path("out/json")).glob("*.trace.jsonl")
+    [name] = re.findall(r"replay --step '?(out/json/\S+\.jsonl)", report)  # one of all shapes
+    trace = Path(t.path(name))
     keys = "f\n:why\n:save branch.scenario\n"
     session = t.wavetank("replay", "--step", *arguments, str(trace), stdin=keys).expect(0).out
     assert changes_in(session) == changes_in(report)

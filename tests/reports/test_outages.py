@@ -244,7 +244,7 @@ def test_a_library_gets_the_same_story(t, engine):
 )
 def test_only_a_gap_with_a_reason_is_an_outage(t, faults, outages):
     script = f"option pre_vote on; {START}; {faults}; advance 500ms"
-    assert rows(t, script).count(" outage for ") == outages
+    assert len(re.findall(" outage for |and 1 similar outage", rows(t, script))) == outages
 
 
 @pytest.mark.parametrize(
