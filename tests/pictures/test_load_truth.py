@@ -140,6 +140,15 @@ def test_heartbeats_name_a_member_that_gets_none(t):
     assert "heartbeats, not sent to n3" in later and "all acknowledged" not in later
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [1213, 1216])
+def test_a_read_shows_the_reply_to_an_earlier_call_that_its_library_counts(t, seed):
+    text = under_load(seed, "hashicorp").text()
+    text = text.replace("advance", "link n1 <-> others loss 10%\nadvance", 1)
+    wrong, checked = check(t, text, built_engine("hashicorp", "hashicorp.so"))
+    assert checked["quorum of read"] and not wrong
+
+
 def test_heartbeats_do_not_name_a_removed_node(t):
     text = 'cluster 3\npreset elected n1\nremove n3\nadvance 100ms\ncrash n3\nsection "Later"\n'
     assert "not sent" not in words_of(draw(t, text + "advance 300ms\n")[-1])

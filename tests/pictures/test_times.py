@@ -36,6 +36,7 @@ def test_a_point_in_time_is_that_of_its_row_and_not_the_rounded_one_of_the_repor
     bands = failure_bands(t, OUTAGE)
     won_us = int(re.findall(r'"at_us":(\d+).*"role":"leader"', t.read(TRACE))[-1])
     assert re.search(rf"won term \d at {won_us // 1000} ms", bands), bands
+    assert re.search(r"for \d+ ms +no node leads", bands), bands
 
 
 def test_a_value_that_looks_like_a_time_stays_as_it_is(t):

@@ -280,9 +280,13 @@ static void say_waiting(excerpt *s, const trace_event *e)
     trace_waiting why;
     const char *heading = trace_picture_reasons(s->t, &s->focus, &why);
     moment *band = NULL;
-    for (uint32_t i = 0; i < why.lines_n; i++)
-        band = say_reason(s, band, e, heading,
-                          trace_times_in_ms(s->t, &s->arena, why.lines[i].in_ms));
+    for (const trace_waiting_line *x = why.lines; x < why.lines + why.lines_n; x++) {
+        /* Beside the margin, the bare duration of a row would read as a point in time. */
+        const bool lasts = x->is_row && x->text[2] != ' ';
+        sim_text line = sim_text_formatted("%s%s", lasts ? "for" : "", x->in_ms + lasts);
+        band = say_reason(s, band, e, heading, trace_times_in_ms(s->t, &s->arena, line.at));
+        sim_text_free(&line);
+    }
 }
 
 static void say_harm(excerpt *s, const trace_event *violation)

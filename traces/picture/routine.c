@@ -421,7 +421,8 @@ static void draw_confirmations(const excerpt *s, const trace_path_leg *last, sim
              strcmp(is->type, trace_envelope_of(last->send)->type) != 0))
             continue;
         const trace_event *asked = request_of(s, trace_send_of(s->t, e));
-        if (asked && asked->at_us < from_us)
+        /* hashicorp/raft also counts the reply to a call from before the read. */
+        if (asked && asked->at_us < from_us && sim_count(drawn) >= s->t->header.nodes_n / 2)
             continue;
         draw_exchange(s, moments_of(&s->index, e->seq), part);
         drawn |= sim_one(is->head.from);
