@@ -27,6 +27,7 @@ LOSSY = (
     "advance 500ms\nlink n1 <-> others loss 20%\nadvance 3s\nheal\nadvance 1s\n"
 )
 LIBRARIES = [pytest.param(x, marks=pytest.mark.long) for x in ("etcd", "hashicorp", "tikv")]
+FEW = 1, 2, 3, 4, 135, 144
 MANY = [pytest.param(range(x, x + 20), marks=pytest.mark.long) for x in range(5, 205, 20)]
 
 
@@ -43,7 +44,7 @@ def check(t, text, engine=ENGINE):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [(1, 2, 3, 4, 135, 144), *MANY], ids=lambda seeds: f"from{seeds[0]}")
+@pytest.mark.parametrize("seeds", [FEW, *MANY], ids=lambda seeds: f"from{seeds[0]}")
 def test_random_runs(t, seeds):
     wrong, checked = [], Counter()
     for seed in seeds:

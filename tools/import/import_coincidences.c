@@ -1,7 +1,6 @@
 /* import_coincidences.c - see import_coincidences.h. */
 #include "tools/import/import_coincidences.h"
 
-#include "sim/base/compare.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "tools/import/import_text.h"
@@ -14,6 +13,12 @@
     (2 * LOG_SECOND) /* a server that starts logs its old changes of members again */
 
 /* ---- collecting ---- */
+
+static void add(import_summary *s, size_t *capacity, import_incident incident)
+{
+    s->incidents = sim_grow(s->incidents, capacity, s->incidents_n + 1, sizeof incident);
+    s->incidents[s->incidents_n++] = incident;
+}
 
 static import_incident incident_of(const import_summary *s, import_incident_kind kind,
                                    const trace_event *e)
@@ -32,7 +37,7 @@ static void add_events(import_summary *s, size_t *capacity)
         } else if (e->kind == SIM_EVENT_RESTART && import_wall_us(e)) {
             import_incident start = incident_of(s, IMPORT_RESTART, e);
             start.has_run = sim_has(running, e->node_id) || e->delta->term > 1;
-            SIM_APPEND(s->incidents, s->incidents_n, *capacity, start);
+            add(s, capacity, start);
         } else if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_CRASH) {
             running |= sim_one(e->node_id);
         }
@@ -43,7 +48,7 @@ static void add_events(import_summary *s, size_t *capacity)
         change.added = now & ~before;
         change.removed = before & ~now;
         if (before && now != before && import_wall_us(e))
-            SIM_APPEND(s->incidents, s->incidents_n, *capacity, change);
+            add(s, capacity, change);
         lists[e->node_id] = now;
     }
 }
@@ -64,12 +69,12 @@ static void add_remarks(import_summary *s, size_t *capacity)
              us == r->first.wall_us || (is_steady && us < r->last.wall_us);
              us += TRACE_LEAD_UP_US) {
             incident.at_us = us + shift_us;
-            SIM_APPEND(s->incidents, s->incidents_n, *capacity, incident);
+            add(s, capacity, incident);
         }
         incident.at_us = r->last.wall_us + shift_us;
         incident.line = r->last;
         if (r->last.wall_us > r->first.wall_us)
-            SIM_APPEND(s->incidents, s->incidents_n, *capacity, incident);
+            add(s, capacity, incident);
     }
 }
 
@@ -126,7 +131,8 @@ void import_find_incidents(import_summary *s)
     size_t capacity = 0;
     add_events(s, &capacity);
     add_remarks(s, &capacity);
-    SIM_SORT(s->incidents, s->incidents_n, by_time);
+    if (s->incidents_n)
+        qsort(s->incidents, s->incidents_n, sizeof *s->incidents, by_time);
     for (size_t i = 0; i < s->incidents_n; i++) {
         import_incident *incident = &s->incidents[i];
         incident->is_redundant = incident->kind == IMPORT_MEMBERS &&
