@@ -204,7 +204,8 @@ def test_it_passes_what_it_has_passed_before(t):
 
 def test_what_was_found_in_microraft_is_found_again(t):
     t.wavetank("run", "--no-trace", "--engine", engine(), os.path.join(SOURCE, "found")).expect(
-        1, out=[" passed, 1 failed", "NullPointerException", "TransferLeadershipTask.java"])
+        1, out=[" passed, 2 failed", "NullPointerException", "TransferLeadershipTask.java",
+                "failed       transient/old_retry_ends_a_transfer"])
     check_records(t, engine(), "microraft")
 
 
