@@ -46,8 +46,8 @@ static bool is_same(line a, line b)
  * only the first half of the window is used, because later lines may match better. */
 static void align_window(lines *a, lines *b, lines *out)
 {
-    const size_t rows = sim_min(a->n, WINDOW);
-    const size_t columns = sim_min(b->n, WINDOW);
+    const size_t rows = (size_t)sim_min(a->n, WINDOW);
+    const size_t columns = (size_t)sim_min(b->n, WINDOW);
     const size_t below = columns + 1;
     uint16_t *common = sim_alloc((rows + 1) * below * sizeof *common); /* from i and k on */
     for (size_t i = rows; i--;) {
@@ -123,12 +123,12 @@ bool unified_diff(diff_side a, diff_side b, bool colour, sim_text *out)
             continue;
         if (!end)
             sim_text_format(out, "--- %s\n+++ %s\n", a.name, b.name);
-        const size_t first = i - sim_min(i, CONTEXT);
+        const size_t first = i - (size_t)sim_min(i, CONTEXT);
         for (size_t k = i; k < all.n && k - i <= (2 * CONTEXT) + 1; k++)
             i = all.at[k].mark == ' ' ? i : k;
         before[0] += first - end;
         before[1] += first - end;
-        end = sim_min(i + 1 + CONTEXT, all.n);
+        end = (size_t)sim_min(i + 1 + CONTEXT, all.n);
         put_hunk(all.at + first, all.at + end, before, colour, out);
     }
     free(one.at);

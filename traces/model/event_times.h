@@ -14,7 +14,7 @@ static inline const trace_event *trace_event_numbered(const trace *t, uint64_t s
 static inline uint64_t trace_events_until(const trace *t, uint64_t us)
 {
     size_t low = 0;
-    SIM_LOWER_BOUND(low, t->events_n, t->events[low].at_us <= us);
+    SIM_LOWER_BOUND(low, (size_t)t->events_n, t->events[low].at_us <= us);
     return low;
 }
 

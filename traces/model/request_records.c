@@ -269,7 +269,8 @@ static request_table *empty_table(const trace *t, sim_arena *arena)
 {
     request_table *table = sim_arena_take(arena, sizeof *table);
     size_t n = 0;
-    table->answers = (const trace_event **)sim_arena_take(arena, t->events_n * sizeof(void *));
+    table->answers =
+        (const trace_event **)sim_arena_take(arena, (size_t)t->events_n * sizeof(void *));
     for (const trace_event *e = t->events + t->events_n; e > t->events;) {
         n += (--e)->kind == SIM_EVENT_REQUEST;
         if (e->kind == SIM_EVENT_RESPONSE && e->as->request.point.term)
