@@ -41,6 +41,15 @@ def test_a_read_that_the_next_leader_confirms_shows_its_quorum(t, node, fault):
     assert checked["quorum of read"]
 
 
+def test_the_leader_repairs_a_log_and_not_the_node_that_has_forwarded_a_write(t):
+    on_etcd(
+        t,
+        'cluster 3\noption modes "advance forwarding"\npreset elected n1\npause n1\n'
+        'propose n3 "add 1"\nadvance 10ms\nelect n2\nadvance 20ms\nresume n1\nadvance 200ms\n',
+    )
+    t.wavetank("render", "--summary", "--text", TRACE).expect(0, out="n2 repairs n1")
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(12))
 def test_random_failovers(t, seed):

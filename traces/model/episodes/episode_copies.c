@@ -79,13 +79,15 @@ static const trace_event *carrier_of(const episode_survey *s, const trace_event 
     const trace_event *delivery = trace_delivery_behind(s->t, e);
     if (delivery && delivery->seq == e->cause && e->kind == SIM_EVENT_TRUNCATE)
         return delivery;
-    if (delivery && may_carry(delivery, id))
+    delivery = delivery && may_carry(delivery, id) ? delivery : NULL;
+    /* A message of another type, before a disk write, may be just a forwarded request. */
+    if (delivery && (trace_envelope_of(delivery)->rpc || delivery->seq == e->cause))
         return delivery;
     const follower *f = &s->copies->followers[e->node_id];
     for (size_t i = f->deliveries_n; i && f->deliveries_n - i < DELIVERIES_KEPT; i--)
         if (may_carry(f->deliveries[(i - 1) % DELIVERIES_KEPT], id))
             return f->deliveries[(i - 1) % DELIVERIES_KEPT];
-    return NULL;
+    return delivery;
 }
 
 /* Whether the episode at this place can show what a delivery has brought to a node. */
