@@ -150,6 +150,14 @@ def test_a_read_shows_the_reply_to_an_earlier_call_that_its_library_counts(t, se
     assert checked["quorum of read"] and not wrong
 
 
+@pytest.mark.slow
+def test_a_row_with_replies_to_a_heartbeat_and_to_an_append_claims_no_match_0(t):
+    text = 'cluster 5\npreset elected n1\npropose n1 "add 1"\nread n1 "get"\nadvance 40ms\n'
+    check(t, text, built_engine("etcd", "etcd.so"))
+    words = " ".join(map(words_of, pages(t)))
+    assert "ok ×" in words and "match 0" not in words
+
+
 def test_heartbeats_do_not_name_a_removed_node(t):
     text = 'cluster 3\npreset elected n1\nremove n3\nadvance 100ms\ncrash n3\nsection "Later"\n'
     assert "not sent" not in words_of(draw(t, text + "advance 300ms\n")[-1])
@@ -159,6 +167,13 @@ def test_elections_that_tcp_delivers_after_the_heal_stay_folded(t):
     text = f"cluster 3\noption network tcp\npreset elected n1\n{WRITES}advance 200ms\n"
     words = " ".join(map(words_of, draw(t, text + "isolate n3\nadvance 3s\nheal\nadvance 2s\n")))
     assert re.search(r"\d\d more failed elections of n3.*earlier elections to n1", words)
+
+
+def test_the_disk_write_of_a_counted_campaign_gets_no_band_of_its_own(t):
+    text = "cluster 5\noption network tcp\npreset elected n1\nadvance 200ms\n"
+    paths = draw(t, text + "partition n1 n2 n3 | n4 n5\nadvance 4s\nheal\nadvance 3s\n")
+    words = " ".join(map(words_of, paths))
+    assert "earlier elections" in words and "no message arrives" not in words
 
 
 def test_a_lifeline_takes_the_role_that_a_band_has_counted(t):

@@ -102,9 +102,10 @@ static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
 
 /* ---- nodes that do not lead ---- */
 
-/* The next message after `last` that passes the request on, or NULL.  A node may do so after a
- * write, and repeat a read after a loss or an election.  Then only the type tells what is
- * passed on. */
+/* The next message after `last` that forwards the request, or NULL.  A follower may first wait
+ * for its disk, and may repeat a read after a loss or an election.  The request is not the
+ * cause of such a late message, so only a type such as "ReadIndex" tells a read from a write.
+ */
 static const trace_event *forward_after(const path_walk *w, const attempt *a,
                                         const trace_event *last)
 {
@@ -121,10 +122,10 @@ static const trace_event *forward_after(const path_walk *w, const attempt *a,
         const bool is_late = e < served &&
                              w->t->events[e->cause - 1].kind != SIM_EVENT_REQUEST &&
                              sim_starts_with(m->type, "Read") == reads;
-        if (is_first ? is_late || e->cause == last->seq
-                     : is_late && (m->head.term != trace_envelope_of(last)->head.term ||
-                                   trace_model_transit(w->m, last, e->seq).state ==
-                                       TRACE_TRANSIT_LOST))
+        if (is_first && (is_late || e->cause == last->seq))
+            return e;
+        if (is_late && (m->head.term != trace_envelope_of(last)->head.term ||
+                        trace_model_transit(w->m, last, e->seq).state == TRACE_TRANSIT_LOST))
             return e;
     }
     return NULL;
@@ -140,9 +141,9 @@ static void walk_forward(path_walk *w, const attempt *a, const trace_event *send
                          const trace_event *until)
 {
     const sim_id node = a->request->node_id;
-    if (a->served &&
-        walk_office(w, node, a->served) > send) /* it has served the request itself */
-        until = walk_earlier(walk_office(w, node, a->served), until);
+    const trace_event *elected = a->served ? walk_office(w, node, a->served) : NULL;
+    if (elected && elected > send) /* the node has won, and served the request itself */
+        until = walk_earlier(elected, until);
     const trace_transit why = trace_model_transit(w->m, send, until->seq);
     const sim_id leader = trace_envelope_of(send)->head.to;
     w->context.purpose = TRACE_FOR_FORWARD;

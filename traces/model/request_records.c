@@ -18,10 +18,10 @@ struct request_table {
     table_row *requests; /* by id */
     size_t requests_n;
     const request_entry **entries; /* by the seq of their append */
-    /* The head of each node's ring of attempts that wait for an entry; at 0, those under way.
-     */
+    /* The head of each node's ring of attempts that wait for an entry.  Ring 0 has the
+     * forwarded attempts that have reached no leader yet. */
     table_row unplaced[SIM_NODES_MAX + 1];
-    const trace_event **answers; /* that name an entry, at its index modulo events_n */
+    const trace_event **answers; /* responses, by their entry's index modulo events_n */
     table_row *retried;          /* the latest that has got a second attempt, or NULL */
 };
 

@@ -429,7 +429,8 @@ static void draw_confirmations(const excerpt *s, const trace_path_leg *last, sim
     }
 }
 
-/* What looks like a leader's own work may be a later round than the first possible one. */
+/* A path assumes that the first round of heartbeats confirms a read.  If the library needs a
+ * later round, the path shows that wait as the leader's own work. */
 static bool awaits_quorum(const trace_path_leg *leg)
 {
     return leg->purpose == TRACE_FOR_QUORUM || leg->kind == TRACE_LEG_QUORUM ||
@@ -443,7 +444,7 @@ static bool is_of_confirmed_read(const excerpt *s, const trace_path_leg *leg)
            r->outcome->as->request.status == SIM_STATUS_OK;
 }
 
-/* If a successor commits the entry of a write, its path has only the news of that. */
+/* Draws the commit of a write, which is not on the write's path if a later leader makes it. */
 static void draw_commit(const excerpt *s, const trace_path_leg *leg, load_part part)
 {
     const request_record *r = leg->request ? request_record_of(s->model, leg->request) : NULL;
