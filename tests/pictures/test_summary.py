@@ -78,6 +78,15 @@ def test_a_storage_error_precedes_the_step_down_that_it_causes(t):
     ]
 
 
+def test_the_storage_errors_of_a_library_that_retries_share_a_row(t):
+    error = {"do": "storage_error", "op": "write", "what": "append"}
+    steps = ["cluster 1", "disk n1 error write 3", step("n1", error, error, error)]
+    play(t, steps, synchronous_writes=True, can=["storage_errors"]).expect(0)
+    t.wavetank("render", "--summary", "out/json/x.trace.jsonl").expect(0)
+    said = sentences_of(t.path("out/summary/x.svg"))
+    assert [s for s in said if "append" in s] == ["a write of n1 fails in append ×3"]
+
+
 STORIES = {
     "a write whose disk fails": (
         LED + 'isolate n1\ndisk n1 error write\npropose n1 "add 4"\n',
@@ -179,6 +188,14 @@ STORIES = {
     "a change that fails later": (
         "cluster 3\nspare n4\nelect n1\ncrash n4\nadd n4\nadvance 2s\n",
         ['change "add n4" at n1: fails (timeout)'],
+    ),
+    "an entry that only a message keeps is not lost": (
+        LED + 'converge\npropose n1 "add 1"\ncrash n1\nrestart n1 wiped\nsettle\nelect n2\n',
+        ["the client times out", "an empty disk", "n2 leads term 2", "(2@1): committed by n2"],
+    ),
+    "a voter with a higher term": (
+        LED + "isolate n3\nadvance 1s\ncrash n1\nheal\ntimeout n2\nsettle\n",
+        ["not elected (has only its own vote; n3 has a higher term; no answer from n1)"],
     ),
     "a restart with options": (
         LED + "crash n2\nrestart n2 wiped with pre_vote on\n",
@@ -330,6 +347,20 @@ def test_a_recording_and_imported_logs_have_their_leaders(t):
     paths = t.wavetank("render", "--summary", "out/imported.trace.jsonl", recording).expect(0).out
     look_at([t.path(path) for path in paths.split()], compact=True)
     assert [" leads term " in words_of(t.path(path)) for path in paths.split()] == [True, True]
+
+
+@pytest.mark.parametrize(
+    ("log", "wanted"),
+    [
+        ("kraft-4.4-s3", "0 leads term 1, 2 leads term 2, 0 leads term 4, 1 leads term 5"),
+        ("hashicorp-consul-1.7-s3", "con1 leads, con3 leads term 4, con1 leads, con2 leads"),
+    ],
+)
+def test_a_leader_whose_log_is_missing_has_one_row(t, log, wanted):
+    t.wavetank("import", f"{ROOT}/tests/logs/captured/{log}.log")
+    t.wavetank("render", "--summary", "out/imported.trace.jsonl").expect(0)
+    said = sentences_of(t.path("out/summary/imported.svg"))
+    assert ", ".join(s for s in said if " leads" in s) == wanted
 
 
 def check_random_runs(t, seeds):
