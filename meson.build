@@ -200,6 +200,7 @@ wavetank_deps = [search_dep, orders_dep, run_dep, scenario_dep, feature_dep, tra
   outside_dep, sim_dep, import_dep, libedit, cmark, jansson,
   declare_dependency(link_with: files_lib)]
 wavetank = executable('wavetank', tools_files, include_directories: root,
+  c_args: get_option('b_coverage') and cc.has_header('gcov.h') ? ['-DWITH_GCOV'] : [],
   # `wavetank new --engine c` names the library, which nothing else builds in a subproject.
   link_depends: is_top ? [] : [wavetank_lib],
   dependencies: wavetank_deps, build_by_default: is_top, install: is_top)

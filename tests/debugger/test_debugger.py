@@ -105,6 +105,33 @@ def test_a_restarted_application_begins_anew(t):
     step(t, trace, ">", ':print n1 state "0"').expect(0, out="true: ")
 
 
+def test_an_event_leads_to_its_first_effect(t):
+    trace = traced(t, "cluster 3\ntimeout n1\n")
+    assert places(step(t, trace, "g 2", "v", ":down").expect(0)) == [1, 2, 3, 4]
+    step(t, trace, ">", "v").expect(0, out="it led to nothing")
+
+
+@pytest.mark.parametrize(
+    ("line", "code", "answer"),
+    [
+        (":info frame", 0, ", line "),
+        (":info x", 2, "there is no info 'x'"),
+        (":undisplay 7", 2, "there is no display '7'"),
+        (":list x", 2, "'x' is no line number"),
+        (":list 99", 2, "the scenario has only 11 lines"),
+        (":help print", 0, "Fields: role term"),
+    ],
+)
+def test_a_question_is_answered_or_refused(t, line, code, answer):
+    step(t, traced(t, HEALTHY), line).expect(code, out=answer)
+
+
+def test_a_branch_splits_a_number_of_deliveries(t):
+    trace = traced(t, "cluster 3\ntimeout n1\ndeliver 5\n")
+    step(t, trace, ":until n2 term 1", ':do note "x"', ":resume", ":save b.scenario").expect(0)
+    assert 'deliver 1\nnote "x"\ndeliver 4\n' in t.read("b.scenario")
+
+
 def test_a_moment_is_inspected(t):
     script = """:until n1 leader
         :why

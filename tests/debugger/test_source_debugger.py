@@ -1,6 +1,7 @@
 """`replay --debug` and `:debug` with gdb and pdb. long_source_debugger.py has Go, Rust and Java."""
 
 import json
+import os
 import re
 import shlex
 import subprocess
@@ -9,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT, needs_bugs
+from screen import Screen
 from source_stops import (
     CALLS,
     STORY,
@@ -185,6 +187,18 @@ def test_the_command_debug_returns_also_on_a_branch(t):
     done = t.wavetank("replay", "--step", delivery, "--engine", PYTHON, TRACE, stdin=commands)
     done.expect(0, out=["(Pdb) 42", "n3 handles the call 'timer'"])
     assert done.out.count("back at event") == 2
+
+
+@pytest.mark.slow
+def test_the_screen_gives_the_terminal_to_the_debugger_and_takes_it_back(t):
+    delivery = at(events_of(t, PYTHON, VOTE), kind="deliver")
+    screen = Screen(t, 24, 100, "replay", "--step", delivery, "--engine", PYTHON, TRACE)
+    screen.wait_for("q quit")
+    screen.press(":debug\r", "(Pdb)")
+    screen.press("p hex(255)\r", "0xff")
+    screen.press("quit\r", "q quit")
+    os.write(screen.fd, b"q")
+    assert screen.end()[0] == 0
 
 
 @pytest.mark.slow

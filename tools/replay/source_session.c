@@ -11,6 +11,9 @@
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#ifdef WITH_GCOV
+#include <gcov.h>
+#endif
 
 static struct session {
     const trace *t;
@@ -22,6 +25,15 @@ static struct session {
     int input;
     int arrival[2]; /* a pipe, which gets the function's address when the run is at the call */
 } session;
+
+/* The exit handlers belong to the parent, so a child runs none.  gcov's is the exception. */
+static _Noreturn void end_child(int code)
+{
+#ifdef WITH_GCOV
+    __gcov_dump();
+#endif
+    _exit(code);
+}
 
 uint64_t source_session_isolate(uint64_t (*function)(void *self, sim_text *out), void *self,
                                 uint64_t otherwise, sim_text *out)
@@ -38,7 +50,7 @@ uint64_t source_session_isolate(uint64_t (*function)(void *self, sim_text *out),
         result = function(self, &text);
         (void)fwrite(&result, sizeof result, 1, file);
         (void)fwrite(trace_or_empty(text.at), 1, text.len, file);
-        _exit(fflush(NULL) != 0);
+        end_child(fflush(NULL) != 0);
     }
     os_child_wait(&child);
     if (os_child_end(&child) != 0 || fseek(file, 0, SEEK_SET) != 0 ||
@@ -139,7 +151,7 @@ static bool run_in_child(void)
             (void)signal(SIGINT, SIG_DFL);
         os_allow_debugger();
         run_to_call();
-        _exit(EXIT_SUCCESS);
+        end_child(EXIT_SUCCESS);
     }
     close(session.arrival[1]);
     session.arrival[1] = -1;
