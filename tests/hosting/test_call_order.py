@@ -234,6 +234,13 @@ def test_a_vote_in_an_unsaved_term_is_the_finding(t):
     )
 
 
+def test_a_diagram_shows_an_unsaved_term_at_its_node(t):
+    play(t, ["cluster 3", step("n2", grant(1, "n1"), term=1, vote="n1")]).expect(1)
+    path = t.wavetank("render", "--mermaid", "out/json/x.trace.jsonl").expect(0).out.strip()
+    (note,) = (line for line in t.read(path).splitlines() if "enters a term" in line)
+    assert "note over n2 :" in note
+
+
 def test_a_core_that_saves_no_term_has_no_leaders_of_term_0(t):
     needs_bugs(t)
     found = t.wavetank("fuzz", "--bug", "term_not_durable", "--seeds", "1..40", "--jobs", "1")

@@ -549,7 +549,7 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
         read_script(s, e);
         return NULL;
     case SIM_EVENT_NOTE:
-        if (s->t->imported && node)
+        if (node && e != s->engine_failure)
             break;
         return new_moment(s, e == s->engine_failure ? MOMENT_FAILURE : MOMENT_NOTE, EVERYWHERE,
                           e);
