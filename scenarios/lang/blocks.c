@@ -676,7 +676,8 @@ static void unroll_line(unroller *x, lang_lines *lines, uint32_t at)
         unroll_call(x, d);
     else if (is_overridden(x))
         return;
-    else if (lang_command_named(first->text, first->len) || !suggest_definition(x))
+    else if (!x->defines_n || lang_command_named(first->text, first->len) ||
+             !suggest_definition(x))
         parse_line(p);
 }
 
