@@ -20,7 +20,7 @@ ETCD = Subject(
     # Neither the library nor the adapter calls these.
     left_out=r"^(LearnerNodes|TickQuiesced|newLog):",
     labels="labels.toml",
-    seed=9,
+    seed=10,
     count=70,
     required_percent=95,
 )  # fmt: skip

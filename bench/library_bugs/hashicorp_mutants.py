@@ -16,7 +16,7 @@ HASHICORP = Subject(
         r"|[pP]rotocolVersion|\.observe\(|[mM]etrics\.|[sS]aturation|[sS]tats\(|didWarn"
     ),
     labels="hashicorp_labels.toml",
-    seed=10,
+    seed=11,
     count=58,
     required_percent=70,
 )  # fmt: skip
