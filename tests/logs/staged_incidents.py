@@ -32,6 +32,7 @@ RIGHT_MIN, PROVEN_MIN, WRONG_SUGGESTIONS_MAX = 0.8, 0.5, 0.1
 SUBSETS_MAX = 14  # of one run; a cluster of four has that many
 AFTERMATH_US = 700_000  # a timeout that began during a fault can expire this much later
 TIMEOUT_US = 300_000
+LATENCY_US = 13_000  # the longest that a scenario has, and the rounding of a log's times
 
 
 @dataclass
@@ -186,6 +187,20 @@ class Incident:
                 return True
         return False
 
+    def stands_in_vain(self, candidate: str, leader: str, times: list[int], text: str) -> bool:
+        """Whether a server lost as many elections as the text says, while the other one led."""
+        begin, end = times[0], times[-1]
+        requests = {
+            e["at_us"]
+            for e in self.truth.events
+            if (e["kind"], e["node"]) == ("send", candidate)
+            and e["type"] in ("PreVote", "RequestVote")
+            and begin - LATENCY_US <= e["at_us"] <= end + LATENCY_US
+        }
+        return len(requests) >= int(re.findall(r"election (\d+) times", text)[0]) and all(
+            state.get("role") == "leader" for state in self.truth.states_during(leader, begin, end)
+        )
+
     def is_true(self, diagnosis: Json) -> bool:
         """Whether all that a diagnosis claims has happened at the time of its lines."""
         fault, cause, server = self.fault, diagnosis["cause"], node_of(diagnosis["server"])
@@ -193,6 +208,8 @@ class Incident:
         times = sorted(time_of(line["at"]) for line in diagnosis["evidence"])
         if cause == "disruptive_follower":
             return self.is_disruption(server, peer, times)
+        if cause == "endless_candidate":
+            return self.stands_in_vain(server, peer, times, diagnosis["text"])
         if times[-1] < self.begin - 1000 or times[0] > self.end + AFTERMATH_US:
             return False
         if cause == "broken_link":

@@ -78,6 +78,12 @@ def test_the_answer_names_an_endless_candidate(t: Case, logs: tuple[str, ...], n
     assert not found(t, str(t.write("x.log", "".join(refused_elections(3, logs)))))
 
 
+@pytest.mark.parametrize(("logs", "is_proven"), [(("ash", "elm"), True), (("elm",), False)])
+def test_a_follower_cannot_prove_that_the_last_election_was_lost(t, logs, is_proven):
+    report = imported(t, str(t.write("x.log", "".join(refused_elections(6, logs)))))
+    assert [d["proven"] for d in report["diagnoses"]] == [is_proven]
+
+
 def test_a_candidate_that_only_a_follower_ignores(t: Case) -> None:
     lines = [line for line in ELECTED + pre_votes(5, 7, 9, 11, voters="b") if line[1] != "c"]
     assert found(t, journal(t, lines)) == ["endless_candidate c"]

@@ -91,7 +91,8 @@ static void confirm_leader(investigation *in, const trace_event *e)
 {
     for (sim_id id = 0; (id = sim_next(in->voters.named & ~sim_one(in->led->leader), id));) {
         vain_elections *v = &in->servers[id].vain;
-        v->is_proven |= v->refused >= REFUSED_ELECTIONS_MIN && shows_leader(in, e);
+        v->is_proven |= v->refused >= REFUSED_ELECTIONS_MIN && shows_leader(in, e) &&
+                        (sim_has(in->logged, id) || sim_has(in->logged, in->led->leader));
         if (v->refused > v->refused_under_leader) {
             v->refused_under_leader = v->refused;
             v->confirmation = e;

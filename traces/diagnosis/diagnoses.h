@@ -31,8 +31,8 @@
  *   shared_address       One list of members has an address twice.
  *   unreachable_member   A server that does not campaign keeps failing to reach it, until the
  *                        logs end. Reports that are minutes apart only suggest this.
- *   endless_candidate    Four of its elections in a row are refused, and a later line shows
- * that the same server still leads.
+ *   endless_candidate    Four of its elections in a row are refused while another server leads.
+ *                        A proof needs the log of either, or it may have won the last one.
  *
  * For example, a leader that loses its quorum only suggests no_majority, and a report of a slow
  * disk at about that time only suggests leader_stalled. */
