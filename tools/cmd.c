@@ -112,21 +112,12 @@ uint64_t cmd_wall_us(void)
 
 volatile bool cmd_interrupted, cmd_makes_files;
 
-static struct timespec interrupted_at;
+static int64_t interrupted_ms;
 static bool once;
 
 /* Some who start programs signal them once themselves and once with their group: that is
  * one interrupt, not two. */
 enum { SAME_INTERRUPT_MS = 300 };
-
-static bool is_another(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    int64_t ms = ((int64_t)now.tv_sec - interrupted_at.tv_sec) * 1000 +
-                 (now.tv_nsec - interrupted_at.tv_nsec) / 1000000;
-    return ms >= SAME_INTERRUPT_MS;
-}
 
 static void interrupt(int number, siginfo_t *info, void *context)
 {
@@ -137,9 +128,9 @@ static void interrupt(int number, siginfo_t *info, void *context)
         _exit(CMD_INTERRUPTED);
     }
     if (!cmd_interrupted) {
-        clock_gettime(CLOCK_MONOTONIC, &interrupted_at);
+        interrupted_ms = os_now_ms();
         cmd_interrupted = true;
-    } else if (!once && is_another()) {
+    } else if (!once && os_now_ms() - interrupted_ms >= SAME_INTERRUPT_MS) {
         unfinished_abandon();
         signal(number, SIG_DFL);
         raise(number);

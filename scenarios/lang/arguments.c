@@ -108,7 +108,7 @@ const char *lang_hint_list(lang_parser *p, const char *lead, const char *const *
         sim_text_char(&t, ' ');
         sim_text_put(&t, *names);
     }
-    return lang_keep(p->arena, &t);
+    return sim_arena_keep(p->arena, &t);
 }
 
 bool lang_choose(lang_parser *p, const lang_token *t, const char *const *names, uint32_t *at,
@@ -158,7 +158,7 @@ const char *lang_hint_forms(lang_parser *p)
         }
         line += n + (line[n] == '\n');
     }
-    p->general_hint = lang_keep(p->arena, &t);
+    p->general_hint = sim_arena_keep(p->arena, &t);
     return p->general_hint;
 }
 
@@ -282,7 +282,7 @@ const char *lang_join(sim_arena *a, const lang_token *tokens, uint32_t n)
             sim_text_char(&t, ' ');
         put_token(&t, &tokens[i]);
     }
-    return lang_keep(a, &t);
+    return sim_arena_keep(a, &t);
 }
 
 /* ---- texts, numbers, durations ----------------------------------------------------- */
@@ -327,8 +327,8 @@ bool lang_parse_number(lang_parser *p, const char *what, uint64_t low, uint64_t 
         sim_text_format(&range, " and at most %" PRIu64, high);
     else if (!valid)
         sim_text_format(&range, " and at most %" PRIu64, UINT64_MAX);
-    return lang_mistake(p, t, NULL, "%s must be %s, not %s", what, lang_keep(p->arena, &range),
-                        lang_q(p, t));
+    return lang_mistake(p, t, NULL, "%s must be %s, not %s", what,
+                        sim_arena_keep(p->arena, &range), lang_q(p, t));
 }
 
 /* A number with a unit that is too large to be held. */

@@ -384,7 +384,7 @@ static bool substitute_token(lang_parser *p, lang_token *t)
         }
     }
     t->len = (uint32_t)out.len;
-    t->text = lang_keep(p->arena, &out);
+    t->text = sim_arena_keep(p->arena, &out);
     t->dollar = false;
     return true;
 }

@@ -47,7 +47,7 @@ static const char *label_of(lang_parser *p, const char *setting, const char *val
         else
             sim_text_char(&label, (char)(*value == ' ' ? '+' : *value));
     }
-    return lang_keep(p->arena, &label);
+    return sim_arena_keep(p->arena, &label);
 }
 
 static bool parse_values(lang_parser *p, lang_axis *axis)
@@ -154,7 +154,7 @@ static const char *name_of(lang_parser *p, sim_shape shape)
 {
     sim_text name = {0};
     sim_shape_put(shape, &name);
-    return lang_keep(p->arena, &name);
+    return sim_arena_keep(p->arena, &name);
 }
 
 /* A requested shape needs no list, which would cost more than its run. */

@@ -27,18 +27,11 @@ static void put_clean(sim_text *out, const char *s, size_t len)
     }
 }
 
-char *lang_keep(sim_arena *a, sim_text *t)
-{
-    char *kept = sim_arena_text(a, t->at, t->len);
-    sim_text_free(t);
-    return kept;
-}
-
 const char *lang_format(sim_arena *a, const char *format, ...)
 {
     sim_text t = {0};
     SIM_TEXT_FORMAT_REST(&t, format);
-    return lang_keep(a, &t);
+    return sim_arena_keep(a, &t);
 }
 
 const char *lang_quote(sim_arena *a, const char *s, size_t len)
@@ -53,7 +46,7 @@ const char *lang_quote(sim_arena *a, const char *s, size_t len)
     sim_text_char(&t, '\'');
     put_clean(&t, s, shown);
     sim_text_put(&t, shown < len ? "…'" : "'");
-    return lang_keep(a, &t);
+    return sim_arena_keep(a, &t);
 }
 
 /* The byte at which the column begins (1 is the first), at most len. */
@@ -85,7 +78,7 @@ static void quote_line(scenario_diagnostic *d, sim_arena *a, const lang_line *li
     if (to < len)
         sim_text_put(&t, "…");
     d->caret = d->column - first + 1 + (from ? 1 : 0);
-    d->source = lang_keep(a, &t);
+    d->source = sim_arena_keep(a, &t);
 }
 
 static const char *frames(sim_arena *a, const lang_frame *f)
@@ -112,7 +105,7 @@ static const char *frames(sim_arena *a, const lang_frame *f)
     }
     if (f)
         sim_text_put(&t, ", …");
-    return n ? lang_keep(a, &t) : NULL;
+    return n ? sim_arena_keep(a, &t) : NULL;
 }
 
 /* The first character at this place that looks like a blank or a quote but is none. */

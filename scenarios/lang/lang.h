@@ -115,7 +115,6 @@ void lang_diagnostic_fill(scenario_diagnostic *out, sim_arena *a, lang_place pla
 const char *lang_quote(sim_arena *a, const char *s, size_t len);
 const char *lang_format(sim_arena *a, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-char *lang_keep(sim_arena *a, sim_text *t); /* copies, and frees the text */
 
 /* ---- lexer.c ----------------------------------------------------------------------- */
 

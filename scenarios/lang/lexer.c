@@ -271,7 +271,7 @@ static const char *strip_indent(lexer *x, size_t *out_len)
     while (t.len && t.at[t.len - 1] == '\n')
         t.len--;
     *out_len = t.len;
-    return lang_keep(x->arena, &t);
+    return sim_arena_keep(x->arena, &t);
 }
 
 /* Reads on over lines until the closing quotes.  Escapes mean nothing inside. */
@@ -453,7 +453,7 @@ static void decode(lang_parser *p, scenario_file *f)
         sim_text_add(&text, f->text, f->len);
         sim_text_decode(&text, &error);
         f->len = text.len;
-        f->text = lang_keep(p->arena, &text);
+        f->text = sim_arena_keep(p->arena, &text);
     }
 }
 

@@ -107,7 +107,7 @@ static const char *cluster_hint(lang_parser *p, const lang_token *t)
     for (uint32_t i = 0; i < p->s->lets_n; i++)
         sim_text_format(&hint, "%s %s", i ? "" : "; up to here, 'let' has named",
                         p->s->lets[i].name);
-    p->general_hint = lang_keep(p->arena, &hint);
+    p->general_hint = sim_arena_keep(p->arena, &hint);
     return p->general_hint;
 }
 

@@ -230,11 +230,6 @@ static bool must_leave_joint(const sim *t, sim_id leader)
     return l && l->outgoing && l->config_index <= l->commit && !sim_asked_to_leave_by_hand(t);
 }
 
-static bool have_same_members(const sim_view *a, const sim_view *b)
-{
-    return a->voters == b->voters && a->outgoing == b->outgoing && a->learners == b->learners;
-}
-
 /* For a cluster in which no link among the present nodes is cut. */
 static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set present)
 {
@@ -275,7 +270,7 @@ static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set pre
     /* A client's retry could arrive during the transfer, and under load a transfer may fail.
      * A target may refuse to campaign until it has applied the latest membership change. */
     return sim_has(present & sim_view_of(t, leader)->voters & ~sim_one(leader), m->other) &&
-           have_same_members(sim_view_of(t, leader), sim_view_of(t, m->other)) &&
+           sim_same_members(sim_view_of(t, leader), sim_view_of(t, m->other)) &&
            timers_are_far(t, leader, present, 6) && !sim_client_is_waiting(t);
 }
 

@@ -7,11 +7,11 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #if defined(__linux__) && !defined(OS_POSIX_ONLY)
@@ -36,6 +36,13 @@ enum {
 };
 
 /* ---- processes --------------------------------------------------------------------------- */
+
+int64_t os_now_ms(void)
+{
+    struct timespec t;
+    clock_gettime(CLOCK_MONOTONIC, &t);
+    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
+}
 
 unsigned os_cores(void)
 {

@@ -6,11 +6,15 @@
 #define SIM_OS_OS_H
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <sys/types.h>
 
 /* Returns the number of processors that this process may use, at least 1. */
 unsigned os_cores(void);
+
+/* Real time since an arbitrary moment.  No event may depend on it. */
+int64_t os_now_ms(void);
 
 /* Returns the name by which the program was started, with the path that was typed. */
 const char *os_program_name(void);

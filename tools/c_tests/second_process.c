@@ -22,18 +22,11 @@ static struct {
     int64_t until_ms; /* 0: there is no limit */
 } limit;
 
-static int64_t now_ms(void)
-{
-    struct timespec t;
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
 void wavetank_test_set_timeout(double seconds)
 {
     if (limit.test != getpid()) {
         limit.test = getpid();
-        limit.began_ms = now_ms();
+        limit.began_ms = os_now_ms();
     }
     const bool can_be_killed =
         seconds > 0 && seconds < INT32_MAX && getpid() != c_test_runner();
@@ -75,10 +68,10 @@ static bool has_result(int file)
 /* False: the time is up, and the child is killed. */
 static bool await_child(pid_t child, int file, const c_test_task *task)
 {
-    const int64_t began_ms = now_ms();
+    const int64_t began_ms = os_now_ms();
     const char *notice = task->if_slow;
     for (long pause_us = PAUSE_US_MIN; waitpid(child, NULL, WNOHANG) == 0;) {
-        const int64_t now = now_ms();
+        const int64_t now = os_now_ms();
         if (limit.until_ms && now > limit.until_ms &&
             (!task->needs_result || has_result(file))) {
             kill(child, SIGKILL);

@@ -74,14 +74,6 @@ static bool is_compared(const comparison *c, const sim_event_value *table, const
     return !row || row->type != SIM_TYPE_EVENTS;
 }
 
-static const trace_value *value_named(const trace_value *values, uint32_t n, const char *name)
-{
-    for (uint32_t i = 0; i < n; i++)
-        if (strcmp(values[i].name, name) == 0)
-            return &values[i];
-    return NULL;
-}
-
 /* The catalogue's sections have the words of their release. */
 static bool is_retitled(const comparison *c, const sim_event_value *table, const char *a,
                         const char *b)
@@ -103,12 +95,12 @@ static void compare_fields(comparison *c, const sim_event_value *table,
 {
     const char *prefix = table == sim_state_values ? "state." : "";
     for (uint32_t i = 0; c->both_ways && !c->across_versions && i < fresh_n; i++)
-        if (!value_named(stored, stored_n, fresh[i].name) &&
+        if (!trace_value_among(stored, stored_n, fresh[i].name) &&
             is_compared(c, table, fresh[i].name))
             sim_text_format(&c->rows, "    %s%-*s absent, present\n", prefix,
                             12 - (int)strlen(prefix), fresh[i].name);
     for (uint32_t i = 0; i < stored_n; i++) {
-        const trace_value *a = &stored[i], *b = value_named(fresh, fresh_n, a->name);
+        const trace_value *a = &stored[i], *b = trace_value_among(fresh, fresh_n, a->name);
         const char *name = a->name;
         char prefixed[64];
         if (!is_compared(c, table, name) || (!b && c->both_ways && c->across_versions))

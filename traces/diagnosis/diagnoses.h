@@ -32,7 +32,7 @@
  *   unreachable_member   A server that does not campaign keeps failing to reach it, until the
  *                        logs end. Reports that are minutes apart only suggest this.
  *   endless_candidate    Four of its elections in a row are refused while another server leads.
- *                        A proof needs the log of either, or it may have won the last one.
+ *                        A proof needs the candidate's or the leader's log.
  *
  * For example, a leader that loses its quorum only suggests no_majority, and a report of a slow
  * disk at about that time only suggests leader_stalled. */

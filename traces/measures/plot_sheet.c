@@ -67,11 +67,6 @@ int32_t plot_draw_legend(plot *g, const char *const *labels, size_t n, int32_t y
     return bottom;
 }
 
-void plot_circle(sim_text *o, const char *css, int32_t x, int32_t y, int32_t radius)
-{
-    svg_rect(o, css, x - radius, y - radius, 2 * radius, 2 * radius, radius);
-}
-
 const char *plot_other_settings(plot *g, const measure_series *s)
 {
     const char *others = "";

@@ -28,7 +28,6 @@ void plot_put_step(sim_text *o, char direction, int32_t to);
 void plot_draw_number(plot *g, size_t series, int32_t x, int32_t y);
 /* Returns its lower edge. */
 int32_t plot_draw_legend(plot *g, const char *const *labels, size_t n, int32_t y);
-void plot_circle(sim_text *o, const char *css, int32_t x, int32_t y, int32_t radius);
 /* The label of a series without its main variable: "etcd, pre_vote=on", or "". */
 const char *plot_other_settings(plot *g, const measure_series *s);
 /* Ends the sheet below y with this text and the circumstances, and returns the height of that.

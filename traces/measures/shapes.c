@@ -30,7 +30,7 @@ static void draw_graph(sim_text *o, const measure_series *s, spot middle)
             graph.is_cut[from][to] = sim_shape_cuts(shape, from, to);
     link_graph_draw(o, &graph, middle, at);
     for (uint32_t i = 0; i < s->nodes; i++) {
-        plot_circle(o, i ? "pf rim" : "pl rim", at[i].x, at[i].y, NODE_RADIUS);
+        svg_circle(o, i ? "pf rim" : "pl rim", at[i].x, at[i].y, NODE_RADIUS);
         svg_text(o, i ? "x" : "b", at[i].x, at[i].y + (7 * PX / 2), SVG_MIDDLE,
                  (char[]){SIM_SHAPE_LETTERS[i], '\0'});
     }

@@ -137,7 +137,7 @@ static void draw_point(const chart *c, const point *p)
     if (p->outage->series->failed)
         svg_cross(o, p->x, y, 3 * PX);
     else
-        plot_circle(o, "d", p->x, y, 2 * PX);
+        svg_circle(o, "d", p->x, y, 2 * PX);
     if (p->outage->is_incomplete)
         svg_text(o, "r", p->x, top - (5 * PX), SVG_MIDDLE, "↑");
     sim_text_put(o, "</g>\n");

@@ -316,16 +316,6 @@ static void walk_turn(path_walk *w, const sim_service_client *client, const sim_
                    next.us);
 }
 
-/* The turn of the load without a name whose success ends the outage, or NULL. */
-static const sim_turn *last_turn(const trace_outage *o)
-{
-    const sim_turn *turns = o->client->turns;
-    for (size_t i = o->gap->first_turn + o->gap->turns_n; o->gap->is_served && i--;)
-        if (turns[i].answer == o->gap->ended_by && turns[i].request)
-            return &turns[i];
-    return NULL;
-}
-
 /* The request that has got the answer, of those that the turn has made. */
 static const trace_event *answered_request(const path_walk *w, const sim_turn *turn)
 {
@@ -344,7 +334,8 @@ void trace_path_of_outage(const trace_model *m, const trace_outage *outage, trac
     const sim_service_client *client = outage->client;
     const sim_gap *gap = outage->gap;
     path_walk w = {.m = m, t, out, event_before_time(t, gap->began), gap->began};
-    const sim_turn *winner = *client->name ? NULL : last_turn(outage);
+    const sim_turn *winner = *client->name ? NULL : trace_ending_turn(outage);
+    winner = winner && winner->request ? winner : NULL;
     const trace_event *success = winner ? answered_request(&w, winner) : NULL;
     const moment limit =
         success ? (moment){success, success->at_us} : (moment){outage->last, gap->ended};

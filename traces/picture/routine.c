@@ -536,16 +536,6 @@ static void draw_turn(const excerpt *s, const sim_service_client *c, const sim_t
 
 /* ---- outages ---- */
 
-/* The request whose success ends the outage, or NULL. */
-static const sim_turn *ending_turn(const trace_outage *o)
-{
-    const sim_turn *turns = o->client->turns;
-    for (size_t i = o->gap->first_turn + o->gap->turns_n; o->gap->is_served && i--;)
-        if (turns[i].answer == o->gap->ended_by)
-            return &turns[i];
-    return NULL;
-}
-
 /* The first of the requests that have taken the most time of the outage, or NULL. */
 static const sim_turn *longest_turn(const trace_outage *o)
 {
@@ -581,7 +571,7 @@ bool routine_hides_outage(const excerpt *s, const trace_outage *o)
 static void draw_outage(const excerpt *s, const trace_outage *o)
 {
     const sim_turn *first = o->gap->turns_n ? &o->client->turns[o->gap->first_turn] : NULL;
-    const sim_turn *last = ending_turn(o);
+    const sim_turn *last = trace_ending_turn(o);
     if (first)
         draw_turn(s, o->client, first, true);
     for (size_t i = 1; s->options.load && i < o->gap->turns_n && i < CHOSEN_TURNS_MAX; i++)
@@ -613,7 +603,7 @@ static void draw_outages(const excerpt *s, const sim_service_client *c)
             longest = o;
         if (in_stage <= OUTAGES_MAX || outlasts_stage(s, o))
             draw_outage(s, o);
-        const sim_turn *last = ending_turn(o);
+        const sim_turn *last = trace_ending_turn(o);
         const moment *m = last ? moment_of_turn(s, last) : NULL;
         for (load_turn *x = m ? m->load.turns : NULL; x; x = x->next)
             x->ends_outage |= x->turn == last;

@@ -314,11 +314,6 @@ static bool has_any(const layout *l, int32_t column, sim_set nodes)
     return (l->s->columns[column].nodes & nodes) != 0;
 }
 
-static void draw_dot(sim_text *o, const char *css, int32_t x, int32_t y, int32_t radius)
-{
-    svg_rect(o, css, x - radius, y - radius, 2 * radius, 2 * radius, radius);
-}
-
 static void draw_sign(page *p, const row_sign *sign, int32_t x, int32_t y)
 {
     sim_text *o = &p->sheet.body;
@@ -330,8 +325,8 @@ static void draw_sign(page *p, const row_sign *sign, int32_t x, int32_t y)
     else if (kind == SIGN_CROSS)
         svg_cross(o, x, y, 9 * PX);
     else
-        draw_dot(o, strcmp(sign->css, "b") ? sign->css : "bg act", x, y,
-                 kind == SIGN_RING ? 6 * PX : 35);
+        svg_circle(o, strcmp(sign->css, "b") ? sign->css : "bg act", x, y,
+                   kind == SIGN_RING ? 6 * PX : 35);
     if (kind == SIGN_BOX || kind == SIGN_RING)
         svg_text(o, kind == SIGN_RING ? "z x" : "x", x, y + 35, SVG_MIDDLE, sign->text);
     page_cover(p, x - (width / 2), y - (SIGN_HEIGHT / 2), width, SIGN_HEIGHT);
@@ -370,7 +365,7 @@ static void draw_stubs(page *p, const summary_row *row, const char *css, const c
         page_add_stroke(p, s.x0, y, s.x1, y);
         draw_arrow_end(o, row, css, s);
         if (row->arrows.inward)
-            draw_dot(o, css, l->x[i], y, 25);
+            svg_circle(o, css, l->x[i], y, 25);
     }
 }
 
@@ -396,7 +391,7 @@ static void draw_arrows(page *p, const summary_row *row, int32_t y)
                 continue;
             end = l->x[i] - (row->arrows.inward ? 0 : side * 2 * PX);
             if (row->arrows.inward)
-                draw_dot(o, css, end, y, 25);
+                svg_circle(o, css, end, y, 25);
             else
                 draw_arrow_end(o, row, css, (stroke){l->x[hub], y, end, y});
         }

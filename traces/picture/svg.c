@@ -95,6 +95,11 @@ void svg_rect(sim_text *o, const char *css, int32_t x, int32_t y, int32_t width,
     sim_text_put(o, "/>");
 }
 
+void svg_circle(sim_text *o, const char *css, int32_t x, int32_t y, int32_t radius)
+{
+    svg_rect(o, css, x - radius, y - radius, 2 * radius, 2 * radius, radius);
+}
+
 void svg_open_path(sim_text *o, const char *css)
 {
     sim_text_put(o, "<path");

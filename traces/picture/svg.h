@@ -15,6 +15,7 @@ void svg_count(sim_text *o, const char *name, uint64_t value); /* an attribute *
 
 void svg_rect(sim_text *o, const char *css, int32_t x, int32_t y, int32_t width, int32_t height,
               int32_t round);
+void svg_circle(sim_text *o, const char *css, int32_t x, int32_t y, int32_t radius);
 void svg_open_path(sim_text *o, const char *css); /* up to the beginning of its data */
 void svg_point(sim_text *o, char command, int32_t x, int32_t y);
 void svg_line(sim_text *o, const char *css, int32_t x0, int32_t y0, int32_t x1, int32_t y1);

@@ -101,11 +101,6 @@ enum {
     SHOWS_BACKUP = SHOWS_CRASH << 5,
 };
 
-static bool is_passive(const trace_node *n)
-{
-    return n->role_id == SIM_FOLLOWER || n->role_id == SIM_LEARNER;
-}
-
 static uint32_t bit_if(bool condition, uint32_t bit)
 {
     return condition ? bit : 0;
@@ -140,8 +135,8 @@ static uint32_t shown_of(const trace_node *was, const trace_node *is,
     if (is->crashed)
         return shown | bit_if(!was->crashed || history->restarted, SHOWS_CRASH);
     const bool voted = strcmp(was->vote, is->vote) != 0 || was->term != is->term;
-    const bool new_role = was->role_id != is->role_id ||
-                          (was->term != is->term && !is_passive(is)) || history->restarted;
+    const bool new_role = was->role_id != is->role_id || history->restarted ||
+                          (was->term != is->term && !sim_is_passive(is->role_id));
     shown |= shown_of_log(was, is) | bit_if(new_role, SIM_STATE_ROLE | SIM_STATE_TERM) |
              bit_if(history->restarted, SHOWS_RESTART | SIM_STATE_LAST) |
              bit_if(was->paused != is->paused, SHOWS_PAUSE) |

@@ -49,7 +49,7 @@ static char *describe(lang_run *r, sim_id node, sim_id leader, const sim_view *v
         "%s last %" PRIu64 "@%" PRIu64 " commit %" PRIu64 " term %" PRIu64 " follows %s",
         lang_name(r, node), view->last.index, view->last.term, view->commit, view->term,
         leader && leader != node ? lang_name(r, leader) : "nobody");
-    return lang_keep(&r->out->arena, &text);
+    return sim_arena_keep(&r->out->arena, &text);
 }
 
 /* The failure becomes a failed expectation, from which the report explains the cause. */
@@ -76,8 +76,8 @@ static bool fail_without_leader(lang_run *r)
     lang_add_part(
         &parts,
         (sim_condition_part){paused ? "up" : "leader", lang_name(r, paused), "", "differs"}, 0);
-    return give_up(r, lang_keep(&r->out->arena, &expected), lang_keep(&r->out->arena, &actual),
-                   &parts);
+    return give_up(r, sim_arena_keep(&r->out->arena, &expected),
+                   sim_arena_keep(&r->out->arena, &actual), &parts);
 }
 
 static bool fail_lagging(lang_run *r, sim_id leader, sim_id follower)

@@ -50,7 +50,7 @@ static bool parse_loss(lang_parser *p, link_args *out)
     sim_text text = {0};
     sim_text_decimal(&text, ppm, PERCENT_PPM);
     sim_text_char(&text, '%');
-    out->loss_text = lang_keep(p->arena, &text);
+    out->loss_text = sim_arena_keep(p->arena, &text);
     out->loss_ppm = (uint32_t)ppm;
     return true;
 }
@@ -70,7 +70,7 @@ static bool parse_latency(lang_parser *p, link_args *out)
         sim_text_us(&text, options->latency.low);
     else
         sim_options_get(options, "latency", &text);
-    out->latency_text = lang_keep(p->arena, &text);
+    out->latency_text = sim_arena_keep(p->arena, &text);
     out->latency = &options->latency;
     return !mistake && lang_part(p, SCENARIO_PART_DURATION, p->at - 1, 0);
 }

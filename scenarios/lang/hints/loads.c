@@ -92,7 +92,7 @@ static const char *take_interval(mender *m, draft *d, bool is_load)
         return number;
     sim_text text = {0};
     sim_text_us(&text, 1000000 / rate);
-    return lang_keep(&m->arena, &text);
+    return sim_arena_keep(&m->arena, &text);
 }
 
 /* `client bob writes every 50ms` is a steady client, whichever word begins it. */
@@ -177,7 +177,7 @@ static const char *other_share(mender *m, const char *share)
     sim_text text = {0};
     sim_text_decimal(&text, 1000000 - ppm, 10000);
     sim_text_char(&text, '%');
-    return lang_keep(&m->arena, &text);
+    return sim_arena_keep(&m->arena, &text);
 }
 
 /* Returns "at most 2s" for `< 2s` and `max 2s`, and "at most 2" for `< 3`.  NULL: no amount. */

@@ -209,7 +209,7 @@ static const char *write_hint(mender *m, const draft *written, const drafts *fou
     sim_text_plain(&plain, hint.at, hint.len);
     plain.len -= plain.at[plain.len - 1] == '\n';
     sim_text_free(&hint);
-    return lang_keep(&m->arena, &plain);
+    return sim_arena_keep(&m->arena, &plain);
 }
 
 /* Whether the word is no slip of the pen, but a guess.  `prevote` is a slip for pre_vote. */

@@ -723,11 +723,6 @@ static bool read_abrupt_halt(outside_node *n, const sim_json *list)
     return true;
 }
 
-static bool same_members(const sim_view *a, const sim_view *b)
-{
-    return a->voters == b->voters && a->outgoing == b->outgoing && a->learners == b->learners;
-}
-
 /* At its start a node says who is a member.  A sole voter may lead already. */
 void outside_read_answer(outside_node *n, const sim_json *a)
 {
@@ -752,11 +747,11 @@ void outside_read_answer(outside_node *n, const sim_json *a)
     const sim_membership members = {now.voters, now.outgoing, now.learners, n->manual_leave};
     if (starts && (now.role == SIM_FOLLOWER || now.role == SIM_LEARNER))
         v->role = now.role;
-    if (starts || !same_members(&before, &now)) {
+    if (starts || !sim_same_members(&before, &now)) {
         n->out.members = &members;
         n->out.members_index = change_in_force(n, now.commit);
     }
-    if (!same_members(&before, &now))
+    if (!sim_same_members(&before, &now))
         note_result(n, n->out.members_index, &members);
     const bool by_time = sim_json_same(n->call, "timer") || sim_json_same(n->call, "wake");
     n->out.stands = by_time ? "election timeout" : "told to stand for election";
