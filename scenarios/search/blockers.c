@@ -133,34 +133,6 @@ static void note_reply(struct search_node_traffic *node, const type_traffic *typ
         node->acknowledged = (sim_entry_id){match, m->term};
 }
 
-void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e)
-{
-    if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER)
-        traffic->elected = e->at;
-    if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_DELIVER)
-        search_steps_observe(&traffic->steps, cluster, e);
-    if (e->kind != SIM_EVENT_SEND)
-        return;
-    const sim_message *m = e->as.message.message;
-    type_traffic *type = &traffic->types[m->type % (sizeof traffic->types / sizeof *type)];
-    if (type->number_plus_1 != m->type + 1)
-        look_up_type(sim_engine_of(cluster), m->type, type);
-    search_steps_observe_send(&traffic->steps, cluster, e, type->kind,
-                              type->granted && !((const char *)m)[type->granted]);
-    struct search_node_traffic *to = &traffic->nodes[m->to];
-    if (sim_view_of(cluster, m->from)->role == SIM_LEADER) {
-        *(type->kind.topic == SIM_RPC_SNAPSHOT ? &to->snapshot
-          : has_entries(type, m)               ? &to->entries
-                                               : &to->heartbeat) = e->at;
-    } else if (sim_view_of(cluster, m->to)->role == SIM_LEADER) {
-        note_reply(&traffic->nodes[m->from], type, m, e->at);
-    } else if (type->kind.seems_reply || !is_candidate(cluster, m->from)) {
-        traffic->answered_candidate = e->at;
-    } else {
-        traffic->asked_for_votes = e->at;
-    }
-}
-
 /* A sole voter sends no RequestVote, so no message shows its campaigns. */
 static bool has_sole_candidate(const sim *cluster)
 {
@@ -310,6 +282,57 @@ static const search_blocker_info *leader_blocker(const search_traffic *traffic, 
     return l->transferring_to ? &open_transfer : NULL;
 }
 
+/* If a leader is stuck for seconds, an election now and then is not what blocks the cluster. */
+static void look_at_leader(search_traffic *traffic, const sim *t, sim_us now)
+{
+    struct search_look *look = &traffic->look;
+    const uint64_t commit = sim_view_of(t, look->leader)->commit;
+    for (int all = 0; all < 2; all++) {
+        const search_blocker_info *seen =
+            leader_blocker(traffic, t, look->leader, all, look->at);
+        if (look->at > traffic->elected) {
+            look->lasting[all] =
+                seen == look->seen[all] && commit == look->commit ? seen : NULL;
+            look->compared_at = now;
+        }
+        look->seen[all] = seen;
+    }
+    look->commit = commit;
+    look->at = now;
+}
+
+void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e)
+{
+    if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER) {
+        traffic->elected = traffic->look.at = e->at;
+        traffic->look.leader = e->node;
+    }
+    if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_DELIVER)
+        search_steps_observe(&traffic->steps, cluster, e);
+    if (e->kind != SIM_EVENT_SEND)
+        return;
+    const sim_message *m = e->as.message.message;
+    type_traffic *type = &traffic->types[m->type % (sizeof traffic->types / sizeof *type)];
+    if (type->number_plus_1 != m->type + 1)
+        look_up_type(sim_engine_of(cluster), m->type, type);
+    search_steps_observe_send(&traffic->steps, cluster, e, type->kind,
+                              type->granted && !((const char *)m)[type->granted]);
+    struct search_node_traffic *to = &traffic->nodes[m->to];
+    if (sim_view_of(cluster, m->from)->role == SIM_LEADER) {
+        *(type->kind.topic == SIM_RPC_SNAPSHOT ? &to->snapshot
+          : has_entries(type, m)               ? &to->entries
+                                               : &to->heartbeat) = e->at;
+        if (e->at >= traffic->look.at + SEARCH_SECOND && m->from == traffic->look.leader)
+            look_at_leader(traffic, cluster, e->at);
+    } else if (sim_view_of(cluster, m->to)->role == SIM_LEADER) {
+        note_reply(&traffic->nodes[m->from], type, m, e->at);
+    } else if (type->kind.seems_reply || !is_candidate(cluster, m->from)) {
+        traffic->answered_candidate = e->at;
+    } else {
+        traffic->asked_for_votes = e->at;
+    }
+}
+
 /* Without a write, a leader needs only heartbeats to make itself known. */
 static const search_blocker_info *following_blocker(const search_traffic *traffic, const sim *t,
                                                     sim_id leader, sim_id member, sim_us since)
@@ -330,6 +353,12 @@ static sim_us recent_since(const sim *cluster, const search_wait *wait)
     return sim_now(cluster) - (is_brief ? wait->leader_time : wait->within) / 2;
 }
 
+bool search_has_recent_election(const search_traffic *traffic, const sim *cluster,
+                                const search_wait *wait)
+{
+    return traffic->elected > recent_since(cluster, wait);
+}
+
 const search_blocker_info *search_blocker(const search_traffic *traffic, const sim *cluster,
                                           const search_wait *wait)
 {
@@ -341,8 +370,11 @@ const search_blocker_info *search_blocker(const search_traffic *traffic, const s
     const sim_id leader = majority.present ? search_leader_among(cluster, majority.present)
                                            : search_newest_leader(cluster);
     const sim_us since = recent_since(cluster, wait);
-    if (traffic->elected > since)
-        return &search_leaders_keep_changing;
+    const search_blocker_info *lasting = traffic->look.lasting[probe == MOVE_PROBE_CATCH_UP];
+    if (search_has_recent_election(traffic, cluster, wait))
+        return lasting && traffic->look.compared_at > since && probe != MOVE_PROBE_FOLLOW
+                   ? lasting
+                   : &search_leaders_keep_changing;
     if (!leader && majority.present && !search_can_elect(cluster, majority.present))
         return deadlock_blocker(cluster, majority.present);
     if (!leader)

@@ -3,7 +3,7 @@
  * Many bugs have the same symptom, such as a write that is never answered, and one bug can have
  * several symptoms.  So stuck runs are grouped by the first step of the protocol that does not
  * happen.  It follows from the final state and from the messages of the last half of the wait.
- */
+ * If that half has an election, it follows from the last leader that stayed for two seconds. */
 #ifndef SCENARIOS_SEARCH_BLOCKERS_H
 #define SCENARIOS_SEARCH_BLOCKERS_H
 #include "scenarios/search/missing_step.h"
@@ -28,6 +28,14 @@ typedef struct search_traffic {
         bool is_match_optional;
     } types[32];
     search_steps steps;
+    /* The latest look at the leader that was elected last.  Each array has the blocker of a
+     * write, and then that of a catch-up.  A blocker lasts if two looks in a row see it. */
+    struct search_look {
+        sim_id leader;
+        sim_us at, compared_at;
+        uint64_t commit;
+        const struct search_blocker_info *seen[2], *lasting[2];
+    } look;
 } search_traffic;
 
 typedef struct search_blocker_info {
@@ -41,6 +49,8 @@ extern const search_blocker_info search_leaders_keep_changing;
 extern const search_blocker_info search_state_machine_lags;
 
 void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e);
+bool search_has_recent_election(const search_traffic *traffic, const sim *cluster,
+                                const search_wait *wait);
 /* Call this when the probe has timed out.  NULL: nothing more than its symptom is known. */
 const search_blocker_info *search_blocker(const search_traffic *traffic, const sim *cluster,
                                           const search_wait *wait);

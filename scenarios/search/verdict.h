@@ -108,7 +108,7 @@ typedef struct search_verdict {
     search_result result;
     char title[96]; /* "Election Safety, after a restart" */
     char cause[SEARCH_CAUSE_BYTES];
-    char former_cause[SEARCH_CAUSE_BYTES]; /* of a crash, if release 0.6.0 had a wider one */
+    char former_cause[SEARCH_CAUSE_BYTES]; /* if an earlier release had a wider one */
     char message[SEARCH_CAUSE_BYTES];      /* with names and numbers, for people */
     uint64_t events, digest;               /* without the steps that find the grade */
     search_grade grade;

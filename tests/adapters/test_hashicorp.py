@@ -31,6 +31,21 @@ def test_the_findings_are_found_again(t):
     check_found(t, engine(), "hashicorp", {}, "" if has_commit_tracking() else "commit_tracking")
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "step", ["", "; step: the leader steps down although no other node has begun a term"])
+def test_occasional_elections_hide_no_stuck_follower_and_a_former_record_matches(t, step):
+    text = """cluster 3; option latency 1ms..40ms; option pipeline_max 1
+        option modes "default_lease"
+        preset elected n1; propose n1 "add 1"; settle; snapshot n1; isolate n1; propose n1 "add 2"
+        timeout n3; elect n2; advance 200ms; heal; crash n3
+        request client_z "add 1" as probe; await probe ok within 1min;""".replace(";", "\n")
+    record = "# Cause for --known: no progress:"
+    t.write("known/a.scenario", f"{text}{record} leaders keep changing{step}\n")
+    t.wavetank("fuzz", "--engine", engine(), "--seeds", "2..2", "--known", "known").expect(
+        0, err=f"{record} the leader sends entries again and again")
+
+
 def test_the_reproductions_and_the_manual_name_the_adapters_version():
     for path, form in (("sim/engines/hashicorp/found/reproductions/go.mod", "hashicorp/raft v{}"),
                        ("docs/libraries.md", "| hashicorp/raft {} |"),

@@ -209,7 +209,7 @@ bool cause_record_is_split(const cause_record *record, const search_verdict *fai
         return strstr(failure->cause, " halts without a storage error ") != NULL;
     /* The handler may have moved.  But a record that also resembles the present cause may be
      * that of another bug in the same file. */
-    return strcmp(record->cause, failure->former_cause) == 0 ||
+    return cause_record_has(record, failure->former_cause) ||
            (search_differ_only_in_line(record->cause, failure->former_cause) &&
             !search_differ_only_in_line(record->cause, failure->cause));
 }

@@ -42,7 +42,7 @@ search_grade cause_record_read_grade(const char *text);
 /* Whether the record has this cause, or its symptom without the step.  Editors remove blanks at
  * the end of a line, and earlier releases had other words (sim/base/former_wording.h). */
 bool cause_record_has(const cause_record *record, const char *cause);
-/* Whether release 0.6.0 gave the failure this cause, which now stands for several. */
+/* Whether an earlier release gave the failure this cause, which now stands for several. */
 bool cause_record_is_split(const cause_record *record, const search_verdict *failure);
 /* Whether a failure has the recorded cause.  This is for a run of the record's own file, and
  * allows for a crash whose line in the library has moved. */

@@ -10,6 +10,9 @@
 #define ELECTED      "cluster 3\noption pre_vote on\npreset elected n1\n"
 #define WRITE        "propose n1 \"add 1\"\n"
 #define WAIT         "advance 1min\n"
+#define STUCK        ELECTED WAIT "hold disk n2 n3\n" WRITE
+#define TRANSFER     "settle\ntransfer n1 -> n2\nsettle\nexpect n2 leader\n"
+#define REELECT      "release disk n2 n3\n" TRANSFER
 
 static const struct {
     const char *text;
@@ -25,6 +28,19 @@ static const struct {
     {"cluster 3\nisolate all\n" WAIT, MOVE_PROBE_TRANSFER, ""},
     {"cluster 5\ncrash n3 n4 n5\n" WAIT, MOVE_PROBE_WRITE, "elections fail again and again"},
     {ELECTED WAIT "transfer n1 -> n2\nsettle\n", MOVE_PROBE_WRITE, "leaders keep changing"},
+    {STUCK WAIT REELECT, MOVE_PROBE_WRITE, "a member has the entries, but does not answer"},
+    {STUCK WAIT REELECT "crash n2\n", MOVE_PROBE_WRITE,
+     "a member has the entries, but does not answer"},
+    {STUCK WAIT REELECT "advance 3s\n", MOVE_PROBE_WRITE, "leaders keep changing"},
+    {STUCK "advance 1500ms\n" REELECT, MOVE_PROBE_WRITE, "leaders keep changing"},
+    {STUCK WAIT REELECT "repeat 20\ntransfer n2 -> n1\nadvance 1s\ntransfer n1 -> n2\n"
+                        "advance 1s\nend\n",
+     MOVE_PROBE_WRITE, "leaders keep changing"},
+    {ELECTED "repeat 6000\n" WRITE "advance 10ms\nend\n" TRANSFER, MOVE_PROBE_WRITE,
+     "leaders keep changing"},
+    {ELECTED "fail app n3\n" WRITE WAIT TRANSFER, MOVE_PROBE_WRITE, "leaders keep changing"},
+    {ELECTED "fail app n3\n" WRITE WAIT TRANSFER, MOVE_PROBE_CATCH_UP,
+     "committed entries are not applied"},
     {"cluster 3\npreset elected n1\n" WAIT "timeout n3\n", MOVE_PROBE_WRITE,
      "a member stays in a higher term than the leader"},
     {ELECTED "hold disk n2 n3\n" WRITE WAIT, MOVE_PROBE_WRITE,
