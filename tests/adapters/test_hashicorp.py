@@ -28,7 +28,9 @@ def test_the_listed_scenarios_pass(t):
 
 
 def test_the_findings_are_found_again(t):
-    check_found(t, engine(), "hashicorp", {}, "" if has_commit_tracking() else "commit_tracking")
+    crashes = {"transfer_outlives_a_shutdown": "the call for a leadership transfer never returns"}
+    lacking_mode = "" if has_commit_tracking() else "commit_tracking"
+    check_found(t, engine(), "hashicorp", crashes, lacking_mode)
 
 
 @pytest.mark.slow

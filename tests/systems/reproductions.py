@@ -40,6 +40,7 @@ FINDINGS = {
         "TestStaleWinnerErasesNoCommit/fast_path": "acknowledged, and then erased on [n2 n3]",
         "TestLeaderWritesAfterAbandonedTransfer/two_transfers": "refuses a write",
         "TestSnapshotIndexNeverFalls/slow_persist": "went back to 5; n2 is at 10305 of 10307",
+        "TestCallsReturnAfterShutdown/transfer": "has not returned for 10 s",
         "TestMixedVersionsElectALeader/upgraded": "commit nothing for 30 s",
     },
     "tikv": {
