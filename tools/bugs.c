@@ -4,14 +4,6 @@
 #include "sim/engine.h"
 #include <stdio.h>
 
-static uint32_t count(const char *const *names)
-{
-    uint32_t n = 0;
-    while (names && names[n])
-        n++;
-    return n;
-}
-
 /* Whether any engine knows it; if not, the name that is nearest (or NULL), and how many
  * there are in all. */
 static bool is_known(const char *name, const char **nearest, uint32_t *all)
@@ -20,7 +12,7 @@ static bool is_known(const char *name, const char **nearest, uint32_t *all)
     *all = 0;
     for (size_t i = 0; sim_engine_names[i]; i++) {
         const sim_engine *e = sim_engine_find(sim_engine_names[i]);
-        const uint32_t n = count(e->bug_names);
+        const uint32_t n = sim_count_words(e->bug_names);
         if (sim_engine_bug(e, name))
             return true;
         *all += n;

@@ -6,6 +6,7 @@
 #define SIM_BASE_HASH_H
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /* The order of calls matters: mix(mix(h, a), b) differs from mix(mix(h, b), a). */
 static inline uint64_t sim_hash_mix(uint64_t h, uint64_t v)
@@ -23,5 +24,10 @@ static inline uint64_t sim_hash_final(uint64_t h)
 }
 
 uint64_t sim_hash_bytes(uint64_t seed, const void *data, size_t len);
+
+static inline uint64_t sim_hash_string(const char *text)
+{
+    return sim_hash_bytes(0, text, strlen(text));
+}
 
 #endif

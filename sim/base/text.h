@@ -68,6 +68,14 @@ static inline const char *sim_list_separator(size_t position, size_t count)
 {
     return !position ? "" : position + 1 < count ? ", " : " and ";
 }
+/* Up to the NULL behind the last one. */
+static inline uint32_t sim_count_words(const char *const *words)
+{
+    uint32_t n = 0;
+    while (words && words[n])
+        n++;
+    return n;
+}
 /* False if the text is NULL. */
 static inline bool sim_starts_with(const char *text, const char *start)
 {

@@ -260,9 +260,7 @@ static bool take_bugs(sim *t, const sim_config *c, sim_error *error)
     for (const char *const *name = t->engine->bug_names; bugs && name && *name; name++)
         if (*name == single[0])
             bugs = single;
-    uint32_t n = 0;
-    while (bugs && bugs[n])
-        n++;
+    const uint32_t n = sim_count_words(bugs);
     if (n)
         t->bugs = sim_pool_alloc(t->pool, (n + 1) * sizeof *t->bugs);
     for (uint32_t i = 0; i < n; i++) {

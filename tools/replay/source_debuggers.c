@@ -233,11 +233,8 @@ bool source_debugger_prepare(source_debugger kind, sim_text *why)
 /* Both lists end with NULL. */
 static void execute(const char *const *first, char *const *rest)
 {
-    size_t first_n = 0, rest_n = 0;
-    while (first[first_n])
-        first_n++;
-    while (rest[rest_n])
-        rest_n++;
+    const size_t first_n = sim_count_words(first);
+    const size_t rest_n = sim_count_words((const char *const *)rest);
     char **words = (char **)sim_alloc((first_n + rest_n + 1) * sizeof *words);
     memcpy((void *)words, (const void *)first, first_n * sizeof *words);
     memcpy((void *)(words + first_n), (const void *)rest, rest_n * sizeof *words);

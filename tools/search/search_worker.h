@@ -77,7 +77,6 @@ typedef struct worker_board {
 
 /* Computes the shard's seed at a position from 0.  Returns false past its end. */
 bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed);
-uint64_t worker_hash_cause(const char *cause);
 /* Carries out one task in a worker. */
 void worker_carry_out(const campaign *c, worker_board *board, const pool_message *message);
 /* A plug-in prints its assertion on the worker's own standard error.  This adds it to a crash.
