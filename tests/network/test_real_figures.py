@@ -5,6 +5,7 @@ import statistics
 import sys
 from dataclasses import replace
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 from harness import ROOT
@@ -23,6 +24,12 @@ GUARDED = "option pre_vote on; option check_quorum on"
 def table(t, script, *options, code=0):
     t.write("x.scenario", script.replace("; ", "\n") + "\n")
     return " ".join(t.wavetank("run", "--measure", *options, "x.scenario").expect(code).out.split())
+
+
+def test_a_caption_ends_each_remark_with_a_period(t):
+    table(t, 'cluster 3; elect n1; load "add 1" every 10ms; isolate n2; heal; advance 1s')
+    words = " ".join(ElementTree.fromstring(t.read("out/measures/x.svg")).itertext()).split()
+    assert f"{ADD_TCP}. Pre-vote" in " ".join(words)
 
 
 @pytest.mark.parametrize(("options", "lines", "remarks"), [

@@ -82,9 +82,11 @@ const char *plot_other_settings(plot *g, const measure_series *s)
 int32_t plot_caption(plot *g, const char *text, int32_t y)
 {
     sim_text all = sim_text_of(text);
-    measure_put_circumstances(g->m, &all);
-    for (char *at = all.at; (at = strchr(at, '\n'));)
-        *at = ' ';
+    sim_text lines = {0};
+    measure_put_circumstances(g->m, &lines);
+    for (const char *at = lines.at, *end; at && (end = strchr(at, '\n')); at = end + 1)
+        sim_text_format(&all, "%.*s%s ", (int)(end - at), at, end[-1] == '.' ? "" : ".");
+    sim_text_free(&lines);
     const int32_t height =
         SHEET_EDGE + sheet_paragraph(y ? &g->sheet.body : NULL, &g->arena,
                                      (piece){LOOK_DIM, 0, all.at}, SHEET_EDGE, y + (2 * PX),
