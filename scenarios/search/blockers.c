@@ -99,6 +99,7 @@ static void look_up_type(const sim_engine *engine, uint8_t number, type_traffic 
     for (const sim_message_value *v = engine->types[number].values; v->name; v++) {
         if (v->kind == SIM_VALUE_ENTRIES) {
             type->entries = v->offset;
+            type->prev = v->beside;
         } else if (v->kind == SIM_VALUE_YESNO && strcmp(v->name, "ok") == 0) {
             type->ok = v->optional ? 0 : v->offset; /* an optional one never says no */
         } else if (v->kind == SIM_VALUE_YESNO && strcmp(v->name, "granted") == 0) {
@@ -115,6 +116,19 @@ static bool has_entries(const type_traffic *type, const sim_message *m)
     uint32_t n;
     memcpy(&n, (const char *)m + type->entries, sizeof n);
     return type->entries && n;
+}
+
+/* Each election undoes this progress.  Some libraries have no `prev` in a heartbeat. */
+static bool backs_off(struct search_node_traffic *to, const type_traffic *type,
+                      const sim_message *m)
+{
+    sim_entry_id prev;
+    memcpy(&prev, (const char *)m + type->prev, sizeof prev);
+    const bool is_lowest =
+        prev.index && (m->term > to->lowest.term ||
+                       (m->term == to->lowest.term && prev.index < to->lowest.index));
+    to->lowest = is_lowest ? (sim_entry_id){prev.index, m->term} : to->lowest;
+    return is_lowest;
 }
 
 static void note_reply(struct search_node_traffic *node, const type_traffic *type,
@@ -286,18 +300,18 @@ static const search_blocker_info *leader_blocker(const search_traffic *traffic, 
 static void look_at_leader(search_traffic *traffic, const sim *t, sim_us now)
 {
     struct search_look *look = &traffic->look;
-    const uint64_t commit = sim_view_of(t, look->leader)->commit;
+    const uint64_t progress = sim_view_of(t, look->leader)->commit + look->back_offs;
     for (int all = 0; all < 2; all++) {
         const search_blocker_info *seen =
             leader_blocker(traffic, t, look->leader, all, look->at);
         if (look->at > traffic->elected) {
             look->lasting[all] =
-                seen == look->seen[all] && commit == look->commit ? seen : NULL;
+                seen == look->seen[all] && progress == look->progress ? seen : NULL;
             look->compared_at = now;
         }
         look->seen[all] = seen;
     }
-    look->commit = commit;
+    look->progress = progress;
     look->at = now;
 }
 
@@ -309,6 +323,10 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
     }
     if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_DELIVER)
         search_steps_observe(&traffic->steps, cluster, e);
+    if (e->at >= traffic->look.at + SEARCH_SECOND && e->node == traffic->look.leader &&
+        (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_TIMER) &&
+        sim_view_of(cluster, e->node)->role == SIM_LEADER)
+        look_at_leader(traffic, cluster, e->at);
     if (e->kind != SIM_EVENT_SEND)
         return;
     const sim_message *m = e->as.message.message;
@@ -322,8 +340,7 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
         *(type->kind.topic == SIM_RPC_SNAPSHOT ? &to->snapshot
           : has_entries(type, m)               ? &to->entries
                                                : &to->heartbeat) = e->at;
-        if (e->at >= traffic->look.at + SEARCH_SECOND && m->from == traffic->look.leader)
-            look_at_leader(traffic, cluster, e->at);
+        traffic->look.back_offs += type->prev && backs_off(to, type, m);
     } else if (sim_view_of(cluster, m->to)->role == SIM_LEADER) {
         note_reply(&traffic->nodes[m->from], type, m, e->at);
     } else if (type->kind.seems_reply || !is_candidate(cluster, m->from)) {

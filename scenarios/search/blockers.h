@@ -17,6 +17,7 @@ typedef struct search_traffic {
         sim_us refused;                      /* it answered, but not ok */
         sim_us accepted;                     /* it answered ok, with a `match` */
         sim_entry_id acknowledged;           /* its highest index, in the latest such term */
+        sim_entry_id lowest; /* the lowest `prev` sent to it, with the sender's term */
     } nodes[SIM_NODES_MAX + 1];
     /* What the engine's table says of each type, which is looked up at its first message.
      * Types whose numbers are equal modulo the size take turns in one place. */
@@ -24,7 +25,7 @@ typedef struct search_traffic {
         uint16_t number_plus_1; /* 0: the place is empty */
         sim_message_kind kind;
         uint16_t entries, ok, match; /* the offsets of these values; 0: the type lacks one */
-        uint16_t granted;            /* the same */
+        uint16_t granted, prev;      /* the same */
         bool is_match_optional;
     } types[32];
     search_steps steps;
@@ -33,7 +34,7 @@ typedef struct search_traffic {
     struct search_look {
         sim_id leader;
         sim_us at, compared_at;
-        uint64_t commit;
+        uint64_t back_offs, progress; /* progress: its commit index plus back_offs */
         const struct search_blocker_info *seen[2], *lasting[2];
     } look;
 } search_traffic;

@@ -382,13 +382,13 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, bool wai
         wait->probe.verb == MOVE_PROBE_WRITE && search_majority_of(t).has_cuts;
     sim_text step = {0};
     search_put_step(&w->traffic, t, wait, blocker, &step);
-    const bool had_election = blocker != &search_state_machine_lags &&
+    const bool had_election = blocker && blocker != &search_state_machine_lags &&
                               search_has_recent_election(&w->traffic, t, wait);
     const char *deposition = search_deposition_step(&w->traffic.steps);
     const bool is_slow = is_brief && waits_on && recovers_later(w);
     search_begin_verdict(v, VERDICT_STUCK, is_slow ? "slow recovery" : symptom->title,
                          has_cuts ? ", while some links are cut" : "");
-    if (had_election && blocker && blocker != &search_leaders_keep_changing)
+    if (had_election && blocker != &search_leaders_keep_changing)
         (void)snprintf(v->former_cause, sizeof v->former_cause, "%s: %s%s%s", v->title,
                        search_leaders_keep_changing.cause, SEARCH_STEP_SEPARATOR, deposition);
     search_append_line(v->cause, " ");
@@ -399,8 +399,9 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, bool wai
     }
     v->may_wait_longer = is_brief && !is_slow;
     sim_text text = sim_text_of(blocker == &search_leaders_keep_changing ? "no leader lasts"
-                                : is_brief                               ? symptom->late
-                                                                         : symptom->text);
+                                : had_election ? "the cluster does not recover"
+                                : is_brief     ? symptom->late
+                                               : symptom->text);
     if (is_brief) {
         sim_text_put(&text,
                      blocker == &search_leaders_keep_changing ? " for the first " : " within ");

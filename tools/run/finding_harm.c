@@ -76,7 +76,7 @@ static bool put_failed_probe(const finding_run *f, const second_run *again, sim_
         put_circumstances(f, again, out);
     } else if (trace_unmet_request(t, f->failure, out)) {
         put_circumstances(f, again, out);
-    } else if (blocker == &search_leaders_keep_changing) {
+    } else if (blocker && search_has_recent_election(&again->traffic, again->cluster, wait)) {
         put_symptom(f, again, "the cluster does not recover", true, out);
     } else {
         put_symptom(f, again, symptom->late ? symptom->late : symptom->text, symptom->late,

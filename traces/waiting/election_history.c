@@ -339,7 +339,8 @@ static const char *brief_end(inquiry *q, const trace_office *o, int depth)
                            *unheard ? ", as " : "", unheard + (*unheard != '\0'));
     }
     const char *why = step_down_reason(q, o);
-    return wait_format(q, "%s stepped down%s%s", name, *why ? ", as " : "", why);
+    const char *link = o->end == TRACE_OFFICE_UNEXPLAINED ? ": " : ", as ";
+    return wait_format(q, "%s stepped down%s%s", name, *why ? link : "", why);
 }
 
 static const char *brief_motive(inquiry *q, const trace_campaign *c, int depth)

@@ -32,6 +32,9 @@ static const struct {
     {STUCK WAIT REELECT "crash n2\n", MOVE_PROBE_WRITE,
      "a member has the entries, but does not answer"},
     {STUCK WAIT REELECT "advance 3s\n", MOVE_PROBE_WRITE, "leaders keep changing"},
+    {"cluster 1\nelect n1\nhold disk n1\n" WRITE WAIT "release disk n1\ncrash n1\nrestart n1\n"
+     "elect n1\n",
+     MOVE_PROBE_WRITE, "the leader does not commit an entry that a quorum has"},
     {STUCK "advance 1500ms\n" REELECT, MOVE_PROBE_WRITE, "leaders keep changing"},
     {STUCK WAIT REELECT "repeat 20\ntransfer n2 -> n1\nadvance 1s\ntransfer n1 -> n2\n"
                         "advance 1s\nend\n",
