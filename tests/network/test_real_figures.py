@@ -27,7 +27,8 @@ def table(t, script, *options, code=0):
 
 
 def test_a_caption_ends_each_remark_with_a_period(t):
-    table(t, 'cluster 3; elect n1; load "add 1" every 10ms; isolate n2; heal; advance 1s')
+    script = 'cluster 3; elect n1; load "add 1" every 10ms; isolate n2; heal; advance 1s'
+    table(t, script, "--seeds", "1..3")
     words = " ".join(ElementTree.fromstring(t.read("out/measures/x.svg")).itertext()).split()
     assert f"{ADD_TCP}. Pre-vote" in " ".join(words)
 
