@@ -22,7 +22,7 @@ TIRES = """        self.heard = getattr(self, "heard", 0) + (self.role == "leade
             self.role = "follower"
             return
 """
-RETRIES = "            self.next[sender] = m.match_index + 1\n            self._replicate_to(sender)"
+RETRIES = "self.next[sender] = m.match_index + 1\n            self._replicate_to(sender)"
 ADVANCES = "        self.next[to] = self._last() + 1\n"
 
 
@@ -30,7 +30,7 @@ def tiring_engine(t, after_a_refusal):
     return python_engine(
         t,
         ("raft.py", ADOPTS, TIRES + ADOPTS),
-        ("raft.py", RETRIES, f"            {after_a_refusal}"),
+        ("raft.py", RETRIES, after_a_refusal),
         ("raft.py", ADVANCES, ""),
     )
 
