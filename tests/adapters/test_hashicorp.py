@@ -278,6 +278,13 @@ proceed n1
     check("preempt" not in shrunk and "propose" in shrunk, shrunk)
 
 
+def test_a_restarted_leader_sends_a_change_that_its_snapshot_covers(t):
+    check_cases(t, engine(), {"trailing": """cluster 3; option modes "trailing_logs files"
+        elect n1; converge; isolate n3; demote n3; settle; snapshot n1; settle
+        expect n1 snapshot 2@1; crash n1; restart n1; timeout n2; elect n1; heal; converge
+        expect n3 learner and not sent InstallSnapshot"""})
+
+
 def test_the_mode_files_runs_on_boltdb_and_the_snapshot_files(t):
     files = 'cluster 3; option modes "files"; elect n1; '
     check_cases(t, engine(), {

@@ -32,6 +32,11 @@ func openStore(n *goroutines.Node) *store {
 	must(err)
 	s.showVote()
 	s.showSnapshot()
+	for index, _ := bolt.FirstIndex(); index > 0 && index <= s.snapshotIndex(); index++ {
+		if e := new(raft.Log); bolt.GetLog(index, e) == nil {
+			n.Append(index, toEntries([]*raft.Log{e})...)
+		}
+	}
 	s.showEntriesAfter(s.snapshotIndex())
 	return s
 }

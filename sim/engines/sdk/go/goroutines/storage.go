@@ -30,7 +30,8 @@ type disk struct {
 }
 
 func newDisk(stored *wavetank.Disk) disk {
-	d := disk{term: stored.Term, vote: stored.Vote, log: slices.Clone(stored.Entries)}
+	d := disk{term: stored.Term, vote: stored.Vote, log: slices.Clone(stored.Entries),
+		ownEntries: map[wavetank.EntryID]wavetank.Entry{}}
 	if stored.Snapshot != nil {
 		d.snapshot, d.newestSaved = *stored.Snapshot, stored.Snapshot.Last.Index
 	}
@@ -40,10 +41,8 @@ func newDisk(stored *wavetank.Disk) disk {
 
 func (d *disk) noteOwnEntries(first uint64, entries []wavetank.Entry) {
 	for i, e := range entries {
-		if e.Kind != wavetank.Command {
-			if d.ownEntries == nil {
-				d.ownEntries = map[wavetank.EntryID]wavetank.Entry{}
-			}
+		if e.Kind = kindOf(&e); e.Kind != wavetank.Command {
+			e.Data = bytes.Clone(e.Data)
 			d.ownEntries[wavetank.EntryID{Index: first + uint64(i), Term: e.Term}] = e
 		}
 	}
@@ -92,6 +91,7 @@ func (n *Node) SaveVote(term uint64, vote string) {
 
 // Append replaces the log from index on, so without entries it truncates the log. The first index
 // is 1. An entry without Data and Kind is a no-op. Entries that the snapshot covers are left out.
+// If own files keep such entries, pass them at each start, so that their kinds are known in messages.
 func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 	defer n.endWrite()
 	base, end := n.snapshot.Last.Index, n.lastSaved()+1
@@ -100,6 +100,7 @@ func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 			"one is %d", index, end)
 		return
 	}
+	n.noteOwnEntries(index, entries)
 	if index <= base {
 		if len(entries) > 0 && index+uint64(len(entries)) <= base+1 {
 			return
@@ -116,7 +117,6 @@ func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 		n.log = append(n.log, e)
 		n.proposals.noteAppended(n.lastIndex(), e.Data)
 	}
-	n.noteOwnEntries(index, n.log[index-base-1:])
 	n.Answer.Append(index, n.log[index-base-1:]...)
 	n.log, n.unsavedN, n.appendedIn = append(n.log, unsaved...), len(unsaved), n.term
 }
