@@ -33,7 +33,7 @@ func expectMistake(t *testing.T, words string) {
 func newNode(name string, options ...Option) *Node {
 	w := &wavetank.Node{Name: name, Answer: &wavetank.Answer{}}
 	n := &Node{Node: w, scheduler: NewScheduler(w),
-		network: newNetwork(w, newVocabulary(options)), machine: newMachine()}
+		network: newNetwork(w, newVocabulary(options)), disk: newDisk(&w.Disk), machine: newMachine()}
 	w.WatchState(stateWatcher{n})
 	return n
 }
