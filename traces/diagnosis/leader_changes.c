@@ -44,11 +44,6 @@ static const absence *first_absence(const change *c)
     return &c->in->servers[c->first].away;
 }
 
-static sim_id sender(const trace_event *e)
-{
-    return e ? trace_envelope_of(e)->head.from : 0;
-}
-
 /* Pre-votes repeat within a term, so only a real request is identified by its term. */
 static bool has_exact_term(const trace_event *request)
 {
@@ -174,7 +169,8 @@ static void read_leader(change *c)
     }
     const trace_event *cause =
         c->resigned && c->resigned->cause ? &c->in->t->events[c->resigned->cause - 1] : NULL;
-    c->deposed_by = cause && cause->kind == SIM_EVENT_DELIVER && sender(cause) ? cause : NULL;
+    c->deposed_by =
+        cause && cause->kind == SIM_EVENT_DELIVER && trace_sender(cause) ? cause : NULL;
     if (c->deposed_by && diagnosis_is_vote_request(cause) &&
         trace_envelope_of(cause)->term_unknown)
         c->deposed_by = NULL; /* it may merely have come in the same moment */
@@ -209,7 +205,7 @@ static trace_diagnosis handover(const change *c)
         (c->resigned && c->resigned->kind == SIM_EVENT_RESTART))
         return (trace_diagnosis){0};
     const bool obeyed = a->first && !a->timed_out;
-    const bool took_over = heir && (sender(c->deposed_by) == heir ||
+    const bool took_over = heir && (trace_sender(c->deposed_by) == heir ||
                                     (in->successor && in->successor->leader == heir));
     const bool gave_up = c->resigned && !c->deposed_by && !c->first;
     return (trace_diagnosis){
@@ -311,7 +307,7 @@ static const trace_event *sent_by(const change *c, const trace_event *request, b
 static bool is_heard_between(const change *c, const trace_event *from, const trace_event *until)
 {
     for (const trace_event *e = until; e > from && until - e < LOOK_BACK_MAX; e--)
-        if (e->kind == SIM_EVENT_DELIVER && trace_is_own(e) && sender(e) == c->leader &&
+        if (e->kind == SIM_EVENT_DELIVER && trace_is_own(e) && trace_sender(e) == c->leader &&
             diagnosis_is_after(until, e, TRACE_PROMPT_US) &&
             diagnosis_is_after(e, from, TRACE_PROMPT_US))
             return true;
@@ -332,7 +328,7 @@ static trace_diagnosis late_reading(const change *c)
     if (!read ||
         (c->left && (!was_silent_until(c, read) || is_heard_between(c, c->left, read))))
         return (trace_diagnosis){0};
-    const sim_id candidate = sender(read);
+    const sim_id candidate = trace_sender(read);
     const bool is_prompt_elsewhere =
         in->servers[candidate].away.reached_others ||
         (outlived_its_term(c) && in->successor && in->successor->leader == candidate);
@@ -388,7 +384,7 @@ static trace_diagnosis repeated_timeouts(const change *c)
         const absence *a = &in->servers[id].away;
         const trace_diagnosis d = diagnosis_of_link(in, id);
         /* Unless it raises its term, a single follower ends no leadership. */
-        const bool matters = a->raises_term || sender(c->deposed_by) == id ||
+        const bool matters = a->raises_term || trace_sender(c->deposed_by) == id ||
                              sim_count(c->absent) > 1 || c->led->may_continue;
         if (d.cause && matters && c->at->at_us - a->latest->at_us <= RELATED_US &&
             (d.proven || a->at_leader[1] || !(c->absent & ~sim_one(id))) &&
@@ -410,7 +406,7 @@ static uint32_t stale_messages(const change *c, const trace_event *vote,
     const trace_event *e = vote;
     *last = vote;
     for (int i = 0; i < LOOK_AHEAD_MAX && (e = diagnosis_next_own(c->in, e)); i++) {
-        if (e->kind != SIM_EVENT_DELIVER || sender(e) != c->leader ||
+        if (e->kind != SIM_EVENT_DELIVER || trace_sender(e) != c->leader ||
             !sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_APPEND))
             continue;
         const uint64_t us = e->at_us - (*last)->at_us;
@@ -430,13 +426,15 @@ static trace_diagnosis third_server(const change *c)
 {
     const absence *a = first_absence(c);
     const trace_event *vote = c->first ? a->at_follower[0] : NULL, *stale;
-    if (!vote || !a->timed_out || (sender(c->request) == c->first && c->request < c->resigned))
+    if (!vote || !a->timed_out ||
+        (trace_sender(c->request) == c->first && c->request < c->resigned))
         return (trace_diagnosis){0};
     const uint32_t n = stale_messages(c, vote, &stale);
     const bool is_relayed = c->deposed_by && trace_envelope_of(c->deposed_by)->reply &&
-                            !sim_has(c->absent, sender(c->deposed_by)) && a->campaigns == 1 &&
+                            !sim_has(c->absent, trace_sender(c->deposed_by)) &&
+                            a->campaigns == 1 &&
                             !diagnosis_is_after(c->deposed_by, vote, TRACE_PROMPT_US);
-    const bool has_returned = sender(c->deposed_by) == c->first &&
+    const bool has_returned = trace_sender(c->deposed_by) == c->first &&
                               trace_envelope_of(c->deposed_by)->reply &&
                               a->first_receivers & c->loyal && !a->at_leader[0];
     const bool is_stale = n >= STALE_MESSAGES_MIN;
@@ -456,7 +454,7 @@ static bool got_answer(const change *c)
 {
     const trace_event *first = first_absence(c)->first, *e = first;
     for (int i = 0; i < LOOK_AHEAD_MAX && (e = diagnosis_next_own(c->in, e)); i++)
-        if (e->kind == SIM_EVENT_DELIVER && sender(e) == c->leader)
+        if (e->kind == SIM_EVENT_DELIVER && trace_sender(e) == c->leader)
             return !diagnosis_is_after(e, first, TRACE_PROMPT_US);
     return false;
 }
@@ -491,7 +489,7 @@ static trace_diagnosis one_direction(const change *c)
 static sim_id returning_follower(const change *c)
 {
     const investigation *in = c->in;
-    const sim_id deposer = sender(c->deposed_by);
+    const sim_id deposer = trace_sender(c->deposed_by);
     if (deposer && !sim_has(c->absent, deposer) && !in->servers[deposer].moved_on)
         return 0;
     const sim_id id = deposer && sim_has(c->absent, deposer) ? deposer : c->first;
@@ -663,7 +661,7 @@ static trace_diagnosis unknown_cause(const change *c)
             .reasoning = "{server} was the first in these logs to stop following {peer}",
             .evidence = {first_absence(c)->first}};
     if (c->deposed_by)
-        return (trace_diagnosis){.server = sender(c->deposed_by),
+        return (trace_diagnosis){.server = trace_sender(c->deposed_by),
                                  .peer = c->leader,
                                  .reasoning = "{server} deposed {peer} with a higher term",
                                  .evidence = {c->deposed_by}};

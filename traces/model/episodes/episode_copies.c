@@ -34,11 +34,6 @@ typedef struct copy_survey {
 
 /* ---- messages ---- */
 
-static sim_id sender_of(const trace_event *delivery)
-{
-    return delivery ? trace_envelope_of(delivery)->head.from : 0;
-}
-
 static void read_message(episode_survey *s, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
@@ -98,7 +93,7 @@ static bool can_show(const episode_survey *s, size_t place, sim_id node,
         return false;
     if (!delivery)
         return episode_if_open(s, place) != NULL;
-    return sender_of(delivery) == episode_at(s, place)->node &&
+    return trace_sender(delivery) == episode_at(s, place)->node &&
            place >= s->copies->earliest[trace_envelope_of(delivery)->send];
 }
 
@@ -116,7 +111,7 @@ static trace_episode *add_transfer(episode_survey *s, trace_episode_kind kind,
                                    const trace_event *e, const trace_event *delivery)
 {
     trace_episode *x = episode_add(s, kind, e);
-    x->node = sender_of(delivery);
+    x->node = trace_sender(delivery);
     x->peers = sim_one(e->node_id);
     episode_involve(s, s->out->n, x->peers);
     s->copies->followers[e->node_id].repair = kind == TRACE_EPISODE_REPAIR ? s->out->n : 0;
@@ -194,7 +189,7 @@ static void read_install(episode_survey *s, const trace_event *e, bool has_only_
     const trace_event *delivery = trace_delivery_behind(s->t, e);
     if (f->snapshot && (!delivery || trace_envelope_of(delivery)->rpc != TRACE_RPC_SNAPSHOT))
         delivery = f->snapshot;
-    sim_id sender = sender_of(delivery);
+    sim_id sender = trace_sender(delivery);
     trace_episode *arrival = episode_at(s, f->arrival);
     if (arrival && !has_only_arrived) {
         arrival->is_void = s->acted[e->node_id] == f->arrival &&
