@@ -96,5 +96,8 @@ uint64_t trial_snapshot(trial *a, sim_id id)
 {
     const uint64_t request = sim_snapshot_now(a->t, id, "snapshot", &a->error);
     trial_record(a, request, "snapshot n%d", id);
+    /* The request waits for the library to apply the entries, which it may do on a timer. */
+    for (int ms = 0; request && ms < 100 && sim_library_unapplied(a->t, id); ms += 10)
+        trial_advance(a, 10000);
     return request;
 }
