@@ -106,7 +106,8 @@ def test_a_shared_library_fails_like_the_program(t):
             run = t.wavetank("run", "--no-trace", *options, "mine/first.scenario", env=env)
             run.expect(1, out=texts)
             # The runtime prints a goroutine's stack with its number and with code offsets.
-            varying = r"\.so\b|\d+\.\d+ s|goroutine \d+.*|\+0x\w+"
+            # Only the program can be opened in a source debugger, so that advice differs.
+            varying = r"debug it .*|\.so\b|\d+\.\d+ s|goroutine \d+.*|\+0x\w+"
             reports.append(re.sub(varying, "", run.out))
             found = t.path(f"found-{fault}-{engine[2:]}")
             t.wavetank("fuzz", *options, "--seeds", "1..10", "--found", found, env=env).expect(1)
