@@ -30,7 +30,11 @@ func openStore(n *goroutines.Node) *store {
 	s := newStore(n, bolt)
 	s.files, err = raft.NewFileSnapshotStoreWithLogger(n.Folder, retainedSnapshots, newLogger(n))
 	must(err)
-	s.showVote()
+	var candidate []byte
+	if s.number(termKey) == s.number(voteTermKey) {
+		candidate, _ = s.Get([]byte(voteKey)) // nil if there is none
+	}
+	s.saveVote(s.number(termKey), string(candidate))
 	s.showSnapshot()
 	for index, _ := bolt.FirstIndex(); index > 0 && index <= s.snapshotIndex(); index++ {
 		if e := new(raft.Log); bolt.GetLog(index, e) == nil {
@@ -39,14 +43,6 @@ func openStore(n *goroutines.Node) *store {
 	}
 	s.showEntriesAfter(s.snapshotIndex())
 	return s
-}
-
-func (s *store) showVote() {
-	var candidate []byte
-	if s.number(termKey) == s.number(voteTermKey) {
-		candidate, _ = s.Get([]byte(voteKey)) // nil if there is none
-	}
-	s.saveVote(s.number(termKey), string(candidate))
 }
 
 func (s *store) showSnapshot() {

@@ -56,8 +56,7 @@ func (s *store) IsMonotonic() bool { return s.node.Mode(modeMonotonic) }
 func (s *store) refuseGap(index uint64) error {
 	if !s.IsMonotonic() {
 		return nil
-	}
-	if last, _ := s.LastIndex(); last != 0 && index != last+1 {
+	} else if last, _ := s.LastIndex(); last != 0 && index != last+1 {
 		return fmt.Errorf("index %d does not follow the last one, %d", index, last)
 	}
 	return nil
