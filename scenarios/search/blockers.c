@@ -118,7 +118,8 @@ static bool has_entries(const type_traffic *type, const sim_message *m)
     return type->entries && n;
 }
 
-/* Each election undoes this progress.  Some libraries have no `prev` in a heartbeat. */
+/* Whether the leader has lowered this follower's next index further, which an election would
+ * undo.  The index 0 does not count, because some libraries put it into every heartbeat. */
 static bool backs_off(struct search_node_traffic *to, const type_traffic *type,
                       const sim_message *m)
 {

@@ -91,7 +91,8 @@ func (n *Node) SaveVote(term uint64, vote string) {
 
 // Append replaces the log from index on, so without entries it truncates the log. The first index
 // is 1. An entry without Data and Kind is a no-op. Entries that the snapshot covers are left out.
-// If own files keep such entries, pass them at each start, so that their kinds are known in messages.
+// If the library's files keep such entries, pass them at each start. Otherwise a membership change
+// among them is taken for a command when the library sends it.
 func (n *Node) Append(index uint64, entries ...wavetank.Entry) {
 	defer n.endWrite()
 	base, end := n.snapshot.Last.Index, n.lastSaved()+1
