@@ -70,10 +70,9 @@ def wavetank(program: Path, folder: Path, *arguments: str) -> str:
 
 def strong_events(page: Path) -> set[int]:
     """The events that the page and the pictures do not draw pale; none if nothing is pale."""
-    packed = re.findall(r"[A-Za-z0-9+/=]{100,}", page.read_text("utf-8"))
-    parts = [json.loads(zlib.decompress(base64.b64decode(part), wbits=47)) for part in packed]
-    runs = [run for part in parts for run in [part, *part.get("documents", [])] if "events" in run]
-    return set(runs[0].get("dependencies", []))
+    packed = page.read_text("utf-8").split('id="data">')[1].split("<")[0]
+    data = json.loads(zlib.decompress(base64.b64decode(packed), wbits=47))
+    return set(data["documents"][0].get("dependencies", []))
 
 
 def false_rules(marks: dict[int, str], calls: list[Call]) -> list[str]:

@@ -1,8 +1,6 @@
 """The web page that the program writes: what stands in the file, and what a person does with it
 by keys and clicks in a browser."""
-import base64
 import contextlib
-import gzip
 import json
 import os
 import re
@@ -16,6 +14,7 @@ import xml.etree.ElementTree as xml
 import browser
 import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
+from page_data import data_of
 
 WASM = os.path.join(os.path.dirname(PROGRAM), "tools", "web", "wavetank.wasm")
 RECORDING = os.path.join(ROOT, "docs", "examples", "recording.trace.jsonl")
@@ -101,12 +100,6 @@ def test_a_page_needs_nothing_beside_it(t):
     page = t.read("x/page.html")
     check("default-src 'none'" in page and "unsafe-inline" not in page, "the policy is not strict")
     check(not re.search(r"(src|href|url)\s*[=(]", page.split("<script")[0]), "it loads something")
-
-
-def data_of(page):
-    """What stands in the page, packed or not."""
-    data = base64.b64decode(re.search(r'id="data">([^<]*)<', page).group(1))
-    return json.loads(gzip.decompress(data) if data[0] == 0x1F else data)
 
 
 def test_it_holds_what_the_trace_says(t):

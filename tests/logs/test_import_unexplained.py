@@ -1,6 +1,5 @@
 """The warnings, errors and fatal lines that the answer of `wavetank import` cannot explain."""
 
-import base64
 import gzip
 import json
 import re
@@ -9,6 +8,7 @@ from pathlib import Path
 import pytest
 from harness import ROOT
 from invented_logs import OUT, imported
+from page_data import data_of
 
 
 def stamp(second):
@@ -339,8 +339,7 @@ def test_an_own_format_has_the_same_rule(t):
 
 def page_data(t):
     t.wavetank("page", OUT, "--out", "x.html")
-    data = base64.b64decode(re.search(r'id="data">([^<]*)<', t.read("x.html"))[1])
-    return json.dumps(json.loads(gzip.decompress(data) if data[0] == 0x1F else data))
+    return json.dumps(data_of(t.read("x.html")))
 
 
 def test_the_recording_and_the_page_have_the_answer_as_plain_text(t):

@@ -4,7 +4,6 @@ A page's data says which moment of a picture shows each event. The counts, entri
 then derived again from the trace file, without the program's cycles. The claims of folds are
 here, and all others in label_claims.py."""
 
-import base64
 import json
 import os
 import random
@@ -18,6 +17,7 @@ from xml.etree import ElementTree
 import pytest
 from harness import ROOT, check
 from label_claims import in_flight_claims, node_claims, of_kind, page_claims, words_in
+from page_data import data_of
 from random_scenarios import with_writes
 from svg_checks import SVG
 
@@ -62,8 +62,7 @@ class Run:
                 self.sends[e["copy"]] = self.sends[e["id"]]
             elif e["kind"] == "deliver":
                 self.deliveries[e["id"]].append(e)
-        packed = page.read_text("utf-8").split('id="data">')[1].split("<")[0]
-        self.data = json.loads(base64.b64decode(packed))["documents"][0]
+        self.data = data_of(page.read_text("utf-8"))["documents"][0]
         self.moment = self.data["events"]["moment"]
 
     def labels(self):

@@ -1,7 +1,5 @@
 """Sequence diagrams show who can reach whom, in every format, and what any message carries."""
 
-import base64
-import gzip
 import json
 import random
 import re
@@ -11,6 +9,7 @@ import browser
 import pytest
 from harness import ROOT, Case
 from label_geometry import rectangle
+from page_data import data_of
 from partition_geometry import Sheet, crossed_labels
 from svg_checks import look_at, words_of
 
@@ -74,9 +73,7 @@ def test_all_sections_and_formats_and_the_page_have_one_order(t: Case) -> None:
     t.wavetank("render", "--prepare", TRACE).expect(0)
     order = "n1 n4 n7 n2 n3 n5 n6"
     assert orders(t, 1) == orders(t, 2) == {order}
-    packed = t.read("out/html/a.html").split('id="data">')[1].split("<")[0]
-    data = base64.b64decode(packed)
-    page = json.loads(gzip.decompress(data) if data[0] == 0x1F else data)["documents"][0]
+    page = data_of(t.read("out/html/a.html"))["documents"][0]
     for picture in page["pictures"]:
         assert " ".join(re.findall(r'class="n"[^>]*>(n\d)', picture)) == order
     assert page["mermaid"]["2"] == t.read("out/mermaid/a_2.mmd") and len(page["pictures"]) > 1

@@ -1,17 +1,16 @@
 """What a failure depends on: the losses that every output names, pale lines, and guilty steps."""
 
-import base64
 import json
 import os
 import random
 import re
 import subprocess
 import sys
-import zlib
 from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
+from page_data import data_of
 from svg_checks import words_of
 
 sys.path.insert(0, os.path.join(ROOT, "bench"))
@@ -45,10 +44,7 @@ def planted(name):
 
 def page_run(path):
     """The data of the page's only run."""
-    packed = re.findall(r"[A-Za-z0-9+/=]{100,}", path.read_text())
-    parts = [json.loads(zlib.decompress(base64.b64decode(part), wbits=47)) for part in packed]
-    runs = [run for part in parts for run in [part, *part.get("documents", [])]]
-    return next(run for run in runs if "events" in run)
+    return data_of(path.read_text())["documents"][0]
 
 
 def page_events(path):
