@@ -1,6 +1,7 @@
 """The playground's WebAssembly writes the same traces as the program. It has another compiler and
 32-bit pointers, so this finds most faults that `tools/determinism` does, without another build."""
 
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -26,3 +27,10 @@ def test_the_catalogue_has_the_same_traces(t):
     native, web = (traces(Path(t.path(name))) for name in ("native", "wasm"))
     assert len(native) > 200
     check_none(name for name in native.keys() | web.keys() if native.get(name) != web.get(name))
+
+
+def test_a_page_does_not_reveal_where_it_was_built():
+    wasm = BUILD / "tools/web/wavetank.wasm"
+    if not wasm.exists():
+        pytest.skip("it needs Wavetank as WebAssembly")
+    check_none(re.findall(rb"(?<=\0)/[ -~]+/\w+\.[ch](?=\0)", wasm.read_bytes()))
