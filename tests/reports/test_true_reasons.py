@@ -1,4 +1,5 @@
 """"Why it waits" gives the real reason, and admits ignorance only if it has named nothing."""
+import json
 import re
 import shlex
 import sys
@@ -231,3 +232,30 @@ def test_a_library_that_always_checks_its_quorum_is_not_said_to_lack_that(t):
     t.wavetank("run", "x.scenario").expect(1, out="reaches no quorum (check_quorum is off).")
     t.wavetank("run", "--engine", built_engine("hashicorp", "hashicorp"), "x.scenario").expect(
         1, out="reaches no quorum.")
+
+
+@pytest.mark.parametrize("steps", [
+    "settle; settle; disk n1 error write; remove n1",
+    'remove n1; settle; disk n1 error write; propose n1 "add 1"',
+])
+def test_a_leaving_leader_that_fails_to_write_does_not_step_down_for_its_removal(t, steps):
+    script = f"cluster 3; preset elected n1; isolate n1; {steps}; await leader within 5ms"
+    text = report(t, script, "--engine", built_engine("hashicorp", "hashicorp"))
+    assert "n1 stepped down (line 7): it had a storage error (line 6)." in text
+
+
+@pytest.mark.slow
+def test_a_follower_that_accepts_only_heartbeats_under_changing_leaders(t):
+    script = """cluster 5; seed 77; option latency 2ms..40ms; option pipeline_max 1
+        option modes "default_lease"; preset elected n4; propose n4 "add 3"; settle; snapshot n4
+        isolate n4; propose n4 "add 9"; timeout n2; timeout n3; timeout n5; elect n1
+        advance 200ms; heal; crash n2 n3; request anna "add 1" as w; await w ok within 1min"""
+    text = report(t, script, "--engine", built_engine("hashicorp", "hashicorp"))
+    since, count = re.search(r"since event (\d+), although n4 refused (\d+) of them", text).groups()
+    events = [json.loads(line) for line in t.read("out/json/x.trace.jsonl").splitlines()[1:-1]]
+    sent = {e["id"] for e in events[int(since):] if (e["node"], e.get("prev")) == ("n1", "0@0")}
+    appends = {e["seq"] for e in events
+               if e["kind"] == "deliver" and e["node"] == "n4" and e["id"] in sent}
+    assert int(count) == sum(e["cause"] in appends and e.get("ok") == "no" for e in events)
+    assert "  n4 has to catch up" in text and not re.search(r"n[23].* to catch up", text)
+    assert text.count("n1 stepped down: gave up") == 1

@@ -165,23 +165,30 @@ static bool ends_by_term(const trace_elections *a, trace_office *o)
     return true;
 }
 
+/* Some libraries step down in the same step in which they hand over, or fail to write. */
+static const trace_event *in_step(const trace *t, const trace_event *role,
+                                  bool (*matches)(const trace_event *))
+{
+    for (const trace_event *e = t->events + role->cause;
+         role->cause && e < t->events + t->events_n && e->node_id == role->node_id; e++)
+        if (matches(e) && input_behind(t, e) == input_behind(t, role))
+            return e;
+    return NULL;
+}
+
+static bool is_handover(const trace_event *e)
+{
+    return is_timeout_now(e, SIM_EVENT_SEND);
+}
+
 static bool ends_by_removal(const trace_elections *a, trace_office *o)
 {
-    if (a->t->foreign || sim_has(a->nodes[o->leader - 1].members.voters, o->leader))
+    if (a->t->foreign || sim_has(a->nodes[o->leader - 1].members.voters, o->leader) ||
+        in_step(a->t, o->ended, trace_is_storage_error))
         return false;
     o->end = TRACE_OFFICE_REMOVED;
     o->because = trace_removal_of(a->model, o->ended->seq, o->leader);
     return true;
-}
-
-/* Some libraries step down in the same step in which they hand over. */
-static const trace_event *order_in_step(const trace *t, const trace_event *role)
-{
-    for (const trace_event *e = t->events + role->cause;
-         role->cause && e < t->events + t->events_n && e->node_id == role->node_id; e++)
-        if (is_timeout_now(e, SIM_EVENT_SEND) && input_behind(t, e) == input_behind(t, role))
-            return e;
-    return NULL;
 }
 
 /* Its latest reply from the voter in this office, or else its election. */
@@ -249,7 +256,7 @@ static void explain_step_down(trace_elections *a, trace_office *o)
         ends_by_term(a, o) || (has_committed_members && ends_by_removal(a, o)) ||
         ends_without_quorum(a, o) || ends_by_removal(a, o) ||
         ends(o, TRACE_OFFICE_APP_FAILED, failing) ||
-        ends(o, TRACE_OFFICE_TRANSFER, order_in_step(a->t, o->ended)))
+        ends(o, TRACE_OFFICE_TRANSFER, in_step(a->t, o->ended, is_handover)))
         return;
     o->end = TRACE_OFFICE_UNEXPLAINED;
 }

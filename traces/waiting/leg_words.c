@@ -131,17 +131,15 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
         return wait_phrase(q, "% is in a higher term|% are in a higher term", c->nodes);
     if (leg->is_withheld)
         return wait_format(q, "%s has not sent anything for it yet", wait_name(q, leg->leader));
-    const char *snapshots =
-        c->is_catching_up ? wait_replaced_snapshots(q, sim_next(c->nodes, 0), c->counted_until)
-                          : "";
-    if (*snapshots)
-        return snapshots;
+    if (c->catching_up) {
+        const char *snapshots =
+            wait_replaced_snapshots(q, sim_next(c->catching_up, 0), c->counted_until);
+        if (*snapshots)
+            return snapshots;
+        return wait_phrase(q, "% has to catch up|% have to catch up", c->catching_up);
+    }
     if (leg->is_detour)
-        return wait_format(
-            q, "%s %s", names,
-            c->is_catching_up
-                ? wait_verb(c->nodes, "has to catch up", "have to catch up")
-                : wait_verb(c->nodes, "has not acknowledged it", "have not acknowledged it"));
+        return wait_phrase(q, "% has not acknowledged it|% have not acknowledged it", c->nodes);
     if (leg->kind == TRACE_LEG_DISK)
         return wait_format(q, "%s %s to disk%s", names, wait_verb(c->nodes, "writes", "write"),
                            wait_option(q, TRACE_OPTION_disk_latency, c->nodes));

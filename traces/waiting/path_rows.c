@@ -119,7 +119,7 @@ static void add_clause(wait_row *row, wait_clause c)
         (next && c.next_attempt && next->until_us != c.next_attempt->until_us);
     if (c.next_attempt && (!next || c.next_attempt->until_us < next->until_us))
         old->next_attempt = c.next_attempt;
-    old->is_catching_up |= c.is_catching_up;
+    old->catching_up |= c.catching_up;
 }
 
 static wait_clause clause_of(const trace_spell *s, const trace_path_leg *leg)
@@ -139,7 +139,8 @@ static wait_clause clause_of(const trace_spell *s, const trace_path_leg *leg)
         is_after ? leg : NULL,
         is_after ? s->to_us - s->from_us : 0,
         leg->until_us ? leg : NULL,
-        .is_catching_up = leg->is_detour && (is_snapshot || leg->outcome == TRACE_LEG_REFUSED),
+        .catching_up =
+            leg->is_detour && (is_snapshot || leg->outcome == TRACE_LEG_REFUSED) ? nodes : 0,
         .outward = wait_fault_is_back(leg) ? 0 : nodes,
         .back = wait_fault_is_back(leg) ? nodes : 0,
         .faulty = leg->fault.set ? sim_one(leg->fault.node) : 0,

@@ -33,7 +33,7 @@ typedef struct wait_clause {
     sim_us after_us;
     const trace_path_leg *next_attempt; /* the leg with the earliest `until_us`, or NULL */
     bool has_later_attempt;
-    bool is_catching_up;   /* without a fault: a voter refuses entries, or needs a snapshot */
+    sim_set catching_up;   /* the voters that refuse entries, or need a snapshot */
     sim_set faulty;        /* the nodes that have the fault; the leader may be one of them */
     sim_set outward, back; /* of `nodes`: those with a delay on the way to them, or from them */
     sim_us incidental_us;  /* in which another fault alone has left no quorum */

@@ -130,8 +130,10 @@ static const char *election_words(teller *s, const wait_row *row)
     const char *text = office ? office_end_words(s, office) : "none has been elected yet";
     const trace_office *longest = trace_office_at(q->account, row->longest_from_us);
     if (longest && longest->ended && longest->ended->at_us <= row->longest_from_us &&
-        longest != office)
-        text = wait_join(q, text, WAIT_AND "later, ", office_end_words(s, longest));
+        longest != office) {
+        const char *later = office_end_words(s, longest);
+        text = wait_join(q, text, WAIT_AND "later, ", strcmp(later, text) != 0 ? later : "");
+    }
     return wait_join(q, "no node leads", ": ", text);
 }
 
@@ -313,7 +315,7 @@ static const char *clauses_of(const teller *s, const wait_row *row)
     if (behind)
         text = wait_join(q, text, WAIT_AND, wait_catch_up_words(q, behind, row->to_us));
     for (const wait_clause *c = row->clauses; !behind && c < row->clauses + row->clauses_n; c++)
-        if (c->is_catching_up && c->leg->fault.set && sim_count(c->nodes) == 1 &&
+        if (c->catching_up && c->leg->fault.set && sim_count(c->nodes) == 1 &&
             is_worth_telling(row, c))
             text = wait_join(q, text, WAIT_AND,
                              wait_replaced_snapshots(q, sim_next(c->nodes, 0), row->to_us));
@@ -400,7 +402,7 @@ static const char *node_words(teller *s, const wait_row *row)
     for (const wait_clause *c = row->clauses;
          row->place == WAIT_AT_LEADER && c < row->clauses + row->clauses_n; c++)
         lacking |=
-            is_worth_telling(row, c) && (c->leg->fault.set || c->is_catching_up) ? c->nodes : 0;
+            is_worth_telling(row, c) && (c->leg->fault.set || c->catching_up) ? c->nodes : 0;
     text = wait_join(q, text, WAIT_AND, members_words(s, row, lacking));
     return wait_format(q, "%s%s", text, timeout_words(s, row));
 }

@@ -214,18 +214,28 @@ static const trace_call *futile_call(const inquiry *q, const trace_series *serie
                : NULL;
 }
 
+typedef struct append_counts {
+    uint64_t sent, accepted, refused;
+} append_counts;
+
 /* A client's retries add entries, so the same append comes in many series. */
-static uint64_t count_with_same_prev(const inquiry *q, const trace_event *example)
+static append_counts count_with_same_prev(const inquiry *q, const trace_event *example)
 {
     const sim_message *m = &trace_envelope_of(example)->head;
-    uint64_t count = 0;
+    append_counts counts = {0};
     for (const trace_call *call = wait_latest_call(q, m->from, m->to, TRACE_CALL_LOG);
          trace_event_fields(example).has_prev && call &&
          call->request.send->seq > q->counts->since;
-         call = call->previous)
-        count += trace_envelope_of(call->request.send)->rpc == TRACE_RPC_APPEND &&
-                 have_same_prev(call->request.send, example);
-    return count;
+         call = call->previous) {
+        if (trace_envelope_of(call->request.send)->rpc != TRACE_RPC_APPEND ||
+            !have_same_prev(call->request.send, example))
+            continue;
+        const trace_event *reply = call->is_reply_unpaired ? NULL : call->reply.send;
+        counts.sent++;
+        counts.accepted += reply && trace_envelope_of(reply)->answer == TRACE_YES;
+        counts.refused += reply && trace_envelope_of(reply)->answer == TRACE_NO;
+    }
+    return counts;
 }
 
 static const char *answer_words(inquiry *q, const trace_envelope *request,
@@ -244,15 +254,18 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
 {
     const trace_event *send = series->rhythm.last;
     const trace_envelope *m = trace_envelope_of(send), *reply = trace_envelope_of(answer);
-    const uint64_t similar = count_with_same_prev(q, send);
-    const bool is_part = similar > series->rhythm.count;
-    const uint64_t count = is_part ? similar : series->rhythm.count;
+    const append_counts similar = count_with_same_prev(q, send);
+    const bool is_part = similar.sent > series->rhythm.count;
+    const uint64_t count = is_part ? similar.sent : series->rhythm.count;
     const uint64_t period = is_part ? 0 : trace_rhythm_period_us(&series->rhythm);
     /* A short streak among many other requests is not what the cluster waits for. */
     if (count * OFTEN < q->counts->of[m->head.to].from[m->head.from][m->rpc].requests)
         return;
     if (reply->answer != TRACE_NO || m->rpc != TRACE_RPC_APPEND) /* a refusal's reason stays */
         wait_forget_symptoms(q);
+    const char *outcome = answer_words(q, m, reply);
+    if (is_part && reply->answer == TRACE_NO && similar.accepted >= OFTEN)
+        outcome = wait_format(q, "refused %s of them", wait_number(q, similar.refused));
     wait_cite(q, answer);
     wait_say(q, WAIT_COUNTED,
              "%s sent %s to %s %s times %s%s, although %s %s (%s, event %" PRIu64 ")",
@@ -263,7 +276,7 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
                                  : wait_format(q, "%s with the same indexes", m->type),
              wait_name(q, m->head.to), wait_number(q, count), since(q),
              period ? wait_format(q, ", about every %s", wait_time(q, period)) : "",
-             wait_name(q, m->head.to), answer_words(q, m, reply), reply->type, answer->seq);
+             wait_name(q, m->head.to), outcome, reply->type, answer->seq);
 }
 
 static bool matters_more(const inquiry *q, const trace_series *a, const trace_series *b)
