@@ -305,7 +305,7 @@ static readings match_sequence(matcher *m, const char **form, readings from)
     for (*form += strspn(*form, " "); !strchr("]\n", **form); *form += strspn(*form, " ")) {
         const char *element = *form;
         from = match_element(m, form, from);
-        if (!sim_starts_with(*form, ellipsis))
+        if (strncmp(*form, ellipsis, strlen(ellipsis)) != 0)
             continue;
         *form += strlen(ellipsis);
         for (readings known = 0; from != known;) {

@@ -295,7 +295,7 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
     if (strcmp(result.cause, x->result.cause) != 0)
         return;
     if (!result.hung) /* that message names the shortened timeout */
-        x->result = result;
+        memcpy(&x->result, &result, sizeof result); /* gcc 12 wrongly warns about "=" */
     sim_text_set(&x->text, text);
     sim_text_set(&x->extra, x->story.at);
 }

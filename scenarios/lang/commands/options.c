@@ -190,7 +190,7 @@ bool lang_parse_restart_options(lang_parser *p, lang_args *out)
     out->fields = options;
     out->text = "";
     do {
-        setting s;
+        setting s = {0};
         if (lang_next_is(p, "wiped"))
             return lang_mistake(p, lang_peek(p), "write: restart NODES wiped with OPTION VALUE",
                                 "'wiped' must come before 'with'");
