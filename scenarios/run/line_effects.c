@@ -6,7 +6,6 @@
 #include "scenarios/lang/outline.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
-#include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
 #include <string.h>

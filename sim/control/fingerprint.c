@@ -6,7 +6,6 @@
 #include "sim/base/fold.h"
 #include "sim/base/ring.h"
 #include "sim/client/client.h"
-#include "sim/control/control.h"
 #include "sim/measures.h"
 #include "sim/node/node.h"
 #include "sim/outstanding.h"

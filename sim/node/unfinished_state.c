@@ -21,7 +21,6 @@
  *
  * Freezing the whole view would be simpler.  But a race needs the node to change while the
  * thread waits, and the reader of a report needs to see that change. */
-#include "sim/membership.h"
 #include "sim/message_kind.h"
 #include "sim/node/node.h"
 #include "sim/outbox.h"

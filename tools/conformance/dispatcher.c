@@ -2,7 +2,6 @@
  *
  * An engine passes through the kinds of task in order.  A worker serves one engine. */
 #include "sim/base/memory.h"
-#include "sim/engines/outside/outside.h"
 #include "tools/conformance/conformance.h"
 #include "tools/outside.h"
 #include "tools/search/search_worker.h"

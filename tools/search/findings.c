@@ -7,7 +7,6 @@
 #include "tools/cmd.h"
 #include "tools/io/write_scenario.h"
 #include "tools/search/cause_record.h"
-#include "tools/search/second_look.h"
 #include "traces/conduct/breaches.h"
 
 #include <ctype.h>

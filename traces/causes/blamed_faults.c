@@ -6,7 +6,6 @@
 #include "traces/model/node_options.h"
 #include "traces/model/rules.h"
 #include "traces/model/transit.h"
-#include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
 

@@ -1,7 +1,6 @@
 /* replication.c - the rules for a leader's log, and for what it sends to the others. */
 #include "traces/conduct/review.h"
 #include "traces/model/transit.h"
-#include "traces/model/typed_fields.h"
 
 /* Answered requests after which a leader cannot be waiting for an earlier one any more. */
 enum { REPLIES_WITHOUT_PROGRESS = 8 };

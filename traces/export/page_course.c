@@ -13,7 +13,6 @@
 #include "traces/model/fault_history.h"
 #include "traces/model/server_logs/leader_history.h"
 #include "traces/model/typed_fields.h"
-#include "traces/picture/words.h"
 #include "traces/shorthand.h"
 
 #include <inttypes.h>

@@ -8,7 +8,6 @@
 #include "traces/model/message_fields.h"
 #include "traces/model/replies.h"
 #include "traces/model/transit.h"
-#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>

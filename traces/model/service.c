@@ -1,6 +1,5 @@
 /* service.c - see service.h. */
 #include "traces/model/service.h"
-#include "traces/model/data.h"
 #include "traces/model/typed_fields.h"
 
 sim_service *trace_service_new(const trace *t, uint64_t up_to_seq)

@@ -2,7 +2,6 @@
 #include "traces/picture/connection_bands.h"
 
 #include "traces/model/connection_words.h"
-#include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 
 /* A fault or repair, unless it is folded into a loop. */

@@ -3,7 +3,6 @@
 #include "traces/picture/diagram.h"
 
 #include "traces/model/server_logs/origin.h"
-#include "traces/model/typed_fields.h"
 #include "traces/picture/band_text.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
