@@ -1,6 +1,5 @@
 /* circling.c - see circling.h. */
 #include "scenarios/search/circling.h"
-#include "scenarios/search/moves.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,7 +1,6 @@
 /* link_quality.c - links that lose some messages, or that have their own latency.
  *
  * node/transport.c applies both when a message is sent. */
-#include "sim/control/control.h"
 #include "sim/node/node.h"
 
 #include <assert.h>

@@ -199,8 +199,9 @@ bool cause_record_has(const cause_record *record, const char *cause)
         was_assertion(recorded, cause))
         return true;
     /* For a lab, 0.4.0 has recorded "deadlock: deadlock GetState never returns". */
-    return sim_skip(&recorded, "deadlock: deadlock ") && sim_skip(&cause, "deadlock: ") &&
-           is_cause_or_symptom(recorded, cause);
+    const char *rest = sim_wording_after(cause, "deadlock: ");
+    return rest && sim_skip(&recorded, "deadlock: deadlock ") &&
+           is_cause_or_symptom(recorded, rest);
 }
 
 bool cause_record_is_split(const cause_record *record, const search_verdict *failure)

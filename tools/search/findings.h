@@ -90,12 +90,11 @@ typedef struct finding {
     sim_text known_as[MIXED_KINDS];
     /* What cause_class_conclude() has made of that. */
     finding_class class;
+    bool only_shows_cause; /* a difference that is nothing but an introduced or a fixed cause */
     uint64_t runs_on[BUILDS];
-    bool is_more_often; /* than on the old build: that is how a second bug with this cause shows
-                         */
+    bool is_more_often; /* than on the old build: a second bug may have this cause */
     sim_text
         old_failure; /* in a mixed search: the most similar one of the old build, or empty */
-    bool only_shows_cause; /* a difference that is nothing but an introduced or a fixed cause */
 } finding;
 
 typedef struct finding_list {

@@ -31,13 +31,13 @@ typedef enum trace_loss_cause {
 
 /* A step that took entries, or a vote or a term, from a server. */
 typedef struct trace_loss {
-    uint64_t seq;     /* the event that destroyed it */
-    uint64_t written; /* the event that gave the vote or entered the term; else 0 */
-    trace_loss_cause cause;
-    sim_id node;
+    uint64_t seq;             /* the event that destroyed it */
+    uint64_t written;         /* the event that gave the vote or entered the term; else 0 */
     sim_entry_id first, last; /* the entries; index 0: none; term 0: the trace omits it */
     uint64_t term;            /* of the vote, or the term that was lost */
-    sim_id vote;              /* 0: no vote was lost */
+    trace_loss_cause cause;
+    sim_id node;
+    sim_id vote; /* 0: no vote was lost */
     bool loses_term;
     bool was_durable; /* a fault of the disk destroyed it, which Raft need not survive */
 } trace_loss;

@@ -96,9 +96,9 @@ typedef struct server {
     uint64_t acknowledged;          /* the highest index, in its present term */
     bool has_voided_acknowledgment; /* the one of the violation, by a later snapshot */
     sim_id saved_vote;
+    bool has_had_stop;                /* of a thread */
     const trace_event *term_step;     /* in which it entered its term, or NULL */
     event_list promises;              /* its acknowledgments, and its commits as a leader */
-    bool has_had_stop;                /* of a thread */
     const trace_event *storage_error; /* the latest one, or NULL */
 
     /* What it has received. */

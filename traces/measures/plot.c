@@ -242,7 +242,7 @@ void measurement_plot(const measurement *m, const trace_picture_options *options
     for (size_t i = 0; i < m->series_n; i++)
         g.runs = m->series[i].runs > g.runs ? m->series[i].runs : g.runs;
     const int32_t y = sheet_title(s, &g.arena, m->title);
-    if (measure_has_shapes(m))
+    if (!panels || measure_has_shapes(m))
         plot_shapes(&g, y);
     else if (!plot_sweep(&g, y))
         draw_distributions(&g, panels, y);

@@ -69,8 +69,8 @@ static bool are_alike(const trace_event *a, const trace_event *b)
 static bool is_overtaken(const trace_stalls *all, const trace_stall *told)
 {
     for (const trace_stall *s = all->at; told->holds_data && s < all->at + all->n; s++)
-        if (s->from == told->from && s->to == told->to && trace_stall_wait(s, UINT64_MAX) &&
-            s->waits->cause == told->waits->cause &&
+        if (s->from == told->from && s->to == told->to && s->waits &&
+            trace_stall_wait(s, UINT64_MAX) && s->waits->cause == told->waits->cause &&
             attempt_ms(s->waits) < attempt_ms(told->waits))
             return true;
     return false;

@@ -63,7 +63,7 @@ typedef enum trace_leg_purpose {
     TRACE_FOR_TIMER,   /* `voter` has yet to miss `leader`, which is lost */
 } trace_leg_purpose;
 
-typedef struct trace_path_leg {
+typedef struct trace_path_leg { /* NOLINT(clang-analyzer-optin.performance.Padding) */
     trace_leg_kind kind;
     trace_leg_outcome outcome;
     sim_id node, peer;
@@ -78,8 +78,7 @@ typedef struct trace_path_leg {
     trace_fault fault; /* that has delayed it, as in trace_transit */
     /* The crash or pause of `voter`, if another fault keeps the message from reaching it. */
     trace_fault hidden;
-    /* Of a detour on which `voter` catches up: the fault that has lost it the earlier entries.
-     */
+    /* Of a detour on which `voter` catches up: the fault that made it miss entries. */
     trace_fault behind;
     trace_transit_state transit; /* this and the next two: as in trace_transit */
     sim_us until_us;

@@ -15,7 +15,7 @@ enum { CORNER = 5 * PX, BOX_HEIGHT_MIN = 2 * CORNER, TINTS = 4 };
 
 static sim_set group_at(const layout *l, const server_cuts *cuts, int32_t column)
 {
-    assert(cuts && column >= l->s->load_columns_n && column < l->s->columns_n);
+    assert(cuts && column >= 0 && column >= l->s->load_columns_n && column < l->s->columns_n);
     return cuts[l->s->columns[column].first].group;
 }
 

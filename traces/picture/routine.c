@@ -572,7 +572,7 @@ static void draw_outage(const excerpt *s, const trace_outage *o)
 {
     const sim_turn *first = o->gap->turns_n ? &o->client->turns[o->gap->first_turn] : NULL;
     const sim_turn *last = trace_ending_turn(o);
-    if (first)
+    if (o->gap->turns_n)
         draw_turn(s, o->client, first, true);
     for (size_t i = 1; s->options.load && i < o->gap->turns_n && i < CHOSEN_TURNS_MAX; i++)
         if (first + i != last)

@@ -292,8 +292,8 @@ static void explain_request(inquiry *q, const goal *g)
 static const struct {
     const char *subject;
     void (*explain)(inquiry *q, const goal *g);
-    uint32_t stage;
     const char *count; /* the name of a value whose history the model lacks, or NULL */
+    uint32_t stage;
     bool needs_no_node, is_about_election;
     bool needs_to_run; /* nothing else matters while its node is down or paused */
 } explanations[] = {

@@ -16,10 +16,10 @@ static const char not_understood[] = "not understood";
 typedef struct crossing {
     const char *type;
     sim_build receiving;
+    bool is_certain;
     uint64_t delivered, ignored;
     const trace_event *last; /* that shows the problem */
     sim_set senders, receivers;
-    bool is_certain;
 } crossing;
 
 static bool is_undeclared(const trace_header *h, sim_build build, const char *type)

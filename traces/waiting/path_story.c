@@ -299,7 +299,7 @@ static const char *clauses_of(const teller *s, const wait_row *row)
     inquiry *q = s->q;
     const char *text = "";
     for (uint32_t i = 0; i < 2 * row->clauses_n; i++) { /* the incidental ones come last */
-        const wait_clause *c = &row->clauses[i % row->clauses_n];
+        const wait_clause *c = &row->clauses[i < row->clauses_n ? i : i - row->clauses_n];
         if ((c->incidental_us * 2 > c->us) != (i >= row->clauses_n))
             continue;
         const bool is_behind =

@@ -45,7 +45,7 @@ static const trace_event *oldest_open_request(const trace_model *m, const sim_se
             (!oldest || turn->request < oldest->seq))
             oldest = trace_event_numbered(t, turn->request);
     }
-    for (const trace_event *e = t->events; e < (oldest ? oldest : now); e++) {
+    for (const trace_event *e = t->events; e && e < (oldest ? oldest : now); e++) {
         if (e->kind != SIM_EVENT_REQUEST || !e->node_id || is_named_load(trace_load_of(t, e)))
             continue;
         const trace_event *latest = latest_of(m, e, now);
