@@ -59,7 +59,7 @@ static bool apply_setting(lang_parser *p, const setting *s, sim_options *options
 
 static bool parse_node_setting(lang_parser *p, setting *out)
 {
-    if (!parse_setting(p, out))
+    if (!parse_setting(p, out) || !out->value)
         return false;
     const char *shared = sim_option_is_shared(out->name->text);
     if (shared)
@@ -118,7 +118,7 @@ static void add_node_options(lang_parser *p, sim_set nodes, const setting *s)
 static bool parse_node_option(lang_parser *p)
 {
     sim_set nodes = 0;
-    setting s;
+    setting s = {0};
     if (!parse_option_nodes(p, &nodes) || !parse_node_setting(p, &s) || !lang_parse_done(p))
         return false;
     lang_option_line **end = &p->s->option_lines;
