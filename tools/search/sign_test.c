@@ -30,7 +30,7 @@ double sign_test_evidence(const sign_test *test)
     double coins = 0;
     for (int i = 0; i < GAMBLERS; i++)
         coins += coins_of(stakes[i], test->wins, test->losses);
-    return coins / GAMBLERS;
+    return coins / (double)GAMBLERS;
 }
 
 bool sign_test_is_futile(const sign_test *test)

@@ -56,7 +56,7 @@ static uint32_t group_of(const rerun_subject *x, const rerun_change *change)
     if (change->move == RERUN_NO_EDIT)
         return change->kind;
     if (x->bound.is_bound)
-        return TRACE_REMEDY_STEP + rerun_rank_of(x, change);
+        return TRACE_REMEDY_STEP + (unsigned)rerun_rank_of(x, change);
     return change->move == RERUN_OTHER_WORLD ? TRACE_REMEDY_COMMAND + 1 : change->kind;
 }
 
