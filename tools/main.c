@@ -83,6 +83,7 @@ int main(int argc, char **argv)
     signal(SIGPIPE, SIG_IGN); /* a closed pipe is an error of write */
     signal(SIGXFSZ, SIG_IGN); /* so is a file that may not grow */
     sim_memory_on_failure(no_memory);
+    outside_stop = &cmd_interrupted;
     outside_guard_main_process(end_after_fault);
     cmd_clean_streams();
     char help[] = "help", version[] = "version";

@@ -2,10 +2,12 @@
  *
  * It appends "host" or "worker" to the file `loaded` for each process that uses it.  At a call
  * that contains $RELAY_AT, it does what $RELAY_FAULT says. */
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 const char *wavetank_line(const char *call, size_t length, size_t *answer_length);
@@ -41,6 +43,11 @@ static void start_engine(void)
     from = fdopen(answers[0], "r");
 }
 
+static void ignore(int number)
+{
+    (void)number;
+}
+
 static bool is_due(const char *fault, const char *call, size_t length)
 {
     const char *wanted = getenv("RELAY_FAULT"), *at = getenv("RELAY_AT");
@@ -58,6 +65,10 @@ const char *wavetank_line(const char *call, size_t length, size_t *answer_length
     if (is_due("panic", call, length) || (is_due("panic once", call, length) && !in_host)) {
         printf("panic: index out of range\n");
         exit(2);
+    }
+    if (is_due("signals", call, length)) { /* as Go's runtime sends them to its host */
+        signal(SIGALRM, ignore);
+        setitimer(ITIMER_REAL, &(struct itimerval){{.tv_usec = 500}, {.tv_usec = 500}}, NULL);
     }
     if (is_due("log", call, length))
         fputs("a line of the log\n", stderr);

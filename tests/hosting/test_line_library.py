@@ -203,3 +203,11 @@ def test_a_rerun_that_ends_the_worker_does_not_cost_the_report(t):
     ran.expect(1, out=["expected leader", "What next"], not_out=["panic", "not deterministic"])
     assert t.lines("loaded")[:3] == ["host", "worker", "host"]
     assert '"result":"failed"' in t.lines("out/json/x.trace.jsonl")[-1]
+
+
+@pytest.mark.slow
+def test_signals_of_the_loaded_build_do_not_end_the_wait_for_the_other(t):
+    build(t)
+    builds = ["--engine", LIBRARY, "--against", LIBRARY, "--mixed"]
+    call(t, "fuzz", *builds, "--seeds=1..2", "-j1", fault="signals", at="start").expect(0)
+    assert "worker" in t.lines("loaded")

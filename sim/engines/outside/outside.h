@@ -23,6 +23,8 @@ const sim_engine *outside_line_library(const char *path, sim_error *error);
  * take. False: the file cannot be written. */
 enum { OUTSIDE_TIMEOUT_S = 10, OUTSIDE_REPEATED_HANG_S = 1, OUTSIDE_NO_TIMEOUT_S = INT32_MAX };
 bool outside_set(const char *log, int seconds, sim_error *error);
+/* A signal ends the wait for a program only if this is true.  Go's runtime sends many. */
+extern const volatile bool *outside_stop;
 /* This process writes nothing more to that log. */
 void outside_close_log(void);
 
