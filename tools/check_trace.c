@@ -13,8 +13,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* ---- passes over the file -----------------------------------------------------------------
- */
+/* ---- passes over the file ---------------------------------------------------------------- */
 
 typedef struct pass {
     const trace *summary; /* from the first pass; NULL during that one */
@@ -93,8 +92,7 @@ static trace *judge_file(const char *path, pass *p, int *code)
     return t;
 }
 
-/* ---- the report ----------------------------------------------------------------------------
- */
+/* ---- the report -------------------------------------------------------------------------- */
 
 static bool lacks_the_same(const trace_judgement *j, size_t a, size_t b)
 {

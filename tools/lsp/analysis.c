@@ -25,8 +25,7 @@ typedef struct analysis {
     json_t *failure;  /* the diagnostic of that line */
 } analysis;
 
-/* ---- includes -----------------------------------------------------------------------------
- */
+/* ---- includes ---------------------------------------------------------------------------- */
 
 static uint32_t line_of_include(const lsp_document *d, const char *path)
 {
@@ -94,8 +93,7 @@ static bool read_include(void *self, const char *from, const char *path, const c
     return true;
 }
 
-/* ---- diagnostics --------------------------------------------------------------------------
- */
+/* ---- diagnostics ------------------------------------------------------------------------- */
 
 json_t *lsp_diagnostic(json_t *range, lsp_severity severity, const char *message)
 {
@@ -173,8 +171,7 @@ static void report_outcome(analysis *a, const scenario_outcome *outcome,
     sim_text_free(&text);
 }
 
-/* ---- running ------------------------------------------------------------------------------
- */
+/* ---- running ----------------------------------------------------------------------------- */
 
 static void count_event(void *self, const sim_event *event)
 {
@@ -298,8 +295,7 @@ static void run_beginning(analysis *a, const scenario *whole,
     scenario_diagnostics_free(&mistakes);
 }
 
-/* ---- the whole ----------------------------------------------------------------------------
- */
+/* ---- the whole --------------------------------------------------------------------------- */
 
 static void add_name(void *self, const char *kind, const char *name)
 {

@@ -80,8 +80,7 @@ void lsp_document_edit(lsp_document *d, const json_t *range, const json_t *strin
     index_lines(d);
 }
 
-/* ---- positions ----------------------------------------------------------------------------
- */
+/* ---- positions --------------------------------------------------------------------------- */
 
 /* Walks along a line up to a column or to a number of UTF-16 units, whichever comes first.
  * Returns the units.  The language does not count a byte order mark. */

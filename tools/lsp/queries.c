@@ -395,8 +395,7 @@ json_t *lsp_completion(const lsp_document *d, const json_t *params)
     return items;
 }
 
-/* ---- symbols ------------------------------------------------------------------------------
- */
+/* ---- symbols ----------------------------------------------------------------------------- */
 
 json_t *lsp_symbols(const lsp_document *d, const json_t *params)
 {

@@ -39,8 +39,7 @@ static void send_error(server *s, json_t *id, int code, const char *text)
                               "message", lsp_string(text)));
 }
 
-/* ---- documents ----------------------------------------------------------------------------
- */
+/* ---- documents --------------------------------------------------------------------------- */
 
 static json_t *document_field(const json_t *params, const char *name)
 {
@@ -142,8 +141,7 @@ static void did_close(server *s, const json_t *params)
     lsp_document_free(d);
 }
 
-/* ---- requests -----------------------------------------------------------------------------
- */
+/* ---- requests ---------------------------------------------------------------------------- */
 
 static json_t *initialize(server *s, json_t *params)
 {
