@@ -71,9 +71,7 @@ def reason_of(run, reply):
     if "later term" in reply["why"]:
         return "stale term"
     if "lacks" in reply["why"]:
-        # A refusal that waits for the disk can be older than an accepted request with its index.
-        ends = (run.state(reply["node"], e["seq"])["last"] for e in run.deliveries_of(reply))
-        last = next(end for end in ends if index_of(end) < reply["prev"])
+        last = reply["conflict"]  # the log may have grown while the refusal waited for the disk
         return "log is empty" if last == "0@0" else f"log ends at {last}"
     request = run.sends[next(run.deliveries_of(reply))["id"]]
     return rf"has {index_of(request['prev'])}@\d+, not {request['prev']}"
@@ -108,7 +106,7 @@ def field_claims(words, sends):
         if found := words.take(rf"{name} ({POINTS})"):
             yield name, set(found[1].split(", ")), {e[name] for e in sends}
     said = set()
-    while found := words.take(r"\+(\d+)@\d+[a-z]?(?:…(\d+)@\d+[a-z]?)?,?"):
+    while found := words.take(r"\+(\d+)@\d+[a-z]?(?:… ?(\d+)@\d+[a-z]?)?,?"):
         said |= set(range(int(found[1]), int(found[2] or found[1]) + 1))
     yield "entries", said, {index_of(x) for e in sends for x in e.get("entries", [])}
     if found := words.take(rf"commit ({RANGES})"):

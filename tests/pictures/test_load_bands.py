@@ -100,6 +100,10 @@ def campaign_claims(run, words, events):
         end = next((e for e in later if e["kind"] == "term" or
                     ("PreVote" in e.get("type", "") and e["kind"] == "send" and e not in done
                      and "Re" not in e["type"][2:])), {})
+        ends = [e for e in run.events[timer["seq"] :] if e["node"] == node and e not in done
+                and e["kind"] in ("role", "crash")]
+        if not end and not ends:  # the run is over before this pre-vote has failed
+            continue
         stands = end.get("kind") == "term" and (node, end["to"]) in votes
         found["election" if stands else "pre-vote"].append((node, end["to"] if stands else 0))
     for noun, own in found.items():
@@ -192,7 +196,8 @@ def claims_of(run):
 @pytest.mark.slow
 def test_the_bands_of_random_runs_are_true(t):
     checked, wrong = Counter(), []
-    texts = {seed: under_load(seed).text() for seed in range(FIRST_SEED, LAST_SEED + 1)}
+    seeds = [*range(FIRST_SEED, LAST_SEED + 1), 237]  # that one ends during a repeated pre-vote
+    texts = {seed: under_load(seed).text() for seed in seeds}
     for seed, text in {**texts, "without a leader": CRASH}.items():
         path = t.write("a.scenario", text)
         t.wavetank("run", "-q", "--html", path, env={"PATH": t.folder}).expect(0)  # without gzip

@@ -169,6 +169,10 @@ static void place_failed_campaigns(excerpt *s)
         first->load.campaign = sim_arena_take(&s->arena, sizeof *first->load.campaign);
         *first->load.campaign = (failed_campaign){c, first, .is_counted = false};
         moment *end = moments_of(&s->index, c->ended->seq);
+        const trace_campaign *next = trace_campaign_after(s->elections, c->node, c->ended);
+        if (next && (next->term || next->motive != TRACE_MOTIVE_TIMER) &&
+            moments_of(&s->index, next->began->seq) == end)
+            continue; /* that moment begins a campaign of another kind, which may win */
         if (end && !end->load.campaign && !c->term && end->after.term == first->after.term &&
             end->load.stage == first->load.stage && (end->load.part || !end->received))
             end->load.campaign = first->load.campaign;

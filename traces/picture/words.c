@@ -207,8 +207,8 @@ const char *words_line(sim_arena *a, const char **text, int32_t room, int32_t si
         bool ends = false; /* a word, or a part of one like no_leader_yet */
         const char *quoted = quotation(a, at, room, size_px, strong);
         while (*at && (at < quoted || (*at != ' ' && *at != '\n' && !ends))) {
-            /* AppendEntriesReply is broken only where it would be cut. */
-            ends = *at == '_' ||
+            /* AppendEntriesReply and 14@7…15@7 are broken only where they would be cut. */
+            ends = *at == '_' || (first && at > from && sim_starts_with(at, "…")) ||
                    (first && is_between(*at, 'a', 'z') && is_between(at[1], 'A', 'Z'));
             em += advance(words_next(&at)) * unit;
         }
