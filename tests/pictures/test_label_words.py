@@ -40,6 +40,17 @@ def test_a_label(t, name, true, false):
         assert squeezed(true) in words and squeezed(false) not in words
 
 
+@pytest.mark.parametrize(("script", "labels"), [
+    ("link all <-> all loss 70%; advance 5s", ["elected by n1 n3", "a majority would vote for it"]),
+    ("partition n1 | n2 | n3; advance 1s; heal; campaign n2; settle", ["10 more failed pre-votes"]),
+])
+def test_an_election_is_not_confused_with_the_failed_pre_votes_before_it(t, script, labels):
+    t.write("a.scenario", f"cluster 3; option pre_vote on; {script}; ".replace("; ", "\n"))
+    for words in in_all_formats(t, Path(t.path("a.scenario"))):
+        assert all(squeezed(label) in words for label in labels)
+        assert squeezed("more election") not in words
+
+
 def test_a_table_counts_pre_votes_as_a_picture_does(t):
     script = "cluster 3\noption pre_vote on\npreset elected n1\n"
     script += "repeat 9\ncut n1 <-> n3\nadvance 400ms\nheal\nadvance 100ms\nend\n"

@@ -221,8 +221,7 @@ static void close_inherited(const supervisor *s)
     }
 }
 
-/* If the program was started without standard streams, a new descriptor can have their number.
- */
+/* If the program starts without standard streams, a new descriptor can have their number. */
 static int above_streams(int fd)
 {
     return fd > STDERR_FILENO ? fd : fcntl(fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);

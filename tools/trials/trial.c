@@ -54,8 +54,7 @@ const char *trial_first_message(const trial *a)
                                                  : NULL;
 }
 
-/* ---- what all trials begin with ------------------------------------------------------------
- */
+/* ---- what all trials begin with ---------------------------------------------------------- */
 
 void trial_end_run(trial *a, bool has_failed)
 {

@@ -1,5 +1,6 @@
 /* campaign_counts.c - see campaign_counts.h. */
 #include "traces/model/campaign_counts.h"
+#include "traces/model/election_reader.h"
 
 static const trace_event *event_after(const trace *t, uint64_t last, const trace_event *e)
 {
@@ -48,12 +49,13 @@ void trace_campaign_count(const trace *t, uint64_t last, trace_campaign_counts *
         if (e->node_id != timer->node_id)
             continue;
         asks_first |= is_pre_vote(e);
-        if (shows_candidate(e) ||
+        if (shows_candidate(e) || (is_pre_vote(e) && orders_campaign(input_behind(t, e))) ||
             (asks_first && e->kind == SIM_EVENT_ROLE && !is_pre_vote(e)) ||
             e->kind == SIM_EVENT_CRASH || trace_timer_campaigns(t, last, e, false))
             break;
     }
-    const bool elects = !asks_first || (e && shows_candidate(e));
+    const bool elects =
+        !asks_first || (e && shows_candidate(e) && !orders_campaign(input_behind(t, e)));
     c->elections += elects;
     c->pre_votes += !elects;
     c->some_undecided |= !elects && !e;

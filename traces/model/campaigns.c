@@ -112,15 +112,6 @@ static trace_campaign *begin_campaign(trace_elections *a, const trace_event *e)
     return c;
 }
 
-/* An order to campaign ends a pre-vote, where a quorum of grants continues it. */
-static bool is_new_order(const trace_elections *a, const trace_campaign *c,
-                         const trace_event *e)
-{
-    const trace_event *input = input_behind(a->t, e);
-    return input && input != c->trigger &&
-           (is_timeout_now(input, SIM_EVENT_DELIVER) || input->kind == SIM_EVENT_COMMAND);
-}
-
 /* The event shows that its node stands in this term. */
 static void stand(trace_elections *a, const trace_event *e, uint64_t term)
 {
@@ -129,7 +120,8 @@ static void stand(trace_elections *a, const trace_event *e, uint64_t term)
         (!s->restart || s->restart < s->campaign->began))
         return;
     trace_campaign *c = open_campaign(s);
-    if (!c || c->term || is_new_order(a, c, e))
+    const trace_event *input = input_behind(a->t, e);
+    if (!c || c->term || (input != c->trigger && orders_campaign(input)))
         c = begin_campaign(a, e);
     c->term = term;
     c->stood = e;

@@ -45,6 +45,13 @@ static inline bool is_timeout_now(const trace_event *e, sim_event_kind kind)
            !trace_envelope_of(e)->kind.seems_reply;
 }
 
+/* An order to campaign ends a pre-vote, where a quorum of grants continues it. */
+static inline bool orders_campaign(const trace_event *input)
+{
+    return is_timeout_now(input, SIM_EVENT_DELIVER) ||
+           (input && input->kind == SIM_EVENT_COMMAND);
+}
+
 /* The model has taken the event, which is one of a node. */
 void campaigns_read(trace_elections *a, const trace_event *e);
 void offices_read(trace_elections *a, const trace_event *e);

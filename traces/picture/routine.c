@@ -24,8 +24,7 @@ static moment *moment_of_turn(const excerpt *s, const sim_turn *turn)
     return moments_of(&s->index, routine_turn_seq(turn));
 }
 
-/* Gives each request of the section to the moment at which it begins, and returns their number.
- */
+/* Gives each request of the section to the moment of its start, and returns their number. */
 static size_t place_turns(excerpt *s)
 {
     size_t n = 0;
@@ -80,8 +79,7 @@ static bool appends_missed_entry(const excerpt *s, const moment *m, const trace_
     return trace_commits_have(&s->commits, first, sent < began ? sent : began);
 }
 
-/* The sending of this request, or of the one that this reply answers; NULL if that is unknown.
- */
+/* The sending of this request, or of the one that this reply answers; NULL if unknown. */
 static const trace_event *request_of(const excerpt *s, const trace_event *send)
 {
     const trace_event *asked =
@@ -264,6 +262,12 @@ static bool mark_minority(const excerpt *s)
     for (size_t i = 0; grants >= GRANTS_MIN && i < s->moments.n; i++)
         if (!s->moments.at[i]->load.part && routine_counts_campaign(s->moments.at[i]))
             s->moments.at[i]->load.part = LOAD_ROUTINE;
+    /* A folded win would get lost among these bands.  A failure chooses its own wins. */
+    for (const trace_office *o = trace_latest_office(s->elections); o; o = o->previous) {
+        moment *win = moments_of(&s->index, o->began->seq);
+        if (win && grants >= GRANTS_MIN && !s->focus.distance)
+            win->load.part = LOAD_KEPT;
+    }
     return grants >= GRANTS_MIN;
 }
 
@@ -275,8 +279,7 @@ static void draw(moment *m, load_part part)
         m->load.part = part;
 }
 
-/* A message that outlasts its stage, as one to a paused node does, is drawn as being in flight.
- */
+/* A message that outlasts its stage, as one to a paused node does, is drawn in flight. */
 static bool draw_arrival(message *x, load_part part)
 {
     x->followed = true;
