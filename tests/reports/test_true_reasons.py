@@ -259,3 +259,11 @@ def test_a_follower_that_accepts_only_heartbeats_under_changing_leaders(t):
     assert int(count) == sum(e["cause"] in appends and e.get("ok") == "no" for e in events)
     assert "  n4 has to catch up" in text and not re.search(r"n[23].* to catch up", text)
     assert text.count("n1 stepped down: gave up") == 1
+
+
+def test_a_node_that_follows_a_reelected_leader_does_not_accept_its_stale_request(t):
+    script = """cluster 3; option disk_latency 0ms..25ms; preset elected n1
+        timeout n2; timeout n3; timeout n2; hold n2 -> n1; settle; transfer n1; settle
+        release n2 -> n1; isolate n2; propose n2 "add 1"; heal; heartbeat n2; settle"""
+    text = report(t, script, "--engine", built_engine("hashicorp", "hashicorp"))
+    assert "n2 named it in a request of term 3" in text and "accepts AppendEntries" not in text

@@ -89,8 +89,7 @@ typedef struct pool_client {
     /* Workers may call a line library directly.  If it ends one, the task begins again in a new
      * worker, with the library in a separate process, and `lose` is not called. */
     bool repeats_tasks;
-    /* It counts as an interrupt if the program that collects this process's output has ended.
-     */
+    /* It counts as an interrupt if the program that reads this process's output has ended. */
     bool ends_with_reader;
 } pool_client;
 

@@ -56,8 +56,10 @@ static void judge_stale(review *r, server *s, const trace_fields *f, const trace
 {
     const reaction *re = &s->reaction;
     const bool acknowledges = is_yes(reply) && trace_event_fields(reply).match;
+    const trace_node *sender = review_node(r, re->message->head.from); /* it may lead again */
     const bool follows = re->input->delta->changed & SIM_STATE_LEADER &&
-                         re->input->delta->leader == re->message->head.from;
+                         re->input->delta->leader == re->message->head.from &&
+                         !(sender->role_id == SIM_LEADER && sender->term == re->before.term);
     if (acknowledges || follows || changes_log(re)) {
         trace_breach *b = review_accuse(
             r, s, FIGURE_2_stale_leader_is_refused, re->input,

@@ -89,8 +89,7 @@ static bool row_grow(search *s, sim_set nodes, block_row *row)
     return true;
 }
 
-/* The largest wanted set that is smaller than `nodes` and contains `node`, or else that node.
- */
+/* The largest wanted set that is smaller than `nodes` and contains `node`, or that node. */
 static sim_set largest_around(search *s, sim_set nodes, sim_id node)
 {
     sim_set largest = sim_one(node);
