@@ -84,9 +84,12 @@ typedef struct trace_fault_traits {
     bool can_delay;  /* it stops some work, which a request may or may not need */
     bool only_slows; /* all work still gets done, without a retry or a repair */
     bool has_value;  /* such as a latency, so a second one in its place replaces it */
+    /* While it is in force, a reason names it in a sentence about its node or its link. */
+    bool is_obstacle;
 } trace_fault_traits;
-/* Ask this table, and do not rely on the order of the kinds. */
-extern const trace_fault_traits trace_fault_kinds[TRACE_FAULT_COUNT];
+/* Ask this table, and do not rely on the order of the kinds.  The last row is empty, and stands
+ * for TRACE_FAULT_OF_MESSAGE (model/transit.h). */
+extern const trace_fault_traits trace_fault_kinds[TRACE_FAULT_COUNT + 1];
 
 /* Whether a write or a read of the node fails in this event, because the scenario has ordered
  * storage errors. */

@@ -105,19 +105,16 @@ static bool is_spare(const inquiry *q, const trace_path_leg *leg)
 /* Marks the places of the delay in which its fault is still in force.  False: there is none. */
 static bool mark(inquiry *q, const trace_delay *d)
 {
-    const uint32_t kinds = WAIT_STOPS | WAIT_FAULT(APP_FAILS) | WAIT_FAULT(DISK_HELD) |
-                           WAIT_FAULT(REPORTS_HELD) | WAIT_FAULT(DISK_SLOW) | WAIT_FAULT(CUT) |
-                           WAIT_FAULT(LINK_HELD);
     const trace_fault *f = &d->leg.fault;
+    const trace_fault_traits *is = &trace_fault_kinds[f->kind];
     bool found = false;
-    for (sim_id id = 0; f->set && kinds >> f->kind & 1 && (id = sim_next(d->nodes, id));) {
+    for (sim_id id = 0; f->set && is->is_obstacle && (id = sim_next(d->nodes, id));) {
         const bool refuses =
             f->kind == TRACE_FAULT_DOWN && fault_of(q, TRACE_FAULT_REFUSES_START, id, 0);
         const trace_fault_kind kind = refuses ? TRACE_FAULT_REFUSES_START : f->kind;
         for (sim_id to = 0; (to = sim_next(f->peer ? d->peers : sim_one(id), to));) {
             const trace_event *now = fault_of(q, kind, id, f->peer ? to : 0);
-            if (!now ||
-                ((f->peer || kind == TRACE_FAULT_DISK_SLOW) && now->line != f->set->line))
+            if (!now || ((f->peer || is->only_slows) && now->line != f->set->line))
                 continue;
             q->servers[id].blamed[kind] |= sim_one(to);
             found = q->explained = q->blocked = true;
