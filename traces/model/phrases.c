@@ -53,7 +53,8 @@ void trace_put_phrase(const char *phrase, const char *names, uint32_t count, sim
 
 const trace_fault_phrases trace_fault_words[TRACE_FAULT_OF_MESSAGE + 1] = {
     [TRACE_FAULT_DOWN] = {"the crash of %", "% crashes|% crash", "% restarts|% restart", NULL,
-                          "% is down|% are down", "% was down|% were down"},
+                          "% is down|% are down", "% was down|% were down",
+                          .unrecorded = "last event"},
     [TRACE_FAULT_PAUSED] = {"the pause of %", "% is paused|% are paused", "% resumes|% resume",
                             "II", "% is paused|% are paused", "% was paused|% were paused"},
     [TRACE_FAULT_APP_FAILS] = {"the failing application of %", "the application of % fails",
@@ -80,7 +81,8 @@ const trace_fault_phrases trace_fault_words[TRACE_FAULT_OF_MESSAGE + 1] = {
          "% cannot write: its disk is held|% cannot write: their disks are held"},
     [TRACE_FAULT_REPORTS_HELD] =
         {"the silent disk of %", "the disk of % stops reporting", "the disk of % reports again",
-         "disk", "% gets no report from its disk|% get no reports from their disks"},
+         "disk", "% gets no report from its disk|% get no reports from their disks",
+         .how = "held"},
     [TRACE_FAULT_DISK_SLOW] = {"the slow disk of %", "the disk of % is slow",
                                "the disk of % is normal again", "disk",
                                "% waits for its slow disk|% wait for their slow disks",
@@ -105,7 +107,8 @@ const trace_fault_phrases trace_fault_words[TRACE_FAULT_OF_MESSAGE + 1] = {
                                       "the snapshot of % is damaged", "% is repaired", "disk"},
     [TRACE_FAULT_REFUSES_START] = {"the failed start of %",
                                    "% refuses to start|% refuse to start", "% starts|% start",
-                                   "disk", "% refuses to start|% refuse to start"},
+                                   "disk", "% refuses to start|% refuse to start",
+                                   .how = "corrupt %"},
     [TRACE_FAULT_CUT] = {"the cut", .adjective = "cut"},
     [TRACE_FAULT_LOSSY] = {"a lossy link", .adjective = "lossy"},
     [TRACE_FAULT_OWN_LATENCY] = {"a slow link", .adjective = "slow"},

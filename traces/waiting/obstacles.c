@@ -197,13 +197,19 @@ static void say_delay(inquiry *q, const trace_delay *d)
 static const char *how_words(inquiry *q, trace_fault_kind kind, sim_id id)
 {
     const trace_fault f = trace_model_fault_at(q->model, kind, id, 0, q->now);
-    if (kind == TRACE_FAULT_REFUSES_START)
-        return wait_format(q, "corrupt %s, ", f.set->as->disk.what);
-    if (kind == TRACE_FAULT_DOWN && !f.set)
-        return "last event ";
-    if (kind == TRACE_FAULT_DOWN && f.because && f.set->as->lifecycle.how)
+    const trace_fault_phrases *words = &trace_fault_words[kind];
+    if (!f.set)
+        return words->unrecorded ? wait_format(q, "%s ", words->unrecorded) : "";
+    if (f.because && f.set->kind == SIM_EVENT_CRASH && f.set->as->lifecycle.how)
         return wait_format(q, "%s, ", f.set->as->lifecycle.how);
-    return kind == TRACE_FAULT_REPORTS_HELD ? "held, " : "";
+    if (!words->how)
+        return "";
+    const char *what = f.set->kind == SIM_EVENT_DISK ? f.set->as->disk.what : NULL;
+    sim_text how = {0};
+    trace_put_phrase(words->how, trace_or_empty(what), 1, &how);
+    const char *text = wait_format(q, "%s, ", how.at);
+    sim_text_free(&how);
+    return text;
 }
 
 /* Later nodes share the sentence if they all have the same line, or if "n1 and n2 are down
