@@ -36,6 +36,7 @@ typedef struct trace_fault_phrases {
     const char *adjective; /* of a link */
     /* These stand before the place in a reason, as "held" does in "(held, line 7)". */
     const char *how;        /* a % is the `what` of the disk's event that set it */
+    const char *tag;        /* if the sentence is about messages that it has stopped */
     const char *unrecorded; /* if no event has set it, so that another one is cited */
 } trace_fault_phrases;
 extern const trace_fault_phrases trace_fault_words[TRACE_FAULT_OF_MESSAGE + 1];

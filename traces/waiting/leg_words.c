@@ -46,11 +46,8 @@ static const char *way_of(inquiry *q, ends e)
 /* "cut, line 5" */
 static const char *tag_of(inquiry *q, const trace_fault *f)
 {
-    const char *name = f->kind == TRACE_FAULT_CUT     ? "cut, "
-                       : f->kind == TRACE_FAULT_LOSSY ? "lossy link, "
-                       : f->kind == TRACE_FAULT_DOWN  ? "crash, "
-                                                      : "";
-    return wait_format(q, "%s%s", name, place_of(q, f));
+    const char *tag = trace_fault_words[f->kind].tag;
+    return tag ? wait_format(q, "%s, %s", tag, place_of(q, f)) : place_of(q, f);
 }
 
 static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
