@@ -75,8 +75,9 @@ static inline bool trace_holds_content_of(const trace_fault *f, const char *type
 
 typedef struct trace_fault_traits {
     bool is_of_link, is_of_disk;
-    bool waits_for_write; /* it does nothing until its node writes */
-    bool is_damage;       /* it does nothing until its node starts */
+    bool waits_for_write;  /* it does nothing until its node writes */
+    bool meets_each_write; /* and then acts on all writes, so no event shows which it has hit */
+    bool is_damage;        /* it does nothing until its node starts */
     bool holds_messages;
     /* How a request can wait on it.  With none of these, it acts only through other events,
      * such as a lost message, a crash or an election. */

@@ -16,14 +16,13 @@ typedef struct write_fault {
     bool met_write;
     uint32_t distance; /* 0: no selected event has happened under it */
 } write_fault;
-enum { WRITE_FAULTS = TRACE_FAULT_DISK_FAILS - TRACE_FAULT_DISK_HELD + 1 };
 
 typedef struct server_history { /* seqs; 0: none */
     uint64_t missed;            /* the fault that last kept entries from it */
     uint64_t resigned;          /* the end of its last leadership */
     uint64_t last;              /* its last selected event of the whole run */
     sim_id leader;              /* the last leader that it knew */
-    write_fault disk[WRITE_FAULTS];
+    write_fault disk[TRACE_FAULT_COUNT]; /* only kinds that meet each write are ever set */
     uint64_t error, order; /* its latest storage error since its start, and what ordered it */
 } server_history;
 
@@ -149,9 +148,11 @@ static void blame_write_fault(fault_history *h, const write_fault *fault)
 
 static void follow_write_faults(fault_history *h, sim_id id)
 {
-    for (uint32_t i = 0; i < WRITE_FAULTS; i++) {
-        write_fault *fault = &h->at[id].disk[i];
-        const trace_event *set = trace_model_fault(h->model, TRACE_FAULT_DISK_HELD + i, id, 0);
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
+        if (!trace_fault_kinds[kind].meets_each_write)
+            continue;
+        write_fault *fault = &h->at[id].disk[kind];
+        const trace_event *set = trace_model_fault(h->model, kind, id, 0);
         if (set != fault->set) {
             if (fault->met_write)
                 blame_write_fault(h, fault);
@@ -166,12 +167,13 @@ static void blame_disk(fault_history *h, sim_id id)
 {
     blame(h, h->at[id].error); /* the library may still suffer from what that has left behind */
     blame(h, h->at[id].order);
-    for (write_fault *f = h->at[id].disk; f < h->at[id].disk + WRITE_FAULTS; f++)
-        if (!f->distance || h->distance < f->distance)
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
+        write_fault *f = &h->at[id].disk[kind];
+        if (f->set && (!f->distance || h->distance < f->distance))
             f->distance = h->distance;
-    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
         if (trace_fault_kinds[kind].is_damage || kind == TRACE_FAULT_REFUSES_START)
             blame(h, seq_of(trace_model_fault(h->model, kind, id, 0)));
+    }
 }
 
 /* Selects the faults that shaped a selected event. */
@@ -284,8 +286,8 @@ void blamed_faults_add(const trace *t, trace_dependencies *d)
             blame_faults(h, e);
     }
     for (sim_id id = 1; id <= t->header.nodes_n; id++)
-        for (uint32_t i = 0; i < WRITE_FAULTS; i++)
-            blame_write_fault(h, &h->at[id].disk[i]); /* it is still in force */
+        for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+            blame_write_fault(h, &h->at[id].disk[kind]); /* it is still in force */
     trace_model_free(h->model);
     free(h);
 }
