@@ -35,7 +35,7 @@ typedef enum trace_fault_kind {
     /* Of its disk. */
     TRACE_FAULT_DISK_HELD,
     TRACE_FAULT_REPORTS_HELD,
-    TRACE_FAULT_DISK_SLOW, /* each of these three ends the other two */
+    TRACE_FAULT_DISK_SLOW,
     TRACE_FAULT_DISK_FULL,
     TRACE_FAULT_DISK_FAILS,
     TRACE_FAULT_WRITE_ERRORS, /* the last of the errors ends it */
@@ -87,10 +87,20 @@ typedef struct trace_fault_traits {
     bool has_value;  /* such as a latency, so a second one in its place replaces it */
     /* While it is in force, a reason names it in a sentence about its node or its link. */
     bool is_obstacle;
+    /* A mode of a disk has the op of the event that sets it.  Another mode or `ok` ends it. */
+    sim_disk_op disk_mode;
 } trace_fault_traits;
 /* Ask this table, and do not rely on the order of the kinds.  The last row is empty, and stands
  * for TRACE_FAULT_OF_MESSAGE (model/transit.h). */
 extern const trace_fault_traits trace_fault_kinds[TRACE_FAULT_COUNT + 1];
+
+/* The mode of a disk that an event with this op sets, or TRACE_FAULT_COUNT. */
+trace_fault_kind trace_fault_of_disk_mode(sim_disk_op op);
+
+static inline bool trace_fault_slows_writes(trace_fault_kind kind)
+{
+    return trace_fault_kinds[kind].meets_each_write && trace_fault_kinds[kind].only_slows;
+}
 
 /* Whether a write or a read of the node fails in this event, because the scenario has ordered
  * storage errors. */

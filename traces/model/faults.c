@@ -148,11 +148,10 @@ static void read_disk(fault_table *table, const trace_event *e)
         const bool reports = e->as->disk.what_id == SIM_DISK_WHAT_PERSISTED;
         set_fault(table, reports ? TRACE_FAULT_REPORTS_HELD : TRACE_FAULT_DISK_HELD, node, 0,
                   op == SIM_DISK_OP_HELD, e);
-    } else if (op == SIM_DISK_OP_OK || op == SIM_DISK_OP_SLOW || op == SIM_DISK_OP_FULL ||
-               op == SIM_DISK_OP_FAIL) {
-        set_fault(table, TRACE_FAULT_DISK_SLOW, node, 0, op == SIM_DISK_OP_SLOW, e);
-        set_fault(table, TRACE_FAULT_DISK_FULL, node, 0, op == SIM_DISK_OP_FULL, e);
-        set_fault(table, TRACE_FAULT_DISK_FAILS, node, 0, op == SIM_DISK_OP_FAIL, e);
+    } else if (op == SIM_DISK_OP_OK || trace_fault_of_disk_mode(op) != TRACE_FAULT_COUNT) {
+        for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+            if (trace_fault_kinds[kind].disk_mode)
+                set_fault(table, kind, node, 0, op == trace_fault_kinds[kind].disk_mode, e);
         if (op == SIM_DISK_OP_OK) {
             faults_end(table, TRACE_FAULT_WRITE_ERRORS, node, 0, e);
             faults_end(table, TRACE_FAULT_READ_ERRORS, node, 0, e);

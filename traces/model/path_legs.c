@@ -209,7 +209,11 @@ static trace_fault fault_of_write(const path_walk *w, const trace_event *write)
     const trace_event *end = event_sequel(w->m, write);
     if (held.set || (end && end->at_us == write->at_us))
         return held;
-    return trace_model_fault_at(w->m, TRACE_FAULT_DISK_SLOW, node, 0, write);
+    trace_fault slow = {0};
+    for (trace_fault_kind kind = 0; !slow.set && kind < TRACE_FAULT_COUNT; kind++)
+        if (trace_fault_slows_writes(kind))
+            slow = trace_model_fault_at(w->m, kind, node, 0, write);
+    return slow;
 }
 
 /* The latest write, if it is durable and the node has not been told so; else NULL. */

@@ -55,9 +55,12 @@ static bool finds_stop_or_earlier_cut(search *s, sim_id leader, sim_id voter)
 
 static bool finds_busy_disk(search *s, sim_id node)
 {
-    return trace_model_is_writing(s->a->model, node) &&
-           (finds(s, TRACE_FAULT_DISK_HELD, node, 0, false) ||
-            finds(s, TRACE_FAULT_DISK_SLOW, node, 0, false));
+    if (!trace_model_is_writing(s->a->model, node))
+        return false;
+    bool is_found = finds(s, TRACE_FAULT_DISK_HELD, node, 0, false);
+    for (trace_fault_kind kind = 0; !is_found && kind < TRACE_FAULT_COUNT; kind++)
+        is_found = trace_fault_slows_writes(kind) && finds(s, kind, node, 0, false);
+    return is_found;
 }
 
 static bool finds_wrong_clock(search *s, sim_id node)

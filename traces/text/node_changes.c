@@ -170,9 +170,10 @@ static void put_disk(const sim_event_data *as, sim_text *out)
 
 static bool has_disk_mode(const trace_model *m, sim_id id)
 {
-    return trace_model_fault(m, TRACE_FAULT_DISK_SLOW, id, 0) ||
-           trace_model_fault(m, TRACE_FAULT_DISK_FULL, id, 0) ||
-           trace_model_fault(m, TRACE_FAULT_DISK_FAILS, id, 0);
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
+        if (trace_fault_kinds[kind].disk_mode && trace_model_fault(m, kind, id, 0))
+            return true;
+    return false;
 }
 
 /* The event that tells the present state of one fault of a disk, or NULL. */
