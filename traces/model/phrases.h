@@ -34,6 +34,7 @@ typedef struct trace_fault_phrases {
     const char *present, *past;
     const char *in_force; /* where it differs from `present`, which says that something waits */
     const char *adjective; /* of a link */
+    const char *label;     /* of a disk's mode, beside the lifeline in a diagram */
     /* These stand before the place in a reason, as "held" does in "(held, line 7)". */
     const char *how;        /* a % is the `what` of the disk's event that set it */
     const char *tag;        /* if the sentence is about messages that it has stopped */

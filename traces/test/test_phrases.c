@@ -7,7 +7,11 @@ START_TEST(every_fault_has_its_words)
 {
     const trace_fault_phrases *words = &trace_fault_words[_i];
     ck_assert_msg(words->noun && *words->noun, "the row %d is empty", _i);
-    if (_i == TRACE_FAULT_OF_MESSAGE || trace_fault_kinds[_i].is_of_link)
+    const trace_fault_traits *is = &trace_fault_kinds[_i];
+    ck_assert_msg(!is->disk_mode == !words->label, "%s: each mode has a label", words->noun);
+    ck_assert_msg(!is->is_obstacle || (is->is_of_link ? words->adjective : words->present),
+                  "%s: an obstacle lacks the words of its sentence", words->noun);
+    if (_i == TRACE_FAULT_OF_MESSAGE || is->is_of_link)
         return;
     const char *required[] = {words->noun, words->begins, words->ends};
     for (size_t i = 0; i < sizeof required / sizeof *required; i++)
