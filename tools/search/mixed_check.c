@@ -39,7 +39,7 @@ static mixed_alone play(const mixed_check_job *job, const char *text,
         return ALONE_SAME_FAILURE;
     const bool fails =
         search_is_finding(found.result)
-            ? worker_end_of(&found) == TALLY_FAILED && !paired_run_became_unfair(&found, wanted)
+            ? tally_end_of(&found) == TALLY_FAILED && !paired_run_became_unfair(&found, wanted)
             : wanted->result == VERDICT_UNMET;
     return fails ? ALONE_OTHER_FAILURE : ALONE_NO_FINDING;
 }

@@ -21,7 +21,7 @@ static void judge_text(build_side side, bool isolate, search_result seen,
     }
     builds_use(BUILD_NEW);
     run->fails =
-        search_is_finding(run->verdict.result) && worker_end_of(&run->verdict) == TALLY_FAILED;
+        search_is_finding(run->verdict.result) && tally_end_of(&run->verdict) == TALLY_FAILED;
 }
 
 void paired_run_judge_text(build_side side, bool isolate, judged_run *run)

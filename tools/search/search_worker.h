@@ -94,8 +94,6 @@ search_judge_fn *worker_judge_of(bool compares, bool isolate);
  * Returns whether the run repeats.  `isolate`: in a new process. */
 run_course worker_judge_file(const char *path, const char *const *bugs, bool isolate,
                              search_verdict *verdict);
-/* TALLY_FAILED, or the reason why this failure is no finding. */
-tally_end worker_end_of(const search_verdict *verdict);
 /* How many runs of one cause are worth shrinking. */
 uint32_t worker_examples_max(void);
 /* Makes the verdict for a process that the engine has ended, or that was killed.  Only the

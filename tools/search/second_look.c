@@ -160,7 +160,7 @@ static bool refutes(search_result seen, bool is_drill, const search_verdict *ver
 
 uint64_t second_look_sample(const failed_seed *seed, search_verdict *failure)
 {
-    if (!seed->known || worker_end_of(failure) != TALLY_FAILED ||
+    if (!seed->known || tally_end_of(failure) != TALLY_FAILED ||
         !known_samples(seed->known, seed->run->seed - seed->first_seed, seed->run->events,
                        failure))
         return 0;

@@ -32,6 +32,14 @@ static const struct {
                           "from a shard of another release, which does not record their end"},
 };
 
+tally_end tally_end_of(const search_verdict *verdict)
+{
+    return verdict->result == VERDICT_UNMET && verdict->endless ? TALLY_CUT_SHORT
+           : verdict->excuse == EXCUSE_TIMER                    ? TALLY_EXCUSED
+           : verdict->excuse == EXCUSE_DOCUMENTED               ? TALLY_DOCUMENTED
+                                                                : TALLY_FAILED;
+}
+
 uint64_t tally_runs(const tally *t)
 {
     uint64_t runs = 0;

@@ -7,6 +7,7 @@
  * JSON, JUnit's properties and a shard's record are all made from one tally. */
 #ifndef TOOLS_SEARCH_TALLY_H
 #define TOOLS_SEARCH_TALLY_H
+#include "scenarios/search/verdict.h"
 #include "tools/io/junit.h"
 
 typedef enum tally_end {
@@ -33,6 +34,9 @@ typedef enum tally_end {
 typedef struct tally { /* plain data */
     uint64_t of[TALLY_ENDS];
 } tally;
+
+/* TALLY_FAILED, or the reason why this failure is no finding. */
+tally_end tally_end_of(const search_verdict *verdict);
 
 uint64_t tally_runs(const tally *t);
 void tally_add(tally *sum, const tally *part);
