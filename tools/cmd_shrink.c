@@ -4,7 +4,7 @@
 #include "tools/mixed_builds.h"
 #include "tools/outside.h"
 #include "tools/search/campaign.h"
-#include "tools/search/difference.h"
+#include "tools/search/cause_record.h"
 #include "tools/search/service.h"
 
 #include <inttypes.h>
@@ -38,7 +38,7 @@ static const char *hint_for_passing(const char *path)
     known_list recorded = {0};
     known_trust(&recorded, path);
     const char *cause = recorded.causes_n ? recorded.causes->record.cause : "";
-    const bool compares = difference_has_cause(cause) || service_has_cause(cause);
+    const bool compares = cause_is_difference(cause) || service_has_cause(cause);
     known_free(&recorded);
     return compares ? "it shows a change between two builds, and fuzz --against has already "
                       "shortened it"

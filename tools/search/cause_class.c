@@ -1,7 +1,7 @@
 /* cause_class.c - see cause_class.h. */
 #include "tools/search/cause_class.h"
 #include "scenarios/search/crash_cause.h"
-#include "tools/search/difference.h"
+#include "tools/search/cause_record.h"
 #include "tools/search/mixed_class.h"
 #include "tools/search/sign_test.h"
 
@@ -104,7 +104,7 @@ finding_class cause_class_of(const finding_list *list, const finding *f)
         return mixed_class_of(list, f);
     if (finding_is_measured(f))
         return finding_is_better(f) ? CLASS_BETTER : CLASS_WORSE;
-    if (difference_has_cause(f->title.at))
+    if (cause_is_difference(f->title.at))
         return CLASS_DIFFERENCE;
     if (f->side == BUILD_NEW
             ? old_build_has(list, f)

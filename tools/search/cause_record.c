@@ -228,3 +228,9 @@ bool cause_record_matches(const cause_record *record, const search_verdict *fail
            (search_differ_only_in_line(record->cause, failure->cause) &&
             failure->site.inputs >= record->site.inputs);
 }
+
+bool cause_is_difference(const char *cause)
+{
+    return sim_starts_with(cause, "difference") ||
+           sim_starts_with(cause, SEARCH_NOT_REPEATABLE);
+}

@@ -47,5 +47,7 @@ bool cause_record_is_split(const cause_record *record, const search_verdict *fai
 /* Whether a failure has the recorded cause.  This is for a run of the record's own file, and
  * allows for a crash whose line in the library has moved. */
 bool cause_record_matches(const cause_record *record, const search_verdict *failure);
+/* Whether a comparison of events gives this cause or title.  A drill can also give others. */
+bool cause_is_difference(const char *cause);
 
 #endif

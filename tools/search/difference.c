@@ -30,12 +30,6 @@ static void free_runs(build_run runs[BUILDS])
 
 /* ---- verdicts ---------------------------------------------------------------------------- */
 
-bool difference_has_cause(const char *cause)
-{
-    return sim_starts_with(cause, "difference") ||
-           sim_starts_with(cause, SEARCH_NOT_REPEATABLE);
-}
-
 static void report_unrepeatable(build_side side, difference *out)
 {
     memset(&out->step, 0, sizeof out->step);

@@ -26,8 +26,6 @@ typedef struct difference {
 } difference;
 
 void difference_find(const difference_trial *trial, difference *out);
-/* Whether a comparison of events gives this cause or title.  A drill can also give others. */
-bool difference_has_cause(const char *cause);
 /* For the shrinker and for --known.  They ignore the trial's bugs. */
 search_judge_fn difference_judge_here, difference_judge_isolated;
 

@@ -9,7 +9,6 @@
 #include "sim/builds.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
-#include "tools/search/difference.h"
 #include "tools/search/second_look.h"
 
 #include <assert.h>
@@ -203,7 +202,7 @@ void known_run_file(const char *path, const char *const *bugs, search_judge_fn *
         if (result.result > VERDICT_PASSED)
             break;
     }
-    if (!difference_has_cause(verdict->cause)) /* that is no failure of one build */
+    if (!cause_is_difference(verdict->cause)) /* that is no failure of one build */
         look_again(path, bugs, judge, text->at, verdict);
     files_list_free(&combinations);
 }

@@ -60,7 +60,7 @@ static bool choose_comparison(const char *path, bool *is_measured, search_verdic
     if (*is_measured)
         service_judge(text, scenario_config(file.scenario)->seed, record.cause, verdict);
     load_free(&file);
-    return !has_record || difference_has_cause(record.cause);
+    return !has_record || cause_is_difference(record.cause);
 }
 
 /* Whether the old build fails as the file records. */
