@@ -6,6 +6,7 @@
 #define TOOLS_SEARCH_SEARCH_WORKER_H
 #include "tools/io/worker_pool.h"
 #include "tools/search/campaign.h"
+#include "tools/search/process_judges.h"
 #include "tools/search/second_look.h"
 
 #include <stdatomic.h>
@@ -79,15 +80,7 @@ typedef struct worker_board {
 bool worker_seed_at(const campaign *c, uint64_t position, uint64_t *seed);
 /* Carries out one task in a worker. */
 void worker_carry_out(const campaign *c, worker_board *board, const pool_message *message);
-/* A plug-in prints its assertion on the worker's own standard error.  This adds it to a crash.
- */
-void worker_add_crash_output(search_verdict *verdict);
-/* Like search_judge(), in a process of the pool.  A crash gets what the engine has printed. */
-search_judge_fn worker_judge_here;
-/* Like search_judge() in a new process.  If the engine ends that process, the verdict is a
- * crash or a hang.  Any other loss of it ends the caller, too. */
-search_judge_fn worker_judge_isolated;
-/* Returns one of these two, or its counterpart that compares two builds. */
+/* Returns a judge of process_judges.h, or its counterpart that compares two builds. */
 search_judge_fn *worker_judge_of(bool compares, bool isolate);
 /* A trial's flat text has other lines than the user's file.  So for a verdict that is no
  * failure, this judges the file as `wavetank run` would, and makes those words the message.
@@ -96,8 +89,5 @@ run_course worker_judge_file(const char *path, const char *const *bugs, bool iso
                              search_verdict *verdict);
 /* How many runs of one cause are worth shrinking. */
 uint32_t worker_examples_max(void);
-/* Makes the verdict for a process that the engine has ended, or that was killed.  Only the
- * script, which may be empty, still tells of the run's recoveries and storage errors. */
-void worker_describe_loss(const pool_loss *loss, const char *script, search_verdict *out);
 
 #endif

@@ -1,6 +1,7 @@
 /* second_look.c - see second_look.h. */
 #include "tools/search/second_look.h"
-#include "tools/search/search_worker.h"
+#include "tools/search/process_judges.h"
+#include "tools/search/tally.h"
 
 #include <assert.h>
 #include <stdio.h>
