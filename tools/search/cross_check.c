@@ -8,6 +8,7 @@
 #include "tools/search/search_worker.h"
 
 #include <inttypes.h>
+#include <assert.h>
 #include <string.h>
 
 enum { ROUNDS_MIN = 4, ROUNDS_MAX = 400, ORIGINAL_ONE_IN = 4 };
@@ -213,23 +214,9 @@ static cross_result result_without_cause(const checker *x)
     return x->tried.fails && masks && !has_only_known_bug ? CROSS_MASKED : CROSS_ABSENT;
 }
 
-static void check_mixed(const cross_check_job *job, cross_check *out)
-{
-    const mixed_check_job alone = {job->shrunk, builds_bugs(BUILD_NEW),
-                                   worker_judge_of(false, job->isolate)};
-    *out = (cross_check){.result = CROSS_ABSENT};
-    if (mixed_check_run(&alone, &out->mixed))
-        return;
-    out->result = CROSS_NOT_REPEATED;
-    second_look_note(BUILD_NEW, job->shrunk, VERDICT_STUCK);
-}
-
 void cross_check_run(const cross_check_job *job, cross_check *out)
 {
-    if (builds_are_mixed()) {
-        check_mixed(job, out);
-        return;
-    }
+    assert(!builds_are_mixed());
     checker x = {.job = job, .other = builds_other(job->side), .out = out};
     *out = (cross_check){.result = CROSS_NOT_REPEATED};
     x.tried.grades = job->excess.above != GRADE_NONE;

@@ -41,7 +41,7 @@ typedef struct cross_check_job {
     uint64_t late_at;    /* by cmd_wall_us(); a late job still makes a few runs */
 } cross_check_job;
 
-/* Call this in a worker. */
+/* Call this in a worker.  A mixed search has mixed_check.h instead. */
 void cross_check_run(const cross_check_job *job, cross_check *out);
 /* Writes the scenario with another seed or other waits, and makes it tolerant. */
 void cross_check_vary(const scenario_editor *e, sim_random *random, search_start *out);
