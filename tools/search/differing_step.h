@@ -8,7 +8,7 @@
  * Users' files record these causes for --known, so their words must not change. */
 #ifndef TOOLS_SEARCH_DIFFERING_STEP_H
 #define TOOLS_SEARCH_DIFFERING_STEP_H
-#include "tools/search/builds.h"
+#include "tools/search/build_runs.h"
 
 enum { STEP_TEXT_BYTES = 1600 };
 

@@ -3,6 +3,7 @@
 #include "scenarios/search/story.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "tools/search/build_runs.h"
 #include "tools/search/sign_test.h"
 #include "traces/measures/measurement.h"
 
