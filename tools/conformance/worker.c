@@ -9,6 +9,7 @@
 #include "tools/conformance/conformance.h"
 #include "tools/load.h"
 #include "tools/outside.h"
+#include "tools/search/failed_seed.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
 #include "traces/picture/picture.h"
@@ -84,7 +85,7 @@ static search_result try_script(task_state *x, const char *script, search_result
                               .known = seen && x->c->known_files.n ? &none : NULL,
                               .first_seed = x->c->first_seed};
     search_verdict verdict;
-    const uint64_t rules = second_look_examine(&seed, &verdict);
+    const uint64_t rules = failed_seed_examine(&seed, &verdict);
     verdict.guilty.rules = rules;
     if (second_look_has_note()) {
         second_look_take(&verdict);

@@ -11,7 +11,7 @@ static void judge_text(build_side side, bool isolate, search_result seen,
     search_judge_fn *judge = worker_judge_of(false, isolate);
     builds_use(side);
     if (search_is_finding(seen)) {
-        second_look_examine(
+        failed_seed_examine(
             &(failed_seed){
                 .run = played, .seen = seen, .side = side, .judge = judge, .trial = trial},
             &run->verdict);

@@ -6,8 +6,8 @@
 #define TOOLS_SEARCH_SEARCH_WORKER_H
 #include "tools/io/worker_pool.h"
 #include "tools/search/campaign.h"
+#include "tools/search/failed_seed.h"
 #include "tools/search/process_judges.h"
-#include "tools/search/second_look.h"
 
 #include <stdatomic.h>
 

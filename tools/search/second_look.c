@@ -1,7 +1,6 @@
 /* second_look.c - see second_look.h. */
 #include "tools/search/second_look.h"
 #include "tools/search/process_judges.h"
-#include "tools/search/tally.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -145,40 +144,4 @@ void second_look_judge(search_judge_fn *judge, build_side side, const search_tri
             second_look_note(side, trial->text, out->result);
     }
     second_look_end();
-}
-
-/* ---- failed seeds ------------------------------------------------------------------------ */
-
-/* A failed line is not always a missed goal: the run may be endless, or be a drill without a
- * promise. */
-static bool refutes(search_result seen, bool is_drill, const search_verdict *verdict)
-{
-    if (seen != VERDICT_STUCK)
-        return verdict->result != seen;
-    return !search_is_finding(verdict->result) &&
-           !(verdict->result == VERDICT_UNMET && (verdict->endless || is_drill));
-}
-
-uint64_t second_look_sample(const failed_seed *seed, search_verdict *failure)
-{
-    if (!seed->known || tally_end_of(failure) != TALLY_FAILED ||
-        !known_samples(seed->known, seed->run->seed - seed->first_seed, seed->run->events,
-                       failure))
-        return 0;
-    search_verdict traced = *failure;
-    if (!known_find_rules(seed->trial.text, seed->trial.bugs, seed->judge, &traced))
-        second_look_note(seed->side, seed->trial.text, VERDICT_CRASH);
-    if (known_find(seed->known, failure))
-        *failure = traced;
-    return known_find(seed->known, failure) ? 0 : traced.guilty.rules;
-}
-
-uint64_t second_look_examine(const failed_seed *seed, search_verdict *out)
-{
-    second_look_begin(seed->side, &seed->trial);
-    seed->judge(&seed->trial, out);
-    second_look_end();
-    if (search_is_finding(seed->seen) && refutes(seed->seen, seed->run->drill.purpose, out))
-        second_look_note(seed->side, seed->trial.text, seed->seen);
-    return second_look_has_note() ? 0 : second_look_sample(seed, out);
 }

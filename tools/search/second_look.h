@@ -9,9 +9,8 @@
  * workers, and do nothing before second_look_use(). */
 #ifndef TOOLS_SEARCH_SECOND_LOOK_H
 #define TOOLS_SEARCH_SECOND_LOOK_H
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/verdict.h"
 #include "tools/search/builds.h"
-#include "tools/search/known.h"
 
 enum { SECOND_LOOK_TEXT_BYTES = 1 << 17 };
 
@@ -42,26 +41,6 @@ bool second_look_is_due(build_side side, uint64_t digest);
  * title, which may be NULL. */
 void second_look_judge(search_judge_fn *judge, build_side side, const search_trial *trial,
                        const char *expected, search_verdict *out);
-
-/* A random run that has failed while it was generated. */
-typedef struct failed_seed {
-    const search_run *run;
-    search_result seen;
-    build_side side;
-    search_judge_fn *judge;
-    search_trial trial;      /* with the run's text */
-    const known_list *known; /* NULL: no rules are wanted */
-    uint64_t first_seed;     /* of the whole range */
-} failed_seed;
-
-/* Plays it again for its verdict, and notes it if the failure does not repeat.  Otherwise it
- * returns second_look_sample().  `fuzz` and `conformance` examine every failed seed with this.
- */
-uint64_t second_look_examine(const failed_seed *seed, search_verdict *out);
-/* Finds the rules that the run breaks, if it is in the sample of known_samples().  A known
- * failure gets them, and may then no longer be known.  Returns those of a failure that is not
- * known, for a later search.  They are no part of its report. */
-uint64_t second_look_sample(const failed_seed *seed, search_verdict *failure);
 
 /* Notes that a play of this text has failed, and another has not.  BUILDS: on either build. */
 void second_look_note(build_side side, const char *text, search_result seen);

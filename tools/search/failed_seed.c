@@ -1,0 +1,37 @@
+/* failed_seed.c - see failed_seed.h. */
+#include "tools/search/failed_seed.h"
+#include "tools/search/tally.h"
+
+/* A failed line is not always a missed goal: the run may be endless, or be a drill without a
+ * promise. */
+static bool refutes(search_result seen, bool is_drill, const search_verdict *verdict)
+{
+    if (seen != VERDICT_STUCK)
+        return verdict->result != seen;
+    return !search_is_finding(verdict->result) &&
+           !(verdict->result == VERDICT_UNMET && (verdict->endless || is_drill));
+}
+
+uint64_t failed_seed_sample(const failed_seed *seed, search_verdict *failure)
+{
+    if (!seed->known || tally_end_of(failure) != TALLY_FAILED ||
+        !known_samples(seed->known, seed->run->seed - seed->first_seed, seed->run->events,
+                       failure))
+        return 0;
+    search_verdict traced = *failure;
+    if (!known_find_rules(seed->trial.text, seed->trial.bugs, seed->judge, &traced))
+        second_look_note(seed->side, seed->trial.text, VERDICT_CRASH);
+    if (known_find(seed->known, failure))
+        *failure = traced;
+    return known_find(seed->known, failure) ? 0 : traced.guilty.rules;
+}
+
+uint64_t failed_seed_examine(const failed_seed *seed, search_verdict *out)
+{
+    second_look_begin(seed->side, &seed->trial);
+    seed->judge(&seed->trial, out);
+    second_look_end();
+    if (search_is_finding(seed->seen) && refutes(seed->seen, seed->run->drill.purpose, out))
+        second_look_note(seed->side, seed->trial.text, seed->seen);
+    return second_look_has_note() ? 0 : failed_seed_sample(seed, out);
+}

@@ -1,0 +1,30 @@
+/* failed_seed.h - finds the verdict and the broken rules of a random run that has failed.
+ *
+ * Each play gets a second look (second_look.h). */
+#ifndef TOOLS_SEARCH_FAILED_SEED_H
+#define TOOLS_SEARCH_FAILED_SEED_H
+#include "scenarios/search/random_run.h"
+#include "tools/search/known.h"
+#include "tools/search/second_look.h"
+
+/* A random run that has failed while it was generated. */
+typedef struct failed_seed {
+    const search_run *run;
+    search_result seen;
+    build_side side;
+    search_judge_fn *judge;
+    search_trial trial;      /* with the run's text */
+    const known_list *known; /* NULL: no rules are wanted */
+    uint64_t first_seed;     /* of the whole range */
+} failed_seed;
+
+/* Plays it again for its verdict, and notes it if the failure does not repeat.  Otherwise it
+ * returns failed_seed_sample().  `fuzz` and `conformance` examine every failed seed with this.
+ */
+uint64_t failed_seed_examine(const failed_seed *seed, search_verdict *out);
+/* Finds the rules that the run breaks, if it is in the sample of known_samples().  A known
+ * failure gets them, and may then no longer be known.  Returns those of a failure that is not
+ * known, for a later search.  They are no part of its report. */
+uint64_t failed_seed_sample(const failed_seed *seed, search_verdict *failure);
+
+#endif
