@@ -39,7 +39,7 @@ static void run_found(const run_settings *s, const load_name *found, run_result 
     run_settings plain = *s;
     plain.vary.every_order = false;
     plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
-    run_one(&plain, found, out);
+    run_one(&plain, found, run_loaded, out);
     if (out->code == CMD_OK) {
         run_result_set(out, RUN_FAILED);
         sim_text_put(&out->why, "the search failed there, but a plain run of that file passes");

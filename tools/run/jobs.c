@@ -121,7 +121,8 @@ static void run_task(const batch *b, task t, bool is_in_worker, run_result *out)
     run_settings settings = settings_of(b, &t);
     settings.announces = is_in_worker && b->announce && !settings.vary.every_order;
     rerun_count_progress_at(b->shared ? &b->shared[t.scenario].rerun : NULL);
-    run_one(&settings, &b->list->at[t.scenario], out);
+    run_one(&settings, &b->list->at[t.scenario],
+            settings.vary.every_order ? run_each_order : run_loaded, out);
 }
 
 /* What an engine prints goes with the scenario: into the report, if there is one. */

@@ -123,8 +123,10 @@ const char *run_verdict_name(run_verdict v); /* "passed", "failed", "no progress
 /* Appends the options that a command needs to make the same run, each after a blank. */
 void run_put_settings(const run_settings *s, sim_text *out);
 
+/* What is done with a file once it is loaded: run_loaded() or run_each_order(). */
+typedef void run_way(const run_settings *s, load *l, const load_name *name, run_result *out);
 /* Runs one scenario and writes what belongs below --out.  cmd_interrupted ends the run. */
-void run_one(const run_settings *s, const load_name *name, run_result *out);
+void run_one(const run_settings *s, const load_name *name, run_way *way, run_result *out);
 /* For a scenario that was loaded without mistakes: one ordinary run, or --every-order. */
 void run_loaded(const run_settings *s, load *l, const load_name *name, run_result *out);
 void run_each_order(const run_settings *s, load *l, const load_name *name, run_result *out);
