@@ -120,12 +120,6 @@ static int read_flat(const char *path, bool optional, bool with_titles, sim_text
     return code;
 }
 
-int campaign_report_interrupt(const char *path)
-{
-    cmd_message("interrupted in the first run of %s; nothing was written", path);
-    return CMD_INTERRUPTED;
-}
-
 static int judge(const campaign *c, const char *path, const char *text, search_verdict *verdict)
 {
     cmd_catch_interrupt();

@@ -197,6 +197,12 @@ static void watch_for_known_causes(campaign *c)
         c->space.witness = search_witness_new(is_known, &c->known);
 }
 
+int campaign_report_interrupt(const char *path)
+{
+    cmd_message("interrupted in the first run of %s; nothing was written", path);
+    return CMD_INTERRUPTED;
+}
+
 int campaign_run_known(campaign *c)
 {
     assert(!c->known_has_run && c->known_files.n);
