@@ -21,12 +21,6 @@ bool search_tries_own_timers(const sim_engine *engine, uint64_t seed)
     return seed % ONE_RUN_IN == 0 && search_own_timers_bit(engine);
 }
 
-bool search_has_own_timers(const sim *t)
-{
-    const char *modes = sim_options_of(t)->modes;
-    return *modes && sim_modes_include(modes, SEARCH_OWN_TIMERS_MODE);
-}
-
 /* In whole milliseconds, and so short that a run stays below its limit of events. */
 static int64_t as_wait(sim_us time)
 {

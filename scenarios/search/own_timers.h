@@ -24,7 +24,6 @@ uint32_t search_own_timers_bit(const sim_engine *engine);
 uint32_t search_timers_mode(const sim_engine *engine);
 /* Whether the run of this seed turns the mode on. */
 bool search_tries_own_timers(const sim_engine *engine, uint64_t seed);
-bool search_has_own_timers(const sim *t);
 /* Plays a whole run on a cluster that has the mode on. */
 void search_generate_with_own_timers(search_generator *g);
 
