@@ -2,21 +2,10 @@
 #include "scenarios/search/upgrades.h"
 #include "scenarios/search/steps.h"
 
-/* Returns false if the node is to keep its build. */
-static bool choose_other_build(const search_generator *g, search_move *restart)
-{
-    const bool is_new = sim_has(g->upgraded, restart->node);
-    const bool is_last = (g->upgraded | sim_one(restart->node)) == sim_first_nodes(g->nodes);
-    restart->build = is_new ? SIM_BUILD_OLD : SIM_BUILD_NEW;
-    restart->changes_build =
-        is_new ? g->mixing == MIXING_ROLLBACKS : !is_last || g->may_finish_upgrade;
-    return restart->changes_build;
-}
-
 static void change_build(search_generator *g, sim_id id)
 {
     search_move restart = {.verb = MOVE_RESTART, .node = id};
-    if (choose_other_build(g, &restart))
+    if (search_choose_other_build(g, &restart))
         search_add(g, restart);
 }
 
@@ -40,15 +29,6 @@ void search_upgrade_between_tactics(search_generator *g)
 {
     if (g->mixing && search_one_in(g, 4))
         change_build(g, search_any_node(g));
-}
-
-void search_upgrade_at_restart(search_generator *g, search_move *restart)
-{
-    assert(restart->verb == MOVE_RESTART);
-    if (g->mixing && !restart->changes_build &&
-        sim_lifecycle_of(g->player.cluster, restart->node) == SIM_CRASHED &&
-        search_one_in(g, 4))
-        choose_other_build(g, restart);
 }
 
 void search_upgrade_before_goals(search_generator *g)

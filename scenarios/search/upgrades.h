@@ -13,8 +13,6 @@
 
 void search_upgrade_at_start(search_generator *g);
 void search_upgrade_between_tactics(search_generator *g);
-/* May give another build to the restart of a node that is down. */
-void search_upgrade_at_restart(search_generator *g, search_move *restart);
 /* Upgrades a node if all are old. */
 void search_upgrade_before_goals(search_generator *g);
 /* Leaves a bare majority in which one node has missed the latest writes, as when an operator
