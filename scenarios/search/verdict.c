@@ -601,14 +601,6 @@ const search_verdict *search_witness_verdict(const search_witness *witness)
 
 /* ---- running ----------------------------------------------------------------------------- */
 
-scenario_overrides search_planting(const char *const *bugs)
-{
-    scenario_overrides over = {.bugs = bugs};
-    while (bugs && bugs[over.bugs_n])
-        over.bugs_n++;
-    return over;
-}
-
 static sim *new_cluster(const scenario *s, const search_trial *trial,
                         scenario_diagnostics *mistakes)
 {

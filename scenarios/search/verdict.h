@@ -149,7 +149,13 @@ typedef struct search_verdict {
 } search_verdict;
 
 /* Plants a NULL-terminated list of bugs, which may be NULL. */
-scenario_overrides search_planting(const char *const *bugs);
+static inline scenario_overrides search_planting(const char *const *bugs)
+{
+    scenario_overrides over = {.bugs = bugs};
+    while (bugs && bugs[over.bugs_n])
+        over.bugs_n++;
+    return over;
+}
 
 typedef void search_judge_fn(const search_trial *trial, search_verdict *out);
 /* Runs the trial in this process, on the engine of sim_engine_used(). */
