@@ -13,35 +13,10 @@
 #include <string.h>
 
 enum {
-    TIMEOUTS = 2, /* these two are multiplied by the patience */
-    DELIVERIES = 80,
     PATIENCE_FACTOR = 3,
     PATIENCE_MAX = 9,
     HASTY_SHARE = 8, /* hasty trials may cost this many whole ones before the next of those */
 };
-
-void shrink_hasten(const shrinker *s, search_trial *trial, sim_text *text)
-{
-    assert(is_hasty(s));
-    trial->is_hasty = true;
-    if (s->verdict.endless) {
-        trial->settle_limit = DELIVERIES * s->haste.patience;
-        return;
-    }
-    scenario_editor e = {0};
-    scenario_editor_read(&e, trial->text);
-    const scenario_parsed_line *last = &e.lines[e.n ? e.n - 1 : 0];
-    const scenario_part *limit = scenario_find_part(last, SCENARIO_PART_DURATION);
-    if (last->head.role == SCENARIO_ROLE_CHECKED_WAIT && limit) {
-        const sim_us timeout = scenario_config(s->best.parsed)->options.election_timeout.high;
-        sim_text duration = {0};
-        sim_text_us(&duration, timeout * TIMEOUTS * s->haste.patience);
-        scenario_write_with_variant(&e, last, limit->first, limit->end, duration.at, text);
-        trial->text = text->at;
-        sim_text_free(&duration);
-    }
-    scenario_editor_free(&e);
-}
 
 /* Finds the least patience with which a hasty trial of the best text predicts its cause, in at
  * most half of its events. */

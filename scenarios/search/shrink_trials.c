@@ -16,6 +16,9 @@ enum {
     /* A candidate is given up after twice the events of the best text, and this many more. */
     EVENTS_SLACK = 1000,
     REFUSALS = 4096, /* a refusal replaces the one in its slot */
+    /* These two are multiplied by the patience. */
+    HASTY_TIMEOUTS = 2,
+    HASTY_DELIVERIES = 80,
 };
 
 void shrink_free(shrinker *s)
@@ -71,6 +74,30 @@ static uint64_t events_max_of(const shrinker *s, bool is_fixed)
     return is_unlike || s->events_max < likely ? s->events_max : likely;
 }
 
+/* Shortens a trial of the candidate (shrink_haste.c).  `text` holds its text afterwards. */
+static void hasten(const shrinker *s, search_trial *trial, sim_text *text)
+{
+    assert(is_hasty(s));
+    trial->is_hasty = true;
+    if (s->verdict.endless) {
+        trial->settle_limit = HASTY_DELIVERIES * s->haste.patience;
+        return;
+    }
+    scenario_editor e = {0};
+    scenario_editor_read(&e, trial->text);
+    const scenario_parsed_line *last = &e.lines[e.n ? e.n - 1 : 0];
+    const scenario_part *limit = scenario_find_part(last, SCENARIO_PART_DURATION);
+    if (last->head.role == SCENARIO_ROLE_CHECKED_WAIT && limit) {
+        const sim_us timeout = scenario_config(s->best.parsed)->options.election_timeout.high;
+        sim_text duration = {0};
+        sim_text_us(&duration, timeout * HASTY_TIMEOUTS * s->haste.patience);
+        scenario_write_with_variant(&e, last, limit->first, limit->end, duration.at, text);
+        trial->text = text->at;
+        sim_text_free(&duration);
+    }
+    scenario_editor_free(&e);
+}
+
 void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)
 {
     search_trial trial = {.text = s->candidate.at,
@@ -83,7 +110,7 @@ void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)
     if (outline)
         search_outline_clear(outline);
     if (outline && is_hasty(s))
-        shrink_hasten(s, &trial, &shortened);
+        hasten(s, &trial, &shortened);
     shrink_run_trial(s, &trial, out);
     sim_text_free(&shortened);
 }

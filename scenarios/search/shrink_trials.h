@@ -117,8 +117,6 @@ bool shrink_try_replace(shrinker *s, size_t from, size_t n, const char *text);
 
 /* Makes trials hasty if the best text is stuck, and that saves much. */
 void shrink_hurry(shrinker *s);
-/* Shortens a trial of the candidate.  `text` holds its text afterwards. */
-void shrink_hasten(const shrinker *s, search_trial *trial, sim_text *text);
 /* Gives the best text a whole trial, once the hasty ones have cost several of these.  The best
  * text may be a longer one afterwards. */
 void shrink_confirm_if_due(shrinker *s);
