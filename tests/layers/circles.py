@@ -12,17 +12,17 @@ import pytest
 from build_folder import introspection
 from harness import ROOT, check_none
 
+pytestmark = pytest.mark.skipif(not shutil.which("nm"), reason="nm is not installed")
+
 
 def static_libraries():
-    if not shutil.which("nm"):
-        pytest.skip("nm is not installed")
     return {target["name"]: target["filename"][0] for target in introspection("targets")
             if target["type"] == "static library"}
 
 
-def symbols_of(library):
+def symbols_of(*files):
     """The file, the kind and the name of each symbol."""
-    listed = subprocess.run(["nm", "-A", library], capture_output=True, text=True, check=True).stdout
+    listed = subprocess.run(["nm", "-A", *files], capture_output=True, text=True, check=True).stdout
     return re.findall(r"(?m)([^:/\n]+)\.o:\s*[0-9a-f]* ([A-Za-z]) (\S+)$", listed)
 
 
@@ -56,13 +56,23 @@ def check_no_circle(graph):
     check_none(f"{file} uses {' '.join(sorted(graph[file] & set(found)))}" for file in found)
 
 
-@pytest.mark.parametrize("name", ["scenario", "sim", "trace_data"])
+@pytest.mark.parametrize("name", ["scenario", "search", "sim", "trace_data"])
 def test_no_circle_among_the_files_of(name):
     libraries = static_libraries()
     # A release build joins the files of libsim.a into one, and keeps them apart in libsim_files.a.
     graph = uses(symbols_of(libraries.get(name + "_files") or libraries[name]))
     # libsim.a also has a copy of the core, which is no part of that folder.
     check_no_circle({file: used for file, used in graph.items() if not file.startswith("raft_")})
+
+
+@pytest.mark.parametrize("folder", ["tools/run", "tools/search"])
+def test_no_circle_among_the_files_of_the_program_in(folder):
+    (program,) = (target["filename"][0] for target in introspection("targets")
+                  if target["name"] == "wavetank" and target["type"] == "executable")
+    # The sources name the objects, because the build folder also keeps those of deleted files.
+    objects = [Path(program + ".p", f"{folder.replace('/', '_')}_{source.name}.o")
+               for source in Path(ROOT, folder).glob("*.c")]
+    check_no_circle(uses(symbols_of(*objects)))
 
 
 @pytest.mark.slow
