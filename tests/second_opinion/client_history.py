@@ -1,0 +1,119 @@
+"""The second judge: is what the clients saw linearizable?  porcupine decides, in linearizable/.
+
+    program = build_porcupine(folder)
+    verdicts = judge_histories(program, [history_of(trace)])  # ["Ok"], "Illegal" or "Unknown"
+
+It never looks at a log, so it also sees stale reads, wrong states and repeated requests."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import excuses
+from stored_trace import Event, Trace, Unreadable, is_release, point_of
+
+# The commands that the models in main.go have.  `add n4` changes the members, and is none.
+COMMANDS = {
+    "counter": re.compile(r"(add|sub|set) -?\d+|get"),
+    "kv": re.compile(r"(get|delete) \S+|(put|append) \S+ \S+|cas \S+ \S+ \S+"),
+}
+READ = re.compile(r'read "(.*)" \w+')
+IN_SESSION = re.compile(r"\w+: (.*)")
+
+
+@dataclass
+class Operation:
+    request: Event  # its first attempt
+    words: list[str]
+    is_retried: bool  # so the refusal of one attempt says nothing about the others
+    success: Event | None = None  # without it, the operation may take effect at any later time
+    refusal: Event | None = None  # it has promised to have no effect
+    seen_index: int = 0  # the last entry that its answer can depend on
+    given_up_at: int = 0  # the event that has taken it out of the history
+
+    @property
+    def is_query(self) -> bool:
+        return self.words[0] == "get"
+
+    def take_response(self, response: Event, applied: int) -> None:
+        if response["status"] == "ok" and not self.success:
+            self.success = response
+            is_read = READ.fullmatch(self.request["command"])
+            self.seen_index = applied if is_read else point_of(response["at"])[0]
+        elif response["status"] in ("failed", "redirect", "retry") and not self.is_retried:
+            self.refusal = response
+
+    def take_release(self, release: Event) -> None:
+        if self.refusal and excuses.may_be_revived(self.refusal):
+            self.refusal = None
+        if release["kind"] != "loss" or not self.success:
+            return
+        if self.given_up_at == release.get("undoes") and self.seen_index <= release["regained"]:
+            self.given_up_at = 0
+        elif not self.given_up_at and (
+                excuses.is_read_of_given_up_history(self.seen_index, self.success, release)
+                if self.is_query else excuses.is_reported_as_given_up(self.request, release)):
+            self.given_up_at = release["seq"]
+
+    @property
+    def matters(self) -> bool:
+        """The models have no errors, such as an overflow.  Such a command changes nothing."""
+        if self.success:
+            return not self.given_up_at and not self.success["answer"].startswith("error: ")
+        return not self.refusal and not self.is_query
+
+
+def operation_of(request: Event, app: str) -> Operation | None:
+    read, in_session = READ.fullmatch(request["command"]), IN_SESSION.fullmatch(request["command"])
+    quoted = read or in_session
+    command = quoted[1] if quoted else request["command"]
+    if not COMMANDS[app].fullmatch(command) or (read and excuses.may_be_stale(request)):
+        return None
+    return Operation(request, command.split(), is_retried=bool(in_session))
+
+
+def history_of(trace: Trace) -> dict[str, Any]:
+    """The input of the program.  Its times are the numbers of events."""
+    app = trace.header["app"]
+    if app not in COMMANDS:
+        raise Unreadable(f"there is no model of the application {app}")
+    operations: dict[int, Operation] = {}
+    applied: dict[str, int] = {}
+    for event in trace.events:
+        if "applied" in event.get("state", ()):
+            applied[event["node"]] = event["state"]["applied"]
+        if event["kind"] == "request" and event["id"] not in operations:
+            if operation := operation_of(event, app):
+                operations[event["id"]] = operation
+        elif event["kind"] == "response" and event["id"] in operations:
+            operations[event["id"]].take_response(event, applied.get(event["node"], 0))
+        elif is_release(event):
+            for operation in operations.values():
+                operation.take_release(event)
+    return {"app": app, "operations": [
+        {"words": one.words, "call": one.request["seq"],
+         **({"return": one.success["seq"], "answer": one.success["answer"]} if one.success else {})}
+        for one in operations.values() if one.matters]}
+
+
+def build_porcupine(folder: Path) -> Path | None:
+    """The path of the program, or None without Go."""
+    if not shutil.which("go"):
+        return None
+    program = folder.resolve() / "linearizable"
+    subprocess.run(["go", "build", "-buildvcs=false", "-o", program, "."],
+                   cwd=Path(__file__).with_name("linearizable"), check=True)
+    return program
+
+
+def judge_histories(program: Path, histories: list[dict[str, Any]]) -> list[str]:
+    verdicts = subprocess.run([program], input="\n".join(map(json.dumps, histories)), text=True,
+                              stdout=subprocess.PIPE, check=True).stdout.split()
+    assert len(verdicts) == len(histories)
+    return verdicts

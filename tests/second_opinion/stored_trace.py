@@ -1,0 +1,50 @@
+"""Reads a trace as docs/reference/traces.md describes it.  The judges know nothing else."""
+
+import json
+import re
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+Event = dict[str, Any]
+Point = tuple[int, int]  # an entry's index and term
+
+# No judge needs these events, and decoding them would take a third of the time.
+NEEDLESS = re.compile(r'"(?:kind":"(?:timer|drop|hold|client)|op":"(?:submitted|durable))"')
+
+
+class Unreadable(Exception):
+    """The trace does not say what a judge must know, so that judge has no opinion."""
+
+
+@dataclass
+class Trace:
+    header: dict[str, Any]
+    events: list[Event]
+    footer: dict[str, Any]
+
+    @property
+    def violation(self) -> str:
+        """What Wavetank has reported, such as "Election Safety (two_leaders)", or nothing."""
+        found = next((e for e in reversed(self.events) if e["kind"] == "violation"), None)
+        return f"{found['invariant']} ({found['rule']})" if found else ""
+
+
+def read_trace(path: Path) -> Trace:
+    with open(path, encoding="utf-8") as file:
+        lines = [line for line in file if not NEEDLESS.search(line)]
+    header, *rest = json.loads(f"[{','.join(lines)}]")
+    footer = rest.pop() if rest and "result" in rest[-1] else {"result": "incomplete", "why": ""}
+    return Trace(header, rest, footer)
+
+
+def point_of(text: str) -> Point:
+    """Of "2@1", or of a whole entry such as '2@1 command "add 1"'."""
+    index, term = text.partition(" ")[0].split("@")
+    return int(index), int(term)
+
+
+def is_release(event: Event) -> bool:
+    """Whether the operator gives up a part of the past here, by forcing or `accepting loss`."""
+    return event["kind"] == "loss" or (
+        event["kind"] == "restart" and "yes" in (event.get("forced"), event.get("accepts_loss")))

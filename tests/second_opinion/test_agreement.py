@@ -1,0 +1,19 @@
+"""Wavetank passes no run that breaks Figure 3.  `.ci/long second-opinion` adds the second judge."""
+
+from pathlib import Path
+
+import pytest
+from build_folder import PROGRAM, ROOT
+from harness import check_none
+from second_opinion import Comparison
+
+
+@pytest.mark.slow
+def test_the_catalogue(t, planted_bugs):
+    work = Path(t.folder)
+    opinions = Comparison(PROGRAM, work).judge_folder(Path(ROOT, "scenarios"), work / "out")
+    check_none(one for one in opinions if one.is_missed)
+    # The scenarios with planted bugs show that the judge can see them.  Each of them ends at its
+    # first violation, which for State Machine Safety comes before the entry is applied.
+    assert {name for one in opinions for name in one.refutations} >= {
+        "Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness"}
