@@ -19,11 +19,11 @@
  * But gdb finds no lambda by its name.  Its address is that of a stub, which `step` leaves. */
 static const char attach_script[] =
     "try:\n"
-    "    quietly('attach %d' % int(gdb.convenience_variable('process')))\n"
+    "    quietly('attach %d' % wavetank_process)\n"
     "except gdb.error as error:\n"
     "    print('wavetank: %s\\n  = put `gdb -ex run --args` before this command' % error)\n"
     "    gdb.execute('quit 127')\n"
-    "at = int(gdb.convenience_variable('function'))\n"
+    "at = wavetank_function\n"
     "def is_stub(name):\n"
     "    return re.search(r'\\b(_FUN|__invoke)\\b', name or '')\n"
     "block = gdb.block_for_pc(at)\n"
@@ -35,7 +35,7 @@ static const char attach_script[] =
     "    stop = gdb.Breakpoint(source=file, function=name, internal=True)\n"
     "    assert not stop.pending\n"
     "except Exception:\n"
-    "    stop = gdb.Breakpoint('*%d' % at, internal=True)\n"
+    "    stop = gdb.Breakpoint('*%#x' % at, internal=True)\n"
     "quietly('continue')\n"
     "stop.delete()\n"
     "while is_stub(gdb.selected_frame().name()):\n"
@@ -44,7 +44,6 @@ static const char attach_script[] =
 /* The binding calls the adapter from two of its files.  Its other functions are skipped. */
 static const char rust_script[] =
     "quietly(\"\"\"set exec-wrapper sh -c 'exec \"$@\" <&3 >&4' sh\"\"\")\n"
-    "quietly('set breakpoint pending on')\n"
     "quietly('tbreak wavetank_debug_stop')\n"
     "quietly('run')\n"
     "def source():\n"
@@ -63,22 +62,53 @@ static const char rust_script[] =
     "    quietly('step' if is_caller or is_inlined else 'finish')\n"
     "quietly('skip -rfunction ^<?(core|std|alloc)::')\n";
 
+/* gdb has read the user's .gdbinit by now.  Its settings could change how our commands are read
+ * or where they stop, and its breakpoints would stop too early.  So they are set aside until
+ * the prompt.  A setting that this gdb does not have is left out.  The scripts above become
+ * the body of reach_call(). */
 static const char gdb_opening[] =
     "import re\n"
     "def quietly(command):\n"
     "    gdb.execute(command, to_string=True)\n"
-    "for setting in 'confirm', 'print thread-events', 'print inferior-events':\n"
-    "    quietly('set %s off' % setting)\n"
-    "def mute(state):\n"
-    "    if int(re.search(r'\\d+', gdb.VERSION)[0]) >= 12:\n"
-    "        quietly('set suppress-cli-notifications ' + state)\n"
-    "mute('on')\n";
+    "def change(settings):\n"
+    "    before = []\n"
+    "    for name, value in settings:\n"
+    "        try:\n"
+    "            old = gdb.parameter(name)\n"
+    "            if isinstance(value, bool):\n"
+    "                value = 'on' if value else 'off'\n"
+    "            quietly('set %s %s' % (name, hex(value) if isinstance(value, int) else value))\n"
+    "        except RuntimeError:\n"
+    "            continue\n"
+    "        before.insert(0, (name, 'auto' if old is None else old))\n"
+    "    return before\n"
+    "change([('confirm', False), ('print thread-events', False),\n"
+    "    ('print inferior-events', False), ('observer', False), ('non-stop', False),\n"
+    "    ('may-insert-breakpoints', True), ('may-write-memory', True),\n"
+    "    ('may-write-registers', True), ('may-interrupt', True),\n"
+    "    ('auto-connect-native-target', True), ('startup-with-shell', True)])\n"
+    "users_settings = change([('language', 'auto'), ('input-radix', 10), ('pagination', False),\n"
+    "    ('trace-commands', False), ('breakpoint pending', True), ('multiple-symbols', 'all'),\n"
+    "    ('auto-solib-add', True), ('stop-on-solib-events', 0), ('step-mode', False),\n"
+    "    ('follow-fork-mode', 'parent'), ('detach-on-fork', True),\n"
+    "    ('suppress-cli-notifications', True)])\n"
+    "users_breakpoints = [it for it in gdb.breakpoints() if it.enabled]\n"
+    "for it in users_breakpoints:\n"
+    "    it.enabled = False\n"
+    "def reach_call():\n";
 
 static const char gdb_ending[] =
-    "mute('off')\n"
+    "try:\n"
+    "    reach_call()\n"
+    "except Exception as error:\n"
+    "    print('wavetank: gdb has not reached the call: %s' % error)\n"
+    "    gdb.execute('quit 127')\n"
+    "for it in users_breakpoints:\n"
+    "    it.enabled = True\n"
     "gdb.execute('frame')\n"
     "if not gdb.selected_frame().find_sal().symtab:\n"
-    "    print('wavetank: this function has no debug information: build it with -g')\n";
+    "    print('wavetank: this function has no debug information: build it with -g')\n"
+    "change(users_settings)\n";
 
 /* In Starlark.  sim/engines/sdk/go/debug.go has the other side. */
 static const char delve_script[] =
@@ -201,6 +231,15 @@ static bool write_script(const char *name, const char *opening, const char *text
     return file && fclose(file) == 0 && is_written;
 }
 
+static bool write_gdb_script(const char *script)
+{
+    sim_text body = {0};
+    sim_text_lines(&body, script, "    ");
+    const bool is_written = write_script("stop.py", gdb_opening, body.at, gdb_ending);
+    sim_text_free(&body);
+    return is_written;
+}
+
 bool source_debugger_prepare(source_debugger kind, sim_text *why)
 {
     const char *name = debuggers[kind].program, *script = debuggers[kind].script;
@@ -217,12 +256,11 @@ bool source_debugger_prepare(source_debugger kind, sim_text *why)
     }
     sim_text_clear(&prepared.folder);
     const int folder = folder_place_make_run(&prepared.folder);
-    const bool is_ready =
-        folder >= 0 && close(folder) == 0 &&
-        (kind == SOURCE_DELVE
-             ? write_script("stop.star", "", script, "") &&
-                   write_script("commands", "source ", prepared.script.at, "\n")
-             : write_script("stop.py", gdb_opening, script, gdb_ending));
+    const bool is_ready = folder >= 0 && close(folder) == 0 &&
+                          (kind == SOURCE_DELVE ? write_script("stop.star", "", script, "") &&
+                                                      write_script("commands", "source ",
+                                                                   prepared.script.at, "\n")
+                                                : write_gdb_script(script));
     if (!is_ready)
         sim_text_format(
             why, "cannot write the script for %s: %s\n  = set TMPDIR to another folder\n", name,
@@ -264,10 +302,12 @@ void source_debugger_run(char *const *argv)
     sim_text_free(&file);
 }
 
+/* Python reads the numbers, because gdb itself would read them in the user's radix, and then
+ * attach to another process. */
 void source_debugger_attach(pid_t process, uintptr_t function)
 {
-    sim_text values = sim_text_formatted("set $process = %ld, $function = %" PRIuPTR,
-                                         (long)process, function);
+    sim_text values = sim_text_formatted(
+        "python wavetank_process, wavetank_function = %ld, %" PRIuPTR, (long)process, function);
     execl(prepared.program.at, "gdb", "-q", "-ex", values.at, "-x", prepared.script.at,
           (char *)NULL);
     sim_text_free(&values);
