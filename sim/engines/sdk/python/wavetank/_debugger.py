@@ -27,6 +27,9 @@ class _Pdb(pdb.Pdb):
             return False
         return super().stop_here(frame)
 
+    def dispatch_opcode(self, frame: FrameType, arg: Any) -> Any:
+        return self.trace_dispatch  # Python 3.14 would stop at each instruction of the binding
+
     def user_call(self, frame: FrameType, argument_list: Any) -> None:
         if self.has_stopped:
             super().user_call(frame, argument_list)
