@@ -1,5 +1,5 @@
 os_needs = [dependency('dl'), dependency('threads')]
-os_lib = static_library('os', 'affinity.c', 'os.c', include_directories: root,
+os_lib = static_library('os', 'affinity.c', 'orphans.c', 'os.c', include_directories: root,
   dependencies: os_needs)
 os_dep = declare_dependency(link_with: os_lib, include_directories: root)
 

@@ -1,4 +1,4 @@
-/* os.c - with affinity.c, the only code for particular operating systems (see os.h). */
+/* os.c - this folder has the only code for particular operating systems (see os.h). */
 #include "sim/os/os.h"
 #include <dlfcn.h>
 #include <errno.h>

@@ -17,7 +17,7 @@ READ_BYTES = 7
 class Screen:
     """A terminal of so many rows and columns with the program in it."""
 
-    def __init__(self, t, rows, columns, *args, env=None):
+    def __init__(self, t, rows, columns, *args, env=None, program=PROGRAM):
         try:
             pid, self.fd = pty.fork()
         except OSError as reason:
@@ -25,7 +25,7 @@ class Screen:
         if pid == 0:
             fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
             os.chdir(t.folder)
-            os.execve(PROGRAM, [PROGRAM, *args], t.environment(**(env or {})))
+            os.execve(program, [program, *args], t.environment(**(env or {})))
         self.pid = pid
         self.seen = ""
         self.decoder = codecs.getincrementaldecoder("utf-8")(errors="replace")

@@ -5,7 +5,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from source_stops import CALLS, check_program, debug, events_of, need, template
+from source_endings import SIGNALS, check_ending
+from source_stops import CALLS, GDB_SETTINGS, TRACE, check_program, debug, events_of, need, template
 
 BUILDER = "go", "run", "wavetank/goroutines/builder"
 
@@ -24,6 +25,32 @@ def test_delve_stops_in_a_library_with_goroutines_and_finds_its_source(t):
     check_program(
         t, "./elsewhere", 30, dict.fromkeys(CALLS.values(), r"(?s)> \S+ \./mine/raft/.*\n=> +\d+:")
     )
+
+
+@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
+def test_a_signal_ends_an_engine_that_hangs_under_delve(t, number):
+    need("dlv")
+    template(t, "go")
+    hangs = 'for println("hangs"); s != nil; {\n}\ns.raft.Receive(in)'
+    t.write("main.go", t.read("main.go").replace("s.raft.Receive(in)", hangs))
+    subprocess.run(["go", "build", "-o", "engine"], cwd=t.folder, check=True)
+    arguments = "--debug", "--engine-timeout=1", "--engine=./engine", "first.scenario"
+    check_ending(t, number, arguments, [("", "(dlv)")])
+    check_ending(t, number, arguments, [("", "(dlv)"), ("continue\n", "hangs")])
+
+
+def test_pdb_of_python_3_14_stops_in_the_adapter_and_steps(t):
+    need("python3.14")
+    template(t, "python")
+    places = {call: r"^.*\n> .*/mine/\w+\.py\(" for call in CALLS.values()}
+    check_program(t, "python3.14 main.py", 8, places | {"receive": r"main\.py\(\d+\)receive\(\)"})
+    seq = next(e["seq"] for e in events_of(t, "python3.14 main.py") if e["kind"] == "deliver")
+    commands = "break raft.Raft._on_request_vote; step; step; continue; quit"
+    done = debug(t, "python3.14 main.py", commands, f"--at={seq}")
+    done.expect(0, out=["Breakpoint 1 at", ")_on_request_vote()"], not_out="wavetank/__init__.py")
+    for number in SIGNALS:
+        arguments = "--debug", f"--at={seq}", "--engine=python3.14 main.py", TRACE
+        check_ending(t, number, arguments, [("", "(Pdb)")])
 
 
 def test_a_go_plugin_points_to_the_program(t):
@@ -59,6 +86,18 @@ def test_gdb_stops_in_a_rust_adapter(t, file, count):
     if "release" in file:  # the adapter is inlined
         places = dict.fromkeys(places, r"at src/\w+\.rs")
     check_program(t, f"target/{file}", count, places)
+
+
+def test_gdb_starts_a_rust_program_whatever_the_users_settings_and_ends_it(t):
+    need("gdb")
+    template(t, "rust", "cargo", "build", "--quiet")
+    seq = next(e["seq"] for e in events_of(t, "target/debug/mine") if e["kind"] == "deliver")
+    t.write("home/.gdbinit", f"{GDB_SETTINGS}break main\nset radix 16\nset language ada\n")
+    arguments = "--debug", f"--at={seq}", "--engine=target/debug/mine", TRACE
+    done = t.wavetank("replay", *arguments, stdin="\nshow radix\n", env={"HOME": t.path("home")})
+    assert re.search(r"(?s)#0  engine::\S+::receive.*decimal 16", done.expect(0).out), done.story()
+    for number in SIGNALS:
+        check_ending(t, number, arguments, [("", "(gdb)")])
 
 
 def test_java_calls_its_method_once(t):

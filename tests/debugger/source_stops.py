@@ -23,6 +23,20 @@ advance 30ms
 """
 CALLS = {"deliver": "receive", "timer": "timer", "request": "propose", "restart": "start"}
 EFFECTS = ("send", "role", "term", "vote", "append", "commit")
+# The radix is absent, so that no fault can make a test attach to another process.
+GDB_SETTINGS = """set pagination on
+set height 2
+set confirm on
+set non-stop on
+set step-mode on
+set breakpoint pending on
+set auto-solib-add off
+set stop-on-solib-events 1
+set startup-with-shell off
+set follow-fork-mode child
+set multiple-symbols ask
+set may-insert-breakpoints off
+"""
 TRACE = "out/json/story.trace.jsonl"
 
 

@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shlex
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -11,8 +12,10 @@ from pathlib import Path
 import pytest
 from harness import PROGRAM, ROOT, needs_bugs
 from screen import Screen
+from source_endings import SIGNALS, check_ending
 from source_stops import (
     CALLS,
+    GDB_SETTINGS,
     STORY,
     TRACE,
     check_program,
@@ -199,6 +202,62 @@ def test_the_screen_gives_the_terminal_to_the_debugger_and_takes_it_back(t):
     screen.press("quit\r", "q quit")
     os.write(screen.fd, b"q")
     assert screen.end()[0] == 0
+
+
+@pytest.mark.slow
+def test_gdb_attaches_to_our_process_in_any_radix(t, plugin):
+    """This gdb only records to which process it is told to attach."""
+    refuse = """python
+def execute(command, real=gdb.execute, **options):
+    if not command.startswith("attach"):
+        return real(command, **options)
+    import os
+    with open(f"/proc/{command.split()[1]}/stat") as stat:
+        print("a sibling:", int(stat.read().rpartition(")")[2].split()[1]) == os.getppid())
+    raise gdb.error("not in this test")
+gdb.execute = execute
+end
+"""
+    t.write(".gdbinit", refuse + "set radix 16\n")
+    arguments = at(events_of(t, plugin, VOTE), kind="deliver"), "--engine", plugin, TRACE
+    done = t.wavetank("replay", "--debug", *arguments, env={"HOME": t.folder})
+    done.expect(2, out=["a sibling: True", "not in this test"])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("language", ["rust", pytest.param("ada", marks=pytest.mark.long)])
+def test_the_users_settings_of_gdb_count_only_from_the_prompt_on(t, plugin, language):
+    t.write(".gdbinit", f"{GDB_SETTINGS}break raft_timer\nset language {language}\n")
+    events = events_of(t, plugin, STORY)
+    arguments = at(events, kind="deliver"), "--engine", plugin, TRACE
+    commands = "set height 0\nshow language\nshow step-mode\ninfo breakpoints\n"
+    done = t.wavetank("replay", "--debug", *arguments, stdin=commands, env={"HOME": t.folder})
+    done.expect(0, out=["#0  receive (", f'is "{language}"', "step operation is on", "keep y"])
+    assert "Traceback" not in done.err
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
+@pytest.mark.parametrize("debugger", ["gdb", "pdb"])
+def test_a_signal_leaves_no_process_and_a_usable_terminal(t, plugin, debugger, number):
+    engine, prompt = (plugin, "(gdb)") if debugger == "gdb" else (PYTHON, "(Pdb)")
+    delivery = at(events_of(t, engine, VOTE), kind="deliver")
+    starts_helper = "import subprocess; p = subprocess.Popen(['sleep', '600']); print(hex(255))\n"
+    steps = [("", prompt), (("python " if debugger == "gdb" else "") + starts_helper, "0xff")]
+    steps.append(("", prompt))
+    check_ending(t, number, ["--debug", delivery, "--engine", engine, TRACE], steps)
+
+
+@pytest.mark.slow
+def test_ctrl_c_is_for_the_debugger(t, plugin):
+    delivery = at(events_of(t, plugin, VOTE), kind="deliver")
+    steps = [("", "(gdb)"), ("\x03", "Quit"), ("print/x 255\n", "0xff"), ("", "(gdb)")]
+    check_ending(t, signal.SIGTERM, ["--debug", delivery, "--engine", plugin, TRACE], steps)
+
+
+@pytest.mark.slow
+def test_sigquit_restores_the_terminal_of_our_own_screen(t):
+    check_ending(t, signal.SIGQUIT, ["--step", t.scenario("a.scenario", VOTE)], [("", "q quit")])
 
 
 @pytest.mark.slow

@@ -101,7 +101,7 @@ bool terminal_open(void)
         tcgetattr(STDIN_FILENO, &before) != 0)
         return false;
     static const int closing[] = {SIGINT, SIGTERM, SIGHUP};
-    static const int deaths[] = {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL};
+    static const int deaths[] = {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGQUIT};
     for (size_t i = 0; i < sizeof closing / sizeof *closing; i++)
         handle(closing[i], on_close);
     for (size_t i = 0; i < sizeof deaths / sizeof *deaths; i++)

@@ -23,7 +23,7 @@ debugger_files = files(
   'sampled_state.c',
 )
 tools_files += debugger_files + files('debugger.c', 'engine_calls.c', 'line_editor.c',
-  'source_debuggers.c', 'source_session.c')
+  'session_keeper.c', 'source_debuggers.c', 'source_session.c')
 
 # Without libedit, the debugger's command line has no history and no completion.
 libedit = dependency('libedit', version: '>=3.1', required: false)

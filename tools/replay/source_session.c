@@ -3,7 +3,9 @@
 #include "sim/call_watch.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
+#include "tools/cmd.h"
 #include "tools/replay/engine_calls.h"
+#include "tools/replay/session_keeper.h"
 #include "tools/replay/source_debuggers.h"
 
 #include <poll.h>
@@ -11,9 +13,6 @@
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#ifdef WITH_GCOV
-#include <gcov.h>
-#endif
 
 static struct session {
     const trace *t;
@@ -25,15 +24,6 @@ static struct session {
     int input;
     int arrival[2]; /* a pipe, which gets the function's address when the run is at the call */
 } session;
-
-/* The exit handlers belong to the parent, so a child runs none.  gcov's is the exception. */
-static _Noreturn void end_child(int code)
-{
-#ifdef WITH_GCOV
-    __gcov_dump();
-#endif
-    _exit(code);
-}
 
 uint64_t source_session_isolate(uint64_t (*function)(void *self, sim_text *out), void *self,
                                 uint64_t otherwise, sim_text *out)
@@ -50,7 +40,7 @@ uint64_t source_session_isolate(uint64_t (*function)(void *self, sim_text *out),
         result = function(self, &text);
         (void)fwrite(&result, sizeof result, 1, file);
         (void)fwrite(trace_or_empty(text.at), 1, text.len, file);
-        end_child(fflush(NULL) != 0);
+        session_keeper_exit(fflush(NULL) != 0);
     }
     os_child_wait(&child);
     if (os_child_end(&child) != 0 || fseek(file, 0, SEEK_SET) != 0 ||
@@ -91,7 +81,7 @@ static bool count_call(sim_id node, const char *name, uintptr_t function)
     sim_call_watch = NULL;
     if (function && !session.is_debugged) /* Ctrl-C at the prompt is only for gdb */
         setpgid(0, 0);
-    if (write(session.arrival[1], &function, sizeof function) < 0)
+    if (!session.is_debugged && write(session.arrival[1], &function, sizeof function) < 0)
         return false;
     if (session.kind == SOURCE_IDE) {
         wait_for_ide();
@@ -146,15 +136,16 @@ static bool start_child(os_child *child)
 static bool run_in_child(void)
 {
     os_child runner, gdb = {0};
+    if (!os_pipe(session.arrival))
+        return false;
     if (start_child(&runner)) {
         if (session.kind == SOURCE_IDE)
             (void)signal(SIGINT, SIG_DFL);
         os_allow_debugger();
         run_to_call();
-        end_child(EXIT_SUCCESS);
+        session_keeper_exit(EXIT_SUCCESS);
     }
     close(session.arrival[1]);
-    session.arrival[1] = -1;
     uintptr_t function = 0;
     const bool has_arrived = read(session.arrival[0], &function, sizeof function) > 0;
     if (function && start_child(&gdb)) {
@@ -169,26 +160,27 @@ static bool run_in_child(void)
     return has_arrived && !(WIFEXITED(status) && WEXITSTATUS(status) == SOURCE_NOT_ATTACHED);
 }
 
+static bool run_in_this_process(void)
+{
+    run_to_call();
+    return !session.calls_left;
+}
+
 /* Meanwhile Ctrl-C is for the debugger, and the other signals do not concern our screen. */
 static bool debug(void)
 {
     static const int numbers[] = {SIGINT, SIGTERM, SIGHUP, SIGTSTP, SIGWINCH};
     enum { SIGNALS = sizeof numbers / sizeof *numbers };
     struct sigaction before[SIGNALS];
-    if (!os_pipe(session.arrival))
-        return false;
     for (int i = 0; i < SIGNALS; i++)
         sigaction(numbers[i],
                   &(struct sigaction){.sa_handler = numbers[i] == SIGINT ? SIG_IGN : SIG_DFL},
                   &before[i]);
     (void)fflush(NULL);
-    if (session.is_debugged)
-        run_to_call();
-    const bool has_arrived = session.is_debugged ? !session.calls_left : run_in_child();
+    const bool has_arrived =
+        session.is_debugged ? run_in_this_process() : session_keeper_run(run_in_child);
     for (int i = 0; i < SIGNALS; i++)
         sigaction(numbers[i], &before[i], NULL);
-    close(session.arrival[0]);
-    close(session.arrival[1]);
     return has_arrived;
 }
 
@@ -211,6 +203,10 @@ static bool find_and_debug(sim_text *why)
     sim_text_free(&words);
     if (!session.calls_left)
         return false;
+    if (cmd_interrupted) {
+        sim_text_put(why, "interrupted\n");
+        return false;
+    }
     if (debug())
         return true;
     sim_text_put(why, "the run under the debugger has not reached that call\n"
