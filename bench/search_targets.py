@@ -6,6 +6,7 @@
     bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
     bench/search_targets.py documented [LIBRARY...]  no cause that is not documented
     bench/search_targets.py files [RUNS]     libraries in C and in Python with their own files
+    bench/search_targets.py breaches RUNS [ENGINE]  no rule of Figure 2 is called broken
     bench/search_targets.py speed            runs per second with one job and with two
 
 The program is $WAVETANK, by default build-release/wavetank.  `known` and `documented` need the
@@ -32,6 +33,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import failing_seeds
 from figure_record import record
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -145,6 +147,22 @@ def target(met: bool, text: str) -> bool:
     return met
 
 
+def no_new_cause(name: str, new: list[Json], runs: int, text: str) -> bool:
+    """Prints the verdict on a search for false findings. In a soak, .ci/long takes the seeds."""
+    for finding in new:
+        print(f"{name}, seed {finding['first_seed']}: {finding['message']}")
+    last = FIRST_SEED + runs - 1
+    failing = [failing_seeds.seeds_of(name, finding, last) for finding in new]
+    return target(not new, text) or failing_seeds.hand_over(failing)
+
+
+def is_repeated(name: str, folder: str, *engine: str, stored: Path | None = None) -> bool:
+    """Whether .ci/long wants only the failing seeds again. If so, this has run them."""
+    if failing_seeds.IS_REPEAT:
+        failing_seeds.repeat_fuzz(name, PROGRAM, lambda: list(engine), folder, stored)
+    return failing_seeds.IS_REPEAT
+
+
 def exit_code(*arguments: str) -> int:
     """Of `wavetank run`."""
     command = [PROGRAM, "run", "--no-trace", *arguments]
@@ -230,18 +248,19 @@ def known(folder: str, *libraries: str) -> list[bool]:
 
 def clean(folder: str, runs: str = "10000000") -> list[bool]:
     """Compares the peak memory, from GNU time, with that of a search a hundredth as long."""
+    if is_repeated("native", folder):
+        return []
     log = os.path.join(folder, "peak")
     peaks = []
     for last in (int(runs) // 100, int(runs)):
         search = fuzz(folder, "--seeds", seeds(last), wrapper=("time", "-f%M", "-qo", log))
         with open(log, encoding="utf-8") as file:
             peaks.append(int(file.read()))
-    for finding in search.findings:
-        print(f"seed {finding['first_seed']}: {finding['message']}")
     print(f"{search.cpu_seconds:.0f} s of CPU time, {search.summary['cut_short']} runs cut short")
     record("false-findings.native", f"{len(search.findings)} in {search.summary['runs']:,} runs")
+    text = f"{len(search.findings)} findings in {runs} runs"
     return [
-        target(not search.findings, f"{len(search.findings)} findings in {runs} runs"),
+        no_new_cause("native", search.findings, int(runs), text),
         target(peaks[1] <= peaks[0] + 2048, f"peak memory {peaks[0]} KiB, then {peaks[1]} KiB"),
     ]
 
@@ -252,14 +271,16 @@ def documented(folder: str, *libraries: str) -> list[bool]:
     for library in libraries or DOCUMENTED_RUNS:
         runs = DOCUMENTED_RUNS[library] * PERCENT_OF_RUNS // 100
         engine = KNOWN[library][0] if library in KNOWN else f"{{}}/{library}.so"
-        options = ["--engine", engine.format(ENGINES), "--seeds", seeds(runs)]
-        options += ["--known", str(ROOT / "sim/engines" / library / "found")]
+        options = ["--engine", engine.format(ENGINES)]
+        stored = ROOT / "sim/engines" / library / "found"
+        if is_repeated(library, os.path.join(folder, library), *options, stored=stored):
+            continue
+        options += ["--known", str(stored), "--seeds", seeds(runs)]
         search = fuzz(os.path.join(folder, library), *options)
         new = [finding for finding in search.findings if not finding["known"]]
-        for finding in new:
-            print(f"{library}, seed {finding['first_seed']}: {finding['message']}")
         record(f"false-findings.{library}", f"{len(new)} in {search.summary['runs']:,} runs")
-        met.append(target(not new, f"{len(new)} new causes in {runs} runs of {library}"))
+        text = f"{len(new)} new causes in {runs} runs of {library}"
+        met.append(no_new_cause(library, new, runs, text))
     return met
 
 
@@ -268,7 +289,7 @@ def files(folder: str, runs: str = "1000") -> list[bool]:
     in_c = str(Path(PROGRAM).parent / "tests/engines/own_files/own_files.so")
     on_sqlite = shlex.join([sys.executable, f"{ROOT}/tests/engines/own_files/sqlite_engine.py"])
     met = []
-    for bug in STORE_BUGS:
+    for bug in () if failing_seeds.IS_REPEAT else STORE_BUGS:
         for first in range(1, 2000, 100):
             options = "--engine", in_c, "--seeds", f"{first}..{first + 99}"
             found = fuzz(f"{folder}/{bug}", *options, wrapper=("env", f"STORE_BUG={bug}")).findings
@@ -277,11 +298,32 @@ def files(folder: str, runs: str = "1000") -> list[bool]:
         seed, commands = min(((it["first_seed"], it["commands"]) for it in found), default=(0, 0))
         met.append(target(0 < commands <= 12, f"{bug}: seed {seed}, {commands} commands"))
     for name, engine in ("C", in_c), ("Python", on_sqlite):
+        if is_repeated(name, f"{folder}/{name}", "--engine", engine):
+            continue
         found = fuzz(f"{folder}/{name}", "--engine", engine, "--seeds", seeds(int(runs))).findings
-        for finding in found:
-            print(f"{name}, seed {finding['first_seed']}: {finding['message']}")
-        met.append(target(not found, f"{len(found)} causes in {runs} runs of a library in {name}"))
+        text = f"{len(found)} causes in {runs} runs of a library in {name}"
+        met.append(no_new_cause(name, found, int(runs), text))
     return met
+
+
+def breaches(_folder: str, runs: str, *engine: str) -> list[bool]:
+    """bench/false_breaches must be built beside the program.  $STYLE is for the styled engine."""
+    name = " ".join(filter(None, ["rules", *engine, os.environ.get("STYLE")]))
+
+    def judge(first: int, last: int) -> subprocess.CompletedProcess[str]:
+        command = [str(Path(PROGRAM).parent / "bench/false_breaches"), str(first), str(last)]
+        done = subprocess.run([*command, *engine], stdout=subprocess.PIPE, text=True, check=False)
+        print(done.stdout, end="", flush=True)
+        return done
+
+    if failing_seeds.IS_REPEAT:
+        failing_seeds.repeat(name, lambda seeds: judge(seeds.first, seeds.last).returncode == 0)
+        return []
+    done = judge(FIRST_SEED, FIRST_SEED + int(runs) - 1)
+    accused = sorted(set(map(int, re.findall(r"^seed (\d+),", done.stdout, re.MULTILINE))))
+    failing = [failing_seeds.Seeds(name, seed, seed) for seed in accused]
+    is_taken = bool(failing) and failing_seeds.hand_over(failing)
+    return [done.returncode == 0 or (done.returncode == 1 and is_taken)]
 
 
 def speed(folder: str) -> list[bool]:
@@ -300,7 +342,8 @@ def speed(folder: str) -> list[bool]:
 
 def main() -> int:
     """Runs the part that the command line names."""
-    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, documented, files, speed]
+    parts: list[Callable[..., list[bool]]] = [bugs, known, clean, documented, files]
+    parts += [breaches, speed]
     for part in parts:
         if sys.argv[1:2] == [part.__name__]:
             with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:

@@ -33,6 +33,7 @@ import re
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 from detection import (
     LONG_SEARCH_RUNS,
@@ -46,6 +47,7 @@ from detection import (
 from edited_library import ENGINES, ROOT, BenchmarkError, digest
 from race_engines import CORRECT, WRITE_BUGS, Builder, Mistake, read_mistakes
 
+from bench import failing_seeds
 from bench.figure_record import record
 
 HERE = Path(__file__).resolve().parent
@@ -157,8 +159,10 @@ class Benchmark:
             f"(with at most {COMMANDS_MAX} commands)",
         )
 
-    def fuzz(self, engine: Path, first: int, last: int, *options: str) -> tuple[list[str], float]:
-        """Returns the files of the new findings, and the events per CPU second."""
+    def fuzz(
+        self, engine: Path, first: int, last: int, *options: str
+    ) -> tuple[list[dict[str, Any]], float]:
+        """Returns the new findings, and the events per CPU second."""
         command = [str(self.options.program), "fuzz", "-j1", "--json", f"--engine={engine}"]
         command += [f"--seeds={first}..{last}", *options]
         before = sum(os.times()[2:4])
@@ -169,7 +173,7 @@ class Benchmark:
         *findings, summary = map(json.loads, done.stdout.splitlines())
         if summary["runs"] != last - first + 1:
             raise BenchmarkError(f"{' '.join(command)} has made only {summary['runs']} runs")
-        new = [finding["file"] for finding in findings if not finding["known"]]
+        new = [finding for finding in findings if not finding["known"]]
         return new, summary["events"] / cpu_s
 
     def write_bug(self, name: str) -> bool:
@@ -177,7 +181,8 @@ class Benchmark:
         run = [str(self.options.program), "run", f"--out={folder}", f"--engine={engine}"]
         for last in range(WRITE_RUNS_AT_A_TIME, WRITE_RUNS + 1, WRITE_RUNS_AT_A_TIME):
             first = last - WRITE_RUNS_AT_A_TIME + 1
-            for path in self.fuzz(engine, first, last, f"--found={folder / name}")[0]:
+            for finding in self.fuzz(engine, first, last, f"--found={folder / name}")[0]:
+                path = finding["file"]
                 done = subprocess.run([*run, path], capture_output=True, text=True, check=False)
                 if WRITE_STEPS[name] in " ".join(done.stdout.split()):
                     return report(True, f"{name} is found within {last} runs: {path}")
@@ -189,12 +194,24 @@ class Benchmark:
         return found == len(WRITE_BUGS)
 
     def false(self, name: str) -> bool:
-        def measure(first: int, last: int) -> Result:
-            options = [f"--found={self.options.work}/false/{name}/{first}"]
-            options += [f"--known={TRUE_CAUSES}"] if name == "hashicorp" else []
-            new, _ = self.fuzz(self.builder.engine(name), first, last, *options)
-            return Result("fuzz", 0, self.builder.build, "\n".join(new))
+        found = f"{self.options.work}/false/{name}"
+        known = TRUE_CAUSES if name == "hashicorp" else None
+        taken: set[str] = set()  # the findings whose seeds .ci/long has
 
+        def engine() -> list[str]:
+            return [f"--engine={self.builder.engine(name)}"]
+
+        def measure(first: int, last: int) -> Result:
+            options = [f"--found={found}/{first}", *([f"--known={known}"] if known else [])]
+            new, _ = self.fuzz(self.builder.engine(name), first, last, *options)
+            files = [finding["file"] for finding in new]
+            if failing_seeds.hand_over([failing_seeds.seeds_of(name, it, last) for it in new]):
+                taken.update(files)
+            return Result("fuzz", 0, self.builder.build, "\n".join(files))
+
+        if failing_seeds.IS_REPEAT:
+            failing_seeds.repeat_fuzz(name, str(self.options.program), engine, found, known)
+            return True
         causes: dict[str, str] = {}
         end = self.options.first_seed + self.options.runs
         for first in range(self.options.first_seed, end, RUNS_AT_A_TIME):
@@ -206,7 +223,8 @@ class Benchmark:
                 causes.setdefault(Path(path).name, path)
         text = f"{self.options.runs} runs of {name} have {len(causes)} causes that are not known"
         self.false_causes.append(len(causes))
-        return report(not causes, "\n        ".join([text, *causes.values()]))
+        report(not causes, "\n        ".join([text, *causes.values()]))
+        return taken.issuperset(causes.values())
 
     def rate(self, name: str) -> bool:
         def measure(stops: bool) -> Result:

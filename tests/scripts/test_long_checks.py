@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from harness import ROOT, Result, check_none
+from harness import PROGRAM, ROOT, Result, check_none, needs_bugs, seed_that_finds
 
 pytestmark = [pytest.mark.slow,
               pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")]
@@ -351,3 +351,86 @@ def test_every_name_that_a_release_or_the_manual_had_is_known():
         included = re.findall(r"^# includes: (.*)", path.read_text("utf-8"), re.M)
         known |= {path.name, *" ".join(included).split()}
     assert not {*released.split(), *re.findall(r"\.ci/long ([a-z][\w-]+)", pages)} - known
+
+
+# The real search of the core, which has a planted bug for as long as the file `bug` exists.
+SEARCHING_SOAK = f"""# purpose: soak
+export WAVETANK=$PWD/program FIRST_SEED=$(cat first) FINDINGS=build-long
+python3 -B {ROOT}/bench/search_targets.py clean 100 && test ! -f other-failure"""
+PROGRAM_WITH_BUG = f"""#!/bin/sh
+echo "$*" >>build-long/calls
+test -f other-runs && test $1 = fuzz && exec {PROGRAM} "$@"
+test -f bug && set -- "$@" --bug read_unconfirmed
+exec {PROGRAM} "$@"
+"""
+
+
+def failed_soak(t, edit="true"):
+    """Returns the checkout, and the words for the failing seeds."""
+    needs_bugs(t)
+    if not shutil.which("time"):
+        pytest.skip("GNU time is not installed")
+    c = Checkout(t, gate="", search=SEARCHING_SOAK)
+    os.chmod(t.path(t.write("program", PROGRAM_WITH_BUG)), 0o755)
+    commit = c.commit(f"touch bug; echo 1 >first; {edit}")
+    search = t.wavetank("fuzz", "--json", "--bug=read_unconfirmed", "--seeds=1..100",
+                        "--found=build-found").expect(1)
+    count = sum(json.loads(line)["runs"] for line in search.out.splitlines()[:-1])
+    seeds = f"{count} failing seed{'s' * (count > 1)} of {commit}"
+    c.long("search").expect(1, out=seeds)
+    t.write("build-long/calls", "")
+    return c, seeds
+
+
+def test_a_failed_soak_counts_once_its_seeds_are_fixed(t):
+    c, seeds = failed_soak(t)
+    c.commit("echo 1000001 >first")
+    c.long("search").expect(1, out=[f"runs only the {seeds} again", "neither known nor fixed"])
+    c.commit("touch other-runs")  # the seeds pass, but the finding does not
+    c.long("search").expect(1, out="neither known nor fixed")
+    c.long("--release").expect(1, out="The release is blocked")
+    c.commit("rm bug")
+    c.long("search").expect(0)
+    assert "1000001" not in t.read("build-long/calls")
+    c.long("--release").expect(0)
+    counts = f"search counts with {seeds}, now known or fixed.\n"
+    c.long("--release", "--status").expect(0, out=counts + CHECKED)
+    c.long("search").expect(0, not_out="runs only")
+    assert "1000001" in t.read("build-long/calls")
+    c.long("--status").expect(0, not_out="failing seed")
+
+
+@pytest.mark.long
+def test_seeds_do_not_excuse_another_failure_of_a_soak(t):
+    c, _ = failed_soak(t, "touch other-failure")
+    c.commit("rm bug other-failure")
+    c.long("search").expect(1, out="but it has failed otherwise too")
+    c.long("search").expect(0, not_out="runs only")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("code", [0, 77])
+def test_a_soak_that_does_not_run_its_seeds_again_still_blocks(t, code):
+    c, _ = failed_soak(t)
+    c.commit(f"rm bug; sed -i '2i exit {code}' tests/long/search")
+    c.long("search").expect(1, out="neither known nor fixed")
+    c.long("--release").expect(1, out="The release is blocked")
+
+
+@pytest.mark.long
+def test_a_failing_seed_is_cleared_once_its_finding_is_stored(t):
+    needs_bugs(t)
+    seeds = seed_that_finds(t, "vote_twice")
+    found = t.wavetank("fuzz", "--json", "--bug=vote_twice", f"--seeds={seeds}").expect(1)
+    script = f"""from failing_seeds import *
+if IS_REPEAT:
+    repeat_fuzz("core", {PROGRAM!r}, lambda: ["--bug=vote_twice"], "build-found", Path("known"))
+else:
+    hand_over([seeds_of("core", json.loads({found.out.splitlines()[0]!r}), 0)])"""
+    t.write("search.py", script)
+    t.write("known/README", "")
+    c = Checkout(t, search=f"# purpose: soak\nPYTHONPATH={ROOT}/bench python3 -B search.py")
+    c.long("search").expect(1, out="1 failing seed of")
+    c.long("search").expect(1, out="neither known nor fixed")
+    c.commit("cp found/*.scenario known")
+    c.long("search").expect(0, out="now known or fixed")

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # searches.sh - the searches for false findings.  A gate makes a tenth of their runs, always from
 # seed 1.  A soak makes all of them, with other seeds on each commit.  Findings stay in $WORK.
+# After a soak's failure, they run only its failing seeds again (bench/failing_seeds.py).
 source "$(dirname "${BASH_SOURCE[0]}")/long_check.sh"
 
 as_gate() {
@@ -12,13 +13,14 @@ as_gate() {
 as_soak() {
     export FIRST_SEED=${FIRST_SEED:-$((0x$(git rev-parse HEAD | cut -c1-6) * 10000000 + 1))}
     export PERCENT_OF_RUNS=100
-    say "The seeds begin at $FIRST_SEED. To repeat them on another commit, set FIRST_SEED"
+    [ -n "${WAVETANK_LONG_REPEAT-}" ] ||
+        say "The seeds begin at $FIRST_SEED. To repeat them on another commit, set FIRST_SEED"
 }
 
 share_of() { echo $(($1 * PERCENT_OF_RUNS / 100)); }
 
 false_breaches() { # RUNS [ENGINE]
-    build-release/bench/false_breaches "$FIRST_SEED" $((FIRST_SEED + $(share_of "$1") - 1)) "${@:2}"
+    bench/search_targets.py breaches "$(share_of "$1")" "${@:2}"
 }
 
 # A search that fails does not keep the later ones from running.
@@ -37,7 +39,7 @@ search_false_findings() {
             code=1
     done
     for engine in etcd hashicorp rust/release/tikv; do
-        false_breaches 1000 "$ROOT/build/engines/$engine" || code=1
+        false_breaches 1000 "build/engines/$engine" || code=1
     done
     say "No other cause in the libraries"
     bench/search_targets.py documented || code=1

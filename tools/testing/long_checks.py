@@ -18,7 +18,7 @@ import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from cpu_time import processes
 from long_results import (
@@ -73,6 +73,11 @@ class Check:
         """bench/figure_record.py adds a line for each figure that the check measures."""
         return FOLDER / f"{self.name}.figures"
 
+    @property
+    def seeds(self) -> Path:
+        """bench/failing_seeds.py adds a line for each failing or cleared seed of a soak."""
+        return FOLDER / f"{self.name}.seeds"
+
     def last_lines(self) -> list[str]:
         return self.log.read_text("utf-8", "replace").rstrip().splitlines()[-LOG_LINES:]
 
@@ -90,12 +95,53 @@ def find_checks() -> list[Check]:
 def in_order(checks: Sequence[Check], results: Sequence[Result]) -> list[Check]:
     """The longest come first, so that none is left to run alone at the end. Those that must run
     alone come last, when the shared builds are done."""
-    measured = {r.name: r.seconds for r in results if r.verdict == "passed" and not r.objection}
+    whole = [r for r in results if r.verdict == "passed" and not r.objection and not r.seeds]
+    measured = {r.name: r.seconds for r in whole}
 
     def seconds(check: Check) -> float:
         return measured.get(check.name, 60 * int(check.field("minutes") or DEFAULT_MINUTES))
 
     return sorted(checks, key=lambda check: (check.runs_alone, -seconds(check)))
+
+
+def failure_to_repeat(check: Check, commit: str) -> Result | None:
+    """A soak gets no new seeds while failing ones are open, or a lucky run would hide them."""
+    status = status_of(check.name, commit, stored())
+    is_open = status.state == "failed" and status.result and status.result.seeds
+    return status.result if is_open else None
+
+
+def with_failing_seeds(result: Result, seeds: list[dict[str, Any]]) -> Result:
+    """The result of a soak that has searched new seeds."""
+    if not seeds:
+        return result
+    failed = replace(
+        result,
+        verdict="failed",
+        seeds=seeds,
+        seeds_commit=result.commit,
+        failed_otherwise=result.verdict != "passed",
+    )
+    return replace(failed, reason=joined(failed.failing_seeds(), result.reason))
+
+
+def after_repeat(result: Result, failure: Result, cleared: list[dict[str, Any]]) -> Result:
+    """The result of a soak that has only run the seeds of its failure again."""
+    repeated = replace(
+        result,
+        verdict="failed",
+        seeds=failure.seeds,
+        seeds_commit=failure.seeds_commit,
+        failed_otherwise=failure.failed_otherwise,
+    )
+    left = sum(seeds["count"] for seeds in failure.seeds if seeds not in cleared)
+    if left or result.verdict != "passed":
+        still = f"{failure.failing_seeds()}, {left} of them neither known nor fixed"
+        return replace(repeated, reason=joined(still, result.reason))
+    done = f"{failure.failing_seeds()}, now known or fixed"
+    if failure.failed_otherwise:
+        return replace(result, verdict="failed", reason=f"{done}, but it has failed otherwise too")
+    return replace(repeated, verdict="passed", reason=done)
 
 
 class Running:
@@ -105,8 +151,14 @@ class Running:
         self.check, self.tree, self.start = check, Tree.now(), time.monotonic()
         objection = self.tree.objection() or variables_objection(check.script)
         self.result = Result(check.name, self.tree.commit, time.time(), objection=objection)
+        self.failure = failure_to_repeat(check, self.tree.commit)
         store(self.result)
         check.figures.write_bytes(b"")
+        check.seeds.write_bytes(b"")
+        to_repeat = FOLDER / f"{check.name}.repeat"
+        if self.failure:
+            print(f"{check.name} runs only the {self.failure.failing_seeds()} again.", flush=True)
+            to_repeat.write_text("\n".join(map(json.dumps, self.failure.seeds)), "utf-8")
         with check.log.open("wb") as log:
             self.process = subprocess.Popen(
                 ["env", f"tests/long/{check.name}"],
@@ -116,6 +168,8 @@ class Running:
                     # Checks with the same value share their builds, so it changes with the tree.
                     "WAVETANK_LONG_RUN": f"{run}:{hash(self.tree)}",
                     "WAVETANK_LONG_FIGURES": str(check.figures),
+                    "WAVETANK_LONG_SEEDS": str(check.seeds) if check.purpose == "soak" else "",
+                    "WAVETANK_LONG_REPEAT": str(to_repeat) if self.failure else "",
                 },
                 stdin=subprocess.DEVNULL,
                 stdout=log,
@@ -140,8 +194,16 @@ class Running:
             figures=list(map(json.loads, self.check.figures.read_bytes().splitlines())),
             objection=self.result.objection or Tree.now().change_since(self.tree),
         )
+        if self.failure:
+            result = after_repeat(result, self.failure, self.reported_seeds("cleared"))
+        else:
+            result = with_failing_seeds(result, self.reported_seeds("fails"))
         store(result)
         return result
+
+    def reported_seeds(self, state: str) -> list[dict[str, Any]]:
+        lines = map(json.loads, self.check.seeds.read_bytes().splitlines())
+        return [line["seeds"] for line in lines if line["state"] == state]
 
 
 def run_checks(waiting: list[Check], jobs: int) -> Iterator[Result]:
@@ -278,6 +340,7 @@ def failed_soaks(checks: Sequence[Check]) -> list[Check]:
 
 def main() -> bool:
     checks, words = find_checks(), sys.argv[1:]
+    soaks = [check.name for check in checks if check.purpose == "soak"]
     blockers = []
     if is_release := "--release" in words:
         blockers = failed_soaks(checks)
@@ -287,7 +350,7 @@ def main() -> bool:
         print(*(check.name for check in checks), sep="\n")
         return True
     if words == ["--status"]:
-        return print_status({check.name: check.purpose for check in checks + blockers})
+        return print_status({check.name: check.purpose for check in checks + blockers}, soaks)
     if {"--list", "--status"} & set(words):
         fail(2, "--list and --status take no other argument than --release")
     if is_release and words:

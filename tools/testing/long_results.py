@@ -19,6 +19,7 @@ import subprocess
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "build-long"
@@ -103,7 +104,15 @@ class Result:
     cpu_seconds: float = 0
     reason: str = ""  # why it failed or was skipped
     figures: list[dict[str, str]] = field(default_factory=list)  # for bench/manual_figures.py
+    # Of a soak: its failing seeds (bench/failing_seeds.py), and the commit on which it found them.
+    seeds: list[dict[str, Any]] = field(default_factory=list)
+    seeds_commit: str = ""
+    failed_otherwise: bool = False  # so those seeds cannot make it count
     objection: str = ""  # why it does not count
+
+    def failing_seeds(self) -> str:
+        count = sum(seeds["count"] for seeds in self.seeds)
+        return f"{count} failing seed{'s' * (count != 1)} of {self.seeds_commit[:8]}"
 
 
 def store(result: Result) -> None:
@@ -177,8 +186,8 @@ def status_of(name: str, commit: str, results: Iterable[Result]) -> Status:
     if here := [result for result in valid if result.commit == commit]:
         last, failures = here[-1], sum(result.verdict == "failed" for result in here)
         earlier = f"failures on this commit before: {failures}"
-        remark = earlier if failures and last.verdict == "passed" else last.reason
-        return Status(name, last.verdict, last, remark)
+        remark = earlier if failures and last.verdict == "passed" else ""
+        return Status(name, last.verdict, last, joined(remark, last.reason))
     for last in reversed(valid):
         counts, change = difference(last.commit, commit)
         if counts:
@@ -227,8 +236,8 @@ def release_verdict(statuses: Sequence[Status], purposes: Mapping[str, str], tre
     return "Every gate has passed."
 
 
-def print_status(purposes: Mapping[str, str]) -> bool:
-    """Returns whether the checkout is a commit on which each of these checks has passed."""
+def print_status(purposes: Mapping[str, str], soaks: Iterable[str]) -> bool:
+    """Returns whether the checkout is a commit on which each check of `purposes` has passed."""
     tree, results = Tree.now(), stored()
     statuses = [status_of(name, tree.commit, results) for name in purposes]
     print(f"Long checks on {tree.commit[:8] or 'no commit'}")
@@ -242,5 +251,8 @@ def print_status(purposes: Mapping[str, str]) -> bool:
     )
     counts = [(sum(status.state == state for status in statuses), state) for state in STATES]
     print(", ".join(f"{count} {state}" for count, state in counts if count))
+    for soak in (status_of(name, tree.commit, results) for name in soaks):
+        if soak.result and soak.result.seeds and soak.state in ("passed", "ancestor"):
+            print(f"{soak.name} counts with {soak.result.failing_seeds()}, now known or fixed.")
     print(release_verdict(statuses, purposes, tree))
     return len(passed) == len(statuses) and not tree.objection()
