@@ -1,0 +1,1 @@
+../a7f60be9/adapters/tiny.py

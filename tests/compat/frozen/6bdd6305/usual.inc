@@ -1,0 +1,4 @@
+define usual
+  cluster 3
+  option heartbeat 20ms
+end
