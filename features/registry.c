@@ -163,8 +163,45 @@ static bool is_badge(const char *line, size_t len)
            (line[len - 1] == ')' || line[len - 1] == ']');
 }
 
+/* The rest of a value stands in indented lines, or in TOML up to its closing quotes. */
+static void add_continued_lines(lines *l, sim_text *value)
+{
+    const char *line;
+    size_t len;
+    const bool is_long = sim_starts_with(value->at, "\"\"\"") || sim_starts_with(value->at, "'''");
+    for (lines ahead = *l; next_filled_line(&ahead, &line, &len); *l = ahead) {
+        const size_t blanks = count_leading(line, len, *line == '\t' ? '\t' : ' ');
+        const bool is_open =
+            is_long && (value->len < 6 || memcmp(value->at, value->at + value->len - 3, 3) != 0);
+        if (!blanks && !is_open)
+            return;
+        sim_text_format(value, "%s%.*s", value->len ? " " : "", (int)(len - blanks), line + blanks);
+    }
+}
+
+/* `line` begins with the value of `title`.  A title is one line, even if it was written as a
+ * block with `>` or `|`. */
+static const char *read_title(feature_registry *r, lines *l, const char *line, size_t len)
+{
+    const bool is_block = len && strchr(">|", *line);
+    sim_text value = sim_text_of("");
+    sim_text_add(&value, line, is_block ? 0 : len);
+    add_continued_lines(l, &value);
+    size_t from = 0, end = value.len;
+    const char quote = value.at[0];
+    while (!is_block && from + 1 < end && (quote == '"' || quote == '\'') &&
+           value.at[from] == quote && value.at[end - 1] == quote)
+        from++, end--;
+    while (from < end && value.at[end - 1] == ' ')
+        end--;
+    from += count_leading(value.at + from, end - from, ' ');
+    const char *title = sim_arena_text(&r->arena, value.at + from, end - from);
+    sim_text_free(&value);
+    return title;
+}
+
 /* Skips front matter in YAML or TOML, and notes its title.  False: it has no end. */
-static bool skip_front_matter(lines *l, const char **title, size_t *title_len)
+static bool skip_front_matter(feature_registry *r, lines *l, const char **title)
 {
     lines ahead = *l;
     const char *fence, *line;
@@ -182,9 +219,7 @@ static bool skip_front_matter(lines *l, const char **title, size_t *title_len)
             continue;
         while (at < len && strchr(" :=", line[at]))
             at++;
-        const size_t quote = at + 1 < len && strchr("\"'", line[at]) && line[len - 1] == line[at];
-        *title = line + at + quote;
-        *title_len = at < len && strchr(">|", line[at]) ? 0 : len - at - 2 * quote;
+        *title = read_title(r, &ahead, line + at, len - at);
     }
     return false;
 }
@@ -229,10 +264,10 @@ static void take_wrapped_lines(lines *l, sim_text *summary)
 
 static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_heading)
 {
-    const char *line, *title = NULL;
-    size_t len, title_len = 0;
+    const char *line, *title = "";
+    size_t len;
     skip_comments(l);
-    if (!skip_front_matter(l, &title, &title_len))
+    if (!skip_front_matter(r, l, &title))
         return problem(r, f->path, l->number, "the front matter has no end",
                        "repeat this line after it");
     skip_comments(l);
@@ -242,11 +277,11 @@ static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_hea
                        "the first line is the short description of the feature");
     const uint32_t number = l->number;
     *is_heading = take_heading(l, &line, &len);
-    if (!*is_heading && title_len) {
+    if (!*is_heading && *title) {
         *l = body;
         *is_heading = true;
         line = title;
-        len = title_len;
+        len = strlen(title);
     }
     if (len == 0 || is_cite(line, len))
         return problem(r, f->path, number, "the short description is missing",
