@@ -153,6 +153,13 @@ def test_pages_go_where_another_project_wants_them(t):
     sphinx(t, "project", "site", "dummy")
 
 
+def test_each_placed_file_is_listed_once(t):
+    t.scenario("scenarios/elect.scenario", 'cluster 3\nsection "Election"\nelect n2\n')
+    t.write("project/wavetank.map", "elect raft\n")
+    listed = make(t, "--into", "project", out="logs-elect.svg").out.splitlines()
+    assert len(listed) == len(set(listed))
+
+
 def test_a_page_of_others_is_never_replaced(t):
     write_two(t)
     t.write("project/index.rst", "Ours\n====\n")

@@ -14,7 +14,7 @@ typedef struct placer {
     page_map rules;
     sim_text page;
     const files_list *places;
-    size_t written;
+    files_list written;
     int code;
 } placer;
 
@@ -41,12 +41,14 @@ static void write_file(placer *p, const char *name, file_kind kind, const sim_te
 {
     files_error error;
     sim_text path = {0};
+    if (files_list_has(&p->written, name)) /* a page may show a picture twice */
+        return;
     files_join(&path, p->into, name);
     if (!files_write(path.at, kind, bytes->at, bytes->len, &error))
         complain(p, &error);
     else
         puts(path.at);
-    p->written++;
+    files_list_add(&p->written, name);
     sim_text_free(&path);
 }
 
@@ -166,12 +168,14 @@ int pages_place(const char *out, const files_list *places, const char *into, con
         sim_text_put(&to, pages_rst.ending);
         write_file(&p, to.at, FILE_RST, &p.page);
     }
-    if (!p.written && !p.code)
+    const bool has_written = p.written.n > 0;
+    files_list_free(&p.written);
+    if (!has_written && !p.code)
         cmd_message("docs: the rules name no page that there is");
     sim_text_free(&to);
     sim_text_free(&from);
     sim_text_free(&text);
     sim_text_free(&p.page);
     page_map_free(&p.rules);
-    return p.written || p.code ? p.code : CMD_USAGE;
+    return has_written || p.code ? p.code : CMD_USAGE;
 }
