@@ -93,6 +93,7 @@ def test_a_trace_names_both_versions_and_replays(t, builds):
     ]
     header = json.loads(t.lines(TRACE)[0])
     assert (header["engine"], header["against"]) == ("my_raft 0.2", "my_raft 0.1")
+    assert json.loads(t.read("out/metadata/u.json"))["against"] == "my_raft 0.1"
     assert header["options"]["build"] == "old"
     t.wavetank("replay", *builds, TRACE).expect(0, out="the same again")
     t.wavetank("replay", *builds[:2], TRACE).expect(2, err="--engine NEW --against OLD")

@@ -123,6 +123,8 @@ bool trace_export_metadata(const trace *t, trace_sink sink)
     put_text(o, "  ", "about", h->about);
     put_texts(o, "  ", "cites", h->cites, h->cites_n);
     put_text(o, "  ", "engine", h->engine);
+    if (h->against)
+        put_text(o, "  ", "against", h->against);
     put_text(o, "  ", "app", h->app);
     put_texts(o, "  ", "nodes", h->nodes, h->nodes_n);
     put_line(o, "  ", "seed");
