@@ -131,6 +131,7 @@ static void schedule(void *self, pool_worker *w)
     /* Each call has its timeout.  This limit is for an engine that answers every call slowly.
      * Without the result of a file of --known, its cause would be called new. */
     enum { BUDGETS_FOR_KNOWN = 4 };
+    POOL_CLEAR_PADDING(&task);
     pool_assign(
         w,
         &(pool_message){.head = &task, .head_bytes = sizeof task, .texts = {pool_text(text)}},

@@ -459,6 +459,7 @@ void conformance_work(const conformance *c, const conformance_task *task, const 
     if (x.played || start_engine(&x, c->engines[task->engine].command))
         carry_out(&x, task, text);
     conformance_reply reply = {x.result, x.details};
+    POOL_CLEAR_PADDING(&reply);
     pool_reply(&(pool_message){
         .head = &reply, .head_bytes = sizeof reply, .texts = {x.text, x.extra, x.race}});
     sim_text_free(&x.text);

@@ -88,7 +88,9 @@ static process *process_of(pool_worker *w)
 static bool send_message(int channel, const pool_message *m)
 {
     sim_text bytes = {0};
-    sim_text_add(&bytes, (const char *)m, sizeof *m);
+    pool_message copy = *m;
+    POOL_CLEAR_PADDING(&copy);
+    sim_text_add(&bytes, (const char *)&copy, sizeof copy);
     sim_text_add(&bytes, m->head, m->head_bytes);
     for (int i = 0; i < POOL_TEXTS; i++)
         sim_text_add(&bytes, m->texts[i].at, m->texts[i].len);

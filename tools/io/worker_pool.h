@@ -35,6 +35,14 @@ typedef struct pool_message {
     bool is_repeated;  /* of a task: a line library ended the worker that had it first */
 } pool_message;
 
+/* Call this for a struct before it is sent.  Otherwise valgrind reports its padding, among the
+ * errors that the author of a plug-in is looking for. */
+#if defined(__GNUC__) && __GNUC__ >= 11
+#define POOL_CLEAR_PADDING(pointer) __builtin_clear_padding(pointer)
+#else
+#define POOL_CLEAR_PADDING(pointer) ((void)(pointer))
+#endif
+
 void pool_message_free(pool_message *m);
 
 /* Lends a string to a message that is to be sent. */

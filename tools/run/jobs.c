@@ -205,6 +205,7 @@ static void schedule(void *self, pool_worker *w)
             *t = next_task(b);
             b->next++;
         }
+        POOL_CLEAR_PADDING(t);
         pool_assign(w, &(pool_message){.head = t, .head_bytes = sizeof *t}, 0);
     }
 }

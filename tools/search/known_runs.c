@@ -129,6 +129,7 @@ static void work(void *self, pool_message *task)
             &(mixed_check_job){text.at, c->bugs, worker_judge_of(false, !shares_process)},
             &check))
         result.kind = mixed_check_kind(&check);
+    POOL_CLEAR_PADDING(&result);
     pool_reply(&(pool_message){.head = &result, .head_bytes = sizeof result, .texts = {text}});
     sim_text_free(&text);
 }
