@@ -62,6 +62,7 @@ struct lang_run {
     lang_preemption *preemptions, *last_preemption;
     sim_id drawn[SIM_SHAPE_NODES_MAX]; /* the order in which nodes get their places in a shape */
     sim_id places[SIM_SHAPE_NODES_MAX]; /* in the latest `cut SHAPE` */
+    struct lang_laid_shape *laid_shapes; /* those that no `heal` has ended (cut_shape.c) */
 };
 
 extern const scenario_source lang_simulated_source; /* its self is a sim */

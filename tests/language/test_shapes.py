@@ -128,6 +128,22 @@ def test_a_shape_is_healed_where_it_was_cut(t):
     assert cuts_in(t, "x", "heal") == cuts_in(t, "x") and len(cuts_in(t, "x")) == 9
 
 
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "cut L-ab; elect n3; cut L-c; heal L-ab; heal L-c",
+        "cut L-ab; elect n3; cut L-c; heal L-c; heal L-ab",
+        "cut L-a; cut L-ab; heal L-ab; heal L-a",
+        "cut L-ab; elect n3; cut L-ab; heal L-ab",
+        "cut L-ab; heal; elect n3; cut L-c; heal L-c",
+    ],
+)
+def test_each_of_several_shapes_is_healed_where_it_was_cut(t, lines):
+    story = f"cluster 5; elect n1; {lines}; converge; expect all applied equal\n"
+    t.wavetank("run", t.write("x.scenario", story.replace("; ", "\n"))).expect(0)
+    assert "heal;" in lines or cuts_in(t, "x", "heal") == cuts_in(t, "x")
+
+
 @pytest.mark.slow
 def test_only_the_simplest_failure_is_reported_and_it_meets_every_tool(t):
     t.write("x.scenario", STORY)

@@ -4,6 +4,12 @@
 
 enum { REPORTED_BYTES_MAX = 400 }; /* a loop can lay a shape around many leaders */
 
+typedef struct lang_laid_shape {
+    sim_shape shape;
+    sim_id places[SIM_SHAPE_NODES_MAX];
+    struct lang_laid_shape *next;
+} lang_laid_shape;
+
 bool lang_next_is_shape(const lang_parser *p)
 {
     return p->at + 1 == p->n && sim_shape_named(lang_peek(p)->text) &&
@@ -45,10 +51,22 @@ static void cut_links(lang_run *r, sim_id from, sim_set to, bool is_one_way, sim
         sim_cut(r->t, from, id, !is_one_way);
 }
 
+static void remember_places(lang_run *r, sim_shape shape)
+{
+    lang_laid_shape **end = &r->laid_shapes;
+    for (; *end; end = &(*end)->next)
+        if ((*end)->shape == shape && (*end)->places[0] == r->places[0])
+            return;
+    *end = sim_arena_take(&r->out->arena, sizeof **end);
+    **end = (lang_laid_shape){.shape = shape};
+    memcpy((*end)->places, r->places, sizeof r->places);
+}
+
 bool lang_cut_shape(lang_run *r, const lang_args *a)
 {
     sim_id *places = r->places;
     place_nodes(r, places);
+    remember_places(r, a->number);
     sim_text lines =
         sim_text_formatted("The shape of line %u, laid around %s%s, is\n", r->step->trace_line,
                            lang_leader(r) ? "the leader " : "", lang_name(r, places[0]));
@@ -69,18 +87,41 @@ bool lang_cut_shape(lang_run *r, const lang_args *a)
     return true;
 }
 
-/* The nodes keep the places that they had at the cut, although another one may lead by now. */
-bool lang_heal_shape(lang_run *r, const lang_args *a)
+/* Two shapes can share a link, so with `skips_healed`, one that is no longer cut is no mistake.
+ */
+static bool heal_links(lang_run *r, sim_shape shape, const sim_id *places, bool skips_healed)
 {
-    if (!r->places[0])
-        return lang_refuse(r, "no shape has been cut");
     for (uint32_t from = 0; from < SIM_SHAPE_NODES_MAX; from++) {
         for (uint32_t to = 0; to < SIM_SHAPE_NODES_MAX; to++) {
-            const bool both = sim_shape_cuts(a->number, to, from);
-            if (sim_shape_cuts(a->number, from, to) && (!both || from < to) &&
-                !sim_heal_link(r->t, r->places[from], r->places[to], both, &r->error))
+            const bool both = sim_shape_cuts(shape, to, from);
+            if (!sim_shape_cuts(shape, from, to) || (both && from > to))
+                continue;
+            const bool is_cut = !sim_reachable(r->t, places[from], places[to]) ||
+                                (both && !sim_reachable(r->t, places[to], places[from]));
+            if ((is_cut || !skips_healed) &&
+                !sim_heal_link(r->t, places[from], places[to], both, &r->error))
                 return false;
         }
     }
     return true;
+}
+
+/* The nodes keep the places that they had at the cut, although another one may lead by now.  A
+ * shape that no line has cut stands for a part of the latest one. */
+bool lang_heal_shape(lang_run *r, const lang_args *a)
+{
+    bool was_laid = false;
+    if (!r->places[0])
+        return lang_refuse(r, "no shape has been cut");
+    for (lang_laid_shape **laid = &r->laid_shapes; *laid;) {
+        if ((*laid)->shape != a->number) {
+            laid = &(*laid)->next;
+            continue;
+        }
+        if (!heal_links(r, a->number, (*laid)->places, true))
+            return false;
+        was_laid = true;
+        *laid = (*laid)->next;
+    }
+    return was_laid || heal_links(r, a->number, r->places, false);
 }

@@ -241,6 +241,7 @@ static bool run_heal(lang_run *r, const lang_args *a)
 {
     if (!a->all)
         return a->number ? lang_heal_shape(r, a) : each_link(r, a, heal_link);
+    r->laid_shapes = NULL;
     sim_heal(r->t);
     return true;
 }
@@ -406,7 +407,7 @@ const scenario_command_info lang_link_commands[] = {
              "from c to L are cut. L is the node that leads when this line runs. The seed gives "
              "the other nodes their places, and chooses L if no node leads. Where nodes differ, "
              "as at several sites, `run --seeds` tries other places. `heal $shape` "
-             "restores the same links.",
+             "restores the links that this shape has cut.",
      .example = "cluster 3\n"
                 "cut n1 -> n2\n"
                 "timeout n1\n"
