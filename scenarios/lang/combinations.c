@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 
 #include <ctype.h>
+#include <stdio.h>
 
 enum { NAME_BYTES_MAX = 160 }; /* a combination's name becomes part of file names */
 
@@ -38,21 +39,29 @@ static const char *requested_value(const lang_parser *p, const char *name)
 /* Some characters are awkward in paths and URLs, or separate the parts of a name. */
 static const char *label_of(lang_parser *p, const char *setting, const char *value)
 {
-    sim_text label = sim_text_formatted("%s=", setting);
+    char *label = sim_arena_take(p->arena, strlen(setting) + (3 * strlen(value)) + 2);
+    char *end = stpcpy(stpcpy(label, setting), "=");
     for (; *value; value++) {
-        if (*value == '%' || *value == '/')
-            sim_text_put(&label, *value == '%' ? "pct" : "in");
+        if (isalnum((unsigned char)*value))
+            *end++ = *value;
+        else if (*value == '%' || *value == '/')
+            end = stpcpy(end, *value == '%' ? "pct" : "in");
         else if (iscntrl((unsigned char)*value) || strchr("@,\\\"<>|*?#", *value))
-            sim_text_format(&label, "_%02x", (unsigned)*value);
+            end += snprintf(end, sizeof "_00", "_%02x", (unsigned char)*value);
         else
-            sim_text_char(&label, (char)(*value == ' ' ? '+' : *value));
+            *end++ = (char)(*value == ' ' ? '+' : *value);
     }
-    return sim_arena_keep(p->arena, &label);
+    *end = '\0';
+    return label;
 }
 
+/* Every combination is parsed separately.  So one that names its value compares only that value
+ * with the others. */
 static bool parse_values(lang_parser *p, lang_axis *axis)
 {
     const char **labels = sim_arena_take(p->arena, axis->n * sizeof *labels);
+    const char *requested = requested_value(p, axis->name);
+    const size_t value_at = strlen(axis->name) + 1;
     axis->labels = labels;
     axis->values = lang_peek(p);
     for (uint32_t i = 0; i < axis->n; i++) {
@@ -64,10 +73,11 @@ static bool parse_values(lang_parser *p, lang_axis *axis)
         if (strcmp(axis->name, "cluster") == 0 && !lang_all_digits(value))
             return lang_mistake(p, value, "write: with cluster 3 5",
                                 "%s is not a number of nodes", lang_q(p, value));
-        if (lang_is_in(labels, i, labels[i]))
+        const bool is_requested = requested && strcmp(labels[i] + value_at, requested) == 0;
+        if ((is_requested || !requested) && lang_is_in(labels, i, labels[i]))
             return lang_mistake(p, value, "list each value once", "%s is listed twice",
                                 lang_q(p, value));
-        if (has_label(p->s->combination, labels[i]))
+        if (is_requested)
             axis->chosen = i;
     }
     return true;

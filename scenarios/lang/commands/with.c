@@ -105,12 +105,15 @@ static bool has_only_values(lang_parser *p, const char *name)
     for (uint32_t i = p->at; i < p->n; i++) {
         const lang_token *t = &p->tokens[i];
         const bool is_lone_range = p->n == 3 && !t->quoted && strstr(t->text, "..");
+        const bool is_grammar = !t->quoted && !isdigit((unsigned char)*t->text) &&
+                                (lang_has_word("in from between to step and or", t->text) ||
+                                 strchr("=|[({", *t->text));
+        if (!is_lone_range && !is_grammar)
+            continue;
         p->has_final_hint = is_lone_range || has_one_of(p, 2, p->n, "from between to step");
-        if (is_lone_range || has_one_of(p, i, i + 1, "in from between to step and or") ||
-            (!t->quoted && strchr("=|[({", *t->text)))
-            return lang_mistake(
-                p, t, lang_format(p->arena, "list each value, as in: with %s 1s 2s 3s", name),
-                "'with' takes a list of values, and not %s", lang_q(p, t));
+        return lang_mistake(
+            p, t, lang_format(p->arena, "list each value, as in: with %s 1s 2s 3s", name),
+            "'with' takes a list of values, and not %s", lang_q(p, t));
     }
     return true;
 }
@@ -188,7 +191,7 @@ const scenario_command_info lang_with_commands[] = {
          "`x.scenario`, give the path `x@cluster=5,pre_vote=on.scenario` to any "
          "subcommand. `shrink` otherwise takes the first that fails, and `replay` the "
          "first. `run --option` replaces the `with` line of that option, and the scenario's "
-         "own `option` or `with` overrides the line of an included file. "
+         "own `option` or `with` overrides the line of an included definition. "
          "Any other name is a variable: after `with length 3s 6s`, write `advance $length`. "
          "After `with shape every partition`, `cut $shape` tries each set of two-way cuts, for "
          "up to six nodes. `every cut` includes one-way cuts, for up to four. With `leaving a "
