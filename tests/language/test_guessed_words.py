@@ -231,3 +231,8 @@ def test_completion_finds_the_same_words(t: Case, typed: str, word: str, text: s
     items = session(t, opened(t, f"cluster 3\n{typed}\n"), request)[1]["result"]
     assert text in [i["textEdit"]["newText"] for i in items if i.get("filterText") == word]
     assert word not in [item["label"] for item in items]
+
+
+def test_help_knows_other_words_for_one_delivery(t):
+    for word in "deliver-one", "deliver_one", "deliverMessage":
+        t.wavetank("help", word).expect(0, out="deliver - ")

@@ -22,3 +22,12 @@ def test_each_hint_is_the_line_that_was_meant(t: Case) -> None:
     err = t.wavetank("check", "x.scenario").expect(2).err
     hints = [line.partition(": ")[2] for line in err.splitlines() if line.strip().startswith("=")]
     assert [h[: len(w)] for h, w in zip(hints, HINTS.values(), strict=True)] == [*HINTS.values()]
+
+
+def test_a_load_at_the_start_of_a_condition_gets_a_bound_that_works(t: Case) -> None:
+    start = 'cluster 3\nelect n1\nload shop "add 1" every 100ms\nadvance 1s\n'
+    offer = "expect outage of shop at most 1s"
+    for line in "expect shop served", "expect shop ok", "await shop leader within 1s":
+        t.write("x.scenario", f"{start}{line}\n")
+        t.wavetank("check", "x.scenario").expect(2, err=["shop is a load", offer])
+    t.wavetank("run", t.write("x.scenario", f"{start}{offer}\n")).expect(0)

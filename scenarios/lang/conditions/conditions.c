@@ -193,6 +193,13 @@ static bool no_subject(lang_parser *p, const lang_token *t)
     if (lang_is_word(t, "await"))
         return lang_mistake(p, t, "write, for instance: await leader within 2s",
                             "the bound of an 'await' is its own 'within'");
+    if (lang_load_named(p->s, t->text))
+        return lang_mistake(p, t,
+                            lang_format(p->arena,
+                                        "%s is a load, so bound one of its measures, for "
+                                        "instance: expect outage of %s at most 1s",
+                                        t->text, t->text),
+                            "a condition does not begin with the load %s", lang_q(p, t));
     if (next && is_status(next))
         return lang_no_request(p, t);
     p->condition = lang_condition_named(t->text, t->len);

@@ -35,6 +35,32 @@ static void add_pieces(mender *m, const char *word, int *brackets, draft *out)
     }
 }
 
+/* Numbers with commas before one unit are no list of plain words.  `1,5s` means 1.5s, `1,500ms`
+ * means 1500ms, and `10,20ms` means 10ms and 20ms. */
+static const char *without_number_commas(mender *m, const char *word)
+{
+    const size_t whole = strspn(word, digits);
+    const char *unit = word + strspn(word, "0123456789,");
+    const int unit_len = (int)strcspn(unit, ",;)]}");
+    const bool has_unit = isalpha((unsigned char)*unit) || *unit == '%';
+    if (!whole || word[whole] != ',' || !has_unit || unit[-1] == ',')
+        return word;
+    const char *rest = word + whole + 1;
+    const size_t fraction = strspn(rest, digits);
+    if (rest + fraction == unit && (whole == 1 || fraction == 1)) {
+        const bool is_thousands = fraction == strlen("000") && *word != '0';
+        return lang_format(&m->arena, "%.*s%s%s", (int)whole, word, is_thousands ? "" : ".",
+                           rest);
+    }
+    sim_text list = {0};
+    for (const char *at = word; *at; at++) {
+        if (*at == ',' && at < unit)
+            sim_text_add(&list, unit, (size_t)unit_len);
+        sim_text_char(&list, *at);
+    }
+    return sim_arena_keep(&m->arena, &list);
+}
+
 /* The unit of the language for one in other words, or NULL. */
 static const char *unit_of(const char *word)
 {
@@ -104,7 +130,7 @@ draft draft_of_line(mender *m)
         } else {
             if (follows_group && strcmp(t->text, "|") != 0)
                 draft_add_text(m, &d, ",", 1);
-            add_pieces(m, t->text, &brackets, &d);
+            add_pieces(m, without_number_commas(m, t->text), &brackets, &d);
         }
     }
     join_units(m, &d);
