@@ -36,6 +36,7 @@ typedef struct unroller {
     size_t defines_n, defines_capacity;
     uint64_t unrolled; /* lines so far */
     uint32_t depth;
+    const char *own_end; /* of the scenario's own text, in the first file */
 } unroller;
 
 static bool opens(const lang_line *l)
@@ -242,13 +243,23 @@ static void include(unroller *x, const lang_line *l)
         lang_mistake(x->p, name, NULL, "too many files are included");
 }
 
-/* An included file holds definitions, and nothing that acts. */
-static void only_definitions(lang_parser *p, const lang_line *l)
+/* An included file holds definitions, and nothing that acts.  Its other lines are one mistake,
+ * and so is what the scenario lacks without them. */
+static void only_definitions(lang_parser *p, const lang_line *l, bool *is_reported)
 {
-    if (!l->bad && !is(l, "end"))
-        lang_mistake(p, &l->tokens[0], "put it between 'define NAME' and 'end'",
+    if (l->bad || is(l, "end"))
+        return;
+    if (!*is_reported)
+        lang_mistake(p, &l->tokens[0],
+                     "put such lines between 'define NAME' and 'end', and write NAME in the "
+                     "scenario",
                      "an included file holds definitions only, not %s",
                      lang_q(p, &l->tokens[0]));
+    *is_reported = true;
+    const bool varies = is(l, "with") && l->n > 1;
+    if (lang_is_word(&l->tokens[varies], "cluster"))
+        p->cluster_missed = p->cluster_doubtful = true;
+    p->has_broken_with |= varies;
 }
 
 static void nothing_nested(lang_parser *p, const lang_lines *lines, uint32_t from, uint32_t to,
@@ -267,6 +278,7 @@ static void read_file(unroller *x, const scenario_file *f, const lang_frame *fra
 {
     lang_parser *p = x->p;
     lang_lines *lines = &p->s->lines[f - p->s->files];
+    bool has_stray_line = false;
     lang_lex(f, p->arena, p->diags, lines);
     find_ends(p, lines, frame);
     for (uint32_t i = 0; i < lines->n; i++) {
@@ -277,7 +289,7 @@ static void read_file(unroller *x, const scenario_file *f, const lang_frame *fra
         else if (is(l, "include") && !l->bad)
             include(x, l);
         else if (frame)
-            only_definitions(p, l);
+            only_definitions(p, l, &has_stray_line);
         else if (is(l, "engine"))
             find_engine(p, l);
         if (opens(l)) {
@@ -641,16 +653,31 @@ static bool overrides(const lang_line *own, const lang_parser *p)
     return is_same;
 }
 
+/* A page has the scenario and its included files as one text (trace_source_alone()). */
+static const char *find_own_end(const scenario_file *f)
+{
+    const char *include = strstr(f->text, "include");
+    const char *appended = include ? strstr(include, "\n\n# from ") : NULL;
+    return appended ? appended : f->text + f->len;
+}
+
+static bool is_own(const unroller *x, const lang_line *l)
+{
+    return l->file == x->p->s->files && l->source < x->own_end;
+}
+
 /* The scenario's own line wins over the set-up of an included file, whichever comes first. */
 static bool is_overridden(unroller *x)
 {
     const lang_parser *p = x->p;
     const lang_lines *own = p->s->lines;
-    for (size_t i = 0; p->line->file != p->s->files && !p->acted && i < own->n; i++) {
+    if (is_own(x, p->line) || !p->frame || p->acted)
+        return false;
+    for (size_t i = 0; i < own->n && is_own(x, &own->at[i]); i++) {
         const lang_line *l = &own->at[i];
         bool is_called = false;
         for (size_t k = 0; is(l, "define") && l->n > 1 && k < own->n; k++)
-            is_called |= is(&own->at[k], l->tokens[1].text);
+            is_called |= is_own(x, &own->at[k]) && is(&own->at[k], l->tokens[1].text);
         if (is(l, "define") && !is_called)
             i = l->match;
         else if (overrides(l, p))
@@ -746,7 +773,7 @@ static void add_uncalled_lets(lang_parser *p, const definition *d)
 
 void lang_unroll(lang_parser *p)
 {
-    unroller x = {.p = p};
+    unroller x = {.p = p, .own_end = find_own_end(p->s->files)};
     read_file(&x, &p->s->files[0], NULL);
     unroll_lines(&x, &p->s->lines[0], 0, (uint32_t)p->s->lines[0].n, NULL);
     p->dry = true;

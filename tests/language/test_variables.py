@@ -1,8 +1,14 @@
 """`with` varies any value, and a scenario's own settings override those of an included file."""
 
+import base64
 import json
+import re
+import shutil
+import zlib
 
 import pytest
+from build_folder import sanitizers
+from harness import PROGRAM
 
 INCLUDED = ("define production\n  cluster 3\n  option heartbeat 20ms\n"
             "  option n1 pre_vote on\nend\n")
@@ -46,6 +52,7 @@ def test_failures_beyond_ten_are_counted(t):
     assert out.count("failed       ") == 10
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("lines", "name", "nodes", "heartbeat"), [
     ("production\noption heartbeat 30ms", "x", 3, "30ms"),
     ("option heartbeat 30ms\nproduction\noption n1 pre_vote off", "x", 3, "30ms"),
@@ -59,3 +66,52 @@ def test_an_own_setting_overrides_an_included_one(t, lines, name, nodes, heartbe
     t.wavetank("run", "x.scenario").expect(0)
     header = json.loads(t.lines(f"out/json/{name}.trace.jsonl")[0])
     assert (len(header["nodes"]), header["options"]["heartbeat"]) == (nodes, heartbeat)
+    # A page and a link to the playground have both files as one text.
+    t.wavetank("docs", "x.scenario", "--playground=play.html").expect(0)
+    link = re.search(r"#s=([\w\\-]+)>", t.read(f"out/rst/{name}.rst"))[1].replace("\\", "")
+    t.write("alone/x.scenario", zlib.decompress(base64.urlsafe_b64decode(link + "==="), -15))
+    t.wavetank("run", "x.scenario", cwd=t.path("alone")).expect(0)
+    alone = json.loads(t.lines(f"alone/out/json/{name}.trace.jsonl")[0])
+    assert (alone["nodes"], alone["options"]) == (header["nodes"], header["options"])
+
+
+def test_an_own_definition_overrides_nothing(t):
+    t.write("x.scenario", f"{INCLUDED}production\noption heartbeat 30ms\n")
+    t.wavetank("check", "x.scenario").expect(2, err="set twice")
+
+
+@pytest.mark.parametrize("first", ["cluster 5", "with cluster 3 5\nwith length 1s 2s"])
+def test_an_included_set_up_without_a_definition_is_one_mistake(t, first):
+    t.write("flat.inc", f"{first}\noption pre_vote on\noption check_quorum on\n")
+    last = "advance $length" if "length" in first else "settle"
+    t.write("x.scenario", f'include "flat.inc"\nelect n1\n{last}\n')
+    err = t.wavetank("check", "x.scenario").expect(2, err="definitions only").err
+    assert err.count("error:") == 1, err
+
+
+@pytest.mark.parametrize(("written", "meant"), [
+    ("1,5s 2s", "1.5s 2s"), ("0,25s, 12,5s", "0.25s 12.5s"), ("1,500ms 2s", "1500ms 2s"),
+    ("10,20,30ms", "10ms 20ms 30ms"), ("1s,2s", "1s 2s"),
+])
+def test_the_hint_for_a_comma_in_a_number_works(t, written, meant):
+    for values, code in (written, 2), (meant, 0):
+        t.write("x.scenario", f"cluster 3\nwith length {values}\nadvance $length\n")
+        t.wavetank("check", "x.scenario").expect(code, err=f"length {meant}\n" if code else None)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("valgrind") or bool(sanitizers()), reason="no valgrind here")
+def test_each_combination_reads_a_line_of_values_in_linear_time(t):
+    counts = []
+    for n in 50, 200:
+        values = " ".join(f"{value}ms" for value in range(1, n + 1))
+        t.write("x.scenario", f"cluster 3\nwith length {values}\nadvance $length\n")
+        done = t.wavetank("--tool=callgrind", PROGRAM, "check", "x.scenario", program="valgrind")
+        counts.append(max(map(int, re.findall(r"Collected : (\d+)", done.expect(0).err))) / n)
+    assert counts[1] <= 4 * counts[0]
+
+
+def test_a_value_that_is_listed_twice_cannot_be_selected(t):
+    t.write("x.scenario", "cluster 3\nwith length 1s 2s 1s\nadvance $length\n")
+    for name in "x.scenario", "x@length=1s.scenario":
+        t.wavetank("run", name).expect(2, err="listed twice")

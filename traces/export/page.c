@@ -441,7 +441,7 @@ void trace_source_alone(const trace_header *h, sim_text *out)
     if (h->source_n == 1)
         sim_text_add(out, h->source[0].text, h->source[0].len);
     for (uint32_t i = 0; h->source_n > 1 && i < h->source_n; i++) {
-        if (i)
+        if (i) /* the parser knows this line, so the scenario's own options still win */
             sim_text_format(out, "\n\n# from %s\n", h->source[i].path);
         put_without_includes(&h->source[i], out);
     }

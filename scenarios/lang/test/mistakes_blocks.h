@@ -360,9 +360,7 @@ static const struct mistake of_blocks[] = {
      TEXT("cluster 5\n"
           "include \"acts.inc\"\n"
           "z\n"),
-     "acts.inc:3:1+5 an included file holds definitions only, not 'crash' | put it between 'define NAME' and 'end' | included at x.scenario:2\n"
-     "acts.inc:4:1+7 an included file holds definitions only, not 'cluster' | put it between 'define NAME' and 'end' | included at x.scenario:2\n"
-     "acts.inc:5:1+6 an included file holds definitions only, not 'repeat' | put it between 'define NAME' and 'end' | included at x.scenario:2\n"},
+     "acts.inc:3:1+5 an included file holds definitions only, not 'crash' | put such lines between 'define NAME' and 'end', and write NAME in the scenario | included at x.scenario:2\n"},
     {"an include that includes itself",
      TEXT("cluster 5\n"
           "include \"loop.inc\"\n"
