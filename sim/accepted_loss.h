@@ -11,8 +11,8 @@
 #define SIM_ACCEPTED_LOSS_H
 #include "sim/sim.h"
 
-/* A long run forgets old entries and requests.  After this call it keeps them, so that a
- * recovery from an old disk is judged exactly, and all writes that it gives up can be named. */
+/* A long run forgets old requests.  After this call it keeps them, so that all writes that a
+ * recovery gives up can be named. */
 void sim_expect_loss(sim *t);
 /* These nodes are about to be recovered together, each from the same kind of disk.  0 ends
  * that.
@@ -28,5 +28,10 @@ typedef struct sim_loss {
 const sim_loss *sim_losses(const sim *t);
 /* How many acknowledged writes they have given up, without those that have come back. */
 uint64_t sim_writes_given_up(const sim *t);
+/* How many acknowledged writes no node has on its disk, although no loss has given them up. */
+uint64_t sim_writes_on_no_disk(const sim *t);
+/* A second recovery has brought entries back, and the logs are not compared up to here; or 0.
+ */
+uint64_t sim_uncompared_index(const sim *t);
 
 #endif

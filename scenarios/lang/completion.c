@@ -58,12 +58,13 @@ typedef struct matcher {
 } matcher;
 
 /* What the help of these commands says in its text, and not in its forms. */
-static const char more_forms[] = "link A -> B loss PERCENT latency RANGE\n"
-                                 "link A -> B latency RANGE loss PERCENT\n"
-                                 "restart NODES [wiped] with [OPTION VALUE]…\n"
-                                 "restart NODES [from NAME] [forcing config NODES] "
-                                 "[accepting loss] with [OPTION VALUE]…\n"
-                                 "restart NODES wiped accepting loss with [OPTION VALUE]…";
+static const char more_forms[] =
+    "link A -> B loss PERCENT latency RANGE\n"
+    "link A -> B latency RANGE loss PERCENT\n"
+    "restart NODES [wiped] with [OPTION VALUE]…\n"
+    "restart NODES [from NAME] [forcing config NODES] "
+    "[accepting loss] with [OPTION VALUE]…\n"
+    "restart NODES wiped [as spare] [accepting loss] with [OPTION VALUE]…";
 static const char sent_on_any_link[] = "sent [TYPE] [FIELD VALUE]… [[at least|most] N times]";
 static const char ellipsis[] = "…";
 

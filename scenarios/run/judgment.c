@@ -1,6 +1,7 @@
 /* judgment.c - see judgment.h. */
 #include "scenarios/run/judgment.h"
 #include "sim/accepted_loss.h"
+#include "sim/base/compare.h"
 #include "sim/folders.h"
 #include "sim/measures.h"
 #include "sim/outstanding.h"
@@ -36,6 +37,8 @@ run_caveats run_caveats_of(const sim *cluster)
         .has_directory_syncs = sim_has_directory_syncs(cluster),
         .has_doubted = sim_library_only_doubts(cluster),
         .writes_given_up = sim_writes_given_up(cluster),
+        .writes_on_no_disk = sim_writes_on_no_disk(cluster),
+        .uncompared_index = sim_uncompared_index(cluster),
         .missed_error = sim_missed_error_line(cluster),
         .unmeasured_bound = sim_doubted_bound_line(cluster, SIM_BOUND_UNMEASURED),
         .incomplete_bound = sim_doubted_bound_line(cluster, SIM_BOUND_INCOMPLETE),
@@ -46,7 +49,7 @@ bool run_caveats_matter(const run_caveats *caveats)
 {
     return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
            caveats->missed_error || caveats->unmeasured_bound || caveats->incomplete_bound ||
-           caveats->spared_bound;
+           caveats->spared_bound || caveats->writes_on_no_disk || caveats->uncompared_index;
 }
 
 run_judgment run_judgment_of(const scenario *s, const sim *cluster,
@@ -84,6 +87,10 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
         all->caveats.writes_given_up = part->caveats.writes_given_up;
     if (part->lossy_runs && (!all->lossy_runs || part->lossy_seed < all->lossy_seed))
         all->lossy_seed = part->lossy_seed;
+    all->caveats.writes_on_no_disk =
+        sim_max(all->caveats.writes_on_no_disk, part->caveats.writes_on_no_disk);
+    all->caveats.uncompared_index =
+        sim_max(all->caveats.uncompared_index, part->caveats.uncompared_index);
     keep_first_line(&all->caveats.missed_error, part->caveats.missed_error);
     keep_first_line(&all->caveats.unmeasured_bound, part->caveats.unmeasured_bound);
     keep_first_line(&all->caveats.incomplete_bound, part->caveats.incomplete_bound);
@@ -116,6 +123,22 @@ void run_judgment_merge(run_judgment *all, const run_judgment *part)
     all->expects += part->expects;
 }
 
+/* start: the length of `out` without any caveat. */
+static void put_recovery_caveats(const run_judgment *j, size_t start, sim_text *out)
+{
+    const uint64_t writes = j->caveats.writes_on_no_disk;
+    const char *runs = j->passed > 1 ? " in at least one run" : "";
+    if (writes)
+        sim_text_format(out, "%s%" PRIu64 " acknowledged write%s on no disk at the end%s",
+                        out->len > start ? ", and " : "", writes, writes == 1 ? " is" : "s are",
+                        runs);
+    if (j->caveats.uncompared_index)
+        sim_text_format(out,
+                        "%sthe entries up to index %" PRIu64
+                        " were not compared after a second recovery%s",
+                        out->len > start ? ", and " : "", j->caveats.uncompared_index, runs);
+}
+
 void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
 {
     const size_t start = out->len;
@@ -133,6 +156,7 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
     if (writes && j->spread == RUN_OVER_SEEDS)
         sim_text_format(out, " with %" PRIu64 " seed%s (first with --seed %" PRIu64 ")",
                         j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
+    put_recovery_caveats(j, start, out);
     const struct {
         uint32_t line;
         const char *before, *after;

@@ -51,6 +51,9 @@ typedef struct run_caveats {
     uint32_t unmeasured_bound; /* no interval of its loads was due */
     uint32_t incomplete_bound; /* service had not returned */
     uint32_t spared_bound;     /* its client has ignored a loss or a hold at its site */
+    /* Of several runs, the most. */
+    uint64_t writes_on_no_disk; /* acknowledged ones, at the end */
+    uint64_t uncompared_index;  /* see sim_uncompared_index() */
 } run_caveats;
 
 typedef struct run_judgment {

@@ -26,4 +26,9 @@ static inline uint64_t sim_min(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
+static inline uint64_t sim_max(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
 #endif

@@ -4,33 +4,54 @@
 #include "sim/base/fold.h"
 #include "sim/checker/inner.h"
 
-static void fold_entry(uint64_t *hash, const sim_check *c, const check_entry *e)
+static void fold_entry(uint64_t *hash, const sim_check *c, uint64_t index, const check_entry *e)
 {
     SIM_FOLD(hash, e->term, e->checksum, e->prev_term, check_node_of(e->written),
-             check_is_void(c, e->written, e->term) || check_seq_of(e->written) < c->loss.seq);
+             check_seq_of(e->written) < c->loss.seq ? CHECK_RELEASED
+                                                    : check_entry_standing(c, index, e, 0));
 }
 
-static void fold_index(uint64_t *hash, const sim_check *c, const check_index *at)
+static void fold_index(uint64_t *hash, const sim_check *c, uint64_t index)
 {
+    const check_index *at = check_index_at(c, index);
     SIM_FOLD(hash, at->committed != 0, at->applied != 0, at->hash, at->effect);
-    fold_entry(hash, c, &at->entry);
+    fold_entry(hash, c, index, &at->entry);
     for (uint32_t i = at->others; i; i = c->others[i].next)
-        fold_entry(hash, c, &c->others[i].entry);
+        fold_entry(hash, c, index, &c->others[i].entry);
 }
 
-static void fold_facts(uint64_t *hash, const sim_check *c, const check_facts *facts)
+static uint64_t hash_leader(const sim_check *c, const check_leader *leader)
 {
-    for (size_t i = 0; i < facts->n; i++) {
-        const check_fact *f = &facts->at[i];
-        if (f->source && facts == &c->leaders)
-            SIM_FOLD(hash, f->number, check_node_of(f->source),
-                     check_is_void(c, f->source, f->number),
-                     c->at[check_node_of(f->source)].sent_seq < check_seq_of(f->source),
-                     c->design.leader_resumes &&
-                         check_seq_of(f->source) < c->at[check_node_of(f->source)].start_seq);
-        else if (f->source)
-            SIM_FOLD(hash, f->number, f->a, facts == &c->reads ? f->b + 1 : 0);
+    const uint64_t since = check_seq_of(leader->elected);
+    const sim_id node = check_node_of(leader->elected);
+    const check_node *n = &c->at[node];
+    const uint64_t released = c->releases_n ? c->releases[c->releases_n - 1].seq : UINT64_MAX;
+    uint64_t hash = 0;
+    SIM_FOLD(&hash, leader->term, node, check_leader_standing(c, leader, node),
+             check_leader_standing(c, leader, 0), n->sent_seq < since,
+             leader->needed_no_vote && n->heard_seq < since,
+             c->design.leader_resumes && since<n->start_seq, n->heard_seq> released ||
+                 check_seq_of(n->commit_source) > released);
+    return hash;
+}
+
+/* A sum, because the order of a map's items depends on its past. */
+static uint64_t hash_maps(const sim_check *c)
+{
+    uint64_t sum = 0;
+    for (const check_leader *leader = NULL; (leader = sim_map_next(&c->leaders, leader));)
+        sum += hash_leader(c, leader);
+    for (const check_newest_request *it = NULL; (it = sim_map_next(&c->sessions, it));) {
+        uint64_t hash = 0;
+        SIM_FOLD(&hash, it->session, it->serial);
+        sum += hash;
     }
+    for (const check_open_read *read = NULL; (read = sim_map_next(&c->reads, read));) {
+        uint64_t hash = 0;
+        SIM_FOLD(&hash, read->request, read->committed, read->answered);
+        sum += hash;
+    }
+    return sum;
 }
 
 static void fold_node(uint64_t *hash, const check_node *n)
@@ -62,27 +83,23 @@ uint64_t sim_check_fingerprint(const sim_check *c)
         if (c->at[id].heard.index > c->committed)
             SIM_FOLD(&hash, c->at[id].heard.index, c->at[id].heard.term);
     }
-    if (c->forcings.seq)
-        SIM_FOLD(&hash, c->forcings.term, c->forcings.last);
+    for (size_t i = 0; i < c->releases_n; i++)
+        SIM_FOLD(&hash, c->releases[i].term, c->forcings.last);
     for (size_t i = 0; c->loss.seq && i < c->backups_n; i++)
         SIM_FOLD(&hash, c->backups[i].discarded.first, c->backups[i].discarded.last);
     if (c->loss.seq)
         SIM_FOLD(&hash, c->loss.forgotten, c->forcings.has_members);
     if (c->decided.index > c->committed)
         SIM_FOLD(&hash, c->decided.index, c->decided.term);
-    for (uint64_t i = 1; i < c->history_begin && i < CHECK_BEGINNING && c->beginning; i++)
-        fold_index(&hash, c, &c->beginning[i]);
-    for (uint64_t i = c->history_begin; i < c->history_end; i++)
-        fold_index(&hash, c, check_index_at(c, i));
+    for (uint64_t i = c->history_begin; i < check_history_end(c); i++)
+        fold_index(&hash, c, i);
     for (size_t i = 0; i < c->commits_n; i++)
         SIM_FOLD(&hash, c->commits[i].first, c->commits[i].term);
     for (size_t i = 0; i < c->past_n; i++)
         if (c->past[i].last > c->committed)
             SIM_FOLD(&hash, c->past[i].term, c->past[i].last, c->past[i].members.voters,
                      c->past[i].members.outgoing);
-    fold_facts(&hash, c, &c->leaders);
-    fold_facts(&hash, c, &c->sessions);
-    fold_facts(&hash, c, &c->reads);
+    SIM_FOLD(&hash, hash_maps(c));
     if (c->library)
         SIM_FOLD(&hash, check_library_fingerprint(c));
     return hash;

@@ -16,14 +16,18 @@ sim_check *sim_check_new(sim_pool *pool, uint32_t nodes, const char *const *name
     c->names = names;
     c->awaited = "";
     c->first = c->members = *first;
-    c->history_begin = c->history_end = 1;
+    c->history = check_pages_of(own, sizeof(check_index));
+    c->history_begin = 1;
+    c->leaders.item_bytes = sizeof(check_leader);
+    c->sessions.item_bytes = sizeof(check_newest_request);
+    c->reads.item_bytes = sizeof(check_open_read);
     c->at = sim_pool_alloc(own, (nodes + 1) * sizeof *c->at);
     for (uint32_t i = 1; i <= nodes; i++) {
         check_node *n = &c->at[i];
         n->runs = sim_pool_grow(own, NULL, &n->runs_capacity, 1, sizeof *n->runs);
         n->runs[0] = (check_run){0};
         n->runs_n = 1;
-        n->config.members = n->active_members = *first;
+        n->first = n->config.members = n->active_members = *first;
     }
     return c;
 }
@@ -67,9 +71,14 @@ void sim_check_without(sim_check *c, sim_event_kind kind)
     c->without_configs |= kind == SIM_EVENT_CONFIG;
 }
 
-void sim_check_keep_all(sim_check *c)
+void sim_check_without_hashes(sim_check *c)
 {
-    c->keeps_all = true;
+    c->without_hashes = true;
+}
+
+void sim_check_only_awaited(sim_check *c)
+{
+    c->judges_only_awaited = true;
 }
 
 /* ---- the rare events ---------------------------------------------------- */
@@ -79,6 +88,7 @@ static bool rare_disk(sim_check *c, const sim_event *n)
     const sim_disk_op op = n->as.disk.op_id;
     if (op == SIM_DISK_OP_BACKUP)
         check_backup_made(c, n);
+    c->has_lost_data |= op == SIM_DISK_OP_DAMAGED;
     /* A write that is torn was not durable, unless the disk had nothing left to do. */
     if ((op == SIM_DISK_OP_DAMAGED && !n->as.disk.what) || /* else it will not start */
         (op == SIM_DISK_OP_TORN && !n->as.disk.write))

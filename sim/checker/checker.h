@@ -1,5 +1,6 @@
 /* checker.h - the invariants: they judge the stream of events and nothing else, each event as
- * it comes and in constant time.
+ * it comes and in constant time.  They forget nothing, so their memory grows with the committed
+ * log.
  *
  *     sim_check *c = sim_check_new(pool, 3, names, &first);
  *     if (!sim_check_event(c, &event))
@@ -59,12 +60,14 @@ void sim_check_leave_out(sim_check *c, size_t invariant);
 /* No events of this kind come.  Without `disk` an entry counts as durable when it is in the
  * log, without `config` a node is taken to count by the newest configuration there. */
 void sim_check_without(sim_check *c, sim_event_kind kind);
-/* Nothing is forgotten: what a checker that forgets is measured by. */
-void sim_check_keep_all(sim_check *c);
+/* In a recording, a snapshot without a hash has an unknown state.  In a run, its hash is 0. */
+void sim_check_without_hashes(sim_check *c);
+/* Leaves out every invariant but the one of sim_check_await(). */
+void sim_check_only_awaited(sim_check *c);
 
-/* Three checks are early: they report a false acknowledgment, an older term's entry that is
- * committed by counting, and a message in an unsaved term, before these do damage.  invariant
- * says what becomes of their findings:
+/* Four checks are early: they report a false acknowledgment, an older term's entry that is
+ * committed by counting, a message in an unsaved term, and the second use of a term that its
+ * leader has forgotten, before these do damage.  invariant says what becomes of their findings:
  *   NULL    They are violations at once.
  *   ""      The first is deferred, and judging goes on.  A new checker starts like this.
  *   a name  The first of this invariant is deferred, and takes the place of a later violation
@@ -81,6 +84,8 @@ sim_id sim_check_raise_deferred(sim_check *c);
 
 /* The highest index that any node has shown as committed. */
 uint64_t sim_check_committed(const sim_check *c);
+/* The voters of the node that has committed it. */
+sim_set sim_check_voters(const sim_check *c);
 /* The highest index up to `to` that the node can commit now, by the membership that it has
  * reported so far.  At least its commit index, unless `to` is lower. */
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to);
@@ -128,6 +133,8 @@ bool sim_check_submitted(sim_check *c, uint64_t seq, sim_id node, uint64_t write
 bool sim_check_durable(sim_check *c, sim_id node, uint64_t write, bool log, uint64_t last);
 bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t request, bool ok,
                         sim_entry_id at, uint64_t session);
+/* The message that the node has sent at the event `sent` arrives. */
+void sim_check_heard(sim_check *c, sim_id from, uint64_t sent);
 bool sim_check_rare(sim_check *c, const sim_event *n);
 
 SIM_INLINE bool sim_check_disk(sim_check *c, const sim_event *n)
@@ -152,6 +159,9 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
                                    n->as.message.message->term, n->as.message.claim);
         sim_check_forged(c, n->as.message.message->to, n->as.message.message->term,
                          n->as.message.claim);
+        return true;
+    case SIM_EVENT_DELIVER:
+        sim_check_heard(c, n->as.message.message->from, n->cause ? n->cause : n->seq);
         return true;
     case SIM_EVENT_COMMIT:
         return sim_check_commit(c, n->seq, n->node, n->as.range.to);
@@ -192,7 +202,6 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
     case SIM_EVENT_SECTION:
     case SIM_EVENT_COMMAND:
     case SIM_EVENT_TIMER:
-    case SIM_EVENT_DELIVER:
     case SIM_EVENT_DROP:
     case SIM_EVENT_DUPLICATE:
     case SIM_EVENT_HOLD:

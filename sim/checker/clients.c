@@ -1,6 +1,7 @@
 /* clients.c - the answers that clients get: acknowledged requests, reads and sessions. */
 #include "sim/checker/inner.h"
 #include "sim/checker/library.h"
+#include "sim/checker/losses.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -42,20 +43,23 @@ static bool differs(sim_check *c, const sim_event *event, const check_index *at)
 }
 
 /* A session's requests take effect in the order of their serials. */
-static bool applied_again(sim_check *c, const sim_event *event, const check_fact *before)
+static bool applied_again(sim_check *c, const sim_event *event,
+                          const check_newest_request *before)
 {
-    check_say_one(c, check_seq_of(before->source), check_node_of(before->source), before->b,
+    check_say_one(c, check_seq_of(before->applied), check_node_of(before->applied),
+                  before->index,
                   "%s applied request %s of session %" PRIu64 " at index %" PRIu64,
-                  check_name(c, check_node_of(before->source)),
-                  label(c, before->number, before->a), before->number, before->b);
-    check_say_other(c, event->seq, event->as.apply.to,
-                    "%s applied request %s of session %" PRIu64 " at index %" PRIu64 "%s",
-                    check_name(c, event->node),
-                    label(c, event->as.apply.session, event->as.apply.serial),
-                    event->as.apply.session, event->as.apply.to,
-                    event->as.apply.serial < before->a ? ", after that newer request" : "");
-    return check_violated(c, event->as.apply.serial < before->a ? RULE_request_applied_late
-                                                                : RULE_request_applied_twice);
+                  check_name(c, check_node_of(before->applied)),
+                  label(c, before->session, before->serial), before->session, before->index);
+    check_say_other(
+        c, event->seq, event->as.apply.to,
+        "%s applied request %s of session %" PRIu64 " at index %" PRIu64 "%s",
+        check_name(c, event->node), label(c, event->as.apply.session, event->as.apply.serial),
+        event->as.apply.session, event->as.apply.to,
+        event->as.apply.serial < before->serial ? ", after that newer request" : "");
+    return check_violated(c, event->as.apply.serial < before->serial
+                                 ? RULE_request_applied_late
+                                 : RULE_request_applied_twice);
 }
 
 bool check_session(sim_check *c, const sim_event *event)
@@ -67,18 +71,18 @@ bool check_session(sim_check *c, const sim_event *event)
         return true;
     if (at->effect)
         return (at->effect == EFFECT_TAKEN) == took || differs(c, event, at);
-    check_fact *newest = check_facts_place(c, &c->sessions, session);
-    const bool known = newest->source && newest->number == session;
-    if (!took) { /* of a session that was driven out nothing is known */
-        const bool before = known ? newest->a >= serial : newest->source != 0;
-        at->effect = before || c->loss.forgotten ? EFFECT_REPEATED : EFFECT_MISSING;
+    const check_newest_request *newest = sim_map_find(&c->sessions, session);
+    const bool is_repeated = newest && newest->serial >= serial;
+    if (!took) { /* its effect may lie in the part of the log that is not compared any more */
+        at->effect = is_repeated || c->loss.forgotten ? EFFECT_REPEATED : EFFECT_MISSING;
         return true;
     }
-    if (known && newest->a >= serial && !applied_again(c, event, newest))
+    if (is_repeated && !applied_again(c, event, newest))
         return false;
     at->effect = EFFECT_TAKEN;
-    *newest = (check_fact){session, serial, event->as.apply.to,
-                           check_source_of(event->seq, event->node)};
+    *(check_newest_request *)sim_map_place(c->pool, &c->sessions, session) =
+        (check_newest_request){session, check_source_of(event->seq, event->node), serial,
+                               event->as.apply.to};
     return true;
 }
 
@@ -142,7 +146,7 @@ SIM_COLD static bool took_no_effect(sim_check *c, sim_id node, uint64_t request,
     return check_violated(c, RULE_reply_without_effect);
 }
 
-/* The event and the node of the commit of this index; 0: they are forgotten. */
+/* The event and the node of the commit of this index; 0: they are unknown. */
 static check_source commit_source(const sim_check *c, uint64_t index)
 {
     const check_index *at = check_index_at(c, index);
@@ -236,23 +240,25 @@ bool sim_check_answers_contradict(sim_check *c, const sim_check_answer *answer,
 void check_request(sim_check *c, const sim_event *event)
 {
     const uint64_t request = event->as.request.id;
-    *check_facts_place(c, &c->reads, request) = (check_fact){
-        request, c->committed, c->answered, check_source_of(event->seq, event->node)};
+    *(check_open_read *)sim_map_place(c->pool, &c->reads, request) = (check_open_read){
+        request, check_source_of(event->seq, event->node), c->committed, c->answered};
 }
 
-SIM_COLD static bool is_stale(sim_check *c, sim_id node, const check_fact *began, uint64_t seq)
+SIM_COLD static bool is_stale(sim_check *c, sim_id node, const check_open_read *read,
+                              uint64_t seq)
 {
-    const check_index *at = check_index_at(c, began->a);
+    const check_index *at = check_index_at(c, read->committed);
     if (at && at->committed)
-        check_say_one(c, check_seq_of(at->committed), check_node_of(at->committed), began->a,
+        check_say_one(c, check_seq_of(at->committed), check_node_of(at->committed),
+                      read->committed,
                       "%s had committed %s when request %s began to read at event %" PRIu64,
                       check_name(c, check_node_of(at->committed)),
-                      check_entry_name(c, began->a, at->entry.term), label(c, 0, began->number),
-                      check_seq_of(began->source));
+                      check_entry_name(c, read->committed, at->entry.term),
+                      label(c, 0, read->request), check_seq_of(read->began));
     else
-        check_say_one(c, check_seq_of(began->source), 0, began->a,
-                      "index %" PRIu64 " was committed when request %s began to read", began->a,
-                      label(c, 0, began->number));
+        check_say_one(c, check_seq_of(read->began), 0, read->committed,
+                      "index %" PRIu64 " was committed when request %s began to read",
+                      read->committed, label(c, 0, read->request));
     check_say_other(c, seq, c->at[node].applied,
                     "%s answered it with its state after index %" PRIu64, check_name(c, node),
                     c->at[node].applied);
@@ -269,16 +275,16 @@ static bool has_resumed_newest_term(const sim_check *c, const check_node *n)
 
 static bool read_is_answered(sim_check *c, sim_id node, uint64_t request, bool ok, uint64_t seq)
 {
-    check_fact *place = check_facts_place(c, &c->reads, request);
-    check_fact began = *place;
-    if (!began.source || began.number != request)
+    check_open_read *open = sim_map_find(&c->reads, request);
+    if (!open)
         return true;
-    place->source = 0;
+    check_open_read read = *open;
+    sim_map_remove(&c->reads, open);
     if (has_resumed_newest_term(c, &c->at[node]))
-        began.a = began.b;
+        read.committed = read.answered;
     if (ok && c->design.leader_resumes && c->answered < c->at[node].applied)
         c->answered = c->at[node].applied;
-    return !ok || c->at[node].applied >= began.a || is_stale(c, node, &began, seq);
+    return !ok || c->at[node].applied >= read.committed || is_stale(c, node, &read, seq);
 }
 
 bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t request, bool ok,
@@ -293,7 +299,7 @@ bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t reques
         if (ok && c->design.leader_resumes && c->answered < at.index)
             c->answered = at.index;
     }
-    if (c->reads.at && !read_is_answered(c, node, request, ok, seq))
+    if (c->reads.n && !read_is_answered(c, node, request, ok, seq))
         return false;
     if (!ok || !at.index)
         return true;
@@ -301,6 +307,13 @@ bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t reques
      * committed and wherever a disk gives something up, not once more here. */
     if (!check_is_committed(c, at))
         return not_committed(c, node, request, at, seq);
-    const check_index *it = session ? check_index_at(c, at.index) : NULL;
-    return !it || it->effect != EFFECT_MISSING || took_no_effect(c, node, request, at, it, seq);
+    c->at[node].heard_seq = seq;
+    check_index *it = check_index_at(c, at.index);
+    if (it && session && it->effect == EFFECT_MISSING)
+        return took_no_effect(c, node, request, at, it, seq);
+    if (it && it->effect == EFFECT_REPEATED) /* the write is the earlier entry */
+        it = check_index_at(c, sim_check_session_index(c, session));
+    if (it)
+        it->is_acknowledged = true;
+    return true;
 }

@@ -3,7 +3,6 @@
 #include "sim/checker/inner.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 SIM_COLD static bool commit_falls(sim_check *c, sim_id node, uint64_t to, uint64_t seq)
 {
@@ -60,19 +59,6 @@ SIM_COLD static bool too_few_disks(sim_check *c, sim_id node, uint64_t index, si
     return check_violated(c, RULE_commit_counts_other_entry);
 }
 
-/* Of the newest terms alone it is known when they came: whoever wins one late was delayed by no
- * more than that. */
-SIM_COLD static void make_room(sim_check *c)
-{
-    if (c->commits_n < 2 * CHECK_FACTS) {
-        c->commits = sim_pool_grow(c->pool, c->commits, &c->commits_capacity, c->commits_n + 1,
-                                   sizeof *c->commits);
-        return;
-    }
-    c->commits_n = CHECK_FACTS;
-    memmove(c->commits, c->commits + CHECK_FACTS, CHECK_FACTS * sizeof *c->commits);
-}
-
 static void store(sim_check *c, sim_id node, uint64_t to, uint64_t seq)
 {
     const check_node *n = &c->at[node];
@@ -81,7 +67,8 @@ static void store(sim_check *c, sim_id node, uint64_t to, uint64_t seq)
      * where it does, Leader Completeness or this check speaks. */
     if (!c->commits_n || c->commits[c->commits_n - 1].term < n->term) {
         if (c->commits_n == c->commits_capacity)
-            make_room(c);
+            c->commits = sim_pool_grow(c->pool, c->commits, &c->commits_capacity,
+                                       c->commits_n + 1, sizeof *c->commits);
         c->commits[c->commits_n++] = (check_run){before + 1, n->term};
     }
     for (uint64_t i = before + 1; i <= to; i++) {
@@ -156,9 +143,9 @@ SIM_COLD static bool held_by_other_members(sim_check *c, const check_node *n, ui
     for (const check_node *old = &c->at[1]; old <= &c->at[c->nodes]; old++)
         if (may_have_told(old, n, to) && is_decided_by(c, &old->active_members, to))
             return true;
-    const check_fact *elected = check_facts_place(c, &c->leaders, n->term);
-    const check_node *leader = &c->at[check_node_of(elected->source)];
-    const bool follows = elected->source && elected->number == n->term && leader != n;
+    const check_leader *known = check_leader_of(c, n->term);
+    const check_node *leader = known ? &c->at[check_node_of(known->elected)] : n;
+    const bool follows = leader != n;
     if (follows && is_decided_by(c, &leader->active_members, to))
         return true;
     const bool previous_counts = c->members_from_events ? follows || seq == n->active_since + 1
@@ -200,6 +187,11 @@ static bool was_safe_by_past_members(sim_check *c, const check_node *leader, uin
 uint64_t sim_check_committed(const sim_check *c)
 {
     return c->committed;
+}
+
+sim_set sim_check_voters(const sim_check *c)
+{
+    return c->members.voters;
 }
 
 uint64_t sim_check_committable(sim_check *c, sim_id node, uint64_t to)

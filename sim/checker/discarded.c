@@ -23,11 +23,13 @@ void check_inherit_discarded(sim_check *c, sim_id node, uint64_t index,
                              const sim_entry *entries, uint32_t n)
 {
     check_node *follower = &c->at[node];
-    const check_fact *elected = check_facts_place(c, &c->leaders, follower->term);
-    const check_node *leader = &c->at[check_node_of(elected->source)];
+    const check_leader *known = check_leader_of(c, follower->term);
+    if (!known)
+        return;
+    const check_node *leader = &c->at[check_node_of(known->elected)];
     const uint64_t first = leader->discarded.first > index ? leader->discarded.first : index;
-    if (follower->discarded.first || elected->number != follower->term ||
-        !leader->discarded.first || first - index >= n || first > leader->last ||
+    if (follower->discarded.first || !leader->discarded.first || first - index >= n ||
+        first > leader->last ||
         (first >= leader->base &&
          check_term_of_rank(c, check_term_at(leader, first)) != entries[first - index].term))
         return;

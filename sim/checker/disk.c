@@ -20,7 +20,7 @@ static bool had(const sim_check *c, sim_entry_id end, uint64_t index)
     while (end.index > index) {
         const check_entry *e = check_entry_at(c, end.index--, end.term);
         if (!e)
-            return true; /* forgotten */
+            return true; /* it lies before history_begin */
         end.term = e->prev_term;
     }
     return end.index == index && check_is_committed(c, end);
@@ -140,9 +140,9 @@ void check_note_truncation(check_node *n, uint64_t from)
         n->truncate_from = from;
 }
 
-void check_disk_damaged(const sim_check *c, check_node *n)
+void check_disk_damaged(sim_check *c, check_node *n)
 {
-    n->disk_damaged = true;
+    n->disk_damaged = c->has_lost_data = true;
     if (n->synced < n->base)
         return;
     /* What it lost before may be longer, and still lack a committed entry that it has now. */

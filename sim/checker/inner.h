@@ -2,8 +2,10 @@
  *   violation.c    the table of invariants, and how a violation is described
  *   leader_memberships.c  the memberships that leaders have used
  *   membership.c   who is a member
- *   history.c      what is known of each index, and how it is forgotten
+ *   pages.c        an array that packs its old items
+ *   history.c      what is known of each index
  *   node_log.c     the log of each node
+ *   reused_terms.c when a term may have a second leader
  *   ranks.c        terms, where leaders are ordered by term and node
  *   disk.c         what is on disks, and whose make a majority
  *   discarded.c    old members that serve what a recovery has given up
@@ -23,7 +25,9 @@
  * Each uses only those above it. */
 #ifndef SIM_CHECKER_INNER_H
 #define SIM_CHECKER_INNER_H
+#include "sim/base/map.h"
 #include "sim/checker/checker.h"
+#include "sim/checker/pages.h"
 #include "sim/checker/rules.h"
 
 #include <assert.h>
@@ -45,18 +49,27 @@ static inline uint64_t check_seq_of(check_source s)
     return s >> 8;
 }
 
-/* The newest facts by number (of a term, a session, a request): those whose numbers share a
- * place drive each other out, so that their memory never grows. */
-typedef struct check_fact {
-    uint64_t number, a, b;
-    check_source source; /* 0: the place is free */
-} check_fact;
-typedef struct check_facts {
-    check_fact *at; /* NULL: there was none yet */
-    size_t n;       /* places: 0 or a power of two, CHECK_FACTS at most */
-} check_facts;
-enum { CHECK_FACTS = 1 << 10 };
-check_fact *check_facts_place(const sim_check *c, check_facts *f, uint64_t number);
+/* The items of the checker's maps (sim/base/map.h). */
+typedef struct check_leader { /* the latest one of a term */
+    uint64_t term;
+    check_source elected;
+    sim_entry_id end;       /* of its log at that event */
+    uint64_t last_deed_seq; /* its latest commit or message that was heard, once it has ended */
+    /* Restarts, or 0: at which a leader of this term has lost the term, and before which
+     * nothing counts that happened in it. */
+    uint64_t forgotten_at, void_before;
+    bool needed_no_vote, was_idle; /* the two reasons for void_before */
+} check_leader;
+typedef struct check_newest_request { /* of a session, that has taken effect */
+    uint64_t session;
+    check_source applied;
+    uint64_t serial, index;
+} check_newest_request;
+typedef struct check_open_read {
+    uint64_t request;
+    check_source began;
+    uint64_t committed, answered; /* as in sim_check, at that event */
+} check_open_read;
 
 /* ---- what is known of an index ----------------------------------------------------------- */
 
@@ -80,16 +93,14 @@ typedef struct check_index {
     uint64_t hash; /* of the application's state behind it */
     check_source applied;
     uint32_t others; /* entries of other terms here: a place in sim_check.others; 0: none */
-    uint32_t effect; /* check_effect */
+    uint16_t effect; /* check_effect */
+    uint16_t is_acknowledged; /* a client has got `ok` for it */
 } check_index;
 
 typedef struct check_other {
     check_entry entry;
     uint32_t next;
 } check_other;
-
-/* How a log began is remembered for good: a cluster whose disks were emptied begins anew. */
-enum { CHECK_BEGINNING = 64 };
 
 /* ---- a node ------------------------------------------------------------------------------ */
 
@@ -121,14 +132,13 @@ typedef struct check_backup {
     uint64_t name, seq; /* a hash of its name, and the event that made it */
     sim_entry_id end;
     check_discarded discarded;
+    sim_membership first; /* as in check_node */
 } check_backup;
 
-/* What a node did before the restart `seq`, in the terms after `low` up to `high`, had no
- * effect. */
-typedef struct check_void {
-    uint64_t seq, low, high;
-} check_void;
-enum { CHECK_VOIDS = 3 };
+/* A restart that forces members or accepts a loss, and the node's term at it. */
+typedef struct check_release {
+    uint64_t seq, term;
+} check_release;
 
 typedef struct check_node {
     /* Its log: runs[0] begins at base, the snapshot's last index; up to there it is the
@@ -150,6 +160,7 @@ typedef struct check_node {
     /* Its state. */
     sim_role role;
     uint64_t role_term, role_seq;
+    uint64_t led_term; /* the latest term that it has led, or 0 */
     uint64_t term, commit, applied;
     check_source term_source, commit_source, applied_source;
     bool term_is_unsaved; /* it has asked for no write of this term */
@@ -159,6 +170,7 @@ typedef struct check_node {
     /* The newest configuration in its log, and the members that it says it uses.  Only those
      * say whose votes and disks count; where they must be the first, the two are compared. */
     check_config config;
+    sim_membership first; /* in force with an empty log */
     sim_membership active_members;
     sim_membership previous_members; /* before the event active_since */
     uint64_t active_since;
@@ -170,8 +182,7 @@ typedef struct check_node {
     sim_id reported_vote, reported_last_to;
     uint64_t reported_last, reported_last_seq;
     uint64_t sent_seq; /* its latest message */
-    check_void
-        voids[CHECK_VOIDS]; /* the latest first; a further restart must not revive them */
+    uint64_t heard_seq;     /* its latest message that has arrived, or `ok` for an entry */
     sim_entry_id heard;     /* the newest entry that its leader may know it to have */
     uint64_t truncate_term; /* in which it truncated its log last */
     /* Up to this term, forged messages may have misled it about the log up to this index. */
@@ -201,14 +212,14 @@ struct sim_check {
     const char *const *names; /* by id */
     check_node *at;           /* by id */
     sim_membership first;
-    /* Of the indexes from begin to end - 1; index i stands at i modulo the capacity. */
-    check_index *history;
-    size_t history_capacity;
-    uint64_t history_begin, history_end;
-    check_index *beginning; /* CHECK_BEGINNING of them, when they are forgotten; or NULL */
+    sim_membership *spare_firsts; /* those with which nodes have restarted as spares */
+    size_t spare_firsts_capacity, spare_firsts_n;
+    /* A check_index for each index from history_begin on.  That is 1, unless a recording begins
+     * later, or a second recovery has made the earlier contents unknown (losses.c). */
+    check_pages history;
+    uint64_t history_begin;
     check_other *others;
     size_t others_capacity, others_n;
-    uint32_t others_free;
     /* What is committed: 1..committed; commits: in which terms. */
     uint64_t committed;
     sim_entry_id decided; /* the newest that a leader may have committed without showing it */
@@ -218,12 +229,11 @@ struct sim_check {
     check_config *configs;  /* of all logs, by index */
     size_t configs_capacity, configs_n;
     bool configs_forgotten;
-    check_facts leaders; /* by term; a, b: the last entry of the leader's log at its election */
-    check_facts sessions; /* a: the serial of its newest request with effect, b: its index */
-    check_facts reads;    /* by request; when it began: a was committed, b answered */
+    sim_map leaders, sessions, reads; /* check_leader, check_newest_request, check_open_read */
     uint64_t left_out;    /* invariants that are not judged, as bits */
     bool members_from_events; /* nobody promises that a node uses its log for that */
-    bool keeps_all, without_disks, without_configs, violated;
+    bool without_disks, without_configs, without_hashes, violated;
+    bool judges_only_awaited, has_lost_data;
     bool commits_with_half;
     bool unusual; /* violated, a loss, or another design: the frequent events test only this */
     sim_check_design design;
@@ -242,11 +252,11 @@ struct sim_check {
     char entry_names[CHECK_ENTRY_NAMES][112]; /* while a fact is formatted */
     uint32_t entry_names_used;
     uint64_t answered; /* the highest index in an answer to a client; only if leaders resume */
-    /* Of all restarts that force members or accept a loss: the last event, or 0; the lowest
-     * term; and the highest index in a forced log. */
+    check_release *releases; /* the oldest first */
+    size_t releases_capacity, releases_n;
     struct {
-        uint64_t seq, term, last;
-        bool has_members; /* one of them has forced any */
+        uint64_t last;    /* the highest index in a forced log */
+        bool has_members; /* some restart has forced any */
     } forcings;
     struct {
         uint64_t seq;       /* of the last loss, or restart that accepts one; 0: there is none */
@@ -298,27 +308,25 @@ bool check_could_be_committed(const sim_check *c, const check_node *leader, uint
 
 /* ---- history.c --------------------------------------------------------------------------- */
 
-/* What is known of an index; NULL when nothing is, or it was forgotten. */
+static inline uint64_t check_history_end(const sim_check *c)
+{
+    return c->history_begin + c->history.n;
+}
+/* What is known of an index; NULL when nothing is. */
 static inline check_index *check_index_at(const sim_check *c, uint64_t index)
 {
-    if (index - c->history_begin < c->history_end - c->history_begin)
-        return &c->history[index & (c->history_capacity - 1)];
-    return c->beginning && index < c->history_begin && index < CHECK_BEGINNING
-               ? &c->beginning[index]
-               : NULL;
+    const uint64_t place = index - c->history_begin;
+    return place < c->history.n ? check_pages_at(&c->history, place, sizeof(check_index))
+                                : NULL;
 }
 /* The same for an index that may be the next one. */
 SIM_COLD check_index *check_index_new(sim_check *c, uint64_t index);
 static inline check_index *check_index_need(sim_check *c, uint64_t index)
 {
-    if (SIM_LIKELY(index == c->history_end) &&
-        c->history_end - c->history_begin < c->history_capacity) {
-        check_index *at = &c->history[c->history_end++ & (c->history_capacity - 1)];
-        *at = (check_index){0};
-        return at;
-    }
+    if (index == check_history_end(c))
+        return check_pages_add(&c->history, sizeof(check_index));
     check_index *at = check_index_at(c, index);
-    return at || index < c->history_end ? at : check_index_new(c, index);
+    return at ? at : check_index_new(c, index);
 }
 /* The entry of this term at an index; NULL: not known. */
 check_entry *check_entry_at(const sim_check *c, uint64_t index, uint64_t term);
@@ -327,8 +335,8 @@ check_entry *check_entry_add(sim_check *c, check_index *at, uint64_t term);
 void check_entry_commit(sim_check *c, check_index *at, uint64_t term, check_source source);
 /* "n1 committed 3@2" as the first fact. */
 SIM_COLD void check_say_committed(sim_check *c, uint64_t index);
-/* What stands below the lowest snapshot is forgotten; called when there is a new one. */
-void check_forget(sim_check *c);
+/* Called when there is a new snapshot.  It moves the items of the history. */
+void check_pack_history(sim_check *c);
 
 /* ---- node_log.c-------------------------------------------------------------------------- */
 
@@ -344,8 +352,8 @@ static inline uint64_t check_term_at(const check_node *n, uint64_t index)
         i--;
     return n->runs[i].term;
 }
-/* Whether the log has the committed entry at index, which is committed.  What is forgotten is
- * taken for the same. */
+/* Whether the log has the committed entry at index, which is committed.  What lies before
+ * history_begin is taken for the same. */
 static inline bool check_agrees(const sim_check *c, const check_node *n, uint64_t index)
 {
     if (n->last < index || index <= n->base)
@@ -353,7 +361,7 @@ static inline bool check_agrees(const sim_check *c, const check_node *n, uint64_
     const check_index *at = check_index_at(c, index);
     return !at || !at->committed || at->entry.term == check_term_at(n, index);
 }
-/* Whether this is committed; of what is forgotten it is taken for true. */
+/* Whether this is committed; before history_begin it is taken for true. */
 static inline bool check_is_committed(const sim_check *c, sim_entry_id p)
 {
     const check_index *at = check_index_at(c, p.index);
@@ -363,7 +371,7 @@ static inline bool check_is_committed(const sim_check *c, sim_entry_id p)
 /* The highest index from low on, which agrees, up to high at which it still does. */
 uint64_t check_agrees_up_to(const sim_check *c, const check_node *n, uint64_t low,
                             uint64_t high);
-/* The lowest committed entry that the node's log lacks and that is not forgotten; there is one,
+/* The lowest committed entry that the node's log lacks and that is known; there is one,
  * not above index. */
 uint64_t check_first_lacking(const sim_check *c, const check_node *n, uint64_t index);
 /* Entries of this term stand in it from index on. */
@@ -372,22 +380,40 @@ void check_log_add_run(const sim_check *c, check_node *n, uint64_t index, uint64
 void check_log_truncate(check_node *n, uint64_t last);
 /* It begins behind a snapshot: of its own log, or (replaces) of another one. */
 void check_log_rebase(check_node *n, sim_entry_id snapshot, bool replaces);
-/* Whether a node stated this about a term, and has forgotten since that it ever was in it: a
- * crash took the term before it was durable, so that nobody else heard of it, neither of the
- * leader (a sole voter elects itself before its disk is done) nor of its entries.  The same
- * holds for a leadership of which the crash left nothing.  And a node with forced members never
- * hears of the later terms of the old cluster, so it may use those whose leaders are gone. */
-static inline bool check_is_void(const sim_check *c, check_source source, uint64_t term)
+
+/* ---- reused_terms.c ---------------------------------------------------------------------- */
+
+/* Whether a leadership or an entry is in the way of another one with its term. */
+typedef enum check_standing {
+    CHECK_COUNTS,
+    /* It counts, although its node has forgotten it or has outlived a recovery.  The harm may
+     * come only later: see check_reuses_forgotten(). */
+    CHECK_FORGOTTEN,
+    CHECK_RELEASED, /* by an operator */
+    CHECK_VOID,     /* it has had no effect outside its node */
+} check_standing;
+
+/* NULL: the term has had none. */
+static inline check_leader *check_leader_of(const sim_check *c, uint64_t term)
 {
-    const check_node *n = &c->at[check_node_of(source)];
-    if (check_seq_of(source) < c->forcings.seq && term > c->forcings.term &&
-        (n->role != SIM_LEADER || n->role_term != term || n->role_seq > c->forcings.seq))
-        return true;
-    for (const check_void *v = n->voids; v < n->voids + CHECK_VOIDS && v->seq; v++)
-        if (check_seq_of(source) < v->seq && v->low < term && term <= v->high)
-            return true;
-    return n->start_term < term && check_seq_of(source) < n->start_seq;
+    return sim_map_find(&c->leaders, term);
 }
+/* rival: the node that would lead the term now. */
+check_standing check_leader_standing(const sim_check *c, const check_leader *leader,
+                                     sim_id rival);
+/* rival: the node that has another entry with its index and term now, or 0. */
+check_standing check_entry_standing(const sim_check *c, uint64_t index, const check_entry *e,
+                                    sim_id rival);
+/* As check_violated(), where the first fact is CHECK_FORGOTTEN. */
+SIM_COLD bool check_reuses_forgotten(sim_check *c, sim_id node, check_rule rule);
+bool check_another_log_has(const sim_check *c, sim_id node, sim_entry_id entry);
+/* Called before the node's role changes. */
+void check_note_last_deed(const sim_check *c, const check_node *n);
+/* Called before the node's log is read.  Its disk has the term `saved`, and ends at on_disk. */
+void check_review_leaderships(sim_check *c, const sim_event *restart, uint64_t saved,
+                              sim_entry_id on_disk);
+/* At the event `seq`, an operator starts a new cluster in this term. */
+void check_release_terms(sim_check *c, uint64_t seq, uint64_t term);
 
 /* ---- unreported_commits.c ---------------------------------------------------------------- */
 
@@ -436,7 +462,7 @@ bool check_lower_synced(sim_check *c, sim_id node, uint64_t synced, uint64_t seq
 /* The running step removes the node's entries from this index on. */
 void check_note_truncation(check_node *n, uint64_t from);
 /* An operator takes durable data away: the node goes on counting for what it held. */
-void check_disk_damaged(const sim_check *c, check_node *n);
+void check_disk_damaged(sim_check *c, check_node *n);
 
 /* ---- discarded.c ------------------------------------------------------------------------- */
 
@@ -493,7 +519,8 @@ bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_en
 /* The entry there was lost for good, and another takes its index and term. */
 void check_config_remove(sim_check *c, uint64_t index, uint64_t term);
 void check_config_commit(sim_check *c, const check_node *n, uint64_t before);
-void check_config_forget(sim_check *c);
+/* The node has restarted outside these members. */
+void check_config_start_as_spare(sim_check *c, check_node *n, const sim_membership *first);
 /* The log was truncated or replaced: its newest configuration may be another one. */
 void check_config_find(const sim_check *c, check_node *n);
 /* The node uses the newest configuration in its log (thesis 4.1). */

@@ -7,15 +7,13 @@
 #include "sim/checker/inner.h"
 #include "sim/quorum.h"
 
-/* They accumulate only while nothing is committed.  Beyond this, the oldest is forgotten. */
-enum { PAST_MEMBERSHIPS_MAX = 256 };
-
+/* They accumulate only while nothing is committed. */
 static void remember(sim_check *c, const check_node *leader, uint64_t last)
 {
     if (leader->role != SIM_LEADER || last <= c->committed)
         return;
     size_t kept = 0;
-    for (size_t i = c->past_n == PAST_MEMBERSHIPS_MAX; i < c->past_n; i++)
+    for (size_t i = 0; i < c->past_n; i++)
         if (c->past[i].last > c->committed)
             c->past[kept++] = c->past[i];
     c->past = sim_pool_grow(c->pool, c->past, &c->past_capacity, kept + 1, sizeof *c->past);
@@ -33,6 +31,7 @@ void check_membership_ends(sim_check *c, const check_node *n, uint64_t config_in
 
 void check_leadership_ends(sim_check *c, const check_node *n)
 {
+    check_note_last_deed(c, n);
     if (c->configs_n) /* else all nodes have the same membership */
         remember(c, n, n->last);
 }

@@ -1,21 +1,20 @@
 /* library.c - see library.h.
  *
- * A library may apply long after Wavetank's application has, so this file keeps its own record
- * of the committed entries instead of using history.c.  Of older ones it says nothing. */
+ * Only an engine that reports its apply path needs the kinds and digests of the committed
+ * entries, so this file keeps its own record of them beside that of history.c. */
 #include "sim/checker/library.h"
 #include "sim/base/fold.h"
-#include "sim/base/ring.h"
 #include "sim/checker/inner.h"
 
 #include <inttypes.h>
-
-enum { ENTRIES_KEPT = 1 << 14, SNAPSHOTS_KEPT = 1 << 10 };
+#include <string.h>
 
 typedef struct committed_entry {
     uint64_t term, checksum;
     check_source committed;
     uint64_t digest;
     check_source digest_source; /* 0: no digest was reported yet */
+    uint8_t kind;
     bool is_known, is_command;
     bool digest_is_restored;
 } committed_entry;
@@ -33,19 +32,10 @@ typedef struct position {
 } position;
 
 typedef struct check_library {
-    struct {
-        committed_entry *at;
-        size_t capacity;
-        uint64_t first, last; /* these are log indexes */
-    } entries;
-    uint64_t forgotten_command; /* the highest index below `entries` that had one */
-    struct {
-        given_snapshot *at;
-        size_t capacity;
-        uint64_t first, last;
-    } snapshots;
-    uint64_t forgotten_snapshot; /* the highest index of one that is no longer kept */
-    position nodes[];            /* by id */
+    check_pages entries; /* a committed_entry for each index from 1 on */
+    given_snapshot *snapshots;
+    size_t snapshots_capacity, snapshots_n;
+    position nodes[]; /* by id */
 } check_library;
 
 static check_library *library_of(sim_check *c)
@@ -53,7 +43,7 @@ static check_library *library_of(sim_check *c)
     if (!c->library) {
         c->library =
             sim_pool_alloc(c->pool, sizeof *c->library + ((c->nodes + 1) * sizeof(position)));
-        c->library->entries.first = c->library->entries.last = 1;
+        c->library->entries = check_pages_of(c->pool, sizeof(committed_entry));
     }
     return c->library;
 }
@@ -67,21 +57,18 @@ static position position_of(const sim_check *c, sim_id node)
                                          : (position){.start_seq = start_seq, .seq = start_seq};
 }
 
-/* NULL if the index is not committed, or is forgotten. */
+/* NULL if the index is not committed. */
 static committed_entry *entry_at(const check_library *l, uint64_t index)
 {
-    return index >= l->entries.first && index < l->entries.last
-               ? SIM_RING_AT(&l->entries, index)
+    return index - 1 < l->entries.n
+               ? check_pages_at(&l->entries, index - 1, sizeof(committed_entry))
                : NULL;
 }
 
 /* An index with a command that is above `after` and at most `last`, or 0. */
 static uint64_t command_between(const check_library *l, uint64_t after, uint64_t last)
 {
-    if (after < l->forgotten_command && l->forgotten_command <= last)
-        return l->forgotten_command;
-    for (uint64_t i = after < l->entries.first ? l->entries.first : after + 1;
-         i <= last && i < l->entries.last; i++)
+    for (uint64_t i = after + 1; i <= last && i <= l->entries.n; i++)
         if (entry_at(l, i)->is_command)
             return i;
     return 0;
@@ -91,51 +78,41 @@ static uint64_t command_between(const check_library *l, uint64_t after, uint64_t
 
 uint64_t sim_check_library_wanted(sim_check *c)
 {
-    const uint64_t next = library_of(c)->entries.last;
+    const uint64_t next = library_of(c)->entries.n + 1;
     return next <= c->committed ? next : 0;
 }
 
 void sim_check_library_committed(sim_check *c, const sim_entry *entry)
 {
     check_library *l = library_of(c);
-    assert(l->entries.last <= c->committed);
-    if (l->entries.last - l->entries.first == ENTRIES_KEPT) {
-        if (entry_at(l, l->entries.first)->is_command)
-            l->forgotten_command = l->entries.first;
-        l->entries.first++;
-    }
-    const check_index *at = check_index_at(c, l->entries.last);
-    committed_entry kept = {.committed = at ? at->committed : 0};
+    assert(l->entries.n < c->committed);
+    const check_index *at = check_index_at(c, l->entries.n + 1);
+    committed_entry *kept = check_pages_add(&l->entries, sizeof *kept);
+    kept->committed = at ? at->committed : 0;
     if (entry) {
-        kept.is_known = true;
-        kept.is_command = entry->kind != SIM_ENTRY_NOOP && entry->kind != SIM_ENTRY_CONFIG;
-        kept.term = entry->term;
-        kept.checksum = entry->checksum;
+        kept->is_known = true;
+        kept->is_command = entry->kind != SIM_ENTRY_NOOP && entry->kind != SIM_ENTRY_CONFIG;
+        kept->kind = entry->kind;
+        kept->term = entry->term;
+        kept->checksum = entry->checksum;
     }
-    SIM_RING_PUSH(c->pool, &l->entries, kept);
 }
 
 void check_library_discard(sim_check *c, uint64_t kept)
 {
-    check_library *l = c->library;
-    if (l->entries.last > kept)
-        l->entries.last = kept + 1;
-    if (l->entries.first > l->entries.last)
-        l->entries.first = l->entries.last;
-    if (l->forgotten_command > kept)
-        l->forgotten_command = 0;
+    if (c->library->entries.n > kept)
+        check_pages_truncate(&c->library->entries, kept);
 }
 
 void sim_check_library_snapshot(sim_check *c, uint64_t seq, sim_id node, uint64_t index,
                                 uint64_t checksum)
 {
     check_library *l = library_of(c);
-    if (l->snapshots.last - l->snapshots.first == SNAPSHOTS_KEPT) {
-        const uint64_t oldest = SIM_RING_AT(&l->snapshots, l->snapshots.first++)->index;
-        l->forgotten_snapshot = oldest > l->forgotten_snapshot ? oldest : l->forgotten_snapshot;
-    }
-    SIM_RING_PUSH(c->pool, &l->snapshots,
-                  ((given_snapshot){index, checksum, check_source_of(seq, node)}));
+    check_pages_pack(&l->entries, index);
+    l->snapshots = sim_pool_grow(c->pool, l->snapshots, &l->snapshots_capacity,
+                                 l->snapshots_n + 1, sizeof *l->snapshots);
+    l->snapshots[l->snapshots_n++] =
+        (given_snapshot){index, checksum, check_source_of(seq, node)};
 }
 
 /* ---- facts ------------------------------------------------------------------------------- */
@@ -208,6 +185,15 @@ static bool moves_on(const judged *j)
 
 /* ---- entries ----------------------------------------------------------------------------- */
 
+/* The host has freed the command, so only its text can be compared.  That follows the number
+ * which the host has put before it. */
+static bool is_same_old_command(const sim_library_report *r, const committed_entry *e)
+{
+    const char *text = r->command_text ? strchr(r->command_text, ' ') : NULL;
+    return !text ||
+           e->checksum == sim_entry_checksum(e->kind, text + 1, (uint32_t)strlen(text + 1));
+}
+
 static bool is_committed_entry(const sim_library_report *r, const committed_entry *e)
 {
     if (!e || !e->is_known)
@@ -217,7 +203,7 @@ static bool is_committed_entry(const sim_library_report *r, const committed_entr
     if (!e->is_command)
         return r->data != SIM_DATA_CLIENTS;
     if (r->data == SIM_DATA_NONE || r->data == SIM_DATA_FORGOTTEN)
-        return r->data == SIM_DATA_FORGOTTEN;
+        return r->data == SIM_DATA_FORGOTTEN && is_same_old_command(r, e);
     /* Two requests can have the same command. */
     return r->checksum == e->checksum &&
            (!r->origin.index || (r->origin.index == r->index && r->origin.term == e->term));
@@ -290,8 +276,8 @@ static bool is_snapshot_of_its_index(const judged *j)
     const check_library *l = j->c->library;
     const uint64_t index = j->report->index;
     const given_snapshot *same_data = NULL;
-    for (uint64_t i = l->snapshots.last; i-- > l->snapshots.first;) {
-        const given_snapshot *s = SIM_RING_AT(&l->snapshots, i);
+    for (size_t i = l->snapshots_n; i--;) {
+        const given_snapshot *s = &l->snapshots[i];
         if (s->checksum != j->report->checksum)
             continue;
         if (s->index < index ? !command_between(l, s->index, index)
@@ -299,8 +285,6 @@ static bool is_snapshot_of_its_index(const judged *j)
             return true;
         same_data = s;
     }
-    if (l->forgotten_snapshot && index <= l->forgotten_snapshot)
-        return true;
     if (same_data)
         check_say_one(j->c, check_seq_of(same_data->source), 0, same_data->index,
                       "%s was given a snapshot of the state after index %" PRIu64,
@@ -344,7 +328,7 @@ bool sim_check_library_report(sim_check *c, uint64_t seq, sim_id node,
         return true;
     if (report->kind == SIM_LIBRARY_ASSERTION_FAILED)
         return fails_assertion(&j);
-    assert(c->library && c->library->entries.last > c->committed);
+    assert(c->library && c->library->entries.n >= c->committed);
     return report->kind == SIM_LIBRARY_APPLIED ? applies(&j) : restores(&j);
 }
 
@@ -362,17 +346,17 @@ uint64_t check_library_fingerprint(const sim_check *c)
     uint64_t snapshots = 0; /* a sum, because their order does not matter */
     for (sim_id id = 1; id <= c->nodes; id++)
         SIM_FOLD(&hash, c->at[id].crashed ? 0 : position_of(c, id).index);
-    for (uint64_t i = l->entries.first; i < l->entries.last; i++) {
+    for (uint64_t i = 1; i <= l->entries.n; i++) {
         const committed_entry *e = entry_at(l, i);
         SIM_FOLD(&hash, e->term, e->checksum, e->digest_source != 0, e->digest,
                  e->digest_is_restored);
     }
-    for (uint64_t i = l->snapshots.first; i < l->snapshots.last; i++) {
-        const given_snapshot *s = SIM_RING_AT(&l->snapshots, i);
+    for (size_t i = 0; i < l->snapshots_n; i++) {
+        const given_snapshot *s = &l->snapshots[i];
         uint64_t one = 0;
         SIM_FOLD(&one, s->index, s->checksum);
         snapshots += one;
     }
-    SIM_FOLD(&hash, snapshots, l->forgotten_command, l->forgotten_snapshot);
+    SIM_FOLD(&hash, snapshots);
     return hash;
 }

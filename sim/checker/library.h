@@ -33,7 +33,7 @@ bool sim_check_short_restore(sim_check *c, uint64_t seq, sim_id node, uint64_t c
                              uint64_t confirmed);
 
 typedef enum sim_entry_origin {
-    SIM_ORIGIN_WRITTEN, /* some log has had this very entry here, or that is forgotten */
+    SIM_ORIGIN_WRITTEN, /* some log has had this very entry here, or that is unknown */
     SIM_ORIGIN_NEW,     /* none has, but the node itself may have led its term */
     SIM_ORIGIN_OTHER,   /* it contradicts the logs */
 } sim_entry_origin;

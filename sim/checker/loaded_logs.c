@@ -17,12 +17,11 @@ sim_entry_origin sim_check_entry_origin(sim_check *c, sim_id node, uint64_t inde
     if (known && known->written && known->checksum == entry->checksum &&
         known->prev_term == prev_term)
         return SIM_ORIGIN_WRITTEN;
-    if (known && known->written && !check_is_void(c, known->written, entry->term))
+    if (known && known->written && check_entry_standing(c, index, known, node) == CHECK_COUNTS)
         return SIM_ORIGIN_OTHER;
-    const check_fact *leader = check_facts_place(c, &c->leaders, entry->term);
-    const bool has_other_leader = leader->source && leader->number == entry->term &&
-                                  check_node_of(leader->source) != node &&
-                                  !check_is_void(c, leader->source, entry->term);
+    const check_leader *leader = check_leader_of(c, entry->term);
+    const bool has_other_leader = leader && check_node_of(leader->elected) != node &&
+                                  check_leader_standing(c, leader, node) == CHECK_COUNTS;
     return has_other_leader ? SIM_ORIGIN_OTHER : SIM_ORIGIN_NEW;
 }
 

@@ -7,7 +7,8 @@
 
 /* Another log has this index and term already, with something else. */
 SIM_COLD static bool logs_differ(sim_check *c, sim_id node, uint64_t index,
-                                 const check_entry *first, const check_entry *mine)
+                                 const check_entry *first, const check_entry *mine,
+                                 bool is_forgotten)
 {
     const sim_id other = check_node_of(first->written);
     check_say_one(c, check_seq_of(first->written), other, index, "%s wrote %s to its log",
@@ -16,25 +17,25 @@ SIM_COLD static bool logs_differ(sim_check *c, sim_id node, uint64_t index,
                     check_name(c, node), check_entry_name(c, index, mine->term),
                     first->checksum != mine->checksum ? "with different content"
                                                       : "after a different entry");
-    return check_violated(c, first->checksum != mine->checksum ? RULE_entry_content_differs
-                                                               : RULE_entry_prefix_differs);
+    const check_rule rule = first->checksum != mine->checksum ? RULE_entry_content_differs
+                                                              : RULE_entry_prefix_differs;
+    return is_forgotten ? check_reuses_forgotten(c, node, rule) : check_violated(c, rule);
 }
 
 /* A leader that resumes writes again where a crash took an entry that no other log has.  If a
  * message still carries the old one, that is reported when a follower appends it. */
 static bool died_in_crash(const sim_check *c, sim_id node, uint64_t index, const check_entry *e)
 {
-    if (!c->design.leader_resumes || check_node_of(e->written) != node ||
-        check_seq_of(e->written) > c->at[node].start_seq ||
-        check_is_committed(c, (sim_entry_id){index, e->term}))
-        return false;
-    for (sim_id id = 1; id <= c->nodes; id++) {
-        const check_node *other = &c->at[id];
-        if (id != node && other->base < index && index <= other->last &&
-            check_term_at(other, index) == e->term)
-            return false;
-    }
-    return true;
+    const sim_entry_id entry = {index, e->term};
+    return c->design.leader_resumes && check_node_of(e->written) == node &&
+           check_seq_of(e->written) <= c->at[node].start_seq && !check_is_committed(c, entry) &&
+           !check_another_log_has(c, node, entry);
+}
+
+/* After a loss, only the committed entries keep their indexes and terms to themselves. */
+static bool is_given_up(const sim_check *c, const check_index *at, const check_entry *e)
+{
+    return check_seq_of(e->written) < c->loss.seq && !(at->committed && e == &at->entry);
 }
 
 SIM_COLD static bool is_same_entry(sim_check *c, check_index *at, sim_id node, uint64_t index,
@@ -44,13 +45,15 @@ SIM_COLD static bool is_same_entry(sim_check *c, check_index *at, sim_id node, u
     if (!first)
         first = check_entry_add(c, at, mine->term);
     const bool same = first->checksum == mine->checksum && first->prev_term == mine->prev_term;
-    /* After a loss, only the committed entries keep their indexes and terms to themselves. */
-    const bool is_given_up =
-        check_seq_of(first->written) < c->loss.seq && !(at->committed && first == &at->entry);
-    if (first->written && !same && !is_given_up &&
-        (at->committed || !check_is_void(c, first->written, mine->term)) &&
-        !died_in_crash(c, node, index, first))
-        return logs_differ(c, node, index, first, mine);
+    if (first->written && !same && !is_given_up(c, at, first) &&
+        !died_in_crash(c, node, index, first)) {
+        const check_standing standing =
+            at->committed ? CHECK_COUNTS : check_entry_standing(c, index, first, node);
+        if (standing == CHECK_COUNTS)
+            return logs_differ(c, node, index, first, mine, false);
+        if (standing == CHECK_FORGOTTEN && !logs_differ(c, node, index, first, mine, true))
+            return false;
+    }
     if (first->written && !same)
         check_config_remove(c, index, mine->term);
     if (!first->written || !same)
@@ -62,7 +65,7 @@ static inline bool add_entry(sim_check *c, sim_id node, uint64_t index, const ch
 {
     check_index *at = check_index_need(c, index);
     if (!at)
-        return true; /* it was forgotten */
+        return true; /* it lies before history_begin */
     if (!at->entry.written) {
         at->entry = *mine;
         return true;

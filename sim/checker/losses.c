@@ -2,7 +2,7 @@
  *
  * The event `loss` says that the history ends at the index `kept`.  The later entries stay
  * known, because old disks still have them, but they are not committed any more.  The restored
- * nodes have forgotten their terms too, so 3@2 may become another entry: see check_is_void().
+ * nodes have forgotten their terms too, so 3@2 may become another entry: see reused_terms.c.
  *
  * For that reason a log with discarded entries cannot be recognized by its terms later.  It is
  * marked at the loss, and so is every backup.  The mark ends when the entries are overwritten.
@@ -10,6 +10,7 @@
  *
  * A second recovery may start from such a log, and then its entries count again.  Others may
  * have had their indexes and terms meanwhile, so the checker forgets the contents up to there.
+ * The verdict says so.
  */
 #include "sim/checker/losses.h"
 #include "sim/base/compare.h"
@@ -28,7 +29,7 @@ static uint64_t committed_part(const sim_check *c, sim_entry_id end, uint64_t as
     uint64_t held = 0;
     for (; end.index; end.index--) {
         const check_entry *e = check_entry_at(c, end.index, end.term);
-        if (!e) /* what is forgotten is taken for the same */
+        if (!e) /* what is unknown is taken for the same */
             return held ? held : sim_min(end.index, c->committed);
         if (check_seq_of(e->written) > as_of) {
             held = 0;
@@ -76,8 +77,35 @@ sim_check_holding sim_check_backup_holds(const sim_check *c, uint64_t copied)
 
 uint64_t sim_check_session_index(sim_check *c, uint64_t session)
 {
-    const check_fact *newest = check_facts_place(c, &c->sessions, session);
-    return newest->source && newest->number == session ? newest->b : 0;
+    const check_newest_request *newest = sim_map_find(&c->sessions, session);
+    return newest ? newest->index : 0;
+}
+
+bool sim_check_has_lost_data(const sim_check *c)
+{
+    return c->has_lost_data;
+}
+
+uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_disk)
+{
+    const check_node *n = &c->at[node];
+    return holding_of(c, &n->discarded, check_rank_on_disk(c, n, on_disk), n->log_seq).index;
+}
+
+uint64_t sim_check_writes_after(const sim_check *c, uint64_t index)
+{
+    uint64_t writes = 0;
+    for (uint64_t i = c->committed; i > index && check_index_at(c, i); i--)
+        writes += check_index_at(c, i)->is_acknowledged;
+    for (const check_config *it = c->configs; it < c->configs + c->configs_n; it++)
+        if (it->committed && it->index > index && check_index_at(c, it->index))
+            writes -= check_index_at(c, it->index)->is_acknowledged;
+    return writes;
+}
+
+uint64_t sim_check_uncompared(const sim_check *c)
+{
+    return c->loss.forgotten;
 }
 
 void check_backup_made(sim_check *c, const sim_event *event)
@@ -94,7 +122,8 @@ void check_backup_made(sim_check *c, const sim_event *event)
     c->backups[i] = (check_backup){.name = name,
                                    .seq = event->seq,
                                    .end = check_rank_on_disk(c, n, event->as.disk.up_to),
-                                   .discarded = n->discarded};
+                                   .discarded = n->discarded,
+                                   .first = n->first};
 }
 
 /* ---- forgetting the contents ------------------------------------------------------------- */
@@ -105,11 +134,9 @@ static void forget_contents(sim_check *c)
     uint64_t last = c->committed;
     for (const check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++)
         last = !n->discarded.first && n->last > last ? n->last : last;
-    c->history_begin = c->history_end = last + 1;
-    sim_pool_give(c->pool, c->beginning,
-                  c->beginning ? CHECK_BEGINNING * sizeof(check_index) : 0);
-    c->beginning = NULL;
-    c->others_n = c->others_free = 0;
+    check_pages_truncate(&c->history, 0);
+    c->history_begin = last + 1;
+    c->others_n = 0;
     c->configs_n = 0;
     c->configs_forgotten = true;
     c->loss.forgotten = last;
@@ -156,12 +183,12 @@ static void mark_logs(sim_check *c, const sim_event *loss)
 
 static void discard_answers(sim_check *c, uint64_t kept)
 {
-    for (size_t i = 0; i < c->sessions.n; i++)
-        if (c->sessions.at[i].b > kept)
-            c->sessions.at[i].a = c->sessions.at[i].b = 0;
-    for (size_t i = 0; i < c->reads.n; i++) {
-        c->reads.at[i].a = sim_min(c->reads.at[i].a, kept);
-        c->reads.at[i].b = sim_min(c->reads.at[i].b, kept);
+    for (check_newest_request *newest = NULL; (newest = sim_map_next(&c->sessions, newest));)
+        if (newest->index > kept)
+            newest->serial = newest->index = 0;
+    for (check_open_read *read = NULL; (read = sim_map_next(&c->reads, read));) {
+        read->committed = sim_min(read->committed, kept);
+        read->answered = sim_min(read->answered, kept);
     }
     c->answered = sim_min(c->answered, kept);
 }
@@ -178,8 +205,8 @@ static void discard_after(sim_check *c, uint64_t kept)
         c->configs[i].committed &= c->configs[i].index <= kept;
     if (kept + 1 < c->history_begin)
         forget_contents(c);
-    for (uint64_t i = kept < c->history_begin ? c->history_begin : kept + 1; i < c->history_end;
-         i++) {
+    for (uint64_t i = kept < c->history_begin ? c->history_begin : kept + 1;
+         i < check_history_end(c); i++) {
         check_index *at = check_index_at(c, i);
         *at = (check_index){.entry = at->entry, .others = at->others};
     }
@@ -249,6 +276,8 @@ void check_loss_replaces_disk(sim_check *c, const sim_event *restart)
     const check_backup *backup = backup_of(c, restart);
     if (restart->as.lifecycle.backup)
         n->discarded = backup ? backup->discarded : (check_discarded){0};
+    if (backup)
+        n->first = backup->first;
     if (n->discarded.first > restart->state.last.index)
         n->discarded = (check_discarded){0};
 }

@@ -16,6 +16,15 @@ typedef struct sim_check_holding {
 sim_check_holding sim_check_node_holds(const sim_check *c, sim_id node, sim_entry_id on_disk);
 /* copied: the event that has made the backup. */
 sim_check_holding sim_check_backup_holds(const sim_check *c, uint64_t copied);
+/* Whether an operator has damaged or replaced some disk. */
+bool sim_check_has_lost_data(const sim_check *c);
+/* The committed entries up to this index are on the node's disk, which ends at on_disk. */
+uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_disk);
+/* How many of the committed entries after this index are writes that a client has got `ok` for.
+ */
+uint64_t sim_check_writes_after(const sim_check *c, uint64_t index);
+/* Since a second recovery, the logs are not compared up to this index; 0: they all are. */
+uint64_t sim_check_uncompared(const sim_check *c);
 /* The index at which the session's newest request has taken effect; 0: unknown. */
 uint64_t sim_check_session_index(sim_check *c, uint64_t session);
 

@@ -40,7 +40,7 @@ static void set(const sim_check *c, check_node *n, const check_config *newest)
 
 static void find_logged(const sim_check *c, check_node *n)
 {
-    /* A lagging node's log can reach below the remembered history.  The terms there are only
+    /* A lagging node's log can reach below the known history.  The terms there are only
      * guessed, and a newer configuration there may be forgotten. */
     const bool lags = n->base + 1 < c->history_begin;
     for (size_t i = c->configs_n; i--;) {
@@ -54,7 +54,7 @@ static void find_logged(const sim_check *c, check_node *n)
         }
     }
     const bool forgotten = c->configs_forgotten || (lags && c->configs_n);
-    set(c, n, &(check_config){.members = c->first, .forgotten = forgotten});
+    set(c, n, &(check_config){.members = n->first, .forgotten = forgotten});
 }
 
 /* Forced members are in no entry.  They replace those of the forced node's log, and reach other
@@ -62,7 +62,7 @@ static void find_logged(const sim_check *c, check_node *n)
 void check_config_find(const sim_check *c, check_node *n)
 {
     find_logged(c, n);
-    if (!c->forcings.seq)
+    if (!c->releases_n)
         return;
     if (n->forced.index > n->last) /* its library has discarded entries */
         n->forced.index = n->last;
@@ -166,18 +166,23 @@ void check_config_commit(sim_check *c, const check_node *n, uint64_t before)
                 check_term_at(n, c->configs[i].index) == c->configs[i].term;
 }
 
-/* All before the newest that is committed below what is remembered. */
-void check_config_forget(sim_check *c)
+void check_config_start_as_spare(sim_check *c, check_node *n, const sim_membership *first)
 {
-    size_t gone = 0;
-    for (size_t i = 0; i < c->configs_n && c->configs[i].index <= c->history_begin; i++)
-        if (c->configs[i].committed)
-            gone = i;
-    if (!gone)
-        return;
-    c->configs_forgotten = true;
-    c->configs_n -= gone;
-    memmove(c->configs, c->configs + gone, c->configs_n * sizeof *c->configs);
+    c->spare_firsts = sim_pool_grow(c->pool, c->spare_firsts, &c->spare_firsts_capacity,
+                                    c->spare_firsts_n + 1, sizeof *c->spare_firsts);
+    n->first = c->spare_firsts[c->spare_firsts_n++] = *first;
+}
+
+/* A snapshot from before the first change has the first members of the node that took it. Those
+ * of a node that has restarted as a spare differ from the others'. */
+static bool has_first_members_of_a_snapshot(const sim_check *c, const check_node *n)
+{
+    if (n->config.index || !n->base || n->forced.members.voters)
+        return false;
+    bool is_known = sim_membership_equal(&n->active_members, &c->first);
+    for (size_t i = 0; i < c->spare_firsts_n; i++)
+        is_known |= sim_membership_equal(&n->active_members, &c->spare_firsts[i]);
+    return is_known;
 }
 
 /* Writes the membership for a fact.  A long list would be cut off, perhaps before the
@@ -215,7 +220,7 @@ bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
     n->config_changed = false;
     if (c->members_from_events)
         return true;
-    if (n->config.forgotten)
+    if (n->config.forgotten || (c->spare_firsts_n && has_first_members_of_a_snapshot(c, n)))
         n->config.members = n->active_members;
     const bool same_voters = log->voters == says->voters && log->outgoing == says->outgoing;
     if (same_voters && log->learners == says->learners)

@@ -3,7 +3,7 @@
 #define SIM_CHECKER_MIDLIFE_H
 #include "sim/checker/checker.h"
 
-/* The entries up to this index are older than the recording, and count as forgotten. Call it
+/* The entries up to this index are older than the recording, and are not compared. Call it
  * before the first event. */
 void sim_check_begin_after(sim_check *c, uint64_t older);
 

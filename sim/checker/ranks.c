@@ -26,10 +26,9 @@ static uint64_t rank_before(const sim_check *c, sim_entry_id end, uint64_t index
 /* A leader only appends, so its whole log follows from where that ended at its election. */
 static uint64_t rank_in_leaders_log(sim_check *c, uint64_t leadership, uint64_t index)
 {
-    const check_fact *elected = check_facts_place(c, &c->leaders, leadership);
-    if (!elected->source || elected->number != leadership || index > elected->a)
-        return leadership;
-    return rank_before(c, (sim_entry_id){elected->a, elected->b}, index);
+    const check_leader *leader = check_leader_of(c, leadership);
+    return !leader || index > leader->end.index ? leadership
+                                                : rank_before(c, leader->end, index);
 }
 
 /* Nothing is known of the entry.  But the first remembered one names the rank before it. */

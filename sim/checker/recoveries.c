@@ -22,6 +22,10 @@ void check_recovery_begin(sim_check *c, const sim_event *restart)
     check_loss_replaces_disk(c, restart);
     if (!is_wiped && !is_recovered)
         return;
+    if (restart->as.lifecycle.as_spare)
+        check_config_start_as_spare(c, n, &restart->state.config);
+    else if (is_wiped)
+        n->first = c->first;
     n->forced.members = (sim_membership){0};
     n->forced.index = 0;
     n->unrecovered_last = is_recovered ? n->synced : 0;
@@ -44,11 +48,9 @@ void check_recovery_end(sim_check *c, const sim_event *restart, uint64_t term)
     } else if (!restart->as.lifecycle.accepts_loss) {
         return;
     }
-    if (!c->forcings.seq || term < c->forcings.term)
-        c->forcings.term = term;
     if (restart->as.lifecycle.forced && n->last > c->forcings.last)
         c->forcings.last = n->last;
-    c->forcings.seq = restart->seq;
+    check_release_terms(c, restart->seq, term);
 }
 
 /* The last committed entry that the node had before its recovery, if it has not got it back. */

@@ -13,13 +13,6 @@ void check_crash(sim_check *c, sim_id node)
     n->role = SIM_FOLLOWER;
 }
 
-/* Whether the index is forgotten, and the log's beginning before it is remembered. */
-static bool follows_beginning(const sim_check *c, uint64_t index)
-{
-    return index >= CHECK_BEGINNING && index < c->history_begin && c->beginning &&
-           c->beginning[CHECK_BEGINNING - 1].committed;
-}
-
 /* The log as it was on disk: what it cut off before the disk did comes back, and what the disk
  * had not done is gone.  Each entry names the one before it. */
 static void read_log(const sim_check *c, check_node *n, sim_entry_id snapshot,
@@ -34,16 +27,6 @@ static void read_log(const sim_check *c, check_node *n, sim_entry_id snapshot,
     uint64_t term = last.term;
     for (uint64_t i = last.index; i > snapshot.index; i--) {
         const check_entry *e = check_entry_at(c, i, term);
-        if (!e && snapshot.index + 1 < CHECK_BEGINNING && follows_beginning(c, i)) {
-            /* The beginning is still judged, so a guessed term must not cover it. */
-            const uint64_t committed_term = c->beginning[CHECK_BEGINNING - 1].entry.term;
-            i = CHECK_BEGINNING;
-            if (committed_term < term) {
-                check_log_add_run(c, n, i, term);
-                term = committed_term;
-            }
-            continue;
-        }
         if (!e) { /* nobody knows it: as if all before it were of this term */
             check_log_add_run(c, n, snapshot.index + 1, term);
             break;
@@ -128,43 +111,6 @@ static void forget_reported(check_node *n, uint64_t term)
     n->disk_damaged = false;
 }
 
-static void add_void(check_node *n, check_void added)
-{
-    memmove(n->voids + 1, n->voids, (CHECK_VOIDS - 1) * sizeof *n->voids);
-    n->voids[0] = added;
-}
-
-static bool has_led(sim_check *c, sim_id node, uint64_t term)
-{
-    const check_fact *elected = check_facts_place(c, &c->leaders, term);
-    return elected->number == term && check_node_of(elected->source) == node;
-}
-
-/* A sole voter can lead terms that never reach its disk.  saved: the term there. */
-static void forget_unsaved_leadership(sim_check *c, sim_id node, uint64_t saved, uint64_t seq)
-{
-    check_node *n = &c->at[node];
-    const uint64_t written = check_last_term(n);
-    if ((n->term > saved && has_led(c, node, n->term)) ||
-        (written > saved && has_led(c, node, written)))
-        add_void(n, (check_void){seq, saved, n->term});
-}
-
-/* A leader whose first write fails may crash before it has sent anything.  Nothing shows that
- * it was elected, so it can go on as a candidate of that term.  last: on its disk.  A sole
- * voter, or a recording without messages, has no sent_seq. */
-static void forget_idle_leadership(sim_check *c, sim_id node, sim_entry_id last, uint64_t seq)
-{
-    check_node *n = &c->at[node];
-    const uint64_t term = check_last_term(n);
-    const check_fact *elected = check_facts_place(c, &c->leaders, term);
-    if (last.term < term && !n->disk_damaged && elected->number == term &&
-        check_node_of(elected->source) == node && n->sent_seq &&
-        n->sent_seq < check_seq_of(elected->source) &&
-        check_term_at(n, n->commit > n->base ? n->commit : n->base) < term)
-        add_void(n, (check_void){seq, term - 1, term});
-}
-
 static void start(check_node *n, const sim_state *s, uint64_t seq, sim_id node)
 {
     n->crashed = false;
@@ -200,8 +146,7 @@ bool check_restart(sim_check *c, const sim_event *event)
     if (!starts_on_snapshot(c, node, snapshot, event->seq) ||
         !check_lower_synced(c, node, last.index, event->seq))
         return false;
-    forget_idle_leadership(c, node, last, event->seq);
-    forget_unsaved_leadership(c, node, s->term, event->seq);
+    check_review_leaderships(c, event, s->term, last);
     read_log(c, n, snapshot, last);
     n->synced = n->last;
     if (n->disk_damaged)
@@ -221,7 +166,8 @@ bool check_restart(sim_check *c, const sim_event *event)
 
 void sim_check_begin_after(sim_check *c, uint64_t older)
 {
-    c->history_begin = c->history_end = older + 1;
+    assert(!c->history.n);
+    c->history_begin = older + 1;
     c->configs_forgotten = older > 0;
 }
 

@@ -157,7 +157,7 @@ static bool taken(sim_check *c, sim_id node, sim_entry_id p, uint64_t earlier, u
     }
     if (p.index > n->base)
         check_log_rebase(n, p, false);
-    check_forget(c);
+    check_pack_history(c);
     return true;
 }
 
@@ -236,8 +236,14 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
         n->discarded = (check_discarded){0};
     n->forced.members = (sim_membership){0};
     check_config_find(c, n);
-    check_forget(c);
+    check_pack_history(c);
     return true;
+}
+
+/* A recording may leave a snapshot's hash out, and then it reads as 0. */
+static bool lacks_hash(const sim_check *c, const sim_event *snapshot)
+{
+    return c->without_hashes && !snapshot->as.snapshot.hash;
 }
 
 /* One that the application has in its place now: the same once more says nothing new. */
@@ -249,7 +255,7 @@ static bool restored(sim_check *c, const sim_event *event)
         !applied_wrongly(c, event->node, index, event->seq))
         return false;
     set_applied(n, event->node, index, event->seq);
-    return (!hash || has_state(c, event->node, index, hash, event->seq)) &&
+    return (lacks_hash(c, event) || has_state(c, event->node, index, hash, event->seq)) &&
            check_application(c, event->seq, event->node, event->as.snapshot.wrong);
 }
 

@@ -37,11 +37,19 @@ static bool awaits_one(const sim_check *c)
     return c->awaited && *c->awaited;
 }
 
+static bool is_left_out(const sim_check *c, check_rule rule)
+{
+    const check_invariant invariant = check_rules[rule].invariant;
+    if (c->judges_only_awaited)
+        return !c->awaited || strcmp(c->awaited, sim_invariants[invariant].name) != 0;
+    return c->left_out >> invariant & 1;
+}
+
 bool check_violated(sim_check *c, check_rule rule)
 {
     assert(!c->violated);
     sim_check_finding_name(&c->finding, rule);
-    if (c->left_out >> check_rules[rule].invariant & 1)
+    if (is_left_out(c, rule))
         return true;
     c->violated = c->unusual = true;
     if (awaits_one(c) && c->deferred && c->deferred->invariant != c->finding.invariant)
@@ -52,7 +60,7 @@ bool check_violated(sim_check *c, check_rule rule)
 bool check_defer(sim_check *c, sim_id node, check_rule rule)
 {
     sim_check_finding_name(&c->finding, rule);
-    if (c->deferred || c->left_out >> check_rules[rule].invariant & 1 ||
+    if (c->deferred || is_left_out(c, rule) ||
         (awaits_one(c) && strcmp(c->awaited, c->finding.invariant) != 0))
         return true;
     c->deferred = sim_pool_take(c->pool, sizeof *c->deferred);

@@ -130,8 +130,8 @@ static void fold_disk(hasher *h, const sim_disk *d)
         SIM_FOLD(&h->hash, d->vote_damaged, d->snapshot_damaged);
     if (d->write_errors || d->read_errors)
         SIM_FOLD(&h->hash, d->write_errors, d->read_errors);
-    if (d->forced_voters)
-        SIM_FOLD(&h->hash, d->forced_voters);
+    if (d->first.voters)
+        SIM_FOLD(&h->hash, d->first.voters, d->first.learners);
     if (h->t->hosted && h->t->engine->force_config)
         SIM_FOLD(&h->hash, d->applied);
     for (size_t i = 0; i < d->undamaged_n; i++)
@@ -275,8 +275,8 @@ static void fold_clients(hasher *h)
         const sim_doubt *d = &t->doubts.at[i];
         SIM_FOLD(&h->hash, d->id, d->node, d->point.index, d->point.term, d->replaced_by);
     }
-    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
-        const sim_proposal *p = SIM_RING_AT(&t->proposals, i);
+    for (size_t i = 0; i < t->proposals.n; i++) {
+        const sim_proposal *p = &t->proposals.at[i];
         SIM_FOLD(&h->hash, p->first_answer.is_given, p->first_answer.succeeds);
         if (p->state != SIM_PROPOSAL_OVER)
             SIM_FOLD(&h->hash, p->ticket, p->node, p->state, p->placed.index, p->placed.term,

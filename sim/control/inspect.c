@@ -390,8 +390,8 @@ uint32_t sim_missed_error_line(const sim *t)
 
 bool sim_answer_is_owed(const sim *t)
 {
-    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
-        const sim_proposal *p = SIM_RING_AT(&t->proposals, i);
+    for (size_t i = 0; i < t->proposals.open_n; i++) {
+        const sim_proposal *p = &t->proposals.at[t->proposals.open[i]];
         if (p->state == SIM_PROPOSAL_OPEN && p->placed.index &&
             p->placed.index <= sim_node_at(t, p->node)->applied)
             return true;

@@ -396,7 +396,37 @@ bool sim_restart(sim *t, sim_id node, bool wiped, sim_error *error)
     sim_node *n = crashed(t, node, error);
     if (!n || (!wiped && refuses_to_start(t, n)))
         return n != NULL;
-    sim_input_start(t, n, sim_node_restart(t, n, wiped, t->command));
+    sim_input_start(t, n,
+                    sim_node_restart(t, n, wiped ? &(sim_membership){0} : NULL, t->command));
+    return sim_finish(t, error);
+}
+
+/* Like any spare, it knows the first members, to which its library may apply the changes in the
+ * log.  If the others among those have all left, one of these changes would leave no voter.  So
+ * it then knows the present voters too. */
+static sim_membership members_of_spare(const sim *t, sim_id node)
+{
+    const sim_set present = sim_check_voters(t->check) & ~sim_one(node);
+    sim_membership first = {.voters = t->first.voters & ~sim_one(node),
+                            .learners = t->first.learners & ~sim_one(node)};
+    if (!(first.voters & present))
+        first.voters |= present;
+    first.learners &= ~first.voters;
+    return first;
+}
+
+bool sim_restart_as_spare(sim *t, sim_id node, sim_error *error)
+{
+    sim_node *n = crashed(t, node, error);
+    if (!n)
+        return false;
+    const sim_membership first = members_of_spare(t, node);
+    if (!first.voters) {
+        sim_fail(error, "%s is the only voter, so no leader could add it", t->names[node]);
+        sim_hint(error, "add another voter first, or leave out 'as spare'");
+        return false;
+    }
+    sim_input_start(t, n, sim_node_restart(t, n, &first, t->command));
     return sim_finish(t, error);
 }
 

@@ -531,6 +531,8 @@ sim *sim_new(const sim_config *c, sim_error *error)
                                                    t->engine->leader_resumes,
                                                    t->disk_kind.shows_memory});
     sim_check_await(t->check, NULL);
+    if (sim_behaves_old(t, SIM_OLD_MISSES_VIOLATIONS))
+        sim_check_only_awaited(t->check);
     if (!boot_all(t, c, error)) {
         sim_free(t);
         return NULL;

@@ -436,7 +436,7 @@ void sim_disk_wipe(sim_disk *d)
     d->base = d->log_n = 0;
     d->append_n = 0;
     d->torn = d->vote_damaged = d->snapshot_damaged = false;
-    d->forced_voters = 0;
+    d->first = (sim_membership){0};
     d->applied = 0;
 }
 
@@ -449,7 +449,7 @@ void sim_disk_copy(sim_disk *d, const sim_disk *from)
     d->vote = from->vote;
     d->commit = from->commit;
     d->base = from->base;
-    d->forced_voters = from->forced_voters;
+    d->first = from->first;
     d->applied = from->applied;
     d->snapshot_data = from->snapshot_data ? sim_snapshot_data_hold(from->snapshot_data) : NULL;
 }

@@ -93,7 +93,9 @@ typedef struct sim_disk {
     uint64_t queued_seq; /* 0: none */
     sim_us last_due;     /* of the last submitted write: none is durable before it */
     sim_pool *pool;
-    sim_set forced_voters; /* durable: forced on an empty log, so no snapshot has them; or 0 */
+    /* Durable: the members that an operator has given an empty log.  No voters: the cluster's.
+     */
+    sim_membership first;
     struct { /* the end of the node's log, which is in none of its writes yet */
         sim_entry *at;
         uint64_t first, n;

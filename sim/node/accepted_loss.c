@@ -9,6 +9,7 @@
  * themselves, and the third may as well catch them up.  Then the decision waits: a leader may
  * lack what a majority has lacked since the recovery, until the cluster commits again. */
 #include "sim/accepted_loss.h"
+#include "sim/base/compare.h"
 #include "sim/checker/losses.h"
 #include "sim/node/node.h"
 #include "sim/quorum.h"
@@ -20,7 +21,6 @@
 void sim_expect_loss(sim *t)
 {
     t->loss.is_expected = true;
-    sim_check_keep_all(t->check);
 }
 
 void sim_accept_loss(sim *t, sim_set nodes)
@@ -40,6 +40,24 @@ uint64_t sim_writes_given_up(const sim *t)
     for (size_t id = 1; id < t->loss.requests_n; id++)
         n += t->loss.given_up_at[id] != 0;
     return n;
+}
+
+uint64_t sim_writes_on_no_disk(const sim *t)
+{
+    if (!sim_check_has_lost_data(t->check))
+        return 0;
+    uint64_t held = 0;
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        const sim_entry_id end = sim_disk_point(&n->disk, sim_disk_sound(&n->disk));
+        if (!n->disk.snapshot_damaged)
+            held = sim_max(held, sim_check_disk_holds(t->check, n->id, end));
+    }
+    return sim_check_writes_after(t->check, held);
+}
+
+uint64_t sim_uncompared_index(const sim *t)
+{
+    return sim_check_uncompared(t->check);
 }
 
 /* ---- the clients ------------------------------------------------------------------------- */

@@ -25,25 +25,20 @@ typedef struct asked {
 static asked find_ticket(const sim *t, const sim_action *answer)
 {
     const uint64_t ticket = answer->ticket, id = sim_ticket_request(ticket);
-    sim_request unused;
     if (!id || id > t->requests_n)
         return (asked){0};
-    if (!sim_request_of(t, id, &unused)) /* a long run has forgotten it */
-        return (asked){.nodes = sim_first_nodes(t->nodes)};
-    const sim_record *r = sim_request_record(t, id);
-    if (answer->kind == SIM_DO_READ_READY && r->kind != SIM_REQUEST_READ)
+    const sim_asked given = sim_request_asked(t, id);
+    if (answer->kind == SIM_DO_READ_READY && !given.is_read)
         return (asked){0};
-    const bool is_write = r->kind == SIM_REQUEST_COMMAND || r->kind == SIM_REQUEST_SESSION;
-    sim_proposal *p = is_write ? sim_proposal_of(t, ticket) : NULL;
+    sim_proposal *p = sim_proposal_of(t, ticket);
     if (p)
         return (asked){.nodes = sim_one(p->node), .first = &p->first_answer};
-    if (r->kind == SIM_REQUEST_SESSION)
-        return (asked){.nodes = ticket == id || ticket <= r->args->ticket ? r->args->asked : 0};
-    /* An engine never learns the number of a transfer or a snapshot. */
-    if (ticket != id || r->kind == SIM_REQUEST_TRANSFER || r->kind == SIM_REQUEST_SNAPSHOT)
+    sim_request unused;
+    const sim_record *r = sim_request_of(t, id, &unused) ? sim_request_record(t, id) : NULL;
+    if (ticket != id && !(r && r->kind == SIM_REQUEST_SESSION && ticket <= r->args->ticket))
         return (asked){0};
-    const bool is_change = r->kind == SIM_REQUEST_CHANGE;
-    return (asked){sim_one(r->node), is_change ? &r->args->first_answer : NULL, is_change};
+    const bool is_change = r && r->kind == SIM_REQUEST_CHANGE;
+    return (asked){given.nodes, is_change ? &r->args->first_answer : NULL, is_change};
 }
 
 /* A leader that loses its office during a change refuses it, but its successor may complete it.

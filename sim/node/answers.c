@@ -17,26 +17,38 @@
  *
  * The client of a success also gets the application's result.  All nodes compute the same, so
  * it is taken from the first that applies the entry, and the response waits for that. */
-#include "sim/base/ring.h"
 #include "sim/checker/library.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
 #include <string.h>
 
-enum { PROPOSALS_KEPT = 1 << 14 }; /* an older one is dropped, and ends as unknown */
-
-static sim_proposal *proposal_at(const sim *t, uint64_t place)
+/* Every proposal is kept, because a library may answer or commit one at any later time. */
+static sim_proposal *find(const sim *t, const sim_map *places, uint64_t key)
 {
-    return SIM_RING_AT(&t->proposals, place);
+    const sim_map_item *found = sim_map_find(places, key);
+    return found ? &t->proposals.at[found->value - 1] : NULL;
+}
+
+static void enter_newest(sim *t, sim_map *places, uint64_t key)
+{
+    places->item_bytes = sizeof(sim_map_item);
+    ((sim_map_item *)sim_map_place(t->pool, places, key))->value = t->proposals.n;
+}
+
+static uint64_t key_of_data(const sim_entry *e)
+{
+    return (uintptr_t)e->data ^ e->checksum;
+}
+
+static sim_proposal *open_at(const sim *t, size_t i)
+{
+    return &t->proposals.at[t->proposals.open[i]];
 }
 
 sim_proposal *sim_proposal_of(const sim *t, uint64_t ticket)
 {
-    for (uint64_t i = t->proposals.last; i != t->proposals.first; i--)
-        if (proposal_at(t, i - 1)->ticket == ticket)
-            return proposal_at(t, i - 1);
-    return NULL;
+    return find(t, &t->proposals.by_ticket, ticket);
 }
 
 static uint64_t request_of(const sim_proposal *p)
@@ -66,6 +78,21 @@ static bool is_unanswered(const sim_proposal *p)
     return p->state == SIM_PROPOSAL_OPEN || p->state == SIM_PROPOSAL_HELD;
 }
 
+/* Leaves room for as many again as still wait, so that a search among them stays short. */
+static void shorten_open(sim *t)
+{
+    size_t left = 0;
+    for (size_t i = 0; i < t->proposals.open_n; i++) {
+        const sim_proposal *p = open_at(t, i);
+        if (is_unanswered(p) ||
+            (p->state == SIM_PROPOSAL_WATCHED && sim_request_is_pending(t, request_of(p))))
+            t->proposals.open[left++] = t->proposals.open[i];
+    }
+    t->proposals.open_n = left;
+    t->proposals.open = sim_pool_grow(t->pool, t->proposals.open, &t->proposals.open_capacity,
+                                      (2 * left) + 1, sizeof *t->proposals.open);
+}
+
 uint64_t sim_proposal_begin(sim *t, const sim_node *n, uint64_t id, sim_entry *entry)
 {
     assert(t->engine->can & SIM_CAN_ANSWERS && id == sim_ticket_request(id));
@@ -77,29 +104,30 @@ uint64_t sim_proposal_begin(sim *t, const sim_node *n, uint64_t id, sim_entry *e
             entry->data = (const uint8_t *)sim_arena_text(
                 sim_request_texts(t, id), (const char *)entry->data, entry->bytes);
     }
-    if (t->proposals.last - t->proposals.first == PROPOSALS_KEPT) {
-        sim_proposal *oldest = proposal_at(t, t->proposals.first++);
-        if (is_unanswered(oldest))
-            end_as_unknown(t, oldest, "timeout", t->seq);
-    }
-    const sim_proposal made = {
+    if (t->proposals.open_n == t->proposals.open_capacity)
+        shorten_open(t);
+    t->proposals.open[t->proposals.open_n++] = t->proposals.n;
+    t->proposals.at = sim_pool_grow(t->pool, t->proposals.at, &t->proposals.capacity,
+                                    t->proposals.n + 1, sizeof *t->proposals.at);
+    t->proposals.at[t->proposals.n++] = (sim_proposal){
         .ticket = ticket, .data = entry->data, .checksum = entry->checksum, .node = n->id};
-    SIM_RING_PUSH(t->pool, &t->proposals, made);
+    enter_newest(t, &t->proposals.by_ticket, ticket);
+    if (!t->engine->ticket_of)
+        enter_newest(t, &t->proposals.by_data, key_of_data(entry));
     return ticket;
 }
 
 void sim_proposals_stopped(sim *t, const sim_node *n, bool disk, uint64_t cause)
 {
-    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++)
-        if (proposal_at(t, i)->node == n->id && is_unanswered(proposal_at(t, i)))
-            end_as_unknown(t, proposal_at(t, i), disk ? SIM_OUTCOME_DISK_FAILED : "timeout",
-                           cause);
+    for (size_t i = 0; i < t->proposals.open_n; i++)
+        if (open_at(t, i)->node == n->id && is_unanswered(open_at(t, i)))
+            end_as_unknown(t, open_at(t, i), disk ? SIM_OUTCOME_DISK_FAILED : "timeout", cause);
 }
 
 void sim_proposals_discard(sim *t, uint64_t kept, uint64_t cause)
 {
-    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
-        sim_proposal *p = proposal_at(t, i);
+    for (size_t i = 0; i < t->proposals.n; i++) {
+        sim_proposal *p = &t->proposals.at[i];
         if (p->committed.index <= kept)
             continue;
         p->committed = (sim_entry_id){0};
@@ -112,9 +140,9 @@ void sim_proposals_discard(sim *t, uint64_t kept, uint64_t cause)
 
 void sim_proposals_release_failures(sim *t)
 {
-    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++)
-        if (proposal_at(t, i)->state == SIM_PROPOSAL_FAILED)
-            proposal_at(t, i)->state = SIM_PROPOSAL_OVER;
+    for (size_t i = 0; i < t->proposals.n; i++)
+        if (t->proposals.at[i].state == SIM_PROPOSAL_FAILED)
+            t->proposals.at[i].state = SIM_PROPOSAL_OVER;
 }
 
 /* ---- whose entry is committed ------------------------------------------------------------ */
@@ -129,11 +157,8 @@ static sim_proposal *author_of(const sim *t, const sim_entry *e)
 {
     if (t->engine->ticket_of)
         return sim_proposal_of(t, t->engine->ticket_of(e));
-    for (uint64_t i = t->proposals.last; e->data && i != t->proposals.first; i--)
-        if (proposal_at(t, i - 1)->data == e->data &&
-            proposal_at(t, i - 1)->checksum == e->checksum)
-            return proposal_at(t, i - 1);
-    return NULL;
+    sim_proposal *p = e->data ? find(t, &t->proposals.by_data, key_of_data(e)) : NULL;
+    return p && p->data == e->data ? p : NULL;
 }
 
 static void report_failure_with_effect(sim *t, const sim_proposal *p, uint64_t seq)
@@ -148,8 +173,8 @@ static void report_failure_with_effect(sim *t, const sim_proposal *p, uint64_t s
  * command, which excuses a success, but is no evidence against a failure. */
 static void note_entry_without_author(sim *t, const sim_entry *e, sim_entry_id at)
 {
-    for (uint64_t i = t->proposals.first; i != t->proposals.last; i++) {
-        sim_proposal *p = proposal_at(t, i);
+    for (size_t i = 0; i < t->proposals.open_n; i++) {
+        sim_proposal *p = open_at(t, i);
         if (p->checksum != e->checksum || !is_unanswered(p) ||
             (p->placed.index && !sim_same_entry(p->placed, at)))
             continue;
@@ -385,8 +410,8 @@ void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo, uint64_t 
 
 bool sim_proposal_is_watched(const sim *t, const sim_node *n, sim_entry_id at)
 {
-    for (uint64_t i = t->proposals.last; i != t->proposals.first; i--) {
-        const sim_proposal *p = proposal_at(t, i - 1);
+    for (size_t i = t->proposals.open_n; i--;) {
+        const sim_proposal *p = open_at(t, i);
         if (p->node == n->id && sim_same_entry(p->placed, at))
             return p->state == SIM_PROPOSAL_WATCHED;
     }
@@ -396,12 +421,12 @@ bool sim_proposal_is_watched(const sim *t, const sim_node *n, sim_entry_id at)
 void sim_proposals_review(sim *t, const sim_node *n, uint64_t cause)
 {
     follow_commit(t, n, cause);
-    uint64_t left = t->proposals.held, from = t->proposals.last;
-    while (left)
-        left -= proposal_at(t, --from)->state == SIM_PROPOSAL_HELD;
-    for (; from != t->proposals.last && !t->violation.invariant; from++)
-        if (proposal_at(t, from)->state == SIM_PROPOSAL_HELD)
-            release(t, proposal_at(t, from), cause);
+    size_t from = t->proposals.open_n;
+    for (uint64_t left = t->proposals.held; left;)
+        left -= open_at(t, --from)->state == SIM_PROPOSAL_HELD;
+    for (; from < t->proposals.open_n && !t->violation.invariant; from++)
+        if (open_at(t, from)->state == SIM_PROPOSAL_HELD)
+            release(t, open_at(t, from), cause);
 }
 
 /* ---- the application's results ----------------------------------------------------------- */
@@ -420,10 +445,9 @@ void sim_proposals_before_apply(sim *t, sim_node *n, uint64_t end, uint64_t caus
         if (!has_command(e))
             continue;
         const sim_proposal *p = author_of(t, e);
-        for (uint64_t i = t->proposals.first; !p && i != t->proposals.last; i++)
-            if (proposal_at(t, i)->committed.index == index &&
-                waits_for_apply(t, n, proposal_at(t, i)))
-                p = proposal_at(t, i);
+        for (size_t i = 0; !p && i < t->proposals.open_n; i++)
+            if (open_at(t, i)->committed.index == index && waits_for_apply(t, n, open_at(t, i)))
+                p = open_at(t, i);
         if (p && p->committed.index == index && waits_for_apply(t, n, p))
             sim_request_await_entry(t, n, request_of(p), p->committed);
     }
@@ -432,8 +456,8 @@ void sim_proposals_before_apply(sim *t, sim_node *n, uint64_t end, uint64_t caus
 void sim_proposal_applied(sim *t, const sim_node *n, sim_proposal_result result, uint64_t cause)
 {
     assert(result.is_known);
-    for (uint64_t i = t->proposals.last; i != t->proposals.first; i--) {
-        sim_proposal *p = proposal_at(t, i - 1);
+    for (size_t i = t->proposals.open_n; i--;) {
+        sim_proposal *p = open_at(t, i);
         if (p->committed.index != n->applied || !waits_for_apply(t, n, p))
             continue;
         p->result = result;

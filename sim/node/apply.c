@@ -114,7 +114,7 @@ static void follow(sim *t, sim_node *n, const applied *a, uint64_t seq)
     const uint64_t id = sim_request_take(t, n, at, seq);
     if (!id)
         return; /* its own entry was replaced by this one */
-    if (t->proposals.last && a->entry.kind != SIM_ENTRY_CONFIG &&
+    if (t->proposals.n && a->entry.kind != SIM_ENTRY_CONFIG &&
         !sim_proposal_is_watched(t, n, at)) {
         pass_result(t, n, a, seq);
         return;
@@ -201,7 +201,7 @@ void sim_apply(sim *t, sim_node *n, uint64_t to, uint64_t cause)
     const uint64_t end = n->app_fails ? before_failure(n, to) : to;
     if (end > n->applied) {
         uint64_t seq = 0;
-        if (t->proposals.last)
+        if (t->proposals.n)
             sim_proposals_before_apply(t, n, end, cause);
         while (n->applied < end && !t->violation.invariant)
             seq = apply_some(t, n, end, cause);

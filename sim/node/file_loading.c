@@ -216,6 +216,7 @@ static void take_over(sim *t, sim_node *n, sim_disk *loaded, sim_event *restart)
         restart->as.lifecycle.loaded_last = sim_disk_point(loaded, last);
     }
     sim_disk_cut(loaded, shown);
+    loaded->first = n->disk.first;
     sim_disk_copy(&n->disk, loaded);
     restart->as.lifecycle.loaded = true;
     restart->as.lifecycle.replacing = n->files->was_replacing;

@@ -20,7 +20,7 @@ struct sim_texts {
 
 struct sim_record_chunk {
     uint32_t open; /* not answered yet, or not made yet */
-    bool named;    /* somebody may ask for one of them */
+    bool named;    /* a scenario may ask for one of them, or an engine may answer it again */
     sim_texts texts;
     sim_record *at; /* they move when one is made, as long as there are few */
     size_t capacity;
@@ -62,6 +62,19 @@ bool sim_request_is_pending(const sim *t, uint64_t id)
         return false; /* nobody gave the node such a ticket */
     const sim_record_chunk *c = chunk_of(t, id);
     return c && c->at[(id - 1) % SIM_REQUEST_CHUNK].status == SIM_STATUS_PENDING;
+}
+
+sim_asked sim_request_asked(const sim *t, uint64_t id)
+{
+    if (!chunk_of(t, id))
+        return t->asked[id];
+    const sim_record *r = sim_request_record(t, id);
+    if (r->kind == SIM_REQUEST_SESSION)
+        return (sim_asked){.nodes = r->args->asked};
+    /* An engine never learns the number of a transfer or a snapshot. */
+    if (r->kind == SIM_REQUEST_TRANSFER || r->kind == SIM_REQUEST_SNAPSHOT || !r->node)
+        return (sim_asked){0};
+    return (sim_asked){sim_one(r->node), r->kind == SIM_REQUEST_READ};
 }
 
 /* ---- the texts of requests that are over ------------------------------------------- */
@@ -139,6 +152,16 @@ sim_arena *sim_request_texts(const sim *t, uint64_t id)
     return &chunk_of(t, id)->texts.arena;
 }
 
+/* A hosted engine's late answers are still judged (answer_rules.c). */
+static void remember_who_was_asked(sim *t, size_t chunk)
+{
+    const uint64_t first = ((uint64_t)chunk * SIM_REQUEST_CHUNK) + 1;
+    t->asked = sim_pool_grow(t->pool, t->asked, &t->asked_capacity,
+                             (size_t)first + SIM_REQUEST_CHUNK, sizeof *t->asked);
+    for (uint64_t id = first; id < first + SIM_REQUEST_CHUNK; id++)
+        t->asked[id] = sim_request_asked(t, id);
+}
+
 /* Nobody can ask for requests that are all answered and have no name; so a long run does not
  * keep them.  One such chunk, for the next requests; NULL: there is none. */
 static sim_record_chunk *forget(sim *t)
@@ -150,6 +173,8 @@ static sim_record_chunk *forget(sim *t)
             t->chunks_first++;
         if (over || c->open)
             continue;
+        if (t->hosted)
+            remember_who_was_asked(t, i);
         t->requests[i] = NULL;
         retire_texts(t, &c->texts);
         return c;
@@ -220,7 +245,7 @@ uint64_t sim_request_new(sim *t, sim_request_kind kind, const sim_request_args *
                      .args = keep_args(texts, args),
                      .kind = (uint8_t)kind,
                      .status = SIM_STATUS_PENDING};
-    chunk_of(t, id)->named |= name != NULL;
+    chunk_of(t, id)->named |= name != NULL || (t->hosted && kind == SIM_REQUEST_CHANGE);
     return id;
 }
 

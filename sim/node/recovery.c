@@ -217,7 +217,7 @@ static void rewrite_disk(sim *t, sim_node *n, const sim_forcing *made, uint64_t 
     if (made->last.index < n->view.last.index)
         discard_after(t, n, made->last, cause);
     d->commit = d->commit < made->last.index ? d->commit : made->last.index;
-    d->forced_voters = made->last.index ? 0 : made->members.voters;
+    d->first = made->last.index ? (sim_membership){0} : made->members;
     if (!made->last.index || t->violation.invariant)
         return;
     sim_app_boot(t, n, cause);

@@ -68,7 +68,7 @@ START_TEST(read_that_began_before)
 }
 END_TEST
 
-/* A stale read asks for nothing, and one that failed is over; of many at once the newest are
+/* A stale read asks for nothing, and one that failed is over; of many at once each is
  * judged. */
 START_TEST(read_that_nobody_waits_for)
 {
@@ -80,9 +80,8 @@ START_TEST(read_that_nobody_waits_for)
     answer(&w, 1, 7, SIM_STATUS_OK, (sim_entry_id){0});
     for (uint64_t request = 10; request < 5000; request++)
         ask_read(&w, request);
-    answer(&w, 1, 10, SIM_STATUS_OK, (sim_entry_id){0});
     ck_assert(well(&w));
-    answer(&w, 1, 4999, SIM_STATUS_OK, (sim_entry_id){0});
+    answer(&w, 1, 10, SIM_STATUS_OK, (sim_entry_id){0});
     ck_assert(violates(&w, "linearizable"));
     world_free(&w);
 }

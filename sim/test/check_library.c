@@ -1,4 +1,4 @@
-/* check_library.c - the limits of what the checker remembers of a library's reports, and its
+/* check_library.c - a library's reports at the end of a long run, and the checker's
  * fingerprint.  tests/hosting/test_library_reports.py has the rules. */
 #include "sim/checker/library.h"
 #include "tests/suite.h"
@@ -46,7 +46,7 @@ static bool report(const world *w, sim_library_report_kind kind, uint64_t index,
                                                           .digest = digest});
 }
 
-START_TEST(a_library_may_lag_behind_all_that_is_remembered)
+START_TEST(a_library_may_lag_far_behind)
 {
     const world w = with_commands(LONG_LOG);
     ck_assert_uint_ne(sim_check_library_unapplied(w.check, 1), 0);
@@ -58,7 +58,7 @@ START_TEST(a_library_may_lag_behind_all_that_is_remembered)
 }
 END_TEST
 
-START_TEST(a_forgotten_command_must_not_be_skipped_or_repeated)
+START_TEST(an_old_command_must_not_be_skipped_or_repeated)
 {
     const world w = with_commands(LONG_LOG);
     ck_assert(report(&w, SIM_LIBRARY_APPLIED, 1, 1, 0));
@@ -69,13 +69,43 @@ START_TEST(a_forgotten_command_must_not_be_skipped_or_repeated)
 }
 END_TEST
 
-START_TEST(a_forgotten_snapshot_is_not_accused)
+START_TEST(an_old_snapshot_is_compared)
 {
     const world w = with_commands(MANY_SNAPSHOTS);
     for (uint64_t i = 1; i <= MANY_SNAPSHOTS; i++)
         sim_check_library_snapshot(w.check, 3, 1, i, i);
     ck_assert(report(&w, SIM_LIBRARY_RESTORED, 5, 5, 0));
-    ck_assert(!report(&w, SIM_LIBRARY_RESTORED, MANY_SNAPSHOTS, 5, 0));
+    ck_assert(!report(&w, SIM_LIBRARY_RESTORED, 6, 5, 0));
+    sim_pool_free(w.pool);
+}
+END_TEST
+
+START_TEST(an_old_command_and_its_digest_are_compared)
+{
+    const world w = with_commands(LONG_LOG);
+    ck_assert(report(&w, SIM_LIBRARY_APPLIED, 1, 1, 7));
+    ck_assert(sim_check_library_report(w.check, 4, 1,
+                                       &(sim_library_report){.kind = SIM_LIBRARY_RESTORED}));
+    ck_assert(!report(&w, SIM_LIBRARY_APPLIED, 1, _i ? 1 : 2, _i ? 8 : 7));
+    ck_assert_int_eq(sim_check_violation(w.check)->rule,
+                     _i ? RULE_library_digests_differ : RULE_library_applies_other_entry);
+    sim_pool_free(w.pool);
+}
+END_TEST
+
+START_TEST(a_command_that_the_host_has_freed_is_compared_by_its_text)
+{
+    const world w = with_commands(0);
+    const sim_entry entry = {.kind = SIM_ENTRY_REQUEST,
+                             .checksum = sim_entry_checksum(SIM_ENTRY_REQUEST, "2 1 add 5", 9)};
+    ck_assert(sim_check_append(w.check, 1, 1, 1, &entry, 1) &&
+              sim_check_commit(w.check, 2, 1, 1));
+    sim_check_library_committed(w.check, &entry);
+    const sim_library_report applied = {.kind = SIM_LIBRARY_APPLIED,
+                                        .data = SIM_DATA_FORGOTTEN,
+                                        .index = 1,
+                                        .command_text = _i ? "17 2 1 add 5" : "17 2 1 add 6"};
+    ck_assert_int_eq(sim_check_library_report(w.check, 3, 1, &applied), _i);
     sim_pool_free(w.pool);
 }
 END_TEST
@@ -105,9 +135,11 @@ int main(void)
 {
     Suite *suite = suite_create("check library");
     TCase *all = tcase_create("all");
-    tcase_add_test(all, a_library_may_lag_behind_all_that_is_remembered);
-    tcase_add_loop_test(all, a_forgotten_command_must_not_be_skipped_or_repeated, 0, 2);
-    tcase_add_test(all, a_forgotten_snapshot_is_not_accused);
+    tcase_add_test(all, a_library_may_lag_far_behind);
+    tcase_add_loop_test(all, an_old_command_must_not_be_skipped_or_repeated, 0, 2);
+    tcase_add_test(all, an_old_snapshot_is_compared);
+    tcase_add_loop_test(all, an_old_command_and_its_digest_are_compared, 0, 2);
+    tcase_add_loop_test(all, a_command_that_the_host_has_freed_is_compared_by_its_text, 0, 2);
     tcase_add_test(all, the_fingerprint_has_all_that_decides_a_later_verdict);
     suite_add_tcase(suite, all);
     return suite_main(suite);

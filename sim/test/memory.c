@@ -1,10 +1,11 @@
-/* memory.c - with snapshots a run holds as much memory after many commands as after few,
- * whatever happens to nodes, members, messages and sessions meanwhile. */
+/* memory.c - with snapshots, only the checkers' memory grows, and by a few bytes for each
+ * entry, whatever happens to nodes, members, messages and sessions meanwhile. */
+#include "sim/accepted_loss.h"
 #include "sim/checker/checker.h"
 #include "sim/test/cluster.h"
 #include "sim/test/storm.h"
 
-enum { ROUND = 400, WARM = 10, MORE = 20, SECOND = 1000000 };
+enum { ROUND = 400, WARM = 10, MORE = 20, SECOND = 1000000, BYTES_PER_ENTRY_MAX = 40 };
 
 typedef struct run {
     sim *t;
@@ -45,6 +46,11 @@ static void commands(run *r, int n)
     }
 }
 
+static uint64_t bytes_beside_checkers(const sim *t)
+{
+    return sim_bytes(t) - sim_check_bytes(t->check);
+}
+
 /* Rounds of commands until the tables have their size, and then three times as many.  Some may
  * find it too small once more; all that is known of the commands would be ten times as much. */
 static void holds_its_memory(uint32_t nodes, const sim_options *more, round_fn *round)
@@ -55,7 +61,7 @@ static void holds_its_memory(uint32_t nodes, const sim_options *more, round_fn *
     uint64_t least = 0, most = 0;
     for (int i = 0; i < WARM + MORE; i++) {
         round(&r);
-        const uint64_t bytes = sim_bytes(r.t);
+        const uint64_t bytes = bytes_beside_checkers(r.t);
         if (i < WARM)
             least = bytes > least ? bytes : least;
         else
@@ -64,6 +70,7 @@ static void holds_its_memory(uint32_t nodes, const sim_options *more, round_fn *
     ck_assert_ptr_null(sim_violation(r.t));
     ck_assert_uint_ge(sim_applied(r.t, A), (WARM + MORE) * ROUND);
     ck_assert_msg(most <= least + least / 4, "%" PRIu64 " bytes, then %" PRIu64, least, most);
+    ck_assert_uint_le(sim_check_bytes(r.t->check), BYTES_PER_ENTRY_MAX * sim_applied(r.t, A));
     sim_free(r.t);
 }
 
@@ -176,29 +183,30 @@ START_TEST(of_messages_that_were_held_for_long)
     DO(sim_advance(r.t, 5 * SECOND, e));
     ck_assert_ptr_null(sim_violation(r.t));
     ck_assert_uint_eq(sim_applied(r.t, C), sim_applied(r.t, A));
-    const uint64_t before = sim_bytes(r.t);
+    const uint64_t before = bytes_beside_checkers(r.t);
     commands(&r, 10 * 4000);
     ck_assert_ptr_null(sim_violation(r.t));
-    ck_assert_uint_le(sim_bytes(r.t), before + before / 50);
+    ck_assert_uint_le(bytes_beside_checkers(r.t), before + before / 10);
     sim_free(r.t);
 }
 END_TEST
 
-/* An operator empties the only disk: entries come to stand where all is forgotten, and what
- * they say must not go. */
+/* An operator empties the only disk: entries come to stand at the indexes of requests that
+ * are forgotten, and what they say must not go. */
 START_TEST(a_cluster_that_begins_anew_keeps_what_is_in_its_log)
 {
-    enum { BEFORE = 5000, ANEW = 4500, SAME = 100 }; /* the beginning is remembered */
+    enum { BEFORE = 5000, ANEW = 4500 };
     sim *t = cluster(1);
     DO(sim_elect(t, A, e));
     for (int i = 0; i < BEFORE; i++)
         propose(t, A, "add 1", NULL);
     ck_assert_uint_ne(sim_snapshot_now(t, A, NULL, NULL), 0);
     DO(sim_crash(t, A, false, e));
+    sim_accept_loss(t, sim_one(A));
     DO(sim_restart(t, A, true, e));
     DO(sim_elect(t, A, e));
     for (int i = 0; i < ANEW; i++)
-        propose(t, A, i < SAME ? "add 1" : "add 2", NULL);
+        propose(t, A, "add 2", NULL);
     DO(sim_crash(t, A, false, e));
     DO(sim_restart(t, A, false, e));
     ck_assert_uint_eq(sim_view_of(t, A)->last.index, ANEW + 1); /* no text is corrupt */
@@ -207,8 +215,7 @@ START_TEST(a_cluster_that_begins_anew_keeps_what_is_in_its_log)
 }
 END_TEST
 
-/* Behind snapshots, and with all disks emptied: what was committed first is remembered, so the
- * first other entry in its place is a breach. */
+/* Behind snapshots, and with all disks emptied: the first leader is still remembered. */
 START_TEST(a_cluster_that_begins_anew_is_judged_by_its_beginning)
 {
     sim_options o = standard();
@@ -221,16 +228,11 @@ START_TEST(a_cluster_that_begins_anew_is_judged_by_its_beginning)
     DO(sim_advance(r.t, SECOND, e)); /* nothing is on its way any more */
     for (sim_id id = A; id <= C; id++)
         DO(sim_restart(r.t, id, true, e));
-    DO(sim_elect(r.t, B, e));
-    DO(settle(r.t, e));
-    ck_assert_ptr_null(sim_violation(r.t)); /* the same no-op as n1's */
-    propose(r.t, B, "add 5", NULL);
-    sim_settle(r.t, 0, NULL, NULL, &(sim_error){0});
+    ck_assert(!sim_elect(r.t, B, &(sim_error){0}));
     const sim_violation_info *v = sim_violation(r.t);
     ck_assert_ptr_nonnull(v);
-    ck_assert_str_eq(v->invariant, "Log Matching");
-    ck_assert_ptr_nonnull(strstr(v->one, "n1 wrote 2@1"));
-    ck_assert_ptr_nonnull(strstr(v->other, "n2 wrote 2@1 with different content"));
+    ck_assert_str_eq(v->invariant, "Election Safety");
+    ck_assert_ptr_nonnull(strstr(v->one, "n1 became leader of term 1"));
     sim_free(r.t);
 }
 END_TEST
@@ -295,7 +297,7 @@ static uint64_t most_in_use(storm *s, int steps)
     return most;
 }
 
-START_TEST(memory_stays_as_it_is_in_a_storm)
+START_TEST(memory_grows_slowly_in_a_storm)
 {
     enum { EARLY = 500, LATE = 3000, OF_TERMS = 300000 };
     storm s;
@@ -307,8 +309,9 @@ START_TEST(memory_stays_as_it_is_in_a_storm)
     const uint64_t late = most_in_use(&s, LATE), to = sim_view_of(s.t, 1)->commit;
     const sim_violation_info *v = sim_violation(s.t);
     ck_assert_msg(!v, "%s: %s; %s", v->invariant, v->one, v->other);
-    ck_assert_uint_ge(to - from, 4000); /* of each a hundred bytes, if nothing went */
-    ck_assert_msg(late <= early + OF_TERMS, "%" PRIu64 " bytes, then %" PRIu64, early, late);
+    ck_assert_uint_ge(to - from, 4000);
+    ck_assert_msg(late <= early + OF_TERMS + (BYTES_PER_ENTRY_MAX * (to - from)),
+                  "%" PRIu64 " bytes, then %" PRIu64, early, late);
     sim_free(s.t);
 }
 END_TEST
@@ -327,7 +330,7 @@ int main(void)
     tcase_add_test(tc, a_cluster_that_begins_anew_keeps_what_is_in_its_log);
     tcase_add_test(tc, a_cluster_that_begins_anew_is_judged_by_its_beginning);
     tcase_add_test(tc, what_a_paused_node_has_yet_to_send_does_no_harm);
-    tcase_add_loop_test(tc, memory_stays_as_it_is_in_a_storm, 1, 5);
+    tcase_add_loop_test(tc, memory_grows_slowly_in_a_storm, 1, 5);
     suite_add_tcase(suite, tc);
     return suite_main(suite);
 }

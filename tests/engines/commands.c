@@ -4,10 +4,12 @@
 
 #include <string.h>
 
+enum { MANY = 40000 };
+
 static struct {
     outside_commands list;
     outside_call call;
-    char texts[2 * OUTSIDE_COMMANDS_MAX + 8][sizeof "add 1"];
+    char texts[MANY + 8][sizeof "add 1"];
     size_t texts_n;
 } world;
 
@@ -88,17 +90,18 @@ START_TEST(a_damaged_copy_is_found_in_spite_of_its_checksum)
 }
 END_TEST
 
-START_TEST(a_long_run_keeps_little_and_still_finds_a_second_entry)
+START_TEST(a_long_run_still_finds_a_second_entry_of_its_oldest_command)
 {
     const sim_entry oldest = propose(1, "add 1"), late = propose(2, "add 1");
     sim_entry newest = oldest;
     uint64_t index = 1;
     bool is_legal = may_append(index, oldest);
-    while (++index < 2 * OUTSIDE_COMMANDS_MAX + 3)
+    while (++index < MANY)
         is_legal &= may_append(index, newest = propose(index + 1, "add 1"));
     ck_assert(is_legal && may_append(1, oldest) && may_append(index, late));
-    ck_assert_uint_eq(world.list.capacity, OUTSIDE_COMMANDS_MAX);
     ck_assert(!may_append(index + 1, newest));
+    ck_assert(!may_append(index + 1, oldest));
+    ck_assert(!may_append(index + 1, entry("add 2")));
 }
 END_TEST
 
@@ -111,7 +114,7 @@ int main(void)
     tcase_add_test(t, each_attempt_of_a_session_may_have_an_entry);
     tcase_add_test(t, copies_are_counted_in_any_order);
     tcase_add_test(t, a_damaged_copy_is_found_in_spite_of_its_checksum);
-    tcase_add_test(t, a_long_run_keeps_little_and_still_finds_a_second_entry);
+    tcase_add_test(t, a_long_run_still_finds_a_second_entry_of_its_oldest_command);
     suite_add_tcase(suite, t);
     return suite_main(suite);
 }

@@ -4,6 +4,7 @@
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/replay/compare.h"
+#include "traces/judge.h"
 
 #include <string.h>
 
@@ -64,15 +65,30 @@ static bool use_engine(const trace_header *header, sim_text *error)
     return false;
 }
 
-scenario_overrides branch_run_overrides(const trace_header *header)
+const char *branch_run_missed_violation(const trace *stored)
 {
+    trace_judgement today;
+    if (!(sim_old_behaviors_of(stored->header.program) >> SIM_OLD_MISSES_VIOLATIONS & 1) ||
+        trace_judge(stored, &today))
+        return NULL;
+    const bool is_stored =
+        stored->violated && strcmp(stored->violated, today.found.invariant) == 0;
+    return is_stored ? NULL : today.found.invariant;
+}
+
+scenario_overrides branch_run_overrides(const trace *stored)
+{
+    const trace_header *header = &stored->header;
+    sim_old_behaviors behaviors = sim_old_behaviors_of(header->program);
+    if (!branch_run_missed_violation(stored))
+        behaviors &= ~(1U << SIM_OLD_MISSES_VIOLATIONS);
     return (scenario_overrides){.seed = &header->seed,
                                 .bugs = header->bugs,
                                 .bugs_n = header->bugs_n,
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
                                 .keep_going = header->keep_going,
-                                .old_behaviors = sim_old_behaviors_of(header->program)};
+                                .old_behaviors = behaviors};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
@@ -88,7 +104,7 @@ bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
     load parsed;
     load_from_header(&parsed, header);
     *out =
-        (branch_run){.scenario = parsed.scenario, .options.over = branch_run_overrides(header)};
+        (branch_run){.scenario = parsed.scenario, .options.over = branch_run_overrides(stored)};
     parsed.scenario = NULL;
     if (strcmp(header->program, TRACE_PROGRAM_VERSION) != 0)
         out->options.awaited = stored->violated;

@@ -10,7 +10,10 @@ typedef struct branch_run {
 } branch_run; /* zero-initialized is empty */
 
 /* The settings that a run had besides its scenario. They point into the header. */
-scenario_overrides branch_run_overrides(const trace_header *header);
+scenario_overrides branch_run_overrides(const trace *stored);
+/* The invariant that a trace of an earlier release violates without saying so, or NULL.  Its
+ * rerun judges only the invariant that the trace reports, so that it has the same events. */
+const char *branch_run_missed_violation(const trace *stored);
 /* Runs the scenario of a trace again. The trace must outlive *out. False if the scenario or
  * the engine is missing, or if the rerun differs from the trace; error then explains it. */
 bool branch_run_again(const trace *stored, branch_run *out, sim_text *error);

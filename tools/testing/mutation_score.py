@@ -54,10 +54,10 @@ PARTS = [
         "sim/checker/*.c",
         "checkers",
         "sim check rules,sim check logs,sim check elections,sim check members,sim check clients,"
-        "sim check snapshots,sim check forgets,sim check words,catalogue,"
+        "sim check snapshots,sim check long runs,sim check words,catalogue,"
         "cli/test_violation.py -k planted_bug,sim check persisted",
         "cli/test_violation.py,checkers/test_early_checks.py,cli/test_judge.py,"
-        "checkers/test_partial_recordings.py,search verdicts,sim check storm,sim check twins,"
+        "checkers/test_partial_recordings.py,search verdicts,sim check storm,sim check excuses,"
         "every order against brute force,search/test_every_order.py,reports/test_typed_fields.py",
     ),
     Part(

@@ -41,8 +41,8 @@ trace_judging trace_judge_begin(const trace *t, trace_judgement *out)
     if (t->violated || trace_is_recording(t)) /* a run may have passed an early finding */
         sim_check_await(c, t->violated);
     sim_check_begin_after(c, t->older_entries);
-    if (t->header.expects_loss)
-        sim_check_keep_all(c);
+    if (trace_is_recording(t))
+        sim_check_without_hashes(c);
     for (size_t i = 0; trace_is_recording(t) && sim_invariants[i].name; i++) {
         const char *need = sim_invariants[i].needs;
         while (*need && has(t, need, strcspn(need, " ")))

@@ -56,7 +56,7 @@ const sim_event_value trace_header_rows[] = {
           IF(reports_applied)),
     FIELD(mirrors_memory, YESNO, "disk events show the library's memory; what it has saved is unknown",
           IF(mirrors_memory)),
-    FIELD(expects_loss, YESNO, "a `loss` may come, so the checkers forget no entry", IF(expects_loss)),
+    FIELD(expects_loss, YESNO, "a `loss` may come", IF(expects_loss)),
     FIELD(logs, TEXTS, "the nodes whose own log was read", COUNT(logs_n), IF(logs_n), LOGGED),
     FIELD(zone, TEXT, "in which times are shown: +01:00, or unknown; absent: UTC", IF(zone), LOGGED),
     FIELD(date, WORD, "how much of the date the logs give", .words = dates, IF(date), LOGGED),

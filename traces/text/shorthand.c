@@ -27,6 +27,7 @@ enum {
     WRITE,
     WRITTEN,
     VERDICT,
+    SPARE,
     FORCED,
     ACCEPTING,
     GIVEN_UP,
@@ -81,9 +82,10 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
     ROW(CRASH, "crash[ ({how})]", "the node stops and forgets what is not on its disk",
         AS(lifecycle.how)),
     ROW(RESTART,
-        "restart[ ({how})][ from {backup}][ forcing config {members}][ accepting {words}]",
-        "the node starts with what its disk holds", AS(lifecycle.how), AS(lifecycle.backup),
-        FORCED, ACCEPTING),
+        "restart[ ({how})][ as {role}][ from {backup}][ forcing config {members}]"
+        "[ accepting {words}]",
+        "the node starts with what its disk holds", AS(lifecycle.how), SPARE,
+        AS(lifecycle.backup), FORCED, ACCEPTING),
     ROW(PAUSE, "pause[ ({how})]", "the node is frozen", AS(lifecycle.how)),
     ROW(RESUME, "resume[ ({how})]", "the node goes on", AS(lifecycle.how)),
     ROW(PARTITION, "cut {links}", "links are cut", AS(links.text)),
@@ -236,6 +238,8 @@ static void put_field(filler *f, size_t field)
         sim_text_put(
             f->out,
             f->t->names[field == SENDER ? as->message.message->from : as->message.message->to]);
+    else if (field == SPARE)
+        sim_text_put(f->out, as->lifecycle.as_spare ? "spare" : "");
     else if (field == FORCED)
         sim_text_put(f->out, as->lifecycle.forced ? trace_or_empty(e->delta->config_text) : "");
     else if (field == ACCEPTING)

@@ -44,8 +44,8 @@ bool lang_option_names_nodes(const lang_parser *p); /* at the start of an `optio
 /* `NAME VALUE…` to the end of the line.  They become `fields`, and `text` for the event. */
 bool lang_parse_restart_options(lang_parser *p, lang_args *out);
 
-/* recovery.c: `[from NAME] [forcing config NODES] [accepting loss]` and `wiped accepting loss` of
- * `restart`, which become `own`. */
+/* recovery.c: `[from NAME] [forcing config NODES] [accepting loss]` and
+ * `wiped [as spare] [accepting loss]` of `restart`, which become `own`. */
 bool lang_starts_recovery(const lang_parser *p);
 bool lang_parse_recovery(lang_parser *p, lang_args *out);
 /* Reports a mistake and returns false if words such as `force config` or `form NAME` come next. */

@@ -358,9 +358,10 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "partition",
      .forms = "partition NODES | NODES [| NODES]…",
      .summary = "Cuts every link between the groups.",
-     .text = "Nodes that the line does not name form one more group. Messages in flight on a "
-             "cut link are lost, and so are those sent on it until `heal`. With `option network "
-             "tcp`, they wait instead. `others` selects the nodes that the line does not name.",
+     .text =
+         "Nodes that the line does not name form one more group. Messages in flight on a "
+         "cut link are lost, and so are those sent on it until `heal`. With `option network "
+         "tcp`, they wait instead. `others` selects the nodes that the line does not name.",
      .example = "cluster 5\n"
                 "preset elected n1\n"
                 "partition n1 n2 | others\n"
@@ -391,23 +392,23 @@ const scenario_command_info lang_link_commands[] = {
          {"disconnect disconnect-node unplug offline cut-off cutoff", "isolate {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "isolate {NODE}",
-                                   .words = "NODE is cut off",
-                                   .silences = true}),
+                              .disturbances = LANG_DISTURBANCES({.line = "isolate {NODE}",
+                                                                 .words = "NODE is cut off",
+                                                                 .silences = true}),
                               .parse = lang_parse_several,
                               .run = run_isolate}},
     {.name = "cut",
      .forms = "cut A -> B\ncut A <-> B\ncut SHAPE",
      .summary = "Cuts a link, one way or both.",
-     .text = "Messages in flight on it are lost, and so are those sent on it later. With "
-             "`option network tcp`, they wait instead. Each side may be several nodes: "
-             "`cut n1 -> n2 n3`. A shape usually comes from `with shape every partition`. In the "
-             "shape `L-ab_c2L`, the leader L is cut off from the nodes a and b, and the messages "
-             "from c to L are cut. L is the node that leads when this line runs. The seed gives "
-             "the other nodes their places, and chooses L if no node leads. Where nodes differ, "
-             "as at several sites, `run --seeds` tries other places. `heal $shape` "
-             "restores the links that this shape has cut.",
+     .text =
+         "Messages in flight on it are lost, and so are those sent on it later. With "
+         "`option network tcp`, they wait instead. Each side may be several nodes: "
+         "`cut n1 -> n2 n3`. A shape usually comes from `with shape every partition`. In the "
+         "shape `L-ab_c2L`, the leader L is cut off from the nodes a and b, and the messages "
+         "from c to L are cut. L is the node that leads when this line runs. The seed gives "
+         "the other nodes their places, and chooses L if no node leads. Where nodes differ, "
+         "as at several sites, `run --seeds` tries other places. `heal $shape` "
+         "restores the links that this shape has cut.",
      .example = "cluster 3\n"
                 "cut n1 -> n2\n"
                 "timeout n1\n"
@@ -420,12 +421,11 @@ const scenario_command_info lang_link_commands[] = {
           "cut {n1} <-> {others}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "cut {others -> NODE}",
-                                   .words = "NODE hears nothing"},
-                                  {.line = "cut {NODE -> others}",
-                                   .words = "NODE is not heard",
-                                   .silences = true}),
+                              .disturbances = LANG_DISTURBANCES({.line = "cut {others -> NODE}",
+                                                                 .words = "NODE hears nothing"},
+                                                                {.line = "cut {NODE -> others}",
+                                                                 .words = "NODE is not heard",
+                                                                 .silences = true}),
                               .parse = parse_links_or_shape,
                               .run = run_cut}},
     {.name = "hold",
@@ -433,21 +433,22 @@ const scenario_command_info lang_link_commands[] = {
               "hold TYPE [FIELD VALUE]…\nhold #ID\n"
               "hold disk NODES\nhold persisted NODES\nhold noop NODES",
      .summary = "Postpones messages, disk writes or persisted notifications.",
-     .text = "Unlike a cut link, a held link loses nothing: messages wait until `release`. "
-             "With a type, only messages of that type wait, including later ones, and other "
-             "types overtake them. Fields select as for `deliver`, so `hold n1 -> n3 AppendEntries "
-             "entries at least 1` stops appends and lets heartbeats pass, unless the engine "
-             "puts missing entries into them, as the built-in core does after a refusal. "
-             "`#12` holds one message that is in flight. With "
-             "`option network tcp`, only a whole link can be held. A held disk "
-             "accepts writes but does not make them durable: a crash before `release disk` or "
-             "`sync` loses them, and messages that depend on them are not sent. With `hold "
-             "persisted`, writes become durable and the messages that waited for them are "
-             "sent, but the node is not notified: a leader does not count itself toward the "
-             "quorum, and a received snapshot is not installed. A crash discards the "
-             "notifications, and the node finds the data on its disk. `hold noop` withholds "
-             "the no-op that Wavetank proposes for a new leader whose library appends none. "
-             "It has no effect on other engines.",
+     .text =
+         "Unlike a cut link, a held link loses nothing: messages wait until `release`. "
+         "With a type, only messages of that type wait, including later ones, and other "
+         "types overtake them. Fields select as for `deliver`, so `hold n1 -> n3 AppendEntries "
+         "entries at least 1` stops appends and lets heartbeats pass, unless the engine "
+         "puts missing entries into them, as the built-in core does after a refusal. "
+         "`#12` holds one message that is in flight. With "
+         "`option network tcp`, only a whole link can be held. A held disk "
+         "accepts writes but does not make them durable: a crash before `release disk` or "
+         "`sync` loses them, and messages that depend on them are not sent. With `hold "
+         "persisted`, writes become durable and the messages that waited for them are "
+         "sent, but the node is not notified: a leader does not count itself toward the "
+         "quorum, and a received snapshot is not installed. A crash discards the "
+         "notifications, and the node finds the data on its disk. `hold noop` withholds "
+         "the no-op that Wavetank proposes for a new leader whose library appends none. "
+         "It has no effect on other engines.",
      .example = "cluster 3\n"
                 "hold n1 -> n2\n"
                 "timeout n1\n"
@@ -471,9 +472,9 @@ const scenario_command_info lang_link_commands[] = {
           "hold disk {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "release TARGET",
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "hold {NODE <-> others}",
-                                   .words = "NODE's messages are held up"}),
+                              .disturbances =
+                                  LANG_DISTURBANCES({.line = "hold {NODE <-> others}",
+                                                     .words = "NODE's messages are held up"}),
                               .parse = parse_hold,
                               .run = run_hold}},
     {.name = "release",
@@ -481,14 +482,15 @@ const scenario_command_info lang_link_commands[] = {
               "release TYPE [FIELD VALUE]…\nrelease #ID\n"
               "release disk NODES\nrelease persisted NODES\nrelease noop NODES",
      .summary = "Ends a hold.",
-     .text = "It takes the same filter as `hold`. A link without a type ends every hold on "
-             "that link, and a type without fields ends every hold of that type. `#12` releases "
-             "that message, even if its link or type stays held. Fields that no `hold` has named "
-             "do the same for the messages that match them. "
-             "With `option network tcp`, only a whole link can be released. A "
-             "released disk makes its writes durable. The node gets one notification for each "
-             "write, with the log position that this write made durable; its log may have "
-             "changed since. A node that still leads gets its withheld no-op.",
+     .text =
+         "It takes the same filter as `hold`. A link without a type ends every hold on "
+         "that link, and a type without fields ends every hold of that type. `#12` releases "
+         "that message, even if its link or type stays held. Fields that no `hold` has named "
+         "do the same for the messages that match them. "
+         "With `option network tcp`, only a whole link can be released. A "
+         "released disk makes its writes durable. The node gets one notification for each "
+         "write, with the log position that this write made durable; its log may have "
+         "changed since. A node that still leads gets its withheld no-op.",
      .example = "cluster 3\n"
                 "hold disk n2\n"
                 "timeout n1\n"
@@ -522,9 +524,8 @@ const scenario_command_info lang_link_commands[] = {
           "remove+partition undo+partition restore+network",
           "heal {...}", NULL},
          {"connect reconnect-link uncut unblock", "heal {n1} <-> {others}", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
-                              .parse = parse_heal,
-                              .run = run_heal}},
+     .ops =
+         &(const lang_ops){.role = SCENARIO_ROLE_REPAIR, .parse = parse_heal, .run = run_heal}},
     {.name = "pause",
      .forms = "pause NODES",
      .summary = "Freezes nodes: their timers and incoming messages wait.",
@@ -544,8 +545,7 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "resume TARGET\nresume all",
                               .disturbances = LANG_DISTURBANCES(
-                                  {.line = "pause {NODE}",
-                                   .words = "NODE is paused"}),
+                                  {.line = "pause {NODE}", .words = "NODE is paused"}),
                               .parse = lang_parse_several,
                               .each = sim_pause,
                               .from = 1 << SIM_UP}},
@@ -559,9 +559,8 @@ const scenario_command_info lang_link_commands[] = {
                 "resume n2\n"
                 "expect n2 up\n"
                 "expect n3 paused\n",
-     .guesses = LANG_GUESSES(
-         {"unpause unfreeze thaw continue sigcont resume-node wake wake-up",
-          "resume {...n1}", NULL}),
+     .guesses = LANG_GUESSES({"unpause unfreeze thaw continue sigcont resume-node wake wake-up",
+                              "resume {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .parse = lang_parse_several,
                               .each = sim_resume,
@@ -586,8 +585,7 @@ const scenario_command_info lang_link_commands[] = {
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "restart TARGET\nrestart all",
                               .disturbances = LANG_DISTURBANCES(
-                                  {.line = "crash {NODE}",
-                                   .words = "NODE crashes"}),
+                                  {.line = "crash {NODE}", .words = "NODE crashes"}),
                               .parse = lang_parse_several,
                               .each = crash,
                               .from = 1 << SIM_UP | 1 << SIM_PAUSED}},
@@ -616,7 +614,8 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "restart",
      .forms = "restart NODES [wiped]\nrestart NODES [wiped] with OPTION VALUE…\n"
               "restart NODES [from NAME] [forcing config NODES] [with OPTION VALUE…]\n"
-              "restart NODES wiped accepting loss [with OPTION VALUE…]\n"
+              "restart NODES wiped as spare [with OPTION VALUE…]\n"
+              "restart NODES wiped [as spare] accepting loss [with OPTION VALUE…]\n"
               "restart NODES from NAME accepting loss [with OPTION VALUE…]\n"
               "restart NODES [from NAME] forcing config NODES accepting loss "
               "[with OPTION VALUE…]",
@@ -626,8 +625,11 @@ const scenario_command_info lang_link_commands[] = {
              "cleanly. A wiped node has lost its vote and the entries that it acknowledged. "
              "The checkers do not report that loss itself. Raft does not guarantee safety "
              "after it, however, and a second leader in a term or the permanent loss of a "
-             "committed entry is still reported as a violation. The same holds for `from`, "
-             "which replaces the disk with a `backup`, and for `forcing config`, which makes "
+             "committed entry is still reported as a violation. A wiped node has the first "
+             "members again, so it may campaign. With `as spare`, it starts outside them, and "
+             "waits until a leader adds it; remove it before that. A violation can also follow "
+             "`from`, "
+             "which replaces the disk with a `backup`, and `forcing config`, which makes "
              "the given nodes the only members without asking a quorum. Forcing commits or "
              "discards the node's uncommitted entries, and needs an engine with the capability "
              "`force_config`. With `accepting loss`, the entries that such a restart discards "
@@ -650,26 +652,29 @@ const scenario_command_info lang_link_commands[] = {
           "disk-loss amnesia empty clean fresh blank crash+wiped crash+wipe disk+wipe "
           "disk+wiped",
           "restart {n1} *wiped*", "after 'crash'"},
+         {"replace-node replace-server rejoin", "restart {n1} wiped *as spare*",
+          "after 'remove' and 'crash', and before 'add'"},
          {"upgrade update", "restart {...n1} with build new", NULL},
          {"downgrade roll-back rollback", "restart {...n1} with build old",
           "a backup is restored with 'restart NODE from NAME'"},
-         {"restore revert",
-          "restart {n1} from monday", "after 'backup NODE as monday' and 'crash'"},
+         {"restore revert", "restart {n1} from monday",
+          "after 'backup NODE as monday' and 'crash'"},
          {"force force-config force-new-cluster unsafe-recovery",
           "restart {n1} forcing config n1", NULL},
-         {"data-loss accept-loss disaster-recovery", "restart {n1} wiped *accepting loss*", NULL},
+         {"data-loss accept-loss disaster-recovery", "restart {n1} wiped *accepting loss*",
+          NULL},
          {"upgrade reconfigure-node", "restart {n1} with pre_vote on", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
-                              .markers = LANG_MARKERS({"wiped", SCENARIO_RECOVERS, true},
-                                                      {"from", SCENARIO_RECOVERS, true},
-                                                      {"forcing", SCENARIO_RECOVERS, true}),
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "crash NODE\nrestart NODE",
-                                   .words = "NODE restarts"}),
-                              .parse = parse_restart,
-                              .begin = begin_restart,
-                              .each = restart,
-                              .run = run_restart_changed,
-                              .from = 1 << SIM_CRASHED}},
+     .ops =
+         &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
+                           .markers = LANG_MARKERS({"wiped", SCENARIO_RECOVERS, true},
+                                                   {"from", SCENARIO_RECOVERS, true},
+                                                   {"forcing", SCENARIO_RECOVERS, true}),
+                           .disturbances = LANG_DISTURBANCES(
+                               {.line = "crash NODE\nrestart NODE", .words = "NODE restarts"}),
+                           .parse = parse_restart,
+                           .begin = begin_restart,
+                           .each = restart,
+                           .run = run_restart_changed,
+                           .from = 1 << SIM_CRASHED}},
     {0},
 };

@@ -194,6 +194,8 @@ bool lang_parse_restart_options(lang_parser *p, lang_args *out)
         if (lang_next_is(p, "wiped"))
             return lang_mistake(p, lang_peek(p), "write: restart NODES wiped with OPTION VALUE",
                                 "'wiped' must come before 'with'");
+        if (lang_next_is(p, "as"))
+            return lang_mistake(p, lang_peek(p), NULL, "'as spare' must come before 'with'");
         if (lang_next_is(p, "accepting"))
             return lang_mistake(p, lang_peek(p), NULL,
                                 "'accepting loss' must come before 'with'");

@@ -1,5 +1,5 @@
-/* recovery.c - the command `backup`, and the parts `from`, `forcing config` and `accepting
- * loss` of `restart`. */
+/* recovery.c - the command `backup`, and the parts `as spare`, `from`, `forcing config` and
+ * `accepting loss` of `restart`. */
 #include "scenarios/lang/commands/commands.h"
 #include "sim/accepted_loss.h"
 
@@ -87,7 +87,7 @@ static bool run_backup(lang_run *r, const lang_args *a)
 
 typedef struct recovery {
     const char *backup; /* or NULL */
-    bool is_wiped, forces, accepts_loss;
+    bool is_wiped, as_spare, forces, accepts_loss;
     lang_nodes voters;
 } recovery;
 
@@ -106,10 +106,18 @@ static bool is_acceptance(const lang_parser *p, uint32_t at)
            (at + 1 < p->n && lang_is_word(t + 1, "loss"));
 }
 
+/* Also the words that are probably meant as `as spare`. */
+static bool is_spare(const lang_parser *p, uint32_t at)
+{
+    return at < p->n &&
+           (lang_is_word(&p->tokens[at], "as") || lang_is_word(&p->tokens[at], "spare"));
+}
+
 bool lang_starts_recovery(const lang_parser *p)
 {
-    return lang_next_is(p, "from") || lang_next_is(p, "forcing") ||
-           is_acceptance(p, p->at + lang_next_is(p, "wiped"));
+    const uint32_t after_wiped = p->at + lang_next_is(p, "wiped");
+    return lang_next_is(p, "from") || lang_next_is(p, "forcing") || is_spare(p, after_wiped) ||
+           is_acceptance(p, after_wiped);
 }
 
 bool lang_refuse_misspelled_recovery(lang_parser *p)
@@ -138,6 +146,16 @@ static bool parse_source(lang_parser *p, recovery *out)
         return false;
     out->backup = name->text;
     return p->dry || is_backup(p->s, name->text) || refuse_unknown(p, name);
+}
+
+static bool parse_spare(lang_parser *p, recovery *out)
+{
+    const lang_token *t = lang_peek(p);
+    static const char form[] = "write: restart NODES wiped as spare";
+    if (!out->is_wiped)
+        return lang_mistake(p, t, form, "only a wiped node can start as a spare");
+    out->as_spare = lang_take_if(p, "as") && lang_take_if(p, "spare");
+    return out->as_spare || lang_mistake(p, t, form, "only 'as spare' can follow 'wiped' here");
 }
 
 static bool need_config(lang_parser *p)
@@ -196,6 +214,10 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
     p->hints_forms = true;
     const uint32_t first = p->at;
     parts->is_wiped = lang_take_if(p, "wiped");
+    if (is_spare(p, p->at) && !parse_spare(p, parts))
+        return false;
+    if (parts->as_spare && (lang_next_is(p, "from") || lang_next_is(p, "forcing")))
+        return lang_mistake(p, lang_peek(p), NULL, "a wiped disk has nothing to recover");
     if (lang_take_if(p, "from") &&
         !(parse_source(p, parts) && lang_refuse_misspelled_recovery(p)))
         return false;
@@ -214,6 +236,10 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
                             "the order is: from NAME, forcing config NODES, accepting loss",
                             "%s does not belong here", lang_q(p, lang_peek(p)));
     report_parts(p, first, forcing, acceptance);
+    if (is_spare(p, p->at) && !parts->as_spare)
+        return lang_mistake(p, lang_peek(p),
+                            "write: restart NODES wiped as spare accepting loss",
+                            "'as spare' must follow 'wiped'");
     if (lang_starts_recovery(p) || lang_next_is(p, "wiped") || lang_next_is(p, "learners"))
         return lang_mistake(p, lang_peek(p), NULL, "%s does not belong here",
                             lang_q(p, lang_peek(p)));
@@ -243,6 +269,8 @@ bool lang_recover(lang_run *r, const lang_args *a, sim_id node, sim_set voters)
 {
     const recovery *parts = a->own;
     assert(parts && parts->forces == (voters != 0));
+    if (parts->as_spare)
+        return sim_restart_as_spare(r->t, node, &r->error);
     return parts->is_wiped ? sim_restart(r->t, node, true, &r->error)
                            : sim_recover(r->t, node, parts->backup, voters, &r->error);
 }

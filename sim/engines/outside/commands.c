@@ -22,20 +22,11 @@ static void place(outside_commands *list, outside_command *command, sim_entry_id
     command->at = at;
     command->next = *bucket_of(list, at.index);
     *bucket_of(list, at.index) = (uint32_t)(command - list->at) + 1;
-    if (list->highest_index < at.index)
-        list->highest_index = at.index;
 }
 
 SIM_COLD static void make_room(outside_commands *list)
 {
     enum { FIRST_CAPACITY = 32 };
-    if (list->capacity == OUTSIDE_COMMANDS_MAX) {
-        memset(list->buckets, 0, list->capacity * sizeof *list->buckets);
-        list->n = 0;
-        list->forgotten_index = list->highest_index;
-        list->has_forgotten = true;
-        return;
-    }
     const outside_commands old = *list;
     list->capacity = old.capacity ? 2 * old.capacity : FIRST_CAPACITY;
     list->at = sim_pool_take(list->pool, list->capacity * sizeof *list->at);
@@ -120,12 +111,9 @@ static outside_command *find_equal(const outside_commands *list, const sim_entry
     return newest;
 }
 
-static bool is_followed(const outside_commands *list, const sim_entry *e, uint64_t index)
+static bool is_followed(const sim_entry *e)
 {
-    if (!e->data || e->kind == SIM_ENTRY_CONFIG || index <= list->forgotten_index)
-        return false;
-    /* An earlier attempt of a session may be forgotten, and so may the original of a copy. */
-    return !list->has_forgotten || (e->kind == SIM_ENTRY_COMMAND && !list->has_copies);
+    return e->data && e->kind != SIM_ENTRY_CONFIG;
 }
 
 /* ---- the entries of a message ------------------------------------------------------------ */
@@ -157,8 +145,7 @@ void outside_commands_receive(outside_commands *list, const sim_engine *engine,
     for (uint32_t i = 0; i < in.n; i++) {
         const sim_entry *e = &in.entries[i];
         const sim_entry_id at = {in.prev.index + 1 + i, e->term};
-        if (e->kind == SIM_ENTRY_COMMAND && is_followed(list, e, at.index) &&
-            !stands_at(list, e, at))
+        if (e->kind == SIM_ENTRY_COMMAND && is_followed(e) && !stands_at(list, e, at))
             outside_commands_add(list, 0, e);
     }
 }
@@ -217,11 +204,11 @@ static bool check_entry(outside_call *c, const sim_entry *e, uint64_t index,
 {
     outside_commands *list = c->commands;
     const sim_entry_id at = {index, e->term};
-    if (!is_followed(list, e, index) || stands_at(list, e, at))
+    if (!is_followed(e) || stands_at(list, e, at))
         return true;
     outside_command *command = list->has_copies ? NULL : find_original(list, e);
     if (!command) {
-        if (e->kind == SIM_ENTRY_NOOP || !e->bytes || list->has_forgotten)
+        if (e->kind == SIM_ENTRY_NOOP || !e->bytes)
             return true;
         list->has_copies = true;
         if (stands_at(list, e, at))
@@ -281,7 +268,7 @@ static bool check_accept(outside_call *c, const sim_actions *todo, const sim_act
 {
     const outside_commands *list = c->commands;
     const sim_entry_id said = accept->point;
-    if (!accept->ticket || list->has_forgotten)
+    if (!accept->ticket)
         return true;
     uint32_t i = list->n;
     while (i && list->at[i - 1].ticket != accept->ticket)

@@ -6,15 +6,10 @@
  *
  * A command is known by the address of its data.  If a plug-in copies that data, equal commands
  * cannot be told apart, and they are counted instead: three proposals of "add 1" allow three
- * entries with it.
- *
- * A long run starts the list anew every OUTSIDE_COMMANDS_MAX proposals.  After that, an unknown
- * entry may be an earlier command, so only a known one can be found at a second place. */
+ * entries with it. */
 #ifndef SIM_ENGINES_OUTSIDE_COMMANDS_H
 #define SIM_ENGINES_OUTSIDE_COMMANDS_H
 #include "sim/engine.h"
-
-enum { OUTSIDE_COMMANDS_MAX = 1 << 14 };
 
 /* One call of propose(), or one entry that a script has forged. */
 typedef struct outside_command {
@@ -32,9 +27,7 @@ typedef struct outside_commands {
     outside_command *at;
     uint32_t *buckets;    /* the placed commands by index, as in `next` */
     uint32_t n, capacity; /* of both arrays; a power of two */
-    uint64_t highest_index,
-        forgotten_index; /* of all commands, and of those that are dropped */
-    bool has_copies, has_forgotten;
+    bool has_copies;
 } outside_commands;
 
 void outside_commands_add(outside_commands *list, uint64_t ticket, const sim_entry *entry);

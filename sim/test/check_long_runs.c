@@ -1,5 +1,4 @@
-/* check_forgets.c - what stands below the lowest snapshot is forgotten, the memory serves
- * again, and nobody cries wolf for lack of it; what is remembered is judged as before. */
+/* check_long_runs.c - the verdict does not depend on how much lies between the two facts. */
 #include "sim/test/check_world.h"
 #include "tests/suite.h"
 
@@ -33,7 +32,7 @@ static world two_behind_snapshots(void)
     return w;
 }
 
-/* n3 has it as well, and what is before is forgotten. */
+/* n3 has it as well, and what is before is packed. */
 static world all_behind_snapshots(void)
 {
     world w = two_behind_snapshots();
@@ -44,8 +43,7 @@ static world all_behind_snapshots(void)
     return w;
 }
 
-/* Rounds of entries and of snapshots of all: a round needs what the one before did. */
-START_TEST(the_same_memory_serves_what_follows)
+START_TEST(an_index_behind_all_snapshots_takes_little_memory)
 {
     world w = all_behind_snapshots();
     const uint64_t after = sim_check_bytes(w.check);
@@ -58,13 +56,12 @@ START_TEST(the_same_memory_serves_what_follows)
             sync(&w, id);
         }
     }
-    ck_assert_uint_eq(sim_check_bytes(w.check), after);
+    ck_assert_uint_lt(sim_check_bytes(w.check), after + (2000 * 32));
     ck_assert(well(&w));
     world_free(&w);
 }
 END_TEST
 
-/* n3 runs, so all that the others could bring it is remembered. */
 START_TEST(who_is_behind_is_judged)
 {
     world w = two_behind_snapshots();
@@ -78,7 +75,7 @@ START_TEST(who_is_behind_is_judged)
 END_TEST
 
 /* A node that was away while the others went on. */
-START_TEST(old_disk_is_judged_where_memory_begins)
+START_TEST(old_disk_is_judged_behind_all_snapshots)
 {
     world w = two_behind_snapshots();
     crash(&w, 3);
@@ -89,18 +86,16 @@ START_TEST(old_disk_is_judged_where_memory_begins)
         compact(&w, id, MANY + 10);
     }
     restart(&w, 3, FEW, 1, 0);
-    put(&w, 3, 1, "of its own"); /* there is nothing to compare it with */
-    cut(&w, 3, FEW + 1);
+    put(&w, 3, 1, "x");
     ck_assert(well(&w));
     const world then = world_save(&w);
     lead(&w, 3, 2);
     ck_assert(violates(&w, "Leader Completeness"));
-    ck_assert(says(w.found.other, "with a log that ends at 70@1"));
+    ck_assert(says(w.found.one, "n1 committed 72@1"));
     world_restore(&w, &then);
-    install(&w, 3, 1, MANY + 10, false);
-    put(&w, 1, 1, "x");
     put(&w, 3, 1, "of its own");
     ck_assert(violates(&w, "Log Matching"));
+    ck_assert(says(w.found.one, "n1 wrote 72@1"));
     world_free(&w);
 }
 END_TEST
@@ -120,7 +115,7 @@ START_TEST(committed_entries_stay_behind_snapshots)
 }
 END_TEST
 
-/* Operators empty all disks: the cluster begins anew, and how it began before is remembered. */
+/* Operators empty all disks: the cluster begins anew. */
 START_TEST(cluster_that_begins_anew_is_judged_by_its_beginning)
 {
     world w = all_behind_snapshots();
@@ -168,31 +163,124 @@ START_TEST(newest_configuration_is_remembered)
 }
 END_TEST
 
-START_TEST(leaders_of_terms_that_are_over_go)
+enum { VERY_MANY = 20000 };
+
+START_TEST(the_leader_of_the_first_term_is_remembered)
 {
     world w = world_new(3);
-    for (uint64_t term = 1; term <= 5000; term++)
-        lead(&w, (sim_id)(1 + term % 2), term);
+    for (uint64_t term = 1; term <= VERY_MANY; term++)
+        lead(&w, (sim_id)(1 + (term % 2)), term);
     ck_assert(well(&w));
-    ck_assert_uint_lt(sim_check_bytes(w.check), 100000);
-    lead(&w, 3, 4500);
+    lead(&w, 3, 1);
     ck_assert(violates(&w, "Election Safety"));
-    ck_assert(says(w.found.one, "n1 became leader of term 4500"));
+    ck_assert(says(w.found.one, "n2 became leader of term 1 "));
+    world_free(&w);
+}
+END_TEST
+
+START_TEST(the_commit_of_the_first_term_is_remembered)
+{
+    world w = world_of(2, 1, 0);
+    for (uint64_t i = 0; i < WORLD_ENTRIES; i++) {
+        lead(&w, 1, 1 + (2 * i));
+        put(&w, 1, 1 + (2 * i), "x");
+        sync(&w, 1);
+        commit(&w, 1, i + 1);
+    }
+    ck_assert(well(&w));
+    lead(&w, 2, 2);
+    ck_assert(violates(&w, "Leader Completeness"));
+    ck_assert(says(w.found.one, "n1 committed 1@1"));
+    world_free(&w);
+}
+END_TEST
+
+static void begin_read(world *w, sim_id id, uint64_t request)
+{
+    tell(w, id, SIM_EVENT_REQUEST,
+         (sim_event){.as.request = {.id = request, .linearizable = true}});
+}
+
+START_TEST(an_open_read_is_remembered)
+{
+    world w = world_new(3);
+    lead_with_entries(&w, 3, 1);
+    commit(&w, 1, 1);
+    apply(&w, 1, 1, 7);
+    begin_read(&w, 3, 1);
+    for (uint64_t request = 2; request <= VERY_MANY; request++) {
+        begin_read(&w, 1, request);
+        if (request % 3)
+            answer(&w, 1, request, SIM_STATUS_OK, (sim_entry_id){0});
+    }
+    ck_assert(well(&w));
+    answer(&w, 3, 1, SIM_STATUS_OK, (sim_entry_id){0});
+    ck_assert(violates(&w, "linearizable"));
+    world_free(&w);
+}
+END_TEST
+
+static void commit_request(world *w, uint64_t session)
+{
+    put(w, 1, 1, "x");
+    sync(w, 1);
+    const uint64_t index = w->at[1].view.last.index;
+    commit(w, 1, index);
+    tell(w, 1, SIM_EVENT_APPLY,
+         (sim_event){
+             .as.apply = {
+                 .from = index, .to = index, .session = session, .serial = 1, .took = true}});
+}
+
+START_TEST(the_first_session_is_remembered)
+{
+    world w = world_new(1);
+    lead(&w, 1, 1);
+    for (uint64_t session = 1; session < WORLD_ENTRIES; session++)
+        commit_request(&w, session);
+    ck_assert(well(&w));
+    commit_request(&w, 1);
+    ck_assert(violates(&w, "exactly once"));
+    world_free(&w);
+}
+END_TEST
+
+START_TEST(the_state_of_an_old_index_is_remembered)
+{
+    world w = world_new(1);
+    lead(&w, 1, 1);
+    fill(&w, 1, MANY);
+    commit(&w, 1, MANY);
+    for (uint64_t index = 1; index <= MANY; index++)
+        apply(&w, 1, index, index * UINT64_C(0x9E3779B97F4A7C15));
+    compact(&w, 1, MANY);
+    crash(&w, 1);
+    restart(&w, 1, MANY, 1, 1);
+    commit(&w, 1, MANY);
+    for (uint64_t index = 1; index < FEW; index++)
+        apply(&w, 1, index, index * UINT64_C(0x9E3779B97F4A7C15));
+    ck_assert(well(&w));
+    apply(&w, 1, FEW, 0);
+    ck_assert(violates(&w, "equal state"));
     world_free(&w);
 }
 END_TEST
 
 int main(void)
 {
-    Suite *suite = suite_create("check forgets");
-    TCase *t = tcase_create("forgets");
-    tcase_add_test(t, the_same_memory_serves_what_follows);
+    Suite *suite = suite_create("check long runs");
+    TCase *t = tcase_create("long runs");
+    tcase_add_test(t, an_index_behind_all_snapshots_takes_little_memory);
     tcase_add_test(t, who_is_behind_is_judged);
-    tcase_add_test(t, old_disk_is_judged_where_memory_begins);
+    tcase_add_test(t, old_disk_is_judged_behind_all_snapshots);
     tcase_add_test(t, committed_entries_stay_behind_snapshots);
     tcase_add_test(t, cluster_that_begins_anew_is_judged_by_its_beginning);
     tcase_add_test(t, newest_configuration_is_remembered);
-    tcase_add_test(t, leaders_of_terms_that_are_over_go);
+    tcase_add_test(t, the_leader_of_the_first_term_is_remembered);
+    tcase_add_test(t, the_commit_of_the_first_term_is_remembered);
+    tcase_add_test(t, an_open_read_is_remembered);
+    tcase_add_test(t, the_first_session_is_remembered);
+    tcase_add_test(t, the_state_of_an_old_index_is_remembered);
     suite_add_tcase(suite, t);
     return suite_main(suite);
 }
