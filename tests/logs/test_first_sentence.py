@@ -21,3 +21,15 @@ def test_a_voters_log_shows_an_election_only_with_its_vote(t):
     follows, learns = "a1 became follower at term 8", "raft.node: a1 elected leader c3 at term 8"
     assert "that c3 was elected in term 8" in answer(t, follows, vote, learns)
     assert answer(t, follows, learns).startswith("These logs show no change of leader")
+
+
+def test_a_wiped_server_that_wins_the_term_of_a_live_leader_is_a_split(t):
+    lines = ["a1 became leader at term 2", "b2 became follower at term 2",
+             "newRaft b2 [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]",
+             "b2 became candidate at term 2", "b2 became leader at term 2"]
+    said = answer(t, *lines, "a1 [logterm: 2, index: 9, vote: a1] ignored MsgVote from c3 "
+                  "[logterm: 2, index: 8] at term 2: lease is not expired (remaining ticks: 5)")
+    assert said.startswith("Two lines contradict Election Safety: a1 became leader of term 2")
+    assert "both a1 and b2 lead term 2" in said and "no later change" not in said
+    rebuilt = [line.replace("b2", "a1") for line in lines[2:4]]
+    assert "contradict" not in answer(t, *lines[:3], *rebuilt, *lines[3:])

@@ -4,7 +4,7 @@ import re
 import xml.etree.ElementTree as ET
 
 from harness import check
-from recorded import jsonl, lines_of, message, picture_words
+from recorded import jsonl, lines_of, message, picture_words, record
 
 EVENING_US = 1766613600 * 10**6  # 2025-12-24 22:00:00 UTC
 
@@ -68,7 +68,6 @@ def test_gaps_in_logs_are_no_violation(t):
             first + becomes("b", "follower", 5) + [
                 ("b", "role", {"to": "leader", "term_known": "no"})],
             first + observes("c", "leader", peer="b"),
-            first + starts("b", 0, how="wiped") + becomes("b", "leader", 5),
             first + [("", "section", {"title": "Next"})] + becomes("a", "follower", 1)
             + becomes("b", "leader", 5),
             becomes("a", "candidate", 6) + message(1, "a", "b", "RequestVote") + starts("a", 5)
@@ -76,6 +75,45 @@ def test_gaps_in_logs_are_no_violation(t):
             becomes("a", "follower", 9, witness="b") + first):
         t.wavetank("check", logged(t, events)).expect(
             0, out="not judged: Leader Append-Only, Log Matching")
+
+
+WIPED_WINS = becomes("a", "leader", 5) + starts("b", 0, how="wiped") + becomes("b", "leader", 5)
+ACTS = observes("a", "unreachable", peer="c")
+
+
+def test_a_wiped_server_may_lead_the_term_of_a_leader_that_is_gone(t):
+    for events in (WIPED_WINS,
+                   WIPED_WINS[:3] + ACTS + WIPED_WINS[3:],
+                   WIPED_WINS + [("a", "crash", {})],
+                   WIPED_WINS + starts("a", 0, how="wiped") + ACTS,
+                   WIPED_WINS + becomes("a", "candidate", 9) + ACTS,
+                   WIPED_WINS + observes("a", "unreachable", peer="c", witness="c"),
+                   WIPED_WINS[:2] + [("a", "role", {"to": "follower"})] + WIPED_WINS[2:] + ACTS):
+        t.wavetank("check", logged(t, events)).expect(0)
+
+
+def test_but_not_that_of_a_leader_that_is_still_in_office(t):
+    kept_its_data = WIPED_WINS[:2] + starts("b", 4) + WIPED_WINS[3:]
+    for events in (WIPED_WINS + ACTS, kept_its_data):
+        t.wavetank("check", logged(t, events)).expect(1, err=[
+            "Election Safety", "a became leader of term 5", "b became leader of term 5"])
+
+
+def test_a_wiped_server_is_free_only_of_its_earlier_votes(t):
+    first, second, wiped = votes("c", "a", 5), votes("c", "b", 5), starts("c", 0, how="wiped")
+    arrived = message(1, "c", "a", "RequestVoteReply", term=5, granted="yes")
+    t.wavetank("check", logged(t, first + arrived + wiped + second)).expect(0)
+    t.wavetank("check", logged(t, wiped + first + arrived + second)).expect(1, err="c voted for b")
+
+
+def test_a_recording_is_excused_only_from_what_its_missing_events_would_show(t):
+    commits = becomes("a", "leader", 1) + [("a", "commit", {"to": 2})]
+    t.wavetank("check", record(t, commits)).expect(0, out="because `append` is missing")
+    appends = [(node, "append", {"entries": ["1@1 noop"]}) for node in "abc"]
+    t.wavetank("check", record(t, commits[:2] + appends + commits[2:])).expect(
+        1, err="monotonic commit is violated")
+    t.wavetank("check", record(t, commits + becomes("b", "leader", 1))).expect(
+        1, err="Election Safety is violated")
 
 
 def test_a_vote_binds_after_a_restart_only_if_it_arrived(t):

@@ -149,6 +149,23 @@ static const trace_event *put_conflict(const import_summary *s, sim_text *out)
     return one;
 }
 
+/* If two servers still lead one term at the end, neither has replaced the other. */
+static bool put_split(const import_summary *s, sim_text *out)
+{
+    const trace_leader_history *h = &s->history;
+    if (!s->conflict.invariant || h->leaderships_n < 2)
+        return false;
+    const trace_leadership *last = &h->leaderships[h->leaderships_n - 1];
+    const trace_leadership *first = last - 1;
+    if (first->ended || last->ended || first->began->section != last->began->section)
+        return false;
+    if (!last->term || first->term != last->term)
+        return false;
+    sim_text_format(out, "At the end, both %s and %s lead term %" PRIu64 ".",
+                    s->t->names[first->leader], s->t->names[last->leader], last->term);
+    return true;
+}
+
 static void put_changes(const import_summary *s, sim_text *out)
 {
     const trace_leader_history *h = &s->history;
@@ -439,9 +456,11 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
     const bool lacks_leader = s->why.lines_n || !s->history.leaderships_n;
     const trace_event *complaint =
         lacks_leader && !(first && first->cause) ? last_complaint(s) : NULL;
-    put_changes(s, out);
-    put_longest_gap(s, gaps, out);
-    put_final_state(s, out);
+    if (!put_split(s, out)) {
+        put_changes(s, out);
+        put_longest_gap(s, gaps, out);
+        put_final_state(s, out);
+    }
     import_put_unexplained_total(s, out);
     sim_text_char(out, '\n');
     if (found.n)

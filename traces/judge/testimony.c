@@ -26,6 +26,8 @@ typedef struct speaker {
     statement own_term;      /* since it started */
     statement heard_term;    /* the highest that another server has received from it */
     uint64_t started, wiped; /* the seq of its latest start, and of that without data */
+    statement leads;         /* its own line, while no later one has ended that leadership */
+    statement rival;         /* a server without its data has won the same term since */
 } speaker;
 
 struct testimony {
@@ -121,14 +123,34 @@ static fact choice_fact(sim_id voter, statement said)
     return voter ? (fact){voter, NULL, said} : (fact){said.choice, "became leader of", said};
 }
 
+/* A cluster that is rebuilt on empty disks uses the old terms again. That excuses a second
+ * leader only until the first one shows that it is still in office, see is_still_in_office().
+ * Tests: test_a_wiped_server_may_lead_the_term_of_a_leader_that_is_gone, and the next one. */
+static bool may_be_of_earlier_cluster(const speaker *subject, const statement *old)
+{
+    return old->seq < subject->wiped;
+}
+
+/* A server logs its vote before that is durable, and a candidate may ask for votes as early. So
+ * a vote binds after a restart only if another server has received it. Test:
+ * test_a_vote_binds_after_a_restart_only_if_it_arrived. */
+static bool may_be_unsaved_vote(const speaker *subject, sim_id voter, const statement *old)
+{
+    return voter && (!old->witness || old->choice == voter) && old->seq < subject->started;
+}
+
 static void compare(testimony *all, sim_id voter, statement *old, statement now)
 {
     const speaker *subject = &all->speakers[voter ? voter : now.choice];
-    if (old->seq < subject->wiped) /* it may belong to a new cluster now */
+    if (may_be_of_earlier_cluster(subject, old)) {
+        speaker *first = &all->speakers[old->choice];
+        if (!voter && first != subject && first->leads.term == now.term && !first->rival.seq)
+            first->rival = now;
         old->seq = 0;
+    }
     if (!old->seq || old->choice == now.choice)
         return;
-    if (voter && (!old->witness || old->choice == voter) && old->seq < subject->started) {
+    if (may_be_unsaved_vote(subject, voter, old)) {
         all->verdict.changed_votes++;
         old->seq = 0;
         return;
@@ -163,6 +185,33 @@ static void hear_delivery(testimony *all, const sim_event *e)
     /* With skewed clocks, only the sender's own line places the term before its next start. */
     if (said.term > sender->heard_term.term && said.term <= sender->own_term.term)
         sender->heard_term = said;
+}
+
+/* Of a leader's own event. One that changes its role or term proves nothing, because the lines
+ * about an earlier end may be missing. */
+static bool is_still_in_office(const speaker *s, const sim_event *e)
+{
+    if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART)
+        return false;
+    if (e->state.changed & SIM_STATE_TERM && e->state.term != s->leads.term)
+        return false;
+    return !(e->state.changed & SIM_STATE_ROLE) || e->state.role == SIM_LEADER;
+}
+
+static void hear_own_event(testimony *all, const sim_event *e)
+{
+    speaker *s = &all->speakers[e->node];
+    if (!is_still_in_office(s, e))
+        s->leads = s->rival = (statement){0};
+    else if (s->rival.seq)
+        contradict(all, RULE_two_leaders, choice_fact(0, s->leads), choice_fact(0, s->rival));
+}
+
+static void hear_election(testimony *all, statement now)
+{
+    hear_choice(all, 0, now);
+    if (!now.witness)
+        all->speakers[now.choice].leads = now;
 }
 
 /* ---- terms ---- */
@@ -203,12 +252,14 @@ bool testimony_hear(testimony *all, const sim_event *e, uint32_t unknown,
         all->speakers[id] = (speaker){.wiped = e->seq}; /* another cluster begins */
     if (!e->node)
         return true;
+    if (!witness)
+        hear_own_event(all, e);
     if (e->kind == SIM_EVENT_RESTART)
         hear_start(all, e);
     if (e->state.changed & SIM_STATE_TERM)
         hear_term(all, e->node, (statement){e->seq, e->state.term, 0, witness});
     if (e->state.changed & SIM_STATE_ROLE && e->state.role == SIM_LEADER && term_known)
-        hear_choice(all, 0, (statement){e->seq, all->speakers[e->node].term, e->node, witness});
+        hear_election(all, (statement){e->seq, all->speakers[e->node].term, e->node, witness});
     if (e->kind == SIM_EVENT_VOTE && term_known)
         hear_choice(all, e->node,
                     (statement){e->seq, e->as.vote.term, e->as.vote.candidate, witness});
