@@ -64,6 +64,31 @@ static void suggest_app(lang_parser *p, const lang_args *a)
                       "the default application, a counter, answers this command with an error");
 }
 
+static bool is_write(const sim_app *app, const char *text)
+{
+    for (const sim_app_command *c = app->commands; c->usage; c++)
+        if (strncmp(c->usage, text, strcspn(c->usage, " ") + 1) == 0)
+            return !c->query;
+    return false;
+}
+
+/* For the same reason, a misspelled write would leave nothing for the scenario to check. */
+static void warn_of_unknown_command(lang_parser *p, const lang_args *a, bool reads,
+                                    const char *words)
+{
+    const sim_app *app = p->s->config.app;
+    const lang_token *t = &p->tokens[p->at - 1];
+    if (p->dry || p->has_suggested_app)
+        return;
+    if (!app_understands(app, a) || (reads && is_write(app, a->text)))
+        lang_warn_in_runs(
+            p->diags, (lang_place){p->line, t->column, t->width, p->frame},
+            lang_format(p->arena, "write, for instance: \"%s\"", lang_app_example(p, reads)),
+            lang_format(p->arena,
+                        "the application '%s' does not understand this %s with an error",
+                        app->name, words));
+}
+
 static bool parse_command(lang_parser *p, const char *what, lang_args *out)
 {
     if (!lang_parse_text(p, what, &out->text, &out->len))
@@ -81,9 +106,18 @@ static bool parse_write(lang_parser *p, lang_args *out)
            lang_part(p, SCENARIO_PART_WRITE, p->at - 1, 0);
 }
 
+static bool parse_single_request(lang_parser *p, bool reads, lang_args *out)
+{
+    if (!(reads ? parse_command(p, "the query", out) : parse_write(p, out)))
+        return false;
+    warn_of_unknown_command(p, out, reads,
+                            reads ? "query, and answers it" : "command, and answers it");
+    return true;
+}
+
 static bool parse_propose(lang_parser *p, lang_args *out)
 {
-    return lang_parse_asked(p, &out->nodes) && parse_write(p, out) &&
+    return lang_parse_asked(p, &out->nodes) && parse_single_request(p, false, out) &&
            lang_parse_at_as(p, out, NULL);
 }
 
@@ -108,7 +142,7 @@ static bool parse_client(lang_parser *p, const char **out)
 static bool parse_request(lang_parser *p, lang_args *out)
 {
     /* without `to` the client looks for the leader itself */
-    return parse_client(p, &out->client) && parse_write(p, out) &&
+    return parse_client(p, &out->client) && parse_single_request(p, false, out) &&
            lang_parse_at_as(p, out, "to");
 }
 
@@ -171,34 +205,15 @@ static bool parse_read_kind(lang_parser *p, const char *next, lang_args *out)
 
 static bool parse_read(lang_parser *p, lang_args *out)
 {
-    return lang_parse_asked(p, &out->nodes) && parse_command(p, "the query", out) &&
+    return lang_parse_asked(p, &out->nodes) && parse_single_request(p, true, out) &&
            parse_read_kind(p, "as", out) && lang_parse_at_as(p, out, NULL);
 }
 
-static bool is_write(const sim_app *app, const char *text)
-{
-    for (const sim_app_command *c = app->commands; c->usage; c++)
-        if (strncmp(c->usage, text, strcspn(c->usage, " ") + 1) == 0)
-            return !c->query;
-    return false;
-}
-
-/* A single wrong command can be a test of the application.  A load of them is hardly meant. */
 bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out)
 {
-    const sim_app *app = p->s->config.app;
     if (!(reads ? parse_command(p, "the query", out) : parse_write(p, out)))
         return false;
-    const lang_token *t = &p->tokens[p->at - 1];
-    if (!p->dry && !p->has_suggested_app &&
-        (!app_understands(app, out) || (reads && is_write(app, out->text))))
-        lang_warn_in_runs(
-            p->diags, (lang_place){p->line, t->column, t->width, p->frame},
-            lang_format(p->arena, "write, for instance: \"%s\"", lang_app_example(p, reads)),
-            lang_format(p->arena,
-                        "the application '%s' does not understand this load, and answers each "
-                        "request with an error",
-                        app->name));
+    warn_of_unknown_command(p, out, reads, "load, and answers each request");
     return !reads || parse_read_kind(p, "every", out);
 }
 
