@@ -82,9 +82,27 @@ static bool may_have_combinations(const char *path)
     return found;
 }
 
-/* Lists none if the scenario has mistakes with this engine. */
-static bool list_combinations(const char *path, const char *text, const sim_engine *engine,
-                              const scenario_overrides *over, files_list *out)
+/* Whether each part of `wanted`, such as "cluster=5,pre_vote=on", is a part of the name. */
+static bool has_parts(const char *name, const char *wanted)
+{
+    sim_text all = sim_text_formatted(",%s,", name);
+    bool has_all = true;
+    while (has_all && *wanted) {
+        const size_t len = strcspn(wanted, ",");
+        sim_text part = sim_text_formatted(",%.*s,", (int)len, wanted);
+        has_all = strstr(all.at, part.at) != NULL;
+        sim_text_free(&part);
+        wanted += len + (wanted[len] == ',');
+    }
+    sim_text_free(&all);
+    return has_all;
+}
+
+/* Lists those that have the wanted parts, or none if the scenario has mistakes with this
+ * engine. */
+static bool list_combinations(const char *path, const char *text, const char *wanted,
+                              const sim_engine *engine, const scenario_overrides *over,
+                              files_list *out)
 {
     const sim_engine *used = sim_engine_used();
     const char *ending = load_ending_of(path);
@@ -94,10 +112,14 @@ static bool list_combinations(const char *path, const char *text, const sim_engi
     sim_engine_use(used);
     for (uint32_t i = 0; valid && i < scenario_combinations_n(l.scenario); i++) {
         sim_text name = {0}, whole = {0};
+        scenario_combination_name(l.scenario, i, NULL, &name);
+        const bool is_wanted = has_parts(name.at, wanted);
+        sim_text_clear(&name);
         scenario_combination_name(l.scenario, i, over, &name);
         sim_text_format(&whole, "%.*s%s%s%s", (int)(ending - path), path, name.len ? "@" : "",
                         name.at, ending);
-        files_list_add(out, whole.at);
+        if (is_wanted)
+            files_list_add(out, whole.at);
         sim_text_free(&name);
         sim_text_free(&whole);
     }
@@ -109,15 +131,24 @@ static bool list_combinations(const char *path, const char *text, const sim_engi
 bool load_text_combinations(const char *path, const char *text, const scenario_overrides *over,
                             files_list *out)
 {
+    const char *mark = load_combination_mark(path);
+    sim_text file = {0}, wanted = sim_text_of("");
     bool is_sweep = false;
-    if (text || may_have_combinations(path)) {
+    load_source_path(path, &file);
+    if (mark)
+        sim_text_add(&wanted, mark + 1, (size_t)(load_ending_of(mark) - mark - 1));
+    if (text || may_have_combinations(file.at)) {
         /* Another engine may lack what only some combinations need. */
-        is_sweep = list_combinations(path, text, &sim_engine_native, over, out);
+        is_sweep = list_combinations(file.at, text, wanted.at, &sim_engine_native, over, out);
         if (!out->n && sim_engine_used() != &sim_engine_native)
-            is_sweep = list_combinations(path, text, sim_engine_used(), over, out);
+            is_sweep = list_combinations(file.at, text, wanted.at, sim_engine_used(), over, out);
     }
+    if (mark && out->n == 1) /* it keeps the name that it was given */
+        files_list_free(out);
     if (!out->n)
         files_list_add(out, path);
+    sim_text_free(&file);
+    sim_text_free(&wanted);
     return is_sweep;
 }
 

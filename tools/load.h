@@ -107,6 +107,7 @@ typedef struct load {
 } load;
 
 /* Fills an empty list with the paths of the scenario's combinations, or with its own path.
+ * If the path names the values of some `with` lines, it lists the combinations that have them.
  * True: they vary a variable. */
 bool load_combinations(const char *path, const scenario_overrides *over, files_list *out);
 /* The same for load_text(). */
