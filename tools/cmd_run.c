@@ -403,6 +403,7 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
         .bless = args->value[BLESS] != NULL,
         .colour = cmd_colour(stdout) && !args->value[TAP] && !args->value[JUNIT],
         .verbose = args->value[VERBOSE] || args->value[TAP],
+        .explains_passes = args->value[VERBOSE] != NULL,
         .keeps_full = args->value[JUNIT] != NULL,
         .progress = !args->value[TAP] && !args->value[QUIET],
         .features = features,
@@ -470,7 +471,8 @@ const cmd cmd_run = {
         "measures/NAME.csv and the plot measures/NAME.svg, to which --for, --theme and --png "
         "apply. Of a single run, that picture is its timeline. If 'with' varies a shape, it has "
         "a small graph for each; if it varies a number, it has the outage for each value. "
-        "Several scenarios get one table of their results and outages, and --verbose gives "
+        "Several scenarios get one table of their results and outages, with a row for each "
+        "named load, and --verbose gives "
         "each its own table and report. "
         "A scenario that names no engine then runs on each --engine. See "
         "docs/measures.md.\n\n"

@@ -2,12 +2,14 @@
 #include "scenarios/run/judgment.h"
 #include "sim/accepted_loss.h"
 #include "sim/base/compare.h"
+#include "sim/checker/invariants.h"
 #include "sim/folders.h"
 #include "sim/measures.h"
 #include "sim/outstanding.h"
 
 #include <assert.h>
 #include <inttypes.h>
+#include <string.h>
 
 run_ending run_ending_of(const scenario_outcome *outcome)
 {
@@ -52,6 +54,27 @@ bool run_caveats_matter(const run_caveats *caveats)
            caveats->spared_bound || caveats->writes_on_no_disk || caveats->uncompared_index;
 }
 
+static uint32_t bit_of_invariant(const char *name)
+{
+    for (uint32_t i = 0; name && sim_invariants[i].name; i++) {
+        assert(i < 32);
+        if (strcmp(sim_invariants[i].name, name) == 0)
+            return 1U << i;
+    }
+    return 0;
+}
+
+void run_put_violated(uint32_t invariants, sim_text *out)
+{
+    assert(invariants);
+    const size_t n = sim_count(invariants);
+    for (size_t i = 0, listed = 0; listed < n; i++)
+        if (invariants >> i & 1)
+            sim_text_format(out, "%s%s", sim_list_separator(listed++, n),
+                            sim_invariants[i].name);
+    sim_text_put(out, n > 1 ? " are violated" : " is violated");
+}
+
 run_judgment run_judgment_of(const scenario *s, const sim *cluster,
                              const scenario_outcome *outcome)
 {
@@ -63,7 +86,10 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
                       .line = outcome->line};
     j.not_applicable = j.ending == RUN_END_NOT_APPLICABLE;
     j.passed = j.ending == RUN_END_PASSED;
+    if (j.ending == RUN_END_VIOLATION)
+        j.violated = bit_of_invariant(outcome->violated);
     if (j.passed) {
+        j.violated_as_expected = bit_of_invariant(outcome->violated);
         j.caveats = run_caveats_of(cluster);
         j.lossy_runs = j.caveats.writes_given_up > 0;
         j.lossy_seed = j.seed;
@@ -116,6 +142,8 @@ void run_judgment_merge(run_judgment *all, const run_judgment *part)
         merge_caveats(all, part);
     all->ending = part->ending > all->ending ? part->ending : all->ending;
     all->course = part->course > all->course ? part->course : all->course;
+    all->violated |= part->violated;
+    all->violated_as_expected |= part->violated_as_expected;
     all->runs += part->runs;
     all->passed += part->passed;
     all->not_applicable += part->not_applicable;

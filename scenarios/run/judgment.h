@@ -69,6 +69,9 @@ typedef struct run_judgment {
     run_caveats caveats;
     uint64_t lossy_runs, lossy_seed; /* those that have given up a write, and the first */
     run_lines skipped;               /* in every one of them */
+    /* A bit for each invariant: those that have failed some run, and those whose violation a
+     * passed run has expected. */
+    uint32_t violated, violated_as_expected;
 } run_judgment;
 
 run_ending run_ending_of(const scenario_outcome *outcome);
@@ -81,6 +84,8 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
 void run_judgment_merge(run_judgment *all, const run_judgment *part);
 /* Appends "line 5 never ran, and 1 acknowledged write was given up", or nothing. */
 void run_judgment_put_caveats(const run_judgment *j, sim_text *out);
+/* Appends "Log Matching is violated" for such bits, or "Log Matching and equal state are …". */
+void run_put_violated(uint32_t invariants, sim_text *out);
 
 /* ---- repeating --------------------------------------------------------------------------- */
 

@@ -82,6 +82,8 @@ void run_report(const run *r, bool colour, sim_text *out);
 /* The part of it that fits one screen: what failed, the harm, the guilty steps and why it
  * waits. */
 void run_report_short(const run *r, bool colour, sim_text *out);
+/* For a run that has passed by the violation that it expects: how that came about. */
+void run_report_expected_violation(const run *r, bool colour, sim_text *out);
 /* The event that the report is about. */
 uint64_t run_failing_seq(const run *r);
 

@@ -38,7 +38,7 @@ def test_a_folder_gives_one_table(t):
     rows = {
         r[0]: r[2:] for r in (re.split("  +", line) for line in out.splitlines()) if "native" in r
     }
-    assert len(rows) == 5 and out.count("\n") < 25
+    assert len(rows) == 5 and out.count("  load ") == 6 and out.count("\n") < 25 + 6
     runs = sorted((float(r["value"]), r["seed"]) for r in values(t, "a/bad", "outage"))
     assert rows["a/bad"] == [
         "3 of 3 failed",
@@ -149,3 +149,19 @@ def test_a_value_that_is_not_known_proves_no_bound(t, lines, found):
 )
 def test_a_guess_gets_the_line_that_it_means(t, guess, line):
     t.wavetank("check", t.write("x.scenario", STORY + guess)).expect(2, err=f"write: {line}\n")
+
+
+def test_a_folders_table_has_each_named_load_and_names_a_violation(t, planted_bugs):
+    t.write("table/two.scenario", "cluster 3\npreset elected n1\n"
+            'load near "add 1" every 50ms at n1\nload far "add 1" every 50ms at n3\n'
+            "advance 200ms\nisolate n3\nadvance 1s\nheal\nadvance 2s\n")
+    unsafe = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
+    t.write("table/unsafe.scenario", unsafe)
+    t.write("table/wanted.scenario", unsafe + 'expect violation "Election Safety"\n')
+    out = t.wavetank("run", "--measure", "--seeds", "1..3", "table").expect(1).out
+    assert re.search(r"^table/unsafe .* 3 of 3 failed .* Election Safety is violated$", out, re.M)
+    assert re.search(r"^table/wanted .* passed .* is violated, as expected$", out, re.M)
+    for load in ("near", "far"):
+        figure, unit = re.search(rf"^  load {load} +\S+ +([\d.]+)(m?s) ", out, re.M).groups()
+        worst = max(float(row["value"]) for row in values(t, "table/two", f"outage:{load}"))
+        assert float(figure) * (1000 if unit == "s" else 1) == pytest.approx(worst, rel=0.01)

@@ -37,6 +37,7 @@ typedef struct run_settings {
     const char *foreign;
     run_variations vary;   /* zero: each scenario runs once */
     bool annotate;         /* the annotated scenario takes the place of the report */
+    bool explains_passes;  /* an expected violation gets a report too */
     bool skips_reruns;     /* the command's budget for them is spent */
     size_t position;       /* of the scenario in the list; the first always gets its reruns */
     const load_list *list; /* all scenarios of the command, or NULL */
@@ -83,6 +84,7 @@ typedef struct run_result {
     bool is_trace_cut;               /* at the size that can be read */
     bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
     bool is_violation;
+    uint32_t violated, violated_as_expected; /* as in run_judgment */
     bool follows_failure;            /* of a simpler combination of its sweep */
     sim_text measures;               /* for --measure: an array of sim_measure_value */
     uint64_t measured_runs, failed_runs;
@@ -100,6 +102,8 @@ void run_result_reply(run_result *r, bool more);
 void run_result_set(run_result *out, run_verdict verdict); /* and its exit code */
 /* Sets the verdict, the exit code and the caveats, and warns if `reset` does not work. */
 void run_result_judge(run_result *out, const load_name *name, const run_judgment *j);
+/* Appends the separator and "Log Matching is violated, as expected", if that is how it passed. */
+void run_result_put_expected(const run_result *r, const char *separator, sim_text *out);
 /* Appends the measures of a run, unless it is not applicable. */
 void run_put_measures(const scenario_outcome *outcome, sim_text *out);
 /* Appends to the one line about a run that it does not repeat. */

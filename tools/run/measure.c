@@ -177,24 +177,29 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
     cmd_shell_word(s->list->at[i].path.at, &command);
     run_put_settings(&alone, &command);
     sim_text_put(&command, " --timeline");
+    sim_text violation = {0};
+    if (result->violated)
+        run_put_violated(result->violated, &violation);
+    run_result_put_expected(result, "", &violation);
     const bool is_single =
         result->measured_runs == 1 && result->trace.len && !result->is_trace_cut;
-    return (measure_series){.run = row->run,
-                            .engine = row->engine->label,
-                            .label = words_join(&plan->arena, engine,
-                                                *engine && *row->combination ? ", " : "",
-                                                row->combination, NULL),
-                            .command = sim_arena_keep(&plan->arena, &command),
-                            .trace_path = is_single ? result->trace.at : NULL,
-                            .trace_name = s->list->at[i].short_name.at,
-                            .result = run_verdict_name(result->verdict),
-                            .variable = row->variable.label,
-                            .value = row->variable.value,
-                            .nodes = row->nodes,
-                            .runs = result->measured_runs,
-                            .failed = result->failed_runs,
-                            .values = (sim_measure_value *)(void *)result->measures.at,
-                            .values_n = result->measures.len / sizeof(sim_measure_value)};
+    return (measure_series){
+        .run = row->run,
+        .engine = row->engine->label,
+        .label = words_join(&plan->arena, engine, *engine && *row->combination ? ", " : "",
+                            row->combination, NULL),
+        .command = sim_arena_keep(&plan->arena, &command),
+        .trace_path = is_single ? result->trace.at : NULL,
+        .trace_name = s->list->at[i].short_name.at,
+        .result = run_verdict_name(result->verdict),
+        .violation = violation.len ? sim_arena_keep(&plan->arena, &violation) : NULL,
+        .variable = row->variable.label,
+        .value = row->variable.value,
+        .nodes = row->nodes,
+        .runs = result->measured_runs,
+        .failed = result->failed_runs,
+        .values = (sim_measure_value *)(void *)result->measures.at,
+        .values_n = result->measures.len / sizeof(sim_measure_value)};
 }
 
 static int draw_timeline(const run_settings *s, const measure_series *series, const char *name,

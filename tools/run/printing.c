@@ -12,7 +12,8 @@ static void print_verdict(const run_printer *t, size_t i, const run_result *r)
     if (t->quiet && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN ||
                      r->verdict == RUN_NOT_APPLICABLE))
         return;
-    if (t->line && !r->why.len && !r->report.len && !*r->omissions &&
+    const bool has_remark = *r->omissions || (r->violated_as_expected && t->list->n == 1);
+    if (t->line && !r->why.len && !r->report.len && !has_remark &&
         (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
         return;
     sim_text line = sim_text_formatted("%-11s  %s", run_verdict_name(r->verdict),
@@ -24,6 +25,7 @@ static void print_verdict(const run_printer *t, size_t i, const run_result *r)
         sim_text_format(&line, "  %s", r->why.at);
     if (r->verdict == RUN_PASSED && *r->omissions)
         sim_text_format(&line, ", but %s", r->omissions);
+    run_result_put_expected(r, "; ", &line);
     sim_text_char(&line, '\n');
     fit_print(line.at, t->annotate ? stderr : stdout);
     sim_text_free(&line);

@@ -41,7 +41,8 @@ static void add_case(const run_row *row, bool strict, junit_suite *suite)
     run_result_put_report(r, &r->full, &details);
     sim_text_add(&details, r->mistakes.at, r->mistakes.len);
     const bool failed = run_result_has_failed(r);
-    const char *remark = *r->omissions ? r->omissions : NULL;
+    sim_text remark = sim_text_of(r->omissions);
+    run_result_put_expected(r, remark.len ? "; " : "", &remark);
     junit_add(suite, &(junit_case){.group = folder.at,
                                    .name = slash ? slash + 1 : name,
                                    .file = file.at,
@@ -51,12 +52,15 @@ static void add_case(const run_row *row, bool strict, junit_suite *suite)
                                                                        : JUNIT_ERROR,
                                    .type = run_verdict_name(r->verdict),
                                    .message = is_skipped(r) ? reason.at : r->why.at,
-                                   .details = r->verdict == RUN_PASSED ? remark : details.at,
+                                   .details = r->verdict != RUN_PASSED ? details.at
+                                              : remark.len             ? remark.at
+                                                                       : NULL,
                                    .us = r->us});
     sim_text_free(&folder);
     sim_text_free(&file);
     sim_text_free(&reason);
     sim_text_free(&details);
+    sim_text_free(&remark);
 }
 
 void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out)
@@ -104,6 +108,10 @@ void results_tap(const run_row *rows, size_t n, sim_text *out)
         sim_text_char(out, '\n');
         if (r->verdict == RUN_PASSED && *r->omissions)
             sim_text_format(out, "# %s\n", r->omissions);
+        sim_text expected = {0};
+        run_result_put_expected(r, "", &expected);
+        add_comment(&expected, out);
+        sim_text_free(&expected);
         add_comment(&r->report, out);
         add_comment(&r->mistakes, out);
     }

@@ -17,6 +17,7 @@ typedef struct measure_series {
     const char *trace_path; /* of its only run; else NULL */
     const char *trace_name; /* of the files that are made of it */
     const char *result;     /* for the overview: "passed", "not applicable" */
+    const char *violation;  /* "linearizable is violated", if it is in some run; else NULL */
     /* The main variable of `with`, as it stands in the label: "length=3s" and "3s"; or NULL. */
     const char *variable, *value;
     uint32_t nodes;
@@ -31,9 +32,11 @@ typedef struct measurement {
 /* Call this first.  It sorts the values by measure, and then by seed. */
 void measurement_sort(const measurement *m);
 void measurement_table(const measurement *m, sim_text *out);
-/* One row for each series, with its result and outage.  They may be of different scenarios. */
+/* One row for each series, with its result and outage, and one for each of its named loads.
+ * They may be of different scenarios. */
 void measurement_overview(const measurement *m, sim_text *out);
-/* The same for one scenario with a variable.  Of many shapes, it has only the worst. */
+/* The same for one scenario with a variable.  Of many shapes, it has only the worst.  A
+ * sole named load gets no row of its own. */
 void measurement_sweep_table(const measurement *m, sim_text *out);
 /* Appends the last lines of these tables: whose timers ran, and how many runs have failed. */
 void measure_put_circumstances(const measurement *m, sim_text *out);

@@ -6,53 +6,91 @@
 enum { SHAPE_ROWS_MAX = 12 };
 enum { NAME, ENGINE, RESULT, MEDIAN, WORST, SEED, COLUMNS };
 
-/* o: NULL for the head of the table. */
-static void put_cell(const measure_outage *o, int column, sim_text *out)
+typedef struct row {
+    const measure_series *series; /* NULL for the head of the table */
+    const measure_sample *outages;
+    const char *load; /* NULL: all loads together */
+} row;
+
+static void put_cell(row r, int column, sim_text *out)
 {
     static const char *const heads[COLUMNS] = {"scenario",      "engine", "result",
                                                "median outage", "worst",  "worst seed"};
-    if (!o)
+    if (!r.series)
         sim_text_put(out, heads[column]);
+    else if (r.load && column <= RESULT)
+        sim_text_format(out, "%s%s", column == NAME ? "  load " : "",
+                        column == NAME ? r.load : "");
     else if (column <= ENGINE)
-        sim_text_put(out, column == NAME ? o->series->run : o->series->engine);
-    else if (column == RESULT && o->series->failed && o->series->runs > 1)
-        sim_text_format(out, "%" PRIu64 " of %" PRIu64 " failed", o->series->failed,
-                        o->series->runs);
+        sim_text_put(out, column == NAME ? r.series->run : r.series->engine);
+    else if (column == RESULT && r.series->failed && r.series->runs > 1)
+        sim_text_format(out, "%" PRIu64 " of %" PRIu64 " failed", r.series->failed,
+                        r.series->runs);
     else if (column == RESULT)
-        sim_text_put(out, o->series->result);
+        sim_text_put(out, r.series->result);
     else if (column != SEED)
-        measure_put_statistic(&o->sample, SIM_MEASURE_OUTAGE,
+        measure_put_statistic(r.outages, SIM_MEASURE_OUTAGE,
                               column == MEDIAN ? MEASURE_MEDIAN : MEASURE_MAXIMUM, out);
-    else if (o->sample.has_worst)
-        sim_text_u64(out, o->sample.worst_seed);
+    else if (r.outages->has_worst)
+        sim_text_u64(out, r.outages->worst_seed);
     else
         sim_text_char(out, '-');
 }
 
 /* Without `out`, it only widens the columns. */
-static void put_row(const measure_outage *o, int widths[COLUMNS], sim_text *out)
+static void put_row(row r, int widths[COLUMNS], sim_text *out)
 {
     for (int column = 0; column < COLUMNS; column++) {
         sim_text cell = {0};
-        put_cell(o, column, &cell);
+        put_cell(r, column, &cell);
         const int blanks = widths[column] - (int)sim_text_columns(cell.at, cell.len);
         if (out)
             sim_text_format(out, "%*s%s%*s%s", column > RESULT ? blanks : 0, "", cell.at,
-                            column > RESULT ? 0 : blanks, "", column == SEED ? "\n" : "  ");
+                            column > RESULT ? 0 : blanks, "", column == SEED ? "" : "  ");
         else if (blanks < 0)
             widths[column] -= blanks;
         sim_text_free(&cell);
     }
+    if (out && r.series && !r.load && r.series->violation)
+        sim_text_format(out, "  %s", r.series->violation);
+    if (out)
+        sim_text_char(out, '\n');
 }
 
-static void put_table(const measurement *m, bool only_worst, sim_text *out)
+/* Moves to the outage of the series' next named load.  Start with that of all loads. */
+static bool next_load(const measure_series *series, measure_key *key)
+{
+    measure_series copy = *series;
+    return measure_key_next(&(measurement){.series = &copy, .series_n = 1}, key) &&
+           key->kind == SIM_MEASURE_OUTAGE;
+}
+
+static void put_rows(const measure_outage *o, size_t loads_min, int widths[COLUMNS],
+                     sim_text *out)
+{
+    const measure_key all_loads = {.kind = SIM_MEASURE_OUTAGE};
+    size_t loads = 0;
+    put_row((row){o->series, &o->sample, NULL}, widths, out);
+    for (measure_key key = all_loads; next_load(o->series, &key);)
+        loads++;
+    for (measure_key key = all_loads; loads >= loads_min && next_load(o->series, &key);) {
+        measure_sample outages = measure_sample_of(o->series, key);
+        put_row((row){o->series, &outages, key.client}, widths, out);
+        measure_sample_free(&outages);
+    }
+}
+
+/* loads_min: a series with fewer named loads gets no rows for them. */
+static void put_table(const measurement *m, bool only_worst, size_t loads_min, sim_text *out)
 {
     measure_outage *all = measure_outages_new(m, only_worst);
     const size_t n = only_worst && m->series_n > SHAPE_ROWS_MAX ? SHAPE_ROWS_MAX : m->series_n;
     int widths[COLUMNS] = {0};
-    for (int prints = 0; prints < 2; prints++)
-        for (size_t i = 0; i <= n; i++)
-            put_row(i ? &all[i - 1] : NULL, widths, prints ? out : NULL);
+    for (int prints = 0; prints < 2; prints++) {
+        put_row((row){0}, widths, prints ? out : NULL);
+        for (size_t i = 0; i < n; i++)
+            put_rows(&all[i], loads_min, widths, prints ? out : NULL);
+    }
     if (n < m->series_n)
         sim_text_format(out, "These are the worst %zu of %zu combinations.\n", n, m->series_n);
     measure_put_circumstances(m, out);
@@ -76,11 +114,11 @@ static void put_table(const measurement *m, bool only_worst, sim_text *out)
 
 void measurement_overview(const measurement *m, sim_text *out)
 {
-    put_table(m, false, out);
+    put_table(m, false, 1, out);
 }
 
 void measurement_sweep_table(const measurement *m, sim_text *out)
 {
     sim_text_format(out, "%s\n", m->title);
-    put_table(m, measure_has_shapes(m), out);
+    put_table(m, measure_has_shapes(m), 2, out);
 }

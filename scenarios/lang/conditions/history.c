@@ -472,7 +472,8 @@ const scenario_command_info lang_history_conditions[] = {
              "names that invariant in a later `expect violation`. In that case it ends "
              "and passes as soon as the violation occurs, anywhere before that line. It fails "
              "if another invariant is violated, or if it reaches the line without a "
-             "violation. The name may have _ instead of spaces.",
+             "violation. The verdict names the invariant, and `run --verbose` tells how it came "
+             "about. The name may have _ instead of spaces.",
      .example = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
                 "expect violation \"Election Safety\"\n",
      .guesses = LANG_GUESSES(
