@@ -57,7 +57,7 @@ class Stay:
     """One node's stay in one term."""
 
     term: int
-    is_heard: bool = False  # a message of it has arrived, or a client got one of its entries
+    heard_at: int = 0  # when a message of it last arrived, or a client got `ok` from its leader
     is_lost: bool = False  # the node has crashed, and its disk does not have it any more
 
 
@@ -90,7 +90,7 @@ class Cluster:
         empty = Entry()
         self.nodes = {name: Node(name, [empty], {(0, 0): empty}) for name in names}
         self.backups: dict[int, dict[Point, Entry]] = {}
-        self.sent_in: dict[int, Stay] = {}  # by message, unless its term was heard of before
+        self.sent_in: dict[int, Stay] = {}  # by message
         self.last_sender: dict[str, Node] = {}  # by receiver
 
     def follow(self, node: Node, event: Event) -> LogChange | None:
@@ -117,23 +117,23 @@ class Cluster:
     def follow_message(self, node: Node, event: Event) -> None:
         if event["kind"] == "send":
             stay = node.stays[-1]
-            if not stay.is_heard and event["term"] == stay.term and "forged" not in event:
+            if event["term"] == stay.term and "forged" not in event:
                 self.sent_in[event["id"]] = stay
         elif event["kind"] == "deliver":
             self.last_sender[node.name] = self.nodes[event["from"]]
             if event["id"] in self.sent_in:
-                self.sent_in[event["id"]].is_heard = True
+                self.sent_in[event["id"]].heard_at = event["seq"]
         elif event["id"] in self.sent_in:
             self.sent_in[event["copy"]] = self.sent_in[event["id"]]
 
     def tell_client(self, node: Node, response: Event) -> None:
-        """A success tells the client of its entry, and so of that entry's term."""
-        if response["status"] != "ok" or "at" not in response:
+        """A success tells the client of its entry, and of the term that the node leads."""
+        if response["status"] != "ok":
             return
-        if entry := node.has_had.get(point_of(response["at"])):
+        if node.leads:
+            node.stays[-1].heard_at = response["seq"]
+        if entry := node.has_had.get(point_of(response.get("at", "0@0"))):
             entry.become_known()
-            for stay in node.stays:
-                stay.is_heard |= stay.term == entry.term
 
     def restart(self, node: Node, event: Event) -> None:
         node.runs = True
@@ -190,9 +190,17 @@ class Leadership:
     stay: Stay
     log: Log  # when it was elected
     began_at: int
-    acted_at: int  # its election, or its latest commit
+    committed_at: int = 0  # its latest commit
     is_over: bool = False
 
     @property
     def term(self) -> int:
         return self.stay.term
+
+
+@dataclass(frozen=True)
+class Release:
+    """A restart with `accepting loss` or `forcing config`."""
+
+    seq: int
+    term: int  # in which the node has started

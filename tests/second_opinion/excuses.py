@@ -1,32 +1,37 @@
 """All that the two judges forgive.  Each function quotes the manual, and has a legal and an illegal
 case in test_judges.py.  An excuse that the manual does not state must not be added here."""
 
-from cluster_past import Entry, Leadership
+from cluster_past import Entry, Leadership, Release
 from stored_trace import Event
 
 
 def is_unheard_leadership(leadership: Leadership) -> bool:
-    """docs/recovery.md: "If another node or a client has heard of a term or an entry, it still
-    counts."  So a sole voter's term does not count if nobody has, and its disk has lost it."""
-    return leadership.stay.is_lost and not leadership.stay.is_heard
+    """docs/recovery.md: "So only a sole voter can lead a term again that its disk has lost, and
+    only if none of its messages has arrived and no client has got `ok` since its election." """
+    return leadership.stay.is_lost and not leadership.stay.heard_at
 
 
 def is_unheard_entry(entry: Entry, restart: Event) -> bool:
-    """The same sentence, for an entry that this restart has taken from its node's log.  A mere
-    crash excuses nothing, because a committed entry must be on the disk."""
+    """docs/recovery.md: "A term or an entry counts if another node or a client has heard of it."
+    This restart has taken the entry from its node's log.  A mere crash excuses nothing, because a
+    committed entry must be on the disk."""
     return not entry.is_heard and ("copied" in restart or restart.get("how") == "wiped")
 
 
-def is_released_leadership(leadership: Leadership, released_at: int) -> bool:
-    """docs/recovery.md: "Only `accepting loss` or forced members can release it, and only what
-    happened before that line."  A leader that still leads, or has committed since, is not past."""
-    return leadership.is_over and leadership.acted_at < released_at
+def is_released_leadership(leadership: Leadership, releases: list[Release]) -> bool:
+    """docs/recovery.md: "release the terms above that of the restarted node, but only what happened
+    in them before that line. A term is not free if its leader still leads, or has committed or been
+    heard after the line." """
+    latest = max(leadership.began_at, leadership.committed_at, leadership.stay.heard_at)
+    return leadership.is_over and any(
+        latest < release.seq and leadership.term > release.term for release in releases)
 
 
-def is_released_entry(older: Entry, newer: Entry, releases: list[int]) -> bool:
-    """The same sentence, for two entries with one index and term: a released term is used again.
-    They may stand in two logs, but State Machine Safety still lets only one of them be applied."""
-    return any(older.written_at < seq < newer.written_at for seq in releases)
+def is_released_entry(older: Entry, newer: Entry, releases: list[Release]) -> bool:
+    """docs/recovery.md: "release the terms above that of the restarted node".  When such a term is
+    used again, two logs may have different entries with one index and term.  State Machine Safety
+    still lets only one of them be applied."""
+    return any(older.written_at < release.seq < newer.written_at for release in releases)
 
 
 def is_given_up(index: int, loss: Event) -> bool:
@@ -36,8 +41,8 @@ def is_given_up(index: int, loss: Event) -> bool:
 
 
 def is_read_of_given_up_history(seen_index: int, answer: Event, loss: Event) -> bool:
-    """The same sentence, for a read that has seen such an entry.  If the loss undoes an earlier
-    one, it is the time between the two that is given up (docs/recovery.md, "Limits")."""
+    """docs/recovery.md: "as if it had never been committed" also voids a read that has seen the
+    entry.  If a loss undoes an earlier one, it is the time between the two that is given up."""
     return is_given_up(seen_index, loss) or ("undoes" in loss and loss["undoes"] < answer["seq"])
 
 

@@ -8,7 +8,7 @@ broken one of the five properties."""
 from collections import defaultdict
 
 import excuses
-from cluster_past import Cluster, Entry, Leadership, LogChange, Node, holds
+from cluster_past import Cluster, Entry, Leadership, LogChange, Node, Release, holds
 from stored_trace import Event, Point, Trace, Unreadable, is_release, point_of
 
 
@@ -24,7 +24,7 @@ class Judge:
         self.committed: dict[Entry, int] = {}  # with the term of its first commit
         self.applied: dict[int, Entry] = {}
         self.given_up: dict[int, dict[Entry, int]] = {}  # parts of `committed`, by their loss
-        self.releases = [0]
+        self.releases: list[Release] = []
         self.seq = 0
         self.breaches: dict[str, str] = {}
         # A message that is still in flight may yet tell another node of such a leadership.
@@ -34,7 +34,7 @@ class Judge:
         self.breaches.setdefault(name, f"event {self.seq}: {evidence}")
 
     def breach_with(self, leadership: Leadership, name: str, evidence: str) -> None:
-        if excuses.is_released_leadership(leadership, self.releases[-1]):
+        if excuses.is_released_leadership(leadership, self.releases):
             return
         if excuses.is_unheard_leadership(leadership):
             self.breaches_if_heard.append((leadership, name, f"event {self.seq}: {evidence}"))
@@ -91,8 +91,8 @@ class Judge:
         if not node:
             return
         change = self.cluster.follow(node, event)
-        if is_release(event):
-            self.releases.append(self.seq)
+        if kind == "restart" and is_release(event):
+            self.releases.append(Release(self.seq, node.term))
         if change:
             self.change_log(node, change, event)
         if node.leads != (node.name in self.in_office):
@@ -122,7 +122,7 @@ class Judge:
         if not node.leads:
             self.in_office.pop(node.name).is_over = True
             return
-        new = Leadership(node, node.stays[-1], list(node.log), self.seq, self.seq)
+        new = Leadership(node, node.stays[-1], list(node.log), self.seq)
         if not excuses.is_resumed(event, self.header):
             self.election_safety(new)
         self.leaderships.append(new)
@@ -132,7 +132,7 @@ class Judge:
 
     def commit(self, node: Node, last: Entry) -> None:
         if node.leads:
-            self.in_office[node.name].acted_at = self.seq
+            self.in_office[node.name].committed_at = self.seq
         for entry in last.backwards():
             if entry in self.committed:
                 break

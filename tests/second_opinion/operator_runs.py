@@ -115,7 +115,8 @@ class Writer:
         self.write(*(f"crash {node}" for node in nodes.split()), f"restart {nodes} {how}{loss}")
 
     def wipe(self) -> None:
-        self.restart(self.group(), "wiped")
+        is_spare = self.can.changes and self.chance(15)
+        self.restart(self.group(), "wiped as spare" if is_spare else "wiped")
 
     def restore(self) -> None:
         self.restart(self.group(), f"from {self.dice.choice(self.backups)}")
@@ -130,7 +131,7 @@ class Writer:
     def replace(self) -> None:
         node = self.node()
         self.write(f"remove {node}", "advance 60ms")
-        self.restart(node, "wiped")
+        self.restart(node, "wiped as spare" if self.chance(70) else "wiped")
         self.wait()
         self.write(f"add {node}")
 

@@ -4,12 +4,13 @@ The traces are written here, so these tests do not depend on where Wavetank's ch
 """
 
 import inspect
+import re
 import sys
 from pathlib import Path
 
 import excuses
 import pytest
-from build_folder import PROGRAM
+from build_folder import PROGRAM, ROOT
 from client_history import build_porcupine, history_of, judge_histories
 from figure_3 import judge_figure_3
 from operator_runs import ENGINES, Abilities, scenario_of
@@ -145,6 +146,8 @@ FIGURE_3_EXCUSES = {
     "is_released_leadership": [
         (HEARD + FORCES + wiped("a") + leads("c", 1), []),
         (HEARD + FORCES + leads("c", 1), [ELECTION]),
+        (HEARD + FORCES + receives("b", "a") + wiped("a") + leads("c", 1), [ELECTION]),
+        (HEARD + restarts("b", 1, forced="yes") + wiped("a") + leads("c", 1), [ELECTION]),
         (FORCES + HEARD + wiped("a") + leads("c", 1), [ELECTION]),
         (HEARD + appends("a", X) + FORCES + commits("a", 1) + wiped("a") + leads("c", 1),
          [ELECTION])],
@@ -258,11 +261,13 @@ def test_histories(porcupine):
     assert judge_histories(porcupine, [history_of(trace) for trace in traces]) == ["Ok", "Illegal"]
 
 
-def test_every_excuse_cites_the_manual_and_has_its_cases():
+def test_every_excuse_quotes_the_manual_and_has_its_cases():
     for name, function in inspect.getmembers(excuses, inspect.isfunction):
         if function.__module__ == "excuses":
             assert name in (*FIGURE_3_EXCUSES, *COUNTER, "is_resumed")
-            assert function.__doc__.startswith(("docs/", "The same sentence"))
+            page, quote = re.match(r'(docs/\S+): "(.*?)"', function.__doc__, re.S).groups()
+            manual = Path(ROOT, page).read_text("utf-8")
+            assert " ".join(quote.split()) in " ".join(manual.split()), name
 
 
 # ---- real traces ----
@@ -310,7 +315,7 @@ def test_both_judges_confirm_violations_of_random_runs(t, porcupine):
 
 def test_the_generator_uses_all_that_an_engine_can_do():
     everywhere = ["wiped", " from copy", "accepting loss", "request ", "advance 2200ms"]
-    optional = ["forcing config", "snapshot n", "snapshot_every", "read ", "remove "]
+    optional = ["forcing config", "snapshot n", "snapshot_every", "read ", "remove ", "as spare"]
     for can, expected in ((ENGINES["native"], everywhere + optional), (Abilities(), everywhere)):
         text = "".join(scenario_of(seed, can) for seed in range(1, 401))
         assert [word for word in everywhere + optional if word in text] == expected
