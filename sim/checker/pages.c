@@ -7,7 +7,7 @@
 #include <assert.h>
 
 enum {
-    WORDS_MAX = CHECK_PAGE_ITEMS * CHECK_ITEM_BYTES_MAX / sizeof(uint64_t),
+    WORDS_MAX = CHECK_ITEM_BYTES_MAX / sizeof(uint64_t) * CHECK_PAGE_ITEMS,
     PACKED_WORD_BYTES_MAX = 10,
     MORE_FOLLOWS = 0x80,
 };

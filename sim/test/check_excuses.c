@@ -1,6 +1,14 @@
-/* check_excuses.c - each excuse of the checkers, with a legal case that needs it and the
- * nearest illegal case, which must fail.  Every test runs twice, and `_i` says which of the two
- * it is. */
+/* check_excuses.c - the checkers' excuses, each with a legal case that needs it and the nearest
+ * illegal case, which must fail.  Every test runs twice, and `_i` says which of the two it is.
+ *
+ * The pairs that need more than events are elsewhere:
+ *   late_answers.c                              a plug-in that copies data; failures and
+ * recoveries tests/checkers/test_excuses.py              the next leader after a loss; another
+ * library's terms tests/checkers/test_late_commits.py         the quorum of an earlier
+ * membership tests/checkers/test_victories.py            doubts about a victory
+ *   tests/checkers/test_election_designs.py     declared designs; check_members.c has half a
+ * quorum tests/checkers/test_partial_recordings.py   the unknown past of a recording */
+#include "sim/checker/library.h"
 #include "sim/test/check_world.h"
 #include "tests/suite.h"
 
@@ -37,16 +45,21 @@ static void deliver(world *w, sim_id from, sim_id to, uint64_t sent)
     tell(w, to, SIM_EVENT_DELIVER, (sim_event){.cause = sent, .as.message.message = &m});
 }
 
-/* The node goes on alone, with its log up to `last`. */
-static void force(world *w, sim_id id, uint64_t last, uint64_t term)
+/* The node goes on with these voters, and its log up to `last`. */
+static void force_members(world *w, sim_id id, sim_set voters, uint64_t last, uint64_t term)
 {
     sim_view *v = &w->at[id].view;
     crash(w, id);
     *v = w->at[id].told =
-        (sim_view){.term = term, .voters = sim_one(id), .last = point_at(w, id, last)};
+        (sim_view){.term = term, .voters = voters, .last = point_at(w, id, last)};
     const sim_state s = {
-        .changed = SIM_STATE_TERM, .term = term, .last = v->last, .config.voters = v->voters};
+        .changed = SIM_STATE_TERM, .term = term, .last = v->last, .config.voters = voters};
     tell(w, id, SIM_EVENT_RESTART, (sim_event){.state = s, .as.lifecycle.forced = true});
+}
+
+static void force(world *w, sim_id id, uint64_t last, uint64_t term)
+{
+    force_members(w, id, sim_one(id), last, term);
 }
 
 /* ---- was_never_heard() ------------------------------------------------------------------- */
@@ -347,6 +360,312 @@ START_TEST(a_snapshot_may_bring_the_first_members_of_another_node)
 }
 END_TEST
 
+/* ---- disks that an operator has damaged -------------------------------------------------- */
+
+START_TEST(a_wiped_disk_counts_for_what_it_had)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 1, 1);
+    put(&w, 2, 1, "a");
+    if (_i == LEGAL)
+        sync(&w, 2);
+    crash(&w, 2);
+    restart_wiped(&w, 2);
+    commit(&w, 1, 1);
+    judge(&w, _i, "Committed stays");
+}
+END_TEST
+
+START_TEST(only_a_wiped_node_is_released_from_its_term)
+{
+    world w = cluster_of(3, 7, 0);
+    be(&w, 1, SIM_FOLLOWER, 2);
+    send(&w, 1, 2, 2, (sim_claim){0});
+    crash(&w, 1);
+    w.at[1].wiped = _i == LEGAL;
+    restart(&w, 1, 0, 0, 0);
+    judge(&w, _i, "monotonic term");
+}
+END_TEST
+
+/* ---- acknowledgments --------------------------------------------------------------------- */
+
+static void acknowledge(world *w, sim_id id, uint64_t term, uint64_t index)
+{
+    send(w, id, 1, term, (sim_claim){.kind = SIM_CLAIM_HOLDS, .last = index});
+}
+
+START_TEST(a_forged_message_excuses_acknowledgments_only_in_its_term)
+{
+    world w = cluster_of(3, 7, 0);
+    lead(&w, 1, 2);
+    put(&w, 1, 2, "a");
+    sim_check_forged(w.check, 2, _i == LEGAL ? 2 : 1, (sim_claim){0});
+    be(&w, 2, SIM_FOLLOWER, 2);
+    acknowledge(&w, 2, 2, 1);
+    judge(&w, _i, "Committed stays");
+}
+END_TEST
+
+START_TEST(a_wipe_excuses_acknowledgments_only_of_what_it_took)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 3, 1);
+    put(&w, 1, 1, "b");
+    crash(&w, 2);
+    restart_wiped(&w, 2);
+    be(&w, 2, SIM_FOLLOWER, 1);
+    acknowledge(&w, 2, 1, _i == LEGAL ? 1 : 2);
+    judge(&w, _i, "Committed stays");
+}
+END_TEST
+
+START_TEST(an_acknowledgment_may_outlive_the_term_of_its_follower)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 3, 1);
+    be(&w, 2, SIM_FOLLOWER, _i == LEGAL ? 2 : 1);
+    cut(&w, 2, 1);
+    acknowledge(&w, 2, 1, 1);
+    judge(&w, _i, "Committed stays");
+}
+END_TEST
+
+START_TEST(an_acknowledgment_may_outlive_the_term_of_its_leader)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 1, 1);
+    be(&w, 2, SIM_FOLLOWER, 1);
+    put(&w, 2, 0, "older");
+    if (_i == LEGAL)
+        be(&w, 1, SIM_FOLLOWER, 2);
+    acknowledge(&w, 2, 1, 2);
+    judge(&w, _i, "Log Matching");
+}
+END_TEST
+
+START_TEST(a_crash_in_a_truncation_may_take_an_acknowledged_entry)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 7, 1);
+    acknowledge(&w, 2, 1, 1);
+    commit(&w, 1, 1);
+    crash(&w, 2);
+    const sim_state s = {.changed = SIM_STATE_TERM, .term = 1};
+    tell(&w, 2, SIM_EVENT_RESTART,
+         (sim_event){.state = s, .as.lifecycle.replacing = _i == LEGAL});
+    judge(&w, _i, "Committed stays");
+}
+END_TEST
+
+/* ---- a leader that has entered a later term, and is about to step down ------------------- */
+
+START_TEST(a_deposed_leader_may_lack_a_commit)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 3, 1);
+    lead(&w, 3, 2);
+    if (_i == LEGAL)
+        tell(&w, 3, SIM_EVENT_TERM, (sim_event){.as.term = {2, 3}});
+    commit(&w, 1, 1);
+    judge(&w, _i, "Leader Completeness");
+}
+END_TEST
+
+START_TEST(a_deposed_leader_may_truncate)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 1, 1);
+    if (_i == LEGAL)
+        tell(&w, 1, SIM_EVENT_TERM, (sim_event){.as.term = {1, 2}});
+    write_cut(&w, 1, 1);
+    judge(&w, _i, "Leader Append-Only");
+}
+END_TEST
+
+/* ---- forced members and accepted losses -------------------------------------------------- */
+
+START_TEST(only_the_entries_of_a_forced_log_need_no_quorum)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 1, 1);
+    force_members(&w, 1, 3, 1, 1);
+    lead(&w, 1, 2);
+    put(&w, 1, 2, "new");
+    sync(&w, 1);
+    be(&w, 1, SIM_FOLLOWER, 2);
+    commit(&w, 1, _i == LEGAL ? 1 : 2);
+    judge(&w, _i, "Committed stays");
+}
+END_TEST
+
+START_TEST(a_forced_node_must_keep_its_forced_members)
+{
+    world w = cluster_of(3, 7, 0);
+    force(&w, 1, 0, 0);
+    crash(&w, 1);
+    w.at[1].view.voters = _i == LEGAL ? 1 : 7;
+    restart(&w, 1, 0, 0, 0);
+    judge(&w, _i, "Election Safety");
+}
+END_TEST
+
+/* All have 1@1 to 3@1, and n1 has committed two of them.  Only the first is kept. */
+static world after_loss(void)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 7, 3);
+    commit(&w, 1, 2);
+    for (sim_id id = 1; id <= 3; id++)
+        crash(&w, id);
+    tell(&w, 1, SIM_EVENT_LOSS, (sim_event){.as.loss = {.kept = 1, .last = 2}});
+    return w;
+}
+
+START_TEST(a_loss_frees_only_the_entries_that_are_not_kept)
+{
+    world w = after_loss();
+    restart_wiped(&w, 1);
+    put(&w, 1, 1, _i == LEGAL ? "a" : "new");
+    put(&w, 1, 1, "new");
+    judge(&w, _i, "Log Matching");
+}
+END_TEST
+
+START_TEST(a_discarded_log_is_not_compared_until_it_serves)
+{
+    world w = after_loss();
+    restart_wiped(&w, 1);
+    for (int i = 0; i < 4; i++)
+        put(&w, 1, 1, i ? "new" : "a");
+    restart(&w, 2, 3, 1, 0);
+    put(&w, 2, 1, "old");
+    commit(&w, 2, _i == LEGAL ? 1 : 2);
+    judge(&w, _i, "State Machine Safety");
+}
+END_TEST
+
+/* A second recovery brings 2@1 back. */
+static world after_second_recovery(void)
+{
+    world w = after_loss();
+    const sim_event_data regain = {
+        .loss = {.kept = 1, .last = 1, .regained = 2, .undoes = w.seq}};
+    tell(&w, 2, SIM_EVENT_LOSS, (sim_event){.as = regain});
+    restart(&w, 2, 3, 1, 0);
+    restart(&w, 3, 3, 1, 0);
+    return w;
+}
+
+START_TEST(after_a_second_recovery_only_the_later_entries_are_compared)
+{
+    world w = after_second_recovery();
+    restart_wiped(&w, 1);
+    for (int i = 0; i < 3; i++)
+        put(&w, 1, 1, "other");
+    put(&w, 1, 1, "next");
+    put(&w, 2, 1, _i == LEGAL ? "next" : "another");
+    judge(&w, _i, "Log Matching");
+}
+END_TEST
+
+START_TEST(only_after_a_second_recovery_may_a_request_lack_its_effect)
+{
+    world w = _i == LEGAL ? after_second_recovery() : cluster_of(3, 7, 0);
+    if (_i == ILLEGAL)
+        lead_with_entries(&w, 7, 3);
+    for (sim_id id = 2; id <= 3; id++) {
+        put(&w, id, 1, "request");
+        sync(&w, id);
+    }
+    commit(&w, 2, 4);
+    tell(&w, 2, SIM_EVENT_APPLY,
+         (sim_event){.as.apply = {.from = 1, .to = 4, .session = 1, .serial = 1}});
+    answer(&w, 2, 1, SIM_STATUS_OK, (sim_entry_id){4, 1});
+    judge(&w, _i, "acknowledged");
+}
+END_TEST
+
+/* ---- what an engine or a client declares ------------------------------------------------- */
+
+START_TEST(only_a_stale_read_may_miss_a_commit)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 3, 1);
+    commit(&w, 1, 1);
+    tell(&w, 3, SIM_EVENT_REQUEST,
+         (sim_event){.as.request = {.id = 1, .linearizable = _i == ILLEGAL}});
+    answer(&w, 3, 1, SIM_STATUS_OK, (sim_entry_id){0});
+    judge(&w, _i, "linearizable");
+}
+END_TEST
+
+START_TEST(a_nodes_word_about_its_members_counts_only_where_that_is_declared)
+{
+    world w = cluster_of(3, 7, 0);
+    sim_check_members(w.check, _i == LEGAL ? SIM_MEMBERS_FROM_APPLY : SIM_MEMBERS_FROM_APPEND);
+    w.at[1].view.voters = 3;
+    put(&w, 1, 1, "a");
+    judge(&w, _i, "Election Safety");
+}
+END_TEST
+
+START_TEST(a_resumed_leader_may_rewrite_only_what_no_other_log_has)
+{
+    world w = cluster_of(3, 7, 0);
+    sim_check_declare(w.check, (sim_check_design){.leader_resumes = true});
+    lead(&w, 1, 1);
+    put(&w, 1, 1, "a");
+    if (_i == ILLEGAL)
+        put(&w, 2, 1, "a");
+    crash(&w, 1);
+    restart(&w, 1, 0, 1, 1);
+    lead(&w, 1, 1);
+    put(&w, 1, 1, "b");
+    judge(&w, _i, "Log Matching");
+}
+END_TEST
+
+/* ---- late reports ------------------------------------------------------------------------ */
+
+START_TEST(an_older_entry_may_be_shown_as_committed_if_its_leader_had_heard_a_majority)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 3, 1);
+    if (_i == LEGAL)
+        sim_check_delivered(w.check, &(sim_message){.from = 2, .to = 1, .term = 1},
+                            (sim_claim){.kind = SIM_CLAIM_HOLDS, .last = 1});
+    lead(&w, 1, 3);
+    commit(&w, 1, 1);
+    judge(&w, _i, "Leader Completeness");
+}
+END_TEST
+
+START_TEST(a_state_machine_may_get_only_a_no_op_before_its_commit)
+{
+    world w = cluster_of(3, 7, 0);
+    sim_check_library_wanted(w.check);
+    const sim_library_report applied = {.kind = SIM_LIBRARY_APPLIED,
+                                        .data = _i == LEGAL ? SIM_DATA_NONE : SIM_DATA_CLIENTS,
+                                        .index = 1};
+    w.violated = !sim_check_library_report(w.check, 1, 1, &applied);
+    if (w.violated)
+        w.found = *sim_check_violation(w.check);
+    judge(&w, _i, "monotonic applied");
+}
+END_TEST
+
+START_TEST(an_early_finding_is_dropped_only_while_another_is_awaited)
+{
+    world w = cluster_of(3, 7, 0);
+    sim_check_await(w.check, _i == LEGAL ? "Election Safety" : "Committed stays");
+    lead_with_entries(&w, 1, 1);
+    be(&w, 2, SIM_FOLLOWER, 1);
+    acknowledge(&w, 2, 1, 1);
+    judge(&w, _i, "Committed stays");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const pairs[] = {
@@ -369,6 +688,27 @@ int main(void)
         only_a_recording_may_lack_the_hash_of_a_snapshot,
         a_spare_keeps_its_first_members_across_a_restart,
         a_snapshot_may_bring_the_first_members_of_another_node,
+        a_wiped_disk_counts_for_what_it_had,
+        only_a_wiped_node_is_released_from_its_term,
+        a_forged_message_excuses_acknowledgments_only_in_its_term,
+        a_wipe_excuses_acknowledgments_only_of_what_it_took,
+        an_acknowledgment_may_outlive_the_term_of_its_follower,
+        an_acknowledgment_may_outlive_the_term_of_its_leader,
+        a_crash_in_a_truncation_may_take_an_acknowledged_entry,
+        a_deposed_leader_may_lack_a_commit,
+        a_deposed_leader_may_truncate,
+        only_the_entries_of_a_forced_log_need_no_quorum,
+        a_forced_node_must_keep_its_forced_members,
+        a_loss_frees_only_the_entries_that_are_not_kept,
+        a_discarded_log_is_not_compared_until_it_serves,
+        after_a_second_recovery_only_the_later_entries_are_compared,
+        only_after_a_second_recovery_may_a_request_lack_its_effect,
+        only_a_stale_read_may_miss_a_commit,
+        a_nodes_word_about_its_members_counts_only_where_that_is_declared,
+        a_resumed_leader_may_rewrite_only_what_no_other_log_has,
+        an_older_entry_may_be_shown_as_committed_if_its_leader_had_heard_a_majority,
+        a_state_machine_may_get_only_a_no_op_before_its_commit,
+        an_early_finding_is_dropped_only_while_another_is_awaited,
         NULL,
     };
     Suite *suite = suite_create("check excuses");
