@@ -32,6 +32,7 @@ class Operation:
     request: Event  # its first attempt
     words: list[str]
     is_retried: bool  # so the refusal of one attempt says nothing about the others
+    attempts: int = 1
     success: Event | None = None  # without it, the operation may take effect at any later time
     refusal: Event | None = None  # it has promised to have no effect
     seen_index: int = 0  # the last entry that its answer can depend on
@@ -64,9 +65,17 @@ class Operation:
     @property
     def matters(self) -> bool:
         """The models have no errors, such as an overflow.  Such a command changes nothing."""
+        if self.given_up_at:
+            return not self.is_query and excuses.has_other_attempts(self.attempts)
         if self.success:
-            return not self.given_up_at and not self.success["answer"].startswith("error: ")
+            return not self.success["answer"].startswith("error: ")
         return not self.refusal and not self.is_query
+
+    def for_porcupine(self) -> dict[str, Any]:
+        call = {"words": self.words, "call": self.request["seq"]}
+        if not self.success or self.given_up_at:
+            return call
+        return {**call, "return": self.success["seq"], "answer": self.success["answer"]}
 
 
 def operation_of(request: Event, app: str) -> Operation | None:
@@ -88,7 +97,9 @@ def history_of(trace: Trace) -> dict[str, Any]:
     for event in trace.events:
         if "applied" in event.get("state", ()):
             applied[event["node"]] = event["state"]["applied"]
-        if event["kind"] == "request" and event["id"] not in operations:
+        if event["kind"] == "request" and event["id"] in operations:
+            operations[event["id"]].attempts += 1
+        elif event["kind"] == "request":
             if operation := operation_of(event, app):
                 operations[event["id"]] = operation
         elif event["kind"] == "response" and event["id"] in operations:
@@ -96,10 +107,8 @@ def history_of(trace: Trace) -> dict[str, Any]:
         elif is_release(event):
             for operation in operations.values():
                 operation.take_release(event)
-    return {"app": app, "operations": [
-        {"words": one.words, "call": one.request["seq"],
-         **({"return": one.success["seq"], "answer": one.success["answer"]} if one.success else {})}
-        for one in operations.values() if one.matters]}
+    return {"app": app,
+            "operations": [one.for_porcupine() for one in operations.values() if one.matters]}
 
 
 def build_porcupine(folder: Path) -> Path | None:

@@ -127,10 +127,12 @@ class Cluster:
             self.sent_in[event["copy"]] = self.sent_in[event["id"]]
 
     def tell_client(self, node: Node, response: Event) -> None:
-        """A success tells the client of its entry, and of the term that the node leads."""
+        """A success tells the client of its entry, and of all terms of a node that leads."""
         if response["status"] != "ok":
             return
         if node.leads:
+            for stay in node.stays:
+                stay.heard_at = stay.heard_at or response["seq"]
             node.stays[-1].heard_at = response["seq"]
         if entry := node.has_had.get(point_of(response.get("at", "0@0"))):
             entry.become_known()

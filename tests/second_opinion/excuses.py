@@ -52,6 +52,12 @@ def is_reported_as_given_up(request: Event, loss: Event) -> bool:
     return (request["name"] or str(request["id"])) in loss.get("requests", ())
 
 
+def has_other_attempts(attempts: int) -> bool:
+    """docs/recovery.md: "as if it had never been committed".  So a request whose entry is given up
+    is open again, and an earlier attempt that some log still has may take effect."""
+    return attempts > 1
+
+
 def may_be_revived(refusal: Event) -> bool:
     """docs/recovery.md: "they also commit writes that were never acknowledged".  So a release can
     bring back a write that has failed because its entry was replaced."""

@@ -17,3 +17,10 @@ def test_the_catalogue(t, planted_bugs):
     # first violation, which for State Machine Safety comes before the entry is applied.
     assert {name for one in opinions for name in one.refutations} >= {
         "Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness"}
+
+
+@pytest.mark.slow
+def test_a_thousand_runs_with_an_operator(t):
+    opinions = list(Comparison(PROGRAM, Path(t.folder)).judge_seeds(range(1, 1001)))
+    check_none(one for one in opinions if one.is_missed)
+    assert sum(one.result == "passed" for one in opinions) > 600

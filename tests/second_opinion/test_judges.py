@@ -137,7 +137,8 @@ FIGURE_3_EXCUSES = {
          [ELECTION]),
         (leads("a", 1) + sends("a", 1) + [("a", "duplicate", {"id": 1, "copy": 2})]
          + receives("b", "a", 2) + restarts("a") + leads("a", 1), [ELECTION]),
-        (ALONE + answers(1, "1") + wiped("a") + leads("a", 1), [ELECTION])],
+        (ALONE + answers(1, "1") + wiped("a") + leads("a", 1), [ELECTION]),
+        (leads("a", 1) + leads("a", 2) + reads(1, "0") + wiped("a") + leads("a", 1), [ELECTION])],
     "is_unheard_entry": [
         (ALONE + wiped("a") + REPLACES, []),
         (ALONE + restarts("a") + REPLACES, [COMPLETENESS, MACHINE]),
@@ -231,6 +232,9 @@ COUNTER = {
     "is_reported_as_given_up": (FIVE + gives_up(0, requests=["1"]) + reads(2, "0"), "Ok"),
     "a loss that is not reported": (FIVE + gives_up(0) + reads(2, "0"), "Illegal"),
     "a given-up write returns": (FIVE + gives_up(0, requests=["1"]) + reads(2, "5"), "Illegal"),
+    "has_other_attempts": (
+        asks(1, "ann: add 5") + writes(1, "ann: add 5", "5") + gives_up(0, requests=["1"])
+        + reads(2, "5"), "Ok"),
     "a regained write is missing": (
         FIVE + gives_up(0, requests=["1"]) + gives_up(0, undoes=3, regained=1) + reads(2, "0"),
         "Illegal"),
