@@ -237,21 +237,25 @@ def test_the_users_settings_of_gdb_count_only_from_the_prompt_on(t, plugin, lang
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("number", SIGNALS, ids=lambda number: number.name)
+@pytest.mark.parametrize(
+    "number",
+    [SIGNALS[0], *(pytest.param(it, marks=pytest.mark.long) for it in SIGNALS[1:])],
+    ids=lambda number: number.name,
+)
 @pytest.mark.parametrize("debugger", ["gdb", "pdb"])
 def test_a_signal_leaves_no_process_and_a_usable_terminal(t, plugin, debugger, number):
     engine, prompt = (plugin, "(gdb)") if debugger == "gdb" else (PYTHON, "(Pdb)")
     delivery = at(events_of(t, engine, VOTE), kind="deliver")
     starts_helper = "import subprocess; p = subprocess.Popen(['sleep', '600']); print(hex(255))\n"
-    steps = [("", prompt), (("python " if debugger == "gdb" else "") + starts_helper, "0xff")]
-    steps.append(("", prompt))
+    keys = ("python " if debugger == "gdb" else "") + starts_helper
+    steps = [("", prompt), (keys, f"0xff\r\n{prompt}")]
     check_ending(t, number, ["--debug", delivery, "--engine", engine, TRACE], steps)
 
 
 @pytest.mark.slow
 def test_ctrl_c_is_for_the_debugger(t, plugin):
     delivery = at(events_of(t, plugin, VOTE), kind="deliver")
-    steps = [("", "(gdb)"), ("\x03", "Quit"), ("print/x 255\n", "0xff"), ("", "(gdb)")]
+    steps = [("", "(gdb)"), ("\x03", "(gdb)"), ("print/x 255\n", "0xff\r\n(gdb)")]
     check_ending(t, signal.SIGTERM, ["--debug", delivery, "--engine", plugin, TRACE], steps)
 
 

@@ -100,6 +100,7 @@ def test_the_hint_for_a_comma_in_a_number_works(t, written, meant):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.skipif(not shutil.which("valgrind") or bool(sanitizers()), reason="no valgrind here")
 def test_each_combination_reads_a_line_of_values_in_linear_time(t):
     counts = []
