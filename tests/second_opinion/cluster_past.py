@@ -193,7 +193,7 @@ class Leadership:
     log: Log  # when it was elected
     began_at: int
     committed_at: int = 0  # its latest commit
-    is_over: bool = False
+    ended_at: int = 0
 
     @property
     def term(self) -> int:

@@ -23,8 +23,13 @@ def is_released_leadership(leadership: Leadership, releases: list[Release]) -> b
     in them before that line. A term is not free if its leader still leads, or has committed or been
     heard after the line." """
     latest = max(leadership.began_at, leadership.committed_at, leadership.stay.heard_at)
-    return leadership.is_over and any(
+    return bool(leadership.ended_at) and any(
         latest < release.seq and leadership.term > release.term for release in releases)
+
+
+def was_gone_before(leadership: Leadership, entry: Entry) -> bool:
+    """docs/recovery.md: "A leader that was gone before an entry was written need not have it"."""
+    return 0 < leadership.ended_at < entry.written_at
 
 
 def is_released_entry(older: Entry, newer: Entry, releases: list[Release]) -> bool:

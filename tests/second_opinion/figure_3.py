@@ -69,7 +69,9 @@ class Judge:
 
     def leader_completeness(self, entry: Entry, leadership: Leadership) -> None:
         """An entry that is committed in a term is in the logs of the leaders of higher terms."""
-        if leadership.term > self.committed[entry] and not holds(leadership.log, entry):
+        if leadership.term <= self.committed[entry] or holds(leadership.log, entry):
+            return
+        if not excuses.was_gone_before(leadership, entry):
             self.breach_with(leadership, "Leader Completeness",
                              f"{leadership.node.name} was elected in term {leadership.term} "
                              f"without {entry}, committed in term {self.committed[entry]}")
@@ -120,7 +122,7 @@ class Judge:
 
     def change_office(self, node: Node, event: Event) -> None:
         if not node.leads:
-            self.in_office.pop(node.name).is_over = True
+            self.in_office.pop(node.name).ended_at = self.seq
             return
         new = Leadership(node, node.stays[-1], list(node.log), self.seq)
         if not excuses.is_resumed(event, self.header):

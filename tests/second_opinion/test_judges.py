@@ -152,6 +152,9 @@ FIGURE_3_EXCUSES = {
         (FORCES + HEARD + wiped("a") + leads("c", 1), [ELECTION]),
         (HEARD + appends("a", X) + FORCES + commits("a", 1) + wiped("a") + leads("c", 1),
          [ELECTION])],
+    "was_gone_before": [
+        (leads("c", 2) + restarts("c", 2) + ALONE, []),
+        (leads("c", 2) + ALONE[:3] + restarts("c", 2) + ALONE[3:], [COMPLETENESS])],
     "is_released_entry": [
         (appends("a", X) + wiped("c", accepts_loss="yes") + appends("c", "1@1 noop"), []),
         (appends("a", X) + wiped("c") + appends("c", "1@1 noop"), [MATCHING]),
