@@ -301,13 +301,15 @@ bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t reques
     }
     if (c->reads.n && !read_is_answered(c, node, request, ok, seq))
         return false;
+    check_node *n = &c->at[node];
+    if (ok && (at.index || check_seq_of(n->commit_source) > n->role_seq))
+        n->heard_seq = seq;
     if (!ok || !at.index)
         return true;
     /* That a committed entry is and stays on a majority's disks is checked where it is
      * committed and wherever a disk gives something up, not once more here. */
     if (!check_is_committed(c, at))
         return not_committed(c, node, request, at, seq);
-    c->at[node].heard_seq = seq;
     check_index *it = check_index_at(c, at.index);
     if (it && session && it->effect == EFFECT_MISSING)
         return took_no_effect(c, node, request, at, it, seq);

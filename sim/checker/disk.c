@@ -1,4 +1,5 @@
 /* disk.c - what is on disks, and whose disks make a majority: Committed stays. */
+#include "sim/base/compare.h"
 #include "sim/checker/inner.h"
 #include "sim/quorum.h"
 
@@ -143,13 +144,22 @@ void check_note_truncation(check_node *n, uint64_t from)
 void check_disk_damaged(sim_check *c, check_node *n)
 {
     n->disk_damaged = c->has_lost_data = true;
-    if (n->synced < n->base)
-        return;
     /* What it lost before may be longer, and still lack a committed entry that it has now. */
-    const uint64_t high = n->synced < c->committed ? n->synced : c->committed;
-    const uint64_t held = check_agrees_up_to(c, n, n->base, high);
-    if (n->synced > n->lost.index || (held && !had(c, n->lost, held)))
-        n->lost = (sim_entry_id){n->synced, check_term_at(n, n->synced)};
+    const uint64_t high = sim_min(n->synced, c->committed);
+    const uint64_t held = check_agrees_up_to(c, n, sim_min(n->base, high), high);
+    if (n->synced <= n->lost.index && (!held || had(c, n->lost, held)))
+        return;
+    const check_index *in_snapshot = n->synced < n->base ? check_index_at(c, n->synced) : NULL;
+    n->lost = (sim_entry_id){n->synced, in_snapshot ? in_snapshot->entry.term
+                                                    : check_term_at(n, n->synced)};
+}
+
+void check_limit_lost(const sim_check *c, check_node *n, uint64_t kept)
+{
+    for (; n->lost.index > kept; n->lost.index--) {
+        const check_entry *e = check_entry_at(c, n->lost.index, n->lost.term);
+        n->lost.term = e ? e->prev_term : n->lost.term;
+    }
 }
 
 /* ---- writes ------------------------------------------------------------------------------ */

@@ -182,7 +182,7 @@ typedef struct check_node {
     sim_id reported_vote, reported_last_to;
     uint64_t reported_last, reported_last_seq;
     uint64_t sent_seq; /* its latest message */
-    uint64_t heard_seq;     /* its latest message that has arrived, or `ok` for an entry */
+    uint64_t heard_seq;     /* its latest message that has arrived, or `ok` after a commit */
     sim_entry_id heard;     /* the newest entry that its leader may know it to have */
     uint64_t truncate_term; /* in which it truncated its log last */
     /* Up to this term, forged messages may have misled it about the log up to this index. */
@@ -463,6 +463,8 @@ bool check_lower_synced(sim_check *c, sim_id node, uint64_t synced, uint64_t seq
 void check_note_truncation(check_node *n, uint64_t from);
 /* An operator takes durable data away: the node goes on counting for what it held. */
 void check_disk_damaged(sim_check *c, check_node *n);
+/* It no longer counts for what it held after this index. */
+void check_limit_lost(const sim_check *c, check_node *n, uint64_t kept);
 
 /* ---- discarded.c ------------------------------------------------------------------------- */
 

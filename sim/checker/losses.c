@@ -156,13 +156,9 @@ static void mark_log(const sim_check *c, check_discarded *mark, sim_entry_id end
 }
 
 /* A disk counts for a majority only with the entries that the history still has. */
-static void limit_disk(const sim_check *c, check_node *n)
+static void limit_disk(check_node *n)
 {
-    const uint64_t kept = n->discarded.first - 1;
-    const check_index *at = check_index_at(c, kept);
-    n->synced = sim_min(n->synced, kept);
-    if (n->lost.index > kept)
-        n->lost = (sim_entry_id){kept, at ? at->entry.term : n->lost.term};
+    n->synced = sim_min(n->synced, n->discarded.first - 1);
 }
 
 static void mark_logs(sim_check *c, const sim_event *loss)
@@ -174,7 +170,8 @@ static void mark_logs(sim_check *c, const sim_event *loss)
         mark_log(c, &n->discarded, (sim_entry_id){n->last, check_last_term(n)}, n->log_seq,
                  loss);
         if (n->discarded.first)
-            limit_disk(c, n);
+            limit_disk(n);
+        check_limit_lost(c, n, kept);
         n->forced.committed = sim_min(n->forced.committed, kept);
         n->unrecovered_last = sim_min(n->unrecovered_last, kept);
         n->heard = (sim_entry_id){0};
@@ -310,7 +307,7 @@ void check_loss_restarts(sim_check *c, const sim_event *restart, uint64_t term)
     if (!n->reported_vote)
         n->reported_vote_term = 0;
     if (n->discarded.first) {
-        limit_disk(c, n);
+        limit_disk(n);
         return;
     }
     const sim_entry_id end = {n->last, check_last_term(n)};

@@ -26,8 +26,8 @@ static bool another_log_has_term(const sim_check *c, sim_id node, uint64_t term)
 }
 
 /* A sole voter elects itself before its term is on its disk.  If it loses that term before any
- * node has got a message from it, or any client an answer, it may lead the term again.  A
- * recording may lack the messages, so the logs count too. */
+ * node has got a message from it, or any client an `ok` after its first commit, it may lead the
+ * term again.  A recording may lack the messages, so the logs count too. */
 static bool was_never_heard(const sim_check *c, const check_leader *leader)
 {
     const sim_id node = check_node_of(leader->elected);

@@ -532,6 +532,23 @@ START_TEST(a_loss_frees_only_the_entries_that_are_not_kept)
 }
 END_TEST
 
+START_TEST(a_wiped_disk_does_not_count_for_a_later_entry_in_the_place_of_its_own)
+{
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 3, 2);
+    commit(&w, 1, 2);
+    for (sim_id id = 1; id <= 2; id++) {
+        crash(&w, id);
+        restart_wiped(&w, id);
+    }
+    if (_i == ILLEGAL)
+        tell(&w, 1, SIM_EVENT_LOSS, (sim_event){.as.loss = {.kept = 0, .last = 2}});
+    put(&w, 3, 1, "a");
+    commit(&w, 3, 1);
+    judge(&w, _i, "Committed stays");
+}
+END_TEST
+
 START_TEST(a_discarded_log_is_not_compared_until_it_serves)
 {
     world w = after_loss();
@@ -700,6 +717,7 @@ int main(void)
         only_the_entries_of_a_forced_log_need_no_quorum,
         a_forced_node_must_keep_its_forced_members,
         a_loss_frees_only_the_entries_that_are_not_kept,
+        a_wiped_disk_does_not_count_for_a_later_entry_in_the_place_of_its_own,
         a_discarded_log_is_not_compared_until_it_serves,
         after_a_second_recovery_only_the_later_entries_are_compared,
         only_after_a_second_recovery_may_a_request_lack_its_effect,

@@ -56,10 +56,31 @@ def test_a_scenario_can_still_expect_the_harm_that_follows(t: Case):
     t.wavetank("replay", TRACE).expect(0, out="the same again")
 
 
-@pytest.mark.parametrize(("request_line", "code"), [("settle", 0), ('propose n1 "add 1"', 1)])
+@pytest.mark.parametrize(
+    ("request_line", "code"), [("settle", 0), ('propose n1 "add 1"', 1), ('read n1 "get"', 1)]
+)
 def test_a_wiped_sole_voter_may_lead_a_term_of_which_no_client_has_heard(t, request_line, code):
     script = f"cluster 1; elect n1; {request_line}; crash n1; restart n1 wiped; elect n1"
     run(t, script).expect(code)
+
+
+def test_a_stale_read_tells_no_client_of_a_term_that_is_not_saved(t: Case):
+    script = """cluster 1; hold disk n1; timeout n1; read n1 "get" stale as early; expect early ok
+        crash n1; release disk n1; restart n1; timeout n1; expect n1 leader term 1"""
+    run(t, script).expect(0)
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        """cluster 3; option snapshot_every 3; preset elected n3; isolate n3; elect n1
+        request ann "add 1"; settle; crash n1 n2; restart n1 n2 wiped accepting loss""",
+        """cluster 2; preset elected n2; backup n2 as b; crash all; restart all wiped accepting loss
+        elect n1; propose n1 "add 1"; converge; crash all; restart all from b""",
+    ],
+)
+def test_a_restart_on_another_disk_violates_nothing_by_itself(t: Case, script: str):
+    run(t, script).expect(0)
 
 
 @pytest.mark.parametrize(("afterwards", "code"), [("", 0), ('propose n2 "add 1"; settle', 1)])

@@ -59,6 +59,7 @@ class Stay:
     term: int
     heard_at: int = 0  # when a message of it last arrived, or a client got `ok` from its leader
     is_lost: bool = False  # the node has crashed, and its disk does not have it any more
+    has_committed: bool = False  # as its leader
 
 
 @dataclass(eq=False)
@@ -101,6 +102,8 @@ class Cluster:
             self.backups[event["seq"]] = dict(node.has_had)
         elif kind == "response":
             self.tell_client(node, event)
+        elif kind == "commit":
+            node.stays[-1].has_committed |= node.leads
         elif kind == "crash":
             node.leads = node.runs = False
         elif kind == "restart":
@@ -130,7 +133,7 @@ class Cluster:
         """A success tells the client of its entry, and of all terms of a node that leads."""
         if response["status"] != "ok":
             return
-        if node.leads:
+        if node.leads and node.stays[-1].has_committed:
             for stay in node.stays:
                 stay.heard_at = stay.heard_at or response["seq"]
             node.stays[-1].heard_at = response["seq"]

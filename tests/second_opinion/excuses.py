@@ -7,7 +7,7 @@ from stored_trace import Event
 
 def is_unheard_leadership(leadership: Leadership) -> bool:
     """docs/recovery.md: "So only a sole voter can lead a term again that its disk has lost, and
-    only if none of its messages has arrived and no client has got `ok` since its election." """
+    only if none of its messages has arrived and no client has got `ok` since its first commit." """
     return leadership.stay.is_lost and not leadership.stay.heard_at
 
 

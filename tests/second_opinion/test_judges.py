@@ -138,7 +138,9 @@ FIGURE_3_EXCUSES = {
         (leads("a", 1) + sends("a", 1) + [("a", "duplicate", {"id": 1, "copy": 2})]
          + receives("b", "a", 2) + restarts("a") + leads("a", 1), [ELECTION]),
         (ALONE + answers(1, "1") + wiped("a") + leads("a", 1), [ELECTION]),
-        (leads("a", 1) + leads("a", 2) + reads(1, "0") + wiped("a") + leads("a", 1), [ELECTION])],
+        (leads("a", 1) + reads(1, "0") + wiped("a") + leads("a", 1), []),
+        (leads("a", 1) + leads("a", 2) + appends("a", "1@2 noop") + commits("a", 1) + reads(1, "0")
+         + wiped("a") + leads("a", 1), [ELECTION])],
     "is_unheard_entry": [
         (ALONE + wiped("a") + REPLACES, []),
         (ALONE + restarts("a") + REPLACES, [COMPLETENESS, MACHINE]),
