@@ -29,6 +29,20 @@ fuzz = '-fsanitize=fuzzer-no-link' in get_option('c_args')
 # That doubles the compile time, so the default build does without it.
 is_fast = get_option('buildtype') == 'release'
 fast_options = is_fast and get_option('b_sanitize') == 'none' ? ['optimization=3'] : []
+# tools/demo builds with -Og, which compiles twice as fast as -O2.  Only what runs often gets more: the simulator
+# and the host are hot, and the language, the search and the traces are warm.  In hot code, gcc leaves
+# out the passes that take longest and save the fewest instructions.  Any other level applies to all.
+hot_options = []
+warm_options = []
+hot_args = []
+if '-DWAVETANK_OPTIMIZE_HOT_CODE' in get_option('c_args') and get_option('optimization') == 'g'
+  hot_options = ['optimization=2']
+  warm_options = ['optimization=1']
+  if cc.get_id() == 'gcc'
+    hot_args = ['-fno-schedule-insns2', '-fno-tree-vectorize', '-fno-gcse', '-fno-ipa-icf',
+      '-fno-tree-vrp', '-fno-tree-pre', '-fno-expensive-optimizations', '-fno-rerun-cse-after-loop']
+  endif
+endif
 # Optimizing a unit test takes far longer than running it.  The libraries under test stay optimized.
 test_options = ['optimization=0']
 # If the user asks for link-time optimization, the linker does the joining.
@@ -121,7 +135,8 @@ raft_lib = static_library('raft', raft_files, include_directories: root,
   build_by_default: is_top)
 raft_dep = declare_dependency(link_with: raft_lib, include_directories: root)
 sim_files_lib = static_library(is_one ? 'sim_files' : 'sim', raft_files, sim_files, rehearsal,
-  include_directories: root, c_args: private_names + fast_args, override_options: fast_options)
+  include_directories: root, c_args: private_names + fast_args + hot_args,
+  override_options: fast_options + hot_options)
 sim_lib = sim_files_lib # what this tree links
 sim_public_lib = sim_files_lib # libsim.a, for other programs
 sim_objects = [sim_files_lib.extract_all_objects(recursive: false)]
@@ -232,7 +247,8 @@ if craft_dep.found() and not craft_dep.version().startswith('0.15.')
 elif craft_dep.found() and not meson.is_cross_build()
   craft += shared_module('craft', 'sim/engines/craft/craft.c', 'sim/engines/craft/entries.c',
     'sim/engines/craft/messages.c', 'sim/engines/craft/storage.c', include_directories: root,
-    dependencies: craft_dep, name_prefix: '', c_args: '-fPIC', link_args: '-shared')
+    dependencies: craft_dep, name_prefix: '', c_args: '-fPIC', link_args: '-shared',
+    override_options: hot_options)
 endif
 
 subdir('docs')

@@ -143,9 +143,14 @@ compile() {
 }
 
 # configure_product : calls configure for build/.  tools/demo and a plain tools/test share that
-# folder, so the second of them compiles no file of the product again.
+# folder, so the second of them compiles no file of the product again.  A new folder gets the levels
+# of optimization that build fastest (see meson.build), and one that is there keeps its own.
 configure_product() {
-    CFLAGS="-g1 ${CFLAGS-}" configure build
+    if [ -f build/build.ninja ]; then
+        configure build
+    else
+        CFLAGS="-g1 -DWAVETANK_OPTIMIZE_HOT_CODE ${CFLAGS-}" configure build -Doptimization=g
+    fi
 }
 
 # configure_release FOLDER : calls configure for the build that is packaged and measured.

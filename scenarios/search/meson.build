@@ -6,7 +6,8 @@ search_lib = static_library('search', generator_files, 'activity.c', 'blockers.c
   'missing_step.c', 'move_text.c', 'outline.c', 'probe_matcher.c', 'random_run.c', 'reason.c',
   'shrink_cuts.c', 'shrink_haste.c', 'shrink_trials.c', 'shrinker.c', 'situations.c', 'story.c',
   'text_cost.c', 'verdict.c',
-  include_directories: root, link_with: [scenario_lib, run_lib], override_options: fast_options)
+  include_directories: root, link_with: [scenario_lib, run_lib],
+  override_options: fast_options + warm_options)
 search_dep = declare_dependency(link_with: search_lib, include_directories: root,
   dependencies: trace_dep)
 
