@@ -36,6 +36,7 @@ typedef struct run_options {
     trace_sink write_for_comparison; /* like `write`, without the library's text */
     bool forgives_second_crash;      /* for run_repeat(): it leaves the course untested */
     bool omits_library_log; /* even from a recorded trace, because that log is slow */
+    bool omits_library_output; /* the same for what it prints; its reports are kept */
 } run_options; /* zero-initialised: the scenario as it stands */
 
 typedef struct run {

@@ -48,7 +48,8 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
     search_guilty_step *out = &verdict->guilty;
     run_options options = {.over = search_planting(trial->bugs),
                            .record = TRACE_TYPED,
-                           .omits_library_log = trial->finds_rules};
+                           .omits_library_log = trial->finds_rules,
+                           .omits_library_output = true};
     options.over.keep_going = trial->keep_going;
     scenario_diagnostics mistakes = {0};
     run ran;

@@ -26,12 +26,16 @@ void sim_library_pass_text(const sim *t, const sim_node *n, uint64_t seq, sim_li
     sim_text_free(&plain);
 }
 
+bool sim_library_logs(const sim *t)
+{
+    return t->library_observer.text && !t->library_observer.omits_output;
+}
+
 void sim_library_pass_output(sim *t, const sim_node *n, uint64_t seq)
 {
     size_t len = 0;
-    const char *output = t->library_observer.text && t->engine->take_output
-                             ? t->engine->take_output(&len)
-                             : NULL;
+    const char *output =
+        sim_library_logs(t) && t->engine->take_output ? t->engine->take_output(&len) : NULL;
     if (output)
         sim_library_pass_text(t, n, seq, SIM_LIBRARY_OUTPUT, output, len);
 }

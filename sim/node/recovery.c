@@ -125,7 +125,7 @@ static bool ask_library(sim *t, sim_node *n, const sim_disk *d, sim_extras *extr
     n->memory = sim_pool_new(t->pool);
     const sim_engine_config config = sim_node_config(t, n, d);
     if (t->engine->set_logging)
-        t->engine->set_logging(t->library_observer.text != NULL);
+        t->engine->set_logging(sim_library_logs(t));
     void *tool = t->engine->create(&config);
     if (t->engine->before_start)
         sim_give_start_details(t, n, tool, d, extras, NULL);

@@ -162,7 +162,7 @@ static void advance(void *self, const sim_event *event)
 
 sim_library_observer trace_library_log_observer(trace_library_log *log)
 {
-    return (sim_library_observer){add_text, log};
+    return (sim_library_observer){.text = add_text, .self = log};
 }
 
 sim_observer trace_library_log_clock(trace_library_log *log)
