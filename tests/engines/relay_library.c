@@ -84,6 +84,8 @@ const char *wavetank_line(const char *call, size_t length, size_t *answer_length
         *answer_length = 2;
         return "{}";
     }
+    if (was_reset && is_due("panic after reset", call, length))
+        exit(2);
     if (is_due("garbage", call, length)) {
         *answer_length = 7;
         return "garbage";

@@ -3,6 +3,7 @@
 import json
 import os
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -17,6 +18,7 @@ LIBRARY = "./relay.so"
 AS_PROGRAM = shlex.join([PROGRAM, "(library host)", LIBRARY]) + " "
 RARE = '"type":"RequestVoteReply"'
 ELECTION = "cluster 3\nelect n1\n"
+STALL = "no progress: elections fail again and again"
 LOG = "a line of the log"
 
 
@@ -185,6 +187,61 @@ def test_a_failure_that_does_not_recur_is_not_lost(t):
     ran = call(t, "conformance", LIBRARY, "--seeds", "1..1", "--scenarios", FIRST,
                fault="panic once")  # fmt: skip
     ran.expect(1, out="not deterministic")
+
+
+def with_known(t, causes, *options, engine=LIBRARY, **fault):
+    """A search of one seed. Each file elects a leader, and records a cause."""
+    for name, cause in zip("abc", causes, strict=False):
+        t.scenario(f"known/{name}.scenario", f"{ELECTION}# Cause for --known: {cause}\n")
+    t.write("loaded", "")
+    words = ["--seeds=1..1", "--jobs=1", "--known=known", "--found=found", *options]
+    return call(t, "fuzz", "--engine", engine, *words, **fault)
+
+
+@pytest.mark.slow
+def test_the_files_of_known_share_one_worker_that_calls_it_directly(t):
+    build(t)
+    with_known(t, [STALL] * 3).expect(0)
+    assert t.lines("loaded") == ["host", "worker", "worker"]  # the greeting, the files, the seed
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_known_hang_costs_one_timeout(t):
+    build(t)
+    with_known(t, ["engine hang: somewhere"], "--engine-timeout=1", "--for=1s", fault="hang")
+    assert t.lines("loaded")[:2] == ["host", "host"]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.parametrize("fault", ["panic", "panic once"])
+def test_a_crash_in_a_known_file_that_records_none_is_a_finding(t, fault):
+    build(t)
+    ran = with_known(t, [STALL], fault=fault)
+    ran.expect(1, out=["known/a.scenario", "not repeatable" if "once" in fault else "out of range"])
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_what_a_reset_leaves_behind_spoils_only_one_known_file(t):
+    build(t)
+    ran = with_known(t, [STALL] * 3, fault="panic after reset")
+    ran.expect(1, out=["not repeatable", "known/b.scenario"])
+    assert "known/c.scenario shows no finding" in ran.err
+    assert t.lines("loaded")[:4] == ["host", "worker", "host", "worker"]
+
+
+@pytest.mark.slow
+@pytest.mark.long
+def test_a_comparison_judges_known_files_as_for_programs(t):
+    build(t)
+    shutil.copy(t.path(LIBRARY), t.path("old.so"))
+    causes = [STALL, "difference: in nothing"]
+    direct = with_known(t, causes, "--against", "./old.so").expect(0)
+    assert t.lines("loaded")[2] == "worker"
+    piped = with_known(t, causes, "--against", AS_PROGRAM, engine=AS_PROGRAM).expect(0)
+    assert direct.err == piped.err and direct.err.count("shows no finding") == 2
 
 
 def test_a_library_that_cannot_be_loaded_says_why(t):

@@ -4,6 +4,7 @@
  * --for.  A file that is left over is run when a finding appears that it may hide, before that
  * finding is called new. */
 #include "sim/base/memory.h"
+#include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/load.h"
 #include "tools/search/difference.h"
@@ -86,15 +87,33 @@ static void explain_not_applicable(sim_text text, bool isolate, search_verdict *
     }
 }
 
+/* A direct call that fails ends the worker, and the file then runs again through a pipe.  For a
+ * hang, that would take the engine's timeout twice. */
+static bool records_engine_failure(const char *path)
+{
+    load file;
+    uint32_t files_n;
+    const char *rest =
+        load_scenario(&file, path, NULL) ? scenario_files(file.scenario, &files_n)->text : "";
+    bool fails = false;
+    for (cause_record record; cause_record_next(&rest, &record);)
+        fails |= sim_starts_with(record.cause, "engine failure") ||
+                 sim_starts_with(record.cause, "engine hang");
+    load_free(&file);
+    return fails;
+}
+
 typedef struct known_result {
     search_verdict verdict;
-    bool is_fixed; /* by the new build, so it hides nothing, and needs no warning */
+    bool is_fixed;      /* by the new build, so it hides nothing, and needs no warning */
+    bool spoils_worker; /* a library that the worker has loaded may have kept some state */
     mixed_kind kind;
 } known_result;
 
 /* A program such as a JVM takes far longer to start than to run a file, so one instance runs
- * them all.  A plug-in could damage its process, and starts quickly.  A surprise that does not
- * also show in a process of its own is not repeatable. */
+ * them all.  So does a line library, which the worker calls directly.  A plug-in in C could
+ * damage its process, and starts quickly.  A surprise that does not also show in a process of
+ * its own is not repeatable, and neither is a failure that has ended the previous worker. */
 static void work(void *self, pool_message *task)
 {
     const campaign *c = ((const known_runner *)self)->campaign;
@@ -103,6 +122,8 @@ static void work(void *self, pool_message *task)
         outside_is_process(sim_engine_used()) &&
         (!builds_are_compared() || outside_is_process(builds_engine(BUILD_OLD)));
     search_verdict verdict;
+    if (line_library_is_allowed() && records_engine_failure(path))
+        line_library_allow(NULL);
     outside_reuse(shares_process);
     sim_text text = sim_text_of("");
     bool is_measured = false;
@@ -111,7 +132,8 @@ static void work(void *self, pool_message *task)
     if (!is_measured)
         known_run_file(path, c->bugs, worker_judge_of(compares, !shares_process), &text,
                        &verdict);
-    if (shares_process && known_is_surprise(path, &verdict)) {
+    const bool is_surprise = shares_process && known_is_surprise(path, &verdict);
+    if (is_surprise) {
         const search_result seen = verdict.result;
         known_run_file(path, c->bugs, worker_judge_of(compares, true), &text, &verdict);
         if (!known_is_surprise(path, &verdict))
@@ -119,7 +141,8 @@ static void work(void *self, pool_message *task)
     }
     if (compares && verdict.result == VERDICT_NOT_APPLICABLE)
         explain_not_applicable(text, !shares_process, &verdict);
-    known_result result = {.verdict = verdict};
+    known_result result = {.verdict = verdict,
+                           .spoils_worker = is_surprise && line_library_is_loaded()};
     if (builds_are_compared() && !compares && !is_measured &&
         verdict.result != VERDICT_NOT_APPLICABLE && !search_is_finding(verdict.result))
         result.is_fixed = fails_on_old_build(path, !shares_process);
@@ -129,6 +152,9 @@ static void work(void *self, pool_message *task)
             &(mixed_check_job){text.at, c->bugs, worker_judge_of(false, !shares_process)},
             &check))
         result.kind = mixed_check_kind(&check);
+    if (!is_surprise && pool_failure_vanished())
+        result = (known_result){
+            .verdict = second_look_verdict(compares ? BUILDS : BUILD_NEW, VERDICT_CRASH)};
     POOL_CLEAR_PADDING(&result);
     pool_reply(&(pool_message){.head = &result, .head_bytes = sizeof result, .texts = {text}});
     sim_text_free(&text);
@@ -155,11 +181,13 @@ static void learn(known_runner *r, const char *text, const known_result *result)
 
 static void receive(void *self, pool_worker *w, pool_message *reply)
 {
-    (void)w;
-    learn(self, reply->texts[0].at, reply->head);
+    const known_result *result = reply->head;
+    learn(self, reply->texts[0].at, result);
+    if (result->spoils_worker)
+        pool_stop(w);
 }
 
-/* The engine has a process of its own, so it is not what has ended the worker. */
+/* If the engine ends a worker, the pool repeats the task.  So this loss has another reason. */
 static void lose(void *self, pool_worker *w, const pool_loss *loss)
 {
     (void)w;
@@ -180,6 +208,7 @@ static void run_files(known_runner *r)
                                                  .work = work,
                                                  .receive = receive,
                                                  .lose = lose,
+                                                 .repeats_tasks = true,
                                                  .ends_with_reader = true,
                                                  .describe = describe,
                                                  .hides_line = true,
