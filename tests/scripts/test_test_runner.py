@@ -324,6 +324,20 @@ def test_after_the_demo_the_product_is_not_compiled_again(t):
 
 
 @pytest.mark.slow
+def test_the_demo_chooses_a_level_of_optimization_only_for_a_new_folder(t):
+    t.write("main.c", "int main(void) { return 0; }\n")
+    targets = "program = executable('wavetank', 'main.c')\nalias_target('libraries', program)\n"
+    checkout(t, targets, ", 'c'")
+    shutil.copy(Path(ROOT, "tools/demo"), t.path("tools/demo"))
+    os.makedirs(t.path("out/svg"))
+    run(t, "tools/demo").expect(0)
+    assert " -Og " in t.read("build/compile_commands.json")
+    subprocess.run(["meson", "configure", t.path("build"), "--buildtype=release"], check=True)
+    run(t, "tools/demo").expect(0)
+    assert " -O3 " in t.read("build/compile_commands.json")
+
+
+@pytest.mark.slow
 @pytest.mark.long
 def test_a_failed_python_case_is_named_and_only_its_folder_is_kept(t):
     failing = 'def test_wide(t):\n    t.write("note.txt", "wide")\n    assert False, "too wide"\n'
