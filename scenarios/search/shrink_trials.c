@@ -156,11 +156,18 @@ uint64_t shrink_result_cost(const shrinker *s)
     return cost;
 }
 
+bool shrink_is_beaten(const shrinker *s)
+{
+    return s->job->rival_cost && shrink_result_cost(s) >= s->job->rival_cost;
+}
+
 void shrink_report(shrinker *s)
 {
     if (s->spells_out || is_hasty(s))
         return;
-    if (s->job->story) {
+    if (s->job->story && shrink_is_beaten(s)) {
+        sim_text_set(s->job->story, "");
+    } else if (s->job->story) {
         search_outline outline = s->outline;
         if (!*outline.failure)
             search_name_verdict(&outline, &s->verdict);

@@ -94,6 +94,8 @@ void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out);
 /* An `advance` lets many other lines go, so it is cheap while shrinking.  Among results, one
  * that shows its steps is better, and then one that takes less time. */
 uint64_t shrink_result_cost(const shrinker *s);
+/* Whether the best text would lose against the job's rival. */
+bool shrink_is_beaten(const shrinker *s);
 /* Passes the best text on, unless it is tentative. */
 void shrink_report(shrinker *s);
 /* Makes the candidate the best if it has the same cause and costs less than `limit`. */

@@ -725,6 +725,14 @@ static search_shrink_end reduce(shrinker *s)
     return end;
 }
 
+static void prepare_for_reader(shrinker *s)
+{
+    const search_guilty_step guilty = find_guilty_step(s); /* while the run is short */
+    lengthen_last_wait(s);
+    outline_lost_run(s);
+    add_guilty_step(s, &guilty);
+}
+
 search_shrink_end search_shrink(const search_shrink_job *job)
 {
     shrinker s = {.job = job, .effort = job->effort};
@@ -750,10 +758,8 @@ search_shrink_end search_shrink(const search_shrink_job *job)
         spell_out_failing_preset(&s);
         remove_needless_modes(&s);
         remove_needless_tolerance(&s);
-        const search_guilty_step guilty = find_guilty_step(&s); /* while the run is short */
-        lengthen_last_wait(&s);
-        outline_lost_run(&s);
-        add_guilty_step(&s, &guilty);
+        if (!shrink_is_beaten(&s))
+            prepare_for_reader(&s);
     }
     shrink_free(&s);
     return end;

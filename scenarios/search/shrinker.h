@@ -25,6 +25,9 @@ typedef struct search_shrink_job {
     bool keeps_reason;
     bool keeps_grade;     /* of a missed goal */
     uint64_t keeps_rules; /* a guilty step must break one of these; 0: none need do so */
+    /* The cost of a result that the caller has already, or 0.  A text that costs at least as
+     * much will not be shown, so it gets no story, no guilty step and no long wait. */
+    uint64_t rival_cost;
 } search_shrink_job;
 
 typedef enum search_shrink_end {

@@ -34,6 +34,7 @@ typedef struct worker_message {
     size_t slot;         /* of a task */
     build_side side;     /* of a failure in a comparison */
     known_excess excess; /* of the finding of a task */
+    uint64_t rival_cost; /* WORKER_SHRINK: as in search_shrink_job */
     uint64_t seed, cost;
     search_verdict verdict;
     uint64_t rules;      /* see finding.rules */
