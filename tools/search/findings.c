@@ -1,6 +1,7 @@
 /* findings.c - groups failing runs by cause, and writes one scenario file for each group. */
 #include "tools/search/findings.h"
 #include "scenarios/search/story.h"
+#include "scenarios/search/text_cost.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/base/word_matching.h"
@@ -218,10 +219,19 @@ finding_example *finding_add_shared_example(finding *f, uint64_t rank, bool is_s
     return e;
 }
 
+bool finding_needs_example(const finding *f, uint32_t position)
+{
+    enum { ENOUGH_EXAMPLES = 4, SHORT_COST = 6 * COST_COMMAND }; /* with the set-up */
+    for (uint32_t i = 0; position >= ENOUGH_EXAMPLES && i < position; i++)
+        if (f->examples[i].cost < SHORT_COST)
+            return false;
+    return true;
+}
+
 const finding_example *finding_best_example(const finding *f)
 {
     const finding_example *best = f->examples;
-    for (uint32_t i = 1; i < f->examples_n; i++)
+    for (uint32_t i = 1; i < f->examples_n && finding_needs_example(f, i); i++)
         if (f->examples[i].cost < best->cost)
             best = &f->examples[i];
     return best;

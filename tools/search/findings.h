@@ -155,7 +155,10 @@ void finding_set_story(finding_example *e, const char *story);
 /* The guilty step of an example, or NULL if none is known. */
 struct json_t *finding_guilty_step_as_json(const finding_example *e);
 struct json_t *finding_seeds_as_json(const finding_example *e);
-/* Returns the cheapest example.  The finding must have one. */
+/* After a few examples have given a short text, further ones rarely give a shorter one.  Only
+ * earlier examples decide this, so the result does not depend on jobs or shards. */
+bool finding_needs_example(const finding *f, uint32_t position);
+/* Returns the cheapest needed example.  The finding must have one. */
 const finding_example *finding_best_example(const finding *f);
 /* Writes the best example, with its message, its library, `remarks` and the record of its cause
  * as comments.  Unless f->path is set, the file is "FOLDER/election_safety-1a2b3c.scenario"; a
