@@ -12,7 +12,7 @@ import recipes
 
 FILES = {name: recipes.changed_files(patch) for name, patch in recipes.read().items()}
 USED_HERE = """command condition subcommand export invariant planted_bug event_field trait
-    engine_call"""
+    engine_call fault message_field"""
 WRONG_VOTE = "cluster 3\nbug own_vote_for_n1\ntimeout n1\ndrop all\ntimeout n2\nsettle\n"
 
 
@@ -105,6 +105,44 @@ def test_the_event_field_is_written_read_and_documented(t):
     assert [event["missed"] for event in events if "missed" in event] == [2, 2]
     t.wavetank("replay", "out/json/x.trace.jsonl").expect(0)
     assert '"missed"' in in_tree("docs/reference/trace.schema.json")
+
+
+WORN = """cluster 3
+preset elected n1
+disk n2 n3 worn
+propose n1 "add 1" as w
+advance 50ms
+expect w ok
+"""
+
+
+def test_a_new_fault_is_cited_drawn_and_repaired(t):
+    reason, repair = "n2 and n3 have worn disks (line 3).", "with `disk n2 n3 ok` before line 5"
+    t.wavetank("run", "--svg", t.write("x.scenario", WORN)).expect(1, out=[reason, repair])
+    assert ">disk worn<" in t.read("out/svg/x_1.svg")
+    repaired = WORN.replace("advance", "disk n2 n3 ok\nadvance")
+    t.wavetank("run", t.write("y.scenario", repaired)).expect(0)
+
+
+def test_a_message_has_the_new_field(t):
+    steps = """cluster 3
+elect n1
+heartbeat n1
+settle
+timeout n2
+expect message n2 -> n3 RequestVote committed 1
+drop all
+inject n1 -> n3 RequestVote term 5 last 1@1 committed 2
+settle
+expect n3 term 5
+expect sent n3 -> n1 RequestVoteReply term 5 0 times
+inject n1 -> n3 RequestVote term 5 last 1@1 committed 1
+settle
+expect sent n3 -> n1 RequestVoteReply term 5 1 times
+"""
+    t.wavetank("run", t.scenario("x.scenario", steps)).expect(0, out="1 passed")
+    assert '"committed":1' in t.read("out/json/x.trace.jsonl")
+    t.wavetank("replay", "out/json/x.trace.jsonl").expect(0)
 
 
 def edit(t, name, old, new):

@@ -39,6 +39,11 @@ def test_a_recipe_whose_place_is_gone_does_not_apply():
     assert "does not apply" in checked.stderr
 
 
+def test_a_new_fault_edits_nothing_that_explains_or_draws_it():
+    in_traces = {x for x in recipes.changed_files(RECIPES["fault"]) if x.startswith("traces/")}
+    assert in_traces == {"traces/faults.h", "traces/model/fault_table.c", "traces/model/phrases.c"}
+
+
 def test_the_page_links_to_every_recipe():
     page = (recipes.ROOT / "docs/extending.md").read_text("utf-8")
     assert set(re.findall(r"\(examples/recipes/(\w+)\.diff\)", page)) == set(RECIPES)
