@@ -39,6 +39,27 @@ def test_the_readme_of_the_tools_names_every_script():
     assert scripts and not [name for name in scripts if f"`{name}`" not in text]
 
 
+def table_rows(heading):
+    text = Path(ROOT, "sim/README.md").read_text("utf-8").partition(f"## {heading}")[2]
+    rows = re.findall(r"(?m)^\|.*`.*", text.partition("\n## ")[0])
+    assert rows
+    return [re.findall(r"`(.+?)`", row) for row in rows]
+
+
+def test_each_file_of_the_reading_order_has_its_entry_function():
+    for path, function in table_rows("Reading order"):
+        head = rf"(?m)^\w.*[ *]{function.removesuffix('()')}\("  # a call would be indented
+        assert re.search(head, Path(ROOT, path).read_text("utf-8")), f"{path}: {function}"
+
+
+@pytest.mark.parametrize(
+    ("heading", "folder"), [("What you can skip", ""), ("Files that serve only", "sim/node")]
+)
+def test_what_a_newcomer_can_skip_exists(heading, folder):
+    named = [path for row in table_rows(heading) for path in row]
+    assert not [path for path in named if not Path(ROOT, folder, path).exists()]
+
+
 def test_the_readme_of_the_manual_leads_to_every_page():
     docs = Path(ROOT, "docs")
     linked = set(re.findall(r"\]\(([\w/]+\.md)", (docs / "README.md").read_text("utf-8")))
