@@ -7,8 +7,8 @@
 #include "tools/search/paired_run.h"
 #include "tools/search/search_worker.h"
 
-#include <inttypes.h>
 #include <assert.h>
+#include <inttypes.h>
 #include <string.h>
 
 enum { ROUNDS_MIN = 4, ROUNDS_MAX = 400, ORIGINAL_ONE_IN = 4 };

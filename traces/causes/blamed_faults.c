@@ -22,7 +22,8 @@ typedef struct server_history { /* seqs; 0: none */
     uint64_t resigned;          /* the end of its last leadership */
     uint64_t last;              /* its last selected event of the whole run */
     sim_id leader;              /* the last leader that it knew */
-    write_fault disk[TRACE_FAULT_COUNT]; /* only kinds that meet each write are ever set */
+    /* Only the kinds that meet each write are ever set. */
+    write_fault disk[TRACE_FAULT_COUNT];
     uint64_t error, order; /* its latest storage error since its start, and what ordered it */
 } server_history;
 

@@ -53,8 +53,8 @@ void trace_put_phrase(const char *phrase, const char *names, uint32_t count, sim
 
 const trace_fault_phrases trace_fault_words[TRACE_FAULT_OF_MESSAGE + 1] = {
     [TRACE_FAULT_DOWN] = {"the crash of %", "% crashes|% crash", "% restarts|% restart", NULL,
-                          "% is down|% are down", "% was down|% were down",
-                          .tag = "crash", .unrecorded = "last event"},
+                          "% is down|% are down", "% was down|% were down", .tag = "crash",
+                          .unrecorded = "last event"},
     [TRACE_FAULT_PAUSED] = {"the pause of %", "% is paused|% are paused", "% resumes|% resume",
                             "II", "% is paused|% are paused", "% was paused|% were paused"},
     [TRACE_FAULT_APP_FAILS] = {"the failing application of %", "the application of % fails",

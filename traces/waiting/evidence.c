@@ -16,8 +16,8 @@ static bool is_fault_or_repair(const trace_event *e)
         return e->as->command.loss || e->as->command.latency || e->as->text.links;
     return (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
            op == SIM_DISK_OP_HELD || op == SIM_DISK_OP_RELEASED || op == SIM_DISK_OP_OK ||
-           trace_fault_of_disk_mode(op) != TRACE_FAULT_COUNT ||
-           op == SIM_DISK_OP_ERROR || (op == SIM_DISK_OP_CORRUPT && e->as->disk.what);
+           trace_fault_of_disk_mode(op) != TRACE_FAULT_COUNT || op == SIM_DISK_OP_ERROR ||
+           (op == SIM_DISK_OP_CORRUPT && e->as->disk.what);
 }
 
 const trace_event *wait_command_at(const trace *t, const trace_event *e)
