@@ -396,7 +396,7 @@ typedef struct lang_ops {
     /* Optional, before run: adds the command's own values to its event. */
     void (*begin)(lang_run *r, const lang_args *a, sim_event_data *event);
     uint8_t from;       /* 1 << sim_lifecycle, or'ed: `all` are the nodes that are so */
-    bool own_event;     /* the trace has an event for it, so it is no `command` there */
+    bool own_event;     /* it is no `command` in the trace, which has another event for it */
     sim_need needs;     /* of the engine; parse may say more */
     sim_fault fault;    /* that no event shows; parse may say more */
     bool depends_on_engine; /* whether it is possible depends on what the engine has done */

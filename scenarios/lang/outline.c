@@ -86,7 +86,7 @@ static const char *text_after(const scenario_line *line, const char *commands)
 
 const char *scenario_line_section(const scenario_line *line)
 {
-    return text_after(line, "prepare section");
+    return text_after(line, "prepare section figure");
 }
 
 const char *scenario_line_include(const scenario_line *line)
@@ -158,6 +158,9 @@ static uint32_t top_line(const scenario *s, const lang_line *line, size_t *index
 
 bool scenario_next_step(const scenario *s, scenario_step_cursor *cursor)
 {
+    while (cursor->next_step < s->steps_n &&
+           s->steps[cursor->next_step].what->ops->classes & SCENARIO_ONLY_DRAWS)
+        cursor->next_step++;
     if (cursor->next_step == s->steps_n)
         return false;
     const lang_step *step = &s->steps[cursor->next_step++];

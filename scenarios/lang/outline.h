@@ -74,7 +74,7 @@ typedef struct scenario_step_cursor {
     size_t next_step, top_index;
 } scenario_step_cursor;
 
-/* Moves to the next step.  False: there is none. */
+/* Moves to the next step that has an event.  False: there is none. */
 bool scenario_next_step(const scenario *s, scenario_step_cursor *cursor);
 /* If a call on this line of the scenario leads to the cursor's step, the number of steps that
  * the call runs; else 0. */

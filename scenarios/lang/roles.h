@@ -33,7 +33,7 @@ typedef enum scenario_role {
     SCENARIO_ROLE_WAIT,         /* it lets time flow */
     SCENARIO_ROLE_CHECKED_WAIT, /* the same, with a condition that can fail the run */
     SCENARIO_ROLE_NAMING,       /* it keeps something for later lines: let, backup */
-    SCENARIO_ROLE_REMARK,       /* note, show */
+    SCENARIO_ROLE_REMARK,       /* note, show, hide */
     SCENARIO_ROLE_EXPECT,
 } scenario_role;
 
@@ -44,6 +44,7 @@ enum {
     SCENARIO_PICKS_PLACE = 1 << 17, /* it stops a thread at a place that it does not name */
     SCENARIO_SETS_MODES = 1 << 18,  /* the option that belongs to one library */
     SCENARIO_LIMITS_SETTLE = 1 << 19,
+    SCENARIO_ONLY_DRAWS = 1 << 20, /* it changes only diagrams, and has no event at all */
 };
 
 /* What a line's own words tell, without the scenario around it. */

@@ -60,6 +60,7 @@ struct lang_run {
     sim_set *lets;    /* parallel to the scenario's; empty: the name has no nodes yet */
     uint64_t **counts_by_node; /* by counter; NULL if its match has no `lets` (history.c) */
     lang_preemption *preemptions, *last_preemption;
+    struct lang_hiding *hidings;       /* the `hide` lines so far, the newest first (hide.c) */
     sim_id drawn[SIM_SHAPE_NODES_MAX]; /* the order in which nodes get their places in a shape */
     sim_id places[SIM_SHAPE_NODES_MAX]; /* in the latest `cut SHAPE` */
     struct lang_laid_shape *laid_shapes; /* those that no `heal` has ended (cut_shape.c) */

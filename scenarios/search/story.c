@@ -240,7 +240,8 @@ void search_flatten_with_titles(const scenario *s, bool is_finding, sim_text *ou
             write_heading(sections[section].prepare ? "prepare" : "section",
                           sections[section].title, out);
         begun = is_step ? section + 1 : begun;
-        search_lines_copy(&lines, at, at + 1, out);
+        if (!(scenario_head_of(lines.at[at]).classes & SCENARIO_ONLY_DRAWS))
+            search_lines_copy(&lines, at, at + 1, out);
     }
     free(lines.at);
     sim_text_free(&flat);

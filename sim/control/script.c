@@ -6,22 +6,18 @@ void sim_section(sim *t, uint32_t line, bool prepare, const char *title,
                  const char *const *uses, uint32_t uses_n, const char *const *tests,
                  uint32_t tests_n)
 {
-    sim_emit_from(t, t->section + 1, line);
-    t->command = 0;
-    sim_event n = {.kind = SIM_EVENT_SECTION};
-    n.as.section.title = title;
-    n.as.section.prepare = prepare;
-    n.as.section.uses = uses;
-    n.as.section.uses_n = uses_n;
-    n.as.section.tests = tests;
-    n.as.section.tests_n = tests_n;
-    sim_emit(t, &n);
+    sim_script_event(
+        t, line, SIM_EVENT_SECTION,
+        &(sim_event_data){.section = {title, prepare, uses, tests, uses_n, tests_n, false}});
 }
 
 void sim_script_event(sim *t, uint32_t line, sim_event_kind kind, const sim_event_data *values)
 {
-    assert(kind == SIM_EVENT_COMMAND || kind == SIM_EVENT_NOTE || kind == SIM_EVENT_EXPECT);
-    sim_emit_from(t, t->section, line);
+    assert(kind == SIM_EVENT_SECTION || kind == SIM_EVENT_COMMAND || kind == SIM_EVENT_NOTE ||
+           kind == SIM_EVENT_EXPECT);
+    sim_emit_from(t, t->section + (kind == SIM_EVENT_SECTION), line);
+    if (kind == SIM_EVENT_SECTION)
+        t->command = 0;
     const uint64_t seq = sim_emit(t, &(sim_event){.kind = kind, .as = *values});
     if (kind == SIM_EVENT_COMMAND)
         t->command = seq;

@@ -129,6 +129,8 @@ void sim_notify_observers(sim *t, sim_event *n)
 {
     if (t->sampled_kinds >> n->kind & 1)
         t->sampler.event(t->sampler.self, n);
+    if (n->kind == SIM_EVENT_SEND)
+        n->as.message.hidden = t->hides && t->hides(t->hides_self, n);
     if (!t->observers_n)
         return;
     sim_annotate(t, n);
@@ -255,4 +257,11 @@ void sim_sample(sim *t, sim_observer sampler, uint64_t kinds)
     t->sampler = sampler;
     t->sampled_kinds = kinds;
     t->shown_kinds |= kinds;
+}
+
+void sim_hide_messages(sim *t, sim_hiding_fn *fn, void *self)
+{
+    t->hides = fn;
+    t->hides_self = self;
+    t->shown_kinds |= UINT64_C(1) << SIM_EVENT_SEND;
 }

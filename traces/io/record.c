@@ -242,6 +242,13 @@ static bool read_value(trace_reader *p, const sim_event_value *row, const sim_js
     return list != NULL;
 }
 
+/* The mark of `hide` is always "yes".  Any other value belongs to the engine's message. */
+static bool is_own_hidden_field(const sim_json *object, const sim_event_value *row)
+{
+    return sim_json_same(row->name, "hidden") &&
+           !sim_json_same(sim_json_get(object, row->name)->text, "yes");
+}
+
 /* Moves the members that the rows name from the object into the struct that they describe.
  * kind: of the event, or "state"; else NULL. Unless it is NULL, *given has a bit for each row
  * that was found. */
@@ -260,6 +267,8 @@ static bool read_rows(trace_reader *p, sim_json *object, const sim_event_value *
             row->type <= SIM_TYPE_TEXT &&
             ((!kind && !p->t->foreign) || sim_json_get(object, row->name)->kind !=
                                               (row->type ? SIM_JSON_TEXT : SIM_JSON_NUMBER)))
+            continue;
+        if (row->type == SIM_TYPE_YESNO && kind && is_own_hidden_field(object, row))
             continue;
         const sim_json *v = object->first ? trace_take(object, row->name) : NULL;
         if (!v) {

@@ -65,7 +65,7 @@ typedef struct trace_picture_options { /* zero-initialised: the usual */
     bool bare;            /* without a style: for a page that has trace_picture_style() once */
     uint64_t *moments;    /* NULL, or one for each event: the data-seq of the moment that shows
                              it is put there, 0 when none does */
-    bool all;             /* events that did not lead to the failure are not pale */
+    bool all;             /* no message is hidden, and no event is pale */
     trace_picture_medium medium; /* it overrides the width; only a bare paper can be wider */
     node_order order; /* each of `nodes` once; empty: columns follow the partitions */
     bool summary; /* one diagram of the whole run (summary.h); a suffix is a page's number */
@@ -77,6 +77,7 @@ typedef struct trace_picture_options { /* zero-initialised: the usual */
     /* NULL, or the result of trace_dependencies_find(), for a caller that draws many pictures.
      */
     const struct trace_dependencies *dependencies;
+    bool ignores_figures; /* and `hide`, as a page does, whose reader explores the whole run */
 } trace_picture_options;
 
 /* One file for each section; the name of a further page has its number behind: "2", "2_2".

@@ -39,7 +39,8 @@ enum {
 const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
     ROW(SECTION, "{role} \"{title}\"", "a section of the scenario begins", AS(section.prepare),
         AS(section.title)),
-    ROW(NOTE, "note: {text}", "a remark of the scenario", AS(text.text)),
+    ROW(NOTE, "note[ on {on}]: {text}", "a remark of the scenario", AS(text.nodes),
+        AS(text.text)),
     ROW(COMMAND, "> {text}", "what the scenario does next", AS(text.text)),
     ROW(TIMER, "{timer} timer[, ignored: {ignored}]", "a timer of the node fired",
         AS(timer.timer), AS(timer.ignored)),

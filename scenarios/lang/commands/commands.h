@@ -10,12 +10,17 @@ extern const scenario_command_info lang_describe_commands[], lang_setup_commands
     lang_expect_commands[], lang_block_commands[], lang_with_commands[],
     lang_converge_commands[], lang_show_commands[], lang_let_commands[],
     lang_link_quality_commands[], lang_thread_commands[], lang_recovery_commands[],
-    lang_clock_commands[], lang_load_commands[], lang_disk_commands[];
+    lang_clock_commands[], lang_load_commands[], lang_disk_commands[], lang_hide_commands[];
 
 /* The first `preempt` or `proceed`, or NULL. */
 const lang_step *lang_first_thread_step(const scenario *s);
 /* At the end of a run: each `preempt` that has stopped nothing. */
 void lang_warn_of_places(lang_run *r);
+/* The same for each `hide` that has matched no message. */
+void lang_warn_of_idle_hiding(lang_run *r);
+
+/* links_and_nodes.c: `[LINK] [TYPE] [#ID] [FIELD VALUE]…` of `hold`, with at least one part. */
+bool lang_parse_held_messages(lang_parser *p, lang_args *out);
 
 /* What can only be said when the whole file was read. */
 void lang_members_finish(lang_parser *p); /* somebody votes */

@@ -43,9 +43,11 @@ static bool parse_section(lang_parser *p, lang_args *out)
         p->stopped = true;
         return lang_mistake(p, &p->tokens[0], "repeat less", "there are too many sections");
     }
-    SIM_APPEND(
-        s->sections, s->sections_n, s->sections_capacity,
-        (scenario_section){.title = title, .prepare = prepare, .line = lang_trace_line(p)});
+    SIM_APPEND(s->sections, s->sections_n, s->sections_capacity,
+               (scenario_section){.title = title,
+                                  .prepare = prepare,
+                                  .line = lang_trace_line(p),
+                                  .figure = !strcmp(p->command->name, "figure")});
     return true;
 }
 
@@ -130,12 +132,20 @@ static bool parse_features(lang_parser *p, lang_args *out)
 
 static bool parse_note(lang_parser *p, lang_args *out)
 {
+    /* In `note n1 is slow`, the quotes are missing, and no list of nodes is wrong. */
+    const bool has_nodes = lang_peek(p) && !lang_peek(p)->quoted && p->tokens[p->n - 1].quoted;
+    if (has_nodes && !lang_parse_nodes(p, &out->nodes))
+        return false;
     return lang_parse_text(p, "the text", &out->text, &out->len) && lang_parse_done(p);
 }
 
 static bool run_note(lang_run *r, const lang_args *a)
 {
-    sim_remark(r->t, r->step->trace_line, a->text);
+    sim_text_clear(&r->targets);
+    lang_put_set(r, r->nodes, &r->targets);
+    sim_script_event(
+        r->t, r->step->trace_line, SIM_EVENT_NOTE,
+        &(sim_event_data){.text = {.text = a->text, .nodes = r->nodes ? r->targets.at : NULL}});
     return true;
 }
 
@@ -180,8 +190,8 @@ const scenario_command_info lang_describe_commands[] = {
                 "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader\n",
-     .guesses = LANG_GUESSES(
-         {"source reference citation", "cite {...\"Raft thesis 3.4\"}", NULL}),
+     .guesses =
+         LANG_GUESSES({"source reference citation", "cite {...\"Raft thesis 3.4\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_cite}},
@@ -206,8 +216,8 @@ const scenario_command_info lang_describe_commands[] = {
     {.name = "section",
      .forms = "section \"title\"",
      .summary = "Starts a section, which gets its own diagram and its own part of the page.",
-     .text = "It extends to the next `section` or `prepare`. Lines before the first section "
-             "form one that has the scenario's title. The counts of `sent` and `event` "
+     .text = "It extends to the next `section`, `figure` or `prepare`. Lines before the first "
+             "section form one that has the scenario's title. The counts of `sent` and `event` "
              "restart in each section.",
      .example = "cluster 3\n"
                 "section \"An election\"\n"
@@ -217,6 +227,25 @@ const scenario_command_info lang_describe_commands[] = {
                 "  settle\n"
                 "  expect all commit 1\n",
      .guesses = LANG_GUESSES({"phase stage chapter part", "section {...\"A title\"}", NULL}),
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SECTION,
+                              .classes = SCENARIO_STARTS_SECTION,
+                              .phase = LANG_DESCRIBE,
+                              .parse = parse_section}},
+    {.name = "figure",
+     .forms = "figure \"title\"",
+     .summary = "Starts a section whose diagram is drawn for readers.",
+     .text = "Its diagram has no script, no passed expectations, and no numbers of events or "
+             "lines. Each client of `request` has a lifeline, and the other requests share one "
+             "called \"client\". PlantUML and Mermaid number the arrows. Prefer `propose`, "
+             "because `request` first opens a session. See also `hide` and `note`.",
+     .example = "cluster 3\n"
+                "preset elected n1\n"
+                "figure \"A write\"\n"
+                "  propose n1 \"add 1\" as write\n"
+                "  settle\n"
+                "  expect write ok\n",
+     .guesses = LANG_GUESSES({"diagram picture fig illustration draw sequence-diagram caption",
+                              "figure {...\"A title\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SECTION,
                               .classes = SCENARIO_STARTS_SECTION,
                               .phase = LANG_DESCRIBE,
@@ -232,8 +261,8 @@ const scenario_command_info lang_describe_commands[] = {
                 "  uses leader_election.all_yes_votes\n"
                 "  elect n1\n"
                 "  expect leader n1\n",
-     .guesses = LANG_GUESSES(
-         {"relies-on depends", "uses {...leader_election.all_yes_votes}", NULL}),
+     .guesses =
+         LANG_GUESSES({"relies-on depends", "uses {...leader_election.all_yes_votes}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DESCRIPTION,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_features}},
@@ -253,16 +282,19 @@ const scenario_command_info lang_describe_commands[] = {
                               .phase = LANG_DESCRIBE,
                               .parse = parse_features}},
     {.name = "note",
-     .forms = "note \"text\"",
+     .forms = "note [NODES] \"text\"",
      .summary = "Adds a note to the trace and the diagram.",
-     .text = "It appears between the events of the lines before and after it.",
+     .text = "It appears between the events of the lines before and after it. With nodes, it "
+             "stands on their lifelines, from the leftmost to the rightmost.",
      .example = "cluster 3\n"
                 "note \"No node has voted yet.\"\n"
+                "note n1 \"Its timer is the shortest.\"\n"
                 "timeout n1\n"
                 "expect n1 vote n1\n",
-     .guesses = LANG_GUESSES(
-         {"comment say echo annotate // --",
-          "note {...\"A remark\"}", "a comment begins with #"}),
+     .guesses = LANG_GUESSES({"comment say echo annotate // --", "note {...\"A remark\"}",
+                              "a comment begins with #"},
+                             {"note+over note+at note+on note+of highlight label callout",
+                              "note {n1} {\"A remark\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REMARK,
                               .parse = parse_note,
                               .run = run_note,

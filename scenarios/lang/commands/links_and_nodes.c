@@ -150,8 +150,7 @@ static bool starts_type_or_id(const lang_parser *p, const lang_token *t)
             (!may_be_node && (lang_type_of(p, t) || (t->text[0] >= 'A' && t->text[0] <= 'Z'))));
 }
 
-/* `[LINK] [TYPE] [#ID]`, with at least one part. */
-static bool parse_held_messages(lang_parser *p, lang_args *out)
+bool lang_parse_held_messages(lang_parser *p, lang_args *out)
 {
     const uint32_t all = p->n;
     for (uint32_t i = p->at; i < p->n; i++)
@@ -195,7 +194,7 @@ static bool parse_held(lang_parser *p, lang_args *out, lang_node_fn *disk,
         out->effect = p->command->name;
     if (out->each)
         out->needs = SIM_NEEDS_ASYNC_WRITES;
-    return out->each ? lang_parse_several(p, out) : parse_held_messages(p, out);
+    return out->each ? lang_parse_several(p, out) : lang_parse_held_messages(p, out);
 }
 
 static bool parse_hold(lang_parser *p, lang_args *out)

@@ -1,0 +1,16 @@
+/* hiding.h - marks the messages that diagrams leave out.
+ *
+ *     sim_hide_messages(t, is_heartbeat, NULL);
+ *
+ * The mark is the field `hidden` of a send.  It is not in the digest, and changes no run. */
+#ifndef SIM_HIDING_H
+#define SIM_HIDING_H
+#include "sim/event/event.h"
+
+typedef bool sim_hiding_fn(void *self, const sim_event *send);
+
+struct sim;
+/* From now on, fn is asked about every send, even if nobody observes the cluster. */
+void sim_hide_messages(struct sim *t, sim_hiding_fn *fn, void *self);
+
+#endif
