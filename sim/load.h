@@ -13,7 +13,7 @@
 #define SIM_LOAD_H
 #include "sim/sim.h"
 
-/* The texts must live as long as the cluster. */
+/* The texts and the site must live as long as the cluster. */
 typedef struct sim_load {
     const char *name; /* or NULL */
     const char *text; /* the command, or the query */
@@ -27,6 +27,7 @@ typedef struct sim_load {
     sim_us timeout;
     bool reads;
     sim_read_mode mode;
+    const sim_site *stands_at; /* if `site` is the first of that one's nodes; else NULL */
 } sim_load;
 
 /* Replaces the load of that name. */

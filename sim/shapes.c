@@ -4,6 +4,7 @@
 #include <assert.h>
 
 enum { LINKS_MAX = 15 };
+static const char site_letters[] = "ABCDEF";
 
 /* A set of cuts is a number with a bit for each link. */
 typedef struct listing {
@@ -47,7 +48,7 @@ static void mark_renamings(listing *l, uint32_t cuts, uint32_t place, uint32_t t
 
 static sim_shape shape_of(const listing *l, uint32_t cuts)
 {
-    sim_shape shape = 0;
+    sim_shape shape = l->family.is_of_sites ? SIM_SHAPE_OF_SITES : 0;
     for (uint32_t from = 0; from < l->family.nodes; from++)
         for (uint32_t to = 0; to < l->family.nodes; to++)
             shape |= cuts & l->bit_of[from][to] ? sim_shape_link(from, to) : 0;
@@ -65,7 +66,8 @@ uint32_t sim_shapes_list(sim_shape_family family, sim_shape out[SIM_SHAPES_MAX])
     for (uint32_t cuts = 1; cuts < 1U << l.links_n; cuts++) {
         if (l.seen[cuts / 8] >> cuts % 8 & 1)
             continue;
-        mark_renamings(&l, cuts, 1, 0);
+        if (!family.is_of_sites)
+            mark_renamings(&l, cuts, 1, 0);
         const sim_shape shape = shape_of(&l, cuts);
         if (!sim_shape_is_of(family, shape))
             continue;
@@ -78,10 +80,16 @@ uint32_t sim_shapes_list(sim_shape_family family, sim_shape out[SIM_SHAPES_MAX])
     return n;
 }
 
+static uint32_t votes_at(const sim_shape_family *family, uint32_t place)
+{
+    return place >= family->nodes ? 0 : family->is_of_sites ? family->voters[place] : 1;
+}
+
 bool sim_shape_is_of(sim_shape_family family, sim_shape shape)
 {
     bool has_majority = false;
     for (uint32_t from = 0; from < SIM_SHAPE_NODES_MAX; from++) {
+        uint32_t votes = 0;
         uint32_t reached = 0;
         for (uint32_t to = 0; to < SIM_SHAPE_NODES_MAX; to++) {
             const bool exists = from < family.nodes && to < family.nodes;
@@ -89,11 +97,13 @@ bool sim_shape_is_of(sim_shape_family family, sim_shape shape)
             const bool is_cut_back = sim_shape_cuts(shape, to, from);
             if (is_cut && (!exists || !(is_cut_back || family.has_one_way_cuts)))
                 return false;
-            reached += exists && !is_cut && !is_cut_back;
+            votes += votes_at(&family, to);
+            reached += is_cut || is_cut_back ? 0 : votes_at(&family, to);
         }
-        has_majority |= reached > family.nodes / 2;
+        has_majority |= votes_at(&family, from) && reached > votes / 2;
     }
-    return shape && (has_majority || !family.leaves_majority);
+    return shape && family.is_of_sites == ((shape & SIM_SHAPE_OF_SITES) != 0) &&
+           (has_majority || !family.leaves_majority);
 }
 
 /* ---- names ---- */
@@ -110,31 +120,33 @@ uint32_t sim_shape_targets(sim_shape shape, uint32_t from, bool is_one_way)
 void sim_shape_put(sim_shape shape, sim_text *out)
 {
     const size_t start = out->len;
+    const char *letters = shape & SIM_SHAPE_OF_SITES ? site_letters : SIM_SHAPE_LETTERS;
     for (uint32_t from = 0; from < SIM_SHAPE_NODES_MAX; from++) {
         for (int is_one_way = 0; is_one_way < 2; is_one_way++) {
             const uint32_t targets = sim_shape_targets(shape, from, is_one_way);
             if (targets)
-                sim_text_format(out, "%s%c%c", out->len > start ? "_" : "",
-                                SIM_SHAPE_LETTERS[from], is_one_way ? '2' : '-');
+                sim_text_format(out, "%s%c%c", out->len > start ? "_" : "", letters[from],
+                                is_one_way ? '2' : '-');
             for (uint32_t to = 0; to < SIM_SHAPE_NODES_MAX; to++)
                 if (targets >> to & 1)
-                    sim_text_char(out, SIM_SHAPE_LETTERS[to]);
+                    sim_text_char(out, letters[to]);
         }
     }
 }
 
 static uint32_t place_of(char letter)
 {
-    return letter == 'L' ? 0 : (uint32_t)(letter - 'a') + 1;
+    return letter == 'L' ? 0 : (uint32_t)(letter < 'a' ? letter - 'A' : letter - 'a' + 1);
 }
 
 sim_shape sim_shape_named(const char *name)
 {
-    sim_shape shape = 0;
+    sim_shape shape = strspn(name, site_letters) ? SIM_SHAPE_OF_SITES : 0;
+    const char *letters = shape ? site_letters : SIM_SHAPE_LETTERS;
     do {
-        if (strspn(name, SIM_SHAPE_LETTERS) != 1 || strspn(name + 1, "-2") != 1)
+        if (strspn(name, letters) != 1 || strspn(name + 1, "-2") != 1)
             return 0;
-        const size_t n = strspn(name + 2, SIM_SHAPE_LETTERS);
+        const size_t n = strspn(name + 2, letters);
         if (!n || memchr(name + 2, *name, n))
             return 0;
         for (const char *to = name + 2; to < name + 2 + n; to++) {

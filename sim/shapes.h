@@ -2,7 +2,10 @@
  *
  * L is the leader, and a to e are the other nodes.  In the shape `L-ab_a-c`, the leader is cut
  * off from a and b, and a from c.  In `a2L`, only the messages from a to the leader are cut.
- * Shapes that differ only in the letters of the followers count once. */
+ * Shapes that differ only in the letters of the followers count once.
+ *
+ * A shape between sites has no leader and no symmetry.  A to F are the sites in the order of
+ * their declaration, so `A-BC` cuts the first one off from the next two. */
 #ifndef SIM_SHAPES_H
 #define SIM_SHAPES_H
 #include "sim/base/text.h"
@@ -10,11 +13,13 @@
 enum {
     SIM_SHAPE_NODES_MAX = 6,
     SIM_ONE_WAY_NODES_MAX = 4,
-    SIM_SHAPES_MAX = 751, /* of four nodes with one-way cuts */
+    SIM_SHAPE_SITES_MAX = 4, /* in a list of all shapes; one less with one-way cuts */
+    SIM_SHAPES_MAX = 751,    /* of four nodes with one-way cuts */
 };
 #define SIM_SHAPE_LETTERS "Labcde" /* of the places 0 to 5 */
 
 typedef uint64_t sim_shape; /* a bit for each direction of a link that is cut */
+#define SIM_SHAPE_OF_SITES (UINT64_C(1) << 63)
 
 static inline sim_shape sim_shape_link(uint32_t from, uint32_t to)
 {
@@ -29,6 +34,8 @@ typedef struct sim_shape_family {
     uint32_t nodes;
     bool has_one_way_cuts;
     bool leaves_majority; /* some node has links in both directions to a majority */
+    bool is_of_sites;     /* `nodes` is then the number of sites */
+    uint8_t voters[SIM_SHAPE_NODES_MAX]; /* at each site; only they count for a majority */
 } sim_shape_family;
 
 /* Lists the shapes with the fewest cuts first, and returns their number. */

@@ -22,6 +22,7 @@ struct lang_parser {
     const scenario_source *source; /* of a scenario_query, else NULL */
     bool any_fields;               /* the fields of messages are unknown, so none is refused */
     bool is_edited; /* the combination may name a `with` line that an edit has removed */
+    bool wants_only_setup; /* so combinations need not be counted */
     bool reports_parts; /* for editor.h, which needs no steps */
     /* The line at hand */
     lang_reading *reading; /* gets its parts, or is NULL */
@@ -62,6 +63,9 @@ struct lang_parser {
     sim_preset presets[SIM_NODES_MAX];
     const lang_line *preset_logs[SIM_NODES_MAX], *preset_votes_at[SIM_NODES_MAX];
     sim_set preset_terms, preset_votes;
+    sim_site *sites;    /* those of the scenario's config */
+    sim_set used_sites; /* a line has taken their nodes, so they cannot grow */
+    struct lang_distance_line *distance_lines;
 };
 
 /* ---- mistakes ---------------------------------------------------------------------- */
@@ -149,6 +153,10 @@ bool lang_no_node(lang_parser *p, const lang_token *t); /* reports it; false */
 bool lang_parse_node_name(lang_parser *p, sim_id *out); /* a name */
 bool lang_parse_node(lang_parser *p, lang_nodes *out);  /* a name, or `leader` */
 bool lang_parse_nodes(lang_parser *p, lang_nodes *out); /* one or more, and words */
+/* If the next word is a site, takes it and returns its first node; else 0. */
+sim_id lang_take_site(lang_parser *p);
+/* 1 + its place among the sites; 0: the word is no site. */
+uint32_t lang_site_of(const lang_parser *p, const lang_token *t);
 bool lang_parse_asked(lang_parser *p, lang_nodes *out);   /* NODE, as the part ASKED */
 bool lang_parse_targets(lang_parser *p, lang_nodes *out); /* NODES, as the part TARGET */
 /* The same in front of a condition: `leader` after the first is a role. */
@@ -164,6 +172,7 @@ bool lang_parse_last_word(lang_parser *p, const char *word, lang_node_fn *each, 
 uint32_t lang_type_of(const lang_parser *p, const lang_token *t); /* 0: no type of message */
 bool lang_is_nodes(const lang_parser *p, const lang_token *t);    /* a node, a name or a word */
 bool lang_is_one(const lang_parser *p, lang_nodes nodes);         /* it never means several */
+bool lang_has_arrow(const lang_parser *p); /* the rest of the line has a link */
 bool lang_is_role_selector(const lang_token *t);                  /* leader, followers */
 /* Whether the words `other than` stand at this position of the line. */
 bool lang_is_other_than(const lang_parser *p, uint32_t at);
@@ -174,6 +183,9 @@ bool lang_is_other_than(const lang_parser *p, uint32_t at);
 uint32_t lang_let_of(const lang_parser *p, const lang_token *t);
 /* The same for a name that is added unless it is there; 0 if there is no room. */
 uint32_t lang_let_add(lang_parser *p, const char *name, bool several);
+/* Like lang_let_of(), but a site also gets a place, in which it has its nodes from the start.
+ */
+uint32_t lang_let_or_site_of(lang_parser *p, const lang_token *t);
 
 /* ---- combinations.c: the values of the `with` lines --------------------------------- */
 
@@ -225,6 +237,8 @@ scenario_section *lang_section_now(lang_parser *p);
  * free: it also has no other meaning. */
 bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose);
 bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose);
+bool lang_is_free_for_nodes(lang_parser *p, const lang_token *t,
+                            const char *whose); /* let, site */
 bool lang_is_reserved(const char *word, bool for_node);
 /* Whether a `define` may take the name.  It then hides a command of that name. */
 bool lang_is_definable(const char *word);

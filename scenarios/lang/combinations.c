@@ -2,9 +2,9 @@
  *
  * Combinations are numbered like the digits of a number, in which the last line varies fastest.
  * A line with every shape is no such digit, because its values depend on the size of the
- * cluster, which may vary too.  It varies slowest, so the first combination that fails has the
- * fewest cuts. */
-#include "scenarios/lang/arguments.h"
+ * cluster or on its sites, which may vary too.  It varies slowest, so the first combination
+ * that fails has the fewest cuts. */
+#include "scenarios/lang/parser.h"
 #include "sim/base/memory.h"
 
 #include <ctype.h>
@@ -140,24 +140,57 @@ static uint32_t digit_of(const scenario *s, const lang_axis *axis, uint32_t inde
 
 /* ---- every shape ---- */
 
-/* Returns 0 after a mistake. */
-static uint32_t list_shapes(lang_parser *p, const lang_axis *axis, uint32_t nodes,
-                            sim_shape *out)
+/* The family of the line's shapes in a cluster with this set-up. */
+static sim_shape_family family_in(const lang_axis *axis, const sim_config *c)
 {
     sim_shape_family family = axis->family;
-    family.nodes = nodes;
-    const bool fits =
-        nodes <= (family.has_one_way_cuts ? SIM_ONE_WAY_NODES_MAX : SIM_SHAPE_NODES_MAX);
-    const uint32_t n = fits ? sim_shapes_list(family, out) : 0;
-    if (!fits)
-        lang_mistake_line(p, axis->line, NULL,
-                          "'every partition' works up to six nodes, and 'every cut' up to four",
-                          "%u nodes have too many shapes: the limit is %d combinations", nodes,
-                          SCENARIO_COMBINATIONS_MAX);
-    else if (!n)
+    family.nodes = family.is_of_sites ? c->sites.n : c->nodes;
+    for (uint32_t i = 0; family.is_of_sites && i < c->sites.n && i < SIM_SHAPE_NODES_MAX; i++)
+        family.voters[i] =
+            (uint8_t)sim_count(c->sites.at[i].nodes & ~(c->learners | c->spares));
+    return family;
+}
+
+/* Returns 0 after a mistake. */
+static uint32_t list_shapes(lang_parser *p, const lang_axis *axis, sim_shape_family family,
+                            sim_shape *out)
+{
+    const bool of_sites = family.is_of_sites;
+    const uint32_t limit = of_sites ? SIM_SHAPE_SITES_MAX - family.has_one_way_cuts
+                           : family.has_one_way_cuts ? SIM_ONE_WAY_NODES_MAX
+                                                     : SIM_SHAPE_NODES_MAX;
+    const uint32_t n = family.nodes <= limit ? sim_shapes_list(family, out) : 0;
+    if (family.nodes > limit)
+        lang_mistake_line(
+            p, axis->line, NULL,
+            of_sites ? "'every partition' works up to four sites, and 'every cut' up to three"
+                     : "'every partition' works up to six nodes, and 'every cut' up to four",
+            "%u %s have too many shapes: the limit is %d combinations", family.nodes,
+            of_sites ? "sites" : "nodes", SCENARIO_COMBINATIONS_MAX);
+    else if (!n && !of_sites)
         lang_mistake_line(p, axis->line, NULL, "use at least three nodes",
-                          "a cluster of %u has no such shape", nodes);
+                          "a cluster of %u has no such shape", family.nodes);
+    else if (!n && family.nodes < 2)
+        lang_mistake_line(p, axis->line, NULL, "place the nodes, as in: site east n1 n2",
+                          "'between sites' needs at least two sites");
+    else if (!n)
+        lang_mistake_line(p, axis->line, NULL,
+                          "add a third site, or remove 'leaving a majority'",
+                          "no cut between these sites leaves a majority");
     return n;
+}
+
+static bool is_each_node_placed(lang_parser *p, const lang_axis *axis)
+{
+    const sim_config *c = &p->s->config;
+    for (sim_id id = 1; c->sites.n && id <= c->nodes; id++)
+        if (!sim_site_of(&c->sites, id))
+            return lang_mistake_line(
+                p, axis->line, NULL,
+                lang_format(p->arena, "add a line such as: site %s %s", c->sites.at->name,
+                            p->names[id]),
+                "'between sites' needs a site for each node, and %s has none", p->names[id]);
+    return true;
 }
 
 static const char *name_of(lang_parser *p, sim_shape shape)
@@ -171,10 +204,12 @@ static const char *name_of(lang_parser *p, sim_shape shape)
 static void choose_shape(lang_parser *p, lang_axis *axis)
 {
     const char *name = requested_value(p, axis->name);
-    axis->family.nodes = p->s->config.nodes;
-    if (!name || !sim_shape_is_of(axis->family, sim_shape_named(name))) {
+    const sim_shape_family family = family_in(axis, &p->s->config);
+    if (family.is_of_sites && !is_each_node_placed(p, axis))
+        return;
+    if (!name || !sim_shape_is_of(family, sim_shape_named(name))) {
         sim_shape shapes[SIM_SHAPES_MAX];
-        if (!list_shapes(p, axis, axis->family.nodes, shapes))
+        if (!list_shapes(p, axis, family, shapes))
             return;
         name = name_of(p, shapes[0]);
     }
@@ -202,24 +237,60 @@ static uint32_t size_in(const lang_token *value)
                                                                                : 0;
 }
 
+/* The family in one combination of the other lines.  Any of them may move a node to another
+ * site, so that combination is parsed. */
+static sim_shape_family family_of(lang_parser *p, const lang_axis *axis, uint32_t others)
+{
+    const scenario *s = p->s;
+    sim_shape_family family = family_in(axis, &s->config);
+    if (!family.is_of_sites) {
+        const lang_axis *sizes = axis_of_size(p, axis);
+        family.nodes += size_in(&sizes->values[digit_of(s, sizes, others)]) -
+                        size_in(&sizes->values[sizes->chosen]);
+    } else if (s->combinations_n > 1) {
+        sim_text name = {0};
+        for (const lang_axis *other = s->axes; other < s->axes + s->axes_n; other++)
+            if (other != axis)
+                sim_text_format(&name, "%s%s", name.len ? "," : "",
+                                other->labels[digit_of(s, other, others)]);
+        scenario *parsed = lang_parse_setup(s, name.at);
+        family = family_in(axis, &parsed->config);
+        scenario_free(parsed);
+        sim_text_free(&name);
+    }
+    return family;
+}
+
+static bool is_same_family(const sim_shape_family *a, const sim_shape_family *b)
+{
+    return a->nodes == b->nodes && memcmp(a->voters, b->voters, sizeof a->voters) == 0;
+}
+
 static void combine_shapes(lang_parser *p, const lang_axis *axis)
 {
     scenario *s = p->s;
-    const lang_axis *sizes = axis_of_size(p, axis);
-    const uint32_t fixed_nodes = s->config.nodes - size_in(&sizes->values[sizes->chosen]);
+    sim_shape_family *families = sim_arena_take(p->arena, s->combinations_n * sizeof *families);
+    bool *is_listed = sim_arena_take(p->arena, s->combinations_n * sizeof *is_listed);
     lang_shaped *all = sim_arena_take(p->arena, SCENARIO_COMBINATIONS_MAX * sizeof *all);
     uint32_t n = 0;
-    for (uint32_t size = 0; size < sizes->n; size++) {
+    for (uint32_t others = 0; others < s->combinations_n; others++)
+        families[others] = family_of(p, axis, others);
+    for (uint32_t first = 0; first < s->combinations_n; first++) {
+        if (is_listed[first])
+            continue;
         sim_shape shapes[SIM_SHAPES_MAX];
-        const uint32_t shapes_n =
-            list_shapes(p, axis, fixed_nodes + size_in(&sizes->values[size]), shapes);
+        const uint32_t shapes_n = list_shapes(p, axis, families[first], shapes);
         if (!shapes_n)
             return;
         for (uint32_t i = 0; i < shapes_n; i++) {
             const char *label = label_of(p, axis->name, name_of(p, shapes[i]));
-            for (uint32_t others = 0; others < s->combinations_n; others++)
-                if (digit_of(s, sizes, others) == size && n++ < SCENARIO_COMBINATIONS_MAX)
+            for (uint32_t others = first; others < s->combinations_n; others++) {
+                if (!is_same_family(&families[first], &families[others]))
+                    continue;
+                is_listed[others] = true;
+                if (n++ < SCENARIO_COMBINATIONS_MAX)
                     all[n - 1] = (lang_shaped){label, others};
+            }
         }
     }
     if (is_within_limit(p, axis, n)) {
@@ -255,7 +326,7 @@ void lang_combination_finish(lang_parser *p)
             lang_mistake_line(p, axis->line, NULL,
                               "use it in a line that runs, or remove this line",
                               "'$%s' of this line is never used", axis->name);
-        else if (lang_use_axis(p, axis) && axis->is_every_shape &&
+        else if (lang_use_axis(p, axis) && axis->is_every_shape && !p->wants_only_setup &&
                  !requested_value(p, axis->name))
             combine_shapes(p, axis);
     }
@@ -311,10 +382,13 @@ scenario_variable scenario_main_variable(const scenario *s)
         if (!axis->is_variable || !axis->values)
             continue;
         const char *first = axis->values->text;
-        const int rank = sim_shape_named(first) ? 3 : isdigit((unsigned char)*first) ? 2 : 1;
+        const sim_shape shape = sim_shape_named(first);
+        const bool is_shape = shape && (s->config.sites.n || !(shape & SIM_SHAPE_OF_SITES));
+        const int rank = is_shape ? 3 : isdigit((unsigned char)*first) ? 2 : 1;
         if (rank > best_rank) {
-            best = (scenario_variable){axis->labels[axis->chosen],
-                                       axis->values[axis->chosen].text};
+            best =
+                (scenario_variable){axis->labels[axis->chosen], axis->values[axis->chosen].text,
+                                    shape & SIM_SHAPE_OF_SITES ? s->site_names : NULL};
             best_rank = rank;
         }
     }

@@ -9,8 +9,11 @@ void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self)
 {
     for (uint32_t i = 0; i < s->config.nodes; i++)
         fn(self, "node", s->config.names[i]);
+    for (uint32_t i = 0; i < s->config.sites.n; i++)
+        fn(self, "node", s->config.sites.at[i].name);
     for (uint32_t i = 0; i < s->lets_n; i++)
-        fn(self, "node", s->lets[i].name);
+        if (!s->lets[i].site)
+            fn(self, "node", s->lets[i].name);
     for (size_t i = 0; i < s->names_n; i++)
         fn(self, "request", s->names[i]);
     for (const lang_backup *backup = s->backups; backup; backup = backup->next)

@@ -54,6 +54,7 @@ scenario_query *scenario_query_new(const char *text, const scenario_subject *sub
     p->source = subject->source;
     p->cluster_set = true;
     p->s->config.nodes = subject->nodes_n;
+    p->s->config.sites = subject->sites;
     for (uint32_t i = 0; i < subject->nodes_n; i++)
         p->names[i + 1] = subject->nodes[i];
     for (uint32_t i = 0; i < subject->requests_n; i++)
@@ -121,7 +122,10 @@ bool scenario_query_select(const scenario_query *q, const char *word, sim_set *o
     uint32_t let = 0;
     while (let < q->scenario->lets_n && strcmp(q->scenario->lets[let].name, word) != 0)
         let++;
-    if (let < q->scenario->lets_n)
+    const sim_site *site = sim_site_named(&q->scenario->config.sites, word);
+    if (site)
+        *out = site->nodes;
+    else if (let < q->scenario->lets_n)
         *out = q->run.lets[let];
     else if (strcmp(word, "leader") == 0)
         *out = sim_one(lang_leader(&q->run));

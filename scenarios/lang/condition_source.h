@@ -59,6 +59,7 @@ typedef struct scenario_subject {
     /* The names that `let` gives.  Each gets its nodes when the query observes that command. */
     const char *const *lets;
     uint32_t lets_n;
+    sim_sites sites;
 } scenario_subject;
 
 typedef struct scenario_query scenario_query;

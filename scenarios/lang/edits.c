@@ -95,8 +95,11 @@ static bool read_edited(void *self, const char *from, const char *path, const ch
     return false;
 }
 
-static scenario *parse_edited(const scenario *s, const scenario_edit *edits, size_t n,
-                              const sim_engine *engine, bool reports_parts)
+typedef enum purpose { TO_RUN, FOR_PARTS, FOR_SETUP } purpose;
+
+static scenario *parse_edited(const scenario *s, const char *combination,
+                              const scenario_edit *edits, size_t n, const sim_engine *engine,
+                              purpose wanted)
 {
     assert(engine && (edits || !n));
     edits = edits ? edits : &no_edit;
@@ -110,9 +113,10 @@ static scenario *parse_edited(const scenario *s, const scenario_edit *edits, siz
     p->loader = &loader;
     p->s->config.engine = engine;
     p->is_edited = true;
-    p->reports_parts = reports_parts;
-    scenario *edited = lang_parse_all(p, s->combination);
-    if (mistakes.errors && !reports_parts) {
+    p->reports_parts = wanted == FOR_PARTS;
+    p->wants_only_setup = wanted == FOR_SETUP;
+    scenario *edited = lang_parse_all(p, combination);
+    if (mistakes.errors && wanted == TO_RUN) {
         scenario_free(edited);
         edited = NULL;
     }
@@ -125,12 +129,17 @@ static scenario *parse_edited(const scenario *s, const scenario_edit *edits, siz
 scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t n,
                           const sim_engine *engine)
 {
-    return parse_edited(s, edits, n, engine, false);
+    return parse_edited(s, s->combination, edits, n, engine, TO_RUN);
 }
 
 scenario *lang_parse_with_parts(const scenario *s)
 {
-    return parse_edited(s, NULL, 0, s->config.engine, true);
+    return parse_edited(s, s->combination, NULL, 0, s->config.engine, FOR_PARTS);
+}
+
+scenario *lang_parse_setup(const scenario *s, const char *combination)
+{
+    return parse_edited(s, combination, NULL, 0, s->config.engine, FOR_SETUP);
 }
 
 scenario_place scenario_place_after(scenario_place at, const scenario_edit *edits, size_t n)

@@ -140,6 +140,7 @@ typedef struct lang_nodes {
     sim_set fixed;
     uint8_t words; /* LANG_ALL, … */
     uint64_t lets; /* a bit for each place among the scenario's `lets` */
+    sim_set sites; /* the same for the sites that were named; `fixed` has their nodes */
 } lang_nodes;
 
 /* A name that `let` gives to nodes. */
@@ -148,6 +149,7 @@ typedef struct lang_let {
     const char *name;
     const char *why_empty; /* the reason to give while it stands for no node */
     bool several;          /* it can stand for more than one node */
+    sim_set site;          /* if it is no `let`, but a site among counted events: its nodes */
 } lang_let;
 
 /* A node of an event that must be one of those that a name stands for. */
@@ -350,6 +352,7 @@ struct scenario {
     const lang_load *loads;                /* those with a name, the newest first */
     bool has_writer, has_reader;           /* among the loads of the lines so far */
     bool asks_details;                     /* see sim_measure_details() */
+    const char *site_names;                /* "east west", or NULL */
     bool asks_measures;                    /* some condition does */
 };
 enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };

@@ -16,7 +16,8 @@ static uint32_t find_let(const scenario *s, const char *name)
 
 uint32_t lang_let_of(const lang_parser *p, const lang_token *t)
 {
-    return t && !t->quoted ? find_let(p->s, t->text) : 0;
+    const uint32_t let = t && !t->quoted ? find_let(p->s, t->text) : 0;
+    return let && p->s->lets[let - 1].site ? 0 : let;
 }
 
 uint32_t lang_let_add(lang_parser *p, const char *name, bool several)
@@ -30,4 +31,13 @@ uint32_t lang_let_add(lang_parser *p, const char *name, bool several)
         .why_empty = lang_format(p->arena, "no 'let' has chosen a node for '%s'", name),
         .several = several};
     return s->lets_n;
+}
+
+uint32_t lang_let_or_site_of(lang_parser *p, const lang_token *t)
+{
+    const uint32_t site = lang_site_of(p, t);
+    const uint32_t let = site ? lang_let_add(p, t->text, true) : lang_let_of(p, t);
+    if (site && let)
+        p->s->lets[let - 1].site = p->s->config.sites.at[site - 1].nodes;
+    return let;
 }

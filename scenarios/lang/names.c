@@ -51,6 +51,24 @@ bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose)
                          lang_q(p, t)));
 }
 
+bool lang_is_free_for_nodes(lang_parser *p, const lang_token *t, const char *whose)
+{
+    /* Nodes may have these names, because released scenarios can use them. */
+    static const char words[] =
+        "any committed has latency loss match most nodes noop or other sees than with";
+    const char *const hint = "choose another name";
+    uint32_t request = 0;
+    if (!lang_is_new_name(p, t, whose))
+        return false;
+    if (lang_node_of(p, t) || lang_looks_like_node(t))
+        return lang_mistake(p, t, hint, "%s is the name of a node", lang_q(p, t));
+    if (lang_request_find(p, t->text, &request))
+        return lang_mistake(p, t, hint, "%s is the name of a request", lang_q(p, t));
+    if (lang_type_of(p, t) || lang_has_word(words, t->text) || lang_is_reserved(t->text, true))
+        return lang_mistake(p, t, hint, "%s is a word of the language", lang_q(p, t));
+    return true;
+}
+
 const lang_load *lang_load_named(const scenario *s, const char *name)
 {
     const lang_load *load = s->loads;
@@ -81,6 +99,9 @@ static bool parse_as(lang_parser *p, uint32_t *request)
         return false;
     if (lang_node_of(p, t) || lang_looks_like_node(t) || lang_let_of(p, t))
         return lang_mistake(p, t, NULL, "a request cannot be called %s: that is a node",
+                            lang_q(p, t));
+    if (lang_site_of(p, t))
+        return lang_mistake(p, t, NULL, "a request cannot be called %s: that is a site",
                             lang_q(p, t));
     if (!p->dry)
         *request = 1 + lang_request_named(p, t->text);

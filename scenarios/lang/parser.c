@@ -65,7 +65,7 @@ static bool in_phase(lang_parser *p)
         return has_cluster(p);
     case LANG_SETUP:
         if (p->acted && p->command->ops->parse == lang_parse_option &&
-            lang_option_names_nodes(p))
+            lang_option_names_nodes(p) && !lang_has_arrow(p))
             return lang_mistake(p, &p->tokens[0],
                                 "move it before the first action, or write: restart NODES with "
                                 "NAME VALUE",

@@ -52,6 +52,7 @@ static void finish(lang_parser *p, const char *path)
     violation_finish(p);
     lang_combination_finish(p);
     lang_members_finish(p);
+    lang_distances_finish(p);
     lang_presets_finish(p);
     if (!p->diags->errors) {
         lang_warn_of_half_cut_links(p);

@@ -37,9 +37,31 @@ static uint8_t word_of(const lang_token *t)
     return 0;
 }
 
+uint32_t lang_site_of(const lang_parser *p, const lang_token *t)
+{
+    const sim_sites *sites = &p->s->config.sites;
+    const sim_site *site = t && !t->quoted ? sim_site_named(sites, t->text) : NULL;
+    return site ? (uint32_t)(site - sites->at) + 1 : 0;
+}
+
+sim_id lang_take_site(lang_parser *p)
+{
+    const uint32_t site = lang_site_of(p, lang_peek(p));
+    p->at += site != 0;
+    return site ? p->s->config.sites.at[site - 1].order[0] : 0;
+}
+
 bool lang_is_nodes(const lang_parser *p, const lang_token *t)
 {
-    return t && (lang_node_of(p, t) || word_of(t) || lang_let_of(p, t));
+    return t && (lang_node_of(p, t) || word_of(t) || lang_let_of(p, t) || lang_site_of(p, t));
+}
+
+bool lang_has_arrow(const lang_parser *p)
+{
+    for (uint32_t i = p->at; i < p->n; i++)
+        if (!p->tokens[i].quoted && strstr(p->tokens[i].text, "->"))
+            return true;
+    return false;
 }
 
 bool lang_is_role_selector(const lang_token *t)
@@ -57,7 +79,7 @@ bool lang_is_one(const lang_parser *p, lang_nodes nodes)
     if (nodes.words == LANG_NAMED && !nodes.fixed && sim_count(nodes.lets) == 1)
         return !p->s->lets[sim_next(nodes.lets, 0) - 1].several;
     return nodes.words ? nodes.words == LANG_LEADER && !nodes.fixed
-                       : sim_count(nodes.fixed) == 1;
+                       : sim_count(nodes.fixed) == 1 && !nodes.sites;
 }
 
 /* If two nodes have these names, the words mean the nodes. */
@@ -89,6 +111,8 @@ static const char *cluster_hint(lang_parser *p, const lang_token *t)
         lang_looks_like_node(t) ? NULL : sim_text_nearest(t->text, c->names, c->nodes);
     for (uint32_t i = 0; !near && !lang_looks_like_node(t) && i < p->s->lets_n; i++)
         near = sim_text_nearest(t->text, &p->s->lets[i].name, 1);
+    for (uint32_t i = 0; !near && !lang_looks_like_node(t) && i < c->sites.n; i++)
+        near = sim_text_nearest(t->text, &c->sites.at[i].name, 1);
     const lang_token *last = &p->tokens[p->n - 1];
     if (lang_is_word(t, "any") || (!p->condition && !near && lang_is_word(last, "follower") &&
                                    !strstr(p->command->forms, "CONDITION")))
@@ -104,9 +128,12 @@ static const char *cluster_hint(lang_parser *p, const lang_token *t)
         sim_text_format(&hint, " %s", c->names[i]);
     if (c->nodes > CLUSTER_SHOWN_MAX)
         sim_text_format(&hint, " %s to %s", c->names[0], c->names[c->nodes - 1]);
-    for (uint32_t i = 0; i < p->s->lets_n; i++)
-        sim_text_format(&hint, "%s %s", i ? "" : "; up to here, 'let' has named",
-                        p->s->lets[i].name);
+    for (uint32_t i = 0; i < c->sites.n; i++)
+        sim_text_format(&hint, "%s %s", i ? "" : "; its sites are", c->sites.at[i].name);
+    for (uint32_t i = 0, n = 0; i < p->s->lets_n; i++)
+        if (!p->s->lets[i].site)
+            sim_text_format(&hint, "%s %s", n++ ? "" : "; up to here, 'let' has named",
+                            p->s->lets[i].name);
     p->general_hint = sim_arena_keep(p->arena, &hint);
     return p->general_hint;
 }
@@ -159,7 +186,8 @@ bool lang_no_node(lang_parser *p, const lang_token *t)
         return lang_mistake(p, t, "name the type first, as in: AppendEntries entries at least 1",
                             "the field %s needs a type of message", lang_q(p, t));
     }
-    if (p->s->axes_n && sim_shape_named(t->text))
+    const sim_shape shape = p->s->axes_n ? sim_shape_named(t->text) : 0;
+    if (shape && (p->s->config.sites.n || !(shape & SIM_SHAPE_OF_SITES)))
         return lang_mistake(p, t, "write: cut $shape",
                             "%s is a shape, which only 'cut' and 'heal' take", lang_q(p, t));
     if (lang_type_of(p, t))
@@ -189,6 +217,14 @@ bool lang_parse_node_name(lang_parser *p, sim_id *out)
     *out = lang_node_of(p, t);
     if (*out)
         return true;
+    if (lang_site_of(p, t)) {
+        const sim_site *site = &p->s->config.sites.at[lang_site_of(p, t) - 1];
+        p->has_final_hint = true;
+        return lang_mistake(
+            p, t,
+            lang_format(p->arena, "name one of its nodes, such as %s", p->names[*site->order]),
+            "one node must be named here, and %s is a site", lang_q(p, t));
+    }
     if (word_of(t))
         return lang_mistake(p, t, NULL, "one node must be named here, not %s", lang_q(p, t));
     return lang_no_node(p, t);
@@ -230,13 +266,20 @@ static bool parse_nodes(lang_parser *p, bool subjects, lang_nodes *out)
         sim_id id = lang_node_of(p, t);
         uint8_t word = id ? 0 : word_of(t);
         const uint64_t let = sim_one((sim_id)lang_let_of(p, t));
+        const uint32_t site = lang_site_of(p, t);
+        const sim_set fixed = site ? p->s->config.sites.at[site - 1].nodes : sim_one(id);
+        if (out->fixed & fixed && out->sites | site)
+            return lang_mistake(p, t, "a site means all of its nodes", "'%s' is named twice",
+                                p->names[sim_next(out->fixed & fixed, 0)]);
         if (sim_has(out->fixed, id) || (out->words & word) || (out->lets & let))
             return lang_mistake(p, t,
                                 lang_is_word(t, "accepting") && lang_next_is(p, "loss")
                                     ? "to accept a loss here, give that node another name"
                                     : NULL,
                                 "%s is named twice", lang_q(p, t));
-        out->fixed |= sim_one(id);
+        out->fixed |= fixed;
+        out->sites |= sim_one((sim_id)site);
+        p->used_sites |= out->sites;
         out->words |= let ? LANG_NAMED : word;
         out->lets |= let;
     }

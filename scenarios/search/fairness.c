@@ -62,8 +62,8 @@ bool search_timing_is_equal(const sim *t)
  * A leader is idle if all present members follow it and have its whole log, it has applied that
  * log, and no message, write, change or transfer is pending.  The network is fast if a
  * heartbeat interval and six hops are shorter than the shortest election timeout.  A hop is the
- * sum of the highest `latency`, `disk_latency` and `persisted_latency`.  The disk counts once
- * for each sync that a step has made without waiting.
+ * sum of the highest latency of any link, `disk_latency` and `persisted_latency`.  The disk
+ * counts once for each sync that a step has made without waiting.
  *
  * With the library's own timers (own_timers.h), only two goals are fair, and a hop must take at
  * most 3 ms.  The present nodes follow a leader.  A leader stays in office if all nodes are
@@ -115,7 +115,7 @@ static bool transfer_must_succeed(const sim *t, sim_id leader, sim_id target, si
     sim_queued_message queued;
     for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
         if (queued.delayed || queued.sent + search_hop_time(t, o) < sim_now(t) ||
-            queued.due > queued.sent + o->latency.high)
+            queued.due > queued.sent + sim_slowest_latency(t))
             return false;
     return sim_has(peers, target) &&
            sim_deadline(t, leader, SIM_TIMER_HEARTBEAT) > sim_now(t) && !o->snapshot_every &&

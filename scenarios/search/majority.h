@@ -50,7 +50,7 @@ static inline sim_set search_members(const sim_view *v)
 /* The longest time from sending a message until its receiver knows that it is stored. */
 static inline sim_us search_hop_time(const sim *t, const sim_options *o)
 {
-    return o->latency.high + sim_syncs_in_a_row(t) * o->disk_latency.high +
+    return sim_slowest_latency(t) + sim_syncs_in_a_row(t) * o->disk_latency.high +
            o->persisted_latency.high;
 }
 

@@ -425,7 +425,8 @@ static bool may_time_out(const sim *t, const search_wait *wait)
 {
     const sim_options *o = sim_node_options_of(t, 1);
     const char *answer = request_of(t, wait).answer;
-    return answer && strcmp(answer, "timeout") == 0 && 2 * o->latency.high > o->heartbeat;
+    return answer && strcmp(answer, "timeout") == 0 &&
+           2 * sim_slowest_latency(t) > o->heartbeat;
 }
 
 static const search_symptom *read_symptom(const sim *t, const search_wait *wait)

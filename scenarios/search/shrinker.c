@@ -620,9 +620,7 @@ static void spell_out_failing_preset(shrinker *s)
     const scenario_parsed_line *preset = scenario_find_class(&s->best, SCENARIO_PRESETS_LEADER);
     if (!preset || s->best.setup_n < s->best.n || s->verdict.hung)
         return;
-    const scenario_part *leader = scenario_find_part(preset, SCENARIO_PART_NODE);
-    assert(leader);
-    const scenario_span name = scenario_words(preset, leader->first, leader->end);
+    const scenario_span name = scenario_words(preset, preset->words_n - 1, preset->words_n);
     sim_text node = {0};
     sim_text_add(&node, name.at, name.len);
     shrink_splice(s, preset->place.line - 1, preset->place.line, "");

@@ -17,11 +17,17 @@ static sim_id server_after(const sim *t, const sim_load *load, sim_id id)
     return sim_next(servers, id) ? sim_next(servers, id) : sim_next(servers, 0);
 }
 
+static bool may_try(const sim_load *load, sim_id id)
+{
+    return id && (!load->nodes || sim_has(load->nodes, id));
+}
+
 static sim_id first_server(const sim *t, const sim_load *load)
 {
-    return load->site && (!load->nodes || sim_has(load->nodes, load->site))
-               ? load->site
-               : server_after(t, load, 0);
+    for (const sim_id *id = load->stands_at ? load->stands_at->order : NULL; id && *id; id++)
+        if (may_try(load, *id))
+            return *id;
+    return may_try(load, load->site) ? load->site : server_after(t, load, 0);
 }
 
 static void emit_outcome(sim *t, const sim_trip *trip, sim_client_outcome outcome)
@@ -50,12 +56,20 @@ static void finish(sim *t, sim_steady_client *c, sim_client_outcome outcome)
 
 /* ---- between the client's site and a server ---------------------------------------------- */
 
-/* False: there is no link in between. */
-static bool find_link(const sim_trip *trip, sim_id *from, sim_id *to)
+/* False: there is no link in between.  At a site, the client borrows the link of the first node
+ * that is not cut from the server, so only a cut of the whole site stops it. */
+static bool find_link(const sim *t, const sim_trip *trip, sim_id *from, sim_id *to)
 {
-    *from = trip->stage == SIM_TRIP_OUTWARD ? trip->load.site : trip->server;
-    *to = trip->stage == SIM_TRIP_OUTWARD ? trip->server : trip->load.site;
-    return trip->load.site && *from != *to;
+    sim_id *own = trip->stage == SIM_TRIP_OUTWARD ? from : to;
+    const sim_site *site = trip->load.stands_at;
+    *from = *to = trip->server;
+    for (const sim_id *id = site ? site->order : NULL; id && *id; id++) {
+        *own = *id;
+        if (!sim_network_is_cut(&t->network, *from, *to))
+            return *from != *to;
+    }
+    *own = trip->load.site;
+    return *own && *from != *to;
 }
 
 static void begin_waiting(sim_trip *trip)
@@ -68,7 +82,7 @@ static bool lose_at_cut(sim *t, sim_trip *trip)
 {
     sim_id from;
     sim_id to;
-    if (!find_link(trip, &from, &to) || !sim_network_is_cut(&t->network, from, to))
+    if (!find_link(t, trip, &from, &to) || !sim_network_is_cut(&t->network, from, to))
         return false;
     emit_outcome(t, trip,
                  trip->stage == SIM_TRIP_OUTWARD ? SIM_CLIENT_REQUEST_CUT
@@ -83,7 +97,7 @@ static void travel(sim *t, sim_trip *trip, sim_trip_stage stage)
     sim_id to;
     trip->stage = stage;
     trip->arrives = t->now;
-    if (!find_link(trip, &from, &to) || lose_at_cut(t, trip))
+    if (!find_link(t, trip, &from, &to) || lose_at_cut(t, trip))
         return;
     if (sim_has(t->network.held[from], to) ||
         (t->network.qualities && sim_link_quality_at(t, from, to)->loss_ppm))

@@ -43,3 +43,26 @@ bool sim_link_is_degraded(const sim *t, sim_id from, sim_id to)
     const sim_link_quality *quality = sim_link_quality_at(t, from, to);
     return quality && (quality->loss_ppm || quality->has_latency);
 }
+
+void sim_set_distances(sim *t, const sim_sites *sites)
+{
+    if (!sites->distances_n)
+        return;
+    sim_range *normal = sim_pool_alloc(t->pool, (size_t)t->nodes * t->nodes * sizeof *normal);
+    t->network.normal_latencies = normal;
+    for (sim_id from = 1; from <= t->nodes; from++) {
+        for (sim_id to = 1; to <= t->nodes; to++) {
+            const sim_distance *distance = sim_distance_of(sites, from, to);
+            *normal++ = distance ? distance->latency : t->options.latency;
+        }
+    }
+}
+
+sim_us sim_slowest_latency(const sim *t)
+{
+    const sim_range *normal = t->network.normal_latencies;
+    sim_us slowest = t->options.latency.high;
+    for (uint32_t i = 0; normal && i < t->nodes * t->nodes; i++)
+        slowest = normal[i].high > slowest ? normal[i].high : slowest;
+    return slowest;
+}

@@ -516,6 +516,7 @@ sim *sim_new(const sim_config *c, sim_error *error)
         return NULL;
     }
     t->disk_kind = sim_disk_kind_of(t->engine, t->options.modes);
+    sim_set_distances(t, &c->sites);
     make_streams(t);
     make_nodes(t);
     if (t->options.network == SIM_NETWORK_TCP)

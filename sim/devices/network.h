@@ -44,7 +44,7 @@ typedef struct sim_in_flight {
 
 enum { SIM_LOSS_ALL = 1000000 };
 
-/* Zero-initialized: the link loses nothing, and has the cluster's latency. */
+/* Zero-initialized: the link loses nothing, and has its normal latency. */
 typedef struct sim_link_quality {
     uint32_t loss_ppm; /* at most SIM_LOSS_ALL */
     bool has_latency;
@@ -71,6 +71,7 @@ typedef struct sim_network {
     uint64_t count, last_id;
     sim_pool *pool;
     sim_link_quality *qualities; /* see sim_link_quality_at(); NULL until one is set */
+    sim_range *normal_latencies; /* in the same order; NULL if no link has a distance */
     sim_content_hold *content_holds;
     const sim_content *content; /* these two: see sim_select_content() */
     void *content_self;

@@ -58,15 +58,10 @@ static sim_connection_why fault_below(const sim *t, const tcp_stream *s)
                : SIM_CONNECTION_BY_NOTHING;
 }
 
-static sim_range latency(const sim *t, sim_id from, sim_id to)
-{
-    const sim_link_quality *q = sim_link_quality_at(t, from, to);
-    return q && q->has_latency ? q->latency : t->options.latency;
-}
-
 static sim_us round_trip(const sim *t, const tcp_stream *s)
 {
-    const sim_range out = latency(t, s->from, s->to), back = latency(t, s->to, s->from);
+    const sim_range out = *sim_link_latency(t, s->from, s->to);
+    const sim_range back = *sim_link_latency(t, s->to, s->from);
     return (out.low + out.high + back.low + back.high) / 2;
 }
 
@@ -145,7 +140,7 @@ static void hold_back(tcp_stream *s, sim_in_flight *f)
 /* The waiting messages up to this one travel as one segment. */
 static void release(sim *t, tcp_stream *s, uint64_t last_id, sim_connection_why why)
 {
-    const sim_range range = latency(t, s->from, s->to);
+    const sim_range range = *sim_link_latency(t, s->from, s->to);
     const sim_us due =
         t->now + sim_choose(t, SIM_CHOOSE_LATENCY, s->from, range.low, range.high);
     for (uint32_t slot = first_waiting(t, s); slot && t->network.slots[slot].id <= last_id;

@@ -365,7 +365,8 @@ static bool parse_condition(probe *p, const char *condition)
                                       .types = types.at,
                                       .types_n = (uint32_t)types.n,
                                       .lets = lets.at,
-                                      .lets_n = (uint32_t)lets.n};
+                                      .lets_n = (uint32_t)lets.n,
+                                      .sites = p->trace->sites};
     scenario_diagnostics mistakes = {0};
     p->query = scenario_query_new(condition, &subject, &mistakes);
     if (!p->query)

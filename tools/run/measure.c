@@ -77,8 +77,10 @@ static const sim_engine *read_scenario(measure_plan *plan, const char *path, mea
                                                 strlen(" ()"));
             const scenario_variable v = scenario_main_variable(file.scenario);
             if (v.label)
-                row->variable = (scenario_variable){sim_arena_string(&plan->arena, v.label),
-                                                    sim_arena_string(&plan->arena, v.value)};
+                row->variable = (scenario_variable){
+                    sim_arena_string(&plan->arena, v.label),
+                    sim_arena_string(&plan->arena, v.value),
+                    v.sites ? sim_arena_string(&plan->arena, v.sites) : NULL};
             row->nodes = scenario_config(file.scenario)->nodes;
             scenario_flatten(file.scenario, &setup);
         }
@@ -196,6 +198,7 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
         .variable = row->variable.label,
         .value = row->variable.value,
         .nodes = row->nodes,
+        .sites = row->variable.sites,
         .runs = result->measured_runs,
         .failed = result->failed_runs,
         .values = (sim_measure_value *)(void *)result->measures.at,

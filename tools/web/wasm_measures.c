@@ -38,6 +38,7 @@ static void parse(const char *path, const char *text, size_t len,
                                                   .label = name.at,
                                                   .variable = v.label,
                                                   .value = v.value,
+                                                  .sites = v.sites,
                                                   .nodes = scenario_config(added)->nodes};
     }
 }

@@ -2,6 +2,7 @@
  */
 #include "traces/io/record.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/site_texts.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -364,6 +365,11 @@ bool trace_record_header(trace_reader *p, sim_json *line)
                             "this is what one server alone has recorded");
     if (!read_object(p, line, trace_header_rows, &h) || !check_names(p, &h))
         return false;
+    const char *wrong = trace_read_sites(&h, &p->scratch, &(sim_sites){0});
+    if (wrong)
+        return trace_refuse(
+            p, "a site is 'east=e1 e2', and a latency 'e1 <-> w1 latency 30ms line 5'",
+            "'%s' is no site or latency of these nodes", trace_quote(p, wrong));
     if (options ? options->kind != SIM_JSON_OBJECT : !p->t->foreign)
         return trace_refuse(p, "", "'options' is no object");
     if (files && files->kind != SIM_JSON_LIST)

@@ -21,6 +21,7 @@ typedef struct measure_series {
     /* The main variable of `with`, as it stands in the label: "length=3s" and "3s"; or NULL. */
     const char *variable, *value;
     uint32_t nodes;
+    const char *sites; /* "east west", if the value is a shape between them; else NULL */
 } measure_series;
 
 typedef struct measurement {

@@ -2,7 +2,7 @@
  *
  * Each combination of the other settings has a heading with its counts, and a small graph for
  * each shape that has done harm.  A graph has the leader at the top, and the links that still
- * work. */
+ * work.  Between sites, it has their names instead. */
 #include "sim/shapes.h"
 #include "traces/measures/plot_sheet.h"
 #include "traces/picture/link_graph.h"
@@ -14,26 +14,56 @@ enum {
     NODE_RADIUS = 6 * PX,
     GAP = 3 * PX,
     HEADING = 32 * PX,
+    SITE_NAME_WIDTH = 48 * PX,  /* on both sides of a graph */
+    SITE_NAME_HEIGHT = 10 * PX, /* above and below it */
 };
 
 _Static_assert((int)SIM_SHAPE_NODES_MAX <= LINK_GRAPH_NODES_MAX, "each shape has a graph");
 
 /* ---- one graph ---- */
 
-static void draw_graph(sim_text *o, const measure_series *s, spot middle)
+/* The name stands on the side of its circle that is away from the links. */
+static void draw_site_name(plot *g, const char *name, spot at, spot middle)
 {
+    const int32_t away = NODE_RADIUS + GAP;
+    const int32_t side = (at.x > middle.x + PX) - (at.x < middle.x - PX);
+    const int32_t down = side ? 7 * PX / 2 : at.y < middle.y ? -away : away + (7 * PX);
+    svg_text(&g->sheet.body, "x", at.x + (side * away), at.y + down,
+             side < 0 ? SVG_END
+             : side   ? SVG_START
+                      : SVG_MIDDLE,
+             words_cut(&g->arena, name, (side ? 1 : 2) * SITE_NAME_WIDTH, 10, false));
+}
+
+static void draw_graph(plot *g, const measure_series *s, spot middle)
+{
+    sim_text *o = &g->sheet.body;
     const sim_shape shape = sim_shape_named(s->value);
+    const char *sites[SIM_SHAPE_NODES_MAX] = {0};
     spot at[SIM_SHAPE_NODES_MAX];
-    link_graph graph = {s->nodes, RADIUS, .node_radius = NODE_RADIUS};
-    for (uint32_t from = 0; from < s->nodes; from++)
-        for (uint32_t to = 0; to < s->nodes; to++)
+    link_graph graph = {s->sites ? 0 : s->nodes, RADIUS, .node_radius = NODE_RADIUS};
+    for (const char *name = s->sites; name && *name && graph.n < SIM_SHAPE_NODES_MAX;) {
+        const size_t len = strcspn(name, " ");
+        sites[graph.n++] = sim_arena_text(&g->arena, name, len);
+        name += len + (name[len] != '\0');
+    }
+    for (uint32_t from = 0; from < graph.n; from++)
+        for (uint32_t to = 0; to < graph.n; to++)
             graph.is_cut[from][to] = sim_shape_cuts(shape, from, to);
     link_graph_draw(o, &graph, middle, at);
-    for (uint32_t i = 0; i < s->nodes; i++) {
-        svg_circle(o, i ? "pf rim" : "pl rim", at[i].x, at[i].y, NODE_RADIUS);
-        svg_text(o, i ? "x" : "b", at[i].x, at[i].y + (7 * PX / 2), SVG_MIDDLE,
-                 (char[]){SIM_SHAPE_LETTERS[i], '\0'});
+    for (uint32_t i = 0; i < graph.n; i++) {
+        svg_circle(o, i || s->sites ? "pf rim" : "pl rim", at[i].x, at[i].y, NODE_RADIUS);
+        if (sites[i])
+            draw_site_name(g, sites[i], at[i], middle);
+        else
+            svg_text(o, i ? "x" : "b", at[i].x, at[i].y + (7 * PX / 2), SVG_MIDDLE,
+                     (char[]){SIM_SHAPE_LETTERS[i], '\0'});
     }
+}
+
+static int32_t graph_height(const plot *g)
+{
+    return GRAPH_HEIGHT + (g->m->series->sites ? 2 * SITE_NAME_HEIGHT : 0);
 }
 
 static void draw_cell(plot *g, const measure_outage *outage, spot corner, spot size)
@@ -47,9 +77,9 @@ static void draw_cell(plot *g, const measure_outage *outage, spot corner, spot s
     sim_text_put(o, "<g class=\"shape\">");
     svg_title(o, s->label);
     svg_rect(o, s->failed ? "bad" : "in", corner.x, corner.y, size.x, size.y, 4 * PX);
-    draw_graph(o, s, (spot){middle, corner.y + (GRAPH_HEIGHT / 2) + PX});
+    draw_graph(g, s, (spot){middle, corner.y + (graph_height(g) / 2) + PX});
     svg_text(o, s->failed || outage->is_incomplete ? "r" : "b", middle,
-             corner.y + GRAPH_HEIGHT + (10 * PX), SVG_MIDDLE, words.at);
+             corner.y + graph_height(g) + (10 * PX), SVG_MIDDLE, words.at);
     sim_text_put(o, "</g>\n");
     sim_text_free(&words);
 }
@@ -122,13 +152,15 @@ void plot_shapes(plot *g, int32_t y)
     group *groups = sim_arena_take(&g->arena, n * sizeof *groups);
     size_t *group_of = sim_arena_take(&g->arena, n * sizeof *group_of);
     const size_t groups_n = find_groups(g, all, groups, group_of);
+    const bool of_sites = g->m->series->sites != NULL;
     const char *caption = words_join(
-        &g->arena,
-        "L led when the links were cut, if any node did. A line is a link that still works; "
-        "with an arrow, it works only that way. The time is the longest outage",
+        &g->arena, of_sites ? "" : "L led when the links were cut, if any node did. ",
+        "A line is a link that still works; with an arrow, it works only that way. The time is "
+        "the longest outage",
         g->runs > 1 ? " of all seeds" : "", ", and > marks a lower bound. ", NULL);
-    const int32_t columns = length_max(g->room / CELL_WIDTH, 1);
-    const spot pitch = {(g->room + GAP) / columns, GRAPH_HEIGHT + SHEET_LINE + (2 * GAP)};
+    const int32_t columns =
+        length_max(g->room / (CELL_WIDTH + (of_sites ? 2 * SITE_NAME_WIDTH : 0)), 1);
+    const spot pitch = {(g->room + GAP) / columns, graph_height(g) + SHEET_LINE + (2 * GAP)};
     const int32_t bottom = sheet_height_max(&g->sheet) - plot_caption(g, caption, 0) - GAP;
     for (size_t k = 0; k < groups_n; k++) {
         const int32_t left = (int32_t)(groups_n - k);

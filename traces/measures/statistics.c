@@ -213,8 +213,10 @@ void measure_outages_free(const measurement *m, measure_outage *all)
 bool measure_has_shapes(const measurement *m)
 {
     bool has_shapes = m->series_n > 1;
-    for (size_t i = 0; i < m->series_n; i++)
-        has_shapes &= m->series[i].value && sim_shape_named(m->series[i].value) &&
-                      m->series[i].nodes <= SIM_SHAPE_NODES_MAX;
+    for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
+        const sim_shape shape = s->value ? sim_shape_named(s->value) : 0;
+        has_shapes &= shape & SIM_SHAPE_OF_SITES ? s->sites && m->series->sites
+                                                 : shape && s->nodes <= SIM_SHAPE_NODES_MAX;
+    }
     return has_shapes;
 }

@@ -7,6 +7,7 @@
 #include "sim/membership.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
+#include "traces/model/site_texts.h"
 
 #include <stdlib.h>
 
@@ -329,6 +330,7 @@ void trace_set_header(trace *t, const trace_header *from)
     memcpy(t->names + 1, h->nodes, h->nodes_n * sizeof *h->nodes);
     for (uint32_t i = 0; i < h->logs_n; i++)
         t->logged |= sim_one((sim_id)(trace_node_of(t, h->logs[i]) + 1));
+    trace_read_sites(h, &t->arena, &t->sites); /* the reader has checked them */
     t->members = members_of(t, h->members);
     if (!h->members)
         t->members.voters = sim_first_nodes(h->nodes_n);

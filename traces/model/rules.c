@@ -33,6 +33,9 @@ const sim_event_value trace_header_rows[] = {
     FIELD(app, TEXT, "the state machine", IMPLIED),
     FIELD(nodes, TEXTS, "the names of the nodes, in the order of their ids", COUNT(nodes_n)),
     FIELD(members, TEXT, "the first membership; absent: all nodes are voters", IF(members)),
+    FIELD(sites, TEXTS, "NAME=NODES for each site, such as east=e1 e2", COUNT(sites_n), IF(sites_n)),
+    FIELD(latencies, TEXTS, "the links whose normal latency is not that of `options`, such as "
+          "e1 e2 <-> w1 latency 30ms..36ms line 5", COUNT(latencies_n), IF(latencies_n)),
     FIELD(members_count, WORD, "when a node starts to use a new membership; absent: appended",
           .words = sim_members_count_names, IF(members_count)),
     ROW("deterministic", WORD, unrepeatable, "no: a second run may differ", .words = yes_first,

@@ -3,11 +3,24 @@
 
 /* ---- leadership -------------------------------------------------------------------- */
 
+/* A site stands for its first node. */
+static bool parse_future_leader(lang_parser *p, lang_nodes *out)
+{
+    out->fixed = sim_one(lang_take_site(p));
+    return out->fixed || lang_parse_node(p, out);
+}
+
+static bool parse_elect(lang_parser *p, lang_args *out)
+{
+    return parse_future_leader(p, &out->nodes) &&
+           lang_part(p, SCENARIO_PART_ASKED, p->at - 1, 0) && lang_parse_done(p);
+}
+
 static bool parse_transfer(lang_parser *p, lang_args *out)
 {
     return lang_parse_asked(p, &out->nodes) &&
            (!lang_take_if(p, "->") ||
-            (lang_parse_node(p, &out->to) && lang_optional(p, p->at - 2))) &&
+            (parse_future_leader(p, &out->to) && lang_optional(p, p->at - 2))) &&
            lang_parse_at_as(p, out, NULL);
 }
 
@@ -180,7 +193,7 @@ const scenario_command_info lang_admin_commands[] = {
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
                               .step = SCENARIO_STEP_ELECT,
                               .fires_timer = true,
-                              .parse = lang_parse_one,
+                              .parse = parse_elect,
                               .each = sim_elect,
                               .depends_on_engine = true}},
     {.name = "step_down",
@@ -194,11 +207,10 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect no leader\n",
      .guesses = LANG_GUESSES({"resign step-down abdicate depose", "step_down {leader}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "step_down NODE",
-                                   .words = "NODE steps down",
-                                   .target = LANG_TARGET_LEADER,
-                                   .need = SIM_NEEDS_STEP_DOWN}),
+                              .disturbances = LANG_DISTURBANCES({.line = "step_down NODE",
+                                                                 .words = "NODE steps down",
+                                                                 .target = LANG_TARGET_LEADER,
+                                                                 .need = SIM_NEEDS_STEP_DOWN}),
                               .parse = lang_parse_one,
                               .each = sim_step_down,
                               .needs = SIM_NEEDS_STEP_DOWN,
@@ -219,12 +231,12 @@ const scenario_command_info lang_admin_commands[] = {
          {"transfer transfer-leadership transfer-leader hand-over handoff move-leader",
           "transfer {leader} -> {n2}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "transfer leader -> NODE",
-                                   .words = "the leader hands over to NODE",
-                                   .target = LANG_TARGET_FOLLOWER,
-                                   .need = SIM_NEEDS_TRANSFER,
-                                   .must_succeed = true}),
+                              .disturbances =
+                                  LANG_DISTURBANCES({.line = "transfer leader -> NODE",
+                                                     .words = "the leader hands over to NODE",
+                                                     .target = LANG_TARGET_FOLLOWER,
+                                                     .need = SIM_NEEDS_TRANSFER,
+                                                     .must_succeed = true}),
                               .parse = parse_transfer,
                               .run = run_transfer,
                               .needs = SIM_NEEDS_TRANSFER}},
@@ -246,15 +258,14 @@ const scenario_command_info lang_admin_commands[] = {
          {"add-node add-nodes add-server add-voter trust-node trust-nodes add-member join "
           "grow",
           "add {...n4}", NULL},
-         {"add-learner add-non-voter non-voter observer add+learner",
-          "add {n4} *learner*", NULL}),
+         {"add-learner add-non-voter non-voter observer add+learner", "add {n4} *learner*",
+          NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "add NODE",
-                                   .words = "NODE is added",
-                                   .target = LANG_TARGET_SPARE,
-                                   .need = SIM_NEEDS_CHANGE,
-                                   .must_succeed = true}),
+                              .disturbances = LANG_DISTURBANCES({.line = "add NODE",
+                                                                 .words = "NODE is added",
+                                                                 .target = LANG_TARGET_SPARE,
+                                                                 .need = SIM_NEEDS_CHANGE,
+                                                                 .must_succeed = true}),
                               .parse = parse_add,
                               .run = run_change}},
     {.name = "promote",
@@ -300,11 +311,10 @@ const scenario_command_info lang_admin_commands[] = {
          {"remove-node remove-member remove-server evict decommission kick leave delete-node",
           "remove {...n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "remove NODE",
-                                   .words = "NODE is removed",
-                                   .need = SIM_NEEDS_CHANGE,
-                                   .must_succeed = true}),
+                              .disturbances = LANG_DISTURBANCES({.line = "remove NODE",
+                                                                 .words = "NODE is removed",
+                                                                 .need = SIM_NEEDS_CHANGE,
+                                                                 .must_succeed = true}),
                               .parse = parse_remove,
                               .run = run_change}},
     {.name = "reconfigure",
@@ -343,9 +353,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "settle\n"
                 "expect n1 config n1 n2 n4\n",
      .guesses = LANG_GUESSES({"leave-joint exit-joint", "leave", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
-                              .parse = parse_leave,
-                              .run = run_change}},
+     .ops = &(
+         const lang_ops){.role = SCENARIO_ROLE_ADMIN, .parse = parse_leave, .run = run_change}},
     {.name = "snapshot",
      .forms = "snapshot NODES\nsnapshot NODE as NAME",
      .summary = "Makes nodes take a snapshot of their applied state (thesis 5).",
@@ -361,14 +370,14 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect n1 snapshot 2@1 first 3 state \"1\"\n",
      .guesses = LANG_GUESSES(
          {"compact take-snapshot trigger-snapshot purge truncate", "snapshot {...n1}", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
-                              .disturbances = LANG_DISTURBANCES(
-                                  {.line = "snapshot NODE",
-                                   .words = "NODE takes a snapshot",
-                                   .need = SIM_NEEDS_SNAPSHOT}),
-                              .parse = parse_snapshot,
-                              .run = run_snapshot,
-                              .needs = SIM_NEEDS_SNAPSHOT}},
+     .ops =
+         &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
+                           .disturbances = LANG_DISTURBANCES({.line = "snapshot NODE",
+                                                              .words = "NODE takes a snapshot",
+                                                              .need = SIM_NEEDS_SNAPSHOT}),
+                           .parse = parse_snapshot,
+                           .run = run_snapshot,
+                           .needs = SIM_NEEDS_SNAPSHOT}},
     {.name = "fail",
      .forms = "fail app NODES [for good]",
      .summary = "Makes applications fail to apply any entry until `mend`.",

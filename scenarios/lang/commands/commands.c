@@ -7,6 +7,7 @@ const scenario_group scenario_commands[] = {
     {"Describe", lang_describe_commands},
     {"Describe", lang_hide_commands},
     {"Set up", lang_setup_commands},
+    {"Set up", lang_site_commands},
     {"Set up", lang_preset_commands},
     {"Set up", lang_with_commands},
     {"Messages", lang_message_commands},

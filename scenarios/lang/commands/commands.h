@@ -10,7 +10,8 @@ extern const scenario_command_info lang_describe_commands[], lang_setup_commands
     lang_expect_commands[], lang_block_commands[], lang_with_commands[],
     lang_converge_commands[], lang_show_commands[], lang_let_commands[],
     lang_link_quality_commands[], lang_thread_commands[], lang_recovery_commands[],
-    lang_clock_commands[], lang_load_commands[], lang_disk_commands[], lang_hide_commands[];
+    lang_clock_commands[], lang_load_commands[], lang_disk_commands[], lang_hide_commands[],
+    lang_site_commands[];
 
 /* The first `preempt` or `proceed`, or NULL. */
 const lang_step *lang_first_thread_step(const scenario *s);
@@ -24,6 +25,7 @@ bool lang_parse_held_messages(lang_parser *p, lang_args *out);
 
 /* What can only be said when the whole file was read. */
 void lang_members_finish(lang_parser *p); /* somebody votes */
+void lang_distances_finish(lang_parser *p); /* the sides of `option A <-> B` get their nodes */
 void lang_presets_finish(lang_parser *p); /* whoever voted did so in a term */
 /* The same, when there was no mistake: a cluster that can be left without a leader. */
 void lang_warn_of_half_cut_links(lang_parser *p);
@@ -43,6 +45,8 @@ bool lang_cut_shape(lang_run *r, const lang_args *a);
 bool lang_heal_shape(lang_run *r, const lang_args *a);
 
 /* options.c */
+bool lang_parse_distance(lang_parser *p); /* the rest of `option A <-> B latency RANGE` */
+bool lang_parse_setting(lang_parser *p, sim_options *options); /* NAME VALUE */
 bool lang_parse_option(lang_parser *p, lang_args *out);
 bool lang_is_option(const lang_token *t);
 bool lang_option_names_nodes(const lang_parser *p); /* at the start of an `option` line */

@@ -1,5 +1,5 @@
-/* cut_shape.c - `cut L-ab`: lays a shape (sim/shapes.h) around the leader.  `heal L-ab` ends
- * it. */
+/* cut_shape.c - `cut L-ab`: lays a shape (sim/shapes.h) around the leader, and `cut A-BC`
+ * between sites.  `heal L-ab` ends it. */
 #include "scenarios/lang/commands/commands.h"
 
 enum { REPORTED_BYTES_MAX = 400 }; /* a loop can lay a shape around many leaders */
@@ -19,13 +19,21 @@ bool lang_next_is_shape(const lang_parser *p)
 bool lang_parse_shape(lang_parser *p, lang_args *out)
 {
     const lang_token *name = lang_take(p);
-    const sim_shape_family any = {p->s->config.nodes, .has_one_way_cuts = true};
+    const sim_config *c = &p->s->config;
     out->number = sim_shape_named(name->text);
+    const bool of_sites = out->number & SIM_SHAPE_OF_SITES;
+    const sim_shape_family any = {of_sites ? c->sites.n : c->nodes, .has_one_way_cuts = true,
+                                  .is_of_sites = of_sites};
     out->nodes.words = LANG_ALL;
     lang_part(p, SCENARIO_PART_TARGET, 1, 0);
-    return !p->cluster_set || sim_shape_is_of(any, out->number) ||
-           lang_mistake(p, name, "L is the leader, and a, b and so on are the other nodes",
-                        "the shape %s has more nodes than this cluster", lang_q(p, name));
+    if (!p->cluster_set || sim_shape_is_of(any, out->number))
+        return true;
+    return lang_mistake(p, name,
+                        of_sites
+                            ? "A, B and so on are the sites, in the order of the 'site' lines"
+                            : "L is the leader, and a, b and so on are the other nodes",
+                        "the shape %s has more %s than this cluster", lang_q(p, name),
+                        of_sites ? "sites" : "nodes");
 }
 
 /* The order is drawn once, so a shape that returns under the same leader cuts the same links.
@@ -42,13 +50,41 @@ static void place_nodes(lang_run *r, sim_id places[SIM_SHAPE_NODES_MAX])
         places[i] = r->drawn[i] == places[0] ? r->drawn[0] : r->drawn[i];
 }
 
-static void cut_links(lang_run *r, sim_id from, sim_set to, bool is_one_way, sim_text *lines)
+static sim_set nodes_at(const lang_run *r, sim_shape shape, const sim_id *places,
+                        uint32_t place)
 {
-    sim_text_format(lines, "  cut %s %s ", lang_name(r, from), is_one_way ? "->" : "<->");
-    lang_put_set(r, to, lines);
+    return shape & SIM_SHAPE_OF_SITES ? r->s->config.sites.at[place].nodes
+                                      : sim_one(places[place]);
+}
+
+static void put_side(const lang_run *r, sim_shape shape, sim_set nodes, sim_text *out)
+{
+    const sim_config *c = &r->s->config;
+    if (shape & SIM_SHAPE_OF_SITES)
+        sim_sites_put_nodes(&c->sites, c->names - 1, nodes, out);
+    else
+        lang_put_set(r, nodes, out);
+}
+
+/* The links from one place: those that are cut only in this direction, or the others. */
+static void cut_links(lang_run *r, sim_shape shape, uint32_t place, bool is_one_way,
+                      sim_text *lines)
+{
+    const uint32_t targets = sim_shape_targets(shape, place, is_one_way);
+    if (!targets)
+        return;
+    const sim_set from = nodes_at(r, shape, r->places, place);
+    sim_set to = 0;
+    for (uint32_t i = 0; i < SIM_SHAPE_NODES_MAX; i++)
+        to |= targets >> i & 1 ? nodes_at(r, shape, r->places, i) : 0;
+    sim_text_put(lines, "  cut ");
+    put_side(r, shape, from, lines);
+    sim_text_put(lines, is_one_way ? " -> " : " <-> ");
+    put_side(r, shape, to, lines);
     sim_text_char(lines, '\n');
-    for (sim_id id = 0; (id = sim_next(to, id));)
-        sim_cut(r->t, from, id, !is_one_way);
+    for (sim_id x = 0; (x = sim_next(from, x));)
+        for (sim_id y = 0; (y = sim_next(to, y));)
+            sim_cut(r->t, x, y, !is_one_way);
 }
 
 static void remember_places(lang_run *r, sim_shape shape)
@@ -64,21 +100,17 @@ static void remember_places(lang_run *r, sim_shape shape)
 
 bool lang_cut_shape(lang_run *r, const lang_args *a)
 {
-    sim_id *places = r->places;
-    place_nodes(r, places);
+    sim_text lines = sim_text_formatted("The shape of line %u", r->step->trace_line);
+    if (!(a->number & SIM_SHAPE_OF_SITES)) {
+        place_nodes(r, r->places);
+        sim_text_format(&lines, ", laid around %s%s,", lang_leader(r) ? "the leader " : "",
+                        lang_name(r, r->places[0]));
+    }
     remember_places(r, a->number);
-    sim_text lines =
-        sim_text_formatted("The shape of line %u, laid around %s%s, is\n", r->step->trace_line,
-                           lang_leader(r) ? "the leader " : "", lang_name(r, places[0]));
+    sim_text_put(&lines, " is\n");
     for (uint32_t from = 0; from < SIM_SHAPE_NODES_MAX; from++) {
-        for (int is_one_way = 0; is_one_way < 2; is_one_way++) {
-            const uint32_t targets = sim_shape_targets(a->number, from, is_one_way);
-            sim_set to = 0;
-            for (uint32_t i = 0; i < SIM_SHAPE_NODES_MAX; i++)
-                to |= targets >> i & 1 ? sim_one(places[i]) : 0;
-            if (to)
-                cut_links(r, places[from], to, is_one_way, &lines);
-        }
+        cut_links(r, a->number, from, false, &lines);
+        cut_links(r, a->number, from, true, &lines);
     }
     const char *earlier = r->out->cuts ? r->out->cuts : "";
     if (strlen(earlier) < REPORTED_BYTES_MAX && !strstr(earlier, lines.at))
@@ -89,17 +121,27 @@ bool lang_cut_shape(lang_run *r, const lang_args *a)
 
 /* Two shapes can share a link, so with `skips_healed`, one that is no longer cut is no mistake.
  */
+static bool heal_between(lang_run *r, sim_set from, sim_set to, bool both, bool skips_healed)
+{
+    for (sim_id x = 0; (x = sim_next(from, x));) {
+        for (sim_id y = 0; (y = sim_next(to, y));) {
+            const bool is_cut =
+                !sim_reachable(r->t, x, y) || (both && !sim_reachable(r->t, y, x));
+            if ((is_cut || !skips_healed) && !sim_heal_link(r->t, x, y, both, &r->error))
+                return false;
+        }
+    }
+    return true;
+}
+
 static bool heal_links(lang_run *r, sim_shape shape, const sim_id *places, bool skips_healed)
 {
     for (uint32_t from = 0; from < SIM_SHAPE_NODES_MAX; from++) {
         for (uint32_t to = 0; to < SIM_SHAPE_NODES_MAX; to++) {
             const bool both = sim_shape_cuts(shape, to, from);
-            if (!sim_shape_cuts(shape, from, to) || (both && from > to))
-                continue;
-            const bool is_cut = !sim_reachable(r->t, places[from], places[to]) ||
-                                (both && !sim_reachable(r->t, places[to], places[from]));
-            if ((is_cut || !skips_healed) &&
-                !sim_heal_link(r->t, places[from], places[to], both, &r->error))
+            if (sim_shape_cuts(shape, from, to) && !(both && from > to) &&
+                !heal_between(r, nodes_at(r, shape, places, from),
+                              nodes_at(r, shape, places, to), both, skips_healed))
                 return false;
         }
     }
@@ -111,7 +153,7 @@ static bool heal_links(lang_run *r, sim_shape shape, const sim_id *places, bool 
 bool lang_heal_shape(lang_run *r, const lang_args *a)
 {
     bool was_laid = false;
-    if (!r->places[0])
+    if (!r->places[0] && !(a->number & SIM_SHAPE_OF_SITES))
         return lang_refuse(r, "no shape has been cut");
     for (lang_laid_shape **laid = &r->laid_shapes; *laid;) {
         if ((*laid)->shape != a->number) {

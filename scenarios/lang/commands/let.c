@@ -15,23 +15,13 @@ typedef struct let_args {
 
 static bool is_free_name(lang_parser *p, const lang_token *t)
 {
-    /* Nodes may have these names, because released scenarios can use them. */
-    static const char words[] =
-        "any committed has latency loss match most nodes noop or other sees than with";
-    const char *const hint = "choose another name";
-    uint32_t request = 0;
     if (!t->quoted && strchr(t->text, '='))
         return lang_mistake(p, t, "write blanks around it: let old = leader",
                             "'=' must be a word of its own");
-    if (!lang_is_new_name(p, t, "node"))
-        return false;
-    if (lang_node_of(p, t) || lang_looks_like_node(t))
-        return lang_mistake(p, t, hint, "%s is the name of a node", lang_q(p, t));
-    if (lang_request_find(p, t->text, &request))
-        return lang_mistake(p, t, hint, "%s is the name of a request", lang_q(p, t));
-    if (lang_type_of(p, t) || lang_has_word(words, t->text) || lang_is_reserved(t->text, true))
-        return lang_mistake(p, t, hint, "%s is a word of the language", lang_q(p, t));
-    return true;
+    if (lang_site_of(p, t))
+        return lang_mistake(p, t, "choose another name", "%s is the name of a site",
+                            lang_q(p, t));
+    return lang_is_free_for_nodes(p, t, "node");
 }
 
 /* Nodes up to `other than` or the end of the line. */

@@ -62,10 +62,20 @@ static bool run_partition(lang_run *r, const lang_args *a)
     return true;
 }
 
+/* A site stays together, and each other node is alone. */
 static bool run_isolate(lang_run *r, const lang_args *a)
 {
-    (void)a;
-    sim_isolate(r->t, r->nodes);
+    sim_set groups[SIM_NODES_MAX];
+    uint32_t n = 0;
+    for (sim_set left = r->nodes; left; left &= ~groups[n++]) {
+        const sim_sites *sites = &r->s->config.sites;
+        const sim_site *site = sim_site_of(sites, sim_next(left, 0));
+        const bool is_named = site && sim_has(a->nodes.sites, (sim_id)(site - sites->at + 1));
+        groups[n] = is_named ? site->nodes : sim_one(sim_next(left, 0));
+        if (is_named && sim_count(groups[n]) == r->s->config.nodes)
+            return lang_refuse(r, "nobody is left on the other side");
+    }
+    sim_partition(r->t, groups, n);
     return true;
 }
 
@@ -169,20 +179,11 @@ bool lang_parse_held_messages(lang_parser *p, lang_args *out)
                         "one message has only one direction");
 }
 
-/* Tells `hold noop n1` from the link of a node that is named noop. */
-static bool has_arrow(const lang_parser *p)
-{
-    for (uint32_t i = p->at; i < p->n; i++)
-        if (strstr(p->tokens[i].text, "->"))
-            return true;
-    return false;
-}
-
 /* A link, or of nodes their disks, or what they hear of them. */
 static bool parse_held(lang_parser *p, lang_args *out, lang_node_fn *disk,
                        lang_node_fn *persisted, lang_node_fn *noop)
 {
-    if (lang_next_is(p, "noop") && !has_arrow(p)) {
+    if (lang_next_is(p, "noop") && !lang_has_arrow(p)) { /* a node may be called noop */
         out->each = noop;
         return lang_need_word(p, "noop") && lang_parse_several(p, out);
     }
@@ -230,7 +231,7 @@ static bool heal_node(sim *t, sim_id node, sim_error *error)
 static bool parse_heal(lang_parser *p, lang_args *out)
 {
     out->all = !lang_peek(p);
-    if (out->all || has_arrow(p) || lang_next_is_shape(p))
+    if (out->all || lang_has_arrow(p) || lang_next_is_shape(p))
         return out->all || parse_links_or_shape(p, out);
     out->each = heal_node;
     return lang_parse_several(p, out);
@@ -379,7 +380,8 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "isolate",
      .forms = "isolate NODES",
      .summary = "Cuts all links to and from each of the nodes.",
-     .text = "This is a partition in which each of them is alone.",
+     .text = "This is a partition in which each of them is alone. The nodes of a site stay "
+             "together, so `isolate east` is `partition east | others`.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "isolate n3\n"
@@ -405,8 +407,8 @@ const scenario_command_info lang_link_commands[] = {
          "`cut n1 -> n2 n3`. A shape usually comes from `with shape every partition`. In the "
          "shape `L-ab_c2L`, the leader L is cut off from the nodes a and b, and the messages "
          "from c to L are cut. L is the node that leads when this line runs. The seed gives "
-         "the other nodes their places, and chooses L if no node leads. Where nodes differ, "
-         "as at several sites, `run --seeds` tries other places. `heal $shape` "
+         "the other nodes their places, and chooses L if no node leads. In the shape "
+         "`A-BC`, the first site is cut off from the second and the third. `heal $shape` "
          "restores the links that this shape has cut.",
      .example = "cluster 3\n"
                 "cut n1 -> n2\n"

@@ -78,6 +78,14 @@ static bool parse_span(lang_parser *p, const char *what, const char *hint, sim_u
             lang_mistake(p, &p->tokens[p->at - 1], hint, "%s must be longer than 0", what));
 }
 
+static bool parse_place(lang_parser *p, load_args *args)
+{
+    const sim_id first = lang_take_site(p);
+    args->site.fixed = sim_one(first);
+    args->load.stands_at = sim_site_of(&p->s->config.sites, first);
+    return first || lang_parse_node(p, &args->site);
+}
+
 /* `to`, `at` and `timeout`, in any order. */
 static bool parse_settings(lang_parser *p, load_args *args, lang_nodes *to)
 {
@@ -89,7 +97,7 @@ static bool parse_settings(lang_parser *p, load_args *args, lang_nodes *to)
         if (!to->fixed && !to->words && lang_take_if(p, "to"))
             is_valid = lang_parse_nodes(p, to);
         else if (!args->site.fixed && !args->site.words && lang_take_if(p, "at"))
-            is_valid = lang_parse_node(p, &args->site);
+            is_valid = parse_place(p, args);
         else if (!args->load.timeout && lang_take_if(p, "timeout"))
             is_valid = parse_span(p, "the timeout", "write, for instance: timeout 2s",
                                   &args->load.timeout);
@@ -148,6 +156,7 @@ static void begin_load(lang_run *r, const lang_args *a, sim_event_data *event)
     event->command.ends_load = !load.every;
     event->command.timeout_us = load.timeout;
     event->command.site = load.site;
+    event->command.at_site = load.stands_at != NULL;
     event->command.reads = load.reads;
 }
 
@@ -216,8 +225,12 @@ const scenario_command_info lang_load_commands[] = {
          "under way at a time. It stays with the node that served it, and follows "
          "redirects. After a refusal or its timeout (1s by default), it waits for its next "
          "interval, and tries the node after the one at which that request began. `to` "
-         "limits the nodes that it tries by itself. `at` puts it at a node's site, where it "
-         "begins, and shares the cuts and latencies of that node's links. A load lasts until "
+         "limits the nodes that it tries by itself. `at` puts it beside a node, where it "
+         "begins, and shares the cuts and latencies of that node's links. At a site, it begins "
+         "at "
+         "the first node, and each trip borrows the link of the first node that is not cut "
+         "from "
+         "the server. A load lasts until "
          "it is turned off, or replaced by one of the same name. `load off` ends all loads. A "
          "scenario can have 16 names. See `outage`, and `wavetank run --measure`.",
      .example = "cluster 3\n"

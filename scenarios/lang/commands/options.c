@@ -57,6 +57,12 @@ static bool apply_setting(lang_parser *p, const setting *s, sim_options *options
     return !mistake;
 }
 
+bool lang_parse_setting(lang_parser *p, sim_options *options)
+{
+    setting s = {0};
+    return parse_setting(p, &s) && s.value && apply_setting(p, &s, options);
+}
+
 static bool parse_node_setting(lang_parser *p, setting *out)
 {
     if (!parse_setting(p, out) || !out->value)
@@ -138,6 +144,8 @@ static bool parse_node_option(lang_parser *p)
 
 bool lang_parse_option(lang_parser *p, lang_args *out)
 {
+    if (lang_has_arrow(p))
+        return lang_parse_distance(p);
     if (lang_option_names_nodes(p))
         return parse_node_option(p);
     setting s;

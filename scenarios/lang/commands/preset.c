@@ -5,10 +5,10 @@
 
 static bool parse_preset_elected(lang_parser *p)
 {
-    sim_id id;
+    sim_id id = lang_take_site(p);
     if (p->s->elected)
         return lang_mistake(p, &p->tokens[0], NULL, "a second leader is preset");
-    if (!lang_parse_node_name(p, &id) || !lang_parse_done(p))
+    if ((!id && !lang_parse_node_name(p, &id)) || !lang_parse_done(p))
         return false;
     const lang_token *last = &p->tokens[p->n - 1];
     p->s->elected = id;

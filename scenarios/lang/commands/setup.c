@@ -67,6 +67,9 @@ static bool parse_member(lang_parser *p, sim_id *out)
     *out = lang_node_of(p, t);
     if (*out)
         return true;
+    if (lang_site_of(p, t))
+        return lang_mistake(p, t, "name the nodes, in a line before 'site'", "%s is a site",
+                            lang_q(p, t));
     if (!lang_is_free_name(p, t, "node"))
         return false;
     if (p->s->config.nodes == SIM_NODES_MAX)
@@ -239,8 +242,8 @@ const scenario_command_info lang_setup_commands[] = {
                 "learner n4\n"
                 "elect n1\n"
                 "expect n4 learner last 1\n",
-     .guesses = LANG_GUESSES(
-         {"learners non-voter non-voters observer", "learner {...n4}", NULL}),
+     .guesses =
+         LANG_GUESSES({"learners non-voter non-voters observer", "learner {...n4}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .phase = LANG_SETUP,
                               .parse = parse_learner}},
@@ -263,11 +266,13 @@ const scenario_command_info lang_setup_commands[] = {
                               .phase = LANG_SETUP,
                               .parse = parse_bug}},
     {.name = "option",
-     .forms = "option NAME VALUE\noption NODE… NAME VALUE",
+     .forms = "option NAME VALUE\noption NODE… NAME VALUE\noption A -> B latency RANGE",
      .summary = "Sets an option for the whole cluster, or for the named nodes.",
      .text = "\"Options\" lists them with their defaults. A node's own value takes precedence "
              "over the cluster's. To change it after the first action, use `restart NODES "
-             "with`. "
+             "with`. With `->` or `<->`, it sets the normal latency of some links, such as the "
+             "distance between two sites. Each side is sites, nodes or `others`, and a link "
+             "can get only one such latency. "
              "Durations are 150us, 20ms, 2s, 5min, 1h; ranges 150ms..300ms; ratios 5% or "
              "1/200; sizes 64KiB.",
      .example = "cluster 3\n"
@@ -292,14 +297,14 @@ const scenario_command_info lang_setup_commands[] = {
          {"persisted-delay", "option {} *persisted_latency* {0ms..1ms}", NULL},
          {"pre-voting pre-election", "option {} *pre_vote* {on}", NULL},
          {"quorum-check step-down-on-isolation", "option {} *check_quorum* {on}", NULL},
-         {"sticky-leader leader-stickiness stickiness",
-          "option {} *disruption_guard* {on}", NULL},
+         {"sticky-leader leader-stickiness stickiness", "option {} *disruption_guard* {on}",
+          NULL},
          {"batch batching batch-size max-batch max-entries max-append-entries",
           "option {} *batch_max* {64}", NULL},
-         {"max-size-per-msg max-message-size batch-bytes",
-          "option {} *batch_bytes_max* {1MiB}", NULL},
-         {"pipeline pipelining max-inflight inflight window",
-          "option {} *pipeline_max* {16}", NULL},
+         {"max-size-per-msg max-message-size batch-bytes", "option {} *batch_bytes_max* {1MiB}",
+          NULL},
+         {"pipeline pipelining max-inflight inflight window", "option {} *pipeline_max* {16}",
+          NULL},
          {"max-inflight-bytes inflight-bytes", "option {} *inflight_bytes_max* {1MiB}", NULL},
          {"chunk chunk-size snapshot-chunk-size", "option {} *snapshot_chunk* {64KiB}", NULL},
          {"snapshot snapshot-threshold snapshot-interval snapshot-count snapshot-after "
@@ -338,12 +343,10 @@ const scenario_command_info lang_setup_commands[] = {
                 "settle\n"
                 "expect five ok \"5\"\n"
                 "expect n1 state \"5\"\n",
-     .guesses = LANG_GUESSES(
-         {"application state-machine fsm store", "app {...kv}", NULL},
-         {"key-value kvstore map", "app *kv*", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
-                              .phase = LANG_SETUP,
-                              .parse = parse_app}},
+     .guesses = LANG_GUESSES({"application state-machine fsm store", "app {...kv}", NULL},
+                             {"key-value kvstore map", "app *kv*", NULL}),
+     .ops = &(
+         const lang_ops){.role = SCENARIO_ROLE_SETUP, .phase = LANG_SETUP, .parse = parse_app}},
     {.name = "engine",
      .forms = "engine NAME",
      .summary = "Selects the Raft implementation that the nodes run.",
@@ -352,9 +355,8 @@ const scenario_command_info lang_setup_commands[] = {
                 "cluster 3\n"
                 "elect n1\n"
                 "expect n1 leader\n",
-     .guesses = LANG_GUESSES(
-         {"library implementation backend adapter",
-          "engine {...native}", "start your own with --engine"}),
+     .guesses = LANG_GUESSES({"library implementation backend adapter", "engine {...native}",
+                              "start your own with --engine"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .classes = SCENARIO_NAMES_ENGINE,
                               .phase = LANG_SETUP,

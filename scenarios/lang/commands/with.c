@@ -72,8 +72,9 @@ static const char *hint_shapes(lang_parser *p, const char *name)
 {
     p->has_final_hint = true;
     return lang_format(
-        p->arena, "write: with %s every %s%s, and later: cut $%s", name,
+        p->arena, "write: with %s every %s%s%s, and later: cut $%s", name,
         has_one_of(p, 2, p->n, "cut cuts asymmetric") ? "cut" : "partition",
+        has_one_of(p, 2, p->n, "site sites region regions zone zones") ? " between sites" : "",
         has_one_of(p, 2, p->n, "leaving majority quorum") ? " leaving a majority" : "", name);
 }
 
@@ -83,6 +84,9 @@ static bool parse_shapes(lang_parser *p, lang_axis *axis)
     bool is_valid = lang_take_if(p, "every");
     family->has_one_way_cuts = is_valid && lang_take_if(p, "cut");
     is_valid = is_valid && (family->has_one_way_cuts || lang_take_if(p, "partition"));
+    family->is_of_sites = is_valid && lang_take_if(p, "between");
+    if (family->is_of_sites)
+        is_valid = lang_take_if(p, "sites");
     family->leaves_majority = is_valid && lang_take_if(p, "leaving");
     if (family->leaves_majority)
         is_valid = lang_take_if(p, "a") && lang_take_if(p, "majority");
@@ -183,7 +187,8 @@ static bool parse_with(lang_parser *p, lang_args *out)
 const scenario_command_info lang_with_commands[] = {
     {.name = "with",
      .forms = "with cluster N…\nwith OPTION VALUE…\nwith seed N…\nwith app NAME…\n"
-              "with VARIABLE VALUE…\nwith VARIABLE every partition|cut [leaving a majority]",
+              "with VARIABLE VALUE…\nwith VARIABLE every partition|cut [between sites] "
+              "[leaving a majority]",
      .summary = "Runs the scenario once for each combination of these values.",
      .text =
          "It takes the place of the `cluster`, `option`, `seed` or `app` line. Each "
@@ -198,8 +203,11 @@ const scenario_command_info lang_with_commands[] = {
          "up to six nodes. `every cut` includes one-way cuts, for up to four. With `leaving a "
          "majority`, some node keeps links in both directions to a majority of all nodes, "
          "among which learners and spares count too. A shape is laid around the leader, and "
-         "the seed places the other nodes. Where nodes differ, as at several sites, `run "
-         "--seeds` tries other places. A scenario has at most 1,024 combinations.",
+         "the seed places the other nodes. `between sites` cuts whole sites apart instead, for "
+         "up "
+         "to four sites, or three with `every cut`. Each node must then have a site, and only "
+         "the "
+         "first voters count for a majority. A scenario has at most 1,024 combinations.",
      .example = "with cluster 3 4\n"
                 "with pre_vote on off\n"
                 "with length 100ms 1s\n"

@@ -85,6 +85,15 @@ static bool may_repeat(const lang_parser *p, const lang_predicate *earlier)
             lang_is_word(&p->tokens[p->at + 1], earlier->at_least ? "most" : "least"));
 }
 
+static bool site_does_not_lead(lang_parser *p, const lang_token *t, sim_set sites)
+{
+    const char *name = p->s->config.sites.at[sim_next(sites, 0) - 1].name;
+    p->has_final_hint = true;
+    return lang_mistake(
+        p, t, lang_format(p->arena, "to ask where the leader is, write: leader %s", name),
+        "'%s' is a site, and only one node can lead", name);
+}
+
 static bool parse_predicates(lang_parser *p, lang_atom *out)
 {
     lang_predicate predicates[PREDICATES_MAX];
@@ -106,6 +115,8 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
                                 "'and' is missing before %s", lang_q(p, t));
         if (!is_node_condition(t))
             return no_condition(p, t);
+        if (out->nodes.sites && lang_is_word(t, "leader"))
+            return site_does_not_lead(p, t, out->nodes.sites);
         const scenario_command_info *what = lang_condition_named(t->text, t->len);
         for (uint32_t i = 0; i < n; i++)
             if (predicates[i].what == what && !may_repeat(p, &predicates[i]))
@@ -159,7 +170,8 @@ static bool leader_is_of_cluster(const lang_parser *p)
         return true;
     if (lang_is_word(next, "other") && !lang_node_of(p, next)) /* `than` is missing */
         return true;
-    return (lang_node_of(p, next) || lang_let_of(p, next) || lang_looks_like_node(next)) &&
+    return (lang_node_of(p, next) || lang_let_of(p, next) || lang_site_of(p, next) ||
+            lang_looks_like_node(next)) &&
            lang_ends_atom(p, third);
 }
 
@@ -216,6 +228,8 @@ static bool no_subject(lang_parser *p, const lang_token *t)
         names[n++] = p->s->config.names[i];
     for (uint32_t i = 0; i < p->s->lets_n && n < 96; i++)
         names[n++] = p->s->lets[i].name;
+    for (uint32_t i = 0; i < p->s->config.sites.n && n < 96; i++)
+        names[n++] = p->s->config.sites.at[i].name;
     return lang_mistake(p, t,
                         lang_hint_nearest(p, t, names, n, "'wavetank help expect' lists them"),
                         "there is no node, request or condition %s", lang_q(p, t));

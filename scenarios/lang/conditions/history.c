@@ -70,6 +70,8 @@ static uint64_t count_of(const lang_run *r, const lang_match *m)
 void lang_history_init(lang_run *r, sim_arena *arena)
 {
     r->lets = sim_arena_take(arena, (r->s->lets_n + 1) * sizeof *r->lets);
+    for (uint32_t i = 0; i < r->s->lets_n; i++)
+        r->lets[i] = r->s->lets[i].site;
     r->counts_by_node =
         sim_arena_take(arena, (r->s->counters_n + 1) * sizeof *r->counts_by_node);
     for (size_t i = 0; i < r->s->counters_n; i++)
@@ -272,8 +274,8 @@ static bool parse_event_fields(lang_parser *p, lang_match *m)
         const lang_token *value =
             lang_need(p, lang_format(p->arena, "the value of '%s'", t->text));
         const sim_event_value *field = sim_value_named(sim_event_values(m->kind), t->text);
-        if (field && field->type == SIM_TYPE_NODE && lang_let_of(p, value)) {
-            if (!match_let(p, m, t->text, lang_let_of(p, value)))
+        if (field && field->type == SIM_TYPE_NODE && lang_let_or_site_of(p, value)) {
+            if (!match_let(p, m, t->text, lang_let_or_site_of(p, value)))
                 return false;
             continue;
         }
@@ -291,7 +293,7 @@ static bool parse_event_fields(lang_parser *p, lang_match *m)
 static bool next_is_let(const lang_parser *p, sim_event_kind kind)
 {
     const lang_token *t = lang_peek(p);
-    if (!lang_let_of(p, t))
+    if (!lang_let_of(p, t) && !lang_site_of(p, t))
         return false;
     const sim_event_value *fields = sim_event_values(kind);
     const lang_token *next = p->at + 1 < p->n ? t + 1 : NULL;
@@ -306,7 +308,7 @@ static bool parse_event(lang_parser *p, lang_predicate *out)
         return false;
     m->node = lang_node_of(p, lang_peek(p));
     if (next_is_let(p, m->kind))
-        match_let(p, m, NULL, lang_let_of(p, lang_take(p)));
+        match_let(p, m, NULL, lang_let_or_site_of(p, lang_take(p)));
     p->at += m->node != 0;
     return parse_event_fields(p, m) && parse_times(p, out, m);
 }

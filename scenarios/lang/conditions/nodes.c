@@ -443,6 +443,8 @@ static bool parse_leader(lang_parser *p, lang_predicate *out)
         (lang_next_is(p, "other") && !lang_node_of(p, lang_peek(p))))
         return parse_other_than(p, out);
     out->given = !lang_at_end(p);
+    if (lang_site_of(p, lang_peek(p)))
+        return lang_parse_nodes(p, &out->node);
     return out->given ? lang_parse_node(p, &out->node)
                       : lang_part(p, SCENARIO_PART_EXCLUSION, p->at, 0);
 }
@@ -561,7 +563,7 @@ const scenario_command_info lang_node_conditions[] = {
              "not crashed. An isolated leader remains the cluster's leader until another one "
              "is elected, so `await leader` returns at once; `await leader other than old` "
              "waits for its successor. `expect n3 leader` also holds for a leader of an older "
-             "term.",
+             "term. With a site in the place of NODE, it holds if the leader is there.",
      .example = "cluster 3\nexpect no leader\nelect n1\nexpect leader\nexpect leader n1\n"
                 "isolate n1\nawait leader other than n1 within 2s\nexpect n1 leader\n",
      .guesses = LANG_GUESSES(

@@ -137,6 +137,12 @@ static lang_parser *new_scratch(const lang_parser *real, const draft *d,
     memcpy(p->names, real->names, (s->config.nodes + 1) * sizeof *p->names);
     memcpy(s->lets, real->s->lets, sizeof s->lets);
     s->lets_n = real->s->lets_n;
+    s->config.sites.n = real->s->config.sites.n;
+    if (real->sites) {
+        p->sites = sim_arena_take(p->arena, (SIM_NODES_MAX + 1) * sizeof *p->sites);
+        s->config.sites.at =
+            memcpy(p->sites, real->sites, s->config.sites.n * sizeof *p->sites);
+    }
     s->backups = real->s->backups;
     s->loads = real->s->loads;
     s->has_writer = real->s->has_writer;

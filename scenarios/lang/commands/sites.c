@@ -1,0 +1,208 @@
+/* sites.c - `site`, and the latencies that `option A <-> B latency` gives to links. */
+#include "scenarios/lang/commands/commands.h"
+
+#include <string.h>
+
+/* ---- site ---- */
+
+static bool is_free_name(lang_parser *p, const lang_token *t)
+{
+    if (lang_node_of(p, t) || lang_looks_like_node(t))
+        return lang_mistake(p, t, "write the site's name first: site east n1 n2",
+                            "%s is a node, and no name for a site", lang_q(p, t));
+    if (lang_is_option(t))
+        return lang_mistake(p, t, "choose another name", "%s is the name of an option",
+                            lang_q(p, t));
+    return lang_is_free_for_nodes(p, t, "site");
+}
+
+static sim_site *site_named(lang_parser *p, const lang_token *name)
+{
+    sim_sites *all = &p->s->config.sites;
+    const uint32_t known = lang_site_of(p, name);
+    if (!p->sites)
+        all->at = p->sites = sim_arena_take(p->arena, (SIM_NODES_MAX + 1) * sizeof *p->sites);
+    sim_site *site = &p->sites[known ? known - 1 : all->n];
+    site->name = name->text;
+    return site;
+}
+
+static bool parse_placed_node(lang_parser *p, sim_site *site)
+{
+    sim_sites *all = &p->s->config.sites;
+    const lang_token *t = lang_peek(p);
+    sim_id id = 0;
+    if (lang_site_of(p, t))
+        return lang_mistake(p, t, "list its nodes instead", "a site cannot stand in a site");
+    if (!lang_parse_node_name(p, &id))
+        return false;
+    if (sim_site_of(all, id))
+        return lang_mistake(p, t, "a node has at most one site", "%s stands at %s already",
+                            lang_q(p, t), sim_site_of(all, id)->name);
+    if (!site->nodes)
+        p->s->site_names = all->n++
+                               ? lang_format(p->arena, "%s %s", p->s->site_names, site->name)
+                               : site->name;
+    sim_site_add(site, id);
+    return true;
+}
+
+static bool parse_site(lang_parser *p, lang_args *out)
+{
+    (void)out;
+    p->hints_forms = true;
+    const lang_token *name = lang_need_cluster(p) ? lang_need(p, "the name of the site") : NULL;
+    if (!name || !is_free_name(p, name))
+        return false;
+    if (sim_has(p->used_sites, (sim_id)lang_site_of(p, name)))
+        return lang_mistake(p, name, "move this line up, to the other 'site' lines",
+                            "an earlier line has used %s without these nodes", lang_q(p, name));
+    if (!lang_peek(p))
+        return lang_need(p, "a node") != NULL;
+    sim_site *site = site_named(p, name);
+    while (lang_peek(p))
+        if (!parse_placed_node(p, site))
+            return false;
+    return lang_part(p, SCENARIO_PART_LIST, 2, 0);
+}
+
+/* ---- option A <-> B latency RANGE ---- */
+
+typedef struct lang_distance_line {
+    lang_nodes from, to;
+    sim_distance distance; /* without its sides */
+    lang_place place;
+    struct lang_distance_line *next;
+} lang_distance_line;
+
+static const char distance_hint[] = "write: option east <-> west latency 30ms..36ms";
+
+static bool parse_sides(lang_parser *p, uint32_t end, lang_distance_line *out)
+{
+    const uint32_t all = p->n;
+    const lang_token *first = lang_peek(p);
+    const sim_set used_sites = p->used_sites; /* the sides also get nodes that come later */
+    p->n = end;
+    const bool valid = lang_parse_link(p, &out->from, &out->to, &out->distance.is_two_way) &&
+                       lang_parse_done(p);
+    p->n = all;
+    p->used_sites = used_sites;
+    if (valid && (out->from.words | out->to.words) & ~(LANG_OTHERS | LANG_ALL))
+        return lang_mistake(p, first, "name sites or nodes, or write 'others'",
+                            "a selector cannot be used before the first action");
+    return valid && (!(out->from.words & out->to.words & LANG_OTHERS) ||
+                     lang_mistake(p, first, "for all links, write: option latency 30ms",
+                                  "'others' cannot stand on both sides"));
+}
+
+bool lang_parse_distance(lang_parser *p)
+{
+    if (!lang_need_cluster(p))
+        return false;
+    uint32_t setting = p->n - 1;
+    while (setting > 1 && !lang_is_option(&p->tokens[setting]))
+        setting--;
+    const lang_token *name = &p->tokens[setting];
+    if (setting == 1 || !lang_is_word(name, "latency")) {
+        p->has_final_hint = true;
+        return lang_mistake(p, setting == 1 ? &p->tokens[p->n - 1] : name, distance_hint,
+                            "only 'latency RANGE' can follow a link in 'option'");
+    }
+    lang_distance_line *line = sim_arena_take(p->arena, sizeof *line);
+    if (!parse_sides(p, setting, line))
+        return false;
+    sim_options options = p->s->config.options;
+    lang_reading *reading = p->reading;
+    p->reading = NULL; /* a distance is a fact, so no repair may change this value */
+    const bool is_valid = lang_parse_setting(p, &options);
+    p->reading = reading;
+    if (!is_valid || !lang_parse_done(p))
+        return false;
+    line->distance.latency = options.latency;
+    line->distance.line = lang_trace_line(p);
+    line->place = lang_place_of(p->line, p->frame);
+    lang_distance_line **end = &p->distance_lines;
+    while (*end)
+        end = &(*end)->next;
+    *end = line;
+    return true;
+}
+
+static sim_set named_nodes(const sim_config *c, lang_nodes side)
+{
+    sim_set nodes = side.words & LANG_ALL ? sim_first_nodes(c->nodes) : side.fixed;
+    for (sim_id site = 0; (site = sim_next(side.sites, site));)
+        nodes |= c->sites.at[site - 1].nodes;
+    return nodes;
+}
+
+static sim_set nodes_of_side(const sim_config *c, lang_nodes side, lang_nodes other)
+{
+    const sim_set rest = sim_first_nodes(c->nodes) & ~named_nodes(c, other);
+    return named_nodes(c, side) | (side.words & LANG_OTHERS ? rest : 0);
+}
+
+/* False if an earlier line has set one of its links. */
+static bool is_new(lang_parser *p, const lang_distance_line *line, const sim_distance *d)
+{
+    const sim_config *c = &p->s->config;
+    for (sim_id from = 0; (from = sim_next(d->from | d->to, from));) {
+        for (sim_id to = 0; (to = sim_next(sim_distance_targets(d, from), to));) {
+            const sim_distance *earlier = sim_distance_of(&c->sites, from, to);
+            if (earlier)
+                return lang_mistake_line(
+                    p, line->place.line, line->place.frame,
+                    lang_format(p->arena, "it stands in line %u; give each link one latency",
+                                earlier->line),
+                    "the latency of %s -> %s is set twice", p->names[from], p->names[to]);
+        }
+    }
+    return true;
+}
+
+void lang_distances_finish(lang_parser *p)
+{
+    sim_config *c = &p->s->config;
+    size_t n = 0;
+    for (const lang_distance_line *line = p->distance_lines; line; line = line->next)
+        n++;
+    sim_distance *all = n ? sim_arena_take(p->arena, n * sizeof *all) : NULL;
+    c->sites.distances = all;
+    for (const lang_distance_line *line = p->distance_lines; all && line; line = line->next) {
+        sim_distance d = line->distance;
+        d.from = nodes_of_side(c, line->from, line->to);
+        d.to = nodes_of_side(c, line->to, line->from);
+        if (d.from && d.to && sim_count(d.from | d.to) > 1 && is_new(p, line, &d))
+            all[c->sites.distances_n++] = d;
+    }
+}
+
+const scenario_command_info lang_site_commands[] = {
+    {.name = "site",
+     .forms = "site NAME NODE…",
+     .summary = "Places nodes at a site, such as a data centre.",
+     .text = "The line comes after `cluster`, `learner` and `spare`. A node has at most one "
+             "site, and another line with the same name adds nodes. `option east <-> west "
+             "latency 30ms` sets the distance between two sites. That is no fault, so `heal` "
+             "keeps it. The name means the site's nodes, with these exceptions. `isolate east` "
+             "keeps the links inside the site. `elect`, `preset elected` and the target of "
+             "`transfer` take its first node. `leader east` holds if the cluster's leader is "
+             "there. `load … at east` puts a client there.",
+     .example = "cluster e1 e2 w1 w2 w3\n"
+                "site east e1 e2\n"
+                "site west w1 w2 w3\n"
+                "option east <-> west latency 10ms..12ms\n"
+                "elect east\n"
+                "isolate east\n"
+                "await leader west within 5s\n"
+                "heal\n"
+                "await east follows leader within 1s\n",
+     .guesses = LANG_GUESSES(
+         {"sites region regions zone zones datacenter datacentre data-center data-centre dc az "
+          "availability-zone location rack place",
+          "site {...east n1 n2}", NULL}),
+     .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
+                              .phase = LANG_SETUP,
+                              .parse = parse_site}},
+    {0},
+};
