@@ -22,8 +22,9 @@ struct lang_parser {
     const scenario_source *source; /* of a scenario_query, else NULL */
     bool any_fields;               /* the fields of messages are unknown, so none is refused */
     bool is_edited; /* the combination may name a `with` line that an edit has removed */
-    bool wants_only_setup; /* so combinations need not be counted */
     bool reports_parts; /* for editor.h, which needs no steps */
+    /* Parses another combination for its set-up.  NULL in that parser, which counts none. */
+    scenario *(*parse_setup)(const lang_parser *p, const char *combination);
     /* The line at hand */
     lang_reading *reading; /* gets its parts, or is NULL */
     const lang_line *line;
@@ -155,8 +156,6 @@ bool lang_parse_node(lang_parser *p, lang_nodes *out);  /* a name, or `leader` *
 bool lang_parse_nodes(lang_parser *p, lang_nodes *out); /* one or more, and words */
 /* If the next word is a site, takes it and returns its first node; else 0. */
 sim_id lang_take_site(lang_parser *p);
-/* 1 + its place among the sites; 0: the word is no site. */
-uint32_t lang_site_of(const lang_parser *p, const lang_token *t);
 bool lang_parse_asked(lang_parser *p, lang_nodes *out);   /* NODE, as the part ASKED */
 bool lang_parse_targets(lang_parser *p, lang_nodes *out); /* NODES, as the part TARGET */
 /* The same in front of a condition: `leader` after the first is a role. */
@@ -183,6 +182,8 @@ bool lang_is_other_than(const lang_parser *p, uint32_t at);
 uint32_t lang_let_of(const lang_parser *p, const lang_token *t);
 /* The same for a name that is added unless it is there; 0 if there is no room. */
 uint32_t lang_let_add(lang_parser *p, const char *name, bool several);
+/* 1 + its place among the sites; 0: the word is no site. */
+uint32_t lang_site_of(const lang_parser *p, const lang_token *t);
 /* Like lang_let_of(), but a site also gets a place, in which it has its nodes from the start.
  */
 uint32_t lang_let_or_site_of(lang_parser *p, const lang_token *t);
@@ -239,6 +240,7 @@ bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose);
 bool lang_is_free_name(lang_parser *p, const lang_token *t, const char *whose);
 bool lang_is_free_for_nodes(lang_parser *p, const lang_token *t,
                             const char *whose); /* let, site */
+bool lang_is_option(const lang_token *t);
 bool lang_is_reserved(const char *word, bool for_node);
 /* Whether a `define` may take the name.  It then hides a command of that name. */
 bool lang_is_definable(const char *word);

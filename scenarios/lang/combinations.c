@@ -4,7 +4,7 @@
  * A line with every shape is no such digit, because its values depend on the size of the
  * cluster or on its sites, which may vary too.  It varies slowest, so the first combination
  * that fails has the fewest cuts. */
-#include "scenarios/lang/parser.h"
+#include "scenarios/lang/arguments.h"
 #include "sim/base/memory.h"
 
 #include <ctype.h>
@@ -253,7 +253,7 @@ static sim_shape_family family_of(lang_parser *p, const lang_axis *axis, uint32_
             if (other != axis)
                 sim_text_format(&name, "%s%s", name.len ? "," : "",
                                 other->labels[digit_of(s, other, others)]);
-        scenario *parsed = lang_parse_setup(s, name.at);
+        scenario *parsed = p->parse_setup(p, name.at);
         family = family_in(axis, &parsed->config);
         scenario_free(parsed);
         sim_text_free(&name);
@@ -326,7 +326,7 @@ void lang_combination_finish(lang_parser *p)
             lang_mistake_line(p, axis->line, NULL,
                               "use it in a line that runs, or remove this line",
                               "'$%s' of this line is never used", axis->name);
-        else if (lang_use_axis(p, axis) && axis->is_every_shape && !p->wants_only_setup &&
+        else if (lang_use_axis(p, axis) && axis->is_every_shape && p->parse_setup &&
                  !requested_value(p, axis->name))
             combine_shapes(p, axis);
     }

@@ -95,11 +95,8 @@ static bool read_edited(void *self, const char *from, const char *path, const ch
     return false;
 }
 
-typedef enum purpose { TO_RUN, FOR_PARTS, FOR_SETUP } purpose;
-
-static scenario *parse_edited(const scenario *s, const char *combination,
-                              const scenario_edit *edits, size_t n, const sim_engine *engine,
-                              purpose wanted)
+static scenario *parse_edited(const scenario *s, const scenario_edit *edits, size_t n,
+                              const sim_engine *engine, bool reports_parts)
 {
     assert(engine && (edits || !n));
     edits = edits ? edits : &no_edit;
@@ -113,10 +110,9 @@ static scenario *parse_edited(const scenario *s, const char *combination,
     p->loader = &loader;
     p->s->config.engine = engine;
     p->is_edited = true;
-    p->reports_parts = wanted == FOR_PARTS;
-    p->wants_only_setup = wanted == FOR_SETUP;
-    scenario *edited = lang_parse_all(p, combination);
-    if (mistakes.errors && wanted == TO_RUN) {
+    p->reports_parts = reports_parts;
+    scenario *edited = lang_parse_all(p, s->combination);
+    if (mistakes.errors && !reports_parts) {
         scenario_free(edited);
         edited = NULL;
     }
@@ -129,17 +125,12 @@ static scenario *parse_edited(const scenario *s, const char *combination,
 scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t n,
                           const sim_engine *engine)
 {
-    return parse_edited(s, s->combination, edits, n, engine, TO_RUN);
+    return parse_edited(s, edits, n, engine, false);
 }
 
 scenario *lang_parse_with_parts(const scenario *s)
 {
-    return parse_edited(s, s->combination, NULL, 0, s->config.engine, FOR_PARTS);
-}
-
-scenario *lang_parse_setup(const scenario *s, const char *combination)
-{
-    return parse_edited(s, combination, NULL, 0, s->config.engine, FOR_SETUP);
+    return parse_edited(s, NULL, 0, s->config.engine, true);
 }
 
 scenario_place scenario_place_after(scenario_place at, const scenario_edit *edits, size_t n)

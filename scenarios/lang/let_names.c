@@ -1,4 +1,4 @@
-/* let_names.c - the table of the names that `let` gives to nodes.
+/* let_names.c - the table of the names that `let` gives to nodes, and those of sites.
  *
  * A name is known from its first `let` on, in the order in which the lines run.  Which nodes it
  * stands for is known only during the run (commands/let.c). */
@@ -31,6 +31,13 @@ uint32_t lang_let_add(lang_parser *p, const char *name, bool several)
         .why_empty = lang_format(p->arena, "no 'let' has chosen a node for '%s'", name),
         .several = several};
     return s->lets_n;
+}
+
+uint32_t lang_site_of(const lang_parser *p, const lang_token *t)
+{
+    const sim_sites *sites = &p->s->config.sites;
+    const sim_site *site = t && !t->quoted ? sim_site_named(sites, t->text) : NULL;
+    return site ? (uint32_t)(site - sites->at) + 1 : 0;
 }
 
 uint32_t lang_let_or_site_of(lang_parser *p, const lang_token *t)

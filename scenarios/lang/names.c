@@ -33,6 +33,14 @@ bool lang_is_definable(const char *word)
     return !lang_has_word(first_commands, word);
 }
 
+bool lang_is_option(const lang_token *t)
+{
+    const sim_option_info *option = sim_option_table;
+    while (option->name && !lang_is_word(t, option->name))
+        option++;
+    return option->name != NULL;
+}
+
 bool lang_is_new_name(lang_parser *p, const lang_token *t, const char *whose)
 {
     if (t->quoted && lang_is_name(t->text, t->len))

@@ -17,8 +17,6 @@ void lang_unroll(lang_parser *p);
 bool lang_opens_repeat(const lang_line *line);
 /* Parses a scenario again, from the texts that it has, and reports the parts of its lines. */
 scenario *lang_parse_with_parts(const scenario *s);
-/* The same for the set-up of another combination.  Its mistakes are not reported. */
-scenario *lang_parse_setup(const scenario *s, const char *combination);
 /* Adds a copy of the file's text; NULL when there are too many files. */
 const scenario_file *lang_add_file(lang_parser *p, const char *path, const char *text,
                                    size_t len);

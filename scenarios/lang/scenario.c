@@ -63,7 +63,7 @@ static void finish(lang_parser *p, const char *path)
     }
 }
 
-scenario *lang_parse_all(lang_parser *p, const char *combination)
+static scenario *parse_all(lang_parser *p, const char *combination)
 {
     scenario *s = p->s;
     s->combination = sim_arena_text(p->arena, combination, strlen(combination));
@@ -73,6 +73,25 @@ scenario *lang_parse_all(lang_parser *p, const char *combination)
     lang_sort_diagnostics(p->diags, before, s);
     free(p);
     return s;
+}
+
+/* Its mistakes are reported when that combination has its own turn. */
+static scenario *parse_setup(const lang_parser *like, const char *combination)
+{
+    const scenario_file *file = &like->s->files[0];
+    scenario_diagnostics mistakes = {0};
+    lang_parser *p = lang_parser_new(file->path, file->text, file->len, &mistakes);
+    p->loader = like->loader;
+    p->s->config.engine = like->s->config.engine;
+    scenario *s = parse_all(p, combination);
+    scenario_diagnostics_free(&mistakes);
+    return s;
+}
+
+scenario *lang_parse_all(lang_parser *p, const char *combination)
+{
+    p->parse_setup = parse_setup;
+    return parse_all(p, combination);
 }
 
 scenario *scenario_parse_combination(const char *path, const char *name, const char *text,

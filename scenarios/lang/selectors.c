@@ -37,13 +37,6 @@ static uint8_t word_of(const lang_token *t)
     return 0;
 }
 
-uint32_t lang_site_of(const lang_parser *p, const lang_token *t)
-{
-    const sim_sites *sites = &p->s->config.sites;
-    const sim_site *site = t && !t->quoted ? sim_site_named(sites, t->text) : NULL;
-    return site ? (uint32_t)(site - sites->at) + 1 : 0;
-}
-
 sim_id lang_take_site(lang_parser *p)
 {
     const uint32_t site = lang_site_of(p, lang_peek(p));

@@ -131,7 +131,7 @@ def test_completion_offers_the_words_of_the_examples_in_the_help(t):
     reference = t.wavetank("help", "--reference").expect(0).out
     messages, words = [], []
     for name, text in re.findall(r"^#+ `(\w+)`.*?```scenario\n(.*?)```", reference, re.M | re.S):
-        if name in ("about", "cluster", "define", "for", "let", "request", "tests", "uses"):
+        if name in ("about", "cluster", "define", "for", "let", "request", "site", "tests", "uses"):
             continue  # these have new names or free text
         messages.append(opened(t, text))
         for number, line in enumerate(text.splitlines()):

@@ -100,6 +100,7 @@ CONTEXTS = [
     [*BUSY, "cut L-a"],
     [*BUSY, "converge", "snapshot n2"],
     ["cluster 3", "preset term all 1"],
+    ["cluster 3", "site east n1 n2", "site west n3"],
 ]
 
 

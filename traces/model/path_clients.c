@@ -2,6 +2,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/path_walk.h"
+#include "traces/model/sites.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -135,7 +136,7 @@ void trace_path_of_request(const trace_model *m, const trace_event *request, uin
 /* ---- a load with a name ---- */
 
 typedef struct journey {
-    sim_id site;
+    const trace_event *load;
     sim_id answered; /* the node whose answer is on its way, or 0 */
     /* In an outage, for a request that fails.  While no node leads, a faster link would not
      * have helped it. */
@@ -143,27 +144,30 @@ typedef struct journey {
     trace_path_leg lost; /* if a cut has taken the request or the answer; else `node` is 0 */
 } journey;
 
-static trace_fault slow_link(const path_walk *w, sim_id from, sim_id to,
-                             const trace_event *until)
+static trace_fault slow_link(const path_walk *w, const journey *trip, sim_id server,
+                             bool is_request, const trace_event *until)
 {
+    const trace_event *start = walk_earlier(event_at_time(w->t, w->at_us), until);
+    const sim_id own = trace_client_node(w->m, trip->load, server, is_request, start);
+    const sim_id from = is_request ? own : server;
+    const sim_id to = is_request ? server : own;
     /* The walk may stand just before the instant in which the client sets out. */
     const trace_fault slow =
         trace_model_fault_at(w->m, TRACE_FAULT_OWN_LATENCY, from, to, w->at);
     return slow.set ? slow
-                    : trace_model_fault_at(w->m, TRACE_FAULT_OWN_LATENCY, from, to,
-                                           walk_earlier(event_at_time(w->t, w->at_us), until));
+                    : trace_model_fault_at(w->m, TRACE_FAULT_OWN_LATENCY, from, to, start);
 }
 
 /* The way between the client and the nodes, up to this event.  server: where it leads, or 0. */
 static void walk_travel(path_walk *w, const journey *trip, sim_id server,
                         const trace_event *until)
 {
-    const trace_fault back = slow_link(w, trip->answered, trip->site, until);
+    const trace_fault back = slow_link(w, trip, trip->answered, false, until);
     trace_path_leg leg = {TRACE_LEG_TO_CLIENT, .node = trip->answered, .fault = back};
     if (trip->lost.node) {
         leg = trip->lost;
     } else if (server) {
-        const trace_fault out = slow_link(w, trip->site, server, until);
+        const trace_fault out = slow_link(w, trip, server, true, until);
         leg = (trace_path_leg){TRACE_LEG_TO_NODE, .node = server, .peer = trip->answered,
                                .fault = out.set ? out : back,
                                .slow_end = !out.set && back.set ? trip->answered : 0};
@@ -204,7 +208,7 @@ static void walk_named_turn(path_walk *w, const sim_service_client *client,
 {
     const trace_event *answer = trace_event_numbered(w->t, turn->answer);
     const trace_event *response = NULL;
-    journey trip = {.site = w->t->events[turn->command - 1].as->command.site};
+    journey trip = {.load = &w->t->events[turn->command - 1]};
     trip.waits_for_leader = w->turn && turn->fate == SIM_TURN_FAILED && has_choice(w->t, turn);
     until = walk_earlier(answer, until);
     w->context = (trace_path_leg){0};
@@ -216,7 +220,7 @@ static void walk_named_turn(path_walk *w, const sim_service_client *client,
             response = walk_response(w, e);
             trip.answered = e->node_id;
         } else if (trace_is_cut_of(e, client) && e->as->client.began_us == turn->due) {
-            trip.lost = loss_at_cut(w, trip.site, e);
+            trip.lost = loss_at_cut(w, trip.load->as->command.site, e);
         }
     }
     const sim_id server = destination(&trip, response, answer);

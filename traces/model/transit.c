@@ -5,6 +5,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/node_options.h"
+#include "traces/model/sites.h"
 
 #include <assert.h>
 
@@ -140,11 +141,12 @@ static const trace_event *final_end(const question *q)
 static bool is_overdue_at(const question *q, const trace_event *e)
 {
     e = e ? e : &q->t->events[q->t->events_n - 1];
-    const sim_us trip_us = trace_model_options(q->m, q->from)->latency.high;
+    const sim_us forth_us = trace_normal_latency(q->m, q->from, q->to).high;
+    const sim_us back_us = trace_normal_latency(q->m, q->to, q->from).high;
     const bool is_slow =
         trace_model_fault_at(q->m, TRACE_FAULT_OWN_LATENCY, q->from, q->to, q->send).set ||
         trace_model_fault_at(q->m, TRACE_FAULT_OWN_LATENCY, q->to, q->from, q->send).set;
-    if (!is_slow && e->at_us - q->send->at_us > 3 * trip_us)
+    if (!is_slow && e->at_us - q->send->at_us > (2 * forth_us) + back_us)
         return true;
     const trace_event *command = e; /* while time stands still, `settle` has passed it by */
     while (command > q->send && command->kind != SIM_EVENT_COMMAND)
@@ -204,7 +206,7 @@ static bool may_have_left(const question *q, const trace_stall *stall)
         waits && !trace_model_fault_at(q->m, TRACE_FAULT_LOSSY, q->from, q->to, q->now).set;
     return (is_repeated && q->id == stall->began->as->connection.message) ||
            (end && (!stall->ended || end < stall->ended) && !is_slow &&
-            end->at_us - q->now->at_us <= trace_model_options(q->m, q->from)->latency.high);
+            end->at_us - q->now->at_us <= trace_normal_latency(q->m, q->from, q->to).high);
 }
 
 /* A cut also takes the older messages that were still on the wire into a stall that has begun.

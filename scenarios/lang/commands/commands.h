@@ -46,9 +46,7 @@ bool lang_heal_shape(lang_run *r, const lang_args *a);
 
 /* options.c */
 bool lang_parse_distance(lang_parser *p); /* the rest of `option A <-> B latency RANGE` */
-bool lang_parse_setting(lang_parser *p, sim_options *options); /* NAME VALUE */
 bool lang_parse_option(lang_parser *p, lang_args *out);
-bool lang_is_option(const lang_token *t);
 bool lang_option_names_nodes(const lang_parser *p); /* at the start of an `option` line */
 /* `NAME VALUE…` to the end of the line.  They become `fields`, and `text` for the event. */
 bool lang_parse_restart_options(lang_parser *p, lang_args *out);

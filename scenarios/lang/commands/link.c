@@ -145,8 +145,8 @@ static bool run_link(lang_run *r, const lang_args *a)
     return true;
 }
 
-/* Latencies that a `prepare` section sets are distances.  A plain `heal` after a cut is meant
- * to end that cut, but also moves all sites together. */
+/* Latencies that a `prepare` section sets are meant as distances.  A plain `heal` after a cut
+ * is meant to end that cut, but also moves all sites together. */
 void lang_warn_of_reset_latencies(lang_parser *p)
 {
     const lang_step *prepared = NULL;
@@ -165,7 +165,9 @@ void lang_warn_of_reset_latencies(lang_parser *p)
         if (cut)
             lang_warn_in_runs(
                 p->diags, lang_place_of(step->line, step->frame),
-                lang_format(p->arena, "to keep them, name what was cut off: heal %s",
+                lang_format(p->arena,
+                            "write a distance as 'option A <-> B latency', or name what was "
+                            "cut off: heal %s",
                             sim_verb_named(cut->what->name) == SIM_VERB_PARTITION ||
                                     cut->args->nodes.words & (LANG_LEADER | LANG_FOLLOWERS)
                                 ? "NODES"

@@ -9,14 +9,6 @@ typedef struct setting {
     uint32_t row; /* in sim_option_table */
 } setting;
 
-bool lang_is_option(const lang_token *t)
-{
-    const sim_option_info *option = sim_option_table;
-    while (option->name && !lang_is_word(t, option->name))
-        option++;
-    return option->name != NULL;
-}
-
 static bool means_build(const lang_token *t)
 {
     static const char *const words[] = {"version", "release", "binary", "old", "new"};
@@ -55,12 +47,6 @@ static bool apply_setting(lang_parser *p, const setting *s, sim_options *options
             "%s", mistake);
     sim_text_free(&text);
     return !mistake;
-}
-
-bool lang_parse_setting(lang_parser *p, sim_options *options)
-{
-    setting s = {0};
-    return parse_setting(p, &s) && s.value && apply_setting(p, &s, options);
 }
 
 static bool parse_node_setting(lang_parser *p, setting *out)

@@ -95,6 +95,23 @@ static bool parse_sides(lang_parser *p, uint32_t end, lang_distance_line *out)
                                   "'others' cannot stand on both sides"));
 }
 
+/* It has the limits of the option.  A distance is a fact, so it is no part that a repair
+ * varies. */
+static bool parse_range(lang_parser *p, sim_range *out)
+{
+    const lang_token *t = lang_need(p, "the latency");
+    if (!t)
+        return false;
+    sim_options options = {0};
+    sim_text text = {0};
+    const char *mistake = sim_options_set(&options, "latency", t->text, &text);
+    if (mistake)
+        lang_mistake(p, t, distance_hint, "%s", mistake);
+    sim_text_free(&text);
+    *out = options.latency;
+    return !mistake;
+}
+
 bool lang_parse_distance(lang_parser *p)
 {
     if (!lang_need_cluster(p))
@@ -109,16 +126,9 @@ bool lang_parse_distance(lang_parser *p)
                             "only 'latency RANGE' can follow a link in 'option'");
     }
     lang_distance_line *line = sim_arena_take(p->arena, sizeof *line);
-    if (!parse_sides(p, setting, line))
+    if (!parse_sides(p, setting, line) || !lang_need_word(p, "latency") ||
+        !parse_range(p, &line->distance.latency) || !lang_parse_done(p))
         return false;
-    sim_options options = p->s->config.options;
-    lang_reading *reading = p->reading;
-    p->reading = NULL; /* a distance is a fact, so no repair may change this value */
-    const bool is_valid = lang_parse_setting(p, &options);
-    p->reading = reading;
-    if (!is_valid || !lang_parse_done(p))
-        return false;
-    line->distance.latency = options.latency;
     line->distance.line = lang_trace_line(p);
     line->place = lang_place_of(p->line, p->frame);
     lang_distance_line **end = &p->distance_lines;

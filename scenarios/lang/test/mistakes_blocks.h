@@ -449,7 +449,7 @@ static const struct mistake of_blocks[] = {
      "2:4+1 the name of an application is missing here | write: app counter|kv|bank|queue|lock\n"
      "3:7+1 the name of an engine is missing here | write: engine NAME\n"
      "4:7+1 the name of an option is missing here | write: option NAME VALUE, or option "
-     "NODE… NAME VALUE\n"
+     "NODE… NAME VALUE, or option A -> B latency RANGE\n"
      "5:5+1 the seed is missing here | write: seed N\n"},
     {"a cluster without a number",
      TEXT("cluster\n"

@@ -170,7 +170,7 @@ static const struct mistake of_words[] = {
      "3:18+1 batch_max must be between 1 and 4096 | batch_max: maximum entries in one AppendEntries; default 64\n"
      "4:25+12 the range begins above its end | election_timeout: how long a follower waits for a leader before it starts an election; default 150ms..300ms\n"
      "5:17+1 the value of 'heartbeat' is missing here | write: option NAME VALUE, or option "
-     "NODE… NAME VALUE\n"},
+     "NODE… NAME VALUE, or option A -> B latency RANGE\n"},
     {"a doubled option",
      TEXT("cluster 5\n"
           "option heartbeat 50ms\n"
