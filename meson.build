@@ -30,17 +30,23 @@ fuzz = '-fsanitize=fuzzer-no-link' in get_option('c_args')
 is_fast = get_option('buildtype') == 'release'
 fast_options = is_fast and get_option('b_sanitize') == 'none' ? ['optimization=3'] : []
 # tools/demo builds with -Og, which compiles twice as fast as -O2.  Only what runs often gets more: the simulator
-# and the host are hot, and the language, the search and the traces are warm.  In hot code, gcc leaves
-# out the passes that take longest and save the fewest instructions.  Any other level applies to all.
+# and the host are hot, and the language, the search and the traces are warm.  The arguments leave
+# out gcc's passes that take longest for the instructions that they save.  Any other level of
+# optimization applies to all files.
 hot_options = []
 warm_options = []
 hot_args = []
+warm_args = []
 if '-DWAVETANK_OPTIMIZE_HOT_CODE' in get_option('c_args') and get_option('optimization') == 'g'
   hot_options = ['optimization=2']
   warm_options = ['optimization=1']
   if cc.get_id() == 'gcc'
     hot_args = ['-fno-schedule-insns2', '-fno-tree-vectorize', '-fno-gcse', '-fno-ipa-icf',
       '-fno-tree-vrp', '-fno-tree-pre', '-fno-expensive-optimizations', '-fno-rerun-cse-after-loop']
+    warm_args = ['-fno-tree-pta', '-fno-tree-dominator-opts', '-fno-tree-loop-optimize',
+      '-fno-ipa-modref', '-fno-dse', '-fno-tree-dse', '-fno-if-conversion', '-fno-if-conversion2',
+      '-fno-move-loop-invariants', '-fno-tree-sink', '-fno-tree-slsr', '-fno-tree-bit-ccp',
+      '-fno-thread-jumps', '-fno-tree-reassoc']
   endif
 endif
 # Optimizing a unit test takes far longer than running it.  The libraries under test stay optimized.
