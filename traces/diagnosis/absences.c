@@ -79,6 +79,13 @@ static bool is_of_latest_campaign(const investigation *in, const trace_event *ar
     return !trace_is_own(send) || send > a->latest;
 }
 
+/* The latest list of voters lacks it, or the leader was a quorum by itself. */
+static bool is_no_member(const investigation *in, sim_id id)
+{
+    const voter_evidence *v = &in->voters;
+    return in->is_alone || (v->list_read && !sim_has(v->listed, id));
+}
+
 static void read_request(investigation *in, const trace_event *e)
 {
     const sim_id candidate = trace_envelope_of(e)->head.from, voter = e->node_id;
@@ -93,6 +100,7 @@ static void read_request(investigation *in, const trace_event *e)
         return;
     const bool is_later = a->campaigns > 1;
     a->reached_others |= voter != in->led->leader;
+    a->is_stranger |= !a->at_leader[1] && !a->at_follower[1] && is_no_member(in, candidate);
     if (voter == in->led->leader) {
         if (!a->at_leader[is_later])
             a->at_leader[is_later] = e;
@@ -138,8 +146,10 @@ void diagnosis_read_absences(investigation *in, const trace_event *e)
         read_arrival(in, e);
     if (e->node_id == l->leader) {
         in->refused_connection = trace_is_own(e) ? NULL : in->refused_connection;
+        in->is_alone &= e->kind != SIM_EVENT_CONFIG; /* that list decides */
         return;
     }
+    in->is_alone &= !(trace_observes(e, SIM_OBSERVED_LEADER) && e->as->text.peer == l->leader);
     if (e->kind == SIM_EVENT_TERM && !s->moved_on &&
         (l->term ? e->delta->term > l->term
                  : e->as->term.from && e->delta->term > e->as->term.from))
@@ -168,7 +178,7 @@ trace_diagnosis diagnosis_of_link(const investigation *in, sim_id id)
     /* Without its log, the first request that arrives need not be its first one. */
     const bool is_certain = sim_has(in->logged, id) && !a->was_new;
     trace_diagnosis d = {TRACE_CAUSE_BROKEN_LINK, .server = id, .peer = in->led->leader};
-    if (a->was_new && a->campaigns < NEWCOMER_CAMPAIGNS)
+    if (a->is_stranger || (a->was_new && a->campaigns < NEWCOMER_CAMPAIGNS))
         return (trace_diagnosis){0};
     if (a->at_leader[0] && a->at_leader[1] && trace_is_own(a->at_leader[1]) && !a->answered) {
         d.proven = is_certain;

@@ -72,6 +72,10 @@ static void begin_leadership(investigation *in, const trace_event *at)
     in->successor = next_in_office(in, in->led + 1);
     in->in_office = true;
     in->change = 0;
+    const trace_event *won = in->led->began;
+    in->is_alone = in->voters.quorum == 1 ||
+                   (!in->voters.list_read && won > in->first &&
+                    won[-1].node_id == in->led->leader && trace_campaigns(won - 1));
     in->never_followed = in->campaigning | in->leading;
     in->refused_connection = in->timeout_now = NULL;
     for (sim_id id = 0; (id = sim_next(in->voters.named, id));) {

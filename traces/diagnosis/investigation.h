@@ -27,6 +27,7 @@ typedef struct absence {
     bool was_new;           /* it had just started, or had never followed this leader */
     bool reached_others;    /* one of its requests arrived promptly at another follower */
     bool answered;          /* the leader's answer to the first one reached it */
+    bool is_stranger;       /* it was no member by then, so the leader had nothing to send it */
     /* The arrivals of its first and of a later request, at the leader and at a follower that
      * had not left, and has received both. `follower_campaign` counts which one that later
      * request was. */
@@ -115,6 +116,7 @@ typedef struct investigation {
     sim_set never_followed;                /* did not follow when `led` began, and do not yet */
     const trace_event *refused_connection; /* to the leader, since its last line */
     const trace_event *timeout_now;        /* its arrival from the leader */
+    bool is_alone;       /* `led` has needed no other vote, and no log shows a follower of it */
     size_t change;       /* 1 + the position of the diagnosis of the end of `led`, or 0 */
     trace_diagnosis gap; /* why no leader follows `led`; its cause may be unknown */
     sim_set last_list, removed; /* the latest list of voters, and those only in earlier ones */

@@ -426,7 +426,7 @@ static trace_diagnosis third_server(const change *c)
 {
     const absence *a = first_absence(c);
     const trace_event *vote = c->first ? a->at_follower[0] : NULL, *stale;
-    if (!vote || !a->timed_out ||
+    if (!vote || !a->timed_out || a->is_stranger ||
         (trace_sender(c->request) == c->first && c->request < c->resigned))
         return (trace_diagnosis){0};
     const uint32_t n = stale_messages(c, vote, &stale);
@@ -467,7 +467,7 @@ static trace_diagnosis one_direction(const change *c)
     if (!c->first || !a->timed_out || !a->at_leader[0] || !trace_is_own(a->at_leader[0]) ||
         !a->first->origin->wall_us || a->at_leader[0]->at_us - a->first->at_us > ARRIVAL_US)
         return (trace_diagnosis){0};
-    const bool returned = a->answered || got_answer(c) || a->was_new;
+    const bool returned = a->answered || got_answer(c) || a->was_new || a->is_stranger;
     if (returned && (sim_count(c->absent) > 1 || c->no_quorum))
         return (trace_diagnosis){0};
     return (trace_diagnosis){

@@ -221,6 +221,24 @@ static bool next_file(const log_import *import, log_facts *range)
     return range->n > 0;
 }
 
+/* A server loses its quorum before it follows.  Lines with equal stamps may come in any order.
+ */
+static void order_step_downs(log_facts file)
+{
+    for (log_fact *fact = file.at + 1; fact < file.at + file.n; fact++) {
+        log_fact *before = fact - 1;
+        if (fact->kind == FACT_LOST_QUORUM && before->kind == FACT_FOLLOWER &&
+            fact->server == before->server && fact->group == before->group &&
+            fact->stamp.form && fact->stamp.us == before->stamp.us) {
+            const log_fact follows = *before;
+            *before = *fact;
+            *fact = follows;
+            fact->order = before->order;
+            before->order = follows.order;
+        }
+    }
+}
+
 void log_repair(log_import *import)
 {
     const int64_t reference_us = choose_calendar(import);
@@ -251,4 +269,6 @@ void log_repair(log_import *import)
             remove_line_if_cut(import, facts, file->lines);
     }
     log_sort(&import->facts, log_by_order);
+    for (log_facts facts = {0}; next_file(import, &facts);)
+        order_step_downs(facts);
 }
