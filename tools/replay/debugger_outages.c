@@ -23,8 +23,11 @@ static void visit(debugger_outages *d, uint64_t seq)
 {
     const trace_event *e = trace_event_numbered(d->t, seq);
     trace_waiting why = {0};
-    const bool has_reason = e && e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed &&
-                            !d->t->foreign && trace_why_it_fails(d->t, seq, &why);
+    const bool has_reason = e && !d->t->foreign &&
+                            (e->kind == SIM_EVENT_EXPECT
+                                 ? !e->as->expect.passed && trace_why_it_fails(d->t, seq, &why)
+                                 : e == trace_last_command(d->t) &&
+                                       trace_why_command_fails(d->t, &why) && why.has_failed);
     const trace_trail of_bound = why.trail;
     trace_trail trail =
         has_reason && !of_bound.n ? trace_trail_of_reason(d->model, seq, &why) : of_bound;

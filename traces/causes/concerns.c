@@ -278,7 +278,7 @@ static bool was_deposed(const finder *f, sim_id id)
 }
 
 /* `n1 leader`, `leader n1`, `leader`, `leader other than n1`, or `n2 follows n1`. */
-static void ask_for_leader(finder *f, const sim_condition_part *part, sim_id about)
+static void ask_for_leader(finder *f, const trace_part *part, sim_id about)
 {
     const sim_id named = (sim_id)(trace_node_of(f->t, part->wanted) + 1);
     const bool follows = trace_field_asked(part) == SIM_STATE_LEADER;
@@ -308,21 +308,20 @@ static void ask_entry(finder *f, sim_id id, uint32_t field, uint64_t wanted, boo
     wait_for_entry(f, id, field, wanted);
 }
 
-static void ask_part(finder *f, const sim_condition_part *part)
+static void ask_part(finder *f, const trace_part *part)
 {
     const uint32_t field = trace_field_asked(part);
     const sim_id id = (sim_id)(trace_node_of(f->t, part->about) + 1);
-    const bool is_unwanted = strcmp(part->found, "holds") == 0; /* by `not` or `never` */
+    const bool is_unwanted = part->found == TRACE_FOUND_HOLDS; /* by `not` or `never` */
     uint64_t wanted = 0;
     sim_parse_u64(part->wanted, strlen(part->wanted), &wanted);
-    if (strcmp(part->wanted, "equal") == 0) {
+    if (part->wish == TRACE_WANTS_EQUAL) {
         for (sim_id each = 0; !is_unwanted && (each = sim_next(f->all, each));)
             wait_for_entry(f, each, field ? field : SIM_STATE_LAST, 0);
-    } else if (!is_unwanted &&
-               (sim_role_named(part->subject) == SIM_LEADER || field == SIM_STATE_LEADER)) {
+    } else if (!is_unwanted && (part->role == SIM_LEADER || field == SIM_STATE_LEADER)) {
         ask_for_leader(f, part, id);
     } else if (!id) {
-        if (*part->about && strcmp(part->found, "pending") == 0)
+        if (*part->about && part->found == TRACE_FOUND_PENDING)
             wait_for_answer(f, part->about);
     } else if (field & (SIM_STATE_ROLE | SIM_STATE_TERM | SIM_STATE_LEADER | SIM_STATE_VOTE)) {
         const uint64_t term = trace_model_node(f->model, id)->term;

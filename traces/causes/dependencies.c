@@ -376,8 +376,7 @@ static void start_at_stops(const trace *t, trace_dependencies *d)
 /* A failed `elect` has waited for its own server, and not for any leader. */
 static bool explain_stop(const trace *t, trace_waiting *why)
 {
-    return (trace_why_command_waits(t, SIM_VERB_ELECT, why) && !why->unknown) ||
-           trace_why_waiting(t, t->events_n, why);
+    return trace_why_command_fails(t, why) || trace_why_waiting(t, t->events_n, why);
 }
 
 static void find_end(const trace *t, trace_dependencies *d)

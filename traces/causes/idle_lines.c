@@ -82,9 +82,9 @@ static void add_condition(line_search *s, const trace_event *e)
     s->influential |= parts.n ? 0 : s->all;
     s->counts_events |= !parts.n;
     for (uint32_t i = 0; i < parts.n; i++) {
-        const char *subject = parts.at[i].subject;
+        const char *subject = parts.at[i].name;
         const int node = trace_node_of(s->t, parts.at[i].about);
-        const bool compares = strcmp(parts.at[i].wanted, "equal") == 0;
+        const bool compares = parts.at[i].wish == TRACE_WANTS_EQUAL;
         s->influential |= node < 0 || compares ? s->all : sim_one((sim_id)(node + 1));
         s->counts_events |= strcmp(subject, "event") == 0 || strcmp(subject, "sent") == 0 ||
                             strcmp(subject, "message") == 0;

@@ -394,8 +394,8 @@ void losses_set_aside(const trace *t, const trace_event *expectation, trace_depe
     bool promises = !parts.n;
     bool only_reads = parts.n > 0;
     for (uint32_t i = 0; i < parts.n; i++) {
-        entries |= is_about_entries(parts.at[i].subject);
-        promises |= is_about_promise(parts.at[i].subject);
+        entries |= is_about_entries(parts.at[i].name);
+        promises |= is_about_promise(parts.at[i].name);
         only_reads &= is_read(t, expectation, parts.at[i].about);
     }
     sim_arena_free(&arena);

@@ -87,8 +87,12 @@ void trace_summary_find(const trace *t, const trace_picture_options *options,
     out->at = sim_arena_take(&out->arena, (out->n + 1) * sizeof *out->at);
     for (size_t i = 0; i < out->n; i++) {
         const moment *m = s->moments.at[i];
-        out->at[i] = (trace_summary_row){m->seq, line_of(s, m->summary, &out->arena),
-                                         m->summary->explains, m->summary->is_outage};
+        out->at[i] = (trace_summary_row){m->seq,
+                                         line_of(s, m->summary, &out->arena),
+                                         m->summary->explains,
+                                         m->summary->is_outage,
+                                         m->summary->from_us,
+                                         m->summary->to_us};
     }
     excerpt_free(s);
     free(s);

@@ -14,6 +14,7 @@ typedef struct trace_summary_row {
     const char *text; /* one printable line */
     bool explains;    /* the failure above it, with times and events in its text */
     bool is_outage;   /* its text has times too */
+    sim_us from_us, to_us; /* of the outage of a client; else 0 */
 } trace_summary_row;
 
 typedef struct trace_summary { /* zero-initialized, it is empty */

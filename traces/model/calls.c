@@ -165,18 +165,18 @@ trace_objection trace_call_objection(const trace *t, const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
     const char *why = trace_call_reason(call);
-    const bool has_leader = call->voter.leader && why && trace_reason_is_leader(why);
-    /* A node that sends nothing has refused nothing, and only its engine's reason counts: one
-     * that has shut down may also have a longer log. */
-    if (!call->campaign || (!call->reply.send && why))
-        return has_leader ? TRACE_OBJECTION_LEADER : TRACE_OBJECTION_UNKNOWN;
+    const trace_objection stated = trace_reason_objection(trace_or_empty(why));
+    if (!call->campaign || (stated == TRACE_OBJECTION_LEADER && !call->voter.leader))
+        return TRACE_OBJECTION_UNKNOWN;
+    if (why) /* an unpaired reply may be about an earlier state of the voter */
+        return call->is_reply_unpaired && stated != TRACE_OBJECTION_LEADER
+                   ? TRACE_OBJECTION_UNKNOWN
+                   : stated;
     const bool has_voted = has_voted_for_another(t, call);
     /* An entry of the request's own term comes from the rival that has won this election. */
     if (has_newer_log(t, call) && !(has_voted && call->voter.last.term == m->head.term))
         return TRACE_OBJECTION_LOG;
     if (!m->term_unknown && m->head.term < call->voter.term)
         return TRACE_OBJECTION_TERM;
-    if (has_voted)
-        return TRACE_OBJECTION_VOTE;
-    return has_leader ? TRACE_OBJECTION_LEADER : TRACE_OBJECTION_UNKNOWN;
+    return has_voted ? TRACE_OBJECTION_VOTE : TRACE_OBJECTION_UNKNOWN;
 }

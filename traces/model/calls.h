@@ -8,7 +8,7 @@
  * The account of elections (elections.h) reads them, and owns them. */
 #ifndef TRACES_MODEL_CALLS_H
 #define TRACES_MODEL_CALLS_H
-#include "traces/trace.h"
+#include "traces/model/typed_fields.h"
 
 typedef enum trace_call_topic {
     TRACE_CALL_VOTE,
@@ -35,15 +35,6 @@ typedef struct trace_call {
     } voter;
 } trace_call;
 
-/* What speaks against a vote, by the rules of thesis 3.4, 3.6.1 and 4.2.3. */
-typedef enum trace_objection {
-    TRACE_OBJECTION_UNKNOWN,
-    TRACE_OBJECTION_LOG,    /* voter.last is ahead of the candidate's log */
-    TRACE_OBJECTION_TERM,   /* voter.term is above the request's */
-    TRACE_OBJECTION_VOTE,   /* voter.vote names another candidate of that term */
-    TRACE_OBJECTION_LEADER, /* it has voter.leader, and its engine gives that as the reason */
-} trace_objection;
-
 static inline bool trace_message_arrived(trace_call_message leg)
 {
     return leg.end && leg.end->kind == SIM_EVENT_DELIVER;
@@ -58,7 +49,8 @@ static inline bool trace_log_is_ahead(sim_entry_id a, sim_entry_id b) /* thesis 
 }
 /* The engine's own words for refusing or ignoring the request, or NULL. */
 const char *trace_call_reason(const trace_call *call);
-/* For a request that has arrived, and was not granted. */
+/* For a request that has arrived, and was not granted.  If the voter states a reason, it is
+ * that one or UNKNOWN, whatever else speaks against the vote. */
 trace_objection trace_call_objection(const trace *t, const trace_call *call);
 
 typedef struct trace_calls trace_calls;

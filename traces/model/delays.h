@@ -54,13 +54,17 @@ void trace_delays_of_path(const trace_path *path, sim_us whole_us, trace_delays 
 typedef struct trace_election_sum {
     trace_delays delays;   /* without the minor ones, the longest first */
     sim_us us;             /* without a working leader: one that runs and reaches a quorum */
+    sim_us first_us, last_us; /* the whole time that is summed up */
     sim_us from_us, to_us; /* the longest such stretch */
     sim_us minority_us;    /* in which no node reaches a majority */
     uint64_t failed;       /* campaigns */
     sim_us failed_us;
-    uint64_t votes[TRACE_LEG_OUTCOMES]; /* how their requests have ended */
-    const trace_call *example[TRACE_LEG_OUTCOMES];
-    sim_us late_us; /* that the late replies took together */
+    /* The failed campaigns that have met each objection, and its latest call. */
+    uint64_t objections[TRACE_OBJECTION_COUNT];
+    const trace_call *example[TRACE_OBJECTION_COUNT];
+    uint64_t late;         /* the failed campaigns to which a reply came after their end */
+    uint64_t late_replies; /* of those */
+    sim_us late_us;        /* that these took together */
 } trace_election_sum;
 
 /* Of the time without a working leader between two events. */

@@ -16,6 +16,7 @@ typedef struct stretch {
     const trace_event *first, *last;
     trace_election_sum *sum;
     bool may_split; /* it is so short that a split vote is ordinary */
+    trace_election_sum beside; /* the campaigns beside prompt winners */
 } stretch;
 
 static path_walk walk_from(const stretch *s, const trace_event *e, trace_path *path)
@@ -79,8 +80,30 @@ static bool take_path(const path_walk *w, sim_us whole_us, trace_delays *of_all)
     return own.n > 0;
 }
 
+typedef struct answers { /* to one failed campaign */
+    bool objections[TRACE_OBJECTION_COUNT], has_late_reply;
+} answers;
+
+static void count_answer(const stretch *s, const trace_call *call, answers *met)
+{
+    trace_election_sum *sum = s->sum;
+    const trace_leg_outcome outcome = walk_outcome_of(call);
+    if (outcome == TRACE_LEG_LATE && trace_message_arrived(call->reply)) {
+        met->has_late_reply = true;
+        sum->late_replies++;
+        sum->late_us += call->reply.end->at_us - call->campaign->stood->at_us;
+    } else if ((outcome == TRACE_LEG_REFUSED && call->reply.send <= s->last) ||
+               (outcome == TRACE_LEG_IGNORED && call->request.end <= s->last)) {
+        const trace_objection objection = trace_call_objection(s->a->t, call);
+        sum->objections[objection] += !met->objections[objection];
+        sum->example[objection] = call;
+        met->objections[objection] = true;
+    }
+}
+
 static void add_campaign(const stretch *s, const trace_campaign *c)
 {
+    answers met = {0};
     trace_election_sum *sum = s->sum;
     const trace_event *from = c->began > s->first ? c->began : s->first;
     const trace_event *until = walk_earlier(c->ended, s->last);
@@ -106,13 +129,10 @@ static void add_campaign(const stretch *s, const trace_campaign *c)
         else if (willing && (s->may_split || (has_failed ? outcome == TRACE_LEG_DONE
                                                          : outcome != TRACE_LEG_REFUSED)))
             willing |= sim_one(id);
-        if (!has_failed || !call || (outcome == TRACE_LEG_LATE && !call->reply.end))
-            continue;
-        sum->votes[outcome]++;
-        sum->example[outcome] = call;
-        sum->late_us +=
-            outcome == TRACE_LEG_LATE ? call->reply.end->at_us - c->stood->at_us : 0;
+        if (has_failed && call)
+            count_answer(s, call, &met);
     }
+    sum->late += met.has_late_reply;
     sum->failed += has_failed;
     sum->failed_us += has_failed ? until->at_us - c->began->at_us : 0;
     if (trace_lacking_quorum(&members, willing, false).voters)
@@ -181,8 +201,10 @@ static void add_stretch(stretch *s, sim_id lost_leader)
     }
     if (prompt) /* the faults of the other candidates have then delayed nothing */
         add_campaign(s, prompt);
-    for (sim_id id = 0; !prompt && (id = sim_next(all, id));)
-        add_campaigns_of(s, id);
+    stretch others = *s;
+    others.sum = prompt ? &s->beside : s->sum;
+    for (sim_id id = 0; (id = sim_next(all, id));)
+        add_campaigns_of(&others, id);
     if (trace_lacking_quorum(&members, ready, false).voters)
         trace_delays_add(&s->sum->delays, &delays, false);
     s->sum->us += us;
@@ -221,7 +243,7 @@ static sim_id latest_leader(const trace_model *m, const trace_event *e)
 void trace_sum_elections(const trace_elections *a, const trace_event *first,
                          const trace_event *last, trace_election_sum *out)
 {
-    *out = (trace_election_sum){.us = 0};
+    *out = (trace_election_sum){.first_us = first->at_us, .last_us = last->at_us};
     stretch s = {a, .sum = out};
     for (path_walk w = walk_from(&s, first, NULL); w.at < last;) {
         const sim_id leader = latest_leader(w.m, w.at);
@@ -238,6 +260,10 @@ void trace_sum_elections(const trace_elections *a, const trace_event *first,
             s.first = NULL;
         }
         w.at = next;
+    }
+    if (out->failed > 1) { /* if a count is told, it must be whole */
+        out->failed += s.beside.failed;
+        out->failed_us += s.beside.failed_us;
     }
     trace_delays_keep_major(&out->delays, out->us);
 }
@@ -286,7 +312,7 @@ void trace_sum_campaigns(const trace_elections *a, sim_set nodes, trace_election
         if (!c || c->won)
             continue;
         const stretch s = {a, c->first->began, &a->t->events[trace_model_seq(a->model) - 1],
-                           out, false};
+                           .sum = out};
         const sim_us us = walk_earlier(c->ended, s.last)->at_us - s.first->at_us;
         add_campaigns_of(&s, id);
         out->us = us > out->us ? us : out->us;

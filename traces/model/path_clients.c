@@ -2,6 +2,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/path_walk.h"
+#include "traces/model/request_records.h"
 #include "traces/model/sites.h"
 #include "traces/model/typed_fields.h"
 
@@ -124,7 +125,7 @@ void trace_path_of_request(const trace_model *m, const trace_event *request, uin
         const trace_event *end = walk_earlier(next, until);
         if (e->kind == SIM_EVENT_REQUEST && e->node_id)
             walk_attempt(&w, e, end);
-        else if (e->kind == SIM_EVENT_RESPONSE && next)
+        else if (e->kind == SIM_EVENT_RESPONSE && (next || request_is_retried(m, e)))
             walk_retry(&w, e, true, end, end->at_us);
         if (e->kind == SIM_EVENT_REQUEST && (!next || next > until))
             set_last_outcome(&w, TRACE_LEG_OPEN);

@@ -49,9 +49,9 @@ static const struct subject *subject_named(const char *name)
     return NULL;
 }
 
-uint32_t trace_field_asked(const sim_condition_part *part)
+uint32_t trace_field_asked(const trace_part *part)
 {
-    const struct subject *subject = subject_named(part->subject);
+    const struct subject *subject = subject_named(part->name);
     return subject ? subject->field : 0;
 }
 
@@ -118,18 +118,17 @@ static uint64_t reason_of_none(const trace *t, const trace_event *e)
     return 0;
 }
 
-static uint64_t reason_of_part(const trace *t, const trace_event *e,
-                               const sim_condition_part *part)
+static uint64_t reason_of_part(const trace *t, const trace_event *e, const trace_part *part)
 {
     if (!*part->about)
-        return sim_role_named(part->subject) == SIM_LEADER ? reason_of_none(t, e) : 0;
+        return part->role == SIM_LEADER ? reason_of_none(t, e) : 0;
     if (trace_node_of(t, part->about) < 0)
         return reason_of_request(t, e, part->about);
-    const struct subject *subject = subject_named(part->subject);
+    const struct subject *subject = subject_named(part->name);
     if (subject && subject->field == SIM_STATE_DURABLE)
         return durable_changed_by(t, e->seq, trace_node_of(t, part->about));
     const uint64_t seq = changed_by(t, e->seq, part->about, subject);
-    if (!subject || !subject->is_role || strcmp(part->found, "differs") != 0)
+    if (!subject || !subject->is_role || part->found != TRACE_FOUND_DIFFERS)
         return seq;
     /* A report shows an unexpected follower with its leader. */
     const uint64_t followed = changed_by(t, e->seq, part->about, subject_named("follows"));

@@ -1,5 +1,6 @@
 /* request_records.c - see request_records.h. */
 #include "traces/model/request_records.h"
+#include "traces/model/event_times.h"
 #include "traces/model/outages.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/whole_trace.h"
@@ -330,6 +331,15 @@ const request_record *request_record_of(const trace_model *m, const trace_event 
 {
     const table_row *r = find_id(table_of(m), e->as->request.id);
     return r ? &r->record : NULL;
+}
+
+bool request_is_retried(const trace_model *m, const trace_event *response)
+{
+    const request_record *r = request_record_of(m, response);
+    return r && response->as->request.status != SIM_STATUS_OK &&
+           !sim_equals(response->as->request.answer, "session_expired") &&
+           trace_verb(trace_event_numbered(trace_model_trace(m), r->first_attempt->cause)) ==
+               SIM_VERB_REQUEST;
 }
 
 const request_entry *request_entry_of(const trace_model *m, const trace_event *attempt,

@@ -49,6 +49,8 @@ const uint8_t *request_command_in(const sim_entry *content, uint32_t *bytes);
 size_t request_records_n(const trace_model *m);
 /* Of a request or a response; NULL if a recording has only the response. */
 const request_record *request_record_of(const trace_model *m, const trace_event *e);
+/* Whether a client with a session makes another attempt after this response. */
+bool request_is_retried(const trace_model *m, const trace_event *response);
 /* The entry that some leader has appended for this attempt up to event seq, or NULL. */
 const request_entry *request_entry_of(const trace_model *m, const trace_event *attempt,
                                       uint64_t seq);

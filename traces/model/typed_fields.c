@@ -2,6 +2,7 @@
  * command or condition needs no change. */
 #include "traces/model/typed_fields.h"
 #include "sim/base/word_matching.h"
+#include "sim/measures.h"
 #include "sim/options.h"
 #include "traces/model/rules.h"
 #include "traces/model/server_logs/origin.h"
@@ -127,10 +128,74 @@ static const char *node_or_empty(const trace *t, const char *word)
     return trace_node_of(t, word) < 0 ? "" : word;
 }
 
+/* The position of the word in a table whose first row is the default. */
+static int row_named(const char *word, const char *const *table, int n)
+{
+    while (--n && strcmp(word, table[n]) != 0)
+        continue;
+    return n;
+}
+
+trace_part trace_part_of(sim_condition_part part)
+{
+    static const char *const subjects[TRACE_SUBJECT_COUNT] = {
+        [TRACE_SUBJECT_FOLLOWER] = "follower",
+        [TRACE_SUBJECT_PRE_CANDIDATE] = "pre_candidate",
+        [TRACE_SUBJECT_CANDIDATE] = "candidate",
+        [TRACE_SUBJECT_LEADER] = "leader",
+        [TRACE_SUBJECT_LEARNER] = "learner",
+        [TRACE_SUBJECT_ROLE_CHANGES] = "role_changes",
+        [TRACE_SUBJECT_TERM] = "term",
+        [TRACE_SUBJECT_VOTE] = "vote",
+        [TRACE_SUBJECT_FOLLOWS] = "follows",
+        [TRACE_SUBJECT_LAST] = "last",
+        [TRACE_SUBJECT_DURABLE] = "durable",
+        [TRACE_SUBJECT_COMMIT] = "commit",
+        [TRACE_SUBJECT_APPLIED] = "applied",
+        [TRACE_SUBJECT_FIRST] = "first",
+        [TRACE_SUBJECT_LOG] = "log",
+        [TRACE_SUBJECT_LOGS] = "logs",
+        [TRACE_SUBJECT_HAS] = "has",
+        [TRACE_SUBJECT_SEES] = "sees",
+        [TRACE_SUBJECT_STATE] = "state",
+        [TRACE_SUBJECT_SESSIONS] = "sessions",
+        [TRACE_SUBJECT_SNAPSHOT] = "snapshot",
+        [TRACE_SUBJECT_CONFIG] = "config",
+        [TRACE_SUBJECT_LEARNERS] = "learners",
+        [TRACE_SUBJECT_TRANSFERRING] = "transferring",
+        [TRACE_SUBJECT_UP] = "up",
+        [TRACE_SUBJECT_PENDING] = "pending",
+        [TRACE_SUBJECT_COMMITTED] = "committed",
+        [TRACE_SUBJECT_QUEUE] = "queue",
+        [TRACE_SUBJECT_MESSAGE] = "message",
+        [TRACE_SUBJECT_OUTAGE] = "outage",
+        [TRACE_SUBJECT_ELECTIONS] = "elections",
+        [TRACE_SUBJECT_READ_LATENCY] = "read_latency",
+        [TRACE_SUBJECT_OUTAGE_BEGAN] = SIM_PART_OUTAGE_BEGAN,
+        [TRACE_SUBJECT_LATENCY] = SIM_PART_LATENCY,
+    };
+    static const char *const results[] = {
+        [TRACE_FOUND_HOLDS] = "holds", [TRACE_FOUND_PENDING] = "pending"};
+    static const char *const wishes[] = {[TRACE_WANTS_EQUAL] = "equal",
+                                         [TRACE_WANTS_LEADER] = "leader",
+                                         [TRACE_WANTS_ANOTHER_NODE] = SIM_WANTS_ANOTHER_NODE};
+    trace_part typed = {
+        (trace_subject)row_named(part.subject, subjects, TRACE_SUBJECT_COUNT),
+        sim_role_named(part.subject),
+        (trace_found)row_named(part.found, results, sizeof results / sizeof *results),
+        (trace_wish)row_named(part.wanted, wishes, sizeof wishes / sizeof *wishes),
+        part.subject,
+        part.about,
+        part.wanted};
+    if (typed.subject == TRACE_SUBJECT_HAS) /* a request may have any name */
+        typed.wish = TRACE_WANTS_VALUE;
+    return typed;
+}
+
 static void add(trace_parts *out, sim_condition_part part)
 {
     if (out->n < TRACE_PARTS_MAX)
-        out->at[out->n++] = part;
+        out->at[out->n++] = trace_part_of(part);
 }
 
 #define STATES "follower pre_candidate candidate leader learner up crashed paused"
@@ -514,16 +579,23 @@ bool trace_note_adds_error(const trace_event *note, const trace_event *other)
 }
 
 /* Only the built-in core has such reasons.  Other engines' words may mean anything. */
-bool trace_reason_is_leader(const char *why)
+trace_objection trace_reason_objection(const char *why)
 {
-    static const char *const released[] = {
-        "it still hears a leader",
-        "the leader lives, no election is wanted (thesis 4.2.3)",
+    static const struct {
+        const char *words;
+        trace_objection objection;
+    } released[] = {
+        {"it still hears a leader", TRACE_OBJECTION_LEADER},
+        {"the leader lives, no election is wanted (thesis 4.2.3)", TRACE_OBJECTION_LEADER},
+        {"its log is more up to date", TRACE_OBJECTION_LOG},
+        {"it is in a later term", TRACE_OBJECTION_TERM},
+        {"it has voted for itself", TRACE_OBJECTION_VOTE},
+        {"it has voted for another candidate", TRACE_OBJECTION_VOTE},
     };
     for (size_t i = 0; i < sizeof released / sizeof *released; i++)
-        if (strcmp(why, released[i]) == 0)
-            return true;
-    return false;
+        if (strcmp(why, released[i].words) == 0)
+            return released[i].objection;
+    return TRACE_OBJECTION_UNKNOWN;
 }
 
 bool trace_reason_is_membership(const char *why)

@@ -48,9 +48,73 @@ bool trace_shows_state_machine(const trace *t);
 /* The nodes that a `let` has chosen, or "" for any other event. */
 const char *trace_let_choice(const trace_event *e);
 
+/* The conditions that explanations tell apart. */
+typedef enum trace_subject {
+    TRACE_SUBJECT_OTHER,
+    TRACE_SUBJECT_FOLLOWER,
+    TRACE_SUBJECT_PRE_CANDIDATE,
+    TRACE_SUBJECT_CANDIDATE,
+    TRACE_SUBJECT_LEADER,
+    TRACE_SUBJECT_LEARNER,
+    TRACE_SUBJECT_ROLE_CHANGES,
+    TRACE_SUBJECT_TERM,
+    TRACE_SUBJECT_VOTE,
+    TRACE_SUBJECT_FOLLOWS,
+    TRACE_SUBJECT_LAST,
+    TRACE_SUBJECT_DURABLE,
+    TRACE_SUBJECT_COMMIT,
+    TRACE_SUBJECT_APPLIED,
+    TRACE_SUBJECT_FIRST,
+    TRACE_SUBJECT_LOG,
+    TRACE_SUBJECT_LOGS,
+    TRACE_SUBJECT_HAS,
+    TRACE_SUBJECT_SEES,
+    TRACE_SUBJECT_STATE,
+    TRACE_SUBJECT_SESSIONS,
+    TRACE_SUBJECT_SNAPSHOT,
+    TRACE_SUBJECT_CONFIG,
+    TRACE_SUBJECT_LEARNERS,
+    TRACE_SUBJECT_TRANSFERRING,
+    TRACE_SUBJECT_UP,
+    TRACE_SUBJECT_PENDING,
+    TRACE_SUBJECT_COMMITTED,
+    TRACE_SUBJECT_QUEUE,
+    TRACE_SUBJECT_MESSAGE,
+    TRACE_SUBJECT_OUTAGE,
+    TRACE_SUBJECT_ELECTIONS,
+    TRACE_SUBJECT_READ_LATENCY,
+    TRACE_SUBJECT_OUTAGE_BEGAN, /* this and the next follow the part of a measure */
+    TRACE_SUBJECT_LATENCY,
+    TRACE_SUBJECT_COUNT
+} trace_subject;
+
+typedef enum trace_found { /* without any `not` */
+                           TRACE_FOUND_DIFFERS,
+                           TRACE_FOUND_HOLDS,
+                           TRACE_FOUND_PENDING,
+} trace_found;
+
+typedef enum trace_wish {
+    TRACE_WANTS_VALUE,        /* `wanted` is a number, a node, a request, a status, or "" */
+    TRACE_WANTS_EQUAL,        /* on all nodes */
+    TRACE_WANTS_LEADER,       /* that selector, in a trace without typed fields */
+    TRACE_WANTS_ANOTHER_NODE, /* `leader other than` */
+} trace_wish;
+
+/* A sim_condition_part, with its words as enums. */
+typedef struct trace_part {
+    trace_subject subject;
+    sim_role role; /* that the subject names, or SIM_ROLE_COUNT */
+    trace_found found;
+    trace_wish wish;
+    const char *name; /* of the subject */
+    const char *about, *wanted;
+} trace_part;
+trace_part trace_part_of(sim_condition_part part);
+
 enum { TRACE_PARTS_MAX = 32 };
 typedef struct trace_parts {
-    sim_condition_part at[TRACE_PARTS_MAX];
+    trace_part at[TRACE_PARTS_MAX];
     uint32_t n;
 } trace_parts;
 /* The parts that decide an expectation, or that an `elect` or a `never` waits for.  They live
@@ -91,9 +155,18 @@ const char *trace_violation_assertion(const trace_event *violation);
 bool trace_texts_are_equal(const trace_event *a, const trace_event *b);
 /* Whether a note of a log is the other note, followed by the library's error. */
 bool trace_note_adds_error(const trace_event *note, const trace_event *other);
-/* Whether a reason for a refusal is exactly one by which a node says that it knows a leader. */
-bool trace_reason_is_leader(const char *why);
-/* The same for a node that says that the candidate is not a member. */
+/* What speaks against a vote, by the rules of thesis 3.4, 3.6.1 and 4.2.3. */
+typedef enum trace_objection {
+    TRACE_OBJECTION_UNKNOWN,
+    TRACE_OBJECTION_LOG,    /* the voter's log is ahead of the candidate's */
+    TRACE_OBJECTION_TERM,   /* the request's term is too low */
+    TRACE_OBJECTION_VOTE,   /* it has voted for another candidate of that term */
+    TRACE_OBJECTION_LEADER, /* it still hears a leader, and says so */
+    TRACE_OBJECTION_COUNT
+} trace_objection;
+/* The one that a node states with exactly these words. */
+trace_objection trace_reason_objection(const char *why);
+/* Whether a node says with these words that the candidate is not a member. */
 bool trace_reason_is_membership(const char *why);
 /* The same for a binding that ignores a reply because its call has ended.  NULL is fine. */
 bool trace_reason_is_ended_call(const char *why);

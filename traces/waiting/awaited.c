@@ -56,7 +56,7 @@ static void explain_cluster(inquiry *q)
 
 /* A part of a condition that is false, with its names looked up. */
 typedef struct goal {
-    const sim_condition_part *part;
+    const trace_part *part;
     sim_id id, named; /* the nodes that it is about and that it wants, or 0 */
     uint64_t number;  /* that it wants, or 0 */
     uint32_t stage;   /* of its row */
@@ -84,8 +84,8 @@ static void explain_membership(inquiry *q, const goal *g)
     const sim_id id = g->id;
     say_membership_delay(q, id);
     const wait_server *leader = &q->servers[q->leader];
-    const wait_request open = wait_find_request(q, NULL);
-    const wait_request last = wait_request_before(q, q->seq + 1);
+    const wait_request open = wait_original_request(q, wait_find_request(q, NULL));
+    const wait_request last = wait_original_request(q, wait_request_before(q, q->seq + 1));
     if (q->leader && leader->members.outgoing && !open.attempt &&
         leader->config_index <= wait_node(q, q->leader)->commit) {
         wait_cite(q, leader->committed);
@@ -103,7 +103,7 @@ static void explain_membership(inquiry *q, const goal *g)
 
 static void explain_role(inquiry *q, const goal *g)
 {
-    const sim_role wanted = sim_role_named(g->part->subject);
+    const sim_role wanted = g->part->role;
     const bool leads = wait_role_is(q, g->id, SIM_LEADER);
     if (wait_role_is(q, g->id, wanted))
         return;
@@ -119,7 +119,7 @@ static void explain_role(inquiry *q, const goal *g)
 
 static void explain_leader(inquiry *q, const goal *g)
 {
-    if (q->leader && g->id == q->leader && sim_equals(g->part->wanted, SIM_WANTS_ANOTHER_NODE))
+    if (q->leader && g->id == q->leader && g->part->wish == TRACE_WANTS_ANOTHER_NODE)
         wait_for_successor(q);
     else if (g->named && g->named != q->leader)
         wait_for_leadership(q, g->named);
@@ -141,7 +141,7 @@ static void explain_term(inquiry *q, const goal *g)
     if (wait_node(q, g->id)->term < g->number)
         wait_say_forgotten_term(q, g->id);
     if (wait_node(q, g->id)->term >= g->number) {
-        wait_say_overshoot(q, g->id, g->part->subject, SIM_STATE_TERM, g->number);
+        wait_say_overshoot(q, g->id, g->part->name, SIM_STATE_TERM, g->number);
         if (has_findings(q))
             wait_say_term(q, g->id);
     } else if (q->leader && wait_node(q, q->leader)->term >= g->number) {
@@ -191,7 +191,7 @@ static void explain_index(inquiry *q, const goal *g)
     if (reached < g->number || may_be_other_term)
         wait_for_entry(q, g->id, g->stage, g->number);
     else
-        wait_say_overshoot(q, g->id, g->part->subject, g->stage, g->number);
+        wait_say_overshoot(q, g->id, g->part->name, g->stage, g->number);
 }
 
 static void explain_log(inquiry *q, const goal *g)
@@ -263,11 +263,11 @@ static void explain_match(inquiry *q, const goal *g)
 
 static void explain_request(inquiry *q, const goal *g)
 {
-    const bool pending = sim_equals(g->part->found, "pending");
+    const bool pending = g->part->found == TRACE_FOUND_PENDING;
     wait_request request = wait_find_request(q, g->part->about);
     if (!pending &&
         (request.status == SIM_STATUS_OK ||
-         !(sim_equals(g->part->wanted, "ok") || sim_equals(g->part->subject, "committed"))))
+         !(wait_wants(g->part, SIM_STATUS_OK) || g->part->subject == TRACE_SUBJECT_COMMITTED)))
         return;
     if (!request.attempt && pending) {
         wait_say(q, WAIT_SUBJECT, "request '%s' is queued behind another of its client",
@@ -289,54 +289,60 @@ static void explain_request(inquiry *q, const goal *g)
 }
 
 /* Each function says nothing if its server has reached or passed the goal. */
-static const struct {
-    const char *subject;
+static const struct explanation {
     void (*explain)(inquiry *q, const goal *g);
     const char *count; /* the name of a value whose history the model lacks, or NULL */
     uint32_t stage;
     bool needs_no_node, is_about_election;
     bool needs_to_run; /* nothing else matters while its node is down or paused */
-} explanations[] = {
-    {"leader", .explain = explain_leader, .needs_no_node = true, .is_about_election = true},
-    {"follower", .explain = explain_role, .is_about_election = true, .needs_to_run = true},
-    {"candidate", .explain = explain_role, .is_about_election = true},
-    {"pre_candidate", .explain = explain_role, .is_about_election = true},
-    {"term", .explain = explain_term, .is_about_election = true},
-    {"follows", .explain = explain_follows, .is_about_election = true, .needs_to_run = true},
-    {"vote", .explain = explain_vote, .is_about_election = true, .needs_to_run = true},
-    {"last", .explain = explain_index, .stage = SIM_STATE_LAST},
-    {"durable", .explain = explain_index, .stage = SIM_STATE_DURABLE},
-    {"commit", .explain = explain_index, .stage = SIM_STATE_COMMIT},
-    {"applied", .explain = explain_index, .stage = SIM_STATE_APPLIED},
-    {"log", .explain = explain_log},
-    {"state", .explain = explain_state},
-    {"sessions", .explain = explain_application, .count = "number of sessions"},
-    {"role_changes", .count = "number of role changes", .is_about_election = true},
-    {"snapshot", .explain = explain_snapshot},
-    {"first", .explain = explain_application, .count = "first index"},
-    {"config", .explain = explain_membership},
-    {"learners", .explain = explain_membership},
-    {"learner", .explain = explain_membership, .is_about_election = true},
-    {"transferring", .explain = explain_transfer},
-    {"has", .explain = explain_has},
-    {"sees", .explain = explain_match},
-    {"up", .needs_to_run = true},
-    {"pending", .explain = explain_request, .needs_no_node = true},
-    {"committed", .explain = explain_request, .needs_no_node = true},
+} explanations[TRACE_SUBJECT_COUNT] = {
+    [TRACE_SUBJECT_LEADER] = {.explain = explain_leader,
+                              .needs_no_node = true,
+                              .is_about_election = true},
+    [TRACE_SUBJECT_FOLLOWER] = {.explain = explain_role,
+                                .is_about_election = true,
+                                .needs_to_run = true},
+    [TRACE_SUBJECT_CANDIDATE] = {.explain = explain_role, .is_about_election = true},
+    [TRACE_SUBJECT_PRE_CANDIDATE] = {.explain = explain_role, .is_about_election = true},
+    [TRACE_SUBJECT_TERM] = {.explain = explain_term, .is_about_election = true},
+    [TRACE_SUBJECT_FOLLOWS] = {.explain = explain_follows,
+                               .is_about_election = true,
+                               .needs_to_run = true},
+    [TRACE_SUBJECT_VOTE] = {.explain = explain_vote,
+                            .is_about_election = true,
+                            .needs_to_run = true},
+    [TRACE_SUBJECT_LAST] = {.explain = explain_index, .stage = SIM_STATE_LAST},
+    [TRACE_SUBJECT_DURABLE] = {.explain = explain_index, .stage = SIM_STATE_DURABLE},
+    [TRACE_SUBJECT_COMMIT] = {.explain = explain_index, .stage = SIM_STATE_COMMIT},
+    [TRACE_SUBJECT_APPLIED] = {.explain = explain_index, .stage = SIM_STATE_APPLIED},
+    [TRACE_SUBJECT_LOG] = {.explain = explain_log},
+    [TRACE_SUBJECT_STATE] = {.explain = explain_state},
+    [TRACE_SUBJECT_SESSIONS] = {.explain = explain_application, .count = "number of sessions"},
+    [TRACE_SUBJECT_ROLE_CHANGES] = {.count = "number of role changes",
+                                    .is_about_election = true},
+    [TRACE_SUBJECT_SNAPSHOT] = {.explain = explain_snapshot},
+    [TRACE_SUBJECT_FIRST] = {.explain = explain_application, .count = "first index"},
+    [TRACE_SUBJECT_CONFIG] = {.explain = explain_membership},
+    [TRACE_SUBJECT_LEARNERS] = {.explain = explain_membership},
+    [TRACE_SUBJECT_LEARNER] = {.explain = explain_membership, .is_about_election = true},
+    [TRACE_SUBJECT_TRANSFERRING] = {.explain = explain_transfer},
+    [TRACE_SUBJECT_HAS] = {.explain = explain_has},
+    [TRACE_SUBJECT_SEES] = {.explain = explain_match},
+    [TRACE_SUBJECT_UP] = {.needs_to_run = true},
+    [TRACE_SUBJECT_PENDING] = {.explain = explain_request, .needs_no_node = true},
+    [TRACE_SUBJECT_COMMITTED] = {.explain = explain_request, .needs_no_node = true},
 };
 
-bool wait_is_about_election(const char *subject)
+bool wait_is_about_election(trace_subject subject)
 {
-    for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++)
-        if (sim_equals(subject, explanations[i].subject))
-            return explanations[i].is_about_election;
-    return false;
+    return explanations[subject].is_about_election;
 }
 
 /* For a condition that several nodes must meet, and that this one is behind in. */
 static sim_id furthest_from_goal(const inquiry *q, const goal *g, sim_set nodes)
 {
-    const uint32_t stage = sim_equals(g->part->subject, "state") ? SIM_STATE_APPLIED : g->stage;
+    const uint32_t stage =
+        g->part->subject == TRACE_SUBJECT_STATE ? SIM_STATE_APPLIED : g->stage;
     nodes &= q->running & (q->leader ? members_of_leader(q) : q->all);
     if (!stage || !sim_has(nodes, g->id) ||
         (g->stage && wait_value_of(wait_node(q, g->id), stage) >= g->number))
@@ -348,42 +354,39 @@ static sim_id furthest_from_goal(const inquiry *q, const goal *g, sim_set nodes)
 }
 
 /* nodes: all that the part's condition is about, or 0. */
-static void explain_part(inquiry *q, const sim_condition_part *part, sim_set nodes)
+static void explain_part(inquiry *q, const trace_part *part, sim_set nodes)
 {
     goal g = {part, .id = wait_id(q, part->about), .named = wait_id(q, part->wanted)};
     trace_parse_u64(part->wanted, &g.number);
-    if (sim_equals(part->wanted, "leader")) /* a selector in a trace without typed fields */
+    if (part->wish == TRACE_WANTS_LEADER)
         g.named = q->leader;
-    if (sim_equals(part->found, "holds")) { /* it is negated */
-        if (sim_role_named(part->subject) == SIM_LEADER && g.id &&
-            wait_role_is(q, g.id, SIM_LEADER)) {
+    if (part->found == TRACE_FOUND_HOLDS) { /* it is negated */
+        if (part->role == SIM_LEADER && g.id && wait_role_is(q, g.id, SIM_LEADER)) {
             q->is_about_election = true;
             wait_for_step_down(q, g.id);
         }
         return;
     }
-    if (sim_equals(part->wanted, "equal") && !sim_equals(part->subject, "has")) {
-        explain_laggard(q,
-                        sim_equals(part->subject, "logs") ? SIM_STATE_LAST : SIM_STATE_APPLIED);
+    if (part->wish == TRACE_WANTS_EQUAL) {
+        explain_laggard(q, part->subject == TRACE_SUBJECT_LOGS ? SIM_STATE_LAST
+                                                               : SIM_STATE_APPLIED);
         wait_blame(q, members_of_leader(q), WAIT_STOPS);
         wait_say_running_load(q);
         return;
     }
-    for (size_t i = 0; i < sizeof explanations / sizeof *explanations; i++) {
-        g.stage = explanations[i].stage;
-        if (sim_equals(part->subject, explanations[i].subject) &&
-            (g.id || explanations[i].needs_no_node)) {
-            q->is_about_election |= explanations[i].is_about_election;
-            g.id = g.id ? furthest_from_goal(q, &g, nodes) : 0;
-            if (explanations[i].needs_to_run)
-                wait_blame_paths(q, explanations[i].is_about_election ? q->leader : 0,
-                                 sim_one(g.id) & ~q->running, false);
-            if (explanations[i].count)
-                wait_say_passed(q, explanations[i].count, g.id, part->subject);
-            if (explanations[i].explain && !has_findings(q))
-                explanations[i].explain(q, &g);
-        }
-    }
+    const struct explanation *x = &explanations[part->subject];
+    if (!g.id && !x->needs_no_node)
+        return;
+    g.stage = x->stage;
+    q->is_about_election |= x->is_about_election;
+    g.id = g.id ? furthest_from_goal(q, &g, nodes) : 0;
+    if (x->needs_to_run)
+        wait_blame_paths(q, x->is_about_election ? q->leader : 0, sim_one(g.id) & ~q->running,
+                         false);
+    if (x->count)
+        wait_say_passed(q, x->count, g.id, part->name);
+    if (x->explain && !has_findings(q))
+        x->explain(q, &g);
 }
 
 /* e: as for trace_parts_of().  Returns whether the explanation is known to be about it. */
@@ -412,7 +415,7 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     if (has_findings(q) || q->is_about_election || q->is_settled) /* see "Why it differs" */
         return true;
     *waits = in_command ||
-             (parts.n && !*parts.at[0].about && sim_equals(parts.at[0].found, "pending"));
+             (parts.n && !*parts.at[0].about && parts.at[0].found == TRACE_FOUND_PENDING);
     if (*waits)
         explain_cluster(q);
     return false;
@@ -459,7 +462,7 @@ static void say_failed_request(inquiry *q)
     if (q->is_about_election &&
         (has_client || verb == SIM_VERB_PROPOSE || verb == SIM_VERB_READ))
         return;
-    if (has_client && r.response->as->request.status != SIM_STATUS_FAILED)
+    if (request_is_retried(q->model, r.response))
         return; /* only one attempt has failed */
     wait_cite(q, r.response);
     wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.*s'%s",
@@ -537,6 +540,22 @@ bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out)
 {
     const trace_event *command = trace_last_command(t);
     return trace_verb(command) == verb && explain_moment(t, t->events_n, command, out);
+}
+
+bool trace_why_command_fails(const trace *t, trace_waiting *out)
+{
+    const trace_event *command = trace_last_command(t);
+    if (!command || trace_engine_failure(t))
+        return false;
+    if (trace_verb(command) == SIM_VERB_ELECT)
+        return trace_why_command_waits(t, SIM_VERB_ELECT, out) && !out->unknown;
+    inquiry *q = wait_open(t, t->events_n);
+    if (trace_failure_at_line(t, command->line))
+        wait_say_missing_message(q, command);
+    *out = (trace_waiting){.has_failed = true};
+    wait_pack(q, NULL, out);
+    wait_close(q);
+    return out->lines_n > 0;
 }
 
 /* ---- recordings ---- */

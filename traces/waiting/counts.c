@@ -31,16 +31,21 @@ typedef struct counter {
     const trace_node *nodes;
     wait_counts *out;
     sim_set agreed[SIM_NODES_MAX + 1][TRACE_RPC_COUNT]; /* in the server's current round */
+    const trace_event *timeout[SIM_NODES_MAX + 1];      /* that began its round of pre-votes */
 } counter;
 
 /* Whether a correct receiver must count this reply toward its election or its next commit. */
-static bool counts_toward_quorum(const counter *c, const trace_envelope *m)
+static bool counts_toward_quorum(const counter *c, const trace_event *e)
 {
+    const trace_envelope *m = trace_envelope_of(e);
     const trace_node *n = &c->nodes[m->head.to - 1];
     if (!m->reply || m->answer != TRACE_YES || m->rpc == TRACE_RPC_SNAPSHOT)
         return false;
-    if (m->rpc == TRACE_RPC_PRE_VOTE)
-        return n->role_id == SIM_PRE_CANDIDATE;
+    if (m->rpc == TRACE_RPC_PRE_VOTE) { /* all rounds have the same term */
+        const trace_event *asked = trace_model_request(c->model, trace_send_of(c->q->t, e));
+        return n->role_id == SIM_PRE_CANDIDATE && asked && c->timeout[m->head.to] &&
+               trace_send_of(c->q->t, asked) > c->timeout[m->head.to];
+    }
     if (m->head.term != n->term)
         return false;
     if (m->rpc == TRACE_RPC_VOTE)
@@ -61,7 +66,7 @@ static void count_delivery(counter *c, const trace_event *e, const trace_envelop
         return;
     }
     to->replies[m->rpc] += sim_has(wait_voters(c->q, id), m->head.from);
-    if (!counts_toward_quorum(c, m))
+    if (!counts_toward_quorum(c, e))
         return;
     sim_set *agreed = &c->agreed[id][m->rpc];
     *agreed |= sim_one(m->head.from);
@@ -103,6 +108,8 @@ static void count_event(counter *c, const trace_event *e)
             count_delivery(c, e, m);
     } else if (e->kind == SIM_EVENT_TIMER) {
         s->timers[e->as->timer.timer]++;
+        if (e->as->timer.timer == SIM_TIMER_ELECTION)
+            c->timeout[e->node_id] = e;
         s->ignored_timer = e->as->timer.ignored ? e : s->ignored_timer;
     } else if (e->kind == SIM_EVENT_VOTE) {
         s->elections += e->as->vote.candidate == e->node_id;

@@ -13,11 +13,6 @@
 
 enum { LISTED_MAX = 4 }; /* entries or elections in one sentence */
 
-static bool wants(const sim_condition_part *part, sim_status status)
-{
-    return sim_equals(part->wanted, sim_status_name(status));
-}
-
 static const char *join(inquiry *q, const char *const *items, uint32_t n)
 {
     const char *text = "";
@@ -57,11 +52,26 @@ static void say_snapshot(inquiry *q, sim_id id)
         wait_say(q, WAIT_DETAIL, "%s has neither taken nor received a snapshot", n->name);
 }
 
+/* Whether a `preset log` has put it into some log, before any leader could. */
+static bool is_prepared(const inquiry *q, sim_entry_id entry)
+{
+    for (const trace_event *e = q->t->events; e < q->now && !e->line; e++)
+        if (e->kind == SIM_EVENT_APPEND && !e->cause &&
+            entry.index - e->as->append.index < e->as->append.n &&
+            e->as->append.entries[entry.index - e->as->append.index].term == entry.term)
+            return true;
+    return false;
+}
+
 static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
 {
+    enum {
+        PREPARED = SIM_ENTRY_REQUEST
+    }; /* that place is free, as requests count as commands */
     static const struct {
         const char *singular, *plural;
     } words[SIM_ENTRY_KIND_COUNT] = {
+        [PREPARED] = {"a prepared entry", "prepared entries"},
         [SIM_ENTRY_NOOP] = {"a new leader's no-op", "no-ops of new leaders"},
         [SIM_ENTRY_COMMAND] = {"1 command", "commands"},
         [SIM_ENTRY_CONFIG] = {"a membership", "memberships"},
@@ -75,6 +85,8 @@ static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
         if (kind == SIM_ENTRY_KIND_COUNT)
             return;
         kind = kind == SIM_ENTRY_REQUEST ? SIM_ENTRY_COMMAND : kind;
+        if (kind == SIM_ENTRY_NOOP && is_prepared(q, trace_entry_at(q->model, id, index)))
+            kind = (sim_entry_kind)PREPARED;
         if (counts[kind]++ < LISTED_MAX)
             ids[kind][counts[kind] - 1] = wait_entry(q, trace_entry_at(q->model, id, index));
     }
@@ -229,7 +241,7 @@ static void say_answer(inquiry *q, wait_request r)
                  wait_node(q, q->leader)->commit);
 }
 
-static void say_success(inquiry *q, wait_request r, const sim_condition_part *part)
+static void say_success(inquiry *q, wait_request r, const trace_part *part)
 {
     if (wait_is_answered_at_once(r))
         wait_say(q, WAIT_DETAIL,
@@ -237,7 +249,7 @@ static void say_success(inquiry *q, wait_request r, const sim_condition_part *pa
                  r.attempt->node, wait_request_name(q, r.attempt), wait_place(q, r.attempt));
     else if (r.index || !r.attempt->as->request.linearizable)
         say_commit(q, r.index ? r.index : r.response->as->request.point.index);
-    if (wants(part, SIM_STATUS_FAILED) && r.index &&
+    if (wait_wants(part, SIM_STATUS_FAILED) && r.index &&
         *trace_or_empty(r.response->as->request.answer))
         wait_say(q, WAIT_DETAIL,
                  "an applied command is `ok`, whatever the application answers");
@@ -360,42 +372,43 @@ static void say_role(inquiry *q, sim_id id, sim_role named)
         wait_say(q, WAIT_DETAIL, "the option pre_vote is off for %s", n->name);
 }
 
-static void explain_node(inquiry *q, sim_id id, const char *subject)
+static void explain_node(inquiry *q, sim_id id, const trace_part *part)
 {
+    const trace_subject subject = part->subject;
     const trace_node *n = wait_node(q, id);
-    if (sim_role_named(subject) != SIM_ROLE_COUNT || sim_equals(subject, "role_changes")) {
-        say_role(q, id, sim_role_named(subject));
-    } else if (sim_equals(subject, "follows")) {
+    if (part->role != SIM_ROLE_COUNT || subject == TRACE_SUBJECT_ROLE_CHANGES) {
+        say_role(q, id, part->role);
+    } else if (subject == TRACE_SUBJECT_FOLLOWS) {
         if (!*n->leader && n->role_id == SIM_FOLLOWER) /* a new term has no leader at first */
             wait_say_term(q, id);
         if (!q->sentences_n || wait_elector(q, id)->office)
             wait_say_role(q, *n->leader ? wait_id(q, n->leader) : id);
-    } else if (sim_equals(subject, "term")) {
+    } else if (subject == TRACE_SUBJECT_TERM) {
         say_elections(q);
         wait_say_term(q, id);
-    } else if (sim_equals(subject, "vote")) {
+    } else if (subject == TRACE_SUBJECT_VOTE) {
         say_vote(q, id);
-    } else if (sim_equals(subject, "commit") || sim_equals(subject, "applied")) {
-        const uint64_t index = sim_equals(subject, "commit") ? n->commit : n->applied;
+    } else if (subject == TRACE_SUBJECT_COMMIT || subject == TRACE_SUBJECT_APPLIED) {
+        const uint64_t index = subject == TRACE_SUBJECT_COMMIT ? n->commit : n->applied;
         say_kinds(q, id, index);
         say_commit(q, index);
-    } else if (sim_equals(subject, "last") || sim_equals(subject, "log") ||
-               sim_equals(subject, "durable")) {
-        const uint64_t index = sim_equals(subject, "durable") ? n->durable : n->last.index;
+    } else if (subject == TRACE_SUBJECT_LAST || subject == TRACE_SUBJECT_LOG ||
+               subject == TRACE_SUBJECT_DURABLE) {
+        const uint64_t index = subject == TRACE_SUBJECT_DURABLE ? n->durable : n->last.index;
         if (n->snapshot.index)
             say_snapshot(q, id);
         say_kinds(q, id, index);
         say_arrival(q, id, index);
-    } else if (sim_equals(subject, "snapshot") || sim_equals(subject, "first")) {
+    } else if (subject == TRACE_SUBJECT_SNAPSHOT || subject == TRACE_SUBJECT_FIRST) {
         say_snapshot(q, id);
         if (n->snapshot.index || latest_of(q, id, SIM_EVENT_SNAPSHOT) ||
             !say_needless_snapshot(q, id))
             say_kinds(q, id, n->last.index);
-    } else if (sim_equals(subject, "sees")) {
+    } else if (subject == TRACE_SUBJECT_SEES) {
         say_kinds(q, id, n->last.index);
-    } else if (sim_equals(subject, "state")) {
+    } else if (subject == TRACE_SUBJECT_STATE) {
         say_commands(q, id, "has");
-    } else if (sim_equals(subject, "config") || sim_equals(subject, "learners")) {
+    } else if (subject == TRACE_SUBJECT_CONFIG || subject == TRACE_SUBJECT_LEARNERS) {
         say_membership(q, id);
     }
 }
@@ -415,22 +428,22 @@ static void explain_missing_role(inquiry *q, sim_id id)
 }
 
 /* It may replace the inquiry by one at the moment of the answer. */
-static inquiry *explain_request(inquiry *q, const sim_condition_part *part)
+static inquiry *explain_request(inquiry *q, const trace_part *part)
 {
     const wait_request r = wait_find_request(q, part->about);
     const bool is_ok = r.status == SIM_STATUS_OK;
-    if (sim_equals(part->subject, "committed") && sim_equals(part->found, "holds")) {
+    if (part->subject == TRACE_SUBJECT_COMMITTED && part->found == TRACE_FOUND_HOLDS) {
         say_commit(q, r.index);
-    } else if (sim_equals(part->subject, "committed") && wait_say_given_up(q, r)) {
+    } else if (part->subject == TRACE_SUBJECT_COMMITTED && wait_say_given_up(q, r)) {
         return q;
-    } else if (is_ok && wants(part, SIM_STATUS_OK) && !sim_equals(part->found, "holds")) {
+    } else if (is_ok && wait_wants(part, SIM_STATUS_OK) && part->found != TRACE_FOUND_HOLDS) {
         const trace *t = q->t;
         wait_close(q);
         q = wait_open(t, r.response->seq);
         say_answer(q, r);
     } else if (is_ok) {
         say_success(q, r, part);
-    } else if (r.attempt && !wants(part, SIM_STATUS_OK)) {
+    } else if (r.attempt && !wait_wants(part, SIM_STATUS_OK)) {
         wait_for_request(q, r);
         wait_say_obstacles(q);
     }
@@ -448,22 +461,22 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
     sim_arena arena = {0};
     trace_parts parts;
     trace_parts_of(t, e, &arena, &parts);
-    const sim_condition_part *part = parts.n ? parts.at : NULL;
+    const trace_part *part = parts.n ? parts.at : NULL;
     const sim_id id = part ? wait_id(q, part->about) : 0;
     if (part &&
-        (sim_equals(part->subject, "pending") || sim_equals(part->subject, "committed")))
+        (part->subject == TRACE_SUBJECT_PENDING || part->subject == TRACE_SUBJECT_COMMITTED))
         q = *part->about ? explain_request(q, part) : q;
     else if (part &&
-             (sim_equals(part->subject, "queue") || sim_equals(part->subject, "message")))
+             (part->subject == TRACE_SUBJECT_QUEUE || part->subject == TRACE_SUBJECT_MESSAGE))
         say_queue(q);
-    else if (id && sim_equals(part->subject, "has") && sim_equals(part->found, "holds"))
+    else if (id && part->subject == TRACE_SUBJECT_HAS && part->found == TRACE_FOUND_HOLDS)
         say_arrival(q, id, wait_find_request(q, part->wanted).index);
-    else if (id && sim_equals(part->subject, "has"))
+    else if (id && part->subject == TRACE_SUBJECT_HAS)
         wait_say_given_up(q, wait_find_request(q, part->wanted));
-    else if (id && (!wait_node(q, id)->crashed || sim_equals(part->subject, "snapshot")))
-        explain_node(q, id, part->subject);
-    else if (part && (sim_role_named(part->subject) != SIM_ROLE_COUNT ||
-                      (id && sim_equals(part->subject, "role_changes"))))
+    else if (id && (!wait_node(q, id)->crashed || part->subject == TRACE_SUBJECT_SNAPSHOT))
+        explain_node(q, id, part);
+    else if (part && (part->role != SIM_ROLE_COUNT ||
+                      (id && part->subject == TRACE_SUBJECT_ROLE_CHANGES)))
         explain_missing_role(q, id);
     q->is_about_election |= part && wait_is_about_election(part->subject);
     q->is_settled = id && q->sentences_n;
@@ -494,6 +507,7 @@ bool trace_why_run_fails(const trace *t, trace_waiting *out)
     const bool has_stopped =
         !trace_is_recording(t) && t->complete && *trace_or_empty(t->footer.why);
     if (has_stopped)
-        return !trace_engine_failure(t) && trace_why_command_waits(t, SIM_VERB_ELECT, out);
+        return trace_why_command_fails(t, out) ||
+               (!trace_engine_failure(t) && trace_why_command_waits(t, SIM_VERB_ELECT, out));
     return trace_ends_stuck(t, out);
 }

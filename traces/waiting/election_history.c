@@ -426,7 +426,7 @@ void wait_say_past_attempts(inquiry *q, sim_id id)
 }
 
 /* The latest request of its present series of campaigns that some voter has refused for this
- * reason, or NULL. */
+ * reason, or NULL.  A voter that still hears a leader would refuse an outdated log later. */
 static const trace_call *refused_call(const inquiry *q, sim_id id, trace_objection objection)
 {
     for (sim_id voter = 0; (voter = sim_next(q->all, voter));) {
@@ -435,7 +435,11 @@ static const trace_call *refused_call(const inquiry *q, sim_id id, trace_objecti
             call = call->previous; /* the latest has just left */
         if (call && call->reply.send &&
             trace_envelope_of(call->reply.send)->answer == TRACE_NO &&
-            trace_call_objection(q->t, call) == objection &&
+            (trace_call_objection(q->t, call) == objection ||
+             (objection == TRACE_OBJECTION_LOG &&
+              trace_call_objection(q->t, call) == TRACE_OBJECTION_LEADER &&
+              trace_log_is_ahead(call->voter.last,
+                                 trace_event_fields(call->request.send).last))) &&
             call->campaign->first == wait_elector(q, id)->campaign->first)
             return call;
     }

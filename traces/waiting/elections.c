@@ -73,14 +73,19 @@ static void say_sole_candidate(inquiry *q, sim_id id)
              wait_name(q, id), wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
 }
 
-/* Whether one of its campaigns since it last had a leader is more than a pre-vote. */
-static bool has_stood(const inquiry *q, sim_id id)
+/* How many of its campaigns since it last had a leader are more than a pre-vote. */
+static uint64_t elections_of(const inquiry *q, sim_id id)
 {
     const trace_campaign *latest = wait_elector(q, id)->campaign;
+    uint64_t n = 0;
     for (const trace_campaign *c = latest; c != latest->first->previous; c = c->previous)
-        if (c->node == id && c->term)
-            return true;
-    return !wait_role_is(q, id, SIM_PRE_CANDIDATE);
+        n += c->node == id && c->term;
+    return n;
+}
+
+static const char *counted(inquiry *q, uint64_t n, const char *noun)
+{
+    return n ? wait_format(q, "%s %s%s", wait_number(q, n), noun, sim_plural(n)) : "";
 }
 
 /* Candidates with the same result share a sentence. */
@@ -92,19 +97,19 @@ static void explain_candidates(inquiry *q, sim_set candidates)
     wait_drop_citations(q);
     for (sim_id first; (first = sim_next(candidates, 0));) {
         sim_set alike = 0;
-        uint64_t campaigns = 0;
-        bool are_elections = false;
+        uint64_t campaigns = 0, elections = 0;
         for (sim_id id = 0; (id = sim_next(candidates, id));)
             if (strcmp(trace_or_empty(results[id]), trace_or_empty(results[first])) == 0) {
                 alike |= sim_one(id);
                 campaigns += wait_elector(q, id)->campaigns;
-                are_elections |= has_stood(q, id);
+                elections += elections_of(q, id);
                 wait_cite(q, wait_elector(q, id)->campaign->stood);
             }
         const char *result = election_result(q, first); /* again, for its events */
-        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s %s%s%s%s",
-                 wait_names(q, alike), wait_number(q, campaigns),
-                 are_elections ? "election" : "pre-vote", sim_plural(campaigns),
+        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s%s%s",
+                 wait_names(q, alike),
+                 wait_join(q, counted(q, elections, "election"), " and ",
+                           counted(q, campaigns - elections, "pre-vote")),
                  *result ? ": " : "", result);
         for (sim_id id = 0; (id = sim_next(alike, id));)
             say_sole_candidate(q, id);

@@ -225,8 +225,10 @@ wait_request wait_request_before(const inquiry *q, uint64_t seq)
 wait_request wait_find_request(const inquiry *q, const char *name)
 {
     wait_request r = wait_request_before(q, q->seq + 1);
-    while (r.attempt && (name ? !sim_equals(r.attempt->as->request.name, name)
-                              : r.status == SIM_STATUS_OK || r.status == SIM_STATUS_FAILED))
+    while (r.attempt &&
+           (name ? !sim_equals(r.attempt->as->request.name, name)
+                 : r.status == SIM_STATUS_OK || (r.status == SIM_STATUS_FAILED &&
+                                                 !request_is_retried(q->model, r.response))))
         r = wait_request_before(q, r.attempt->seq);
     return r;
 }

@@ -23,7 +23,8 @@ static quiet_group group_of(inquiry *q, const trace_quiet_timer *timers, sim_set
 {
     quiet_group g = {0};
     for (sim_id id = 0; (id = sim_next(servers, id));) {
-        if (timers[id].reason != reason)
+        if (timers[id].reason != reason ||
+            !sim_has(wait_voters(q, id), id)) /* a learner never campaigns */
             continue;
         wait_cite(q, timers[id].shown);
         g.servers |= sim_one(id);

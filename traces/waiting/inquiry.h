@@ -256,7 +256,11 @@ wait_request wait_find_request(const inquiry *q, const char *name);
  * fail; or "". */
 const char *wait_past_obstacle(inquiry *q, wait_request r);
 /* Whether a condition with this subject is about a role, a term or a leader. */
-bool wait_is_about_election(const char *subject);
+bool wait_is_about_election(trace_subject subject);
+static inline bool wait_wants(const trace_part *part, sim_status status)
+{
+    return sim_equals(part->wanted, sim_status_name(status));
+}
 
 /* ---- needed_replies.c: each function explains why something has not happened ---- */
 
@@ -370,7 +374,7 @@ void wait_say_misunderstandings(inquiry *q);
  * without such a call.  legs: the last one to each peer, or NULL. */
 const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_topic topic,
                          uint64_t since, const trace_path_leg *legs, sim_set *unasked);
-/* Why most votes were not won, apart from faults; or "". */
+/* What at least half of the failed campaigns have met, apart from faults; or "". */
 const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum);
 
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
@@ -384,6 +388,8 @@ const char *wait_kept_back(inquiry *q, const trace_event *send, uint64_t seq, bo
 const char *wait_heal_words(inquiry *q, const trace_fault *f, sim_us us);
 /* Says when TCP repeats a message that wait_kept_back() has named, if its fault is over. */
 void wait_say_silence_after_heal(inquiry *q);
+/* For a command that selects a message on these links: says how the latest one was lost. */
+void wait_say_missing_message(inquiry *q, const trace_event *command);
 /* " was dropped (line 5)" or the like.  drop: NULL if a recording has none. */
 const char *wait_loss(inquiry *q, const trace_event *drop);
 
@@ -455,6 +461,11 @@ const char *wait_request_name(inquiry *q, const trace_event *attempt); /* "reque
 bool wait_has_client(const inquiry *q, const trace_event *attempt);
 /* Of a request that is retried, the attempt with which the present wait began. */
 const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event *latest);
+/* For a change of members that was refused at once, an earlier request for the same change that
+ * was taken and has not succeeded.  Else `r` itself. */
+wait_request wait_original_request(const inquiry *q, wait_request r);
+/* Says nothing unless the entry of this failed request is committed. */
+void wait_say_hidden_commit(inquiry *q, wait_request r);
 /* The latest one that is older than the request that the text is about. */
 wait_request wait_failed_request(const inquiry *q);
 /* Whether it has an answer, and its client makes no further attempt. */
@@ -481,7 +492,7 @@ typedef struct wait_read {
 bool wait_follow_read(inquiry *q, wait_request r, wait_read *out);
 /* False: no message of the request itself, such as a forwarded read, was lost. */
 bool wait_say_lost_message(inquiry *q, wait_request r);
-/* begun: the request for the transfer. */
+/* begun: the request for the transfer, which may have ended. */
 void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target);
 /* For a pending request at a leader. */
 void wait_say_progress(inquiry *q, wait_request r);
@@ -557,7 +568,9 @@ void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
 /* Removes the sentence that was said with this text, if it still stands alone. */
 void wait_retract(inquiry *q, const char *text);
 void wait_forget_symptoms(inquiry *q);
-/* Forgets what was cited since the last sentence, for words that are not used. */
+/* The next sentence or row is about this time, and not only about the inquiry's moment. */
+void wait_cover(inquiry *q, sim_us from_us, sim_us to_us);
+/* Forgets that time and what was cited since the last sentence, for words that are not used. */
 void wait_drop_citations(inquiry *q);
 /* Cites all that a sentence of another inquiry does, for one that quotes it. */
 void wait_cite_sentence(inquiry *q, const trace_waiting_line *sentence);

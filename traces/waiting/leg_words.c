@@ -26,6 +26,21 @@ typedef struct ends { /* `own` waits for the `others` */
     bool is_mixed; /* for some of them, it is only on the other way */
 } ends;
 
+/* Those of the peers whose link from this node, or back to it, has had the leg's fault. */
+static sim_set linked(const inquiry *q, const trace_path_leg *leg, sim_id own, sim_set peers,
+                      bool is_back)
+{
+    const trace_fault *f = &leg->fault;
+    sim_set found = 0;
+    for (sim_id id = 0; f->kind < TRACE_FAULT_COUNT && (id = sim_next(peers, id));) {
+        const trace_fault *other =
+            trace_model_fault_before(q->model, f->kind, is_back ? id : own, is_back ? own : id,
+                                     leg->ended ? leg->ended : q->now);
+        found |= other && other->set->line == f->set->line ? sim_one(id) : 0;
+    }
+    return found;
+}
+
 static ends ends_of(inquiry *q, const wait_clause *c)
 {
     const trace_path_leg *leg = c->leg;
@@ -75,6 +90,21 @@ static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
                              time);
 }
 
+/* One line can cut the way to some peers, and the way back from others. */
+static const char *cut_words(inquiry *q, const wait_clause *c, ends e)
+{
+    const trace_path_leg *leg = c->leg;
+    const sim_id own = leg->leader ? leg->leader : leg->node;
+    const sim_set rest = c->nodes & ~(e.is_back ? c->back : c->outward) &
+                         ~linked(q, leg, own, c->nodes, e.is_back);
+    const char *verbs[] = {"reach", "hear"};
+    return wait_format(
+        q, "%s cannot %s %s%s (%s)", e.own, verbs[e.is_back], wait_names(q, c->nodes & ~rest),
+        rest ? wait_format(q, ", and cannot %s %s", verbs[!e.is_back], wait_names(q, rest))
+             : "",
+        tag_of(q, &leg->fault));
+}
+
 static const char *link_fault(inquiry *q, const wait_clause *c)
 {
     const trace_path_leg *leg = c->leg;
@@ -89,8 +119,7 @@ static const char *link_fault(inquiry *q, const wait_clause *c)
         (leg->transit == TRACE_TRANSIT_LOST || leg->transit == TRACE_TRANSIT_STALLED))
         return after_fault(q, c, e);
     if (f->kind == TRACE_FAULT_CUT)
-        return wait_format(q, "%s cannot %s %s (%s)", e.own, e.is_back ? "hear" : "reach",
-                           e.others, tag_of(q, f));
+        return cut_words(q, c, e);
     if (f->kind == TRACE_FAULT_LOSSY)
         return wait_format(q, "%s loses messages %s %s (%s)", e.own,
                            c->outward && c->back ? "to or from"
@@ -173,6 +202,28 @@ const char *wait_clause_words(inquiry *q, const wait_clause *clause)
     return wait_node_fault(q, f, c->faulty | sim_one(f->node));
 }
 
+/* "n2, n3 and n4" if all links among the delay's nodes have its fault.  Else only the links of
+ * the node that has the most: "n4 and its peers n2 and n3". */
+static const char *links_words(inquiry *q, const trace_delay *d)
+{
+    const sim_set all = d->nodes | d->peers;
+    sim_id hub = 0;
+    sim_set most = 0;
+    bool is_complete = true;
+    for (sim_id id = 0; (id = sim_next(all, id));) {
+        const sim_set peers =
+            linked(q, &d->leg, id, all, false) | linked(q, &d->leg, id, all, true);
+        is_complete &= (peers | sim_one(id)) == all;
+        if (sim_count(peers) > sim_count(most)) {
+            hub = id;
+            most = peers;
+        }
+    }
+    if (is_complete || sim_count(most) < 2)
+        return wait_names(q, is_complete || !hub ? all : most | sim_one(hub));
+    return wait_format(q, "%s and its peers %s", wait_name(q, hub), wait_names(q, most));
+}
+
 const char *wait_delay_words(inquiry *q, const trace_delay *d)
 {
     const trace_fault *f = &d->leg.fault;
@@ -189,7 +240,7 @@ const char *wait_delay_words(inquiry *q, const trace_delay *d)
                            wait_heal_words(q, f, q->now_us), wait_name(q, d->leg.node),
                            wait_name(q, d->leg.peer));
     if (is_slow || (f->kind == TRACE_FAULT_LOSSY && !f->ended))
-        return wait_format(q, "votes between %s are %s%s)", wait_names(q, d->nodes | d->peers),
+        return wait_format(q, "votes between %s are %s%s)", links_words(q, d),
                            is_slow ? "slow (link latency, " : "lost (", tag_of(q, f));
     return link_fault(q, &(wait_clause){.leg = &d->leg, d->voters});
 }

@@ -177,8 +177,10 @@ static void say_delay(inquiry *q, const trace_delay *d)
     if (!command || wait_has_cited_line(q, origin->line))
         return;
     wait_cite(q, d->leg.evidence ? d->leg.evidence : d->leg.send);
-    const bool is_over = f->kind == TRACE_FAULT_OF_MESSAGE ||
-                         !trace_model_fault(q->model, f->kind, f->node, f->peer);
+    const trace_event *present = f->kind == TRACE_FAULT_OF_MESSAGE
+                                     ? NULL
+                                     : trace_model_fault(q->model, f->kind, f->node, f->peer);
+    const bool is_over = !present || present->line != f->set->line;
     if (d->leg.kind == TRACE_LEG_DISK && d->leg.ended->seq == q->seq)
         wait_say(q, WAIT_OBSTACLE, "%s", wait_node_fault(q, f, d->nodes));
     else if (d->leg.purpose < TRACE_FOR_VOTE)

@@ -25,10 +25,11 @@ static void say_span(inquiry *q, const trace_outage *o, const char *rank)
 {
     wait_cite(q, o->began);
     wait_cite(q, o->last);
+    wait_cover(q, o->gap->began, o->gap->ended);
     const char *end = wait_instant(q, o->gap->ended);
     if (o->gap->ended_by && trace_verb(o->last) == SIM_VERB_LOAD)
         end = wait_format(q, "%s at %s", wait_command_words(q, o->last), end);
-    else if (o->gap->is_incomplete)
+    else if (!o->gap->is_served)
         end = wait_format(q, "the end at %s", end);
     wait_say(q, WAIT_DETAIL, "no %s%s%s succeeded from %s to %s%s%s",
              trace_request_noun(o->client), *o->client->name ? " of " : "", o->client->name,

@@ -202,6 +202,23 @@ static const char *campaign_words(const teller *s)
     return text;
 }
 
+/* The reader takes these clauses for a part of the row, so other elections do not count.  A
+ * fault that has held up the same election before the row does, if it lasts into the row. */
+static const char *campaigns_during(teller s, const wait_row *row)
+{
+    const inquiry *q = s.q;
+    const trace_election_sum whole = s.elections;
+    const trace_event *last = trace_event_numbered(q->t, trace_events_until(q->t, row->to_us));
+    if (whole.us)
+        trace_sum_elections(q->account, row->leg->began, last < q->now ? last : q->now,
+                            &s.elections);
+    trace_delays_keep_major(&s.elections.delays, s.rows.us / 2);
+    for (const trace_delay *d = whole.delays.at; d < whole.delays.at + whole.delays.n; d++)
+        if (d->leg.to_us > row->from_us && d->leg.from_us < row->to_us)
+            trace_delays_add(&s.elections.delays, &(trace_delays){{*d}, 1}, true);
+    return campaign_words(&s);
+}
+
 /* The longest row of an election.  NULL: the client has mostly waited elsewhere meanwhile. */
 static const wait_row *electing_row(const teller *s)
 {
@@ -223,9 +240,10 @@ static void say_no_successor(const teller *s)
     const char *text = s->elections.us > election_timeout(q) && !s->rows.is_refused_anyway
                            ? campaign_words(s)
                            : "";
-    const trace_waiting_line cited = q->draft;
     if (!*text)
         return;
+    wait_cover(q, s->elections.first_us, s->elections.last_us);
+    const trace_waiting_line cited = q->draft;
     wait_say(q, WAIT_DETAIL, "for %s, no leader works, and no other node takes over",
              wait_time(q, s->elections.us));
     q->draft = cited;
@@ -288,7 +306,11 @@ static const char *hidden_words(const teller *s, const wait_row *row)
     }
     const char *text = "";
     for (const trace_delay *d = found.at; d < found.at + found.n; d++)
-        text = wait_join(q, text, WAIT_AND, wait_delay_words(q, d));
+        text = wait_join(
+            q, text, WAIT_AND,
+            wait_join(
+                q, d->leg.fault.set->at_us > row->from_us + (row->us / 2) ? "for a while" : "",
+                ", ", wait_delay_words(q, d)));
     return text;
 }
 
@@ -590,8 +612,9 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
     for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++) {
         const char *text = wait_join(q, wait_row_is_sum(&s.rows, row) ? "on and off" : "", ", ",
                                      row_words(&s, row));
-        wait_say_row(q, row->us,
-                     wait_join(q, text, WAIT_AND, row == electing ? campaign_words(&s) : ""));
+        text = wait_join(q, text, WAIT_AND, row == electing ? campaigns_during(s, row) : "");
+        wait_cover(q, row->from_us, row->to_us);
+        wait_say_row(q, row->us, text);
     }
     if (s.rows.rest_us * REST_SHARE > s.rows.us)
         wait_say_row(q, s.rows.rest_us,

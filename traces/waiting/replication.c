@@ -137,15 +137,6 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
         was_lost ? wait_format(q, "; the %s before them%s", trace_envelope_of(last->send)->type,
                                wait_loss(q, last->end))
                  : "");
-    const sim_entry_id snapshot = wait_node(q, leader)->snapshot;
-    if (!wait_node(q, peer)->last.index && snapshot.index &&
-        snapshot.index < q->servers[leader].config_index)
-        wait_say(q, WAIT_SYMPTOM,
-                 "the snapshot of %s ends at %s, before the latest change of members; some "
-                 "adapters, such as that of etcd raft, wait for a newer snapshot that lists %s "
-                 "(`snapshot %s`)",
-                 wait_name(q, leader), wait_entry(q, snapshot), wait_name(q, peer),
-                 wait_name(q, leader));
     return true;
 }
 

@@ -9,7 +9,17 @@ enum {
     OVERDUE_CALLS = 2, /* later calls after which a recorded message counts as lost */
 };
 
-typedef enum fate { IN_FLIGHT, ACCEPTED, UNANSWERED, HELD, LOST, LATE, REFUSED, FATES } fate;
+typedef enum fate {
+    IN_FLIGHT,
+    ACCEPTED,
+    CHUNK_TAKEN,
+    UNANSWERED,
+    HELD,
+    LOST,
+    LATE,
+    REFUSED,
+    FATES
+} fate;
 
 #define TRY_SETTLE "try `settle`"
 
@@ -18,11 +28,21 @@ typedef struct clause { /* before, the names of the peers, singular or plural */
     bool needs_settle;
 } clause;
 
+/* The bytes of a snapshot that the reply confirms, which says `done no` until the last chunk.
+ */
+static uint64_t bytes_taken(const trace_call *call)
+{
+    const trace_envelope *m = call->reply.send ? trace_envelope_of(call->reply.send) : NULL;
+    const trace_value *next =
+        m && m->rpc == TRACE_RPC_SNAPSHOT ? trace_own(m, "next", TRACE_NUMBER) : NULL;
+    return next ? next->number : 0;
+}
+
 static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_calls)
 {
     const trace_call_message *leg = trace_last_message(call);
     const bool refused = call->reply.send && trace_envelope_of(leg->send)->answer == TRACE_NO;
-    if (!leg->end && q->t->foreign && refused)
+    if (!leg->end && q->t->foreign && refused && !bytes_taken(call))
         return REFUSED;
     if (!leg->end)
         return q->t->foreign && q->t->has[SIM_EVENT_DELIVER] && later_calls >= OVERDUE_CALLS &&
@@ -38,7 +58,7 @@ static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_cal
         return LATE;
     if (!call->reply.send)
         return leg->end->as->message.ignored ? REFUSED : UNANSWERED;
-    return refused ? REFUSED : ACCEPTED;
+    return !refused ? ACCEPTED : bytes_taken(call) ? CHUNK_TAKEN : REFUSED;
 }
 
 /* The call that the caller waits for: the latest that has met its fate, or else the oldest that
@@ -119,8 +139,8 @@ static clause has_leader(inquiry *q, const trace_call *call)
     if (call->voter.leader == m->head.to)
         return verbs(q, wait_format(q, "%s, because it leads", one),
                      wait_format(q, "%s, because they lead", more), "");
-    return verbs(q, wait_format(q, "%s, because it still follows ", one),
-                 wait_format(q, "%s, because they still follow ", more),
+    return verbs(q, wait_format(q, "%s, because it still hears ", one),
+                 wait_format(q, "%s, because they still hear ", more),
                  wait_name(q, call->voter.leader));
 }
 
@@ -179,26 +199,13 @@ static clause other_refusal(inquiry *q, const trace_call *call)
         return verbs(q, "ignores", "ignore",
                      wait_format(q, " %s (%s%s)", m->type, why,
                                  is_stale || !call->campaign ? values : ""));
-    const sim_membership known = trace_members_at(q->model, m->head.to, call->request.end);
-    if (call->campaign && call->reply.send && !why && !q->t->foreign &&
-        !sim_has(trace_voters(known), m->head.from))
-        return verbs(q, "refuses, and does", "refuse, and do",
-                     wait_format(q, " not know %s as a voter", wait_name(q, m->head.from)));
-    /* A known leader may be the reason, but only the engine can say so. */
-    const char *leader =
-        call->voter.leader && !why
-            ? wait_format(q, "%s was the known leader", wait_name(q, call->voter.leader))
-            : NULL;
     if (!call->reply.send)
-        return verbs(q, "has", "have",
-                     wait_format(q, " not answered %s%s", m->type,
-                                 leader ? wait_format(q, " (%s)", leader) : ""));
-    const char *rest = wait_format(q, " %s (%s%s%s%s)", m->type,
+        return verbs(q, "has not answered ", "have not answered ", m->type);
+    const char *rest = wait_format(q, " %s (%s%s%s)", m->type,
                                    why    ? why
                                    : rule ? rule
                                           : "reason unknown",
-                                   leader ? wait_format(q, "; %s", leader) : "", values,
-                                   reply_fields(q, call));
+                                   values, reply_fields(q, call));
     return verbs(q, "refuses", "refuse", rest);
 }
 
@@ -211,6 +218,16 @@ static clause refusal(inquiry *q, const trace_call *call)
     };
     assert(call->reply.send || call->request.end);
     return words[trace_call_objection(q->t, call)](q, call);
+}
+
+static clause chunks(inquiry *q, const trace_call *call)
+{
+    const sim_set sender = sim_one(call->request.send->node_id);
+    return verbs(
+        q, "is", "are",
+        wait_format(q, " receiving a snapshot, one chunk in each round trip%s: %s bytes so far",
+                    wait_option(q, TRACE_OPTION_snapshot_chunk, sender),
+                    wait_number(q, bytes_taken(call))));
 }
 
 static const char *latency_of(inquiry *q, const trace_event *send)
@@ -260,15 +277,15 @@ const char *wait_undelivered(inquiry *q, trace_call_message leg)
 /* The options explain the time only if no fault has delayed a message or a write. */
 static const char *late_votes_words(inquiry *q, const trace_election_sum *sum)
 {
-    const uint64_t n = sum->votes[TRACE_LEG_LATE];
+    const uint64_t n = sum->late_replies;
     bool has_fault = false;
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
         has_fault |= d->leg.fault.kind != TRACE_FAULT_DOWN;
     const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, q->running);
-    if (has_fault)
-        return wait_format(q, "replies come after their campaigns have ended%s", timeout);
-    const char *network = wait_format(q, "%s%s", wait_option(q, TRACE_OPTION_latency, q->all),
-                                      wait_option(q, TRACE_OPTION_disk_latency, q->running));
+    const char *network =
+        has_fault ? ""
+                  : wait_format(q, "%s%s", wait_option(q, TRACE_OPTION_latency, q->all),
+                                wait_option(q, TRACE_OPTION_disk_latency, q->running));
     if (!n || sum->late_us / n <= sum->failed_us / sum->failed)
         return wait_format(q, "replies%s come after their campaigns have ended%s", network,
                            timeout);
@@ -279,16 +296,16 @@ static const char *late_votes_words(inquiry *q, const trace_election_sum *sum)
 
 const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum)
 {
-    trace_leg_outcome most = TRACE_LEG_REFUSED;
-    for (trace_leg_outcome other = TRACE_LEG_LATE; other < TRACE_LEG_OUTCOMES; other++)
-        most = sum->votes[other] > sum->votes[most] ? other : most;
+    trace_objection most = TRACE_OBJECTION_UNKNOWN;
+    for (trace_objection other = most; other < TRACE_OBJECTION_COUNT; other++)
+        most = sum->objections[other] >= sum->objections[most] ? other : most;
+    if (sum->late > sum->objections[most])
+        return sum->late * 2 >= sum->failed ? late_votes_words(q, sum) : "";
     const trace_call *call = sum->example[most];
-    if (!call || sum->votes[most] * 2 < sum->failed ||
-        (most == TRACE_LEG_IGNORED && !trace_call_reason(call) && sum->delays.n > 1))
+    if (!call || sum->objections[most] * 2 < sum->failed ||
+        (!call->reply.send && !trace_call_reason(call) && sum->delays.n > 1))
         return "";
-    if (most == TRACE_LEG_LATE)
-        return late_votes_words(q, sum);
-    if (trace_call_objection(q->t, call) == TRACE_OBJECTION_VOTE)
+    if (most == TRACE_OBJECTION_VOTE)
         return "the votes are split";
     return wait_format(q, "when %s asks, %s%s", wait_name(q, call->campaign->node),
                        wait_name(q, trace_envelope_of(call->request.send)->head.to),
@@ -307,7 +324,8 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
         fate f;
         const trace_call *call =
             awaited_call(q, wait_latest_call(q, caller, id, topic), since, &f);
-        if (legs && !(f == REFUSED && legs[id].transit == TRACE_TRANSIT_FLYING) &&
+        if (legs &&
+            !((f == REFUSED || f == CHUNK_TAKEN) && legs[id].transit == TRACE_TRANSIT_FLYING) &&
             call_on(q, &legs[id], &of_leg)) {
             call = &of_leg;
             f = fate_of(q, call, 0);
@@ -324,8 +342,9 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
             late |= sim_one(id);
             continue;
         }
-        const clause c =
-            f == REFUSED || f == UNANSWERED ? refusal(q, call) : undelivered(q, call, f);
+        const clause c = f == REFUSED || f == UNANSWERED ? refusal(q, call)
+                         : f == CHUNK_TAKEN              ? chunks(q, call)
+                                                         : undelivered(q, call, f);
         uint32_t i = 0;
         while (i < groups_n && (strcmp(clauses[i].before, c.before) != 0 ||
                                 strcmp(clauses[i].singular, c.singular) != 0))

@@ -48,13 +48,25 @@ wait_request wait_find_write(const inquiry *q)
     return kind == TRACE_REQUEST_WRITE || kind == TRACE_REQUEST_CHANGE ? r : (wait_request){0};
 }
 
+wait_request wait_original_request(const inquiry *q, wait_request r)
+{
+    if (!r.has_failed || request_record_of(q->model, r.attempt)->kind != TRACE_REQUEST_CHANGE)
+        return r;
+    for (wait_request old = r; old.attempt; old = wait_request_before(q, old.attempt->seq))
+        if (sim_equals(old.attempt->as->request.command, r.attempt->as->request.command) &&
+            !(old.has_failed && wait_is_answered_at_once(old)))
+            return old.status == SIM_STATUS_OK ? r : old;
+    return r;
+}
+
 wait_request wait_failed_request(const inquiry *q)
 {
     wait_request r =
         wait_request_before(q, q->named_request ? q->named_request->seq : q->seq + 1);
     while (r.attempt && !r.has_failed)
         r = wait_request_before(q, r.attempt->seq);
-    return r;
+    const wait_request original = wait_original_request(q, r);
+    return original.has_failed ? original : r;
 }
 
 bool wait_is_committed(const inquiry *q, wait_request r)
@@ -67,6 +79,33 @@ bool wait_is_committed(const inquiry *q, wait_request r)
         trace_commits_have(&commits, (sim_entry_id){r.index, r.term}, q->seq);
     trace_commits_free(&commits);
     return is_committed;
+}
+
+/* A snapshot has no entries, so its receiver cannot tell whose entry had this index. */
+void wait_say_hidden_commit(inquiry *q, wait_request r)
+{
+    if (!r.has_failed || !wait_has_ended(q, r) || !wait_is_committed(q, r))
+        return;
+    const trace_event *commit = NULL, *snapshot = NULL;
+    for (const trace_event *e = r.attempt; e <= q->now; e++) {
+        if (!commit && e->kind == SIM_EVENT_COMMIT && e->as->range.to >= r.index)
+            commit = e;
+        const sim_snapshot_op op = e->node_id == r.attempt->node_id ? trace_snapshot_op(e) : 0;
+        if ((op == SIM_SNAPSHOT_OP_ARRIVED || op == SIM_SNAPSHOT_OP_INSTALLED) &&
+            e->at_us == r.response->at_us && e->as->snapshot.last.index >= r.index)
+            snapshot = e;
+    }
+    if (!commit)
+        return;
+    const char *moment = wait_moment(q, commit);
+    wait_say(
+        q, WAIT_SUBJECT, "%s committed the request's entry %s all the same (%s)%s",
+        commit->node, wait_entry(q, (sim_entry_id){r.index, r.term}), moment,
+        snapshot
+            ? wait_format(
+                  q, "; %s cannot know that, because it installed a snapshot in its place (%s)",
+                  snapshot->node, wait_moment(q, snapshot))
+            : "");
 }
 
 bool wait_say_given_up(inquiry *q, wait_request r)

@@ -172,14 +172,33 @@ bool wait_follow_read(inquiry *q, wait_request r, wait_read *out)
         explain_reply(q, wait_message_of(q, reply), out);
         return true;
     }
-    wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s, %s", r.attempt->node,
-             wait_name(q, m->head.to),
-             reply ? "whose replies may be for other reads" : "which has not replied");
+    wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s%s", r.attempt->node,
+             wait_name(q, m->head.to), reply ? "" : ", which has not replied");
     out->arrival = reply ? NULL : forward.end;
     return false;
 }
 
 /* ---- transfers (thesis 3.10) ---- */
+
+/* then: the last moment of the transfer.  A leader knows of a log only by acknowledgments. */
+static void say_no_order(inquiry *q, const inquiry *then, sim_id id, sim_id target)
+{
+    const bool is_over = then != q;
+    const bool lags =
+        trace_log_is_ahead(wait_node(then, id)->last, wait_node(then, target)->last);
+    const char *missing = lags ? NULL : wait_missing_acknowledgment(q, then, id, target);
+    const char *state =
+        missing ? wait_format(q, ": %s", missing)
+        : lags  ? wait_format(q, ", whose log %s behind", is_over ? "was" : "is")
+                : wait_format(q, ", which %s its whole log", is_over ? "had" : "has");
+    wait_cover(q, then->now_us, then->now_us);
+    wait_say(q,
+             missing ? WAIT_DETAIL
+             : lags  ? WAIT_SUBJECT
+                     : WAIT_OMISSION,
+             "%s%s %ssent no TimeoutNow to %s%s", is_over ? "during the transfer, " : "",
+             wait_name(q, id), is_over ? "" : "has ", wait_name(q, target), state);
+}
 
 void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target)
 {
@@ -192,16 +211,12 @@ void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id tar
             return; /* the engine may have its own name for it */
         order = e;
     }
-    const trace_node *leader = wait_node(q, begun->node_id);
     if (!order) {
-        const bool lags = trace_log_is_ahead(leader->last, wait_node(q, target)->last);
-        wait_say(q, lags ? WAIT_SUBJECT : WAIT_OMISSION, "%s has sent no TimeoutNow to %s, %s",
-                 leader->name, wait_name(q, target),
-                 lags ? "whose log is behind" : "which has its whole log");
-        const char *missing =
-            lags ? NULL : wait_missing_acknowledgment(q, q, begun->node_id, target);
-        if (missing)
-            wait_say(q, WAIT_DETAIL, "%s", missing);
+        const trace_event *end = wait_request_of(q, begun).response;
+        inquiry *then = end ? wait_open(q->t, end->seq) : q;
+        say_no_order(q, then, begun->node_id, target);
+        if (end)
+            wait_close(then);
         return;
     }
     const trace_call_message leg = wait_message_of(q, order);

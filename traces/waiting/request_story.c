@@ -49,7 +49,8 @@ static const trace_event *oldest_open_request(const trace_model *m, const sim_se
         if (e->kind != SIM_EVENT_REQUEST || !e->node_id || is_named_load(trace_load_of(t, e)))
             continue;
         const trace_event *latest = latest_of(m, e, now);
-        if (latest->kind == SIM_EVENT_REQUEST || event_sequel(m, latest))
+        if (latest->kind == SIM_EVENT_REQUEST || event_sequel(m, latest) ||
+            (latest->kind == SIM_EVENT_RESPONSE && request_is_retried(m, latest)))
             return e;
     }
     return oldest;
@@ -84,7 +85,8 @@ static told_request path_of(const trace_model *m, const trace_event *request,
         trace_path_of_turn(m, client, turn, r.end->seq, &r.path);
     } else {
         const trace_event *latest = latest_of(m, request, until);
-        r.has_ended = latest->kind == SIM_EVENT_RESPONSE && !event_sequel(m, latest);
+        r.has_ended = latest->kind == SIM_EVENT_RESPONSE && !event_sequel(m, latest) &&
+                      !request_is_retried(m, latest);
         r.end = r.has_ended ? latest : until;
         trace_path_of_request(m, request, r.end->seq, &r.path);
     }
@@ -111,6 +113,7 @@ static bool tell(const trace_model *m, const trace_event *request, const trace_e
         inquiry *q = wait_open(trace_model_trace(m), r.end->seq);
         const bool is_named = is_named_load(r.subject.load);
         wait_cite(q, request);
+        wait_cover(q, r.path.legs->from_us, r.path.legs->from_us + length_of(&r.path));
         wait_say(q, WAIT_DETAIL, "%s%s%s %s %s, from %s", wait_request_name(q, request),
                  is_named ? " of " : "", is_named ? r.subject.client : "",
                  r.has_ended ? "took" : "has waited", wait_time(q, length_of(&r.path)),

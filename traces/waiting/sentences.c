@@ -3,6 +3,7 @@
 #include "traces/model/server_logs/origin.h"
 #include "traces/waiting/inquiry.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { NAMES_MAX = 8 };
@@ -144,6 +145,15 @@ void wait_cite_sentence(inquiry *q, const trace_waiting_line *sentence)
 void wait_drop_citations(inquiry *q)
 {
     q->draft.events_n = q->draft.shown_n = q->draft.first_shown = 0;
+    q->draft.from_us = q->draft.to_us = q->draft.as_of = 0;
+}
+
+void wait_cover(inquiry *q, sim_us from_us, sim_us to_us)
+{
+    assert(from_us <= to_us);
+    q->draft.from_us = from_us;
+    q->draft.to_us = to_us;
+    q->draft.as_of = q->seq;
 }
 
 const char *wait_line(inquiry *q, uint32_t line)
@@ -273,6 +283,8 @@ static void join_shortest(inquiry *q)
     append(first->text, first->is_row ? "; " : " ");
     append(first->text, second->text + strspn(second->text, " "));
     add_citations(first, second);
+    first->from_us = first->from_us < second->from_us ? first->from_us : second->from_us;
+    first->to_us = first->to_us > second->to_us ? first->to_us : second->to_us;
     remove_sentence(q, best + 1);
 }
 
@@ -297,6 +309,8 @@ void wait_retract(inquiry *q, const char *text)
 
 static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_row)
 {
+    if (!q->draft.as_of)
+        wait_cover(q, q->now_us, q->now_us);
     trace_waiting_line sentence = q->draft;
     wait_drop_citations(q);
     append(sentence.text, text);

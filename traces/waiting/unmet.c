@@ -5,13 +5,13 @@
 #include <assert.h>
 
 /* False: several parts decide the expectation. */
-static bool only_part(const trace_event *e, sim_condition_part *out)
+static bool only_part(const trace_event *e, trace_part *out)
 {
     assert(e->kind == SIM_EVENT_EXPECT);
     if (e->as->expect.subjects_n != 1)
         return false;
-    *out = (sim_condition_part){*e->as->expect.subjects, *e->as->expect.about,
-                                *e->as->expect.wanted, *e->as->expect.found};
+    *out = trace_part_of((sim_condition_part){*e->as->expect.subjects, *e->as->expect.about,
+                                              *e->as->expect.wanted, *e->as->expect.found});
     return true;
 }
 
@@ -27,8 +27,8 @@ static const trace_event *start_of_wait(const trace *t, const trace_event *e)
 /* The command that made the request of the expectation, or NULL. */
 static const trace_event *request_command(const trace *t, const trace_event *e)
 {
-    sim_condition_part part;
-    if (!only_part(e, &part) || !sim_equals(part.subject, "pending") || !*part.about)
+    trace_part part;
+    if (!only_part(e, &part) || part.subject != TRACE_SUBJECT_PENDING || !*part.about)
         return NULL;
     while (e-- > t->events)
         if (e->kind == SIM_EVENT_COMMAND && sim_equals(trace_command_request(e), part.about))
@@ -81,7 +81,8 @@ bool trace_unmet_request(const trace *t, const trace_event *e, sim_text *out)
         return false;
     inquiry *q = wait_open(t, e->seq);
     const wait_request r = wait_find_request(q, trace_command_request(command));
-    const bool is_pending = sim_equals(*e->as->expect.found, "pending");
+    trace_part part;
+    const bool is_pending = only_part(e, &part) && part.found == TRACE_FOUND_PENDING;
     const bool is_known = wait_seq(r.attempt) > command->seq && (is_pending || r.has_failed);
     if (is_known) {
         const uint64_t waited_us = e->at_us - command->at_us;
@@ -116,27 +117,27 @@ static const char *role_words(inquiry *q, sim_id id)
     return wait_format(q, "%s is a %s%s in term %" PRIu64, n->name, role, leader, n->term);
 }
 
-static const char *state_words(inquiry *q, sim_condition_part part)
+static const char *state_words(inquiry *q, trace_part part)
 {
-    const sim_role role = sim_role_named(part.subject);
+    const sim_role role = part.role;
     const sim_id id = wait_id(q, part.about);
     if (!id)
         return role == SIM_LEADER && !q->leader && q->running == q->all ? "no node leads"
                                                                         : NULL;
     const trace_node *n = wait_node(q, id);
     if ((role != SIM_ROLE_COUNT && role != SIM_LEARNER) ||
-        sim_equals(part.subject, "follows") || sim_equals(part.subject, "term"))
+        part.subject == TRACE_SUBJECT_FOLLOWS || part.subject == TRACE_SUBJECT_TERM)
         return role_words(q, id);
     if (n->crashed)
         return NULL;
-    if (sim_equals(part.subject, "commit"))
+    if (part.subject == TRACE_SUBJECT_COMMIT)
         return wait_format(q, "the commit index of %s is %" PRIu64, n->name, n->commit);
-    if (sim_equals(part.subject, "applied"))
+    if (part.subject == TRACE_SUBJECT_APPLIED)
         return wait_format(q, "%s has applied up to index %" PRIu64, n->name, n->applied);
-    if (sim_equals(part.subject, "durable"))
+    if (part.subject == TRACE_SUBJECT_DURABLE)
         return wait_format(q, "the log of %s is on disk up to index %" PRIu64, n->name,
                            n->durable);
-    if (sim_equals(part.subject, "last"))
+    if (part.subject == TRACE_SUBJECT_LAST)
         return wait_format(q, "the log of %s ends at index %" PRIu64 " with term %" PRIu64,
                            n->name, n->last.index, n->last.term);
     return NULL;
@@ -144,8 +145,8 @@ static const char *state_words(inquiry *q, sim_condition_part part)
 
 bool trace_unmet_state(const trace *t, const trace_event *e, sim_text *out)
 {
-    sim_condition_part part;
-    if (!only_part(e, &part) || sim_equals(part.wanted, "equal"))
+    trace_part part;
+    if (!only_part(e, &part) || part.wish == TRACE_WANTS_EQUAL)
         return false;
     inquiry *q = wait_open(t, e->seq);
     const char *words = state_words(q, part);

@@ -32,6 +32,11 @@ typedef struct trace_waiting_line {
     uint32_t shown_n;
     uint32_t first_shown; /* the one that its text shows first, or 0 */
     bool is_row; /* of a path: its text is indented; a further clause has no duration */
+    /* What it claims is about this time, and about no event after `as_of`.  The two ends are
+     * equal for a sentence about one moment.  tests/claims/ checks each clause in that period.
+     */
+    sim_us from_us, to_us;
+    uint64_t as_of;
 } trace_waiting_line;
 
 /* The way from the beginning of an outage back to its fault, as events with falling numbers. */
@@ -68,9 +73,12 @@ bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out);
 /* For the report of the failed expectation at seq: what it waits for, or else where its actual
  * value comes from.  False: neither is known. */
 bool trace_why_it_fails(const trace *t, uint64_t seq, trace_waiting *out);
-/* The paragraph of a run's report: that of its first failed expectation or its failed `elect`,
+/* The paragraph of a run's report: that of its first failed expectation or its failed command,
  * or of the end of a recording that is stuck.  False: it has none. */
 bool trace_why_run_fails(const trace *t, trace_waiting *out);
+/* For a run that has ended at an impossible command: a failed `elect`, or one that selects a
+ * message that is lost.  False: no cause is known. */
+bool trace_why_command_fails(const trace *t, trace_waiting *out);
 /* Explains what the last command waits for at the end of the trace, if it has this verb:
  * `elect` or `never`. Neither leaves a failed expectation when its goal is not reached. */
 bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out);

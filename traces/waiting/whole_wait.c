@@ -13,6 +13,7 @@ enum {
 
 static const char *since(inquiry *q)
 {
+    wait_cover(q, q->now_us - q->counts->lasted_us, q->now_us);
     return wait_format(q, "since event %" PRIu64, q->counts->since);
 }
 

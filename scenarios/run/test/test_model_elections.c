@@ -133,7 +133,7 @@ static void check_motive(const check *c)
     seen.motives[campaign->motive]++;
 }
 
-/* Several objections can be true at once, and the core need not give the same one. */
+/* Several objections can be true at once, and the one that the core states counts. */
 static void check_refusal(const check *c)
 {
     const trace_envelope *m = trace_envelope_of(c->e);
@@ -152,11 +152,11 @@ static void check_refusal(const check *c)
                    (call->voter.vote == m->head.from) == is(why, "it has voted for itself"),
                why);
     else if (is(why, "its log is more up to date"))
-        demand(c, objection == TRACE_OBJECTION_LOG || objection == TRACE_OBJECTION_VOTE, why);
+        demand(c, objection == TRACE_OBJECTION_LOG, why);
     if (objection == TRACE_OBJECTION_LEADER)
         demand(c, is(why, "it still hears a leader"), why);
     if (objection == TRACE_OBJECTION_TERM)
-        demand(c, m->head.term > trace_envelope_of(call->request.send)->head.term, why);
+        demand(c, is(why, "it is in a later term"), why);
 }
 
 /* `elect` fails for a node that the account finds without a majority. */

@@ -30,6 +30,7 @@ static trace_setback setback_of(const trace *t, const trace_call *call, bool has
     case TRACE_OBJECTION_LEADER:
         return TRACE_SETBACK_LEADER;
     case TRACE_OBJECTION_UNKNOWN:
+    case TRACE_OBJECTION_COUNT:
         break;
     }
     return call->reply.send ? TRACE_SETBACK_REFUSED : TRACE_SETBACK_SILENCE;
