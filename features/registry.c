@@ -189,8 +189,14 @@ static const char *read_title(feature_registry *r, lines *l, const char *line, s
     add_continued_lines(l, &value);
     size_t from = 0, end = value.len;
     const char quote = value.at[0];
-    while (!is_block && from + 1 < end && (quote == '"' || quote == '\'') &&
-           value.at[from] == quote && value.at[end - 1] == quote)
+    const bool is_quoted = quote == '"' || quote == '\'';
+    const char *comment =
+        is_quoted && !is_block ? strstr(strrchr(value.at, quote), " #") : NULL;
+    end = comment ? (size_t)(comment - value.at) : end;
+    while (end && value.at[end - 1] == ' ')
+        end--;
+    while (!is_block && from + 1 < end && is_quoted && value.at[from] == quote &&
+           value.at[end - 1] == quote)
         from++, end--;
     while (from < end && value.at[end - 1] == ' ')
         end--;

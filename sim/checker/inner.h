@@ -121,6 +121,12 @@ typedef struct check_config { /* an entry that says who is a member */
     bool forgotten;      /* or never known, so what the node reports is taken for true */
 } check_config;
 
+/* An acknowledged write that a loss has taken out of the history. */
+typedef struct check_set_aside {
+    uint64_t index;
+    uint64_t loss; /* the event that has given it up; 0: it counts */
+} check_set_aside;
+
 /* The entries of a log that a recovery has given up. */
 typedef struct check_discarded {
     uint64_t first, last; /* first 0: it has none */
@@ -261,6 +267,8 @@ struct sim_check {
     struct {
         uint64_t seq;       /* of the last loss, or restart that accepts one; 0: there is none */
         uint64_t forgotten; /* because of a loss, the contents up to this index are unknown */
+        check_set_aside *writes;
+        size_t writes_capacity, writes_n;
     } loss;
     check_backup *backups;
     size_t backups_capacity, backups_n;

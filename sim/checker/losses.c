@@ -15,6 +15,7 @@
 #include "sim/checker/losses.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
+#include "sim/base/lower_bound.h"
 #include "sim/checker/inner.h"
 
 #include <string.h>
@@ -92,14 +93,25 @@ uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_d
     return holding_of(c, &n->discarded, check_rank_on_disk(c, n, on_disk), n->log_seq).index;
 }
 
+static bool is_acknowledged_write(const sim_check *c, uint64_t index)
+{
+    if (!check_index_at(c, index)->is_acknowledged)
+        return false;
+    size_t at = 0;
+    SIM_LOWER_BOUND(at, c->configs_n, c->configs[at].index < index);
+    for (; at < c->configs_n && c->configs[at].index == index; at++)
+        if (c->configs[at].committed)
+            return false;
+    return true;
+}
+
 uint64_t sim_check_writes_after(const sim_check *c, uint64_t index)
 {
     uint64_t writes = 0;
     for (uint64_t i = c->committed; i > index && check_index_at(c, i); i--)
-        writes += check_index_at(c, i)->is_acknowledged;
-    for (const check_config *it = c->configs; it < c->configs + c->configs_n; it++)
-        if (it->committed && it->index > index && check_index_at(c, it->index))
-            writes -= check_index_at(c, it->index)->is_acknowledged;
+        writes += is_acknowledged_write(c, i);
+    for (size_t i = 0; i < c->loss.writes_n; i++)
+        writes += !c->loss.writes[i].loss && c->loss.writes[i].index > index;
     return writes;
 }
 
@@ -128,12 +140,26 @@ void check_backup_made(sim_check *c, const sim_event *event)
 
 /* ---- forgetting the contents ------------------------------------------------------------- */
 
+/* The history will no longer tell which entries after this index were acknowledged. */
+static void set_writes_aside(sim_check *c, uint64_t index, uint64_t loss)
+{
+    const uint64_t last = sim_min(c->committed, check_history_end(c) - 1);
+    for (uint64_t i = last; i > index && check_index_at(c, i); i--) {
+        if (!is_acknowledged_write(c, i))
+            continue;
+        c->loss.writes = sim_pool_grow(c->pool, c->loss.writes, &c->loss.writes_capacity,
+                                       c->loss.writes_n + 1, sizeof *c->loss.writes);
+        c->loss.writes[c->loss.writes_n++] = (check_set_aside){i, loss};
+    }
+}
+
 /* From now on, the logs are compared only after the committed entries and the unmarked logs. */
 static void forget_contents(sim_check *c)
 {
     uint64_t last = c->committed;
     for (const check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++)
         last = !n->discarded.first && n->last > last ? n->last : last;
+    set_writes_aside(c, 0, 0);
     check_pages_truncate(&c->history, 0);
     c->history_begin = last + 1;
     c->others_n = 0;
@@ -192,6 +218,10 @@ static void discard_answers(sim_check *c, uint64_t kept)
 
 static void discard_after(sim_check *c, uint64_t kept)
 {
+    for (size_t i = 0; i < c->loss.writes_n; i++)
+        if (!c->loss.writes[i].loss && c->loss.writes[i].index > kept)
+            c->loss.writes[i].loss = c->loss.seq;
+    set_writes_aside(c, kept, c->loss.seq);
     c->committed = kept;
     c->decided = (sim_entry_id){0};
     c->past_n = 0;
@@ -231,6 +261,10 @@ static void regain(sim_check *c, const sim_event *loss)
         if (was_marked)
             n->synced = n->discarded.first ? sim_min(n->last, n->discarded.first - 1) : n->last;
     }
+    for (size_t i = 0; i < c->loss.writes_n; i++)
+        if (c->loss.writes[i].loss == loss->as.loss.undoes &&
+            c->loss.writes[i].index <= loss->as.loss.regained)
+            c->loss.writes[i].loss = 0;
     c->committed = loss->as.loss.regained;
     if (c->forcings.has_members)
         c->forcings.last = c->committed;

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
@@ -172,6 +173,14 @@ def test_a_planted_bug_is_found_after_a_long_past(t: Case, bug: str):
 # ---- what a pass leaves open ----
 
 
+def endings_in_json(t: Case) -> list[dict]:
+    """The last line of the only trace, and its metadata."""
+    (trace,) = Path(t.path("out/json")).glob("*.jsonl")
+    (metadata,) = Path(t.path("out/metadata")).glob("*.json")
+    footer = json.loads(trace.read_text("utf-8").splitlines()[-1])
+    return [footer.get("end", footer), json.loads(metadata.read_text("utf-8"))]
+
+
 @pytest.mark.parametrize(
     ("ending", "lost"),
     [
@@ -189,6 +198,7 @@ def test_a_write_on_no_disk_is_named_beside_the_verdict(t: Case, ending: str, lo
     result = run(t, f"{WRITES}; {ending}", "--junit", "results.xml").expect(0)
     assert (caveat in result.out.splitlines()[0]) == lost, result.story()
     assert (caveat in t.read("results.xml")) == lost
+    assert [ending.get("writes_on_no_disk", 0) for ending in endings_in_json(t)] == [lost, lost]
 
 
 def test_only_writes_are_counted_as_lost_and_each_once(t: Case):
@@ -206,6 +216,24 @@ def test_entries_that_are_no_longer_compared_are_named(t: Case):
     run(t, script).expect(0, not_out="not compared")
     script += "; crash n1; restart n2 forcing config n2 accepting loss; elect n2"
     run(t, script).expect(0, out="the entries up to index 2 were not compared")
+    assert [ending["uncompared_index"] for ending in endings_in_json(t)] == [2, 2]
+
+
+@pytest.mark.parametrize(
+    ("afterwards", "words"),
+    [
+        ("crash all; restart all wiped", "1 acknowledged write is"),
+        ('propose n1 "add 1"; converge; crash all; restart all wiped', "2 acknowledged writes are"),
+        ("crash all; restart n1 n2 wiped", None),
+        ("crash all; restart all wiped accepting loss", None),
+    ],
+)
+def test_a_write_that_a_second_recovery_has_brought_back_can_be_lost_again(t, afterwards, words):
+    script = f"""cluster 3; elect n1; propose n1 "add 5"; converge; backup n1 as b; crash all
+        restart all wiped accepting loss; crash all; restart all from b accepting loss; elect n1
+        converge; {afterwards}"""
+    result = run(t, script).expect(0)
+    assert f"{words} on no disk" in result.out if words else "no disk" not in result.out
 
 
 # ---- replacing a server ----
@@ -239,6 +267,12 @@ def test_a_server_is_removed_wiped_and_added_again(t: Case, engine: str):
     t.wavetank("run", *engine_options(engine), "all").expect(0, not_out="not applicable")
     traces = sorted(str(path) for path in Path(t.path("out/json")).rglob("*.jsonl"))
     t.wavetank("check", *traces).expect(0)
+
+
+def test_an_engine_with_fixed_members_has_no_spare(t: Case):
+    script = "cluster 3; crash n3; restart n3 wiped as spare; never n3 candidate within 2s"
+    result = run(t, script, *engine_options("c"))
+    assert "cannot change who is a member" in result.out + result.err, result.story()
 
 
 def test_every_output_says_that_the_node_is_a_spare(t: Case):

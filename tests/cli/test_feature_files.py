@@ -72,6 +72,7 @@ def converted(t, *more):
         "---\ntitle: >-\n  Cuts\n  in C#\ntags: x\n---\ncite: RFC 6298\n\n",
         "---\ntitle: |\n  Cuts in C#\n\n---\ncite: RFC 6298\n\n",
         "---\ntitle:\n  'Cuts in\n  C#'\n---\ncite: RFC 6298\n\n",
+        '---\ntitle: "Cuts in C#"  # a comment\n---\ncite: RFC 6298\n\n',
         "---\ntitle: Cuts\n  in C#\n---\ncite: RFC 6298\n\n",
         '+++\ntitle = """\nCuts\nin C#\n"""\n+++\ncite: RFC 6298\n\n',
         "[![CI](b.svg)](ci) ![x](y.svg)\n\n# Cuts in C#\ncite: RFC 6298\n\n",

@@ -141,6 +141,10 @@ bool trace_export_metadata(const trace *t, trace_sink sink)
     trace_out_put(o, n ? "\n  ],\n" : "],\n");
     put_text(o, "  ", "result", t->complete ? t->footer.result : "incomplete");
     put_text(o, "  ", "why", t->footer.why);
+    if (t->footer.writes_on_no_disk)
+        put_number(o, "  ", "writes_on_no_disk", t->footer.writes_on_no_disk);
+    if (t->footer.uncompared_index)
+        put_number(o, "  ", "uncompared_index", t->footer.uncompared_index);
     put_number(o, "  ", "event_count", t->footer.events);
     put_line(o, "  ", "digest");
     trace_out_char(o, '"');

@@ -216,6 +216,8 @@ bool lang_parse_recovery(lang_parser *p, lang_args *out)
     parts->is_wiped = lang_take_if(p, "wiped");
     if (is_spare(p, p->at) && !parse_spare(p, parts))
         return false;
+    if (parts->as_spare) /* an engine with fixed members would ignore it, and campaign */
+        out->needs = SIM_NEEDS_CHANGE;
     if (parts->as_spare && (lang_next_is(p, "from") || lang_next_is(p, "forcing")))
         return lang_mistake(p, lang_peek(p), NULL, "a wiped disk has nothing to recover");
     if (lang_take_if(p, "from") &&

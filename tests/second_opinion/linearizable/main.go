@@ -19,7 +19,7 @@ import (
 
 const (
 	none     = "(none)"
-	patience = 10 * time.Second
+	patience = 60 * time.Second
 )
 
 type history struct {
