@@ -10,6 +10,7 @@
  * draw again.  The bars of a lane are in the order of their beginnings. */
 #include "sim/base/memory.h"
 #include "traces/export/page_parts.h"
+#include "traces/model/elections.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/server_logs/leader_history.h"
 #include "traces/model/typed_fields.h"
@@ -118,25 +119,68 @@ static void put_faults(lanes *l)
 
 /* ---- leaders ---- */
 
-static void put_leaders(lanes *l)
+static void put_leader(lanes *l, sim_id leader, uint64_t term, const trace_event *began,
+                       const trace_event *ended)
+{
+    sim_text_put(&l->label, l->t->names[leader]);
+    sim_text_format(&l->hint, "%s leads", l->label.at);
+    if (term) {
+        sim_text_format(&l->label, " T%" PRIu64, term);
+        sim_text_format(&l->hint, " term %" PRIu64, term);
+    }
+    put_bar(l, began->at_us, ended ? ended->at_us : l->end_us, NULL);
+}
+
+/* A recording may lack a leader's own end, so there its followers' events end the bar. */
+static void put_recorded_leaders(lanes *l)
 {
     trace_leader_history history = {0};
     if (l->t->imported)
         history = trace_leader_history_of(l->t, l->t->events_n);
     else
         history.leaderships = trace_leaderships(l->t, &history.leaderships_n);
-    begin_lane(l, "leader", "leader");
     for (size_t i = 0; i < history.leaderships_n; i++) {
         const trace_leadership *led = &history.leaderships[i];
-        sim_text_put(&l->label, l->t->names[led->leader]);
-        sim_text_format(&l->hint, "%s leads", l->label.at);
-        if (led->term) {
-            sim_text_format(&l->label, " T%" PRIu64, led->term);
-            sim_text_format(&l->hint, " term %" PRIu64, led->term);
-        }
-        put_bar(l, led->began->at_us, led->ended ? led->ended->at_us : l->end_us, NULL);
+        put_leader(l, led->leader, led->term, led->began, led->ended);
     }
     trace_leader_history_free(&history);
+}
+
+/* A bar lasts while its node leads.  One that overlaps an earlier bar goes to a further lane.
+ */
+static void put_offices(lanes *l)
+{
+    trace_elections *elections = trace_elections_until(l->t, l->t->events_n);
+    trace_office *left = NULL; /* the newest first; `leader` is 0 once it has its bar */
+    size_t n = 0;
+    size_t capacity = 0;
+    for (const trace_office *o = trace_latest_office(elections); o; o = o->previous)
+        SIM_APPEND(left, n, capacity, *o);
+    for (size_t placed = 0; placed < n;) {
+        if (placed)
+            begin_lane(l, "", "leader");
+        sim_us free_from = 0;
+        for (size_t i = n; i-- > 0;) {
+            trace_office *o = &left[i];
+            if (!o->leader || o->began->at_us < free_from)
+                continue;
+            put_leader(l, o->leader, o->term, o->began, o->ended);
+            free_from = o->ended ? o->ended->at_us : l->end_us;
+            o->leader = 0;
+            placed++;
+        }
+    }
+    free(left);
+    trace_elections_free(elections);
+}
+
+static void put_leaders(lanes *l)
+{
+    begin_lane(l, "leader", "leader");
+    if (trace_is_recording(l->t))
+        put_recorded_leaders(l);
+    else
+        put_offices(l);
 }
 
 /* ---- outages ---- */
