@@ -28,7 +28,8 @@ class Diagram:
         names = {round(x): name for name, x in page.lifelines.items()}
         for bar in page.root.iterfind(f".//{SVG}rect[@class='outage']"):
             x, y, height = (float(bar.get(key)) for key in ("x", "y", "height"))
-            self.bars[names[round(x + 4)]].append(((number, y), (number, y + height)))
+            name = names[round(x + 4)] if bar.get("width") == "8" else ""
+            self.bars[name].append(((number, y), (number, y + height)))
         for arrow in page.arrows:
             if len(arrow.findall(SVG + "path")) == 1:
                 continue  # it has its head on a later page

@@ -20,10 +20,10 @@ from test_folded_labels import FAULTS, Run, fold_claims
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LOAD_SEEDS", "1..12").split(".."))
 TRACE = "out/json/a.trace.jsonl"
 OUTCOME = "ok|unanswered|still under way|redirected|timed out|found the node down|outcome unknown"
-OUTCOME += '|told "[^"]+"'
+OUTCOME += '|told "[^"]+"|waited'
 REQUESTS = re.compile(
     r"(?:(\w+): )?(\d+) more (write|read)s?, (\d+) ms(?: to (\d+) ms)?: "
-    rf"((?:(?:, )?(?:all |\d+ )?(?:{OUTCOME}))+)"
+    rf"((?:(?:, )?(?:all |\d+ )?(?:{OUTCOME})(?: \([^)]*ended later[^)]*\))?)+)"
 )
 
 
@@ -66,7 +66,7 @@ def requests_of(run):
 
 def kind_of(outcome):
     """The nodes may refuse one write for different reasons."""
-    outcome = outcome.replace("still under way", "unanswered")
+    outcome = outcome.replace("still under way", "unanswered").replace("waited", "ok")
     return "refused" if outcome.startswith(("told", "redirected")) else outcome
 
 

@@ -516,7 +516,7 @@ function offerExports() {
     const { excerpt } = selector;
     const drawn = excerpt ?? shown;
     const section = traffic.sectionAt(at) in drawn.mermaid ? traffic.sectionAt(at) : Object.keys(drawn.mermaid)[0];
-    const pictures = { diagram: drawn.pictures, timeline: shown.timeline }[view];
+    const pictures = { diagram: drawn.figures ?? drawn.pictures, timeline: shown.timeline }[view];
     const svg = () => (pictures ? stackPictures(pictures, pictureStyle + styleOfRequest()) : standalone($(view)));
     const copy = async (text, ending) => {
         try {

@@ -61,8 +61,9 @@ void markup_text(const markup *is, const char *text, const char *style, const ch
 /* n1 or s1 is itself; what could be a word of the format gets a name. */
 void markup_participant(const excerpt *s, int32_t column, sim_text *out)
 {
-    if (column < s->load_columns_n) {
-        sim_text_format(out, "load_%d", column + 1);
+    if (column_is_client(s, column)) {
+        sim_text_format(out, "%s_%d", s->columns[column].client ? "client" : "load",
+                        column + 1);
         return;
     }
     const sim_id node = s->columns[column].first;
@@ -116,6 +117,10 @@ static void put_ranges(const markup *is, excerpt *s, const node_state *n, int32_
 uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t per_line,
                     sim_text *out)
 {
+    if (n->differs & DIFFERENT_LOGS) {
+        sim_text_put(out, "logs differ");
+        return 0;
+    }
     shown_log log;
     log_select(s, n, ENTRIES_SHOWN, &log);
     const size_t start = out->len;

@@ -118,7 +118,7 @@ static const char *shade_of(const writer *w, const statement *x)
         return NULL;
     if (w->s->options.summary && x->look == LOOK_TROUBLE) /* its text stands on the shade */
         return RED ", 0.2";
-    if (x->kind == STATEMENT_HEADING)
+    if (x->kind == STATEMENT_HEADING || (x->kind == STATEMENT_NOTE && x->band == MOMENT_NOTE))
         return "11, 92, 173, 0.2";
     return x->kind == STATEMENT_LINKS && !w->s->options.summary ? GRAY ", 0.4"
                                                                 : shades[x->look];
@@ -159,8 +159,9 @@ static void put_logs(writer *w, const statement *x)
         return;
     begin_note(w, "", NULL);
     sim_set listed = 0; /* columns, from 1 */
-    for (int32_t i = w->s->load_columns_n; i < w->s->columns_n; i++) {
-        if (sim_has(listed, (sim_id)(i + 1)))
+    const char *separator = "";
+    for (int32_t i = 0; i < w->s->columns_n; i++) {
+        if (column_is_client(w->s, i) || sim_has(listed, (sim_id)(i + 1)))
             continue;
         const char *names = log_owner(w->s, i);
         for (int32_t k = i + 1; w->s->options.summary && k < w->s->columns_n; k++) {
@@ -171,7 +172,8 @@ static void put_logs(writer *w, const statement *x)
         }
         if (w->s->options.summary && x->logs[i].removed)
             names = words_join(&w->s->arena, names, " (removed)", NULL);
-        sim_text_put(w->out, i > w->s->load_columns_n ? "<br/>" : "");
+        sim_text_put(w->out, separator);
+        separator = "<br/>";
         markup_text(&mermaid, words_join(&w->s->arena, names, ": ", NULL), "", "", w->out);
         w->legend |=
             markup_log(&mermaid, w->s, &x->logs[i], w->s->columns_n < 3 ? 4 : 8, w->out);
@@ -429,14 +431,15 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
     sim_text_put(out,
                  "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\nsequenceDiagram\n");
     for (int32_t i = 0; i < s->columns_n; i++) {
-        sim_text_put(out, i < s->load_columns_n ? "actor " : "participant ");
+        sim_text_put(out, column_is_client(s, i) ? "actor " : "participant ");
         markup_participant(s, i, out);
         sim_text_put(out, " as ");
         markup_text(&mermaid, statements_participant_name(s, i), "", "", out);
-        if (i < s->load_columns_n)
+        if (column_is_client(s, i) && *load_lifelines_role(s, i))
             markup_text(&mermaid, words_join(&s->arena, "\n", load_lifelines_role(s, i), NULL),
                         "", "", out);
-        else if (!s->options.summary) /* the box is repeated at the bottom */
+        else if (!column_is_client(s, i) &&
+                 !s->options.summary) /* the box is repeated at the bottom */
             sim_text_format(out, "<br/>%s<br/>at the start",
                             statements_role(s, &w.all.at[0].logs[i]));
         sim_text_char(out, '\n');
@@ -445,6 +448,7 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
     sim_text_put(out, s->options.summary  ? summary_style
                       : w.all.has_outages ? outage_style
                                           : "");
+    sim_text_put(out, s->is_figure ? "autonumber\n" : "");
     begin_note(&w, "", NULL); /* a title would be cut off */
     markup_text(&mermaid, statements_title(s, columns), "", "", out);
     sim_text_char(out, '\n');

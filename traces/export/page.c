@@ -567,6 +567,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
         page_put_number(o, "fault", fault);
     page_put_course(o, t, &usual, !width);
     page_put_diagrams(o, t, &(trace_picture_options){.dependencies = &d});
+    page_put_figures(o, t, &d);
     put_reason(o, t, &d);
     put_harm(o, t);
     put_rows(o, t);

@@ -37,6 +37,8 @@ typedef bool page_drawer(const trace *t, const trace_picture_options *options,
 uint32_t page_put_pictures(trace_out *o, const char *key, page_drawer *draw, const trace *t,
                            const trace_picture_options *options);
 /* "plantuml" and "mermaid", each with the text of every section by its number. */
+/* The SVG to download, if `figure` or `hide` makes it differ from the page's own. */
+void page_put_figures(trace_out *o, const trace *t, const struct trace_dependencies *d);
 void page_put_diagrams(trace_out *o, const trace *t, const trace_picture_options *options);
 
 /* "course", if time flows in the run.  `is_stored`: the page may be unable to draw more. */

@@ -63,13 +63,27 @@ static uint32_t count_lifelines(const trace *t)
 trace_picture_options page_picture_options(const trace *t, const struct trace_dependencies *d,
                                            uint32_t width)
 {
-    trace_picture_options options = {
-        .width = width, .bare = true, .prepare = true, .dependencies = d};
+    trace_picture_options options = {.width = width,
+                                     .bare = true,
+                                     .prepare = true,
+                                     .dependencies = d,
+                                     .ignores_figures = true};
     if (width && width <= PHONE_WIDTH_MAX) {
         options.medium = TRACE_PICTURE_PAPER;
         options.width = count_lifelines(t) * PHONE_LANE;
     }
     return options;
+}
+
+void page_put_figures(trace_out *o, const trace *t, const struct trace_dependencies *d)
+{
+    bool is_shaped = false;
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
+        is_shaped |= (e->kind == SIM_EVENT_SECTION && e->as->section.figure) ||
+                     (e->kind == SIM_EVENT_SEND && e->as->message.hidden);
+    if (is_shaped)
+        page_put_pictures(o, "figures", trace_export_pictures, t,
+                          &(trace_picture_options){.bare = true, .dependencies = d});
 }
 
 uint32_t page_put_pictures(trace_out *o, const char *key, page_drawer *draw, const trace *t,

@@ -16,8 +16,9 @@ enum {
     BAND_COLUMNS_WIDE = 96, /* from five lifelines on */
 };
 
-#define RED  "#C1121F"
-#define GRAY "#8C959F"
+#define RED       "#C1121F"
+#define GRAY      "#8C959F"
+#define NOTE_FILL "#FFF8D6"
 
 static void put_mark(sim_text *out, unsigned char c)
 {
@@ -71,6 +72,8 @@ static void put_label(writer *w, const statement *x, const char *style, const ch
 
 static const char *role_fill(const node_state *n)
 {
+    if (n->differs & DIFFERENT_ROLES)
+        return fills[LOOK_PLAIN];
     return fills[n->down ? LOOK_TROUBLE : look_of_role(n->role_id)];
 }
 
@@ -92,12 +95,12 @@ static void put_participants(writer *w)
     const bool has_roles = !w->all.has_pages && !w->s->options.summary;
     for (int32_t i = 0; i < w->s->columns_n; i++) {
         const node_state *n = &w->all.at[0].logs[i];
-        const bool is_load = i < w->s->load_columns_n;
+        const bool is_load = column_is_client(w->s, i);
         sim_text_put(w->out, is_load ? "actor \"" : "participant \"");
         markup_text(&plantuml, statements_participant_name(w->s, i), "<b>", "\"", w->out);
         if (w->all.has_pages && changes_build(w->s, i))
             sim_text_put(w->out, " at first");
-        if (has_roles || is_load) {
+        if (is_load ? *load_lifelines_role(w->s, i) != '\0' : has_roles) {
             sim_text_put(w->out, "\\n");
             markup_text(&plantuml,
                         is_load ? load_lifelines_role(w->s, i) : statements_role(w->s, n), "",
@@ -118,18 +121,27 @@ static void begin_note(writer *w, bool beside, const char *shape, int32_t from, 
     sim_text_format(w->out, " %s : ", fill);
 }
 
+static int32_t first_node_column(const excerpt *s)
+{
+    return s->column_of[s->node_columns[0].first];
+}
+
 static void put_logs(writer *w, const statement *x)
 {
     const bool with_roles = w->all.has_pages && !w->s->options.summary &&
                             (x == w->all.at || x[-1].kind == STATEMENT_PAGE);
-    const int32_t first = w->s->load_columns_n;
+    const int32_t first = first_node_column(w->s);
     for (int32_t i = first; with_roles && i < w->s->columns_n; i++) {
+        if (column_is_client(w->s, i))
+            continue;
         begin_note(w, i > first, "hnote", i, i, role_fill(&x->logs[i]));
         sim_text_format(w->out, "%s\n", statements_role(w->s, &x->logs[i]));
     }
     for (int32_t i = first, end; statement_has_entries(w->s, x) && i < w->s->columns_n;
          i = end) {
         end = i + 1; /* in a summary, neighbors with the same log share a note */
+        if (column_is_client(w->s, i))
+            continue;
         while (w->s->options.summary && end < w->s->columns_n && w->s->columns[i].n == 1 &&
                w->s->columns[end].n == 1 && summary_logs_are_equal(&x->logs[i], &x->logs[end]))
             end++;
@@ -155,19 +167,21 @@ static void put_arrow(writer *w, const statement *x)
     put_label(w, x, x->lost ? "<color:" RED ">" : "", "");
 }
 
+/* PlantUML would give it a number too. */
 static void put_hidden_arrow(writer *w)
 {
+    sim_text_put(w->out, w->s->is_figure ? "autonumber stop\n" : "");
     markup_participant(w->s, 0, w->out);
     sim_text_put(w->out, " -[hidden]> ");
     markup_participant(w->s, w->s->columns_n - 1, w->out);
-    sim_text_char(w->out, '\n');
+    sim_text_put(w->out, w->s->is_figure ? "\nautonumber resume\n" : "\n");
 }
 
 static void put_band(writer *w, const statement *x)
 {
     static const char *const band_fills[] = {
         [MOMENT_FOLD] = "#FFFFFF",    [MOMENT_PASSED] = "#E6F6EA", [MOMENT_SETTING] = "#F3F6FA",
-        [MOMENT_FAILURE] = "#FFD7D3", [MOMENT_NOTE] = "#FFF8D6",   [MOMENT_REASONS] = "#FDECEA",
+        [MOMENT_FAILURE] = "#FFD7D3", [MOMENT_NOTE] = NOTE_FILL,   [MOMENT_REASONS] = "#FDECEA",
         [MOMENT_CLIENTS] = "#DDF4F5"};
     const bool has_heading = look_is_strong(x->look) && x->band != MOMENT_FOLD;
     begin_note(w, false, x->band == MOMENT_NOTE || x->band == MOMENT_PASSED ? "note" : "rnote",
@@ -187,10 +201,14 @@ static void put_statement(writer *w, const statement *x)
         put_arrow(w, x);
         break;
     case STATEMENT_NOTE:
-        begin_note(w, x->beside, x->role ? "hnote" : "rnote", x->wide ? x->from : x->to, x->to,
-                   x->pale          ? "#FFFFFF"
-                   : fills[x->look] ? fills[x->look]
-                                    : fills[LOOK_PLAIN]);
+        if (x->band == MOMENT_NOTE)
+            begin_note(w, false, "note", x->from, x->to, NOTE_FILL);
+        else
+            begin_note(w, x->beside, x->role ? "hnote" : "rnote", x->wide ? x->from : x->to,
+                       x->to,
+                       x->pale          ? "#FFFFFF"
+                       : fills[x->look] ? fills[x->look]
+                                        : fills[LOOK_PLAIN]);
         put_label(w, x, "", "");
         break;
     case STATEMENT_HEADING:
@@ -214,7 +232,8 @@ static void put_statement(writer *w, const statement *x)
         break;
     case STATEMENT_SILENCE:
         if (x->wide) /* a delay would break the red bar of an outage */
-            begin_note(w, false, "rnote", w->s->load_columns_n, w->s->columns_n - 1, "#FFFFFF");
+            begin_note(w, false, "rnote", first_node_column(w->s), w->s->columns_n - 1,
+                       "#FFFFFF");
         sim_text_format(out, "... %s ...", x->text);
         break;
     case STATEMENT_LINKS:
@@ -307,7 +326,8 @@ static void write_section(excerpt *s, sim_text *out)
                  "title ");
     markup_text(&plantuml, statements_title(s, BAND_COLUMNS_WIDE), "", "", out);
     sim_text_put(out, "\n\n");
-    sim_text_put(out, s->load_columns_n ? "skinparam ActorBorderColor #0A6E74\n\n" : "");
+    sim_text_put(out, excerpt_has_clients(s) ? "skinparam ActorBorderColor #0A6E74\n\n" : "");
+    sim_text_put(out, s->is_figure ? "autonumber\n\n" : "");
     sim_text_put(out, beside_definition);
     put_participants(&w);
     sim_text_char(out, '\n');

@@ -5,7 +5,9 @@
 #include "traces/export/mermaid.h"
 #include "traces/picture/connection_bands.h"
 #include "traces/picture/entries.h"
+#include "traces/picture/hidden.h"
 #include "traces/picture/load_lifelines.h"
+#include "traces/picture/routine.h"
 #include "traces/picture/sheet.h"
 #include "traces/picture/summary.h"
 
@@ -25,10 +27,12 @@ typedef struct builder {
     statements *out;
     node_state now[SIM_NODES_MAX]; /* by column */
     uint32_t unserved;             /* as in a moment */
+    const trace_outage *outage;    /* the same */
     const char *frame;
-    uint64_t folded_us; /* the end of the latest fold */
-    uint64_t stated_ms; /* the latest time in a summary */
-    sim_text text;      /* of the next statement */
+    uint64_t folded_us;     /* the end of the latest fold */
+    uint64_t counted_until; /* a seq; earlier pages count the hidden messages before it */
+    uint64_t stated_ms;     /* the latest time in a summary */
+    sim_text text;          /* of the next statement */
 } builder;
 
 /* ---- text ---- */
@@ -117,10 +121,11 @@ const char *statements_title(excerpt *s, size_t columns)
     sim_arena *a = &s->arena;
     const trace_header *h = &s->t->header;
     const char *section = excerpt_title(s), *library = sheet_library(&s->arena, s->t);
-    sim_text text = sim_text_of(*h->title ? words_join(a, h->title, NULL) : "A run");
+    const char *title = s->is_figure ? section : h->title;
+    sim_text text = sim_text_of(*title ? words_join(a, title, NULL) : "A run");
     if (s->options.summary && s->moments.n < s->summary.n)
         sim_text_put(&text, words_join(a, "\npage ", words_number(a, s->view), NULL));
-    if (!s->options.summary && *section && strcmp(section, h->title) != 0)
+    if (!s->options.summary && *section && strcmp(section, title) != 0)
         sim_text_put(&text, words_join(a, "\n", section, NULL));
     if (*library)
         sim_text_put(&text, words_join(a, "\n", library, NULL));
@@ -132,7 +137,7 @@ const char *statements_title(excerpt *s, size_t columns)
 const char *statements_column_name(excerpt *s, int32_t column)
 {
     const excerpt_column *c = &s->columns[column];
-    if (c->loads)
+    if (column_is_client(s, column))
         return load_lifelines_name(s, column);
     return words_join(&s->arena, s->t->names[c->first], c->n > 1 ? "…" : NULL,
                       s->t->names[c->last], " ×", words_number(&s->arena, c->n), NULL);
@@ -149,7 +154,7 @@ const char *statements_role(excerpt *s, const node_state *n)
     pieces role = {0};
     effect_role(&s->arena, n, &role);
     return words_join(&s->arena, role.at[0].text, " ", role.at[1].text,
-                      n->paused ? ", paused" : "", NULL);
+                      n->paused && !(n->differs & DIFFERENT_ROLES) ? ", paused" : "", NULL);
 }
 
 /* NULL in a run in which no time passes. */
@@ -267,6 +272,7 @@ static void put_effects(builder *b, const moment *m, statement *note)
     excerpt *s = b->s;
     const bool shared = s->columns[m->column].n > 1; /* then all its nodes append the same */
     const effect *appends = m->appends;
+    sim_text_put(&b->text, trace_or_empty(moment_subjects(s, m)));
     for (const effect *x = m->effects, *before = NULL; x; before = x, x = x->next) {
         pieces p = {0};
         appends = put_appends(
@@ -387,6 +393,21 @@ static void add_band(builder *b, const moment *m)
         b->limits.band_columns);
 }
 
+/* In Mermaid, a note across lifelines does not grow with its text. */
+static void add_note_at_nodes(builder *b, const moment *m)
+{
+    const int32_t lanes = m->note.last - m->note.first;
+    sim_text_put(&b->text, words_join(&b->s->arena, m->text->text, NULL));
+    add(b,
+        (statement){.kind = STATEMENT_NOTE,
+                    .from = m->note.first,
+                    .to = m->note.last,
+                    .wide = lanes > 0,
+                    .band = MOMENT_NOTE},
+        (size_t)length_min((SUMMARY_LANE_COLUMNS * length_max(lanes, 1)) + 6,
+                           (int32_t)b->limits.band_columns));
+}
+
 static void add_remark(builder *b, const char *text)
 {
     sim_text_put(&b->text, text);
@@ -418,8 +439,8 @@ static void take_state(builder *b, const moment *m)
 
 static void add_outages(builder *b, uint32_t unserved)
 {
-    for (int32_t i = 0; i < b->s->load_columns_n; i++)
-        if ((unserved ^ b->unserved) >> i & 1)
+    for (int32_t i = 0; i < b->s->columns_n; i++)
+        if (column_is_client(b->s, i) && (unserved ^ b->unserved) >> i & 1)
             add(b,
                 (statement){.kind = unserved >> i & 1 ? STATEMENT_BAR : STATEMENT_BAR_END,
                             .look = LOOK_TROUBLE,
@@ -427,6 +448,18 @@ static void add_outages(builder *b, uint32_t unserved)
                 1);
     b->unserved = unserved;
     b->out->has_outages |= unserved != 0;
+}
+
+/* The load without a name has no lifeline for a bar, so a band gives the times. */
+static void add_unnamed_outage(builder *b, const trace_outage *o)
+{
+    if (o && o != b->outage) {
+        sim_text_format(&b->text, "outage: the load is not served, %s",
+                        routine_period_words(&b->s->arena, o->gap->began, o->gap->ended));
+        add(b, (statement){.kind = STATEMENT_BAND, .look = LOOK_TROUBLE, .band = MOMENT_FOLD},
+            b->limits.band_columns);
+    }
+    b->outage = o;
 }
 
 /* Returns the position after the row that begins at `first`. */
@@ -444,7 +477,9 @@ static size_t add_row(builder *b, const moment_list *all, size_t first)
             take_state(b, all->at[i]);
         }
     }
-    if (all->at[first]->column == EVERYWHERE)
+    if (all->at[first]->note.nodes)
+        add_note_at_nodes(b, all->at[first]);
+    else if (all->at[first]->column == EVERYWHERE)
         add_band(b, all->at[first]);
     return end;
 }
@@ -507,8 +542,10 @@ static bool add_fold(builder *b, moment *fold)
     /* Two cycles can run at the same time, but their loops cannot stand side by side. */
     sim_text_put(&b->text, fold->at_us < b->folded_us ? " (meanwhile)" : "");
     add(b,
-        (statement){
-            .kind = STATEMENT_LOOP, .pale = pale, .logs_before = out->at[first].logs_before},
+        (statement){.kind = STATEMENT_LOOP,
+                    .pale = pale,
+                    .logs_before = out->at[first].logs_before,
+                    .seq = out->at[first].seq},
         b->limits.band_columns);
     for (size_t i = first; i < end; i++)
         out->at[i].logs_before = NULL;
@@ -562,11 +599,23 @@ static size_t end_of_page(const statements *all, size_t first, int32_t page_px)
     return all->n;
 }
 
+/* Ends a page with the count of its hidden messages.  Returns whether there is one. */
+static bool add_count(builder *b, uint64_t end)
+{
+    const char *count = hidden_words(b->s, b->counted_until, end, b->limits.band_columns);
+    b->counted_until = end > b->counted_until ? end : b->counted_until;
+    if (count)
+        add_remark(b, count);
+    return count != NULL;
+}
+
 static void add_pages(builder *b)
 {
     statements *out = b->out;
     for (size_t at = 0; (at = end_of_page(out, at, b->limits.page_px)) < out->n; at += 2) {
         const node_state *logs = out->at[at].logs_before;
+        if (add_count(b, out->at[at].seq))
+            move_last(out, at++);
         add(b, (statement){.kind = STATEMENT_PAGE}, 1);
         move_last(out, at);
         add(b, (statement){.kind = STATEMENT_LOGS, .logs = logs}, 1);
@@ -601,14 +650,17 @@ static size_t add_step(builder *b, size_t first)
         sim_text_put(&b->text, m->silence);
         add(b, (statement){.kind = STATEMENT_SILENCE, .wide = b->unserved != 0}, NOTE_COLUMNS);
     }
+    add_unnamed_outage(b, m->outage);
     bool is_own = true; /* the statements from `start` on */
     if (m->kind == MOMENT_FOLD)
         is_own = add_fold(b, m);
     else
         end = add_row(b, &s->moments, first);
     add_outages(b, s->moments.at[end - 1]->unserved);
-    if (is_own && start < b->out->n)
+    if (is_own && start < b->out->n) {
         b->out->at[start].logs_before = logs;
+        b->out->at[start].seq = m->seq;
+    }
     if (m->fold.all && m->fold.all_last->at_us > b->folded_us)
         b->folded_us = m->fold.all_last->at_us;
     if (m->fold.until_us > b->folded_us)
@@ -633,6 +685,9 @@ static void add_section(builder *b)
     const char *variants = variants_words(s, b->now);
     if (variants)
         add_remark(b, variants);
+    const char *columns = columns_words(s);
+    if (columns)
+        add_remark(b, columns);
 }
 
 /* ---- a summary ---- */
@@ -785,6 +840,7 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
         add_section(b);
     if (limits.page_px)
         add_pages(b);
+    add_count(b, s->last + 1);
     sim_text_free(&b->text);
     free(b);
 }
@@ -792,7 +848,8 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
 bool statement_has_entries(const excerpt *s, const statement *logs)
 {
     for (int32_t i = 0; i < s->columns_n; i++)
-        if (logs->logs[i].log || logs->logs[i].snapshot.index)
+        if (logs->logs[i].log || logs->logs[i].snapshot.index ||
+            logs->logs[i].differs & DIFFERENT_LOGS)
             return true;
     return false;
 }

@@ -35,9 +35,10 @@ typedef struct statement {
     bool role;              /* a note that tells of a new role */
     bool fault;             /* a crash, a pause, a cut or the like, or a violation's fact */
     bool beside;            /* a note that can stand beside the one before it */
-    moment_kind band;       /* of a band */
+    moment_kind band;       /* of a band; MOMENT_NOTE also of an author's note at nodes */
     const node_state *logs; /* by column */
     const node_state *logs_before; /* NULL: no page can begin with it */
+    uint64_t seq;                  /* with `logs_before`: the first event of its row */
     const char *time;              /* of a fault or an election; else NULL */
 } statement;
 

@@ -1,6 +1,12 @@
 /* bands.c - moments that go across all columns: folds, expectations, notes and failures. */
 #include "traces/picture/page.h"
 
+enum {
+    NOTE_LINES_MAX = 12,
+    NOTE_WIDTH = 140 * PX,
+    NOTE_OVERHANG = 20 * PX, /* beyond its outer lifelines */
+};
+
 static int32_t count_lines(const moment *m)
 {
     int32_t lines = 0;
@@ -12,6 +18,32 @@ static int32_t count_lines(const moment *m)
 static int32_t full_width(const layout *l)
 {
     return l->width - EDGE - l->margin;
+}
+
+/* A note at nodes has half a lane on each side, or more if that is too narrow for a text. */
+static int32_t note_width_max(const layout *l, const moment *m)
+{
+    const int32_t span = l->x[m->note.last] - l->x[m->note.first];
+    return length_min(length_max(span + l->lane - BAND_PADDING, NOTE_WIDTH), full_width(l));
+}
+
+static void add_note_at_nodes(layout *l, moment *m)
+{
+    sim_arena *a = &l->s->arena;
+    piece line = {LOOK_PLAIN, 0, NULL};
+    const int32_t size = piece_size(&line, l->small);
+    const int32_t room = note_width_max(l, m) - BAND_PADDING - (4 * PX);
+    const char *text = m->text->text;
+    for (int32_t i = 0; i < NOTE_LINES_MAX && *(text += strspn(text, " \n")); i++) {
+        const char *from = text;
+        line.text = i + 1 < NOTE_LINES_MAX ? words_line(a, &text, room, size, false)
+                                           : words_cut(a, text, room, size, false);
+        if (i + 1 < NOTE_LINES_MAX && !sim_starts_with(from, line.text)) { /* a long word */
+            text = from;
+            line.text = words_whole_line(a, &text, room, size);
+        }
+        layout_add_label(l, m, 1, i, &line, 1);
+    }
 }
 
 static void add_paragraph(layout *l, moment *m, const paragraph *from)
@@ -74,7 +106,9 @@ int32_t band_place(layout *l, moment *m)
         return (operations_draw(l, NULL, m, 0) + LINE - 1) / LINE;
     if (is_list(m))
         add_list(l, m);
-    for (const paragraph *p = m->text; p && !is_list(m); p = p->next)
+    else if (m->note.nodes)
+        add_note_at_nodes(l, m);
+    for (const paragraph *p = m->text; p && !is_list(m) && !m->note.nodes; p = p->next)
         add_paragraph(l, m, p);
     const int32_t signs = m->fold.has_links ? partition_after(l, NULL, m, 0) : 0;
     return count_lines(m) + (signs + LINE - 1) / LINE;
@@ -94,6 +128,22 @@ static void draw_ground(page *p, const char *css, int32_t x, int32_t y, int32_t 
 {
     svg_rect(&p->sheet.body, css, x, y, width, height, round);
     page_cover(p, x, y, width, height);
+}
+
+static void draw_note_at_nodes(page *p, const moment *m, int32_t y)
+{
+    const layout *l = p->l;
+    const int32_t span = l->x[m->note.last] - l->x[m->note.first] + (2 * NOTE_OVERHANG);
+    const int32_t width =
+        length_min(length_max(text_width(l, m) + BAND_PADDING, span), full_width(l));
+    const int32_t centered = (l->x[m->note.first] + l->x[m->note.last] - width) / 2;
+    const int32_t left = length_max(length_min(centered, l->width - EDGE - width), l->margin);
+    draw_ground(p, "note", left, y - (3 * PX), width,
+                (length_max(count_lines(m), 1) * LINE) + (8 * PX), 4 * PX);
+    for (const label *line = m->labels; line; line = line->next)
+        if (line->side)
+            svg_pieces(&p->sheet.body, left + (width / 2), y + (line->line * LINE) + 110,
+                       SVG_MIDDLE, line->at, line->n);
 }
 
 static void draw_text(page *p, const moment *m, int32_t y)
@@ -130,6 +180,8 @@ void band_draw(page *p, const moment *m, int32_t y)
     else if (m->kind == MOMENT_CLIENTS)
         page_cover(p, l->margin, y - 3 * PX, full_width(l),
                    operations_draw(l, &p->sheet.body, m, y) + 8 * PX);
+    else if (m->note.nodes)
+        draw_note_at_nodes(p, m, y);
     else
         draw_text(p, m, y);
     if (m->fold.has_links)

@@ -3,18 +3,24 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/model/builds.h"
+#include "traces/picture/figure.h"
 #include "traces/picture/load_lifelines.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { COLUMNS = 9, COLUMN_MIN = 80 /* pixels; a wide page has room for more */ };
+enum {
+    COLUMNS = 9,
+    COLUMN_MIN = 80,     /* pixels; a wide page has room for more */
+    LEADER_COLUMNS = 16, /* if so many nodes lead */
+};
 
 static bool distinguishes_nodes(sim_event_kind kind)
 {
-    return kind == SIM_EVENT_ROLE || kind == SIM_EVENT_CRASH || kind == SIM_EVENT_RESTART ||
-           kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_REQUEST || kind == SIM_EVENT_PREEMPT;
+    return kind == SIM_EVENT_ROLE || kind == SIM_EVENT_TERM || kind == SIM_EVENT_CRASH ||
+           kind == SIM_EVENT_RESTART || kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_REQUEST ||
+           kind == SIM_EVENT_PREEMPT;
 }
 
 /* The links of each node from now on. All nodes that have none share a history. */
@@ -78,86 +84,217 @@ static void survey_links(const trace *t, sim_set shown, link_survey *out)
     trace_model_free(model);
 }
 
-/* A hash of what each node did, so that nodes with the same history can share a column. */
-static void find_histories(const excerpt *s, uint64_t *histories)
+/* ---- which nodes fare alike ---- */
+
+/* Hashes, by node.  Nodes share a column if these are equal, as far as there is room. */
+typedef struct histories {
+    uint64_t roles[SIM_NODES_MAX + 1]; /* with terms, faults and requests */
+    uint64_t logs[SIM_NODES_MAX + 1];  /* those, and the log at the end of each section */
+    sim_set leaders;
+} histories;
+
+static uint64_t add_event(uint64_t history, const trace_event *e)
 {
-    for (sim_id id = 1; s->t->header.against && id <= s->t->header.nodes_n; id++)
-        histories[id] = sim_hash_mix(histories[id], (uint64_t)*trace_build_at(s->t, id, 0));
-    for (uint64_t i = 0; i < s->t->events_n; i++) {
-        const trace_event *e = &s->t->events[i];
-        const sim_id node = distinguishes_nodes(e->kind) ? e->node_id : 0;
-        if (!node)
-            continue;
-        const char *to = e->kind == SIM_EVENT_ROLE ? sim_role_name(e->as->role.to) : "";
-        histories[node] =
-            sim_hash_mix(sim_hash_mix(histories[node], e->section), (uint64_t)e->kind);
-        histories[node] = sim_hash_bytes(histories[node], to, strlen(to));
+    const sim_state *now = e->delta;
+    history = sim_hash_mix(sim_hash_mix(history, e->section), (uint64_t)e->kind);
+    history = sim_hash_mix(history, e->kind == SIM_EVENT_ROLE ? (uint64_t)e->as->role.to : 0);
+    return sim_hash_mix(history, now->changed & SIM_STATE_TERM ? now->term : 0);
+}
+
+static void add_logs(const trace_model *model, histories *out)
+{
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(model, &n);
+    for (uint32_t i = 0; i < n; i++) {
+        const uint64_t values[] = {nodes[i].last.index, nodes[i].last.term, nodes[i].commit,
+                                   nodes[i].snapshot.index};
+        for (size_t k = 0; k < sizeof values / sizeof *values; k++)
+            out->logs[i + 1] = sim_hash_mix(out->logs[i + 1], values[k] + 1);
     }
 }
 
-static void add_to_column(excerpt *s, int32_t i, sim_id node)
+static void find_histories(const excerpt *s, histories *out)
 {
-    excerpt_column *c = &s->columns[i];
-    assert(s->column_of[node] == EVERYWHERE);
-    c->first = c->n && c->first < node ? c->first : node;
-    c->last = c->last > node ? c->last : node;
-    c->nodes |= sim_one(node);
-    c->n++;
-    s->column_of[node] = i;
+    const trace *t = s->t;
+    trace_model *model = trace_model_new(t);
+    for (sim_id id = 1; t->header.against && id <= t->header.nodes_n; id++)
+        out->roles[id] = sim_hash_mix(0, (uint64_t)*trace_build_at(t, id, 0));
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        if (e->kind == SIM_EVENT_SECTION)
+            add_logs(model, out);
+        trace_model_step(model);
+        const sim_set marked =
+            note_nodes(t, e) | (distinguishes_nodes(e->kind) ? sim_one(e->node_id) : 0);
+        for (sim_id id = 0; (id = sim_next(marked, id));)
+            out->roles[id] = add_event(out->roles[id], e);
+        if (e->kind == SIM_EVENT_TRUNCATE)
+            out->logs[e->node_id] = add_event(out->logs[e->node_id], e);
+        if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+            out->leaders |= sim_one(e->node_id);
+    }
+    add_logs(model, out);
+    trace_model_free(model);
+    for (sim_id id = 1; id <= t->header.nodes_n; id++) {
+        out->roles[id] = sim_hash_mix(out->roles[id], sim_has(out->leaders, id) ? id : 0);
+        out->logs[id] = sim_hash_mix(sim_hash_final(out->logs[id]), out->roles[id]);
+    }
 }
 
-static int32_t count_histories(const uint64_t *histories, sim_set shown)
+static int32_t count_different(const uint64_t *hashes, sim_set shown)
 {
     int32_t n = 0;
     for (sim_id node = 0, other; (node = sim_next(shown, node)); n += other == node) {
         other = sim_next(shown, 0);
-        while (histories[other] != histories[node])
+        while (hashes[other] != hashes[node])
             other = sim_next(shown, other);
     }
     return n;
 }
 
-/* Few nodes have a column each; of many, those that share a history share one: also those that
- * were cut off together, if there is room to tell. */
+/* ---- the columns ---- */
+
+static void add_to_column(excerpt *s, int32_t i, sim_id node)
+{
+    excerpt_column *c = &s->node_columns[i];
+    s->node_columns_n = length_max(s->node_columns_n, i + 1);
+    c->first = c->n && c->first < node ? c->first : node;
+    c->last = c->last > node ? c->last : node;
+    c->nodes |= sim_one(node);
+    c->n++;
+}
+
+/* Nodes that were cut off together get their own column if there is room to tell, and so do
+ * those with equal logs.  Leaders always do, and all for which no column is left share one. */
+static void share_columns(excerpt *s, const node_order *order, sim_set shown, uint64_t *links,
+                          int32_t most)
+{
+    histories all = {.leaders = 0};
+    find_histories(s, &all);
+    for (sim_id id = 0; (id = sim_next(shown, id));)
+        links[id] = sim_hash_mix(sim_hash_final(links[id]), all.logs[id]);
+    const uint64_t *by = count_different(links, shown) <= most      ? links
+                         : count_different(all.logs, shown) <= most ? all.logs
+                                                                    : all.roles;
+    const bool has_rest = count_different(by, shown) > most;
+    int32_t for_leaders = length_min((int32_t)sim_count(all.leaders & shown),
+                                     length_max(most, LEADER_COLUMNS) - has_rest);
+    int32_t for_others = most - for_leaders - has_rest;
+    int32_t rest = EVERYWHERE;
+    for (uint32_t place = 0; place < order->n; place++) {
+        const sim_id node = order->at[place];
+        int32_t *left = sim_has(all.leaders, node) ? &for_leaders : &for_others;
+        int32_t i = 0;
+        while (i < s->node_columns_n && by[s->node_columns[i].first] != by[node])
+            i++;
+        if (i == s->node_columns_n && (*left)-- <= 0)
+            i = rest = rest < 0 ? i : rest;
+        excerpt_column *c = &s->node_columns[i];
+        c->is_mixed |= c->n && all.logs[c->first] != all.logs[node];
+        add_to_column(s, i, node);
+    }
+}
+
 void excerpt_find_columns(excerpt *s)
 {
     const sim_set all = sim_first_nodes(s->t->header.nodes_n);
     const sim_set shown = s->options.nodes & all ? s->options.nodes & all : all;
     const int32_t fit = (int32_t)s->options.width / COLUMN_MIN - 2;
-    const int32_t most = fit > COLUMNS ? fit : COLUMNS;
-    const bool alone = (int32_t)sim_count(shown) <= most;
+    const int32_t most =
+        length_min(length_max(fit, COLUMNS), SIM_NODES_MAX - (2 * LOAD_LIFELINES_MAX));
     link_survey links = {.partitions = NULL};
     survey_links(s->t, shown, &links);
-    uint64_t *histories = links.histories;
-    if (!alone)
-        find_histories(s, histories);
-    if (!alone && count_histories(histories, shown) > most) {
-        memset(histories, 0, sizeof links.histories);
-        find_histories(s, histories);
-    }
     node_order order = s->options.order;
     if (!order.n)
         order_choose(shown, links.partitions, links.partitions_n, &order);
     free(links.partitions);
     assert(order.n == sim_count(shown));
+    if ((int32_t)order.n > most)
+        share_columns(s, &order, shown, links.histories, most);
+    for (uint32_t place = 0; (int32_t)order.n <= most && place < order.n; place++)
+        add_to_column(s, (int32_t)place, order.at[place]);
+}
+
+void excerpt_arrange_columns(excerpt *s)
+{
+    s->columns_n = 0;
+    figure_add_columns(s);
     load_lifelines_add_columns(s);
-    const int32_t first = s->columns_n;
-    for (uint32_t place = 0; place < order.n; place++) {
-        const sim_id node = order.at[place];
-        int32_t i = alone ? s->columns_n : first;
-        while (i < s->columns_n && histories[s->columns[i].first] != histories[node])
-            i++;
-        i = length_min(i, first + most - 1);
-        s->columns_n = i < s->columns_n ? s->columns_n : i + 1;
-        add_to_column(s, i, node);
+    for (int32_t i = 0; i < s->node_columns_n; i++) {
+        for (sim_id id = 0; (id = sim_next(s->node_columns[i].nodes, id));)
+            s->column_of[id] = s->columns_n;
+        s->columns[s->columns_n++] = s->node_columns[i];
     }
+}
+
+/* ---- what is true of a whole column ---- */
+
+static bool have_same_entries(const node_state *a, const node_state *b)
+{
+    if (!a->log != !b->log || a->commit != b->commit || a->outside != b->outside ||
+        a->snapshot.index != b->snapshot.index)
+        return false;
+    return !a->log ||
+           (a->log->at.index == b->log->at.index && a->log->at.term == b->log->at.term);
+}
+
+/* A summary names the node whose log it shows. */
+void excerpt_compare_nodes(excerpt *s, sim_id node)
+{
+    if (s->column_of[node] < 0 || s->options.summary)
+        return;
+    const sim_set nodes = s->columns[s->column_of[node]].nodes;
+    const node_state *own = &s->now[node];
+    unsigned differs = 0;
+    for (sim_id id = 0; (id = sim_next(nodes & ~sim_one(node), id));) {
+        const node_state *other = &s->now[id];
+        if (own->down != other->down || own->paused != other->paused ||
+            (!own->down && own->role_id != other->role_id))
+            differs |= DIFFERENT_ROLES;
+        differs |= own->term != other->term ? DIFFERENT_TERMS : 0;
+        differs |= have_same_entries(own, other) ? 0 : DIFFERENT_ENTRIES;
+        differs |= own->log && own->written != other->written ? DIFFERENT_DISKS : 0;
+    }
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        s->now[id].differs = (uint8_t)differs;
+}
+
+/* Whether a node between its first and its last belongs to another shared column. */
+static bool is_interleaved(const excerpt *s, const excerpt_column *c)
+{
+    for (sim_id id = c->first; c->n > 2 && id < c->last; id++)
+        if (!sim_has(c->nodes, id) && s->column_of[id] >= 0 &&
+            s->columns[s->column_of[id]].n > 1)
+            return true;
+    return false;
+}
+
+const char *columns_words(excerpt *s)
+{
+    sim_text words = {0};
+    for (const excerpt_column *c = s->columns; c < s->columns + s->columns_n; c++)
+        if (is_interleaved(s, c))
+            sim_text_format(&words, "%s%s…%s is %s", words.len ? " · " : "",
+                            s->t->names[c->first], s->t->names[c->last],
+                            trace_servers_words(&s->arena, s->t, c->nodes));
+    return words.len ? sim_arena_keep(&s->arena, &words) : NULL;
+}
+
+const char *moment_subjects(excerpt *s, const moment *m)
+{
+    if (m->kind != MOMENT_NODE || !m->effects || !s->columns[m->column].is_mixed)
+        return NULL;
+    sim_set nodes = 0;
+    for (; m; m = m->next_joined)
+        nodes |= sim_one(m->head.node);
+    return words_join(&s->arena, trace_servers_words(&s->arena, s->t, nodes), ":", NULL);
 }
 
 const char *excerpt_column_build(excerpt *s, int32_t column, uint64_t seq)
 {
     const excerpt_column *c = &s->columns[column];
     const uint64_t before = seq ? seq - 1 : 0;
-    const char *build = c->loads ? NULL : trace_build_at(s->t, c->first, before);
+    const char *build =
+        column_is_client(s, column) ? NULL : trace_build_at(s->t, c->first, before);
     for (sim_id id = c->first; build && (id = sim_next(c->nodes, id));)
         build = trace_build_at(s->t, id, before) == build ? build : NULL;
     return build ? words_join(&s->arena, " (", build, ")", NULL) : "";

@@ -4,6 +4,7 @@
 
 #include "traces/model/server_logs/origin.h"
 #include "traces/picture/band_text.h"
+#include "traces/picture/figure.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
 
@@ -37,6 +38,8 @@ typedef struct listed_line { /* an expectation or a setting, with its repeats */
 /* Under load, the repair of a disk divides two bands, so it must be seen too. */
 static bool is_setting(const excerpt *s, const trace_event *e)
 {
+    if (s->is_figure && trace_verb(e) == SIM_VERB_LET)
+        return false;
     const bool has_next =
         s->outages.service && e->kind == SIM_EVENT_COMMAND && e->seq < s->last;
     return script_is_setting(e) || (has_next && (trace_disk_op(e + 1) == SIM_DISK_OP_OK ||
@@ -89,11 +92,11 @@ static const char *line_words(sim_arena *a, const listed_line *line)
  * time, and so does a single setting. */
 static void add_lines(excerpt *s, moment_list *out, uint64_t first, uint64_t last)
 {
-    const bool has_margin = !s->as_text && !s->options.medium;
+    const bool has_margin = !s->as_text && !s->options.medium && !s->is_figure;
     listed_line *lines = NULL, *end = NULL;
     for (uint64_t seq = first; seq <= last; seq++) {
         const trace_event *e = &s->t->events[seq - 1];
-        if (e->kind == SIM_EVENT_EXPECT ? e->as->expect.passed
+        if (e->kind == SIM_EVENT_EXPECT ? e->as->expect.passed && !s->is_figure
                                         : !has_margin && is_setting(s, e))
             count_line(s, &lines, &end, e);
     }
@@ -134,7 +137,7 @@ static void add_all_lines(excerpt *s)
     add_lines(s, &out, next, s->last);
     if (!out.n)
         add_band(s, &out, MOMENT_NOTE, &s->t->events[s->last - 1])->reason =
-            "nothing moves here";
+            s->hidden_n ? "only hidden messages move here" : "nothing moves here";
     free(s->moments.at);
     s->moments = out;
 }
@@ -174,9 +177,14 @@ static void add_cuts_and_silences(excerpt *s)
 
 static void add_texts(excerpt *s, const moment_list *list)
 {
-    for (size_t i = 0; i < list->n; i++)
-        if (list->at[i]->column == EVERYWHERE && !list->at[i]->text)
-            band_add_text(s, list->at[i]);
+    for (size_t i = 0; i < list->n; i++) {
+        moment *m = list->at[i];
+        if (m->column == EVERYWHERE && !m->text)
+            band_add_text(s, m);
+        const bool cites = m->kind == MOMENT_FAILURE || m->kind == MOMENT_REASONS;
+        for (paragraph *p = m->text; p && cites && s->is_figure; p = p->next)
+            p->text = figure_without_numbers(s, p->text);
+    }
 }
 
 bool diagram_next(excerpt *s)

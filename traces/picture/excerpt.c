@@ -4,10 +4,13 @@
 #include "traces/picture/excerpt.h"
 #include "sim/base/memory.h"
 #include "traces/model/attempts.h"
+#include "traces/model/event_times.h"
 #include "traces/model/majorities.h"
 #include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/written.h"
+#include "traces/picture/figure.h"
+#include "traces/picture/hidden.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/refusals.h"
 #include "traces/text/harm.h"
@@ -152,6 +155,7 @@ void excerpt_catch_up(const excerpt *s, node_state *columns, uint64_t seq, size_
             *n = change->after;
         else if (n->seq < change->after.seq && n->log == change->after.log)
             n->written = change->after.written;
+        n->differs &= change->after.differs | (uint8_t)~DIFFERENT_DISKS;
         n->removed = removed;
     }
 }
@@ -165,9 +169,11 @@ static message *add_message(excerpt *s, uint64_t id, const trace_event *send, mo
     *m = (message){.send = send, .id = id, .view = s->view, .from = from, .next_copy = *first};
     m->forged = send->as->message.forged;
     m->waits = s->now[message_to(m)].paused;
+    m->hidden = hidden_is(s, send);
     if (from) {
         m->next_sent = from->sent;
         from->sent = m;
+        hidden_count(s, m);
     }
     return *first = m;
 }
@@ -196,6 +202,7 @@ static void arrive(excerpt *s, message *x, moment *m)
 {
     if (x->view != s->view)
         x->from = NULL; /* it was sent on an earlier picture */
+    hidden_count(s, x);
     x->to = m;
     x->next_received = NULL;
     if (m->received)
@@ -217,7 +224,7 @@ static moment *new_moment(excerpt *s, moment_kind kind, int32_t column, const tr
     m->at_us = e->at_us;
     m->count = 1;
     m->script = s->script;
-    m->names = s->names;
+    m->names = s->is_figure ? NULL : s->names;
     s->script = s->script_last = NULL;
     moments_add(&s->moments, m);
     return m;
@@ -237,6 +244,7 @@ static moment *read_loss(excerpt *s, const trace_event *e)
                       (at_once || !s->script) && e->at_us - x->from->at_us <= DISK_US;
     moment *m = new_moment(s, MOMENT_LOSS, s->column_of[near ? from : to], e);
     m->near = near;
+    x->lost = true;
     m->reason = reason == SIM_DROP_SCRIPT    ? "dropped"
                 : reason == SIM_DROP_CRASHED ? "node is down"
                                              : sim_drop_name(reason);
@@ -438,6 +446,8 @@ static bool is_new_config(excerpt *s, const trace_event *e, const node_state *be
 
 static bool is_told(excerpt *s, const trace_event *e, const node_state *before)
 {
+    if (e->kind == SIM_EVENT_REQUEST && figure_client_of(s, e))
+        return figure_is_attempt(s, e);
     if (e->kind == SIM_EVENT_CONFIG)
         return is_new_config(s, e, before) || fact_marks(s, e);
     if (s->t->imported && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_FOLLOWER &&
@@ -448,15 +458,23 @@ static bool is_told(excerpt *s, const trace_event *e, const node_state *before)
                                  (e->kind == SIM_EVENT_APPEND && e->as->append.n)));
 }
 
+/* An append goes without saying if the label of a request or of a message stands beside it. */
+static bool lacks_label(excerpt *s, const moment *m, const trace_event *append)
+{
+    const trace_event *cause = trace_event_numbered(s->t, append->cause);
+    if (!m) /* in a run, an append without a cause is a preset */
+        return cause || trace_is_recording(s->t);
+    return (m->received && m->received->hidden) || (cause && figure_client_of(s, cause));
+}
+
 static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
                          const node_state *before)
 {
     moment *cause = moments_of(&s->index, e->cause);
-    moment *m = moments_find(&s->index, s->t, e, node);
+    /* Only one arrow can arrive in a moment. */
+    moment *m = figure_is_attempt(s, e) ? NULL : moments_find(&s->index, s->t, e, node);
     const bool appends = e->kind == SIM_EVENT_APPEND && e->as->append.n;
-    /* In a run, an append without a cause is a preset. */
-    const bool told =
-        is_told(s, e, before) || (appends && !m && (e->cause || trace_is_recording(s->t)));
+    const bool told = is_told(s, e, before) || (appends && lacks_label(s, m, e));
     if (!m && !told && e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER &&
         e->kind != SIM_EVENT_SEND) {
         if (before->written != s->now[node].written) {
@@ -482,7 +500,10 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
     message *x = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
     if (x)
         arrive(s, x, m);
+    /* While it waits for a short write, other nodes act, but their rows stand below it. */
+    const uint8_t differs = e->at_us == m->at_us ? s->now[node].differs : m->after.differs;
     m->after = s->now[node];
+    m->after.differs = differs & (uint8_t)~DIFFERENT_DISKS;
     return m;
 }
 
@@ -538,6 +559,34 @@ static moment *read_client(excerpt *s, const trace_event *e)
     return column < 0 ? NULL : new_moment(s, MOMENT_LOAD, column, e);
 }
 
+sim_set note_nodes(const trace *t, const trace_event *e)
+{
+    const char *names = e->kind == SIM_EVENT_NOTE ? trace_or_empty(e->as->text.nodes) : "";
+    sim_set nodes = 0;
+    for (size_t len; (len = strcspn(names, " ")); names += len + strspn(names + len, " "))
+        nodes |= sim_one((sim_id)(trace_node_index(&t->header, names, len) + 1));
+    return nodes;
+}
+
+/* It begins with the names of its nodes if its place does not tell them. */
+static moment *read_note(excerpt *s, const trace_event *e)
+{
+    moment *m = new_moment(s, MOMENT_NOTE, EVERYWHERE, e);
+    const sim_set named = note_nodes(s->t, e);
+    for (int32_t i = 0; i < s->columns_n; i++) {
+        if (!(s->columns[i].nodes & named))
+            continue;
+        m->note.first = m->note.nodes ? m->note.first : i;
+        m->note.last = i;
+        m->note.nodes |= s->columns[i].nodes;
+    }
+    if (named && (!m->note.nodes || m->note.nodes & ~named)) {
+        sim_text text = sim_text_formatted("%s: %s", names_words(s, named), e->as->text.text);
+        m->reason = sim_arena_keep(&s->arena, &text);
+    }
+    return m;
+}
+
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
@@ -549,10 +598,11 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
         read_script(s, e);
         return NULL;
     case SIM_EVENT_NOTE:
-        if (node && e != s->engine_failure)
+        if (e == s->engine_failure)
+            return new_moment(s, MOMENT_FAILURE, EVERYWHERE, e);
+        if (node)
             break;
-        return new_moment(s, e == s->engine_failure ? MOMENT_FAILURE : MOMENT_NOTE, EVERYWHERE,
-                          e);
+        return read_note(s, e);
     case SIM_EVENT_PARTITION:
     case SIM_EVENT_HEAL:
         return read_links(s, e);
@@ -576,13 +626,29 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
 
 /* ---- sections -------------------------------------------------------------------------- */
 
+/* Messages outlast their moments, and the path of a later request may lead to them. */
+static void forget_moments(const excerpt *s)
+{
+    for (uint64_t seq = s->first; s->view && seq <= s->last; seq++) {
+        const trace_event *e = &s->t->events[seq - 1];
+        message *x =
+            sim_event_is_message(e->kind) ? s->messages[trace_envelope_of(e)->send] : NULL;
+        for (; x; x = x->next_copy)
+            x->from = x->to = NULL;
+    }
+}
+
 static void begin_view(excerpt *s, uint64_t first)
 {
+    forget_moments(s);
     sim_arena_clear(&s->arena);
     s->view++;
     s->first = first;
-    s->moments.n = s->silent_n = 0;
-    s->names_at_start = s->names;
+    s->moments.n = s->silent_n = s->hidden_n = 0;
+    s->is_figure = s->section->kind == SIM_EVENT_SECTION && s->section->as->section.figure &&
+                   !s->options.ignores_figures;
+    excerpt_arrange_columns(s);
+    s->names_at_start = s->is_figure ? NULL : s->names;
     s->open_links = NULL;
     s->script = s->script_last = NULL;
     s->index = (moment_index){first, .of = s->index.of, .capacity = s->index.capacity};
@@ -604,6 +670,9 @@ static void read(excerpt *s, const trace_event *e, bool shown)
         take_node(s, id, NULL); /* its state may have become unknown */
     if (node)
         take_node(s, node, e);
+    for (sim_id id = 1; s->t->imported && id <= s->t->header.nodes_n; id++)
+        excerpt_compare_nodes(s, id);
+    excerpt_compare_nodes(s, node);
     if (e->kind == SIM_EVENT_COMMIT || e->kind == SIM_EVENT_CONFIG)
         take_removals(s, e, shown);
     if (e->kind == SIM_EVENT_DUPLICATE)
@@ -618,6 +687,8 @@ static void read(excerpt *s, const trace_event *e, bool shown)
         return;
     s->last = e->seq;
     s->end[node] = s->now[node];
+    if (s->column_of[node] >= 0)
+        s->end[s->columns[s->column_of[node]].first].differs = s->now[node].differs;
     moment *m = read_event(s, e, node, &before);
     moments_put(&s->index, e, m);
     if (m) {
@@ -730,6 +801,7 @@ static void count_sections(excerpt *s)
 void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *options)
 {
     *s = (excerpt){.t = t, .options = options ? *options : (trace_picture_options){0}};
+    s->options.ignores_figures |= s->options.summary;
     s->messages = sim_alloc((size_t)t->events_n * sizeof *s->messages);
     count_sections(s);
     trace_commits_find(t, &s->commits);
@@ -749,7 +821,11 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
         trace_dependencies_find(t, &s->focus);
     entry_variants_find(t, &s->variants);
     s->engine_failure = trace_engine_failure(t);
+    hidden_find_evidence(s);
     excerpt_find_columns(s);
+    excerpt_arrange_columns(s);
+    for (sim_id id = 1; id <= t->header.nodes_n; id++)
+        excerpt_compare_nodes(s, id);
 }
 
 void excerpt_free(excerpt *s)
@@ -767,6 +843,7 @@ void excerpt_free(excerpt *s)
     free(s->messages);
     free(s->variants.at);
     free(s->silent);
+    free(s->hidden);
     free(s->index.of);
     free(s->moments.at);
     free(s->summary.at);

@@ -5,6 +5,8 @@
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/transit.h"
 #include "traces/picture/connection_bands.h"
+#include "traces/picture/figure.h"
+#include "traces/picture/hidden.h"
 #include "traces/picture/load_arrows.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/routine.h"
@@ -46,7 +48,7 @@ static moment *shown(moment *m)
 /* ---- cycles ---------------------------------------------------------------------------- */
 
 typedef struct drawing_rule {
-    const excerpt *s;
+    excerpt *s;
     uint64_t elections_from; /* a seq; an election before it is no turning point */
 } drawing_rule;
 
@@ -81,22 +83,24 @@ static bool is_turning_point(const drawing_rule *rule, const trace_event *e)
 }
 
 /* The facts of a violation are never folded. Nor is a turning point of a recording, or one that
- * led to the failure. */
+ * led to the failure, or what a client of a figure asks and is told. */
 static bool must_be_drawn(const void *self, const trace_event *e)
 {
     const drawing_rule *rule = self;
     const excerpt *s = rule->s;
     const moment *m = moments_of(&s->index, e->seq);
     const bool is_cause = m && s->focus.distance && m->led;
-    return m &&
-           (m->marks || m->load.part == LOAD_KEPT || (is_cause && m->kind == MOMENT_LINKS) ||
-            ((is_cause || trace_is_recording(s->t)) && is_turning_point(rule, e)));
+    return m && (m->marks || figure_client_of(rule->s, e) || m->load.part == LOAD_KEPT ||
+                 (is_cause && m->kind == MOMENT_LINKS) ||
+                 ((is_cause || trace_is_recording(s->t)) && is_turning_point(rule, e)));
 }
 
 static bool is_routine(const void *self, const trace_event *e)
 {
     const drawing_rule *rule = self;
     const moment *m = moments_of(&rule->s->index, e->seq);
+    if (hidden_is_whole_exchange(rule->s, e))
+        return true;
     return m ? m->load.part == LOAD_ROUTINE
              : e->kind == SIM_EVENT_CLIENT || e->kind == SIM_EVENT_CONNECTION;
 }
@@ -160,9 +164,32 @@ static bool stays_drawn(const void *self, const trace_event *e)
     return m && !m->cycle;
 }
 
-static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycles)
+enum { SHOWS_REQUESTS = 1, SHOWS_REPLIES = 2 };
+
+/* A band of exchanges counts their requests, which must not be counted as hidden too.  So it
+ * counts the replies if only those are left, and is dissolved if nothing is.  Returns the
+ * SHOWS_ bits, indexed like moment.cycle. */
+static const uint8_t *unfold_hidden_cycles(excerpt *s, const trace_cycles *cycles)
 {
-    sim_text label = {0};
+    uint8_t *shows = sim_arena_take(&s->arena, cycles->n + 1);
+    for (size_t i = 0; i < cycles->n; i++)
+        if (!s->hidden_n || !cycles->at[i].types) /* a cycle of turns or of timers has none */
+            shows[i + 1] = SHOWS_REQUESTS;
+    for (size_t i = 0; i < s->moments.n; i++)
+        for (const message *x = s->moments.at[i]->sent; x; x = x->next_sent)
+            if (!x->hidden)
+                shows[s->moments.at[i]->cycle] |=
+                    message_answers(x) ? SHOWS_REPLIES : SHOWS_REQUESTS;
+    for (size_t i = 0; i < s->moments.n; i++)
+        if (!shows[s->moments.at[i]->cycle])
+            s->moments.at[i]->cycle = 0;
+    return shows;
+}
+
+static moment *cycle_line(excerpt *s, const moment *m, const trace_cycles *cycles,
+                          uint8_t shows)
+{
+    sim_text label = sim_text_of(shows == SHOWS_REPLIES ? "replies to " : "");
     moment *line = fold_new_line(s, m, FOLD_CYCLE);
     trace_cycle_label(s->t, cycles, &cycles->at[m->cycle - 1],
                       s->t->imported ? TRACE_AS_SCENARIO : TRACE_AS_MS, &label);
@@ -197,6 +224,7 @@ static void fold_cycles(excerpt *s)
              x = x->next)
             unfold_quorum(s, x->e);
     }
+    const uint8_t *shows = unfold_hidden_cycles(s, &cycles);
     trace_cycles_recount(s->t, &cycles, stays_drawn, s);
     moment **lines = sim_alloc((cycles.n + 1) * sizeof *lines);
     moment *hidden = sim_arena_take(&s->arena, sizeof *hidden); /* collects their script */
@@ -214,7 +242,8 @@ static void fold_cycles(excerpt *s)
         if (is_empty) {
             m->shown_in = hidden;
         } else if (m->cycle) {
-            lines[m->cycle] = lines[m->cycle] ? lines[m->cycle] : cycle_line(s, m, &cycles);
+            lines[m->cycle] =
+                lines[m->cycle] ? lines[m->cycle] : cycle_line(s, m, &cycles, shows[m->cycle]);
             moment *line = lines[m->cycle];
             fold_add_script(overtakes_script(m, line, lowest) ? hidden : line, m);
             put_into(s, line, m);
@@ -268,7 +297,7 @@ static void fold_requests(excerpt *s, size_t i)
     }
     for (size_t j = i + 1; requests >= REQUESTS_MIN && j < end; j++) {
         moment *m = all->at[j];
-        if (m->shown_in)
+        if (m->shown_in || (m->received && m->received->hidden))
             continue;
         if (m->kind == MOMENT_LOSS) {
             const sim_id to = message_to(m->received);
@@ -311,7 +340,7 @@ static void fold_chunks(excerpt *s, size_t i)
     sim_set senders = 0;
     uint64_t chunks = 0;
     for (size_t j = i + 1; j + 1 < end; j++) {
-        if (message_is_answer(at[j]->received->send))
+        if (message_is_answer(at[j]->received->send) || at[j]->received->hidden)
             continue;
         chunks++;
         senders |= message_from(at[j]->received) ? sim_one(message_from(at[j]->received)) : 0;
@@ -403,18 +432,21 @@ static int by_seq(const void *a, const void *b)
 void excerpt_fold(excerpt *s)
 {
     s->has_routine = routine_choose(s);
-    fold_rows(s, is_lone_request, fold_requests);
+    hidden_find_exchanges(s);
+    if (!s->is_figure)
+        fold_rows(s, is_lone_request, fold_requests);
     fold_cycles(s);
     if (s->has_routine)
         routine_fold(s);
     fold_rows(s, is_chunk, fold_chunks);
+    hidden_remove(s);
     if (s->silent_n)
         qsort(s->silent, s->silent_n, sizeof *s->silent, by_seq);
-    if (excerpt_is_loaded(s)) {
+    if (excerpt_is_loaded(s))
         routine_add_unasked(s);
-        load_lifelines_add_arrows(s);
+    load_lifelines_add_arrows(s);
+    if (excerpt_is_loaded(s))
         load_arrows_untangle(s);
-    }
     const moment_list in = s->moments;
     moment_list out = {0};
     for (size_t i = 0; i < in.n; i++) {

@@ -15,18 +15,22 @@ enum { CORNER = 5 * PX, BOX_HEIGHT_MIN = 2 * CORNER, TINTS = 4 };
 
 static sim_set group_at(const layout *l, const server_cuts *cuts, int32_t column)
 {
-    assert(cuts && column >= 0 && column >= l->s->load_columns_n && column < l->s->columns_n);
+    assert(cuts && column >= 0 && column < l->s->columns_n && !column_is_client(l->s, column));
     return cuts[l->s->columns[column].first].group;
 }
 
 sim_set groups_borders(const layout *l, const server_cuts *cuts)
 {
     sim_set borders = 0;
-    for (int32_t i = l->s->load_columns_n; cuts && i < l->s->columns_n; i++) {
+    sim_set before = 0; /* the group of the previous node */
+    for (int32_t i = 0; cuts && i < l->s->columns_n; i++) {
+        if (column_is_client(l->s, i))
+            continue;
         if (l->s->columns[i].nodes & ~group_at(l, cuts, i))
             return 0; /* boxes would mislead, because this column holds several groups */
-        if (i > l->s->load_columns_n && group_at(l, cuts, i) != group_at(l, cuts, i - 1))
+        if (before && group_at(l, cuts, i) != before)
             borders |= sim_one((sim_id)i);
+        before = group_at(l, cuts, i);
     }
     return borders;
 }
@@ -57,7 +61,9 @@ static void find_boxes(const layout *l, const server_cuts *cuts, box_row *out)
 {
     const sim_set borders = groups_borders(l, cuts);
     out->n = out->splits = 0;
-    for (int32_t i = l->s->load_columns_n; borders && i < l->s->columns_n; i++) {
+    for (int32_t i = 0; borders && i < l->s->columns_n; i++) {
+        if (column_is_client(l->s, i))
+            continue;
         if (!out->n || sim_has(borders, (sim_id)i))
             out->at[out->n++] = (group_box){group_at(l, cuts, i), groups_edge(l, i, -1), 0, -1};
         out->at[out->n - 1].right = groups_edge(l, i, 1);
@@ -99,8 +105,8 @@ static bool have_same_boxes(const layout *l, const server_cuts *a, const server_
 {
     const sim_set borders = groups_borders(l, a);
     bool same = borders == groups_borders(l, b);
-    for (int32_t i = l->s->load_columns_n; same && borders && i < l->s->columns_n; i++)
-        same = group_at(l, a, i) == group_at(l, b, i);
+    for (int32_t i = 0; same && borders && i < l->s->columns_n; i++)
+        same = column_is_client(l->s, i) || group_at(l, a, i) == group_at(l, b, i);
     return same;
 }
 

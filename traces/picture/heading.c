@@ -1,6 +1,7 @@
 /* heading.c - the head and foot of a page: titles, names, logs and the legend. */
 #include "traces/model/server_logs/origin.h"
 #include "traces/picture/entries.h"
+#include "traces/picture/hidden.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/page.h"
 
@@ -40,6 +41,10 @@ static const char *place_words(const page *p)
     library =
         *library ? words_join(a, words_cut(a, library, p->l->width / 4, 10, false), " · ", NULL)
                  : "";
+    if (s->is_figure) {
+        const char *both = words_join(a, library, number, NULL);
+        return sim_arena_text(a, both, *both ? strlen(both) - strlen(" · ") : 0);
+    }
     return words_join(a, library, section, number, "events ",
                       words_number(a, p->l->rows[p->from].first_seq), "–",
                       words_number(a, p->l->rows[p->to].first_seq - 1), NULL);
@@ -53,7 +58,7 @@ static void draw_titles(const page *p, sim_text *o)
     sim_arena *a = &s->arena;
     const int32_t right = p->l->width - 12 * PX;
     const char *place = place_words(p);
-    const char *title = s->t->header.title;
+    const char *title = s->is_figure ? excerpt_title(s) : s->t->header.title;
     const bool fits = words_width(title, TITLE_PX, true) <= right - 12 * PX;
     svg_text(o, fits ? "h" : "b", 12 * PX, 24 * PX, SVG_START,
              words_cut(a, title, right - 12 * PX, fits ? TITLE_PX : LESS_PX, true));
@@ -61,7 +66,8 @@ static void draw_titles(const page *p, sim_text *o)
         svg_text(o, "", 12 * PX, 42 * PX, SVG_START,
                  words_cut(a, excerpt_title(s), right - 28 * PX - words_width(place, 10, false),
                            11, false));
-    svg_text(o, "d", right, 42 * PX, SVG_END, place);
+    if (*place)
+        svg_text(o, "d", right, 42 * PX, SVG_END, place);
     const int32_t unit_y =
         835 + sheet_planted(o, a, s->t, 12 * PX, 45 * PX, p->l->width - 2 * SHEET_EDGE);
     const uint64_t first = p->from < p->to ? p->l->rows[p->from].first_seq : s->first;
@@ -79,7 +85,7 @@ static const char *column_name(const layout *l, int32_t column_at, uint64_t seq,
 {
     const excerpt_column *c = &l->s->columns[column_at];
     *room = l->lane - (c->n > 1 && !l->compact ? 40 * PX : 4 * PX);
-    if (c->loads)
+    if (column_is_client(l->s, column_at))
         return load_lifelines_name(l->s, column_at);
     const char *const *names = l->s->t->header.nodes, *name = names[c->first - 1];
     if (c->n > 1)
@@ -119,8 +125,8 @@ bool heading_can_be_flat(const layout *l)
 {
     const excerpt *s = l->s;
     bool fits = s->options.medium == TRACE_PICTURE_SLIDE;
-    for (int32_t i = s->load_columns_n; fits && i < s->columns_n; i++)
-        fits = fits_flat(l, i, &s->start[s->columns[i].first]);
+    for (int32_t i = 0; fits && i < s->columns_n; i++)
+        fits = column_is_client(s, i) || fits_flat(l, i, &s->start[s->columns[i].first]);
     for (size_t i = 0; fits && i < s->moments.n; i++) {
         const moment *m = s->moments.at[i];
         fits = m->kind != MOMENT_NODE || fits_flat(l, m->column, &m->after);
@@ -150,10 +156,10 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
     const char *name = column_name(l, column_at, first, &room);
     pieces role = {0};
     effect_role(a, n, &role);
-    if (c->loads) {
+    if (column_is_client(l->s, column_at)) {
         svg_text(o, size_px == NAME_PX ? "n c" : "b c", x, y - (l->flat_heads ? PX : 0),
                  SVG_MIDDLE, words_cut(a, name, room, size_px, true));
-        if (!l->flat_heads)
+        if (!l->flat_heads && *load_lifelines_role(l->s, column_at))
             svg_text(o, "d", x, role_y + 95, SVG_MIDDLE,
                      words_cut(a, load_lifelines_role(l->s, column_at), room, 10, false));
         return;
@@ -172,8 +178,8 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
                  words_join(a, "×", words_number(a, c->n), NULL));
     const int32_t left = x - role_width(&role) / 2;
     if (l->compact && 2 * (x - left) > l->lane - 2 * PX) { /* the lifeline shows the role */
-        const char *term =
-            words_cut(a, n->down ? "down" : role.at[1].text, l->lane - 4 * PX, 10, true);
+        const char *term = words_cut(a, n->down && !n->differs ? "down" : role.at[1].text,
+                                     l->lane - 4 * PX, 10, true);
         const int32_t width = words_width(term, 10, true) + 4 * PX;
         svg_box(o, look_class(role.at[0].look), x - width / 2, role_y, width, term);
         return;
@@ -185,8 +191,9 @@ static void draw_compact_title(page *p)
 {
     excerpt *s = p->l->s;
     sim_arena *a = &s->arena;
-    const char *title =
-        s->sections > 1 && *excerpt_title(s) ? excerpt_title(s) : s->t->header.title;
+    const char *title = (s->sections > 1 || s->is_figure) && *excerpt_title(s)
+                            ? excerpt_title(s)
+                            : s->t->header.title;
     sheet_title(&p->sheet, a,
                 words_join(a, title, p->count > 1 ? " (" : NULL, words_number(a, p->number),
                            "/", words_number(a, p->count), ")", NULL));
@@ -196,7 +203,8 @@ static bool has_logs(const layout *l, const node_state *states)
 {
     bool any = false;
     for (int32_t i = 0; i < l->s->columns_n; i++)
-        any |= states[i].log || states[i].snapshot.index || states[i].outside;
+        any |= states[i].log || states[i].snapshot.index || states[i].outside ||
+               states[i].differs & DIFFERENT_LOGS;
     return any;
 }
 
@@ -224,31 +232,56 @@ int32_t heading_leaves(const layout *l, int32_t row)
     if (!l->compact)
         return PAGE_HEIGHT_MAX;
     return (layout_is_slide(l) ? SLIDE_HEIGHT : PAPER_HEIGHT - LOGS) - head_height(l) -
-           heading_foot_space(l) - LOGS - partition_caption(l, NULL, row, 0) -
+           heading_foot_space(l) - LOGS - l->count_height - partition_caption(l, NULL, row, 0) -
            partition_standing(l, NULL, row, 0);
 }
 
 static void draw_logs(page *p, int32_t y, const node_state *states)
 {
     if (!p->l->compact)
-        svg_text(&p->sheet.body, "d", MARGIN - 12 * PX, y + 10 * PX, SVG_END, "log (terms)");
-    for (int32_t i = p->l->s->load_columns_n; i < p->l->s->columns_n; i++)
-        p->legend |= log_draw(&p->sheet.body, p->l, &states[i], p->l->x[i], y);
+        svg_text(&p->sheet.body, "d", p->l->margin - 12 * PX, y + 10 * PX, SVG_END,
+                 "log (terms)");
+    for (int32_t i = 0; i < p->l->s->columns_n; i++)
+        if (!column_is_client(p->l->s, i))
+            p->legend |= log_draw(&p->sheet.body, p->l, &states[i], p->l->x[i], y);
 }
 
 static bool ends_with_logs(const page *p, const node_state *first)
 {
     if (layout_is_slide(p->l))
-        return has_logs(p->l, p->now) && p->end + LOGS <= SLIDE_HEIGHT;
+        return has_logs(p->l, p->now) && p->end + LOGS + p->l->count_height <= SLIDE_HEIGHT;
     bool changed = p->has_failure && has_logs(p->l, p->now);
     for (int32_t i = 0; i < p->l->s->columns_n; i++)
-        changed |= first[i].log != p->now[i].log || first[i].commit != p->now[i].commit ||
+        changed |= (first[i].differs ^ p->now[i].differs) & DIFFERENT_LOGS ||
+                   first[i].log != p->now[i].log || first[i].commit != p->now[i].commit ||
                    first[i].snapshot.index != p->now[i].snapshot.index ||
                    (first[i].log && first[i].written < first[i].log->at.index &&
                     first[i].written != p->now[i].written);
     return changed;
 }
 
+/* Across the page, below all that is drawn so far.  `o` may be NULL.  Returns its height. */
+static int32_t draw_foot(const layout *l, sim_text *o, const char *text, int32_t y)
+{
+    return !text ? 0
+                 : 2 * PX + sheet_paragraph(o, &l->s->arena, (piece){LOOK_DIM, 0, text},
+                                            l->margin, y + 2 * PX, l->width - EDGE - l->margin,
+                                            6);
+}
+
+static const char *count_words(const layout *l, uint64_t first, uint64_t end)
+{
+    enum { LETTER = 6 * PX }; /* more than the mean of a count's letters */
+    return hidden_words(l->s, first, end, (size_t)((l->width - EDGE - l->margin) / LETTER));
+}
+
+int32_t heading_count_height(const layout *l)
+{
+    const char *count = count_words(l, l->s->first, l->s->last + 1);
+    return count ? draw_foot(l, NULL, count, 0) + 2 * PX : 0;
+}
+
+/* It stands in the margin, or below a figure, which has none. */
 static void draw_legend(page *p, int32_t y)
 {
     const char *const lines[] = {
@@ -265,9 +298,15 @@ static void draw_legend(page *p, int32_t y)
         p->legend & LOADS_SHOW_RESUMED ? "ring: it was sent earlier" : NULL,
         p->has_pale ? "pale: did not lead to the failure" : NULL,
     };
-    for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
-        if (lines[i])
+    const char *joined = NULL;
+    for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
+        if (lines[i] && p->l->s->is_figure)
+            joined =
+                joined ? words_join(&p->l->s->arena, joined, " · ", lines[i], NULL) : lines[i];
+        else if (lines[i])
             svg_text(&p->sheet.body, "u d", MARGIN - 12 * PX, y += 9 * PX, SVG_END, lines[i]);
+    }
+    p->sheet.height += draw_foot(p->l, &p->sheet.body, joined, p->sheet.height);
     p->sheet.height = length_max(p->sheet.height, y) + 8 * PX;
 }
 
@@ -288,11 +327,14 @@ void heading_draw(page *p, const node_state *first)
         draw_logs(p, p->end + (l->compact ? 4 : 6) * PX, p->now);
     p->sheet.height = p->end + (logs ? LOGS : 0);
     const char *variants = layout_is_slide(l) ? NULL : variants_words(l->s, p->now);
-    if (variants)
-        p->sheet.height +=
-            2 * PX + sheet_paragraph(&p->sheet.body, &l->s->arena,
-                                     (piece){LOOK_DIM, 0, variants}, l->margin,
-                                     p->sheet.height + 2 * PX, l->width - EDGE - l->margin, 6);
+    p->sheet.height += draw_foot(l, &p->sheet.body, variants, p->sheet.height);
+    if (!layout_is_slide(l))
+        p->sheet.height += draw_foot(l, &p->sheet.body, columns_words(l->s), p->sheet.height);
     if (!l->compact)
         draw_legend(p, p->end + (logs ? 18 * PX : 0));
+    const char *count = count_words(l, l->rows[p->from].first_seq, l->rows[p->to].first_seq);
+    if (count) {
+        const int32_t top = p->sheet.height - (l->compact ? 0 : 8 * PX);
+        p->sheet.height += draw_foot(l, &p->sheet.body, count, top) + 2 * PX;
+    }
 }

@@ -40,13 +40,13 @@ static int32_t border_lane(const layout *l, bool small)
 static void place_columns(layout *l, int32_t first, sim_set borders)
 {
     const int32_t wide = length_max(l->lane, border_lane(l, l->small));
-    const int32_t loads = l->compact ? 0 : l->s->load_columns_n;
-    const sim_set widened = borders && loads ? borders | sim_one((sim_id)loads) : borders;
     l->x[0] = first;
-    for (int32_t i = 1; i < l->s->columns_n; i++)
-        l->x[i] = l->x[i - 1] + (i < loads                     ? LOAD_LANE
-                                 : sim_has(widened, (sim_id)i) ? wide
-                                                               : l->lane);
+    for (int32_t i = 1; i < l->s->columns_n; i++) {
+        const int clients =
+            l->compact ? 0 : column_is_client(l->s, i - 1) + column_is_client(l->s, i);
+        const bool has_border = sim_has(borders, (sim_id)i) || (borders && clients);
+        l->x[i] = l->x[i - 1] + (clients == 2 ? LOAD_LANE : has_border ? wide : l->lane);
+    }
 }
 
 /* Two lifelines share the room between them; the first and the last one have as much outside.
@@ -54,7 +54,8 @@ static void place_columns(layout *l, int32_t first, sim_set borders)
 static void find_columns(layout *l, sim_set borders)
 {
     const int32_t n = l->s->columns_n, asked = (int32_t)l->s->options.width * PX;
-    const int32_t room = (asked ? asked : TRACE_PICTURE_WIDTH * PX) - MARGIN - EDGE;
+    l->margin = l->s->is_figure ? FIGURE_MARGIN : MARGIN;
+    const int32_t room = (asked ? asked : TRACE_PICTURE_WIDTH * PX) - l->margin - EDGE;
     const int32_t ribbon = l->beside - BESIDE, wide = border_lane(l, false);
     const int32_t wide_n = room / n < wide ? (int32_t)sim_count(borders) : 0;
     int32_t lane = (room - wide_n * wide) / (n - wide_n), outside = lane / 2;
@@ -71,12 +72,13 @@ static void find_columns(layout *l, sim_set borders)
     l->small = lane - 2 * ribbon < SMALL_BELOW;
     place_columns(l, 0, borders);
     /* With one or two nodes the title may need more than they do. */
-    const int32_t title = words_width(l->s->t->header.title, 16, true) + 24 * PX;
+    const int32_t title =
+        words_width(l->s->is_figure ? excerpt_title(l->s) : l->s->t->header.title, 16, true) +
+        24 * PX;
     const int32_t least = wide_n || title > room ? room : title;
     outside += length_max(least - (l->x[n - 1] + 2 * outside), 0) / 2;
-    place_columns(l, MARGIN + (l->s->load_columns_n ? LOAD_OUTSIDE : outside), borders);
+    place_columns(l, l->margin + (column_is_client(l->s, 0) ? LOAD_OUTSIDE : outside), borders);
     l->width = (l->x[n - 1] + outside + EDGE + PX - 1) / PX * PX;
-    l->margin = MARGIN;
 }
 
 enum {
@@ -200,7 +202,7 @@ static void place_script(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
     int32_t lines = 0;
-    for (const script_line *x = m->script; x && !l->compact; x = x->next) {
+    for (const script_line *x = m->script; x && !l->compact && !l->s->is_figure; x = x->next) {
         const char *text = script_line_words(a, x);
         if (lines >= SCRIPT_LINES_MAX && x->next) {
             add_script_line(l, m, "…", x->e);
@@ -290,7 +292,8 @@ void layout_break(layout *l, int32_t from, int32_t to)
         for (const arrow *a = l->rows[i].leaving; a; a = a->next_leaving) {
             if (a->to < to || a->m->column < 0 || moment_shown_in(a->x->from)->row >= to)
                 continue;
-            if (!layout_is_slide(l) && !excerpt_is_loaded(l->s) && !a->m->near && i < to)
+            if (!layout_is_slide(l) && !excerpt_is_loaded(l->s) && !a->m->near && !a->x->call &&
+                i < to)
                 a->m->absent_senders |= sim_one(message_from(a->x));
             a->m->far_from_sender = true;
             place_row(l, &l->rows[a->to]);

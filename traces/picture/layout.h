@@ -7,14 +7,15 @@
 #include <string.h>
 
 enum {
-    MARGIN = 158 * PX, /* at the left: time and script */
-    EDGE = 6 * PX,     /* at the right */
-    LINE = 13 * PX,    /* a line of text */
-    BESIDE = 9 * PX,   /* from a lifeline without a ribbon to its words */
-    LOGS = 32 * PX,    /* the height of the row of logs */
+    MARGIN = 158 * PX,       /* at the left: time and script */
+    FIGURE_MARGIN = 74 * PX, /* only the time */
+    EDGE = 6 * PX,           /* at the right */
+    LINE = 13 * PX,          /* a line of text */
+    BESIDE = 9 * PX,         /* from a lifeline without a ribbon to its words */
+    LOGS = 32 * PX,          /* the height of the row of logs */
     PAGE_HEIGHT_MAX = 1250 * PX,
     BAND_PADDING = 12 * PX,
-    LOSS_ASIDE = 16 * PX, /* from a lifeline to the cross of a message that did not reach it */
+    LOSS_ASIDE = 16 * PX,  /* from a lifeline to the cross of a message that did not reach it */
     BORDER_INSET = 3 * PX, /* from the middle of a lane to the border of a group */
     RIBBON = 15 * PX,      /* from a lifeline to the far edge of the ribbon of a partial cut */
 };
@@ -77,6 +78,7 @@ typedef struct layout {
     int32_t beside;             /* from a lifeline to its words */
     bool has_ribbons;           /* the section has a partial cut */
     bool small;                 /* narrow columns have smaller letters */
+    int32_t count_height;       /* kept free for the count of hidden messages */
     layout_row *rows;
     int32_t rows_n;
 } layout;

@@ -24,10 +24,12 @@ static void cut_from_sender(excerpt *s, message *x, moment *arrival)
     }
 }
 
-/* Whether it matters what has become of a message whose arrival is not drawn. */
+/* Whether it matters what has become of a message whose arrival is not drawn.  A figure, and a
+ * picture that counts what it hides, must account for every message. */
 static bool needs_stub(const excerpt *s, const moment *sender, const message *x)
 {
     return !s->has_routine || !sender->load.part || sender->marks || x->call || x->followed ||
+           (!x->to && (s->is_figure || s->hidden_n)) ||
            (message_look(x->send) == LOOK_VOTE && !message_answers(x));
 }
 

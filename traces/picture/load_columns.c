@@ -1,27 +1,25 @@
 /* load_columns.c - the columns of named loads and their headings; see load_lifelines.h. */
 #include "traces/picture/load_lifelines.h"
 
-#include <assert.h>
-
 void load_lifelines_add_columns(excerpt *s)
 {
     const sim_service *service = s->outages.service;
-    assert(!s->columns_n);
+    const int32_t first = s->columns_n;
     uint32_t named = 0;
     for (size_t i = 0; service && i < service->clients_n; i++)
         named += *service->clients[i].name != '\0';
     for (size_t i = 0; named && i < service->clients_n; i++) {
         if (!*service->clients[i].name)
             continue;
-        s->load_columns_n += named <= LOAD_LIFELINES_MAX || !s->load_columns_n;
-        s->columns[s->load_columns_n - 1].loads |= 1U << i;
+        if (named <= LOAD_LIFELINES_MAX || s->columns_n == first)
+            s->columns[s->columns_n++] = (excerpt_column){0};
+        s->columns[s->columns_n - 1].loads |= 1U << i;
     }
-    s->columns_n = s->load_columns_n;
 }
 
 int32_t load_lifelines_column(const excerpt *s, const sim_service_client *client)
 {
-    for (int32_t i = 0; client && i < s->load_columns_n; i++)
+    for (int32_t i = 0; client && i < s->columns_n; i++)
         if (s->columns[i].loads >> (client - s->outages.service->clients) & 1)
             return i;
     return EVERYWHERE;
@@ -36,6 +34,8 @@ static const sim_service_client *only_load(const excerpt *s, int32_t column)
 
 const char *load_lifelines_name(excerpt *s, int32_t column)
 {
+    if (s->columns[column].client)
+        return s->columns[column].client;
     const sim_service_client *client = only_load(s, column);
     return client ? client->name
                   : words_join(&s->arena,
@@ -45,6 +45,9 @@ const char *load_lifelines_name(excerpt *s, int32_t column)
 
 const char *load_lifelines_role(excerpt *s, int32_t column)
 {
+    const char *name = s->columns[column].client;
+    if (name) /* "client" and "5 clients" say it already */
+        return strcmp(name, "client") == 0 || strchr(name, ' ') ? "" : "client";
     const sim_service_client *c = only_load(s, column);
     if (!c)
         return "clients";

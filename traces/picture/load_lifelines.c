@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
+#include "traces/picture/figure.h"
 #include "traces/picture/routine.h"
 
 #include <assert.h>
@@ -22,7 +23,8 @@ typedef struct drawing { /* of one request */
     excerpt *s;
     insertion *added;
     size_t added_n, added_capacity;
-    const sim_service_client *client;
+    const char *name;                 /* of its client */
+    const sim_service_client *client; /* these two are NULL unless that is a load */
     const sim_turn *turn;
     int32_t column;
 } drawing;
@@ -126,9 +128,9 @@ static void merge_insertions(drawing *d)
 
 static const char *with_name(const drawing *d, const char *words)
 {
-    return sim_count(d->s->columns[d->column].loads) == 1
+    return strcmp(load_lifelines_name(d->s, d->column), d->name) == 0
                ? words
-               : words_join(&d->s->arena, d->client->name, ": ", words, NULL);
+               : words_join(&d->s->arena, d->name, ": ", words, NULL);
 }
 
 /* `from` is NULL if this picture does not show the sending. */
@@ -138,7 +140,7 @@ static void connect(drawing *d, load_call call, const trace_event *e, moment *fr
     load_call *kept = sim_arena_take(&s->arena, sizeof *kept);
     message *x = sim_arena_take(&s->arena, sizeof *x);
     *kept = call;
-    kept->load = d->client->name;
+    kept->load = d->name;
     kept->column = d->column;
     kept->words = with_name(d, call.words);
     *x = (message){.send = e, .view = s->view, .from = from, .to = to, .call = kept};
@@ -172,7 +174,8 @@ static load_call answer_call(excerpt *s, const trace_attempt *a)
     const char *answer = trace_or_empty(as->request.answer);
     call.look = as->request.status == SIM_STATUS_OK ? LOOK_CLIENT : LOOK_TROUBLE;
     if (as->request.status == SIM_STATUS_OK) {
-        call.words = words_join(&s->arena, "ok", *answer ? ": " : NULL, answer, NULL);
+        const bool says_more = *answer && !(s->is_figure && strcmp(answer, "ok") == 0);
+        call.words = words_join(&s->arena, "ok", says_more ? ": " : NULL, answer, NULL);
     } else if (as->request.status == SIM_STATUS_REDIRECT && as->request.leader) {
         call.words =
             words_join(&s->arena, "redirect to ", s->t->names[as->request.leader], NULL);
@@ -307,12 +310,73 @@ static bool is_turn_drawn(const excerpt *s, const sim_turn *turn)
     return !s->has_routine || is_drawn(moments_of(&s->index, turn->answer));
 }
 
-static void remove_effects(const excerpt *s, moment *m)
+/* ---- the clients of a figure ---- */
+
+/* The moment in which the client has got the redirect that this attempt follows, or NULL. */
+static moment *find_redirect(const drawing *d, const trace_event *request)
+{
+    for (size_t i = d->added_n; i-- > 0 && d->added[i].m->at_us == request->at_us;) {
+        const message *x = d->added[i].m->received;
+        if (x && x->send->seq == request->cause &&
+            x->send->as->request.id == request->as->request.id)
+            return d->added[i].m;
+    }
+    return NULL;
+}
+
+static void draw_attempt(drawing *d, moment *m, const trace_event *request)
+{
+    const excerpt *s = d->s;
+    moment *from = find_redirect(d, request);
+    from = from ? from : insert(d, MOMENT_LOAD, m, (2 * m->seq) - 1);
+    if (m->after.down && m->after.seq <= request->seq + 1)
+        make_loss(m, m->column, "node is down");
+    connect(d,
+            (load_call){.node = request->node_id,
+                        .words = figure_command_of(s, request),
+                        .reason = request_opens_session(s->t, request) ? "first opens a session"
+                                                                       : NULL,
+                        .look = LOOK_CLIENT,
+                        .sent_us = request->at_us},
+            request, from, m);
+}
+
+static void draw_answer(drawing *d, moment *m, const trace_event *response)
+{
+    moment *to = insert(d, MOMENT_LOAD, m, (2 * response->seq) + 1);
+    to->at_us = response->at_us;
+    to->head.first = response;
+    connect(d, answer_call(d->s, &(trace_attempt){response->node_id, .response = response}),
+            response, m, to);
+}
+
+/* Folding has kept all their moments. */
+static void draw_figure_clients(drawing *d)
+{
+    excerpt *s = d->s;
+    for (size_t i = 0; s->is_figure && i < s->moments.n; i++) {
+        moment *m = s->moments.at[i];
+        for (const effect *x = m->effects; x; x = x->next) {
+            d->name = figure_client_of(s, x->e);
+            if (!d->name)
+                continue;
+            d->column = figure_column_of(s, d->name);
+            if (x->e->kind == SIM_EVENT_REQUEST)
+                draw_attempt(d, m, x->e);
+            else if (m->kind == MOMENT_NODE) /* else the request has not arrived */
+                draw_answer(d, m, x->e);
+        }
+    }
+}
+
+/* ---- all clients ---- */
+
+static void remove_effects(excerpt *s, moment *m)
 {
     m->effects_last = NULL;
     for (effect **at = &m->effects; *at;) {
         const trace_event *load = excerpt_load_of(s, (*at)->e);
-        if (load && load->as->command.load)
+        if ((load && load->as->command.load) || figure_client_of(s, (*at)->e))
             *at = (*at)->next;
         else
             at = &(m->effects_last = *at)->next;
@@ -321,12 +385,14 @@ static void remove_effects(const excerpt *s, moment *m)
 
 void load_lifelines_add_arrows(excerpt *s)
 {
-    if (!s->load_columns_n)
+    if (!excerpt_has_clients(s))
         return;
     drawing d = {.s = s};
+    draw_figure_clients(&d);
     const uint64_t from_us = s->t->events[s->first - 1].at_us;
-    for (size_t i = 0; i < s->outages.service->clients_n; i++) {
+    for (size_t i = 0; i < routine_loads_n(s); i++) {
         d.client = &s->outages.service->clients[i];
+        d.name = d.client->name;
         d.column = load_lifelines_column(s, d.client);
         size_t outage = 0;
         for (size_t k = 0; d.column >= 0 && k < d.client->turns_n; k++) {
@@ -354,7 +420,8 @@ static bool has_begun(const trace_outage *o, const moment *m)
 static bool has_ended(const excerpt *s, const trace_outage *o, const moment *m)
 {
     const moment *end = moments_of(&s->index, o->gap->ended_by);
-    if (is_drawn(end) && end->kind == MOMENT_LOAD && end->received)
+    if (is_drawn(end) &&
+        (*o->client->name ? end->kind == MOMENT_LOAD && end->received : o->gap->is_served))
         return m->row >= end->row;
     return o->gap->ended_by && m->seq >= o->gap->ended_by;
 }
@@ -363,7 +430,7 @@ void load_lifelines_add_outages(excerpt *s)
 {
     const trace_outages *all = &s->outages;
     s->unserved_at_start = 0;
-    for (size_t k = 0; s->load_columns_n && k < s->outages.service->clients_n; k++) {
+    for (size_t k = 0; k < routine_loads_n(s); k++) {
         const sim_service_client *client = &s->outages.service->clients[k];
         const int32_t column = load_lifelines_column(s, client);
         const moment start = {
@@ -371,10 +438,11 @@ void load_lifelines_add_outages(excerpt *s)
         moment reached = start; /* rows are not strictly in the order of their events */
         size_t at = 0;
         size_t begun = SIZE_MAX; /* the latest outage that has begun in a row */
-        for (size_t i = 0; column >= 0 && i <= s->moments.n; i++) {
+        for (size_t i = 0; i <= s->moments.n; i++) {
             moment *m = i ? s->moments.at[i - 1] : NULL;
             if (m && m->seq >= reached.seq)
-                reached = (moment){.kind = m->column == column ? MOMENT_LOAD : MOMENT_NODE,
+                reached = (moment){.kind = column >= 0 && m->column == column ? MOMENT_LOAD
+                                                                              : MOMENT_NODE,
                                    .seq = m->seq,
                                    .at_us = m->at_us};
             reached.row = m ? m->row : reached.row;
@@ -383,8 +451,10 @@ void load_lifelines_add_outages(excerpt *s)
                     (at != begun && routine_hides_outage(s, &all->at[at]))))
                 at++;
             begun = at < all->n && has_begun(&all->at[at], &reached) ? at : begun;
-            if (begun == at)
+            if (begun == at && column >= 0)
                 *(m ? &m->unserved : &s->unserved_at_start) |= 1U << column;
+            else if (begun == at && m)
+                m->outage = &all->at[at];
         }
     }
 }

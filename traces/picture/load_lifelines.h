@@ -1,4 +1,4 @@
-/* load_lifelines.h - the lifelines of named loads, left of the nodes.
+/* load_lifelines.h - the lifelines of named loads, and of the clients of a figure.
  *
  *     alice          n1
  *       |---add 1--->|
@@ -13,18 +13,18 @@
 
 enum { LOAD_LIFELINES_MAX = 4 };
 
-/* Adds their columns, which must be the first ones.  More than four loads share a column. */
+/* Appends the columns of the loads.  More than four share a column. */
 void load_lifelines_add_columns(excerpt *s);
 /* The column of a load; EVERYWHERE for NULL, for the load without a name, and in a summary. */
 int32_t load_lifelines_column(const excerpt *s, const sim_service_client *client);
 /* "alice", or "5 loads" */
 const char *load_lifelines_name(excerpt *s, int32_t column);
-/* What stands in the place of a role: "client", "client at n1". */
+/* What stands in the place of a role: "client", "client at n1", or "". */
 const char *load_lifelines_role(excerpt *s, int32_t column);
 
 /* Turns the drawn requests into arrows. */
 void load_lifelines_add_arrows(excerpt *s);
-/* Sets `unserved` in each moment.  They must be in the order of their rows. */
+/* Sets `unserved` and `outage` in each moment.  They must be in the order of their rows. */
 void load_lifelines_add_outages(excerpt *s);
 
 #endif

@@ -142,6 +142,10 @@ uint32_t log_draw(sim_text *o, const layout *l, const node_state *n, int32_t x, 
 {
     const int32_t room = l->lane - (l->compact ? 4 : 12) * PX;
     sim_arena *a = &l->s->arena;
+    if (n->differs & DIFFERENT_LOGS) {
+        svg_text(o, "d", x, y + 10 * PX, SVG_MIDDLE, room > 54 * PX ? "logs differ" : "≠");
+        return 0;
+    }
     const bool upto = n->snapshot.index > 0;
     const int32_t snapshot =
         upto ? words_width(upto_words(a, n), tiny_px(l), false) + 4 * PX : 0;

@@ -29,6 +29,8 @@ static int32_t silence_y(const page *p, int32_t row)
 
 static const char *bar_of(const page *p, const node_state *n)
 {
+    if (n->differs & DIFFERENT_ROLES)
+        return "ln";
     if (n->down)
         return "ln dot";
     if (n->role_id == TRACE_ROLE_UNKNOWN || node_is_gone(n))
@@ -111,7 +113,9 @@ static void take_removals(page *p, sim_text *o, bar *bars, int32_t row)
     const layout *l = p->l;
     const sim_set removed =
         trace_commits_removed(&l->s->commits, l->rows[row + 1].first_seq - 1);
-    for (int32_t i = l->s->load_columns_n; i < l->s->columns_n; i++) {
+    for (int32_t i = 0; i < l->s->columns_n; i++) {
+        if (column_is_client(l->s, i))
+            continue;
         const bool was_removed = p->now[i].removed;
         p->now[i].removed = !(l->s->columns[i].nodes & ~removed);
         change_bar(p, o, bars, i, l->rows[row].moments->seq, row);
@@ -151,11 +155,34 @@ static void draw_load_lifeline(page *p, int32_t column)
     }
 }
 
+/* The load without a name has no lifeline, so its bars stand at the edge of the margin. */
+static void draw_unnamed_outages(page *p)
+{
+    const layout *l = p->l;
+    const trace_outage *open = p->from ? l->rows[p->from - 1].moments_last->outage : NULL;
+    int32_t top = p->start;
+    for (int32_t i = p->from; i <= p->to; i++) {
+        const trace_outage *now = i < p->to ? l->rows[i].moments_last->outage : NULL;
+        const int32_t y = i < p->to ? y_of(p, i) : p->end;
+        if (now == open)
+            continue;
+        if (open) {
+            svg_rect(&p->sheet.body, "outage", l->margin - (5 * PX), top, 4 * PX, y - top, PX);
+            p->legend |= LOADS_SHOW_OUTAGE;
+        }
+        open = now;
+        top = y;
+    }
+}
+
 void page_draw_lifelines(page *p)
 {
     sim_text *o = &p->sheet.body;
-    for (int32_t i = 0; i < p->l->s->load_columns_n; i++)
-        draw_load_lifeline(p, i);
+    for (int32_t i = 0; i < p->l->s->columns_n; i++)
+        if (column_is_client(p->l->s, i))
+            draw_load_lifeline(p, i);
+    if (excerpt_is_loaded(p->l->s))
+        draw_unnamed_outages(p);
     bar bars[SIM_NODES_MAX];
     for (int32_t i = 0; i < p->l->s->columns_n; i++)
         bars[i] = (bar){bar_of(p, &p->now[i]), p->start, 0};
@@ -175,8 +202,9 @@ void page_draw_lifelines(page *p)
         else
             take_removals(p, o, bars, i);
     }
-    for (int32_t i = p->l->s->load_columns_n; i < p->l->s->columns_n; i++)
-        draw_bar(p, o, i, &bars[i], p->end);
+    for (int32_t i = 0; i < p->l->s->columns_n; i++)
+        if (!column_is_client(p->l->s, i))
+            draw_bar(p, o, i, &bars[i], p->end);
 }
 
 /* ---- arrows ---------------------------------------------------------------------------- */
@@ -585,7 +613,7 @@ static void draw_moment(page *p, sim_text *o, const moment *m, int32_t y, int32_
     excerpt *s = p->l->s;
     sim_text_put(o, "<g");
     svg_count(o, "data-seq", m->seq);
-    if (m->column >= 0 && m->column < s->load_columns_n)
+    if (m->column >= 0 && column_is_client(s, m->column))
         svg_attribute(o, "data-load", load_lifelines_name(s, m->column));
     else if (m->column >= 0)
         svg_attribute(o, "data-node", names_words(s, s->columns[m->column].nodes));
@@ -647,7 +675,7 @@ void page_draw(page *p)
                l->rows[p->from].top;
     p->end = bottom_of(p, p->to - 1) + heading_foot_space(l);
     if (layout_is_slide(l)) /* the logs stay in place between slides */
-        p->end = length_max(p->end, SLIDE_HEIGHT - LOGS);
+        p->end = length_max(p->end, SLIDE_HEIGHT - LOGS - l->count_height);
 
     groups_shade(p);
     partial_cuts_shade(p);

@@ -68,6 +68,8 @@ void heading_draw(page *p, const node_state *first);
 int32_t heading_leaves(const layout *l, int32_t row);
 /* Between the last row and the end of the lifelines. */
 int32_t heading_foot_space(const layout *l);
+/* Enough for the count of hidden messages on any page. */
+int32_t heading_count_height(const layout *l);
 /* Whether every role of the section has room beside its node's name. */
 bool heading_can_be_flat(const layout *l);
 
@@ -104,7 +106,8 @@ static inline bool groups_has_border(const layout *l, const moment *m, int32_t s
     const int32_t lane = m->column + (side > 0);
     const sim_set borders = groups_borders(l, l->rows[m->row].cuts);
     return lane > 0 && lane < l->s->columns_n &&
-           (sim_has(borders, (sim_id)lane) || (borders && lane == l->s->load_columns_n));
+           (sim_has(borders, (sim_id)lane) ||
+            (borders && column_is_client(l->s, lane - 1) != column_is_client(l->s, lane)));
 }
 
 /* partial_cuts.c */

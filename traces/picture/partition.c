@@ -20,7 +20,7 @@ static bool is_change(const layout *l, int32_t row)
 static bool needs_words(const layout *l, int32_t row)
 {
     return !layout_is_slide(l) || !row ||
-           l->s->columns_n - l->s->load_columns_n != (int32_t)l->s->t->header.nodes_n;
+           l->s->node_columns_n != (int32_t)l->s->t->header.nodes_n;
 }
 
 static int32_t draw_caption(const layout *l, sim_text *o, piece words, int32_t y)

@@ -87,6 +87,8 @@ const phrase *phrases_of(layout *l, moment *m)
     phrase_list list = {0};
     if (m->received)
         add_message(l, m, &list);
+    const char *subjects = moment_subjects(l->s, m);
+    add_phrase(l, &list, &(piece){LOOK_STRONG, 0, subjects}, subjects != NULL);
     add_effects(l, m, &list);
     for (const paragraph *p = m->text; p; p = p->next)
         add_phrase(l, &list, &(piece){p->look, 0, p->text}, 1);

@@ -150,13 +150,14 @@ static bool draw_section(excerpt *s, trace_files files)
     node_state now[SIM_NODES_MAX];
     layout_make(&l, s);
     l.flat_heads = heading_can_be_flat(&l);
+    l.count_height = heading_count_height(&l);
     for (int32_t i = 0; i < s->columns_n; i++)
         now[i] = s->start[s->columns[i].first];
     sim_arena *a = &s->arena;
     int32_t *ends = sim_arena_take(a, ((size_t)l.rows_n + 1) * sizeof *ends);
     page p = {.l = &l, .now = now, .count = find_pages(&l, ends)};
     p.sheet = (sheet){s->t, &s->options, excerpt_title(s), l.width, .small = l.small};
-    p.sheet.has_loads = excerpt_is_loaded(s);
+    p.sheet.has_loads = excerpt_is_loaded(s) || excerpt_has_clients(s);
     p.sheet.longest_title =
         words_join(a, s->sections > 1 ? s->widest_title : "", " (1/2)", NULL);
     bool good = true;

@@ -1,6 +1,7 @@
 /* routine_words.c - counts what a band of routine stands for; see routine.h.
  *
- * A request counts for the band in which it begins, with the outcome that it has in the end. */
+ * A request counts for the band in which it begins, with the outcome that it has in the end.
+ * A success is plain "ok" only if it comes within the band's period, or promptly after it. */
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 
@@ -65,7 +66,9 @@ typedef struct tally {
     const sim_turn *first, *last;
     const sim_turn *under_way; /* from this one on */
     uint64_t n, failed;
-    uint64_t late, late_until_us; /* ended after the band's last moment */
+    uint64_t late, late_until_us;     /* ended after the band's last moment */
+    uint64_t last_due_us;             /* the end of the band's period */
+    uint64_t waited, waited_until_us; /* were served after that, and not promptly */
     const char *outcomes[OUTCOMES_NAMED + 1];
     uint64_t counts[OUTCOMES_NAMED + 1];
 } tally;
@@ -75,14 +78,21 @@ static void count_turn(excerpt *s, tally *to, const load_turn *x, uint64_t end_u
     const sim_turn *turn = x->turn;
     if (!to->n)
         to->under_way = x->client->turns + trace_first_under_way(x->client);
+    to->first = to->n++ ? to->first : turn;
+    to->last = turn;
+    if (turn->fate == SIM_TURN_SERVED && turn->answer && turn->ended > to->last_due_us &&
+        turn->ended - turn->due >= LATE_US) {
+        to->waited++;
+        to->waited_until_us =
+            turn->ended > to->waited_until_us ? turn->ended : to->waited_until_us;
+        return;
+    }
     const char *outcome = turn >= to->under_way ? "still under way" : routine_outcome(s, turn);
     size_t i = 0;
     while (i < OUTCOMES_NAMED && to->counts[i] && strcmp(to->outcomes[i], outcome) != 0)
         i++;
     to->outcomes[i] = i < OUTCOMES_NAMED ? outcome : "with other outcomes";
     to->counts[i]++;
-    to->first = to->n++ ? to->first : turn;
-    to->last = turn;
     to->failed += turn->fate != SIM_TURN_SERVED && turn < to->under_way;
     if (turn->answer && turn->ended > end_us) {
         to->late++;
@@ -105,6 +115,13 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
     if (of->late && of->late_until_us - end_us >= LATE_US)
         outcomes = words_join(a, outcomes, " (", late, *late ? " " : "", "ended later, by ",
                               words_ms(a, of->late_until_us), ")", NULL);
+    const char *share = of->waited < of->n ? words_number(a, of->waited)
+                        : of->n > 1        ? "all"
+                                           : "";
+    if (of->waited)
+        outcomes = listed(a, outcomes,
+                          words_join(a, share, *share ? " " : "", "waited (served by ",
+                                     words_ms(a, of->waited_until_us), ")", NULL));
     return words_join(a, c->name, *c->name ? ": " : "",
                       words_count(a, of->n, c->reads ? "more read" : "more write"), ", ",
                       routine_period_words(a, of->first->due, of->last->due), ": ", outcomes,
@@ -119,7 +136,7 @@ typedef struct campaigns {
 } campaigns;
 
 typedef struct traffic {
-    uint64_t messages, lost, late, refusals, chunks, snapshots, outages;
+    uint64_t messages, hidden, lost, late, refusals, chunks, snapshots, outages;
     campaigns pre_votes, elections;
     campaigns
         earlier; /* whose terms arrive in the band; `nodes` are those that they change here */
@@ -142,10 +159,11 @@ static traffic traffic_of(const moment *band)
         const failed_campaign *c = m->load.campaign;
         if (c && c->first == m)
             count_campaign(c->of->term ? &sum.elections : &sum.pre_votes, m, c->of->term);
-        else if (c && m->effects && m->received &&
+        else if (c && m->effects && m->received && !m->received->hidden &&
                  (c->of->term || m->after.term > c->first->after.term) &&
                  m->after.term > sum.elections.highest_term)
             count_campaign(&sum.earlier, m, m->after.term);
+        sum.hidden += m->received && m->received->hidden;
         if (!routine_is_counted(m))
             continue;
         for (const load_turn *x = m->load.turns; x; x = x->next) {
@@ -155,7 +173,7 @@ static traffic traffic_of(const moment *band)
         sum.catching_up |= m->load.catches_up ? sim_one(m->head.node) : 0;
         for (const effect *x = m->effects; x; x = x->next)
             sum.snapshots += x->e->kind == SIM_EVENT_SNAPSHOT;
-        if (!m->received)
+        if (!m->received || m->received->hidden)
             continue;
         const trace_event *send = m->received->send;
         sum.messages++;
@@ -213,17 +231,23 @@ void routine_words(excerpt *s, moment *band)
     tally *tallies = sim_arena_take(a, routine_loads_n(s) * sizeof *tallies);
     for (const moment *m = band->fold.routine; m; m = m->next_folded)
         for (const load_turn *x = m->load.turns; x; x = x->next)
+            tallies[x->client - s->outages.service->clients].last_due_us = x->turn->due;
+    for (const moment *m = band->fold.routine; m; m = m->next_folded)
+        for (const load_turn *x = m->load.turns; x; x = x->next)
             count_turn(s, &tallies[x->client - s->outages.service->clients], x, sum.end_us);
     for (size_t i = 0; i < routine_loads_n(s); i++)
         if (tallies[i].n)
             moment_add_text(
-                s, band, tallies[i].failed < tallies[i].n ? LOOK_CLIENT : LOOK_TROUBLE, NULL,
-                tally_words(s, &s->outages.service->clients[i], &tallies[i], sum.end_us));
+                s, band,
+                tallies[i].failed + tallies[i].waited < tallies[i].n ? LOOK_CLIENT
+                                                                     : LOOK_TROUBLE,
+                NULL, tally_words(s, &s->outages.service->clients[i], &tallies[i], sum.end_us));
     if (!band->text)
         moment_add_text(
             s, band, LOOK_DIM, NULL,
             words_join(a,
                        sum.messages ? words_count(a, sum.messages, "more message")
+                       : sum.hidden ? "hidden messages"
                                     : "no message arrives",
                        ", ", routine_period_words(a, band->fold.routine->at_us, sum.end_us),
                        NULL));

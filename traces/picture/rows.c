@@ -100,8 +100,8 @@ static bool join(const excerpt *s, moment *to, moment *m)
             to->effects = m->effects;
             to->effects_last = m->effects_last;
         }
-        to->after = m->after;
     }
+    to->after = m->after;
     take_over(to, m);
     return true;
 }
@@ -142,6 +142,13 @@ static bool is_retry(const excerpt *s, const moment *m)
     const trace_event *cause =
         e && e->kind == SIM_EVENT_REQUEST && e->cause ? &s->t->events[e->cause - 1] : NULL;
     return cause && cause->kind == SIM_EVENT_RESPONSE;
+}
+
+/* Without its arrow, only the order shows what has led to a moment.  The receivers of one
+ * broadcast still share a row. */
+static bool follows_hidden(const moment *m, const moment *before)
+{
+    return m->hiding.cause && (!before || before->hiding.cause != m->hiding.cause);
 }
 
 /* A loss at the sender stands where the sender's other arrows would fan out. So those leave
@@ -239,6 +246,7 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
         moment *m = list->at[i];
         find_side(s, m);
         if (m->script || m->column < 0 || m->at_us / 1000 != ms || is_retry(s, m) ||
+            follows_hidden(m, kept ? list->at[kept - 1] : NULL) ||
             (m->kind == MOMENT_LOAD && m->sent && !m->received))
             top = bottom + 1;
         ms = m->at_us / 1000;

@@ -1,0 +1,92 @@
+"""In random runs with random `hide` lines, every message is accounted for exactly once."""
+
+import random
+from collections import Counter
+
+import pytest
+from figure_checks import Hide, Run, rules_of
+from harness import check_none
+from random_scenarios import under_load, with_writes
+from svg_checks import look_at, pictures
+
+FIELDS = {
+    "AppendEntries": ["", "", "entries 0", "entries 1"],
+    "AppendEntriesReply": ["", "", "ok yes"],
+    "RequestVote": ["", "term 2"],
+    "RequestVoteReply": ["", "granted no"],
+    "InstallSnapshot": [""],
+}
+MANY = [pytest.param(range(x, x + 20), marks=pytest.mark.long) for x in range(1, 201, 20)]
+
+
+def random_hide(dice):
+    kind = dice.choice(["", "", "AppendEntries", "AppendEntriesReply", *FIELDS])
+    field = dice.choice(FIELDS.get(kind, [""]))
+    if kind and dice.random() < 0.6:
+        return Hide(type=kind, field=field)
+    nodes, split = tuple(dice.sample(["n1", "n2", "n3"], 3)), dice.randint(1, 2)
+    return Hide(
+        nodes[:split], nodes[split:][: dice.randint(1, 2)], dice.random() < 0.5, kind, field
+    )
+
+
+def shaped(seed):
+    """A random scenario, and its filters by their lines.  Most of its sections are figures."""
+    dice = random.Random(seed)
+    source = (under_load if seed % 3 == 0 else with_writes)(seed).lines
+    first = next(i for i, x in enumerate(source) if x.startswith(("advance", "load")))
+    lines, hides = source[:first], {}
+    for line in ['section "The start"', *source[first:]]:
+        starts = line.startswith("section")
+        lines.append(line.replace("section", "figure") if starts and dice.random() < 0.8 else line)
+        for _ in range(dice.randint(0, 3) if starts else dice.random() < 0.04):
+            hides[len(lines) + 1] = random_hide(dice)
+            lines.append(hides[len(lines) + 1].line())
+        if dice.random() < 0.03:
+            lines.append(f'note {dice.choice(["n2", "n1 n3", "all"])} "A remark"')
+    return "\n".join(lines) + "\n", hides
+
+
+def draw(t, text, out):
+    path = t.write("a.scenario", text)
+    t.wavetank("run", "-q", "--svg", "--plantuml", "--mermaid", "--out", out, path).expect(0)
+    trace = f"{out}/json/a.trace.jsonl"
+    t.wavetank("render", "--for", "slide", "--out", f"{out}/slides", trace).expect(0)
+    return Run(t.path(out))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seeds", [(201, 202, 203, 204), *MANY], ids=lambda x: f"from{x[0]}")
+def test_random_runs(t, seeds):
+    wrong, checked = [], Counter()
+    for seed in seeds:
+        text, hides = shaped(seed)
+        for rule, said, true in rules_of(draw(t, text, f"out{seed}"), hides):
+            checked[rule] += 1
+            if said != true:
+                wrong.append(f"seed {seed}, {rule}: {said}, but {true}")
+    print(f"# {dict(checked)}")
+    check_none(wrong[:40])
+    assert checked["accounted by arrow"] and checked["accounted by band"] and checked["attempt"]
+    look_at(list(pictures(t.path(f"out{seeds[0]}/svg"))))
+    look_at(list(pictures(t.path(f"out{seeds[0]}/slides"))), compact=True)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "rule"),
+    [
+        ("Not drawn: 2", "Not drawn: 3", "count in svg"),
+        ('data-id="{to_n2}"', 'data-id="{reply}"', "hidden and drawn"),
+        ('data-id="{to_n2}"', 'data-id="{to_n3}"', "accounted by None"),
+        ('data-load="client"', 'data-id="{to_n2}"', "attempt"),
+    ],
+)
+def test_the_check_notices_a_false_picture(t, old, new, rule):
+    text = 'cluster 3\npreset elected n1\nfigure "A write"\nhide AppendEntriesReply\n'
+    hides = {4: Hide(type="AppendEntriesReply")}
+    run = draw(t, text + 'propose n1 "add 1"\nsettle\n', "out")
+    assert not [x for x in rules_of(run, hides) if x[1] != x[2]]
+    to_n2, to_n3, reply, _ = (x.id for x in run.messages if x.send["section"])
+    old, new = (x.format(to_n2=to_n2, to_n3=to_n3, reply=reply) for x in (old, new))
+    t.write("out/svg/a_1.svg", t.read("out/svg/a_1.svg").replace(old, new))
+    assert rule in [x[0] for x in rules_of(run, hides) if x[1] != x[2]]

@@ -1,0 +1,23 @@
+/* figure.h - what only a figure has: a lifeline for each client of the script, and texts
+ * without numbers of events and lines.  load_lifelines.h draws the clients' arrows. */
+#ifndef TRACES_PICTURE_FIGURE_H
+#define TRACES_PICTURE_FIGURE_H
+#include "traces/picture/excerpt.h"
+
+/* Whose request or response this is: "alice", or "client" if it has no session.  NULL for any
+ * other event, for those of a load, and outside a figure. */
+const char *figure_client_of(excerpt *s, const trace_event *e);
+/* Whether the event is a request that such a client sends.  A node that has opened a session
+ * has another `request` event for the same attempt. */
+bool figure_is_attempt(excerpt *s, const trace_event *e);
+/* The command of a request, without its client's name. */
+const char *figure_command_of(const excerpt *s, const trace_event *request);
+
+/* Appends a column for each client of the section.  More than four share one. */
+void figure_add_columns(excerpt *s);
+int32_t figure_column_of(const excerpt *s, const char *client);
+
+/* "n2 is down (line 6)." becomes "n2 is down." */
+const char *figure_without_numbers(excerpt *s, const char *text);
+
+#endif

@@ -1,0 +1,185 @@
+/* hidden.c - see hidden.h. */
+#include "traces/picture/hidden.h"
+
+#include "sim/base/memory.h"
+#include "traces/model/event_times.h"
+#include "traces/picture/routine.h"
+
+#include <inttypes.h>
+
+/* ---- which messages ---- */
+
+void hidden_find_evidence(excerpt *s)
+{
+    const trace_dependencies *d = &s->focus;
+    const trace_event *failure = trace_event_numbered(s->t, d->failure);
+    const bool is_violated = failure && failure->kind == SIM_EVENT_VIOLATION;
+    if (!d->distance || !(is_violated || trace_guilty_step(d)))
+        return;
+    s->is_evidence = sim_arena_take(&s->kept, (size_t)s->t->events_n * sizeof *s->is_evidence);
+    for (const trace_event *e = s->t->events; e < s->t->events + s->t->events_n; e++)
+        if (sim_event_is_message(e->kind) && trace_depends_on(d, e->seq))
+            s->is_evidence[trace_envelope_of(e)->send] = true;
+}
+
+bool hidden_is(const excerpt *s, const trace_event *send)
+{
+    const trace_picture_options *o = &s->options;
+    return send->as->message.hidden && !o->all && !o->ignores_figures &&
+           !(s->is_evidence && s->is_evidence[send - s->t->events]);
+}
+
+void hidden_count(excerpt *s, message *x)
+{
+    if (!x->hidden || x->counted_in == s->view)
+        return;
+    x->counted_in = s->view;
+    SIM_APPEND(s->hidden, s->hidden_n, s->hidden_capacity,
+               (hidden_message){x, trace_model_seq(s->model)});
+}
+
+/* ---- whole exchanges ---- */
+
+/* "write is on disk" only explains why a message leaves so late. */
+static bool has_own_words(const moment *m)
+{
+    for (const effect *x = m->effects; x; x = x->next)
+        if (x->e->kind != SIM_EVENT_SEND)
+            return true;
+    return m->marks || m->appends || (m->kind != MOMENT_NODE && m->kind != MOMENT_LOSS);
+}
+
+static void add_to_exchange(moment *root, const message *x)
+{
+    root->hiding.hides |= x->hidden;
+    root->hiding.shows |= !x->hidden;
+}
+
+void hidden_find_exchanges(excerpt *s)
+{
+    for (size_t i = 0; s->hidden_n && i < s->moments.n; i++) {
+        moment *m = s->moments.at[i];
+        const trace_event *first = m->head.first;
+        const moment *cause = m->received ? m->received->from
+                              : first->kind == SIM_EVENT_TIMER
+                                  ? NULL
+                                  : moments_of(&s->index, first->cause);
+        moment *root = m->hiding.root = cause && cause->hiding.root ? cause->hiding.root : m;
+        root->hiding.shows |= has_own_words(m);
+        if (m->received)
+            add_to_exchange(root, m->received);
+        for (const message *x = m->sent; x; x = x->next_sent)
+            add_to_exchange(root, x);
+    }
+}
+
+bool hidden_is_whole_exchange(const excerpt *s, const trace_event *e)
+{
+    if (!s->hidden_n)
+        return false;
+    const moment *m = moments_of(&s->index, e->seq);
+    if (!m && sim_event_is_message(e->kind)) /* it is held or copied */
+        m = moments_of(&s->index, trace_send_of(s->t, e)->seq);
+    const moment *root = m ? m->hiding.root : NULL;
+    return root && root->hiding.hides && !root->hiding.shows;
+}
+
+/* ---- their removal ---- */
+
+/* Returns whether the moment had any. */
+static bool remove_messages(moment *m)
+{
+    bool had_any = m->received && m->received->hidden;
+    if (had_any) {
+        m->hiding.cause = m->received->from ? m->received->from : m;
+        m->received = m->received_last = NULL;
+        m->ignored = NULL;
+    }
+    for (message **at = &m->sent; *at;) {
+        had_any |= (*at)->hidden;
+        if ((*at)->hidden)
+            *at = (*at)->next_sent;
+        else
+            at = &(*at)->next_sent;
+    }
+    return had_any;
+}
+
+void hidden_remove(excerpt *s)
+{
+    if (!s->hidden_n)
+        return;
+    moment waiting = {0}; /* has the lines of the script that have lost their moment */
+    size_t kept = 0;
+    for (size_t i = 0; i < s->moments.n; i++) {
+        moment *m = s->moments.at[i];
+        const bool is_empty = remove_messages(m) && !m->received && !m->sent &&
+                              (m->kind == MOMENT_LOSS || !has_own_words(m));
+        m->typical &= !is_empty;
+        if (is_empty && !m->shown_in) {
+            fold_add_script(&waiting, m);
+            routine_keep_state(s, m);
+            continue;
+        }
+        moment *row = moment_shown_in(m);
+        if (waiting.script && row->seq == m->seq) {
+            fold_add_script(&waiting, row);
+            fold_add_script(row, &waiting);
+        }
+        s->moments.at[kept++] = m;
+    }
+    s->moments.n = kept;
+}
+
+/* ---- the count ---- */
+
+typedef struct type_count {
+    struct type_count *next;
+    const char *type;
+    uint64_t n, lost;
+} type_count;
+
+/* The types are in the order of their first messages. */
+static type_count *count_types(excerpt *s, uint64_t first, uint64_t end)
+{
+    type_count *all = NULL;
+    for (size_t i = 0; i < s->hidden_n; i++) {
+        const message *x = s->hidden[i].x;
+        if (s->hidden[i].seq < first || s->hidden[i].seq >= end)
+            continue;
+        const char *type = trace_envelope_of(x->send)->type;
+        type_count **at = &all;
+        while (*at && strcmp((*at)->type, type) != 0)
+            at = &(*at)->next;
+        if (!*at)
+            *at = sim_arena_take(&s->arena, sizeof **at);
+        (*at)->type = type;
+        (*at)->n++;
+        (*at)->lost += x->lost;
+    }
+    return all;
+}
+
+const char *hidden_words(excerpt *s, uint64_t first, uint64_t end, size_t columns)
+{
+    if (!s->hidden_n)
+        return NULL;
+    type_count *all = count_types(s, first, end);
+    sim_text words = sim_text_of(all ? "Not drawn:" : "Not drawn: none on this page");
+    for (size_t line = 0; all;) {
+        type_count **most = &all;
+        for (type_count **at = &all; *at; at = &(*at)->next)
+            most = (*at)->n > (*most)->n ? at : most;
+        const size_t blank = words.len;
+        sim_text_format(&words, " %" PRIu64 " %s", (*most)->n, (*most)->type);
+        if ((*most)->lost)
+            sim_text_format(&words, " (%" PRIu64 " lost)", (*most)->lost);
+        *most = (*most)->next;
+        sim_text_put(&words, all ? "," : "");
+        if (words.len - line > columns) {
+            words.at[blank] = '\n';
+            line = blank + 1;
+        }
+    }
+    return sim_arena_keep(&s->arena, &words);
+}
