@@ -61,7 +61,7 @@ def test_the_manual_shows_a_partition_and_an_election(t):
     path = os.path.join(ROOT, "docs/partition.svg")  # tests/tour/test_images.py keeps it current
     look_at([path])
     words = words_of(path)
-    check("cut n1 n2 | n3" in words and "elected by n1 n2" in words, words)
+    check("cut n1 | n2 n3" in words and "elected by n2 n3" in words, words)
 
 
 # What repeats itself is told in one line, and what does not is drawn.

@@ -14,6 +14,7 @@ import sys
 import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from importlib import import_module
 from pathlib import Path
 
@@ -26,17 +27,6 @@ from workshop import ROOT, Missing, Workshop, require  # noqa: E402
 sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT / "tests/support")]  # browser, build_folder
 sys.path.append(str(ROOT))  # bench
 
-PARTITION = """scenario "A leader is cut off, and the other nodes elect a new one"
-cluster 3
-preset elected n3
-section "n3 still accepts a command, but only n1 can commit"
-  partition n1 n2 | n3
-  propose n3 "add 1"
-  timeout n1
-  settle
-  expect n1 leader term 2
-  expect n3 commit 1
-"""
 ONE_WAY = """scenario "A leader that can send but not receive"
 cluster 3
 preset elected n1
@@ -56,6 +46,7 @@ section "The leader is cut off"
   isolate n1
   advance 2s
 """
+FIGURES = "election", "split_vote", "write", "repair", "figure_8", "stale_read", "joint_change"
 DEBUGGER_SIZE, EDITOR_SIZE = (100, 28), (88, 19)
 
 
@@ -72,6 +63,13 @@ def drawn(shop: Workshop, scenario: str, output: str, *options: str) -> str:
     shop.write("x.scenario", scenario)
     shop.wavetank("run", *options, "x.scenario")
     return shop.read("out/" + output)
+
+
+def figure(name: str, shop: Workshop) -> str:
+    """The only picture of a scenario of the gallery."""
+    gallery = (ROOT / "docs/gallery.md").read_text("utf-8")
+    scenario = gallery.split(f"`{name}.scenario`:\n\n```scenario\n")[1].split("```")[0]
+    return drawn(shop, scenario, f"svg/x_{scenario.count('prepare') + 1}.svg", "--svg")
 
 
 def measures(shop: Workshop) -> str:
@@ -215,7 +213,8 @@ class Image:
 
 
 IMAGES = [
-    Image("partition.svg", lambda shop: drawn(shop, PARTITION, "svg/x_1.svg", "--svg")),
+    Image("partition.svg", partial(figure, "minority")),
+    *(Image(f"pictures/{name}.svg", partial(figure, name)) for name in FIGURES),
     Image("pictures/legend.svg", legend.draw),
     Image(
         "pictures/sequence.svg", lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg")
