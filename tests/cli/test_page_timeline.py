@@ -250,3 +250,23 @@ def test_a_narrower_window_keeps_the_selection_of_a_typed_run(t):
     b.size(390, 800, narrow=True)
     b.wait(f"!busy && !!selector.part && {PICTURES} !== {json.dumps(wide)}")
     assert "shop" in b.value("selector.part.name")
+
+
+@pytest.mark.slow
+def test_a_leader_that_is_cut_off_shows_below_its_successor(t):
+    b = stored(t, is_read_only=True)
+    heights = "[...document.querySelectorAll('.lane.leader .bar')].map(x => x.offsetHeight)"
+    old, new = b.value(heights)[:2]
+    assert old > new > 0
+
+
+@pytest.mark.slow
+def test_the_download_is_the_figure(t):
+    text = 'cluster 3\nfigure "An election"\nhide AppendEntriesReply\nelect n1\n'
+    t.wavetank("run", "--html", t.write("a.scenario", text)).expect(0)
+    b = window()
+    b.open(t.path("out/html/a.html"))
+    b.wait("!!document.querySelector('#diagram svg')")
+    assert "Not drawn" not in b.value("document.querySelector('#diagram').textContent")
+    picture = Path(downloaded(t, b, "Download as SVG", ".svg")).read_text("utf-8")
+    assert "Not drawn: 2 AppendEntriesReply" in picture and not b.problems

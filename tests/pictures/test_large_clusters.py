@@ -178,10 +178,8 @@ def lane_rules(run):
                 true.append(began)
             elif began and not leads:
                 began[1], began = run.events[seq - 1]["at_us"], None
-    lanes = [lane["bars"] for lane in course["lanes"] if lane["kind"] == "leader"]
-    yield "leaders' bars", sorted(bar[:3] for lane in lanes for bar in lane), sorted(true)
-    for a, b in (pair for lane in lanes for pair in pairwise(lane)):
-        yield "bars do not overlap", a[1] <= b[0], True
+    (bars,) = [lane["bars"] for lane in course["lanes"] if lane["kind"] == "leader"]
+    yield "leaders' bars", sorted(bar[:3] for bar in bars), sorted(true)
 
 
 def check(t, text, code=0):

@@ -59,9 +59,12 @@ export class Course {
     /** A label may be longer than its bar, up to the next one. @param {Lane} lane */
     drawLane({ kind, bars }) {
         const lane = element('div', `lane ${kind}`);
+        let covered = 0;
         bars.forEach(([from, to, label, hint, what], i) => {
             const bar = this.place(element(what ? 'button' : 'div', 'bar'), from, to);
             bar.title = hint;
+            bar.classList.toggle('overlaps', from < covered);
+            covered = Math.max(covered, to);
             if (what) {
                 bar.ariaLabel = hint;
                 bar.dataset.what = what;

@@ -146,31 +146,18 @@ static void put_recorded_leaders(lanes *l)
     trace_leader_history_free(&history);
 }
 
-/* A bar lasts while its node leads.  One that overlaps an earlier bar goes to a further lane.
- */
+/* A bar lasts while its node leads, so it may overlap the next one. */
 static void put_offices(lanes *l)
 {
     trace_elections *elections = trace_elections_until(l->t, l->t->events_n);
-    trace_office *left = NULL; /* the newest first; `leader` is 0 once it has its bar */
+    trace_office *all = NULL; /* the newest first */
     size_t n = 0;
     size_t capacity = 0;
     for (const trace_office *o = trace_latest_office(elections); o; o = o->previous)
-        SIM_APPEND(left, n, capacity, *o);
-    for (size_t placed = 0; placed < n;) {
-        if (placed)
-            begin_lane(l, "", "leader");
-        sim_us free_from = 0;
-        for (size_t i = n; i-- > 0;) {
-            trace_office *o = &left[i];
-            if (!o->leader || o->began->at_us < free_from)
-                continue;
-            put_leader(l, o->leader, o->term, o->began, o->ended);
-            free_from = o->ended ? o->ended->at_us : l->end_us;
-            o->leader = 0;
-            placed++;
-        }
-    }
-    free(left);
+        SIM_APPEND(all, n, capacity, *o);
+    while (n-- > 0)
+        put_leader(l, all[n].leader, all[n].term, all[n].began, all[n].ended);
+    free(all);
     trace_elections_free(elections);
 }
 

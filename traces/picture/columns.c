@@ -93,6 +93,15 @@ typedef struct histories {
     sim_set leaders;
 } histories;
 
+sim_set note_nodes(const trace *t, const trace_event *e)
+{
+    const char *names = e->kind == SIM_EVENT_NOTE ? trace_or_empty(e->as->text.nodes) : "";
+    sim_set nodes = 0;
+    for (size_t len; (len = strcspn(names, " ")); names += len + strspn(names + len, " "))
+        nodes |= sim_one((sim_id)(trace_node_index(&t->header, names, len) + 1));
+    return nodes;
+}
+
 static uint64_t add_event(uint64_t history, const trace_event *e)
 {
     const sim_state *now = e->delta;

@@ -559,15 +559,6 @@ static moment *read_client(excerpt *s, const trace_event *e)
     return column < 0 ? NULL : new_moment(s, MOMENT_LOAD, column, e);
 }
 
-sim_set note_nodes(const trace *t, const trace_event *e)
-{
-    const char *names = e->kind == SIM_EVENT_NOTE ? trace_or_empty(e->as->text.nodes) : "";
-    sim_set nodes = 0;
-    for (size_t len; (len = strcspn(names, " ")); names += len + strspn(names + len, " "))
-        nodes |= sim_one((sim_id)(trace_node_index(&t->header, names, len) + 1));
-    return nodes;
-}
-
 /* It begins with the names of its nodes if its place does not tell them. */
 static moment *read_note(excerpt *s, const trace_event *e)
 {

@@ -20,7 +20,7 @@ void lang_warn_of_places(lang_run *r);
 /* The same for each `hide` that has matched no message. */
 void lang_warn_of_idle_hiding(lang_run *r);
 
-/* links_and_nodes.c: `[LINK] [TYPE] [#ID] [FIELD VALUE]…` of `hold`, with at least one part. */
+/* held_messages.c: `[LINK] [TYPE] [#ID] [FIELD VALUE]…` of `hold`, with at least one part. */
 bool lang_parse_held_messages(lang_parser *p, lang_args *out);
 
 /* What can only be said when the whole file was read. */
