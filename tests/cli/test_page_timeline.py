@@ -266,7 +266,7 @@ def test_the_download_is_the_figure(t):
     t.wavetank("run", "--html", t.write("a.scenario", text)).expect(0)
     b = window()
     b.open(t.path("out/html/a.html"))
-    b.wait("!!document.querySelector('#diagram svg')")
-    assert "Not drawn" not in b.value("document.querySelector('#diagram').textContent")
+    b.wait("!!shown")
+    assert "Not drawn" not in b.value("shown.pictures.join('')")
     picture = Path(downloaded(t, b, "Download as SVG", ".svg")).read_text("utf-8")
     assert "Not drawn: 2 AppendEntriesReply" in picture and not b.problems

@@ -201,8 +201,9 @@ def band_rules(s, words, own, sent):
         if found[1]:
             yield "band: only replies", (len(requests), bool(sent)), (0, True)
         else:
-            rounds = len({x.send["cause"] for x in requests})
-            yield "band: rounds", int(found[3]), rounds
+            causes = {x.send["cause"] for x in requests}  # a reply may cause another in its round
+            timers = {x for x in causes if s.run.events[x - 1]["kind"] == "timer"}
+            yield "band: rounds", int(found[3]), len(timers or causes)
 
 
 def message_rules(s, hidden):
