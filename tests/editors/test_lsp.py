@@ -44,6 +44,10 @@ define go x
 end
 """
 COMPLETIONS = {  # what is offered, and after the bar what is not
+    "fig": "figure |",
+    "hide ": "a AppendEntries |",
+    "hide a -> b ": "RequestVote |",
+    "note ": "a old leader |",
     "hea": "heal heartbeat go | a",
     "let ": "| a any",
     "let x = ": "any leader old all | x later others other",
