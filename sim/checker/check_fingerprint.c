@@ -88,7 +88,8 @@ uint64_t sim_check_fingerprint(const sim_check *c)
     for (size_t i = 0; c->loss.seq && i < c->backups_n; i++)
         SIM_FOLD(&hash, c->backups[i].discarded.first, c->backups[i].discarded.last);
     if (c->loss.seq)
-        SIM_FOLD(&hash, c->loss.forgotten, c->forcings.has_members);
+        SIM_FOLD(&hash, c->loss.forgotten, c->loss.regained.index, c->loss.regained.term,
+                 c->forcings.has_members);
     if (c->decided.index > c->committed)
         SIM_FOLD(&hash, c->decided.index, c->decided.term);
     for (uint64_t i = c->history_begin; i < check_history_end(c); i++)

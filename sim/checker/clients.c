@@ -302,7 +302,9 @@ bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t reques
     if (c->reads.n && !read_is_answered(c, node, request, ok, seq))
         return false;
     check_node *n = &c->at[node];
-    if (ok && (at.index || check_seq_of(n->commit_source) > n->role_seq))
+    const bool is_of_own_term =
+        at.index && at.term >= n->led_term; /* a snapshot may be older */
+    if (ok && (is_of_own_term || check_seq_of(n->commit_source) > n->role_seq))
         n->heard_seq = seq;
     if (!ok || !at.index)
         return true;

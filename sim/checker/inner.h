@@ -267,6 +267,8 @@ struct sim_check {
     struct {
         uint64_t seq;       /* of the last loss, or restart that accepts one; 0: there is none */
         uint64_t forgotten; /* because of a loss, the contents up to this index are unknown */
+        sim_entry_id regained; /* the last entry that a second recovery has brought back */
+        check_source regained_source; /* the restart */
         check_set_aside *writes;
         size_t writes_capacity, writes_n;
     } loss;

@@ -44,7 +44,10 @@ SIM_COLD static bool is_same_entry(sim_check *c, check_index *at, sim_id node, u
     check_entry *first = check_entry_at(c, index, mine->term);
     if (!first)
         first = check_entry_add(c, at, mine->term);
-    const bool same = first->checksum == mine->checksum && first->prev_term == mine->prev_term;
+    /* Among forgotten entries, the terms of a restored log are only guessed. */
+    const bool is_prev_unknown = c->loss.forgotten && index - 1 <= c->loss.forgotten;
+    const bool same = first->checksum == mine->checksum &&
+                      (first->prev_term == mine->prev_term || is_prev_unknown);
     if (first->written && !same && !is_given_up(c, at, first) &&
         !died_in_crash(c, node, index, first)) {
         const check_standing standing =

@@ -222,6 +222,8 @@ static void discard_after(sim_check *c, uint64_t kept)
         if (!c->loss.writes[i].loss && c->loss.writes[i].index > kept)
             c->loss.writes[i].loss = c->loss.seq;
     set_writes_aside(c, kept, c->loss.seq);
+    if (kept < c->loss.regained.index)
+        c->loss.regained = (sim_entry_id){0};
     c->committed = kept;
     c->decided = (sim_entry_id){0};
     c->past_n = 0;
@@ -266,6 +268,7 @@ static void regain(sim_check *c, const sim_event *loss)
             c->loss.writes[i].index <= loss->as.loss.regained)
             c->loss.writes[i].loss = 0;
     c->committed = loss->as.loss.regained;
+    c->loss.regained = (sim_entry_id){.index = c->committed}; /* the restart tells its term */
     if (c->forcings.has_members)
         c->forcings.last = c->committed;
     forget_contents(c);
@@ -335,6 +338,12 @@ void check_loss_restarts(sim_check *c, const sim_event *restart, uint64_t term)
         accept(c, restart, term);
     if (!c->loss.seq)
         return;
+    sim_entry_id *regained = &c->loss.regained;
+    if (regained->index && !regained->term && n->base <= regained->index &&
+        regained->index <= n->last) {
+        regained->term = check_term_at(n, regained->index);
+        c->loss.regained_source = check_source_of(restart->seq, restart->node);
+    }
     /* What it did in the terms that it has forgotten must not hide its deeds in earlier ones.
      */
     n->truncate_term = sim_min(n->truncate_term, term);

@@ -65,6 +65,32 @@ def test_a_wiped_sole_voter_may_lead_a_term_of_which_no_client_has_heard(t, requ
     run(t, script).expect(code)
 
 
+def test_a_snapshot_of_an_older_term_tells_no_client_of_the_new_one(t: Case):
+    script = """cluster 1; elect n1; step_down n1; hold disk n1; timeout n1; snapshot n1
+        crash n1; restart n1; release disk n1; elect n1; expect n1 leader term 2"""
+    run(t, script).expect(0)
+
+
+@pytest.mark.parametrize(
+    ("election", "code"), [("step_down n2; timeout n2", 1), ("crash n2; restart n1; elect n3", 0)]
+)
+def test_a_leader_needs_what_a_second_recovery_has_brought_back(t: Case, election: str, code: int):
+    script = f"""cluster 3; preset term n1 1; backup n2 as empty; elect n1; converge
+        backup n3 as full; crash all
+        restart n2 from empty forcing config n2 accepting loss; hold disk n2; timeout n2
+        step_down n2; timeout n2; restart n3 from full accepting loss; {election}"""
+    result = run(t, script).expect(code)
+    assert ("brought back the committed entry 1@2" in result.out + result.err) == bool(code)
+
+
+def test_no_entry_is_said_to_follow_one_that_is_forgotten(t: Case):
+    script = """cluster 3; elect n1; propose n1 "add 1"; converge; backup n1 as early
+        propose n1 "add 1"; converge; elect n2; converge; backup n2 as late; crash all
+        restart all from early accepting loss; crash n3; restart n3 from late accepting loss
+        elect n2; converge"""
+    run(t, script).expect(0, out="were not compared")
+
+
 def test_a_stale_read_tells_no_client_of_a_term_that_is_not_saved(t: Case):
     script = """cluster 1; hold disk n1; timeout n1; read n1 "get" stale as early; expect early ok
         crash n1; release disk n1; restart n1; timeout n1; expect n1 leader term 1"""

@@ -195,6 +195,7 @@ class Leadership:
     stay: Stay
     log: Log  # when it was elected
     began_at: int
+    heard_at: int = 0  # that of its stay, when it ended
     committed_at: int = 0  # its latest commit
     ended_at: int = 0
 

@@ -21,8 +21,8 @@ def is_unheard_entry(entry: Entry, restart: Event) -> bool:
 def is_released_leadership(leadership: Leadership, releases: list[Release]) -> bool:
     """docs/recovery.md: "release the terms above that of the restarted node, but only what happened
     in them before that line. A term is not free if its leader still leads, or has committed or been
-    heard after the line." """
-    latest = max(leadership.began_at, leadership.committed_at, leadership.stay.heard_at)
+    heard as a leader after the line." """
+    latest = max(leadership.began_at, leadership.committed_at, leadership.heard_at)
     return bool(leadership.ended_at) and any(
         latest < release.seq and leadership.term > release.term for release in releases)
 

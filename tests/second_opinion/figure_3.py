@@ -122,7 +122,8 @@ class Judge:
 
     def change_office(self, node: Node, event: Event) -> None:
         if not node.leads:
-            self.in_office.pop(node.name).ended_at = self.seq
+            ended = self.in_office.pop(node.name)
+            ended.ended_at, ended.heard_at = self.seq, ended.stay.heard_at
             return
         new = Leadership(node, node.stays[-1], list(node.log), self.seq)
         if not excuses.is_resumed(event, self.header):

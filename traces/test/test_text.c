@@ -204,7 +204,8 @@ END_TEST
 
 START_TEST(every_kind_has_its_row_in_the_legend)
 {
-    static const char *const made[] = {"words", "verdict", "range", "written", "members", "time"};
+    static const char *const made[] = {"words",   "verdict", "range", "written",
+                                       "members", "time",    "role"};
     for (int k = 0; k < SIM_EVENT_COUNT; k++) {
         const trace_shorthand_row *row = &trace_shorthand[k];
         ck_assert_int_eq(row->kind, k);
