@@ -30,8 +30,8 @@ type Clock struct {
 	Late time.Duration
 	// time.Now never returns the same time twice, for a library that orders events by their times.
 	Distinct bool
-	// Random numbers are 0, and a select tries its cases in a fixed order. It counts from the
-	// next call of Enter on.
+	// Random numbers are 0, and a select tries its cases in a fixed order, except for one
+	// that it has passed over eight times in a row. It counts from the next call of Enter on.
 	NoRandomness bool
 
 	timers []*timer      // by due time, then by start

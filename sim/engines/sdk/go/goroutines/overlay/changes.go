@@ -52,6 +52,8 @@ var orderChanges = []change{
 
 	// The node's seed decides a select, and is the source of all global random numbers.
 	{"runtime/select.go", "cheaprandn(", "wavetankChoose("},
+	{"runtime/select.go", "pollorder = pollorder[:norder]",
+		"pollorder = pollorder[:norder]; wavetankStarveNoCase(scases, pollorder, nsends)"},
 	{"math/rand/rand.go", "runtime_rand runtime.rand", "runtime_rand runtime.WavetankRandom"},
 	after("math/rand/rand.go", "\nfunc Seed(seed int64) {", "return"),
 	{"math/rand/rand.go", `randautoseed.Value() == "0"`, "false"},

@@ -42,6 +42,8 @@ type WavetankGoroutine struct {
 	waits      bool // for a lock
 
 	IgnoresLocks bool // see lockChanges
+
+	passes wavetankPasses
 }
 
 // A WavetankFile is a source file with points. overlay.Points describes its table.

@@ -151,6 +151,79 @@ func wavetankChoose(n uint32) uint32 {
 	return uint32(WavetankRandom() >> 32 * uint64(n) >> 32)
 }
 
+// Go passes over a ready case this often in a row in at most one of 256 tries, if two are ready.
+const wavetankPassesMax = 8
+
+// wavetankPasses counts how often in a row the selects of a goroutine have passed over a ready
+// channel. The pointers keep the channels alive, so no result depends on a reused address.
+type wavetankPasses [8]struct {
+	channel *hchan
+	count   int
+}
+
+func (p *wavetankPasses) of(c *hchan) int {
+	for i := range p {
+		if p[i].channel == c {
+			return p[i].count
+		}
+	}
+	return 0
+}
+
+// set gives a new channel the place with the lowest count.
+func (p *wavetankPasses) set(c *hchan, count int) {
+	lowest := 0
+	for i := range p {
+		if p[i].channel == c {
+			p[i].count = count
+			return
+		} else if p[i].count < p[lowest].count {
+			lowest = i
+		}
+	}
+	if count > 0 {
+		p[lowest].channel, p[lowest].count = c, count
+	}
+}
+
+func wavetankIsReady(c *hchan, sends bool) bool {
+	if sends {
+		return c.closed != 0 || c.qcount < c.dataqsiz || c.recvq.first != nil
+	}
+	return c.closed != 0 || c.qcount > 0 || c.sendq.first != nil
+}
+
+// wavetankStarveNoCase changes the fixed order of a select if that has passed over a ready case too
+// often. A leader whose clients never pause would otherwise never look at its commits.
+func wavetankStarveNoCase(cases []scase, order []uint16, sends int) {
+	if WavetankState != nil || wavetankNode.Shuffles {
+		return
+	}
+	passes := &getg().wavetank.passes
+	first, starved, most := -1, -1, wavetankPassesMax-1
+	for at, i := range order {
+		c := cases[i].c
+		if !wavetankIsReady(c, int(i) < sends) {
+			passes.set(c, 0)
+			continue
+		}
+		count := passes.of(c)
+		if first < 0 {
+			first = at
+		}
+		if count > most {
+			starved, most = at, count
+		}
+		passes.set(c, count+1)
+	}
+	if starved >= 0 {
+		order[first], order[starved] = order[starved], order[first]
+	}
+	if first >= 0 {
+		passes.set(cases[order[first]].c, 0)
+	}
+}
+
 // WavetankIsAlone reports whether no other goroutine can run. There is only one processor.
 func WavetankIsAlone() bool { return runqempty(getg().m.p.ptr()) && sched.runq.empty() }
 `
