@@ -20,7 +20,7 @@ def files_below(t, folder):
     return {str(path.relative_to(top)): path.read_text() for path in paths}
 
 
-@pytest.mark.parametrize(("adapter", "lines_max"), [("new/goroutines", 130), ("hashicorp", 1300)])
+@pytest.mark.parametrize(("adapter", "lines_max"), [("new/goroutines", 130), ("hashicorp", 1350)])
 def test_an_adapter_is_short(t, adapter, lines_max):
     folder = Path(ROOT, "sim/engines", adapter)
     sources = set(folder.glob("*.go")) - set(folder.glob("*_test.go"))

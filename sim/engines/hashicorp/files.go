@@ -30,11 +30,7 @@ func openStore(n *goroutines.Node) *store {
 	s := newStore(n, bolt)
 	s.files, err = raft.NewFileSnapshotStoreWithLogger(n.Folder, retainedSnapshots, newLogger(n))
 	must(err)
-	var candidate []byte
-	if s.number(termKey) == s.number(voteTermKey) {
-		candidate, _ = s.Get([]byte(voteKey)) // nil if there is none
-	}
-	s.saveVote(s.number(termKey), string(candidate))
+	s.showVote()
 	s.showSnapshot()
 	for index, _ := bolt.FirstIndex(); index > 0 && index <= s.snapshotIndex(); index++ {
 		if e := new(raft.Log); bolt.GetLog(index, e) == nil {
@@ -43,6 +39,14 @@ func openStore(n *goroutines.Node) *store {
 	}
 	s.showEntriesAfter(s.snapshotIndex())
 	return s
+}
+
+func (s *store) showVote() {
+	var candidate []byte
+	if s.number(termKey) == s.number(voteTermKey) {
+		candidate, _ = s.Get([]byte(voteKey)) // nil if there is none
+	}
+	s.saveVote(s.number(termKey), string(candidate))
 }
 
 func (s *store) showSnapshot() {
