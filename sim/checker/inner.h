@@ -168,6 +168,7 @@ typedef struct check_node {
     uint64_t role_term, role_seq;
     uint64_t led_term; /* the latest term that it has led, or 0 */
     uint64_t term, commit, applied;
+    uint64_t older_snapshot; /* the index to which `applied` may fall once, or 0 */
     check_source term_source, commit_source, applied_source;
     bool term_is_unsaved; /* it has asked for no write of this term */
     sim_id voted; /* in this term; 0: for nobody */

@@ -332,6 +332,11 @@ bool sim_check_library_report(sim_check *c, uint64_t seq, sim_id node,
     return report->kind == SIM_LIBRARY_APPLIED ? applies(&j) : restores(&j);
 }
 
+bool sim_check_library_is_within(const sim_check *c, sim_id node, uint64_t index)
+{
+    return c->library && position_of(c, node).index <= index;
+}
+
 uint64_t sim_check_library_unapplied(const sim_check *c, sim_id node)
 {
     if (!c->library || c->at[node].crashed)

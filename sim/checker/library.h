@@ -18,6 +18,8 @@ void sim_check_library_snapshot(sim_check *c, uint64_t seq, sim_id node, uint64_
 /* False: an invariant is violated.  An assertion's name must be printable. */
 bool sim_check_library_report(sim_check *c, uint64_t seq, sim_id node,
                               const sim_library_report *report);
+/* Whether the library reports what it applies, and has applied nothing beyond this index. */
+bool sim_check_library_is_within(const sim_check *c, sim_id node, uint64_t index);
 /* The first command that the running node has committed and its state machine lacks, or 0. */
 uint64_t sim_check_library_unapplied(const sim_check *c, sim_id node);
 

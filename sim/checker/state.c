@@ -194,10 +194,20 @@ static bool still_leads(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
     return check_violated(c, RULE_leads_after_later_snapshot);
 }
 
+/* A library whose own state machine lags may install a snapshot below its commit index.  It
+ * loses nothing if it has applied no later entry, and keeps those that are committed. */
+static bool only_catches_up(const check_node *n, const sim_event *arrival)
+{
+    return arrival->as.snapshot.applied == arrival->as.snapshot.last.index &&
+           arrival->state.last.index >= n->commit;
+}
+
 /* It came from another node, and the log ends at last now. */
-static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last, uint64_t seq)
+static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last,
+                    const sim_event *event)
 {
     check_node *n = &c->at[node];
+    const uint64_t seq = event->seq;
     const bool keeps_log = last.index > p.index;
     if (c->loss.seq && !check_is_committed(c, p)) {
         check_inherit_discarded(c, node, p.index,
@@ -211,8 +221,9 @@ static bool arrived(sim_check *c, sim_id node, sim_entry_id p, sim_entry_id last
         check_term_of_rank(c, p.term) > check_term_of_rank(c, n->term) &&
         !still_leads(c, node, p, seq))
         return false;
-    if (p.index < n->commit)
+    if (p.index < n->commit && !only_catches_up(n, event))
         return rolls_back(c, node, p, keeps_log, seq);
+    n->older_snapshot = p.index < n->commit ? p.index : 0;
     if (keeps_log && !check_agrees(c, n, p.index))
         return keeps_others(c, node, p, seq);
     /* What the disk holds is right only up to where the old log was, until it is done; and
@@ -251,8 +262,9 @@ static bool restored(sim_check *c, const sim_event *event)
 {
     check_node *n = &c->at[event->node];
     const uint64_t index = event->as.snapshot.last.index, hash = event->as.snapshot.hash;
-    if ((index < n->applied || index > n->commit) &&
-        !applied_wrongly(c, event->node, index, event->seq))
+    const bool goes_back = index < n->applied && index != n->older_snapshot;
+    n->older_snapshot = 0;
+    if ((goes_back || index > n->commit) && !applied_wrongly(c, event->node, index, event->seq))
         return false;
     set_applied(n, event->node, index, event->seq);
     return (lacks_hash(c, event) || has_state(c, event->node, index, hash, event->seq)) &&
@@ -277,7 +289,7 @@ bool check_snapshot(sim_check *c, const sim_event *event)
     if (op == SIM_SNAPSHOT_OP_TAKEN)
         return taken(c, event->node, p, event->as.snapshot.applied, event->seq);
     if (op == SIM_SNAPSHOT_OP_ARRIVED)
-        return arrived(c, event->node, p, event->state.last, event->seq) &&
+        return arrived(c, event->node, p, event->state.last, event) &&
                (!event->as.snapshot.wrong || unreadable(c, event));
     if (op == SIM_SNAPSHOT_OP_INSTALLED || op == SIM_SNAPSHOT_OP_RESTORED)
         return restored(c, event);

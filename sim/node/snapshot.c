@@ -1,6 +1,7 @@
 /* snapshot.c - the application's state goes into snapshots and comes out of them (thesis 5).
  *
  * A snapshot's bytes: how long the application's state is, that state, then the sessions. */
+#include "sim/checker/library.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -164,6 +165,9 @@ void sim_snapshot_install(sim *t, sim_node *n, const sim_action *a, uint64_t cau
     begin_event(&event, n, SIM_SNAPSHOT_OP_ARRIVED, a->point, snapshot_data->n, cause);
     if (!readable)
         event.as.snapshot.wrong = unreadable;
+    if (a->point.index < n->applied && t->engine->can & SIM_CAN_APPLIED &&
+        sim_check_library_is_within(t->check, n->id, a->point.index))
+        event.as.snapshot.applied = a->point.index;
     event.state.changed = SIM_STATE_SNAPSHOT | SIM_STATE_COMMIT | SIM_STATE_LAST;
     event.state.snapshot = a->point;
     event.state.commit = n->view.commit;
