@@ -142,8 +142,14 @@ static sim_set set_of(outside_child *c, const sim_json *members, const char *key
         outside_child_contradict(c, CONTRADICTS_FORMAT,
                                  "answered with '%s' that are no list of names", key);
     sim_set set = 0;
-    for (const sim_json *name = list->first; name; name = name->next)
-        set |= sim_one(outside_name(c, name, names));
+    for (const sim_json *name = list->first; name; name = name->next) {
+        const sim_id id = outside_name(c, name, names);
+        /* A set would hide that the library counts this node twice. */
+        if (id && sim_has(set, id))
+            outside_child_contradict(c, CONTRADICTS_FORMAT,
+                                     "answered with %s twice among its %s", names[id], key);
+        set |= sim_one(id);
+    }
     return set;
 }
 
