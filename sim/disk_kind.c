@@ -14,6 +14,7 @@ sim_disk_kind sim_disk_kind_of(const sim_engine *e, const char *modes)
     return (sim_disk_kind){
         .has_files = has_files,
         .reports_syncs = reports_syncs,
+        .sees_folders = reports_syncs && e->can & SIM_CAN_FOLDER_SYNCS,
         .shows_memory = has_files || e->can & SIM_CAN_MIRRORS_MEMORY,
         .writes_at_once = has_files || e->synchronous_writes,
         .can_block = e->set_slow_disk != NULL,

@@ -1,8 +1,8 @@
 /* disk_kind.h - what kind of disk an engine has in a run.
  *
- * Five traits describe it: synchronous_writes, blocking_writes, mirrors_memory, own_files and
- * syncs.  Some imply others, and own files can depend on a mode.  Only this module and the code
- * that loads or calls an engine read them.  docs/own_files.md has a table of the kinds. */
+ * Six traits describe it: synchronous_writes, blocking_writes, mirrors_memory, own_files, syncs
+ * and folder_syncs.  Some imply others, and own files can depend on a mode.  Only this module
+ * and the code that loads or calls an engine read them.  docs/own_files.md has a table. */
 #ifndef SIM_DISK_KIND_H
 #define SIM_DISK_KIND_H
 #include "sim/engine.h"
@@ -10,6 +10,7 @@
 typedef struct sim_disk_kind {
     bool has_files;      /* each node has a folder as its only disk */
     bool reports_syncs;  /* of those files, so a crash can lose what is not synced */
+    bool sees_folders;   /* it declares that no sync of a folder goes unreported */
     bool shows_memory;   /* writes show memory, and only a restart shows what was saved */
     bool writes_at_once; /* a write ends before the next action of its call, unless it blocks */
     bool can_block;      /* a thread can wait for a write, while the other threads go on */

@@ -97,6 +97,7 @@ const sim_trait sim_traits[] = {
     {"storage_errors", SIM_TRAIT_CAPABILITY, FUNCTION(storage_errors)},
     {"own_files", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_OWN_FILES)},
     {"syncs", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_SYNCS)},
+    {"folder_syncs", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_FOLDER_SYNCS)},
     {"calls", SIM_TRAIT_CAPABILITY, FUNCTION(call_failed)},
     {0},
 };

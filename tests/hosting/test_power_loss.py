@@ -1,6 +1,9 @@
 """`option power_loss`: names that a crash undoes, zeros that it leaves, and the search for both."""
 
 import json
+import shlex
+import sys
+from pathlib import Path
 
 import pytest
 import test_own_files as store
@@ -161,3 +164,18 @@ base.observed.run("ways", "1", Syncing, can=("own_files", "syncs"))
     command = "run", "--engine", "python3 -SB engine.py", "--seeds", "1..3", "x.scenario"
     r = t.wavetank(*command, env=variables(WRONG["folder_not_synced"])).expect(1)
     assert "no sync of its directory" in words(r.out)
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.parametrize("saves_name", [False, True])
+def test_with_folder_syncs_a_store_that_never_syncs_its_directory_fails(t, saves_name):
+    way = variables(WRONG["folder_not_synced"] + " sync_folder" * saves_name)
+    source = Path(ROOT, "tests/engines/own_files/ways/way_engine.py")
+    engine = "--engine", shlex.join([sys.executable, str(source)])
+    script = store.VOTES_TWICE.replace("\n", "\noption power_loss auto\n", 1)
+    run_it = "run", *engine, "--seeds=1..6", t.scenario("x.scenario", script)
+    t.wavetank(*run_it, env=way).expect(0)
+    t.wavetank(*run_it, env=way | {"ALSO_CAN": "folder_syncs"}).expect(
+        0 if saves_name else 1, not_out=DOUBT
+    )

@@ -133,4 +133,5 @@ class Adapter(base.Adapter):
 
 if __name__ == "__main__":
     base.observed.run("ways", "1", Adapter, reset=True,
-                      can=("own_files", "syncs", "storage_errors"))
+                      can=("own_files", "syncs", "storage_errors",
+                           *os.environ.get("ALSO_CAN", "").split()))
