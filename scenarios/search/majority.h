@@ -14,7 +14,13 @@ typedef struct search_majority {
 
 search_majority search_majority_of(const sim *t);
 /* Whether some node is linked to such a quorum, whatever other faults there are. */
-typedef enum search_quorum { QUORUM_LOST, QUORUM_RUNS, QUORUM_CANNOT_ELECT } search_quorum;
+typedef enum search_quorum {
+    QUORUM_LOST,
+    QUORUM_DISPUTED,  /* only by the members that some of the linked nodes use */
+    QUORUM_OF_VOTERS, /* by those of all that take themselves for voters */
+    QUORUM_RUNS,
+    QUORUM_CANNOT_ELECT
+} search_quorum;
 search_quorum search_quorum_of(const sim *t);
 /* Whether no fault is left, apart from a minority that is crashed or cut off completely. */
 bool search_is_healed(const sim *t);
