@@ -1,5 +1,4 @@
-/* false_breaches.c - looks for broken rules of Figure 2 in the random runs that an engine
- * passes.
+/* false_breaches.c - looks for broken rules in the random runs that an engine passes.
  *
  *     false_breaches FIRST_SEED LAST_SEED [ENGINE]
  *
@@ -49,7 +48,11 @@ static void judge_text(uint64_t seed, const sim_text *text, bool is_whole, total
         exit(2);
     }
     trace_breaches found;
-    trace_breaches_find(ran.trace, events_to_judge(ran.trace), &found);
+    const uint64_t events = events_to_judge(ran.trace);
+    if (events == ran.trace->events_n && !ran.trace->violated)
+        trace_breaches_find_in_passed(ran.trace, &found);
+    else
+        trace_breaches_find(ran.trace, events, &found);
     sum->runs++;
     sum->events += ran.trace->events_n;
     if (found.n)

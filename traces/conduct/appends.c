@@ -1,5 +1,6 @@
 /* appends.c - the rules for a server that receives AppendEntries. */
 #include "traces/conduct/review.h"
+#include "traces/model/replies.h"
 
 /* Compares the request with the log, before the server changes it. */
 static void compare_logs(const review *r, server *s)
@@ -21,15 +22,27 @@ static void compare_logs(const review *r, server *s)
             re->conflict = (sim_entry_id){index, term};
 }
 
-/* A reply that waited for a write may speak of entries that a later leader has replaced. */
+/* A reply that waited for a write may speak of entries that a later leader has replaced
+ * (WRITES_FIRST). */
+static bool is_outdated_reply(const trace_node *n, const trace_envelope *m)
+{
+    return m->head.term != n->term || trace_fields_of(m).match > n->last.index;
+}
+
+/* What is committed needs no further copy, and a snapshot has its own rule (KEEPS_LOG). */
+static bool needs_no_copy(const review *r, const server *s, uint64_t index)
+{
+    return index <= review_node(r, s->id)->snapshot.index || index <= s->reaction.before.commit;
+}
+
 static void judge_durability(review *r, server *s, const trace_event *send)
 {
+    assert(is_yes(send));
     const trace_envelope *m = trace_envelope_of(send);
     const trace_node *n = review_node(r, s->id);
     const trace_fields f = trace_fields_of(m);
     const uint64_t durable = s->saved_last < n->durable ? s->saved_last : n->durable;
-    if (m->head.term == n->term && f.match <= n->last.index && f.match > durable &&
-        f.match > n->snapshot.index && s->reaction.before.commit < f.match &&
+    if (f.match > durable && !is_outdated_reply(n, m) && !needs_no_copy(r, s, f.match) &&
         !review_write_completes(r, s, send)) {
         trace_breach *b = review_accuse(r, s, FIGURE_2_entries_are_saved, send,
                                         "acknowledges entry %" PRIu64
@@ -39,39 +52,10 @@ static void judge_durability(review *r, server *s, const trace_event *send)
     }
 }
 
-static void on_event(review *r, server *s, const trace_event *e)
-{
-    if (e == s->reaction.input && reaction_takes(&s->reaction, TRACE_RPC_APPEND, false))
-        compare_logs(r, s);
-    if (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND && is_yes(e))
-        judge_durability(r, s, e);
-}
-
-static bool changes_log(const reaction *re)
-{
-    return reaction_effect(re, SIM_EVENT_APPEND) || reaction_effect(re, SIM_EVENT_TRUNCATE);
-}
-
-static void judge_stale(review *r, server *s, const trace_fields *f, const trace_event *reply)
-{
-    const reaction *re = &s->reaction;
-    const bool acknowledges = is_yes(reply) && trace_event_fields(reply).match;
-    const trace_node *sender = review_node(r, re->message->head.from); /* it may lead again */
-    const bool follows = re->input->delta->changed & SIM_STATE_LEADER &&
-                         re->input->delta->leader == re->message->head.from &&
-                         !(sender->role_id == SIM_LEADER && sender->term == re->before.term);
-    if (acknowledges || follows || changes_log(re)) {
-        trace_breach *b = review_accuse(
-            r, s, FIGURE_2_stale_leader_is_refused, re->input,
-            "is in term %" PRIu64 ", and accepts AppendEntries of term %" PRIu64 " from %s",
-            re->before.term, re->message->head.term, r->t->names[re->message->head.from]);
-        breach_set_entries(b, s->id, f->prev.index, f->end);
-    }
-}
-
 static void accuse_of_mismatch(review *r, server *s, const trace_fields *f)
 {
     const reaction *re = &s->reaction;
+    assert(re->fit == FIT_DIFFERS);
     const bool has_other = re->at_prev.index;
     trace_breach *b =
         review_accuse(r, s, FIGURE_2_mismatch_is_refused, re->input,
@@ -79,6 +63,66 @@ static void accuse_of_mismatch(review *r, server *s, const trace_fields *f)
                       trace_entry(f->prev).text, has_other ? "has" : "ends at",
                       trace_entry(has_other ? re->at_prev : re->before.last).text);
     breach_set_entries(b, s->id, re->before.commit + 1, f->end);
+}
+
+/* While an earlier write is pending, a reply that waits for the disk is no part of a reaction.
+ * It is still wrong if it confirms the very entry at which the logs differ. */
+static void judge_delayed_acceptance(review *r, server *s, const trace_event *send)
+{
+    const reaction *re = &s->reaction;
+    if (re->is_alone || re->fit != FIT_DIFFERS || !re->input || send->cause == re->input->seq)
+        return;
+    const trace_envelope *m = trace_envelope_of(send);
+    const trace_fields f = trace_fields_of(re->message);
+    const bool answers_it = m->head.term == re->message->head.term &&
+                            trace_model_request(r->model, send) == re->input;
+    uint64_t term;
+    const bool still_differs =
+        review_term_at(r, s->id, f.prev.index, &term) && term != f.prev.term;
+    if (answers_it && still_differs && f.prev.index > re->before.commit &&
+        trace_fields_of(m).match >= f.prev.index)
+        accuse_of_mismatch(r, s, &f);
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    if (e == s->reaction.input && reaction_takes(&s->reaction, TRACE_RPC_APPEND, false))
+        compare_logs(r, s);
+    if (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND &&
+        is_yes(e)) {
+        judge_durability(r, s, e);
+        judge_delayed_acceptance(r, s, e);
+    }
+}
+
+static bool changes_log(const reaction *re)
+{
+    return reaction_effect(re, SIM_EVENT_APPEND) || reaction_effect(re, SIM_EVENT_TRUNCATE);
+}
+
+/* A node shows its leader only with its next input.  That can be an old request of a node that
+ * has since won the present term, so the report is about that leadership (LATE_SAVE). */
+static bool sender_leads_again(const review *r, const reaction *re)
+{
+    const trace_node *sender = review_node(r, re->message->head.from);
+    return sender->role_id == SIM_LEADER && sender->term == re->before.term;
+}
+
+static void judge_stale(review *r, server *s, const trace_fields *f, const trace_event *reply)
+{
+    const reaction *re = &s->reaction;
+    assert(re->message->head.term < re->before.term);
+    const bool acknowledges = is_yes(reply) && trace_event_fields(reply).match;
+    const bool follows = re->input->delta->changed & SIM_STATE_LEADER &&
+                         re->input->delta->leader == re->message->head.from &&
+                         !sender_leads_again(r, re);
+    if (acknowledges || follows || changes_log(re)) {
+        trace_breach *b = review_accuse(
+            r, s, FIGURE_2_stale_leader_is_refused, re->input,
+            "is in term %" PRIu64 ", and accepts AppendEntries of term %" PRIu64 " from %s",
+            re->before.term, re->message->head.term, r->t->names[re->message->head.from]);
+        breach_set_entries(b, s->id, f->prev.index, f->end);
+    }
 }
 
 /* A library may delete the entry at a `prev` that differs, and may write equal entries again.
@@ -143,26 +187,46 @@ static void judge_log_end(review *r, server *s, const trace_fields *f, const tra
     }
 }
 
+/* A server can have reached a commit index before it reports it (LATE_COMMIT). */
+static bool may_be_commit_index(const review *r, const server *s, uint64_t index)
+{
+    const uint64_t commit = review_node(r, s->id)->commit;
+    return index == commit || (index > commit && index <= s->allowed_commit);
+}
+
 /* A server may acknowledge more than the request has if it knows that the leader has it: what
- * is committed, and entries of the leader's own term.  It may take only a part of the entries.
- * If the request begins below its commit index, it may answer with that index, which it can
- * have reached before it reports it. */
+ * is committed, as etcd raft does, and entries of the leader's own term. */
+static bool may_acknowledge_more(const review *r, const server *s, uint64_t match)
+{
+    const trace_node *after = review_node(r, s->id);
+    uint64_t term;
+    if (may_be_commit_index(r, s, match) || match < after->commit ||
+        match <= after->snapshot.index)
+        return true;
+    return review_term_at(r, s->id, match, &term) && term == s->reaction.message->head.term;
+}
+
+/* A server may take only a part of the entries.  If the request begins below its commit index,
+ * it may answer with that index, as etcd raft does. */
+static bool may_acknowledge_less(const review *r, const server *s, const trace_fields *f,
+                                 uint64_t match)
+{
+    const trace_node *before = &s->reaction.before;
+    const bool names_commit = may_be_commit_index(r, s, match) && f->prev.index < match;
+    if (names_commit || f->prev.index < before->commit ||
+        f->prev.index < before->snapshot.index)
+        return true;
+    uint64_t term;
+    return !review_term_at(r, s->id, f->end, &term) ||
+           term != (f->end > f->prev.index ? trace_fields_entry_term(f, f->end) : f->prev.term);
+}
+
 static void judge_match(review *r, server *s, const trace_fields *f, uint64_t match)
 {
     const reaction *re = &s->reaction;
-    const trace_node *after = review_node(r, s->id);
-    uint64_t term;
-    const bool may_be_commit =
-        match == after->commit || (match > after->commit && match <= s->allowed_commit);
-    const bool is_verified =
-        may_be_commit || match < after->commit || match <= after->snapshot.index ||
-        (review_term_at(r, s->id, match, &term) && term == re->message->head.term);
-    const bool names_commit = may_be_commit && f->prev.index < match;
-    const bool has_all =
-        !names_commit && f->prev.index >= re->before.commit &&
-        f->prev.index >= re->before.snapshot.index && review_term_at(r, s->id, f->end, &term) &&
-        term == (f->end > f->prev.index ? trace_fields_entry_term(f, f->end) : f->prev.term);
-    if (match > f->end ? !is_verified : match < f->end && has_all) {
+    assert(f->has_range && re->fit != FIT_DIFFERS);
+    if (match > f->end ? !may_acknowledge_more(r, s, match)
+                       : match < f->end && !may_acknowledge_less(r, s, f, match)) {
         trace_breach *b = review_accuse(
             r, s, FIGURE_2_reply_names_the_match, re->input,
             "acknowledges index %" PRIu64 ", but the request ends at %" PRIu64, match, f->end);
@@ -194,13 +258,26 @@ static void judge_acceptance(review *r, server *s, const trace_fields *f,
         judge_match(r, s, f, answer.match);
 }
 
+/* A server may turn away a stranger, a leader whose term it knows to be over (LATE_SAVE), or
+ * one that another design of elections does not accept (LEADER_AS_VOTE). */
+static bool may_ignore_leader(const review *r, const server *s)
+{
+    const reaction *re = &s->reaction;
+    return re->input->as->message.ignored || r->has_other_votes || is_of_passed_term(r, s) ||
+           !sim_has(certain_voters(re), re->message->head.from);
+}
+
 /* Some libraries cannot look up the entry with which their snapshot ends. */
+static bool begins_in_snapshot(const reaction *re, const trace_fields *f)
+{
+    return re->before.snapshot.index && f->prev.index <= re->before.snapshot.index;
+}
+
 static void judge_refusal(review *r, server *s, const trace_fields *f, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
     const char *leader = r->t->names[re->message->head.from];
-    if (re->input->as->message.ignored || r->has_other_votes || is_of_passed_term(r, s) ||
-        !sim_has(certain_voters(re), re->message->head.from))
+    if (may_ignore_leader(r, s))
         return;
     if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND) && f->has_prev) {
         trace_breach *b = review_accuse(
@@ -208,9 +285,8 @@ static void judge_refusal(review *r, server *s, const trace_fields *f, const tra
             "does not answer the AppendEntries of %s, the leader of term %" PRIu64, leader,
             re->message->head.term);
         breach_set_entries(b, s->id, f->prev.index, f->end);
-    } else if (reply && trace_envelope_of(reply)->answer == TRACE_NO &&
-               !reply->as->message.why && re->fit == FIT_MATCHES &&
-               (f->prev.index > re->before.snapshot.index || !re->before.snapshot.index)) {
+    } else if (is_refusal_without_reason(reply) && re->fit == FIT_MATCHES &&
+               !begins_in_snapshot(re, f)) {
         trace_breach *b =
             review_accuse(r, s, FIGURE_2_match_is_accepted, re->input,
                           "refuses the request of %s, although its log matches at %s", leader,
@@ -219,7 +295,8 @@ static void judge_refusal(review *r, server *s, const trace_fields *f, const tra
     }
 }
 
-/* A leader may take the commands that have waited for it with any input. */
+/* A leader may take the commands that have waited for it with any input (LATE_REQUESTS).
+ */
 static bool appends_own_entries(const reaction *re)
 {
     const trace_event *append = reaction_effect(re, SIM_EVENT_APPEND);

@@ -29,13 +29,21 @@ static void count_vote(server *s, const trace_event *e)
         s->votes_min |= sim_one(m->head.from);
 }
 
+/* A preset has no votes, and some designs go on leading after a restart
+ * (tests/checkers/test_election_designs.py). */
+static bool leads_without_election(const review *r, const trace_event *role)
+{
+    return !role->cause || role->as->role.resumed || role->as->role.from == SIM_LEADER ||
+           r->t->header.leader_resumes;
+}
+
 static void judge_election(review *r, server *s, const trace_event *e)
 {
+    assert(e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER);
     const trace_node *n = review_node(r, s->id);
     const uint64_t term = s->sent_term > n->term ? s->sent_term : n->term;
     const sim_set votes = sim_one(s->id) | (s->votes_term >= term ? s->votes_max : 0);
-    if (!e->cause || e->as->role.resumed || e->as->role.from == SIM_LEADER ||
-        r->t->header.leader_resumes || is_quorum(n, votes | s->unreadable))
+    if (leads_without_election(r, e) || is_quorum(n, votes | s->unreadable))
         return;
     if (r->changes_members) {
         members_judge_election(r, s, e, votes | s->unreadable);
@@ -48,17 +56,30 @@ static void judge_election(review *r, server *s, const trace_event *e)
                   sim_count(n->members.voters));
 }
 
-/* A server may show late that it leads, and its threads may send after it has stepped down.
- * So this asks only whether it can have won the request's term. */
+/* The threads of hashicorp/raft may send after their leader has stepped down. */
+static bool may_be_of_earlier_office(const server *s, uint64_t term)
+{
+    return term <= s->led_term || term < s->votes_term;
+}
+
+/* The count of Figure 2 does not hold while the members change, or in another design of
+ * elections (LEADER_AS_VOTE). */
+static bool counts_votes_otherwise(const review *r)
+{
+    return r->changes_members || r->has_other_votes || r->t->header.leader_resumes;
+}
+
+/* A server may show late that it leads.  So this asks only whether it can have won the
+ * request's term. */
 static void judge_sender(review *r, server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
     const trace_node *n = review_node(r, s->id);
     const uint64_t term = m->head.term;
     const sim_set votes = sim_one(s->id) | (s->votes_term == term ? s->votes_max : 0);
-    if (n->role_id == SIM_LEADER || term <= s->led_term || term < s->votes_term ||
-        r->changes_members || r->has_other_votes || r->t->header.leader_resumes ||
-        !trace_fields_of(m).end || is_quorum(n, votes | s->unreadable))
+    if (n->role_id == SIM_LEADER || may_be_of_earlier_office(s, term) ||
+        counts_votes_otherwise(r) || !trace_fields_of(m).end ||
+        is_quorum(n, votes | s->unreadable))
         return;
     trace_breach *b =
         review_accuse(r, s, FIGURE_2_only_leader_replicates, send,
@@ -95,6 +116,13 @@ static void on_event(review *r, server *s, const trace_event *e)
         judge_election(r, s, e);
 }
 
+/* A candidate with its own timers may first ask only as many voters as it needs (habit
+ * asks_few).  After a change, it may use other voters than it has shown (MEMBERS_APPLIED). */
+static bool may_ask_fewer(const review *r)
+{
+    return r->has_own_clock || r->changes_members;
+}
+
 static void judge_requests(review *r, server *s, const trace_node *after,
                            const trace_event *first)
 {
@@ -116,7 +144,7 @@ static void judge_requests(review *r, server *s, const trace_node *after,
     for (size_t i = 0; i < re->effects.n; i++)
         if (re->effects.at[i]->kind == SIM_EVENT_SEND)
             left_out &= ~sim_one(trace_envelope_of(re->effects.at[i])->head.to);
-    if (left_out && !r->has_own_clock && !r->changes_members) {
+    if (left_out && !may_ask_fewer(r)) {
         trace_breach *b = review_accuse(r, s, FIGURE_2_candidate_asks_all, re->input,
                                         "campaigns in term %" PRIu64 ", and does not ask %s",
                                         after->term, review_names(r, left_out));
@@ -124,15 +152,21 @@ static void judge_requests(review *r, server *s, const trace_node *after,
     }
 }
 
-/* A candidate may repeat its requests, but not because its election timer has expired. */
+/* A candidate may repeat its requests, also after a restart (habit goes_on), but not because
+ * its election timer has expired. */
+static bool continues_campaign(const server *s)
+{
+    const reaction *re = &s->reaction;
+    if (re->input->kind == SIM_EVENT_RESTART && re->input->delta->vote == s->id)
+        return true;
+    return re->before.role_id == SIM_CANDIDATE && !is_timer(re->input, SIM_TIMER_ELECTION);
+}
+
 static void judge_campaign(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     const trace_event *request = reaction_sent(re, TRACE_RPC_VOTE, false, 0);
-    const bool times_out = is_timer(re->input, SIM_TIMER_ELECTION);
-    const bool resumes =
-        re->input->kind == SIM_EVENT_RESTART && re->input->delta->vote == s->id;
-    const bool stands = (re->before.role_id != SIM_CANDIDATE || times_out) && !resumes;
+    const bool stands = !continues_campaign(s);
     if (request && stands && trace_envelope_of(request)->head.term <= re->before.term)
         review_accuse(r, s, FIGURE_2_campaign_raises_term, re->input,
                       "is in term %" PRIu64 ", and campaigns in term %" PRIu64, re->before.term,
@@ -140,6 +174,12 @@ static void judge_campaign(review *r, server *s, const trace_node *after)
     if (stands && after->role_id == SIM_CANDIDATE &&
         (request || !reaction_effect(re, SIM_EVENT_SEND)))
         judge_requests(r, s, after, request);
+}
+
+/* A library may count by the members that it had when its campaign began (MEMBERS_APPLIED). */
+static bool may_count_by_other_members(const server *s)
+{
+    return !s->campaign || s->membership > s->campaign;
 }
 
 static void judge_count(review *r, server *s, const trace_node *after)
@@ -150,7 +190,7 @@ static void judge_count(review *r, server *s, const trace_node *after)
     const bool counts = reaction_takes(re, TRACE_RPC_VOTE, true)
                             ? sim_has(others, re->message->head.from)
                             : s->campaign == re->input;
-    if (!counts || !s->campaign || s->membership > s->campaign || !is_quorum(after, votes))
+    if (!counts || may_count_by_other_members(s) || !is_quorum(after, votes))
         return;
     if (others)
         review_accuse(r, s, FIGURE_2_quorum_elects, re->input,
@@ -162,18 +202,32 @@ static void judge_count(review *r, server *s, const trace_node *after)
                       after->role);
 }
 
+/* The requests of several rounds can wait for one write, and then leave together
+ * (WRITES_FIRST).  Only an answer to the latest one must count, while its call is open. */
+static bool may_answer_earlier_round(const server *s)
+{
+    const reaction *re = &s->reaction;
+    const sim_id voter = re->message->head.from;
+    return !re->request || re->request->seq < s->calls[voter].given_up_at ||
+           re->request != s->pre_vote_requests[voter] || re->request < s->pre_vote_round;
+}
+
+/* etcd raft counts only the first answer of each node, even if that is the late refusal of an
+ * earlier round. */
+static bool has_refused_pre_vote(const server *s)
+{
+    return sim_has(s->pre_vote_refusals, s->reaction.message->head.from);
+}
+
 /* With pre-vote (thesis 9.6), the election that a timeout starts begins at a quorum of these.
- * The requests of several rounds can wait for one write, and then leave together.  A library
- * may count only the first answer of each node, even if that is the late refusal of an earlier
- * round. */
+ */
 static void judge_pre_votes(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
-    if (!reaction_takes(re, TRACE_RPC_PRE_VOTE, true) || !is_yes(re->input) || !re->request ||
-        sim_has(s->pre_vote_refusals, re->message->head.from) ||
-        re->request->seq < s->calls[re->message->head.from].given_up_at ||
-        re->request != s->pre_vote_requests[re->message->head.from] ||
-        re->request < s->pre_vote_round || re->input->as->message.ignored)
+    if (!reaction_takes(re, TRACE_RPC_PRE_VOTE, true) || !is_yes(re->input))
+        return;
+    if (has_refused_pre_vote(s) || may_answer_earlier_round(s) ||
+        re->input->as->message.ignored)
         return;
     s->pre_votes |= sim_one(re->message->head.from) | sim_one(s->id);
     if (!re->effects.n && !r->changes_members && !r->has_own_clock &&
@@ -183,18 +237,32 @@ static void judge_pre_votes(review *r, server *s, const trace_node *after)
                       review_names(r, s->pre_votes));
 }
 
-/* A campaign may go on although a leader is heard if a transfer orders it, also afterwards. */
+/* A campaign may go on although a leader is heard if a transfer or a command orders it, also
+ * afterwards. */
+static bool is_campaign_ordered(const server *s)
+{
+    assert(s->campaign);
+    const bool is_own_idea = is_timer(s->campaign, SIM_TIMER_ELECTION) ||
+                             (s->campaign->kind == SIM_EVENT_DELIVER &&
+                              trace_envelope_of(s->campaign)->rpc == TRACE_RPC_PRE_VOTE);
+    return !is_own_idea || (s->transfer && s->transfer >= s->campaign);
+}
+
+/* A candidate need not follow a stranger, or a leader that its design ranks lower
+ * (LEADER_AS_VOTE). */
+static bool may_reject_leader(const review *r, const trace_node *after, sim_id leader)
+{
+    return r->has_other_votes || !sim_has(trace_voters(after->members), leader);
+}
+
 static void judge_leader_heard(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     const trace_envelope *m = re->message;
     if (m->head.term != after->term || m->head.term != re->before.term || !s->campaign ||
-        r->has_other_votes || !sim_has(trace_voters(after->members), m->head.from))
+        may_reject_leader(r, after, m->head.from))
         return;
-    const bool is_own_idea = is_timer(s->campaign, SIM_TIMER_ELECTION) ||
-                             (s->campaign->kind == SIM_EVENT_DELIVER &&
-                              trace_envelope_of(s->campaign)->rpc == TRACE_RPC_PRE_VOTE);
-    if (is_own_idea && (!s->transfer || s->transfer < s->campaign))
+    if (!is_campaign_ordered(s))
         review_accuse(r, s, FIGURE_2_candidate_follows_leader, re->input,
                       "gets %s from %s, the leader of its term %" PRIu64
                       ", and stays candidate",

@@ -21,6 +21,25 @@ static trace_breach *judge_commit(review *r, server *s, const trace_event *e)
                          trace_entry(own).text, trace_entry(f.last).text);
 }
 
+/* A restart brings no news, and the checker has found that this entry is not committed. */
+static void judge_restart(review *r, server *s, const trace_event *e)
+{
+    const trace_event *input = s->reaction.input;
+    const bool is_wrong =
+        r->verdict == RULE_commit_without_quorum || r->verdict == RULE_commit_of_other_entry;
+    if (!is_wrong || !input || input->kind != SIM_EVENT_RESTART ||
+        input->as->lifecycle.forced || review_final_node(r, s->id)->role_id == SIM_LEADER)
+        return;
+    const uint64_t commit = review_final_node(r, s->id)->commit;
+    if (commit <= s->known_committed || commit <= r->decided)
+        return;
+    trace_breach *b = review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, e,
+                                    "restarts, and commits up to %" PRIu64
+                                    ", although no leader has committed that entry",
+                                    commit);
+    breach_set_entries(b, s->id, s->known_committed + 1, commit);
+}
+
 static trace_breach *judge(review *r, server *s, const trace_event *e, check_rule verdict,
                            uint64_t index)
 {
@@ -85,6 +104,11 @@ static void judge_by_thesis(review *r, server *s, const trace_event *e, uint64_t
 
 static void on_event(review *r, server *s, const trace_event *e)
 {
+    if (e->kind == SIM_EVENT_RESTART)
+        s->known_committed = r->committed;
+    if (e->kind == SIM_EVENT_COMMIT && (e == review_fact(r, 0) || e == review_fact(r, 1)) &&
+        e->node_id == r->violation->node_id)
+        judge_restart(r, s, e);
     if (e != review_fact(r, 1))
         return;
     const uint64_t index = trace_violation_index(r->violation, 1);

@@ -57,15 +57,21 @@ static uint64_t last_after_call(const review *r, const trace_event *e)
     return last;
 }
 
+/* A stopped thread may handle the request of a term that the node has not shown yet.  In
+ * another design, one term can have several leaders (LEADER_AS_VOTE). */
+static bool may_follow_later_leader(const review *r, const server *s)
+{
+    return r->has_other_votes || s->heard_term > review_node(r, s->id)->term;
+}
+
 /* No request of the current term can conflict with an entry of that term. */
 static void judge_late_deletion(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     const uint64_t last = last_after_call(r, e);
     uint64_t term;
-    if (last < n->last.index && n->role_id != SIM_LEADER && !r->has_other_votes &&
-        s->heard_term <= n->term && review_term_at(r, s->id, last + 1, &term) &&
-        term == n->term) {
+    if (last < n->last.index && n->role_id != SIM_LEADER && !may_follow_later_leader(r, s) &&
+        review_term_at(r, s->id, last + 1, &term) && term == n->term) {
         trace_breach *b = review_accuse(
             r, s, FIGURE_2_only_conflicts_are_deleted, e,
             "deletes entry %" PRIu64 ", which the leader of its term has written", last + 1);
@@ -73,12 +79,19 @@ static void judge_late_deletion(review *r, server *s, const trace_event *e)
     }
 }
 
+/* A stopped thread may write an entry of its node's own leadership after that has ended, or
+ * one from any earlier message (OPAQUE_MESSAGES). */
+static bool may_have_source(const server *s, sim_entry_id entry)
+{
+    return s->unreadable || entry.term == s->led_term || !is_newer(entry, s->offered);
+}
+
 static void judge_late_append(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     const sim_entry_id entry = {e->as->append.index, e->as->append.entries[0].term};
-    if (n->role_id != SIM_LEADER && !s->unreadable && entry.term == n->term &&
-        entry.term != s->led_term && is_newer(entry, s->offered) && is_newer(entry, n->last)) {
+    if (n->role_id != SIM_LEADER && entry.term == n->term && is_newer(entry, n->last) &&
+        !may_have_source(s, entry)) {
         trace_breach *b = review_accuse(r, s, FIGURE_2_only_leader_appends, e,
                                         "is %s, and appends %s, which no leader has sent it",
                                         n->role, trace_entry(entry).text);

@@ -8,7 +8,7 @@ trace_data_files += files(
   'logs.c',
   'members.c',
   'reads.c',
-  'replication.c',
+  'replication.c', 'restarts.c',
   'review.c',
   'snapshots.c',
   'terms.c',

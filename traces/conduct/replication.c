@@ -75,6 +75,7 @@ static void note_refusal(const review *r, server *s)
 {
     const reaction *re = &s->reaction;
     progress *p = &s->peers[re->message->head.from];
+    assert(re->message->answer == TRACE_NO);
     const trace_event *retry =
         reaction_sent(re, TRACE_RPC_APPEND, false, re->message->head.from);
     if (!r->messages[trace_send_of(r->t, re->input)->seq].is_due_refusal || p->retry.step ||
@@ -217,18 +218,29 @@ static void judge_content(review *r, server *s, const trace_envelope *m, const t
     }
 }
 
-/* A leader may tell a follower no more than it knows that follower to have.  It may also have
- * committed more than it has reported yet, but not more than its log has. */
+/* A leader may tell a follower no more than it knows that follower to have, as etcd raft does.
+ * With its own timers, it may send a request that it has made earlier.  A commit index of an
+ * older term may be that of a snapshot, which it need not tell. */
+static bool may_tell_lower_commit(const review *r, const server *s, sim_id follower,
+                                  const trace_fields *f)
+{
+    if (f->commit >= f->end || f->commit >= s->peers[follower].acknowledged_min ||
+        r->has_own_clock)
+        return true;
+    uint64_t term;
+    return !review_term_at(r, s->id, s->reaction.before.commit, &term) ||
+           term != review_node(r, s->id)->term;
+}
+
+/* A leader may have committed more than it has reported yet (LATE_COMMIT), but not more than
+ * its log has. */
 static void judge_commit_field(review *r, server *s, const trace_envelope *m,
                                const trace_fields *f)
 {
     const reaction *re = &s->reaction;
     const trace_node *after = review_node(r, s->id);
-    uint64_t term; /* an older commit index may be that of a snapshot, which it need not tell */
     const bool is_low =
-        f->commit < re->before.commit && f->commit < f->end &&
-        f->commit < s->peers[m->head.to].acknowledged_min && !r->has_own_clock &&
-        review_term_at(r, s->id, re->before.commit, &term) && term == after->term;
+        f->commit < re->before.commit && !may_tell_lower_commit(r, s, m->head.to, f);
     if (f->has_commit && (is_low || (re->is_complete && f->commit > after->last.index))) {
         trace_breach *b =
             review_accuse(r, s, FIGURE_2_request_shows_the_commit, re->input,
@@ -293,7 +305,19 @@ static void on_reaction(review *r, server *s)
 
 /* ---- time ---- */
 
-/* A leader may wait for the answer to its last request, if its timer runs meanwhile. */
+/* A leader may wait for the answer to its last request if its timer runs meanwhile, as
+ * hashicorp/raft does. */
+static bool awaits_answer(const review *r, const progress *p)
+{
+    return !p->is_answered && (p->idle_timer || r->has_own_clock);
+}
+
+/* The scenario may set a heartbeat that is too slow for its election timeout. */
+static bool has_slow_heartbeat(const review *r, const server *s, sim_us limit_us)
+{
+    return 2 * trace_model_options(r->model, s->id)->heartbeat > limit_us;
+}
+
 static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
 {
     progress *p = &s->peers[id];
@@ -301,8 +325,7 @@ static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
     /* A library may wait for its calls, and TCP can hold those up long after a cut. */
     if (p->heartbeat.step && sim_has(stalled, id))
         p->heartbeat.since_us = s->free_us;
-    if (2 * trace_model_options(r->model, s->id)->heartbeat > limit_us ||
-        (!p->is_answered && (p->idle_timer || r->has_own_clock)) ||
+    if (has_slow_heartbeat(r, s, limit_us) || awaits_answer(r, p) ||
         !duty_expires(&p->heartbeat, s, limit_us))
         return;
     const char *waited = review_duration(r, limit_us);
@@ -323,6 +346,19 @@ static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
     b->whose = id;
 }
 
+/* A leader may keep entries back until it has the answers to its earlier requests.  The option
+ * pipeline_max makes the core do that. */
+static bool may_have_full_window(const progress *p)
+{
+    return p->entries_replies < REPLIES_WITHOUT_PROGRESS || p->acknowledged_min < p->sent;
+}
+
+/* A leader may keep a command back while its earlier entries are not committed. */
+static bool may_keep_command_back(const trace_node *n)
+{
+    return n->commit != n->last.index;
+}
+
 static void on_time(review *r, server *s)
 {
     if (!leads(r, s) || s->membership > s->elected)
@@ -332,8 +368,7 @@ static void on_time(review *r, server *s)
     for (sim_id id = 0; (id = sim_next(others_of(r, s), id));) {
         progress *p = &s->peers[id];
         judge_silence(r, s, id, stalled);
-        if (p->entries_replies >= REPLIES_WITHOUT_PROGRESS && p->acknowledged_min >= p->sent &&
-            duty_expires(&p->entries, s, review_patience(r, s))) {
+        if (!may_have_full_window(p) && duty_expires(&p->entries, s, review_patience(r, s))) {
             trace_breach *b = review_accuse(
                 r, s, FIGURE_2_leader_sends_entries, p->entries.step,
                 "appends entry %" PRIu64 ", and does not send it to %s in %s, although "
@@ -343,9 +378,8 @@ static void on_time(review *r, server *s)
             breach_set_entries(b, id, p->entries.index, p->entries.index);
         }
     }
-    /* A leader may keep a command back while its earlier entries are not committed. */
     const trace_node *n = review_node(r, s->id);
-    if (duty_expires(&s->command, s, review_patience(r, s)) && n->commit == n->last.index)
+    if (duty_expires(&s->command, s, review_patience(r, s)) && !may_keep_command_back(n))
         review_accuse(r, s, FIGURE_2_command_is_appended, s->command.step,
                       "leads, and neither appends nor refuses the command in %s",
                       review_duration(r, review_patience(r, s)));

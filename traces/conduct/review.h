@@ -18,6 +18,10 @@
  * duty remembers the step in which it arose.  That step is accused once the server has had
  * ample time: while timers run, and while it is up and has no write pending.
  *
+ * Each excuse is a named predicate.  Its comment gives the legal behavior and its test.  A name
+ * in capitals is a style of tests/engines/styles/style.h, whose runs bench/false_breaches.c
+ * judges.  "Habit" refers to tests/engines/habit_engine.py.
+ *
  * A server with a stopped thread, or with a handler that has not returned, is judged only by
  * history.  A storage error excuses what the server then omits, and its stepping down, but not
  * what it confirms. */
@@ -34,6 +38,7 @@
 #include "traces/model/node_options.h"
 #include "traces/model/phrases.h"
 
+#include <assert.h>
 #include <inttypes.h>
 
 typedef enum log_fit { FIT_UNKNOWN, FIT_MATCHES, FIT_DIFFERS } log_fit;
@@ -100,6 +105,11 @@ typedef struct server {
     const trace_event *term_step;     /* in which it entered its term, or NULL */
     event_list promises;              /* its acknowledgments, and its commits as a leader */
     const trace_event *storage_error; /* the latest one, or NULL */
+
+    /* What its own files must keep (restarts.c). */
+    event_list confirmations;     /* of entries, by rising index */
+    const trace_event *last_vote; /* the latest grant that it has sent, or NULL */
+    bool has_damaged_files;       /* by a command of the scenario */
 
     /* What it has received. */
     const trace_event *snapshot; /* the latest one that has arrived since its boot, or NULL */
@@ -173,6 +183,7 @@ typedef struct review {
     bool has_other_votes; /* it declares another design of elections */
     bool changes_members; /* some server has had a membership entry */
     bool is_hosted;       /* an adapter makes its reports */
+    bool has_passed;      /* see trace_breaches_find_in_passed() */
 
     /* If the last event is a violation.  Otherwise these are NULL and RULE_COUNT. */
     const trace_event *violation;
@@ -238,6 +249,11 @@ static inline bool is_yes(const trace_event *reply)
 {
     return reply && trace_envelope_of(reply)->answer == TRACE_YES;
 }
+/* A server may refuse for any reason that it states, such as a storage error (SKIPS_WORK). */
+static inline bool is_refusal_without_reason(const trace_event *reply)
+{
+    return reply && trace_envelope_of(reply)->answer == TRACE_NO && !reply->as->message.why;
+}
 /* Whether the input is stale by a term that the server has heard before, and saves only now. */
 static inline bool is_of_passed_term(const review *r, const server *s)
 {
@@ -272,6 +288,11 @@ bool calls_await(const review *r, const server *s, const trace_event *request);
 /* Takes each event, after the rules have. */
 void calls_follow(review *r, const trace_event *e);
 
+/* ---- commits.c ---- */
+
+/* Whether a leader has no quorum for this entry without its own copy. */
+bool commits_need_own_copy(const review *r, const server *s, uint64_t index);
+
 /* ---- members.c ---- */
 
 /* Whether the set is a quorum by any membership that the node of `e` has reported, from the
@@ -304,6 +325,6 @@ typedef struct subject {
 } subject;
 extern const subject review_terms, review_votes, review_campaigns, review_timers,
     review_appends, review_replication, review_commits, review_logs, review_changes,
-    review_snapshots, review_last_step;
+    review_snapshots, review_restarts, review_last_step;
 
 #endif

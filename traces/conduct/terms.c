@@ -52,6 +52,7 @@ static void judge_higher_term(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     const trace_envelope *m = re->message;
+    assert(m->head.term > re->before.term);
     const trace_event *reply = reaction_reply(re);
     const bool has_role = after->role_id == SIM_LEADER || after->role_id == SIM_CANDIDATE;
     if (re->is_complete && has_role && after->term <= m->head.term &&
@@ -66,6 +67,13 @@ static void judge_higher_term(review *r, server *s, const trace_node *after)
                       m->head.term, after->term);
 }
 
+/* A server may also resign for its removal, for its own timer, for a term that it saves only
+ * later (LATE_SAVE), or by another design of elections (LEADER_AS_VOTE). */
+static bool has_other_reason_to_resign(const review *r, const server *s, uint64_t term)
+{
+    return r->has_other_votes || r->changes_members || r->has_own_clock || s->heard_term > term;
+}
+
 /* A candidate may give up when voters refuse, and a leader when a reply completes its removal
  * or a transfer, or when it finds that its lease has run out. */
 static void judge_lost_role(review *r, server *s, const trace_node *after)
@@ -73,9 +81,10 @@ static void judge_lost_role(review *r, server *s, const trace_node *after)
     const reaction *re = &s->reaction;
     const trace_envelope *m = re->message;
     const sim_role role = re->before.role_id;
-    if (after->role_id != SIM_FOLLOWER || (role != SIM_LEADER && role != SIM_CANDIDATE) ||
-        r->has_other_votes || r->changes_members || r->has_own_clock ||
-        after->term != re->before.term || s->heard_term > after->term)
+    const bool resigns =
+        after->role_id == SIM_FOLLOWER && (role == SIM_LEADER || role == SIM_CANDIDATE);
+    if (!resigns || after->term != re->before.term ||
+        has_other_reason_to_resign(r, s, after->term))
         return;
     const bool is_harmless = m->head.term < after->term ||
                              (m->reply ? m->answer == TRACE_YES : m->rpc == TRACE_RPC_VOTE);
@@ -92,6 +101,19 @@ static bool is_unsaved_by_verdict(const review *r, const trace_event *send)
     return r->verdict == RULE_tells_unsaved_term && send == review_fact(r, 1);
 }
 
+/* The threads of hashicorp/raft may still send the requests of an earlier leadership. */
+static bool is_of_earlier_office(const server *s, const trace_envelope *m)
+{
+    return !m->reply && s->led_term && m->head.term <= s->led_term;
+}
+
+/* A server may save a term later than it has heard of it, or has asked for votes in it
+ * (LATE_SAVE). */
+static bool has_source(const server *s, uint64_t term)
+{
+    return term <= s->heard_term || term <= s->sent_term;
+}
+
 static void judge_sent_term(review *r, server *s, const trace_node *after,
                             const trace_event *send)
 {
@@ -104,9 +126,7 @@ static void judge_sent_term(review *r, server *s, const trace_node *after,
         review_accuse(r, s, FIGURE_2_term_is_saved, re->input,
                       "sends %s in term %" PRIu64 ", but has saved only term %" PRIu64, m->type,
                       m->head.term, s->saved_term);
-    /* The threads of an earlier leadership may still be sending. */
-    else if (m->head.term < after->term && is_current &&
-             (m->reply || !s->led_term || m->head.term > s->led_term))
+    else if (m->head.term < after->term && is_current && !is_of_earlier_office(s, m))
         review_accuse(r, s, FIGURE_2_message_has_current_term, re->input,
                       "is in term %" PRIu64 ", but its %s says term %" PRIu64, after->term,
                       m->type, m->head.term);
@@ -120,8 +140,8 @@ static void on_reaction(review *r, server *s)
         if (re->message->head.term > re->before.term)
             judge_higher_term(r, s, after);
         judge_lost_role(r, s, after);
-        if (after->term > re->before.term && after->term > s->heard_term &&
-            after->role_id == SIM_FOLLOWER && after->term > s->sent_term)
+        if (after->term > re->before.term && after->role_id == SIM_FOLLOWER &&
+            !has_source(s, after->term))
             review_accuse(r, s, FIGURE_2_term_has_a_source, re->input,
                           "gets %s of term %" PRIu64 ", and enters term %" PRIu64,
                           re->message->type, re->message->head.term, after->term);

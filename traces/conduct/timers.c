@@ -4,6 +4,7 @@
  * step that set it.  So a timer that was not restarted is found when it starts an election too
  * early, and one that was never set is found when the election does not come. */
 #include "traces/conduct/review.h"
+#include "traces/model/event_times.h"
 
 static void wait_anew(server *s, const trace_event *step)
 {
@@ -40,21 +41,35 @@ static bool must_campaign(const review *r, const server *s)
            !trace_model_fault(r->model, TRACE_FAULT_DISK_FULL, s->id, 0);
 }
 
-/* A library may let its timer run, and look at its last contact when it expires. */
+/* A library may let its timer run, and look at its last contact when it expires, as
+ * hashicorp/raft does.  One with its own timers may campaign in a later wake-up. */
+static bool may_wait_on(const review *r, const server *s, sim_us waited_us)
+{
+    return r->has_own_clock || (s->contact && waited_us < review_timeout(r, s).high);
+}
+
 static void judge_idle_timer(review *r, server *s)
 {
     const trace_event *timer = s->reaction.input;
+    assert(is_timer(timer, SIM_TIMER_ELECTION));
     const sim_us waited_us = timer->at_us - (s->election.step ? s->election.step->at_us : 0);
     if (timer->as->timer.ignored || waited_us < review_timeout(r, s).low ||
         !must_campaign(r, s))
         return;
     if (!s->ignored_timer)
         s->ignored_timer = timer;
-    if (!r->has_own_clock && (!s->contact || waited_us >= review_timeout(r, s).high)) {
+    if (!may_wait_on(r, s, waited_us)) {
         s->election.is_reported = true;
         review_accuse(r, s, FIGURE_2_timeout_starts_election, timer,
                       "starts no election when its timer expires");
     }
+}
+
+/* A timer may fire early if a command of the scenario sets it, or changes the clock. */
+static bool is_timer_forced(const review *r, const server *s, const trace_event *timer)
+{
+    const trace_event *cause = trace_event_numbered(r->t, timer->cause);
+    return s->has_wrong_clock || (cause && cause->kind == SIM_EVENT_COMMAND);
 }
 
 static void judge_early_timer(review *r, server *s)
@@ -64,8 +79,7 @@ static void judge_early_timer(review *r, server *s)
     size_t first = restarts->n;
     while (first && restarts->at[first - 1]->seq > timer->cause)
         first--;
-    if (first == restarts->n || s->has_wrong_clock ||
-        (timer->cause && r->t->events[timer->cause - 1].kind == SIM_EVENT_COMMAND))
+    if (first == restarts->n || is_timer_forced(r, s, timer))
         return;
     const trace_event *last = restarts->at[restarts->n - 1];
     const trace_rpc rpc = trace_envelope_of(last)->rpc;

@@ -21,8 +21,16 @@ static bool may_guard(const review *r, const server *s, const trace_event *e)
                  : e->at_us < review_timeout(r, s).low;
 }
 
+/* The request may have come in any earlier step, or in a message that the trace cannot read
+ * (LATE_SAVE, OPAQUE_MESSAGES). */
+static bool may_have_asked(const server *s, sim_id candidate, uint64_t term)
+{
+    return s->asked_in[candidate] >= term || sim_has(s->unreadable, candidate);
+}
+
 static void judge_new_vote(review *r, server *s, const trace_event *e)
 {
+    assert(e->kind == SIM_EVENT_VOTE && !r->has_other_votes);
     const trace_node *n = review_node(r, s->id);
     const sim_id candidate = e->as->vote.candidate;
     const uint64_t term = e->as->vote.term;
@@ -33,8 +41,7 @@ static void judge_new_vote(review *r, server *s, const trace_event *e)
     else if (*n->vote && term == n->term)
         review_accuse(r, s, FIGURE_2_vote_is_kept, e,
                       "forgets its vote for %s in term %" PRIu64, n->vote, term);
-    else if (candidate && candidate != s->id && s->asked_in[candidate] < term &&
-             !sim_has(s->unreadable, candidate))
+    else if (candidate && candidate != s->id && !may_have_asked(s, candidate, term))
         review_accuse(r, s, FIGURE_2_new_term_has_no_vote, e,
                       "has a vote for %s in term %" PRIu64 ", in which %s has not asked for it",
                       r->t->names[candidate], term, r->t->names[candidate]);
@@ -111,7 +118,7 @@ static void judge_refusal(review *r, server *s, const trace_event *reply)
         b = review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
                           "does not answer the RequestVote of %s in term %" PRIu64,
                           r->t->names[m->from], m->term);
-    else if (reply && trace_envelope_of(reply)->answer == TRACE_NO && !reply->as->message.why)
+    else if (is_refusal_without_reason(reply))
         b = review_accuse(r, s, FIGURE_2_vote_is_granted, re->input,
                           "refuses %s in term %" PRIu64
                           ", although it has voted for no other, and "
@@ -125,39 +132,71 @@ static void judge_refusal(review *r, server *s, const trace_event *reply)
     b->voters = sim_one(s->id);
 }
 
-/* A server that enters the candidate's term does not guard a leader. */
+/* A server may refuse a stranger, or need not vote if it is no voter.  It may show its members
+ * only in this step (test_a_node_may_refuse_for_a_state_that_it_reports_only_in_that_step). */
+static bool may_be_stranger(const server *s)
+{
+    const sim_set both = sim_one(s->id) | sim_one(s->reaction.message->head.from);
+    return (certain_voters(&s->reaction) & both) != both;
+}
+
+/* A server may guard its leader (ALWAYS_GUARDS), but then does not enter the candidate's term.
+ */
+static bool may_be_guarding(const review *r, const server *s)
+{
+    const reaction *re = &s->reaction;
+    const uint64_t term = re->message->head.term;
+    const bool enters_term = term > re->before.term && review_node(r, s->id)->term == term;
+    const bool has_leader = *re->before.leader || re->before.role_id == SIM_LEADER;
+    return re->may_guard && (!enters_term || has_leader);
+}
+
+static bool has_log_for_vote(const reaction *re)
+{
+    const trace_fields f = trace_fields_of(re->message);
+    return f.has_last && !is_behind(f.last, re->before.last);
+}
+
 static bool owes_vote(const review *r, const server *s, sim_id earlier_vote)
 {
     const reaction *re = &s->reaction;
-    const sim_message *m = &re->message->head;
-    const trace_fields f = trace_fields_of(re->message);
-    const sim_set both = sim_one(s->id) | sim_one(m->from);
-    const bool enters_term =
-        m->term > re->before.term && review_node(r, s->id)->term == m->term;
-    const bool has_leader = *re->before.leader || re->before.role_id == SIM_LEADER;
-    return m->term >= re->before.term && !is_of_passed_term(r, s) && !earlier_vote &&
-           f.has_last && !is_behind(f.last, re->before.last) &&
-           (!re->may_guard || (enters_term && !has_leader)) &&
-           (certain_voters(re) & both) == both && !re->input->as->message.ignored;
+    assert(reaction_takes(re, TRACE_RPC_VOTE, false));
+    const bool is_stale = re->message->head.term < re->before.term || is_of_passed_term(r, s);
+    if (is_stale || earlier_vote || !has_log_for_vote(re))
+        return false;
+    return !may_be_guarding(r, s) && !may_be_stranger(s) && !re->input->as->message.ignored;
 }
 
-/* A library with its own clock may guard a leader for longer than the options say. */
-static bool owes_pre_vote(const review *r, const server *s)
+/* A library with its own clock may guard a leader for longer than the options say (habit
+ * rests). */
+static bool may_believe_in_leader(const review *r, const server *s)
+{
+    const reaction *re = &s->reaction;
+    const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
+    if (*re->before.leader || *review_node(r, s->id)->leader ||
+        re->before.role_id == SIM_LEADER)
+        return true;
+    return s->has_wrong_clock ||
+           re->input->at_us - (since ? since->at_us : 0) <= 2 * review_timeout(r, s).high;
+}
+
+/* A server may refuse a pre-vote for a term that it is in
+ * (test_a_pre_vote_for_a_term_that_has_begun_may_be_refused). */
+static bool has_term_begun(const review *r, const server *s)
 {
     const reaction *re = &s->reaction;
     const sim_message *m = &re->message->head;
-    const trace_fields f = trace_fields_of(re->message);
-    const trace_node *after = review_node(r, s->id);
-    const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
-    const sim_set both = sim_one(s->id) | sim_one(m->from);
     const bool is_senders_term = !r->pre_votes_name_next_term &&
                                  m->term == review_node(r, m->from)->term &&
                                  r->servers[m->from].term_step < trace_send_of(r->t, re->input);
-    return m->term + is_senders_term > after->term && f.has_last &&
-           !is_behind(f.last, re->before.last) && !*re->before.leader && !*after->leader &&
-           re->before.role_id != SIM_LEADER && !s->has_wrong_clock &&
-           (certain_voters(re) & both) == both &&
-           re->input->at_us - (since ? since->at_us : 0) > 2 * review_timeout(r, s).high;
+    return m->term + is_senders_term <= review_node(r, s->id)->term;
+}
+
+static bool owes_pre_vote(const review *r, const server *s)
+{
+    assert(reaction_takes(&s->reaction, TRACE_RPC_PRE_VOTE, false));
+    return has_log_for_vote(&s->reaction) && !has_term_begun(r, s) &&
+           !may_believe_in_leader(r, s) && !may_be_stranger(s);
 }
 
 /* Some libraries send their present term in a PreVote, and the receiver may adopt that one. */
@@ -170,8 +209,7 @@ static void judge_pre_vote(review *r, server *s, const trace_node *after)
         review_accuse(r, s, THESIS_pre_vote_keeps_term, re->input,
                       "enters term %" PRIu64 " on the PreVote of %s, which is not in that term",
                       m->term, r->t->names[m->from]);
-    if (!reply || trace_envelope_of(reply)->answer != TRACE_NO || reply->as->message.why ||
-        !owes_pre_vote(r, s))
+    if (!is_refusal_without_reason(reply) || !owes_pre_vote(r, s))
         return;
     trace_breach *b =
         review_accuse(r, s, THESIS_pre_vote_is_granted, re->input,

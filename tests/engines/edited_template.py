@@ -1,0 +1,50 @@
+"""The Python template with one edit, which the argument names. It runs beside the template's files.
+
+lags        a follower applies nothing, and installs a snapshot below its commit index; correct
+goes_back   it installs that snapshot too, but has applied the later entries
+blind       a heartbeat is accepted whatever its previous entry is
+twice       the members that it reports name one voter twice once it has two entries
+"""
+
+import sys
+
+import main
+import raft
+from wavetank import observed
+
+EDIT = sys.argv[1]
+
+
+class Raft(raft.Raft):
+    def _commit_up_to(self, index):
+        if EDIT == "lags" and self.role != "leader":
+            self.commit = max(self.commit, index)
+        else:
+            super()._commit_up_to(index)
+
+    def _on_install_snapshot(self, sender, m):
+        if self._base() < m.last_index < self.commit:
+            self.compact(m.last_index, m.state)
+            self.restore(m.state)
+        else:
+            super()._on_install_snapshot(sender, m)
+
+    def _on_append_entries(self, sender, m):
+        if EDIT == "blind" and not m.entries and self._follow(sender, m.term):
+            return raft.AppendEntriesReply(self.term, True, m.prev_log_index)
+        return super()._on_append_entries(sender, m)
+
+
+class Adapter(main.Adapter):
+    def start(self, node, disk):
+        super().start(node, disk)
+        self.raft.__class__ = Raft
+        self.raft.restore = self.load_state
+
+    def memory(self):
+        shown = super().memory()
+        repeats = EDIT == "twice" and self.raft._last() > 1
+        return shown._replace(members=[*self.raft.voters, "n3"]) if repeats else shown
+
+
+observed.run("edited", "0.1", Adapter, reset=True)

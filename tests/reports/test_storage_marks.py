@@ -1,0 +1,34 @@
+"""If a restart from own files loses what a node has confirmed, that confirmation is marked."""
+
+import pytest
+from harness import built
+
+ENGINE = "--engine", built("tests/engines/own_files/own_files.so")
+WRITES = 'cluster 3; timeout n1; settle; propose n1 "add 1"; settle; '
+WITHOUT_N3 = WRITES.replace("timeout", "isolate n3; timeout")
+VOTES_TWICE = """cluster 3; timeout n1; timeout n3; deliver n1 -> n2; crash n2; restart n2
+    deliver n3 -> n2"""
+
+
+def run(t, script, bug=""):
+    path = t.write("x.scenario", script.replace(";", "\n"))
+    return t.wavetank("run", "--verbose", *ENGINE, path, env={"STORE_BUG": bug})
+
+
+@pytest.mark.parametrize(
+    ("bug", "script", "mark"),
+    [
+        ("last_forgotten", WRITES + "crash n2; restart n2", "n2 acknowledges entry 2, and later"),
+        ("no_sync", WRITES + "crash n2; restart n2", "n2 acknowledges entry"),
+        ("last_forgotten", WITHOUT_N3 + "crash n1; restart n1; expect n1 last 2@1", "n1 commits"),
+        ("vote_forgotten", VOTES_TWICE, "n2 grants its vote to n1 in term 1, and later"),
+    ],
+)
+def test_the_confirmation_is_marked(t, bug, script, mark):
+    run(t, script, bug).expect(1, out=f"! {mark}")
+
+
+@pytest.mark.parametrize("loss", ["restart n2 wiped", "corrupt disk n2 entry 2; restart n2"])
+def test_what_the_scenario_destroys_is_not_the_fault_of_the_store(t, loss):
+    done = run(t, f"{WRITES}crash n2; {loss}; expect n1 paused")
+    done.expect(1, not_out="later restarts without")
