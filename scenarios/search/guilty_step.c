@@ -10,21 +10,36 @@
 #include <assert.h>
 #include <stdio.h>
 
-static_assert(FIGURE_2_committed_is_applied < 64, "a set has a bit for each rule of Figure 2");
+/* Each of these is the verdict of one checker in other words.  Every failure with that cause
+ * breaks it, so it tells no two of them apart, and needs no bit. */
+static bool restates_cause(const trace_rule *rule)
+{
+    return rule == &trace_rules[THESIS_apply_needs_commit] ||
+           rule == &trace_rules[THESIS_only_voters_campaign];
+}
+static_assert(CONDUCT_RULE_COUNT - 2 <= 64, "a set has a bit for each of the other rules");
 
-/* Only the rules of Figure 2 tell two bugs of one cause apart.  The known files of 0.9.0 list
- * no others, and they must still hide a run of their bug that breaks one. */
 uint64_t search_rule_bit(const char *name)
 {
-    const trace_rule *rule = trace_rule_named(name);
-    return rule && rule->is_in_figure_2 ? UINT64_C(1) << (rule - trace_rules) : 0;
+    uint64_t bit = 1;
+    for (const trace_rule *rule = trace_rules; rule->name; rule++) {
+        if (strcmp(rule->name, name) == 0)
+            return restates_cause(rule) ? 0 : bit;
+        bit <<= !restates_cause(rule);
+    }
+    return 0;
+}
+
+uint64_t search_thesis_rules(void)
+{
+    return UINT64_MAX << (FIGURE_2_committed_is_applied + 1);
 }
 
 const char *search_rule_name(uint64_t rules)
 {
     assert(rules);
     const trace_rule *rule = trace_rules;
-    for (; !(rules & 1); rules >>= 1)
+    while (!(search_rule_bit(rule->name) & rules))
         rule++;
     return rule->name;
 }

@@ -192,6 +192,8 @@ bool search_cause_is_wide(const char *cause);
 
 /* The bit of the rule with this name in a set of rules; 0 if there is no such rule. */
 uint64_t search_rule_bit(const char *name);
+/* The set of all rules that are not in Figure 2. */
+uint64_t search_thesis_rules(void);
 /* The name of the first rule of a set, which must not be empty. */
 const char *search_rule_name(uint64_t rules);
 /* Whether such a failure can have a guilty step.  The engine's own crash has none. */

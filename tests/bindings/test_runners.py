@@ -284,3 +284,14 @@ def test_the_options_of_rusts_harness(project):
     names = ["first", "found/wrong", "scenarios/a b/deep", "scenarios/transfer", "search"]
     assert harness("--list", "--format", "terse") == "".join(f"{name}: test\n" for name in names)
     assert harness("--list", "--format", "terse", "--ignored") == "scenarios/transfer: test\n"
+
+
+@only_for(Python, Go)
+def test_a_remark_is_shown_although_the_search_passes(t, project):
+    """This program stands for a search that has a remark."""
+    program = t.write("remarking", "#!/bin/sh\necho 'remark vote_is_kept: A node votes once.'\n")
+    os.chmod(t.path(program), 0o755)
+    quiet = [word for word in project.words("search") if word not in ("-v", "-test.v", "-rA", "-s")]
+    env = project.t.environment(WAVETANK=t.path(program), PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
+    done = subprocess.run(quiet, cwd=project.folder, env=env, capture_output=True, text=True, check=True)
+    assert "remark vote_is_kept" in done.stdout

@@ -124,11 +124,16 @@ def test_a_breach_that_has_done_no_harm_is_not_named(t):
 
 
 @pytest.mark.slow
-def test_a_known_file_need_not_list_a_rule_of_the_thesis(t):
-    """The files of 0.9.0 list none."""
+def test_a_rule_of_the_thesis_tells_two_bugs_apart_unless_the_known_file_is_older(t):
+    """The files of releases up to 0.10.0 list none of these rules."""
     needs_bugs(t)
-    search = "fuzz", "--bug=read_unconfirmed", "--bug=read_before_own_term", "--seeds=1..1500"
-    t.wavetank(*search, "--found=known").expect(1)
-    for file in Path(t.path("known")).glob("*.scenario"):
-        assert not set(file.read_text("utf-8").split()) & set(RULES)
-    t.wavetank(*search, "--known=known").expect(0)
+    one = "fuzz", "--bug=read_before_own_term", "--seeds=1..1500"
+    both = *one, "--bug=read_unconfirmed"
+    t.wavetank(*one, "--found=one").expect(1)
+    t.wavetank(*one, "--known=one").expect(0)
+    t.wavetank(*both, "--known=one").expect(1, out="breaks the rule read_is_confirmed")
+    t.wavetank(*both, "--found=both").expect(1)
+    for file in Path(t.path("both")).glob("*.scenario"):
+        lines = file.read_text("utf-8").splitlines(keepends=True)
+        t.write(f"old/{file.name}", "".join(it for it in lines if not set(it.split()) & set(RULES)))
+    t.wavetank(*both, "--known=old").expect(0)

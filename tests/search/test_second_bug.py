@@ -131,3 +131,13 @@ def test_a_crash_that_only_a_further_seed_of_a_drill_meets_is_reported(t):
     (crash,) = [f for f in findings if f["title"] == "engine failure"]
     assert (crash["class"], crash["runs"], crash["fails"]) == ("introduced", 0, True)
     t.wavetank("run", "--engine", new, crash["file"]).expect(1)
+
+
+def test_a_comparison_tells_two_rules_of_one_cause_apart(t):
+    old, new = build(t, "old", COMMITS_WITH_HALF), build(t, "new", COMMITS_WITH_HALF, COUNTS_UNSAVED)
+    search = "--engine", new, "--against", old, "--seeds=1..200", GATE
+    failing = [it for it in fuzz(t, *search, "-j1")[0] if it["fails"] and it.get("new_rule")]
+    assert [(it["class"], it["new_rule"]) for it in failing] == [("introduced", "entries_are_saved")]
+    for shard in 1, 2:
+        t.wavetank("fuzz", *search, f"--shard={shard}/2", f"--found=s/{shard}")
+    assert failing[0] in fuzz(t, "--merge", "s", GATE)[0]

@@ -57,8 +57,17 @@ static bool is_reached(const finding *f)
     return cause_class_evidence(f)->result == CROSS_REACHED;
 }
 
+/* Of a rule trial: the finding with all runs of its cause, if that is in both builds. */
+static finding *shared_whole_of(const finding_list *list, const finding *f)
+{
+    finding *whole = findings_find(list, f->cause.at, BUILD_NEW);
+    return whole && cause_class_of(list, whole) == CLASS_IN_BOTH ? whole : NULL;
+}
+
 bool cause_class_is_settled(const finding_list *list, const finding *f, uint32_t position)
 {
+    if (f->is_rule_trial && !shared_whole_of(list, f))
+        return true;
     if (list->is_mixed)
         return mixed_class_is_settled(f, position);
     return twin_of(list, f) || (is_reached(f) && deciding_position(f) < position);
@@ -172,8 +181,23 @@ static void keep_needed_examples(const finding_list *list, finding *f)
         finding_keep_examples(f, deciding_position(f) + 1);
 }
 
+static void conclude_rule_trials(finding_list *list)
+{
+    for (size_t i = list->n; i--;) {
+        const finding *f = &list->at[i];
+        if (!f->is_rule_trial)
+            continue;
+        finding *whole = shared_whole_of(list, f);
+        if (whole && cause_class_of(list, f) == CLASS_INTRODUCED)
+            whole->runs -= f->runs < whole->runs ? f->runs : whole->runs;
+        else
+            findings_remove(list, i);
+    }
+}
+
 static void conclude_comparison(finding_list *list)
 {
+    conclude_rule_trials(list);
     for (size_t i = 0; i < list->n; i++) {
         finding *f = &list->at[i];
         const finding *under = f->side == BUILD_OLD ? reported_under(list, f) : NULL;

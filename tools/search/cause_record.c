@@ -12,6 +12,7 @@
 
 static const char opening[] = "Cause for --known";
 static const char rules_opening[] = "Further rules for --known:";
+static const char guilty_opening[] = "Rule for --known:";
 static const char grade_opening[] = "Grade for --known:";
 static const char while_passing[] = " while this passes";
 static const char site_opening[] = " [in ";
@@ -113,6 +114,12 @@ void cause_record_write_rules(uint64_t rules, sim_text *out)
     sim_text_char(out, '\n');
 }
 
+void cause_record_write_guilty_rule(const char *name, sim_text *out)
+{
+    if (*name)
+        sim_text_format(out, "# %s %s\n", guilty_opening, name);
+}
+
 /* Returns what follows `words` in the next comment that begins with them, or NULL. */
 static const char *next_comment(const char *text, const char *words)
 {
@@ -126,7 +133,8 @@ static const char *next_comment(const char *text, const char *words)
 
 uint64_t cause_record_read_rules(const char *text)
 {
-    uint64_t rules = 0;
+    const char *guilty = next_comment(text, guilty_opening);
+    uint64_t rules = guilty ? cause_record_parse_rules(guilty) : search_thesis_rules();
     while ((text = next_comment(text, rules_opening)))
         rules |= cause_record_parse_rules(text);
     return rules;

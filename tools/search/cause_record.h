@@ -33,7 +33,11 @@ void cause_record_put_rules(uint64_t rules, sim_text *out);
 uint64_t cause_record_parse_rules(const char *names);
 /* Appends the comment for further rules, with its newline, unless the set is empty. */
 void cause_record_write_rules(uint64_t rules, sim_text *out);
-/* Returns the rules of all such comments in a file's decoded text. */
+/* Appends the comment for the rule of the file's own guilty step, unless the name is empty. */
+void cause_record_write_guilty_rule(const char *name, sim_text *out);
+/* Returns the rules of all such comments in a file's decoded text.  A file without a guilty
+ * rule has all rules of the thesis, because releases up to 0.10.0 did not list those of their
+ * bug. */
 uint64_t cause_record_read_rules(const char *text);
 /* The same for the grade that the user has accepted.  An outage is the gravest, and needs no
  * line.  Without a line, the result is GRADE_NONE, and an unknown word is the mildest grade. */

@@ -302,7 +302,11 @@ void finding_describe(const finding *f, sim_text *out)
     if (f->excess.above)
         sim_text_format(out, "its cause is known, but only as %s\n",
                         search_grades[f->excess.above].name);
-    if (f->excess.rule)
+    if (f->is_rule_trial)
+        sim_text_format(out,
+                        "the old build has this cause too, but not by breaking the rule %s\n",
+                        search_rule_name(f->excess.rule));
+    else if (f->excess.rule)
         sim_text_format(
             out, "its cause is known, but no known file of that cause breaks the rule %s\n",
             search_rule_name(f->excess.rule));
@@ -361,6 +365,7 @@ int finding_write(finding *f, const char *folder, const char *remarks, const fil
     write_story(e, &file);
     sim_text_char(&file, '\n');
     cause_record_write_grade(f->grade, &file);
+    cause_record_write_guilty_rule(e->guilty.rule, &file);
     cause_record_write_rules(further_rules(f, e), &file);
     cause_record_write(f->cause.at, &e->site, &file);
     files_error error;

@@ -83,7 +83,8 @@ typedef struct finding {
     build_side side;      /* of a failure: the build that has it */
     uint64_t lone_runs;   /* of the new build's failure: those that count for no difference */
     uint64_t shared_runs; /* of that failure: the old build has this cause with that seed too */
-    uint64_t own_seed;    /* the lowest of its other seeds, if there is one */
+    bool is_rule_trial; /* it only tries whether the rule of its excess is new; cause_class.h */
+    uint64_t own_seed;  /* the lowest of its other seeds, if there is one */
     uint64_t showing_runs;    /* of a difference: those in which a build fails in that step */
     files_list shows[BUILDS]; /* the causes of these failures */
     /* In a mixed search: for each kind, the file of --known that would hide it, or empty. */

@@ -9,20 +9,12 @@
 #include "sim/builds.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
+#include "tools/search/remarks.h"
 #include "tools/search/second_look.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-
-int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out)
-{
-    files_error error;
-    for (uint32_t i = 0; i < folders_n; i++)
-        if (!files_walk(folders[i], ".scenario", out, &error))
-            return cmd_system_failed(error.text);
-    return CMD_OK;
-}
 
 /* A file that cannot be read has no records.  Loading it as a scenario reports that. */
 static sim_text read_source(const char *path)
@@ -33,6 +25,26 @@ static sim_text read_source(const char *path)
         sim_text_clear(&text);
     sim_text_put(&text, "");
     return text;
+}
+
+/* The file of a remark passes, but is no test of a fixed bug. */
+int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out)
+{
+    files_error error;
+    files_list all = {0};
+    int code = CMD_OK;
+    for (uint32_t i = 0; i < folders_n && code == CMD_OK; i++)
+        if (!files_walk(folders[i], ".scenario", &all, &error))
+            code = cmd_system_failed(error.text);
+    for (size_t i = 0; i < all.n; i++) {
+        sim_text source =
+            strstr(all.at[i], "remarks") ? read_source(all.at[i]) : sim_text_of("");
+        if (!remarks_is_file(source.at))
+            files_list_add(out, all.at[i]);
+        sim_text_free(&source);
+    }
+    files_list_free(&all);
+    return code;
 }
 
 static bool records_failure(const char *source, const search_verdict *failure)

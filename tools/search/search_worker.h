@@ -19,6 +19,7 @@ typedef enum worker_message_kind {
     WORKER_CHECKED,  /* the result of that */
     WORKER_FOUND,    /* the run of the seed failed */
     WORKER_MEASURED, /* its drill has shown that the new build is worse or better */
+    WORKER_REMARKED, /* it has passed, and broken a rule; the head is a worker_remark */
     WORKER_IMPROVED, /* a shorter text */
     WORKER_DONE,
 } worker_message_kind;
@@ -43,8 +44,14 @@ typedef struct worker_message {
     bool is_lone;        /* see finding.lone_runs */
     bool is_shared;      /* see finding.shared_runs */
     bool is_uncounted;   /* the failure is not that of a seed's own run */
+    bool is_rule_trial;  /* see finding.is_rule_trial; it follows the run's own message */
     cross_check check;
 } worker_message;
+
+typedef struct worker_remark {
+    worker_message_kind kind;
+    remark_example example;
+} worker_remark;
 
 /* A task and WORKER_DONE consist only of these first bytes. */
 enum { WORKER_BRIEF_BYTES = offsetof(worker_message, cost) };

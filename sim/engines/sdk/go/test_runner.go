@@ -5,6 +5,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -233,6 +234,9 @@ func search(t *testing.T, engine string) {
 	}
 	switch report, code := simulate(t, "fuzz", engine, searchArguments()...); code {
 	case 0:
+		if strings.Contains("\n"+report, "\nremark ") && !testing.Verbose() {
+			fmt.Print(report) // the log of a test that passes is not shown
+		}
 		t.Logf("\n%s", report)
 	case 1:
 		t.Fatalf("\n%s\nEach new finding in found/ is a test from now on.", report)

@@ -44,10 +44,13 @@ def scenario_tests(test_file: str | os.PathLike[str], *arguments: str,
     files = _scenario_files(folder)
 
     @pytest.mark.parametrize("name", [*files, _SEARCH])
-    def test(name: str, tmp_path: Path) -> None:
+    def test(name: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
         engine = shlex.join([sys.executable, *_coverage_arguments(), *arguments])
         if name == _SEARCH:
-            _search(folder, engine, os.environ.get("WAVETANK_SEEDS") or str(seeds))
+            report = _search(folder, engine, os.environ.get("WAVETANK_SEEDS") or str(seeds))
+            # pytest hides the output of a test that passes, but a broken rule must be seen.
+            with capsys.disabled() if "\nremark " in f"\n{report}" else contextlib.nullcontext():
+                print(f"\n{report}")
         else:
             _run_scenario(folder, engine, files[name], tmp_path)
 
@@ -142,7 +145,7 @@ def _run_scenario(folder: Path, engine: str, file: str, out: Path) -> None:
         pytest.skip(reasons[0])
 
 
-def _search(folder: Path, engine: str, seeds: str) -> None:
+def _search(folder: Path, engine: str, seeds: str) -> str:
     if not (seeds.isascii() and seeds.isdigit() and int(seeds) > 0):
         pytest.fail(f"WAVETANK_SEEDS is '{seeds}', but must be a number of seeds, such as 10000",
                     pytrace=False)
@@ -154,4 +157,4 @@ def _search(folder: Path, engine: str, seeds: str) -> None:
         report += "Each new finding in found/ is a test from now on."
     if done.returncode:
         pytest.fail(report, pytrace=False)
-    print(report)
+    return report

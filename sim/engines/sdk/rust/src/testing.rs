@@ -75,7 +75,9 @@ fn run(suite: &Suite) -> Result<bool, String> {
             Outcome::NotApplicable(_) => ignored += 1,
         }
     });
-    if options.show_output {
+    if !options.show_output {
+        print_remarks(&passed);
+    } else {
         print_outputs("successes", &mut passed);
     }
     print_outputs("failures", &mut failed);
@@ -122,6 +124,15 @@ fn run_in_threads<'a>(
         }
         receiver.iter().for_each(|(test, outcome)| finished(test, outcome));
     });
+}
+
+/// A search that passes may still have seen a broken rule of Raft.
+fn print_remarks(passed: &[(&str, String)]) {
+    for (_, output) in passed {
+        if output.lines().any(|line| line.starts_with("remark ")) {
+            println!("\n{output}");
+        }
+    }
 }
 
 fn print_outputs(title: &str, outputs: &mut [(&str, String)]) {

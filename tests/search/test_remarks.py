@@ -1,0 +1,61 @@
+"""A search remarks on the rules that runs break although they pass."""
+
+import shlex
+
+import pytest
+from harness import needs_bugs
+from test_causes import fuzz, plugin
+
+pytestmark = pytest.mark.slow
+
+FORGETS_VOTE = "--bug=snapshot_clears_vote", "--seeds=1..100"
+
+
+def rules(summary):
+    return [remark["rule"] for remark in summary["broken_rules"]]
+
+
+def test_the_core_gets_no_remark(t):
+    _, summary = fuzz(t, "--seeds=1..100", "-j1", code=0)
+    assert summary["reviewed_runs"] == 98 and rules(summary) == []  # two seeds are drills
+    assert not t.exists("found")
+
+
+def test_a_remark_has_a_short_scenario_and_a_command_that_shows_its_step(t):
+    needs_bugs(t)
+    findings, summary = fuzz(t, *FORGETS_VOTE, "-j1", "--junit=j.xml", code=0)
+    (remark,) = summary["broken_rules"]
+    assert not findings and remark["rule"] == "vote_is_kept" and "forgets its vote" in remark["deed"]
+    assert len(t.lines(remark["file"])) < 25 and "vote_is_kept" not in t.read("j.xml")
+    t.wavetank("run", FORGETS_VOTE[0], remark["file"]).expect(0)
+    t.wavetank("run", remark["file"]).expect(0)
+    t.wavetank(*shlex.split(remark["replay"])[1:]).expect(0, out=f"E{remark['event']} ")
+    t.wavetank("fuzz", *FORGETS_VOTE, "--known=found").expect(
+        0, out="remark vote_is_kept: A node votes once", not_out="known", not_err="--known"
+    )
+
+
+def test_jobs_and_shards_give_the_same_remarks(t):
+    needs_bugs(t)
+    whole = fuzz(t, *FORGETS_VOTE, "-j1", code=0)[1]
+    for shard in 1, 2:
+        fuzz(t, *FORGETS_VOTE, "-j2", f"--shard={shard}/2", f"--found=s/{shard}", code=0)
+    merged = fuzz(t, "--merge", "s", code=0)[1]
+    assert merged["broken_rules"] == whole["broken_rules"] != []
+    assert merged["reviewed_runs"] == whole["reviewed_runs"]
+
+
+def test_a_rule_of_the_thesis_is_judged_in_a_starting_scenario(t):
+    needs_bugs(t)
+    start = t.scenario("a.scenario", "cluster 4\ntimeout n1\nsettle until n1 leader\nremove n4\n")
+    search = "--seeds=1..5", "-j1", start
+    assert rules(fuzz(t, *search, code=0)[1]) == []
+    summary = fuzz(t, "--bug=change_before_own_term", *search, code=0)[1]
+    assert rules(summary) == ["change_needs_own_term"]
+
+
+def test_a_remark_on_a_library_opens_its_source(t):
+    engine = plugin(t, "mine", "-g", no_timer=("        r->io->wait(r->program);\n    send(", "{} if (0)"))
+    summary = fuzz(t, "--engine", engine, "--seeds=1..100", "-j1", code=0)[1]
+    assert "vote_restarts_timer" in rules(summary)
+    assert all(" replay --debug --at " in it["replay"] for it in summary["broken_rules"])

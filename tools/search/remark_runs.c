@@ -1,0 +1,166 @@
+/* remark_runs.c - judges a run that has passed, and shrinks it to each broken rule
+ * (see remarks.h). */
+#include "scenarios/run/run.h"
+#include "scenarios/search/flat_text.h"
+#include "scenarios/search/shrinker.h"
+#include "sim/base/hash.h"
+#include "tools/search/remarks.h"
+#include "traces/conduct/breaches.h"
+#include "traces/conduct/figure_2.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { SAMPLED_FIRST = 100, SAMPLED_ONE_IN = 100, SAMPLE_SALT = 0x72756c65 };
+enum { TRACED_COST = 4 }; /* of an event with a recorder, in plain ones */
+
+bool remarks_sample(uint64_t seed, uint64_t position)
+{
+    return position < SAMPLED_FIRST || sim_hash_final(seed ^ SAMPLE_SALT) % SAMPLED_ONE_IN == 0;
+}
+
+/* The first breach of each rule.  Its seq is 0 if there is none. */
+typedef struct first_breaches {
+    remark_example of[CONDUCT_RULE_COUNT];
+} first_breaches;
+
+static search_result find_breaches(const char *text, const char *const *bugs,
+                                   first_breaches *out)
+{
+    /* The library's reports must stay, or nothing would seem to be applied. */
+    const run_options options = {
+        .over = search_planting(bugs), .record = TRACE_TYPED, .omits_library_output = true};
+    scenario_diagnostics mistakes = {0};
+    search_result result = VERDICT_INVALID;
+    run ran;
+    memset(out, 0, sizeof *out);
+    if (run_text("", text, strlen(text), &options, &mistakes, &ran)) {
+        trace_breaches found = {0};
+        if (ran.outcome.has_crashed && !ran.outcome.not_applicable)
+            result = VERDICT_CRASH;
+        else if (run_ending_of(&ran.outcome) == RUN_END_PASSED && !ran.trace->violated)
+            result = VERDICT_PASSED;
+        if (result == VERDICT_PASSED)
+            trace_breaches_find_in_passed(ran.trace, &found);
+        for (size_t i = found.n; i--;) {
+            const trace_breach *b = &found.at[i];
+            remark_example *e = &out->of[b->rule - trace_rules];
+            e->seq = b->seq;
+            (void)snprintf(e->step.rule, sizeof e->step.rule, "%s", b->rule->name);
+            (void)snprintf(e->step.deed, sizeof e->step.deed, "%s", b->deed);
+        }
+        trace_breaches_free(&found);
+        run_free(&ran);
+    }
+    scenario_diagnostics_free(&mistakes);
+    return result;
+}
+
+/* ---- shrinking ---- */
+
+typedef struct shrinking {
+    const remark_job *job;
+    size_t rule;
+    sim_text best;
+} shrinking;
+
+static const shrinking *current; /* a judge has no argument for it */
+
+/* For the shrinker, a run that passes and breaks the rule is the failure to keep. */
+static void judge_by_rule(const search_trial *trial, search_verdict *out)
+{
+    static first_breaches found;
+    if (trial->finds_guilty_step || trial->without_bugs) {
+        *out = (search_verdict){.result = VERDICT_PASSED};
+        return;
+    }
+    search_judge(trial, out);
+    /* The test runners play the file too, and it must still pass after the fix. */
+    const bool loses_tolerance = scenario_find_line(current->job->text, SCENARIO_TOLERATES) &&
+                                 !scenario_find_line(trial->text, SCENARIO_TOLERATES);
+    const bool breaks = out->result == VERDICT_PASSED && !loses_tolerance &&
+                        find_breaches(trial->text, trial->bugs, &found) == VERDICT_PASSED &&
+                        found.of[current->rule].seq;
+    out->events *= 1 + TRACED_COST;
+    out->result = VERDICT_PASSED;
+    out->line = 0;
+    if (breaks)
+        search_begin_verdict(out, VERDICT_VIOLATION, trace_rules[current->rule].name, "");
+}
+
+static void keep_best(void *self, const char *text, const search_verdict *verdict,
+                      uint64_t cost)
+{
+    (void)verdict, (void)cost;
+    sim_text_set(&((shrinking *)self)->best, text);
+}
+
+static bool is_late(void *self)
+{
+    const volatile bool *stop = ((const shrinking *)self)->job->stop;
+    return stop && *stop;
+}
+
+/* Most of a random run follows the breach.  Halving finds a short beginning that still has it,
+ * at a small part of what the shrinker would spend. */
+static void cut_after_breach(shrinking *s)
+{
+    static first_breaches found;
+    search_lines lines = {0};
+    search_lines_split(&lines, s->job->text);
+    size_t without = 0, with = lines.n;
+    while (without + 1 < with && !is_late(s)) {
+        const size_t middle = (without + with) / 2;
+        sim_text_clear(&s->best);
+        search_lines_copy(&lines, 0, middle, &s->best);
+        (void)find_breaches(s->best.at, s->job->bugs, &found);
+        *(found.of[s->rule].seq ? &with : &without) = middle;
+    }
+    sim_text_clear(&s->best);
+    search_lines_copy(&lines, 0, with, &s->best);
+    free((void *)lines.at);
+}
+
+static void report_shrunk(const remark_job *job, size_t rule, const remark_example *whole)
+{
+    static first_breaches found;
+    shrinking s = {.job = job, .rule = rule};
+    cut_after_breach(&s);
+    sim_text beginning = sim_text_of(s.best.at);
+    current = &s;
+    (void)search_shrink(&(search_shrink_job){.text = beginning.at,
+                                             .bugs = job->bugs,
+                                             .judge = judge_by_rule,
+                                             .effort = job->effort,
+                                             .improved = keep_best,
+                                             .is_late = is_late,
+                                             .self = &s});
+    current = NULL;
+    (void)find_breaches(s.best.at, job->bugs, &found);
+    found.of[rule].seed = job->seed;
+    if (found.of[rule].seq)
+        job->found(&found.of[rule], s.best.at);
+    else
+        job->found(whole, job->text);
+    sim_text_free(&beginning);
+    sim_text_free(&s.best);
+}
+
+search_result remarks_review(const remark_job *job)
+{
+    static bool has_example[CONDUCT_RULE_COUNT];
+    static first_breaches found;
+    const search_result result = find_breaches(job->text, job->bugs, &found);
+    for (size_t rule = 0; rule < CONDUCT_RULE_COUNT; rule++) {
+        if (!found.of[rule].seq)
+            continue;
+        found.of[rule].seed = job->seed;
+        if (has_example[rule])
+            job->found(&found.of[rule], "");
+        else
+            report_shrunk(job, rule, &found.of[rule]);
+        has_example[rule] = true;
+    }
+    return result;
+}
