@@ -28,7 +28,13 @@ def test_the_confirmation_is_marked(t, bug, script, mark):
     run(t, script, bug).expect(1, out=f"! {mark}")
 
 
-@pytest.mark.parametrize("loss", ["restart n2 wiped", "corrupt disk n2 entry 2; restart n2"])
-def test_what_the_scenario_destroys_is_not_the_fault_of_the_store(t, loss):
-    done = run(t, f"{WRITES}crash n2; {loss}; expect n1 paused")
+def test_what_the_scenario_destroys_is_not_the_fault_of_the_store(t):
+    done = run(t, f"{WRITES}crash n2; restart n2 wiped; expect n1 paused")
     done.expect(1, not_out="later restarts without")
+
+
+def test_an_entry_that_a_restart_brings_back_is_not_missing(t):
+    script = """cluster 3; preset elected n1; isolate n1; timeout n3; settle; snapshot n3; heal
+        hold disk n1; heartbeat n3; settle; crash n1; release disk n1; restart n1; timeout n2
+        settle until n2 leader; heartbeat n2; settle; expect n1 paused"""
+    run(t, script).expect(1, out="expected n1 paused", not_out="does not write it")

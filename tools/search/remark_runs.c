@@ -13,7 +13,6 @@
 #include <string.h>
 
 enum { SAMPLED_FIRST = 100, SAMPLED_ONE_IN = 100, SAMPLE_SALT = 0x72756c65 };
-enum { TRACED_COST = 4 }; /* of an event with a recorder, in plain ones */
 
 bool remarks_sample(uint64_t seed, uint64_t position)
 {
@@ -82,7 +81,7 @@ static void judge_by_rule(const search_trial *trial, search_verdict *out)
     const bool breaks = out->result == VERDICT_PASSED && !loses_tolerance &&
                         find_breaches(trial->text, trial->bugs, &found) == VERDICT_PASSED &&
                         found.of[current->rule].seq;
-    out->events *= 1 + TRACED_COST;
+    out->events *= 2; /* both runs count for the effort */
     out->result = VERDICT_PASSED;
     out->line = 0;
     if (breaks)

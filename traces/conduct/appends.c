@@ -142,6 +142,18 @@ static void judge_deletion(review *r, server *s, const trace_fields *f, const tr
     }
 }
 
+/* The trace does not show the entries that a node loads again after a crash has undone the
+ * installation of a snapshot (test_an_entry_that_a_restart_brings_back_is_not_missing). */
+static bool may_have_entry(const review *r, const server *s, sim_entry_id entry)
+{
+    uint64_t term;
+    if (entry.index <= review_node(r, s->id)->snapshot.index)
+        return true;
+    return review_term_at(r, s->id, entry.index, &term)
+               ? term == entry.term
+               : entry.index <= review_node(r, s->id)->last.index;
+}
+
 /* acknowledged: the index up to which the reply says that the logs agree. */
 static void judge_entries(review *r, server *s, const trace_fields *f, uint64_t acknowledged)
 {
@@ -150,9 +162,7 @@ static void judge_entries(review *r, server *s, const trace_fields *f, uint64_t 
     for (uint64_t index = f->prev.index + 1; index <= f->end && index <= acknowledged;
          index++) {
         const sim_entry_id sent = {index, trace_fields_entry_term(f, index)};
-        uint64_t term;
-        if (index <= after->snapshot.index ||
-            (review_term_at(r, s->id, index, &term) && term == sent.term))
+        if (may_have_entry(r, s, sent))
             continue;
         trace_breach *b =
             index == re->conflict.index && index <= after->last.index
