@@ -91,6 +91,13 @@ def test_no_entry_is_said_to_follow_one_that_is_forgotten(t: Case):
     run(t, script).expect(0, out="were not compared")
 
 
+def test_a_forged_message_tells_nobody_of_its_senders_term(t: Case):
+    script = """cluster 2; learner n2; hold disk n1; timeout n1
+        inject n1 -> n2 AppendEntries term 1; settle; crash n1; restart n1; release disk n1
+        timeout n1; expect n1 leader term 1"""
+    run(t, script).expect(0)
+
+
 def test_a_stale_read_tells_no_client_of_a_term_that_is_not_saved(t: Case):
     script = """cluster 1; hold disk n1; timeout n1; read n1 "get" stale as early; expect early ok
         crash n1; release disk n1; restart n1; timeout n1; expect n1 leader term 1"""

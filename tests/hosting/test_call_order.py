@@ -220,6 +220,14 @@ def test_a_synchronous_leader_may_pass_a_membership_within_a_call(t):
     )
 
 
+def test_a_synchronous_leader_may_undo_a_change_within_a_call(t):
+    with_learner = config(1) | {"members": {"voters": ["n1"], "learners": ["n2"]}}
+    changes = append(1, with_learner), append(2, config(1, "n1"))
+    steps = ["cluster 1", "spare n2", step("n1", save(1, "n1"), role="leader")]
+    undone = [step("n1", *changes, commit=1), "expect n1 config n1 learners nobody"]
+    play(t, [*steps, *undone], can=LEARNERS, **SYNCHRONOUS).expect(0)
+
+
 @pytest.mark.slow
 def test_a_term_may_be_saved_in_a_later_call(t):
     steps = ["cluster 1", LEADS_ALONE, "crash n1", "restart n1"]
