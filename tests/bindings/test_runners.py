@@ -291,7 +291,7 @@ def test_a_remark_is_shown_although_the_search_passes(t, project):
     """This program stands for a search that has a remark."""
     program = t.write("remarking", "#!/bin/sh\necho 'remark vote_is_kept: A node votes once.'\n")
     os.chmod(t.path(program), 0o755)
-    quiet = [word for word in project.words("search") if word not in ("-v", "-test.v", "-rA", "-s")]
+    quiet = [word for word in project.words("search") if word not in ("-test.v", "-rsP")]
     env = project.t.environment(WAVETANK=t.path(program), PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
-    done = subprocess.run(quiet, cwd=project.folder, env=env, capture_output=True, text=True, check=True)
-    assert "remark vote_is_kept" in done.stdout
+    output = subprocess.check_output(quiet, cwd=project.folder, env=env, text=True)
+    assert "remark vote_is_kept" in output

@@ -94,5 +94,6 @@ def test_shrinking_keeps_a_majority_that_only_some_nodes_see(t):
     path = t.write("x.scenario", script.replace(";", "\n"))
     t.wavetank("shrink", library("etcd"), path)
     shrunk = t.read("found/x-shrunk.scenario")
-    t.write("y.scenario", shrunk.replace("await leader", "advance 4s\nexpect n2 config n1 n2 n3 n4 n5\n#"))
+    ending = "advance 4s\nexpect n2 config n1 n2 n3 n4 n5\n#"
+    t.write("y.scenario", shrunk.replace("await leader", ending))
     t.wavetank("run", library("etcd"), "y.scenario").expect(0)

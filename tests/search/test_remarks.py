@@ -25,7 +25,8 @@ def test_a_remark_has_a_short_scenario_and_a_command_that_shows_its_step(t):
     needs_bugs(t)
     findings, summary = fuzz(t, *FORGETS_VOTE, "-j1", "--junit=j.xml", code=0)
     (remark,) = summary["broken_rules"]
-    assert not findings and remark["rule"] == "vote_is_kept" and "forgets its vote" in remark["deed"]
+    assert not findings and remark["rule"] == "vote_is_kept"
+    assert "forgets its vote" in remark["deed"]
     assert len(t.lines(remark["file"])) < 25 and "vote_is_kept" not in t.read("j.xml")
     t.wavetank("run", FORGETS_VOTE[0], remark["file"]).expect(0)
     t.wavetank("run", remark["file"]).expect(0)
@@ -55,7 +56,8 @@ def test_a_rule_of_the_thesis_is_judged_in_a_starting_scenario(t):
 
 
 def test_a_remark_on_a_library_opens_its_source(t):
-    engine = plugin(t, "mine", "-g", no_timer=("        r->io->wait(r->program);\n    send(", "{} if (0)"))
+    no_timer = "        r->io->wait(r->program);\n    send(", "{} if (0)"
+    engine = plugin(t, "mine", "-g", no_timer=no_timer)
     summary = fuzz(t, "--engine", engine, "--seeds=1..100", "-j1", code=0)[1]
     assert "vote_restarts_timer" in rules(summary)
     assert all(" replay --debug --at " in it["replay"] for it in summary["broken_rules"])

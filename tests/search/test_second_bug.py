@@ -134,10 +134,12 @@ def test_a_crash_that_only_a_further_seed_of_a_drill_meets_is_reported(t):
 
 
 def test_a_comparison_tells_two_rules_of_one_cause_apart(t):
-    old, new = build(t, "old", COMMITS_WITH_HALF), build(t, "new", COMMITS_WITH_HALF, COUNTS_UNSAVED)
+    old = build(t, "old", COMMITS_WITH_HALF)
+    new = build(t, "new", COMMITS_WITH_HALF, COUNTS_UNSAVED)
     search = "--engine", new, "--against", old, "--seeds=1..200", GATE
     failing = [it for it in fuzz(t, *search, "-j1")[0] if it["fails"] and it.get("new_rule")]
-    assert [(it["class"], it["new_rule"]) for it in failing] == [("introduced", "entries_are_saved")]
+    assert [it["new_rule"] for it in failing] == ["entries_are_saved"]
+    assert failing[0]["class"] == "introduced"
     for shard in 1, 2:
         t.wavetank("fuzz", *search, f"--shard={shard}/2", f"--found=s/{shard}")
     assert failing[0] in fuzz(t, "--merge", "s", GATE)[0]
