@@ -116,7 +116,7 @@ rehearsal = []
 rehearse_files = files('bench/rehearse.c', 'bench/clusters.c')
 generator_files = [] # the part of the search that needs only the simulator
 foreach name : ['caller_tactics', 'error_tactics', 'fairness', 'generator', 'goals', 'majority',
-    'moves', 'own_timers', 'probes', 'race_tactics', 'snapshot_tactics', 'sync_tactics',
+    'moves', 'own_timers', 'plan', 'probes', 'race_tactics', 'snapshot_tactics', 'sync_tactics',
     'tactics', 'upgrades']
   generator_files += files('scenarios/search' / name + '.c')
 endforeach

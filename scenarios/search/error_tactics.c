@@ -9,17 +9,9 @@
  * behind.  So the run goes on with its usual tactics. */
 #include "scenarios/search/error_tactics.h"
 #include "scenarios/search/steps.h"
-#include "sim/base/hash.h"
 #include "sim/disk_kind.h"
 
 #include <string.h>
-
-/* The built-in core only stops, which `disk n1 fail` makes it do as well. */
-bool search_has_errors(const sim_engine *engine, uint64_t seed)
-{
-    enum { SALT = 0x6572726f };
-    return engine->storage_errors && sim_hash_final(seed ^ SALT) % 4 == 0;
-}
 
 static void fail_either(search_generator *g, sim_id id)
 {

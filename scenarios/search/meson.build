@@ -18,7 +18,7 @@ if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
     dependencies: [search_dep, check],
     override_options: test_options), protocol: 'tap', env: tap, suite: 'search')
-  foreach t : ['blockers', 'callers', 'depositions', 'drill', 'fairness', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'shrink_cost', 'verdicts', 'spellings'] : [])
+  foreach t : ['blockers', 'callers', 'depositions', 'drill', 'fairness', 'plan', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'shrink_cost', 'verdicts', 'spellings'] : [])
     test('search ' + t, executable('test_' + t, 'test/test_' + t + '.c',
       dependencies: [search_dep, check],
       override_options: test_options), protocol: 'tap', env: tap, suite: 'search')

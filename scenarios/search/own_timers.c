@@ -3,8 +3,6 @@
 #include "scenarios/search/steps.h"
 #include "sim/engine_modes.h"
 
-enum { ONE_RUN_IN = 16 };
-
 uint32_t search_own_timers_bit(const sim_engine *engine)
 {
     return sim_modes_on(engine, SEARCH_OWN_TIMERS_MODE);
@@ -14,11 +12,6 @@ uint32_t search_timers_mode(const sim_engine *engine)
 {
     const char *mode = sim_modes_of_own_timers(engine);
     return mode ? sim_modes_on(engine, mode) : 0;
-}
-
-bool search_tries_own_timers(const sim_engine *engine, uint64_t seed)
-{
-    return seed % ONE_RUN_IN == 0 && search_own_timers_bit(engine);
 }
 
 /* In whole milliseconds, and so short that a run stays below its limit of events. */

@@ -22,8 +22,6 @@ enum { SEARCH_OWN_TIMERS_HOP_US = 3000 }; /* that, and the default disk_latency 
 uint32_t search_own_timers_bit(const sim_engine *engine);
 /* The bit of `own_timers`, or else of `ticks`, or 0. */
 uint32_t search_timers_mode(const sim_engine *engine);
-/* Whether the run of this seed turns the mode on. */
-bool search_tries_own_timers(const sim_engine *engine, uint64_t seed);
 /* Plays a whole run on a cluster that has the mode on. */
 void search_generate_with_own_timers(search_generator *g);
 

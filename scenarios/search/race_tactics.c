@@ -18,14 +18,8 @@
  * the request, and with a small one it is anywhere in the work. */
 #include "scenarios/search/race_tactics.h"
 #include "scenarios/search/steps.h"
-#include "sim/base/hash.h"
 
 #include <string.h>
-
-bool search_has_races(const sim_engine *engine, uint64_t seed)
-{
-    return !sim_engine_cannot(engine, SIM_NEEDS_PREEMPT) && sim_hash_final(~seed) % 2;
-}
 
 static bool is_stopped(const search_generator *g, sim_id id)
 {

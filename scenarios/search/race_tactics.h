@@ -6,9 +6,6 @@
 /* The mode in which an engine with threads draws their order from its seed. */
 #define SEARCH_SHUFFLE_MODE "shuffle"
 
-/* Whether the run of this seed stops threads.  It draws no random number, so that an engine
- * without threads keeps its runs. */
-bool search_has_races(const sim_engine *engine, uint64_t seed);
 /* Gives a node work and stops a thread in it, changes the node, and lets the thread go on. */
 void search_race(search_generator *g);
 /* The same, where the work is another tactic. */

@@ -291,7 +291,7 @@ def test_a_skipped_timer_excuses_no_read_without_a_lease(t):
 def test_a_search_finds_a_stale_lease_without_a_clock_fault_and_counts_the_others(t):
     needs_bugs(t)
     bug = ("--bug", "lease_ignores_drift")
-    (finding,), summary = fuzz(t, *bug, "--seeds", "1001..1500")
+    (finding,), summary = fuzz(t, *bug, "--seeds", "501..1000")
     check(summary["excused"] > 0, summary)
     found = causes(t, "native", t.read(finding["file"]), *bug)
     check(found == [("safety", "linearizable, with leases")], f"shrinking made it unfair: {found}")

@@ -1,0 +1,59 @@
+/* plan.h - the optional phases of a random run, and which of them a seed has.
+ *
+ *     if (search_plan_has(g, PHASE_STORAGE_ERRORS))
+ *         search_storage_error(g);
+ *
+ * One table has the share and the requirement of each phase.  Any two phases meet in some run,
+ * unless the table excludes that and says why. */
+#ifndef SCENARIOS_SEARCH_PLAN_H
+#define SCENARIOS_SEARCH_PLAN_H
+#include "scenarios/search/generator.h"
+
+typedef enum search_phase {
+    /* These decide the cluster's set-up. */
+    PHASE_OWN_TIMERS,
+    PHASE_RACES,
+    PHASE_POWER_LOSS,
+    /* The rest are in the order of a run. */
+    PHASE_DEGRADED_LINKS,
+    PHASE_LARGE_WRITES,
+    PHASE_EARLY_PROBE,
+    PHASE_EXPIRING_LEASE,
+    PHASE_CALM_START,
+    PHASE_LEAD_AFTER_REPAIR,
+    PHASE_CHANGES_WITHOUT_OVERLAP,
+    PHASE_STORAGE_ERRORS,
+    PHASE_LATE_ACKNOWLEDGMENT,
+    PHASE_TORN_AND_WRITTEN_AGAIN,
+    PHASE_CRASHES_BETWEEN_SYNCS,
+    PHASE_VOTE_BEFORE_POWER_LOSS,
+    PHASE_LAST_TACTIC,
+    PHASE_OWED_ANSWERS,
+    PHASE_LEADER_LOST_WITH_LEARNERS,
+    PHASE_LEADER_LOST,
+    PHASE_COUNT
+} search_phase;
+
+typedef enum search_phase_draw {
+    DRAW_BY_HASH, /* of the seed, so it may be asked at any time, and again */
+    DRAW_BY_SEED, /* by its remainder, which the manual may document */
+    DRAW_IN_RUN,  /* from the run's random numbers, once, when the run has come that far */
+} search_phase_draw;
+
+typedef struct search_phase_row {
+    const char *name;
+    uint32_t one_in; /* of the runs that meet its requirement */
+    search_phase_draw draw;
+    bool (*is_possible)(const search_generator *g); /* NULL: always */
+    uint64_t salt;      /* DRAW_BY_HASH: equal salts exclude each other */
+    uint32_t remainder; /* of the seed or its hash */
+    uint32_t excludes;  /* a bit for each phase */
+    const char *because;
+} search_phase_row;
+extern const search_phase_row search_phases[PHASE_COUNT];
+
+/* Whether the phase gets its share in this run, whatever its requirement. */
+bool search_plan_draws(search_generator *g, search_phase phase);
+bool search_plan_has(search_generator *g, search_phase phase);
+
+#endif
