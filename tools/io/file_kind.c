@@ -219,7 +219,9 @@ static const struct {
                                    "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\n"
                                    "sequenceDiagram\nactor load_",
                                    "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\n"
-                                   "sequenceDiagram\nactor client_"}},
+                                   "sequenceDiagram\nactor client_",
+                                   "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\n"
+                                   "sequenceDiagram\nbox transparent "}},
     [FILE_PAGE] = {"page", .patterns = {"<!doctype html>\n" ANY "\n<meta http-equiv=\"Content-"
                                         "Security-Policy\"" ANY "\n" ANY
                                         "\n<title>Wavetank</title>\n"}},

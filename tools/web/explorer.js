@@ -336,6 +336,7 @@ function showNodes() {
         button.setAttribute('aria-pressed', only === name);
         button.onclick = () => filter(name);
         first.append(button);
+        if (shown.sites?.[i]) first.append(make('span', 'legend', shown.sites[i]));
         row.append(first);
         for (const key of ['role', 'term', 'vote', 'commit']) {
             const cell = make('td', now[key] !== before[key] ? 'new' : '');
@@ -498,7 +499,7 @@ function styleOfRequest() {
 let view = 'diagram';
 let traffic = null;
 let playing = 0; // the timer
-const serversAt = seq => shown.nodes.map((name, i) => ({ name, ...stateOf(i, seq) }));
+const serversAt = seq => shown.nodes.map((name, i) => ({ name, site: shown.sites?.[i] ?? '', ...stateOf(i, seq) }));
 
 function chooseTab(name) {
     const chosen = $('tab_' + name);
@@ -518,7 +519,7 @@ function chooseTab(name) {
     followView();
 }
 function drawView() {
-    if (view === 'ring') drawRing($('ring'), serversAt(at), traffic, at);
+    if (view === 'ring') drawRing($('ring'), serversAt(at), traffic, at, shown.latencies ?? '');
     if (view === 'logs') drawLogs($('logs'), serversAt(at));
 }
 // Steps through the messages and changes after `from`, and skips some if `stepsMax` requires it.

@@ -6,12 +6,13 @@ import { isHeld } from './traffic.mjs';
  * @typedef {import('./traffic.mjs').Traffic} Traffic
  * @typedef {import('./traffic.mjs').Message} Message
  * @typedef {[index: number, term: number, text: string]} Entry
- * @typedef {{name: string, role: string, term: number, commit: number, log: Entry[]}} Server
+ * @typedef {{name: string, site: string, role: string, term: number, commit: number, log: Entry[]}} Server
  * @typedef {{x: number, y: number}} Point
  */
 
 const SERVER_RADIUS = 36;
 const MESSAGE_RADIUS = 11;
+const SITE_DISTANCE = 84; // from the ring to the arc of a site, which runs outside the logs
 const RING_ENTRIES = 4; // of each log
 const ALL_LINKS_MAX = 9; // with more servers, only cut links are drawn
 
@@ -40,6 +41,9 @@ function along(a, b, ahead, aside = 0) {
     const [dx, dy] = [b.x - a.x, b.y - a.y].map(d => d / (distance(a, b) || 1));
     return { x: a.x + dx * ahead - dy * aside, y: a.y + dy * ahead + dx * aside };
 }
+
+/** @param {number} radius @param {number} angle clockwise from the top */
+const onRing = (radius, angle) => ({ x: radius * Math.sin(angle), y: -radius * Math.cos(angle) });
 
 /** @param {Point[]} points */
 const pathOf = (...points) => 'M' + points.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`).join('L');
@@ -139,21 +143,49 @@ function drawMessages(svg, servers, centers, traffic, at) {
     lastPlaces = places;
 }
 
-/** @param {SVGElement} svg @param {Server[]} servers @param {Traffic} traffic @param {number} at */
-export function drawRing(svg, servers, traffic, at) {
+/** The positions of the servers, with those of a site together. @param {Server[]} servers */
+function orderBySite(servers) {
+    const firsts = servers.map(({ site }, i) => (site ? servers.findIndex(other => other.site === site) : i));
+    return [...servers.keys()].sort((a, b) => firsts[a] - firsts[b]);
+}
+
+/**
+ * An arc around the servers of each site, with its name on it.
+ * @param {Element} svg @param {string[]} sites of each place on the ring @param {number} radius
+ */
+function drawSites(svg, sites, radius) {
+    const step = (2 * Math.PI) / sites.length;
+    const reach = Math.min(0.4 * step, 0.3);
+    for (const site of new Set(sites.filter(Boolean))) {
+        const [from, to] = [sites.indexOf(site) * step - reach, sites.lastIndexOf(site) * step + reach];
+        const [a, b, middle] = [from, to, (from + to) / 2].map(angle => onRing(radius, angle));
+        const group = add(svg, 'g', { class: 'site_arc' });
+        add(group, 'path', { d: `${pathOf(a)}A${radius} ${radius} 0 ${+(to - from > Math.PI)} 1 ${b.x} ${b.y}` });
+        add(group, 'text', { x: middle.x, y: middle.y + 4 }, shorten(site, 10));
+    }
+}
+
+/**
+ * @param {SVGElement} svg @param {Server[]} servers @param {Traffic} traffic @param {number} at
+ * @param {string} latencies
+ */
+export function drawRing(svg, servers, traffic, at, latencies) {
     const focused = svg.querySelector(':focus')?.getAttribute('data-part');
     const radius = Math.max(140, servers.length * 24);
-    const centers = servers.map((_, i) => {
-        const angle = (2 * Math.PI * i) / servers.length;
-        return { x: radius * Math.sin(angle), y: -radius * Math.cos(angle) };
-    });
-    const half = radius + 68;
-    const height = half + Math.max(...centers.map(center => center.y)) + 68;
+    const order = orderBySite(servers);
+    const centers = servers.map((_, i) => onRing(radius, (2 * Math.PI * order.indexOf(i)) / servers.length));
+    const hasSites = servers.some(server => server.site);
+    const half = radius + (hasSites ? SITE_DISTANCE + 36 : 68);
+    const bottom = hasSites ? radius + SITE_DISTANCE + 10 : Math.max(...centers.map(center => center.y)) + 68;
+    const lines = latencies ? latencies.split(' · ') : [];
+    const height = half + bottom + 15 * lines.length;
     svg.setAttribute('viewBox', `${-half} ${-half} ${2 * half} ${height}`);
     svg.style.minWidth = `${2 * half * 0.92}px`; // its text of 12 pixels keeps 11
     svg.style.minHeight = `${height * 0.92}px`;
     svg.style.maxHeight = `${height * 1.6}px`;
     svg.replaceChildren();
+    drawSites(svg, order.map(i => servers[i].site), radius + SITE_DISTANCE);
+    lines.forEach((line, i) => add(svg, 'text', { x: 0, y: bottom + 15 * i + 11, class: 'aside' }, line));
     servers.forEach((server, i) => drawServer(svg, server, i, centers[i]));
     drawLinks(svg, servers, centers, traffic.cutsAt(at));
     drawMessages(svg, servers, centers, traffic, at);
@@ -176,10 +208,12 @@ export function drawLogs(svg, servers) {
     svg.replaceChildren();
     add(svg, 'text', { x: left / 2, y: 16 }, indexes.length ? 'index' : 'no entries');
     indexes.forEach((index, i) => add(svg, 'text', { x: left + column * (i + 0.5), y: 16 }, index));
-    servers.forEach((server, i) => {
+    orderBySite(servers).forEach((position, i) => {
+        const server = servers[position];
         const y = 28 + row * i;
         add(svg, 'text', { x: left / 2, y: y + 15, class: 'large' }, shorten(server.name, 12));
         add(svg, 'text', { x: left / 2, y: y + 31 }, `${server.role} T${server.term}`);
+        if (server.site) add(svg, 'text', { x: left / 2, y: y + 44, class: 'aside' }, shorten(server.site, 16));
         for (const entry of server.log) {
             const x = left + column * indexes.indexOf(entry[0]);
             const group = drawEntry(svg, server, entry, { x, y, width: column - 2, height: 36 });

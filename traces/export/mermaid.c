@@ -420,6 +420,17 @@ static void put_legend(writer *w)
     sim_text_put(w->out, n ? "\n" : "");
 }
 
+static void put_latencies(writer *w, const char *latencies)
+{
+    if (!*latencies)
+        return;
+    begin_line(w, "rect rgba(" GRAY ", 0.2)\n");
+    begin_note(w, "  ", NULL);
+    markup_text(&mermaid, latencies, "", "", w->out);
+    sim_text_char(w->out, '\n');
+    begin_line(w, "end\n");
+}
+
 static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
 {
     writer w = {.s = s, .out = out, .limit = *limit};
@@ -431,6 +442,11 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
     sim_text_put(out,
                  "%%{init: {\"sequence\": {\"mirrorActors\": true}}}%%\nsequenceDiagram\n");
     for (int32_t i = 0; i < s->columns_n; i++) {
+        if (column_ends_site(s, i, -1)) { /* without a color, a site called red would be one */
+            sim_text_put(out, "box transparent ");
+            markup_text(&mermaid, column_site(s, i)->name, "", "", out);
+            sim_text_char(out, '\n');
+        }
         sim_text_put(out, column_is_client(s, i) ? "actor " : "participant ");
         markup_participant(s, i, out);
         sim_text_put(out, " as ");
@@ -442,7 +458,7 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
                  !s->options.summary) /* the box is repeated at the bottom */
             sim_text_format(out, "<br/>%s<br/>at the start",
                             statements_role(s, &w.all.at[0].logs[i]));
-        sim_text_char(out, '\n');
+        sim_text_put(out, column_ends_site(s, i, 1) ? "\nend\n" : "\n");
     }
     /* It comes late, because the first lines identify the file as ours. */
     sim_text_put(out, s->options.summary  ? summary_style
@@ -452,6 +468,7 @@ static void write_section(excerpt *s, const size_limit *limit, sim_text *out)
     begin_note(&w, "", NULL); /* a title would be cut off */
     markup_text(&mermaid, statements_title(s, columns), "", "", out);
     sim_text_char(out, '\n');
+    put_latencies(&w, statements_latencies(s, columns));
     put_statements(&w, start);
     put_legend(&w);
     free(w.all.at);

@@ -15,6 +15,7 @@
 #include "traces/model/typed_fields.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
+#include "traces/picture/site_words.h"
 #include "traces/picture/words.h"
 #include "traces/reason.h"
 #include "traces/shorthand.h"
@@ -40,6 +41,22 @@ static void put_number(trace_out *o, uint64_t v)
 {
     trace_out_json_u64(o, v);
     trace_out_char(o, ',');
+}
+
+/* The site of each node, or "", and the distances. */
+static void put_sites(trace_out *o, const trace *t)
+{
+    const char *names[SIM_NODES_MAX];
+    for (sim_id id = 1; id <= t->header.nodes_n; id++) {
+        const sim_site *site = sim_site_of(&t->sites, id);
+        names[id - 1] = site ? site->name : "";
+    }
+    if (t->sites.n)
+        put_texts(o, "sites", names, t->header.nodes_n);
+    sim_arena arena = {0};
+    if (t->sites.distances_n)
+        page_put_text(o, "latencies", sites_latency_words(&arena, t));
+    sim_arena_free(&arena);
 }
 
 /* ---- pictures ------------------------------------------------------------------------- */
@@ -550,6 +567,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     trace_out_u64(o, t->header.seed);
     trace_out_put(o, "\",");
     put_texts(o, "nodes", t->header.nodes, t->header.nodes_n);
+    put_sites(o, t);
     put_texts(o, "bugs", t->header.bugs, t->header.bugs_n);
     if (t->header.overrides_n)
         put_texts(o, "overrides", t->header.overrides, t->header.overrides_n);

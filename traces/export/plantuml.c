@@ -96,6 +96,11 @@ static void put_participants(writer *w)
     for (int32_t i = 0; i < w->s->columns_n; i++) {
         const node_state *n = &w->all.at[0].logs[i];
         const bool is_load = column_is_client(w->s, i);
+        if (column_ends_site(w->s, i, -1)) {
+            sim_text_put(w->out, "box \"");
+            markup_text(&plantuml, column_site(w->s, i)->name, "", "\"", w->out);
+            sim_text_put(w->out, "\"\n");
+        }
         sim_text_put(w->out, is_load ? "actor \"" : "participant \"");
         markup_text(&plantuml, statements_participant_name(w->s, i), "<b>", "\"", w->out);
         if (w->all.has_pages && changes_build(w->s, i))
@@ -110,6 +115,7 @@ static void put_participants(writer *w)
         markup_participant(w->s, i, w->out);
         const char *node_fill = has_roles && !is_load ? role_fill(n) : "#FFFFFF";
         sim_text_format(w->out, " %s\n", is_load ? fills[LOOK_CLIENT] : node_fill);
+        sim_text_put(w->out, column_ends_site(w->s, i, 1) ? "end box\n" : "");
     }
 }
 
@@ -325,7 +331,15 @@ static void write_section(excerpt *s, sim_text *out)
                  "skinparam SequenceLifeLineBorderColor #59636E\nskinparam MinClassWidth 100\n"
                  "title ");
     markup_text(&plantuml, statements_title(s, BAND_COLUMNS_WIDE), "", "", out);
+    const char *latencies = statements_latencies(s, BAND_COLUMNS_WIDE);
+    if (*latencies) {
+        sim_text_put(out, "\\n");
+        markup_text(&plantuml, latencies, "<size:12><color:#59636E>", "", out);
+    }
     sim_text_put(out, "\n\n");
+    sim_text_put(out, s->t->sites.n ? "skinparam SequenceBoxBackgroundColor #F6F8FA\n"
+                                      "skinparam SequenceBoxBorderColor #C8D1DA\n\n"
+                                    : "");
     sim_text_put(out, excerpt_has_clients(s) ? "skinparam ActorBorderColor #0A6E74\n\n" : "");
     sim_text_put(out, s->is_figure ? "autonumber\n\n" : "");
     sim_text_put(out, beside_definition);

@@ -9,6 +9,7 @@
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/routine.h"
 #include "traces/picture/sheet.h"
+#include "traces/picture/site_words.h"
 #include "traces/picture/summary.h"
 
 #include <assert.h>
@@ -26,7 +27,7 @@ typedef struct builder {
     statement_limits limits;
     statements *out;
     node_state now[SIM_NODES_MAX]; /* by column */
-    uint32_t unserved;             /* as in a moment */
+    uint64_t unserved;             /* as in a moment */
     const trace_outage *outage;    /* the same */
     const char *frame;
     uint64_t folded_us;     /* the end of the latest fold */
@@ -132,6 +133,12 @@ const char *statements_title(excerpt *s, size_t columns)
     if (h->bugs_n)
         sim_text_put(&text, words_join(a, "\n", sheet_planted_words(a, s->t), NULL));
     return wrapped(a, filtered(s, sim_arena_keep(a, &text)), columns);
+}
+
+const char *statements_latencies(excerpt *s, size_t columns)
+{
+    const char *words = sites_latency_words(&s->arena, s->t);
+    return *words ? wrapped(&s->arena, words, columns) : "";
 }
 
 const char *statements_column_name(excerpt *s, int32_t column)
@@ -437,7 +444,7 @@ static void take_state(builder *b, const moment *m)
         b->now[m->column] = m->after;
 }
 
-static void add_outages(builder *b, uint32_t unserved)
+static void add_outages(builder *b, uint64_t unserved)
 {
     for (int32_t i = 0; i < b->s->columns_n; i++)
         if (column_is_client(b->s, i) && (unserved ^ b->unserved) >> i & 1)
@@ -644,8 +651,7 @@ static size_t add_step(builder *b, size_t first)
     size_t end = first + 1;
     b->frame = changes_links ? NULL : b->frame;
     if (changes_links && !first && s->cuts) /* their frame would be empty */
-        add_remark(b, words_join(&s->arena, "still cut  ",
-                                 trace_cuts_words(&s->arena, s->t, s->cuts), NULL));
+        add_remark(b, trace_still_cut_words(&s->arena, s->t, s->cuts));
     if (m->silence) {
         sim_text_put(&b->text, m->silence);
         add(b, (statement){.kind = STATEMENT_SILENCE, .wide = b->unserved != 0}, NOTE_COLUMNS);

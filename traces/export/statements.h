@@ -62,6 +62,8 @@ bool statement_has_entries(const excerpt *s, const statement *logs);
 
 /* The titles of the run and of the section, the library and the planted bugs, a line each. */
 const char *statements_title(excerpt *s, size_t columns);
+/* The distances between the sites, or "". */
+const char *statements_latencies(excerpt *s, size_t columns);
 /* "n1", or "n2…n32 ×31" */
 const char *statements_column_name(excerpt *s, int32_t column);
 /* The same with its build at the start of the diagram, if the cluster is mixed. */

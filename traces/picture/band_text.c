@@ -3,6 +3,7 @@
 
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
+#include "traces/picture/site_words.h"
 #include "traces/text/crash_output.h"
 
 /* ---- operations of clients ---- */
@@ -167,12 +168,15 @@ static void add_links(excerpt *s, moment *m)
 {
     sim_arena *a = &s->arena;
     const bool cut = m->head.first->kind == SIM_EVENT_PARTITION;
-    const char *links = m->links
-                            ? trace_links_words(a, s->t, m->links)
+    const sim_set *to = m->links ? m->links : m->head.first->as->links.to;
+    const bool is_all = !cut && !m->cuts; /* "healed  all" is shorter */
+    const char *links = m->links || (!is_all && sites_share_links(s->t, to))
+                            ? trace_links_words(a, s->t, to)
                             : names_short(s, links_words(a, m->head.first->as->links.text));
-    const char *words = words_join(a, cut ? "cut  " : "healed  ", links, NULL);
+    const char *site = cut ? trace_cut_site_words(a, s->t, m->cuts, "is") : NULL;
+    const char *words = site ? site : words_join(a, cut ? "cut  " : "healed  ", links, NULL);
     if (!cut && m->cuts)
-        words = words_join(a, words, "; still cut  ", trace_cuts_words(a, s->t, m->cuts), NULL);
+        words = words_join(a, words, "; ", trace_still_cut_words(a, s->t, m->cuts), NULL);
     moment_add_text(s, m, cut ? LOOK_TROUBLE : LOOK_COMMIT, NULL, words);
 }
 

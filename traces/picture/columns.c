@@ -14,6 +14,7 @@ enum {
     COLUMNS = 9,
     COLUMN_MIN = 80,     /* pixels; a wide page has room for more */
     LEADER_COLUMNS = 16, /* if so many nodes lead */
+    NODE_COLUMNS_MAX = SIM_NODES_MAX - (2 * LOAD_LIFELINES_MAX),
 };
 
 static bool distinguishes_nodes(sim_event_kind kind)
@@ -82,6 +83,24 @@ static void survey_links(const trace *t, sim_set shown, link_survey *out)
         before = now;
     }
     trace_model_free(model);
+}
+
+/* The sites count as a partition that outweighs all others, so that each stays together. */
+static void add_sites(const trace *t, sim_set shown, link_survey *out)
+{
+    node_groups sites = {.n = 0};
+    for (uint32_t i = 0; i < t->sites.n; i++)
+        if (t->sites.at[i].nodes & shown)
+            sites.at[sites.n++] = t->sites.at[i].nodes & shown;
+    if (!sites.n)
+        return;
+    const size_t n = out->partitions_n;
+    for (size_t i = 0; i <= n; i++) {
+        const node_groups moved = i < n ? out->partitions[i] : sites;
+        SIM_APPEND(out->partitions, out->partitions_n, out->partitions_capacity, moved);
+    }
+    for (size_t i = 0; i < n; i++) /* the search begins with the first */
+        out->partitions[i] = sites;
 }
 
 /* ---- which nodes fare alike ---- */
@@ -172,31 +191,52 @@ static void add_to_column(excerpt *s, int32_t i, sim_id node)
     c->n++;
 }
 
+/* Numbers the site of each node from 1, and returns how many different numbers are shown.  If
+ * the page cannot have a column for each, all nodes get 0. */
+static int32_t number_sites(const trace *t, sim_set shown, uint64_t *sites)
+{
+    for (uint32_t i = 0; i < t->sites.n; i++)
+        for (sim_id id = 0; (id = sim_next(t->sites.at[i].nodes, id));)
+            sites[id] = i + 1;
+    if (count_different(sites, shown) > NODE_COLUMNS_MAX)
+        memset(sites, 0, (SIM_NODES_MAX + 1) * sizeof *sites);
+    return count_different(sites, shown);
+}
+
 /* Nodes that were cut off together get their own column if there is room to tell, and so do
- * those with equal logs.  Leaders always do, and all for which no column is left share one. */
+ * those with equal logs.  Leaders always do, and all of a site for which no column is left
+ * share one. */
 static void share_columns(excerpt *s, const node_order *order, sim_set shown, uint64_t *links,
                           int32_t most)
 {
     histories all = {.leaders = 0};
     find_histories(s, &all);
-    for (sim_id id = 0; (id = sim_next(shown, id));)
+    uint64_t sites[SIM_NODES_MAX + 1] = {0};
+    const int32_t sites_n = number_sites(s->t, shown, sites);
+    for (sim_id id = 0; (id = sim_next(shown, id));) {
+        all.roles[id] = sim_hash_mix(sim_hash_final(all.roles[id]), sites[id]);
+        all.logs[id] = sim_hash_mix(sim_hash_final(all.logs[id]), sites[id]);
         links[id] = sim_hash_mix(sim_hash_final(links[id]), all.logs[id]);
+    }
     const uint64_t *by = count_different(links, shown) <= most      ? links
                          : count_different(all.logs, shown) <= most ? all.logs
                                                                     : all.roles;
-    const bool has_rest = count_different(by, shown) > most;
+    const int32_t for_rests = count_different(by, shown) > most ? sites_n : 0;
     int32_t for_leaders = length_min((int32_t)sim_count(all.leaders & shown),
-                                     length_max(most, LEADER_COLUMNS) - has_rest);
-    int32_t for_others = most - for_leaders - has_rest;
-    int32_t rest = EVERYWHERE;
+                                     length_max(most, LEADER_COLUMNS) - for_rests);
+    int32_t for_others = most - length_max(for_leaders, 0) - for_rests;
+    int32_t rests[SIM_NODES_MAX + 1] = {0}; /* by site: 1 + its column, or 0 */
     for (uint32_t place = 0; place < order->n; place++) {
         const sim_id node = order->at[place];
         int32_t *left = sim_has(all.leaders, node) ? &for_leaders : &for_others;
         int32_t i = 0;
         while (i < s->node_columns_n && by[s->node_columns[i].first] != by[node])
             i++;
-        if (i == s->node_columns_n && (*left)-- <= 0)
-            i = rest = rest < 0 ? i : rest;
+        if (i == s->node_columns_n && (*left)-- <= 0) {
+            int32_t *rest = &rests[sites[node]];
+            *rest = *rest ? *rest : i + 1;
+            i = *rest - 1;
+        }
         excerpt_column *c = &s->node_columns[i];
         c->is_mixed |= c->n && all.logs[c->first] != all.logs[node];
         add_to_column(s, i, node);
@@ -208,10 +248,10 @@ void excerpt_find_columns(excerpt *s)
     const sim_set all = sim_first_nodes(s->t->header.nodes_n);
     const sim_set shown = s->options.nodes & all ? s->options.nodes & all : all;
     const int32_t fit = (int32_t)s->options.width / COLUMN_MIN - 2;
-    const int32_t most =
-        length_min(length_max(fit, COLUMNS), SIM_NODES_MAX - (2 * LOAD_LIFELINES_MAX));
+    const int32_t most = length_min(length_max(fit, COLUMNS), NODE_COLUMNS_MAX);
     link_survey links = {.partitions = NULL};
     survey_links(s->t, shown, &links);
+    add_sites(s->t, shown, &links);
     node_order order = s->options.order;
     if (!order.n)
         order_choose(shown, links.partitions, links.partitions_n, &order);
@@ -223,16 +263,56 @@ void excerpt_find_columns(excerpt *s)
         add_to_column(s, (int32_t)place, order.at[place]);
 }
 
+/* The index of the node column before which a client stands: the first one with its nodes, or
+ * else with their site.  At the right edge it stands outside, where it is in no one's way.  -1
+ * if its site is not shown, and -2 if it has no place. */
+static int32_t client_place(const excerpt *s, const excerpt_column *client)
+{
+    if (!client->beside)
+        return -2;
+    const sim_site *site = sim_site_of(&s->t->sites, sim_next(client->beside, 0));
+    const sim_set choices[] = {client->beside, site ? site->nodes : 0};
+    const int32_t n = s->node_columns_n;
+    for (size_t k = 0; k < sizeof choices / sizeof *choices; k++)
+        for (int32_t i = 0; i < n; i++)
+            if (s->node_columns[i].nodes & choices[k])
+                return i && s->node_columns[n - 1].nodes & choices[k] ? n : i;
+    return -1;
+}
+
 void excerpt_arrange_columns(excerpt *s)
 {
     s->columns_n = 0;
     figure_add_columns(s);
     load_lifelines_add_columns(s);
-    for (int32_t i = 0; i < s->node_columns_n; i++) {
+    excerpt_column clients[SIM_NODES_MAX];
+    const int32_t clients_n = s->columns_n;
+    memcpy(clients, s->columns, (size_t)clients_n * sizeof *clients);
+    s->columns_n = 0;
+    for (int32_t i = -2; i <= s->node_columns_n; i++) {
+        for (int32_t k = 0; k < clients_n; k++)
+            if (client_place(s, &clients[k]) == i)
+                s->columns[s->columns_n++] = clients[k];
+        if (i < 0 || i == s->node_columns_n)
+            continue;
         for (sim_id id = 0; (id = sim_next(s->node_columns[i].nodes, id));)
             s->column_of[id] = s->columns_n;
         s->columns[s->columns_n++] = s->node_columns[i];
     }
+}
+
+const sim_site *column_site(const excerpt *s, int32_t column)
+{
+    const sim_set nodes = s->columns[column].nodes | s->columns[column].beside;
+    const sim_site *site = nodes ? sim_site_of(&s->t->sites, sim_next(nodes, 0)) : NULL;
+    return site && !(nodes & ~site->nodes) ? site : NULL;
+}
+
+bool column_ends_site(const excerpt *s, int32_t column, int32_t side)
+{
+    const sim_site *site = column_site(s, column);
+    const int32_t next = column + side;
+    return site && (next < 0 || next == s->columns_n || column_site(s, next) != site);
 }
 
 /* ---- what is true of a whole column ---- */

@@ -13,24 +13,26 @@
 
 enum { CORNER = 5 * PX, BOX_HEIGHT_MIN = 2 * CORNER, TINTS = 4 };
 
+/* 0 for a client whose site is split, because it reaches several groups. */
 static sim_set group_at(const layout *l, const server_cuts *cuts, int32_t column)
 {
-    assert(cuts && column >= 0 && column < l->s->columns_n && !column_is_client(l->s, column));
-    return cuts[l->s->columns[column].first].group;
+    assert(cuts && column >= 0 && column < l->s->columns_n && column_is_placed(l->s, column));
+    const excerpt_column *c = &l->s->columns[column];
+    const sim_set group = cuts[c->beside ? sim_next(c->beside, 0) : c->first].group;
+    return c->beside & ~group ? 0 : group;
 }
 
 sim_set groups_borders(const layout *l, const server_cuts *cuts)
 {
     sim_set borders = 0;
-    sim_set before = 0; /* the group of the previous node */
     for (int32_t i = 0; cuts && i < l->s->columns_n; i++) {
-        if (column_is_client(l->s, i))
+        if (!column_is_placed(l->s, i))
             continue;
         if (l->s->columns[i].nodes & ~group_at(l, cuts, i))
             return 0; /* boxes would mislead, because this column holds several groups */
-        if (before && group_at(l, cuts, i) != before)
+        if (i && column_is_placed(l->s, i - 1) &&
+            group_at(l, cuts, i) != group_at(l, cuts, i - 1))
             borders |= sim_one((sim_id)i);
-        before = group_at(l, cuts, i);
     }
     return borders;
 }
@@ -62,7 +64,7 @@ static void find_boxes(const layout *l, const server_cuts *cuts, box_row *out)
     const sim_set borders = groups_borders(l, cuts);
     out->n = out->splits = 0;
     for (int32_t i = 0; borders && i < l->s->columns_n; i++) {
-        if (column_is_client(l->s, i))
+        if (!column_is_placed(l->s, i) || !group_at(l, cuts, i))
             continue;
         if (!out->n || sim_has(borders, (sim_id)i))
             out->at[out->n++] = (group_box){group_at(l, cuts, i), groups_edge(l, i, -1), 0, -1};
@@ -106,7 +108,7 @@ static bool have_same_boxes(const layout *l, const server_cuts *a, const server_
     const sim_set borders = groups_borders(l, a);
     bool same = borders == groups_borders(l, b);
     for (int32_t i = 0; same && borders && i < l->s->columns_n; i++)
-        same = column_is_client(l->s, i) || group_at(l, a, i) == group_at(l, b, i);
+        same = !column_is_placed(l->s, i) || group_at(l, a, i) == group_at(l, b, i);
     return same;
 }
 
@@ -193,7 +195,7 @@ static const char *split_name(const layout *l, const box_row *boxes, const group
         if (b->split == first->split)
             room = length_min(room, b->right - b->left - (2 * NAME_PADDING));
     const char *letter = words_join(a, (char[]){(char)('A' + (first->split % 26)), 0}, NULL);
-    const char *const names[] = {trace_servers_words(a, l->s->t, first->group), letter};
+    const char *const names[] = {trace_side_words(a, l->s->t, first->group), letter};
     for (size_t i = 0; i < 2; i++) {
         const char *name = words_join(a, "group ", names[i], NULL);
         if (words_width(name, 10, true) <= room)

@@ -7,10 +7,11 @@
 
 enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX, FLAT_HEAD = 45 * PX };
 
-/* The line for planted bugs moves the rest of the head down. */
-static int32_t planted_height(const layout *l)
+/* Planted bugs, distances and the brackets of sites move the rest of the head down. */
+static int32_t remarks_height(const layout *l)
 {
-    return sheet_planted(NULL, &l->s->arena, l->s->t, 0, 0, l->width - 2 * SHEET_EDGE);
+    return sheet_remarks(NULL, &l->s->arena, l->s->t, 0, 0, l->width - 2 * SHEET_EDGE) +
+           site_brackets_height(l);
 }
 
 /* "section 2 of 3 · ". A run that ends early does not show how many sections would have
@@ -69,7 +70,8 @@ static void draw_titles(const page *p, sim_text *o)
     if (*place)
         svg_text(o, "d", right, 42 * PX, SVG_END, place);
     const int32_t unit_y =
-        835 + sheet_planted(o, a, s->t, 12 * PX, 45 * PX, p->l->width - 2 * SHEET_EDGE);
+        835 + site_brackets_height(p->l) +
+        sheet_remarks(o, a, s->t, 12 * PX, 45 * PX, p->l->width - 2 * SHEET_EDGE);
     const uint64_t first = p->from < p->to ? p->l->rows[p->from].first_seq : s->first;
     if (!s->t->imported) {
         svg_text(o, "d", 42 * PX, unit_y, SVG_END, "ms");
@@ -150,7 +152,7 @@ static void draw_name(const page *p, sim_text *o, int32_t column_at, const node_
     const excerpt_column *c = &l->s->columns[column_at];
     sim_arena *a = &l->s->arena;
     int32_t room;
-    const int32_t x = l->x[column_at], y = (l->compact ? 42 : 68) * PX + planted_height(l);
+    const int32_t x = l->x[column_at], y = (l->compact ? 42 : 68) * PX + remarks_height(l);
     const int32_t role_y = y + (l->compact ? 4 : 6) * PX;
     const uint64_t first = p->from < p->to ? l->rows[p->from].first_seq : l->s->first;
     const char *name = column_name(l, column_at, first, &room);
@@ -210,7 +212,7 @@ static bool has_logs(const layout *l, const node_state *states)
 
 static int32_t head_height(const layout *l)
 {
-    return (l->flat_heads ? FLAT_HEAD : l->compact ? COMPACT_HEAD : HEAD) + planted_height(l);
+    return (l->flat_heads ? FLAT_HEAD : l->compact ? COMPACT_HEAD : HEAD) + remarks_height(l);
 }
 
 /* A slide has room for the logs only once, at its foot. */
@@ -317,6 +319,7 @@ void heading_draw(page *p, const node_state *first)
         draw_compact_title(p);
     else
         draw_titles(p, &p->sheet.body);
+    site_brackets_draw(l, &p->sheet.body, (l->compact ? 29 : 56) * PX + remarks_height(l));
     const int32_t names_px = name_size(l);
     for (int32_t i = 0; i < l->s->columns_n; i++)
         draw_name(p, &p->sheet.body, i, &first[i], names_px);

@@ -36,14 +36,15 @@ static int32_t border_lane(const layout *l, bool small)
                 4 * PX);
 }
 
-/* The words of a load are short.  A border also runs between the loads and the nodes. */
+/* The words of a load are short.  A border also runs between the nodes and the loads that
+ * have no place among them. */
 static void place_columns(layout *l, int32_t first, sim_set borders)
 {
     const int32_t wide = length_max(l->lane, border_lane(l, l->small));
     l->x[0] = first;
     for (int32_t i = 1; i < l->s->columns_n; i++) {
         const int clients =
-            l->compact ? 0 : column_is_client(l->s, i - 1) + column_is_client(l->s, i);
+            l->compact ? 0 : !column_is_placed(l->s, i - 1) + !column_is_placed(l->s, i);
         const bool has_border = sim_has(borders, (sim_id)i) || (borders && clients);
         l->x[i] = l->x[i - 1] + (clients == 2 ? LOAD_LANE : has_border ? wide : l->lane);
     }

@@ -452,7 +452,7 @@ void load_lifelines_add_outages(excerpt *s)
                 at++;
             begun = at < all->n && has_begun(&all->at[at], &reached) ? at : begun;
             if (begun == at && column >= 0)
-                *(m ? &m->unserved : &s->unserved_at_start) |= 1U << column;
+                *(m ? &m->unserved : &s->unserved_at_start) |= (uint64_t)1 << column;
             else if (begun == at && m)
                 m->outage = &all->at[at];
         }

@@ -13,13 +13,13 @@
 
 enum { LOAD_LIFELINES_MAX = 4 };
 
-/* Appends the columns of the loads.  More than four share a column. */
+/* Appends the columns of the loads.  More than four share a column for each site. */
 void load_lifelines_add_columns(excerpt *s);
 /* The column of a load; EVERYWHERE for NULL, for the load without a name, and in a summary. */
 int32_t load_lifelines_column(const excerpt *s, const sim_service_client *client);
 /* "alice", or "5 loads" */
 const char *load_lifelines_name(excerpt *s, int32_t column);
-/* What stands in the place of a role: "client", "client at n1", or "". */
+/* What stands in the place of a role: "client", "client at n1", "client at east", or "". */
 const char *load_lifelines_role(excerpt *s, int32_t column);
 
 /* Turns the drawn requests into arrows. */

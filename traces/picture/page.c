@@ -140,7 +140,7 @@ static void draw_load_lifeline(page *p, int32_t column)
 {
     enum { HALF = 4 * PX };
     const layout *l = p->l;
-    const uint32_t before =
+    const uint64_t before =
         p->from ? l->rows[p->from - 1].moments_last->unserved : l->s->unserved_at_start;
     int32_t top = before >> column & 1 ? p->start : 0;
     svg_line(&p->sheet.body, "fol slim", l->x[column], p->start, l->x[column], p->end);

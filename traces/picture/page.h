@@ -93,6 +93,10 @@ int32_t operations_draw(const layout *l, sim_text *o, const moment *m, int32_t y
 int32_t groups_names(const layout *l, page *p, const server_cuts *cuts, int32_t y);
 int32_t partial_cuts_signs(const layout *l, page *p, const server_cuts *cuts, int32_t y);
 
+/* site_brackets.c */
+int32_t site_brackets_height(const layout *l); /* 0 if no column has a site */
+void site_brackets_draw(const layout *l, sim_text *o, int32_t bottom);
+
 /* groups.c */
 /* Has i if a border runs between the columns i - 1 and i. `cuts` may be NULL. */
 sim_set groups_borders(const layout *l, const server_cuts *cuts);
@@ -107,7 +111,7 @@ static inline bool groups_has_border(const layout *l, const moment *m, int32_t s
     const sim_set borders = groups_borders(l, l->rows[m->row].cuts);
     return lane > 0 && lane < l->s->columns_n &&
            (sim_has(borders, (sim_id)lane) ||
-            (borders && column_is_client(l->s, lane - 1) != column_is_client(l->s, lane)));
+            (borders && column_is_placed(l->s, lane - 1) != column_is_placed(l->s, lane)));
 }
 
 /* partial_cuts.c */

@@ -37,9 +37,7 @@ int32_t partition_caption(const layout *l, sim_text *o, int32_t row, int32_t y)
     int32_t height = names ? draw_caption(l, o, (piece){LOOK_SCRIPT, 0, names}, y) : 0;
     if (cuts && needs_words(l, row))
         height += draw_caption(
-            l, o,
-            (piece){LOOK_TROUBLE, 0,
-                    words_join(a, "still cut  ", trace_cuts_words(a, l->s->t, cuts), NULL)},
+            l, o, (piece){LOOK_TROUBLE, 0, trace_still_cut_words(a, l->s->t, cuts)},
             y + height);
     return height;
 }
@@ -62,6 +60,18 @@ static bool is_crossed(const layout_row *r, int32_t left, int32_t right)
     return false;
 }
 
+/* The first column of the site that this moment cuts off, or -1. */
+static int32_t cut_off_column(const layout *l, const moment *m)
+{
+    const bool cuts = m->cuts && m->head.first->kind == SIM_EVENT_PARTITION;
+    for (int32_t i = 0; cuts && i < l->s->columns_n; i++) {
+        const sim_site *site = column_site(l->s, i);
+        if (site && m->cuts[site->order[0]].is_cut_off)
+            return i;
+    }
+    return -1;
+}
+
 static void draw_change_words(page *p, const moment *m, int32_t y)
 {
     const layout *l = p->l;
@@ -77,6 +87,9 @@ static void draw_change_words(page *p, const moment *m, int32_t y)
     if (left < x && is_crossed(&l->rows[m->row], x, x + width) &&
         !is_crossed(&l->rows[m->row], left, left + width))
         x = left;
+    const int32_t site = cut_off_column(l, m);
+    if (site >= 0) /* "east is cut off" stands in the box of east */
+        x = length_min(groups_edge(l, site, -1) + 8 * PX, l->width - EDGE - width - 8 * PX);
     svg_rect(&p->sheet.body, groups_borders(l, m->cuts) ? "in q" : "bg q", x - 3 * PX, y,
              width + 6 * PX, LINE, 0);
     svg_text(&p->sheet.body, look_class(m->text->look), x, y + 10 * PX, SVG_START, words);

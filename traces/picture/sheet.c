@@ -1,6 +1,7 @@
 /* sheet.c - see sheet.h. */
 #include "traces/picture/sheet.h"
 #include "traces/model/builds.h"
+#include "traces/picture/site_words.h"
 
 int32_t sheet_width(const sheet *s, int32_t usual)
 {
@@ -31,7 +32,13 @@ sim_id sheet_first_node(const sheet *s, sim_set nodes)
     for (uint32_t i = 0; i < s->options->order.n; i++)
         if (sim_has(nodes, s->options->order.at[i]))
             return s->options->order.at[i];
-    return sim_next(nodes, 0);
+    for (sim_id id = 1; id <= s->t->header.nodes_n; id++) { /* a site stays together */
+        const sim_site *site = sim_site_of(&s->t->sites, id);
+        const sim_set found = nodes & (site ? site->nodes : sim_one(id));
+        if (found)
+            return sim_next(found, 0);
+    }
+    return 0;
 }
 
 const char *sheet_library(sim_arena *a, const trace *t)
@@ -83,11 +90,19 @@ const char *sheet_planted_words(sim_arena *a, const trace *t)
     return words;
 }
 
-int32_t sheet_planted(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
+int32_t sheet_latencies(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
+                        int32_t room)
+{
+    return sheet_paragraph(out, a, (piece){LOOK_DIM, 0, sites_latency_words(a, t)}, x, y, room,
+                           4);
+}
+
+int32_t sheet_remarks(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
                       int32_t room)
 {
-    return sheet_paragraph(out, a, (piece){LOOK_DIM, 0, sheet_planted_words(a, t)}, x, y, room,
-                           3);
+    const int32_t planted =
+        sheet_paragraph(out, a, (piece){LOOK_DIM, 0, sheet_planted_words(a, t)}, x, y, room, 3);
+    return planted + sheet_latencies(out, a, t, x, y + planted, room);
 }
 
 int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
@@ -106,7 +121,7 @@ int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
                                           SHEET_EDGE, 5 * PX, room, 2);
     else
         svg_text(&s->body, width > room ? "m" : "h", SHEET_EDGE, 19 * PX, SVG_START, title);
-    return bottom + sheet_planted(&s->body, a, s->t, SHEET_EDGE, bottom - 3 * PX,
+    return bottom + sheet_remarks(&s->body, a, s->t, SHEET_EDGE, bottom - 3 * PX,
                                   s->width - 2 * SHEET_EDGE);
 }
 

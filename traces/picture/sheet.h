@@ -34,8 +34,12 @@ int32_t sheet_width(const sheet *s, int32_t usual);
 int32_t sheet_height_max(const sheet *s);
 /* "planted: vote_twice", or "" for a run without planted bugs. */
 const char *sheet_planted_words(sim_arena *a, const trace *t);
-/* Names the planted bugs below y, and returns the height of that; `out` may be NULL. */
-int32_t sheet_planted(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
+/* The distances alone, as in sheet_remarks(). */
+int32_t sheet_latencies(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
+                        int32_t room);
+/* States the planted bugs and the distances below y, and returns the height of that; `out` may
+ * be NULL. */
+int32_t sheet_remarks(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
                       int32_t room);
 /* Draws a title of one or two lines at the top, a hosted library's name beside it, and the
  * planted bugs below it. Returns the lower edge. */

@@ -171,9 +171,9 @@ static void find_panels(strip *s)
             continue;
         p.before = e->section ? p.before : p.seq;
         const server_cuts *cuts = trace_cuts_of(&s->arena, s->now);
-        p.cuts = cuts
-                     ? words_join(&s->arena, "cut ", trace_cuts_words(&s->arena, t, cuts), NULL)
-                     : "";
+        const char *verb = trace_cut_site_words(&s->arena, t, cuts, "is") ? "" : "cut ";
+        p.cuts =
+            cuts ? words_join(&s->arena, verb, trace_cuts_words(&s->arena, t, cuts), NULL) : "";
         s->panels = sim_grow(s->panels, &s->capacity, s->panels_n + 1, sizeof p);
         s->panels[s->panels_n] = p;
         measure_panel(s, &s->panels[s->panels_n++]);

@@ -50,8 +50,12 @@ static void place_columns(layout *l, int32_t share)
     const int32_t n = l->s->columns_n;
     const int32_t room = l->width - l->margin - EDGE;
     int32_t names = LANE_MIN;
-    for (int32_t i = 0; i < n; i++)
+    for (int32_t i = 0; i < n; i++) {
         names = length_max(names, words_width(column_words(l, i), name_px(l), true) + (4 * PX));
+        if (column_ends_site(l->s, i, -1) && column_ends_site(l->s, i, 1))
+            names =
+                length_max(names, words_width(column_site(l->s, i)->name, 10, true) + (5 * PX));
+    }
     l->lane = length_min(room / 100 * share / n, l->compact ? SLIDE_LANE_MAX : SCREEN_LANE_MAX);
     l->lane = length_max(l->lane, length_min(names, room * 11 / 20 / n)) / PX * PX;
     for (int32_t i = 0; i < n; i++)
@@ -197,9 +201,21 @@ static int32_t draw_title(const layout *l, sim_text *o)
     return (is_large ? 32 : 18) * PX;
 }
 
+/* All that stands above the names of the columns.  Returns its lower edge. */
+static int32_t draw_top(const layout *l, sim_text *o)
+{
+    int32_t y = draw_title(l, o);
+    y += sheet_latencies(o, &l->s->arena, l->s->t, SHEET_EDGE, y - (l->compact ? PX : 4 * PX),
+                         l->width - (2 * SHEET_EDGE));
+    y += site_brackets_height(l);
+    if (o)
+        site_brackets_draw(l, o, y + PX);
+    return y;
+}
+
 static int32_t head_height(const layout *l)
 {
-    return draw_title(l, NULL) + ((l->compact ? 13 : 17) * PX);
+    return draw_top(l, NULL) + ((l->compact ? 13 : 17) * PX);
 }
 
 static void draw_head(page *p)
@@ -207,7 +223,7 @@ static void draw_head(page *p)
     const layout *l = p->l;
     sim_text *o = &p->sheet.body;
     sim_arena *a = &l->s->arena;
-    const int32_t y = draw_title(l, o) + ((l->compact ? 10 : 12) * PX);
+    const int32_t y = draw_top(l, o) + ((l->compact ? 10 : 12) * PX);
     for (int32_t i = 0; i < l->s->columns_n; i++)
         svg_text(o, "b", l->x[i], y, SVG_MIDDLE,
                  words_cut(a, column_words(l, i), l->lane - (2 * PX), name_px(l), true));

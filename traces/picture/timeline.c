@@ -88,6 +88,7 @@ typedef struct timeline {
     uint64_t start, span;     /* of the axis */
     uint64_t lowest, highest; /* commit index */
     int32_t left, pixels_n;
+    int32_t sites_width; /* left of the names of the nodes */
     pixel *pixels;
     trace_commits commits;
     sim_set removed;                    /* at the event that is being sampled */
@@ -367,7 +368,7 @@ static const char *period_words(timeline *l, int32_t from, int32_t to, bool cuts
     const int32_t room = (to - from - 4) * PX;
     const char *words = text_at(l, from, cuts);
     if (cuts && l->pixels[from].cut_off && words_width(words, 10, false) > room) {
-        const char *names = trace_servers_words(&l->arena, l->sheet.t, l->pixels[from].cut_off);
+        const char *names = trace_side_words(&l->arena, l->sheet.t, l->pixels[from].cut_off);
         if (sim_count(l->pixels[from].cut_off) == l->sheet.t->header.nodes_n)
             return words_cut(&l->arena, "no majority", room, 10, false);
         words = words_join(&l->arena, names, " cut off", NULL);
@@ -651,6 +652,26 @@ static int32_t draw_legend(timeline *l, int32_t y)
     return at.y + BAR + SPACE;
 }
 
+/* The part of a site's bracket beside one lane.  The first part has the site's name. */
+static void draw_site(timeline *l, const sim_site *site, bool is_first, bool is_last, int32_t y,
+                      int32_t lane)
+{
+    const int32_t x = SHEET_EDGE + l->sites_width - SPACE;
+    const int32_t bar = y + lane - BAR - SPACE;
+    const int32_t top = is_first ? bar - PX : y;
+    const int32_t bottom = is_last ? bar + BAR + PX : y + lane;
+    sim_text *o = &l->sheet.body;
+    svg_open_path(o, "rim");
+    svg_point(o, 'M', x + (is_first ? 3 * PX : 0), top);
+    svg_point(o, 'L', x, top);
+    svg_point(o, 'L', x, bottom);
+    svg_point(o, 'L', x + (is_last ? 3 * PX : 0), bottom);
+    sim_text_put(o, "\"/>");
+    if (is_first)
+        svg_text(o, "d", SHEET_EDGE, bar + (10 * PX), SVG_START,
+                 words_cut(&l->arena, site->name, l->sites_width - (2 * SPACE), 10, false));
+}
+
 /* Draws as many of the clients and servers as fit a page, and returns the other servers. */
 static sim_set draw_page(timeline *l, sim_set servers)
 {
@@ -679,15 +700,21 @@ static sim_set draw_page(timeline *l, sim_set servers)
     draw_axis(l, top, bottom);
     for (; y < middle; y += load_lane)
         load_lane_draw(&l->loads, l->loads_drawn++, y, load_lane);
+    const sim_site *above = NULL;
     for (sim_id id; y < bottom && (id = sheet_first_node(&l->sheet, servers)); y += lane) {
         const int32_t bar = y + lane - BAR - SPACE;
         servers &= ~sim_one(id);
         sim_text_put(o, "<g");
         svg_attribute(o, "data-node", l->sheet.t->names[id]);
         sim_text_char(o, '>');
-        svg_text(o, "b", SHEET_EDGE, bar + 10 * PX, SVG_START,
-                 words_cut(&l->arena, l->sheet.t->names[id], l->left - SHEET_EDGE - SPACE, 10,
-                           true));
+        const int32_t x = SHEET_EDGE + l->sites_width;
+        svg_text(o, "b", x, bar + 10 * PX, SVG_START,
+                 words_cut(&l->arena, l->sheet.t->names[id], l->left - x - SPACE, 10, true));
+        const sim_site *site = sim_site_of(&l->sheet.t->sites, id);
+        if (site)
+            draw_site(l, site, site != above,
+                      !sim_has(site->nodes, sheet_first_node(&l->sheet, servers)), y, lane);
+        above = site;
         draw_cut_off(l, id, y, lane - PX);
         draw_roles(l, l->samples[id], bar);
         draw_commits(l, l->samples[id], bar - PX, lane - BAR - SPACE - 2 * PX);
@@ -720,8 +747,12 @@ static void find_axis(timeline *l)
 
 static void place_axis(timeline *l, uint64_t commit_max)
 {
-    int32_t names =
-        length_max(sheet_names_width(&l->sheet), (l->sheet.t->imported ? 82 : 20) * PX);
+    for (uint32_t i = 0; i < l->sheet.t->sites.n; i++) {
+        const int32_t name = words_width(l->sheet.t->sites.at[i].name, 10, false) + (2 * SPACE);
+        l->sites_width = length_max(l->sites_width, length_min(name, l->sheet.width / 6));
+    }
+    int32_t names = length_max(l->sites_width + sheet_names_width(&l->sheet),
+                               (l->sheet.t->imported ? 82 : 20) * PX);
     int32_t scale = words_width(words_number(&l->arena, commit_max), 10, true);
     for (size_t i = 0; i < load_lanes_n(&l->loads); i++) {
         const int32_t name = words_width(load_lane_name(&l->loads, i), 10, true);
