@@ -46,6 +46,25 @@ section "The leader is cut off"
   isolate n1
   advance 2s
 """
+SITES = """scenario "The east is cut off for four seconds"
+cluster e1 e2 w1 w2 t1
+site east e1 e2
+site west w1 w2
+site tie t1
+option east <-> west latency 30ms..36ms
+option tie <-> others latency 50ms
+option pre_vote on
+option check_quorum on
+option election_timeout 1s..2s
+option heartbeat 100ms
+elect east
+load shop "add 1" every 200ms at west
+advance 1s
+isolate east
+advance 4s
+heal
+advance 1s
+"""
 FIGURES = "election", "split_vote", "write", "repair", "figure_8", "stale_read", "joint_change"
 DEBUGGER_SIZE, EDITOR_SIZE = (100, 28), (88, 19)
 
@@ -235,6 +254,9 @@ IMAGES = [
     ),
     Image("pictures/outage.svg", lambda shop: outage(shop, "timeline/x.svg", "--timeline")),
     Image("pictures/load.svg", lambda shop: drawn(shop, CLIENT, "svg/x_2.svg", "--svg")),
+    Image(
+        "pictures/sites.svg", lambda shop: drawn(shop, SITES, "summary/x.svg", "--svg", "--summary")
+    ),
     Image("pictures/measures.svg", measures),
     Image("pictures/shapes.svg", shapes),
     Image(
