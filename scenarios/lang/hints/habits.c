@@ -214,7 +214,10 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
         lang_has_word(v->command->forms, draft_text(d, d->n - 1)))
         return false;
     /* Between nodes, these have a meaning: `isolate n1 from n2` is not `isolate n1 n2`. */
-    const bool parts_nodes = draft_is(d, v->at, "from to at on in with by for") &&
+    const bool places_leader = draft_is(d, v->at - 1, "leader") &&
+                               draft_is(d, v->at, "in at on") && draft_is_site(m, d, v->at + 1);
+    const bool parts_nodes = !places_leader &&
+                             draft_is(d, v->at, "from to at on in with by for") &&
                              draft_is_node(m, d, v->at - 1) && draft_is_node(m, d, v->at + 1);
     /* The command has that word, so something is missing before it. */
     const bool is_keyword = v->command &&

@@ -120,9 +120,9 @@ bool draft_make_load(mender *m, const draft *d, draft *out)
             mode = t->text;
         else if (draft_is_node(m, &rest, i) && !rest.words[i].written)
             nodes = lang_format(&m->arena, "%s %s %s", nodes,
-                                i && draft_is_node(m, &rest, i - 1)      ? ""
-                                : draft_is(&rest, i - 1, "at from near") ? "at"
-                                                                         : "to",
+                                i && draft_is_node(m, &rest, i - 1)         ? ""
+                                : draft_is(&rest, i - 1, "at from near in") ? "at"
+                                                                            : "to",
                                 t->text);
         else if (draft_is_filler(&rest, i) || draft_is(&rest, i, "near via through against ->"))
             continue;

@@ -105,8 +105,8 @@ static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t 
     const bool is_command = v->command != NULL;
     const bool is_authors = depth == 0 || !is_command;
     out->n = 1;
-    static draft_line_rule *const line_rules[] = {draft_stop_load, draft_make_bound,
-                                                  draft_make_load};
+    static draft_line_rule *const line_rules[] = {draft_make_distance, draft_stop_load,
+                                                  draft_make_bound, draft_make_load};
     for (size_t i = 0; is_authors && i < sizeof line_rules / sizeof *line_rules; i++)
         if (line_rules[i](m, d, out->at) && draft_judge(m, out->at).is_valid)
             return true;

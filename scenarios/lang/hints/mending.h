@@ -100,6 +100,11 @@ draft_rule draft_use_sign, draft_drop_filler, draft_name_node, draft_use_variabl
 typedef bool draft_line_rule(mender *m, const draft *d, draft *out);
 draft_line_rule draft_stop_load, draft_make_load, draft_make_bound;
 
+/* distances.c */
+
+draft_line_rule draft_make_distance;
+bool draft_is_site(const mender *m, const draft *d, uint32_t at);
+
 /* meanings.c */
 
 /* A note if the mended line means something else than the written one, or NULL. */
