@@ -799,6 +799,22 @@ def ring(t, text=None):
     return b
 
 
+@pytest.mark.slow
+def test_the_ring_keeps_each_site_together(t):
+    text = "cluster 4\nsite red n1 n3\nsite blue n2 n4\noption red <-> blue latency 9ms\nelect n1\n"
+    t.wavetank("run", "-q", "--html", t.write("a.scenario", text)).expect(0)
+    b = window()
+    b.open(t.path("out/html/a.html"))
+    b.wait("shown")
+    b.click("#tab_ring")
+    texts = b.value("[...document.querySelectorAll('.site_arc text, #ring .aside')]"
+                    ".map(x => x.textContent)")
+    assert texts == ["red", "blue", "one-way latency: red ↔ blue 9ms"]
+    places = b.value("[...document.querySelectorAll('.server circle')]"
+                     ".map(c => [c.cx, c.cy].map(v => Math.sign(Math.round(v.baseVal.value)) + 1))")
+    assert places == [[1, 0], [1, 2], [2, 1], [0, 1]]  # top, bottom, right, left
+
+
 def act(b, target, *labels):
     """Clicks a button or a part of the ring, and then these items of its menus."""
     b.click(target if target[0] in "#[" else f"[data-part='{target}']")

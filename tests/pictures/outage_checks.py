@@ -183,9 +183,12 @@ def reach_rules(d, summary):
         own = [e for e in d.events if e["kind"] == "client" and e["name"] == name]
         tried = {e["to"] for e in own if e["outcome"] in ("request_cut", "timeout")}
         script = "\n".join(e.get("text", "") for e in d.events)
-        sites = re.findall(rf"load {name} .* at (\w+)", script)
+        sites = re.findall(rf"load {name} .* at ([\w-]+)", script)
         cuts = [e["links"] for e in d.events if e["kind"] == "partition"]
-        is_cut = any(separates(links, site, leader) for links in cuts for site in sites)
+        is_cut = any(
+            all(any(separates(links, node, leader) for links in cuts) for node in nodes.split())
+            for nodes in (d.run.sites.get(site, site) for site in sites)
+        )
         yield "does not reach", is_cut or leader in tried, name
 
 

@@ -41,6 +41,7 @@ class Run:
     def __init__(self, trace, page, is_plain):
         header, *self.events, _ = map(json.loads, trace.read_text("utf-8").splitlines())
         self.is_plain, self.nodes = is_plain, header["nodes"]
+        self.sites = dict(site.split("=") for site in header.get("sites", []))
         self.name = "|".join(map(re.escape, sorted(self.nodes, key=len, reverse=True)))
         self.names = rf"(?:{self.name})(?:[ –](?:{self.name}))*"
         self.ends, self.handled = defaultdict(list), defaultdict(set)

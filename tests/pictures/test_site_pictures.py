@@ -83,7 +83,8 @@ def test_arrows_and_outages_of_clients_between_nodes(t, seeds):
         for old in Path(t.folder).glob("out/svg/*"):
             old.unlink()
         wrong, checked = check_outages(t, text)
-        assert checked and not wrong, seed
+        assert checked
+        check_none([f"seed {seed}: {fault}" for fault in wrong])
 
 
 @pytest.mark.parametrize("seed", range(4))
