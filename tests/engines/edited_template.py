@@ -9,8 +9,9 @@ twice       the members that it reports name one voter twice once it has two ent
 import sys
 
 import main
-import raft
 from wavetank import observed
+
+import raft
 
 EDIT = sys.argv[1]
 
