@@ -4,7 +4,7 @@ the clock of tests/search/test_turns.py.
 The file `runs` gets a line for each run: its first `start` call.  A new line takes a second of the
 clock.  A search plays a failing run twice, so the third time is the shrinker's first trial.  The
 first such trial takes $STALL_S seconds of the clock, and then never ends.  Meanwhile it keeps
-the file `held` open.
+the file `held` open.  A run that passes is played again too, so the file `failed` lists the others.
 """
 
 import os
@@ -24,7 +24,8 @@ def note_run(call: str) -> None:
     with open("runs", "a") as runs:
         runs.write(call)
     pass_time(0 if earlier else 1)
-    if earlier == 2 and not Path("stalled").exists():
+    has_failed = Path("failed").exists() and call in Path("failed").read_text()
+    if earlier == 2 and has_failed and not Path("stalled").exists():
         Path("stalled").write_text(call)
         with open("held", "w"):
             pass_time(int(os.environ["STALL_S"]))
@@ -35,13 +36,16 @@ with subprocess.Popen(
     sys.argv[1:], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
 ) as engine:
     assert engine.stdin and engine.stdout
-    is_running = False
+    is_running, first_call = False, ""
     for line in sys.stdin:
         if line.startswith('{"call":"start"') and not is_running:
             note_run(line)
-            is_running = True
+            is_running, first_call = True, line
         is_running &= not line.startswith('{"call":"reset"')
         print(line, end="", file=engine.stdin, flush=True)
         answer = engine.stdout.readline()
         fails = '"type":"AppendEntries"' in line
+        if fails:
+            with open("failed", "a") as failed:
+                failed.write(first_call)
         print('{"failed": "an append"}\n' if fails else answer, end="", flush=True)
