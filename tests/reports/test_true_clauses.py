@@ -155,3 +155,19 @@ def test_failed_campaigns_stand_in_the_row_of_their_own_time(t):
         f"{WRITE} as w; advance 1500ms; heal; advance 1s; expect w ok"
     )
     run(t, script, "--engine", str(engine)).expect(1, out="n1 deposed n3", not_out="the votes are split")
+
+
+def test_a_latency_is_explained_by_a_request_that_is_as_slow(t):
+    script = (
+        'cluster 3; elect n1; load east "add 1" every 100ms at n3; advance 300ms; '
+        "link n3 <-> others latency 200ms; advance 2s; expect write_latency at most 50ms"
+    )
+    run(t, script).expect(1, out="has a slow link with n1 (line 5)")
+
+
+def test_a_request_that_has_not_arrived_names_no_empty_list_of_nodes(t):
+    script = (
+        'cluster 3; load carol read "get" every 80ms; pause n1; advance 700ms; '
+        "expect outage at most 30ms"
+    )
+    assert not re.search(r"(?m) with *$", run(t, script).out)

@@ -137,7 +137,9 @@ static void read_role(trace_elections *a, elector *s, const trace_event *e)
         if (!c || c->term || c->began->at_us != e->at_us)
             begin_campaign(a, e);
     } else if (role == SIM_CANDIDATE) {
-        if (a->t->foreign) /* it may have no other sign */
+        /* A recording may have no other sign, and a library's own vote may wait for its disk.
+         */
+        if (a->t->foreign || (e[-1].kind == SIM_EVENT_TERM && e[-1].node_id == e->node_id))
             stand(a, e, term);
         else if (!c) /* its term may follow */
             begin_campaign(a, e);
@@ -254,4 +256,12 @@ const trace_campaign *trace_term_origin(const trace_elections *a, uint64_t term,
         found = found && found->won ? found : c;
     }
     return found;
+}
+
+uint64_t trace_elections_in_a_row(const trace_campaign *latest)
+{
+    uint64_t n = 0;
+    for (const trace_campaign *c = latest; c != latest->first->previous; c = c->previous)
+        n += c->node == latest->node && c->term;
+    return n;
 }

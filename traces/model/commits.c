@@ -102,14 +102,14 @@ static bool includes(const trace_commit *commit, sim_entry_id entry, uint64_t se
            commit->term == entry.term && commit->seq <= seq;
 }
 
-bool trace_commits_have(const trace_commits *c, sim_entry_id entry, uint64_t seq)
+uint64_t trace_commits_first(const trace_commits *c, sim_entry_id entry, uint64_t seq)
 {
     for (size_t i = 0; i < c->given_up_n; i++)
         if (seq < c->given_up[i].until && includes(&c->given_up[i].entries, entry, seq))
-            return true;
+            return c->given_up[i].entries.seq;
     size_t low = 0;
     SIM_LOWER_BOUND(low, c->n, c->at[low].last < entry.index);
-    return low < c->n && includes(&c->at[low], entry, seq);
+    return low < c->n && includes(&c->at[low], entry, seq) ? c->at[low].seq : 0;
 }
 
 sim_set trace_commits_removed(const trace_commits *c, uint64_t seq)

@@ -39,8 +39,13 @@ typedef struct trace_commits { /* the lists are in the order of their events */
 void trace_commits_find(const trace *t, trace_commits *out);
 void trace_commits_free(trace_commits *c);
 
-/* Whether some server has committed this entry by event seq, and it is not given up. */
-bool trace_commits_have(const trace_commits *c, sim_entry_id entry, uint64_t seq);
+/* The event that has first committed this entry by event seq.  0: none has, or it is given up.
+ */
+uint64_t trace_commits_first(const trace_commits *c, sim_entry_id entry, uint64_t seq);
+static inline bool trace_commits_have(const trace_commits *c, sim_entry_id entry, uint64_t seq)
+{
+    return trace_commits_first(c, entry, seq) != 0;
+}
 /* The servers that a committed configuration has removed by event seq. */
 sim_set trace_commits_removed(const trace_commits *c, uint64_t seq);
 /* The commit index of a server at the model's moment.  Of one that is down, it is the last

@@ -135,6 +135,8 @@ const trace_office *trace_office_at(const trace_elections *a, sim_us us);
 /* The node's first campaign that has not ended by this event, or NULL. */
 const trace_campaign *trace_campaign_after(const trace_elections *a, sim_id node,
                                            const trace_event *e);
+/* How many of the `count` campaigns up to this one are more than a pre-vote. */
+uint64_t trace_elections_in_a_row(const trace_campaign *latest);
 /* The campaign that began this term, or NULL.  Of several, it is the one of `messenger`, or
  * else the winner's, or else the first. */
 const trace_campaign *trace_term_origin(const trace_elections *a, uint64_t term,

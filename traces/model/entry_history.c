@@ -185,3 +185,13 @@ void *history_replay(const entry_history *h, const history_list *applied, uint64
     }
     return state;
 }
+
+bool history_is_prepared(const trace *t, sim_entry_id entry)
+{
+    for (const trace_event *e = t->events; e < t->events + t->events_n && !e->line; e++)
+        if (e->kind == SIM_EVENT_APPEND && !e->cause &&
+            entry.index - e->as->append.index < e->as->append.n &&
+            e->as->append.entries[entry.index - e->as->append.index].term == entry.term)
+            return true;
+    return false;
+}

@@ -55,4 +55,7 @@ void *history_replay(const entry_history *h, const history_list *applied, uint64
 /* The trace's application, or NULL for a recording, which may have any other. */
 const sim_app *history_app(const entry_history *h);
 
+/* Whether a `preset log` has put this entry into some log. */
+bool history_is_prepared(const trace *t, sim_entry_id entry);
+
 #endif

@@ -46,4 +46,9 @@ const trace_fault *trace_model_fault_before(const trace_model *m, trace_fault_ki
 /* A copy without an end that comes after event e.  For NULL, `set` is NULL. */
 trace_fault trace_fault_as_of(const trace_fault *f, const trace_event *e);
 
+/* Those of the peers whose link from the node, or back to it, has last got this kind of fault
+ * from the same line as `f`, up to event e. */
+sim_set trace_peers_with_fault(const trace_model *m, const trace_fault *f, sim_id node,
+                               sim_set peers, bool is_back, const trace_event *e);
+
 #endif

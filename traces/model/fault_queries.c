@@ -105,3 +105,15 @@ trace_fault trace_model_hold_at(const trace_model *m, const trace_event *send, u
     }
     return first.set ? first : only_content_hold(m, holds[1], e);
 }
+
+sim_set trace_peers_with_fault(const trace_model *m, const trace_fault *f, sim_id node,
+                               sim_set peers, bool is_back, const trace_event *e)
+{
+    sim_set found = 0;
+    for (sim_id id = 0; (id = sim_next(peers, id));) {
+        const trace_fault *other =
+            trace_model_fault_before(m, f->kind, is_back ? id : node, is_back ? node : id, e);
+        found |= other && other->set->line == f->set->line ? sim_one(id) : 0;
+    }
+    return found;
+}

@@ -32,6 +32,8 @@ trace_fields trace_fields_of(const trace_envelope *m)
     f.has_last = read_entry(m, "last", &f.last);
     f.has_commit = read_number(m, "commit", &f.commit);
     f.has_match = read_number(m, "match", &f.match);
+    if (m->rpc == TRACE_RPC_SNAPSHOT && m->reply)
+        read_number(m, "next", &f.taken);
     f.has_round = read_number(m, "round", &f.round);
     f.has_entries = entries != NULL;
     f.entries = entries ? entries->texts : NULL;

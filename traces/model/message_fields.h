@@ -14,6 +14,7 @@ typedef struct trace_fields {
     sim_entry_id prev; /* of a request: the entry before those that it carries */
     sim_entry_id last; /* a candidate's last entry, or the end of a snapshot */
     uint64_t commit, match;
+    uint64_t taken; /* the bytes of a snapshot that a reply confirms, even with `done no` */
     uint64_t refused_prev; /* of a reply: the index of `prev` in the request that it refuses */
     uint64_t round;        /* of heartbeats; a reply repeats that of its request (thesis 6.4) */
     uint64_t end;          /* the index of the last entry, or of `prev` without entries */

@@ -3,6 +3,8 @@
  * What the node waits for depends on its state.  A leader waits for a quorum, and then for its
  * own work.  Another node waits for the leader to which it has forwarded the request, for news
  * from a leader, or for an election. */
+#include "traces/model/delays.h"
+#include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/members.h"
 #include "traces/model/path_walk.h"
@@ -233,12 +235,32 @@ void walk_attempt(path_walk *w, const trace_event *request, const trace_event *u
     }
 }
 
-void trace_path_of_entry(const trace_model *m, sim_id leader, uint64_t index,
-                         const trace_event *until, trace_path *out)
+static void path_of_entry(const trace_model *m, sim_id leader, uint64_t index,
+                          const trace_event *until, trace_path *out)
 {
     *out = (trace_path){0};
     const trace *t = trace_model_trace(m);
     const trace_event *append = event_append_of(m, leader, index, until);
     if (append && !t->foreign)
         walk_commit(&(path_walk){.m = m, t, out, append, append->at_us}, leader, index, until);
+}
+
+void trace_path_of_late_commit(const trace_model *m, sim_id leader, sim_id follower,
+                               uint64_t index, const trace_event *until, trace_path *out)
+{
+    path_of_entry(m, leader, index, until, out);
+    if (!out->legs_n)
+        return;
+    trace_delays delays;
+    trace_delays_of_path(out, 0, &delays);
+    sim_us delay_us = 0;
+    for (uint32_t i = 0; i < delays.n; i++)
+        delay_us += delays.at[i].us;
+    const sim_us commit_us = out->legs[out->legs_n - 1].to_us;
+    const trace *t = trace_model_trace(m);
+    const trace_event *call = event_up_to(
+        events_on(m, leader, follower, LIST_CALLS),
+        walk_earlier(trace_event_numbered(t, trace_events_until(t, commit_us)), until));
+    if (!call || call->at_us <= out->legs->from_us || call->at_us + delay_us < commit_us)
+        out->legs_n = 0;
 }

@@ -142,9 +142,11 @@ void trace_path_of_turn(const trace_model *m, const sim_service_client *client,
  * for.  Where requests overlap, it follows the one that ends the outage, or else the oldest at
  * the node that the load asks. */
 void trace_path_of_outage(const trace_model *m, const trace_outage *outage, trace_path *out);
-/* What a leader has waited for, from its append of this index to its commit or `until`. */
-void trace_path_of_entry(const trace_model *m, sim_id leader, uint64_t index,
-                         const trace_event *until, trace_path *out);
+/* What a leader has waited for, from its append of this index to its commit or `until`.  It is
+ * empty unless its faults have made the commit miss a call to the follower.  Otherwise the same
+ * heartbeat would have brought the news. */
+void trace_path_of_late_commit(const trace_model *m, sim_id leader, sim_id follower,
+                               uint64_t index, const trace_event *until, trace_path *out);
 
 typedef enum trace_need_kind {
     TRACE_NEEDS_CONTACT, /* any call of the leader may bring what the peer waits for */

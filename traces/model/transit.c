@@ -5,7 +5,9 @@
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/node_options.h"
+#include "traces/model/rules.h"
 #include "traces/model/sites.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 
@@ -371,4 +373,26 @@ trace_fault trace_model_loss(const trace_model *m, const trace_event *drop, uint
     return transit_of_copy(m, trace_send_of(trace_model_trace(m), drop), drop->as->message.id,
                            seq > drop->seq ? seq : drop->seq)
         .fault;
+}
+
+const trace_event *trace_loss_before_command(const trace *t, const trace_event *command)
+{
+    static const bool selects[SIM_VERB_COUNT] = {[SIM_VERB_DELIVER] = true,
+                                                 [SIM_VERB_DROP] = true,
+                                                 [SIM_VERB_DELAY] = true,
+                                                 [SIM_VERB_DUPLICATE] = true,
+                                                 [SIM_VERB_CORRUPT] = true};
+    const char *links = trace_command_on(command), *type = trace_command_messages(t, command);
+    if (!selects[trace_verb(command)] || !strstr(links, "->") ||
+        !trace_failure_at_line(t, command->line))
+        return NULL;
+    sim_set to[SIM_NODES_MAX] = {0};
+    trace_parse_links(&t->header, links, to);
+    for (const trace_event *e = command; e-- > t->events;) {
+        const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
+        if (m && m->head.from && sim_has(to[m->head.from - 1], m->head.to) &&
+            (!*type || sim_equals(type, m->type)))
+            return e->kind == SIM_EVENT_DROP ? e : NULL;
+    }
+    return NULL;
 }

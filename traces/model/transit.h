@@ -53,6 +53,9 @@ trace_transit trace_model_transit(const trace_model *m, const trace_event *send,
 trace_transit trace_model_transit_of(const trace_model *m, const trace_in_flight *message);
 /* The fault that has lost a message in this event, as of event seq. */
 trace_fault trace_model_loss(const trace_model *m, const trace_event *drop, uint64_t seq);
+/* For a command that has failed because no message of its links and its type is in flight: the
+ * loss of the last such message.  NULL if that was not lost, or for any other command. */
+const trace_event *trace_loss_before_command(const trace *t, const trace_event *command);
 /* Whether the message waits in a stalled TCP connection from its send on. */
 static inline bool trace_is_sent_into_stall(const trace_model *m, const trace_event *send)
 {

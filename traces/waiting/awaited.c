@@ -453,17 +453,14 @@ const char *wait_past_obstacle(inquiry *q, wait_request r)
 static void say_failed_request(inquiry *q)
 {
     const wait_request r = wait_failed_request(q);
-    if (!r.attempt || wait_is_committed(q, r))
+    if (!r.attempt || wait_is_committed(q, r) || !wait_has_ended(q, r))
         return;
-    /* A failed transfer or change of members can decide a role, but a client's request cannot.
-     */
-    const sim_verb verb = trace_verb(wait_command_of(q, r.attempt));
-    const bool has_client = wait_has_client(q, r.attempt);
-    if (q->is_about_election &&
-        (has_client || verb == SIM_VERB_PROPOSE || verb == SIM_VERB_READ))
+    /* A failed transfer or change of members can decide a role, but a write or a read cannot.
+     * That of a load stays, as it shows what has ended the last leader's work. */
+    const trace_request_kind kind = request_record_of(q->model, r.attempt)->kind;
+    if (q->is_about_election && (kind == TRACE_REQUEST_WRITE || kind == TRACE_REQUEST_READ) &&
+        trace_verb(wait_command_of(q, r.attempt)) != SIM_VERB_LOAD)
         return;
-    if (request_is_retried(q->model, r.response))
-        return; /* only one attempt has failed */
     wait_cite(q, r.response);
     wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.*s'%s",
              wait_request_name(q, r.attempt), r.attempt->node, wait_place(q, r.attempt),
@@ -549,13 +546,17 @@ bool trace_why_command_fails(const trace *t, trace_waiting *out)
         return false;
     if (trace_verb(command) == SIM_VERB_ELECT)
         return trace_why_command_waits(t, SIM_VERB_ELECT, out) && !out->unknown;
+    const trace_event *drop = trace_loss_before_command(t, command);
+    if (!drop)
+        return false;
     inquiry *q = wait_open(t, t->events_n);
-    if (trace_failure_at_line(t, command->line))
-        wait_say_missing_message(q, command);
+    const trace_envelope *m = trace_envelope_of(drop);
+    wait_say(q, WAIT_DETAIL, "the last %s from %s to %s%s", m->type, wait_name(q, m->head.from),
+             wait_name(q, m->head.to), wait_loss(q, drop));
     *out = (trace_waiting){.has_failed = true};
     wait_pack(q, NULL, out);
     wait_close(q);
-    return out->lines_n > 0;
+    return true;
 }
 
 /* ---- recordings ---- */

@@ -7,6 +7,8 @@
  * Such a line often expects the wrong value, and then no rerun makes it hold.  The trace does
  * not show what its author had in mind, so these sentences only list what has happened. */
 #include "traces/causes/dependencies.h"
+#include "traces/model/entry_history.h"
+#include "traces/reason.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -52,17 +54,6 @@ static void say_snapshot(inquiry *q, sim_id id)
         wait_say(q, WAIT_DETAIL, "%s has neither taken nor received a snapshot", n->name);
 }
 
-/* Whether a `preset log` has put it into some log, before any leader could. */
-static bool is_prepared(const inquiry *q, sim_entry_id entry)
-{
-    for (const trace_event *e = q->t->events; e < q->now && !e->line; e++)
-        if (e->kind == SIM_EVENT_APPEND && !e->cause &&
-            entry.index - e->as->append.index < e->as->append.n &&
-            e->as->append.entries[entry.index - e->as->append.index].term == entry.term)
-            return true;
-    return false;
-}
-
 static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
 {
     enum {
@@ -85,7 +76,8 @@ static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
         if (kind == SIM_ENTRY_KIND_COUNT)
             return;
         kind = kind == SIM_ENTRY_REQUEST ? SIM_ENTRY_COMMAND : kind;
-        if (kind == SIM_ENTRY_NOOP && is_prepared(q, trace_entry_at(q->model, id, index)))
+        if (kind == SIM_ENTRY_NOOP &&
+            history_is_prepared(q->t, trace_entry_at(q->model, id, index)))
             kind = (sim_entry_kind)PREPARED;
         if (counts[kind]++ < LISTED_MAX)
             ids[kind][counts[kind] - 1] = wait_entry(q, trace_entry_at(q->model, id, index));
@@ -277,8 +269,8 @@ static const char *campaign_words(inquiry *q, sim_id id, bool *has_lost)
         first == last
             ? wait_moment(q, first)
             : wait_format(q, "first %s, last %s", wait_moment(q, first), wait_moment(q, last));
-    return wait_format(q, "%s started %s election%s (%s) and won %s", wait_name(q, id),
-                       wait_number(q, started), sim_plural(started), places,
+    return wait_format(q, "%s started %s (%s) and won %s", wait_name(q, id),
+                       wait_counted(q, started, "election"), places,
                        won ? wait_number(q, won) : "none");
 }
 
@@ -376,6 +368,7 @@ static void explain_node(inquiry *q, sim_id id, const trace_part *part)
 {
     const trace_subject subject = part->subject;
     const trace_node *n = wait_node(q, id);
+    const uint32_t stage = trace_field_asked(part);
     if (part->role != SIM_ROLE_COUNT || subject == TRACE_SUBJECT_ROLE_CHANGES) {
         say_role(q, id, part->role);
     } else if (subject == TRACE_SUBJECT_FOLLOWS) {
@@ -388,17 +381,16 @@ static void explain_node(inquiry *q, sim_id id, const trace_part *part)
         wait_say_term(q, id);
     } else if (subject == TRACE_SUBJECT_VOTE) {
         say_vote(q, id);
-    } else if (subject == TRACE_SUBJECT_COMMIT || subject == TRACE_SUBJECT_APPLIED) {
-        const uint64_t index = subject == TRACE_SUBJECT_COMMIT ? n->commit : n->applied;
-        say_kinds(q, id, index);
-        say_commit(q, index);
-    } else if (subject == TRACE_SUBJECT_LAST || subject == TRACE_SUBJECT_LOG ||
-               subject == TRACE_SUBJECT_DURABLE) {
-        const uint64_t index = subject == TRACE_SUBJECT_DURABLE ? n->durable : n->last.index;
+    } else if (subject == TRACE_SUBJECT_STATE) {
+        say_commands(q, id, "has");
+    } else if (stage & (SIM_STATE_COMMIT | SIM_STATE_APPLIED)) {
+        say_kinds(q, id, wait_value_of(n, stage));
+        say_commit(q, wait_value_of(n, stage));
+    } else if (stage & (SIM_STATE_LAST | SIM_STATE_DURABLE)) {
         if (n->snapshot.index)
             say_snapshot(q, id);
-        say_kinds(q, id, index);
-        say_arrival(q, id, index);
+        say_kinds(q, id, wait_value_of(n, stage));
+        say_arrival(q, id, wait_value_of(n, stage));
     } else if (subject == TRACE_SUBJECT_SNAPSHOT || subject == TRACE_SUBJECT_FIRST) {
         say_snapshot(q, id);
         if (n->snapshot.index || latest_of(q, id, SIM_EVENT_SNAPSHOT) ||
@@ -406,9 +398,7 @@ static void explain_node(inquiry *q, sim_id id, const trace_part *part)
             say_kinds(q, id, n->last.index);
     } else if (subject == TRACE_SUBJECT_SEES) {
         say_kinds(q, id, n->last.index);
-    } else if (subject == TRACE_SUBJECT_STATE) {
-        say_commands(q, id, "has");
-    } else if (subject == TRACE_SUBJECT_CONFIG || subject == TRACE_SUBJECT_LEARNERS) {
+    } else if (stage == SIM_STATE_CONFIG) {
         say_membership(q, id);
     }
 }

@@ -501,10 +501,9 @@ void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)
         wait_replies(q, c->node, reachable, TRACE_CALL_VOTE, c->stood->seq - 1, NULL, &unasked);
     if (*replies)
         wait_say(q, WAIT_DETAIL, "%s", replies);
-    if (!unasked)
-        return;
-    wait_say(q, WAIT_DETAIL, "%s has not asked %s for its vote", wait_name(q, c->node),
-             wait_name(q, id));
+    if (unasked)
+        wait_say(q, WAIT_DETAIL, "%s has not asked %s for its vote", wait_name(q, c->node),
+                 wait_name(q, id));
 }
 
 void wait_say_forgotten_term(inquiry *q, sim_id id)
@@ -556,16 +555,11 @@ void wait_say_term(inquiry *q, sim_id id)
 
 static void say_victory(inquiry *q, const trace_office *o)
 {
-    const char *name = wait_name(q, o->leader);
-    const char *moment = wait_moment(q, o->began);
     /* A library may count a vote of which the account does not know that it is one. */
     const sim_set votes = trace_quorum(q->t, o->began);
-    if (votes)
-        wait_say(q, WAIT_DETAIL, "%s won term %" PRIu64 " (%s) with the vote%s of %s", name,
-                 o->term, moment, sim_plural(sim_count(votes)), wait_names(q, votes));
-    else
-        wait_say(q, WAIT_DETAIL, "%s became leader of term %" PRIu64 " (%s)", name, o->term,
-                 moment);
+    wait_say(q, WAIT_DETAIL, "%s won term %" PRIu64 " (%s)%s", wait_name(q, o->leader), o->term,
+             wait_moment(q, o->began),
+             votes ? wait_phrase(q, " with the vote of %| with the votes of %", votes) : "");
     wait_say_campaign(q, WAIT_DETAIL, o->campaign);
 }
 

@@ -73,21 +73,6 @@ static void say_sole_candidate(inquiry *q, sim_id id)
              wait_name(q, id), wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
 }
 
-/* How many of its campaigns since it last had a leader are more than a pre-vote. */
-static uint64_t elections_of(const inquiry *q, sim_id id)
-{
-    const trace_campaign *latest = wait_elector(q, id)->campaign;
-    uint64_t n = 0;
-    for (const trace_campaign *c = latest; c != latest->first->previous; c = c->previous)
-        n += c->node == id && c->term;
-    return n;
-}
-
-static const char *counted(inquiry *q, uint64_t n, const char *noun)
-{
-    return n ? wait_format(q, "%s %s%s", wait_number(q, n), noun, sim_plural(n)) : "";
-}
-
 /* Candidates with the same result share a sentence. */
 static void explain_candidates(inquiry *q, sim_set candidates)
 {
@@ -102,14 +87,14 @@ static void explain_candidates(inquiry *q, sim_set candidates)
             if (strcmp(trace_or_empty(results[id]), trace_or_empty(results[first])) == 0) {
                 alike |= sim_one(id);
                 campaigns += wait_elector(q, id)->campaigns;
-                elections += elections_of(q, id);
+                elections += trace_elections_in_a_row(wait_elector(q, id)->campaign);
                 wait_cite(q, wait_elector(q, id)->campaign->stood);
             }
         const char *result = election_result(q, first); /* again, for its events */
         wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s%s%s",
                  wait_names(q, alike),
-                 wait_join(q, counted(q, elections, "election"), " and ",
-                           counted(q, campaigns - elections, "pre-vote")),
+                 wait_join(q, wait_counted(q, elections, "election"), " and ",
+                           wait_counted(q, campaigns - elections, "pre-vote")),
                  *result ? ": " : "", result);
         for (sim_id id = 0; (id = sim_next(alike, id));)
             say_sole_candidate(q, id);

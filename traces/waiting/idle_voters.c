@@ -45,8 +45,8 @@ static void say_content_followers(inquiry *q, quiet_group g)
 
 static void say_busy_voters(inquiry *q, quiet_group g)
 {
-    wait_say(q, WAIT_COUNTED, "%s gave %s vote%s to %s, whose campaigns restart %s",
-             wait_names(q, g.servers), wait_number(q, g.count), sim_plural(g.count),
+    wait_say(q, WAIT_COUNTED, "%s gave %s to %s, whose campaigns restart %s",
+             wait_names(q, g.servers), wait_counted(q, g.count, "vote"),
              wait_names(q, g.senders),
              wait_verb(g.servers, "its election timer", "their election timers"));
     wait_blame(q, g.senders, WAIT_STOPS);
@@ -56,9 +56,9 @@ static void say_busy_voters(inquiry *q, quiet_group g)
 static void say_refusing_voters(inquiry *q, quiet_group g)
 {
     wait_say(q, WAIT_COUNTED,
-             "%s refused %s vote request%s of %s; each had a new term, which in this engine "
+             "%s refused %s of %s; each had a new term, which in this engine "
              "restarts the election timer%s",
-             wait_names(q, g.servers), wait_number(q, g.count), sim_plural(g.count),
+             wait_names(q, g.servers), wait_counted(q, g.count, "vote request"),
              wait_names(q, g.senders),
              wait_option(q, TRACE_OPTION_election_timeout, g.servers | g.senders));
     for (sim_id id = 0; (id = sim_next(g.senders, id));)

@@ -388,8 +388,6 @@ const char *wait_kept_back(inquiry *q, const trace_event *send, uint64_t seq, bo
 const char *wait_heal_words(inquiry *q, const trace_fault *f, sim_us us);
 /* Says when TCP repeats a message that wait_kept_back() has named, if its fault is over. */
 void wait_say_silence_after_heal(inquiry *q);
-/* For a command that selects a message on these links: says how the latest one was lost. */
-void wait_say_missing_message(inquiry *q, const trace_event *command);
 /* " was dropped (line 5)" or the like.  drop: NULL if a recording has none. */
 const char *wait_loss(inquiry *q, const trace_event *drop);
 
@@ -457,8 +455,6 @@ void wait_say_passed(inquiry *q, const char *what, sim_id id, const char *words)
 /* ---- request_history.c ---- */
 
 const char *wait_request_name(inquiry *q, const trace_event *attempt); /* "request 'w'" */
-/* Whether a client makes the request, and so tries again until it has a result. */
-bool wait_has_client(const inquiry *q, const trace_event *attempt);
 /* Of a request that is retried, the attempt with which the present wait began. */
 const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event *latest);
 /* For a change of members that was refused at once, an earlier request for the same change that
@@ -580,8 +576,9 @@ bool wait_shows_line(const trace_waiting_line *sentences, uint32_t n, uint64_t l
 bool wait_has_cited_line(const inquiry *q, uint32_t line);
 /* Cites it: "`crash n1` (line 5)". */
 const char *wait_command_words(inquiry *q, const trace_event *command);
-const char *wait_number(inquiry *q, uint64_t n);          /* "1,200" */
-void wait_cite(inquiry *q, const trace_event *e);         /* NULL is fine */
+const char *wait_number(inquiry *q, uint64_t n);                    /* "1,200" */
+const char *wait_counted(inquiry *q, uint64_t n, const char *noun); /* "2 votes", or "" */
+void wait_cite(inquiry *q, const trace_event *e);                   /* NULL is fine */
 const char *wait_place(inquiry *q, const trace_event *e); /* cites it: "line 5", "at 1.2s" */
 /* Cites it: "line 5", or "at 1.2s" if that line lets time pass. */
 const char *wait_moment(inquiry *q, const trace_event *e);

@@ -26,21 +26,6 @@ typedef struct ends { /* `own` waits for the `others` */
     bool is_mixed; /* for some of them, it is only on the other way */
 } ends;
 
-/* Those of the peers whose link from this node, or back to it, has had the leg's fault. */
-static sim_set linked(const inquiry *q, const trace_path_leg *leg, sim_id own, sim_set peers,
-                      bool is_back)
-{
-    const trace_fault *f = &leg->fault;
-    sim_set found = 0;
-    for (sim_id id = 0; f->kind < TRACE_FAULT_COUNT && (id = sim_next(peers, id));) {
-        const trace_fault *other =
-            trace_model_fault_before(q->model, f->kind, is_back ? id : own, is_back ? own : id,
-                                     leg->ended ? leg->ended : q->now);
-        found |= other && other->set->line == f->set->line ? sim_one(id) : 0;
-    }
-    return found;
-}
-
 static ends ends_of(inquiry *q, const wait_clause *c)
 {
     const trace_path_leg *leg = c->leg;
@@ -75,19 +60,15 @@ static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
     const char *fault = wait_heal_words(q, &leg->fault, next ? next->until_us : q->now_us);
     if (!next)
         return wait_format(q, "%s, but TCP is still stalled", fault);
-    const char *verb = next->dials ? "reconnect" : "retransmit";
-    const char *time = wait_instant(q, next->until_us);
-    const bool is_peer_unnamed =
-        !wait_has_cited_line(q, leg->fault.set->line) && next->node == next->leader;
-    if (!c->has_later_attempt || sim_count(c->nodes) == 1)
-        return wait_format(q, "%s, but %s %ss only at %s%s", fault, wait_name(q, next->node),
-                           verb, time,
-                           is_peer_unnamed ? wait_format(q, " (to %s)", e.others) : "");
-    return next->node == next->leader
-               ? wait_format(q, "%s, but %s %ss to %s only at %s or later", fault, e.own, verb,
-                             e.others, time)
-               : wait_format(q, "%s, but %s %s only at %s or later", fault, e.others, verb,
-                             time);
+    const bool is_own = next->node == next->leader;
+    const bool has_later = c->has_later_attempt && sim_count(c->nodes) > 1;
+    const bool names_peers =
+        is_own && (has_later || !wait_has_cited_line(q, leg->fault.set->line));
+    const sim_set senders = has_later && !is_own ? c->nodes : sim_one(next->node);
+    return wait_format(q, "%s, but %s %s%s only at %s%s%s", fault, wait_names(q, senders),
+                       next->dials ? "reconnect" : "retransmit", wait_verb(senders, "s", ""),
+                       wait_instant(q, next->until_us), has_later ? " or later" : "",
+                       names_peers ? wait_format(q, " (to %s)", e.others) : "");
 }
 
 /* One line can cut the way to some peers, and the way back from others. */
@@ -96,7 +77,8 @@ static const char *cut_words(inquiry *q, const wait_clause *c, ends e)
     const trace_path_leg *leg = c->leg;
     const sim_id own = leg->leader ? leg->leader : leg->node;
     const sim_set rest = c->nodes & ~(e.is_back ? c->back : c->outward) &
-                         ~linked(q, leg, own, c->nodes, e.is_back);
+                         ~trace_peers_with_fault(q->model, &leg->fault, own, c->nodes,
+                                                 e.is_back, leg->ended ? leg->ended : q->now);
     const char *verbs[] = {"reach", "hear"};
     return wait_format(
         q, "%s cannot %s %s%s (%s)", e.own, verbs[e.is_back], wait_names(q, c->nodes & ~rest),
@@ -206,13 +188,15 @@ const char *wait_clause_words(inquiry *q, const wait_clause *clause)
  * the node that has the most: "n4 and its peers n2 and n3". */
 static const char *links_words(inquiry *q, const trace_delay *d)
 {
+    const trace_fault *f = &d->leg.fault;
+    const trace_event *end = d->leg.ended ? d->leg.ended : q->now;
     const sim_set all = d->nodes | d->peers;
     sim_id hub = 0;
     sim_set most = 0;
     bool is_complete = true;
     for (sim_id id = 0; (id = sim_next(all, id));) {
-        const sim_set peers =
-            linked(q, &d->leg, id, all, false) | linked(q, &d->leg, id, all, true);
+        const sim_set peers = trace_peers_with_fault(q->model, f, id, all, false, end) |
+                              trace_peers_with_fault(q->model, f, id, all, true, end);
         is_complete &= (peers | sim_one(id)) == all;
         if (sim_count(peers) > sim_count(most)) {
             hub = id;

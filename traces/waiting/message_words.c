@@ -1,6 +1,5 @@
 /* message_words.c - words the model's answer to why a message has not arrived (transit.h). */
 #include "traces/model/connections.h"
-#include "traces/model/rules.h"
 #include "traces/waiting/inquiry.h"
 
 /* " (cut, line 7)", or "" if the trace does not show the fault. */
@@ -94,31 +93,6 @@ const char *wait_loss(inquiry *q, const trace_event *drop)
         return wait_format(q, " was lost (%s, %s)", trace_fault_words[f.kind].tag, place);
     return wait_format(q, " was %s (%s)", reason == SIM_DROP_CORRUPT ? "corrupt" : "dropped",
                        place);
-}
-
-void wait_say_missing_message(inquiry *q, const trace_event *command)
-{
-    static const bool selects[SIM_VERB_COUNT] = {[SIM_VERB_DELIVER] = true,
-                                                 [SIM_VERB_DROP] = true,
-                                                 [SIM_VERB_DELAY] = true,
-                                                 [SIM_VERB_DUPLICATE] = true,
-                                                 [SIM_VERB_CORRUPT] = true};
-    const char *links = trace_command_on(command),
-               *type = trace_command_messages(q->t, command);
-    if (!selects[trace_verb(command)] || !strstr(links, "->") || strchr(type, ' '))
-        return;
-    sim_set to[SIM_NODES_MAX] = {0};
-    trace_parse_links(&q->t->header, links, to);
-    for (const trace_event *e = command; e-- > q->t->events;) {
-        const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
-        if (!m || !m->head.from || !sim_has(to[m->head.from - 1], m->head.to) ||
-            (*type && !sim_equals(type, m->type)))
-            continue;
-        if (e->kind == SIM_EVENT_DROP)
-            wait_say(q, WAIT_DETAIL, "the last %s from %s to %s%s", m->type,
-                     wait_name(q, m->head.from), wait_name(q, m->head.to), wait_loss(q, e));
-        return;
-    }
 }
 
 const char *wait_heal_words(inquiry *q, const trace_fault *f, sim_us us)

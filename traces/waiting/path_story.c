@@ -443,8 +443,9 @@ static const char *way_words(teller *s, const wait_row *row)
             continue;
         wait_cite(q, c->leg->evidence);
         const char *clause =
-            !f->set ? wait_format(q, "exchanges messages with %s%s", names,
-                                  wait_option(q, TRACE_OPTION_latency, q->all))
+            !c->nodes ? "has no answer yet"
+            : !f->set ? wait_format(q, "exchanges messages with %s%s", names,
+                                    wait_option(q, TRACE_OPTION_latency, q->all))
             : f->kind == TRACE_FAULT_CUT
                 ? wait_format(q, "cannot %s %s (cut, %s)", f->node == site ? "reach" : "hear",
                               names, wait_place(q, f->set))
@@ -626,8 +627,8 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
         say_lost_site(&s, s.rows.at->leg);
     wait_say_late_replies(q, path);
     if (subject->load && s.rows.timeouts && !s.timeouts)
-        wait_say(q, WAIT_DETAIL, "%s %s%s timed out after %s (%s)",
-                 wait_number(q, s.rows.timeouts), subject->noun, sim_plural(s.rows.timeouts),
+        wait_say(q, WAIT_DETAIL, "%s timed out after %s (%s)",
+                 wait_counted(q, s.rows.timeouts, subject->noun),
                  wait_time(q, subject->load->as->command.timeout_us),
                  wait_place(q, subject->load));
 }

@@ -277,6 +277,8 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
     if ((given->doubt == doubt_no_leader || given->doubt == doubt_not_leader) &&
         loses_leader_in_step(q, r.response))
         return false;
+    /* Only a session's client tries again.  For others, the later events change nothing. */
+    const bool is_last_word = wait_is_answered_at_once(r) && !r.response->as->request.session;
     /* An engine may report its answer and its new state in either order. */
     const char *doubt = ask_at(q, r, before, given->doubt);
     if (doubt && given->doubt == doubt_lag && say_missing_acknowledgments(q, r))
@@ -284,11 +286,8 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
     if (doubt && ask_at(q, r, end_of_step(q, r.response), given->doubt)) {
         wait_say(q, WAIT_OMISSION, "that is the engine's reason, but %s", doubt);
         q->explained = false;
-        return given->is_final ||
-               (wait_is_answered_at_once(r) && !r.response->as->request.session);
+        return given->is_final || is_last_word;
     }
-    /* Only a session's client tries again.  For others, the later events change nothing. */
-    const bool is_last_word = wait_is_answered_at_once(r) && !r.response->as->request.session;
     const char *evidence = !doubt && given->evidence && is_last_word
                                ? ask_at(q, r, before, given->evidence)
                                : NULL;

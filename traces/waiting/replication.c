@@ -14,11 +14,6 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
     const trace_event *lost[SIM_NODES_MAX + 1] = {0};
     sim_set heard = 0; /* a reply has arrived that acknowledges the entry, or may do so */
     sim_set sure = sim_one(leader); /* such a reply is known to acknowledge it */
-    struct { /* the accepting replies that confirm less than the entry, although their sender
-                has it */
-        const trace_event *first;
-        uint64_t count, highest;
-    } lower[SIM_NODES_MAX + 1] = {0};
     bool all_accepted = true;
     for (const trace_event *e = q->t->events + since; e < q->t->events + q->seq; e++) {
         if (e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_DROP)
@@ -37,13 +32,6 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
         else if (is_lost && confirmed >= index)
             lost[m->head.from] = e;
         sure |= !is_lost && confirmed >= index ? sim_one(m->head.from) : 0;
-        const trace_event *send = trace_send_of(q->t, e);
-        const sim_id id = m->head.from;
-        if (is_lost || !is_known || confirmed >= index ||
-            event_state_at(q->model, id, LIST_DURABLE, send)->durable < index)
-            continue;
-        lower[id].first = lower[id].count++ ? lower[id].first : send;
-        lower[id].highest = confirmed > lower[id].highest ? confirmed : lower[id].highest;
     }
     if (!wait_lacking_quorum(q, leader, sim_one(leader) & holders, true))
         wait_say(q, WAIT_OMISSION, "%s is a quorum by itself", wait_name(q, leader));
@@ -54,7 +42,7 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
                  "no acknowledgment was lost or refused");
     if (!wait_lacking_quorum(q, leader, heard | sim_one(leader), true))
         return;
-    for (sim_id id = 0; (id = sim_next(holders & ~heard, id));) {
+    for (sim_id id = 0; (id = sim_next(holders & ~heard, id));)
         if (lost[id]) {
             wait_cite(q, lost[id]);
             wait_say(
@@ -63,14 +51,7 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
                 "arrived from %s",
                 trace_envelope_of(lost[id])->type, wait_name(q, id), wait_loss(q, lost[id]),
                 wait_name(q, id));
-        } else if (lower[id].count >= HEARTBEATS_MIN) {
-            wait_cite(q, lower[id].first);
-            wait_say(q, WAIT_OMISSION,
-                     "%s has the entry, but its %s acknowledge only index %" PRIu64,
-                     wait_name(q, id), trace_envelope_of(lower[id].first)->type,
-                     lower[id].highest);
         }
-    }
 }
 
 const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id leader,

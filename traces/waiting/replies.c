@@ -28,21 +28,12 @@ typedef struct clause { /* before, the names of the peers, singular or plural */
     bool needs_settle;
 } clause;
 
-/* The bytes of a snapshot that the reply confirms, which says `done no` until the last chunk.
- */
-static uint64_t bytes_taken(const trace_call *call)
-{
-    const trace_envelope *m = call->reply.send ? trace_envelope_of(call->reply.send) : NULL;
-    const trace_value *next =
-        m && m->rpc == TRACE_RPC_SNAPSHOT ? trace_own(m, "next", TRACE_NUMBER) : NULL;
-    return next ? next->number : 0;
-}
-
 static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_calls)
 {
     const trace_call_message *leg = trace_last_message(call);
     const bool refused = call->reply.send && trace_envelope_of(leg->send)->answer == TRACE_NO;
-    if (!leg->end && q->t->foreign && refused && !bytes_taken(call))
+    const bool has_taken = refused && trace_event_fields(leg->send).taken;
+    if (!leg->end && q->t->foreign && refused && !has_taken)
         return REFUSED;
     if (!leg->end)
         return q->t->foreign && q->t->has[SIM_EVENT_DELIVER] && later_calls >= OVERDUE_CALLS &&
@@ -58,7 +49,7 @@ static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_cal
         return LATE;
     if (!call->reply.send)
         return leg->end->as->message.ignored ? REFUSED : UNANSWERED;
-    return !refused ? ACCEPTED : bytes_taken(call) ? CHUNK_TAKEN : REFUSED;
+    return !refused ? ACCEPTED : has_taken ? CHUNK_TAKEN : REFUSED;
 }
 
 /* The call that the caller waits for: the latest that has met its fate, or else the oldest that
@@ -227,7 +218,7 @@ static clause chunks(inquiry *q, const trace_call *call)
         q, "is", "are",
         wait_format(q, " receiving a snapshot, one chunk in each round trip%s: %s bytes so far",
                     wait_option(q, TRACE_OPTION_snapshot_chunk, sender),
-                    wait_number(q, bytes_taken(call))));
+                    wait_number(q, trace_event_fields(call->reply.send).taken)));
 }
 
 static const char *latency_of(inquiry *q, const trace_event *send)

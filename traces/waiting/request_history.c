@@ -28,16 +28,9 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
     return since_change ? since_change : latest;
 }
 
-bool wait_has_client(const inquiry *q, const trace_event *attempt)
-{
-    return trace_verb(wait_command_of(
-               q, request_record_of(q->model, attempt)->first_attempt)) == SIM_VERB_REQUEST;
-}
-
-/* A client that is still opening its session has none in its response. */
 bool wait_has_ended(const inquiry *q, wait_request r)
 {
-    return r.response && !r.response->as->request.session && !wait_has_client(q, r.attempt);
+    return r.response && !request_is_retried(q->model, r.response);
 }
 
 wait_request wait_find_write(const inquiry *q)
@@ -69,42 +62,38 @@ wait_request wait_failed_request(const inquiry *q)
     return original.has_failed ? original : r;
 }
 
-bool wait_is_committed(const inquiry *q, wait_request r)
+/* The event that has first committed its entry, or NULL. */
+static const trace_event *commit_of(const inquiry *q, wait_request r)
 {
     if (!r.index)
-        return false;
+        return NULL;
     trace_commits commits;
     trace_commits_find(q->t, &commits);
-    const bool is_committed =
-        trace_commits_have(&commits, (sim_entry_id){r.index, r.term}, q->seq);
+    const uint64_t seq = trace_commits_first(&commits, (sim_entry_id){r.index, r.term}, q->seq);
     trace_commits_free(&commits);
-    return is_committed;
+    return trace_event_numbered(q->t, seq);
+}
+
+bool wait_is_committed(const inquiry *q, wait_request r)
+{
+    return commit_of(q, r) != NULL;
 }
 
 /* A snapshot has no entries, so its receiver cannot tell whose entry had this index. */
 void wait_say_hidden_commit(inquiry *q, wait_request r)
 {
-    if (!r.has_failed || !wait_has_ended(q, r) || !wait_is_committed(q, r))
-        return;
-    const trace_event *commit = NULL, *snapshot = NULL;
-    for (const trace_event *e = r.attempt; e <= q->now; e++) {
-        if (!commit && e->kind == SIM_EVENT_COMMIT && e->as->range.to >= r.index)
-            commit = e;
-        const sim_snapshot_op op = e->node_id == r.attempt->node_id ? trace_snapshot_op(e) : 0;
-        if ((op == SIM_SNAPSHOT_OP_ARRIVED || op == SIM_SNAPSHOT_OP_INSTALLED) &&
-            e->at_us == r.response->at_us && e->as->snapshot.last.index >= r.index)
-            snapshot = e;
-    }
+    const trace_event *commit = r.has_failed && wait_has_ended(q, r) ? commit_of(q, r) : NULL;
+    const trace_event *cause = trace_event_numbered(q->t, r.response->cause);
     if (!commit)
         return;
     const char *moment = wait_moment(q, commit);
     wait_say(
         q, WAIT_SUBJECT, "%s committed the request's entry %s all the same (%s)%s",
         commit->node, wait_entry(q, (sim_entry_id){r.index, r.term}), moment,
-        snapshot
+        cause && trace_snapshot_op(cause) == SIM_SNAPSHOT_OP_INSTALLED
             ? wait_format(
                   q, "; %s cannot know that, because it installed a snapshot in its place (%s)",
-                  snapshot->node, wait_moment(q, snapshot))
+                  cause->node, wait_moment(q, cause))
             : "");
 }
 
@@ -154,12 +143,10 @@ bool wait_say_failed_write(inquiry *q, const trace_event *response)
 /* A target wins only if its log is as complete as the leader's (thesis 3.10). */
 void wait_say_failed_transfer(inquiry *q, wait_request r)
 {
-    const sim_id leader = r.attempt->node_id;
-    const trace_event *order = NULL;
     uint64_t appended = 0;
-    bool transfers = false;
+    bool transfers = false, has_ordered = false;
     for (const trace_event *e = r.attempt; r.response && e < r.response; e++) {
-        if (e->node_id != leader)
+        if (e->node_id != r.attempt->node_id)
             continue;
         if (e->delta->changed & SIM_STATE_TRANSFERRING)
             transfers = e->delta->transferring != 0;
@@ -167,24 +154,10 @@ void wait_say_failed_transfer(inquiry *q, wait_request r)
             break;
         if (e->kind == SIM_EVENT_APPEND && transfers)
             appended += e->as->append.n;
-        if (e->kind == SIM_EVENT_SEND && !order &&
-            sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_TIMEOUT_NOW))
-            order = e;
+        has_ordered |= e->kind == SIM_EVENT_SEND &&
+                       sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_TIMEOUT_NOW);
     }
-    if (order) {
-        const sim_id target = trace_envelope_of(order)->head.to;
-        const sim_entry_id own = event_state_at(q->model, leader, LIST_LAST, order)->last,
-                           theirs = event_state_at(q->model, target, LIST_LAST, order)->last;
-        wait_cite(q, order);
-        if (theirs.index && trace_log_is_ahead(own, theirs))
-            wait_say(
-                q, WAIT_DETAIL,
-                "%s sent TimeoutNow to %s while its own log ended at %s and that of %s at %s",
-                r.attempt->node, wait_name(q, target), wait_entry(q, own), wait_name(q, target),
-                wait_entry(q, theirs));
-        wait_drop_citations(q);
-    }
-    if (order && appended)
+    if (has_ordered && appended)
         wait_say(q, WAIT_DETAIL, "%s appended %s more entr%s during the transfer",
                  r.attempt->node, wait_number(q, appended), appended == 1 ? "y" : "ies");
 }

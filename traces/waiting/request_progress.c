@@ -88,34 +88,19 @@ static const trace_event *find_forward(const inquiry *q, const trace_event *read
     return forward;
 }
 
-/* "ReadIndexReply" answers "ReadIndex", whatever the engine calls its request. */
-static bool can_answer(const trace_envelope *reply, const trace_envelope *request)
+/* The first reply with the ticket of this message after its delivery, or NULL.  *others: the
+ * receiver has sent replies of which the trace does not show what they answer. */
+static const trace_event *find_reply(const inquiry *q, trace_call_message forward, bool *others)
 {
-    return reply->head.to == request->head.from && sim_starts_with(reply->type, request->type);
-}
-
-/* Whether the receiver has yet to reply to an earlier message of the same type and sender. */
-static bool follows_open_forward(const inquiry *q, const trace_event *forward)
-{
-    const trace_envelope *m = trace_envelope_of(forward);
-    int64_t open = 0;
-    for (const trace_event *e = q->t->events; e < forward; e++) {
-        if (sends_own_type(e, m->head.from, false))
-            open += trace_same_type(trace_envelope_of(e), m);
-        else if (sends_own_type(e, m->head.to, true))
-            open -= can_answer(trace_envelope_of(e), m);
-    }
-    return open > 0;
-}
-
-/* The first reply after the delivery, or NULL.  own: only one with the same ticket. */
-static const trace_event *find_reply(const inquiry *q, trace_call_message forward, bool own)
-{
-    const trace_envelope *m = trace_envelope_of(forward.send);
-    for (const trace_event *e = forward.end; e < q->t->events + q->seq; e++)
-        if (sends_own_type(e, m->head.to, true) && can_answer(trace_envelope_of(e), m) &&
-            (!own || have_same_ticket(e, forward.send)))
+    const sim_message *m = &trace_envelope_of(forward.send)->head;
+    *others = false;
+    for (const trace_event *e = forward.end; e < q->t->events + q->seq; e++) {
+        if (!sends_own_type(e, m->to, true) || trace_envelope_of(e)->head.to != m->from)
+            continue;
+        if (have_same_ticket(e, forward.send))
             return e;
+        *others = true;
+    }
     return NULL;
 }
 
@@ -165,16 +150,15 @@ bool wait_follow_read(inquiry *q, wait_request r, wait_read *out)
         explain_undelivered(q, forward);
         return true;
     }
-    const trace_event *own = find_reply(q, forward, true);
-    const trace_event *reply = own ? own : find_reply(q, forward, false);
+    const trace_event *reply = find_reply(q, forward, &others);
     wait_cite(q, forward.end);
-    if (own || (reply && !ticket_of(reply) && !others && !follows_open_forward(q, send))) {
+    if (reply) {
         explain_reply(q, wait_message_of(q, reply), out);
         return true;
     }
     wait_say(q, WAIT_SUBJECT, "%s forwarded it to %s%s", r.attempt->node,
-             wait_name(q, m->head.to), reply ? "" : ", which has not replied");
-    out->arrival = reply ? NULL : forward.end;
+             wait_name(q, m->head.to), others ? "" : ", which has not replied");
+    out->arrival = others ? NULL : forward.end;
     return false;
 }
 

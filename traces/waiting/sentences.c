@@ -46,6 +46,11 @@ const char *wait_number(inquiry *q, uint64_t n)
                     : wait_format(q, "%s,%03" PRIu64, wait_number(q, n / 1000), n % 1000);
 }
 
+const char *wait_counted(inquiry *q, uint64_t n, const char *noun)
+{
+    return n ? wait_format(q, "%s %s%s", wait_number(q, n), noun, sim_plural(n)) : "";
+}
+
 /* ---- times ---- */
 
 /* Until wait_pack(), a point in time is its microseconds between two such bytes. */

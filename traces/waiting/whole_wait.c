@@ -112,10 +112,10 @@ static bool say_silent_leader(inquiry *q, sim_id id)
                  wait_option(q, TRACE_OPTION_heartbeat, sim_one(id)));
     else if (unasked)
         wait_say(q, WAIT_COUNTED,
-                 "%s led for %s %s, its heartbeat timer fired %s time%s, and it sent no "
+                 "%s led for %s %s, its heartbeat timer fired %s, and it sent no "
                  "AppendEntries to %s",
-                 wait_name(q, id), wait_time(q, s->led_us), since(q), wait_number(q, fired),
-                 sim_plural(fired), wait_names(q, unasked));
+                 wait_name(q, id), wait_time(q, s->led_us), since(q),
+                 wait_counted(q, fired, "time"), wait_names(q, unasked));
     else if (!s->sends_at_heartbeats && fired > 1 &&
              s->requests[TRACE_RPC_APPEND] <= fired * sim_count(members))
         wait_say(
