@@ -1,15 +1,17 @@
-""""Why it waits" counts over the whole wait, also when the engine's bug is the obstacle."""
+""" "Why it waits" counts over the whole wait, also when the engine's bug is the obstacle."""
 
 import json
 import re
 import shutil
 import subprocess
 
+import checker
 import pytest
 from broken_template import template_runs
+from build_folder import built
 from harness import PROGRAM, check, needs_bugs
 from screen import Screen
-from waiting_claims import blames, explain, false_claims, score
+from waiting_claims import blames, explain, score
 
 
 def needs_compiler():
@@ -19,7 +21,7 @@ def needs_compiler():
 
 def why(t, script, *arguments):
     found = explain(PROGRAM, t.path("."), script.replace("; ", "\n") + "\n", *arguments)
-    check(found and not false_claims(*found), found and (found[0], false_claims(*found)))
+    check(found and not found[1], found)
     return found[0]
 
 
@@ -44,11 +46,14 @@ def test_a_broken_template_is_blamed_with_true_counts(t):
 def test_the_judge_rejects_a_wrong_count_and_a_wrong_server(t):
     engine = plugin(t, "    uint32_t known = 0;", "if (r->last == 1) return;")
     script = 'cluster 2\nelect n1\nrequest client "add 1" as w\nawait w ok within 3s\n'
-    text, events = explain(PROGRAM, t.path("."), script, *engine)
+    text, wrong = explain(PROGRAM, t.path("."), script, *engine)
     check("Entry 2@1" in text and "sent nothing" not in text and "in flight" not in text, text)
-    check(blames(text, {"n2"}, "AppendEntries") and not false_claims(text, events), text)
+    check(blames(text, {"n2"}, "AppendEntries") and not wrong, (text, wrong))
     check(not blames(text, {"n1"}, "AppendEntries"), text)
-    check(false_claims(text.replace("n2 received ", "n2 received 1"), events), "any count passes")
+    trace = t.path("out/json/x.trace.jsonl")
+    (paragraphs,) = checker.paragraphs_of(built("tests/print_claims"), [trace])
+    edited = json.loads(json.dumps(paragraphs).replace("n2 received ", "n2 received 1"))
+    check(checker.problems_of(trace, edited), "any count passes")
 
 
 def test_a_repeated_snapshot_is_counted_once_for_each_pair_of_servers(t):
@@ -144,8 +149,9 @@ def test_a_candidate_that_asked_some_voters_is_not_said_to_have_asked_none(t):
 
 
 def test_a_read_on_a_deposed_leader_does_not_wait_for_its_successor(t):
-    text = why(t, 'cluster 3; elect n1; isolate n1; elect n2; read n1 "get" as r; '
-               "await r ok within 1s")
+    text = why(
+        t, 'cluster 3; elect n1; isolate n1; elect n2; read n1 "get" as r; await r ok within 1s'
+    )
     check("n1 still leads" in text and "n2 still leads" not in text, text)
 
 
@@ -207,8 +213,10 @@ def test_the_last_events_begin_with_the_cycle_of_the_wait(t):
 
 
 def test_the_debugger_opens_on_the_explanation(t):
-    t.scenario("x.scenario", 'cluster 3\nelect n1\ncrash n2 n3\npropose n1 "add 1" as w\n'
-               "await w ok within 1s\n")
+    t.scenario(
+        "x.scenario",
+        'cluster 3\nelect n1\ncrash n2 n3\npropose n1 "add 1" as w\nawait w ok within 1s\n',
+    )
     t.wavetank("run", "x.scenario").expect(1)
     screen = Screen(t, 40, 100, "replay", "--step", "out/json/x.trace.jsonl")
     check("Why it waits" in screen.wait_for("n2 and n3 are down"), "no heading")

@@ -1,0 +1,165 @@
+"""Splits the lines of a reason or a summary into claims, and has each one judged.
+
+    @reason("leads", "<n> leads term <k>")
+    def leads(c, node, term):
+        return c.state(node).role == "leader" and c.state(node).term == term
+
+A line must consist entirely of such clauses and of the words that join them.  Anything else is a
+claim of an unknown kind.  The values are read from the printed words, so a check sees what a
+reader sees, after all rounding.  A clause can narrow the context for those that explain it: after
+"n1 stepped down (at 2s)", a fault counts only if it was in force before that step."""
+
+import re
+from dataclasses import dataclass
+from functools import cache
+
+from run_record import microseconds, point
+
+TIME = r"(?:\d[\d.]*(?:us|ms|s|min|h))+"
+# After its words, each clause must end or go on with one of these.
+JOINT = re.compile(r"(?P<stop>\.(?: |$))|; |: |, (?:as|after|but|and) |(?=,? )|$")
+
+
+class Time(float):
+    """As it is printed, with at least three significant digits."""
+
+    def is_about(self, us):
+        return abs(self - us) <= max(us * 0.0051, 1)
+
+
+@dataclass(frozen=True)
+class Place:
+    """ "line 5", or "at 1.2s"."""
+
+    text: str
+
+    @property
+    def line(self):
+        return int(self.text[5:]) if self.text.startswith("line ") else None
+
+    def has(self, e):
+        if self.line:
+            return e["line"] == self.line
+        return Time(microseconds(self.text)).is_about(e["at_us"])
+
+    def __repr__(self):
+        return self.text
+
+
+def placeholders(node, nodes):
+    """Of each: its pattern, and what makes a value of the text."""
+
+    def listed(text):
+        found = []
+        for word, last in re.findall(rf"(?<![\w-])({node})(?:–({node}))?(?![\w-])", text):
+            found += nodes[nodes.index(word) : nodes.index(last or word) + 1]
+        return frozenset(found)
+
+    return {
+        "n": (node, str),
+        "ns": (rf"{node}(?:(?:, | and ){node}(?![\w-]))*(?: and \d+ more)?", listed),
+        "row": (rf"{node}(?:[ –]{node}(?![\w-]))*", listed),  # as a summary lists nodes
+        "k": (r"\d+(?:,\d\d\d)*|no|none", lambda x: int(x.replace(",", "")) if x[0] != "n" else 0),
+        "e": (r"\d+(?:@\d+)?", point),
+        "t": (TIME, lambda x: Time(microseconds(x))),
+        "at": (rf"line \d+|at {TIME}", Place),
+        "lines": (r"lines? \d+(?:(?:, | and )\d+)*", lambda x: [*map(int, re.findall(r"\d+", x))]),
+        "type": (r"[A-Z]\w+", str),
+        "command": (r"`[^`]*`", lambda x: x[1:-1]),
+        "quoted": (r"'(?:[^']|'(?![ ;:,.)]|$))*'", lambda x: x[1:-1]),
+        "text": (r'".*?"(?=[ ;:,.)]|$)', lambda x: x[1:-1]),
+        "request": (
+            r"request (?:'(?:[^']|'(?![ ,]))*'|\d+)",
+            lambda x: x[8:].removeprefix("'").removesuffix("'"),
+        ),
+    }
+
+
+@dataclass
+class Claim:
+    kind: str  # "unknown" if no check reads its words
+    text: str
+    values: tuple
+    from_us: int
+    to_us: int
+    events: list
+    holds: bool
+
+
+class Grammar:
+    def __init__(self):
+        self.rules = []
+
+    def __call__(self, kind, *patterns):
+        def register(check):
+            self.rules += [(kind, pattern, check) for pattern in patterns]
+            return check
+
+        return register
+
+    @property
+    def kinds(self):
+        return {kind for kind, _, _ in self.rules}
+
+    @cache  # noqa: B019 - there are only two grammars
+    def compiled(self, node):
+        """Each rule, with the placeholder of each of its groups."""
+        table = placeholders(node, ())
+        found = []
+        for kind, pattern, check in self.rules:
+            numbers = iter(range(100))
+            text = re.sub(
+                r"<([a-z]+)>",
+                lambda x, n=numbers: f"(?P<{x[1]}_{next(n)}>{table[x[1]][0]})",
+                pattern,
+            )
+            regex = re.compile(rf"(?:{text})(?=[.;:, ]|$)")
+            names = {i: name.partition("_")[0] for name, i in regex.groupindex.items()}
+            found.append((kind, regex, [names.get(i + 1) for i in range(regex.groups)], check))
+        return found
+
+    def read(self, c, text):
+        """Yields the claims of one line.  The rule that reads the most words counts."""
+        table = placeholders(c.node_pattern, c.run.header["nodes"])
+        text = lowered(c, text)
+        seen = set()  # a check may put words back
+        while text:
+            found = [
+                (m, *rule)
+                for rule in self.compiled(c.node_pattern)
+                if (m := rule[1].match(text)) and m.end()
+            ]
+            if not found or text in seen:
+                if not text.endswith("…"):  # a line that was too long
+                    yield c.claim("unknown", text, (), False)
+                return
+            seen.add(text)
+            m, kind, _, names, check = max(found, key=lambda x: x[0].end())
+            values = tuple(
+                table[name][1](x) if name and x is not None else x
+                for name, x in zip(names, m.groups(), strict=True)
+            )
+            c.rest = text[m.end() :]
+            try:
+                holds = bool(check(c, *values))
+            except (LookupError, StopIteration, ValueError):  # what it speaks of does not exist
+                holds = False
+            yield c.claim(kind, m[0], values, holds)
+            joint = JOINT.match(c.rest)
+            text = c.rest[joint.end() :] if joint else c.rest
+            if joint and joint["stop"]:
+                c.begin_sentence()
+                text = lowered(c, text)
+
+
+def lowered(c, text):
+    is_name = re.match(rf"(?:{c.node_pattern}|TCP)\b", text) or c.is_summary
+    return text if is_name else text[:1].lower() + text[1:]
+
+
+def is_shortened(shown, whole):
+    return shown == whole or (shown.endswith("…") and whole.startswith(shown[:-1]))
+
+
+reason = Grammar()
+summary = Grammar()

@@ -1,0 +1,632 @@
+"""Claims about messages: where one is, how it was lost, and why it was refused."""
+
+import re
+
+from fault_claims import in_period
+from grammar import reason
+from run_record import LOG_REQUESTS, VOTE_REQUESTS, is_ahead, point
+
+RECENT = 40  # messages on one link; an older one is no news
+LOG, TERM, VOTE, LEADER = "log", "term", "vote", "leader"
+STATED = {
+    "its log is more up to date": LOG,
+    "it is in a later term": TERM,
+    "it has voted for itself": VOTE,
+    "it has voted for another candidate": VOTE,
+    "it still hears a leader": LEADER,
+    "the leader lives, no election is wanted (thesis 4.2.3)": LEADER,
+}
+
+# ---- which messages: each later clause must hold for one message of each group ----
+
+
+def select(c, groups):
+    c.message = [x for x in groups]
+    return c.message and all(c.message)
+
+
+def peers_of(c, peers):
+    if peers:
+        return [
+            (caller, peer) for caller in c.callers or [None] for peer in peers if peer != caller
+        ]
+    return [(x, peer) for x in c.callers for peer in c.state(x).config.voters & c.running - {x}]
+
+
+@reason("message", r"the <type> (to|from) (?:<ns>|the others)")
+def message(c, kind, way, peers):
+    def sends(caller, peer):
+        sender, receiver = (caller, peer) if way == "to" else (peer, caller)
+        found = c.find("send", sender, type=kind)
+        return [e for e in found if receiver in (None, e["to"])]
+
+    return select(c, (sends(*pair) for pair in peers_of(c, peers)))
+
+
+@reason("message on a link", r"the (last )?<type> from <n> to <n>(?! and its)")
+def message_on_link(c, is_last, kind, sender, receiver):
+    sends = c.run.find("send", sender, until=c.last, type=kind, to=receiver)
+    if is_last:  # the one that has ended last
+        sends = sorted(sends, key=lambda e: c.run.end_of(e, c.now).get("seq", 0))[-1:]
+    return select(c, [sends]) and (
+        not c.silence or {sender, receiver} <= c.silence[0] | c.silence[1]
+    )
+
+
+def each_has(c, holds):
+    c.message = [[e for e in group if holds(e)] for group in c.message]
+    return all(c.message)
+
+
+def is_flying(c, send):
+    """Under a row, that must be so for half of the row's time."""
+    moment = c.last if c.row_us is None else min(c.last, c.run.before((c.from_us + c.to_us) // 2))
+    return not c.run.end_of(send, moment) and not (
+        (hold := c.run.hold_of(send, c.last)) and hold.get("due", 1 << 62) > c.run.time(c.last)
+    )
+
+
+@reason("in flight", r" (?:is|is still|was still) in flight(?: \(link latency, <lines>\))?")
+def in_flight(c, lines):
+    def matters(send):
+        """Its arrival changes nothing if only a reply is needed, and that cannot come back."""
+        back = c.run.is_open(send["to"], send["from"], c.now)
+        is_written = (
+            c.entry
+            and c.state(send["to"]).durable >= c.entry[0]
+            and c.run.has(send["to"], c.entry, c.now)
+        )
+        return (
+            back
+            or send["from"] != c.needs_replies
+            or not c.run.time_flows(c.now)
+            or (c.entry and not is_written)
+        )
+
+    def is_slow(send):
+        return not lines or any(
+            lines[0] in f.lines
+            for f in c.run.faults("slow link", send["from"], send["to"], send["seq"], send["seq"])
+        )
+
+    return each_has(c, lambda e: is_flying(c, e) and is_slow(e) and (c.silence or matters(e)))
+
+
+@reason("try settle", "try `settle`")
+def try_settle(c):
+    return not c.run.time_flows(c.now) and any(is_flying(c, e) for e in c.find("send"))
+
+
+def is_kept_by(c, send, at):
+    holds = c.run.find("hold", after=send["seq"], until=c.last, id=send["id"])
+    faults = [
+        f
+        for kind in ("held", "type held")
+        for f in c.run.faults(kind, send["from"], send["to"], send["seq"], c.last)
+    ]
+    return any(at.has(e) for e in holds + [c.run.event(f.began) for f in faults])
+
+
+@reason("held", r" (is|was) (held|delayed)(?: until <t>)? \(<at>\)")
+def held(c, tense, how, until, at):
+    def holds(send):
+        hold = c.run.hold_of(send, c.last)
+        is_blocked = any(
+            c.run.faults(kind, send["from"], send["to"], c.last, c.last)
+            for kind in ("held", "type held")
+        )
+        if how == "delayed":
+            return "due" in hold and at.has(hold) and (not until or until.is_about(hold["due"]))
+        if tense == "was" and c.run.find("hold", after=send["seq"], until=c.last, id=send["id"]):
+            return is_kept_by(c, send, at)
+        return not c.run.end_of(send, c.last) and (hold or is_blocked) and is_kept_by(c, send, at)
+
+    return each_has(c, holds)
+
+
+@reason("behind another", r" (?:waits|was waiting) behind #<k>, which(?= )")
+def behind(c, number):
+    ahead = c.run.sends[number]
+    holds = each_has(
+        c,
+        lambda e: (
+            not c.run.end_of(e, c.last)
+            and e["seq"] > ahead["seq"]
+            and {e["from"], e["to"]} == {ahead["from"], ahead["to"]}
+        ),
+    )
+    c.message = [[ahead]]
+    return holds
+
+
+def was_poor(c, send, what, is_back, at):
+    ends = (send["to"], send["from"]) if is_back else (send["from"], send["to"])
+    return not what or any(
+        at.has(c.run.event(f.began)) for f in c.run.faults(what.split()[0], *ends, 0, c.now)
+    )
+
+
+STALL = r"(?: \((cut|lossy link)( on the way back)?, <at>\))?"
+
+
+@reason("in a stalled connection", r" (?:waits|was waiting) in a stalled TCP connection" + STALL)
+def stalled(c, what, is_back, at):
+    ended = {
+        e.get("stall") for e in c.run.find("connection", until=c.last, op=("resumed", "reset"))
+    }
+    links = {
+        frozenset((e["from"], e["to"]))
+        for e in c.run.find("connection", until=c.last, op="stalled")
+        if e["seq"] not in ended
+    }
+    return each_has(
+        c,
+        lambda e: (
+            not c.run.end_of(e, c.last)
+            and frozenset((e["from"], e["to"])) in links
+            and was_poor(c, e, what, is_back, at)
+        ),
+    )
+
+
+@reason("paused receiver", r" (?:waits|was waiting) for its paused receiver \(<at>\)")
+def paused_receiver(c, at):
+    return each_has(
+        c,
+        lambda e: (
+            not c.run.end_of(e, c.last)
+            and any(
+                at.has(c.run.event(f.began))
+                for f in c.run.faults("paused", e["to"], "", c.last, c.last)
+            )
+        ),
+    )
+
+
+def lost(c, reasons, holds):
+    def is_so(send):
+        end = c.run.end_of(send, c.now)
+        return end.get("reason") in reasons and holds(send, end)
+
+    return each_has(c, is_so)
+
+
+def met_fault(c, kind, drop, at, healed=None):
+    place = (drop["to"], "") if kind == "down" else (drop["from"], drop["to"])
+    sent = c.run.sends[drop["id"]]["seq"]
+    return any(
+        (at.line in f.lines or at.has(c.run.event(f.began)))
+        and (not healed or (f.ended <= c.now and healed.has(c.run.event(f.ended))))
+        for f in c.run.faults(kind, *place, sent, drop["seq"])
+    )
+
+
+@reason("lost at a cut", r" was lost \(cut, <at>(?:; healed, <at>)?\)")
+def lost_at_cut(c, at, healed):
+    return lost(c, ["cut"], lambda _, drop: met_fault(c, "cut", drop, at, healed))
+
+
+@reason("lost on a lossy link", r" was lost \(lossy link, <at>\)")
+def lost_by_chance(c, at):
+    return lost(c, ["lossy"], lambda _, drop: met_fault(c, "lossy", drop, at))
+
+
+@reason("lost to a crash", r" was lost while the receiver was down \(<at>\)")
+def lost_to_crash(c, at):
+    return lost(c, ["crashed"], lambda _, drop: met_fault(c, "down", drop, at) or at.has(drop))
+
+
+@reason(
+    "lost with its connection", r" was lost, because its TCP connection was (full|reset)" + STALL
+)
+def lost_with_connection(c, how, what, is_back, at):
+    return lost(
+        c,
+        ["overflow" if how == "full" else "reset"],
+        lambda send, _: was_poor(c, send, what, is_back, at),
+    )
+
+
+@reason("dropped", r" was (dropped|corrupt) \(<at>\)")
+def dropped(c, how, at):
+    return lost(
+        c,
+        ["script" if how == "dropped" else "corrupt"],
+        lambda send, drop: (
+            at.has(drop)
+            or any(
+                at.has(e)
+                for e in c.run.find("command", None, send["seq"], drop["seq"], verb="corrupt")
+            )
+        ),
+    )
+
+
+# ---- the messages of a row ----
+
+WAY = r"(?:from <ns> to <ns>|between <n> and its peers <ns>)"
+
+
+def sends_on(c, senders, receivers, node, peers):
+    """A group for each link, with the messages that are sent up to the row's end."""
+    if node:
+        links = [[(node, x), (x, node)] for x in peers]
+    else:
+        links = [[(a, b)] for a in senders for b in receivers]
+    c.message = [
+        [e for a, b in link for e in c.run.find("send", a, until=c.last, to=b)] for link in links
+    ]
+
+
+@reason(
+    "messages were lost",
+    rf"(?:a message|messages) {WAY} (?:was|were) (lost|dropped)(?: \((?:(crash|cut|lossy "
+    r"link), )?<at>\))?",
+)
+def messages_lost(c, senders, receivers, node, peers, how, tag, at):
+    sends_on(c, senders, receivers, node, peers)
+    kind = {"crash": "down", "cut": "cut", "lossy link": "lossy"}.get(tag)
+
+    def holds(send):
+        drop = c.run.end_of(send, c.now)
+        if drop.get("kind") != "drop":
+            return False
+        if drop["reason"] in ("reset", "overflow") and kind:
+            return any(
+                at.line in f.lines
+                for x in (
+                    (send["from"], send["to"]),
+                    (send["to"], send["from"]),
+                    (send["to"], ""),
+                    (send["from"], ""),
+                )
+                for f in c.run.faults(kind, *x, 0, drop["seq"])
+            )
+        return met_fault(c, kind, drop, at) if kind else not at or at.has(drop) or how == "dropped"
+
+    return each_has(c, holds)
+
+
+@reason(
+    "messages are held",
+    rf"(?:a message|messages) {WAY} (?:is|are|waits? behind a) (?:held|delayed)(?: one)? \(<at>\)",
+)
+def messages_held(c, senders, receivers, node, peers, at):
+    sends_on(c, senders, receivers, node, peers)
+
+    def holds(send):
+        end = c.run.end_of(send, c.now) or {"seq": c.now}
+        link = {"sender": send["from"], "to": send["to"]}
+        return end["seq"] >= c.first and (
+            any(at.has(e) for e in c.run.find("hold", until=c.last, **link))
+            or any(
+                in_period(c, kind, send["from"], send["to"], [at.line])
+                for kind in ("held", "type held")
+            )
+        )
+
+    return each_has(c, holds)
+
+
+# ---- refusals ----
+
+
+def objections(run, call):
+    """What a reader may take for the reason.  If the voter states one, it is that and no other."""
+    if call.stated:
+        return {STATED.get(call.stated)}
+    voter = run.state(call.delivery["node"], call.delivery["seq"] - 1)
+    request = call.request
+    found = {LOG} if "last" in request and is_ahead(voter.last, point(request["last"])) else set()
+    found |= {TERM} if request.get("term", voter.term) < voter.term else set()
+    has_voted = voter.vote not in ("", request["from"]) and request.get("term") == voter.term
+    return found | ({VOTE} if has_voted and request["type"] == "RequestVote" else set())
+
+
+def each_peer(c, peers, types, holds):
+    """Whether a recent call to each peer, which has arrived in the period, is so."""
+
+    def calls(caller, peer):
+        found = [
+            x
+            for node in ([caller] if caller else c.run.nodes - {peer})
+            for x in [
+                x
+                for x in c.run.calls(node, peer)
+                if x.delivery["seq"] <= c.last and x.request["type"].startswith(types)
+            ][-RECENT:]
+        ]
+        return [x for x in found if c.first == c.last or (x.reply or x.delivery)["seq"] >= c.first]
+
+    def voter_of(call):
+        return c.run.state(call.delivery["node"], call.delivery["seq"] - 1)
+
+    return all(any(holds(x, voter_of(x)) for x in calls(*pair)) for pair in peers_of(c, peers))
+
+
+def is_answered(c, call):
+    return call.reply and call.reply["seq"] <= c.now
+
+
+def has_fields(reply, text):
+    """For "conflict 4@1, next 2"."""
+    return all(
+        str(reply.get(name)) == value.replace("none", "")
+        for name, value in re.findall(r"(\w+) ([^,]+)", text or "")
+    )
+
+
+PEERS = "(?:<ns>|the others)"
+
+
+def is_typical(c, objection):
+    """After "12 campaigns fail", the example must stand for at least half of them."""
+    return (
+        not c.rows
+        or 2
+        * sum(
+            any(
+                objection in objections(c.run, call)
+                for peer in c.run.nodes - {x.node}
+                for call in c.run.calls(x.node, peer)
+                if call.request in x.requests
+            )
+            for x in c.rows[1]
+        )
+        >= c.rows[0]
+    )
+
+
+@reason(
+    "refuses for a leader",
+    rf"{PEERS} (?:refuses?|ignores? <type>), because (?:it|they) (?:leads?|still hears? <n>)",
+)
+def refuses_for_leader(c, peers, ignored, leader):
+    return is_typical(c, LEADER) and each_peer(
+        c,
+        peers,
+        ignored or VOTE_REQUESTS,
+        lambda x, voter: (
+            STATED.get(x.stated) == LEADER
+            and bool(ignored) != bool(x.reply)
+            and voter.leader == (leader or x.delivery["node"])
+        ),
+    )
+
+
+@reason(
+    "refuses for its log",
+    rf"{PEERS} (?:refuses?, because|ha(?:s|ve) not answered <type>, and) (?:its log is|"
+    r"their logs are)"
+    r" ahead \(<e> against <e>(?:; the reply has ([^)]*))?\)",
+)
+def refuses_for_log(c, peers, unanswered, own, offered, fields):
+    return is_typical(c, LOG) and each_peer(
+        c,
+        peers,
+        unanswered or VOTE_REQUESTS,
+        lambda x, voter: (
+            LOG in objections(c.run, x)
+            and voter.last == own
+            and is_ahead(own, offered)
+            and point(x.request["last"]) == offered
+            and (
+                not is_answered(c, x)
+                if unanswered
+                else x.is_refused and has_fields(x.reply, fields)
+            )
+        ),
+    )
+
+
+@reason(
+    "is in a later term",
+    rf"{PEERS} (?:is|are) already in term <k>(?:, but <n> stays in term <k> after the "
+    r"PreVoteReply)?",
+)
+def is_in_later_term(c, peers, term, caller, own):
+    return (
+        (not caller or c.state(caller).term == own < term)
+        and is_typical(c, TERM)
+        and each_peer(
+            c,
+            peers,
+            VOTE_REQUESTS,
+            lambda x, voter: TERM in objections(c.run, x) and voter.term == term,
+        )
+    )
+
+
+@reason("had voted", rf"{PEERS} had voted for (?:or followed )?(?:<n>|itself|themselves)")
+def had_voted(c, peers, candidate):
+    return each_peer(
+        c,
+        peers,
+        "RequestVote",
+        lambda x, voter: (
+            VOTE in objections(c.run, x) and voter.vote == (candidate or x.delivery["node"])
+        ),
+    )
+
+
+@reason("split votes", "the votes are split")
+def split_votes(c):
+    return c.rows and is_typical(c, VOTE)
+
+
+def compares_rightly(c, call, voter, words):
+    """For "term 1 against its term 2", or "prev 5@2 against 5@1 in its log"."""
+    if found := re.fullmatch(r"term (\d+) against its term (\d+)", words):
+        return (call.request["term"], voter.term) == (int(found[1]), int(found[2]))
+    if found := re.fullmatch(r"(prev|last) (\S+) against (.*?)(\d+@\d+)( in its log)?", words):
+        own = point(found[4])
+        return call.request[found[1]] == found[2] and (
+            own == voter.snapshot
+            if "snapshot" in found[3]
+            else own == voter.last
+            if found[3]
+            else c.run.has(call.delivery["node"], own, call.delivery["seq"] - 1)
+        )
+    if words.startswith("the reply has "):
+        return has_fields(call.reply, words.removeprefix("the reply has "))
+    if words == "outdated term":
+        return call.request["term"] < voter.term
+    if words in ("missing entry", "conflicting entry"):
+        previous = point(call.request["prev"])
+        return not c.run.has(call.delivery["node"], previous, call.delivery["seq"] - 1) and (
+            voter.last[0] < previous[0]
+        ) == (words == "missing entry")
+    return words == "reason unknown" and not call.stated
+
+
+@reason("refuses", rf"{PEERS} (refuse|ignore)s? <type> \(((?:[^()]|\([^()]*\))*)\)")
+def refuses(c, peers, verb, kind, details):
+    def holds(call, voter):
+        if call.request["type"] != kind or (
+            call.is_refused if verb == "ignore" else not call.is_refused
+        ):
+            return False
+        if call.reply and call.reply.get("next") and kind == "InstallSnapshot":
+            return False  # it has taken a chunk
+        if call.stated and not details.startswith(call.stated):
+            return False
+        rest = details.removeprefix(call.stated or "")
+        return all(compares_rightly(c, call, voter, x) for x in rest.split("; ") if x)
+
+    return each_peer(c, peers, kind, holds)
+
+
+@reason("has not answered", rf"{PEERS} ha(?:s|ve) not answered <type>")
+def not_answered(c, peers, kind):
+    return each_peer(c, peers, kind, lambda x, _: not is_answered(c, x))
+
+
+@reason(
+    "receives chunks",
+    r"<ns> (?:is|are) receiving a snapshot, one chunk in each round trip: <k> bytes so far",
+)
+def receives_chunks(c, peers, size):
+    return each_peer(
+        c,
+        peers,
+        "InstallSnapshot",
+        lambda x, _: is_answered(c, x) and x.reply.get("next") == size and x.reply["done"] == "no",
+    )
+
+
+@reason("asks", r"when <n> asks,(?= )")
+def asks(c, node):
+    c.callers, c.rest = {node}, ": " + c.rest.lstrip()
+    return any(x.node == node for x in c.rows[1])
+
+
+def late_replies(c):
+    """How long each took that has come after its campaign had ended."""
+    campaigns = c.rows[1] if c.rows else [x for x in c.run.campaigns if x.began <= c.now]
+    return [
+        [
+            end["at_us"] - c.run.time(x.stood)
+            for peer in c.run.nodes - {x.node}
+            for call in c.run.calls(x.node, peer)
+            if call.reply
+            and call.request in x.requests
+            and (end := c.run.end_of(call.reply, c.now)).get("kind") == "deliver"
+            and end["seq"] > x.ended
+        ]
+        for x in campaigns
+        if c.rows or not c.callers or x.node in c.callers or "take" in c.words
+    ]
+
+
+@reason("late replies", "replies come after their campaigns have ended")
+def replies_are_late(c):
+    c.words = ""
+    if not c.rows and any(
+        call.delivery and call.request in x.requests and x.ended < call.delivery["seq"] <= c.now
+        for x in c.run.campaigns
+        if not c.callers or x.node in c.callers
+        for peer in c.run.nodes - {x.node}
+        for call in c.run.calls(x.node, peer)
+    ):
+        return True  # not even the request has come in time
+    return 2 * sum(map(bool, late_replies(c))) >= (c.rows[0] if c.rows else 1)
+
+
+@reason(
+    "replies outlast the timeout", r"replies take <t>, but the election timeout fires every <t>"
+)
+def replies_outlast(c, trip, period):
+    c.words = "take"
+    trips = [us for x in late_replies(c) for us in x]
+    lengths = [
+        c.run.time(x.ended) - c.run.time(x.began)
+        for x in c.run.campaigns
+        if x.ended <= c.now and not x.won
+    ]
+    return (
+        trip >= period
+        and min(trips) * 0.99 <= trip <= max(trips) * 1.01
+        and min(lengths) * 0.99 <= period <= max(lengths) * 1.01
+    )
+
+
+# ---- what has not been sent ----
+
+
+@reason("has sent nothing", r"<n> has sent (nothing|only replies) to <ns> since (?:then|event <k>)")
+def sent_nothing(c, node, what, peers, since):
+    since = c.find("commit", node)[-1]["seq"] if since is None else since
+    sends = c.find("send", node, since, to=peers)
+    return (
+        not sends
+        if what == "nothing"
+        else sends and not any(e["type"] in LOG_REQUESTS and "forged" not in e for e in sends)
+    )
+
+
+@reason("waits for a heartbeat", r"<ns> waits? for the next heartbeat of <n>")
+def waits_for_heartbeat(c, peers, leader):
+    commit = c.find("commit", leader)[-1]
+    return (
+        leader == c.leader
+        and not c.find("send", leader, commit["seq"], to=peers, type=LOG_REQUESTS)
+        and c.run.time(c.now) - commit["at_us"] <= c.run.longest("heartbeat", leader, c.now)
+    )
+
+
+@reason(
+    "not understood",
+    r"<ns>, on the (old|new) build, (could not understand the|ignored every) <type> from <ns>(?:: "
+    r"([^.]*(?:\.\S[^.]*)*))?",
+)
+def not_understood(c, receivers, build, _, kind, senders, why):
+    is_undeclared = kind in c.run.header.get(f"unknown_to_{build}", ())
+    return all(
+        any(
+            is_undeclared or ("ignored" in e and (why or "") in e["ignored"])
+            for e in c.find("deliver", x, type=kind, sender=senders)
+        )
+        for x in receivers
+    )
+
+
+@reason("queue", r"(?:still|the oldest) in flight(?=: )")
+def queue(c):
+    return any(not c.run.end_of(e, c.now) for e in c.find("send"))
+
+
+@reason("queued message", r"(?:, | and )?<type> from <n> to <n> \((cannot move; )?<at>\)")
+def queued(c, kind, sender, receiver, is_held, at):
+    copies = [x for x in c.find("duplicate") if x["copy"] not in c.run.ends]
+    return any(
+        at.has(e)
+        and (not c.run.end_of(e, c.now) or any(x["id"] == e["id"] for x in copies))
+        and (
+            not is_held
+            or c.run.hold_of(e, c.now)
+            or not c.run.is_open(sender, receiver, c.now)
+            or c.state(receiver).paused
+            or c.find("connection", op="stalled")
+        )
+        for e in c.find("send", type=kind, sender=sender, to=receiver)
+    )

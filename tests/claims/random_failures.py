@@ -1,0 +1,224 @@
+#!/usr/bin/env python3
+"""Runs random scenarios that fail, and checks each claim of their reasons and summaries.
+
+It fails if a claim is false, or of a kind that has no check."""
+
+import argparse
+import re
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from dataclasses import dataclass, field
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+
+import checker
+import random_scenarios
+import templates
+from grammar import reason, summary
+from random_scenarios import ALL_STEPS, Dice
+
+BATCH = 200  # scenarios in one command
+
+GOALS = [
+    "leader",
+    "{a} leader",
+    "{a} leader",
+    "{a} follower",
+    "{a} candidate",
+    "no leader",
+    "leader other than {a}",
+    "{a} follows {b}",
+    "{a} term 2",
+    "{a} term at least 4",
+    "{a} vote {b}",
+    "{a} commit 3",
+    "{a} commit at least 5",
+    "all applied at least 4",
+    "{a} last 2",
+    "{a} durable at least 4",
+    "logs equal",
+    "all applied equal",
+    '{a} state "2"',
+    "{a} config {three}",
+    "{spare} follower",
+    "{a} snapshot 3",
+    "{a} first 3",
+]
+REQUESTS = [
+    'propose {a} "add 1"',
+    'propose n1 "add 1"',
+    'request ann "add 1"',
+    'read {a} "get"',
+    'read n1 "get" index',
+    'read n1 "get" lease',
+    "transfer n1 -> {b}",
+    "add {spare}",
+    "add {spare} learner",
+    "remove {b}",
+]
+BOUNDS = ["outage at most 30ms"] * 4 + [
+    "elections at most 0",
+    "write_latency at most 1ms",
+    "availability at least 100%",
+]
+
+
+def with_goal(seed, engine):
+    """A short story with members, snapshots, reads or loads, and a last line that may fail."""
+    dice = Dice(seed, engine, spares=seed % 3 // 2)
+    run = dice.set_up("snapshot_every 4", "snapshot_chunk 16", "lease_reads on")
+    ending = dice.choice(["goal"] * 3 + ["request"] * 3 + ["bound"] * 2)
+    run.add(dice.choice(["preset elected n1"] * 4 + ["elect n1", ""]))
+    run.lines += [re.sub(r"every [12]0ms", "every 80ms", x) for x in dice.loads(2)] * (
+        ending == "bound"
+    )
+    ends = []
+    for _ in range(dice.randint(1, 4)):
+        begin, end = dice.step(ALL_STEPS)
+        run.add(
+            f'propose leader "add 1"; {dice.choice(["settle", "advance 3ms"])}'
+            * (dice.random() < 0.5)
+        )
+        run.add(
+            f"{begin}; "
+            f"{dice.choice(['', '', 'settle', 'advance 20ms', 'advance 200ms', 'advance 400ms'])}"
+        )
+        ends += [end] * bool(end)
+        run.add(ends.pop(0) if ends and dice.random() < 0.3 else "")
+    words, limit = dice.words(), dice.choice([5, 60, 400, 800])
+    goal = dice.choice(GOALS).format(**words)
+    if ending == "request":
+        run.add(f"{dice.choice(REQUESTS).format(**words)} as it")
+        run.add(dice.choice(["", "", dice.step(ALL_STEPS)[0]]))
+        goal = "it ok"
+    if ending == "bound":
+        run.add(f"advance 500ms; expect {dice.choice(BOUNDS)}")
+    else:
+        run.add(
+            dice.choice(
+                [f"await {goal} within {limit}ms"] * 3
+                + [f"settle; expect {goal}", f"expect {goal}"]
+            )
+        )
+    return run
+
+
+def scenario(seed, engine):
+    """The shapes with long runs are rare, because they take most of the time."""
+    shape = seed // 2 % 40  # odd seeds use TCP
+    if shape < 2:
+        return [random_scenarios.with_outage, random_scenarios.with_failover][shape](seed, engine)
+    if shape < 6:
+        return random_scenarios.delayed(seed, engine)
+    return (
+        random_scenarios.stuck(seed, engine, seconds=1) if shape < 10 else with_goal(seed, engine)
+    )
+
+
+def failures(program, seeds, engine, folder):
+    return failures_of(
+        program, {seed: scenario(seed, engine).text() for seed in seeds}, engine, folder
+    )
+
+
+def failures_of(program, texts, engine, folder):
+    """The traces of the scenarios that fail.  A table of several scenarios needs no reruns."""
+    names = [f"{name}.scenario" for name in texts]
+    for name, text in zip(names, texts.values(), strict=True):
+        Path(folder, name).write_text(text, "utf-8")
+    subprocess.run(
+        [
+            program,
+            "run",
+            "--measure",
+            "--jobs",
+            "1",
+            *["--engine", engine] * (engine != "native"),
+            *names,
+        ],
+        cwd=folder,
+        capture_output=True,
+        check=False,
+    )
+    paths = [Path(folder, f"out/json/{name}.trace.jsonl") for name in texts]
+    return [x for x in paths if x.exists() and b'"result":"failed"' in x.read_bytes()[-2000:]]
+
+
+@dataclass
+class Sample:
+    problems: list = field(default_factory=list)
+    kinds: Counter = field(default_factory=Counter)  # of its claims
+    lines: set = field(default_factory=set)  # with 1 in place of each number
+
+    def add(self, path, paragraphs):
+        self.lines |= {x["heading"] for x in paragraphs}
+        for _, line, x in checker.claims_of(path, paragraphs):
+            self.kinds[x.kind] += 1
+            if not x.holds:
+                self.problems.append(
+                    f"seed {path.name.split('.')[0]}: {x.kind}: {x.text!r} in {line.strip()!r}"
+                )
+        self.lines |= {re.sub(r"\d+", "1", line["text"]) for x in paragraphs for line in x["lines"]}
+
+
+def check(program, print_claims, first_seed, count, engine="native", sample=None):
+    """Adds so many failures to the sample."""
+    sample = sample or Sample()
+    while count > 0:
+        seeds = range(first_seed, first_seed + min(BATCH, 2 * count + 8))
+        with tempfile.TemporaryDirectory(prefix="claims-") as folder:
+            paths = failures(program, seeds, engine, folder)[:count]
+            if not paths:
+                raise RuntimeError(f"no scenario of the seeds {seeds} has failed on {engine}")
+            for pair in zip(paths, checker.paragraphs_of(print_claims, paths), strict=True):
+                sample.add(*pair)
+        first_seed, count = seeds.stop, count - len(paths)
+    return sample
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("wavetank", type=Path)
+    parser.add_argument("print_claims", type=Path)
+    parser.add_argument(
+        "samples", nargs="+", metavar="ENGINE=FAILURES", help="such as native=300 or mine.so=50"
+    )
+    parser.add_argument("--first-seed", type=int, default=1)
+    parser.add_argument(
+        "--show", type=int, metavar="SEED", help="print this scenario of the first engine instead"
+    )
+    parser.add_argument(
+        "--unused", action="store_true", help="list the templates that no run has reached"
+    )
+    args = parser.parse_args()
+    sample = Sample()
+    for engine, count in (x.rsplit("=", 1) for x in args.samples):
+        path = engine if engine == "native" else str(Path(engine).resolve())
+        if args.show:
+            print(scenario(args.show, path).text(), end="")
+            return 0
+        before = len(sample.problems)
+        check(args.wavetank.resolve(), args.print_claims, args.first_seed, int(count), path, sample)
+        seeds = {x.split(":")[0] for x in sample.problems[before:]}
+        print(
+            *sample.problems[before:],
+            f"{engine}: {len(seeds)} of {count} failures have a false or unknown claim",
+            sep="\n",
+            flush=True,
+        )
+    kinds, unused = reason.kinds | summary.kinds, templates.unused(sample.lines)
+    print(
+        f"{sample.kinds.total()} claims, of {len(kinds & set(sample.kinds))} of the "
+        f"{len(kinds)} kinds"
+    )
+    print(f"{len(unused)} of the {len(templates.templates())} templates were not reached")
+    for text, name in unused.items() if args.unused else ():
+        print(f"  {name}: {text}")
+    return int(bool(sample.problems))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,618 @@
+"""What happened in a run, read from its trace as docs/reference/traces.md describes it.
+
+A moment is the number of an event, and means the time just after that event."""
+
+import json
+import re
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
+from dataclasses import dataclass, field
+from functools import cache, cached_property
+from pathlib import Path
+from types import SimpleNamespace
+
+NEVER = 1 << 62
+UNITS = {"us": 1, "ms": 1e3, "s": 1e6, "min": 6e7, "h": 3.6e9}
+VOTE_REQUESTS = ("RequestVote", "PreVote")
+LOG_REQUESTS = ("AppendEntries", "InstallSnapshot")
+CAMPAIGNING = ("candidate", "pre_candidate")
+
+
+def microseconds(text):
+    return sum(float(x) * UNITS[unit] for x, unit in re.findall(r"([\d.]+)(us|ms|s|min|h)", text))
+
+
+def point(text):
+    """The index and the term of "2@1", or of a whole entry.  A bare index has the term 0."""
+    index, _, term = str(text).partition(" ")[0].partition("@")
+    return int(index), int(term or 0)
+
+
+def is_ahead(one, other):
+    return one[::-1] > other[::-1]
+
+
+@dataclass(frozen=True)
+class Members:
+    halves: tuple  # the old and the new voters of a joint configuration, or just the voters
+    learners: frozenset
+
+    @cached_property
+    def voters(self):
+        return frozenset().union(*self.halves)
+
+    def agree(self, nodes, half_suffices=False):
+        return all(2 * len(x & nodes) + half_suffices > len(x) for x in self.halves)
+
+
+@cache
+def members(text):
+    voters, _, learners = text.partition("learners")
+    halves = tuple(frozenset(x.replace(",", " ").split()) for x in voters.split("|"))
+    return Members(halves, frozenset(learners.split()))
+
+
+@dataclass
+class Fault:
+    kind: str
+    node: str
+    peer: str  # the receiver, if it is the fault of a link
+    began: int
+    lines: set  # that has set it, and those of the faults that have led to it
+    value: str = ""
+    ended: int = NEVER
+
+
+@dataclass
+class Call:
+    """A request between two nodes that has arrived."""
+
+    request: dict
+    delivery: dict
+    reply: dict | None = None
+
+    @property
+    def stated(self):
+        """The receiver's own words for refusing or ignoring it."""
+        return self.reply.get("why") if self.reply else self.delivery.get("ignored")
+
+    @property
+    def is_refused(self):
+        return bool(self.reply) and "no" in map(self.reply.get, ("granted", "ok", "done"))
+
+
+@dataclass
+class Campaign:
+    """A pre-vote and the election that follows it are one campaign."""
+
+    node: str
+    began: int
+    term: int = 0  # 0: it is only a pre-vote
+    stood: int = 0
+    ended: int = NEVER
+    won: bool = False
+    requests: list = field(default_factory=list)
+
+
+@dataclass
+class Attempt:
+    request: dict
+    load: dict | None  # the command
+    responses: list = field(default_factory=list)
+
+    @property
+    def response(self):
+        return self.responses[-1] if self.responses else {}
+
+
+class Run:
+    def __init__(self, path):
+        text = Path(path).read_text("utf-8").rstrip("\n").replace("\n", ",")
+        self.header, *self.events = json.loads(f"[{text}]")
+        self.footer = self.events.pop() if "result" in self.events[-1] else {}
+        self.nodes = frozenset(self.header["nodes"])
+        self.times = [e["at_us"] for e in self.events]
+        self.lists, self.known_calls = defaultdict(list), {}
+        first = self.header.get("members", " ".join(self.nodes))
+        now = {node: self.first_state(node, first) for node in self.nodes}
+        self.changes = {node: ([0], [now[node]]) for node in self.nodes}
+        for e in self.events:
+            kind, node = e["kind"], e["node"]
+            self.lists[kind, None].append(e)
+            self.lists[kind, node].append(e)
+            if node and (
+                "state" in e
+                or kind in ("crash", "restart", "pause", "resume")
+                or (kind == "disk" and now[node].replaced)
+            ):
+                now[node] = self.changed(now[node], e)
+                self.changes[node][0].append(e["seq"])
+                self.changes[node][1].append(now[node])
+
+    @staticmethod
+    def first_state(node, config):
+        return SimpleNamespace(
+            role="learner" if node in members(config).learners else "follower",
+            **dict.fromkeys(
+                ("term", "commit", "applied", "durable", "on_disk", "replaced", "round", "rounds"),
+                0,
+            ),
+            **dict.fromkeys(("vote", "leader", "transferring", "catching_up"), ""),
+            last=(0, 0),
+            snapshot=(0, 0),
+            config=members(config),
+            down=False,
+            paused=False,
+        )
+
+    @staticmethod
+    def changed(old, e):
+        new = vars(old).copy()
+        if e["kind"] == "restart":
+            new.update(down=False, snapshot=(0, 0), transferring="", catching_up="")
+        for name, value in e.get("state", {}).items():
+            new[name] = (
+                point(value)
+                if name in ("last", "snapshot")
+                else members(value)
+                if name == "config"
+                else value
+            )
+        # The disk may still have entries that the log has replaced.  Those do not count.
+        new["on_disk"] = e.get("state", {}).get("durable", old.on_disk)
+        if e["kind"] == "truncate":
+            new["replaced"] = min(old.replaced or NEVER, e["index"])
+        elif e["kind"] == "restart" or (
+            e.get("op") == "durable"
+            and ("snapshot" in e or e.get("truncate", e.get("first", NEVER)) <= old.replaced)
+        ):
+            new["replaced"] = 0
+        new["durable"] = min(new["on_disk"], (new["replaced"] or NEVER) - 1)
+        if e["kind"] == "crash":
+            new.update(down=True, paused=False, role="", leader="")
+        elif e["kind"] in ("pause", "resume"):
+            new["paused"] = e["kind"] == "pause"
+        return SimpleNamespace(**new)
+
+    # ---- events and times ----
+
+    def event(self, seq):
+        return self.events[seq - 1] if seq else {"kind": "", "node": "", "cause": 0, "line": 0}
+
+    def time(self, seq):
+        return self.times[min(seq, len(self.times)) - 1] if seq else 0
+
+    def until(self, us):
+        """The last moment at this time."""
+        return bisect_right(self.times, us)
+
+    def before(self, us):
+        """The last moment before this time."""
+        return bisect_left(self.times, us)
+
+    def find(self, kind, node=None, after=0, until=NEVER, **values):
+        """A value may be a set or a tuple of alternatives.  `sender` stands for `from`."""
+        found = self.lists[kind, node]
+        if after or until < NEVER:
+            found = found[
+                bisect_right(found, after, key=seq_of) : bisect_right(found, until, key=seq_of)
+            ]
+        for name, value in values.items():
+            key = "from" if name == "sender" else name
+            wanted = value if isinstance(value, tuple | set | frozenset) else (value,)
+            found = [e for e in found if e.get(key) in wanted]
+        return found
+
+    def causes(self, e):
+        """The event, its cause, and so on."""
+        while e["kind"]:
+            yield e
+            e = self.event(e["cause"])
+
+    def input_of(self, e):
+        """The message, timer or command to which a node reacts with this event."""
+        kinds = ("deliver", "timer", "command", "request")
+        return next((x for x in self.causes(e) if x["kind"] in kinds), self.event(0))
+
+    def command_at(self, seq):
+        return (self.find("command", until=seq) or [{}])[-1]
+
+    def time_flows(self, seq):
+        return self.command_at(seq).get("verb") in ("advance", "await", "never")
+
+    def source_line(self, number):
+        return self.header["source"][0]["text"].split("\n")[number - 1]
+
+    def option(self, name, node, seq):
+        value = self.header["options"].get(name, "")
+        for e in self.find("command", until=seq):
+            if node in e.get("on", "").split() and (
+                found := re.search(rf"\b{name}[ =](\S+)", e.get("options", ""))
+            ):
+                value = found[1].rstrip(",")
+        return value
+
+    def longest(self, name, node, seq):
+        return microseconds(self.option(name, node, seq).split("..")[-1])
+
+    # ---- nodes ----
+
+    def state(self, node, seq):
+        moments, states = self.changes[node]
+        return states[bisect_right(moments, seq) - 1]
+
+    def states(self, node, first, last):
+        moments, states = self.changes[node]
+        return states[bisect_right(moments, first) - 1 : bisect_right(moments, last)]
+
+    def running(self, seq):
+        states = {node: self.state(node, seq) for node in self.nodes}
+        return {node for node, s in states.items() if not s.down and not s.paused}
+
+    def leaders(self, seq):
+        """Those that run, the one of the highest term last."""
+        nodes = [x for x in self.running(seq) if self.state(x, seq).role == "leader"]
+        return sorted(nodes, key=lambda x: (self.state(x, seq).term, x))
+
+    def leader(self, seq):
+        return (self.leaders(seq) or [None])[-1]
+
+    def is_quorum(self, node, nodes, seq):
+        s = self.state(node, seq)
+        with_half = s.role == "leader" and self.header.get("commits_with_half") in ("yes", True)
+        return s.config.agree(frozenset(nodes), with_half)
+
+    @cached_property
+    def appends(self):
+        found = defaultdict(list)
+        for e in self.find("append"):
+            for text in e["entries"]:
+                found[e["node"], point(text)[0]].append((e, text))
+        return found
+
+    def entry(self, node, index, seq):
+        """The event that has put this index into the node's log, and the entry's text."""
+        found = [x for x in self.appends[node, index] if x[0]["seq"] <= seq]
+        return found[-1] if found and index <= self.state(node, seq).last[0] else (None, "")
+
+    def has(self, node, entry, seq):
+        if entry[0] <= self.state(node, seq).snapshot[0]:
+            return True
+        _, text = self.entry(node, entry[0], seq)
+        return bool(text) and entry[1] in (0, point(text)[1])
+
+    @cached_property
+    def commits(self):
+        """The first commit of each entry."""
+        found = {}
+        for e in self.find("commit"):
+            for index in range(e["from"], e["to"] + 1):
+                _, text = self.entry(e["node"], index, e["seq"])
+                found.setdefault(point(text or index), e)
+        return found
+
+    @cached_property
+    def campaigns(self):
+        found, latest = [], {}
+        kinds = ("role", "term", "timer", "crash")
+        events = [e for kind in kinds for e in self.find(kind) if e.get("timer") != "heartbeat"]
+        for e in sorted(events + self.find("send", type=VOTE_REQUESTS), key=seq_of):
+            node, seq = e["node"], e["seq"]
+            old = latest.get(node)
+            if e["kind"] == "crash" or (e["kind"] == "role" and e["to"] not in CAMPAIGNING):
+                if old:
+                    old.ended, old.won = seq, e.get("to") == "leader"
+                latest[node] = None
+                continue
+            if self.begins_campaign(e, old):
+                if old:
+                    old.ended = seq
+                old = latest[node] = Campaign(node, seq, stood=seq)
+                found.append(old)
+            if old and not old.term and self.begins_election(e):
+                old.term, old.stood = self.state(node, seq).term, seq
+            if e["kind"] == "send" and "forged" not in e:  # it may have waited for the disk
+                own = [x for x in found if (x.node, x.term) == (node, e["term"])]
+                for x in own[-1:] if e["type"] == "RequestVote" else filter(None, [old]):
+                    x.requests.append(e)
+        return found
+
+    def begins_election(self, e):
+        if e["kind"] == "role":
+            return e["to"] == "candidate"
+        return e["kind"] == "term" and bool(
+            self.find("vote", e["node"], e["seq"], e["seq"] + 1, term=e["to"], candidate=e["node"])
+            or self.state(e["node"], e["seq"]).role == "candidate"
+            and self.find("vote", e["node"], term=e["to"], candidate=e["node"])
+        )
+
+    def begins_campaign(self, e, old):
+        if e["kind"] == "timer":
+            return (
+                bool(old)
+                and e["timer"] == "election"
+                and "ignored" not in e
+                and self.state(e["node"], e["seq"]).role == "pre_candidate"
+                and bool(self.find("send", e["node"], after=e["seq"], type="PreVote"))
+                and self.event(min(e["seq"] + 1, len(self.events))).get("to") != "follower"
+            )
+        if e["kind"] == "send":
+            return (
+                e["type"] == "PreVote"
+                and "forged" not in e
+                and bool(old)
+                and self.input_of(e).get("timer") == "wake"
+                and self.input_of(e)["seq"] > old.began
+                and any(x["to"] == e["to"] for x in old.requests)
+            )
+        if self.begins_election(e):
+            return not old or old.term not in (0, self.state(e["node"], e["seq"]).term)
+        return e["kind"] == "role"
+
+    # ---- messages ----
+
+    @cached_property
+    def sends(self):
+        found = {e["id"]: e for e in self.find("send")}
+        for e in self.find("duplicate"):
+            found[e["copy"]] = found[e["id"]]
+        return found
+
+    @cached_property
+    def ends(self):
+        return {e["id"]: e for e in self.find("drop") + self.find("deliver")}
+
+    def end_of(self, send, seq):
+        """Its delivery or its loss up to this moment, or {}."""
+        end = self.ends.get(send["id"], {})
+        return end if end and end["seq"] <= seq else {}
+
+    def hold_of(self, send, seq):
+        """The event that keeps it back at this moment, or {}."""
+        hold = (self.find("hold", after=send["seq"], until=seq, id=send["id"]) or [{}])[-1]
+        return {} if "released" in hold or self.end_of(send, seq) else hold
+
+    def calls(self, caller, peer):
+        if (caller, peer) not in self.known_calls:
+            self.known_calls[caller, peer] = self.paired_calls(caller, peer)
+        return self.known_calls[caller, peer]
+
+    def paired_calls(self, caller, peer):
+        found = [
+            Call(self.sends[e["id"]], e)
+            for e in self.find("deliver", peer, sender=caller)
+            if not e["type"].endswith("Reply")
+        ]
+        by_delivery = {x.delivery["seq"]: x for x in found}
+        for reply in self.find("send", peer, to=caller):
+            if not reply["type"].endswith("Reply") or "forged" in reply:
+                continue
+            call = by_delivery.get(self.input_of(reply).get("seq"))
+            if not call or call.reply or not reply["type"].startswith(call.request["type"]):
+                waiting = [
+                    x
+                    for x in found
+                    if x.delivery["seq"] < reply["seq"]
+                    and not x.reply
+                    and "ignored" not in x.delivery
+                    and (x.request["type"] + "Reply" == reply["type"] or x is call)
+                ]
+                alike = [x for x in waiting if x.request.get("term") == reply.get("term")]
+                call = (alike or waiting[::-1] or [None])[0]
+            if call:
+                call.reply = reply
+        return found
+
+    # ---- requests ----
+
+    @cached_property
+    def attempts(self):
+        found, latest = [], {}
+        for e in sorted(self.find("request") + self.find("response"), key=seq_of):
+            if e["kind"] == "request":
+                cause = self.event(e["cause"])
+                latest[e["id"]] = Attempt(e, cause if cause.get("verb") == "load" else None)
+                found.append(latest[e["id"]])
+            elif e["id"] in latest:
+                latest[e["id"]].responses.append(e)
+        return found
+
+    @cached_property
+    def attempts_by_id(self):
+        found = defaultdict(list)
+        for x in self.attempts:
+            found[x.request["id"]].append(x)
+        return found
+
+    def verb_of(self, attempt):
+        """Of the command that has made its request."""
+        first = self.attempts_by_id[attempt.request["id"]][0]
+        return self.event(first.request["cause"]).get("verb")
+
+    def is_retried(self, attempt, response):
+        return (
+            self.verb_of(attempt) == "request"
+            and response["status"] != "ok"
+            and response["answer"] != "session_expired"
+        )
+
+    def successes(self, load):
+        """The events with which the load of this name, or the one without a name, is served."""
+        if load:
+            return self.find("client", name=load, outcome="served")
+        return sorted(
+            (
+                e
+                for x in self.attempts
+                if x.load and "load" not in x.load
+                for e in x.responses
+                if e["status"] == "ok"
+            ),
+            key=seq_of,
+        )
+
+    # ---- faults ----
+
+    def links(self, text):
+        if not text or text == "all":
+            return {(a, b) for a in self.nodes for b in self.nodes if a != b}
+        found = set()
+        for part in text.split(","):
+            sides = [set(x.split()) for x in re.split(r"\||<?->", part)]
+            sides += [self.nodes - sides[0]] * (len(sides) == 1)
+            pairs = [(x, y) for x in sides for y in sides if x is not y]
+            for one, other in pairs[:1] if " -> " in part else pairs:
+                found |= {(a, b) for a in one for b in other if a != b}
+        return found
+
+    def fault_changes(self, e):
+        """Yields (kind, places, value).  The value None ends such faults."""
+        kind, own, op = e["kind"], [(e["node"], "")], e.get("op")
+        if kind in ("crash", "restart"):
+            yield "down", own, e.get("how", "") if kind == "crash" else None
+            yield from ((x, own, None) for x in ("paused", "thread", "app"))
+            yield from [("refuses start", own, None)] * (kind == "restart")
+        elif kind in ("pause", "resume"):
+            yield "paused", own, e.get("how", "") if kind == "pause" else None
+        elif kind in ("preempt", "proceed"):
+            yield "thread", own, e["thread"] if kind == "preempt" else None
+        elif kind in ("partition", "heal"):
+            yield "cut", self.links(e["links"]), "" if kind == "partition" else None
+            if kind == "heal" and e["links"] == "all":
+                yield from ((x, self.links(""), None) for x in ("lossy", "slow link"))
+        elif kind == "disk" and op in ("held", "released"):
+            name = "reports held" if e.get("what") == "persisted" else "disk held"
+            yield name, own, "" if op == "held" else None
+        elif kind == "disk" and op in ("slow", "full", "fail", "ok"):
+            yield from (
+                (f"disk {x}", own, "" if x == op else None) for x in ("slow", "full", "fail")
+            )
+            yield from [("errors", own, None)] * (op == "ok")
+        elif kind == "disk" and op == "error":
+            yield "errors", own, e["what"]
+        elif kind == "disk" and op in ("damaged", "corrupt"):
+            yield "damage" if op == "damaged" else "refuses start", own, e.get("what", "entry")
+        elif kind == "command":
+            yield from self.commanded_changes(e)
+
+    def commanded_changes(self, e):
+        op, verb = e.get("op"), e.get("verb")
+        nodes = [(x, "") for x in e.get("on", "").split() if x in self.nodes]
+        if op == "link":
+            for name, key, usual in ("lossy", "loss", "0%"), ("slow link", "latency", "default"):
+                if key in e:
+                    yield name, self.links(e.get("on")), None
+                    yield from [(name, self.links(e.get("on")), e[key])] * (e[key] != usual)
+        elif op in ("hold", "release"):
+            links = self.links(e.get("links") or e.get("on"))
+            name = "type held" if "messages" in e else "held"
+            yield name, links, e.get("messages", "") if op == "hold" else None
+            yield from [("type held", links, None)] * (op == "release" and name == "held")
+        elif op in ("fail_app", "mend_app"):
+            yield "app", nodes, "" if op == "fail_app" else None
+        elif verb in ("hold", "release") and e["text"].split()[1:2] == ["noop"]:
+            yield "noop held", nodes, "" if verb == "hold" else None
+        elif verb in ("drift", "skew"):
+            amount = e["text"].split()[-1]
+            yield verb, nodes, None if amount.lstrip("+-") == "0%" else amount
+
+    @cached_property
+    def all_faults(self):
+        found = defaultdict(list)
+        kinds = [
+            "crash",
+            "restart",
+            "pause",
+            "resume",
+            "preempt",
+            "proceed",
+            "partition",
+            "heal",
+            "command",
+        ]
+        events = [e for kind in kinds for e in self.find(kind)]
+        events += [e for e in self.find("disk") if not e["write"]]
+        for e in sorted(events, key=seq_of):
+            for kind, places, value in self.fault_changes(e):
+                for place in places:
+                    self.change_fault(found, e, (kind, *place), value)
+        return found
+
+    @staticmethod
+    def change_fault(found, e, key, value):
+        kind, node, _ = key
+        if value is None:
+            only = e.get("messages") if kind == "type held" else e.get("thread")
+            for f in found[key]:
+                f.ended = min(f.ended, e["seq"]) if only in (None, f.value) else f.ended
+            return
+        behind = (
+            {
+                "down": ("disk full", "disk fail", "errors"),
+                "paused": ("app",),
+                "refuses start": ("damage",),
+            }.get(kind, ())
+            if value
+            else ()
+        )
+        lines = {x for other in behind for f in found[other, node, ""] for x in f.lines}
+        found[key].append(Fault(*key, e["seq"], lines | {e["line"]}, value))
+
+    def faults(self, kind, node, peer="", first=0, last=NEVER):
+        """Those that are in force at some moment from the first to the last."""
+        return [
+            f
+            for f in self.all_faults.get((kind, node, peer), ())
+            if f.began <= last and f.ended > first
+        ]
+
+    def faults_of_line(self, line, seq):
+        return [
+            f for x in self.all_faults.values() for f in x if line in f.lines and f.began <= seq
+        ]
+
+    def is_open(self, sender, receiver, seq):
+        return not any(self.faults(x, sender, receiver, seq, seq) for x in ("cut", "held"))
+
+    def side(self, node, seq):
+        """The running nodes with which it can exchange messages, and itself."""
+        running = self.running(seq)
+        return {
+            x
+            for x in running
+            if node in running and self.is_open(node, x, seq) and self.is_open(x, node, seq)
+        }
+
+    def reaches_quorum(self, node, seq, must_write=False):
+        side = {
+            x
+            for x in self.side(node, seq)
+            if not (must_write and self.faults("disk held", x, "", seq, seq))
+        }
+        return self.is_quorum(node, side, seq)
+
+    @cached_property
+    def turns(self):
+        """The moments at which a role, a membership or a fault changes."""
+        faults = [f for x in self.all_faults.values() for f in x]
+        return sorted(
+            {
+                *(e["seq"] for e in self.find("role") + self.find("config")),
+                *(f.began for f in faults),
+                *(f.ended for f in faults),
+            }
+            - {NEVER}
+        )
+
+    def time_with(self, holds, from_us, to_us):
+        """How long something holds that only such a change can alter."""
+        first, last = self.until(from_us), self.until(to_us)
+        moments = [first, *(x for x in self.turns if first < x <= last)]
+        times = [from_us, *map(self.time, moments[1:]), to_us]
+        return sum(
+            b - a for x, a, b in zip(moments, times, times[1:], strict=False) if b > a and holds(x)
+        )
+
+
+def seq_of(e):
+    return e["seq"]

@@ -1,0 +1,19 @@
+"""The failing scenarios that the tests of reports keep.  They reach more sentences than chance."""
+
+import re
+from pathlib import Path
+
+from test_true_clauses import HELD_THEN_CUT, STORIES
+
+TESTS = Path(__file__).resolve().parents[1]
+
+
+def stored_stories():
+    scripts = re.findall(r"(?m)^\w+: (.*)", (TESTS / "golden/waiting.txt").read_text("utf-8"))
+    scripts += (TESTS / "reports/wrong_scenarios.txt").read_text("utf-8").splitlines()
+    scripts += re.findall(
+        r"(?m)^native: (.*)", (TESTS / "reports/outages.txt").read_text("utf-8").replace("!", "")
+    )
+    scripts += (TESTS / "claims/stories.txt").read_text("utf-8").splitlines()
+    scripts += [HELD_THEN_CUT, *(script for script, _, _ in STORIES.values())]
+    return {f"story{i}": script.replace("; ", "\n") + "\n" for i, script in enumerate(scripts)}

@@ -1,0 +1,50 @@
+"""The templates of reasons and summaries, as in their sources, and which of them are used."""
+
+import re
+from pathlib import Path
+
+TRACES = Path(__file__).resolve().parents[2] / "traces"
+# Sentences about imported logs have their tests in tests/logs/.
+SOURCES = [
+    *(x for x in sorted(TRACES.glob("waiting/*.c")) if x.name != "logged.c"),
+    *(TRACES / f"picture/{x}.c" for x in ("summary", "summary_words", "summary_requests")),
+]
+LITERAL = r'"(?:[^"\\\n]|\\.)*"'
+PLACEHOLDER = r"%[-.*\d]*(?:s|z?u|c)|[%#@~$]"
+
+
+def templates():
+    """Each string with at least two words, and the file that has it."""
+    found = {}
+    for path in SOURCES:
+        code = re.sub(
+            rf"(?s)({LITERAL})|/\*.*?\*/|#include[^\n]*|'\\?.'",
+            lambda x: x[1] or "",
+            path.read_text("utf-8"),
+        )
+        for strings in re.findall(rf"{LITERAL}(?:\s*(?:PRIu64|{LITERAL}))*", code):
+            text = re.sub(r'"\s*"', "", re.sub(r'"\s*PRIu64', 'u"', strings))[1:-1].replace(
+                '\\"', '"'
+            )
+            if len(re.findall(r"[a-zA-Z]{2,}", re.sub(PLACEHOLDER, " ", text))) > 1 and " " in text:
+                found.setdefault(text, path.name)
+    return found
+
+
+def pattern_of(template):
+    """A phrase may have a singular and a plural."""
+    forms = [x.strip(" ,;.") for x in template.split("|")]
+    return re.compile(
+        "|".join(".*".join(map(re.escape, filter(None, re.split(PLACEHOLDER, x)))) for x in forms),
+        re.I,
+    )
+
+
+def unused(lines):
+    """The templates that none of these lines has."""
+    text = "\n".join({re.sub(r"\d+", "1", x) for x in lines})
+    return {
+        x: name
+        for x, name in templates().items()
+        if not pattern_of(re.sub(r"(?<![%-])\d+", "1", x)).search(text)
+    }

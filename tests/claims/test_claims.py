@@ -1,0 +1,80 @@
+"""Every clause of a reason and of a summary is true, and has a check (see checker.py)."""
+
+import subprocess
+import sys
+
+import checker
+import pytest
+import random_failures
+import templates
+from build_folder import BUILD, PROGRAM, built
+from harness import check_none
+from stored_stories import stored_stories
+
+CUT = 'cluster 3\nelect n1\ncut n2 n3 -> n1\npropose n1 "add 1" as w\nawait w ok within 100ms\n'
+
+
+@pytest.fixture
+def trace(t):
+    t.wavetank("run", t.write("x.scenario", CUT)).expect(1)
+    return t.path("out/json/x.trace.jsonl")
+
+
+def kinds_that_fail(trace, old, new):
+    (paragraphs,) = checker.paragraphs_of(built("tests/print_claims"), [trace])
+    lines = [line for x in paragraphs for line in x["lines"] if old in line["text"]]
+    assert lines
+    for line in lines:
+        line["text"] = line["text"].replace(old, new)
+    return {x.kind for _, _, x in checker.claims_of(trace, paragraphs) if not x.holds}
+
+
+def test_a_claim_is_shown_with_its_kind_values_period_and_events(trace):
+    command = [sys.executable, checker.__file__, built("tests/print_claims"), trace]
+    shown = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    assert "true  The request: n1 cannot hear n2 and n3 (cut, line 3)\n" in shown
+    assert (
+        "cannot reach ['n1', 'hear', ['n2', 'n3'], [3]], from 235472 to 335472 us, events ["
+        in shown
+    )
+
+
+def test_a_false_clause_and_an_unknown_one_are_both_refused(trace):
+    assert kinds_that_fail(trace, "cannot hear", "cannot reach") == {"cannot reach"}
+    assert kinds_that_fail(trace, "has waited", "took") == {"request took"}
+    assert kinds_that_fail(
+        trace, "has not committed it", "has not committed it, because it is lazy"
+    ) == {"unknown"}
+
+
+@pytest.mark.slow
+def test_the_claims_of_random_failures_hold():
+    sample = random_failures.check(PROGRAM, built("tests/print_claims"), 1, 300)
+    check_none(sample.problems)
+    assert len(sample.kinds) > 100, "the sample has become narrow"
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.parametrize("name", ["etcd", "hashicorp"])
+def test_the_claims_hold_on_a_library(name):
+    engine = BUILD / f"engines/{name}.so"
+    if not engine.exists():
+        pytest.skip(f"tools/engines {name} has not been run")
+    check_none(
+        random_failures.check(PROGRAM, built("tests/print_claims"), 1, 30, str(engine)).problems
+    )
+
+
+@pytest.mark.slow
+def test_the_claims_of_the_stored_stories_hold(t):
+    stories = stored_stories()
+    traces = random_failures.failures_of(PROGRAM, stories, "native", t.folder)
+    assert len(traces) == len(stories)
+    check_none(checker.problems(built("tests/print_claims"), traces))
+
+
+def test_a_template_counts_as_used_only_if_a_line_has_its_words():
+    template = "%s lacks entry %s of the leader %s%s"
+    assert template in templates.unused(["n2 lacks nothing."])
+    assert template not in templates.unused(["n2 lacks entry 2@1 of the leader n1."])
