@@ -664,12 +664,18 @@ for pattern, holds_for in CIRCUMSTANCES.items():
     )
 
 
+def side_of(c, text):
+    """A site's name means its nodes."""
+    sites = dict(site.split("=") for site in c.run.header.get("sites", []))
+    return c.listed(" ".join(sites.get(word, word) for word in text.split()))
+
+
 def stated_links(c, text):
     if text == "on all links":
         return c.run.links("")
     found = set()
     for part in text.split(","):
-        sides = [c.listed(x) for x in re.split("[|→↔]", part)]
+        sides = [side_of(c, x) for x in re.split("[|→↔]", part)]
         pairs = [(a, b) for a in sides for b in sides if a is not b]
         found |= {
             (a, b)
@@ -683,12 +689,16 @@ def stated_links(c, text):
 
 @summary(
     "row: cuts",
-    r"(?:some links heal; )?(?:<n> (?:is|stays) cut off|(?:partition|links are cut:|"
-    r"still cut:) (.*))",
-    r"the network heals()()",
+    r"(?:some links heal; )?(?:([\w-]+) (?:is|stays) cut off(?: from ([\w –-]+))?|"
+    r"(?:partition|links are cut:|still cut:) (.*))",
+    r"the network heals()()()",
 )
-def cuts(c, node, text):
-    wanted = {x for x in c.run.links("") if node in x} if node else stated_links(c, text)
+def cuts(c, alone, rest, text):
+    side = side_of(c, alone or "")
+    if alone and (not side or (rest and side_of(c, rest) != c.run.nodes - side)):
+        return False
+    across = {(a, b) for a, b in c.run.links("") if (a in side) != (b in side)}
+    wanted = across if alone else stated_links(c, text)
     return any(
         wanted == {x for x in c.run.links("") if c.run.faults("cut", *x, e["seq"], e["seq"])}
         for e in at_once(c, own(c)["kind"])

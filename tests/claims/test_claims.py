@@ -47,6 +47,25 @@ def test_a_false_clause_and_an_unknown_one_are_both_refused(trace):
     ) == {"unknown"}
 
 
+def test_the_rows_that_name_sites_hold(t):
+    steps = (
+        "isolate east; heal; partition east | west | tie; heal west <-> tie; heal; isolate west; "
+        "heal; cut east -> tie; heal; link east <-> west loss 5%; heal"
+    )
+    text = "cluster e1 e2 w1 w2 w3 w4 t1\nsite east e1 e2\nsite west w1 w2 w3 w4\nsite tie t1\n"
+    text += "elect east\n" + "".join(f"{step}\nadvance 20ms\n" for step in steps.split("; "))
+    t.wavetank("run", t.write("x.scenario", text + "expect e1 crashed\n")).expect(1)
+    path = t.path("out/json/x.trace.jsonl")
+    check_none(checker.problems(built("tests/print_claims"), [path]))
+    for old, new in (
+        ("east is cut off", "west is cut off"),
+        ("east stays cut off", "tie stays cut off"),
+        ("cut off from east tie", "cut off from east"),
+        ("east → tie", "east → west"),
+    ):
+        assert kinds_that_fail(path, old, new) == {"row: cuts"}
+
+
 @pytest.mark.slow
 def test_the_claims_of_random_failures_hold():
     sample = random_failures.check(PROGRAM, built("tests/print_claims"), 1, 300)
