@@ -14,6 +14,7 @@ import sys
 from pathlib import Path
 
 import count_claims
+import distance_claims
 import election_claims
 import entry_claims
 import fault_claims
@@ -28,6 +29,7 @@ from run_record import Run, microseconds
 
 CHECKS = (
     count_claims,
+    distance_claims,
     election_claims,
     entry_claims,
     fault_claims,
@@ -38,7 +40,8 @@ CHECKS = (
     row_claims,
 )
 OPTION = re.compile(
-    r" (\((?:option \w+|[a-z]+_\w+ of [^()]+|(?:heartbeat|latency) of [^()]+), line \d+\))| \(and "
+    r" (\((?:option \w+|from \S+ to \S+ takes \S+|"
+    r"[a-z]+_\w+ of [^()]+|(?:heartbeat|latency) of [^()]+), line \d+\))| \(and "
     r"further lines\)"
 )
 ROW = re.compile(rf"  (?:({TIME}) +| {{7}})(.*)")

@@ -51,7 +51,7 @@ static const char *message_words(inquiry *q, const trace_silence *s, sim_id lead
                            : wait_kept_back(q, s->message.send, s->seq, true);
     if (!fate)
         fate = wait_format(q, " was still in flight%s%s",
-                           wait_option(q, TRACE_OPTION_latency, sim_one(waiting)),
+                           wait_latency(q, m->head.from, m->head.to),
                            timing_options(q, leader, waiting));
     return wait_format(q, "the %s from %s to %s%s", m->type, wait_name(q, m->head.from),
                        wait_name(q, m->head.to), fate);

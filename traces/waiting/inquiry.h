@@ -592,6 +592,14 @@ const char *wait_instant(inquiry *q, uint64_t at_us);
 /* The lines that set the option of these nodes: " (option heartbeat, line 3)" if one sets it
  * for all nodes, " (heartbeat of n2, line 4)" for others, and "" if they have the default. */
 const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes);
+/* The same for one link, which may have a distance: " (from east to west takes 30ms, line 5)".
+ */
+const char *wait_latency(inquiry *q, sim_id from, sim_id to);
+/* The same for the shortest distance among the nodes whose round trip can outlast a campaign.
+ */
+const char *wait_shortest_latency(inquiry *q, sim_set nodes);
+/* "waits for west, 30ms away (line 5)", or "".  It takes the nodes there out of the peers. */
+const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers);
 static inline const char *wait_verb(sim_set subject, const char *singular, const char *plural)
 {
     return sim_count(subject) == 1 ? singular : plural;

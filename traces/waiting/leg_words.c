@@ -128,6 +128,18 @@ const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us un
 
 /* ---- without a fault ---- */
 
+static const char *exchange_words(inquiry *q, sim_id own, sim_set peers)
+{
+    const char *name = wait_name(q, own);
+    const char *distant = wait_distant_peers(q, own, &peers);
+    const char *near =
+        peers ? wait_format(q, "%s exchanges messages with %s%s", name, wait_names(q, peers),
+                            wait_option(q, TRACE_OPTION_latency, q->all))
+              : "";
+    return *distant ? wait_join(q, wait_format(q, "%s %s", name, distant), ", and ", near)
+                    : near;
+}
+
 static const char *ordinary_words(inquiry *q, const wait_clause *c)
 {
     const trace_path_leg *leg = c->leg;
@@ -154,8 +166,7 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
     if (leg->transit == TRACE_TRANSIT_LOST)
         return wait_format(q, "a message %s was lost", way_of(q, ends_of(q, c)));
     if (leg->transit == TRACE_TRANSIT_FLYING && leg->send)
-        return wait_format(q, "%s exchanges messages with %s%s", ends_of(q, c).own, names,
-                           wait_option(q, TRACE_OPTION_latency, q->all));
+        return exchange_words(q, leg->leader ? leg->leader : leg->node, c->nodes);
     if (leg->send || leg->voter != leg->leader)
         return wait_format(q, "%s %s not replied", names, wait_verb(c->nodes, "has", "have"));
     const request_entry *entry =

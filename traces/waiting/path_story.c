@@ -6,6 +6,7 @@
  * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
  * ought to be replaced, the row goes on with the sum of the campaigns (traces/model/delays.h).
  */
+#include "traces/model/sites.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"
 
@@ -431,6 +432,34 @@ static const char *node_words(teller *s, const wait_row *row)
 
 /* ---- the client ---- */
 
+static const char *trip_words(const teller *s, const wait_clause *c)
+{
+    inquiry *q = s->q;
+    const trace_event *load = s->subject->load;
+    const sim_id own =
+        load ? trace_client_node(q->model, load, sim_next(c->nodes, 0), true, c->leg->began)
+             : 0;
+    sim_set near = c->nodes;
+    const char *distant = own ? wait_distant_peers(q, own, &near) : "";
+    return wait_join(q, distant, ", and ",
+                     near ? wait_format(q, "exchanges messages with %s%s", wait_names(q, near),
+                                        wait_option(q, TRACE_OPTION_latency, q->all))
+                          : "");
+}
+
+static const char *client_place(const teller *s)
+{
+    inquiry *q = s->q;
+    const trace_event *load = s->subject->load;
+    const sim_id node = load ? load->as->command.site : 0;
+    const sim_site *site = sim_site_of(&q->t->sites, node);
+    if (site && load->as->command.at_site)
+        return wait_format(q, ", at %s,", site->name);
+    return node ? wait_format(q, site ? ", beside %s," : ", at the site of %s,",
+                              wait_name(q, node))
+                : "";
+}
+
 static const char *way_words(teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
@@ -444,8 +473,7 @@ static const char *way_words(teller *s, const wait_row *row)
         wait_cite(q, c->leg->evidence);
         const char *clause =
             !c->nodes ? "has no answer yet"
-            : !f->set ? wait_format(q, "exchanges messages with %s%s", names,
-                                    wait_option(q, TRACE_OPTION_latency, q->all))
+            : !f->set ? trip_words(s, c)
             : f->kind == TRACE_FAULT_CUT
                 ? wait_format(q, "cannot %s %s (cut, %s)", f->node == site ? "reach" : "hear",
                               names, wait_place(q, f->set))
@@ -453,9 +481,7 @@ static const char *way_words(teller *s, const wait_row *row)
         text = wait_join(q, text, ", and ", clause);
     }
     s->turn = row->last_turn;
-    text = wait_format(q, "%s%s %s", s->subject->client,
-                       site ? wait_format(q, ", at the site of %s,", wait_name(q, site)) : "",
-                       text);
+    text = wait_format(q, "%s%s %s", s->subject->client, client_place(s), text);
     return wait_format(q, "%s%s", wait_join(q, text, WAIT_AND, hidden_words(s, row)),
                        timeout_words(s, row));
 }

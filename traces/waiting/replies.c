@@ -226,7 +226,8 @@ static const char *latency_of(inquiry *q, const trace_event *send)
     const trace_fault slow = trace_model_transit(q->model, send, q->seq).fault;
     return slow.kind == TRACE_FAULT_OWN_LATENCY
                ? wait_format(q, " (link latency, %s)", wait_place(q, slow.set))
-               : wait_option(q, TRACE_OPTION_latency, q->all);
+               : wait_latency(q, trace_envelope_of(send)->head.from,
+                              trace_envelope_of(send)->head.to);
 }
 
 /* A message that is in flight, held or lost. */
@@ -275,7 +276,7 @@ static const char *late_votes_words(inquiry *q, const trace_election_sum *sum)
     const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, q->running);
     const char *network =
         has_fault ? ""
-                  : wait_format(q, "%s%s", wait_option(q, TRACE_OPTION_latency, q->all),
+                  : wait_format(q, "%s%s", wait_shortest_latency(q, q->running),
                                 wait_option(q, TRACE_OPTION_disk_latency, q->running));
     if (!n || sum->late_us / n <= sum->failed_us / sum->failed)
         return wait_format(q, "replies%s come after their campaigns have ended%s", network,

@@ -1,5 +1,6 @@
 /* scenario_settings.c - finds the commands that gave a server its own option, and names the
  * options that no other sentence has cited. */
+#include "traces/model/sites.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -42,19 +43,25 @@ static bool is_overridden(const inquiry *q, trace_option_id option)
     return false;
 }
 
-/* Whether the user has set the option such that it delays a round trip by an election timeout,
- * or by half of the wait. */
+/* Whether a round trip of this length takes an election timeout, or half of the wait. */
+static bool is_long(const inquiry *q, sim_id id, uint64_t us)
+{
+    return q->counts && q->counts->lasted_us &&
+           (us >= trace_model_options(q->model, id)->election_timeout.low ||
+            2 * us >= q->counts->lasted_us);
+}
+
+/* The same for an option that the user has set. */
 static bool is_long_delay(const inquiry *q, sim_id id, trace_option_id option)
 {
-    if (!q->counts || !q->counts->lasted_us ||
-        !(trace_model_setting(q->model, id, option)->line || is_overridden(q, option)))
+    if (!trace_model_setting(q->model, id, option)->line && !is_overridden(q, option))
         return false;
     const sim_options *o = trace_model_options(q->model, id);
     const uint64_t us = option == TRACE_OPTION_latency             ? 2 * o->latency.high
                         : option == TRACE_OPTION_disk_latency      ? o->disk_latency.high
                         : option == TRACE_OPTION_persisted_latency ? o->persisted_latency.high
                                                                    : 0;
-    return us >= o->election_timeout.low || 2 * us >= q->counts->lasted_us;
+    return is_long(q, id, us);
 }
 
 static bool is_poor(const inquiry *q, sim_id from, sim_id to)
@@ -65,7 +72,12 @@ static bool is_poor(const inquiry *q, sim_id from, sim_id to)
 
 bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b)
 {
-    return is_poor(q, a, b) || is_poor(q, b, a) || is_long_delay(q, a, TRACE_OPTION_latency);
+    const bool is_far =
+        sim_distance_of(&q->t->sites, a, b) || sim_distance_of(&q->t->sites, b, a);
+    const sim_us round_trip =
+        trace_normal_latency(q->model, a, b).high + trace_normal_latency(q->model, b, a).high;
+    return is_poor(q, a, b) || is_poor(q, b, a) ||
+           (is_far ? is_long(q, a, round_trip) : is_long_delay(q, a, TRACE_OPTION_latency));
 }
 
 /* A trace has "400ms..400ms" for a range that was given as "400ms". */
