@@ -157,8 +157,9 @@ def test_an_expected_violation_names_the_lines_that_it_has_cut_off(t: Case) -> N
     ending = 'expect violation "Leader Completeness"\n'
     t.write("x.scenario", f'{LOSS}expect n1 state "999"\nsettle\n\nheal\n{ending}')
     words = "lines 10-11 and 13 never ran"
-    t.wavetank("run", "x.scenario", "--junit", "j.xml").expect(0, out=f"events), but {words}\n")
-    assert ElementTree.parse(t.path("j.xml")).findtext("testcase/system-out") == words
+    both = f"{words}; Leader Completeness is violated, as expected"
+    t.wavetank("run", "x.scenario", "--junit", "j.xml").expect(0, out=f"events), but {both}\n")
+    assert ElementTree.parse(t.path("j.xml")).findtext("testcase/system-out") == both
     t.wavetank("run", "x.scenario", "--tap").expect(0, out=f"ok 1 - x\n# {words}\n")
     t.wavetank("run", "x.scenario", "--seeds", "1..3").expect(0, out=f"3 seeds, but {words}")
     t.wavetank("run", "x.scenario", "--every-order").expect(0, out=f"but {words}")
