@@ -13,9 +13,14 @@ WRITE = 'propose n1 "add 1"'
 # The scenario, what its report or its summary says, and what neither does.
 STORIES = {
     "a request that is retried has not ended": (
-        'cluster 3; option check_quorum on; elect n1; crash n2 n3; advance 1s; request ann "add 1" as w; '
+        "cluster 3; option check_quorum on; elect n1; crash n2 n3; advance 1s; "
+        'request ann "add 1" as w; '
         "await w ok within 1s",
-        ["'no_leader_yet', and is still being retried", "has waited 1s", "at n1: still being retried"],
+        [
+            "'no_leader_yet', and is still being retried",
+            "has waited 1s",
+            "at n1: still being retried",
+        ],
         ["took", ": fails"],
     ),
     "a session's client also retries a refusal": (
@@ -31,17 +36,22 @@ STORIES = {
     "a chunk is no refusal": (
         f"cluster 3; option snapshot_chunk 2; elect n1; crash n3; {WRITE}; settle; snapshot n1; "
         "link n1 <-> n3 latency 60ms..70ms; restart n3; await n3 applied 2 within 500ms",
-        ["n3 is receiving a snapshot, one chunk in each round trip (option snapshot_chunk, line 2)"],
+        [
+            "n3 is receiving a snapshot, one chunk in each round trip (option "
+            "snapshot_chunk, line 2)"
+        ],
         ["refuses"],
     ),
     "pre-votes are counted apart": (
-        "cluster 3; seed 258; option pre_vote on; elect n1; advance 300ms; crash n1; link n2 <-> n3 loss 60%; "
+        "cluster 3; seed 258; option pre_vote on; elect n1; advance 300ms; crash n1; "
+        "link n2 <-> n3 loss 60%; "
         "await leader within 1s",
         ["n3 started 2 elections and 2 pre-votes"],
         [],
     ),
     "a learner has no election to start": (
-        f"cluster 3; learner n4; elect n1; advance 100ms; crash n2 n3; {WRITE} as w; await w ok within 1s",
+        f"cluster 3; learner n4; elect n1; advance 100ms; crash n2 n3; {WRITE} as w; "
+        "await w ok within 1s",
         ["n4 is only a learner"],
         ["n4 still hears"],
     ),
@@ -57,36 +67,45 @@ STORIES = {
         ["in flight"],
     ),
     "only the slow links are named": (
-        "cluster 4; option pre_vote on; elect n1; link n4 <-> others latency 150ms..200ms; crash n1; "
+        "cluster 4; option pre_vote on; elect n1; link n4 <-> others latency 150ms..200ms; "
+        "crash n1; "
         "await leader within 1s",
         ["Votes between n4 and its peers n2 and n3 are slow"],
         [],
     ),
     "a transfer is told as of its own time": (
-        f"cluster 3; elect n1; disk n2 slow 800ms; {WRITE}; advance 20ms; transfer n1 -> n2 as move; "
+        f"cluster 3; elect n1; disk n2 slow 800ms; {WRITE}; advance 20ms; "
+        "transfer n1 -> n2 as move; "
         "await n2 leader within 1s",
         ["During the transfer, n1 sent no TimeoutNow to n2", "n2 was still writing it"],
         ["its whole log"],
     ),
     "all slow writes are counted": (
-        'cluster 3; elect n1; load app "add 1" every 50ms; advance 500ms; disk n2 n3 slow 90ms; advance 2s; '
+        'cluster 3; elect n1; load app "add 1" every 50ms; advance 500ms; disk n2 n3 slow 90ms; '
+        "advance 2s; "
         "expect write_latency at most 30ms",
         ["1 write succeeded late; the next 19 were slow too"],
         [],
     ),
     "asking earlier repairs nothing": (
-        "cluster 3; option check_quorum on; elect n1; partition n1 | n2 | n3; advance 1s; await leader within 2s",
+        "cluster 3; option check_quorum on; elect n1; partition n1 | n2 | n3; advance 1s; "
+        "await leader within 2s",
         ["with `heal` before line 6"],
         ["in place of line 5"],
     ),
     "a snapshot hides a commit": (
-        f"cluster 3; elect n1; converge; cut n2 n3 -> n1; {WRITE} as w; settle; elect n2; snapshot n2; heal; "
+        f"cluster 3; elect n1; converge; cut n2 n3 -> n1; {WRITE} as w; settle; elect n2; "
+        "snapshot n2; heal; "
         "converge; expect w ok",
-        ["n2 committed the request's entry 2@1", "n1 cannot know that, because it installed a snapshot"],
+        [
+            "n2 committed the request's entry 2@1",
+            "n1 cannot know that, because it installed a snapshot",
+        ],
         [],
     ),
     "a repeated change is not the reason": (
-        "cluster 3; spare n4; elect n1; isolate n4; add n4 as first; advance 100ms; add n4 as second; "
+        "cluster 3; spare n4; elect n1; isolate n4; add n4 as first; advance 100ms; "
+        "add n4 as second; "
         "advance 5s; expect n1 config n1 n2 n3 n4",
         ["Request 'first' to n1 returned 'timeout'"],
         ["Request 'second'"],
@@ -97,31 +116,36 @@ STORIES = {
         [],
     ),
     "each cut has its direction": (
-        "cluster 3; option pre_vote on; option check_quorum off; option election_timeout 1s..2s; elect n1; "
+        "cluster 3; option pre_vote on; option check_quorum off; option election_timeout 1s..2s; "
+        "elect n1; "
         f"{LOAD}; advance 500ms; cut L2b_a2L; advance 3s; expect outage at most 1s",
         ["n1, which cannot reach n3, and cannot hear n2"],
         [],
     ),
     "a fault before the same heartbeat is no reason": (
-        "cluster 3; option latency 2ms; option election_timeout 1s..2s; elect n1; link n2 n3 -> n1 latency 10ms; "
+        "cluster 3; option latency 2ms; option election_timeout 1s..2s; elect n1; "
+        "link n2 n3 -> n1 latency 10ms; "
         f"{WRITE}; await n2 commit 2 within 30ms",
         ["n2 waits for the next heartbeat of n1"],
         ["(line 5)"],
     ),
     "a fault that makes a commit miss a heartbeat is one": (
-        "cluster 3; option latency 2ms; option election_timeout 1s..2s; elect n1; link n2 n3 -> n1 latency 60ms; "
+        "cluster 3; option latency 2ms; option election_timeout 1s..2s; elect n1; "
+        "link n2 n3 -> n1 latency 60ms; "
         f"{WRITE}; await n2 commit 2 within 80ms",
         ["(line 5) has held this up"],
         [],
     ),
     "an outage that the run ends has no success": (
-        f"cluster 3; elect n1; {LOAD}; advance 200ms; crash n1; advance 120ms; expect outage at most 10ms",
+        f"cluster 3; elect n1; {LOAD}; advance 200ms; crash n1; advance 120ms; "
+        "expect outage at most 10ms",
         ["to the end at"],
         [],
     ),
 }
 HELD_THEN_CUT = (
-    f"cluster 3; preset elected n1; hold n1 -> n3; {WRITE}; settle; partition n1 | n2 n3; elect n2; heal; "
+    f"cluster 3; preset elected n1; hold n1 -> n3; {WRITE}; settle; partition n1 | n2 n3; "
+    "elect n2; heal; "
     "release n1 -> n3; deliver n1 -> n3 AppendEntries"
 )
 
@@ -139,7 +163,9 @@ def test_a_story_gets_true_clauses(t, name):
 
 def test_a_command_whose_message_is_lost_leads_to_the_line_that_lost_it(t):
     result = run(t, HELD_THEN_CUT)
-    result.expect(1, out="Why it failed\n  The last AppendEntries from n1 to n3 was lost (cut, line 6")
+    result.expect(
+        1, out="Why it failed\n  The last AppendEntries from n1 to n3 was lost (cut, line 6"
+    )
     seq = re.search(r"--at (\d+)", result.out)[1]
     steps = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", "--at", seq, stdin="c\nc\nq\n")
     assert re.search(r"goes back to E\d+ .* partition n1 \| n2 n3", steps.out), steps.story()
@@ -154,7 +180,9 @@ def test_failed_campaigns_stand_in_the_row_of_their_own_time(t):
         "cluster 5; option check_quorum on; elect n1; advance 200ms; partition n1 n2 | n3 n4 n5; "
         f"{WRITE} as w; advance 1500ms; heal; advance 1s; expect w ok"
     )
-    run(t, script, "--engine", str(engine)).expect(1, out="n1 deposed n3", not_out="the votes are split")
+    run(t, script, "--engine", str(engine)).expect(
+        1, out="n1 deposed n3", not_out="the votes are split"
+    )
 
 
 def test_a_latency_is_explained_by_a_request_that_is_as_slow(t):
@@ -171,3 +199,11 @@ def test_a_request_that_has_not_arrived_names_no_empty_list_of_nodes(t):
         "expect outage at most 30ms"
     )
     assert not re.search(r"(?m) with *$", run(t, script).out)
+
+
+def test_a_pre_vote_that_has_waited_for_the_disk_counts_once(t):
+    script = (
+        "cluster 3; option pre_vote on; elect n1; hold disk n3; " + WRITE + "; settle; "
+        "cut n1 -> n3; timeout n3; heal; advance 60ms; release disk n3; settle; expect n3 leader"
+    )
+    assert run(t, script, "--summary", "--text").out.count("n3 wants to stand") == 1

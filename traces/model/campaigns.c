@@ -196,7 +196,11 @@ static void read_request(trace_elections *a, trace_call *call, const trace_event
     elector *s = &a->electors[e->node_id];
     const trace_campaign *open = open_campaign(s);
     if (m->rpc == TRACE_RPC_PRE_VOTE) {
-        if (!open || open->term || sim_has(s->pre_vote_asked, m->head.to))
+        /* If the disk has delayed it, the role may have come and gone. */
+        const trace_campaign *last = s->campaign;
+        const bool was_shown = last && last->began->kind == SIM_EVENT_ROLE &&
+                               (!s->restart || s->restart < last->began);
+        if ((!open && !was_shown) || last->term || sim_has(s->pre_vote_asked, m->head.to))
             begin_campaign(a, e);
         s->pre_vote_asked |= sim_one(m->head.to);
     } else if (m->rpc == TRACE_RPC_VOTE && !m->term_unknown) {
