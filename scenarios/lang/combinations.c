@@ -165,8 +165,10 @@ static uint32_t list_shapes(lang_parser *p, const lang_axis *axis, sim_shape_fam
             p, axis->line, NULL,
             of_sites ? "'every partition' works up to four sites, and 'every cut' up to three"
                      : "'every partition' works up to six nodes, and 'every cut' up to four",
-            "%u %s have too many shapes: the limit is %d combinations", family.nodes,
-            of_sites ? "sites" : "nodes", SCENARIO_COMBINATIONS_MAX);
+            "%u %s have too many shapes%s", family.nodes, of_sites ? "sites" : "nodes",
+            of_sites ? ""
+                     : lang_format(p->arena, ": the limit is %d combinations",
+                                   SCENARIO_COMBINATIONS_MAX));
     else if (!n && !of_sites)
         lang_mistake_line(p, axis->line, NULL, "use at least three nodes",
                           "a cluster of %u has no such shape", family.nodes);

@@ -48,11 +48,14 @@ def load_stands_at(c):
 
 @reason(
     "waits for a site",
-    rf"(?:(?:<n>|it) waits )?for {PLACE}, {RANGE} away( in one direction)? \(<lines>\)",
-    rf"waits ()for {PLACE}, {RANGE} away( in one direction)? \(<lines>\)",
+    rf"(?:(?:<n>|it) )?(waits for|exchanges messages with|with) {PLACE}, {RANGE} away"
+    r"( in one direction)? \(<lines>\)",
 )
-def waits_for_site(c, node, place, span, is_one_way, lines):
-    """A node must have a message under way to or from there, and that link that distance."""
+def waits_for_site(c, node, verb, place, span, is_one_way, lines):
+    """A node must have a message under way to or from there, and that link that distance.  It
+    waits for that site only if it exchanges messages with no other one in this clause."""
+    if verb == "waits for" and c.rest.startswith(", and with "):
+        return False
     node = c.node = node or c.node
     wanted = bounds(span), lines[0]
     for own in [node] if node else load_stands_at(c):

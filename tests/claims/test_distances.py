@@ -47,6 +47,17 @@ def test_a_distance_is_named_and_checked(t, lines, words, wrong):
     assert kinds_that_fail(trace, words, wrong) & {"waits for a site", "distance of a link"}
 
 
+def test_a_site_that_no_quorum_has_needed_is_not_waited_for(t):
+    lines = """link east <-> west latency 40ms
+load "add 1" every 200ms
+advance 1s
+expect slowest_write at most 50ms
+"""
+    failed = t.wavetank("run", t.write("x.scenario", SITES + lines))
+    failed.expect(1, out="exchanges messages with tie, 50ms away", not_out="waits for tie")
+    assert not kinds_that_fail(t.path("out/json/x.trace.jsonl"), "tie", "tie")
+
+
 def at_sites(seed):
     """A random failure of the other tests, with its nodes at two or three sites."""
     r = random.Random(seed)

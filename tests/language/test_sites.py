@@ -153,6 +153,23 @@ def test_a_stored_trace_replays_and_the_debugger_knows_the_sites(t):
                    0, out="leader other than east", not_out="there is no")
 
 
+def test_render_takes_a_site_for_its_nodes(t):
+    run(t, "elect east").expect(0)
+    drawn = []
+    for nodes in "west,e1", "w1,w2,e1":
+        shown = t.wavetank("render", "--mermaid", "--nodes", nodes, "out/json/x.trace.jsonl")
+        drawn.append(t.read(shown.expect(0).out.strip()))
+    assert drawn[0] == drawn[1] and "participant e2" not in drawn[0]
+
+
+def test_a_request_that_a_cut_takes_at_the_end_of_a_run_is_drawn(t):
+    setup = "cluster 5\nsite a n1 n4\nsite b n2 n5\noption a <-> b latency 20ms\n"
+    run(t, 'preset elected n1; load c "add 1" every 100ms at b; load d "add 1" every 100ms at n3; '
+           "advance 150ms; partition n1 n2 | n3 n4 n5; advance 300ms", "--mermaid",
+        setup=setup).expect(0)
+    assert "lost at a cut" in t.read("out/mermaid/x_1.mmd")
+
+
 @pytest.mark.parametrize("wrong", [
     {"sites": ["east=e1 e9"]}, {"sites": ["east=e1", "west=e1"]}, {"sites": ["east"]},
     {"sites": ["east=e1", "east=e2"]}, {"latencies": ["e1 <-> latency 3ms line 1"]},

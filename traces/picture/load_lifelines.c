@@ -298,13 +298,22 @@ static void draw_turn(drawing *d)
     }
 }
 
+static bool begins_outage(const excerpt *s, const sim_turn *turn)
+{
+    for (const trace_outage *o = s->outages.at; o < s->outages.at + s->outages.n; o++)
+        if (o->gap->turns_n && &o->client->turns[o->gap->first_turn] == turn)
+            return true;
+    return false;
+}
+
 /* A request that a band counts has no arrows, even if its answer leaves a drawn moment. */
 static bool is_turn_drawn(const excerpt *s, const sim_turn *turn)
 {
     const uint64_t first = routine_turn_seq(turn);
     if (!first || first > s->last)
         return turn->due <= s->t->events[s->last - 1].at_us &&
-               turn->fate < SIM_TURN_NO_LEADER && !s->has_routine;
+               turn->fate < SIM_TURN_NO_LEADER &&
+               (!s->has_routine || (!first && begins_outage(s, turn)));
     if (first >= s->first)
         return is_drawn(moments_of(&s->index, first)) || !moments_of(&s->index, first);
     return !s->has_routine || is_drawn(moments_of(&s->index, turn->answer));

@@ -28,7 +28,7 @@ static const sim_distance *between(const inquiry *q, sim_id a, sim_id b)
     return !forth || (back && back->latency.high > forth->latency.high) ? back : forth;
 }
 
-const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers)
+const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers, bool are_needed)
 {
     const char *text = "";
     sim_set left = *peers;
@@ -41,12 +41,15 @@ const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers)
         for (sim_id id = 0; (id = sim_next(left, id));)
             if (between(q, own, id) == d && strcmp(place_of(q, id, own), place) == 0)
                 left &= ~sim_one(id);
-        text = wait_format(q, "%s%s for %s, %s away%s (%s)", text, named++ ? ", and" : "waits",
+        text = wait_format(q, "%s%s%s, %s away%s (%s)", text, named++ ? ", and with " : "",
                            place, range_of(q, d), d->is_two_way ? "" : " in one direction",
                            wait_line(q, d->line));
     }
     *peers = left;
-    return text;
+    if (!named)
+        return "";
+    const bool is_only = are_needed && named == 1 && !left;
+    return wait_format(q, "%s %s", is_only ? "waits for" : "exchanges messages with", text);
 }
 
 const char *wait_latency(inquiry *q, sim_id from, sim_id to)

@@ -598,8 +598,9 @@ const char *wait_latency(inquiry *q, sim_id from, sim_id to);
 /* The same for the shortest distance among the nodes whose round trip can outlast a campaign.
  */
 const char *wait_shortest_latency(inquiry *q, sim_set nodes);
-/* "waits for west, 30ms away (line 5)", or "".  It takes the nodes there out of the peers. */
-const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers);
+/* "waits for west, 30ms away (line 5)", or "".  It takes the nodes there out of the peers.  Of
+ * several places, or unless they are needed, it says only "exchanges messages with". */
+const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers, bool are_needed);
 static inline const char *wait_verb(sim_set subject, const char *singular, const char *plural)
 {
     return sim_count(subject) == 1 ? singular : plural;

@@ -36,6 +36,7 @@ typedef struct wait_clause {
     sim_set catching_up;   /* the voters that refuse entries, or need a snapshot */
     sim_set faulty;        /* the nodes that have the fault; the leader may be one of them */
     sim_set outward, back; /* of `nodes`: those with a delay on the way to them, or from them */
+    bool is_beside_fault;  /* its row also has a fault, so its nodes may not have mattered */
     sim_us incidental_us;  /* in which another fault alone has left no quorum */
 } wait_clause;
 

@@ -331,9 +331,12 @@ static const char *clauses_of(const teller *s, const wait_row *row)
             (row->is_again && is_told_before(s, row, c)))
             continue;
         const bool is_brief = c->leg->fault.set && c->us * 3 < row->us * 2;
-        text = wait_join(
-            q, text, WAIT_AND,
-            wait_format(q, "%s%s", is_brief ? "for a while, " : "", wait_clause_words(q, c)));
+        wait_clause told = *c;
+        for (uint32_t k = 0; k < row->clauses_n; k++)
+            told.is_beside_fault |= row->clauses[k].leg->fault.set != NULL;
+        text = wait_join(q, text, WAIT_AND,
+                         wait_format(q, "%s%s", is_brief ? "for a while, " : "",
+                                     wait_clause_words(q, &told)));
     }
     if (behind)
         text = wait_join(q, text, WAIT_AND, wait_catch_up_words(q, behind, row->to_us));
@@ -440,7 +443,7 @@ static const char *trip_words(const teller *s, const wait_clause *c)
         load ? trace_client_node(q->model, load, sim_next(c->nodes, 0), true, c->leg->began)
              : 0;
     sim_set near = c->nodes;
-    const char *distant = own ? wait_distant_peers(q, own, &near) : "";
+    const char *distant = own ? wait_distant_peers(q, own, &near, true) : "";
     return wait_join(q, distant, ", and ",
                      near ? wait_format(q, "exchanges messages with %s%s", wait_names(q, near),
                                         wait_option(q, TRACE_OPTION_latency, q->all))
