@@ -365,7 +365,14 @@ def held_up(c, text, at, time):
 
 @reason("has held the election up", r"<command> \(<at>\) has held the election up")
 def held_election_up(c, text, at):
-    command_of(c, text, at)
+    command = command_of(c, text, at)
+    if command["verb"] == "corrupt" and "->" in command.get("on", ""):
+        # The message is dropped only when it arrives.  A voter with a held disk gives no vote.
+        return any(
+            (e["from"], e["to"]) in c.run.links(command["on"])
+            and not c.run.faults("disk held", e["to"], "", c.now, c.now)
+            for e in c.find("drop", after=command["seq"], reason="corrupt")
+        )
     return has_met(c, VOTE_REQUESTS + LOG_REQUESTS)
 
 

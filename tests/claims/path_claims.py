@@ -194,7 +194,7 @@ def later(c):
     return c.run.find("role", None, c.first, c.last, to="leader")
 
 
-@reason("other waits", "shorter waits", "other waits, which make no difference")
+@reason("other waits", "shorter waits", "other waits")
 def other_waits(c):
     return c.is_rest
 

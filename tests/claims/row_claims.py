@@ -126,11 +126,18 @@ def campaigns(c, nodes, first, last, single, elections, pre_votes, outcome):
         has_winner = any(
             c.run.state(e["node"], e["seq"]).term == x.term for e in c.find("role", to="leader")
         )
-        return (
-            x.ended == NEVER
-            and not has_winner
-            and any(not c.run.end_of(e, c.now) for e in x.requests)
+        kind = "RequestVote" if x.term else "PreVote"
+        is_coming = any(
+            not c.run.end_of(e, c.now) or is_storing_vote(x, e["to"])
+            for e in x.requests
+            if e["type"] == kind
         )
+        return x.ended == NEVER and not has_winner and is_coming
+
+    def is_storing_vote(x, voter):
+        s = c.state(voter)
+        replies = c.find("send", voter, x.stood, to=x.node, type="RequestVoteReply", term=x.term)
+        return (s.term, s.vote, s.down) == (x.term, x.node, False) and not replies
 
     return (
         len(stood) >= (elections or 0)
@@ -401,6 +408,7 @@ def failed(c, words, answer):
                 e["status"] not in ("ok", "timeout")
                 and (
                     words == "fails"
+                    or (e["answer"] == "no_leader_yet" and "at" not in e)  # it was never taken
                     or any(a.request["at_us"] == e["at_us"] for a in c.run.attempts_by_id[e["id"]])
                 )
             )
@@ -1001,6 +1009,24 @@ def refused_requests(c, nodes, count, answer, anyway):
     return (
         len(found) - edges <= count <= len(found)
         and (nodes or set()) <= set(found)
+        and is_committed_anyway(c, anyway, count)
+    )
+
+
+@summary("row: failed everywhere", rf"{SOME} failed at every node that was asked{ANYWAY}")
+def failed_everywhere(c, count, anyway):
+    """The attempts of one write of the load without a name begin at the same time."""
+    ends = {}
+    for x in c.run.attempts:
+        if x.load and "load" not in x.load:
+            write = (x.request["at_us"], x.load["seq"])
+            ends.setdefault(write, []).append(x.response.get("status"))
+    first, last = c.line["from_us"], c.line["to_us"]
+    failed = [us for (us, _), x in ends.items() if len(x) > 1 and not {"ok", None} & set(x)]
+    least = sum(first < us < last for us in failed)
+    return (
+        not c.load
+        and least <= count <= sum(first <= us <= last for us in failed)
         and is_committed_anyway(c, anyway, count)
     )
 

@@ -277,7 +277,8 @@ class Run:
 
     def has(self, node, entry, seq):
         if entry[0] <= self.state(node, seq).snapshot[0]:
-            return True
+            terms = self.committed_terms[entry[0]]
+            return not entry[1] or not terms or entry[1] in terms
         _, text = self.entry(node, entry[0], seq)
         return bool(text) and entry[1] in (0, point(text)[1])
 
@@ -289,6 +290,14 @@ class Run:
             for index in range(e["from"], e["to"] + 1):
                 _, text = self.entry(e["node"], index, e["seq"])
                 found.setdefault(point(text or index), e)
+        return found
+
+    @cached_property
+    def committed_terms(self):
+        """By index.  A snapshot holds only committed entries."""
+        found = defaultdict(set)
+        for index, term in self.commits:
+            found[index] |= {term} - {0}
         return found
 
     @cached_property
@@ -323,7 +332,10 @@ class Run:
         return e["kind"] == "term" and bool(
             self.find("vote", e["node"], e["seq"], e["seq"] + 1, term=e["to"], candidate=e["node"])
             or self.state(e["node"], e["seq"]).role == "candidate"
-            and self.find("vote", e["node"], term=e["to"], candidate=e["node"])
+            and (
+                self.find("vote", e["node"], term=e["to"], candidate=e["node"])
+                or self.event(e["cause"]).get("timer") == "election"
+            )
         )
 
     def begins_campaign(self, e, old):
@@ -346,7 +358,11 @@ class Run:
                 and any(x["to"] == e["to"] for x in old.requests)
             )
         if self.begins_election(e):
-            return not old or old.term not in (0, self.state(e["node"], e["seq"]).term)
+            if old and not old.term:  # an order to stand is not the result of the pre-vote
+                order = self.input_of(e)
+                is_order = order.get("type") == "TimeoutNow" or order["kind"] == "command"
+                return is_order and order["seq"] > old.began
+            return not old or old.term != self.state(e["node"], e["seq"]).term
         return e["kind"] == "role"
 
     # ---- messages ----
@@ -471,7 +487,7 @@ class Run:
         if kind in ("crash", "restart"):
             yield "down", own, e.get("how", "") if kind == "crash" else None
             yield from ((x, own, None) for x in ("paused", "thread", "app"))
-            yield from [("refuses start", own, None)] * (kind == "restart")
+            yield from ((x, own, None) for x in ("refuses start", "damage") if kind == "restart")
         elif kind in ("pause", "resume"):
             yield "paused", own, e.get("how", "") if kind == "pause" else None
         elif kind in ("preempt", "proceed"):
@@ -489,7 +505,7 @@ class Run:
             )
             yield from [("errors", own, None)] * (op == "ok")
         elif kind == "disk" and op == "error":
-            yield "errors", own, e["what"]
+            yield "errors", own, e["what"]  # see end_ordered_errors()
         elif kind == "disk" and op in ("damaged", "corrupt"):
             yield "damage" if op == "damaged" else "refuses start", own, e.get("what", "entry")
         elif kind == "command":
@@ -536,7 +552,17 @@ class Run:
             for kind, places, value in self.fault_changes(e):
                 for place in places:
                     self.change_fault(found, e, (kind, *place), value)
+        for f in (f for node in self.nodes for f in found["errors", node, ""]):
+            self.end_ordered_errors(f)
         return found
+
+    def end_ordered_errors(self, f):
+        """They end with the last of them, or with the next order of their kind."""
+        count = self.event(f.began)["errors"]
+        later = self.find("disk", f.node, f.began, what=f.value)
+        ends = [e for e in later if e["op"] == "failed"][count - 1 :]
+        ends += [e for e in later if e["op"] == "error"]
+        f.ended = min([f.ended, *map(seq_of, ends)])
 
     @staticmethod
     def change_fault(found, e, key, value):

@@ -16,4 +16,13 @@ def stored_stories():
     )
     scripts += (TESTS / "claims/stories.txt").read_text("utf-8").splitlines()
     scripts += [HELD_THEN_CUT, *(script for script, _, _ in STORIES.values())]
+    return named(scripts)
+
+
+def library_stories(engine):
+    text = (TESTS / "claims/library_stories.txt").read_text("utf-8")
+    return named(re.findall(rf"(?m)^{engine}: (.*)", text))
+
+
+def named(scripts):
     return {f"story{i}": script.replace("; ", "\n") + "\n" for i, script in enumerate(scripts)}

@@ -9,7 +9,7 @@ import random_failures
 import templates
 from build_folder import BUILD, PROGRAM, built
 from harness import check_none
-from stored_stories import stored_stories
+from stored_stories import library_stories, stored_stories
 
 CUT = 'cluster 3\nelect n1\ncut n2 n3 -> n1\npropose n1 "add 1" as w\nawait w ok within 100ms\n'
 
@@ -90,6 +90,18 @@ def test_the_claims_of_the_stored_stories_hold(t):
     stories = stored_stories()
     traces = random_failures.failures_of(PROGRAM, stories, "native", t.folder)
     assert len(traces) == len(stories)
+    check_none(checker.problems(built("tests/print_claims"), traces))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["craft", "etcd", "hashicorp"])
+def test_the_claims_of_the_stored_stories_hold_on_a_library(t, name):
+    engine = BUILD / f"engines/{name}.so"
+    if not engine.exists():
+        pytest.skip(f"{engine.name} has not been built")
+    stories = library_stories(name)
+    traces = random_failures.failures_of(PROGRAM, stories, str(engine), t.folder)
+    assert len(traces) == len(stories) > 0
     check_none(checker.problems(built("tests/print_claims"), traces))
 
 

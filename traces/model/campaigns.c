@@ -6,6 +6,7 @@
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/election_reader.h"
+#include "traces/model/event_times.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -153,6 +154,24 @@ static void read_role(trace_elections *a, elector *s, const trace_event *e)
     }
 }
 
+/* A library may store the term of its next election first, and vote only afterwards. */
+static bool precedes_own_vote(const trace *t, const trace_event *term)
+{
+    const trace_event *timer = trace_event_numbered(t, term->cause);
+    const trace_event *next = trace_event_numbered(t, term->seq + 1);
+    return timer && timer->kind == SIM_EVENT_TIMER &&
+           timer->as->timer.timer == SIM_TIMER_ELECTION && next && next->kind == SIM_EVENT_DISK;
+}
+
+/* While the requests of a pre-vote wait for the disk, only the timer shows the next one. */
+static bool repeats_unsent_pre_vote(const trace_elections *a, const trace_event *e)
+{
+    const trace_campaign *c = open_campaign(&a->electors[e->node_id]);
+    return e->kind == SIM_EVENT_TIMER && e->as->timer.timer == SIM_TIMER_ELECTION && c &&
+           !c->calls && a->nodes[e->node_id - 1].role_id == SIM_PRE_CANDIDATE &&
+           trace_model_is_writing(a->model, e->node_id) && !a->t->foreign;
+}
+
 void campaigns_read(trace_elections *a, const trace_event *e)
 {
     const trace *t = a->t;
@@ -169,8 +188,11 @@ void campaigns_read(trace_elections *a, const trace_event *e)
             (e->cause || t->foreign)) /* a preset vote has no cause */
             stand(a, e, n->term);
     } else if (e->kind == SIM_EVENT_TERM) {
-        if (t->foreign && !t->has[SIM_EVENT_VOTE] && n->role_id == SIM_CANDIDATE)
+        if (n->role_id == SIM_CANDIDATE &&
+            (t->foreign ? !t->has[SIM_EVENT_VOTE] : precedes_own_vote(t, e)))
             stand(a, e, n->term);
+    } else if (repeats_unsent_pre_vote(a, e)) {
+        begin_campaign(a, e);
     } else if (e == s->shown.heard && n->role_id == SIM_FOLLOWER) {
         end_campaign(s, e); /* some engines send pre-votes as a follower */
     }
@@ -190,16 +212,44 @@ static trace_campaign *earlier_campaign(const elector *s, uint64_t term)
     return c && c->term == term && (!s->restart || s->restart < c->began) ? c : NULL;
 }
 
+static bool has_asked(const trace_campaign *c, sim_id voter)
+{
+    for (const trace_call *call = c->calls; call; call = call->of_campaign)
+        if (trace_envelope_of(call->request.send)->head.to == voter)
+            return true;
+    return false;
+}
+
+/* The same for pre-votes, which leave in their order.  NULL: none is overdue. */
+static trace_campaign *earlier_pre_vote(const elector *s, sim_id voter)
+{
+    trace_campaign *found = NULL;
+    for (trace_campaign *c = s->campaign; c && c->began->kind == SIM_EVENT_TIMER;) {
+        const sim_id node = c->node;
+        do
+            c = c->previous;
+        while (c->node != node);
+        if (has_asked(c, voter) || (s->restart && s->restart > c->began))
+            break;
+        found = c;
+    }
+    return found;
+}
+
 static void read_request(trace_elections *a, trace_call *call, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
     elector *s = &a->electors[e->node_id];
     const trace_campaign *open = open_campaign(s);
-    if (m->rpc == TRACE_RPC_PRE_VOTE) {
+    if (m->rpc == TRACE_RPC_PRE_VOTE && (call->campaign = earlier_pre_vote(s, m->head.to))) {
+        call->is_late = true;
+    } else if (m->rpc == TRACE_RPC_PRE_VOTE) {
         /* If the disk has delayed it, the role may have come and gone. */
         const trace_campaign *last = s->campaign;
-        const bool was_shown = last && last->began->kind == SIM_EVENT_ROLE &&
-                               (!s->restart || s->restart < last->began);
+        const bool was_shown =
+            last &&
+            (last->began->kind == SIM_EVENT_ROLE || last->began->kind == SIM_EVENT_TIMER) &&
+            (!s->restart || s->restart < last->began);
         if ((!open && !was_shown) || last->term || sim_has(s->pre_vote_asked, m->head.to))
             begin_campaign(a, e);
         s->pre_vote_asked |= sim_one(m->head.to);

@@ -85,6 +85,8 @@ static void read_lifecycle(fault_table *table, const trace *t, const trace_event
         fault_begin(table, (trace_fault){kind, e->node_id, .set = e,
                                          .because = reason_to_stop(table, t, e)});
     }
+    if (e->kind == SIM_EVENT_CRASH) /* the application goes down with its server */
+        faults_end(table, TRACE_FAULT_APP_FAILS, e->node_id, 0, e);
 }
 
 /* `proceed` lets all threads of its server go on. */

@@ -274,6 +274,7 @@ static void explain_request(inquiry *q, const goal *g)
                  g->part->about);
         request = wait_find_request(q, NULL);
     }
+    q->is_settled |= !request.attempt && !pending; /* it was never made */
     if (!request.attempt)
         return;
     if (!q->awaited)

@@ -186,11 +186,13 @@ static void say_delay(inquiry *q, const trace_delay *d)
     else if (d->leg.purpose < TRACE_FOR_VOTE)
         wait_say(q, WAIT_SCRIPTED, "%s has held this up%s", wait_command_words(q, command),
                  d->us ? wait_format(q, " for %s", wait_time(q, d->us)) : "");
-    else if (is_over)
+    else if (!is_over)
+        wait_say(q, WAIT_OBSTACLE, "%s", wait_delay_words(q, d));
+    else if (fault_of(q, TRACE_FAULT_DISK_HELD, d->leg.voter, 0))
+        wait_drop_citations(q); /* it gives no vote anyway */
+    else
         wait_say(q, WAIT_SCRIPTED, "%s has held the election up",
                  wait_command_words(q, command));
-    else
-        wait_say(q, WAIT_OBSTACLE, "%s", wait_delay_words(q, d));
 }
 
 /* ---- the sentences ---- */

@@ -185,6 +185,7 @@ typedef enum fate {
     DOWN,
     REDIRECTED,
     REFUSED,
+    FAILED_EVERYWHERE,
     LOST,
     UNKNOWN,
     TIMED_OUT,
@@ -201,6 +202,7 @@ static const char *const clauses[UNREMARKABLE] = {
     [DOWN] = "# found @ down",
     [REDIRECTED] = "@ redirected #",
     [REFUSED] = "@ refused # with '$'",
+    [FAILED_EVERYWHERE] = "# failed at every node that was asked",
     [LOST] = "# to @ ~ lost",
     [UNKNOWN] = "# to @ ended with an unknown outcome",
     [TIMED_OUT] = "# to @ timed out",
@@ -250,6 +252,10 @@ static group fate_of(const trace *t, const trace_outage *o, const sim_turn *turn
 {
     if (*o->client->name && turn->fate == SIM_TURN_FAILED && turn->answer > o->last->seq)
         return (group){UNDER_WAY, .count = 1}; /* it failed only after the outage */
+    /* Each node gives its own answer to such a write. */
+    if (turn->fate == SIM_TURN_FAILED && !*o->client->name &&
+        sim_count(trace_command_nodes(t, &t->events[turn->command - 1])) > 1)
+        return (group){FAILED_EVERYWHERE, .count = 1};
     if (turn->fate == SIM_TURN_FAILED)
         return fate_of_failure(t, turn);
     if (turn->fate == SIM_TURN_NO_LEADER || turn->fate == SIM_TURN_SKIPPED)

@@ -648,8 +648,7 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
     }
     if (s.rows.rest_us * REST_SHARE > s.rows.us)
         wait_say_row(q, s.rows.rest_us,
-                     s.rows.is_refused_anyway ? "other waits, which make no difference"
-                                              : "shorter waits");
+                     s.rows.is_refused_anyway ? "other waits" : "shorter waits");
     if (!electing && !is_main)
         say_no_successor(&s);
     if (s.rows.n && s.rows.at->place == WAIT_ON_THE_WAY)

@@ -50,6 +50,18 @@ static bool is_overtaken_pre_vote(const trace *t, const trace_campaign *c)
     return !c->term && c->ended && trace_delivery_behind(t, c->ended);
 }
 
+/* The voter has given its vote, and the reply waits for its disk when the run ends. */
+static bool is_storing_vote(const episode_survey *s, const trace_call *call)
+{
+    const trace_campaign *c = call->campaign;
+    const sim_id id = trace_envelope_of(call->request.send)->head.to;
+    uint32_t nodes_n;
+    const trace_node *voter =
+        &trace_model_nodes(trace_elections_model(s->elections), &nodes_n)[id - 1];
+    return c->term && !call->reply.send && !voter->crashed && voter->term == c->term &&
+           sim_equals(voter->vote, c->stood->node);
+}
+
 static void read_call(const episode_survey *s, const trace_call *call, campaign_result *result)
 {
     const trace_campaign *c = call->campaign;
@@ -73,7 +85,8 @@ static void read_call(const episode_survey *s, const trace_call *call, campaign_
     if (setback != TRACE_SETBACK_SILENCE || is_answered ||
         (trace_message_arrived(call->reply) && is_overtaken_pre_vote(s->t, c)))
         result->answered |= voter;
-    else if (!c->ended && !result->has_winner && (!end || end->kind == SIM_EVENT_HOLD))
+    else if (!c->ended && !result->has_winner &&
+             (!end || end->kind == SIM_EVENT_HOLD || is_storing_vote(s, call)))
         result->awaited |= voter;
     result->setbacks[setback] |= voter;
     result->setbacks[TRACE_SETBACK_SILENCE] &= ~result->answered; /* it may be asked twice */
