@@ -50,8 +50,8 @@ void sim_set_distances(sim *t, const sim_sites *sites)
         return;
     sim_range *normal = sim_pool_alloc(t->pool, (size_t)t->nodes * t->nodes * sizeof *normal);
     t->network.normal_latencies = normal;
-    for (sim_id from = 1; from <= t->nodes; from++) {
-        for (sim_id to = 1; to <= t->nodes; to++) {
+    for (sim_id from = 1; from <= (sim_id)t->nodes; from++) {
+        for (sim_id to = 1; to <= (sim_id)t->nodes; to++) {
             const sim_distance *distance = sim_distance_of(sites, from, to);
             *normal++ = distance ? distance->latency : t->options.latency;
         }
