@@ -10,10 +10,10 @@
 #include "traces/picture/picture.h"
 
 typedef struct trace_summary_row {
-    uint64_t seq;     /* the event at which it begins; rows may share one */
-    const char *text; /* one printable line */
-    bool explains;    /* the failure above it, with times and events in its text */
-    bool is_outage;   /* its text has times too */
+    uint64_t seq;          /* the event at which it begins; rows may share one */
+    const char *text;      /* one printable line */
+    bool explains;         /* the failure above it, with times and events in its text */
+    bool is_outage;        /* its text has times too */
     sim_us from_us, to_us; /* of the outage of a client; else 0 */
 } trace_summary_row;
 

@@ -52,12 +52,12 @@ void trace_delays_of_path(const trace_path *path, sim_us whole_us, trace_delays 
 /* ---- path_campaigns.c: the account must have read the whole time ---- */
 
 typedef struct trace_election_sum {
-    trace_delays delays;   /* without the minor ones, the longest first */
-    sim_us us;             /* without a working leader: one that runs and reaches a quorum */
+    trace_delays delays;      /* without the minor ones, the longest first */
+    sim_us us;                /* without a working leader: one that runs and reaches a quorum */
     sim_us first_us, last_us; /* the whole time that is summed up */
-    sim_us from_us, to_us; /* the longest such stretch */
-    sim_us minority_us;    /* in which no node reaches a majority */
-    uint64_t failed;       /* campaigns */
+    sim_us from_us, to_us;    /* the longest such stretch */
+    sim_us minority_us;       /* in which no node reaches a majority */
+    uint64_t failed;          /* campaigns */
     sim_us failed_us;
     /* The failed campaigns that have met each objection, and its latest call. */
     uint64_t objections[TRACE_OBJECTION_COUNT];

@@ -15,7 +15,7 @@ typedef struct stretch {
     const trace_elections *a;
     const trace_event *first, *last;
     trace_election_sum *sum;
-    bool may_split; /* it is so short that a split vote is ordinary */
+    bool may_split;            /* it is so short that a split vote is ordinary */
     trace_election_sum beside; /* the campaigns beside prompt winners */
 } stretch;
 
