@@ -51,14 +51,6 @@ sim_us sim_sites_slowest(const sim_sites *s, sim_range usual)
     return slowest;
 }
 
-bool sim_sites_cover(const sim_sites *s, sim_set nodes)
-{
-    sim_set covered = 0;
-    for (uint32_t i = 0; i < s->n; i++)
-        covered |= s->at[i].nodes & ~nodes ? 0 : s->at[i].nodes;
-    return nodes && covered == nodes;
-}
-
 void sim_sites_put_nodes(const sim_sites *s, const char *const *names, sim_set nodes,
                          sim_text *out)
 {

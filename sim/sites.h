@@ -11,6 +11,10 @@
 #include "sim/options.h"
 #include "sim/types.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 typedef struct sim_site {
     const char *name;
     sim_set nodes;
@@ -41,8 +45,6 @@ const sim_distance *sim_distance_of(const sim_sites *s, sim_id from, sim_id to);
 sim_set sim_distance_targets(const sim_distance *d, sim_id from);
 /* The highest latency of any link, if those without a distance have the usual one. */
 sim_us sim_sites_slowest(const sim_sites *s, sim_range usual);
-/* Whether the nodes are one or more whole sites. */
-bool sim_sites_cover(const sim_sites *s, sim_set nodes);
 
 /* "east tie w1": whole sites by their names, and then the other nodes.  names are by id. */
 void sim_sites_put_nodes(const sim_sites *s, const char *const *names, sim_set nodes,
@@ -50,4 +52,7 @@ void sim_sites_put_nodes(const sim_sites *s, const char *const *names, sim_set n
 /* "30ms..36ms", or "50ms". */
 void sim_distance_put_latency(const sim_distance *d, sim_text *out);
 
+#ifdef __cplusplus
+}
+#endif
 #endif

@@ -3,7 +3,7 @@
  *
  * The pairs that need more than events are elsewhere:
  *   late_answers.c                              a plug-in that copies data; failures and
- * recoveries tests/checkers/test_excuses.py              the next leader after a loss; another
+ * recoveries tests/checkers/test_checker_excuses.py      the next leader after a loss; another
  * library's terms tests/checkers/test_late_commits.py         the quorum of an earlier
  * membership tests/checkers/test_victories.py            doubts about a victory
  *   tests/checkers/test_election_designs.py     declared designs; check_members.c has half a

@@ -109,8 +109,8 @@ IN_C = {
         "write-the-adapter",
     ),
     "claim": (
-        "head->type == RAFT_APPENDED && m->yes",
-        "true",
+        ".kind = SIM_CLAIM_NONE",
+        ".kind = SIM_CLAIM_HOLDS, .last = 9",  # a clue is told only if the run fails
         "is an acknowledgment, but the message is none",
         "contradictions",
     ),

@@ -120,7 +120,7 @@ static void look_at_server(const witness *w, sim_id id, moment *out)
     const uint64_t faults[TRACE_FAULT_COUNT] = {
         [TRACE_FAULT_DOWN] = n->lifecycle == SIM_CRASHED,
         [TRACE_FAULT_PAUSED] = n->lifecycle == SIM_PAUSED,
-        [TRACE_FAULT_APP_FAILS] = n->app_fails,
+        [TRACE_FAULT_APP_FAILS] = n->app_fails && n->lifecycle != SIM_CRASHED,
         [TRACE_FAULT_NOOP_HELD] = n->noop_held,
         [TRACE_FAULT_CLOCK_SKEWED] = (uint64_t)w->skews[id],
         [TRACE_FAULT_CLOCK_DRIFTS] = (uint64_t)n->clock.ppm,
