@@ -244,8 +244,8 @@ def what_happened(events):
 
 
 @pytest.mark.slow
-def test_random_stories_have_the_events_of_link_and_cut(t):
-    seeds = range(200)
+@pytest.mark.parametrize("seeds", [range(30), pytest.param(range(30, 200), marks=pytest.mark.long)])
+def test_random_stories_have_the_events_of_link_and_cut(t, seeds):
     for seed in seeds:
         for name, text in zip(("new", "old"), story_in_two_spellings(seed), strict=True):
             t.write(f"stories/{name}{seed}.scenario", text)

@@ -230,7 +230,7 @@ const scenario_command_info lang_load_commands[] = {
          "at "
          "the first node, and each trip borrows the link of the first node that is not cut "
          "from "
-         "the server. A load lasts until "
+         "the one that it asks. A load lasts until "
          "it is turned off, or replaced by one of the same name. `load off` ends all loads. A "
          "scenario can have 16 names. See `outage`, and `wavetank run --measure`.",
      .example = "cluster 3\n"
