@@ -2,7 +2,7 @@
 """Measures what `with shape every partition` costs, and which shapes the libraries survive.
 
     bench/every_partition.py cost        the lesson's example, against 168 passing runs of its story
-    bench/every_partition.py libraries   compares the table of docs/libraries.md; BLESS=1 writes it
+    bench/every_partition.py libraries   compares the table of docs/findings.md; BLESS=1 writes it
 
 The second needs `tools/engines`, and prints each shape with a lasting outage.  Read those before
 you publish the table.  The program is $WAVETANK, by default build/wavetank.
@@ -43,7 +43,7 @@ expect outage at most 15s
 
 
 def cost(folder: Path) -> bool:
-    lesson = (ROOT / "docs/every_partition.md").read_text("utf-8")
+    lesson = (ROOT / "docs/tutorial/every_partition.md").read_text("utf-8")
     example = lesson.split("```scenario\n")[1].split("```")[0]
     seeds = " ".join(map(str, range(1, 85)))
     plain = re.sub("with shape .*", f"with seed {seeds}", example)
@@ -82,7 +82,7 @@ def libraries(folder: Path) -> bool:
             cells.append(survived(path, engine))
         rows += f"| {' | '.join(cells)} |\n"
     print(rows, end="")
-    page = ROOT / "docs/libraries.md"
+    page = ROOT / "docs/findings.md"
     if os.environ.get("BLESS"):
         table = re.compile(r"(## Every partition\n[\s\S]*?---\|\n)(?:\|.*\n)*")
         page.write_text(table.sub(lambda m: m[1] + rows, page.read_text("utf-8")), "utf-8")

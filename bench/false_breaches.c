@@ -20,7 +20,7 @@ typedef struct totals {
     uint64_t runs, events, accused_runs;
 } totals;
 
-/* hashicorp/raft has real races, and real faults after a storage error (docs/libraries.md).  So
+/* hashicorp/raft has real races, and real faults after a storage error (docs/findings.md).  So
  * a rule that it breaks after one of these may be a true finding. */
 static uint64_t events_to_judge(const trace *t)
 {

@@ -93,8 +93,8 @@ def lead_to_pages(app, docname, source):
 
 
 def contents():
-    """The sidebar has the table of README.md."""
-    rows = re.findall(r"(?m)^\| (.+?) \| (\[.*)", Path(TREE, "docs/README.md").read_text("utf-8"))
+    """The sidebar has the parts of README.md."""
+    rows = re.findall(r"(?m)^## (.+)\n([^#]+)", Path(TREE, "docs/README.md").read_text("utf-8"))
     return "".join(f"```{{toctree}}\n:hidden:\n:caption: {part}\n\n"
                    + "\n".join(re.findall(r"\(([\w/]+)\.md\)", links)) + "\n```\n\n"
                    for part, links in rows)
@@ -102,7 +102,7 @@ def contents():
 
 def lead_to_playground(app, docname, source):
     """tools/docs puts the page to play with beside these; on a code host there is none."""
-    if docname in ("index", "web_page"):
+    if docname in ("index", "teaching/playground"):
         target = "../" * docname.count("/") + "playground.html"
         link = f'<p><a class="play" href="{target}">Play with scenarios in the browser</a></p>'
         title, rest = source[0].split("\n", 1)

@@ -9,7 +9,7 @@ if check.found()
   docs_programs += partitioned_leader
 endif
 
-# The core alone, as docs/core.md builds it.
+# The core alone, as docs/reference/core.md builds it.
 test('example three_servers', executable('three_servers', 'examples/three_servers.c',
   dependencies: raft_dep), suite: 'docs')
 

@@ -1,5 +1,5 @@
 /* accepted_loss.h - restarts after which the run goes on without what they have lost
- * (docs/recovery.md).
+ * (docs/reference/recovery.md).
  *
  *     sim_expect_loss(t);                       // before the first request
  *     ...

@@ -1,4 +1,4 @@
-/* builds.h - two builds of an engine in one cluster (docs/upgrades.md).
+/* builds.h - two builds of an engine in one cluster (docs/operating/upgrades.md).
  *
  *     option build old
  *     restart n1 with build new

@@ -2,7 +2,7 @@
  *
  * Six traits describe it: synchronous_writes, blocking_writes, mirrors_memory, own_files, syncs
  * and folder_syncs.  Some imply others, and own files can depend on a mode.  Only this module
- * and the code that loads or calls an engine read them.  docs/own_files.md has a table. */
+ * and the code that loads or calls an engine read them.  See docs/reference/storage.md. */
 #ifndef SIM_DISK_KIND_H
 #define SIM_DISK_KIND_H
 #include "sim/engine.h"

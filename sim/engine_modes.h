@@ -1,4 +1,4 @@
-/* engine_modes.h - modes: other legal ways to use one library (docs/engines.md).
+/* engine_modes.h - modes: other legal ways to use one library (docs/library/engines.md).
  *
  * A list of modes is a text with one blank between its words, as in sim_options.modes. */
 #ifndef SIM_ENGINE_MODES_H

@@ -8,7 +8,7 @@
  * A trait that is written by hand in four languages is soon missing in one, and nothing fails:
  * that language's adapters just cannot declare it.  So tools/traits/generate.py writes the
  * bindings' flags and calls, the protocol's schema and the manual's tables from these rows, and
- * a test fails when one of them is stale.  docs/extending.md has the recipes. */
+ * a test fails when one of them is stale.  docs/reference/extending.md has the recipes. */
 #ifndef SIM_ENGINE_TRAITS_H
 #define SIM_ENGINE_TRAITS_H
 #include "sim/engine.h"

@@ -1,4 +1,4 @@
-/* measures.h - the observer that measures how well a cluster serves (docs/measures.md).
+/* measures.h - the observer of how well a cluster serves (docs/reference/measures.md).
  *
  *     sim_measure(t);
  *     ... a section begins, and the cluster runs under a load ...

@@ -338,7 +338,7 @@ static inline void sim_outbox_failed(sim_outbox *o, const char *text)
     sim_outbox_add(o, SIM_DO_FAILED)->text = text;
 }
 
-/* ---- storage errors (docs/storage_errors.md) --------------------------------------------- */
+/* ---- storage errors (docs/reference/storage.md) ------------------------------------------ */
 
 static inline bool sim_outbox_take_error(sim_outbox *o, uint32_t *pending, sim_action_kind kind,
                                          const char *what)

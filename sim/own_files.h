@@ -1,4 +1,4 @@
-/* own_files.h - for a plug-in whose library keeps its own files (docs/own_files.md).
+/* own_files.h - for a plug-in whose library keeps its own files (docs/library/own_files.md).
  *
  * The adapter gives the library a folder, reports its syncs, and shows what it has after each
  * call.  The writes of sim/outbox.h are derived from that:

@@ -45,7 +45,7 @@ def pytest_report_header():
 
 def pytest_sessionstart(session):
     if not os.path.exists(PROGRAM):
-        raise pytest.UsageError(f"{PROGRAM} is not built; see docs/developers.md")
+        raise pytest.UsageError(f"{PROGRAM} is not built; see docs/CONTRIBUTING.md")
     if not hasattr(session.config, "workerinput"):  # once, before xdist starts its workers
         for folder in ("sdk", "new", "examples"):  # this halves the start of an engine
             compileall.compile_dir(f"{ROOT}/sim/engines/{folder}/python", quiet=2)

@@ -3,7 +3,7 @@
  *
  * A subcommand is one file, cmd_NAME.c, that holds all there is of it: its options, what it
  * does, and its row, from which --help, `wavetank help`, completion and the manual page are
- * made. docs/extending.md shows how to add one.
+ * made. docs/reference/extending.md shows how to add one.
  *
  * Always true: mistakes and messages go to standard error and begin with "wavetank:"; standard
  * output holds only what was asked for.

@@ -174,7 +174,7 @@ const cmd cmd_check = {
         "A trace that ends stuck gets the paragraph 'Why it waits'.\n\n"
         "With --engine and no path, it checks the engine: it exercises each declared "
         "capability, and explains what is wrong with the answers. Reports that contradict each "
-        "other or the request are told apart from broken rules of Raft (docs/engines.md).",
+        "other or the request are told apart from broken rules of Raft (docs/library/engines.md).",
     .examples = "wavetank check scenarios features\tcheck all scenarios and features\n"
                 "wavetank check x.trace.jsonl\tcheck a trace, or a recording from another "
                 "program\n"

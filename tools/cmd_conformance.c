@@ -242,11 +242,11 @@ const cmd cmd_conformance = {
         "cause that no scenario shows. Differences pass, and known causes are skipped. A file "
         "of --known that names an engine counts only for that engine.\n\n"
         "An engine from `new --engine lab` gets one verdict for each part of the lab instead "
-        "of the counts, and a class gets one row for each student (docs/lab.md).\n\n"
+        "of the counts, and a class gets one row for each student (docs/teaching/lab.md).\n\n"
         "The exit code is 1 if there is a cause of any class but differs, unless a file of "
         "--known records it. It is 2 if no run of an engine gets any class. An engine that "
         "does not start, hangs or dies costs only its own "
-        "results. See docs/conformance.md.",
+        "results. See docs/library/conformance.md.",
     .examples = "wavetank conformance native --bug vote_twice\tsee how a bug is reported\n"
                 "wavetank conformance ./mine.so \"python3 main.py\"\tcompare two engines\n"
                 "wavetank conformance --junit junit.xml ./mine.so\tfor a CI system\n"

@@ -18,7 +18,7 @@ static const cmd_option options[] = {
     [COMPLETION] = {"completion", 0, NULL, "completion for bash"},
     [MAN] = {"man", 0, NULL, "the manual page: wavetank help --man | man -l -"},
     [COMMANDS] = {"commands", 0, NULL, "the reference of the subcommands, in Markdown"},
-    [VIM] = {"vim", 0, NULL, "the syntax of scenarios for Vim (see docs/editors.md)"},
+    [VIM] = {"vim", 0, NULL, "the syntax of scenarios for Vim (see docs/writing/editors.md)"},
     [TEXTMATE] = {"textmate", 0, NULL, "the same as a TextMate grammar, for VS Code"},
     {0},
 };

@@ -5,8 +5,9 @@
 static int action(const cmd_args *args)
 {
     if (args->rest_n)
-        return cmd_mistake("an editor starts it and sends the files; see docs/editors.md",
-                           "lsp: it takes no file");
+        return cmd_mistake(
+            "an editor starts it and sends the files; see docs/writing/editors.md",
+            "lsp: it takes no file");
     return lsp_serve();
 }
 
@@ -20,7 +21,7 @@ const cmd cmd_lsp = {
         "hint, help on hover, completion, and the sections as symbols.\n\n"
         "After each change it runs the unsaved text on the built-in core, for at most 100,000 "
         "events. It starts no other program, loads no plug-in and writes no file. "
-        "See docs/editors.md.\n\n"
+        "See docs/writing/editors.md.\n\n"
         "The exit code is 0 after the editor's 'shutdown' request, and 1 without it.",
     .examples = "wavetank lsp\tthe command to give to an editor\n",
     .options =

@@ -311,7 +311,7 @@ static int write_engine(const char *language, const char *path)
                !load_beside_program(place.at, installed.at, "README.md", &from)) {
         cmd_mistake(
             "there is: c, go, goroutines, java, python, rust, lab; any other speaks the "
-            "protocol by itself (docs/engine_protocol.md)",
+            "protocol by itself (docs/reference/engine_protocol.md)",
             "new: no engine to start from in '%s'", language);
     } else if (!load_beside_program(header + 1, "include/wavetank/sim/engine.h", NULL,
                                     &include)) {
@@ -408,15 +408,15 @@ const cmd cmd_new = {
         "overwritten.\n\n"
         "With --engine it writes a working project in the folder NAME: a small Raft in "
         "that language, which you replace with your own library, and its adapter to "
-        "Wavetank (docs/engines.md). goroutines is for a Go library with its own goroutines "
-        "and timers (docs/goroutines.md). Inside a Go module, a Go folder becomes a package "
+        "Wavetank (docs/library/engines.md). goroutines is for a Go library with its own goroutines "
+        "and timers (docs/library/goroutines.md). Inside a Go module, a Go folder becomes a package "
         "of that module.\n\n"
         "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, "
         "and prints the commands that build and judge it. The solution's files are only "
-        "read. Judging runs the student's code with your permissions (docs/lab.md).\n\n"
+        "read. Judging runs the student's code with your permissions (docs/teaching/lab.md).\n\n"
         "With --upgrade it renews the binding in a folder that this or an earlier version "
         "wrote, and a lab's adapter. Your own files stay as they are. A file of the binding "
-        "that you have changed is kept as FILE.yours (docs/own_repository.md).",
+        "that you have changed is kept as FILE.yours (docs/library/own_repository.md).",
     .examples = "wavetank new scenarios/partitions/my_case\tthen: wavetank run it\n"
                 "wavetank new --engine c mine\ta Raft of your own in C\n"
                 "wavetank new --engine lab --from 6.5840 anna\tan adapter for a student's lab\n"

@@ -166,8 +166,9 @@ void not_judged_put(not_judged_set set, sim_text *out)
     assert(set >> PARTS == 0);
     sim_text_put(out, "not judged:");
     const bool can_add = not_judged_put_parts(set, out);
-    sim_text_put(out, can_add ? ". docs/not_judged.md says how to add each."
-                              : " nothing that an engine can add. See docs/not_judged.md.");
+    sim_text_put(
+        out, can_add ? ". docs/reference/not_judged.md says how to add each."
+                     : " nothing that an engine can add. See docs/reference/not_judged.md.");
     if (put_list(set, true, " On own files, ", out))
         sim_text_char(out, '.');
 }

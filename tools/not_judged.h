@@ -1,6 +1,6 @@
 /* not_judged.h - what a clean result does not cover, because the engine leaves it out.
  *
- *     not judged: answers, timers, races, reads. docs/not_judged.md says how to add each.
+ *     not judged: answers, timers, races. docs/reference/not_judged.md says how to add each.
  *
  * `fuzz`, `conformance` and `check --engine` print this, so that "0 new findings" claims no
  * more than was checked. */

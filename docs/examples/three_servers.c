@@ -1,5 +1,6 @@
 /* three_servers.c - the core alone, without the simulator: three servers in one process, with a
- * disk, a network and a clock that are as simple as can be.  docs/core.md walks through it.
+ * disk, a network and a clock that are as simple as can be.  docs/reference/core.md walks through
+ * it.
  *
  * Here a write is durable when it is made and a message arrives in order; a product hands
  * both to somebody else, and tells the core when they are done. */

@@ -532,8 +532,9 @@ static void reference_bugs(sim_text *out)
     if (!names || !*names)
         return;
     sim_text_put(out, "## Bugs that can be planted\n\n"
-                      "[Planted bugs](../bugs.md) explains how to use them, and [the thesis, "
-                      "section by section](thesis.md) which rule each one breaks.\n\n"
+                      "[Planted bugs](../teaching/planted_bugs.md) explains how to use them, "
+                      "and [the thesis, section by section](thesis.md) which rule each one "
+                      "breaks.\n\n"
                       "| name | what it does | what catches it |\n"
                       "|---|---|---|\n");
     for (size_t i = 0; names[i]; i++)

@@ -115,7 +115,7 @@ void run_judgment_set_course(run_judgment *j, run_course course);
 #define RUN_CAUSES_OF_CHANCE                                                                   \
     "the engine may use a clock, its own random numbers, the order of a hash table, or state " \
     "from an earlier run. A memory error is likely too: to look for one, build the engine "    \
-    "with -fsanitize=address,undefined (see Sanitizers in docs/engines.md), or use valgrind"
+    "with -fsanitize=address,undefined (docs/library/engines.md#sanitizers), or use valgrind"
 /* Explains a course that is not the same, in one line. */
 const char *run_course_reason(run_course course);
 

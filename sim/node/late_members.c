@@ -7,7 +7,7 @@
  *
  * Waiting for a new membership is not enough, because the library may reject the change, and
  * then none comes.  So the doubt also ends when the library reports the entry as applied, and
- * at the latest after an election timeout (docs/engines.md).
+ * at the latest after an election timeout (docs/library/engines.md).
  *
  * Where a change counts when it is durable, the others may commit it before this node's disk
  * has it.  Then the doubt ends when the node has learned of its write. */

@@ -1,4 +1,5 @@
-/* promises.c - what a membership change, a snapshot and a learner promise (docs/promises.md).
+/* promises.c - what a membership change, a snapshot and a learner promise
+ * (docs/reference/promises.md).
  *
  * The checkers compare the nodes with each other, so they accept a cluster that agrees on the
  * wrong thing.  For example, "remove n3" succeeds, and every node has the members n1 n3.  Only

@@ -1,5 +1,5 @@
 /* recovery.c - what an operator does to disks: copies one, puts a copy back, or forces other
- * members on a node that has lost its quorum (docs/recovery.md).
+ * members on a node that has lost its quorum (docs/operating/recovery.md).
  *
  * Forcing happens while the node is down.  The library says up to which entry it keeps the log.
  * Wavetank commits and applies those entries, and replaces them with a snapshot that has the

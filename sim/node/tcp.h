@@ -1,4 +1,4 @@
-/* tcp.h - the connections of `option network tcp` (docs/tcp.md).
+/* tcp.h - the connections of `option network tcp` (docs/reference/tcp.md).
  *
  * For example, n1 sends into a cut.  The message is not lost, but waits in its *stream*, and so
  * do all later ones.  n1 retransmits at growing intervals, and a heal changes none of these

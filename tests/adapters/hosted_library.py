@@ -72,9 +72,9 @@ def check_found(t, engine, adapter, crashes, lacking_mode=""):
     lacking = [p for p in files_of(adapter) if needs.search(p.read_text("utf-8"))]
     found = sorted(Path(ROOT, "sim/engines", adapter, "found").glob("*.scenario"))
     check(set(crashes) < {path.stem for path in found}, "a scenario is missing")
-    manual = Path(ROOT, "docs/libraries.md").read_text(encoding="utf-8")
+    manual = Path(ROOT, "docs/findings.md").read_text(encoding="utf-8")
     for path in found:
-        check(f"{adapter}/found/{path.name}" in manual, f"docs/libraries.md lacks {path.name}")
+        check(f"{adapter}/found/{path.name}" in manual, f"docs/findings.md lacks {path.name}")
         result = t.wavetank("run", "--no-trace", "--engine", engine, str(path))
         if path in lacking:
             check(result.out.startswith("not applicable"), result.story())

@@ -1,6 +1,6 @@
 """Preemption in package goroutines, on edits of the template. tests/long/goroutines runs this file.
 
-docs/races.md, which is tested too, follows a race from the search to its fix."""
+docs/library/races.md, which is tested too, follows a race from the search to its fix."""
 
 import json
 import re

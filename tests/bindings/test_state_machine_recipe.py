@@ -1,4 +1,4 @@
-"""The recipe of docs/state_machines.md finds each bug of state_machines/, and accuses no other."""
+"""docs/library/state_machines.md finds each bug of state_machines/, and accuses no other."""
 
 import shutil
 from pathlib import Path
@@ -30,7 +30,7 @@ def package(t, *sources):
 
 
 def test_the_recipe_is_short():
-    assert len(Path(ROOT, "docs/state_machines.md").read_text().split()) <= 300
+    assert len(Path(ROOT, "docs/library/state_machines.md").read_text().split()) <= 300
 
 
 @pytest.mark.slow

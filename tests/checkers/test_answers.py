@@ -226,7 +226,7 @@ def test_the_example_is_correct_until_it_ignores_the_term(t: Case) -> None:
     t.wavetank("fuzz", "--engine", "mine/engine", "--seeds", "1..20", "--jobs", "1").expect(0)
     replace(t, "mine/raft/raft.go", CHECKS_TERM, "term > 0")
     build(t)
-    manual = Path(ROOT, "docs/answers.md").read_text("utf-8")
+    manual = Path(ROOT, "docs/reference/promises.md").read_text("utf-8")
     shown = manual.split("```console\n")[1].split("```")[0].splitlines()[1:]
     assert REPLACED.removesuffix("expect write timeout\n") in manual
     run(t, REPLACED).expect(1, out=[part for line in shown for part in line.split("…")])

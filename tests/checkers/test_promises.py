@@ -1,4 +1,4 @@
-"""Each operation is held to its promise (docs/promises.md), by a faulty engine for each."""
+"""Each operation is held to its promise (docs/reference/promises.md), by a faulty engine."""
 
 import json
 from typing import Any

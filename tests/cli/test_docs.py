@@ -78,7 +78,7 @@ def test_a_run_becomes_a_page_that_sphinx_builds(t):
 
 
 def what_the_guide_adds_stands_in_site_index_and_matrix(t):
-    with open(os.path.join(ROOT, "docs/guide.md"), encoding="utf-8") as guide:
+    with open(os.path.join(ROOT, "docs/writing/documents.md"), encoding="utf-8") as guide:
         scenario, feature = re.findall(r"^```\w+\n(.*?)^```", guide.read(), re.M | re.S)[:2]
     shutil.copytree(os.path.join(ROOT, "features"), t.path("features"))
     t.write("features/maintenance/planned_stop.md", feature)

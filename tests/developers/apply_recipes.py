@@ -1,4 +1,4 @@
-"""Applies every recipe of docs/extending.md to this tree, and generates the bindings' traits.
+"""Applies every recipe of docs/reference/extending.md to this tree, and generates the traits.
 
 Only tests/long/extending calls it, in a copy of the tree."""
 

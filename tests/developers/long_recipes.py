@@ -1,4 +1,4 @@
-"""Uses each addition of docs/extending.md. tests/long/extending runs this in its copy."""
+"""Uses each addition of docs/reference/extending.md. tests/long/extending runs this in its copy."""
 
 import json
 import re
@@ -178,7 +178,7 @@ def test_an_engine_declares_the_trait(t, engine):
         0, out="cannot follow a clock that jumps"
     )
     t.wavetank("fuzz", "--engine", named, "--seeds", "1..3").expect(0)
-    assert "| `counts_ticks` |" in in_tree("docs/engines.md")
+    assert "| `counts_ticks` |" in in_tree("docs/library/engines.md")
 
 
 @pytest.mark.parametrize("engine", [program, plug_in])
@@ -186,4 +186,4 @@ def test_an_engine_gets_the_call(t, engine):
     t.scenario("x.scenario", "cluster 3\nflush n2\nexpect n2 candidate term 1\n")
     t.wavetank("run", "--engine", engine(t), "x.scenario").expect(0, out="1 passed")
     t.wavetank("run", "x.scenario").expect(1, out="follower")
-    assert "| `flush` |" in in_tree("docs/engine_protocol.md")
+    assert "| `flush` |" in in_tree("docs/reference/engine_protocol.md")

@@ -1,4 +1,4 @@
-"""Applies the recipes of docs/extending.md, which are the patches in docs/examples/recipes/.
+"""Applies the recipes of docs/reference/extending.md: the patches in docs/examples/recipes/.
 
 A hunk has only the few lines of context that mark its place, so that a change nearby does not
 break it. git needs --unidiff-zero for such hunks. It finds their place also with old line numbers.

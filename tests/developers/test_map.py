@@ -64,13 +64,12 @@ def test_the_readme_of_the_manual_leads_to_every_page():
     docs = Path(ROOT, "docs")
     linked = set(re.findall(r"\]\(([\w/]+\.md)", (docs / "README.md").read_text("utf-8")))
     pages = {str(x.relative_to(docs)) for x in docs.rglob("*.md") if "examples" not in x.parts}
-    redirects = {page for page in pages if "orphan: true" in (docs / page).read_text("utf-8")}
-    assert pages - linked == {"README.md", "index.md", *redirects}
+    assert pages - linked == {"README.md", "index.md"}
 
 
 def test_a_maintainer_needs_at_most_7000_words():
     docs = Path(ROOT, "docs")
-    row = re.search(r"\| Your library \|.*", (docs / "README.md").read_text("utf-8"))[0]
-    pages = ["install.md", "how_it_works.md", *re.findall(r"\((\w+\.md)", row)]
-    assert "engines.md" in pages
+    row = re.search(r"In this order:.*", (docs / "README.md").read_text("utf-8"))[0]
+    pages = ["tutorial/install.md", "tutorial/how_it_works.md", *re.findall(r"\((\S+\.md)", row)]
+    assert "library/engines.md" in pages
     assert sum(len((docs / page).read_text("utf-8").split()) for page in pages) <= 7000

@@ -1,4 +1,4 @@
-"""The recipes of docs/extending.md still fit the tree. `.ci/long extending` builds them."""
+"""The recipes of docs/reference/extending.md fit the tree. `.ci/long extending` builds them."""
 
 import re
 import shutil
@@ -45,5 +45,5 @@ def test_a_new_fault_edits_nothing_that_explains_or_draws_it():
 
 
 def test_the_page_links_to_every_recipe():
-    page = (recipes.ROOT / "docs/extending.md").read_text("utf-8")
-    assert set(re.findall(r"\(examples/recipes/(\w+)\.diff\)", page)) == set(RECIPES)
+    page = (recipes.ROOT / "docs/reference/extending.md").read_text("utf-8")
+    assert set(re.findall(r"\(\.\./examples/recipes/(\w+)\.diff\)", page)) == set(RECIPES)

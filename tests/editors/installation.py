@@ -29,6 +29,6 @@ def install(t):
 
 def from_manual(t, language):
     """The manual's block in this language, with its paths in the test's folder."""
-    manual = Path(ROOT, "docs/editors.md").read_text(encoding="utf-8")
+    manual = Path(ROOT, "docs/writing/editors.md").read_text(encoding="utf-8")
     block = re.search(rf"```{language}\n(.*?)```", manual, re.S)[1]
     return block.replace("/usr/local/share/wavetank", t.folder).replace("~", t.folder)

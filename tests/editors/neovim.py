@@ -1,4 +1,4 @@
-"""The language server in Neovim, with the set-up of docs/editors.md."""
+"""The language server in Neovim, with the set-up of docs/writing/editors.md."""
 
 import subprocess
 from pathlib import Path

@@ -11,7 +11,7 @@ import pytest
 from harness import PROGRAM, ROOT, check
 
 EDITORS = Path(ROOT, "tools/editors")
-MANUAL = Path(ROOT, "docs/editors.md").read_text(encoding="utf-8")
+MANUAL = Path(ROOT, "docs/writing/editors.md").read_text(encoding="utf-8")
 MISTAKES = "cluster 3\ncrash n7\nsetle\n"
 SCOPES = {
     "": "source",

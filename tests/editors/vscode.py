@@ -1,6 +1,6 @@
 """The VS Code extension with its real client library and server, on a stand-in for the editor.
 
-It is installed as docs/editors.md says."""
+It is installed as docs/writing/editors.md says."""
 
 import json
 import subprocess

@@ -1,4 +1,4 @@
-"""What the headers and docs/from_c.md show in C compiles as it stands."""
+"""What the headers and docs/library/from_c.md show in C compiles as it stands."""
 import os
 import re
 import shlex
@@ -40,7 +40,7 @@ def example_of(header):
 
 def calls_of_the_table():
     """The second column: `.field = …` is part of a configuration, all else is an expression."""
-    table = read("docs/from_c.md").split("| Scenario | C |")[1]
+    table = read("docs/library/from_c.md").split("| Scenario | C |")[1]
     rows = re.findall(r"^\| `.*?(?<!\\)\| (.*) \|$", table, re.M)
     for row in rows:
         for code in re.findall(r"`([^`]+)`", row.replace("\\|", "|")):
@@ -53,14 +53,14 @@ def calls_of_the_table():
 def programs():
     for header, taken in HEADERS.items():
         yield header, [header], taken, example_of(header)
-    page = read("docs/from_c.md")
+    page = read("docs/library/from_c.md")
     for block in re.findall(r"```c\n(.*?)```", page, re.S):
         if "wavetank_check.h" in block:  # test_manual.py runs it
             continue
         is_whole = "#include" in block  # else a piece of one that has a cluster
         taken = ([], "") if is_whole else (["sim/sim.h"], TAKEN)
-        yield "docs/from_c.md", *taken, block.replace("…", ";")
-    yield "the table of docs/from_c.md", ["sim/sim.h"], TAKEN, "\n".join(calls_of_the_table())
+        yield "docs/library/from_c.md", *taken, block.replace("…", ";")
+    yield "the table of from_c.md", ["sim/sim.h"], TAKEN, "\n".join(calls_of_the_table())
 
 
 @pytest.mark.parametrize(("headers", "taken", "body"),
@@ -82,7 +82,7 @@ def test_it_compiles(t, headers, taken, body):
 
 def test_the_last_example_prints_what_the_page_shows(t):
     """Its `cc` is the build's compiler, with what the build's libraries need for linking."""
-    source, session = list(blocks_of(read("docs/from_c.md")))[-2:]
+    source, session = list(blocks_of(read("docs/library/from_c.md")))[-2:]
     ((command, shown),) = commands_of(session)
     t.write(source.file, source.text)
     built("libsim.a")

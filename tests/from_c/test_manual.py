@@ -1,4 +1,4 @@
-"""Follows docs/from_c.md and the template's README, word for word.
+"""Follows docs/library/from_c.md and the template's README, word for word.
 
 tests/long/subproject does the same for a Meson subproject.
 """
@@ -15,7 +15,7 @@ from build_folder import BUILD, ROOT, built, compiler, introspection, link_flags
 from harness import Case
 from manual_blocks import blocks_of, commands_of
 
-PAGE = Path(ROOT, "docs/from_c.md").read_text("utf-8")
+PAGE = Path(ROOT, "docs/library/from_c.md").read_text("utf-8")
 VOTES_ONCE = " && (!r->vote || r->vote == m->from)"
 TRACE = "out/json/one_vote_per_term.trace.jsonl"
 

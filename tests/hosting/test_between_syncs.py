@@ -73,7 +73,8 @@ def test_the_report_names_the_syncs_on_both_sides_of_the_crash(t, count, sentenc
 
 
 def test_the_example_of_the_manual(t):
-    blocks = t.read(f"{ROOT}/docs/own_files.md").split("between two syncs\n")[1].split("```")
+    page = t.read(f"{ROOT}/docs/reference/storage.md")
+    blocks = page.split("between two syncs\n")[1].split("```")
     script, report = (block.removeprefix("text").strip() for block in blocks[1:4:2])
     r = run(t, script, order="SLNC").expect(1)
     assert all(part in words(r) for part in report.split("…")), r.story()

@@ -517,7 +517,7 @@ def test_a_command_that_is_lost_in_a_programs_bytes_is_no_contradiction(t):
 def test_a_contradiction_is_told_before_the_findings(t):
     engine = c_engine(t, APPLIED_TOO_LOW)
     told = "contradiction: n1 reports a command as applied at index 1, but has appended it at 2\n"
-    manual = Path(ROOT, "docs/engines.md").read_text()
+    manual = Path(ROOT, "docs/library/engines.md").read_text()
     for line in t.wavetank("check", "--quiet", "--engine", engine).expect(1).out.splitlines():
         assert line.split(" (Raft")[0] in manual, line
     t.scenario("a.scenario", ONE_WRITE)
@@ -681,7 +681,7 @@ def test_start_names_a_learner_but_not_what_a_spare_will_be(t):
     t.scenario("a.scenario", "cluster 3\nlearner n2\nspare n3\nexpect n1 follower\n")
     t.wavetank("run", "--engine", engine, "--engine-log", "log", "a.scenario").expect(0)
     assert '"members":{"voters":["n1"],"learners":["n2"]}' in t.read("log")
-    assert "### Learners" in Path(ROOT, "docs/engines.md").read_text()
+    assert "### Learners" in Path(ROOT, "docs/library/engines.md").read_text()
 
 
 @pytest.mark.slow

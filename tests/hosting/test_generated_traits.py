@@ -101,9 +101,9 @@ def extended(tmp_path_factory):
     built = shutil.ignore_patterns("target", "__pycache__", ".*_cache")
     for folder in ("tools/traits", "sim/base", "sim/engines/sdk", "sim/engines/protocol"):
         shutil.copytree(Path(ROOT, folder), root / folder, ignore=built)
-    (root / "docs").mkdir()
-    for pattern in ("sim/*.h", "sim/engine_traits.c", "docs/engine*.md"):
+    for pattern in ("sim/*.h", "sim/engine_traits.c", "docs/*/engine*.md"):
         for path in Path(ROOT).glob(pattern):
+            (root / path.parent.relative_to(ROOT)).mkdir(parents=True, exist_ok=True)
             shutil.copy(path, root / path.relative_to(ROOT))
     insert(root / "sim/engine.h", "    bool leader_resumes;\n", MEMBERS)
     insert(root / "sim/engine_traits.c", "sim_traits[] = {", ROWS)
@@ -130,16 +130,17 @@ def test_new_rows_reach_the_schema_and_the_manual(extended):
     assert greeting["sleeps_lightly"] == {"type": "boolean", "description": "true: It wakes early."}
     assert "take_nap" in greeting["can"]["items"]["enum"]
     assert {"$ref": "#/$defs/call_take_nap"} in schema["$defs"]["call"]["oneOf"]
-    declarations = (extended / "docs/engines.md").read_text("utf-8")
+    declarations = (extended / "docs/library/engines.md").read_text("utf-8")
     assert "| `punctual: false` (in C, `late`) |" in declarations
-    assert "| `take_nap` | Rest" in (extended / "docs/engine_protocol.md").read_text("utf-8")
+    calls = (extended / "docs/reference/engine_protocol.md").read_text("utf-8")
+    assert "| `take_nap` | Rest" in calls
 
 
 @pytest.mark.slow
 def test_a_meaning_is_escaped_for_its_place(extended):
     for name, text in {
-        "docs/engines.md": r"| Late if a < b & `c \| d<e` */ @f. |",
-        "docs/engine_protocol.md": r"| Rest \| doze. |",
+        "docs/library/engines.md": r"| Late if a < b & `c \| d<e` */ @f. |",
+        "docs/reference/engine_protocol.md": r"| Rest \| doze. |",
         "sim/engines/sdk/java/src/main/java/wavetank/About.java": (
             "/** Late if a &lt; b &amp; <code>c | d&lt;e</code> *&#47; &#64;f. */"
         ),

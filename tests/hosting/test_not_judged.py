@@ -38,7 +38,7 @@ def test_three_commands_name_the_same_parts(t: Case) -> None:
     names = summary(t, *fuzz)["not_judged"]
     assert names[:4] == ["answers", "timers", "races", "reads"]
     assert summary(t, *conformance)["engines"][0]["not_judged"] == names
-    manual = Path(ROOT, "docs/not_judged.md").read_text("utf-8")
+    manual = Path(ROOT, "docs/reference/not_judged.md").read_text("utf-8")
     assert all(f"| `{name}` |" in manual for name in names)
 
 

@@ -119,6 +119,33 @@ def dead_links(paths):
                 yield f"{path}: {link}: there is no such heading"
 
 
+def dead_mentions(paths):
+    """Each file of docs/ that a message, a comment, a template or a page names is there, and so is
+    the heading after its `#`.  The tests of the scripts make up their own trees."""
+    mention = re.compile(r"(?<![\w-])(docs/[\w/-]+(?:\.\w+)+)(?:#([\w-]+))?")
+    for path in paths:
+        if is_corpus(path) or path.startswith("tests/scripts/"):
+            continue
+        with open(os.path.join(ROOT, path), encoding="latin-1") as f:
+            words = [word for line in f if "docs/" in line for word in line.split()]
+        inputs = " ".join(word for word in words if not re.search(r"\bout/|://", word))
+        for file, place in mention.findall(inputs):
+            if not os.path.exists(os.path.join(ROOT, file)):
+                yield f"{path}: {file}: there is no such file"
+            elif place and place not in map(anchor, re.findall(r"^#+ (.*)$", read(file), re.M)):
+                yield f"{path}: {file}#{place}: there is no such heading"
+
+
+def dead_paths(paths):
+    """A path of the tree that a page of the manual has in backticks is there."""
+    folders = r"\.ci|bench|features|scenarios|sim|tests|tools|traces"
+    quoted = re.compile(rf"`(?:\./)?((?:{folders})/[\w./-]*)[` ]")
+    for path, text in text_files(paths):
+        if re.fullmatch(r"README\.md|docs/.*\.md", path):
+            yield from (f"{path}: there is no {named}" for named in quoted.findall(text)
+                        if not os.path.exists(os.path.join(ROOT, named)))
+
+
 def unknown_names(paths):
     """Names of the simulator and the core that a page mentions stand in the code."""
     name = re.compile(r"\b(?:sim|raft|SIM|RAFT)_\w+\b")
@@ -131,10 +158,10 @@ def unknown_names(paths):
 
 def missing_events(paths):
     """Every event and effect of the core is explained to who takes it into a product."""
-    texts = dict(text_files(p for p in paths if p in ("raft/raft.h", "docs/core.md")))
+    texts = dict(text_files(p for p in paths if p in ("raft/raft.h", "docs/reference/core.md")))
     for name in re.findall(r"^    (RAFT_(?:EV|FX)_\w+)", texts["raft/raft.h"], re.M):
-        if f"`{name}`" not in texts["docs/core.md"]:
-            yield f"docs/core.md does not explain {name}"
+        if f"`{name}`" not in texts["docs/reference/core.md"]:
+            yield f"docs/reference/core.md does not explain {name}"
 
 
 def commit_hashes(paths):
@@ -143,8 +170,8 @@ def commit_hashes(paths):
     pages = {path: text for path, text in text_files(paths) if path.endswith(".md")}
     for commit in sorted(commits):
         places = [path for path, text in pages.items() for _ in re.findall(commit, text)]
-        if places != ["docs/compatibility.md"]:
-            yield f"{commit} belongs once in docs/compatibility.md, but is in {places}"
+        if places != ["docs/reference/upgrading.md"]:
+            yield f"{commit} belongs once in docs/reference/upgrading.md, but is in {places}"
 
 
 def missing_commands(_):
@@ -163,6 +190,8 @@ CHECKS = {
     "nothing is marked as unfinished": unfinished,
     "scripts can be run": not_executable,
     "links in the documentation lead somewhere": dead_links,
+    "every file of the manual that is named anywhere exists": dead_mentions,
+    "every path that the manual names exists": dead_paths,
     "names of C in the documentation are in the code": unknown_names,
     "every event and effect of the core is explained": missing_events,
     "the manual maps versions to commits once": commit_hashes,

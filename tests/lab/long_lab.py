@@ -8,7 +8,7 @@ from manual_blocks import blocks_of, commands_of, matches
 
 
 def manual_blocks():
-    return list(blocks_of(Path(ROOT, "docs/lab.md").read_text(encoding="utf-8")))
+    return list(blocks_of(Path(ROOT, "docs/teaching/lab.md").read_text(encoding="utf-8")))
 
 
 def judge_variant(t, files, *options):

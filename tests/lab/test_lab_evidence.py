@@ -1,4 +1,6 @@
-"""What the lab's adapter says of votes, disks and logs was observed (docs/observed.md)."""
+"""What the lab's adapter says of votes, disks and logs was observed.
+
+See docs/reference/not_judged.md#derived-values."""
 
 import pytest
 from harness import check

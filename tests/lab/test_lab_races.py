@@ -255,7 +255,7 @@ def test_a_solution_without_a_mutex_is_not_accused_of_half_finished_state(t):
 def test_conformance_finds_a_race_and_tells_it_as_the_manual_says(t):
     engine = build(t, write(t, "lab", solution("start_without_rechecking")), "x")
     [told] = judge(t, [engine], [t.scenario("race.scenario", START_IS_DEPOSED)], code=1)
-    manual = " ".join(Path(ROOT, "docs/lab.md").read_text("utf-8").split())
+    manual = " ".join(Path(ROOT, "docs/teaching/lab.md").read_text("utf-8").split())
     check(told["causes"][0]["race"][0] in manual, told)
     [result] = judge(t, [engine], [FIRST], code=1, seeds="1..100")
     sentences = [line for cause in result["causes"] for line in cause.get("race", [])]

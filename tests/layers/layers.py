@@ -1,4 +1,4 @@
-"""layers.py - includes point down only (docs/developers.md, "Layout").
+"""layers.py - includes point down only (docs/CONTRIBUTING.md, "Layout").
 
 Reads every #include of the tree and says which ones point up, sideways, or at what a floor
 must not know.  A second test plants bad includes in a copy and expects each to be found.

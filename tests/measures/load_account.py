@@ -1,4 +1,4 @@
-"""Reads from a trace what each load has seen, by the definitions in docs/measures.md.
+"""Reads from a trace what each load has seen, by the definitions in docs/reference/measures.md.
 
 It shares no code with the simulator, and takes the loads from the text of their commands."""
 

@@ -1,6 +1,6 @@
 """In random runs, every measure equals what this script reads from the trace.
 
-It shares no code with the observer, and works from the definitions in docs/measures.md."""
+It shares no code with the observer, and follows the definitions in docs/reference/measures.md."""
 
 import csv
 import json

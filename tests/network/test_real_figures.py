@@ -97,7 +97,8 @@ def test_an_example_predicts_its_real_servers(t, system, fault):
 @pytest.mark.slow
 def test_the_manual_shows_the_figures_of_its_first_example(t):
     built_engine("etcd", "etcd.so")
-    block = next(x for x in blocks_of(Path(ROOT, "docs/measures.md").read_text("utf-8")) if x.test)
+    page = Path(ROOT, "docs/operating/measures.md").read_text("utf-8")
+    block = next(x for x in blocks_of(page) if x.test)
     ((command, shown),) = commands_of(block)
     printed = t.wavetank(*command.split()[1:], "--out", t.folder, cwd=ROOT).expect(0).out
     assert matches(shown, printed), printed

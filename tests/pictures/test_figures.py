@@ -30,7 +30,7 @@ COUNT = "Not drawn: 2 AppendEntriesReply, 1 RequestVote (1 lost), 1 AppendEntrie
 GALLERY = dict(
     re.findall(
         r"(?s)`(\w+)\.scenario`:\n\n```scenario\n(.*?)```",
-        Path(ROOT, "docs/gallery.md").read_text("utf-8"),
+        Path(ROOT, "docs/writing/gallery.md").read_text("utf-8"),
     )
 )
 

@@ -31,7 +31,7 @@ PLANTED = {
     "transfer_takes_writes": "during the transfer",
     "transfer_to_lagging": "TimeoutNow",
 }
-# Model-labelled, from the causes in docs/libraries.md: the guilty server and the message.  Each
+# Model-labelled, from the causes in docs/findings.md: the guilty server and the message.  Each
 # scenario is cut at its `never`, or at the given text.
 LIBRARIES = {
     "craft/found/candidate_skips_configuration": ("n1 n2", "RequestVote"),

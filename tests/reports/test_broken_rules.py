@@ -415,7 +415,7 @@ def run(t, engine, mistake, scenario, *options):
 
 
 def test_the_manual_and_these_tests_have_every_rule():
-    manual = Path(ROOT, "docs/rules.md").read_text("utf-8")
+    manual = Path(ROOT, "docs/reference/rules.md").read_text("utf-8")
     listed = re.findall(r"`(\w+)`", manual[manual.index("\n- ") : manual.index("[thesis_rules.h]")])
     assert set(listed) == set(MISTAKES) == set(statements())
 

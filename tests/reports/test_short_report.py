@@ -41,7 +41,7 @@ def test_the_example_of_the_readme_takes_at_most_35_lines(t):
 
 
 def test_the_violation_of_the_tutorial_takes_at_most_35_lines(t):
-    page = Path(ROOT, "docs/reports.md").read_text("utf-8")
+    page = Path(ROOT, "docs/tutorial/failures.md").read_text("utf-8")
     command = re.search(r"wavetank (run --bug .*?)\n", page)[1]
     report = t.wavetank(*command.split()).expect(1, not_out=FULL_ONLY, out=[
         "Committed stays is violated", "\nThe harm\n", "\n  > E", "disk held", "\nWhat next\n",

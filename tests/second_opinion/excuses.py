@@ -6,48 +6,51 @@ from stored_trace import Event
 
 
 def is_unheard_leadership(leadership: Leadership) -> bool:
-    """docs/recovery.md: "So only a sole voter can lead a term again that its disk has lost, and
-    only if none of its messages has arrived and no client has got `ok` since its first commit." """
+    """docs/reference/recovery.md: "So only a sole voter can lead a term again that its disk has
+    lost, and only if none of its messages has arrived and no client has got `ok` since its first
+    commit." """
     return leadership.stay.is_lost and not leadership.stay.heard_at
 
 
 def is_unheard_entry(entry: Entry, restart: Event) -> bool:
-    """docs/recovery.md: "A term or an entry counts if another node or a client has heard of it."
-    This restart has taken the entry from its node's log.  A mere crash excuses nothing, because a
-    committed entry must be on the disk."""
+    """docs/reference/recovery.md: "A term or an entry counts if another node or a client has heard
+    of it." This restart has taken the entry from its node's log.  A mere crash excuses nothing,
+    because a committed entry must be on the disk."""
     return not entry.is_heard and ("copied" in restart or restart.get("how") == "wiped")
 
 
 def is_released_leadership(leadership: Leadership, releases: list[Release]) -> bool:
-    """docs/recovery.md: "release the terms above that of the restarted node, but only what happened
-    in them before that line. A term is not free if its leader still leads, or has committed or been
-    heard as a leader after the line." """
+    """docs/reference/recovery.md: "release the terms above that of the restarted node, but only
+    what happened in them before that line. A term is not free if its leader still leads, or has
+    committed or been heard as a leader after the line." """
     latest = max(leadership.began_at, leadership.committed_at, leadership.heard_at)
     return bool(leadership.ended_at) and any(
         latest < release.seq and leadership.term > release.term for release in releases)
 
 
 def was_gone_before(leadership: Leadership, entry: Entry) -> bool:
-    """docs/recovery.md: "A leader that was gone before an entry was written need not have it"."""
+    """docs/reference/recovery.md: "A leader that was gone before an entry was written need not have
+    it"."""
     return 0 < leadership.ended_at < entry.written_at
 
 
 def is_released_entry(older: Entry, newer: Entry, releases: list[Release]) -> bool:
-    """docs/recovery.md: "release the terms above that of the restarted node".  When such a term is
-    used again, two logs may have different entries with one index and term.  State Machine Safety
-    still lets only one of them be applied."""
+    """docs/reference/recovery.md: "release the terms above that of the restarted node".  When such
+    a term is used again, two logs may have different entries with one index and term.  State
+    Machine Safety still lets only one of them be applied."""
     return any(older.written_at < release.seq < newer.written_at for release in releases)
 
 
 def is_given_up(index: int, loss: Event) -> bool:
-    """docs/recovery.md: "Wavetank gives up entry 3, and judges the rest of the run as if it had
-    never been committed." """
+    """docs/reference/recovery.md: "Wavetank gives up entry 3, and judges the rest of the run as if
+    it had never been committed." """
     return bool(index > loss["kept"])
 
 
 def is_read_of_given_up_history(seen_index: int, answer: Event, loss: Event) -> bool:
-    """docs/recovery.md: "as if it had never been committed" also voids a read that has seen the
-    entry.  If a loss undoes an earlier one, it is the time between the two that is given up."""
+    """docs/reference/recovery.md: "as if it had never been committed" also voids a read that has
+    seen the entry.  If a loss undoes an earlier one, it is the time between the two that is given
+    up."""
     return is_given_up(seen_index, loss) or ("undoes" in loss and loss["undoes"] < answer["seq"])
 
 
@@ -58,20 +61,20 @@ def is_reported_as_given_up(request: Event, loss: Event) -> bool:
 
 
 def has_other_attempts(attempts: int) -> bool:
-    """docs/recovery.md: "as if it had never been committed".  So a request whose entry is given up
-    is open again, and an earlier attempt that some log still has may take effect."""
+    """docs/reference/recovery.md: "as if it had never been committed".  So a request whose entry is
+    given up is open again, and an earlier attempt that some log still has may take effect."""
     return attempts > 1
 
 
 def may_be_revived(refusal: Event) -> bool:
-    """docs/recovery.md: "they also commit writes that were never acknowledged".  So a release can
-    bring back a write that has failed because its entry was replaced."""
+    """docs/reference/recovery.md: "they also commit writes that were never acknowledged".  So a
+    release can bring back a write that has failed because its entry was replaced."""
     return bool(refusal["status"] == "failed")
 
 
 def is_resumed(election: Event, header: Event) -> bool:
-    """docs/engines.md: "A leader that restarts may lead the same term again without an election."
-    The engine must declare that."""
+    """docs/library/engines.md: "A leader that restarts may lead the same term again without an
+    election." The engine must declare that."""
     return "resumed" in election and "leader_resumes" in header
 
 

@@ -1,4 +1,4 @@
-"""Runs the tests that show the findings of docs/libraries.md without Wavetank.
+"""Runs the tests that show the findings of docs/findings.md without Wavetank.
 
 A test asserts the correct behavior, so it must fail, with the words of its finding.  A control
 must pass.  The argument is a folder for build output."""

@@ -1,4 +1,4 @@
-"""Follows docs/first_adapter.md, and compares what it shows with what the commands print.
+"""Follows docs/library/first_adapter.md, and compares what it shows with what the commands print.
 
 A `python` block is the whole of main.py, or, if it is indented, members that are added to its class
 or replace those of the same name. A `diff` block edits raft.py.
@@ -14,7 +14,7 @@ import pytest
 from harness import ROOT
 from manual_blocks import matches
 
-PAGE = Path(ROOT, "docs/first_adapter.md")
+PAGE = Path(ROOT, "docs/library/first_adapter.md")
 END = "\n\nobserved.run("
 
 

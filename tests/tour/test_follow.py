@@ -26,20 +26,19 @@ from manual_blocks import (
 # What a page needs besides the program: "slow" or "long" is its mark, a path is a file of the
 # checkout, "python3:NAME" is a module of Debian's Python, and any other word is a program.
 NEEDS = {
-    "docs/measures.md": "slow",
-    "docs/core.md": "slow cc",
-    "docs/libraries.md": "build/engines/etcd",
-    "docs/engines.md": "slow go",
-    "docs/conformance.md": "slow",
-    "docs/fuzzing.md": "long cc gcov go make",
-    "docs/source_line.md": "long",
-    "docs/two_builds.md": "long",
-    "docs/upgrades.md": "long",
-    "docs/goroutines.md": "long go",
-    "docs/go_files.md": "long go",
-    "docs/races.md": "long go patch",
-    "docs/own_repository.md": "long python3:pytest",
-    "docs/guide.md": "slow sphinx-build",
+    "docs/operating/measures.md": "slow",
+    "docs/reference/core.md": "slow cc",
+    "docs/findings.md": "build/engines/etcd",
+    "docs/library/engines.md": "slow go",
+    "docs/library/conformance.md": "slow",
+    "docs/library/fuzzing.md": "long cc gcov go make",
+    "docs/library/two_builds.md": "long",
+    "docs/operating/upgrades.md": "long",
+    "docs/library/goroutines.md": "long go",
+    "docs/library/own_files.md": "long go",
+    "docs/library/races.md": "long go patch",
+    "docs/library/own_repository.md": "long python3:pytest",
+    "docs/writing/documents.md": "slow sphinx-build",
     "docs/reference/traces.md": "slow jq python3:pandas",
 }
 
@@ -116,7 +115,7 @@ def with_marks(page):
 
 
 # test_first_adapter.py follows that page, because it has to edit files as the page says.
-PAGES = [page for page in handwritten_pages() if page != "docs/first_adapter.md"]
+PAGES = [page for page in handwritten_pages() if page != "docs/library/first_adapter.md"]
 
 
 @pytest.mark.parametrize("page", [with_marks(page) for page in PAGES])

@@ -62,10 +62,10 @@ def shell(t, script, code):
 @pytest.mark.parametrize(
     ("page", "edit", "words"),
     [
-        ("upgrades.md", OTHER_MEANING, "only mixed  "),
-        ("upgrades.md", HARMLESS, "verdict: passed"),
-        ("two_builds.md", "s/&& complete &&/\\&\\&/", "introduced  "),
-        ("two_builds.md", HARMLESS, "verdict: passed"),
+        ("operating/upgrades.md", OTHER_MEANING, "only mixed  "),
+        ("operating/upgrades.md", HARMLESS, "verdict: passed"),
+        ("library/two_builds.md", "s/&& complete &&/\\&\\&/", "introduced  "),
+        ("library/two_builds.md", HARMLESS, "verdict: passed"),
     ],
     ids=["bad release", "good release", "bad change", "good change"],
 )
@@ -89,7 +89,7 @@ def test_the_merge_of_a_job_array_fails_until_no_shard_is_missing(t):
     check_out(t, HARMLESS)
     for shard in 1, 2:
         shell(t, f"SLURM_ARRAY_TASK_ID={shard} '{EXAMPLES}/fuzz_array.sh' 2 --seeds 1..4", 0)
-        shell(t, recipe("many_machines.md"), int(shard < 2))
+        shell(t, recipe("library/own_repository.md"), int(shard < 2))
 
 
 @pytest.mark.long
@@ -98,6 +98,6 @@ def test_the_merge_after_gnu_parallel_fails_if_a_shard_is_missing(t):
     check_out(t, HARMLESS)
     search = f"'{EXAMPLES}/fuzz_parallel.sh' 2 --engine engine/engine.so --seeds 1..4"
     shell(t, f"make -C engine\nHOME=$PWD {search}", 0)
-    assert "4 runs" in shell(t, recipe("many_machines.md"), 0)
+    assert "4 runs" in shell(t, recipe("library/own_repository.md"), 0)
     shutil.rmtree(t.path("job/shards/2"))
-    assert "verdict: unknown" in shell(t, recipe("many_machines.md"), 1)
+    assert "verdict: unknown" in shell(t, recipe("library/own_repository.md"), 1)

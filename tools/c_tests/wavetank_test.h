@@ -77,7 +77,7 @@ wavetank_result wavetank_test_end(sim *t);
  * cluster that has begun, as failed at this place. */
 void wavetank_test_abort(const char *file, uint32_t line, const char *message);
 
-/* ---- the tests of a folder (docs/own_repository.md) -------------------------------------- */
+/* ---- the tests of a folder (docs/library/own_repository.md) ---------------------------- */
 
 typedef struct wavetank_case {
     const char *name;

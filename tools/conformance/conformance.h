@@ -1,4 +1,4 @@
-/* conformance.h - the parts of `wavetank conformance` (docs/conformance.md).
+/* conformance.h - the parts of `wavetank conformance` (docs/library/conformance.md).
  *
  *     read_scenarios.c  reads what is run
  *     dispatcher.c      hands tasks to the worker pool; the main process never loads an engine

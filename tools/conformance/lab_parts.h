@@ -1,4 +1,4 @@
-/* lab_parts.h - a verdict for each part of a solution of the 6.5840 Raft lab (docs/lab.md).
+/* lab_parts.h - a verdict for each part of the 6.5840 Raft lab (docs/teaching/lab.md).
  *
  * A lab engine is one whose version lists its started parts, such as "3A 3B".
  *

@@ -12,14 +12,16 @@ from pathlib import Path
 
 README_WORDS = 700
 PAGE_WORDS = 2_500
+GENERATED_PAGES = ("language.md", "program.md", "thesis.md")
 SOURCE_LINES = 800
 SOURCE_FOLDERS = ("features", "raft", "scenarios", "sim", "tools", "traces")
 
 
 def notes(root: Path) -> Iterator[str]:
-    pages = [*root.glob("README.md"), *sorted(root.glob("docs/*.md"))]
+    pages = [*root.glob("README.md"), *sorted(root.glob("docs/**/*.md"))]
+    pages = [page for page in pages if page.name not in GENERATED_PAGES]
     words = {page.relative_to(root): len(page.read_bytes().split()) for page in pages}
-    yield f"README.md and docs/*.md have {sum(words.values()):,} words"
+    yield f"README.md and the handwritten pages have {sum(words.values()):,} words"
     for page, count in words.items():
         if count > (README_WORDS if page.name == "README.md" else PAGE_WORDS):
             yield f"{page} has {count:,} words; does it have a second topic?"

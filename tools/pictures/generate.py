@@ -86,7 +86,7 @@ def drawn(shop: Workshop, scenario: str, output: str, *options: str) -> str:
 
 def figure(name: str, shop: Workshop) -> str:
     """The only picture of a scenario of the gallery."""
-    gallery = (ROOT / "docs/gallery.md").read_text("utf-8")
+    gallery = (ROOT / "docs/writing/gallery.md").read_text("utf-8")
     scenario = gallery.split(f"`{name}.scenario`:\n\n```scenario\n")[1].split("```")[0]
     return drawn(shop, scenario, f"svg/x_{scenario.count('prepare') + 1}.svg", "--svg")
 
@@ -98,14 +98,14 @@ def measures(shop: Workshop) -> str:
 
 def outage(shop: Workshop, output: str, *options: str) -> str:
     """The tutorial's scenario, with the longer of its timeouts."""
-    tutorial = (ROOT / "docs/first_measurement.md").read_text("utf-8")
+    tutorial = (ROOT / "docs/tutorial/first_measurement.md").read_text("utf-8")
     scenario = tutorial.split("```scenario\n")[1].split("```")[0]
     scenario = re.sub(r"with (\w+) \S+", r"option \1", scenario)
     return drawn(shop, scenario, output, "--seed", "4", *options)
 
 
 def shapes(shop: Workshop) -> str:
-    lesson = (ROOT / "docs/every_partition.md").read_text("utf-8")
+    lesson = (ROOT / "docs/tutorial/every_partition.md").read_text("utf-8")
     scenario = lesson.split("```scenario\n")[1].split("```")[0]
     shop.write("x.scenario", scenario)
     shop.wavetank("run", "--measure", "x.scenario", exit_code=1)
@@ -189,7 +189,7 @@ def editor_hints(shop: Workshop) -> str:
     nvim = require(
         "nvim", Path(os.environ.get("WAVETANK_CACHE") or f"{cache}/wavetank", "neovim/bin")
     )
-    manual = (ROOT / "docs/editors.md").read_text("utf-8")
+    manual = (ROOT / "docs/writing/editors.md").read_text("utf-8")
     shop.write("init.lua", manual.split("```lua\n")[1].split("```")[0])
     lines = example("split").replace("expect n2 leader term 2", "expect n2 term 3")
     shop.write("split.scenario", lines)

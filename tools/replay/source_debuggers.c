@@ -208,7 +208,7 @@ source_debugger source_debugger_of(const sim_engine *engine, sim_text *why)
     }
     return refuse("the engine names no known debugger: its binding is too old, or it has none",
                   "run `wavetank new --upgrade` in its folder and build it again, or see "
-                  "docs/engine_protocol.md",
+                  "docs/reference/engine_protocol.md",
                   why);
 }
 

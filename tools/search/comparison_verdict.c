@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* A finding fails the search unless evidence excuses it.  docs/two_builds.md has the table. */
+/* A finding fails the search unless evidence excuses it.  See docs/reference/comparisons.md. */
 bool campaign_fails_for(const campaign *c, const finding *f)
 {
     if (finding_is_not_repeatable(f) || cause_class_evidence(f)->result == CROSS_NOT_REPEATED)

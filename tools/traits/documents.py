@@ -81,6 +81,6 @@ def protocol_page(page: str, traits: list[Trait]) -> str:
 
 FILES = {
     "sim/engines/protocol/protocol.schema.json": schema,
-    "docs/engines.md": engines_page,
-    "docs/engine_protocol.md": protocol_page,
+    "docs/library/engines.md": engines_page,
+    "docs/reference/engine_protocol.md": protocol_page,
 }

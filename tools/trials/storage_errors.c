@@ -25,7 +25,7 @@ bool try_storage_errors(trial *a)
     if (!trial_lead(a) || !order_error(a, false) || !trial_propose(a, 1, "add 5") ||
         !trial_expect(a, sim_had_storage_error(a->t),
                       "the next write of n2 was to fail, but it reports no storage error. Each "
-                      "function of the store must ask first (docs/storage_errors.md)") ||
+                      "function of the store must ask first (docs/reference/storage.md)") ||
         !recovers(a))
         return false;
     trial_do(a, DO_CRASH, ERROR_NODE);

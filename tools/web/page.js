@@ -11,7 +11,7 @@ const PATIENCE_MS = 10000; // after which the worker is ended
 const RUN_MS_MAX = 5000; // a run stops by itself before that, so that it can be shown
 const SLOW_MS = 100; // a run that takes longer waits until one stops typing,
 const PAUSE_MS = 250; // for so long
-// The commands of docs/tour.md; those that only describe come last.
+// The commands of docs/tutorial/first_scenario.md; those that only describe come last.
 const TUTORIAL = 'cluster elect partition propose settle expect timeout heal heartbeat scenario prepare section'.split(' ');
 const ROW = 20; // pixels, of the list of events
 

@@ -1,4 +1,4 @@
-/* dependencies.h - the events that a failure depends on (docs/reports.md).
+/* dependencies.h - the events that a failure depends on (docs/tutorial/failures.md).
  *
  *     trace_dependencies d;
  *     trace_dependencies_find(t, &d);

@@ -2,7 +2,7 @@
  *
  * A row has the rule's name, its part of the figure, its trace_topic, and its statement.  If a
  * step breaks several rules, a report gives the one that comes first here, so a cause stands
- * above its consequences.  docs/rules.md lists their names. */
+ * above its consequences.  docs/reference/rules.md lists their names. */
 #ifndef TRACES_CONDUCT_FIGURE_2_H
 #define TRACES_CONDUCT_FIGURE_2_H
 #include "traces/conduct/thesis_rules.h"

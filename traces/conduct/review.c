@@ -44,7 +44,8 @@ static void find_terms(const review *r, const server *s, const trace_event *step
         widen_terms(b, re->effects.at[i]);
 }
 
-/* A library may give up the work in which its storage has failed (docs/storage_errors.md). */
+/* A library may give up the work in which its storage has failed (docs/reference/storage.md).
+ */
 static bool is_excused_by_error(const server *s, conduct_rule rule, const trace_event *step)
 {
     const trace_event *error = s->storage_error;

@@ -1,5 +1,5 @@
 /* diagnoses.h - why the cluster of an imported recording changed its leader, or had none
- * (docs/logs.md), and which of its members are broken.
+ * (docs/operating/logs.md), and which of its members are broken.
  *
  *     trace_diagnoses found = trace_diagnose(t, t->events_n, &history);
  *     trace_put_diagnosis(t, &found.at[0], &text);  // "n2 returned with a higher term and …"

@@ -1,4 +1,4 @@
-/* log_import.h - turns the logs of real servers into a recording (docs/logs.md).
+/* log_import.h - turns the logs of real servers into a recording (docs/operating/logs.md).
  *
  *     log_import *import = log_import_new(&options);
  *     bool done = log_import_read(import, "s1.log", source) && log_import_finish(import);

@@ -1,4 +1,4 @@
-/* builds.h - which build each node runs, in the trace of a mixed cluster (docs/upgrades.md).
+/* builds.h - which build each node runs in a mixed cluster (docs/operating/upgrades.md).
  *
  *     const char *build = trace_build_at(t, n2, 53);     // "old", "new", or NULL
  *

@@ -1,4 +1,4 @@
-/* reruns.h - what reruns of a scenario have shown about its failed line (docs/reports.md).
+/* reruns.h - what reruns have shown about a failed line (docs/reference/reports.md).
  *
  * A trace has only one run, so it cannot say what would have happened without a fault.  Whoever
  * can run the scenario again (scenarios/run/reruns/reruns.h) lends the result to the trace

@@ -4,7 +4,7 @@
  *     n1 last 2@1; 1 lost, 1 in flight
  *
  * A value is the one after the range's last event, and a count is about the range.  The text is
- * one printable line.  docs/editors.md has an example, and annotation_syntax.c in
+ * one printable line.  docs/writing/editors.md has an example, and annotation_syntax.c in
  * scenarios/lang/ lists the words, so that it recognizes them in a comment.
  *
  * `durable` and `applied` appear only where they do not simply follow `last` and `commit`.

@@ -1,4 +1,4 @@
-/* short_report.h - the explanation of a failure that fits one screen (docs/reports.md).
+/* short_report.h - a failure's explanation that fits one screen (docs/tutorial/failures.md).
  *
  * A full report has up to 16 steps, and a newcomer does not find the one that matters in its 75
  * lines.  The short one has the same sentences, all marked steps, and as many of the nearest

@@ -1,4 +1,4 @@
-/* waiting.h - explains why something has not happened (docs/reports.md).
+/* waiting.h - explains why something has not happened (docs/tutorial/failures.md).
  *
  *     trace_waiting why;
  *     if (trace_why_waiting(t, trace_failing_seq(t), &why))

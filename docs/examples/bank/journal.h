@@ -5,7 +5,7 @@
  *     journal_append(&j, 1, entries, n);
  *     journal_sync(&j);                             from here on it survives
  *
- * The file only grows: snapshots would let it begin anew (docs/core.md). */
+ * The file only grows: snapshots would let it begin anew (docs/reference/core.md). */
 #ifndef JOURNAL_H
 #define JOURNAL_H
 #include "raft/raft.h"

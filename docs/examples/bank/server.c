@@ -1,5 +1,5 @@
 /* server.c - a bank on several servers: the core of raft/ in processes that talk by UDP, on
- * real clocks and files (docs/core.md).
+ * real clocks and files (docs/reference/core.md).
  *
  *     server 1 FOLDER 7001 7002 7003      the first of three, at port 7001 of this machine
  *

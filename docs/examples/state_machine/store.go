@@ -1,4 +1,4 @@
-// Package machines is a small application, to which docs/state_machines.md adds a test.
+// Package machines is a small application, to which docs/library/state_machines.md adds a test.
 package machines
 
 import (

@@ -43,8 +43,8 @@ import wavetank.Wavetank;
  * MicroRaft, unmodified, in Wavetank's simulator: elections, replication, snapshots, membership changes,
  * transfer and reads.
  *
- * <p>An example of glue for a library with an executor, a transport and a store; docs/engines.md
- * begins at the beginning.
+ * <p>An example of glue for a library with an executor, a transport and a store;
+ * docs/library/engines.md begins at the beginning.
  *
  * <p>A leader replicates while it writes, and its flush task waits for the disk. Other messages wait for all
  * writes, so a follower's missing flush would go unnoticed. Lease reads use LEADER_LEASE, which is documented

@@ -30,48 +30,48 @@
 
 /* clang-format off */
 #define OUTSIDE_CONTRADICTIONS(X) \
-    X(ANSWER,      FAULT, "the answer",                        "docs/engine_protocol.md#answers") \
-    X(FORMAT,      FAULT, "a value of the answer",             "docs/engine_protocol.md#values") \
-    X(OFFSET,      FAULT, "that value",                        "docs/engine_protocol.md#values") \
-    X(VALUE,       FAULT, "a value that the plug-in gives",    "docs/engines.md#write-the-adapter") \
-    X(GREETING,    FAULT, "the message, or the greeting",      "docs/engine_protocol.md#the-greeting") \
-    X(COMMAND,     FAULT, "the entry's kind or data",          "docs/engines.md#write-the-adapter") \
-    X(LATER_TERM,  FAULT, "the entry's term in `append`",      "docs/engines.md#write-the-adapter") \
-    X(BINDING,     FAULT, "what the adapter gives its binding", "docs/engines.md#contradictions") \
-    X(BOOT,        FAULT, "the missing answer to `start`",     "docs/engines.md#write-the-adapter") \
-    X(COMPACT,     FAULT, "`compact`",                         "docs/engines.md#snapshots") \
-    X(REPEATABLE,  FAULT, "the declaration `deterministic`",   "docs/engines.md#make-the-library-deterministic") \
-    X(RESET,       FAULT, "the declaration `reset`",           "docs/engine_protocol.md#the-greeting") \
-    X(INDEPENDENT, FAULT, "the declaration `independent_nodes`", "docs/every_order.md#states-and-limits") \
-    X(DECLARATION, FAULT, "that declaration",                  "docs/engines.md#optional-capabilities") \
-    X(DEVIATION,   FAULT, "that declaration",                  "docs/engines.md#deviations-from-the-thesis") \
-    X(COMMIT,      CLUE,  "the state's `commit`",              "docs/engines.md#the-apply-path") \
-    X(SAVE,        CLUE,  "`save`, or the state",              "docs/engines.md#write-the-adapter") \
-    X(APPEND,      CLUE,  "`append`",                          "docs/engines.md#write-the-adapter") \
-    X(NO_APPEND,   CLUE,  "`append`, which lacks its entries", "docs/engines.md#write-the-adapter") \
-    X(CHECKSUM,    CLUE,  "the entry, which must be passed on whole", "docs/engines.md#write-the-adapter") \
-    X(ACCEPT,      CLUE,  "the answer to the command",         "docs/engines.md#write-the-adapter") \
-    X(TIMER,       CLUE,  "the timer, or the role",            "docs/engines.md#write-the-adapter") \
-    X(FOLLOWER_TIMERS, CLUE, "the timer, or the role",         "docs/engines.md#write-the-adapter") \
-    X(MESSAGE,     CLUE,  "the description of the message",    "docs/engine_protocol.md#answers") \
-    X(RECEIVER,    CLUE,  "the message's `to`",                "docs/engine_protocol.md#answers") \
-    X(CLAIM,       CLUE,  "`message_claim`",                   "docs/engines.md#contradictions") \
-    X(SNAPSHOT,    CLUE,  "the snapshot's entry or data",      "docs/engines.md#snapshots") \
-    X(APPLIED,     CLUE,  "`applied`, or the `append`",        "docs/engines.md#the-apply-path") \
-    X(NO_APPLIED,  CLUE,  "the apply path, for lack of an `applied`", "docs/engines.md#the-apply-path") \
-    X(NO_RESTORED, CLUE,  "the apply path, for lack of a `restored`", "docs/engines.md#the-apply-path") \
-    X(DIGEST,      CLUE,  "`digest`, or the state machine's snapshot", "docs/engines.md#the-apply-path")
+    X(ANSWER,      FAULT, "the answer",                        "docs/reference/engine_protocol.md#answers") \
+    X(FORMAT,      FAULT, "a value of the answer",             "docs/reference/engine_protocol.md#values") \
+    X(OFFSET,      FAULT, "that value",                        "docs/reference/engine_protocol.md#values") \
+    X(VALUE,       FAULT, "a value that the plug-in gives",    "docs/library/engines.md#write-the-adapter") \
+    X(GREETING,    FAULT, "the message, or the greeting",      "docs/reference/engine_protocol.md#the-greeting") \
+    X(COMMAND,     FAULT, "the entry's kind or data",          "docs/library/engines.md#write-the-adapter") \
+    X(LATER_TERM,  FAULT, "the entry's term in `append`",      "docs/library/engines.md#write-the-adapter") \
+    X(BINDING,     FAULT, "what the adapter gives its binding", "docs/library/engines.md#contradictions") \
+    X(BOOT,        FAULT, "the missing answer to `start`",     "docs/library/engines.md#write-the-adapter") \
+    X(COMPACT,     FAULT, "`compact`",                         "docs/library/engines.md#snapshots") \
+    X(REPEATABLE,  FAULT, "the declaration `deterministic`",   "docs/library/engines.md#make-the-library-deterministic") \
+    X(RESET,       FAULT, "the declaration `reset`",           "docs/reference/engine_protocol.md#the-greeting") \
+    X(INDEPENDENT, FAULT, "the declaration `independent_nodes`", "docs/writing/every_order.md#states-and-limits") \
+    X(DECLARATION, FAULT, "that declaration",                  "docs/library/engines.md#optional-capabilities") \
+    X(DEVIATION,   FAULT, "that declaration",                  "docs/library/engines.md#deviations-from-the-thesis") \
+    X(COMMIT,      CLUE,  "the state's `commit`",              "docs/library/engines.md#the-apply-path") \
+    X(SAVE,        CLUE,  "`save`, or the state",              "docs/library/engines.md#write-the-adapter") \
+    X(APPEND,      CLUE,  "`append`",                          "docs/library/engines.md#write-the-adapter") \
+    X(NO_APPEND,   CLUE,  "`append`, which lacks its entries", "docs/library/engines.md#write-the-adapter") \
+    X(CHECKSUM,    CLUE,  "the entry, which must be passed on whole", "docs/library/engines.md#write-the-adapter") \
+    X(ACCEPT,      CLUE,  "the answer to the command",         "docs/library/engines.md#write-the-adapter") \
+    X(TIMER,       CLUE,  "the timer, or the role",            "docs/library/engines.md#write-the-adapter") \
+    X(FOLLOWER_TIMERS, CLUE, "the timer, or the role",         "docs/library/engines.md#write-the-adapter") \
+    X(MESSAGE,     CLUE,  "the description of the message",    "docs/reference/engine_protocol.md#answers") \
+    X(RECEIVER,    CLUE,  "the message's `to`",                "docs/reference/engine_protocol.md#answers") \
+    X(CLAIM,       CLUE,  "`message_claim`",                   "docs/library/engines.md#contradictions") \
+    X(SNAPSHOT,    CLUE,  "the snapshot's entry or data",      "docs/library/engines.md#snapshots") \
+    X(APPLIED,     CLUE,  "`applied`, or the `append`",        "docs/library/engines.md#the-apply-path") \
+    X(NO_APPLIED,  CLUE,  "the apply path, for lack of an `applied`", "docs/library/engines.md#the-apply-path") \
+    X(NO_RESTORED, CLUE,  "the apply path, for lack of a `restored`", "docs/library/engines.md#the-apply-path") \
+    X(DIGEST,      CLUE,  "`digest`, or the state machine's snapshot", "docs/library/engines.md#the-apply-path")
 
 /* Rules that the adapter or the library has broken, with what to look at.  Only `check` tells
  * them. */
 #define OUTSIDE_BROKEN_RULES(X) \
-    X(LEADER,      FAULT, "the state's `leader`",              "docs/engines.md#write-the-adapter") \
-    X(FIRST_COMMIT, FAULT, "the state's `commit`",             "docs/engine_protocol.md#values") \
-    X(NEEDLESS_SAVE, CLUE, "`save`, which is for a change only", "docs/engines.md#write-the-adapter") \
-    X(HOLE,        CLUE,  "the index of `append`",             "docs/engines.md#write-the-adapter") \
-    X(REFUSAL,     CLUE,  "the refusal",                       "docs/engines.md#write-the-adapter") \
-    X(SYNCHRONOUS, CLUE,  "the commit, unless `synchronous_writes` is missing", "docs/engines.md#synchronous-storage") \
-    X(BLOCKING,    CLUE,  "the commit, unless `blocking_writes` is missing", "docs/engine_protocol.md#blocking-writes")
+    X(LEADER,      FAULT, "the state's `leader`",              "docs/library/engines.md#write-the-adapter") \
+    X(FIRST_COMMIT, FAULT, "the state's `commit`",             "docs/reference/engine_protocol.md#values") \
+    X(NEEDLESS_SAVE, CLUE, "`save`, which is for a change only", "docs/library/engines.md#write-the-adapter") \
+    X(HOLE,        CLUE,  "the index of `append`",             "docs/library/engines.md#write-the-adapter") \
+    X(REFUSAL,     CLUE,  "the refusal",                       "docs/library/engines.md#write-the-adapter") \
+    X(SYNCHRONOUS, CLUE,  "the commit, unless `synchronous_writes` is missing", "docs/library/engines.md#synchronous-storage") \
+    X(BLOCKING,    CLUE,  "the commit, unless `blocking_writes` is missing", "docs/reference/engine_protocol.md#blocking-writes")
 /* clang-format on */
 
 /* A host of engines puts one into the `index` of a SIM_DO_FAILED that it has made. */

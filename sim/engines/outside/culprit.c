@@ -45,7 +45,8 @@ void outside_culprit_words(outside_culprit culprit, const char *last_call,
         [OUTSIDE_BY_WAVETANK] = "this is a bug in wavetank itself",
         [OUTSIDE_BY_EITHER] =
             "the cause is unknown. No call of the plug-in was running, so this is a bug in "
-            "wavetank, or the plug-in had left bad memory. Sanitizers can tell: see engines.md",
+            "wavetank, or the plug-in had left bad memory. Sanitizers can tell: see "
+            "docs/library/engines.md",
         [OUTSIDE_BY_SYSTEM] =
             "it lacked a resource such as memory, or another process ended it",
     };

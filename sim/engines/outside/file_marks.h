@@ -24,7 +24,7 @@ bool truncation_mark_is_lost(const truncation_mark *mark, bool has_data);
 /* After a failed sync, both times of the file are set to this second.  Any write renews one of
  * them, even a write of the same bytes, and so does a new mapping.  A store into an existing
  * mapping need not, so a file with one gets no mark.  A program's binding sets the mark itself
- * (docs/engine_protocol.md). */
+ * (docs/reference/engine_protocol.md). */
 enum { FAILED_SYNC_TIME_S = 1000000000 };
 
 /* For a library in this process. */

@@ -1,5 +1,5 @@
 /* outside.h - other people's Raft as an engine: a plug-in that is loaded, or a process that is
- * asked.  docs/engines.md tells how to write one.
+ * asked.  docs/library/engines.md tells how to write one.
  *
  * Both give an engine that lives until the program ends.  NULL: *error says what is wrong, and
  * its hint what to do.  Only the command line names them, never a scenario, a trace or a link.

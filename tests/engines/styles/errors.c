@@ -1,4 +1,4 @@
-/* errors.c - the legal reactions to a storage error (docs/storage_errors.md).
+/* errors.c - the legal reactions to a storage error (docs/reference/storage.md).
  *
  * The core cannot take a write back.  So a server either gives up before the core has seen the
  * input, or it retries until the write succeeds, or it dies. */

@@ -2,8 +2,8 @@
  *
  * The bundled adapters and the simulator were fitted to each other, so they cannot show whether
  * another correct adapter would be accused.  This engine is Wavetank's own Raft behind an
- * adapter that draws its habits from a seed, out of what docs/engines.md allows.  Any finding
- * of a search on it is a fault of Wavetank.
+ * adapter that draws its habits from a seed, out of what docs/library/engines.md allows.  Any
+ * finding of a search on it is a fault of Wavetank.
  *
  *     STYLE=7 wavetank fuzz --engine build/tests/engines/styles/styled_plugin.so
  *     STYLE=7 wavetank fuzz --engine build/tests/engines/styles/styled_program.so

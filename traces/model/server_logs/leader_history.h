@@ -1,4 +1,4 @@
-/* leader_history.h - when the cluster of an imported recording had a leader (docs/logs.md).
+/* leader_history.h - when an imported cluster had a leader (docs/operating/logs.md).
  *
  * At each time it has a known leader, provably has none, or the logs do not show it. The
  * periods are the times of the last two kinds. They are in order and do not overlap.

@@ -2,7 +2,7 @@ package wavetank
 
 // A Caller is a server whose library waits for the reply to each request. It lists "calls" in
 // About.Can. If Node.TCP is set, it sends requests and replies with [Answer.SendCall], and gives
-// its calls no timeouts. Each then travels on a connection of a pool (docs/tcp.md).
+// its calls no timeouts. Each then travels on a connection of a pool (docs/reference/tcp.md).
 type Caller interface {
 	// CallFailed ends the call with this number, whose connection is reset or whose time is over.
 	CallFailed(number uint64) error

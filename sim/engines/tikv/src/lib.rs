@@ -1,6 +1,6 @@
 //! The Raft of TiKV (the crate `raft`), unmodified, in Wavetank's simulator.
 //!
-//! An example of glue for a library with ticks and a `Ready`; docs/engines.md begins at the
+//! An example of glue for a library with ticks and a `Ready`; docs/library/engines.md begins at the
 //! beginning.
 //!
 //! The adapter writes with `advance_append_async`, unless a mode of modes.rs says otherwise. It

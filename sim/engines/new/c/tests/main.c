@@ -1,5 +1,5 @@
 /* One Check case for each scenario here, in scenarios/ and in found/, and one for a search.
- * Add your own cases to the suite; Wavetank's docs/from_c.md shows how. */
+ * Add your own cases to the suite; Wavetank's docs/library/from_c.md shows how. */
 #include "tools/c_tests/wavetank_check.h"
 
 int main(void)

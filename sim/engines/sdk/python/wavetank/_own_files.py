@@ -1,6 +1,6 @@
 """For a library that keeps its own files: its syncs, and the writes that show what it has.
 
-Wavetank's docs/own_files.md is the guide.
+Wavetank's docs/library/own_files.md is the guide.
 """
 
 from __future__ import annotations
@@ -23,9 +23,9 @@ current: OwnFiles | None = None
 
 def sync(file: Any) -> None:
     """Reports a sync, in place of the real one. `file` is a path, a descriptor or an open file.
-    The binding calls it for os.fsync() and the like (docs/own_files.md). It returns at once, and
-    later messages wait until the simulated disk has done it. With "storage_errors" in About.can,
-    it can raise OSError. In a run without a folder it does nothing."""
+    The binding calls it for os.fsync() and the like (docs/reference/storage.md). It returns at
+    once, and later messages wait until the simulated disk has done it. With "storage_errors" in
+    About.can, it can raise OSError. In a run without a folder it does nothing."""
     if not current:
         return
     if write_fails("sync"):

@@ -25,7 +25,7 @@ or index, a log with a gap, a message that lacks a field, and a snapshot at anot
 requested one. It cannot tell who has changed the storage, so a library that leaves a gap in its log
 or stores a snapshot under a wrong index gets the same message.
 
-Wavetank's docs/python.md is the guide.
+Wavetank's docs/library/python.md is the guide.
 """
 
 from __future__ import annotations

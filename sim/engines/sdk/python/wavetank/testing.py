@@ -116,7 +116,7 @@ def _program() -> str:
     problem = f"$WAVETANK is {named}, which is no program" if named else "it is not on the PATH"
     pytest.fail(f"These tests need the program wavetank, but {problem}.\n"
                 "Install Wavetank's package, or run ./tools/demo in its source and set WAVETANK to "
-                "the path of build/wavetank (docs/install.md).", pytrace=False)
+                "the path of build/wavetank (docs/tutorial/install.md).", pytrace=False)
 
 
 def _wavetank(folder: Path, words: Sequence[str]) -> subprocess.CompletedProcess[str]:

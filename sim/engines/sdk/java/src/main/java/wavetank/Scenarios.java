@@ -159,7 +159,7 @@ public final class Scenarios {
         ? "it is not on the PATH" : "$WAVETANK is " + named + ", which is no program";
     throw new AssertionError("These tests need the program wavetank, but " + problem + ".\n"
         + "Install Wavetank's package, or run ./tools/demo in its source and set WAVETANK to "
-        + "the path of build/wavetank (docs/install.md).");
+        + "the path of build/wavetank (docs/tutorial/install.md).");
   }
 
   private static String engineCommand(Class<?> main) {
