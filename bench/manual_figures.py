@@ -12,7 +12,11 @@ take those of a failed check, because a score below its target is still the scor
 A figure has a name such as `search-speed.native`, which a benchmark passes to `record` of
 figure_record.py.  In a page, the line `<!-- figures: search-speed -->` stands before a table, and
 each figure of that group becomes a row.  A line with whole names stands before a paragraph, whose
-numbers they replace in order.  To add a figure, give it an entry with the value null.
+numbers they replace in order.  There, a group of scores stands for their sum.  To add a figure,
+give it an entry with the value null.
+
+A soak counts its new causes.  Each is shown as a false finding, until a scenario with the same
+`Cause for --known` is committed in sim/engines/*/found.  It is then shown as a bug of that library.
 """
 
 import argparse
@@ -26,6 +30,7 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.append(str(ROOT))
+from bench.failing_seeds import recorded_causes  # noqa: E402
 from tools.testing.long_results import Result, difference, git, stored  # noqa: E402
 
 DATA = "bench/manual_figures.json"
@@ -57,6 +62,22 @@ def release_of(commit: str) -> str:
     return found[1] if found else "unknown"
 
 
+def library_bugs(name: str, soak: Result) -> list[str]:
+    """For each new cause of this figure, the scenario that has stored it since the soak."""
+    engine = name.removeprefix("false-findings.")
+    stored_as = {}
+    for seeds in soak.seeds:
+        if engine not in (seeds["search"], "races"):  # that figure has all searches of its soak
+            continue
+        files = f"sim/engines/{seeds['search']}/found/*.scenario"
+        changed = git("diff", "--name-only", "--diff-filter=d", soak.commit, "--", files) or ""
+        for path in changed.splitlines():
+            text = (ROOT / path).read_text("utf-8")
+            for cause in recorded_causes(seeds["scenario"]) & recorded_causes(text):
+                stored_as[cause] = path
+    return sorted(stored_as.values())
+
+
 def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
     """Replaces each value for which there is a newer one, and yields what it has done."""
     for result in (result for result in results if not result.objection):
@@ -66,6 +87,8 @@ def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
             old, left_out = figures.get(name), f"{name}: {value} is left out, because"
             if not old or old["command"] != f".ci/long {result.name}":
                 yield f"{left_out} {DATA} has no such entry for {result.name}"
+            elif date == old["date"] and result.seeds:
+                old.update(library_bugs=library_bugs(name, result))
             elif date <= (old["date"] or ""):
                 continue
             elif has_been_seen(sample, old, result.commit):
@@ -73,20 +96,31 @@ def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
             else:
                 yield f"{name}: {value} (was {old['value']})"
                 old.pop("copied_by_hand", None)
+                old.pop("library_bugs", None)
+                old.update({"library_bugs": library_bugs(name, result)} if result.seeds else {})
                 old.update(value=value, date=date, commit=result.commit[:12])
                 old.update(release=release_of(result.commit))
                 old.update({"sample": sample} if sample else {})
 
 
+def cells_of(name: str, figure: Figure) -> str:
+    """The new causes of a search, such as "2 in 5,000 runs", are divided into false and true."""
+    value: str = figure["value"] or "not measured yet"
+    if not name.startswith("false-findings.") or not figure["value"]:
+        return value
+    causes, _, runs, _ = value.split()
+    bugs = [f"[{Path(path).stem}](../{path})" for path in figure.get("library_bugs", ())]
+    return f"{runs} | {int(causes) - len(bugs)} | {', '.join(bugs) or 'none'}"
+
+
 def table(old: str, group: str, figures: Figures) -> str:
-    """The header is the page's own.  It has a column for the label, and may have one "Command",
-    and a last one "Release"."""
+    """The header is the page's own.  It has a column for the label, and may have one "Command"."""
     header, rule, *_ = old.splitlines()
     rows = []
-    for figure in (figures[name] for name in figures if name.startswith(f"{group}.")):
+    for name in (name for name in figures if name.startswith(f"{group}.")):
+        figure = figures[name]
         cells = [figure["label"], *([f"`{figure['command']}`"] if "| Command |" in header else [])]
-        cells.append(figure["value"] or "not measured yet")
-        cells += [figure.get("release", "")] if header.endswith("| Release |") else []
+        cells.append(cells_of(name, figure))
         rows.append(f"| {' | '.join(cells)} |")
         if figure["value"] and rows[-1].count("|") != header.count("|"):
             raise ValueError(f"this row does not fit its table:\n{header}\n{rows[-1]}")
@@ -95,8 +129,14 @@ def table(old: str, group: str, figures: Figures) -> str:
     return "\n".join([header, rule, *rows, ""])
 
 
+def total(group: str, figures: Figures) -> str:
+    """The sum of scores such as "1 of 4"."""
+    scores = [figures[x]["value"].split(" of ") for x in figures if x.startswith(f"{group}.")]
+    return " of ".join(str(sum(map(int, column))) for column in zip(*scores))
+
+
 def paragraph(old: str, names: list[str], figures: Figures) -> str:
-    values = [figures[name]["value"] for name in names]
+    values = [figures[name]["value"] if name in figures else total(name, figures) for name in names]
     if len(NUMBER.findall(old)) != len(values) or not all(map(NUMBER.fullmatch, values)):
         raise ValueError(f"the numbers of this paragraph cannot be {values}:\n{old}")
     return NUMBER.sub(lambda _: values.pop(0), old)

@@ -85,7 +85,7 @@ def main() -> int:
             seconds = statistics.median(new for _, new in pairs)
             wanted = WORKLOADS[name].speed_up
             print(f"{name}: {seconds:.2f} s, {ratio:.2f} times as fast ({wanted} wanted)")
-            record(f"waits.{name}", f"{seconds:.1f} s", f"{ratio:.1f}")
+            record(f"waits.{name}", f"{seconds:.1f} s")
             is_fast &= ratio >= wanted
     return 0 if is_fast else 1
 

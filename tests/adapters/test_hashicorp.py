@@ -51,7 +51,7 @@ def test_occasional_elections_hide_no_stuck_follower_and_a_former_record_matches
 def test_the_reproductions_and_the_manual_name_the_adapters_version():
     for path, form in (("sim/engines/hashicorp/found/reproductions/go.mod", "hashicorp/raft v{}"),
                        ("docs/findings.md", "| hashicorp/raft {} |"),
-                       ("docs/library/conformance.md", "| hashicorp | {} |")):
+                       ("docs/library/conformance.md", "| hashicorp/raft | {} |")):
         check(form.format(VERSION) in Path(ROOT, path).read_text("utf-8"), path)
 
 

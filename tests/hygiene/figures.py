@@ -72,6 +72,12 @@ def test_the_pages_have_the_figures_of_the_data_file(t):
         assert bool(GENERATED.search(text)) == (os.path.relpath(page, ROOT) in manual_figures.PAGES)
 
 
+def test_a_group_in_a_paragraph_is_the_sum_of_its_scores(t):
+    scores = {"a.x": {"value": "1 of 4"}, "a.y": {"value": "2 of 6"}, "ab.z": {"value": "1 of 1"}}
+    page = "<!-- figures: a -->\nIt finds {}.\n"
+    assert with_figures(page.format("0 of 0"), scores) == page.format("3 of 10")
+
+
 def test_every_measured_figure_is_generated(t):
     found = in_all_pages(handwritten_figures)
     check(not found, "see bench/manual_figures.py --help for these:\n" + "\n".join(found))

@@ -22,7 +22,7 @@ CHECK = 'python3 -B -c "from bench.figure_record import record; record($(cat bui
 class Manual(Checkout):
     def __init__(self, t):
         super().__init__(t, measure=f"{CHECK}; exit 1", other=CHECK)
-        for name in ("manual_figures.py", "figure_record.py"):
+        for name in ("manual_figures.py", "figure_record.py", "failing_seeds.py"):
             shutil.copy(Path(ROOT, "bench", name), t.path(t.write(f"bench/{name}", "")))
         figure = {"label": "all", "command": ".ci/long measure", "value": "1", "date": None,
                   "commit": None, "copied_by_hand": True}
@@ -88,6 +88,33 @@ def test_a_sample_gives_no_new_score_once_the_search_has_changed(t):
     m.measure("'score.a', '4', sample='seed 2'")
     m.write()
     assert m.shows("4")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["false-findings.etcd", "false-findings.races"])
+def test_a_cause_is_false_until_it_is_stored_as_a_bug_of_its_library(t, name):
+    m = Manual(t)
+    cause = "# Cause for --known: {}\n".format
+    figure = {"label": "etcd", "command": ".ci/long soak", "value": None, "date": None}
+    t.write("bench/manual_figures.json", json.dumps({name: figure}))
+    t.write("README.md", "")
+    t.write("docs/performance.md", "<!-- figures: false-findings -->\n| a | b | c | d |\n|---|\n")
+    t.write("sim/engines/etcd/found/older.scenario", cause("wrong"))
+    m.commit("true")
+    soak = {
+        "name": "soak", "commit": m.shell("git rev-parse HEAD").strip(), "started": 1,
+        "figures": [{"name": name, "value": "2 in 5,000 runs", "sample": ""}],
+        "seeds": [{"search": "etcd", "scenario": cause(x)} for x in ("true", "true", "wrong")],
+        "objection": "",
+    }
+    t.write("build-long/results.jsonl", json.dumps(soak))
+    m.write()
+    assert "| 5,000 | 2 | none |" in t.read("docs/performance.md")
+    path = t.write("sim/engines/etcd/found/variants/new.scenario", cause("true"))
+    t.write("sim/engines/tikv/found/other_library.scenario", cause("wrong"))
+    m.commit("true")
+    m.write()
+    assert f"| 5,000 | 1 | [new](../{path}) |" in t.read("docs/performance.md")
 
 
 @pytest.mark.parametrize(

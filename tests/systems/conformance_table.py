@@ -8,6 +8,14 @@ from pathlib import Path
 MARK = "<!-- generated -->\n"
 CLASSES = ("safety", "crash", "stuck", "differs")
 COUNTS = ("safe", "as_expected", "not_applicable")
+LIBRARIES = {
+    "native": "built-in core",
+    "etcd": "etcd raft",
+    "tikv": "raft-rs",
+    "hashicorp": "hashicorp/raft",
+    "craft": "C-Raft",
+    "microraft": "MicroRaft",
+}
 
 
 def check(engines):
@@ -32,7 +40,8 @@ def print_table(headings, rows):
 
 def totals(engine):
     classes = [cause["class"] for cause in engine["causes"]]
-    return [engine[key] for key in ("name", "version", *COUNTS)] + list(map(classes.count, CLASSES))
+    library = LIBRARIES.get(engine["name"], engine["name"])
+    return [library, *(engine[key] for key in ("version", *COUNTS)), *map(classes.count, CLASSES)]
 
 
 def main():
