@@ -31,6 +31,15 @@ static const char exit_codes[] =
     "4   the system failed (a full disk, an unreadable file, no memory), or wavetank did\n"
     "130 interrupted\n";
 
+static const char purpose[] =
+    "A deterministic simulator for Raft: scripted scenarios in, traces and diagrams out.\n\n"
+    "To begin:\n";
+
+static const char first_steps[] =
+    "  wavetank new first                      writes first.scenario\n"
+    "  wavetank run --svg first.scenario       runs it, and draws it below out/svg\n"
+    "  wavetank replay --step first.scenario   steps through it\n";
+
 static void add_summary(const char *title, const cmd *c, sim_text *out)
 {
     if (title)
@@ -40,13 +49,7 @@ static void add_summary(const char *title, const cmd *c, sim_text *out)
 
 static void add_overview(const cmd *const *all, sim_text *out)
 {
-    sim_text_put(out,
-                 "Usage: wavetank SUBCOMMAND [OPTIONS] …\n\n"
-                 "A deterministic simulator for Raft: scripted scenarios in, traces and "
-                 "diagrams out.\n\nTo begin:\n"
-                 "  wavetank new first                      writes first.scenario\n"
-                 "  wavetank run --svg first.scenario       runs it, and draws it below out/svg\n"
-                 "  wavetank replay --step first.scenario   steps through it\n");
+    sim_text_format(out, "Usage: wavetank SUBCOMMAND [OPTIONS] …\n\n%s%s", purpose, first_steps);
     cmd_list_subcommands(all, out, add_summary);
     sim_text_put(out,
                  "\n  wavetank SUBCOMMAND --help   its options\n"
@@ -267,15 +270,39 @@ static void add_roff_subcommand(const char *title, const cmd *c, sim_text *out)
     add_roff(c->text, out);
     sim_text_char(out, '\n');
     cmd_list_options(c, out, add_roff_option);
+    if (c->examples) {
+        sim_text lines = {0};
+        cmd_examples(c->examples, "", "\n    ", "\n", &lines);
+        sim_text_put(out, ".PP\nExamples:\n.PP\n.nf\n");
+        add_roff(lines.at, out);
+        sim_text_put(out, ".fi\n");
+        sim_text_free(&lines);
+    }
+}
+
+static void add_roff_summary(const char *title, const cmd *c, sim_text *out)
+{
+    if (title)
+        sim_text_format(out, ".PP\n%s:\n", title);
+    sim_text_format(out, ".TP 13\n.B %s\n", c->name);
+    add_roff(c->summary, out);
+    sim_text_char(out, '\n');
 }
 
 static void add_man(const cmd *const *all, sim_text *out)
 {
     sim_text_format(out,
-                    ".TH WAVETANK 1 \"\" \"wavetank %s\" \"User Commands\"\n.SH NAME\n"
+                    ".TH WAVETANK 1 \"\" \"wavetank %s\" \"User Commands\"\n"
+                    ".nh\n.ad l\n.SH NAME\n" /* a hyphenated path could not be copied */
                     "wavetank \\- a deterministic simulator for Raft\n.SH SYNOPSIS\n"
-                    ".B wavetank\nSUBCOMMAND [OPTIONS] …\n.SH SUBCOMMANDS\n",
+                    ".B wavetank\nSUBCOMMAND [OPTIONS] …\n.SH DESCRIPTION\n",
                     TRACE_PROGRAM_VERSION);
+    add_roff(purpose, out);
+    sim_text_put(out, ".PP\n.nf\n");
+    add_roff(first_steps, out);
+    sim_text_put(out, ".fi\n");
+    cmd_list_subcommands(all, out, add_roff_summary);
+    sim_text_put(out, ".SH SUBCOMMANDS\n");
     cmd_list_subcommands(all, out, add_roff_subcommand);
     sim_text_put(out, ".SH EXIT STATUS\n.nf\n");
     add_roff(exit_codes, out);
@@ -283,7 +310,11 @@ static void add_man(const cmd *const *all, sim_text *out)
                       "the folder of features\n.TP\n.B WAVETANK_INPUT_LOG\n"
                       "an existing file, which gets the path of each scenario, included file "
                       "and feature that is read, followed by a NUL\n"
-                      ".TP\n.B NO_COLOR\nno colour when set\n");
+                      ".TP\n.B NO_COLOR\nno colour when set\n"
+                      ".SH SEE ALSO\n.B wavetank help language\n"
+                      "lists the words of a scenario.\n"
+                      "The manual begins at docs/README.md, which is installed in "
+                      "share/doc/wavetank below the program's prefix.\n");
 }
 
 static void add_markdown_option(const char *title, const cmd_option *o, sim_text *out)

@@ -1,5 +1,6 @@
 """How the program is called: subcommands, options, help, exit codes."""
 import os
+import re
 import subprocess
 
 import pytest
@@ -122,6 +123,13 @@ def test_the_manual_page_names_every_option(t):
     page = t.wavetank("help", "--man").expect(0, out=[".TH WAVETANK 1", "EXIT STATUS"]).out
     check(".B \\-\\-junit FILE" in page, "an option is missing")
     check(".SS \"replay " in page, "a subcommand is missing")
+    page = page.replace("\\-", "-")
+    check(".SH DESCRIPTION" in page and "wavetank new first" in page, "the overview is missing")
+    for name, part in re.findall(r'(?s)\.SS "(\w+)(.*?)(?=\n\.S[SH] )', page):
+        shown = t.wavetank(name, "--help").expect(0).out
+        options = set(re.findall(r"--[a-z][\w-]+", shown)) - {"--help"}
+        assert not options - set(re.findall(r"--[\w-]+", part)), name
+        assert ("Examples:" in shown) == ("Examples:" in part), name
 
 
 def test_options_can_be_written_in_every_usual_way(t):
