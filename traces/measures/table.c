@@ -2,6 +2,7 @@
 #include "traces/measures/statistics.h"
 #include "traces/out.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 
 enum { NAME_COLUMNS = 15, LABEL_COLUMNS_MAX = 36, CELL_COLUMNS = 8 };
@@ -156,9 +157,13 @@ static void put_circumstance(const measurement *m, unsigned bit, const char *sen
         if ((is_first || !is_of_engine) && names_n <= NAMES_MAX)
             names[names_n++] = is_of_engine ? s->engine : s->label;
     }
-    if (runs < all_runs && names_n > NAMES_MAX)
-        sim_text_put(out, "In some of the runs: ");
-    for (size_t i = 0; runs < all_runs && names_n <= NAMES_MAX && i < names_n; i++)
+    if (runs < all_runs && names_n > NAMES_MAX) {
+        const bool begins_with_name = strncmp(sentence, "Wavetank", strlen("Wavetank")) == 0;
+        const int first = begins_with_name ? *sentence : tolower((unsigned char)*sentence);
+        sim_text_format(out, "In some runs, %c%s\n", first, sentence + 1);
+        return;
+    }
+    for (size_t i = 0; runs < all_runs && i < names_n; i++)
         sim_text_format(out, "%s%s", names[i], i + 1 < names_n ? " and " : ": ");
     if (runs)
         sim_text_format(out, "%s\n", sentence);
