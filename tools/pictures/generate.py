@@ -73,6 +73,10 @@ def example(name: str) -> str:
     return (ROOT / f"docs/examples/{name}.scenario").read_text("utf-8")
 
 
+def readme_scenario() -> str:
+    return (ROOT / "README.md").read_text("utf-8").split("```scenario\n")[1].split("```")[0]
+
+
 def failing_split() -> str:
     return example("split").replace("expect lost failed", "expect lost ok")
 
@@ -170,6 +174,12 @@ def debugger_cause(shop: Workshop) -> str:
     return debugger(shop, failing_split(), title, ("ccccc", r"\n> E\d+ [^\n]*> partition.*q quit"))
 
 
+def readme_debugger(shop: Workshop) -> str:
+    broken = readme_scenario().replace("  heartbeat n1\n", "")
+    title = "The debugger at the heal, with two leaders"
+    return debugger(shop, broken, title, ("c", r"\n> E\d+ [^\n]*heal all.*q quit"))
+
+
 def debugger_branch(shop: Workshop) -> str:
     prompt = (":", r"\n:\s*$")
     return debugger(
@@ -234,6 +244,11 @@ class Image:
 IMAGES = [
     Image("partition.svg", partial(figure, "minority")),
     *(Image(f"pictures/{name}.svg", partial(figure, name)) for name in FIGURES),
+    Image(
+        "pictures/readme_sequence.svg",
+        lambda shop: drawn(shop, readme_scenario(), "svg/x_2.svg", "--svg"),
+    ),
+    Image("pictures/readme_debugger.svg", readme_debugger),
     Image("pictures/legend.svg", legend.draw),
     Image(
         "pictures/sequence.svg", lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg")
