@@ -16,6 +16,8 @@ from build_folder import built
 from label_claims import words_in
 from svg_checks import SVG
 
+ROUTINE = "more (write|read|message)|hidden messages|message arrives"
+
 
 @dataclass(frozen=True)
 class Hide:
@@ -63,6 +65,11 @@ class Section:
         for path in self.files("svg", "svg"):
             for g in ET.parse(path).getroot().findall(SVG + "g[@data-seq]"):
                 self.read(g, int(g.get("data-seq")))
+        drawn = [(seq, x) for seq, arrows in self.arrows.items() for x in arrows]
+        self.drawn_ids = {x.id for _, x in drawn}
+        self.short_arrows = [
+            (seq, x) for seq, x in drawn if seq <= max(x.send["seq"], self.origin_of(x))
+        ]
 
     def read(self, g, seq):
         words = words_in(x for x in g.iter(SVG + "text") if x.get("class") != "k")
@@ -81,6 +88,15 @@ class Section:
 
     def end_of(self, x):
         return x.end if x.end and x.end["section"] == self.number else None
+
+    def origin_of(self, x):
+        return self.run.moment[x.send["seq"] - 1]
+
+    def band_of(self, x):
+        """The band that has to count it, if it has no arrow."""
+        words = self.bands.get(self.origin_of(x))
+        leaves_in_cycle = words and not re.search(f"{ROUTINE}|more chunk", words)
+        return self.origin_of(x) if leaves_in_cycle else self.moment_of(x)
 
     def moment_of(self, x):
         """Where it ends, or else where it leaves."""
@@ -157,13 +173,25 @@ def count_rules(s, hidden):
         yield "count on each page", {page.count("Not drawn") for page in pages}, {int(bool(true))}
 
 
+def has_short_arrow(s, x):
+    """Beside its sender.  It stands for the messages of one kind to the nodes in its label."""
+    if x.made["section"] != s.number or x.send["section"] != s.number:
+        return False
+    return any(
+        s.origin_of(y) == s.origin_of(x)
+        and (y.send["type"], y.link[0]) == (x.send["type"], x.link[0])
+        and (y is x or x.link[1] in named_after("→", s.labels[seq]))
+        and (y is x or y.link != x.link or not s.end_of(x))
+        for seq, y in s.short_arrows
+    )
+
+
 def is_drawn(s, x):
     """One arrow stands for all messages that take its way.  So does a short one, beside a sender or
     from an earlier picture, whose label names the other ends."""
     moment, (sender, receiver) = s.moment_of(x), x.link
-    if not s.end_of(x):
-        stubs = [y for arrows in s.arrows.values() for y in arrows if not s.end_of(y)]
-        return any(y.link[0] == sender and s.moment_of(y) == moment for y in stubs)
+    if not s.end_of(x) or moment in s.bands:
+        return x.id in s.drawn_ids or has_short_arrow(s, x)
     links, label = {y.link for y in s.arrows.get(moment, ())}, s.labels[moment]
     return (
         x.link in links
@@ -177,8 +205,13 @@ def named_after(word, label):
     return {f"n{i}" for first, last in ranges for i in range(int(first), int(last or first) + 1)}
 
 
+def band_counts(words):
+    found = re.findall(r"stands for (\d+) message|(\d+) more message", " ".join(words.split()))
+    return sorted(int(one or other) for one, other in found)
+
+
 def band_rules(s, words, own, sent):
-    """Of the messages that are not hidden, `own` end in the band, and `sent` leave from it."""
+    """Of the messages that are not hidden, the band must count `own`, and `sent` leave from it."""
     ms = [int(x) for x in re.findall(r"more (?:write|read)s?, (\d+) ms", words)]
     ended = [x for x in own if s.end_of(x) and x.end["at_us"] // 1000 >= min(ms, default=0)]
     arrived = [x for x in ended if x.end["kind"] == "deliver"]
@@ -186,7 +219,12 @@ def band_rules(s, words, own, sent):
     def number(pattern):
         return sum(map(int, re.findall(rf"(\d+) {pattern}", words)))
 
-    if re.search("more (write|read|message)|hidden messages|no message arrives", words):
+    yield "band: messages", (words, sum(band_counts(words))), (words, len(own))
+    yield "band: heartbeats of turns", re.findall("includes.*heartbeat", words), []
+    if "more chunk" in words:
+        chunks = [x for x in own if x.send["type"] == "InstallSnapshot" and s.end_of(x)]
+        yield "band: chunks", number("more chunk"), len(chunks)
+    if re.search(ROUTINE, words):
         yield "band: lost", number(r"messages? (?:to [\w ]+ )?lost"), len(ended) - len(arrived)
         yield (
             "band: refusals",
@@ -194,50 +232,68 @@ def band_rules(s, words, own, sent):
             sum(x.send.get("ok") == "no" for x in arrived),
         )
         yield "band: late", number("late message") <= len(arrived), True
-    if re.search("more message|hidden messages|no message arrives", words):
-        yield "band: messages", number("more message"), len(ended)
     if found := re.match(r" (replies to )?(\w+): (\d+) (?:heartbeat|more ×)", words):
         requests = [x for x in sent if x.link[0] == found[2] and "Reply" not in x.send["type"]]
+        causes = {x.send["cause"] for x in requests}  # a reply may cause another in its round
+        timers = {x for x in causes if s.run.events[x - 1]["kind"] == "timer"}
+        named = sent if timers else requests  # without a timer, a reply begins the next round
+        yield "band: names what is drawn", [x.id for x in named if is_drawn(s, x)], []
         if found[1]:
             yield "band: only replies", (len(requests), bool(sent)), (0, True)
         else:
-            causes = {x.send["cause"] for x in requests}  # a reply may cause another in its round
-            timers = {x for x in causes if s.run.events[x - 1]["kind"] == "timer"}
             yield "band: rounds", int(found[3]), len(timers or causes)
 
 
 def message_rules(s, hidden):
-    places, hidden_ids = defaultdict(list), {x.id for x in hidden}
-    drawn_ids = {x.id for arrows in s.arrows.values() for x in arrows}
-    yield "hidden and drawn", drawn_ids & hidden_ids, set()
+    drawn, counted, sent = defaultdict(list), defaultdict(list), defaultdict(list)
+    yield "hidden and drawn", s.drawn_ids & {x.id for x in hidden}, set()
     for x in s.messages:
-        if x.id not in hidden_ids:
-            places[s.moment_of(x)].append(x)
-            place = "band" if s.moment_of(x) in s.bands else "arrow" if is_drawn(s, x) else None
-            yield f"accounted by {place}", (x.id, place is not None), (x.id, True)
+        if "hidden" in x.send:
+            continue
+        sent[s.origin_of(x)].append(x)
+        place = "arrow" if is_drawn(s, x) else "band" if s.band_of(x) in s.bands else None
+        (drawn[s.moment_of(x)] if place == "arrow" else counted[s.band_of(x)]).append(x)
+        yield f"accounted by {place}", (x.id, place is not None), (x.id, True)
     for seq, words in s.bands.items():
-        sent = [x for x in s.messages if s.run.moment[x.send["seq"] - 1] == seq]
-        yield from band_rules(s, words, places[seq], [x for x in sent if x.id not in hidden_ids])
+        yield from band_rules(s, words, counted[seq], sent[seq])
     for seq, words in s.labels.items():
-        arrived = [x for x in places[seq] if s.end_of(x) and x.end["kind"] == "deliver"]
+        arrived = [x for x in drawn[seq] if s.end_of(x) and x.end["kind"] == "deliver"]
         if arrived and seq not in s.bands:
             times = re.search(r"(?<!asks)(?<!told)(?<!due) ×(\d+)", words)
             yield "arrows of a label", (seq, int(times[1]) if times else 1), (seq, len(arrived))
 
 
+def append_rules(s):
+    """The text formats say each append.  The SVG may leave that to the arrow with the entries."""
+    for e in s.run.events:
+        seq = s.run.moment[e["seq"] - 1]
+        if e["kind"] != "append" or e["section"] != s.number or seq in s.bands:
+            continue
+        has_arrow = any(
+            x.send["type"] == "AppendEntries" and x.link[1] == e["node"]
+            for x in s.arrows.get(seq, ())
+        )
+        is_said = has_arrow or "appends" in s.labels[seq]
+        yield "append", (e["seq"], is_said), (e["seq"], True)
+
+
 def text_rules(s, hidden):
-    """Without a band, the text formats have an arrow for each message that arrives."""
+    """The text formats have the same bands, and an arrow for each message that arrives in none."""
     hidden_ids = {x.id for x in hidden}
     ends = [x for x in s.messages if x.id not in hidden_ids and s.end_of(x)]
+    ends = [x for x in ends if s.moment_of(x) not in s.bands]
     true = Counter(x.link for x in ends if x.end["kind"] == "deliver")
     for folder, ending in ("plantuml", "puml"), ("mermaid", "mmd"):
         (path,) = s.files(folder, ending)
         text, said = path.read_text("utf-8"), Counter()
+        text = re.sub(r"(?ms)^( *)loop(?![^\n]*once, then).*?^\1end$", "", text)
         for a, b, label in re.findall(r"(?m)^ *(n\d+) -\S*> (n\d+) : (.*)", text):
             said[a, b] += int((re.findall(r"×(\d+)", label) or [1])[0])
         yield "too many arrows as text", said - true, Counter()
-        if not s.bands and "left out" not in text:
+        if "left out" not in text:
             yield "arrows as text", said, true
+            words = re.sub("<[^<>]*>", "", plain_text(path))
+            yield "bands as text", band_counts(words), band_counts(" ".join(s.bands.values()))
 
 
 def client_rules(s):
@@ -275,5 +331,8 @@ def rules_of(run, hides):
         yield from text_rules(s, hidden)
         if is_figure or hidden:
             yield from message_rules(s, hidden)
+            yield from append_rules(s)
         if is_figure:
             yield from client_rules(s)
+            words = " ".join(map(plain_text, s.files("svg", "svg")))
+            yield "numbers of lines", re.findall(r"(?:line|event)s? \d+", words), []

@@ -90,6 +90,17 @@ def test_a_note_names_nodes_that_have_no_lifeline(t):
     assert "n2 n3: Both" in t.wavetank("render", "--summary", "--text", TRACE).out
 
 
+@pytest.mark.parametrize("kind", ["figure", "section"])
+def test_a_new_leader_appends_in_every_format(t, kind):
+    for words in draw(t, f'cluster 3\n{kind} "An election"\nhide AppendEntries\nelect n1\n'):
+        assert words.count("appends 1@1") == 3
+
+
+def test_a_row_of_requests_appends_in_every_format(t):
+    for words in draw(t, LED + 'hide AppendEntries\nrepeat 5\npropose n1 "add 1"\nend\n'):
+        assert "appends 2@1…6@1" in words
+
+
 def test_selectors_and_names_are_resolved_at_their_line(t):
     text = LED + 'let old = leader\nhide old -> followers\nnote old "Before"\nelect n2\n'
     draw(t, text + 'note leader "After"\nheartbeat n2\nsettle\n')

@@ -4,6 +4,7 @@
 
 #include "traces/model/server_logs/origin.h"
 #include "traces/picture/band_text.h"
+#include "traces/picture/connection_bands.h"
 #include "traces/picture/figure.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/summary.h"
@@ -181,7 +182,8 @@ static void add_texts(excerpt *s, const moment_list *list)
         moment *m = list->at[i];
         if (m->column == EVERYWHERE && !m->text)
             band_add_text(s, m);
-        const bool cites = m->kind == MOMENT_FAILURE || m->kind == MOMENT_REASONS;
+        const bool cites = m->kind == MOMENT_FAILURE || m->kind == MOMENT_REASONS ||
+                           connection_band_is_silence(m);
         for (paragraph *p = m->text; p && cites && s->is_figure; p = p->next)
             p->text = figure_without_numbers(s, p->text);
     }

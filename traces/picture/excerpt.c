@@ -625,7 +625,7 @@ static void forget_moments(const excerpt *s)
         message *x =
             sim_event_is_message(e->kind) ? s->messages[trace_envelope_of(e)->send] : NULL;
         for (; x; x = x->next_copy)
-            x->from = x->to = NULL;
+            x->from = x->to = x->band = NULL;
     }
 }
 

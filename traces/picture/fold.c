@@ -4,6 +4,7 @@
 #include "traces/model/connections.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/transit.h"
+#include "traces/picture/band_counts.h"
 #include "traces/picture/connection_bands.h"
 #include "traces/picture/figure.h"
 #include "traces/picture/hidden.h"
@@ -83,13 +84,16 @@ static bool is_turning_point(const drawing_rule *rule, const trace_event *e)
 }
 
 /* The facts of a violation are never folded. Nor is a turning point of a recording, or one that
- * led to the failure, or what a client of a figure asks and is told. */
+ * led to the failure.  In a figure, each request and each answer has its own arrow, so they
+ * are not folded either, except those of a load. */
 static bool must_be_drawn(const void *self, const trace_event *e)
 {
     const drawing_rule *rule = self;
     const excerpt *s = rule->s;
     const moment *m = moments_of(&s->index, e->seq);
     const bool is_cause = m && s->focus.distance && m->led;
+    if (m && m->keeps_round)
+        return true;
     return m && (m->marks || figure_client_of(rule->s, e) || m->load.part == LOAD_KEPT ||
                  (is_cause && m->kind == MOMENT_LINKS) ||
                  ((is_cause || trace_is_recording(s->t)) && is_turning_point(rule, e)));
@@ -210,20 +214,51 @@ static bool overtakes_script(const moment *m, const moment *fold, const moment *
     return true;
 }
 
-static void fold_cycles(excerpt *s)
+/* "8 heartbeats, all acknowledged" must not include a round whose reply has an arrow, so that
+ * round is drawn whole.  Only the rounds of a timer are independent: in other cycles, each
+ * round would take the one before it along.  Returns whether it has found a new one. */
+static bool keep_rounds_with_arrows(const excerpt *s, const trace_cycles *cycles)
+{
+    bool found = false;
+    for (size_t i = 0; i < s->moments.n; i++) {
+        const moment *m = s->moments.at[i];
+        const bool is_drawn = !m->cycle && m->load.part != LOAD_ROUTINE;
+        moment *sender = m->received && !m->received->hidden ? m->received->from : NULL;
+        if (!is_drawn || !sender || !sender->cycle)
+            continue;
+        const trace_cycle *c = &cycles->at[sender->cycle - 1];
+        if (c->types && c->rounds.first->kind == SIM_EVENT_TIMER && !sender->keeps_round)
+            found = sender->keeps_round = true;
+    }
+    return found;
+}
+
+static void find_cycles(excerpt *s, trace_cycles *cycles)
 {
     const drawing_rule rule = {s, first_turning_election(s)};
     const trace_cycle_range range = {s->first,      s->last, s->cycles_model,
                                      must_be_drawn, &rule,   is_routine};
-    trace_cycles cycles;
-    trace_cycles_find(s->t, &range, &cycles);
-    assign_cycles(s, &cycles);
+    trace_cycles_find(s->t, &range, cycles);
+    assign_cycles(s, cycles);
     for (size_t i = s->moments.n; i-- > 0;) {
         const moment *m = s->moments.at[i];
         for (const effect *x = m->effects; x && !m->cycle && m->load.part != LOAD_ROUTINE;
              x = x->next)
             unfold_quorum(s, x->e);
     }
+}
+
+static void fold_cycles(excerpt *s)
+{
+    trace_cycles cycles;
+    find_cycles(s, &cycles);
+    while (excerpt_counts_messages(s) && keep_rounds_with_arrows(s, &cycles)) {
+        trace_cycles_free(&cycles);
+        find_cycles(s, &cycles);
+    }
+    /* "includes 7 heartbeats" would also count those that are hidden, or arrive in a row. */
+    for (size_t i = 0; excerpt_counts_messages(s) && i < cycles.n; i++)
+        cycles.at[i].heartbeats = 0;
     const uint8_t *shows = unfold_hidden_cycles(s, &cycles);
     trace_cycles_recount(s->t, &cycles, stays_drawn, s);
     moment **lines = sim_alloc((cycles.n + 1) * sizeof *lines);
@@ -440,6 +475,9 @@ void excerpt_fold(excerpt *s)
         routine_fold(s);
     fold_rows(s, is_chunk, fold_chunks);
     hidden_remove(s);
+    for (size_t i = 0; excerpt_counts_messages(s) && i < s->moments.n; i++)
+        if (!s->moments.at[i]->shown_in)
+            effects_take_appends(s->moments.at[i]);
     if (s->silent_n)
         qsort(s->silent, s->silent_n, sizeof *s->silent, by_seq);
     if (excerpt_is_loaded(s))
@@ -464,5 +502,7 @@ void excerpt_fold(excerpt *s)
     }
     free(in.at);
     s->moments = out;
+    if (excerpt_counts_messages(s))
+        band_counts_find(s);
     connection_bands_add(s);
 }

@@ -176,9 +176,11 @@ static void add_arrow(layout *l, moment *m, const message *x)
     add_crossings(l, kept);
 }
 
-/* What was sent above a line that folds its arrival ends there. */
+/* What was sent above a line that folds its arrival ends there, unless the line counts it. */
 static void add_arrows_into(layout *l, moment *line)
 {
+    if (excerpt_counts_messages(l->s))
+        return;
     for (const moment *m = line->fold.all; m; m = m->next_folded) {
         for (const message *x = m->received; x; x = x->next_received) {
             if (m->kind == MOMENT_NODE && x->from &&

@@ -28,8 +28,10 @@ static void cut_from_sender(excerpt *s, message *x, moment *arrival)
  * picture that counts what it hides, must account for every message. */
 static bool needs_stub(const excerpt *s, const moment *sender, const message *x)
 {
+    if (excerpt_counts_messages(s) && x->to && moment_shown_in(x->to)->fold.kind == FOLD_CHUNKS)
+        return false; /* it is one of the "5 more chunks" */
     return !s->has_routine || !sender->load.part || sender->marks || x->call || x->followed ||
-           (!x->to && (s->is_figure || s->hidden_n)) ||
+           (!x->to && excerpt_counts_messages(s)) ||
            (message_look(x->send) == LOOK_VOTE && !message_answers(x));
 }
 

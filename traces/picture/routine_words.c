@@ -6,7 +6,9 @@
 #include "traces/picture/routine.h"
 
 #include "traces/model/attempts.h"
+#include "traces/model/event_times.h"
 #include "traces/model/service.h"
+#include "traces/picture/band_counts.h"
 
 #include <assert.h>
 
@@ -151,7 +153,7 @@ static void count_campaign(campaigns *to, const moment *m, uint64_t term)
     to->highest_term = term > to->highest_term ? term : to->highest_term;
 }
 
-static traffic traffic_of(const moment *band)
+static traffic traffic_of(const excerpt *s, const moment *band)
 {
     traffic sum = {0};
     for (const moment *m = band->fold.routine; m; m = m->next_folded) {
@@ -159,7 +161,7 @@ static traffic traffic_of(const moment *band)
         const failed_campaign *c = m->load.campaign;
         if (c && c->first == m)
             count_campaign(c->of->term ? &sum.elections : &sum.pre_votes, m, c->of->term);
-        else if (c && m->effects && m->received && !m->received->hidden &&
+        else if (c && m->effects && m->received &&
                  (c->of->term || m->after.term > c->first->after.term) &&
                  m->after.term > sum.elections.highest_term)
             count_campaign(&sum.earlier, m, m->after.term);
@@ -173,7 +175,7 @@ static traffic traffic_of(const moment *band)
         sum.catching_up |= m->load.catches_up ? sim_one(m->head.node) : 0;
         for (const effect *x = m->effects; x; x = x->next)
             sum.snapshots += x->e->kind == SIM_EVENT_SNAPSHOT;
-        if (!m->received || m->received->hidden)
+        if (!m->received || (excerpt_counts_messages(s) && m->received->band != band))
             continue;
         const trace_event *send = m->received->send;
         sum.messages++;
@@ -189,17 +191,30 @@ static traffic traffic_of(const moment *band)
     return sum;
 }
 
-/* "7 more failed elections of n4 n5, up to T11" */
+/* "7 more failed elections of n4 n5, up to T11".  Without a noun, it has no number. */
 static void add_campaigns(excerpt *s, moment *band, const campaigns *of, const char *noun,
                           const char *link)
 {
     sim_arena *a = &s->arena;
     if (of->n)
         moment_add_text(s, band, LOOK_VOTE, NULL,
-                        words_join(a, words_count(a, of->n, noun), link,
+                        words_join(a, noun ? words_count(a, of->n, noun) : "", link,
                                    trace_servers_words(a, s->t, of->nodes),
                                    of->highest_term ? ", up to T" : NULL,
                                    words_number(a, of->highest_term), NULL));
+}
+
+/* How a band without requests begins. */
+static const char *messages_words(excerpt *s, const moment *band, const traffic *of)
+{
+    const uint64_t n = excerpt_counts_messages(s) ? band->fold.messages : of->messages;
+    if (n || of->hidden)
+        return n ? words_count(&s->arena, n, "more message") : "hidden messages";
+    const uint64_t last = trace_events_until(s->t, of->end_us);
+    for (uint64_t seq = band->fold.routine->seq; seq <= last; seq++)
+        if (s->t->events[seq - 1].kind == SIM_EVENT_DELIVER) /* in a row or in another band */
+            return "no other message arrives";
+    return "no message arrives";
 }
 
 /* "n3 gets missed entries, 12 messages to n1 lost", or "". */
@@ -227,7 +242,7 @@ void routine_words(excerpt *s, moment *band)
 {
     sim_arena *a = &s->arena;
     assert(band->fold.routine);
-    const traffic sum = traffic_of(band);
+    const traffic sum = traffic_of(s, band);
     tally *tallies = sim_arena_take(a, routine_loads_n(s) * sizeof *tallies);
     for (const moment *m = band->fold.routine; m; m = m->next_folded)
         for (const load_turn *x = m->load.turns; x; x = x->next)
@@ -242,15 +257,12 @@ void routine_words(excerpt *s, moment *band)
                 tallies[i].failed + tallies[i].waited < tallies[i].n ? LOOK_CLIENT
                                                                      : LOOK_TROUBLE,
                 NULL, tally_words(s, &s->outages.service->clients[i], &tallies[i], sum.end_us));
-    if (!band->text)
+    const bool has_requests = band->text != NULL;
+    if (!has_requests)
         moment_add_text(
             s, band, LOOK_DIM, NULL,
-            words_join(a,
-                       sum.messages ? words_count(a, sum.messages, "more message")
-                       : sum.hidden ? "hidden messages"
-                                    : "no message arrives",
-                       ", ", routine_period_words(a, band->fold.routine->at_us, sum.end_us),
-                       NULL));
+            words_join(a, messages_words(s, band, &sum), ", ",
+                       routine_period_words(a, band->fold.routine->at_us, sum.end_us), NULL));
     const char *rest = traffic_words(s, &sum);
     if (*rest && band->fold.earliest && sum.end_us >= sum.last_due_us + LATE_US)
         rest = words_join(a, rest, " (by ", words_ms(a, sum.end_us), ")", NULL);
@@ -264,7 +276,12 @@ void routine_words(excerpt *s, moment *band)
         band->text->text = listed(a, band->text->text, commit);
     add_campaigns(s, band, &sum.pre_votes, "more failed pre-vote", " of ");
     add_campaigns(s, band, &sum.elections, "more failed election", " of ");
-    add_campaigns(s, band, &sum.earlier, "message", " of earlier elections to ");
+    if (excerpt_counts_messages(s)) /* some of these messages may be hidden or drawn */
+        add_campaigns(s, band, &sum.earlier, NULL, "earlier elections reach ");
+    else
+        add_campaigns(s, band, &sum.earlier, "message", " of earlier elections to ");
     if (*rest)
         moment_add_text(s, band, LOOK_DIM, NULL, rest);
+    if (has_requests)
+        band_counts_add_words(s, band);
 }
