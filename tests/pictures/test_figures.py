@@ -90,6 +90,17 @@ def test_a_note_names_nodes_that_have_no_lifeline(t):
     assert "n2 n3: Both" in t.wavetank("render", "--summary", "--text", TRACE).out
 
 
+@pytest.mark.parametrize("load", ["", 'load shop "add 1" every 50ms\n'], ids=["idle", "loaded"])
+def test_a_message_from_a_node_without_a_lifeline_names_its_sender(t, load):
+    draw(t, LED + load + "advance 300ms\ntimeout n2\nadvance 100ms\n")
+    t.wavetank("render", "--svg", "--plantuml", "--mermaid", "--nodes", "n1,n3", TRACE).expect(0)
+    svg, plantuml, mermaid = texts(t)
+    assert "(from n2)" in svg
+    for text in plantuml, mermaid:
+        assert re.search(r"note over n3 .*RequestVote T2.*\(from n2\)", text)
+        assert arrows(text) and all(a != b for a, b, _ in arrows(text))
+
+
 @pytest.mark.parametrize("kind", ["figure", "section"])
 def test_a_new_leader_appends_in_every_format(t, kind):
     for words in draw(t, f'cluster 3\n{kind} "An election"\nhide AppendEntries\nelect n1\n'):

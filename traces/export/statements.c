@@ -174,13 +174,6 @@ static const char *time_of(excerpt *s, const moment *m)
 
 /* ---- arrows ---- */
 
-/* Negative if the receiver has no column, as in a damaged trace; then there is no arrow. */
-static int32_t sender_column(const excerpt *s, const message *x)
-{
-    const int32_t from = message_from_column(s, x), to = message_to_column(s, x);
-    return from >= 0 && to >= 0 ? from : to;
-}
-
 /* A level arrow cannot show that its sender has since changed its role or term, or crashed. */
 static bool is_outdated(const builder *b, const message *x)
 {
@@ -192,7 +185,8 @@ static bool is_outdated(const builder *b, const message *x)
            now->role_id != then->role_id;
 }
 
-/* One arrow for all messages of the moment that come from this column. */
+/* One arrow for all messages of the moment that come from this column.  If their senders have
+ * no lifeline, a note at the receiver names them instead. */
 static void add_arrow(builder *b, const moment *m, int32_t from)
 {
     excerpt *s = b->s;
@@ -201,7 +195,7 @@ static void add_arrow(builder *b, const moment *m, int32_t from)
     part.received = NULL;
     part.count = 0;
     for (const message *x = m->received; x; x = x->next_received) {
-        if (sender_column(s, x) != from)
+        if (message_from_column(s, x) != from)
             continue;
         message *copy = sim_arena_take(&s->arena, sizeof *copy);
         *copy = *x;
@@ -215,13 +209,13 @@ static void add_arrow(builder *b, const moment *m, int32_t from)
     assert(part.received);
     pieces label = {0};
     message_words(s, &part, &label);
-    if (excerpt_is_loaded(s) && !part.received->from)
+    if (from < 0 || (excerpt_is_loaded(s) && !part.received->from))
         message_senders(s, &part, &label);
     else if (outdated && !m->near)
         pieces_add(&label, LOOK_DIM, "sent earlier");
-    put_pieces(b, &label, true, ARROW_COLUMNS);
+    put_pieces(b, &label, true, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
     add(b,
-        (statement){.kind = STATEMENT_ARROW,
+        (statement){.kind = from < 0 ? STATEMENT_NOTE : STATEMENT_ARROW,
                     .look = label.at[0].look,
                     .pale = excerpt_is_pale(s, led),
                     .from = from,
@@ -234,14 +228,14 @@ static void add_arrow(builder *b, const moment *m, int32_t from)
 
 static void add_arrows(builder *b, const moment *m)
 {
-    sim_set done = 0; /* columns, from 1 */
+    bool done[SIM_NODES_MAX + 1] = {0}; /* by column, from EVERYWHERE */
     for (const message *x = m->received; x && !m->in_flight; x = x->next_received) {
-        const int32_t from = sender_column(b->s, x);
-        if (from < 0)
+        const int32_t from = message_from_column(b->s, x);
+        if (message_to_column(b->s, x) < 0) /* as in a damaged trace */
             continue;
-        if (!sim_has(done, (sim_id)(from + 1)))
+        if (!done[from + 1])
             add_arrow(b, m, from);
-        done |= sim_one((sim_id)(from + 1));
+        done[from + 1] = true;
     }
 }
 

@@ -463,14 +463,15 @@ static void add_time_sent(excerpt *s, const moment *m, pieces *out)
 
 void message_senders(excerpt *s, const moment *m, pieces *out)
 {
-    if (excerpt_is_loaded(s)) {
+    const bool is_loaded = excerpt_is_loaded(s);
+    if (is_loaded)
         add_time_sent(s, m, out);
-        return;
-    }
     sim_arena *a = &s->arena;
     sim_set senders = m->absent_senders;
-    for (const message *x = m->received; x; x = x->next_received)
-        senders |= !x->from && message_from(x) ? sim_one(message_from(x)) : 0;
+    for (const message *x = m->received; x; x = x->next_received) {
+        const bool is_absent = is_loaded ? message_from_column(s, x) < 0 : !x->from;
+        senders |= is_absent && !x->call && message_from(x) ? sim_one(message_from(x)) : 0;
+    }
     if (senders)
         pieces_add(out, LOOK_DIM,
                    words_join(a, "(from ", trace_servers_words(a, s->t, senders), ")", NULL));
