@@ -261,6 +261,19 @@ def test_a_leader_that_is_cut_off_shows_below_its_successor(t):
 
 
 @pytest.mark.slow
+def test_the_playground_exports_the_figure(t):
+    text = 'cluster 3\npreset elected n1\nfigure "A write"\nhide AppendEntriesReply\n'
+    b = playground(t, text + 'propose n1 "add 1"\nnote n2 "It copies."\nsettle\n')
+    b.wait("!busy")
+    assert "Not drawn" not in b.value(PICTURES) and "client asks" in b.value(PICTURES)
+    picture = Path(downloaded(t, b, "Download as SVG", ".svg")).read_text("utf-8")
+    for exported in picture, b.value("shown.plantuml[1]"), b.value("shown.mermaid[1]"):
+        assert "Not drawn: 2 AppendEntriesReply" in exported and "It copies." in exported
+        assert "client asks" not in exported
+    assert not b.problems
+
+
+@pytest.mark.slow
 def test_the_download_is_the_figure(t):
     text = 'cluster 3\nfigure "An election"\nhide AppendEntriesReply\nelect n1\n'
     t.wavetank("run", "--html", t.write("a.scenario", text)).expect(0)
