@@ -173,15 +173,22 @@ def count_rules(s, hidden):
         yield "count on each page", {page.count("Not drawn") for page in pages}, {int(bool(true))}
 
 
+def is_first_into_band(s, x):
+    """Of the messages that leave its row for its receiver."""
+    alike = (y for y in s.messages if (y.link, s.origin_of(y)) == (x.link, s.origin_of(x)))
+    return x is next(y for y in alike if "hidden" not in y.send and s.moment_of(y) in s.bands)
+
+
 def has_short_arrow(s, x):
-    """Beside its sender.  It stands for the messages of one kind to the nodes in its label."""
+    """Beside its sender.  For each node in its label, it stands for one message that ends in a
+    band, or for all that do not end in the section."""
     if x.made["section"] != s.number or x.send["section"] != s.number:
         return False
     return any(
         s.origin_of(y) == s.origin_of(x)
         and (y.send["type"], y.link[0]) == (x.send["type"], x.link[0])
-        and (y is x or x.link[1] in named_after("→", s.labels[seq]))
-        and (y is x or y.link != x.link or not s.end_of(x))
+        and x.link[1] in named_after("→", s.labels[seq])
+        and (not s.end_of(x) or (y.link != x.link and is_first_into_band(s, x)))
         for seq, y in s.short_arrows
     )
 

@@ -88,6 +88,7 @@ def broken_rules(run, hides):
         pytest.param(151, id="from a band of heartbeats to a row"),
         pytest.param(44, id="from a row to a band of elections"),
         pytest.param(36, id="from a row to a band of a load"),
+        pytest.param(151056, id="one of many has a short arrow"),
     ],
 )
 def test_a_message_between_a_band_and_a_row_counts_once(t, seed):
