@@ -3,6 +3,7 @@
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/members.h"
+#include "traces/model/node_states.h"
 
 #include <stdlib.h>
 
@@ -133,4 +134,28 @@ uint64_t trace_commits_index(const trace_commits *c, const trace_model *m, sim_i
         entry.index--;
     }
     return n->snapshot.index;
+}
+
+/* The term of the entry that the cluster has committed at this index, or 0. */
+static uint64_t committed_term(const trace_model *m, uint64_t index)
+{
+    uint64_t term = 0;
+    trace_commits c;
+    trace_commits_find(trace_model_trace(m), &c);
+    for (size_t i = 0; i < c.n && c.at[i].seq <= trace_model_seq(m); i++)
+        if (c.at[i].first <= index && index <= c.at[i].last)
+            term = c.at[i].term;
+    trace_commits_free(&c);
+    return term;
+}
+
+bool trace_has_entry(const trace_model *m, sim_id id, sim_entry_id entry)
+{
+    const trace_node *n = trace_model_node(m, id);
+    uint64_t term = trace_entry_at(m, id, entry.index).term;
+    const bool is_in_snapshot = !term && entry.index <= n->snapshot.index;
+    /* A snapshot that ends in the entry's term has all earlier entries of that leader. */
+    if (is_in_snapshot && entry.term && entry.term != n->snapshot.term)
+        term = committed_term(m, entry.index);
+    return n->last.index >= entry.index && (!term || !entry.term || term == entry.term);
 }

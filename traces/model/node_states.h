@@ -46,13 +46,8 @@ static inline sim_entry_kind trace_kind_at(const trace_model *m, sim_id id, uint
     return trace_entry_kind(text);
 }
 
-/* Where either term is unknown, the index decides. */
-static inline bool trace_has_entry(const trace_model *m, sim_id id, sim_entry_id entry)
-{
-    const uint64_t term = trace_entry_at(m, id, entry.index).term;
-    return trace_model_node(m, id)->last.index >= entry.index &&
-           (!term || !entry.term || term == entry.term);
-}
+/* A snapshot holds only what was committed.  Where a term is unknown, the index decides. */
+bool trace_has_entry(const trace_model *m, sim_id id, sim_entry_id entry);
 
 /* The index of the node's last change of members, if that comes after this index; else 0. */
 static inline uint64_t trace_change_after(const trace_model *m, sim_id id, uint64_t index)

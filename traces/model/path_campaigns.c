@@ -91,6 +91,8 @@ static void count_answer(const stretch *s, const trace_call *call, answers *met)
     if (outcome == TRACE_LEG_LATE && trace_message_arrived(call->reply)) {
         met->has_late_reply = true;
         sum->late_replies++;
+        sum->late_from = call->reply.send->node_id;
+        sum->late_to = call->campaign->node;
         sum->late_us += call->reply.end->at_us - call->campaign->stood->at_us;
     } else if ((outcome == TRACE_LEG_REFUSED && call->reply.send <= s->last) ||
                (outcome == TRACE_LEG_IGNORED && call->request.end <= s->last)) {
@@ -261,7 +263,10 @@ void trace_sum_elections(const trace_elections *a, const trace_event *first,
         }
         w.at = next;
     }
-    if (out->failed > 1) { /* if a count is told, it must be whole */
+    /* A campaign that has lost to a prompt winner has delayed nothing, so such campaigns alone
+     * are not reported.  But once a reason says "3 campaigns fail", a reader compares that
+     * number with all failures of the period, so it must include them. */
+    if (out->failed > 1) {
         out->failed += s.beside.failed;
         out->failed_us += s.beside.failed_us;
     }

@@ -17,7 +17,7 @@ static const trace_event *event_at_time(const trace *t, sim_us us)
 /* The last event before this time, or else the first of all. */
 static const trace_event *event_before_time(const trace *t, sim_us us)
 {
-    return event_at_time(t, us ? us - 1 : 0);
+    return us ? event_at_time(t, us - 1) : t->events;
 }
 
 static void set_last_outcome(const path_walk *w, trace_leg_outcome outcome)
@@ -284,6 +284,13 @@ static moment start_of(const path_walk *w, const sim_turn *turn, bool is_named, 
     return start.us < limit.us || start.event < limit.event ? start : limit;
 }
 
+/* Whether an earlier request has stayed open beyond the jump of the clock that skipped this
+ * turn. */
+static bool is_past_skip(const path_walk *w, const sim_turn *turn)
+{
+    return turn->fate > SIM_TURN_NO_LEADER && w->at->at_us > turn->ended;
+}
+
 /* Follows one turn, and then its client's wait for the next one. */
 static void walk_turn(path_walk *w, const sim_service_client *client, const sim_turn *turn,
                       const sim_turn *end, moment limit)
@@ -293,7 +300,7 @@ static void walk_turn(path_walk *w, const sim_service_client *client, const sim_
     const trace_event *answer = trace_event_numbered(w->t, turn->answer);
     w->context = (trace_path_leg){0};
     w->turn = turn;
-    if (turn->fate == SIM_TURN_NO_LEADER) {
+    if (turn->fate == SIM_TURN_NO_LEADER || is_past_skip(w, turn)) {
         walk_until_due(w, (trace_path_leg){.kind = TRACE_LEG_RETRY}, true,
                        next.event > w->at ? next.event : w->at, next.us);
         return;

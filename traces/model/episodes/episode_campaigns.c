@@ -70,6 +70,9 @@ static void read_call(const episode_survey *s, const trace_call *call, campaign_
     if ((asked->rpc == TRACE_RPC_PRE_VOTE) != !c->term || c->votes & voter)
         return;
     result->is_unsent = false;
+    if (c->ended &&
+        call->request.send > c->ended) /* it has waited for the disk until too late */
+        return;
     const bool is_answered =
         trace_message_arrived(call->reply) &&
         (!c->ended || call->reply.end < c->ended || ends_at_refusal(s->t, c));
