@@ -41,8 +41,7 @@ CHECKS = (
 )
 OPTION = re.compile(
     r" (\((?:option \w+|from \S+ to \S+ takes \S+|"
-    r"[a-z]+_\w+ of [^()]+|(?:heartbeat|latency) of [^()]+), line \d+\))| \(and "
-    r"further lines\)"
+    r"[a-z]+_\w+ of [^()]+|(?:heartbeat|latency) of [^()]+), (?:line \d+|from --option)\))"
 )
 ROW = re.compile(rf"  (?:({TIME}) +| {{7}})(.*)")
 # Without a claim of Wavetank's own, these rows quote the scenario, a library or the footer.
@@ -66,7 +65,7 @@ def claims_of_reason(c, line):
         )
         yield c.claim("a row's time", row[1], (c.row_us,), fits and (is_within or c.is_rest))
     for found in OPTION.finditer(text):
-        yield from reason.read(c, found[1] or "")
+        yield from reason.read(c, found[1])
     text = OPTION.sub("", text)
     c.begin_line(line)
     if (

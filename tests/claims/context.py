@@ -10,9 +10,9 @@ class Context:
         self.run, self.paragraph = run, paragraph
         self.failure = next((e["seq"] for e in run.find("expect", passed="no")), len(run.events))
         self.is_summary = heading == "Summary"
-        is_plain = all(re.fullmatch(r"n\d+", x) for x in run.nodes)
+        self.has_plain_names = all(re.fullmatch(r"n\d+", x) for x in run.nodes)
         names = "|".join(map(re.escape, sorted(run.nodes, key=len, reverse=True)))
-        self.node_pattern = r"n\d+" if is_plain else f"(?:{names})"
+        self.node_pattern = r"n\d+" if self.has_plain_names else f"(?:{names})"
         # These last for the whole paragraph.
         self.attempt = None  # "it", "the request"
         self.entry = None  # "it", "the entry"

@@ -4,7 +4,7 @@ from collections import Counter
 
 from grammar import reason
 from message_claims import has_fields
-from run_record import LOG_REQUESTS, point
+from run_record import point
 
 SINCE = "since event <k>"
 
@@ -183,29 +183,10 @@ def unheard_leader(c, node, voters, time, since):
     )
 
 
-def late_replies(c, leader, voter, kind):
-    return [
-        e
-        for e in c.find("deliver", leader, type=kind + "Reply", sender=voter)
-        if "ended" in e.get("ignored", "")
-    ]
-
-
-@reason(
-    "installs again",
-    r"<n> installs the same snapshot <k> times, because its replies come after their "
-    r"calls have ended",
-)
-def installs_again(c, node, count):
-    points = [e["point"] for e in c.find("snapshot", node, op="installed")]
-    return points.count(points[-1]) >= count and any(
-        late_replies(c, x, node, LOG_REQUESTS[1]) for x in c.run.nodes
-    )
-
-
 @reason(
     "ignores late replies",
-    r"<n> ignores <k> AppendEntriesReply from <n>, because they come after their calls have ended",
+    r"<n> ignores <k> <type> from <n>, because they come after their calls have ended",
 )
-def ignores_late(c, leader, count, voter):
-    return count <= len(late_replies(c, leader, voter, "AppendEntries"))
+def ignores_late(c, leader, count, kind, voter):
+    replies = c.find("deliver", leader, type=kind, sender=voter)
+    return count <= sum("ended" in e.get("ignored", "") for e in replies)

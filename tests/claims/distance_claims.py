@@ -67,6 +67,11 @@ def waits_for_site(c, node, verb, place, span, is_one_way, lines):
     return False
 
 
+@reason("and with near nodes", r"with <ns>")
+def with_near_nodes(c, peers):
+    return exchanges_messages(c, c.node, peers) if c.node else all(was_asked(c, x) for x in peers)
+
+
 def was_asked(c, node):
     asked = {x.request["node"] for x in c.run.attempts} | {e["to"] for e in c.run.find("client")}
     return node in asked or c.last == c.now

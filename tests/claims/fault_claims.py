@@ -512,19 +512,15 @@ def option_line(c, name, own, nodes, lines):
     return sets_option(c, name or own, nodes, lines[0])
 
 
-@reason(
-    "option's value",
-    r"the option (\w+) is (\S+?)(?: for <ns>)?(?: \((?:<lines>|(from "
-    r"--option))\))?(?=[.;:]?(?: |$))",
-    r"(lease_reads) is (off)()()()",
-)
-def option_value(c, name, value, nodes, lines, is_override):
-    nodes = nodes or ([c.node] if c.node and not lines else c.run.nodes)
-    return (
-        any(c.run.option(name, x, c.now) in (value, f"{value}..{value}") for x in nodes)
-        and (not lines or sets_option(c, name, set(nodes), lines[0]))
-        and (not is_override or any(x.startswith(f"{name}=") for x in c.run.header["overrides"]))
-    )
+@reason("option of the command line", r"\(option (\w+), from --option\)")
+def overridden(c, name):
+    return any(x.startswith(f"{name}=") for x in c.run.header["overrides"])
+
+
+@reason("option is off", r"(?:the option )?(lease_reads|pre_vote) is off(?: for <n>)?")
+def option_is_off(c, name, node):
+    nodes = [node or c.node] if node or c.node else c.run.nodes
+    return any(c.run.option(name, x, c.now) == "off" for x in nodes)
 
 
 # ---- advice, and what is not known ----

@@ -11,11 +11,12 @@ reader sees, after all rounding.  A clause can narrow the context for those that
 
 import re
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, lru_cache
 
 from run_record import microseconds, point
 
 TIME = r"(?:\d[\d.]*(?:us|ms|s|min|h))+"
+VARIABLE_DIGIT = re.compile(r"(?<!step )\d")  # "step 2 of" is a part of a rule
 # After its words, each clause must end or go on with one of these.
 JOINT = re.compile(r"(?P<stop>\.(?: |$))|; |: |, (?:as|after|but|and) |(?=,? )|$")
 
@@ -118,23 +119,27 @@ class Grammar:
             found.append((kind, regex, [names.get(i + 1) for i in range(regex.groups)], check))
         return found
 
+    @lru_cache(maxsize=1 << 16)  # noqa: B019 - as above
+    def rule_for(self, node, text):
+        """The one that reads the most words at the beginning of the text, or None."""
+        found = [(m.end(), rule) for rule in self.compiled(node) if (m := rule[1].match(text))]
+        end, rule = max(found, key=lambda x: x[0], default=(0, None))
+        return rule if end else None
+
     def read(self, c, text):
-        """Yields the claims of one line.  The rule that reads the most words counts."""
+        """Yields the claims of one line."""
         table = placeholders(c.node_pattern, c.run.header["nodes"])
         text = lowered(c, text)
         seen = set()  # a check may put words back
         while text:
-            found = [
-                (m, *rule)
-                for rule in self.compiled(c.node_pattern)
-                if (m := rule[1].match(text)) and m.end()
-            ]
-            if not found or text in seen:
+            rule = self.rule_for(c.node_pattern, shape_of(c, text))
+            if not rule or text in seen:
                 if not text.endswith("…"):  # a line that was too long
                     yield c.claim("unknown", text, (), False)
                 return
             seen.add(text)
-            m, kind, _, names, check = max(found, key=lambda x: x[0].end())
+            kind, regex, names, check = rule
+            m = regex.match(text)
             values = tuple(
                 table[name][1](x) if name and x is not None else x
                 for name, x in zip(names, m.groups(), strict=True)
@@ -150,6 +155,11 @@ class Grammar:
             if joint and joint["stop"]:
                 c.begin_sentence()
                 text = lowered(c, text)
+
+
+def shape_of(c, text):
+    """Clauses that differ only in their numbers have the same rule, which saves most searches."""
+    return VARIABLE_DIGIT.sub("1", text) if c.has_plain_names else text
 
 
 def lowered(c, text):

@@ -596,10 +596,10 @@ def waits_for_heartbeat(c, peers, leader):
 
 @reason(
     "not understood",
-    r"<ns>, on the (old|new) build, (could not understand the|ignored every) <type> from <ns>(?:: "
+    r"<ns>, on the (old|new) build, could not understand the <type> from <ns>(?:: "
     r"([^.]*(?:\.\S[^.]*)*))?",
 )
-def not_understood(c, receivers, build, _, kind, senders, why):
+def not_understood(c, receivers, build, kind, senders, why):
     is_undeclared = kind in c.run.header.get(f"unknown_to_{build}", ())
     return all(
         any(

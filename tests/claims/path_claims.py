@@ -283,15 +283,6 @@ def redirects(c, nodes, leader, is_again):
     )
 
 
-@reason("knows no leader", r"<ns> knows? no leader")
-def knows_no_leader(c, nodes):
-    c.node = None
-    return all(
-        any(e["status"] == "redirect" and not e.get("leader") for e in responses_of_story(c, x))
-        for x in nodes
-    )
-
-
 @reason("answers", r"<ns> answers? <quoted>")
 def answers(c, nodes, answer):
     c.node = None

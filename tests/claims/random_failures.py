@@ -62,7 +62,7 @@ REQUESTS = [
 BOUNDS = ["outage at most 30ms"] * 4 + [
     "elections at most 0",
     "write_latency at most 1ms",
-    "availability at least 100%",
+    "unserved_writes at most 0%",
 ]
 
 

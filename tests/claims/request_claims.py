@@ -296,15 +296,6 @@ def ignores_order(c, node):
     return not any(x.node == node and since < x.stood <= c.now for x in c.run.campaigns)
 
 
-@reason("appended during the transfer", r"<n> appended <k> more entr(?:y|ies) during the transfer")
-def appended_during_transfer(c, node, count):
-    return count <= sum(
-        len(e["entries"])
-        for e in c.find("append", node)
-        if c.run.state(node, e["seq"]).transferring
-    )
-
-
 # ---- the engine's reason for a refusal: these are about the moment of the answer ----
 
 
@@ -367,9 +358,10 @@ def knew_leader(c, node, leader):
     r"still open then)",
 )
 def transfer_then(c, _, target, at):
-    return at_refusal(c).transferring == (target or "") and (
-        not at or at.has(transfer_of(c, c.node).request)
-    )
+    if at_refusal(c).transferring != (target or ""):
+        return False
+    own = [e for e in c.run.events[: c.last] if e["node"] == c.node]
+    return not at or at.has([e for e in own if e.get("state", {}).get("transferring")][-1])
 
 
 def unapplied_changes(c):
@@ -432,13 +424,21 @@ def members_then(c, node, voters, learners):
 def answered_rounds(c, since_us):
     """The voters that have answered a call that the node has begun after this time."""
     term = at_refusal(c).term
+
+    def round_began(send):
+        """The built-in core numbers its rounds, and an append between two begins none."""
+        if c.run.header["engine"] != "native":
+            return send["at_us"]
+        same = c.find("send", c.node, type=LOG_REQUESTS, term=term, round=send.get("round"))
+        return same[0]["at_us"]
+
     return {
         x
         for x in c.run.nodes - {c.node}
         for call in c.run.calls(c.node, x)
         if call.request["type"] == "AppendEntries"
         and call.request["term"] == term
-        and call.request["at_us"] > since_us
+        and round_began(call.request) > since_us
         and call.reply
         and c.run.end_of(call.reply, c.last).get("kind") == "deliver"
     } | {c.node}

@@ -245,6 +245,10 @@ class Run:
         moments, states = self.changes[node]
         return states[bisect_right(moments, first) - 1 : bisect_right(moments, last)]
 
+    def is_writing(self, node, seq):
+        ops = {e["write"]: e["op"] for e in self.find("disk", node, until=seq)}
+        return "submitted" in ops.values()
+
     def running(self, seq):
         states = {node: self.state(node, seq) for node in self.nodes}
         return {node for node, s in states.items() if not s.down and not s.paused}
@@ -273,6 +277,9 @@ class Run:
     def entry(self, node, index, seq):
         """The event that has put this index into the node's log, and the entry's text."""
         found = [x for x in self.appends[node, index] if x[0]["seq"] <= seq]
+        for e in self.find("restart", node, until=seq) if found[1:] else ():
+            term = point(e["state"]["last"])[1]  # a later entry had not reached the disk
+            found = [x for x in found if x[0]["seq"] > e["seq"] or point(x[1])[1] <= term]
         return found[-1] if found and index <= self.state(node, seq).last[0] else (None, "")
 
     def has(self, node, entry, seq):
@@ -345,7 +352,10 @@ class Run:
                 and e["timer"] == "election"
                 and "ignored" not in e
                 and self.state(e["node"], e["seq"]).role == "pre_candidate"
-                and bool(self.find("send", e["node"], after=e["seq"], type="PreVote"))
+                and (
+                    bool(self.find("send", e["node"], after=e["seq"], type="PreVote"))
+                    or (not old.requests and self.is_writing(e["node"], e["seq"]))
+                )
                 and self.event(min(e["seq"] + 1, len(self.events))).get("to") != "follower"
             )
         if e["kind"] == "send":
@@ -353,7 +363,7 @@ class Run:
                 e["type"] == "PreVote"
                 and "forged" not in e
                 and bool(old)
-                and self.input_of(e).get("timer") == "wake"
+                and (self.input_of(e).get("timer") == "wake" or "verb" in self.input_of(e))
                 and self.input_of(e)["seq"] > old.began
                 and any(x["to"] == e["to"] for x in old.requests)
             )
@@ -509,7 +519,18 @@ class Run:
         elif kind == "disk" and op in ("damaged", "corrupt"):
             yield "damage" if op == "damaged" else "refuses start", own, e.get("what", "entry")
         elif kind == "command":
-            yield from self.commanded_changes(e)
+            yield from (x for part in self.done_parts(e) for x in self.commanded_changes(part))
+
+    def done_parts(self, e):
+        """A command that is skipped has taken its nodes or links up to the one in its note."""
+        notes = self.find("note", None, e["seq"], line=e["line"], skipped="yes")
+        if not notes or self.command_at(notes[0]["seq"]) is not e:
+            return [e]
+        parts = e.get("on", "").split()
+        if found := re.fullmatch(r"(.*) (<?->) (.*)", e.get("on", "")):
+            parts = [f"{a} {found[2]} {b}" for a in found[1].split() for b in found[3].split()]
+        done = next((parts[:i] for i, x in enumerate(parts) if f" {x} " in notes[0]["text"]), [])
+        return [e | {"on": x, "links": x} for x in done]
 
     def commanded_changes(self, e):
         op, verb = e.get("op"), e.get("verb")
@@ -572,6 +593,8 @@ class Run:
             for f in found[key]:
                 f.ended = min(f.ended, e["seq"]) if only in (None, f.value) else f.ended
             return
+        if kind == "held" and any(f.ended == NEVER for f in found[key]):
+            return  # the link belongs to the line that has held it first
         behind = (
             {
                 "down": ("disk full", "disk fail", "errors"),

@@ -3,6 +3,10 @@
 import re
 from pathlib import Path
 
+from test_differences import ORIGINS
+from test_election_reasons import REASONS
+from test_scripted_lines import ON_THE_CORE
+from test_stored_reasons import CASES
 from test_true_clauses import HELD_THEN_CUT, STORIES
 
 TESTS = Path(__file__).resolve().parents[1]
@@ -16,12 +20,18 @@ def stored_stories():
     )
     scripts += (TESTS / "claims/stories.txt").read_text("utf-8").splitlines()
     scripts += [HELD_THEN_CUT, *(script for script, _, _ in STORIES.values())]
-    return named(scripts)
+    scripts += [script for script, *_ in (*REASONS.values(), *ON_THE_CORE.values())]
+    scripts += [f"cluster 3; {script}" for script in ORIGINS]
+    return named(scripts + cases_on("native"))
+
+
+def cases_on(engine):
+    return [script for script, own, *_ in CASES.values() if own == engine]
 
 
 def library_stories(engine):
     text = (TESTS / "claims/library_stories.txt").read_text("utf-8")
-    return named(re.findall(rf"(?m)^{engine}: (.*)", text))
+    return named(re.findall(rf"(?m)^{engine}: (.*)", text) + cases_on(f"{engine}.so"))
 
 
 def named(scripts):

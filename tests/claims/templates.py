@@ -31,20 +31,19 @@ def templates():
     return found
 
 
-def pattern_of(template):
-    """A phrase may have a singular and a plural."""
-    forms = [x.strip(" ,;.") for x in template.split("|")]
-    return re.compile(
-        "|".join(".*".join(map(re.escape, filter(None, re.split(PLACEHOLDER, x)))) for x in forms),
-        re.I,
-    )
+def is_in(form, lines):
+    """Few lines have the longest of its pieces, so the pattern is tried only on those."""
+    pieces = [x for x in re.split(PLACEHOLDER, form.strip(" ,;.")) if x]
+    longest = max(pieces, key=len)
+    pattern = re.compile(".*".join(map(re.escape, pieces)))
+    return any(pattern.search(x) for x in lines if longest in x)
 
 
 def unused(lines):
-    """The templates that none of these lines has."""
-    text = "\n".join({re.sub(r"\d+", "1", x) for x in lines})
+    """The templates that none of these lines has.  A phrase may have a singular and a plural."""
+    lines = {re.sub(r"\d+", "1", x).lower() for x in lines}
     return {
         x: name
         for x, name in templates().items()
-        if not pattern_of(re.sub(r"(?<![%-])\d+", "1", x)).search(text)
+        if not any(is_in(form, lines) for form in re.sub(r"(?<![%-])\d+", "1", x).lower().split("|"))
     }

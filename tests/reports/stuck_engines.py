@@ -48,8 +48,9 @@ LIBRARIES = {
 }
 
 
-def first_deviant(program, folder, buggy):
+def first_deviant(program, folder):
     """The server of the first event that the correct core does not have."""
+    buggy = map(json.loads, Path(folder, "out/json/x.trace.jsonl").read_text().splitlines()[1:-1])
     subprocess.run([program, "run", "--out", "fixed", "x.scenario"], cwd=folder,
                    capture_output=True, check=False)
     lines = Path(folder, "fixed/json/x.trace.jsonl").read_text().splitlines()[1:-1]
@@ -65,7 +66,7 @@ def planted_runs(program, folder, seeds):
         subprocess.run(search, cwd=folder, capture_output=True, check=False)
         for path in sorted(Path(folder, bug).glob("no_progress*.scenario")):
             found = explain(program, folder, path.read_text(), "--bug", bug)
-            servers = first_deviant(program, folder, found[1]) if found else set()
+            servers = first_deviant(program, folder) if found else set()
             yield f"{bug}/{path.name}", found, servers, word
 
 

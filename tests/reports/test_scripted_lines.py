@@ -101,7 +101,7 @@ def test_a_fault_is_not_named_when_only_a_delivery_is_missing(t):
 
 def test_a_latency_from_the_command_line_is_named(t):
     text = report(t, "cluster 3; await leader within 1s", "--option", "latency=400ms")
-    assert text.count("The option latency is 400ms (from --option).") == 1
+    assert text.count("(option latency, from --option)") == 1
 
 
 def test_a_client_that_still_tries_has_not_failed(t):

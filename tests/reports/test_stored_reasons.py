@@ -272,12 +272,12 @@ CASES = {
         {6},
         "the links from n1 to n2 and n3 were cut",
     ),
-    "a client whose site has lost the leader": (
+    "a client that a cut keeps from the leader, with or without the earlier crash": (
         'cluster 3; elect n1; load bob "add 1" every 50ms at n1; advance 300ms; crash n1; '
         "advance 900ms; isolate n1; advance 2s; expect outage at most 1s",
         "native",
-        {3, 5, 7},
-        "n1 led term 1 until it crashed",
+        {3, 7},
+        "cannot reach n2 and n3",
     ),
     "late acknowledgments": (
         'cluster 3; elect n1; load "add 1" every 50ms; crash n2; advance 200ms; disk n3 slow '
@@ -299,7 +299,7 @@ CASES = {
         '4s; expect outage of api at most 500ms',
         "hashicorp.so",
         {4, 5, 7, 10},
-        "installs the same snapshot 13 times",
+        "n1 ignores 13 InstallSnapshotReply from n3",
     ),
     "reconnect time": (
         'cluster 5; option network tcp; elect n1; advance 300ms; partition n1 n2 | n3 n4 n5; '

@@ -40,7 +40,7 @@ static void explain_laggard(inquiry *q, uint32_t stage)
             wait_for_entry(q, id, stage, 0);
     }
     if (has_findings(q))
-        wait_for_calls(q, q->leader, members & ~wait_reachable(q, q->leader, members, true));
+        wait_blame_paths(q, q->leader, members, false);
 }
 
 static void explain_cluster(inquiry *q)
@@ -490,7 +490,6 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
     if (waits) {
         wait_say_obstacles(q);
         wait_say_non_voters(q);
-        wait_say_scripted_options(q);
         /* Without any other sentence, differences.c takes over. */
         if (q->sentences_n)
             wait_say_scripted_faults(q, q->is_about_election || !certain);

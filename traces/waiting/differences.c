@@ -470,7 +470,6 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
         explain_missing_role(q, id);
     q->is_about_election |= part && wait_is_about_election(part->subject);
     q->is_settled = id && q->sentences_n;
-    wait_say_scripted_options(q);
     wait_say_scripted_faults(q, true);
     wait_pack(q, NULL, out);
     out->differs = true;

@@ -28,10 +28,10 @@ static const sim_distance *between(const inquiry *q, sim_id a, sim_id b)
     return !forth || (back && back->latency.high > forth->latency.high) ? back : forth;
 }
 
-const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers, bool are_needed)
+const char *wait_exchanges(inquiry *q, sim_id own, sim_set peers, bool are_needed)
 {
     const char *text = "";
-    sim_set left = *peers;
+    sim_set left = peers;
     uint32_t named = 0;
     for (sim_id peer = 0; named < DISTANCES_MAX && (peer = sim_next(left, peer));) {
         const sim_distance *d = between(q, own, peer);
@@ -45,9 +45,9 @@ const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers, bool are_
                            place, range_of(q, d), d->is_two_way ? "" : " in one direction",
                            wait_line(q, d->line));
     }
-    *peers = left;
-    if (!named)
-        return "";
+    if (left)
+        text = wait_format(q, "%s%s%s%s", text, named ? ", and with " : "", wait_names(q, left),
+                           wait_option(q, TRACE_OPTION_latency, q->all));
     const bool is_only = are_needed && named == 1 && !left;
     return wait_format(q, "%s %s", is_only ? "waits for" : "exchanges messages with", text);
 }
@@ -58,23 +58,4 @@ const char *wait_latency(inquiry *q, sim_id from, sim_id to)
     return d ? wait_format(q, " (from %s to %s takes %s, %s)", place_of(q, from, to),
                            place_of(q, to, from), range_of(q, d), wait_line(q, d->line))
              : wait_option(q, TRACE_OPTION_latency, q->all);
-}
-
-const char *wait_shortest_latency(inquiry *q, sim_set nodes)
-{
-    const sim_distance *shortest = NULL;
-    sim_id from = 0;
-    sim_id to = 0;
-    for (sim_id a = 0; (a = sim_next(nodes, a));) {
-        for (sim_id b = 0; (b = sim_next(nodes, b));) {
-            const sim_distance *d = sim_distance_of(&q->t->sites, a, b);
-            if (!d || (shortest && shortest->latency.high <= d->latency.high) ||
-                2 * d->latency.high < trace_model_options(q->model, a)->election_timeout.low)
-                continue;
-            shortest = d;
-            from = a;
-            to = b;
-        }
-    }
-    return shortest ? wait_latency(q, from, to) : wait_option(q, TRACE_OPTION_latency, q->all);
 }

@@ -517,15 +517,6 @@ void wait_say_forgotten_term(inquiry *q, sim_id id)
                  e->node, entered->as->term.to, wait_place(q, e));
 }
 
-/* If another node that kept campaigning has deposed the leader, that node has driven the term
- * up. */
-static const trace_campaign *driver_of_term(const trace_campaign *c)
-{
-    const trace_campaign *rival =
-        c && c->silence.cause == TRACE_SILENCE_NO_OFFICE ? c->missed->rival : NULL;
-    return rival && rival->count > 1 && rival->node != c->node ? rival : c;
-}
-
 void wait_say_term(inquiry *q, sim_id id)
 {
     const trace_event *e = wait_elector(q, id)->new_term;
@@ -536,7 +527,7 @@ void wait_say_term(inquiry *q, sim_id id)
     const trace_event *send = delivery ? trace_send_of(q->t, delivery) : NULL;
     const trace_campaign *own = wait_elector(q, id)->campaign;
     if (own && own->term == term) {
-        wait_say_campaign(q, WAIT_DETAIL, driver_of_term(own));
+        wait_say_campaign(q, WAIT_DETAIL, own);
     } else if (send && trace_envelope_of(send)->head.term == term) {
         const sim_id messenger = trace_envelope_of(send)->head.from;
         const trace_campaign *c = trace_term_origin(q->account, term, messenger);
@@ -547,7 +538,7 @@ void wait_say_term(inquiry *q, sim_id id)
             wait_say(q, WAIT_DETAIL, "%s has term %" PRIu64 " from %s (%s)", e->node, term,
                      wait_name(q, messenger), wait_moment(q, e));
         if (!send->as->message.forged)
-            wait_say_campaign(q, WAIT_DETAIL, driver_of_term(c));
+            wait_say_campaign(q, WAIT_DETAIL, c);
     } else if (!e->cause) {
         wait_say(q, WAIT_DETAIL, "%s has term %" PRIu64 " from a `preset`", e->node, term);
     }

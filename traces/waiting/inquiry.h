@@ -11,7 +11,7 @@
  *     quorums.c     says how many servers must agree, and that no side has so many
  *     obstacles.c   names the faults on the legs between them, and the nodes that cannot act
  *     scripted_faults.c   names the faults that no other part has cited
- *     scenario_settings.c does the same for options, and finds their lines
+ *     scenario_settings.c finds the lines of options
  *     replies.c     says what became of the calls on a path without such a fault
  *     replication.c finds the single message that an entry still waits for
  *     counts.c      counts what each server did during the whole wait
@@ -353,14 +353,16 @@ bool wait_blame(inquiry *q, sim_set servers, uint32_t kinds);
 /* Names the blamed faults, and those of the legs. */
 void wait_say_obstacles(inquiry *q);
 
-/* ---- scripted_faults.c and scenario_settings.c: these come after all other sentences ---- */
+/* ---- scripted_faults.c: this comes after all other sentences ---- */
 
 /* expects_effect: the author may have counted on a fault, so one without an effect is named
  * too. */
 void wait_say_scripted_faults(inquiry *q, bool expects_effect);
-void wait_say_scripted_options(inquiry *q);
+
+/* ---- scenario_settings.c ---- */
+
 /* Whether the scenario makes the messages between the two slow or lossy.  A correct library
- * then repeats its requests, and gets outdated ones. */
+ * then repeats its requests, and gets outdated ones.  It needs wait_count() first. */
 bool wait_is_slowed(const inquiry *q, sim_id a, sim_id b);
 
 /* ---- builds.c ---- */
@@ -476,7 +478,6 @@ bool wait_is_committed(const inquiry *q, wait_request r);
 bool wait_say_failed_write(inquiry *q, const trace_event *response);
 /* Whether the node has applied the entry of the request, whatever its response says. */
 bool wait_has_applied(const inquiry *q, sim_id id, wait_request r);
-void wait_say_failed_transfer(inquiry *q, wait_request r);
 
 /* ---- request_progress.c ---- */
 
@@ -595,12 +596,10 @@ const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes);
 /* The same for one link, which may have a distance: " (from east to west takes 30ms, line 5)".
  */
 const char *wait_latency(inquiry *q, sim_id from, sim_id to);
-/* The same for the shortest distance among the nodes whose round trip can outlast a campaign.
- */
-const char *wait_shortest_latency(inquiry *q, sim_set nodes);
-/* "waits for west, 30ms away (line 5)", or "".  It takes the nodes there out of the peers.  Of
- * several places, or unless they are needed, it says only "exchanges messages with". */
-const char *wait_distant_peers(inquiry *q, sim_id own, sim_set *peers, bool are_needed);
+/* "waits for west, 30ms away (line 5)".  Of peers without a distance or at several places, or
+ * unless they are needed, it says only "exchanges messages with".  own: 0 for a client without
+ * a place. */
+const char *wait_exchanges(inquiry *q, sim_id own, sim_set peers, bool are_needed);
 static inline const char *wait_verb(sim_set subject, const char *singular, const char *plural)
 {
     return sim_count(subject) == 1 ? singular : plural;

@@ -128,23 +128,10 @@ const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us un
 
 /* ---- without a fault ---- */
 
-static const char *exchange_words(inquiry *q, const wait_clause *c)
-{
-    const sim_id own = c->leg->leader ? c->leg->leader : c->leg->node;
-    sim_set peers = c->nodes;
-    const char *name = wait_name(q, own);
-    const char *distant = wait_distant_peers(q, own, &peers, !c->is_beside_fault);
-    const char *near =
-        peers ? wait_format(q, "%s exchanges messages with %s%s", name, wait_names(q, peers),
-                            wait_option(q, TRACE_OPTION_latency, q->all))
-              : "";
-    return *distant ? wait_join(q, wait_format(q, "%s %s", name, distant), ", and ", near)
-                    : near;
-}
-
 static const char *ordinary_words(inquiry *q, const wait_clause *c)
 {
     const trace_path_leg *leg = c->leg;
+    const sim_id own = leg->leader ? leg->leader : leg->node;
     const char *names = wait_names(q, c->nodes);
     if (leg->purpose == TRACE_FOR_NEWS)
         return wait_format(q, "it has no outcome yet, and the leader is %s%s",
@@ -171,7 +158,8 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
     if (leg->transit == TRACE_TRANSIT_LOST)
         return wait_format(q, "a message %s was lost", way_of(q, ends_of(q, c)));
     if (leg->transit == TRACE_TRANSIT_FLYING && leg->send)
-        return exchange_words(q, c);
+        return wait_format(q, "%s %s", wait_name(q, own),
+                           wait_exchanges(q, own, c->nodes, !c->is_beside_fault));
     if (leg->send || leg->voter != leg->leader)
         return wait_format(q, "%s %s not replied", names, wait_verb(c->nodes, "has", "have"));
     const request_entry *entry =

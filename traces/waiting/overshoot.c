@@ -9,15 +9,6 @@
 
 #include <assert.h>
 
-static const char *words_of(uint32_t value)
-{
-    return value == SIM_STATE_TERM      ? "term"
-           : value == SIM_STATE_LAST    ? "last index"
-           : value == SIM_STATE_DURABLE ? "durable index"
-           : value == SIM_STATE_COMMIT  ? "commit index"
-                                        : "applied index";
-}
-
 uint64_t wait_value_of(const trace_node *n, uint32_t value)
 {
     assert(value == SIM_STATE_TERM || value == SIM_STATE_LAST || value == SIM_STATE_DURABLE ||
@@ -84,9 +75,10 @@ void wait_say_overshoot(inquiry *q, sim_id id, const char *subject, uint32_t val
                                             over.from + 1, over.to);
     if (over.first)
         wait_say(q, WAIT_DETAIL,
-                 "the %s of %s went from %" PRIu64 " to %" PRIu64 " (%sevent %" PRIu64 "); %s",
-                 words_of(value), wait_name(q, id), over.from, over.to, entries,
-                 over.first->seq, hint);
+                 "the %s%s of %s went from %" PRIu64 " to %" PRIu64 " (%sevent %" PRIu64
+                 "); %s",
+                 subject, value == SIM_STATE_TERM ? "" : " index", wait_name(q, id), over.from,
+                 over.to, entries, over.first->seq, hint);
     else
         wait_say(q, WAIT_DETAIL, "%s has passed %s %" PRIu64 "; %s", wait_name(q, id), subject,
                  wanted, hint);

@@ -162,16 +162,6 @@ static bool have_same_place(const wait_row *a, const wait_row *b)
     return a->place == b->place && a->node == b->node;
 }
 
-static void take_requests(wait_row *row, const wait_row *later)
-{
-    row->timeouts += later->timeouts;
-    row->redirectors =
-        row->redirectors && later->redirectors ? row->redirectors | later->redirectors : 0;
-    row->last_turn = later->last_turn > row->last_turn ? later->last_turn : row->last_turn;
-    row->has_several_attempts |=
-        later->has_several_attempts || later->leg->request != row->leg->request;
-}
-
 static void join(wait_row *row, const wait_row *later)
 {
     row->stretch_from_us =
@@ -186,7 +176,12 @@ static void join(wait_row *row, const wait_row *later)
     }
     row->us += later->us;
     row->to_us = later->to_us > row->to_us ? later->to_us : row->to_us;
-    take_requests(row, later);
+    row->timeouts += later->timeouts;
+    row->redirectors =
+        row->redirectors && later->redirectors ? row->redirectors | later->redirectors : 0;
+    row->last_turn = later->last_turn > row->last_turn ? later->last_turn : row->last_turn;
+    row->has_several_attempts |=
+        later->has_several_attempts || later->leg->request != row->leg->request;
     row->behind = row->behind ? row->behind : later->behind;
     row->behind_us += later->behind_us;
     for (uint32_t i = 0; i < later->clauses_n; i++)
@@ -196,17 +191,6 @@ static void join(wait_row *row, const wait_row *later)
 static void remove_row(table *rows, uint32_t i)
 {
     memmove(rows->at + i, rows->at + i + 1, (--rows->n - i) * sizeof *rows->at);
-}
-
-/* The row before it in the same place takes its timeouts, if it has the same requests. */
-static void drop_row(table *rows, uint32_t i)
-{
-    uint32_t k = i;
-    while (k && !have_same_place(&rows->at[k - 1], &rows->at[i]))
-        k--;
-    if (k && rows->at[i].timeouts && rows->at[i].turn <= rows->at[k - 1].last_turn)
-        take_requests(&rows->at[k - 1], &rows->at[i]);
-    remove_row(rows, i);
 }
 
 static uint32_t smallest_row(const table *rows)
@@ -419,7 +403,7 @@ static void drop_small_rows(table *rows, sim_us whole_us)
     for (uint32_t i = rows->n; rows->n > 1 && i--;)
         if (i != trigger && is_small(&rows->at[i], whole_us) &&
             !(keeps_more && is_nearly_large(&rows->at[i], whole_us)))
-            drop_row(rows, i);
+            remove_row(rows, i);
 }
 
 /* False: there was no room for all rows that are large enough. */
@@ -451,7 +435,7 @@ static bool sum_up(const trace_path *path, sim_us barrier_us, wait_rows *out)
     const bool has_room = rows->n <= WAIT_ROWS_SHOWN;
     while (rows->n > WAIT_ROWS_SHOWN)
         if (!join_smallest(rows))
-            drop_row(rows, smallest_row(rows));
+            remove_row(rows, smallest_row(rows));
     out->rest_us = out->us;
     for (; out->n < rows->n; out->n++) {
         out->at[out->n] = rows->at[out->n];

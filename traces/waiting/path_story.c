@@ -166,6 +166,31 @@ static bool is_delay_told(const teller *s, const trace_delay *d)
     return sim_count(d->nodes) == 1 && is_node_told(s, trace_fault_origin(f));
 }
 
+/* For how much of this time the node has a fault of this kind from the same line. */
+static sim_us overlap_us(const inquiry *q, const trace_fault *f, sim_id id, sim_us from_us,
+                         sim_us to_us)
+{
+    sim_us us = 0;
+    const trace_fault *x;
+    for (const trace_event *e = q->now;
+         e && (x = trace_model_fault_before(q->model, f->kind, id, 0, e));
+         e = trace_event_numbered(q->t, x->set->seq - 1)) {
+        const sim_us first = x->set->at_us > from_us ? x->set->at_us : from_us;
+        const sim_us last = x->ended && x->ended->at_us < to_us ? x->ended->at_us : to_us;
+        us += x->set->line == f->set->line && last > first ? last - first : 0;
+    }
+    return us;
+}
+
+static const char *delay_during(inquiry *q, const trace_delay *d, sim_us from_us, sim_us to_us)
+{
+    const trace_fault *f = &d->leg.fault;
+    bool is_brief = false;
+    for (sim_id id = 0; !f->peer && (id = sim_next(d->nodes, id));)
+        is_brief |= overlap_us(q, f, id, from_us, to_us) * 3 < (to_us - from_us) * 2;
+    return wait_join(q, is_brief ? "for a while" : "", ", ", wait_delay_words(q, d));
+}
+
 /* Why no node has been elected sooner.  An ordinary election needs no explanation. */
 static const char *campaign_words(const teller *s)
 {
@@ -182,22 +207,9 @@ static const char *campaign_words(const teller *s)
             q, text, WAIT_AND,
             wait_join(q, wait_format(q, "%s campaigns fail", wait_number(q, sum->failed)), ": ",
                       is_mostly ? "" : wait_vote_outcome(q, sum)));
-    for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++) {
-        const trace_fault *f = &d->leg.fault;
-        bool is_brief = false;
-        for (sim_id id = 0; !f->peer && (id = sim_next(d->nodes, id));)
-            is_brief |=
-                !trace_model_fault_at(
-                     q->model, f->kind, id, 0,
-                     &q->t->events[trace_events_until(
-                                       q->t, sum->to_us - ((sum->to_us - sum->from_us) / 3)) -
-                                   1])
-                     .set;
+    for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
         if (!is_delay_told(s, d))
-            text = wait_join(
-                q, text, WAIT_AND,
-                wait_join(q, is_brief ? "for a while" : "", ", ", wait_delay_words(q, d)));
-    }
+            text = wait_join(q, text, WAIT_AND, delay_during(q, d, sum->from_us, sum->to_us));
     if (*text || sum->us > 2 * election_timeout(q))
         text = wait_join(q, text, WAIT_AND, electorate_words(s));
     return text;
@@ -277,14 +289,6 @@ static bool is_told_before(const teller *s, const wait_row *row, const wait_clau
 }
 
 /* A short stop behind a longer fault would not have held the request up much. */
-static bool would_hinder(const inquiry *q, const wait_row *row, const trace_fault *f)
-{
-    const trace_fault *whole = trace_model_fault_before(q->model, f->kind, f->node, 0, f->set);
-    const sim_us from_us = f->set->at_us > row->from_us ? f->set->at_us : row->from_us;
-    return !whole || !whole->ended || whole->ended->at_us >= row->to_us ||
-           whole->ended->at_us >= from_us + (row->us / 4);
-}
-
 static const char *hidden_words(const teller *s, const wait_row *row)
 {
     trace_delays found = {.n = 0};
@@ -296,7 +300,8 @@ static const char *hidden_words(const teller *s, const wait_row *row)
             const trace_fault *f = &spell.obstacles[i]->hidden;
             const trace_event *origin = trace_fault_origin(f);
             if (!f->set || trace_leg_us(spell.obstacles[i]) * WAIT_SMALL_SHARE < row->us ||
-                spell.to_us == spell.from_us || !would_hinder(q, row, f) ||
+                spell.to_us == spell.from_us ||
+                overlap_us(q, f, f->node, row->from_us, row->to_us) * 4 < row->us ||
                 is_node_told(s, origin))
                 continue;
             wait_cite(q, origin);
@@ -307,11 +312,7 @@ static const char *hidden_words(const teller *s, const wait_row *row)
     }
     const char *text = "";
     for (const trace_delay *d = found.at; d < found.at + found.n; d++)
-        text = wait_join(
-            q, text, WAIT_AND,
-            wait_join(
-                q, d->leg.fault.set->at_us > row->from_us + (row->us / 2) ? "for a while" : "",
-                ", ", wait_delay_words(q, d)));
+        text = wait_join(q, text, WAIT_AND, delay_during(q, d, row->from_us, row->to_us));
     return text;
 }
 
@@ -442,12 +443,7 @@ static const char *trip_words(const teller *s, const wait_clause *c)
     const sim_id own =
         load ? trace_client_node(q->model, load, sim_next(c->nodes, 0), true, c->leg->began)
              : 0;
-    sim_set near = c->nodes;
-    const char *distant = own ? wait_distant_peers(q, own, &near, true) : "";
-    return wait_join(q, distant, ", and ",
-                     near ? wait_format(q, "exchanges messages with %s%s", wait_names(q, near),
-                                        wait_option(q, TRACE_OPTION_latency, q->all))
-                          : "");
+    return wait_exchanges(q, own, c->nodes, true);
 }
 
 static const char *client_place(const teller *s)
@@ -539,11 +535,10 @@ static const char *refusal_words(teller *s, const wait_clause *c)
     const sim_id hint = response->as->request.leader;
     inquiry *then = wait_open(q->t, response->seq);
     then->is_in_outage = true;
-    const char *text = wait_phrase(q, "% knows no leader|% know no leader", c->nodes);
-    if (response->as->request.status != SIM_STATUS_REDIRECT)
-        text = wait_format(q, "%s '%.*s'", wait_phrase(q, "% answers|% answer", c->nodes),
-                           SIM_SHORTENED(trace_answer_words(response), 60));
-    else if (hint)
+    const char *text =
+        wait_format(q, "%s '%.*s'", wait_phrase(q, "% answers|% answer", c->nodes),
+                    SIM_SHORTENED(trace_answer_words(response), 60));
+    if (hint && response->as->request.status == SIM_STATUS_REDIRECT)
         text = wait_format(q, "%s to %s", wait_phrase(q, "% redirects|% redirect", c->nodes),
                            wait_name(q, hint));
     /* A leader refuses during a transfer, after a storage error, or because it gets nothing
@@ -613,19 +608,6 @@ static const char *row_words(teller *s, const wait_row *row)
     return node_words(s, row);
 }
 
-/* A client meets a cut only because it has to leave its site, whose leader is down. */
-static void say_lost_site(const teller *s, const trace_path_leg *leg)
-{
-    inquiry *q = s->q;
-    const sim_id site = s->subject->load ? s->subject->load->as->command.site : 0;
-    const trace_event *crash =
-        trace_model_fault_at(q->model, TRACE_FAULT_DOWN, site, 0, leg->began).set;
-    const trace_office *office = crash ? trace_office_at(q->account, crash->at_us) : NULL;
-    if (office && office->ended == crash && leg->fault.kind == TRACE_FAULT_CUT &&
-        !is_shown(q, office->because->line))
-        wait_say_office_end(q, office);
-}
-
 void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
 {
     enum { REST_SHARE = 6 };
@@ -651,8 +633,6 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
                      s.rows.is_refused_anyway ? "other waits" : "shorter waits");
     if (!electing && !is_main)
         say_no_successor(&s);
-    if (s.rows.n && s.rows.at->place == WAIT_ON_THE_WAY)
-        say_lost_site(&s, s.rows.at->leg);
     wait_say_late_replies(q, path);
     if (subject->load && s.rows.timeouts && !s.timeouts)
         wait_say(q, WAIT_DETAIL, "%s timed out after %s (%s)",

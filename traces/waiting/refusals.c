@@ -52,12 +52,6 @@ static const char *doubt_transfer(const refusal *r)
                : wait_format(r->q, "%s had reported no transfer in progress", r->node->name);
 }
 
-/* Some engines adopt a membership only when they apply its entry. */
-static bool has_unapplied_change(const refusal *r)
-{
-    return trace_change_after(r->then->model, r->id, r->node->applied) != 0;
-}
-
 /* An earlier request for a change that the node has not answered, or NULL.  If a change takes
  * several entries, the log does not show that it is still open. */
 static const trace_event *open_change(const refusal *r)
@@ -71,14 +65,30 @@ static const trace_event *open_change(const refusal *r)
     return NULL;
 }
 
-static const char *doubt_change(const refusal *r)
+/* What keeps the node from taking a change of members, apart from a catch-up; or NULL. */
+static const char *evidence_change(const refusal *r)
 {
-    const wait_server *s = &r->then->servers[r->id];
+    const trace_event *open = open_change(r);
     uint64_t committed_term = r->node->snapshot.term;
     trace_model_entry(r->then->model, r->id - 1U, r->node->commit, &committed_term, NULL);
+    if (open)
+        return wait_format(r->q, "the change of %s was still open then",
+                           wait_place(r->q, open));
+    if (r->then->servers[r->id].members.outgoing)
+        return wait_format(r->q, "%s still had a joint configuration then", r->node->name);
+    /* Some engines adopt a membership only when they apply its entry. */
+    if (trace_change_after(r->then->model, r->id, r->node->applied))
+        return wait_format(r->q, "%s had not yet applied the previous change", r->node->name);
     /* A new leader cannot know whether its predecessor has begun a change (thesis 4.1). */
-    if (s->members.outgoing || s->catch_up || committed_term < r->node->term ||
-        has_unapplied_change(r) || open_change(r))
+    if (committed_term < r->node->term)
+        return wait_format(r->q, "%s had not yet committed an entry of its term",
+                           r->node->name);
+    return NULL;
+}
+
+static const char *doubt_change(const refusal *r)
+{
+    if (r->then->servers[r->id].catch_up || open_change(r) || evidence_change(r))
         return NULL;
     return wait_format(r->q, "%s had applied every membership change in its log",
                        r->node->name);
@@ -137,23 +147,6 @@ static const char *state_lease(const refusal *r)
 }
 
 /* Each evidence_ function is for a reason that the trace confirms.  NULL: it has no details. */
-
-static const char *evidence_change(const refusal *r)
-{
-    const inquiry *then = r->then;
-    const trace_event *open = open_change(r);
-    if (open)
-        return wait_format(r->q, "the change of %s was still open then",
-                           wait_place(r->q, open));
-    if (then->servers[r->id].members.outgoing)
-        return wait_format(r->q, "%s still had a joint configuration then", r->node->name);
-    return has_unapplied_change(r)
-               ? wait_format(r->q, "%s had not yet applied the previous change", r->node->name)
-           : then->servers[r->id].catch_up
-               ? NULL
-               : wait_format(r->q, "%s had not yet committed an entry of its term",
-                             r->node->name);
-}
 
 static const char *evidence_transfer(const refusal *r)
 {

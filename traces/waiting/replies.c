@@ -81,17 +81,6 @@ static const trace_call *awaited_call(const inquiry *q, const trace_call *call, 
     return awaited;
 }
 
-/* One split vote says nothing about a voter that grants most requests. */
-static bool mostly_grants(const inquiry *q, const trace_call *call, uint64_t since)
-{
-    int balance = 0;
-    for (int i = 0; call && call->campaign && i < CALLS_MAX && call->request.send->seq > since;
-         i++, call = call->previous)
-        if (trace_envelope_of(call->request.send)->rpc != TRACE_RPC_PRE_VOTE)
-            balance += fate_of(q, call, 0) == ACCEPTED ? 1 : -1;
-    return balance > 1;
-}
-
 /* The message of the leg as a call, or NULL if the latest calls say more.  They do after a loss
  * that the leader has had time to make up for. */
 static const trace_call *call_on(const inquiry *q, const trace_path_leg *leg, trace_call *out)
@@ -153,9 +142,11 @@ static clause has_higher_term(inquiry *q, const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
     const trace_node *caller = wait_node(q, m->head.from);
-    /* Thesis 9.6: it must adopt that term. */
+    /* Thesis 9.6: it must adopt that term.  A crash may have undone that since. */
+    const trace_event *entered = wait_elector(q, m->head.from)->new_term;
+    const bool has_adopted = entered && entered->as->term.to >= call->voter.term;
     const bool stays = m->rpc == TRACE_RPC_PRE_VOTE && caller->term < call->voter.term &&
-                       trace_message_arrived(call->reply);
+                       trace_message_arrived(call->reply) && !has_adopted;
     return verbs(q, "is", "are",
                  wait_format(q, " already in term %" PRIu64 "%s", call->voter.term,
                              stays ? wait_format(q,
@@ -276,7 +267,7 @@ static const char *late_votes_words(inquiry *q, const trace_election_sum *sum)
     const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, q->running);
     const char *network =
         has_fault ? ""
-                  : wait_format(q, "%s%s", wait_shortest_latency(q, q->running),
+                  : wait_format(q, "%s%s", wait_latency(q, sum->late_from, sum->late_to),
                                 wait_option(q, TRACE_OPTION_disk_latency, q->running));
     if (!n || sum->late_us / n <= sum->failed_us / sum->failed)
         return wait_format(q, "replies%s come after their campaigns have ended%s", network,
@@ -323,9 +314,7 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
             f = fate_of(q, call, 0);
         }
         *unasked |= call ? 0 : sim_one(id);
-        if (!call || f == ACCEPTED || (f == UNANSWERED && wait_name_disk(q, id)) ||
-            (f == REFUSED && trace_call_objection(q->t, call) == TRACE_OBJECTION_VOTE &&
-             mostly_grants(q, call, since)))
+        if (!call || f == ACCEPTED || (f == UNANSWERED && wait_name_disk(q, id)))
             continue;
         wait_cite(q, trace_last_message(call)->end ? trace_last_message(call)->end
                                                    : trace_last_message(call)->send);

@@ -50,7 +50,7 @@ const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us)
 static void say_late_voter(inquiry *q, const trace_path_leg *leg)
 {
     const event_list *replies = events_on(q->model, leg->voter, leg->leader, LIST_REPLIES);
-    uint64_t late[TRACE_RPC_COUNT] = {0}, installs = 0, index = 0;
+    uint64_t late[TRACE_RPC_COUNT] = {0};
     for (size_t i = events_up_to(replies, leg->send - 1); i < events_up_to(replies, q->now);
          i++) {
         const trace_call_message reply = wait_message_of(q, replies->at[i]);
@@ -58,24 +58,13 @@ static void say_late_voter(inquiry *q, const trace_path_leg *leg)
             trace_message_arrived(reply) &&
             trace_reason_is_ended_call(reply.end->as->message.ignored);
     }
-    for (const trace_event *e = q->t->events; late[TRACE_RPC_SNAPSHOT] > 1 && e <= q->now;
-         e++) {
-        if (e->node_id != leg->voter || trace_snapshot_op(e) != SIM_SNAPSHOT_OP_INSTALLED)
-            continue;
-        installs = e->as->snapshot.last.index == index ? installs + 1 : 1;
-        index = e->as->snapshot.last.index;
-    }
-    if (installs > 1)
-        wait_say(q, WAIT_DETAIL,
-                 "%s installs the same snapshot %s times, because its replies come after their "
-                 "calls have ended",
-                 wait_name(q, leg->voter), wait_number(q, installs));
-    else if (late[TRACE_RPC_APPEND] > 1)
-        wait_say(q, WAIT_DETAIL,
-                 "%s ignores %s AppendEntriesReply from %s, because they come after their "
-                 "calls have ended",
-                 wait_name(q, leg->leader), wait_number(q, late[TRACE_RPC_APPEND]),
-                 wait_name(q, leg->voter));
+    const trace_rpc rpc = late[TRACE_RPC_SNAPSHOT] > 1 ? TRACE_RPC_SNAPSHOT : TRACE_RPC_APPEND;
+    if (late[rpc] > 1)
+        wait_say(
+            q, WAIT_DETAIL,
+            "%s ignores %s %sReply from %s, because they come after their calls have ended",
+            wait_name(q, leg->leader), wait_number(q, late[rpc]), sim_rpc_name((sim_rpc)rpc),
+            wait_name(q, leg->voter));
 }
 
 void wait_say_late_replies(inquiry *q, const trace_path *path)
