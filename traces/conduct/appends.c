@@ -52,6 +52,12 @@ static void judge_durability(review *r, server *s, const trace_event *send)
     }
 }
 
+/* A server need not compare an entry that it has committed. */
+static bool follows_committed_entry(const reaction *re, const trace_fields *f)
+{
+    return f->prev.index <= re->before.commit;
+}
+
 static void accuse_of_mismatch(review *r, server *s, const trace_fields *f)
 {
     const reaction *re = &s->reaction;
@@ -79,7 +85,7 @@ static void judge_delayed_acceptance(review *r, server *s, const trace_event *se
     uint64_t term;
     const bool still_differs =
         review_term_at(r, s->id, f.prev.index, &term) && term != f.prev.term;
-    if (answers_it && still_differs && f.prev.index > re->before.commit &&
+    if (answers_it && still_differs && !follows_committed_entry(re, &f) &&
         trace_fields_of(m).match >= f.prev.index)
         accuse_of_mismatch(r, s, &f);
 }
@@ -125,7 +131,17 @@ static void judge_stale(review *r, server *s, const trace_fields *f, const trace
     }
 }
 
-/* A library may delete the entry at a `prev` that differs, and may write equal entries again.
+/* A library may delete from a conflict on, or from a `prev` that differs.  A request that the
+ * trace cannot compare with the log may have a conflict anywhere. */
+static bool may_delete_from(const reaction *re, const trace_fields *f, uint64_t differs,
+                            uint64_t index)
+{
+    if (!f->has_range || (re->fit == FIT_UNKNOWN && !f->is_bare))
+        return true;
+    return differs && index >= differs;
+}
+
+/* Only the end of the log counts, because a library may write equal entries again (REWRITES).
  */
 static void judge_deletion(review *r, server *s, const trace_fields *f, const trace_node *after)
 {
@@ -133,7 +149,8 @@ static void judge_deletion(review *r, server *s, const trace_fields *f, const tr
     const uint64_t differs = re->fit == FIT_DIFFERS ? f->prev.index : re->conflict.index;
     const uint64_t needed =
         differs && differs <= re->before.last.index ? differs - 1 : re->before.last.index;
-    if (after->last.index < needed && f->has_range && (re->fit != FIT_UNKNOWN || f->is_bare)) {
+    if (after->last.index < re->before.last.index &&
+        !may_delete_from(re, f, differs, after->last.index + 1)) {
         trace_breach *b = review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, re->input,
                                         "deletes entry %" PRIu64
                                         ", which conflicts with nothing in the request",
@@ -253,7 +270,7 @@ static void judge_acceptance(review *r, server *s, const trace_fields *f,
     const trace_fields answer = is_yes(reply) ? trace_event_fields(reply) : (trace_fields){0};
     const uint64_t acknowledged = answer.has_match ? answer.match : is_yes(reply) ? f->end : 0;
     if (re->fit == FIT_DIFFERS) {
-        if (f->prev.index > re->before.commit &&
+        if (!follows_committed_entry(re, f) &&
             (acknowledged >= f->prev.index || reaction_effect(re, SIM_EVENT_APPEND)))
             accuse_of_mismatch(r, s, f);
         return;

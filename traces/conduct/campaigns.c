@@ -219,6 +219,12 @@ static bool has_refused_pre_vote(const server *s)
     return sim_has(s->pre_vote_refusals, s->reaction.message->head.from);
 }
 
+/* A library may put off its campaign until it has applied a change, or until a wake-up. */
+static bool may_campaign_later(const review *r)
+{
+    return r->changes_members || r->has_own_clock;
+}
+
 /* With pre-vote (thesis 9.6), the election that a timeout starts begins at a quorum of these.
  */
 static void judge_pre_votes(review *r, server *s, const trace_node *after)
@@ -230,8 +236,7 @@ static void judge_pre_votes(review *r, server *s, const trace_node *after)
         re->input->as->message.ignored)
         return;
     s->pre_votes |= sim_one(re->message->head.from) | sim_one(s->id);
-    if (!re->effects.n && !r->changes_members && !r->has_own_clock &&
-        is_quorum(after, s->pre_votes))
+    if (!re->effects.n && !may_campaign_later(r) && is_quorum(after, s->pre_votes))
         review_accuse(r, s, FIGURE_2_timeout_starts_election, re->input,
                       "has the pre-votes of %s, and starts no election",
                       review_names(r, s->pre_votes));

@@ -21,6 +21,17 @@ static trace_breach *judge_commit(review *r, server *s, const trace_event *e)
                          trace_entry(own).text, trace_entry(f.last).text);
 }
 
+/* A node may restart with any commit index that a leader has reached.  A forced new cluster,
+ * and a sole voter that leads at once, commit by themselves. */
+static bool may_restart_with_commit(const review *r, const server *s)
+{
+    assert(s->reaction.input->kind == SIM_EVENT_RESTART);
+    const trace_node *n = review_final_node(r, s->id);
+    if (s->reaction.input->as->lifecycle.forced || n->role_id == SIM_LEADER)
+        return true;
+    return n->commit <= s->known_committed || n->commit <= r->decided;
+}
+
 /* A restart brings no news, and the checker has found that this entry is not committed. */
 static void judge_restart(review *r, server *s, const trace_event *e)
 {
@@ -28,11 +39,9 @@ static void judge_restart(review *r, server *s, const trace_event *e)
     const bool is_wrong =
         r->verdict == RULE_commit_without_quorum || r->verdict == RULE_commit_of_other_entry;
     if (!is_wrong || !input || input->kind != SIM_EVENT_RESTART ||
-        input->as->lifecycle.forced || review_final_node(r, s->id)->role_id == SIM_LEADER)
+        may_restart_with_commit(r, s))
         return;
     const uint64_t commit = review_final_node(r, s->id)->commit;
-    if (commit <= s->known_committed || commit <= r->decided)
-        return;
     trace_breach *b = review_accuse(r, s, FIGURE_2_follower_commit_is_bounded, e,
                                     "restarts, and commits up to %" PRIu64
                                     ", although no leader has committed that entry",

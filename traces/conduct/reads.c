@@ -60,6 +60,15 @@ static bool may_use_lease(const review *r, const trace_event *read, sim_id id)
     return r->is_hosted ? asks || is_on : asks && is_on;
 }
 
+/* A leader may trust its lease for an election timeout after news from a quorum.  With a wrong
+ * clock, it cannot know when that ends (test_a_leader_with_a_valid_lease_is_not_marked). */
+static bool may_trust_lease(const review *r, const trace_event *read, const trace_event *step,
+                            const support *has)
+{
+    return r->servers[step->node_id].has_wrong_clock ||
+           members_allow(r, read, step, has->recent, true);
+}
+
 static void judge_lease(review *r, const trace_event *read, const trace_event *step,
                         const support *has)
 {
@@ -69,7 +78,7 @@ static void judge_lease(review *r, const trace_event *read, const trace_event *s
                       "serves the read R%" PRIu64
                       " without a new confirmation, although it has told %s to take over",
                       read->as->request.id, has->transfer->node);
-    else if (!s->has_wrong_clock && !members_allow(r, read, step, has->recent, true))
+    else if (!may_trust_lease(r, read, step, has))
         review_accuse(r, s, THESIS_lease_ends_in_time, step,
                       "serves the read R%" PRIu64
                       ", although for at least %s it has no news from a quorum of %s",
@@ -77,22 +86,46 @@ static void judge_lease(review *r, const trace_event *read, const trace_event *s
                       review_members(r, &review_node(r, s->id)->members));
 }
 
+/* Whether the read misses an entry that the leader has inherited, and has not committed yet. */
+static bool misses_inherited_entry(const review *r, sim_id leader)
+{
+    const trace_node *n = review_node(r, leader);
+    const uint64_t missed = trace_violation_index(r->violation, 0);
+    uint64_t term;
+    return n->commit < missed && review_term_at(r, leader, missed, &term) && term < n->term;
+}
+
+/* A leader need not know what a successor has committed since its election. */
+static bool may_be_successors_commit(const review *r, sim_id leader, const support *has)
+{
+    const trace_event *commit = review_fact(r, 0);
+    if (!commit || !commit->node_id)
+        return true;
+    return commit >= has->elected &&
+           review_final_node(r, commit->node_id)->term > review_node(r, leader)->term;
+}
+
+/* Any message that a node has sent after the read may confirm the leader. */
+static bool may_be_confirmed(const review *r, const trace_event *read, const trace_event *step,
+                             const support *has)
+{
+    return members_allow(r, read, step, has->fresh, true);
+}
+
 static void judge_leader(review *r, const trace_event *read, const trace_event *step)
 {
     const server *s = &r->servers[step->node_id];
     const trace_node *n = review_node(r, s->id);
-    const uint64_t id = read->as->request.id, missed = trace_violation_index(r->violation, 0);
+    assert(n->role_id == SIM_LEADER && read <= step);
+    const uint64_t id = read->as->request.id;
     const support has = support_of(r, read, step);
-    const trace_event *reply = handled_send(r, step), *commit = review_fact(r, 0);
-    uint64_t term;
-    if (commit && commit->node_id && n->commit < missed &&
-        review_term_at(r, s->id, missed, &term) && term < n->term &&
-        (commit < has.elected || review_final_node(r, commit->node_id)->term <= n->term))
+    const trace_event *reply = handled_send(r, step);
+    if (misses_inherited_entry(r, s->id) && !may_be_successors_commit(r, s->id, &has))
         review_accuse(r, s, THESIS_read_needs_own_term, step,
                       "serves the read R%" PRIu64 " at commit index %" PRIu64
                       ", before it has committed an entry of its term %" PRIu64,
                       id, n->commit, n->term);
-    else if (members_allow(r, read, step, has.fresh, true))
+    else if (may_be_confirmed(r, read, step, &has))
         return;
     else if (may_use_lease(r, read, s->id))
         judge_lease(r, read, step, &has);
@@ -121,9 +154,16 @@ static bool answers_read(const review *r, const trace_event *send, const trace_e
     return true;
 }
 
-/* A follower may believe its leader's answer, so the leader's step is judged in its place. */
+/* A follower may believe an answer that was sent after the read.  Its leader's step is then
+ * judged in its place (test_a_follower_is_not_marked_for_believing_its_leader). */
+static bool may_believe(const trace_event *send, const trace_event *read)
+{
+    return send > read;
+}
+
 static void judge_follower(review *r, const trace_event *read, const trace_event *step)
 {
+    assert(read->kind == SIM_EVENT_REQUEST);
     const server *s = &r->servers[step->node_id];
     const trace_event *send = handled_send(r, step);
     if ((step == read || step->cause == read->seq) && !may_use_lease(r, read, s->id))
@@ -133,7 +173,7 @@ static void judge_follower(review *r, const trace_event *read, const trace_event
     if (!send || send->as->message.forged || trace_envelope_of(send)->rpc != TRACE_RPC_OTHER)
         return;
     trace_model_seek(r->model, send->seq);
-    if (send < read)
+    if (!may_believe(send, read))
         review_accuse(r, s, THESIS_read_is_confirmed, step,
                       "serves the read R%" PRIu64
                       " on a reply of %s that is older than the read",

@@ -70,7 +70,22 @@ static void note_acceptance(server *s, progress *p, const trace_envelope *m, uin
         p->acknowledged_min = f.match;
 }
 
-/* The leader may follow the refusal's hint, and never goes back behind an acknowledgment. */
+/* A leader may ignore a refusal of another term, one that it no longer awaits, and any while it
+ * sends a snapshot.  A retry shows that it has read this one. */
+static bool may_ignore_refusal(const review *r, const server *s, const trace_event *retry)
+{
+    const reaction *re = &s->reaction;
+    const sim_message *m = &re->message->head;
+    return m->term != review_node(r, s->id)->term || s->peers[m->from].is_installing ||
+           (!re->is_awaited && !retry);
+}
+
+/* A leader may follow the refusal's hint, and never goes back behind an acknowledgment. */
+static bool may_stay_at(const reaction *re, const progress *p, uint64_t prev)
+{
+    return prev <= trace_fields_of(re->message).match || prev <= p->acknowledged_max;
+}
+
 static void note_refusal(const review *r, server *s)
 {
     const reaction *re = &s->reaction;
@@ -79,13 +94,11 @@ static void note_refusal(const review *r, server *s)
     const trace_event *retry =
         reaction_sent(re, TRACE_RPC_APPEND, false, re->message->head.from);
     if (!r->messages[trace_send_of(r->t, re->input)->seq].is_due_refusal || p->retry.step ||
-        re->message->head.term != review_node(r, s->id)->term || (!re->is_awaited && !retry) ||
-        p->is_installing)
+        may_ignore_refusal(r, s, retry))
         return;
     const uint64_t prev = trace_event_fields(re->request).prev.index;
     const bool steps_back = retry && trace_event_fields(retry).prev.index < prev;
-    if (trace_fields_of(re->message).match < prev && prev > p->acknowledged_max &&
-        !steps_back) {
+    if (!steps_back && !may_stay_at(re, p, prev)) {
         duty_open(&p->retry, s, re->input, prev);
         p->retry_replies = 0;
     }
@@ -163,6 +176,12 @@ static void on_event(review *r, server *s, const trace_event *e)
 
 /* ---- one reaction ---- */
 
+/* A server may win a term before it has shown that term by a write (SAVE_LAST). */
+static bool may_lead_later_term(const server *s, const trace_node *after)
+{
+    return s->sent_term > after->term;
+}
+
 static void judge_own_entries(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
@@ -183,7 +202,7 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
                           "leads term %" PRIu64 ", and deletes its entry %" PRIu64, after->term,
                           last + 1);
     } else if (append && last > old_last && after->last.term != after->term &&
-               s->sent_term <= after->term) {
+               !may_lead_later_term(s, after)) {
         b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
                           "leads term %" PRIu64 ", and appends %s", after->term,
                           trace_entry(after->last).text);
@@ -191,6 +210,13 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     if (b)
         breach_set_entries(b, s->id, append ? append->as->append.index : last + 1,
                            last > old_last ? last : old_last);
+}
+
+/* A leader may send an entry that it has compacted since, or that it has yet to write
+ * (EAGER_MESSAGES). */
+static bool may_have_unseen_entry(const review *r, const server *s, uint64_t index)
+{
+    return index <= review_node(r, s->id)->last.index || !s->reaction.is_complete;
 }
 
 static void judge_content(review *r, server *s, const trace_envelope *m, const trace_fields *f)
@@ -202,9 +228,7 @@ static void judge_content(review *r, server *s, const trace_envelope *m, const t
                                    is_prev ? f->prev.term : trace_fields_entry_term(f, index)};
         sim_entry_id own = {.index = index};
         const bool has_it = review_term_at(r, s->id, index, &own.term);
-        if (!has_it && (index <= review_node(r, s->id)->last.index || !re->is_complete))
-            continue;
-        if (has_it && own.term == sent.term)
+        if (has_it ? own.term == sent.term : may_have_unseen_entry(r, s, index))
             continue;
         trace_breach *b =
             review_accuse(r, s, FIGURE_2_request_shows_the_log, re->input,
@@ -359,9 +383,15 @@ static bool may_keep_command_back(const trace_node *n)
     return n->commit != n->last.index;
 }
 
+/* After a change, a leader may serve other members than it has shown (MEMBERS_APPLIED). */
+static bool may_serve_other_members(const server *s)
+{
+    return s->membership > s->elected;
+}
+
 static void on_time(review *r, server *s)
 {
-    if (!leads(r, s) || s->membership > s->elected)
+    if (!leads(r, s) || may_serve_other_members(s))
         return;
     const sim_set stalled =
         trace_model_stalled_peers(r->model, s->id, trace_model_seq(r->model));

@@ -51,10 +51,17 @@ static bool has_lost_files(const server *s, const trace_event *restart)
            restart->as->lifecycle.backup || restart->as->lifecycle.forced;
 }
 
+/* A node that crashes while it replaces entries has had no time to show their deletion. */
+static bool may_have_deleted_entries(const trace_event *restart)
+{
+    assert(restart->kind == SIM_EVENT_RESTART);
+    return restart->as->lifecycle.replacing;
+}
+
 static void judge_entries(review *r, server *s, const trace_event *restart)
 {
     const trace_event *lost = take_confirmation(s, restart->delta->last.index);
-    if (restart->as->lifecycle.replacing) /* it had no time to show that deletion */
+    if (may_have_deleted_entries(restart))
         lost = NULL;
     if (r->verdict == RULE_restart_loses_acknowledged && restart == review_fact(r, 1) && !lost)
         lost = review_fact(r, 0);

@@ -76,6 +76,16 @@ static bool has_other_reason_to_resign(const review *r, const server *s, uint64_
 
 /* A candidate may give up when voters refuse, and a leader when a reply completes its removal
  * or a transfer, or when it finds that its lease has run out. */
+static bool may_resign_on_message(const reaction *re)
+{
+    const trace_envelope *m = re->message;
+    const bool sends = reaction_effect(re, SIM_EVENT_SEND);
+    const bool is_current = m->head.term >= re->before.term;
+    if (m->reply)
+        return sends || (is_current && m->answer != TRACE_YES);
+    return !sends || (is_current && m->rpc != TRACE_RPC_VOTE);
+}
+
 static void judge_lost_role(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
@@ -86,9 +96,7 @@ static void judge_lost_role(review *r, server *s, const trace_node *after)
     if (!resigns || after->term != re->before.term ||
         has_other_reason_to_resign(r, s, after->term))
         return;
-    const bool is_harmless = m->head.term < after->term ||
-                             (m->reply ? m->answer == TRACE_YES : m->rpc == TRACE_RPC_VOTE);
-    if (is_harmless && !reaction_effect(re, SIM_EVENT_SEND) == m->reply)
+    if (!may_resign_on_message(re))
         review_accuse(r, s, FIGURE_2_role_is_kept, re->input,
                       "is %s in term %" PRIu64
                       ", and becomes a follower on %s of term %" PRIu64,

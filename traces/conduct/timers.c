@@ -112,6 +112,13 @@ static void on_reaction(review *r, server *s)
         judge_idle_timer(r, s);
 }
 
+/* An engine may ignore its election timer if it states a reason. */
+static bool has_declined_election(const server *s)
+{
+    assert(!s->ignored_timer);
+    return s->timer > s->election.step && is_timer(s->timer, SIM_TIMER_ELECTION);
+}
+
 static void on_time(review *r, server *s)
 {
     if (!s->election.step) /* its first boot has no event */
@@ -127,8 +134,8 @@ static void on_time(review *r, server *s)
         review_accuse(r, s, FIGURE_2_timeout_starts_election, s->ignored_timer,
                       "starts no election when its timer expires, nor in %s without a leader",
                       waited);
-    else if (s->timer > s->election.step && is_timer(s->timer, SIM_TIMER_ELECTION))
-        return; /* the engine has given a reason */
+    else if (has_declined_election(s))
+        return;
     else if (n->role_id == SIM_CANDIDATE || n->role_id == SIM_PRE_CANDIDATE)
         review_accuse(r, s, FIGURE_2_campaign_is_repeated, s->election.step,
                       "campaigns here, and its election timer does not expire in the next %s",
