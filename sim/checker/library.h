@@ -43,9 +43,10 @@ typedef enum sim_entry_origin {
 sim_entry_origin sim_check_entry_origin(sim_check *c, sim_id node, uint64_t index,
                                         const sim_entry *entry, uint64_t prev_term);
 /* Its log ended at `had` when it stopped, and at the restart `seq` it has loaded one that it
- * cannot have had.  False unless that is left out. */
+ * cannot have had.  It is wrong from the index `wrong` on; 0 if that is unknown.  False unless
+ * that is left out. */
 bool sim_check_other_log(sim_check *c, uint64_t seq, sim_id node, uint64_t crash_seq,
-                         sim_entry_id had, const char *difference);
+                         sim_entry_id had, uint64_t wrong, const char *difference);
 
 /* What an engine that answers writes itself has told a client (sim/node/answers.c). */
 typedef struct sim_check_answer {

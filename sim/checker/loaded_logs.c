@@ -31,13 +31,13 @@ uint64_t sim_check_acknowledged(const sim_check *c, sim_id node)
 }
 
 bool sim_check_other_log(sim_check *c, uint64_t seq, sim_id node, uint64_t crash_seq,
-                         sim_entry_id had, const char *difference)
+                         sim_entry_id had, uint64_t wrong, const char *difference)
 {
     assert(!c->violated);
     check_say_one(c, crash_seq, node, had.index, "%s stopped with a log that ended at %s",
                   check_name(c, node),
                   check_entry_name(c, had.index, check_rank(c, had.term, 0)));
-    check_say_other(c, seq, 0, "%s restarted with another log than it had: %.*s",
+    check_say_other(c, seq, wrong, "%s restarted with another log than it had: %.*s",
                     check_name(c, node), SIM_SHORTENED(difference, 160));
     return check_violated(c, RULE_restarts_with_other_log);
 }

@@ -235,6 +235,9 @@ void sim_files_load(sim *t, sim_node *n, sim_event *restart)
     const char *other = describe_other_log(t, n, &loaded, gap);
     if (other && !gap)
         restart->as.lifecycle.loaded_last = sim_disk_point(&loaded, sim_disk_last(&loaded));
+    /* A node that was replacing entries may rightly differ from what it has shown. */
+    n->files->wrong_index =
+        other && !n->files->was_replacing ? last_shown(t, n, &loaded) + 1 : 0;
     if (loaded.term > n->files->first_term && t->engine->folders->was_empty(n->files->folder))
         n->files->failed_start = fail_with(
             t, 0,

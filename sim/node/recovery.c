@@ -302,6 +302,7 @@ void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64
         return;
     if (failed->n == SIM_FAILED_OTHER_LOG && n->crash_seq &&
         !sim_check_other_log(t->check, cause, n->id, n->crash_seq, n->view.last,
+                             n->files ? n->files->wrong_index : 0,
                              sim_keep_engine_text(t, failed->text))) {
         sim_violated(t, n->id, cause);
         return;

@@ -286,12 +286,12 @@ def test_the_options_of_rusts_harness(project):
     assert harness("--list", "--format", "terse", "--ignored") == "scenarios/transfer: test\n"
 
 
-@only_for(Python, Go)
 def test_a_remark_is_shown_although_the_search_passes(t, project):
     """This program stands for a search that has a remark."""
     program = t.write("remarking", "#!/bin/sh\necho 'remark vote_is_kept: A node votes once.'\n")
     os.chmod(t.path(program), 0o755)
-    quiet = [word for word in project.words("search") if word not in ("-test.v", "-rsP")]
+    verbose = "-v", "-test.v", "-rsP", "--show-output"
+    quiet = [word for word in project.words("search") if word not in verbose]
     env = project.t.environment(WAVETANK=t.path(program), PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
     output = subprocess.check_output(quiet, cwd=project.folder, env=env, text=True)
     assert "remark vote_is_kept" in output

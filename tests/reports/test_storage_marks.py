@@ -8,6 +8,7 @@ WRITES = 'cluster 3; timeout n1; settle; propose n1 "add 1"; settle; '
 WITHOUT_N3 = WRITES.replace("timeout", "isolate n3; timeout")
 VOTES_TWICE = """cluster 3; timeout n1; timeout n3; deliver n1 -> n2; crash n2; restart n2
     deliver n3 -> n2"""
+REPLACES = 'cluster 3; preset elected n2; propose n2 "add 1"; timeout n3; settle only n1 n3; '
 
 
 def run(t, script, bug=""):
@@ -21,11 +22,22 @@ def run(t, script, bug=""):
         ("last_forgotten", WRITES + "crash n2; restart n2", "n2 acknowledges entry 2, and later"),
         ("no_sync", WRITES + "crash n2; restart n2", "n2 acknowledges entry"),
         ("last_forgotten", WITHOUT_N3 + "crash n1; restart n1; expect n1 last 2@1", "n1 commits"),
+        (
+            "off_by_one",
+            REPLACES + "settle; crash n2; restart n2",
+            "n2 acknowledges entry 2, and later restarts with a log that differs at index 2",
+        ),
         ("vote_forgotten", VOTES_TWICE, "n2 grants its vote to n1 in term 1, and later"),
     ],
 )
 def test_the_confirmation_is_marked(t, bug, script, mark):
     run(t, script, bug).expect(1, out=f"! {mark}")
+
+
+def test_the_confirmation_of_an_entry_that_stays_is_not_marked(t):
+    """n1 has confirmed entry 1, and only its unconfirmed entry 2 comes back changed."""
+    script = 'cluster 3; elect n1; isolate n1; propose n1 "add 1"; crash n1; restart n1'
+    run(t, script, "command_forgotten").expect(1, out="another log", not_out="later restarts")
 
 
 def test_what_the_scenario_destroys_is_not_the_fault_of_the_store(t):

@@ -82,6 +82,23 @@ static void judge_entries(review *r, server *s, const trace_event *restart)
                        review_node(r, s->id)->last.index);
 }
 
+/* The event of such a restart does not show the log, but the violation says where it differs.
+ */
+static void judge_other_log(review *r, server *s)
+{
+    assert(r->verdict == RULE_restarts_with_other_log);
+    const uint64_t wrong = trace_violation_index(r->violation, 1);
+    const trace_event *lost = wrong ? take_confirmation(s, wrong - 1) : NULL;
+    if (!lost)
+        return;
+    trace_breach *b = review_accuse(
+        r, s, FIGURE_2_entries_are_saved, lost,
+        "%s entry %" PRIu64 ", and later restarts with a log that differs at index %" PRIu64,
+        lost->kind == SIM_EVENT_COMMIT ? "commits" : "acknowledges", confirmed_by(lost), wrong);
+    b->topic = TRACE_TOPIC_VIOLATION;
+    breach_set_entries(b, s->id, wrong, confirmed_by(lost));
+}
+
 static void judge_vote(review *r, server *s, const trace_event *restart)
 {
     const sim_message *m = s->last_vote ? &trace_envelope_of(s->last_vote)->head : NULL;
@@ -110,6 +127,9 @@ static void judge_term(review *r, server *s, const trace_event *restart)
 
 static void on_restart(review *r, server *s, const trace_event *e)
 {
+    if (r->verdict == RULE_restarts_with_other_log && e == review_fact(r, 1) &&
+        !has_lost_files(s, e))
+        judge_other_log(r, s);
     if (e->as->lifecycle.loaded && !has_lost_files(s, e)) {
         judge_entries(r, s, e);
         judge_vote(r, s, e);
