@@ -22,20 +22,38 @@ bool remarks_sample(uint64_t seed, uint64_t position)
 /* The first breach of each rule.  Its seq is 0 if there is none. */
 typedef struct first_breaches {
     remark_example of[CONDUCT_RULE_COUNT];
+    uint64_t events; /* of the run */
 } first_breaches;
 
-static search_result find_breaches(const char *text, const char *const *bugs,
-                                   first_breaches *out)
+typedef struct event_limit {
+    uint64_t events_max; /* 0: there is none */
+    bool is_exceeded;
+} event_limit;
+
+static void watch_limit(void *self, const sim_event *e)
 {
+    event_limit *limit = self;
+    limit->is_exceeded = limit->events_max && e->seq > limit->events_max;
+}
+
+static search_result find_breaches(const char *text, const char *const *bugs,
+                                   uint64_t events_max, first_breaches *out)
+{
+    event_limit limit = {.events_max = events_max};
     /* The library's reports must stay, or nothing would seem to be applied. */
-    const run_options options = {
-        .over = search_planting(bugs), .record = TRACE_TYPED, .omits_library_output = true};
+    run_options options = {.over = search_planting(bugs),
+                           .record = TRACE_TYPED,
+                           .stop = &limit.is_exceeded,
+                           .omits_library_output = true};
+    options.over.observers = &(sim_observer){watch_limit, &limit};
+    options.over.observers_n = 1;
     scenario_diagnostics mistakes = {0};
     search_result result = VERDICT_INVALID;
     run ran;
     memset(out, 0, sizeof *out);
     if (run_text("", text, strlen(text), &options, &mistakes, &ran)) {
         trace_breaches found = {0};
+        out->events = ran.trace->events_n;
         if (ran.outcome.has_crashed && !ran.outcome.not_applicable)
             result = VERDICT_CRASH;
         else if (run_ending_of(&ran.outcome) == RUN_END_PASSED && !ran.trace->violated)
@@ -64,24 +82,27 @@ typedef struct shrinking {
     sim_text best;
 } shrinking;
 
+enum { RECORDING_COST = 2 }; /* a recorded event counts so often for the effort */
+
 static const shrinking *current; /* a judge has no argument for it */
 
 /* For the shrinker, a run that passes and breaks the rule is the failure to keep. */
 static void judge_by_rule(const search_trial *trial, search_verdict *out)
 {
     static first_breaches found;
-    if (trial->finds_guilty_step || trial->without_bugs) {
-        *out = (search_verdict){.result = VERDICT_PASSED};
-        return;
-    }
-    search_judge(trial, out);
+    *out = (search_verdict){.result = VERDICT_PASSED};
     /* The test runners play the file too, and it must still pass after the fix. */
     const bool loses_tolerance = scenario_find_line(current->job->text, SCENARIO_TOLERATES) &&
                                  !scenario_find_line(trial->text, SCENARIO_TOLERATES);
-    const bool breaks = out->result == VERDICT_PASSED && !loses_tolerance &&
-                        find_breaches(trial->text, trial->bugs, &found) == VERDICT_PASSED &&
-                        found.of[current->rule].seq;
-    out->events *= 2; /* both runs count for the effort */
+    if (trial->finds_guilty_step || trial->without_bugs || loses_tolerance)
+        return;
+    (void)find_breaches(trial->text, trial->bugs, trial->events_max, &found);
+    out->events = RECORDING_COST * found.events;
+    if (!found.of[current->rule].seq)
+        return;
+    search_judge(trial, out); /* for the outline and the skipped lines */
+    const bool breaks = out->result == VERDICT_PASSED;
+    out->events *= RECORDING_COST + 1;
     out->result = VERDICT_PASSED;
     out->line = 0;
     if (breaks)
@@ -113,7 +134,7 @@ static void cut_after_breach(shrinking *s)
         const size_t middle = (without + with) / 2;
         sim_text_clear(&s->best);
         search_lines_copy(&lines, 0, middle, &s->best);
-        (void)find_breaches(s->best.at, s->job->bugs, &found);
+        (void)find_breaches(s->best.at, s->job->bugs, 0, &found);
         *(found.of[s->rule].seq ? &with : &without) = middle;
     }
     sim_text_clear(&s->best);
@@ -136,7 +157,7 @@ static void report_shrunk(const remark_job *job, size_t rule, const remark_examp
                                              .is_late = is_late,
                                              .self = &s});
     current = NULL;
-    (void)find_breaches(s.best.at, job->bugs, &found);
+    (void)find_breaches(s.best.at, job->bugs, 0, &found);
     found.of[rule].seed = job->seed;
     if (found.of[rule].seq)
         job->found(&found.of[rule], s.best.at);
@@ -150,7 +171,7 @@ search_result remarks_review(const remark_job *job)
 {
     static bool has_example[CONDUCT_RULE_COUNT];
     static first_breaches found;
-    const search_result result = find_breaches(job->text, job->bugs, &found);
+    const search_result result = find_breaches(job->text, job->bugs, 0, &found);
     for (size_t rule = 0; rule < CONDUCT_RULE_COUNT; rule++) {
         if (!found.of[rule].seq)
             continue;
