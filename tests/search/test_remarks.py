@@ -21,6 +21,13 @@ def test_the_core_gets_no_remark(t):
     assert not t.exists("found")
 
 
+@pytest.mark.long
+def test_a_long_search_judges_a_smaller_share(t):
+    """100 at first, about 49 up to the 5,000th seed, and about 15 of the rest."""
+    _, summary = fuzz(t, "--seeds=1..20000", "-j1", code=0)
+    assert 135 < summary["reviewed_runs"] < 190
+
+
 def test_a_remark_has_a_short_scenario_and_a_command_that_shows_its_step(t):
     needs_bugs(t)
     findings, summary = fuzz(t, *FORGETS_VOTE, "-j1", "--junit=j.xml", code=0)

@@ -92,7 +92,8 @@ def test_the_findings_of_all_planted_bugs_are_stories(t):
         if not findings:
             continue
         t.wavetank("run", "--no-trace", bug).expect(0)
-        t.wavetank("run", "--bug", bug, bug).expect(1, out="0 passed")
+        files = [finding["file"] for finding in findings]  # the folder also has remarks, which pass
+        t.wavetank("run", "--bug", bug, *files).expect(1, out="0 passed")
         again = t.wavetank("fuzz", *options, "--for", "1min", "--known", bug).expect(0).out
         check(again.count('"known":true') == len(findings), again)
         for finding in findings:

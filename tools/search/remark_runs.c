@@ -12,11 +12,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SAMPLED_FIRST = 100, SAMPLED_ONE_IN = 100, SAMPLE_SALT = 0x72756c65 };
+/* Judging a run of the core costs as much as eight more runs, so a long search judges fewer. */
+enum {
+    SAMPLED_FIRST = 100,
+    SAMPLED_ONE_IN = 100,
+    LONG_SEARCH = 5000, /* seeds */
+    LONG_SEARCH_ONE_IN = 1000,
+    SAMPLE_SALT = 0x72756c65,
+};
 
 bool remarks_sample(uint64_t seed, uint64_t position)
 {
-    return position < SAMPLED_FIRST || sim_hash_final(seed ^ SAMPLE_SALT) % SAMPLED_ONE_IN == 0;
+    const uint64_t one_in = position < LONG_SEARCH ? SAMPLED_ONE_IN : LONG_SEARCH_ONE_IN;
+    return position < SAMPLED_FIRST || sim_hash_final(seed ^ SAMPLE_SALT) % one_in == 0;
 }
 
 /* The first breach of each rule.  Its seq is 0 if there is none. */
