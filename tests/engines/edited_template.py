@@ -3,6 +3,7 @@
 lags        a follower applies nothing, and installs a snapshot below its commit index; correct
 goes_back   it installs that snapshot too, but has applied the later entries
 blind       a heartbeat is accepted whatever its previous entry is
+compacts    a request that follows the last entry of the snapshot is refused; correct
 twice       the members that it reports name one voter twice once it has two entries
 """
 
@@ -31,6 +32,8 @@ class Raft(raft.Raft):
             super()._on_install_snapshot(sender, m)
 
     def _on_append_entries(self, sender, m):
+        if EDIT == "compacts" and 0 < m.prev_log_index == self._base():
+            return raft.AppendEntriesReply(self.term, False, 0)
         if EDIT == "blind" and not m.entries and self._follow(sender, m.term):
             return raft.AppendEntriesReply(self.term, True, m.prev_log_index)
         return super()._on_append_entries(sender, m)

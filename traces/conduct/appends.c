@@ -90,10 +90,20 @@ static void judge_delayed_acceptance(review *r, server *s, const trace_event *se
         accuse_of_mismatch(r, s, &f);
 }
 
+static void allow_commit(server *s)
+{
+    const trace_fields f = trace_fields_of(s->reaction.message);
+    const uint64_t allowed = f.is_bare || f.commit < f.end ? f.commit : f.end;
+    s->allowed_commit = allowed > s->allowed_commit ? allowed : s->allowed_commit;
+}
+
 static void on_event(review *r, server *s, const trace_event *e)
 {
-    if (e == s->reaction.input && reaction_takes(&s->reaction, TRACE_RPC_APPEND, false))
+    if (e == s->reaction.input && reaction_takes(&s->reaction, TRACE_RPC_APPEND, false)) {
         compare_logs(r, s);
+        if (!s->reaction.is_alone) /* in a batch, it may match entries that are not shown yet */
+            allow_commit(s);
+    }
     if (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->rpc == TRACE_RPC_APPEND &&
         is_yes(e)) {
         judge_durability(r, s, e);
@@ -107,7 +117,8 @@ static bool changes_log(const reaction *re)
 }
 
 /* A node shows its leader only with its next input.  That can be an old request of a node that
- * has since won the present term, so the report is about that leadership (LATE_SAVE). */
+ * has since won the present term, so the report is about that leadership.  Test:
+ * test_a_node_that_follows_a_reelected_leader_does_not_accept_its_stale_request. */
 static bool sender_leads_again(const review *r, const reaction *re)
 {
     const trace_node *sender = review_node(r, re->message->head.from);
@@ -132,7 +143,8 @@ static void judge_stale(review *r, server *s, const trace_fields *f, const trace
 }
 
 /* A library may delete from a conflict on, or from a `prev` that differs.  A request that the
- * trace cannot compare with the log may have a conflict anywhere. */
+ * trace cannot compare with the log may have a conflict anywhere.  Test: random runs of the
+ * core. */
 static bool may_delete_from(const reaction *re, const trace_fields *f, uint64_t differs,
                             uint64_t index)
 {
@@ -222,7 +234,8 @@ static bool may_be_commit_index(const review *r, const server *s, uint64_t index
 }
 
 /* A server may acknowledge more than the request has if it knows that the leader has it: what
- * is committed, as etcd raft does, and entries of the leader's own term. */
+ * is committed, as etcd raft does, and entries of the leader's own term.  Test: random runs of
+ * etcd raft. */
 static bool may_acknowledge_more(const review *r, const server *s, uint64_t match)
 {
     const trace_node *after = review_node(r, s->id);
@@ -234,7 +247,7 @@ static bool may_acknowledge_more(const review *r, const server *s, uint64_t matc
 }
 
 /* A server may take only a part of the entries.  If the request begins below its commit index,
- * it may answer with that index, as etcd raft does. */
+ * it may answer with that index, as etcd raft does.  Test: random runs of etcd raft. */
 static bool may_acknowledge_less(const review *r, const server *s, const trace_fields *f,
                                  uint64_t match)
 {
@@ -294,7 +307,8 @@ static bool may_ignore_leader(const review *r, const server *s)
            !sim_has(certain_voters(re), re->message->head.from);
 }
 
-/* Some libraries cannot look up the entry with which their snapshot ends. */
+/* Some libraries cannot look up the entry with which their snapshot ends.  Test:
+ * test_excuses.py. */
 static bool begins_in_snapshot(const reaction *re, const trace_fields *f)
 {
     return re->before.snapshot.index && f->prev.index <= re->before.snapshot.index;
@@ -346,9 +360,8 @@ static void on_reaction(review *r, server *s)
     judge_deletion(r, s, &f, review_node(r, s->id));
     judge_acceptance(r, s, &f, reply);
     judge_refusal(r, s, &f, reply);
-    const uint64_t allowed = f.is_bare || f.commit < f.end ? f.commit : f.end;
-    if ((f.is_bare || re->fit == FIT_MATCHES) && allowed > s->allowed_commit)
-        s->allowed_commit = allowed;
+    if (re->fit != FIT_DIFFERS)
+        allow_commit(s);
 }
 
 const subject review_appends = {.event = on_event, .reaction = on_reaction};

@@ -50,7 +50,8 @@ static support support_of(const review *r, const trace_event *read, const trace_
     return found;
 }
 
-/* With the option, a library may also use its lease for a read that asks for none. */
+/* With the option, a library may also use its lease for a read that asks for none.  Test:
+ * test_a_leader_with_a_valid_lease_is_not_marked. */
 static bool may_use_lease(const review *r, const trace_event *read, sim_id id)
 {
     size_t bytes;
@@ -95,7 +96,8 @@ static bool misses_inherited_entry(const review *r, sim_id leader)
     return n->commit < missed && review_term_at(r, leader, missed, &term) && term < n->term;
 }
 
-/* A leader need not know what a successor has committed since its election. */
+/* A leader need not know what a successor has committed since its election.  Test:
+ * test_excuses.py. */
 static bool may_be_successors_commit(const review *r, sim_id leader, const support *has)
 {
     const trace_event *commit = review_fact(r, 0);

@@ -80,7 +80,8 @@ static bool may_ignore_refusal(const review *r, const server *s, const trace_eve
            (!re->is_awaited && !retry);
 }
 
-/* A leader may follow the refusal's hint, and never goes back behind an acknowledgment. */
+/* A leader may follow the refusal's hint, and never goes back behind an acknowledgment.  Test:
+ * test_excuses.py. */
 static bool may_stay_at(const reaction *re, const progress *p, uint64_t prev)
 {
     return prev <= trace_fields_of(re->message).match || prev <= p->acknowledged_max;
@@ -176,7 +177,7 @@ static void on_event(review *r, server *s, const trace_event *e)
 
 /* ---- one reaction ---- */
 
-/* A server may win a term before it has shown that term by a write (SAVE_LAST). */
+/* A server may win a term before it has shown that term by a write. */
 static bool may_lead_later_term(const server *s, const trace_node *after)
 {
     return s->sent_term > after->term;
@@ -244,7 +245,8 @@ static void judge_content(review *r, server *s, const trace_envelope *m, const t
 
 /* A leader may tell a follower no more than it knows that follower to have, as etcd raft does.
  * With its own timers, it may send a request that it has made earlier.  A commit index of an
- * older term may be that of a snapshot, which it need not tell. */
+ * older term may be that of a snapshot, which it need not tell.  Test: random runs of etcd
+ * raft. */
 static bool may_tell_lower_commit(const review *r, const server *s, sim_id follower,
                                   const trace_fields *f)
 {
@@ -330,13 +332,14 @@ static void on_reaction(review *r, server *s)
 /* ---- time ---- */
 
 /* A leader may wait for the answer to its last request if its timer runs meanwhile, as
- * hashicorp/raft does. */
+ * hashicorp/raft does.  Test: random runs of hashicorp/raft. */
 static bool awaits_answer(const review *r, const progress *p)
 {
     return !p->is_answered && (p->idle_timer || r->has_own_clock);
 }
 
-/* The scenario may set a heartbeat that is too slow for its election timeout. */
+/* The scenario may set a heartbeat that is too slow for its election timeout.  Test:
+ * test_excuses.py. */
 static bool has_slow_heartbeat(const review *r, const server *s, sim_us limit_us)
 {
     return 2 * trace_model_options(r->model, s->id)->heartbeat > limit_us;
@@ -371,19 +374,20 @@ static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
 }
 
 /* A leader may keep entries back until it has the answers to its earlier requests.  The option
- * pipeline_max makes the core do that. */
+ * pipeline_max makes the core do that.  Test: random runs of the core. */
 static bool may_have_full_window(const progress *p)
 {
     return p->entries_replies < REPLIES_WITHOUT_PROGRESS || p->acknowledged_min < p->sent;
 }
 
-/* A leader may keep a command back while its earlier entries are not committed. */
+/* A leader may keep a command back while its earlier entries are not committed.  Test:
+ * test_excuses.py. */
 static bool may_keep_command_back(const trace_node *n)
 {
     return n->commit != n->last.index;
 }
 
-/* After a change, a leader may serve other members than it has shown (MEMBERS_APPLIED). */
+/* After a change, a leader may serve other members than it has shown. */
 static bool may_serve_other_members(const server *s)
 {
     return s->membership > s->elected;

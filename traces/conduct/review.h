@@ -19,8 +19,9 @@
  * ample time: while timers run, and while it is up and has no write pending.
  *
  * Each excuse is a named predicate.  Its comment gives the legal behavior and its test.  A name
- * in capitals is a style of tests/engines/styles/style.h, whose runs bench/false_breaches.c
- * judges.  "Habit" refers to tests/engines/habit_engine.py.
+ * in capitals is a style of tests/engines/styles/style.h, and "habit" refers to
+ * tests/engines/habit_engine.py.  bench/false_breaches.c judges random runs, also those of the
+ * styles.  An excuse that names no test is a precaution, which no known run needs.
  *
  * A server with a stopped thread, or with a handler that has not returned, is judged only by
  * history.  A storage error excuses what the server then omits, and its stepping down, but not
@@ -114,7 +115,7 @@ typedef struct server {
     /* What it has received. */
     const trace_event *snapshot; /* the latest one that has arrived since its boot, or NULL */
     uint64_t heard_term, heard_commit;
-    uint64_t allowed_commit; /* the highest commit index that a matching request has given it */
+    uint64_t allowed_commit; /* the highest commit index that a request can have given it */
     sim_entry_id offered;    /* the newest entry of any request */
     event_list requests;     /* the deliveries of AppendEntries with entries */
     sim_set unreadable;      /* senders of messages that may mean anything */

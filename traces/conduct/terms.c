@@ -35,7 +35,7 @@ static void on_event(review *r, server *s, const trace_event *e)
 
 /* A server may ignore a stranger, a candidate while it believes in a leader, and a reply that
  * it no longer waits for.  Some libraries look at a heartbeat's reply only to renew their
- * lease. */
+ * lease.  Test: random runs of the core. */
 static bool must_heed_term(const reaction *re)
 {
     const trace_envelope *m = re->message;
@@ -75,7 +75,8 @@ static bool has_other_reason_to_resign(const review *r, const server *s, uint64_
 }
 
 /* A candidate may give up when voters refuse, and a leader when a reply completes its removal
- * or a transfer, or when it finds that its lease has run out. */
+ * or a transfer, or when it finds that its lease has run out.  Test: random runs of the
+ * core. */
 static bool may_resign_on_message(const reaction *re)
 {
     const trace_envelope *m = re->message;
@@ -109,7 +110,8 @@ static bool is_unsaved_by_verdict(const review *r, const trace_event *send)
     return r->verdict == RULE_tells_unsaved_term && send == review_fact(r, 1);
 }
 
-/* The threads of hashicorp/raft may still send the requests of an earlier leadership. */
+/* The threads of hashicorp/raft may still send the requests of an earlier leadership.  Test:
+ * test_excuses.py. */
 static bool is_of_earlier_office(const server *s, const trace_envelope *m)
 {
     return !m->reply && s->led_term && m->head.term <= s->led_term;

@@ -32,7 +32,8 @@ static void on_event(review *r, server *s, const trace_event *e)
         wait_anew(s, s->reaction.input ? s->reaction.input : e);
 }
 
-/* Libraries put off a campaign while a change or a snapshot is not applied yet. */
+/* Libraries put off a campaign while a change or a snapshot is not applied yet.  Test: random
+ * runs of the core. */
 static bool must_campaign(const review *r, const server *s)
 {
     const trace_node *n = review_node(r, s->id);
@@ -42,7 +43,8 @@ static bool must_campaign(const review *r, const server *s)
 }
 
 /* A library may let its timer run, and look at its last contact when it expires, as
- * hashicorp/raft does.  One with its own timers may campaign in a later wake-up. */
+ * hashicorp/raft does.  One with its own timers may campaign in a later wake-up.  Test:
+ * test_excuses.py. */
 static bool may_wait_on(const review *r, const server *s, sim_us waited_us)
 {
     return r->has_own_clock || (s->contact && waited_us < review_timeout(r, s).high);
@@ -65,7 +67,8 @@ static void judge_idle_timer(review *r, server *s)
     }
 }
 
-/* A timer may fire early if a command of the scenario sets it, or changes the clock. */
+/* A timer may fire early if a command of the scenario sets it, or changes the clock.  Test:
+ * test_a_long_list_of_broken_rules_is_visibly_shortened. */
 static bool is_timer_forced(const review *r, const server *s, const trace_event *timer)
 {
     const trace_event *cause = trace_event_numbered(r->t, timer->cause);
@@ -112,7 +115,7 @@ static void on_reaction(review *r, server *s)
         judge_idle_timer(r, s);
 }
 
-/* An engine may ignore its election timer if it states a reason. */
+/* An engine may ignore its election timer if it states a reason.  Test: test_excuses.py. */
 static bool has_declined_election(const server *s)
 {
     assert(!s->ignored_timer);

@@ -8,7 +8,8 @@ static sim_id vote_of(const review *r, const trace_node *n)
 
 /* Leader stickiness lasts an election timeout from the last contact or from a boot.  Libraries
  * that count ticks or use a flag keep it for as long as they know a leader.  One that a server
- * has learned of after a write shows only with its next input. */
+ * has learned of after a write shows only with its next input.  Test: random runs of etcd
+ * raft. */
 static bool may_guard(const review *r, const server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
