@@ -52,6 +52,9 @@ ON_THE_CORE = {
              "to a later time. The election timer of n2 and n3 never fired"),
     "slow disks": ("cluster 3; option disk_latency 400ms; await leader within 3s", 2,
                    "(option disk_latency, line 2), but the election timeout fires"),
+    "late reports": ("cluster 3; option persisted_latency 90ms; elect n1; crash n3; "
+                     'request ann "add 1" as w; await w ok within 50ms', 2,
+                     "has not committed it (option persisted_latency, line 2)"),
     "learner": ("cluster 3; spare n4; elect n1; add n4 learner; converge; crash n1 n2; "
                 "await leader within 1s", 4, "n4 is only a learner"),
     "demoted": (f"cluster 3; elect n1; demote n3; converge; crash n2; {WRITE}; settle; expect w ok",

@@ -90,6 +90,9 @@ static void count_answer(const stretch *s, const trace_call *call, answers *met)
     const trace_leg_outcome outcome = walk_outcome_of(call);
     if (outcome == TRACE_LEG_LATE && trace_message_arrived(call->reply)) {
         met->has_late_reply = true;
+        if (call->is_reply_unpaired) /* it may answer an earlier request, so its time is unknown
+                                      */
+            return;
         sum->late_replies++;
         sum->late_from = call->reply.send->node_id;
         sum->late_to = call->campaign->node;
