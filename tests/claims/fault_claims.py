@@ -56,6 +56,7 @@ def is_needed(c, f):
         *(e["text"] for e in c.find("command") if e["verb"] in ASKING),
     ]
     words = {x for text in texts for x in text.split()} | {e["node"] for e in c.find("request")}
+    words |= {e["to"] for e in c.find("client")}
     return {f.node, f.peer or f.node} <= voters | words or words & {
         "all",
         "logs",
@@ -237,8 +238,8 @@ def fault_has_ended(c, what, lines, time, at):
         for f in x
         if f.kind == kind and f.ended <= c.now and (not lines or f.lines & set(lines))
     ]
-    c.message = next(e for e in ends if time.is_about(e["at_us"]) and at.has(e))
-    return True
+    c.message = next((e for e in ends if time.is_about(e["at_us"]) and at.has(e)), {})
+    return c.message
 
 
 def stalls(c, sender, receiver):

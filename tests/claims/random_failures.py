@@ -153,7 +153,11 @@ class Sample:
     kinds: Counter = field(default_factory=Counter)  # of its claims
     lines: set = field(default_factory=set)  # with 1 in place of each number
 
-    def add(self, path, paragraphs):
+    def add(self, print_claims, paths):
+        for pair in zip(paths, checker.paragraphs_of(print_claims, paths), strict=True):
+            self.add_run(*pair)
+
+    def add_run(self, path, paragraphs):
         self.lines |= {x["heading"] for x in paragraphs}
         for _, line, x in checker.claims_of(path, paragraphs):
             self.kinds[x.kind] += 1
@@ -173,8 +177,7 @@ def check(program, print_claims, first_seed, count, engine="native", sample=None
             paths = failures(program, seeds, engine, folder)[:count]
             if not paths:
                 raise RuntimeError(f"no scenario of the seeds {seeds} has failed on {engine}")
-            for pair in zip(paths, checker.paragraphs_of(print_claims, paths), strict=True):
-                sample.add(*pair)
+            sample.add(print_claims, paths)
         first_seed, count = seeds.stop, count - len(paths)
     return sample
 

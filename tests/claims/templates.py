@@ -42,8 +42,9 @@ def is_in(form, lines):
 def unused(lines):
     """The templates that none of these lines has.  A phrase may have a singular and a plural."""
     lines = {re.sub(r"\d+", "1", x).lower() for x in lines}
-    return {
-        x: name
-        for x, name in templates().items()
-        if not any(is_in(form, lines) for form in re.sub(r"(?<![%-])\d+", "1", x).lower().split("|"))
-    }
+
+    def is_used(template):
+        forms = re.sub(r"(?<![%-])\d+", "1", template).lower().split("|")
+        return any(is_in(form, lines) for form in forms)
+
+    return {x: name for x, name in templates().items() if not is_used(x)}
