@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 
 import pytest
+from harness import needs_bugs
 from test_causes import fuzz, plugin
 
 pytestmark = pytest.mark.slow
@@ -143,3 +144,13 @@ def test_a_comparison_tells_two_rules_of_one_cause_apart(t):
     for shard in 1, 2:
         t.wavetank("fuzz", *search, f"--shard={shard}/2", f"--found=s/{shard}")
     assert failing[0] in fuzz(t, "--merge", "s", GATE)[0]
+
+
+def test_the_only_failing_run_of_a_second_bug_is_examined_wherever_it_comes(t):
+    needs_bugs(t)
+    fuzz(t, "--bug=read_before_own_term", "--seeds=1..1000", "--found=known")
+    (second,) = fuzz(t, "--bug=read_joins_round", "--seeds=1..100")[0]
+    seed = int(second["first_seed"])
+    both = "--bug=read_before_own_term", "--bug=read_joins_round", "--known=known"
+    for first in range(seed - 4, seed):
+        t.wavetank("fuzz", *both, f"--seeds={first}..{seed}").expect(1, out="read_is_confirmed")

@@ -152,17 +152,28 @@ static bool is_in_sample(uint64_t position, uint64_t events, bool is_wording_kno
            0;
 }
 
-/* A traced run costs about four plain ones, so the sample goes where that is worth most: to
- * short runs, to the first seeds, and to a failure whose message has other words than those of
- * the known files, such as "durable on no node" beside "durable only on n1". */
+/* A file without a guilty rule may list only the rules of a sample (cause_record.h).  Looking
+ * at more runs than its own search did would report its bug again. */
+static bool may_lack_rules(const known_cause *known)
+{
+    return (known->rules & search_thesis_rules()) == search_thesis_rules();
+}
+
+/* A traced run costs about four plain ones.  So after the first seeds, the sample goes where
+ * that is worth most: to short runs, and to a failure whose message has other words than those
+ * of the known files, such as "durable on no node" beside "durable only on n1". */
 bool known_samples(const known_list *list, uint64_t position, uint64_t events,
                    const search_verdict *failure)
 {
-    return search_can_have_rules(failure) &&
-           (known_find(list, failure)
-                ? is_in_sample(position, events, has_known_wording(list, failure))
-                : is_in_sample(position, events, true) ||
-                      is_in_sample(position, events, false));
+    enum { ALL_EXAMINED_SEEDS = 500 };
+    if (!search_can_have_rules(failure))
+        return false;
+    const known_cause *known = known_find(list, failure);
+    if (position < ALL_EXAMINED_SEEDS && !(known && may_lack_rules(known)))
+        return true;
+    return known
+               ? is_in_sample(position, events, has_known_wording(list, failure))
+               : is_in_sample(position, events, true) || is_in_sample(position, events, false);
 }
 
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
