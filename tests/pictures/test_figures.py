@@ -107,6 +107,13 @@ def test_a_new_leader_appends_in_every_format(t, kind):
         assert words.count("appends 1@1") == 3
 
 
+def test_the_text_formats_keep_the_parts_of_a_label_apart(t):
+    sites = "cluster 3\nsite east n1 n2\nsite west n3\npreset elected n1\nisolate west\n"
+    draw(t, sites + 'figure "A write"\nrequest ann "add 1"\nsettle\n')
+    mermaid = t.read("out/mermaid/a_2.mmd")
+    assert "add 1, first opens a session" in mermaid and "still cut  east | west" in mermaid
+
+
 def test_a_row_of_requests_appends_in_every_format(t):
     for words in draw(t, LED + 'hide AppendEntries\nrepeat 5\npropose n1 "add 1"\nend\n'):
         assert "appends 2@1…6@1" in words

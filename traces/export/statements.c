@@ -88,8 +88,9 @@ static void put_pieces(builder *b, const pieces *p, bool named, size_t columns)
         while (len && p->at[i].text[len - 1] == ' ')
             len--;
         const size_t width = sim_text_columns(p->at[i].text, len);
-        const bool has_comma = b->text.len && b->text.at[b->text.len - 1] == ',';
-        const bool joins = !has_comma && ((i == 1 && named) || p->at[0].look == LOOK_PLAIN),
+        const int last = b->text.len ? b->text.at[b->text.len - 1] : 0;
+        const bool has_comma = last == ',', continues = (i == 1 && named) || last == ':';
+        const bool joins = !has_comma && (continues || p->at[0].look == LOOK_PLAIN),
                    fits = joins || (!has_comma && used + 2 + width <= columns);
         sim_text_put(&b->text, !i || !len ? "" : joins ? " " : fits ? ", " : "\n");
         sim_text_add(&b->text, p->at[i].text, len);
@@ -213,7 +214,10 @@ static void add_arrow(builder *b, const moment *m, int32_t from)
         message_senders(s, &part, &label);
     else if (outdated && !m->near)
         pieces_add(&label, LOOK_DIM, "sent earlier");
-    put_pieces(b, &label, true, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
+    /* "add 1, first opens a session": without the comma, that would read as one command. */
+    const load_call *call = part.received->call;
+    const bool is_command = s->is_figure && call && !call->is_answer;
+    put_pieces(b, &label, !is_command, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
     add(b,
         (statement){.kind = from < 0 ? STATEMENT_NOTE : STATEMENT_ARROW,
                     .look = label.at[0].look,
@@ -629,7 +633,7 @@ static void add_pages(builder *b)
 
 static const char *frame_of(builder *b, const server_cuts *cuts)
 {
-    return cuts ? wrapped(&b->s->arena, trace_cuts_words(&b->s->arena, b->s->t, cuts),
+    return cuts ? wrapped(&b->s->arena, trace_cut_sides_words(&b->s->arena, b->s->t, cuts),
                           b->limits.band_columns)
                 : NULL;
 }

@@ -181,8 +181,11 @@ const char *trace_still_cut_words(sim_arena *a, const trace *t, const server_cut
 const char *trace_cuts_words(sim_arena *a, const trace *t, const server_cuts *cuts)
 {
     const char *site = trace_cut_site_words(a, t, cuts, "is");
-    if (site)
-        return site;
+    return site ? site : trace_cut_sides_words(a, t, cuts);
+}
+
+const char *trace_cut_sides_words(sim_arena *a, const trace *t, const server_cuts *cuts)
+{
     const uint32_t n = t->header.nodes_n;
     const char *words = "";
     for (sim_id id = 1; id <= n && cuts[1].group != sim_first_nodes(n); id++)

@@ -21,6 +21,8 @@ const char *trace_still_cut_words(sim_arena *a, const trace *t, const server_cut
 /* "n1 n2 | n3", "n1 → n2 n3, n4 ↔ n5", "east | west | tie", or "east is cut off". The cuts must
  * not be NULL. */
 const char *trace_cuts_words(sim_arena *a, const trace *t, const server_cuts *cuts);
+/* The same without the last form, so that it can follow the word "cut". */
+const char *trace_cut_sides_words(sim_arena *a, const trace *t, const server_cuts *cuts);
 /* "n2 n3 → n1, n4 ↔ n5". to[id - 1] has the receivers of that sender. */
 const char *trace_links_words(sim_arena *a, const trace *t, const sim_set *to);
 /* "n1 n2". Five or more numbered names in a row become a range: "n1 n3–n64". */
