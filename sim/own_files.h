@@ -9,6 +9,8 @@
  *                      sim_files_show(&s->files, &(sim_durable){.term = ..., .entries = ...});
  *                      sim_outbox_end(&s->out, role, leader, commit);
  *
+ * No call of persisted() follows for them: they are durable once their sync has returned.
+ *
  * The engine declares SIM_CAN_OWN_FILES, and SIM_CAN_SYNCS if it reports every sync.  All of it
  * is inline, for C and C++. */
 #ifndef SIM_OWN_FILES_H
