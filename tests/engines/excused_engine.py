@@ -1,6 +1,6 @@
 """The Raft of habit_engine.py with rare behaviors that only one excuse of the rules allows.
 
-Each argument turns one on. They are complete only as far as tests/reports/test_excuses.py needs.
+Each argument turns one on. They are complete only as far as test_rule_excuses.py needs.
 
 sends_late        with a vote, a former leader sends the last request of its office once more
 asks_again        a candidate repeats its requests with the vote of n2

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from harness import PROGRAM, ROOT, check, needs_bugs
+from harness import PROGRAM, ROOT, built, check, needs_bugs
 from page_data import data_of
 from svg_checks import words_of
 
@@ -291,6 +291,16 @@ def test_the_commit_of_an_entry_that_a_restart_loses_is_not_pale(t):
     done.expect(1, out="which is committed up to 2")
     assert "commits 2" in drawn_words(t, pale=False)
     assert "commits 2" not in drawn_words(t, pale=True)
+
+
+def test_the_commit_of_a_second_lost_entry_is_not_pale(t):
+    script = """cluster 3; isolate n1; elect n2; propose n2 "add 5"; settle; snapshot n2; heal
+        await n1 commit 2 within 1s; settle; crash n1; restart n1"""
+    engine = built("tests/engines/own_files/own_files.so")
+    path = t.write("a.scenario", script.replace(";", "\n"))
+    done = t.wavetank("run", "--svg", "--engine", engine, path, env={"STORE_BUG": "log_ignored"})
+    done.expect(1, out="which is committed up to 2")
+    assert "commits 2" in drawn_words(t, pale=False)
 
 
 def test_a_heartbeat_among_the_steps_shows_what_it_sent(t):

@@ -40,6 +40,17 @@ def test_the_confirmation_of_an_entry_that_stays_is_not_marked(t):
     run(t, script, "command_forgotten").expect(1, out="another log", not_out="later restarts")
 
 
+def test_a_compaction_that_can_have_destroyed_the_entry_is_shown(t):
+    path = t.write("x.scenario", f"{WRITES}snapshot n2; crash n2; restart n2".replace(";", "\n"))
+    done = t.wavetank("run", *ENGINE, path, env={"STORE_BUG": "tail_dropped"})
+    done.expect(1, out="was deleted with a later snapshot").expect(1, out="snapshot taken 1@1")
+
+
+def test_a_reply_may_wait_for_a_sync_that_precedes_its_entries(t):
+    script = "cluster 3; hold disk n3; elect n1; heartbeat n1; settle; expect n1 paused"
+    run(t, script, "no_sync").expect(1, out="expected n1 paused", not_out="does not answer")
+
+
 def test_what_the_scenario_destroys_is_not_the_fault_of_the_store(t):
     done = run(t, f"{WRITES}crash n2; restart n2 wiped; expect n1 paused")
     done.expect(1, not_out="later restarts without")

@@ -269,8 +269,8 @@ static void read_facts(const trace_event *violation, trace_dependencies *d)
         d->evidence[1] = 0;
 }
 
-/* The loss of an acknowledged entry is a violation only if that entry is committed.  So its
- * first commit led to the violation, although it is neither of the two facts. */
+/* The loss of an acknowledged entry is a violation only if that entry is committed.  So the
+ * first commit of each led to the violation, although it is neither of the two facts. */
 static void start_at_lost_commit(const trace *t, const trace_event *violation,
                                  trace_dependencies *d)
 {
@@ -279,11 +279,27 @@ static void start_at_lost_commit(const trace *t, const trace_event *violation,
     if (!restart || t->events[restart - 1].kind != SIM_EVENT_RESTART ||
         trace_violation_index(violation, 0) <= kept)
         return;
-    for (const trace_event *e = t->events; e < violation; e++)
-        if (e->kind == SIM_EVENT_COMMIT && e->as->range.to > kept) {
-            distance_lower(d, e->seq, 1);
-            return;
+    uint64_t reached = kept;
+    for (const trace_event *e = t->events; e < violation && reached < d->evidence[0]; e++)
+        if (e->kind == SIM_EVENT_COMMIT && e->as->range.to > reached) {
+            distance_lower(d, e->seq, reached == kept ? 1 : DISTANCE_FAR);
+            reached = e->as->range.to;
         }
+}
+
+/* A library that compacts its own files can destroy entries that it had saved.  So if a restart
+ * loses all entries behind a snapshot, taking that snapshot belongs to the story. */
+static void start_at_compaction(const trace *t, const trace_event *violation,
+                                trace_dependencies *d)
+{
+    const trace_event *restart = trace_event_numbered(t, violation->as->violation.other_seq);
+    if (!restart || restart->kind != SIM_EVENT_RESTART || !restart->as->lifecycle.loaded)
+        return;
+    for (const trace_event *e = t->events; e < restart; e++)
+        if (e->node_id == restart->node_id && trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN &&
+            e->as->snapshot.last.index == restart->delta->last.index)
+            d->compaction = e->seq;
+    distance_lower(d, d->compaction, 1);
 }
 
 /* Returns false if no event explains the failure. */
@@ -296,8 +312,10 @@ static bool start_at_failure(const trace *t, const trace_event *e, const trace_w
                                 violates ? e->as->violation.other_seq : 0};
     distance_lower(d, reasons[0], 0);
     distance_lower(d, reasons[1], 0);
-    if (violates)
+    if (violates) {
         start_at_lost_commit(t, e, d);
+        start_at_compaction(t, e, d);
+    }
     return reasons[0] || reasons[1];
 }
 

@@ -308,7 +308,7 @@ static bool may_ignore_leader(const review *r, const server *s)
 }
 
 /* Some libraries cannot look up the entry with which their snapshot ends.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool begins_in_snapshot(const reaction *re, const trace_fields *f)
 {
     return re->before.snapshot.index && f->prev.index <= re->before.snapshot.index;

@@ -57,7 +57,7 @@ static void judge_election(review *r, server *s, const trace_event *e)
 }
 
 /* The threads of hashicorp/raft may send after their leader has stepped down.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool may_be_of_earlier_office(const server *s, uint64_t term)
 {
     return term <= s->led_term || term < s->votes_term;
@@ -119,7 +119,7 @@ static void on_event(review *r, server *s, const trace_event *e)
 
 /* A candidate with its own timers may first ask only as many voters as it needs (habit
  * asks_few).  After a change, it may use other voters than it has shown (MEMBERS_APPLIED).
- * Test: test_excuses.py. */
+ * Test: test_rule_excuses.py. */
 static bool may_ask_fewer(const review *r)
 {
     return r->has_own_clock || r->changes_members;
@@ -155,7 +155,7 @@ static void judge_requests(review *r, server *s, const trace_node *after,
 }
 
 /* A candidate may repeat its requests, also after a restart (habit goes_on), but not because
- * its election timer has expired.  Test: test_excuses.py. */
+ * its election timer has expired.  Test: test_rule_excuses.py. */
 static bool continues_campaign(const server *s)
 {
     const reaction *re = &s->reaction;
@@ -215,14 +215,14 @@ static bool may_answer_earlier_round(const server *s)
 }
 
 /* etcd raft counts only the first answer of each node, even if that is the late refusal of an
- * earlier round.  Test: test_excuses.py. */
+ * earlier round.  Test: test_rule_excuses.py. */
 static bool has_refused_pre_vote(const server *s)
 {
     return sim_has(s->pre_vote_refusals, s->reaction.message->head.from);
 }
 
 /* A library may put off its campaign until it has applied a change, or until a wake-up.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool may_campaign_later(const review *r)
 {
     return r->changes_members || r->has_own_clock;
@@ -246,7 +246,7 @@ static void judge_pre_votes(review *r, server *s, const trace_node *after)
 }
 
 /* A campaign may go on although a leader is heard if a transfer or a command orders it, also
- * afterwards.  Test: test_excuses.py. */
+ * afterwards.  Test: test_rule_excuses.py. */
 static bool is_campaign_ordered(const server *s)
 {
     assert(s->campaign);

@@ -97,7 +97,7 @@ static bool misses_inherited_entry(const review *r, sim_id leader)
 }
 
 /* A leader need not know what a successor has committed since its election.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool may_be_successors_commit(const review *r, sim_id leader, const support *has)
 {
     const trace_event *commit = review_fact(r, 0);

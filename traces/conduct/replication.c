@@ -81,7 +81,7 @@ static bool may_ignore_refusal(const review *r, const server *s, const trace_eve
 }
 
 /* A leader may follow the refusal's hint, and never goes back behind an acknowledgment.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool may_stay_at(const reaction *re, const progress *p, uint64_t prev)
 {
     return prev <= trace_fields_of(re->message).match || prev <= p->acknowledged_max;
@@ -339,7 +339,7 @@ static bool awaits_answer(const review *r, const progress *p)
 }
 
 /* The scenario may set a heartbeat that is too slow for its election timeout.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool has_slow_heartbeat(const review *r, const server *s, sim_us limit_us)
 {
     return 2 * trace_model_options(r->model, s->id)->heartbeat > limit_us;
@@ -381,7 +381,7 @@ static bool may_have_full_window(const progress *p)
 }
 
 /* A leader may keep a command back while its earlier entries are not committed.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool may_keep_command_back(const trace_node *n)
 {
     return n->commit != n->last.index;

@@ -76,8 +76,9 @@ static void judge_entries(review *r, server *s, const trace_event *restart)
                                                            : FIGURE_2_entries_are_saved,
         lost,
         "%s entry %" PRIu64 ", and later restarts without it: it was never saved, "
-        "or is not restored",
-        lost->kind == SIM_EVENT_COMMIT ? "commits" : "acknowledges", confirmed_by(lost));
+        "%sor is not restored",
+        lost->kind == SIM_EVENT_COMMIT ? "commits" : "acknowledges", confirmed_by(lost),
+        s->compaction && s->compaction > lost ? "was deleted with a later snapshot, " : "");
     breach_set_entries(b, s->id, restart->delta->last.index + 1,
                        review_node(r, s->id)->last.index);
 }
@@ -153,6 +154,8 @@ static void on_event(review *r, server *s, const trace_event *e)
         (void)take_confirmation(s, e->as->truncate.index - 1);
     else if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_ARRIVED) /* it may replace the whole log */
         list->n = 0;
+    else if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN)
+        s->compaction = e;
     else if (grants_vote(e))
         s->last_vote = e;
     else if (confirms_entries(r, s, e) &&

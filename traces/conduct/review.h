@@ -108,9 +108,10 @@ typedef struct server {
     const trace_event *storage_error; /* the latest one, or NULL */
 
     /* What its own files must keep (restarts.c). */
-    event_list confirmations;     /* of entries, by rising index */
-    const trace_event *last_vote; /* the latest grant that it has sent, or NULL */
-    bool has_damaged_files;       /* by a command of the scenario */
+    event_list confirmations;      /* of entries, by rising index */
+    const trace_event *last_vote;  /* the latest grant that it has sent, or NULL */
+    const trace_event *compaction; /* the latest snapshot that it has taken, or NULL */
+    bool has_damaged_files;        /* by a command of the scenario */
 
     /* What it has received. */
     const trace_event *snapshot; /* the latest one that has arrived since its boot, or NULL */

@@ -111,7 +111,7 @@ static bool is_unsaved_by_verdict(const review *r, const trace_event *send)
 }
 
 /* The threads of hashicorp/raft may still send the requests of an earlier leadership.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool is_of_earlier_office(const server *s, const trace_envelope *m)
 {
     return !m->reply && s->led_term && m->head.term <= s->led_term;

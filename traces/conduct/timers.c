@@ -44,7 +44,7 @@ static bool must_campaign(const review *r, const server *s)
 
 /* A library may let its timer run, and look at its last contact when it expires, as
  * hashicorp/raft does.  One with its own timers may campaign in a later wake-up.  Test:
- * test_excuses.py. */
+ * test_rule_excuses.py. */
 static bool may_wait_on(const review *r, const server *s, sim_us waited_us)
 {
     return r->has_own_clock || (s->contact && waited_us < review_timeout(r, s).high);
@@ -115,7 +115,8 @@ static void on_reaction(review *r, server *s)
         judge_idle_timer(r, s);
 }
 
-/* An engine may ignore its election timer if it states a reason.  Test: test_excuses.py. */
+/* An engine may ignore its election timer if it states a reason.  Test: test_rule_excuses.py.
+ */
 static bool has_declined_election(const server *s)
 {
     assert(!s->ignored_timer);

@@ -127,6 +127,8 @@ void trace_few_steps_print(const trace *t, const trace_dependencies *d, bool col
     for (uint64_t seq = 1; seq <= d->failure; seq++)
         s.is_shown[seq] = d->step[seq] == seq && trace_mark_of(d, seq);
     show_storage_error(t, &s);
+    if (d->compaction)
+        s.is_shown[d->step[d->compaction]] = true;
     add_context(t, &s);
     const uint64_t left_out = count_left_out(t, &s);
     if (left_out)
