@@ -351,6 +351,7 @@ class Run:
                 bool(old)
                 and e["timer"] == "election"
                 and "ignored" not in e
+                and not self.find("term", e["node"], old.began, e["seq"])  # it has won, and writes
                 and self.state(e["node"], e["seq"]).role == "pre_candidate"
                 and (
                     bool(self.find("send", e["node"], after=e["seq"], type="PreVote"))
