@@ -123,7 +123,7 @@ class Run:
             if node and (
                 "state" in e
                 or kind in ("crash", "restart", "pause", "resume")
-                or (kind == "disk" and now[node].replaced)
+                or (kind == "disk" and (now[node].replaced or e["op"] == "torn"))
             ):
                 now[node] = self.changed(now[node], e)
                 self.changes[node][0].append(e["seq"])
@@ -160,6 +160,8 @@ class Run:
             )
         # The disk may still have entries that the log has replaced.  Those do not count.
         new["on_disk"] = e.get("state", {}).get("durable", old.on_disk)
+        if e.get("op") == "torn" and not e["write"]:  # of a write that had ended
+            new["on_disk"] = min(old.on_disk, e.get("first", NEVER) - 1)
         if e["kind"] == "truncate":
             new["replaced"] = min(old.replaced or NEVER, e["index"])
         elif e["kind"] == "restart" or (

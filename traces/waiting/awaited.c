@@ -429,12 +429,9 @@ const char *wait_past_obstacle(inquiry *q, wait_request r)
     /* A leader that has been replaced may learn it much later, and the faults of that time are
      * not the reason. */
     const trace_event *replaced = r.response;
-    for (const trace_office *o = trace_latest_office(q->account); o && o->began > r.attempt;
-         o = o->previous)
-        replaced = o->began < replaced ? o->began : replaced;
     const trace_office *before = trace_latest_office(q->account);
-    while (before && before->began > r.attempt)
-        before = before->previous;
+    for (; before && before->began > r.attempt; before = before->previous)
+        replaced = before->began < replaced ? before->began : replaced;
     if (before && before->leader != r.attempt->node_id && wait_elected(q, r.attempt->node_id))
         for (replaced = r.attempt; replaced < r.response &&
                                    replaced->kind != SIM_EVENT_COMMAND &&

@@ -492,8 +492,7 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
     const sim_id id = c->leg->node;
     const sim_id leader = then->leader;
     const trace_office *own = wait_elector(then, id)->office;
-    if (leader &&
-        !sim_has(wait_voters(then, leader) | then->servers[leader].members.learners, id)) {
+    if (leader && !sim_has(trace_all_members(then->servers[leader].members), id)) {
         const char *since = wait_no_vote_since(then, id);
         wait_cite_sentence(q, &then->draft);
         wait_drop_citations(then);
