@@ -359,22 +359,21 @@ def has_fields(reply, text):
 PEERS = "(?:<ns>|the others)"
 
 
+def campaigns_with(c, objection):
+    return sum(
+        any(
+            objection in objections(c.run, call)
+            for peer in c.run.nodes - {x.node}
+            for call in c.run.calls(x.node, peer)
+            if call.request in x.requests
+        )
+        for x in c.rows[1]
+    )
+
+
 def is_typical(c, objection):
     """After "12 campaigns fail", the example must stand for at least half of them."""
-    return (
-        not c.rows
-        or 2
-        * sum(
-            any(
-                objection in objections(c.run, call)
-                for peer in c.run.nodes - {x.node}
-                for call in c.run.calls(x.node, peer)
-                if call.request in x.requests
-            )
-            for x in c.rows[1]
-        )
-        >= c.rows[0]
-    )
+    return not c.rows or 2 * campaigns_with(c, objection) >= c.rows[0]
 
 
 @reason(
@@ -449,9 +448,9 @@ def had_voted(c, peers, candidate):
     )
 
 
-@reason("split votes", "the votes are split")
-def split_votes(c):
-    return c.rows and is_typical(c, VOTE)
+@reason("split votes", "(in most of them, )?the votes are split")
+def split_votes(c, most):
+    return c.rows and campaigns_with(c, VOTE) >= (c.rows[0] // 2 + 1 if most else c.rows[0])
 
 
 def compares_rightly(c, call, voter, words):
@@ -498,7 +497,14 @@ def refuses(c, peers, verb, kind, details):
 
 @reason("has not answered", rf"{PEERS} ha(?:s|ve) not answered <type>")
 def not_answered(c, peers, kind):
-    return each_peer(c, peers, kind, lambda x, _: not is_answered(c, x))
+    """A voter that is still granting earlier requests answers late, which is something else."""
+
+    def is_silent(call, _):
+        voter, since = call.delivery["node"], call.delivery["seq"]
+        late = c.find("send", voter, since, type=f"{kind}Reply", to=call.request["from"], granted="yes")
+        return not is_answered(c, call) and not late
+
+    return each_peer(c, peers, kind, is_silent)
 
 
 @reason(
@@ -525,7 +531,7 @@ def late_replies(c):
     campaigns = c.rows[1] if c.rows else [x for x in c.run.campaigns if x.began <= c.now]
     return [
         [
-            end["at_us"] - c.run.time(x.stood)
+            end["at_us"] - call.request["at_us"]
             for peer in c.run.nodes - {x.node}
             for call in c.run.calls(x.node, peer)
             if call.reply

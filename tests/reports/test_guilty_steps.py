@@ -300,7 +300,7 @@ def test_the_commit_of_a_second_lost_entry_is_not_pale(t):
     path = t.write("a.scenario", script.replace(";", "\n"))
     done = t.wavetank("run", "--svg", "--engine", engine, path, env={"STORE_BUG": "log_ignored"})
     done.expect(1, out="which is committed up to 2")
-    assert "commits 2" in drawn_words(t, pale=False)
+    assert re.search(r"commits 2\s*quorum", drawn_words(t, pale=False))
 
 
 def test_a_heartbeat_among_the_steps_shows_what_it_sent(t):

@@ -41,7 +41,8 @@ def test_an_own_option_replaces_the_line_of_the_cluster(t):
 
 def test_a_line_that_the_command_line_overrides_is_not_cited(t):
     script = f"cluster 3; option disk_latency 1ms; {WRITE}await n2 durable 2 within 1s"
-    assert why(t, script, "--option", "disk_latency=3s").endswith("n2 is still writing it.")
+    reason = why(t, script, "--option", "disk_latency=3s")
+    assert reason.endswith("n2 is still writing it (option disk_latency, from --option).")
 
 
 @pytest.mark.parametrize(

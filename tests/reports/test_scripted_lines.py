@@ -51,7 +51,7 @@ ON_THE_CORE = {
     "skew": ("cluster 3; elect n1; skew n2 n3 -10s; crash n1; await leader within 600ms", 3,
              "to a later time. The election timer of n2 and n3 never fired"),
     "slow disks": ("cluster 3; option disk_latency 400ms; await leader within 3s", 2,
-                   "(option disk_latency, line 2), but the election timeout fires"),
+                   "(option disk_latency, line 2) come after their campaigns have ended"),
     "late reports": ("cluster 3; option persisted_latency 90ms; elect n1; crash n3; "
                      'request ann "add 1" as w; await w ok within 50ms', 2,
                      "has not committed it (option persisted_latency, line 2)"),

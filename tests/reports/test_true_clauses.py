@@ -23,6 +23,28 @@ STORIES = {
         ],
         ["took", ": fails"],
     ),
+    "a leader is awaited at a site": (
+        "cluster 5; site east n1 n2 n3; site west n4 n5; elect east; isolate east; "
+        "await leader west within 500ms",
+        ["(cut, line 5)", "n4 reaches only n5; a quorum is 3 of 5"],
+        ["Why it differs"],
+    ),
+    "equal timeouts split every vote": (
+        "cluster 3; option election_timeout 200ms..200ms; await leader within 1s",
+        ["elections (option election_timeout, line 2): the others had voted for themselves"],
+        [],
+    ),
+    "a failover waits for a long timeout": (
+        f"cluster 3; option election_timeout 1s..2s; elect n1; {LOAD}; crash n1; advance 3s; "
+        "expect outage at most 500ms",
+        ["no node leads (option election_timeout, line 2): n1 crashed"],
+        [],
+    ),
+    "the candidate's own write is no part of a reply's time": (
+        "cluster 3; option disk_latency 400ms; await leader within 3s",
+        ["replies (option disk_latency, line 2) come after their campaigns have ended"],
+        ["replies take"],
+    ),
     "a session's client also retries a refusal": (
         'cluster 3; elect n1; crash n2; transfer n1 -> n2; request ann "add 1" as w; expect w ok',
         ["'transferring', and is still being retried"],

@@ -96,7 +96,7 @@ static void count_answer(const stretch *s, const trace_call *call, answers *met)
         sum->late_replies++;
         sum->late_from = call->reply.send->node_id;
         sum->late_to = call->campaign->node;
-        sum->late_us += call->reply.end->at_us - call->campaign->stood->at_us;
+        sum->late_us += call->reply.end->at_us - call->request.send->at_us;
     } else if ((outcome == TRACE_LEG_REFUSED && call->reply.send <= s->last) ||
                (outcome == TRACE_LEG_IGNORED && call->request.end <= s->last)) {
         const trace_objection objection = trace_call_objection(s->a->t, call);

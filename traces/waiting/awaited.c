@@ -119,8 +119,12 @@ static void explain_role(inquiry *q, const goal *g)
 
 static void explain_leader(inquiry *q, const goal *g)
 {
+    const sim_site *site = g->named ? NULL : sim_site_named(&q->t->sites, g->part->wanted);
     if (q->leader && g->id == q->leader && g->part->wish == TRACE_WANTS_ANOTHER_NODE)
         wait_for_successor(q);
+    else if (site && q->leader) /* one of its nodes stands for all */
+        wait_for_leadership(
+            q, sim_next(site->nodes & (site->nodes & q->running ? q->running : q->all), 0));
     else if (g->named && g->named != q->leader)
         wait_for_leadership(q, g->named);
     else if (!g->named && g->id)

@@ -91,10 +91,14 @@ static void explain_candidates(inquiry *q, sim_set candidates)
                 wait_cite(q, wait_elector(q, id)->campaign->stood);
             }
         const char *result = election_result(q, first); /* again, for its events */
-        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s%s%s",
+        const sim_range timeout = trace_model_options(q->model, first)->election_timeout;
+        const bool are_in_step = timeout.low == timeout.high && sim_count(alike) > 1;
+        wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s%s%s%s",
                  wait_names(q, alike),
                  wait_join(q, wait_counted(q, elections, "election"), " and ",
                            wait_counted(q, campaigns - elections, "pre-vote")),
+                 wait_option(q, TRACE_OPTION_election_timeout,
+                             are_in_step && q->timers_run ? alike : 0),
                  *result ? ": " : "", result);
         for (sim_id id = 0; (id = sim_next(alike, id));)
             say_sole_candidate(q, id);

@@ -135,7 +135,12 @@ static const char *election_words(teller *s, const wait_row *row)
         const char *later = office_end_words(s, longest);
         text = wait_join(q, text, WAIT_AND "later, ", strcmp(later, text) != 0 ? later : "");
     }
-    return wait_join(q, "no node leads", ": ", text);
+    /* If no fault has held the election up, the timers have taken the time. */
+    const bool is_timed = !s->elections.delays.n && !s->elections.minority_us &&
+                          !s->elections.late && row->us * 2 > s->rows.us &&
+                          row->us * 2 > trace_model_options(q->model, 1)->election_timeout.low;
+    const char *option = wait_option(q, TRACE_OPTION_election_timeout, is_timed ? q->all : 0);
+    return wait_join(q, wait_format(q, "no node leads%s", option), ": ", text);
 }
 
 /* Whether the nodes differ about the members, or need a voter that a change has added. */

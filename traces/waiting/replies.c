@@ -1,5 +1,6 @@
 /* replies.c - says what became of a server's recent calls. Peers with the same fate share a
  * clause. */
+#include "traces/model/hindrances.h"
 #include "traces/model/refusal.h"
 #include "traces/waiting/inquiry.h"
 #include <assert.h>
@@ -28,6 +29,12 @@ typedef struct clause { /* before, the names of the peers, singular or plural */
     bool needs_settle;
 } clause;
 
+static bool outlasts_campaign(const trace_call *call)
+{
+    const trace_campaign *c = call->campaign;
+    return c && c->ended && !c->won && call->reply.end && call->reply.end > c->ended;
+}
+
 static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_calls)
 {
     const trace_call_message *leg = trace_last_message(call);
@@ -45,11 +52,17 @@ static fate fate_of(const inquiry *q, const trace_call *call, uint32_t later_cal
                                                                                    : HELD;
     if (leg->end->kind == SIM_EVENT_DROP) /* a refused vote would not have helped */
         return refused && call->campaign ? REFUSED : LOST;
-    if (call->is_late && q->timers_run)
+    if ((call->is_late || (!refused && !q->leader && outlasts_campaign(call))) && q->timers_run)
         return LATE;
     if (!call->reply.send)
         return leg->end->as->message.ignored ? REFUSED : UNANSWERED;
     return !refused ? ACCEPTED : has_taken ? CHUNK_TAKEN : REFUSED;
+}
+
+static bool is_storing(const inquiry *q, const trace_call *call)
+{
+    const sim_id voter = trace_envelope_of(call->request.send)->head.to;
+    return call->campaign && trace_model_unconfirmed(q->model, voter).oldest;
 }
 
 /* The call that the caller waits for: the latest that has met its fate, or else the oldest that
@@ -67,10 +80,11 @@ static const trace_call *awaited_call(const inquiry *q, const trace_call *call, 
     for (uint32_t i = 0; call && i < CALLS_MAX && call->request.send->seq > since;
          i++, call = call->previous) {
         const fate f = fate_of(q, call, i);
-        /* The reply to the latest request may be about to leave. */
-        const bool is_under_way = f == IN_FLIGHT ||
-                                  (f == REFUSED && !trace_last_message(call)->end) ||
-                                  (f == UNANSWERED && *found != UNANSWERED);
+        /* The reply to the latest request may be about to leave, and any vote may wait for its
+         * write. */
+        const bool is_under_way =
+            f == IN_FLIGHT || (f == REFUSED && !trace_last_message(call)->end) ||
+            (f == UNANSWERED && (*found != UNANSWERED || is_storing(q, call)));
         if (f != IN_FLIGHT || *found == IN_FLIGHT || !repeats) {
             awaited = call;
             *found = f;
@@ -182,7 +196,10 @@ static clause other_refusal(inquiry *q, const trace_call *call)
                      wait_format(q, " %s (%s%s)", m->type, why,
                                  is_stale || !call->campaign ? values : ""));
     if (!call->reply.send)
-        return verbs(q, "has not answered ", "have not answered ", m->type);
+        return verbs(q, "has not answered ", "have not answered ",
+                     wait_format(q, "%s%s", m->type,
+                                 wait_option(q, TRACE_OPTION_disk_latency,
+                                             is_storing(q, call) ? sim_one(m->head.to) : 0)));
     const char *rest = wait_format(q, " %s (%s%s%s)", m->type,
                                    why    ? why
                                    : rule ? rule
@@ -289,7 +306,10 @@ const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum)
         (!call->reply.send && !trace_call_reason(call) && sum->delays.n > 1))
         return "";
     if (most == TRACE_OBJECTION_VOTE)
-        return "the votes are split";
+        return sum->objections[most] == sum->failed ? "the votes are split"
+               : sum->objections[most] * 2 > sum->failed
+                   ? "in most of them, the votes are split"
+                   : "";
     return wait_format(q, "when %s asks, %s%s", wait_name(q, call->campaign->node),
                        wait_name(q, trace_envelope_of(call->request.send)->head.to),
                        refusal(q, call).singular);

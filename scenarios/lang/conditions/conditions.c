@@ -564,6 +564,8 @@ static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, boo
             part.wanted = t->status == LANG_REFUSED ? "refused" : sim_status_name(t->status);
     } else if (!t->at_most && lang_resolve(r, t->node, 0, &named, NULL) && named) {
         part.wanted = sim_count(named) == 1 ? lang_name(r, sim_next(named, 0)) : "";
+        if (!node && !*part.wanted && sim_count(t->node.sites) == 1)
+            part.wanted = r->s->config.sites.at[sim_next(t->node.sites, 0) - 1].name;
     } else if (!t->at_most && !number) {
         number = t->number;
     }
