@@ -164,6 +164,8 @@ class Run:
             new["on_disk"] = min(old.on_disk, e.get("first", NEVER) - 1)
         if e["kind"] == "truncate":
             new["replaced"] = min(old.replaced or NEVER, e["index"])
+            if e["index"] == old.snapshot[0] + 1:
+                new["last"] = old.snapshot
         elif e["kind"] == "restart" or (
             e.get("op") == "durable"
             and ("snapshot" in e or e.get("truncate", e.get("first", NEVER)) <= old.replaced)

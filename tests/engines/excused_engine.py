@@ -13,6 +13,8 @@ one_at_a_time     a leader keeps a command back while it has an uncommitted entr
 waits_on          a follower lets the first election timer after a leader's message pass
 declines          n3 never campaigns, and says why
 insists           a candidate that was ordered to campaign ignores the leader of its term
+stands_at_once    n2 campaigns as soon as it has accepted a command
+repeats_late      at the first reply after its commit, a leader sends its first request again
 retries_same      after a refusal, a leader repeats its request
 hints_high        a refusal names the end of the log
 """
@@ -27,7 +29,7 @@ if "insists" in VARIANTS:
 
 class Server(habit_engine.Server):
     old_request = None
-    has_heard = is_ordered = False
+    has_heard = has_repeated = is_ordered = False
     refusers = frozenset()
 
     def send(self, to, kind, shown, **hidden):
@@ -69,8 +71,13 @@ class Server(habit_engine.Server):
             self.send(sender, "AppendEntriesReply", shown, vote=self.vote, asked=m["term"])
         else:
             super().on_append(sender, m)
+        if "stands_at_once" in VARIANTS and self.name == "n2" and len(self.log) > 2:
+            self.time_out()
 
     def on_append_reply(self, sender, m):
+        if "repeats_late" in VARIANTS and self.commit and not self.has_repeated:
+            self.has_repeated = True
+            self.actions.append(self.old_request)
         if m["ok"] or "retries_same" not in VARIANTS:
             super().on_append_reply(sender, m)
 

@@ -3,12 +3,13 @@ and is accused without it."""
 
 import shlex
 import sys
+from pathlib import Path
 
 import pytest
 from harness import ROOT, needs_bugs
+from hosted_library import built_engine
 from test_evidence import marks
 from test_library_steps import run_edited
-from test_true_reasons import built_engine
 
 pytestmark = pytest.mark.slow
 
@@ -44,6 +45,8 @@ ROWS = {
     "may_wait_on": ("waits_on", "cluster 3; elect n1; crash n1; await leader within 2s"),
     "has_declined_election": ("declines", "cluster 3; crash n1 n2; advance 10s"),
     "may_stay_at": ("retries_same hints_high", f"{DIVERGED}; advance 600ms"),
+    "may_precede_campaign": ("stands_at_once", f"cluster 3; elect n1; {WRITE}; settle"),
+    "may_have_waited_for_reply": ("repeats_late", "cluster 2; elect n1; heartbeat n1; settle"),
     "has_slow_heartbeat": (
         None,
         """cluster 2; option heartbeat 200ms; option election_timeout 150ms..900ms; elect n1
@@ -85,6 +88,20 @@ def test_a_request_in_a_batch_can_raise_a_commit_index_that_is_not_shown_yet(t):
         remove n4; settle; timeout n3; pause n1; remove n3; propose n2 "add 1"; settle
         heartbeat n2; resume n1; busy n1; settle"""
     report(t, script, "--engine", built_engine("etcd", "etcd")).expect(1, not_out="Raft's rule")
+
+
+def test_a_truncation_down_to_the_snapshot_deletes_nothing_before_it(t):
+    script = f"""cluster 3; option snapshot_every 3; option modes "trailing_logs"; preset elected n1
+        {WRITE}; elect n3; isolate n3; propose n3 "add 1"; elect n2; elect n1; {WRITE}; heal
+        advance 310ms"""
+    done = report(t, script, "--engine", built_engine("openraft", "openraft.so"))
+    done.expect(1, not_out="deletes entry 1")
+
+
+def test_the_documented_remark_on_openraft_holds(t):
+    path = Path(ROOT, "sim/engines/openraft/found/remarks/higher_term_is_adopted.scenario")
+    done = report(t, path.read_text("utf-8"), "--engine", built_engine("openraft", "openraft.so"))
+    done.expect(1, out="gets RequestVote of term 3, and stays in term 2")
 
 
 def test_a_leader_need_not_know_what_its_successor_has_committed(t):

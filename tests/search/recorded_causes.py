@@ -14,7 +14,8 @@ RECORD = re.compile(r"(?m)^# Cause for --known( while this passes)?: (.*)$")
 
 
 def files_of(adapter: str) -> list[Path]:
-    return sorted(Path(ROOT, "sim/engines").glob(f"{adapter}/found/**/*.scenario"))
+    paths = Path(ROOT, "sim/engines").glob(f"{adapter}/found/**/*.scenario")
+    return sorted(path for path in paths if path.parent.name != "remarks")  # they have no cause
 
 
 def failing_form(path: Path) -> str:

@@ -48,7 +48,7 @@ static uint64_t last_after_call(const review *r, const trace_event *e)
 {
     uint64_t last = e->as->truncate.index - 1;
     const trace_event *end = r->t->events + r->t->events_n;
-    for (const trace_event *next = e; next < end && next->node_id == e->node_id; next++) {
+    for (const trace_event *next = e + 1; next < end && next->node_id == e->node_id; next++) {
         if (next->kind == SIM_EVENT_PREEMPT)
             return UINT64_MAX;
         if (next->cause == e->cause && next->delta->changed & SIM_STATE_LAST)

@@ -258,6 +258,13 @@ static bool may_tell_lower_commit(const review *r, const server *s, sim_id follo
            term != review_node(r, s->id)->term;
 }
 
+/* A request may have been made earlier, and have waited for the follower's reply to the one
+ * before, as in openraft.  Test: test_rule_excuses.py. */
+static bool may_have_waited_for_reply(const reaction *re, sim_id follower)
+{
+    return reaction_takes(re, TRACE_RPC_APPEND, true) && re->message->head.from == follower;
+}
+
 /* A leader may have committed more than it has reported yet (LATE_COMMIT), but not more than
  * its log has. */
 static void judge_commit_field(review *r, server *s, const trace_envelope *m,
@@ -265,8 +272,9 @@ static void judge_commit_field(review *r, server *s, const trace_envelope *m,
 {
     const reaction *re = &s->reaction;
     const trace_node *after = review_node(r, s->id);
-    const bool is_low =
-        f->commit < re->before.commit && !may_tell_lower_commit(r, s, m->head.to, f);
+    const bool is_low = f->commit < re->before.commit &&
+                        !may_tell_lower_commit(r, s, m->head.to, f) &&
+                        !may_have_waited_for_reply(re, m->head.to);
     if (f->has_commit && (is_low || (re->is_complete && f->commit > after->last.index))) {
         trace_breach *b =
             review_accuse(r, s, FIGURE_2_request_shows_the_commit, re->input,

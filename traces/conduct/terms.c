@@ -124,6 +124,17 @@ static bool has_source(const server *s, uint64_t term)
     return term <= s->heard_term || term <= s->sent_term;
 }
 
+/* A server may answer in the request's term, and then begin a campaign that has waited for this
+ * request, as openraft does in a transfer.  Test: test_rule_excuses.py. */
+static bool may_precede_campaign(const server *s, const trace_envelope *m)
+{
+    const reaction *re = &s->reaction;
+    const trace_event *vote = reaction_effect(re, SIM_EVENT_VOTE);
+    if (!m->reply || !vote || vote->as->vote.candidate != s->id)
+        return false;
+    return m->head.term >= re->before.term && m->head.term >= re->message->head.term;
+}
+
 static void judge_sent_term(review *r, server *s, const trace_node *after,
                             const trace_event *send)
 {
@@ -136,7 +147,8 @@ static void judge_sent_term(review *r, server *s, const trace_node *after,
         review_accuse(r, s, FIGURE_2_term_is_saved, re->input,
                       "sends %s in term %" PRIu64 ", but has saved only term %" PRIu64, m->type,
                       m->head.term, s->saved_term);
-    else if (m->head.term < after->term && is_current && !is_of_earlier_office(s, m))
+    else if (m->head.term < after->term && is_current && !is_of_earlier_office(s, m) &&
+             !may_precede_campaign(s, m))
         review_accuse(r, s, FIGURE_2_message_has_current_term, re->input,
                       "is in term %" PRIu64 ", but its %s says term %" PRIu64, after->term,
                       m->type, m->head.term);
