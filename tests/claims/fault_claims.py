@@ -339,7 +339,8 @@ def has_missed_heartbeat(c):
     leader = commit["node"]
     append, _ = c.run.entry(leader, c.entry[0], commit["seq"])
     is_on_the_way = any(
-        f.node == c.lagging and not f.peer or (f.node, f.peer) == (leader, c.lagging)
+        (f.node, f.peer) in ((c.lagging, ""), (leader, c.lagging))
+        or ((f.kind, f.node) == ("paused", leader) and f.began > commit["seq"])
         for f in faults_of(c)
     ) or not faults_of(c)
     calls = c.find("send", leader, append["seq"], to=c.lagging, type=LOG_REQUESTS)

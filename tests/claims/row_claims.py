@@ -845,12 +845,24 @@ def outage(c, load, is_open, length, begin):
     c.load, c.reason_of = load or "", None
     first, last = c.line["from_us"], c.line["to_us"]
     served = [e["at_us"] for e in c.run.successes(c.load)]
+    length += sum(map(microseconds, re.findall(r"its length omits (\S+)", c.rest)))
     return (
         begin.is_about(first)
         and abs(length - (last - first)) <= (last - first) * 0.0101 + 1
         and not any(first < us < last for us in served)
         and (is_open or last in served)
     )
+
+
+@summary("row: skipped time", r"its length omits <t> of skipped time")
+def omits_skipped_time(c, time):
+    first, last = c.line["from_us"], c.line["to_us"]
+    jumps = [
+        e["at_us"] - max(first, c.run.time(e["seq"] - 1))
+        for e in c.run.find("timer", None, c.run.until(first), c.run.until(last))
+        if not c.run.time_flows(e["seq"])
+    ]
+    return time.is_about(sum(jumps))
 
 
 CAUSES = {

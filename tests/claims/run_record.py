@@ -429,6 +429,8 @@ class Run:
                     and (x.request["type"] + "Reply" == reply["type"] or x is call)
                 ]
                 alike = [x for x in waiting if x.request.get("term") == reply.get("term")]
+                if reply.get("why") == "it is in a later term":
+                    alike = [x for x in waiting if x.request["term"] < reply["term"]] or alike
                 call = (alike or waiting[::-1] or [None])[0]
             if call:
                 call.reply = reply
