@@ -466,6 +466,8 @@ def compares_rightly(c, call, voter, words):
             if found[3]
             else c.run.has(call.delivery["node"], own, call.delivery["seq"] - 1)
         )
+    if found := re.fullmatch(r"(\S+) was the known leader", words):
+        return voter.leader == found[1]
     if words.startswith("the reply has "):
         return has_fields(call.reply, words.removeprefix("the reply has "))
     if words == "outdated term":

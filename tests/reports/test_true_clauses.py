@@ -29,6 +29,11 @@ STORIES = {
         ["(cut, line 5)", "n4 reaches only n5; a quorum is 3 of 5"],
         ["Why it differs"],
     ),
+    "the summary also counts an open campaign that has no chance": (
+        "cluster 3; preset elected n1; crash n3; remove n2 as r; await r ok within 1s",
+        ["at least 3 campaigns fail", "4 elections fail"],
+        [],
+    ),
     "equal timeouts split every vote": (
         "cluster 3; option election_timeout 200ms..200ms; await leader within 1s",
         ["elections (option election_timeout, line 2): the others had voted for themselves"],

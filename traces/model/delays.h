@@ -62,7 +62,8 @@ typedef struct trace_election_sum {
     /* The failed campaigns that have met each objection, and its latest call. */
     uint64_t objections[TRACE_OBJECTION_COUNT];
     const trace_call *example[TRACE_OBJECTION_COUNT];
-    uint64_t late;             /* the failed campaigns to which a reply came after their end */
+    bool has_open; /* a further campaign has not ended, although it may have no chance left */
+    uint64_t late; /* the failed campaigns to which a reply came after their end */
     uint64_t late_replies;     /* of those */
     sim_us late_us;            /* that these took together */
     sim_id late_from, late_to; /* the link of one of them, or 0 */

@@ -139,6 +139,7 @@ static void add_campaign(const stretch *s, const trace_campaign *c)
     }
     sum->late += met.has_late_reply;
     sum->failed += has_failed;
+    sum->has_open |= !c->ended;
     sum->failed_us += has_failed ? until->at_us - c->began->at_us : 0;
     if (trace_lacking_quorum(&members, willing, false).voters)
         trace_delays_add(&sum->delays, &delays, false);

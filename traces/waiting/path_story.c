@@ -207,11 +207,13 @@ static const char *campaign_words(const teller *s)
                            ? wait_join(q, is_mostly ? "" : "for a while", ", ",
                                        "the nodes that can reach each other are no majority")
                            : "";
+    const char *failures =
+        wait_format(q, "%s%s campaigns fail", sum->has_open ? "at least " : "",
+                    wait_number(q, sum->failed));
     if (sum->failed > 1)
-        text = wait_join(
-            q, text, WAIT_AND,
-            wait_join(q, wait_format(q, "%s campaigns fail", wait_number(q, sum->failed)), ": ",
-                      is_mostly ? "" : wait_vote_outcome(q, sum)));
+        text =
+            wait_join(q, text, WAIT_AND,
+                      wait_join(q, failures, ": ", is_mostly ? "" : wait_vote_outcome(q, sum)));
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
         if (!is_delay_told(s, d))
             text = wait_join(q, text, WAIT_AND, delay_during(q, d, sum->from_us, sum->to_us));

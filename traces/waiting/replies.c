@@ -200,6 +200,8 @@ static clause other_refusal(inquiry *q, const trace_call *call)
                      wait_format(q, "%s%s", m->type,
                                  wait_option(q, TRACE_OPTION_disk_latency,
                                              is_storing(q, call) ? sim_one(m->head.to) : 0)));
+    if (!why && !rule && call->voter.leader && !call->is_reply_unpaired)
+        values = wait_format(q, "; %s was the known leader", wait_name(q, call->voter.leader));
     const char *rest = wait_format(q, " %s (%s%s%s)", m->type,
                                    why    ? why
                                    : rule ? rule
