@@ -503,8 +503,8 @@ def not_answered(c, peers, kind):
 
     def is_silent(call, _):
         voter, since = call.delivery["node"], call.delivery["seq"]
-        late = c.find("send", voter, since, type=f"{kind}Reply", to=call.request["from"], granted="yes")
-        return not is_answered(c, call) and not late
+        later = c.find("send", voter, since, type=f"{kind}Reply", to=call.request["from"])
+        return not is_answered(c, call) and all(e.get("granted") != "yes" for e in later)
 
     return each_peer(c, peers, kind, is_silent)
 

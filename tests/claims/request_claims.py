@@ -454,7 +454,7 @@ def never_had_lease(c, node):
 @reason(
     "lease had ended",
     r"the lease of <n> had ended (?:with the transfer \(<at>\)"
-    r"|at <t>; no quorum had answered the heartbeats that it sent after <t>)",
+    r"|at <t>; no quorum had answered a round of heartbeats that began after <t>)",
 )
 def lease_had_ended(c, node, at, end, begin):
     at_refusal(c)

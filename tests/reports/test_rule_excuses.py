@@ -1,5 +1,5 @@
-"""Legal behaviors that random runs rarely show. Each row is named after an excuse of traces/conduct,
-and is accused without it."""
+"""Legal behaviors that random runs rarely show. Each row is named after an excuse of
+traces/conduct, and is accused without it."""
 
 import shlex
 import sys
@@ -105,7 +105,7 @@ def test_the_documented_remark_on_openraft_holds(t):
 
 
 def test_a_leader_need_not_know_what_its_successor_has_committed(t):
-    """n2 has inherited an entry 2, but n3 commits another. The fault is the missing confirmation."""
+    """n2 has inherited an entry 2, but n3 commits another. Its fault is to ask no quorum."""
     needs_bugs(t)
     script = f"""cluster 5; bug read_unconfirmed; bug read_before_own_term; preset elected n1
         {WRITE}; deliver n1 -> n2; drop all; crash n1; timeout n2; settle until n2 leader

@@ -140,8 +140,8 @@ static const char *state_lease(const refusal *r)
     if (lease.kind == TRACE_LEASE_TIMED && lease.until_us <= r->then->now_us)
         return wait_format(
             r->q,
-            "the lease of %s had ended at %s; no quorum had answered the heartbeats that it "
-            "sent after %s",
+            "the lease of %s had ended at %s; no quorum had answered a round of heartbeats "
+            "that began after %s",
             name, wait_time(r->q, lease.until_us), wait_time(r->q, lease.from_us));
     return "the messages do not show that the lease had ended";
 }
