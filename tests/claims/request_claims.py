@@ -296,6 +296,15 @@ def ignores_order(c, node):
     return not any(x.node == node and since < x.stood <= c.now for x in c.run.campaigns)
 
 
+@reason("appended during the transfer", r"<n> appended <k> more entr(?:y|ies) during the transfer")
+def appended_during_transfer(c, node, count):
+    return count <= sum(
+        len(e["entries"])
+        for e in c.find("append", node)
+        if c.run.state(node, e["seq"]).transferring
+    )
+
+
 # ---- the engine's reason for a refusal: these are about the moment of the answer ----
 
 

@@ -65,6 +65,13 @@ def test_a_server_that_answers_without_progress_is_named(t):
     check(lines[-1].startswith("n1 sent the same InstallSnapshot to n3 40 times"), lines)
 
 
+def test_writes_that_spoil_a_transfer_are_named(t):
+    needs_bugs(t)
+    script = "cluster 2; bug transfer_takes_writes; preset elected n1; transfer n1 -> n2 as t; "
+    script += 'repeat 50; propose n1 "add 1"; advance 4ms; end; await t ok within 1s'
+    run(t, script, "--no-trace").expect(1, out="more entries during the transfer")
+
+
 def test_a_read_index_beyond_the_leaders_log_is_named(t):
     needs_bugs(t)
     script = 'cluster 2; bug no_noop; preset elected n2; read n1 "get" as r; await r ok within 1s'

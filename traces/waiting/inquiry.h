@@ -478,6 +478,7 @@ bool wait_is_committed(const inquiry *q, wait_request r);
 bool wait_say_failed_write(inquiry *q, const trace_event *response);
 /* Whether the node has applied the entry of the request, whatever its response says. */
 bool wait_has_applied(const inquiry *q, sim_id id, wait_request r);
+void wait_say_failed_transfer(inquiry *q, wait_request r);
 
 /* ---- request_progress.c ---- */
 

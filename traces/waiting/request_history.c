@@ -139,3 +139,25 @@ bool wait_say_failed_write(inquiry *q, const trace_event *response)
                  wait_place(q, order));
     return order != NULL;
 }
+
+/* A target wins only if its log is as complete as the leader's (thesis 3.10). */
+void wait_say_failed_transfer(inquiry *q, wait_request r)
+{
+    uint64_t appended = 0;
+    bool transfers = false, has_ordered = false;
+    for (const trace_event *e = r.attempt; r.response && e < r.response; e++) {
+        if (e->node_id != r.attempt->node_id)
+            continue;
+        if (e->delta->changed & SIM_STATE_TRANSFERRING)
+            transfers = e->delta->transferring != 0;
+        if (e->kind == SIM_EVENT_ROLE)
+            break;
+        if (e->kind == SIM_EVENT_APPEND && transfers)
+            appended += e->as->append.n;
+        has_ordered |= e->kind == SIM_EVENT_SEND &&
+                       sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_TIMEOUT_NOW);
+    }
+    if (has_ordered && appended)
+        wait_say(q, WAIT_DETAIL, "%s appended %s more entr%s during the transfer",
+                 r.attempt->node, wait_number(q, appended), appended == 1 ? "y" : "ies");
+}
