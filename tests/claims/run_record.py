@@ -298,7 +298,10 @@ class Run:
         """The first commit of each entry."""
         found = {}
         for e in self.find("commit"):
-            for index in range(e["from"], e["to"] + 1):
+            # A snapshot from another node says nothing about the entries that it has replaced.
+            arrived = self.find("snapshot", e["node"], until=e["seq"], op="arrived")
+            first = max([e["from"], *(point(x["point"])[0] + 1 for x in arrived)])
+            for index in range(first, e["to"] + 1):
                 _, text = self.entry(e["node"], index, e["seq"])
                 found.setdefault(point(text or index), e)
         return found

@@ -161,6 +161,14 @@ static bool has_voted_for_another(const trace *t, const trace_call *call)
            vote != m->head.from && !(t->header.leaders_ordered_by_node && vote < m->head.from);
 }
 
+/* A reply that has waited for the disk can be older than the request that it is kept with. */
+static bool answers_earlier_request(const trace_call *call)
+{
+    const trace_envelope *m =
+        call->is_reply_unpaired ? trace_envelope_of(call->reply.send) : NULL;
+    return m && !m->term_unknown && m->head.term < call->voter.term;
+}
+
 trace_objection trace_call_objection(const trace *t, const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
@@ -172,6 +180,8 @@ trace_objection trace_call_objection(const trace *t, const trace_call *call)
         return call->is_reply_unpaired && stated != TRACE_OBJECTION_LEADER
                    ? TRACE_OBJECTION_UNKNOWN
                    : stated;
+    if (answers_earlier_request(call))
+        return TRACE_OBJECTION_UNKNOWN;
     const bool has_voted = has_voted_for_another(t, call);
     /* An entry of the request's own term comes from the rival that has won this election. */
     if (has_newer_log(t, call) && !(has_voted && call->voter.last.term == m->head.term))
