@@ -535,9 +535,8 @@ def heard_no_quorum(c, time):
     e = c.step_down
     since = c.run.until(e["at_us"] - time * 0.994 + 1)
     earlier = c.run.before(e["at_us"] - time * 1.006 - 1)
-    had_quorum = earlier <= c.first or c.run.is_quorum(
-        e["node"], heard_by_leader(c, earlier), e["seq"] - 1
-    )
+    heard = {x["from"] for x in c.run.find("deliver", e["node"], earlier, e["seq"])} | {e["node"]}
+    had_quorum = earlier <= c.first or c.run.is_quorum(e["node"], heard, e["seq"] - 1)
     c.first = max(c.first, earlier)
     return had_quorum and not c.run.is_quorum(e["node"], heard_by_leader(c, since), e["seq"] - 1)
 

@@ -581,12 +581,15 @@ def replies_outlast(c, trip, period):
 # ---- what has not been sent ----
 
 
-@reason("has sent nothing", r"<n> has sent (nothing|only replies) to <ns> since (?:then|event <k>)")
+@reason(
+    "has sent nothing",
+    r"<n> has sent (nothing|only replies) to <ns> since (?:that commit|event <k>)",
+)
 def sent_nothing(c, node, what, peers, since):
     since = c.find("commit", node)[-1]["seq"] if since is None else since
     sends = c.find("send", node, since, to=peers)
     return (
-        not sends
+        all("forged" in e for e in sends)
         if what == "nothing"
         else sends and not any(e["type"] in LOG_REQUESTS and "forged" not in e for e in sends)
     )

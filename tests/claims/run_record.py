@@ -317,7 +317,7 @@ class Run:
     @cached_property
     def campaigns(self):
         found, latest = [], {}
-        kinds = ("role", "term", "timer", "crash")
+        kinds = ("role", "term", "vote", "timer", "crash")
         events = [e for kind in kinds for e in self.find(kind) if e.get("timer") != "heartbeat"]
         for e in sorted(events + self.find("send", type=VOTE_REQUESTS), key=seq_of):
             node, seq = e["node"], e["seq"]
@@ -335,12 +335,23 @@ class Run:
             if old and not old.term and self.begins_election(e):
                 old.term, old.stood = self.state(node, seq).term, seq
             if e["kind"] == "send" and "forged" not in e:  # it may have waited for the disk
-                own = [x for x in found if (x.node, x.term) == (node, e["term"])]
-                for x in own[-1:] if e["type"] == "RequestVote" else filter(None, [old]):
+                for x in self.senders_of(e, [x for x in found if x.node == node], old):
                     x.requests.append(e)
         return found
 
+    def senders_of(self, request, own, current):
+        """Its campaign, if any.  The pre-votes of several rounds can leave after one write."""
+        if request["type"] == "RequestVote":
+            return [x for x in own if x.term == request["term"]][-1:]
+        step = self.find("send", request["node"], request["seq"], cause=request["cause"])
+        later = sum((x["type"], x["to"]) == ("PreVote", request["to"]) for x in step)
+        return own[-1 - later :][:1] if current else []
+
     def begins_election(self, e):
+        if e["kind"] == "vote":  # hashicorp/raft can give up its role while it stores the term
+            is_late = e["cause"] and self.event(e["cause"])["kind"] == "disk"
+            is_follower = self.state(e["node"], e["seq"]).role == "follower"
+            return is_late and is_follower and e["candidate"] == e["node"]
         if e["kind"] == "role":
             return e["to"] == "candidate"
         return e["kind"] == "term" and bool(

@@ -39,9 +39,9 @@ static void find_missed_leader(const trace_elections *a, trace_campaign *c)
     c->missed = c->heard && s->followed && !s->followed->ended ? s->followed : a->office;
     if (!c->missed)
         return;
-    const trace_event *latest = trace_model_heard(a->model, c->node, 0,
-                                                  TRACE_REQUESTS(TRACE_RPC_APPEND) |
-                                                      TRACE_REQUESTS(TRACE_RPC_SNAPSHOT));
+    const uint32_t calls =
+        TRACE_REQUESTS(TRACE_RPC_APPEND) | TRACE_REQUESTS(TRACE_RPC_SNAPSHOT);
+    const trace_event *latest = trace_model_heard(a->model, c->node, 0, calls);
     c->has_rejected = latest && (!s->heard || latest > s->heard);
     const trace_event *began = c->missed->began;
     c->silence = silence_of_leader(a, c->missed, c->node,
@@ -54,7 +54,9 @@ static void find_missed_leader(const trace_elections *a, trace_campaign *c)
     const trace_event *term = s->new_term && s->new_term->cause != c->began->cause
                                   ? s->new_term
                                   : a->electors[c->node].earlier_term;
-    if (!c->has_rejected || c->missed->ended || c->silence.fault.set || !term ||
+    const trace_event *call = trace_model_heard(a->model, c->node, c->missed->leader, calls);
+    const bool has_ignored = call && (!s->heard || call > s->heard);
+    if (!has_ignored || c->missed->ended || c->silence.fault.set || !term ||
         term->as->term.to <= c->missed->term)
         return;
     c->silence.rival = trace_term_origin(a, term->as->term.to, 0);
