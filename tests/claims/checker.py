@@ -72,6 +72,7 @@ def claims_of_reason(c, line):
         row
         and not row[1]
         and before["silence"]
+        and not re.match("a message |messages ", text)  # only the legs of a row speak so
         and re.match(r"[^:,;(]* (was|were|had|waited|ignored|no longer) ", text)
     ):
         vars(c).update(before)  # it goes on with the reasons of the line above

@@ -115,8 +115,11 @@ def held(c, tense, how, until, at):
             c.run.faults(kind, send["from"], send["to"], c.last, c.last)
             for kind in ("held", "type held")
         )
-        if how == "delayed":
-            return "due" in hold and at.has(hold) and (not until or until.is_about(hold["due"]))
+        if how == "delayed":  # a release leaves an earlier delay in force
+            holds = c.run.find("hold", after=send["seq"], until=c.last, id=send["id"])
+            due = holds and not c.run.end_of(send, c.last) and holds[-1].get("due")
+            is_cited = due and any(at.has(x) and x.get("due") == due for x in holds)
+            return is_cited and (not until or until.is_about(due))
         if tense == "was" and c.run.find("hold", after=send["seq"], until=c.last, id=send["id"]):
             return is_kept_by(c, send, at)
         return not c.run.end_of(send, c.last) and (hold or is_blocked) and is_kept_by(c, send, at)

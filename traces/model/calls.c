@@ -67,6 +67,20 @@ static trace_call_topic topic_of(const trace_model *model, const trace_envelope 
                : TRACE_CALL_TOPICS;
 }
 
+/* A voter that was asked for a higher term while it was writing still answers the request of
+ * the reply's term.  Returns that call if it has no reply yet, or else `latest`. */
+static trace_call *call_of_term(trace_calls *calls, trace_call *latest, uint64_t term)
+{
+    const trace_call *call = latest;
+    while (call && trace_envelope_of(call->request.send)->head.term > term)
+        call = call->previous;
+    const trace_envelope *m = call ? trace_envelope_of(call->request.send) : NULL;
+    const bool fits = m && m->rpc == TRACE_RPC_VOTE && m->head.term == term;
+    return fits && trace_message_arrived(call->request) && !call->reply.send
+               ? calls->by_send[m->send]
+               : latest;
+}
+
 /* A reply whose request is unknown still shows that its sender answers.  So it is kept with the
  * latest call that has arrived, and no sentence may compare the two. */
 static trace_call *read_reply(trace_calls *calls, const trace_model *model,
@@ -80,6 +94,8 @@ static trace_call *read_reply(trace_calls *calls, const trace_model *model,
     trace_call *call = delivery ? calls->by_send[trace_envelope_of(delivery)->send] : NULL;
     if (!call || call->request.send != trace_send_of(calls->t, delivery))
         return NULL;
+    if (!request && m->rpc == TRACE_RPC_VOTE && !m->term_unknown)
+        call = call_of_term(calls, call, m->head.term);
     /* A duplicated request is answered twice, and either reply may bring the vote. */
     const trace_event *end = call->reply.end;
     if (call->campaign && call->reply.send && !call->is_reply_unpaired &&
