@@ -505,7 +505,10 @@ def exchanges_messages(c, node, peers):
 @reason("entry was replaced", r"<n> has not told the client that a later leader replaced its entry")
 def entry_was_replaced(c, node):
     return any(
-        c.run.find("truncate", node, x.request["seq"], c.last)
+        (
+            c.run.find("truncate", node, x.request["seq"], c.last)
+            or c.run.find("snapshot", node, x.request["seq"], c.last, op="arrived")
+        )
         and x.request["node"] == node
         and point(x.response.get("at", 0)) not in c.run.commits
         for x in attempts_of_story(c)

@@ -123,7 +123,7 @@ class Run:
             if node and (
                 "state" in e
                 or kind in ("crash", "restart", "pause", "resume")
-                or (kind == "disk" and (now[node].replaced or e["op"] == "torn"))
+                or (kind == "disk" and (now[node].replaced or e["op"] in ("torn", "damaged")))
             ):
                 now[node] = self.changed(now[node], e)
                 self.changes[node][0].append(e["seq"])
@@ -160,7 +160,7 @@ class Run:
             )
         # The disk may still have entries that the log has replaced.  Those do not count.
         new["on_disk"] = e.get("state", {}).get("durable", old.on_disk)
-        if e.get("op") == "torn" and not e["write"]:  # of a write that had ended
+        if e.get("op") in ("torn", "damaged") and not e["write"]:  # of a write that had ended
             new["on_disk"] = min(old.on_disk, e.get("first", NEVER) - 1)
         if e["kind"] == "truncate":
             new["replaced"] = min(old.replaced or NEVER, e["index"])
@@ -377,6 +377,9 @@ class Run:
                 )
                 and self.event(min(e["seq"] + 1, len(self.events))).get("to") != "follower"
             )
+        if e["kind"] == "send" and not old and e["type"] == "PreVote" and "forged" not in e:
+            roles = self.find("role", e["node"], until=e["seq"], cause=e["cause"])
+            return any(x["from"] == "candidate" for x in roles)  # its role came and went unseen
         if e["kind"] == "send":
             return (
                 e["type"] == "PreVote"
@@ -429,10 +432,17 @@ class Run:
             if not e["type"].endswith("Reply")
         ]
         by_delivery = {x.delivery["seq"]: x for x in found}
-        for reply in self.find("send", peer, to=caller):
+
+        def is_vote(e):
+            return e["type"] == "RequestVoteReply" and e.get("granted") == "yes"
+
+        # A vote has the term of its request, which a refusal need not have.  So votes come first.
+        for reply in sorted(self.find("send", peer, to=caller), key=lambda e: not is_vote(e)):
             if not reply["type"].endswith("Reply") or "forged" in reply:
                 continue
             call = by_delivery.get(self.input_of(reply).get("seq"))
+            if call and is_vote(reply) and call.request.get("term") != reply["term"]:
+                call = None
             if not call or call.reply or not reply["type"].startswith(call.request["type"]):
                 waiting = [
                     x

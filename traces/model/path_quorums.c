@@ -515,10 +515,13 @@ static bool walk_next_call(path_walk *w, sim_id leader, sim_id node, const trace
 {
     const trace_event *send =
         walk_earlier(event_after(events_on(w->m, leader, node, LIST_CALLS), w->at), until);
+    const trace_event *end = send < until ? end_of(w, send, until) : NULL;
     if (send->at_us - w->at_us > trace_model_options(w->m, leader)->heartbeat ||
-        (send < until && end_of(w, send, until)))
+        (end && end->kind != SIM_EVENT_DROP))
         return false;
     walk_add(w, (trace_path_leg){TRACE_LEG_UNSENT, .node = leader, .peer = node}, send);
+    if (end) /* the path goes on with this loss */
+        return false;
     walk_message(w, send, until);
     return true;
 }

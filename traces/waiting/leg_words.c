@@ -61,9 +61,9 @@ static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
     if (!next)
         return wait_format(q, "%s, but TCP is still stalled", fault);
     const bool is_own = next->node == next->leader;
-    const bool has_later = c->has_later_attempt && sim_count(c->nodes) > 1;
-    const bool names_peers =
-        is_own && (has_later || !wait_has_cited_line(q, leg->fault.set->line));
+    const bool has_later = c->has_later_attempt && sim_count(c->nodes) > 1 && !c->has_both_ways;
+    const bool names_peers = is_own && !c->has_both_ways &&
+                             (has_later || !wait_has_cited_line(q, leg->fault.set->line));
     const sim_set senders = has_later && !is_own ? c->nodes : sim_one(next->node);
     return wait_format(q, "%s, but %s %s%s only at %s%s%s", fault, wait_names(q, senders),
                        next->dials ? "reconnect" : "retransmit", wait_verb(senders, "s", ""),

@@ -117,6 +117,9 @@ static void add_clause(wait_row *row, wait_clause c)
     old->has_later_attempt |=
         c.has_later_attempt ||
         (next && c.next_attempt && next->until_us != c.next_attempt->until_us);
+    old->has_both_ways |= c.has_both_ways || (next && c.next_attempt &&
+                                              (next->node == next->leader) !=
+                                                  (c.next_attempt->node == next->leader));
     if (c.next_attempt && (!next || c.next_attempt->until_us < next->until_us))
         old->next_attempt = c.next_attempt;
     old->catching_up |= c.catching_up;

@@ -33,6 +33,7 @@ typedef struct wait_clause {
     sim_us after_us;
     const trace_path_leg *next_attempt; /* the leg with the earliest `until_us`, or NULL */
     bool has_later_attempt;
+    bool has_both_ways;    /* some attempts are the leader's, and some are its peers' */
     sim_set catching_up;   /* the voters that refuse entries, or need a snapshot */
     sim_set faulty;        /* the nodes that have the fault; the leader may be one of them */
     sim_set outward, back; /* of `nodes`: those with a delay on the way to them, or from them */
