@@ -293,5 +293,5 @@ def test_a_remark_is_shown_although_the_search_passes(t, project):
     verbose = "-v", "-test.v", "-rsP", "--show-output"
     quiet = [word for word in project.words("search") if word not in verbose]
     env = project.t.environment(WAVETANK=t.path(program), PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
-    output = subprocess.check_output(quiet, cwd=project.folder, env=env, text=True)
-    assert "remark vote_is_kept" in output
+    output = subprocess.check_output(quiet, cwd=project.folder, env=env, stderr=subprocess.STDOUT)
+    assert b"remark vote_is_kept" in output

@@ -88,7 +88,7 @@ PARTS = [
         "waiting",
         "reports/test_differences.py,reports/test_headings.py,reports/test_election_reasons.py,"
         "reports/test_waiting.py,reports/test_whole_wait.py,logs/test_imported_recordings.py",
-        "tour/test_follow.py -k waiting,debugger/test_debugger.py,reports/test_typed_fields.py,"
+        "tour/test_follow.py -k failures,debugger/test_debugger.py,reports/test_typed_fields.py,"
         "logs/test_import.py,reports/test_true_reasons.py,reports/test_evidence.py,"
         "reports/test_faults_in_force.py",
     ),
