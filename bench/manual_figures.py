@@ -56,6 +56,11 @@ def has_been_seen(sample: str, figure: Figure, commit: str) -> bool:
     return git("diff", "--quiet", figure["commit"], commit, "--", *SEARCH) is None
 
 
+def is_higher(score: str, other: str) -> bool:
+    """For scores such as "26 of 39".  A sample that has been seen can still show a loss."""
+    return int(score.split()[0]) > int(other.split()[0])
+
+
 def release_of(commit: str) -> str:
     """The version that the program had at this commit."""
     found = re.search(r"\bversion: '(.+?)'", git("show", f"{commit}:meson.build") or "")
@@ -91,7 +96,7 @@ def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
                 old.update(library_bugs=library_bugs(name, result))
             elif date <= (old["date"] or ""):
                 continue
-            elif has_been_seen(sample, old, result.commit):
+            elif has_been_seen(sample, old, result.commit) and is_higher(value, old["value"]):
                 yield f"{left_out} the search has changed since {sample} was run"
             else:
                 yield f"{name}: {value} (was {old['value']})"
