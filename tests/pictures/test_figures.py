@@ -184,7 +184,7 @@ def test_each_attempt_and_each_answer_is_an_arrow(t):
         assert [x for x in arrows(words) if "client" in x[0] + x[1]] == [
             ("client_1", "n2", "add 1"),
             ("n2", "client_1", "redirect to n1"),
-            ("client_1", "n1", "add 1 first opens a session"),
+            ("client_1", "n1", "add 1, first opens a session"),
             ("n1", "client_1", "ok: 1"),
             ("client_1", "n1", "add 2"),
             ("n1", "client_1", "ok: 3"),
@@ -214,7 +214,7 @@ def test_more_than_four_clients_share_a_lifeline(t):
 def test_a_request_to_a_crashed_node_is_lost(t):
     _, _, mermaid = draw(t, LED + 'figure "Down"\ncrash n2\nrequest ann "add 1" to n2\n')
     assert re.findall(r".*client_1 [-:].*", mermaid.split("autonumber")[1])[-1:] == [
-        "client_1 -x n2 : add 1 node is down"
+        "client_1 -x n2 : add 1, node is down"
     ]
     assert len(arrows(mermaid)) == 1
 
