@@ -63,6 +63,9 @@ def claims_of_reason(c, line):
         fits = c.row_us * 0.9949 <= (
             c.whole[1] - c.whole[0] if c.is_rest else line["to_us"] - line["from_us"]
         )
+        # Unless it says "on and off", a row omits at most a fifth of the whole wait.
+        omitted_us = line["to_us"] - line["from_us"] - c.row_us
+        fits &= text.startswith("on and off") or omitted_us * 5 <= c.whole[1] - c.whole[0]
         yield c.claim("a row's time", row[1], (c.row_us,), fits and (is_within or c.is_rest))
     for found in OPTION.finditer(text):
         yield from reason.read(c, found[1])
