@@ -500,10 +500,12 @@ def forged_term(c, at):
 @reason("deposed", r"<n> deposed <n>")
 def deposed(c, rival, node):
     def is_by_rival(e):
-        term = c.run.state(
-            node, c.run.find("role", node, until=e["seq"], to="leader")[-1]["seq"]
-        ).term
-        heard = c.run.find("deliver", node, until=e["seq"])[-1:]
+        elected = c.run.find("role", node, until=e["seq"], to="leader")[-1]["seq"]
+        term = c.run.state(node, elected).term
+        heard = c.run.find("deliver", node, elected, e["seq"])
+        # A library may store the new term first, and receive further messages meanwhile.
+        stored = c.run.state(node, e["seq"]).term
+        heard = [d for d in heard if c.run.sends[d["id"]].get("term") == stored][:1] + heard[-1:]
         return [
             x
             for x in c.run.campaigns

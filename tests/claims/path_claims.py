@@ -449,7 +449,7 @@ def lags(c, node):
 def has_to_catch_up(c, nodes, at):
     def has_missed(node):
         return any(node in (f.node, f.peer) for f in c.run.faults_of_line(at.line, c.last)) or any(
-            at.has(e) for e in c.find("drop") if node in (e["from"], e["to"])
+            at.has(c.run.order_of_drop(e)) for e in c.find("drop") if node in (e["from"], e["to"])
         )
 
     return all(

@@ -218,6 +218,13 @@ class Run:
         kinds = ("deliver", "timer", "command", "request")
         return next((x for x in self.causes(e) if x["kind"] in kinds), self.event(0))
 
+    def order_of_drop(self, drop):
+        """A corrupt message is dropped only when it arrives, which is during a later line."""
+        sent = self.sends[drop["id"]]["seq"]
+        orders = self.find("command", None, sent, drop["seq"], verb="corrupt")
+        on_link = [e for e in orders if e.get("on") == f"{drop['from']} -> {drop['to']}"]
+        return on_link[0] if on_link and drop["reason"] == "corrupt" else drop
+
     def command_at(self, seq):
         return (self.find("command", until=seq) or [{}])[-1]
 

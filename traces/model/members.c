@@ -37,8 +37,9 @@ trace_view trace_model_view(const trace_model *m, sim_id node)
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));) {
         const sim_entry_id entry = source_of_view(m, id, now);
         const bool has_it = trace_has_entry(m, node, entry);
+        const bool is_lost_in_crash = entry.index > nodes[id - 1].last.index;
         /* A deposed leader may keep a change that a later term has overtaken. */
-        if (entry.index <= newest.index ||
+        if (entry.index <= newest.index || is_lost_in_crash ||
             (!has_it && entry.term && entry.term < own->last.term))
             continue;
         const bool needs_commit =

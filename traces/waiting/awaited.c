@@ -88,7 +88,7 @@ static void explain_membership(inquiry *q, const goal *g)
     const wait_request last = wait_original_request(q, wait_request_before(q, q->seq + 1));
     if (q->leader && leader->members.outgoing && !open.attempt &&
         leader->config_index <= wait_node(q, q->leader)->commit) {
-        wait_cite(q, leader->committed);
+        wait_cite(q, leader->latest[SIM_EVENT_COMMIT]);
         wait_say(q, WAIT_DETAIL, "the joint configuration is committed and waits for `leave`");
     } else if (open.attempt) {
         q->awaited = open.attempt;
@@ -593,16 +593,16 @@ static bool leader_is_stuck(inquiry *q)
         return is_old(q, s->backlog) || !wait_reaches_quorum(q, q->leader);
     }
     if (!open.response && is_old(q, open.attempt) &&
-        open.attempt->seq > wait_seq(s->committed)) {
+        open.attempt->seq > wait_seq(s->latest[SIM_EVENT_COMMIT])) {
         wait_for_request(q, open);
         return q->blocked || q->t->has[SIM_EVENT_RESPONSE];
     }
     sim_set loyal = q->all;
     for (sim_id id = 0; (id = sim_next(members_of_leader(q) & q->running, id));) {
         const trace_node *n = wait_node(q, id);
-        const trace_event *appended = q->servers[id].appended;
+        const trace_event *appended = q->servers[id].latest[SIM_EVENT_APPEND];
         if (has_logs && !(n->unknown & SIM_STATE_LAST) && n->last.index < leader->commit &&
-            is_old(q, s->committed) && (!appended || is_old(q, appended))) {
+            is_old(q, s->latest[SIM_EVENT_COMMIT]) && (!appended || is_old(q, appended))) {
             wait_for_entry(q, id, SIM_STATE_LAST, 0);
             return true;
         }

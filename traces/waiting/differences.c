@@ -23,20 +23,12 @@ static const char *join(inquiry *q, const char *const *items, uint32_t n)
     return text;
 }
 
-static const trace_event *latest_of(const inquiry *q, sim_id id, sim_event_kind kind)
-{
-    for (const trace_event *e = q->t->events + q->seq; e-- > q->t->events;)
-        if (e->kind == kind && e->node_id == id)
-            return e;
-    return NULL;
-}
-
 /* ---- entries ---- */
 
 static void say_snapshot(inquiry *q, sim_id id)
 {
     const trace_node *n = wait_node(q, id);
-    const trace_event *e = latest_of(q, id, SIM_EVENT_SNAPSHOT);
+    const trace_event *e = q->servers[id].latest[SIM_EVENT_SNAPSHOT];
     if (e && trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN)
         wait_say(q, WAIT_DETAIL, "%s took a snapshot (%s) of what it had applied, up to %s%s",
                  n->name, wait_moment(q, e), wait_entry(q, e->as->snapshot.last),
@@ -294,7 +286,7 @@ static void say_elections(inquiry *q)
 
 static void say_vote(inquiry *q, sim_id id)
 {
-    const trace_event *e = latest_of(q, id, SIM_EVENT_VOTE);
+    const trace_event *e = q->servers[id].latest[SIM_EVENT_VOTE];
     if (!e || !e->as->vote.candidate)
         return;
     wait_say(q, WAIT_DETAIL, "%s voted for %s in term %" PRIu64 " (%s)%s", e->node,
@@ -312,7 +304,7 @@ static void say_vote(inquiry *q, sim_id id)
 
 static void say_membership(inquiry *q, sim_id id)
 {
-    const trace_event *e = latest_of(q, id, SIM_EVENT_CONFIG);
+    const trace_event *e = q->servers[id].latest[SIM_EVENT_CONFIG];
     if (!e || !e->as->config.index)
         return;
     wait_say(q, WAIT_DETAIL, "%s adopted this membership with entry %" PRIu64 " (%s)%s",
@@ -393,7 +385,7 @@ static void explain_node(inquiry *q, sim_id id, const trace_part *part)
         say_arrival(q, id, wait_value_of(n, stage));
     } else if (subject == TRACE_SUBJECT_SNAPSHOT || subject == TRACE_SUBJECT_FIRST) {
         say_snapshot(q, id);
-        if (n->snapshot.index || latest_of(q, id, SIM_EVENT_SNAPSHOT) ||
+        if (n->snapshot.index || q->servers[id].latest[SIM_EVENT_SNAPSHOT] ||
             !say_needless_snapshot(q, id))
             say_kinds(q, id, n->last.index);
     } else if (subject == TRACE_SUBJECT_SEES) {

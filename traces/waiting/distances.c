@@ -8,9 +8,7 @@ static const char *range_of(inquiry *q, const sim_distance *d)
 {
     sim_text text = {0};
     sim_distance_put_latency(d, &text);
-    const char *words = wait_format(q, "%s", text.at);
-    sim_text_free(&text);
-    return words;
+    return sim_arena_keep(&q->arena, &text);
 }
 
 /* The node's site, unless the other node is there too. */

@@ -75,7 +75,6 @@ static void read_role(inquiry *q, wait_server *s, const trace_event *e)
 
 static void read_append(inquiry *q, wait_server *s, const trace_event *e)
 {
-    s->appended = e;
     if (e->as->append.index <= wait_node(q, e->node_id)->commit + 1)
         s->backlog = e;
     /* A recording need not have `config` events. */
@@ -96,6 +95,7 @@ static void read_append(inquiry *q, wait_server *s, const trace_event *e)
 static void read_server_event(inquiry *q, const trace_event *e)
 {
     wait_server *s = &q->servers[e->node_id];
+    s->latest[e->kind] = e;
     if (e->kind != SIM_EVENT_DROP) {
         if (s->seen && e->at_us - s->seen->at_us > s->longest_silence_us)
             s->longest_silence_us = e->at_us - s->seen->at_us;
@@ -114,7 +114,7 @@ static void read_server_event(inquiry *q, const trace_event *e)
     } else if (e->kind == SIM_EVENT_APPEND) {
         read_append(q, s, e);
     } else if (e->kind == SIM_EVENT_COMMIT) {
-        s->committed = s->backlog = e;
+        s->backlog = e;
     } else if (e->kind == SIM_EVENT_CONFIG) {
         s->members = e->as->config.now;
         s->config_index = e->as->config.index;

@@ -58,9 +58,8 @@
 #define WAIT_STOPS       (WAIT_FAULT(DOWN) | WAIT_FAULT(REFUSES_START) | WAIT_FAULT(PAUSED))
 
 typedef struct wait_server {
-    const trace_event
-        *silent_since; /* in a recording: its last event, if it seems to be down */
-    const trace_event *seen, *appended, *committed;
+    const trace_event *silent_since; /* in a recording: its last event, if it seems down */
+    const trace_event *seen, *latest[SIM_EVENT_COUNT];
     const trace_event *backlog;             /* since this event it has committed nothing */
     const trace_event *transfer, *catch_up; /* their delta has the details */
     sim_membership members;

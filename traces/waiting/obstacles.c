@@ -211,9 +211,7 @@ static const char *how_words(inquiry *q, trace_fault_kind kind, sim_id id)
     const char *what = f.set->kind == SIM_EVENT_DISK ? f.set->as->disk.what : NULL;
     sim_text how = {0};
     trace_put_phrase(words->how, trace_or_empty(what), 1, &how);
-    const char *text = wait_format(q, "%s, ", how.at);
-    sim_text_free(&how);
-    return text;
+    return wait_format(q, "%s, ", sim_arena_keep(&q->arena, &how));
 }
 
 /* Later nodes share the sentence if they all have the same line, or if "n1 and n2 are down
@@ -332,18 +330,16 @@ static void say_stopped_threads(inquiry *q, sim_id id)
     size_t n;
     const trace_fault *all =
         trace_model_faults(q->model, TRACE_FAULT_THREAD_STOPPED, id, 0, &n);
-    sim_text place = {0};
     for (size_t i = 0; i < n; i++) {
         if (all[i].ended)
             continue;
         q->has_stopped_thread = true;
-        sim_text_clear(&place);
+        sim_text place = {0};
         trace_put_thread_place(all[i].set, &place);
         wait_say(q, WAIT_OBSTACLE, "on %s, the %s is stopped at %s (since %s)",
-                 wait_name(q, id), all[i].set->as->thread.thread, trace_or_empty(place.at),
+                 wait_name(q, id), all[i].set->as->thread.thread, sim_arena_keep(&q->arena, &place),
                  wait_place(q, all[i].set));
     }
-    sim_text_free(&place);
 }
 
 void wait_say_obstacles(inquiry *q)

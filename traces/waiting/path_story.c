@@ -196,6 +196,12 @@ static const char *delay_during(inquiry *q, const trace_delay *d, sim_us from_us
     return wait_join(q, is_brief ? "for a while" : "", ", ", wait_delay_words(q, d));
 }
 
+/* A node's fault is told in the present tense, even if only a message was lost to it. */
+static bool has_ended_by(const trace_fault *f, sim_us us)
+{
+    return !f->peer && !trace_fault_slows_writes(f->kind) && f->ended && f->ended->at_us <= us;
+}
+
 /* Why no node has been elected sooner.  An ordinary election needs no explanation. */
 static const char *campaign_words(const teller *s)
 {
@@ -215,7 +221,7 @@ static const char *campaign_words(const teller *s)
             wait_join(q, text, WAIT_AND,
                       wait_join(q, failures, ": ", is_mostly ? "" : wait_vote_outcome(q, sum)));
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
-        if (!is_delay_told(s, d))
+        if (!is_delay_told(s, d) && !has_ended_by(&d->leg.fault, sum->first_us))
             text = wait_join(q, text, WAIT_AND, delay_during(q, d, sum->from_us, sum->to_us));
     if (*text || sum->us > 2 * election_timeout(q))
         text = wait_join(q, text, WAIT_AND, electorate_words(s));

@@ -88,7 +88,7 @@ static const char *evidence_change(const refusal *r)
 
 static const char *doubt_change(const refusal *r)
 {
-    if (r->then->servers[r->id].catch_up || open_change(r) || evidence_change(r))
+    if (r->then->servers[r->id].catch_up || evidence_change(r))
         return NULL;
     return wait_format(r->q, "%s had applied every membership change in its log",
                        r->node->name);

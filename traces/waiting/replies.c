@@ -120,9 +120,8 @@ static const char *reply_fields(inquiry *q, const trace_call *call)
     sim_text fields = {0};
     if (call->reply.send)
         trace_refusal_fields(call->reply.send, &fields);
-    const char *text = fields.len ? wait_format(q, "; the reply has %s", fields.at) : "";
-    sim_text_free(&fields);
-    return text;
+    const char *text = sim_arena_keep(&q->arena, &fields);
+    return *text ? wait_format(q, "; the reply has %s", text) : "";
 }
 
 static clause has_leader(inquiry *q, const trace_call *call)

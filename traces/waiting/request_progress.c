@@ -226,7 +226,7 @@ void wait_say_progress(inquiry *q, wait_request r)
     if (r.attempt->as->request.linearizable || trace_verb(command) == SIM_VERB_TRANSFER ||
         trace_verb(command) == SIM_VERB_SNAPSHOT)
         return;
-    if (wait_seq(q->servers[id].appended) < r.attempt->seq)
+    if (wait_seq(q->servers[id].latest[SIM_EVENT_APPEND]) < r.attempt->seq)
         wait_say(q, WAIT_OMISSION, "%s has appended no entry for it", r.attempt->node);
     else if (r.index && r.index <= wait_node(q, id)->applied &&
              wait_seq(wait_deposed(q, id)) < r.attempt->seq)
