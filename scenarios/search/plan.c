@@ -109,6 +109,12 @@ static bool can_lose_leader_of_voters(const search_generator *g)
     return can_lose_leader(g) && !g->run->learners;
 }
 
+/* Such a transfer can outlive the office in which it began. */
+static bool transfers_in_thread(const search_generator *g)
+{
+    return !g->over && g->nodes > 2 && g->supported[MOVE_TRANSFER] && engine_of(g)->preempt;
+}
+
 /* ---- the table --------------------------------------------------------------------------- */
 
 #define BIT(phase) (UINT32_C(1) << (phase))
@@ -153,6 +159,8 @@ const search_phase_row search_phases[PHASE_COUNT] = {
                                          .because = "they are two shares of one tactic"},
     [PHASE_LEADER_LOST] = {"leader lost in a change", 24, DRAW_IN_RUN,
                            can_lose_leader_of_voters},
+    [PHASE_DEPOSED_IN_TRANSFER] = {"deposed in a transfer", 12, DRAW_IN_RUN,
+                                   transfers_in_thread},
 };
 
 bool search_plan_draws(search_generator *g, search_phase phase)
@@ -271,7 +279,8 @@ void search_generate(search_generator *g)
     search_demand_goals(g);
     play_phase(g, PHASE_OWED_ANSWERS, await_owed_answers);
     search_add(g, (search_move){.verb = MOVE_SETTLE}); /* shows messages that still circle */
-    /* This comes last, so that it takes no run away from the other goals. */
+    /* These come last, so that they take no run away from the other goals. */
     play_phase(g, PHASE_LEADER_LOST_WITH_LEARNERS, search_lose_leader_in_change);
     play_phase(g, PHASE_LEADER_LOST, search_lose_leader_in_change);
+    play_phase(g, PHASE_DEPOSED_IN_TRANSFER, search_depose_in_transfer);
 }

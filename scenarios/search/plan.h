@@ -31,6 +31,7 @@ typedef enum search_phase {
     PHASE_OWED_ANSWERS,
     PHASE_LEADER_LOST_WITH_LEARNERS,
     PHASE_LEADER_LOST,
+    PHASE_DEPOSED_IN_TRANSFER,
     PHASE_COUNT
 } search_phase;
 
