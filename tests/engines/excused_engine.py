@@ -17,6 +17,12 @@ stands_at_once    n2 campaigns as soon as it has accepted a command
 repeats_late      at the first reply after its commit, a leader sends its first request again
 retries_same      after a refusal, a leader repeats its request
 hints_high        a refusal names the end of the log
+rests_learner     any change makes n3 a learner, to which the leader then sends nothing
+
+These are bugs, of which a second step must not be accused:
+
+mislabels         a request that follows a committed entry has the leader's term in its `prev`
+restores_commit   a node starts with its whole log committed
 """
 
 import design_engine
@@ -25,6 +31,9 @@ from design_engine import GREETING, VARIANTS
 
 if "insists" in VARIANTS:
     GREETING.update(can=["campaign"])
+if "rests_learner" in VARIANTS:
+    GREETING.update(can=["change", "learners", "demote"])
+DEMOTED = {"voters": ["n1", "n2"], "learners": ["n3"]}
 
 
 class Server(habit_engine.Server):
@@ -32,7 +41,18 @@ class Server(habit_engine.Server):
     has_heard = has_repeated = is_ordered = False
     refusers = frozenset()
 
+    def __init__(self, start):
+        super().__init__(start)
+        if "restores_commit" in VARIANTS:
+            self.commit = self.durable
+
+    def peers(self):
+        has_demoted = any("members" in entry for entry in self.log)
+        return [node for node in super().peers() if node != "n3" or not has_demoted]
+
     def send(self, to, kind, shown, **hidden):
+        if "mislabels" in VARIANTS and 0 < hidden.get("index", 0) <= self.commit:
+            shown = shown | {"prev": f"{hidden['index']}@{self.term}"}
         if "hints_high" in VARIANTS and shown.get("ok") is False:
             shown = shown | {"match": len(self.log) - 1}
         super().send(to, kind, shown, **hidden)
@@ -105,7 +125,10 @@ class Server(habit_engine.Server):
         if "campaigns_late" in VARIANTS and call["call"] == "wake":
             super(habit_engine.Server, self).time_out()
             return super().handle(call | {"call": "campaign"})
-        return super().handle(call)
+        if call["call"] == "change":
+            self.propose({"kind": "config", "members": DEMOTED})
+        answer = super().handle(call)
+        return answer | ({"members": DEMOTED} if "members" in self.log[-1] else {})
 
 
 if __name__ == "__main__":

@@ -179,11 +179,11 @@ def test_a_snapshot_has_the_members_of_the_durable_change_not_of_one_appended_wi
 
 
 def test_a_commit_by_the_members_of_a_change_in_the_same_call_breaks_no_rule(t):
-    """n4 takes up the removal when n1's acknowledgment comes, and the two are then a majority."""
-    text = 'cluster 4\nseed 4\nelect n4\npropose n4 "add 1"\nremove n3 at n4\nsettle\n'
+    """n4 takes up the removal when an acknowledgment comes, and the two are then a majority."""
+    text = 'cluster 4\nseed 7\nelect n4\npropose n4 "add 1"\nremove n3 at n4\nsettle\n'
     scenario = t.scenario("x.scenario", text + "expect n4 commit 0\n")
-    styles = {"STYLE": "21", "STYLES": "LATE_REQUESTS"}
-    result = t.wavetank("run", "--engine", engine("plugin"), scenario, env=styles)
+    styles = {"STYLE": "9", "STYLES": "LATE_REQUESTS"}
+    result = t.wavetank("run", "--verbose", "--engine", engine("plugin"), scenario, env=styles)
     result.expect(1, out="expected n4 commit 0", not_out="knows to be only on")
 
 

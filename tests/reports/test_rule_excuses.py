@@ -47,6 +47,16 @@ ROWS = {
     "may_stay_at": ("retries_same hints_high", f"{DIVERGED}; advance 600ms"),
     "may_precede_campaign": ("stands_at_once", f"cluster 3; elect n1; {WRITE}; settle"),
     "may_have_waited_for_reply": ("repeats_late", "cluster 2; elect n1; heartbeat n1; settle"),
+    "may_serve_other_members": (
+        "rests_learner",
+        "cluster 3; elect n1; demote n3; settle; pause n3; advance 2s",
+    ),
+    "may_ignore_refusal": (
+        "retries_same",
+        f"""cluster 3; elect n1; isolate n1; {WRITE}; elect n2; heal; hold n1 -> n3; timeout n3
+        settle; pause n1; advance 400ms; drop n3 -> n1; resume n1; release n1 -> n3; settle"""
+        + "; heartbeat n3; settle" * 8,
+    ),
     "has_slow_heartbeat": (
         None,
         """cluster 2; option heartbeat 200ms; option election_timeout 150ms..900ms; elect n1
@@ -59,6 +69,11 @@ def report(t, script, *options):
     """The last line fails, and its report lists all broken rules."""
     path = t.write("x.scenario", f"{script}; expect n1 term 999\n".replace(";", "\n"))
     return t.wavetank("run", "--verbose", *options, path).expect(1, out="expected n1 term 999")
+
+
+def violation(t, script, *options):
+    path = t.write("x.scenario", script.replace(";", "\n"))
+    return t.wavetank("run", "--verbose", *options, path).expect(1, out="is violated")
 
 
 def engine(variants):
@@ -110,5 +125,30 @@ def test_a_leader_need_not_know_what_its_successor_has_committed(t):
     script = f"""cluster 5; bug read_unconfirmed; bug read_before_own_term; preset elected n1
         {WRITE}; deliver n1 -> n2; drop all; crash n1; timeout n2; settle until n2 leader
         isolate n2; elect n3; read n2 "get"; settle"""
-    done = t.wavetank("run", t.write("x.scenario", script.replace(";", "\n"))).expect(1)
+    done = violation(t, script)
     assert ["confirmed only by n2" in mark for mark in marks(done)] == [True]
+
+
+def test_a_follower_need_not_compare_a_committed_entry(t):
+    done = report(t, "cluster 3; elect n1; heartbeat n1; settle; elect n2", *engine("mislabels"))
+    done.expect(1, out="names the entry just before", not_out="unless it has the previous entry")
+
+
+def test_a_restart_may_show_a_commit_index_that_a_leader_has_reached(t):
+    script = f"cluster 3; elect n1; isolate n1; {WRITE}; settle; elect n2; crash n1; restart n1"
+    violation(t, script, *engine("restores_commit")).expect(1, not_out="no leader has committed")
+
+
+def test_a_leader_may_believe_a_voter_that_has_lost_its_disk(t):
+    script = """cluster 3; elect n1; isolate n1; elect n2; propose n2 "add 1"; settle; crash n3
+        restart n3 wiped; heal; isolate n2; read n1 "get"; settle"""
+    assert not marks(violation(t, script))
+
+
+def test_a_leader_has_not_served_the_read_for_which_a_follower_misuses_its_answer(t):
+    needs_bugs(t)
+    script = """cluster 5; bug late_read_index; elect n1; heartbeat n1; settle; read n2 "get"
+        deliver n2 -> n1; hold n3 n4 n5 -> n1; settle; hold n2 -> n1; timeout n3
+        settle only n3 n4 n5; propose n3 "add 1"; settle only n3 n4 n5; read n2 "get"
+        release n4 -> n1; deliver n4 -> n1; deliver n1 -> n2"""
+    violation(t, script).expect(1, not_out="n1 serves the read")

@@ -61,3 +61,10 @@ def test_an_entry_that_a_restart_brings_back_is_not_missing(t):
         hold disk n1; heartbeat n3; settle; crash n1; release disk n1; restart n1; timeout n2
         settle until n2 leader; heartbeat n2; settle; expect n1 paused"""
     run(t, script).expect(1, out="expected n1 paused", not_out="does not write it")
+
+
+def test_a_crash_within_a_write_may_have_deleted_entries_for_a_later_leader(t):
+    """From outside, this store cannot be told from one that was replacing its entry 2."""
+    script = """cluster 5; elect n1; propose n1 "add 1"; settle only n1 n2; drop all; disk n2 fail
+        timeout n3; settle; disk n2 ok; restart n2; expect n1 paused"""
+    run(t, script, "last_forgotten").expect(1, out="expected n1 paused", not_out="later restarts")

@@ -52,7 +52,7 @@ static void judge_durability(review *r, server *s, const trace_event *send)
     }
 }
 
-/* A server need not compare an entry that it has committed. */
+/* A server need not compare an entry that it has committed.  Test: test_rule_excuses.py. */
 static bool follows_committed_entry(const reaction *re, const trace_fields *f)
 {
     return f->prev.index <= re->before.commit;

@@ -41,7 +41,7 @@ static void judge_election(review *r, server *s, const trace_event *e)
 {
     assert(e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER);
     const trace_node *n = review_node(r, s->id);
-    const uint64_t term = s->sent_term > n->term ? s->sent_term : n->term;
+    const uint64_t term = review_term_of_office(s, n);
     const sim_set votes = sim_one(s->id) | (s->votes_term >= term ? s->votes_max : 0);
     if (leads_without_election(r, e) || is_quorum(n, votes | s->unreadable))
         return;

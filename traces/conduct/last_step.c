@@ -22,7 +22,7 @@ static trace_breach *judge_commit(review *r, server *s, const trace_event *e)
 }
 
 /* A node may restart with any commit index that a leader has reached.  A forced new cluster,
- * and a sole voter that leads at once, commit by themselves. */
+ * and a sole voter that leads at once, commit by themselves.  Test: test_rule_excuses.py. */
 static bool may_restart_with_commit(const review *r, const server *s)
 {
     assert(s->reaction.input->kind == SIM_EVENT_RESTART);

@@ -107,7 +107,8 @@ static bool may_be_successors_commit(const review *r, sim_id leader, const suppo
            review_final_node(r, commit->node_id)->term > review_node(r, leader)->term;
 }
 
-/* Any message that a node has sent after the read may confirm the leader. */
+/* Any message that a node has sent after the read may confirm the leader.  Test:
+ * test_rule_excuses.py. */
 static bool may_be_confirmed(const review *r, const trace_event *read, const trace_event *step,
                              const support *has)
 {
@@ -143,7 +144,8 @@ static void judge_leader(review *r, const trace_event *read, const trace_event *
                       id, review_names(r, has.fresh), review_members(r, &n->members));
 }
 
-/* Whether the leader's message can only be about this read of a follower. */
+/* Whether the leader's message can only be about this read of a follower.  It may rightly
+ * answer an earlier one.  Test: test_rule_excuses.py. */
 static bool answers_read(const review *r, const trace_event *send, const trace_event *read)
 {
     const trace_event *asked = handled_send(r, send);

@@ -71,7 +71,7 @@ static void note_acceptance(server *s, progress *p, const trace_envelope *m, uin
 }
 
 /* A leader may ignore a refusal of another term, one that it no longer awaits, and any while it
- * sends a snapshot.  A retry shows that it has read this one. */
+ * sends a snapshot.  A retry shows that it has read this one.  Test: test_rule_excuses.py. */
 static bool may_ignore_refusal(const review *r, const server *s, const trace_event *retry)
 {
     const reaction *re = &s->reaction;
@@ -177,12 +177,6 @@ static void on_event(review *r, server *s, const trace_event *e)
 
 /* ---- one reaction ---- */
 
-/* A server may win a term before it has shown that term by a write. */
-static bool may_lead_later_term(const server *s, const trace_node *after)
-{
-    return s->sent_term > after->term;
-}
-
 static void judge_own_entries(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
@@ -191,6 +185,7 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     const bool is_elected = re->before.role_id != SIM_LEADER && after->role_id == SIM_LEADER;
     if (!stays && !is_elected)
         return;
+    const uint64_t term = review_term_of_office(s, after);
     const uint64_t old_last = re->before.last.index, last = after->last.index;
     trace_breach *b = NULL;
     if (after->role_id != SIM_LEADER) {
@@ -202,10 +197,9 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
         b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
                           "leads term %" PRIu64 ", and deletes its entry %" PRIu64, after->term,
                           last + 1);
-    } else if (append && last > old_last && after->last.term != after->term &&
-               !may_lead_later_term(s, after)) {
+    } else if (append && last > old_last && after->last.term != term) {
         b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
-                          "leads term %" PRIu64 ", and appends %s", after->term,
+                          "leads term %" PRIu64 ", and appends %s", term,
                           trace_entry(after->last).text);
     }
     if (b)
@@ -395,7 +389,8 @@ static bool may_keep_command_back(const trace_node *n)
     return n->commit != n->last.index;
 }
 
-/* After a change, a leader may serve other members than it has shown. */
+/* After a change, a leader may serve other members than it has shown, or leave a learner
+ * alone.  Test: test_rule_excuses.py. */
 static bool may_serve_other_members(const server *s)
 {
     return s->membership > s->elected;

@@ -51,7 +51,8 @@ static bool has_lost_files(const server *s, const trace_event *restart)
            restart->as->lifecycle.backup || restart->as->lifecycle.forced;
 }
 
-/* A node that crashes while it replaces entries has had no time to show their deletion. */
+/* A node that crashes while it replaces entries has had no time to show their deletion.
+ * Test: test_storage_marks.py. */
 static bool may_have_deleted_entries(const trace_event *restart)
 {
     assert(restart->kind == SIM_EVENT_RESTART);

@@ -157,6 +157,12 @@ typedef struct server {
     duty latest_command;
 } server;
 
+/* A leader has won the term in which it has asked for votes, even if it never saves that. */
+static inline uint64_t review_term_of_office(const server *s, const trace_node *n)
+{
+    return s->sent_term > n->term ? s->sent_term : n->term;
+}
+
 /* What is known of a message, by the seq of its send. */
 typedef struct message_facts {
     const trace_event *next; /* an AppendEntries: the next one on its link, or NULL */
