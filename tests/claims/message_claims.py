@@ -152,22 +152,22 @@ def was_poor(c, send, what, is_back, at):
 STALL = r"(?: \((cut|lossy link)( on the way back)?, <at>\))?"
 
 
-@reason("in a stalled connection", r" (?:waits|was waiting) in a stalled TCP connection" + STALL)
-def stalled(c, what, is_back, at):
-    ended = {
-        e.get("stall") for e in c.run.find("connection", until=c.last, op=("resumed", "reset"))
-    }
-    links = {
-        frozenset((e["from"], e["to"]))
-        for e in c.run.find("connection", until=c.last, op="stalled")
-        if e["seq"] not in ended
-    }
+@reason("in a stalled connection", r" (?:waits|(was) waiting) in a stalled TCP connection" + STALL)
+def stalled(c, is_past, what, is_back, at):
+    def is_stalled(send):
+        """In the past tense, a message that has not arrived yet may have been released."""
+        until = send["seq"] if is_past else c.last
+        ends = c.run.find("connection", until=until, op=("resumed", "reset"))
+        return any(
+            {e["from"], e["to"]} == {send["from"], send["to"]}
+            and e["seq"] not in {end.get("stall") for end in ends}
+            for e in c.run.find("connection", until=c.last, op="stalled")
+        )
+
     return each_has(
         c,
         lambda e: (
-            not c.run.end_of(e, c.last)
-            and frozenset((e["from"], e["to"])) in links
-            and was_poor(c, e, what, is_back, at)
+            not c.run.end_of(e, c.last) and is_stalled(e) and was_poor(c, e, what, is_back, at)
         ),
     )
 

@@ -277,6 +277,19 @@ static voter_state state_of(const path_walk *w, path_round round, sim_id voter,
     return (voter_state){final, final.end};
 }
 
+/* A transfer or a change does not wait for the old heartbeats to a target that has acknowledged
+ * the whole log.  The leader's next call can still wait for its disk. */
+static void walk_to_ready_target(path_walk *w, sim_id leader, sim_id target,
+                                 const trace_event *until)
+{
+    const trace_event *append = event_up_to(events_of(w->m, leader, LIST_APPENDS), w->at);
+    const path_round log = {leader, event_state_at(w->m, leader, LIST_LAST, w->at)->last.index,
+                            append};
+    const trace_event *next = event_after(events_on(w->m, leader, target, LIST_CALLS), w->at);
+    if (append && walk_open_write(w, leader, w->at) && state_of(w, log, target, w->at).done)
+        walk_gap(w, NULL, walk_earlier(next, until));
+}
+
 static void walk_voter(path_walk *w, path_round round, sim_id voter, const call *final,
                        const trace_event *until)
 {
@@ -285,6 +298,8 @@ static void walk_voter(path_walk *w, path_round round, sim_id voter, const call 
         walk_node(w, voter, (trace_path_leg){TRACE_LEG_NODE, .node = voter}, until);
         return;
     }
+    if (round.index == UINT64_MAX)
+        walk_to_ready_target(w, round.leader, voter, until);
     const trace_event *first = final->send ? final->send : final->reply;
     walk_detour(w, round.index != 0, walk_earlier(first, until));
     if (first)
