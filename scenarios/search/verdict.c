@@ -114,7 +114,8 @@ static void note_subject(run_state *w, const char *subject, const char *found)
     search_verdict *v = w->verdict;
     if (w->deviated)
         return;
-    snprintf(v->subject, sizeof v->subject, "%s", subject);
+    if (strcmp(v->subject, subject) != 0) /* a wait repeats it after each step */
+        snprintf(v->subject, sizeof v->subject, "%s", subject);
     v->pending = strcmp(found, "pending") == 0;
 }
 

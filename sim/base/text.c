@@ -5,10 +5,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum { FIRST_CAPACITY = 64 };
+
 static char *room(sim_text *t, size_t len)
 {
     assert(len < SIZE_MAX / 4 && t->len < SIZE_MAX / 4);
-    t->at = sim_pool_grow(t->pool, t->at, &t->capacity, t->len + len + 1, 1);
+    const size_t need = t->len + len + 1;
+    if (need > t->capacity)
+        t->at = sim_pool_grow(t->pool, t->at, &t->capacity,
+                              need > FIRST_CAPACITY ? need : FIRST_CAPACITY, 1);
     return t->at + t->len;
 }
 
@@ -62,9 +67,13 @@ void sim_text_vformat(sim_text *t, const char *format, va_list args)
     va_list again;
     va_copy(again, args);
     assert(format);
-    int len = vsnprintf(NULL, 0, format, args);
+    char usual[256]; /* so that most texts are formatted only once */
+    int len = vsnprintf(usual, sizeof usual, format, args);
     assert(len >= 0);
-    vsnprintf(room(t, (size_t)len), (size_t)len + 1, format, again);
+    if ((size_t)len < sizeof usual)
+        memcpy(room(t, (size_t)len), usual, (size_t)len + 1);
+    else
+        vsnprintf(room(t, (size_t)len), (size_t)len + 1, format, again);
     t->len += (size_t)len;
     va_end(again);
 }
