@@ -107,6 +107,9 @@ void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)
                           .outline = outline,
                           .grades = outline && s->job->keeps_grade};
     sim_text shortened = {0};
+    /* A grade can cost more than its run, and another cause is refused anyway. */
+    if (s->verdict.result == VERDICT_STUCK)
+        trial.graded_cause = sim_hash_string(s->verdict.cause);
     if (outline)
         search_outline_clear(outline);
     if (outline && is_hasty(s))

@@ -644,7 +644,8 @@ static void judge_once(const search_trial *trial, search_verdict *out)
             trial->outline->counts_events = scenario_counts_events(s);
         }
         w.is_over = true;
-        if (trial->grades && !trial->is_hasty && search_is_probe(w.missed.probe.verb))
+        if (trial->grades && !trial->is_hasty && search_is_probe(w.missed.probe.verb) &&
+            (!trial->graded_cause || trial->graded_cause == sim_hash_string(out->cause)))
             out->grade = search_grade_miss(w.cluster, &w.missed);
         scenario_outcome_free(&outcome);
         sim_free(w.cluster);
