@@ -61,6 +61,7 @@ void campaigns_read_call(trace_elections *a, trace_call *call, const trace_event
 /* since: the event after which the follower has not heard the leader of this office. */
 trace_silence silence_of_leader(const trace_elections *a, const trace_office *office,
                                 sim_id follower, const trace_event *since);
+/* since: the event after which the leader has heard no quorum. */
 trace_silence silence_of_voter(const trace_elections *a, const trace_office *office,
                                sim_id voter, const trace_event *since);
 

@@ -236,7 +236,7 @@ static bool ends_without_quorum(trace_elections *a, trace_office *o)
         sim_arena_take(&a->arena, (sim_count(peers) + 1) * sizeof *unheard);
     for (sim_id id = 0; (id = sim_next(peers, id));)
         if (last_contact(a, o, id) <= quorum)
-            unheard[o->unheard_n++] = silence_of_voter(a, o, id, last_contact(a, o, id));
+            unheard[o->unheard_n++] = silence_of_voter(a, o, id, quorum);
     o->unheard = unheard;
     return ends(o, TRACE_OFFICE_LOST_QUORUM, quorum);
 }

@@ -393,6 +393,8 @@ sim_set trace_request_targets(const trace *t, const trace_event *request, sim_se
         named |= sim_one((sim_id)(trace_node_of(t, *word) + 1));
     if (named == asked && is(verb, "transfer"))
         named = voters;
+    else if (is(verb, "reconfigure")) /* only its new voters have to catch up */
+        named &= ~voters;
     sim_arena_free(&arena);
     return named & ~asked;
 }
