@@ -469,11 +469,9 @@ def lease_had_ended(c, node, at, end, begin):
     at_refusal(c)
     if at:
         return any(
-            map(
-                at.has,
-                c.run.find("request", node, until=c.last)
-                + c.run.find("send", node, type="TimeoutNow"),
-            )
+            at.has(e) and e.get("node") == node
+            for e in c.run.events[: c.last]
+            if e.get("state", {}).get("transferring") or e.get("type") == "TimeoutNow"
         )
     later_us = begin * 1.006 + c.run.longest("heartbeat", node, c.last)
     return begin < end <= c.run.time(c.last + 1) * 1.006 and not c.run.is_quorum(

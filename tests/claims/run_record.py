@@ -358,7 +358,9 @@ class Run:
         if e["kind"] == "vote":  # hashicorp/raft can give up its role while it stores the term
             is_late = e["cause"] and self.event(e["cause"])["kind"] == "disk"
             is_follower = self.state(e["node"], e["seq"]).role == "follower"
-            return is_late and is_follower and e["candidate"] == e["node"]
+            roles = self.find("role", e["node"], until=e["seq"], to="candidate")
+            was_seen = any(self.state(e["node"], x["seq"]).term == e["term"] for x in roles)
+            return is_late and is_follower and e["candidate"] == e["node"] and not was_seen
         if e["kind"] == "role":
             return e["to"] == "candidate"
         return e["kind"] == "term" and bool(

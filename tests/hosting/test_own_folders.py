@@ -232,7 +232,7 @@ def test_a_finding_says_that_it_needs_all_unsynced_bytes(t):
     plan = {"steps": [writes] * 2000, "start": start, "stop": "put('after_a_shutdown', '')"}
     t.write("steps.json", json.dumps(plan))
     t.wavetank("fuzz", "-j1", "--engine", ENGINE, "--seeds", "1..30").expect(1)
-    found = (t.read(f"found/{name}") for name in os.listdir(t.path("found")))
+    found = (path.read_text("utf-8") for path in Path(t.path("found")).glob("*.scenario"))
     assert any("\noption keep_unsynced on\n" in it for it in found)
 
 

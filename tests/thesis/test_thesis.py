@@ -209,7 +209,7 @@ The Raft that the simulator ships follows Diego Ongaro's thesis, "Consensus: Bri
 Practice" (2014). For each section: the rule in our words; the functions whose comments cite it;
 the scenarios that show it, those first which the code names; and the bugs that can be planted to
 break it, with the invariant that catches each. `wavetank run PATH` runs a scenario, and
-`wavetank render` draws it; how to plant a bug is told in [planted bugs](../teaching/planted_bugs.md).
+`wavetank render` draws it. To plant a bug, see [planted bugs](../teaching/planted_bugs.md).
 
 | section | code | a scenario | a bug |
 |---|---|---|---|
