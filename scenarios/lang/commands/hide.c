@@ -108,7 +108,8 @@ void lang_warn_of_idle_hiding(lang_run *r)
 
 const scenario_command_info lang_hide_commands[] = {
     {.name = "hide",
-     .forms = "hide [A -> B] [TYPE] [FIELD VALUE]…\nhide A <-> B [TYPE] [FIELD VALUE]…",
+     .forms = "hide A -> B [TYPE [FIELD VALUE]…]\nhide A <-> B [TYPE [FIELD VALUE]…]\n"
+              "hide TYPE [FIELD VALUE]…",
      .summary = "Leaves matching messages out of the diagram of this section.",
      .text = "It takes the filter of `hold`, and applies to what is sent from this line to the "
              "end of the section. Several lines add up. The run does not change, and what the "
