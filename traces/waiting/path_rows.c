@@ -108,9 +108,10 @@ static void add_clause(wait_row *row, wait_clause c)
     old->back |= c.back;
     if (old->counted_until != c.counted_until) { /* voters wait side by side */
         old->us += c.us;
-        old->after_us += c.after_us;
         old->incidental_us += c.incidental_us;
     }
+    old->after_us += old->after_until != c.after_until ? c.after_us : 0;
+    old->after_until = c.after ? c.after_until : old->after_until;
     old->after = old->after ? old->after : c.after;
     old->counted_until = c.counted_until;
     const trace_path_leg *next = old->next_attempt;
@@ -141,6 +142,7 @@ static wait_clause clause_of(const trace_spell *s, const trace_path_leg *leg)
         s->to_us,
         is_after ? leg : NULL,
         is_after ? s->to_us - s->from_us : 0,
+        is_after ? s->to_us : 0,
         leg->until_us ? leg : NULL,
         .catching_up =
             leg->is_detour && (is_snapshot || leg->outcome == TRACE_LEG_REFUSED) ? nodes : 0,

@@ -30,7 +30,7 @@ typedef struct wait_clause {
     sim_set nodes;             /* the voters, or else the nodes of its legs */
     sim_us us, counted_until;
     const trace_path_leg *after; /* the first leg of a message that its ended fault has lost */
-    sim_us after_us;
+    sim_us after_us, after_until;
     const trace_path_leg *next_attempt; /* the leg with the earliest `until_us`, or NULL */
     bool has_later_attempt;
     bool has_both_ways;    /* some attempts are the leader's, and some are its peers' */
