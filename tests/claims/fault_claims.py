@@ -311,6 +311,14 @@ def has_met(c, types=None):
                 for e in run.find("send", a, until=min(f.ended, c.now), to=b)
             ):
                 return True
+        stalls = run.find("connection", None, f.began, c.now, op="stalled", why="cut")
+        if f.kind == "cut" and any(  # a connection can stay down after its cut has ended
+            (e["from"], e["to"]) == (f.node, f.peer)
+            and all(x.began <= f.began for x in run.faults("cut", f.node, f.peer, 0, e["seq"]))
+            and (not types or run.sends[e["message"]]["type"].startswith(types))
+            for e in stalls
+        ):
+            return True
         if f.peer and c.find("client", after=f.began):
             return True
     return False

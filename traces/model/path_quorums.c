@@ -330,9 +330,8 @@ static void add_lacking(const path_walk *w, path_round round, sim_set lacking,
         p->lacking = sim_grow(p->lacking, &p->lacking_capacity, p->lacking_n + own.legs_n,
                               sizeof *p->lacking);
         for (size_t i = 0; i < own.legs_n; i++) {
-            const trace_event *end = own.legs[i].ended;
             own.legs[i].has_higher_term =
-                event_state_at(w->m, id, LIST_TERMS, end - 1)->term >
+                event_state_at(w->m, id, LIST_TERMS, own.legs[i].began)->term >
                 event_state_at(w->m, round.leader, LIST_TERMS, w->at)->term;
             p->lacking[p->lacking_n++] = own.legs[i];
         }

@@ -195,6 +195,8 @@ static const char *links_words(inquiry *q, const trace_delay *d)
     const trace_fault *f = &d->leg.fault;
     const trace_event *end = d->leg.ended ? d->leg.ended : q->now;
     const sim_set all = d->nodes | d->peers;
+    if (!trace_peers_with_fault(q->model, f, f->node, sim_one(f->peer), false, end))
+        end = f->set; /* a slow vote can outlast its fault */
     sim_id hub = 0;
     sim_set most = 0;
     bool is_complete = true;
@@ -208,7 +210,7 @@ static const char *links_words(inquiry *q, const trace_delay *d)
         }
     }
     if (is_complete || sim_count(most) < 2)
-        return wait_names(q, is_complete || !hub ? all : most | sim_one(hub));
+        return wait_names(q, is_complete ? all : most | sim_one(hub));
     return wait_format(q, "%s and its peers %s", wait_name(q, hub), wait_names(q, most));
 }
 
