@@ -126,9 +126,8 @@ def test_a_search_asks_for_no_log(t):
     check(set(t.read("flags").split()) == {"True"}, t.read("flags"))
     t.write("flags", "")
     t.wavetank("fuzz", "--engine", engine(), "--seeds", "1..1").expect(1)
-    # Only the shrunk finding is recorded once, to find its guilty step.
     flags = t.read("flags").split()
-    check(flags.count("True") == 1 and flags.count("False") > 10, flags)
+    check("True" not in flags and flags.count("False") > 10, flags)
 
 
 def test_it_is_plain_text(t):
