@@ -164,11 +164,13 @@ def stalled(c, is_past, what, is_back, at):
             for e in c.run.find("connection", until=c.last, op="stalled")
         )
 
+    def was_missed(send):
+        """It may have begun the first of several campaigns of its receiver."""
+        own = [x.began for x in c.run.campaigns if is_past and x.node == send["to"]]
+        return not c.run.end_of(send, min([c.last, *(x for x in own if x > send["seq"])]))
+
     return each_has(
-        c,
-        lambda e: (
-            not c.run.end_of(e, c.last) and is_stalled(e) and was_poor(c, e, what, is_back, at)
-        ),
+        c, lambda e: was_missed(e) and is_stalled(e) and was_poor(c, e, what, is_back, at)
     )
 
 

@@ -13,6 +13,7 @@ struct trace_calls {
     const trace *t;
     trace_call **by_send; /* by the position of the send of a request or a reply */
     trace_call **latest;  /* see place_of() */
+    bool has_sent[TRACE_RPC_COUNT];
     sim_arena arena;
 };
 
@@ -50,8 +51,10 @@ const trace_call *trace_latest_call(const trace_calls *calls, sim_id from, sim_i
 /* ---- reading ---- */
 
 /* TRACE_CALL_TOPICS for a reply.  With an engine's own type names, the sender's role decides.
- */
-static trace_call_topic topic_of(const trace_model *model, const trace_envelope *m)
+ * If votes have their usual name, a candidate's other messages, such as a forwarded read, ask
+ * for none. */
+static trace_call_topic topic_of(const trace_calls *calls, const trace_model *model,
+                                 const trace_envelope *m)
 {
     if (m->reply || (!m->rpc && m->answer != TRACE_UNSAID))
         return TRACE_CALL_TOPICS;
@@ -62,7 +65,9 @@ static trace_call_topic topic_of(const trace_model *model, const trace_envelope 
         return TRACE_CALL_TOPICS;
     if (sender->role_id == SIM_LEADER)
         return TRACE_CALL_LOG;
-    return sender->role_id == SIM_CANDIDATE || sender->role_id == SIM_PRE_CANDIDATE
+    return (sender->role_id == SIM_CANDIDATE && !calls->has_sent[TRACE_RPC_VOTE]) ||
+                   (sender->role_id == SIM_PRE_CANDIDATE &&
+                    !calls->has_sent[TRACE_RPC_PRE_VOTE])
                ? TRACE_CALL_VOTE
                : TRACE_CALL_TOPICS;
 }
@@ -109,7 +114,8 @@ static trace_call *read_reply(trace_calls *calls, const trace_model *model,
 static trace_call *read_send(trace_calls *calls, const trace_model *model, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
-    const trace_call_topic topic = topic_of(model, m);
+    const trace_call_topic topic = topic_of(calls, model, m);
+    calls->has_sent[m->rpc] = true;
     if (topic == TRACE_CALL_TOPICS)
         return read_reply(calls, model, e);
     trace_call **latest = &calls->latest[place_of(calls->t, m->head.from, m->head.to, topic)];
