@@ -93,7 +93,7 @@ def test_logs_versions_encodings_and_the_place_of_a_crash_are_ignored(t: Case) -
         "heartbeat n1\nsettle\n",
     )
     words = ("--engine", new, "--against", engine("crashes"), "--seeds=1..4", "start.scenario")
-    findings, summary = fuzz(t, *words, code=0)
+    findings, summary = fuzz(t, *words, code=2)  # no run gets past the crash
     assert not findings and summary["failed_alike"] and not summary["not_compared"]
 
 

@@ -196,7 +196,7 @@ def test_a_comparison_finds_what_the_drills_of_a_plain_search_find(t):
 @pytest.mark.long
 @pytest.mark.usefixtures("planted_bugs")
 def test_only_three_differences_are_printed_in_full(t):
-    search = ("--bug=read_unconfirmed", "--against=native", "--seeds=15..65")
+    search = ("--bug=read_unconfirmed", "--against=native", "--seeds=15..100")
     out = t.wavetank("fuzz", *search).expect(1).out
     assert out.startswith("introduced  linearizable: ")
     assert out.count("found  difference") > out.count("new build: ") == 3
