@@ -7,8 +7,9 @@ import checker
 import pytest
 import random_failures
 import templates
-from build_folder import BUILD, PROGRAM, built
+from build_folder import PROGRAM, built
 from harness import check_none
+from hosted_library import built_engine
 from stored_stories import library_stories, stored_stories
 
 CUT = 'cluster 3\nelect n1\ncut n2 n3 -> n1\npropose n1 "add 1" as w\nawait w ok within 100ms\n'
@@ -77,11 +78,9 @@ def test_the_claims_of_random_failures_hold():
 @pytest.mark.long
 @pytest.mark.parametrize("name", ["etcd", "hashicorp"])
 def test_the_claims_hold_on_a_library(name):
-    engine = BUILD / f"engines/{name}.so"
-    if not engine.exists():
-        pytest.skip(f"tools/engines {name} has not been run")
+    engine = built_engine(name, f"{name}.so")
     check_none(
-        random_failures.check(PROGRAM, built("tests/print_claims"), 1, 30, str(engine)).problems
+        random_failures.check(PROGRAM, built("tests/print_claims"), 1, 30, engine).problems
     )
 
 
@@ -96,11 +95,9 @@ def test_the_claims_of_the_stored_stories_hold(t):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["craft", "etcd", "hashicorp"])
 def test_the_claims_of_the_stored_stories_hold_on_a_library(t, name):
-    engine = BUILD / f"engines/{name}.so"
-    if not engine.exists():
-        pytest.skip(f"{engine.name} has not been built")
+    engine = built_engine(name, f"{name}.so")
     stories = library_stories(name)
-    traces = random_failures.failures_of(PROGRAM, stories, str(engine), t.folder)
+    traces = random_failures.failures_of(PROGRAM, stories, engine, t.folder)
     assert len(traces) == len(stories) > 0
     check_none(checker.problems(built("tests/print_claims"), traces))
 

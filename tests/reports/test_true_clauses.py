@@ -1,10 +1,9 @@
 """Stories whose reasons once had a false clause.  tests/claims/ checks such clauses at random."""
 
-import os
 import re
 
 import pytest
-from build_folder import BUILD
+from hosted_library import built_engine
 
 LOAD = 'load "add 1" every 100ms'
 BRIDGE = f"option pre_vote on; option check_quorum off; elect n1; {LOAD}; advance 300ms"
@@ -200,14 +199,12 @@ def test_a_command_whose_message_is_lost_leads_to_the_line_that_lost_it(t):
 
 @pytest.mark.slow
 def test_failed_campaigns_stand_in_the_row_of_their_own_time(t):
-    engine = BUILD / "engines/hashicorp.so"
-    if not os.path.exists(engine):
-        pytest.skip("tools/engines hashicorp has not been run")
+    engine = built_engine("hashicorp", "hashicorp.so")
     script = (
         "cluster 5; option check_quorum on; elect n1; advance 200ms; partition n1 n2 | n3 n4 n5; "
         f"{WRITE} as w; advance 1500ms; heal; advance 1s; expect w ok"
     )
-    run(t, script, "--engine", str(engine)).expect(
+    run(t, script, "--engine", engine).expect(
         1, out="n1 deposed n3", not_out="the votes are split"
     )
 
