@@ -14,7 +14,7 @@ typedef struct search_trial {
     uint64_t events_max;     /* 0: no limit */
     bool keep_going;         /* past failed expectations; VERDICT_UNMET describes the first */
     struct search_outline *outline; /* gets what happened in the run (outline.h); or NULL */
-    bool grades; /* a missed goal gets its grade, unless the trial is hasty */
+    bool grades;           /* a missed goal gets its grade, unless the trial is hasty */
     uint64_t graded_cause; /* the sim_hash_string() of the only one that gets it; 0: any */
     /* The text is known to fail.  Of the verdict, only `events` and `guilty` are set, and
      * `result` if the engine fails.  An outline only learns which lines are unrelated. */

@@ -337,8 +337,8 @@ static void say_stopped_threads(inquiry *q, sim_id id)
         sim_text place = {0};
         trace_put_thread_place(all[i].set, &place);
         wait_say(q, WAIT_OBSTACLE, "on %s, the %s is stopped at %s (since %s)",
-                 wait_name(q, id), all[i].set->as->thread.thread, sim_arena_keep(&q->arena, &place),
-                 wait_place(q, all[i].set));
+                 wait_name(q, id), all[i].set->as->thread.thread,
+                 sim_arena_keep(&q->arena, &place), wait_place(q, all[i].set));
     }
 }
 
