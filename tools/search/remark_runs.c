@@ -18,11 +18,14 @@ enum {
     SAMPLED_ONE_IN = 100,
     LONG_SEARCH = 5000, /* seeds */
     LONG_SEARCH_ONE_IN = 1000,
+    LONG_SEARCH_EVENTS_MAX = 2000, /* or its memory would grow with its longest trace */
     SAMPLE_SALT = 0x72756c65,
 };
 
-bool remarks_sample(uint64_t seed, uint64_t position)
+bool remarks_sample(uint64_t seed, uint64_t position, uint64_t events)
 {
+    if (position >= LONG_SEARCH && events > LONG_SEARCH_EVENTS_MAX)
+        return false;
     const uint64_t one_in = position < LONG_SEARCH ? SAMPLED_ONE_IN : LONG_SEARCH_ONE_IN;
     return position < SAMPLED_FIRST || sim_hash_final(seed ^ SAMPLE_SALT) % one_in == 0;
 }

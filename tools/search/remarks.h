@@ -31,8 +31,8 @@ typedef struct remark_list { /* zero-initialised: none */
 
 /* ---- remark_runs.c: in a worker ---- */
 
-/* `position` is that of the seed in the whole range. */
-bool remarks_sample(uint64_t seed, uint64_t position);
+/* `position` is that of the seed in the whole range, and `events` the length of its run. */
+bool remarks_sample(uint64_t seed, uint64_t position, uint64_t events);
 
 typedef struct remark_job {
     uint64_t seed;
