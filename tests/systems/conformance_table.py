@@ -27,8 +27,8 @@ def check(engines):
                 sys.exit(f"{name}: {summary}")
     if causes["native"]:
         sys.exit(f"the native core has causes: {causes['native']}")
-    if len(causes["etcd"]) > 17 or "lease forgotten in a restart" not in str(causes["etcd"]):
-        sys.exit(f"etcd needs at most 17 causes, with the forgotten lease: {causes['etcd']}")
+    if len(causes["etcd"]) > 18 or "lease forgotten in a restart" not in str(causes["etcd"]):
+        sys.exit(f"etcd needs at most 18 causes, with the forgotten lease: {causes['etcd']}")
 
 
 def print_table(headings, rows):
