@@ -196,7 +196,7 @@ static const char *delay_during(inquiry *q, const trace_delay *d, sim_us from_us
     return wait_join(q, is_brief ? "for a while" : "", ", ", wait_delay_words(q, d));
 }
 
-/* A node's fault is told in the present tense, even if only a message was lost to it. */
+/* "n3 is down" is false after its restart, even if a vote request was lost to the crash. */
 static bool has_ended_by(const trace_fault *f, sim_us us)
 {
     return !f->peer && !trace_fault_slows_writes(f->kind) && f->ended && f->ended->at_us <= us;
