@@ -383,7 +383,8 @@ def is_typical(c, objection):
 
 @reason(
     "refuses for a leader",
-    rf"{PEERS} (?:refuses?|ignores? <type>), because (?:it|they) (?:leads?|still hears? <n>)",
+    rf"{PEERS} (?:refuse[sd]?|ignore[sd]? <type>), because (?:it|they) "
+    r"(?:was leading|were leading|still hears? <n>)",
 )
 def refuses_for_leader(c, peers, ignored, leader):
     return is_typical(c, LEADER) and each_peer(

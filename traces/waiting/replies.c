@@ -129,9 +129,11 @@ static clause has_leader(inquiry *q, const trace_call *call)
     const trace_envelope *m = trace_envelope_of(call->request.send);
     const char *one = call->reply.send ? "refuses" : wait_format(q, "ignores %s", m->type);
     const char *more = call->reply.send ? "refuse" : wait_format(q, "ignore %s", m->type);
-    if (call->voter.leader == m->head.to)
-        return verbs(q, wait_format(q, "%s, because it leads", one),
-                     wait_format(q, "%s, because they lead", more), "");
+    if (call->voter.leader == m->head.to) { /* it may have stepped down or crashed since */
+        const char *did = call->reply.send ? "refused" : wait_format(q, "ignored %s", m->type);
+        return verbs(q, wait_format(q, "%s, because it was leading", did),
+                     wait_format(q, "%s, because they were leading", did), "");
+    }
     return verbs(q, wait_format(q, "%s, because it still hears ", one),
                  wait_format(q, "%s, because they still hear ", more),
                  wait_name(q, call->voter.leader));
