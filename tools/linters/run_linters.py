@@ -163,6 +163,7 @@ def run(checks: list[Check]) -> list[tuple[str, str]]:
     # A cache saves mypy most of its time, but two of its processes cannot share one.
     env = {**os.environ, "MYPY_CACHE_DIR": f"build-lint/mypy/{threading.current_thread().name}"}
     env.update(CARGO_SETTINGS, GOGC="400")  # go vet is short, and would mostly collect garbage
+    env.update(GLIBC_TUNABLES="glibc.malloc.hugetlb=1")  # huge pages speed clang-tidy up
     if "examples/python" in command[-1]:  # its wavetank.py only loads the binding at run time
         env["MYPYPATH"] = "sim/engines/sdk/python"
     done = subprocess.run(command, cwd=folder, env=env, stdout=subprocess.PIPE,
