@@ -169,7 +169,7 @@ def not_current(figures: Figures) -> Iterator[str]:
             state = f"from {figure['commit']}"
         else:
             continue
-        yield f"{state:20}{name:30}{figure['command']}"
+        yield f"{state:20}{name:34} {figure['command']}"
 
 
 def main() -> None:
