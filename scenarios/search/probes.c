@@ -50,23 +50,35 @@ static sim_us backlog(const sim *t)
 
 /* A simple leader needs a heartbeat and two round trips for each entry, one to find that the
  * follower lacks it and one to send it. */
-static sim_us leader_time(const sim *t, const search_move *probe)
+static sim_us time_to_send_log(const sim *t)
 {
     enum { SNAPSHOT_BYTES = 400, SNAPSHOT_BYTES_PER_ENTRY = 20 };
-    if (probe->verb == MOVE_PROBE_ADD && !sim_has(search_majority_of(t).present, probe->other))
-        return SEARCH_MINUTE; /* each library decides when it gives up on an absent server */
-    if (search_has_own_timers(t))
-        return SEARCH_MINUTE; /* the options need not be the library's timeouts */
     const sim_options *o = sim_node_options_of(t, 1);
     uint64_t entries = 0;
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
         entries = longer(entries, sim_view_of(t, id)->last.index);
     const uint64_t chunks =
         (SNAPSHOT_BYTES + SNAPSHOT_BYTES_PER_ENTRY * entries) / o->snapshot_chunk;
+    return (entries + chunks) * (o->heartbeat + 4 * search_hop_time(t, o));
+}
+
+static sim_us leader_time(const sim *t, const search_move *probe)
+{
+    if (probe->verb == MOVE_PROBE_ADD && !sim_has(search_majority_of(t).present, probe->other))
+        return SEARCH_MINUTE; /* each library decides when it gives up on an absent server */
+    if (search_has_own_timers(t))
+        return SEARCH_MINUTE; /* the options need not be the library's timeouts */
     /* A client may ask each node twice before it asks the leader (sim/client/session.c). */
     const uint64_t attempts = probe->verb == MOVE_PROBE_WRITE ? 2 * sim_nodes(t) + 2 : 0;
-    return (LEADER_TIMEOUTS + attempts) * timeout_of(t) + backlog(t) +
-           (entries + chunks) * (o->heartbeat + 4 * search_hop_time(t, o));
+    return (LEADER_TIMEOUTS + attempts) * timeout_of(t) + backlog(t) + time_to_send_log(t);
+}
+
+/* A leader answers a read only after it has committed an entry of its term (thesis 6.4).  The
+ * other goals with a fixed time need no long log to be sent. */
+static bool is_read_behind_long_log(const sim *t, const search_move *probe)
+{
+    const sim_view *l = probe->verb == MOVE_PROBE_READ ? sim_view_of(t, probe->node) : NULL;
+    return l && l->commit < l->last.index && time_to_send_log(t) > search_probe_time(probe);
 }
 
 /* Votes rarely split, and no server with an outdated membership disrupts them (thesis 4.2.3).
@@ -153,6 +165,7 @@ search_wait search_wait_begin(const sim *t, const search_move *probe)
                          .term = probe->node ? sim_view_of(t, probe->node)->term : 0,
                          .role_changes = all_role_changes(t),
                          .has_rival = sim_client_is_waiting(t),
+                         .is_behind_long_log = is_read_behind_long_log(t, probe),
                          .began = sim_now(t),
                          .within = search_probe_time(probe),
                          .leader_time = is_variable ? leader_time(t, probe) : 0,
@@ -498,7 +511,7 @@ static const search_symptom *symptom_of(const sim *t, const search_wait *wait,
     if (verb == MOVE_PROBE_RESIGN || !(verb == MOVE_PROBE_WRITE ? majority.present : healed))
         return NULL;
     if (verb == MOVE_PROBE_READ)
-        return still_leads ? &no_read : NULL;
+        return still_leads && !wait->is_behind_long_log ? &no_read : NULL;
     if (verb == MOVE_PROBE_ANSWER || verb == MOVE_PROBE_REDIRECT)
         return read_symptom(t, wait);
     if (search_is_change_probe(verb))

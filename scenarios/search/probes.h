@@ -17,9 +17,10 @@ typedef struct search_wait {
     uint64_t last_index;   /* of the newest leader's log */
     uint64_t began_seq;    /* the latest event */
     sim_us began, within;
-    sim_us leader_time;   /* that a leader in office gets */
-    bool quick_elections; /* they have a bound too */
-    bool has_rival;       /* another client may send a write meanwhile */
+    sim_us leader_time;      /* that a leader in office gets */
+    bool quick_elections;    /* they have a bound too */
+    bool has_rival;          /* another client may send a write meanwhile */
+    bool is_behind_long_log; /* a read, before which the leader may have too much to send */
 } search_wait;
 
 /* The probe that awaits this earlier write; not a probe if the write has its answer. */

@@ -10,6 +10,7 @@
 #define ELECTED      "cluster 3\npreset elected n1\n"
 #define SPARE        "cluster 3\nspare n4\npreset elected n1\n"
 #define WRITE        "propose n1 \"add 1\"\nsettle\n"
+#define PROPOSALS(n) "for i in 1.." n "\npropose n1 \"add 1\"\nend\n"
 #define TOLERANT(n)                                                                            \
     "cluster " n "\noption pre_vote on\noption check_quorum on\npreset elected n1\n"
 
@@ -226,6 +227,9 @@ static const struct {
     {"cluster 3\n", MOVE_PROBE_WRITE, "no leader is elected"},
     {ELECTED, MOVE_PROBE_CATCH_UP, "a member never catches up"},
     {ELECTED, MOVE_PROBE_READ, "a read is never answered"},
+    {ELECTED PROPOSALS("5"), MOVE_PROBE_READ, "a read is never answered"},
+    {ELECTED PROPOSALS("100"), MOVE_PROBE_READ, ""},
+    {ELECTED PROPOSALS("100") "settle\n", MOVE_PROBE_READ, "a read is never answered"},
     {ELECTED "elect n2\n", MOVE_PROBE_READ, ""},
     {ELECTED "elect n2\nelect n1\n", MOVE_PROBE_READ, ""},
     {ELECTED "crash n2 n3\n", MOVE_PROBE_ADD, "a membership change is never answered"},
