@@ -76,7 +76,8 @@ def repeat_fuzz(
     """`engine` gives the options that name the engine, and is called only if there are seeds.
 
     A later commit may make another run from the same seed. So a seed that merely passes proves
-    nothing: its finding must pass too, or its cause must be stored."""
+    nothing: its finding must pass too, or its cause must be stored. A false finding may go on
+    failing, such as a wait that was too short, if the search no longer takes it for a finding."""
 
     def wavetank(command: str, *options: str) -> subprocess.CompletedProcess[str]:
         words = [program, command, *engine(), *options]
@@ -87,12 +88,19 @@ def repeat_fuzz(
         files = known.rglob("*.scenario") if known else ()
         return any(causes & recorded_causes(file.read_text("utf-8")) for file in files)
 
+    def is_no_finding(finding: Path, seed: int) -> bool:
+        options = f"--known={finding}", f"--found={found}", f"--seeds={seed}..{seed}"
+        words = [program, "fuzz", *engine(), *options]
+        done = subprocess.run(words, capture_output=True, text=True, check=False)
+        return f"{finding} shows no finding" in done.stderr
+
     def is_fixed(seeds: Seeds) -> bool:
         Path(found).mkdir(parents=True, exist_ok=True)
         finding = Path(found, f"seed-{seeds.first}.scenario")
         finding.write_text(seeds.scenario, "utf-8")
         print(f"The finding of seed {seeds.first} is {finding}")
-        return wavetank("run", "--no-trace", str(finding)).returncode == 0
+        code = wavetank("run", "--no-trace", str(finding)).returncode
+        return code == 0 or (code == 1 and is_no_finding(finding, seeds.first))
 
     def is_cleared(seeds: Seeds) -> bool:
         options = ["--json", "-j1", f"--found={found}", f"--seeds={seeds.first}..{seeds.last}"]

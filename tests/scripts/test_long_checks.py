@@ -12,6 +12,9 @@ from pathlib import Path
 import pytest
 from harness import PROGRAM, ROOT, Result, check_none, needs_bugs, seed_that_finds
 
+sys.path.append(ROOT)
+from bench.failing_seeds import repeat_fuzz
+
 pytestmark = [pytest.mark.slow,
               pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")]
 
@@ -359,7 +362,7 @@ export WAVETANK=$PWD/program FIRST_SEED=$(cat first) FINDINGS=build-long
 python3 -B {ROOT}/bench/search_targets.py clean 100 && test ! -f other-failure"""
 PROGRAM_WITH_BUG = f"""#!/bin/sh
 echo "$*" >>build-long/calls
-test -f other-runs && test $1 = fuzz && exec {PROGRAM} "$@"
+test -f other-runs && test "$1 $2" = "fuzz --json" && exec {PROGRAM} "$@"
 test -f bug && set -- "$@" --bug read_unconfirmed
 exec {PROGRAM} "$@"
 """
@@ -434,3 +437,19 @@ else:
     c.long("search").expect(1, out="neither known nor fixed")
     c.commit("cp found/*.scenario known")
     c.long("search").expect(0, out="now known or fixed")
+
+
+@pytest.mark.parametrize("bug, entries, state", [("", 200, "cleared"), ("bug no_noop", 1, "fails")])
+def test_a_failure_is_cleared_only_if_it_is_no_finding(t, monkeypatch, bug, entries, state):
+    """The correct core needs more than 5 s to send 200 entries one by one."""
+    needs_bugs(t)
+    story = f"""cluster 2; {bug}; option inflight_bytes_max 1; option latency 20ms; elect n1
+        isolate n1; repeat {entries}; propose n1 "add 1"; end; step_down n1; heal
+        timeout n1; advance 300ms
+        read n1 "get" as probe; await not probe pending within 5s""".replace(";", "\n")
+    t.wavetank("run", t.scenario("x.scenario", story)).expect(1, out="found probe pending")
+    t.write("repeat", json.dumps({"search": "core", "first": 1, "last": 1, "scenario": story}))
+    monkeypatch.setenv("WAVETANK_LONG_REPEAT", t.path("repeat"))
+    monkeypatch.setenv("WAVETANK_LONG_SEEDS", t.path("seeds"))
+    repeat_fuzz("core", PROGRAM, list, t.path("found"), None)
+    assert json.loads(t.read("seeds"))["state"] == state
