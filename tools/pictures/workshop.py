@@ -15,9 +15,9 @@ class Missing(Exception):
     """An image needs an optional program that this machine does not have."""
 
 
-def require(name: str, *also_in: Path) -> str:
+def require(name: str, *first_in: Path) -> str:
     """The path of an optional program."""
-    path = shutil.which(name, path=os.pathsep.join([os.environ["PATH"], *map(str, also_in)]))
+    path = shutil.which(name, path=os.pathsep.join([*map(str, first_in), os.environ["PATH"]]))
     if not path:
         raise Missing(f"{name} is not installed")
     return path
