@@ -236,10 +236,10 @@ def not_among(c, added, what, nodes):
 
 @reason(
     "why a view is behind",
-    r", because (?:<n> has|it has|they have) not (?:learned that (?:its|the) \w+ is committed"
-    r"|(received|applied|stored) the entry of (?:its|the) \w+)",
+    r", (?:because|although) (?:<n> has|it has|they have) (not )?(?:learned that (?:its|the) \w+ "
+    r"is committed|(received|applied|stored) the entry of (?:its|the) \w+)",
 )
-def why_view_is_behind(c, _, verb):
+def why_view_is_behind(c, _, has_not, verb):
     changes = {
         (e["index"] + i, text)
         for e in c.run.find("append", until=c.last)
@@ -257,7 +257,9 @@ def why_view_is_behind(c, _, verb):
             for index, text in changes
         )
 
-    return all(any(lags(node, seq) for seq in c.moments()) for node in c.outdated)
+    return all(
+        any(lags(node, seq) == bool(has_not) for seq in c.moments()) for node in c.outdated
+    )
 
 
 @reason(

@@ -6,6 +6,7 @@ import sys
 
 import pytest
 import scripted
+from harness import craft_plugin
 from hosted_library import built_engine
 from stuck_runs import paragraph
 
@@ -267,3 +268,14 @@ def test_a_node_that_follows_a_reelected_leader_does_not_accept_its_stale_reques
         release n2 -> n1; isolate n2; propose n2 "add 1"; heal; heartbeat n2; settle"""
     text = report(t, script, "--engine", built_engine("hashicorp", "hashicorp"))
     assert "n2 named it in a request of term 3" in text and "accepts AppendEntries" not in text
+
+
+@pytest.mark.parametrize(("disk", "reason"), [
+    ("settle", "because n2 has not stored"),
+    ("release disk n2", "although n2 has stored"),
+])
+def test_a_view_is_said_to_wait_for_the_disk_only_while_it_does(t, disk, reason):
+    script = ("cluster 2; preset elected n1; hold disk n2; demote n1; settle; timeout n2; "
+              f"{disk}; await n2 leader within 5s")
+    text = why(t, script, "--engine", craft_plugin())
+    assert f"n2 still counts n1 as a voter, {reason} the entry of the demotion." in text

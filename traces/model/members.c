@@ -25,6 +25,15 @@ static sim_entry_id source_of_view(const trace_model *m, sim_id node, const trac
     return entry;
 }
 
+static trace_view_lag lag_with_entry(const trace *t, const trace_node *node, uint64_t index)
+{
+    const bool counts_when_applied = t->header.members_count == SIM_MEMBERS_FROM_APPLY;
+    if (counts_when_applied && node->commit < index)
+        return TRACE_VIEW_LACKS_COMMIT;
+    const uint64_t reached = counts_when_applied ? node->applied : node->durable;
+    return reached < index ? TRACE_VIEW_PENDING : TRACE_VIEW_IGNORES_ENTRY;
+}
+
 trace_view trace_model_view(const trace_model *m, sim_id node)
 {
     const trace *t = trace_model_trace(m);
@@ -42,13 +51,9 @@ trace_view trace_model_view(const trace_model *m, sim_id node)
         if (entry.index <= newest.index || is_lost_in_crash ||
             (!has_it && entry.term && entry.term < own->last.term))
             continue;
-        const bool needs_commit =
-            t->header.members_count == SIM_MEMBERS_FROM_APPLY && own->commit < entry.index;
         newest = entry;
         view.newest = nodes[id - 1].members;
-        view.lag = !has_it        ? TRACE_VIEW_LACKS_ENTRY
-                   : needs_commit ? TRACE_VIEW_LACKS_COMMIT
-                                  : TRACE_VIEW_PENDING;
+        view.lag = has_it ? lag_with_entry(t, own, entry.index) : TRACE_VIEW_LACKS_ENTRY;
     }
     view.lag =
         trace_voters(view.own) == trace_voters(view.newest) ? TRACE_VIEW_CURRENT : view.lag;

@@ -20,8 +20,9 @@ sim_membership trace_members_at(const trace_model *m, sim_id node, const trace_e
 typedef enum trace_view_lag {
     TRACE_VIEW_CURRENT, /* no node is known to have newer voters */
     TRACE_VIEW_LACKS_ENTRY,
-    TRACE_VIEW_LACKS_COMMIT, /* it has the entry, which counts only when it is applied */
-    TRACE_VIEW_PENDING,      /* it has yet to store or to apply the entry */
+    TRACE_VIEW_LACKS_COMMIT,  /* it has the entry, which counts only when it is applied */
+    TRACE_VIEW_PENDING,       /* it has yet to store or to apply the entry */
+    TRACE_VIEW_IGNORES_ENTRY, /* it has done that, and keeps its view all the same */
 } trace_view_lag;
 
 typedef struct trace_view {

@@ -11,11 +11,12 @@ static const char *lag_words(inquiry *q, trace_view view, sim_set nodes, const c
     const char *has = !nodes ? "it has" : wait_phrase(q, "% has|they have", nodes);
     if (view.lag == TRACE_VIEW_LACKS_COMMIT)
         return wait_format(q, "because %s not learned that %s is committed", has, change);
+    const char *done =
+        q->t->header.members_count == SIM_MEMBERS_FROM_APPLY ? "applied" : "stored";
+    if (view.lag == TRACE_VIEW_IGNORES_ENTRY)
+        return wait_format(q, "although %s %s the entry of %s", has, done, change);
     return wait_format(q, "because %s not %s the entry of %s", has,
-                       view.lag == TRACE_VIEW_LACKS_ENTRY                     ? "received"
-                       : q->t->header.members_count == SIM_MEMBERS_FROM_APPLY ? "applied"
-                                                                              : "stored",
-                       change);
+                       view.lag == TRACE_VIEW_LACKS_ENTRY ? "received" : done, change);
 }
 
 /* The other running voters that count this node as one. */
