@@ -37,6 +37,7 @@ typedef struct run_options {
     bool forgives_second_crash;      /* for run_repeat(): it leaves the course untested */
     bool omits_library_log; /* even from a recorded trace, because that log is slow */
     bool omits_library_output; /* the same for what it prints; its reports are kept */
+    bool watches_no_files;     /* see sim_watch_no_files() */
 } run_options; /* zero-initialised: the scenario as it stands */
 
 typedef struct run {

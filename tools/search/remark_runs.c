@@ -55,7 +55,8 @@ static search_result find_breaches(const char *text, const char *const *bugs,
     run_options options = {.over = search_planting(bugs),
                            .record = TRACE_TYPED,
                            .stop = &limit.is_exceeded,
-                           .omits_library_output = true};
+                           .omits_library_output = true,
+                           .watches_no_files = true};
     options.over.observers = &(sim_observer){watch_limit, &limit};
     options.over.observers_n = 1;
     scenario_diagnostics mistakes = {0};
