@@ -2,7 +2,7 @@
 
 The engine is tests/engines/styles. Each value of STYLE gets its own share of the seeds, as a
 plug-in, as a plug-in with the outbox of an earlier release, and through the protocol. The exit code
-is 1 if there is a finding, if `check --engine` objects, or if a style has never occurred.
+is 1 for a finding or a remark, if `check --engine` objects, or if a style has never occurred.
 """
 
 import argparse
@@ -49,11 +49,11 @@ class Engine:
 
 
 def search(engine: Engine, seeds: range, jobs: list[str]) -> tuple[list[str], set[str]]:
-    """Returns the findings, and the situations that no run reached."""
+    """Returns the findings and remarks, and the situations that no run reached."""
     span = f"{seeds.start}..{seeds.stop - 1}"
     done = engine.run("fuzz", "--json", "--engine", "ENGINE", "--seeds", span, *jobs)
     *findings, summary = map(json.loads, done.stdout.splitlines())
-    problems = [f"{engine}: {finding['file']}" for finding in findings]
+    problems = [f"{engine}: {finding['file']}" for finding in findings + summary["broken_rules"]]
     if summary["runs"] != len(seeds):
         problems.append(f"{engine}: only {summary['runs']} of {len(seeds)} runs were made")
     return problems, set(summary["never_reached"])

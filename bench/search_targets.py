@@ -246,6 +246,12 @@ def known(folder: str, *libraries: str) -> list[bool]:
     return [target(missed <= KNOWN_MISSES, f"{total - missed} of {total} known bugs found")]
 
 
+def has_no_remark(search: Search) -> bool:
+    """On a correct engine, each one is false."""
+    remarked = [remark["file"] for remark in search.summary["broken_rules"]]
+    return target(not remarked, f"remarks: {', '.join(remarked) or 'none'}")
+
+
 def clean(folder: str, runs: str = "10000000") -> list[bool]:
     """Compares the peak memory, from GNU time, with that of a search a hundredth as long."""
     if is_repeated("native", folder):
@@ -261,6 +267,7 @@ def clean(folder: str, runs: str = "10000000") -> list[bool]:
     text = f"{len(search.findings)} findings in {runs} runs"
     return [
         no_new_cause("native", search.findings, int(runs), text),
+        has_no_remark(search),
         target(peaks[1] <= peaks[0] + 2048, f"peak memory {peaks[0]} KiB, then {peaks[1]} KiB"),
     ]
 
@@ -300,9 +307,9 @@ def files(folder: str, runs: str = "1000") -> list[bool]:
     for name, engine in ("C", in_c), ("Python", on_sqlite):
         if is_repeated(name, f"{folder}/{name}", "--engine", engine):
             continue
-        found = fuzz(f"{folder}/{name}", "--engine", engine, "--seeds", seeds(int(runs))).findings
-        text = f"{len(found)} causes in {runs} runs of a library in {name}"
-        met.append(no_new_cause(name, found, int(runs), text))
+        search = fuzz(f"{folder}/{name}", "--engine", engine, "--seeds", seeds(int(runs)))
+        text = f"{len(search.findings)} causes in {runs} runs of a library in {name}"
+        met += [no_new_cause(name, search.findings, int(runs), text), has_no_remark(search)]
     return met
 
 

@@ -62,7 +62,7 @@ def test_the_search_finds(call, planted, runs):
 @pytest.mark.parametrize("planted", ["instant size_limit", "files term_after_sync",
                                      "blocking answers times_out"])
 def test_the_search_accepts(call, planted):
-    call(planted, "fuzz", "-j1", "--seeds", "1..80").expect(0)
+    call(planted, "fuzz", "-j1", "--seeds", "1..80").expect(0, not_out="remark")
 
 
 @pytest.mark.parametrize("disk, setup", [("instant", ""), ("blocking", "disk n1 slow 1ms"),
@@ -76,6 +76,11 @@ def test_a_write_before_the_next_request_ends_no_open_call(play, disk, setup):
 def test_a_candidate_that_still_shows_its_old_term_is_no_leader(play):
     text = "cluster 1; elect n1; crash n1; restart n1; timeout n1; expect n1 leader term 2"
     play("files term_after_sync", text).expect(0, out="1 passed")
+
+
+def test_a_held_reply_is_not_taken_for_unsaved(t, call):
+    start = t.scenario("x.scenario", "cluster 3\nhold n3 -> n1\nelect n1\nexpect n2 leader\n")
+    call("files", "run", start).expect(1, not_out="its disk")
 
 
 def test_a_call_may_wait_until_its_own_node_has_applied_the_index(play):

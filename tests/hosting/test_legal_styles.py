@@ -217,3 +217,9 @@ def test_no_snapshot_is_taken_before_a_committed_change_is_durable(t):
     scenario = t.scenario("x.scenario", text)
     styles = {"STYLE": DURABLE, "STYLES": ""}
     t.wavetank("run", "--engine", engine("program"), scenario, env=styles).expect(0)
+
+
+@pytest.mark.parametrize(("style", "seed"), [("1015", 1187566), ("1018", 1189058)])
+def test_a_late_commit_on_unreadable_replies_gets_no_remark(t, style, seed):
+    search = "fuzz", "-j1", "--engine", engine("program"), f"--seeds={seed}..{seed}"
+    t.wavetank(*search, env={"STYLE": style}).expect(0, not_out="remark")

@@ -125,13 +125,20 @@ bool review_term_at(const review *r, sim_id id, uint64_t index, uint64_t *term)
            (index <= n->last.index && trace_model_entry(r->model, id - 1U, index, term, NULL));
 }
 
+/* What the network does to a message at once, such as holding it, has another cause. */
+static bool is_in_step_of(const trace_event *now, const trace_event *e)
+{
+    return e->cause == now->cause ||
+           (sim_event_is_message(e->kind) && e->kind != SIM_EVENT_SEND &&
+            e->kind != SIM_EVENT_DELIVER);
+}
+
 bool review_write_completes(const review *r, server *s, const trace_event *now)
 {
     const trace_event *submitted = trace_model_unconfirmed(r->model, s->id).newest;
     uint64_t write = submitted ? submitted->as->disk.write : 0;
     const trace_event *e = now;
-    /* A step submits its write last.  A message that is lost at once has its fault as cause. */
-    for (; e < r->end && (e->cause == now->cause || e->kind == SIM_EVENT_DROP); e++)
+    for (; e < r->end && is_in_step_of(now, e); e++) /* a step submits its write last */
         write = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ? e->as->disk.write : write;
     if (!write || now->seq < s->writes_fail_until)
         return false;
