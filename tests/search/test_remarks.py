@@ -3,7 +3,8 @@
 import shlex
 
 import pytest
-from harness import needs_bugs
+from harness import ROOT, needs_bugs
+from hosted_library import built_engine
 from test_causes import fuzz, plugin
 
 pytestmark = pytest.mark.slow
@@ -68,3 +69,11 @@ def test_a_remark_on_a_library_opens_its_source(t):
     summary = fuzz(t, "--engine", engine, "--seeds=1..100", "-j1", code=0)[1]
     assert "vote_restarts_timer" in rules(summary)
     assert all(" replay --debug --at " in it["replay"] for it in summary["broken_rules"])
+
+
+def test_the_documented_race_of_hashicorp_gets_its_remark(t):
+    start = f"{ROOT}/sim/engines/hashicorp/found/remarks/commit_counts_voters.scenario"
+    engine = "--engine", built_engine("hashicorp", "hashicorp")
+    t.wavetank("run", *engine, start).expect(0, out="1 passed")
+    result = t.wavetank("fuzz", *engine, "--seeds=1..10", "-j1", start)
+    assert "remark commit_counts_voters" in result.out
