@@ -59,10 +59,22 @@ def test_a_voter_that_is_reported_twice_is_named(t):
             'isolate n1; propose n1 "add 1"; crash n1; restart n1',
             "! n1 restarts, and commits up to 2",
         ),
+        (
+            "        r->role = RAFT_FOLLOWER;\n        r->leader = 0;",
+            "        r->leader = 0;",
+            "hold disk n1; timeout n2; deliver n2 -> n1",
+            "! n1 gets RequestVote of term 2 in term 1, and stays leader",
+        ),
+        (
+            "r->applied < r->commit && r->applied < r->last",
+            "r->applied < r->last",
+            'propose n1 "add 1"',
+            "! n1 applies entry 2, which no node has committed",
+        ),
     ],
-    ids=["after another leader", "at a restart"],
+    ids=["after another leader", "at a restart", "a leader stays", "an early apply"],
 )
-def test_a_commit_without_a_quorum_is_marked(t, old, new, script, mark):
+def test_an_act_without_a_quorum_is_marked(t, old, new, script, mark):
     if not shutil.which("cc") or not shutil.which("make"):
         pytest.skip("cc and make are not both installed")
     t.wavetank("new", "--engine", "c", "mine").expect(0)

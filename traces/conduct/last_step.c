@@ -80,6 +80,9 @@ static void judge_by_thesis(review *r, server *s, const trace_event *e, uint64_t
         review_accuse(r, s, THESIS_apply_needs_commit, e,
                       "applies entry %" PRIu64 ", and has committed only up to %" PRIu64,
                       second, first);
+    if (verdict == RULE_library_applies_uncommitted)
+        review_accuse(r, s, THESIS_apply_needs_commit, e,
+                      "applies entry %" PRIu64 ", which no node has committed", second);
     if (verdict == RULE_change_before_commit || verdict == RULE_change_after_stale_change)
         review_accuse(r, s, THESIS_one_change_at_a_time, e,
                       "begins a change at index %" PRIu64 ", while that at index %" PRIu64

@@ -47,6 +47,13 @@ static bool must_heed_term(const reaction *re)
            re->before.role_id == (m->rpc == TRACE_RPC_VOTE ? SIM_CANDIDATE : SIM_LEADER);
 }
 
+/* That verdict needs no complete reaction, and may end the run before the term is saved. */
+static bool leads_by_verdict(const review *r, const reaction *re)
+{
+    return r->verdict == RULE_leads_without_majority && re->before.role_id == SIM_LEADER &&
+           re->input == review_fact(r, 1);
+}
+
 /* A term shows only when it is saved or sent, and saving may wait until the server acts. */
 static void judge_higher_term(review *r, server *s, const trace_node *after)
 {
@@ -55,8 +62,8 @@ static void judge_higher_term(review *r, server *s, const trace_node *after)
     assert(m->head.term > re->before.term);
     const trace_event *reply = reaction_reply(re);
     const bool has_role = after->role_id == SIM_LEADER || after->role_id == SIM_CANDIDATE;
-    if (re->is_complete && has_role && after->term <= m->head.term &&
-        (after->term == m->head.term || must_heed_term(re)))
+    if ((re->is_complete || leads_by_verdict(r, re)) && has_role &&
+        after->term <= m->head.term && (after->term == m->head.term || must_heed_term(re)))
         review_accuse(r, s, FIGURE_2_higher_term_is_adopted, re->input,
                       "gets %s of term %" PRIu64 " in term %" PRIu64 ", and stays %s", m->type,
                       m->head.term, re->before.term, after->role);
