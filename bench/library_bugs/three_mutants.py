@@ -157,12 +157,19 @@ def measure(template: Template, triple: list[Mutant], scenario: Path, run: Run) 
     return Outcome(name, is_violation(run.report), True, is_faulty, is_first)
 
 
+def draw_triples(template: Template, seed: int) -> Iterator[list[Mutant]]:
+    """Draws from all mutants, so that one that stops working changes no triple without it."""
+    mutants, chance = list(template_mutants.draw("c", "raft", seed)), random.Random(seed)
+    working = {mutant for mutant in mutants if template.works([mutant])}
+    while len(working) >= 3:
+        if working.issuperset(triple := chance.sample(mutants, 3)):
+            yield triple
+
+
 def triple_sample(program: Path, work: Path, seed: int, count: int) -> Iterator[Outcome]:
-    template, chance = Template(program, work), random.Random(seed)
-    pool = [m for m in template_mutants.draw("c", "raft", seed) if template.works([m])]
+    template = Template(program, work)
     wanted = Counter({False: count // 3, True: count - count // 3})
-    for _ in range(TRIPLES_MAX):
-        triple = chance.sample(pool, 3)
+    for triple in itertools.islice(draw_triples(template, seed), TRIPLES_MAX):
         if not template.works(triple):
             continue
         paths = template.findings(triple)
