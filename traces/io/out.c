@@ -282,8 +282,13 @@ void trace_out_csv(trace_out *o, const char *s, size_t len)
     size_t first = 0;
     while (first < len && (unsigned char)s[first] <= ' ')
         first++;
+    const bool is_formula = first < len && strchr("=+-@", s[first]);
+    if (!quoted && !is_formula) {
+        trace_out_bytes(o, s, len);
+        return;
+    }
     trace_out_put(o, quoted ? "\"" : "");
-    trace_out_put(o, first < len && strchr("=+-@", s[first]) ? "'" : "");
+    trace_out_put(o, is_formula ? "'" : "");
     for (size_t i = 0; i < len; i++) {
         if (s[i] == '"')
             trace_out_char(o, '"');

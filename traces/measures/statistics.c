@@ -21,7 +21,9 @@ static int compare_keys(measure_key a, measure_key b)
         return a.kind < b.kind ? -1 : 1;
     if (a.line != b.line)
         return a.line < b.line ? -1 : 1;
-    return strcmp(a.client ? a.client : "", b.client ? b.client : "");
+    const bool a_is_named = a.client && *a.client;
+    const bool b_is_named = b.client && *b.client;
+    return a_is_named && b_is_named ? strcmp(a.client, b.client) : a_is_named - b_is_named;
 }
 
 static int compare_values(const void *one, const void *other)

@@ -216,14 +216,18 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
          "A run went on after a violation that did not stop its cluster. It fails, but its "
          "figures count."},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
-        put_circumstance(m, rows[i].bit, rows[i].sentence, out);
+    unsigned occurred = 0;
     uint64_t runs = 0;
     uint64_t failed = 0;
     for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
         runs += s->runs;
         failed += s->failed;
+        for (size_t i = 0; i < s->values_n; i++)
+            occurred |= s->values[i].circumstances;
     }
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+        if (occurred & rows[i].bit)
+            put_circumstance(m, rows[i].bit, rows[i].sentence, out);
     if (failed)
         sim_text_format(out, "%" PRIu64 " of %" PRIu64 " run%s failed.\n", failed, runs,
                         sim_plural(runs));
