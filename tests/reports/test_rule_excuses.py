@@ -113,10 +113,18 @@ def test_a_truncation_down_to_the_snapshot_deletes_nothing_before_it(t):
     done.expect(1, not_out="deletes entry 1")
 
 
-def test_the_documented_remark_on_openraft_holds(t):
-    path = Path(ROOT, "sim/engines/openraft/found/remarks/higher_term_is_adopted.scenario")
-    done = report(t, path.read_text("utf-8"), "--engine", built_engine("openraft", "openraft.so"))
-    done.expect(1, out="gets RequestVote of term 3, and stays in term 2")
+@pytest.mark.parametrize(
+    ("library", "rule", "words"),
+    [
+        ("openraft", "higher_term_is_adopted", "gets RequestVote of term 3, and stays in term 2"),
+        ("hashicorp", "leader_restarts_timer", "lets its timer run on"),
+    ],
+)
+def test_a_documented_remark_holds(t, library, rule, words):
+    path = Path(ROOT, f"sim/engines/{library}/found/remarks/{rule}.scenario")
+    engine = "--engine", built_engine(library, f"{library}.so")
+    t.wavetank("run", *engine, str(path)).expect(0, out="1 passed")
+    report(t, path.read_text("utf-8"), *engine).expect(1, out=words)
 
 
 def test_a_leader_need_not_know_what_its_successor_has_committed(t):
