@@ -52,15 +52,17 @@ def test_a_bug_of_the_protocol_is_found_on_each_disk(call, bug, disk):
     assert finds(call, f"{disk} {bug}", 3000)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("planted, runs", [
     ("files newline_not_needed", 1000), ("files reads_one_page", 300),
-    pytest.param("blocking answers unanswered", 300, marks=pytest.mark.long)])
+    ("blocking answers unanswered", 300)])
 def test_the_search_finds(call, planted, runs):
     assert finds(call, planted, runs)
 
 
-@pytest.mark.parametrize("planted", ["instant size_limit", "files term_after_sync",
-                                     "blocking answers times_out"])
+@pytest.mark.parametrize("planted", [
+    pytest.param("instant size_limit", marks=pytest.mark.long),
+    pytest.param("files term_after_sync", marks=pytest.mark.long), "blocking answers times_out"])
 def test_the_search_accepts(call, planted):
     call(planted, "fuzz", "-j1", "--seeds", "1..80").expect(0, not_out="remark")
 

@@ -59,7 +59,8 @@ IMPOSSIBLE = {
 }
 
 # CI has a minute for the table, so only the gates try these rows.
-LONG = {"overflows", "terminates", "commit_falls", "cannot_restart", "deaf"}
+LONG = {"overflows", "terminates", "commit_falls", "cannot_restart", "deaf", "exits"}
+LONG |= {"commits_alone", "forgets_log", "doubles_writes", "false_failure", "refuses_writes"}
 
 STORY = (HERE / "story.scenario").read_text("utf-8")
 # n3 loses a committed write, which its leader then sends again.  That is harmless.

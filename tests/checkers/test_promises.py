@@ -124,7 +124,7 @@ advance 2s
     [
         (SAVE + "r.mu.Unlock(); time.Sleep(10 * time.Second); r.mu.Lock()\n", None),
         (SAVE + "r.mu.Unlock(); select {}\n", "the call for a snapshot never returns"),
-        ("", "the snapshot is never stored"),
+        pytest.param("", "the snapshot is never stored", marks=pytest.mark.long),
         pytest.param(
             "r.mu.Unlock(); select {}\n",
             "the call for a snapshot never returns",

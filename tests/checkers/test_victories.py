@@ -109,6 +109,7 @@ FORMER_CAUSE = (
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_search_finds_it_and_knows_it_by_the_former_assertion(t):
     source = threaded.SOURCE.read_text("utf-8").replace(
         "len(self.voters) // 2 + 1:", "max(len(self.voters) // 2, 1):"

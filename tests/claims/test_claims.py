@@ -85,6 +85,7 @@ def test_the_claims_hold_on_a_library(name):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_claims_of_the_stored_stories_hold(t):
     stories = stored_stories()
     traces = random_failures.failures_of(PROGRAM, stories, "native", t.folder)

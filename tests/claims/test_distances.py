@@ -77,6 +77,7 @@ def at_sites(seed):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_the_claims_of_random_failures_at_sites_hold(t):
     texts = {seed: at_sites(seed) for seed in range(1, 151)}
     traces = random_failures.failures_of(PROGRAM, texts, "native", t.folder)

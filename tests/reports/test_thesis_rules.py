@@ -125,6 +125,7 @@ def test_a_breach_that_has_done_no_harm_is_not_named(t):
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_a_rule_of_the_thesis_tells_two_bugs_apart_unless_the_known_file_is_older(t):
     """The files of releases up to 0.10.0 list none of these rules."""
     needs_bugs(t)

@@ -43,6 +43,7 @@ def tiring_engine(t, after_a_refusal):
         ("self.next[sender] -= 1", "leaders keep changing; step:"),
     ],
 )
+@pytest.mark.long
 def test_a_leader_that_still_backs_off_is_not_stuck(t, after_a_refusal, cause):
     engine = tiring_engine(t, after_a_refusal)
     t.write("known/a.scenario", f"{BEHIND}{PROBE}{RECORD}: no progress: leaders keep changing\n")

@@ -134,6 +134,7 @@ def test_a_crash_that_only_a_further_seed_of_a_drill_meets_is_reported(t):
     t.wavetank("run", "--engine", new, crash["file"]).expect(1)
 
 
+@pytest.mark.long
 def test_a_comparison_tells_two_rules_of_one_cause_apart(t):
     old = build(t, "old", COMMITS_WITH_HALF)
     new = build(t, "new", COMMITS_WITH_HALF, COUNTS_UNSAVED)

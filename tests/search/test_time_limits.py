@@ -94,6 +94,7 @@ def test_an_unfinished_run_is_dropped_after_the_overtime(t: Case) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_an_interrupted_conformance_reports_and_saves_its_causes(t: Case) -> None:
     t.scenario("own/a.scenario", TWO_LEADERS)
     t.scenario("own/b.scenario", SLOW)
