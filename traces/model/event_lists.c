@@ -55,12 +55,23 @@ static void sort(const event_list *list, int (*order)(const void *, const void *
 
 /* ---- reading ---- */
 
+static bool is_listed(const trace_event *send)
+{
+    const trace_rpc rpc = trace_envelope_of(send)->rpc;
+    return !send->as->message.forged && rpc != TRACE_RPC_PRE_VOTE && rpc != TRACE_RPC_VOTE;
+}
+
+static bool is_reply(const trace_envelope *m)
+{
+    return m->reply || m->kind.seems_reply || (!m->rpc && m->answer != TRACE_UNSAID);
+}
+
 static void read_send(event_lists *all, const trace_event *e, sim_set leaders)
 {
     const trace_envelope *m = trace_envelope_of(e);
-    if (e->as->message.forged || m->rpc == TRACE_RPC_PRE_VOTE || m->rpc == TRACE_RPC_VOTE)
+    if (!is_listed(e))
         return;
-    if (m->reply || m->kind.seems_reply || (!m->rpc && m->answer != TRACE_UNSAID))
+    if (is_reply(m))
         event_list_add(of_link(all, m->head.from, m->head.to, LIST_REPLIES), e);
     else if (m->rpc || sim_has(leaders, m->head.from))
         event_list_add(of_link(all, m->head.from, m->head.to, LIST_CALLS), e);
@@ -175,7 +186,7 @@ static event_lists *read_trace(const trace_model *m)
     event_list requests = {0};
     sim_set leaders = 0;
     for (size_t i = 0; i < t->events_n; i++) {
-        const trace_event *e = &t->events[i];
+        const trace_event *e = trace_event_after(t, i);
         if (e->kind == SIM_EVENT_SEND)
             read_send(all, e, leaders);
         else if (sim_event_is_message(e->kind))
@@ -278,14 +289,14 @@ static void pair_replies(const trace_model *m, event_lists *all)
 {
     const trace *t = trace_model_trace(m);
     all->replies = sim_alloc(((size_t)t->events_n + 1) * sizeof *all->replies);
-    for (size_t link = 0; link < all->ids * all->ids; link++) {
-        const event_list *replies =
-            of_link(all, (sim_id)(link / all->ids), (sim_id)(link % all->ids), LIST_REPLIES);
-        for (size_t i = replies->n; i--;) {
-            const trace_event *request = trace_model_request(m, replies->at[i]);
-            if (request)
-                all->replies[trace_send_of(t, request)->seq] = (uint32_t)replies->at[i]->seq;
-        }
+    for (size_t i = 0; i < t->events_n; i++) {
+        const trace_event *e = trace_event_after(t, i);
+        if (e->kind != SIM_EVENT_SEND || !is_listed(e) || !is_reply(trace_envelope_of(e)))
+            continue;
+        const trace_event *request = trace_model_request(m, e);
+        uint32_t *first = request ? &all->replies[trace_send_of(t, request)->seq] : NULL;
+        if (first && !*first)
+            *first = (uint32_t)e->seq;
     }
 }
 

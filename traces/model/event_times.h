@@ -10,6 +10,20 @@ static inline const trace_event *trace_event_numbered(const trace *t, uint64_t s
     return seq ? &t->events[seq - 1] : NULL;
 }
 
+/* The event after number `seq`, for a pass over the whole trace.  On a long one, such a pass
+ * mostly waits for memory, so this also fetches what it will need soon. */
+static inline const trace_event *trace_event_after(const trace *t, uint64_t seq)
+{
+    enum { DATA_AHEAD = 16, EVENTS_AHEAD = 48 };
+    const trace_event *e = &t->events[seq];
+    if (seq + EVENTS_AHEAD < t->events_n) {
+        __builtin_prefetch(&e[EVENTS_AHEAD]);
+        __builtin_prefetch((const void *)&e[EVENTS_AHEAD].as);
+        __builtin_prefetch(e[DATA_AHEAD].as);
+    }
+    return e;
+}
+
 /* The number of the last event at this time or before it; 0: there is none. */
 static inline uint64_t trace_events_until(const trace *t, uint64_t us)
 {

@@ -9,6 +9,8 @@
 /* Where the message is in the queue, or where it belongs. */
 static size_t queue_place(const message_queue *q, uint64_t id)
 {
+    if (!q->n || q->at[q->n - 1].id < id)
+        return q->n;
     size_t low = 0;
     SIM_LOWER_BOUND(low, q->n, q->at[low].id < id);
     return low;
@@ -28,7 +30,9 @@ static void queue_insert(message_queue *q, size_t i, trace_in_flight f)
         q->unused = 0;
         q->at = sim_grow(q->at, &q->capacity, (2 * q->n) + 1, sizeof f);
     }
-    memmove(q->at + i + 1, q->at + i, (q->n++ - i) * sizeof f);
+    if (i < q->n)
+        memmove(q->at + i + 1, q->at + i, (q->n - i) * sizeof f);
+    q->n++;
     q->at[i] = f;
 }
 
@@ -40,7 +44,8 @@ static void queue_remove(message_queue *q, size_t i)
         memmove(q->at + i, q->at + i + 1, (q->n - i) * sizeof *q->at);
         return;
     }
-    memmove(q->at + 1, q->at, i * sizeof *q->at);
+    if (i)
+        memmove(q->at + 1, q->at, i * sizeof *q->at);
     q->at++;
     q->unused++;
     q->capacity--;

@@ -1,6 +1,7 @@
 /* pairing.c - the rules by which a reply gets its request (see traces/model/replies.h). */
 #include "traces/model/pairing.h"
 #include "sim/base/memory.h"
+#include "traces/model/event_times.h"
 #include "traces/model/message_fields.h"
 
 #include <assert.h>
@@ -245,7 +246,7 @@ const trace_event *pairing_request(pairing *p, const trace *t, const trace_event
         p->open = sim_alloc(p->open_n * sizeof *p->open);
     }
     while (p->read < send->seq)
-        read_event(p, t, &t->events[p->read++]);
+        read_event(p, t, trace_event_after(t, p->read++));
     const uint32_t answer = p->answers[send->seq - 1];
     assert(answer != NOT_READ && (answer == UNKNOWN || answer < send->seq));
     return answer == UNKNOWN ? NULL : &t->events[answer - 1];
