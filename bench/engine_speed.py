@@ -13,8 +13,8 @@ below the required one.  The program is $WAVETANK, by default build/wavetank.
 Before you build hashicorp's adapter in FOLDER, give its go.mod this checkout's version of the
 library.  Otherwise two libraries are compared.
 
-Shrinking is not measured.  Each checkout keeps its findings in build/engine-speed/, so only the
-first use spends time on them.
+Only the shrinking of remarks is measured.  Each checkout keeps its findings in build/engine-speed/,
+so only the first use spends time on them.
 """
 
 import contextlib

@@ -5,7 +5,10 @@
 
 OLD and NEW are build folders, each with `wavetank` and the engines etcd and hashicorp.  A workload
 uses an engine's plug-in if that build has one.  The builds take turns, and the result is the median
-of the ratios.  The engine's processes count too.  It fails if a workload is too slow."""
+of the ratios.  The engine's processes count too.  It fails if a workload is too slow.
+
+A search plays its first seeds again for remarks, and shrinks those, which OLD may not do.  That
+work is in the reported time.  The ratio is that of the time which a longer search adds."""
 
 import argparse
 import resource
@@ -21,6 +24,7 @@ sys.path.insert(0, str(HERE.parents[1]))
 from bench.figure_record import record  # noqa: E402
 
 NO_SLOWER = 0.9  # two measurements of one build differ by so much
+LONGER = 3  # times the seeds
 
 
 class Workload(NamedTuple):
@@ -46,9 +50,9 @@ WORKLOADS = {
 }
 
 
-def cpu_seconds(build: Path, workload: Workload, folder: Path) -> float:
+def cpu_seconds(build: Path, workload: Workload, folder: Path, length: int = 1) -> float:
     fields = {"here": HERE, "root": build.parent, "engine": workload.engine}
-    fields["seeds"] = 200 if workload.engine == "hashicorp" else 400
+    fields["seeds"] = length * (200 if workload.engine == "hashicorp" else 400)
     command = [f"{build}/wavetank", *(word.format(**fields) for word in workload.command.split())]
     if workload.engine:
         plug_in = build / "engines" / f"{workload.engine}.so"
@@ -61,6 +65,18 @@ def cpu_seconds(build: Path, workload: Workload, folder: Path) -> float:
     if done.returncode not in (0, 1):  # several of these scenarios fail on purpose
         sys.exit(f"{' '.join(command)}:\n{done.stderr.decode()}")
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+
+class Seconds(NamedTuple):
+    reported: float
+    compared: float
+
+
+def measure(build: Path, workload: Workload, folder: Path) -> Seconds:
+    seconds = cpu_seconds(build, workload, folder)
+    if workload.command != FUZZ:
+        return Seconds(seconds, seconds)
+    return Seconds(seconds, cpu_seconds(build, workload, folder, LONGER) - seconds)
 
 
 def main() -> int:
@@ -76,13 +92,13 @@ def main() -> int:
         for name in args.workloads or WORKLOADS:
             pairs = [
                 (
-                    cpu_seconds(args.old.resolve(), WORKLOADS[name], Path(one)),
-                    cpu_seconds(args.new.resolve(), WORKLOADS[name], Path(other)),
+                    measure(args.old.resolve(), WORKLOADS[name], Path(one)),
+                    measure(args.new.resolve(), WORKLOADS[name], Path(other)),
                 )
                 for _ in range(args.pairs)
             ]
-            ratio = statistics.median(old / new for old, new in pairs)
-            seconds = statistics.median(new for _, new in pairs)
+            ratio = statistics.median(old.compared / new.compared for old, new in pairs)
+            seconds = statistics.median(new.reported for _, new in pairs)
             wanted = WORKLOADS[name].speed_up
             print(f"{name}: {seconds:.2f} s, {ratio:.2f} times as fast ({wanted} wanted)")
             record(f"waits.{name}", f"{seconds:.1f} s")
