@@ -202,22 +202,31 @@ def aims(other: Path) -> bool:
     return all(met)
 
 
+def orders_cpu_s(checkout: Path, engine: str, folder: str) -> float:
+    """Leaves out the starts of the engine.  A search needs two more of them to prove that the
+    engine repeats, which release 0.2.0 does not do."""
+
+    def cpu_s(text: str) -> float:
+        path = Path(folder, "orders.scenario")
+        path.write_text(text)
+        search = ["run", "--every-order", "--no-trace", str(path), "--engine", engine]
+        return timed([program_of(checkout), *search], checkout, (0,)).cpu_s
+
+    return cpu_s(RACE) - cpu_s("cluster 3\nsettle\n")
+
+
 def compare(other: Path, folder: str) -> bool:
     met = []
     for name, program in (("etcd", "etcd"), ("tikv", "rust/release/tikv")):
         before = Search(other, f"build/engines/{program}", 500)
         now = Search(ROOT, f"build/engines/{name}.so", 1500)
         met.append(judge(f"fuzz on {name}", cpu_ratios(alternate(now, before)), 2.5))
-    race = Path(folder, "race.scenario")
-    race.write_text(RACE)
-    search = ["run", "--every-order", "--no-trace", str(race), "--engine"]
     for name, released, engine in (
         ("etcd", "build/engines/etcd", "build/engines/etcd"),
         ("the Python example", RELEASED_PYTHON, PYTHON),
     ):
         ratios = [
-            timed([program_of(other), *search, released], other, (0,)).cpu_s
-            / timed([PROGRAM, *search, engine], ROOT, (0,)).cpu_s
+            orders_cpu_s(other, released, folder) / orders_cpu_s(ROOT, engine, folder)
             for _ in range(PAIRS)
         ]
         met.append(judge(f"--every-order on {name}", ratios, 6))

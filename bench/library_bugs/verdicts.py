@@ -31,6 +31,8 @@ from bench.figure_record import record
 
 TEMPLATE = ROOT / "sim/engines/new/c"
 RUNS, PLAIN_RUNS, COST_RUNS = 200, 2000, 100
+# A search traces each failure of its first seeds to find a second bug, and --before may not.
+ALL_EXAMINED_SEEDS = 500
 REQUIRED_PERCENT = {"planted": 95, "faulty": 90, "harmless": 95, "fixes": 100}
 LINES_MAX, COST_MAX = 40, 1.1
 CLASS = re.compile(r"^(introduced|fixed|in both|undecided)  ", re.MULTILINE)
@@ -133,25 +135,35 @@ class Bench:
         record("verdicts.correct_fixes", f"{refused} of {len(bugs)}")
         return results
 
-    def instructions(self, program: str, engine: str) -> float:
-        """Of the main process and its worker, for each event, because releases draw other runs."""
+    def count(self, program: str, engine: str, runs: int) -> tuple[int, int]:
+        """The instructions of the main process and its worker, and the events."""
         logs = self.work / "counts"
         shutil.rmtree(logs, ignore_errors=True)
         logs.mkdir()
         command = ["valgrind", "--tool=cachegrind", "--cache-sim=no", program, "fuzz", "-j1"]
-        command += [f"--engine={engine}", f"--against={engine}", f"--seeds=1..{COST_RUNS}"]
+        command += [f"--engine={engine}", f"--against={engine}", f"--seeds=1..{runs}"]
         events = json.loads(run([*command, "--json", "--engine-timeout=99"], logs).output)["events"]
         profiles = "".join(path.read_text("utf-8") for path in logs.glob("cachegrind*"))
         counts = re.findall(r"^summary: (\d+)", profiles, re.MULTILINE)
         if len(counts) <= 1:
             raise BenchmarkError("Valgrind has not counted the worker")
-        return sum(map(int, counts)) / int(events)
+        return sum(map(int, counts)), int(events)
+
+    def instructions(self, program: str, engine: str, skipped: int) -> float:
+        """For each event after the skipped seeds, because releases draw other runs."""
+        before = self.count(program, engine, skipped) if skipped else (0, 0)
+        after = self.count(program, engine, skipped + COST_RUNS)
+        return (after[0] - before[0]) / (after[1] - before[1])
 
     def is_cheap(self, before: Path, bug: Edit) -> bool:
-        engines = {"core": "native", "template": self.build("plain"), "bug": self.build("bug", bug)}
+        engines = {
+            "core": ("native", 0),
+            "template": (self.build("plain"), 0),
+            "bug": (self.build("bug", bug), ALL_EXAMINED_SEEDS),
+        }
         ratios = {
-            name: self.instructions(self.program, engine) / self.instructions(str(before), engine)
-            for name, engine in engines.items()
+            name: self.instructions(self.program, *work) / self.instructions(str(before), *work)
+            for name, work in engines.items()
         }
         print(", ".join(f"{name}: {ratio:.3f}" for name, ratio in ratios.items()))
         return is_within("cost", round(max(ratios.values()), 2), COST_MAX)
