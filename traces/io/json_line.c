@@ -189,7 +189,7 @@ sim_json *trace_take(sim_json *object, const char *name)
 {
     for (const sim_json **link = &object->first; *link; link = &((sim_json *)*link)->next) {
         sim_json *member = (sim_json *)*link;
-        if (*member->name == *name && strcmp(member->name, name) == 0) {
+        if (sim_json_same(member->name, name)) {
             *link = member->next;
             object->n--;
             return member;

@@ -304,7 +304,7 @@ static const request_table *table_of(const trace_model *m)
     request_table *table = whole->requests = empty_table(t, &whole->arena);
     bool leads[SIM_NODES_MAX + 1] = {false};
     for (uint64_t i = 0; i < t->events_n; i++) {
-        const trace_event *e = &t->events[i];
+        const trace_event *e = trace_event_after(t, i);
         if (e->delta->changed & SIM_STATE_ROLE)
             leads[e->node_id] = e->delta->role == SIM_LEADER;
         if (e->kind == SIM_EVENT_REQUEST)

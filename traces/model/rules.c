@@ -140,9 +140,14 @@ const char *trace_parse_point(const char *s, sim_entry_id *out)
 
 int trace_node_index(const trace_header *h, const char *name, size_t len)
 {
-    for (uint32_t i = 0; i < h->nodes_n; i++)
-        if (strncmp(h->nodes[i], name, len) == 0 && h->nodes[i][len] == '\0')
+    for (uint32_t i = 0; i < h->nodes_n; i++) {
+        const char *node = h->nodes[i];
+        size_t same = 0; /* names are too short to repay a call of strncmp() */
+        while (same < len && node[same] && node[same] == name[same])
+            same++;
+        if (same == len && !node[same])
             return (int)i;
+    }
     return -1;
 }
 

@@ -1,5 +1,6 @@
 /* service.c - see service.h. */
 #include "traces/model/service.h"
+#include "traces/model/event_times.h"
 #include "traces/model/typed_fields.h"
 
 sim_service *trace_service_new(const trace *t, uint64_t up_to_seq)
@@ -8,7 +9,7 @@ sim_service *trace_service_new(const trace *t, uint64_t up_to_seq)
     sim_service *s = sim_pool_alloc(pool, sizeof *s);
     s->pool = pool;
     for (uint64_t i = 0; i < t->events_n && i < up_to_seq; i++) {
-        const trace_event *e = &t->events[i];
+        const trace_event *e = trace_event_after(t, i);
         if (!s->clients_n && !(sim_service_kinds >> e->kind & 1))
             continue;
         sim_event event = trace_sim_event(e);
