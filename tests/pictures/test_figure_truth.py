@@ -7,6 +7,7 @@ import pytest
 from figure_checks import Hide, Run, rules_of
 from harness import check_none
 from random_scenarios import under_load, with_writes
+from seed_ranges import for_the_long_check
 from svg_checks import look_at, pictures
 
 FIELDS = {
@@ -16,7 +17,7 @@ FIELDS = {
     "RequestVoteReply": ["", "granted no"],
     "InstallSnapshot": [""],
 }
-MANY = [pytest.param(range(x, x + 20), marks=pytest.mark.long) for x in range(1, 201, 20)]
+MANY = for_the_long_check(range(1, 201))
 
 
 def random_hide(dice):

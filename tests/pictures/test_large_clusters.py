@@ -13,6 +13,7 @@ import pytest
 from harness import check_none
 from label_claims import of_kind, words_in
 from outage_checks import LONG_GAP_US
+from seed_ranges import for_the_long_check
 from svg_checks import SVG
 from test_folded_labels import Run
 
@@ -27,7 +28,7 @@ FAULTS = [
     ("pause {a}", "resume {a}"),
     ("campaign {a}", "settle"),
 ]
-MANY = [pytest.param(range(x, x + 20), marks=pytest.mark.long) for x in range(1, 201, 20)]
+MANY = for_the_long_check(range(1, 201))
 PROMPT_US = 100_000
 
 

@@ -10,6 +10,7 @@ from harness import check_none, needs_bugs
 from hosted_library import built_engine
 from outage_checks import Diagram, rules_of
 from random_scenarios import under_load, with_outage
+from seed_ranges import for_the_long_check
 from svg_checks import look_at, words_of
 from test_folded_labels import Run
 from test_load_bands import campaign_claims
@@ -28,7 +29,7 @@ LOSSY = (
 )
 LIBRARIES = [pytest.param(x, marks=pytest.mark.long) for x in ("etcd", "hashicorp", "tikv")]
 FEW = 1, 2, 3, 4, 135, 144
-MANY = [pytest.param(range(x, x + 20), marks=pytest.mark.long) for x in range(5, 205, 20)]
+MANY = for_the_long_check(range(5, 205))
 
 
 def check(t, text, engine=ENGINE):

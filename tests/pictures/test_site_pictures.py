@@ -8,6 +8,7 @@ from xml.etree import ElementTree
 import pytest
 from harness import check_none
 from page_data import data_of
+from seed_ranges import for_the_long_check
 from site_checks import (
     frame_faults,
     markup_columns,
@@ -30,7 +31,7 @@ option tie <-> others latency 50ms
 option election_timeout 1s..2s
 """
 TWO = "cluster e1 e2 w1 w2 w3\nsite east e1 e2\nsite west w1 w2 w3\n"
-MANY = [pytest.param(range(x, x + 20), marks=pytest.mark.long) for x in range(8, 68, 20)]
+MANY = for_the_long_check(range(8, 68))
 
 
 def draw(t, text, out, *options):
@@ -76,7 +77,7 @@ def test_random_runs(t, seeds):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [range(3), MANY[0]], ids=lambda seeds: f"from{seeds[0]}")
+@pytest.mark.parametrize("seeds", [range(3), *MANY[:1]], ids=lambda seeds: f"from{seeds[0]}")
 def test_arrows_and_outages_of_clients_between_nodes(t, seeds):
     for seed in seeds:
         text = random_story(seed).text().replace("figure", "section")
