@@ -6,7 +6,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from harness import ROOT, check
+from harness import ROOT, Case, check
 
 
 def git(t, *args):
@@ -25,23 +25,30 @@ def release(t, *tools):
             pytest.skip(f"{tool} is not installed")
     git(t, "init")
     t.write("old.h", "#define TWICE(x)   x + x\n")
-    t.write("moves.py", "import os\n")
+    t.write("tools/linters/old_files.txt", "old.h\n")
     shutil.copy(ROOT + "/.clang-tidy", t.folder)
     git(t, "add", ".")
     git(t, "commit", "-m", "Release")
-    git(t, "tag", "c5ea910")
 
 
 def test_only_new_files_are_checked(t):
     release(t)
-    git(t, "mv", "moves.py", "moved.py")
     git(t, "add", t.write("committed", "#!/bin/sh\n"), t.write("tests/compat/frozen/x.c", "x"))
-    git(t, "commit", "-m", "Move")
-    git(t, "add", t.write("moved.py", "print('rewritten')\n"), t.write("staged.c", "int x;\n"))
-    git(t, "mv", "old.h", "renamed.h")
+    git(t, "commit", "-m", "Add")
+    git(t, "add", t.write("old.h", "int rewritten;\n"), t.write("staged.c", "int x;\n"))
     t.write("untracked.go", "package main\n")
     listed = lint(t, "--list").stdout.split()
     check(listed == ["committed", "staged.c", "untracked.go"], listed)
+
+
+def test_a_committed_warning_fails_in_a_clone_of_depth_1(t):
+    release(t, "shellcheck")
+    git(t, "add", t.write("script", "#!/bin/sh\nls $1\n"))
+    git(t, "commit", "-m", "Plant a warning")
+    git(t, "clone", "--depth=1", f"file://{t.folder}", "clone")
+    done = lint(Case(t.path("clone")))
+    assert done.returncode == 1 and "SC2086" in done.stdout, done.stdout
+    assert "Checks of 1 new files" in done.stdout
 
 
 @pytest.mark.slow

@@ -221,7 +221,7 @@ def main() -> int:
     try:
         new = [path for path in new_files() if language_of(path)]
     except subprocess.CalledProcessError as error:
-        print(f"lint: only a git clone shows which files are new\n{error.stderr}", file=sys.stderr)
+        print(f"lint: only a git clone can list its files\n{error.stderr}", file=sys.stderr)
         return 4
     wanted = {path.resolve() for path in args.paths}
     files = [f for f in new if wanted & {Path(f).resolve(), *Path(f).resolve().parents}]
