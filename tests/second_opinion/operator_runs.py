@@ -3,6 +3,7 @@
     text = scenario_of(7, ENGINES["etcd"])
 
 Such a run need not be safe.  What matters is that Wavetank and the judges agree on whether it was.
+On the built-in core, every third seed also plants a bug, whose harm a recovery must not excuse.
 """
 
 import random
@@ -17,14 +18,28 @@ class Abilities:
     reads: bool = False
     changes: bool = False
     forced_voters: int = 0  # the most that `forcing config` can name
+    bugs: bool = False  # they can be planted
 
 
 ENGINES = {
-    "native": Abilities(snapshots=True, reads=True, changes=True, forced_voters=5),
+    "native": Abilities(snapshots=True, reads=True, changes=True, forced_voters=5, bugs=True),
     "etcd": Abilities(snapshots=True, reads=True, changes=True, forced_voters=1),
     "hashicorp": Abilities(snapshots=True, reads=True, changes=True, forced_voters=5),
     "craft": Abilities(snapshots=True, changes=True),
 }
+
+# The bugs of raft/bugs.h whose harm these runs can reach.  Those whose harm looks most like that of
+# a recovery stand here more than once.
+BUGS = [
+    *["vote_by_length", "expired_is_done", "no_dedupe", "sessions_not_in_snapshot"] * 4,
+    *["reply_before_durable", "stale_append_truncates", "prev_term_ignored", "vote_twice"] * 2,
+    "vote_not_durable", "term_not_durable", "vote_stale_term", "vote_from_old_term",
+    "sole_voter_keeps_term", "half_is_quorum", "commit_old_term", "ack_unverified_tail",
+    "commit_past_match", "conflict_keeps_tail", "nack_is_match", "durable_by_index",
+    "leader_counts_unwritten", "quorum_unsorted", "deposed_appends", "rolls_back_committed",
+    "snapshot_rolls_back", "snapshot_drops_tail", "snapshot_ack_early", "read_unconfirmed",
+    "read_before_own_term",
+]
 
 
 class Writer:
@@ -38,6 +53,8 @@ class Writer:
         self.percent_accepted = dice.choice([0, 0, 50, 100, 100])
         self.is_long = self.chance(15)
         self.changes_members = can.changes and self.chance(25)
+        self.bug = dice.choice(BUGS) if can.bugs and seed % 3 == 0 else ""
+        self.expires_sessions = self.bug == "expired_is_done" or self.chance(5)
         self.backups: list[str] = []
         self.lines: list[str] = []
 
@@ -80,6 +97,11 @@ class Writer:
         else:
             self.write(f'propose {node} "{self.command()}"')
 
+    def idle_session(self) -> None:
+        """Ann's session may expire while Ben writes."""
+        for name in ["ann", *["ben"] * 5, "ann"]:
+            self.write(f'request {name} "{self.command()}"', "advance 30ms")
+
     def many_writes(self) -> None:
         """Mostly about eighty, and now and then more than a table of 1,024 places holds.
         All loads have one command, because porcupine could not try all orders of different ones."""
@@ -106,9 +128,17 @@ class Writer:
 
     # ---- the operator ----
 
-    def backup(self) -> None:
+    def backup(self, node: str = "") -> None:
         self.backups.append(f"copy{len(self.backups)}")
-        self.write(f"backup {self.node()} as {self.backups[-1]}")
+        self.write(f"backup {node or self.node()} as {self.backups[-1]}")
+
+    def backups_during_retry(self) -> None:
+        """The backup of the old leader has an attempt that is never committed."""
+        self.write(f'request ann "{self.command()}"', "advance 30ms", "isolate leader",
+                   f'request ann "{self.command()}"', "advance 15ms")
+        for node in self.nodes:
+            self.backup(node)
+        self.write("advance 900ms", "heal")
 
     def restart(self, nodes: str, how: str) -> None:
         loss = " accepting loss" if self.chance(self.percent_accepted) else ""
@@ -120,6 +150,14 @@ class Writer:
 
     def restore(self) -> None:
         self.restart(self.group(), f"from {self.dice.choice(self.backups)}")
+
+    def restore_each(self) -> None:
+        """The nodes return one by one, most of them from some backup."""
+        self.write("crash all")
+        for node in self.dice.sample(self.nodes, len(self.nodes)):
+            if self.chance(85):
+                self.restart(node, f"from {self.dice.choice(self.backups)}")
+        self.write("advance 400ms")
 
     def force(self) -> None:
         voters = " ".join(self.group().split()[:self.can.forced_voters])
@@ -136,7 +174,7 @@ class Writer:
         self.write(f"add {node}")
 
     def operate(self) -> None:
-        ways = [self.wipe] + [self.restore] * 2 * bool(self.backups)
+        ways = [self.wipe] + [self.restore, self.restore, self.restore_each] * bool(self.backups)
         ways += [self.force] * bool(self.can.forced_voters) + [self.replace] * self.can.changes
         self.dice.choice(ways)()
 
@@ -147,9 +185,14 @@ class Writer:
         if self.can.snapshots:
             every = 10 if self.is_long else self.dice.choice([0, 0, 3, 8])
             self.write(f"option snapshot_every {every}")
+        if self.bug:
+            self.write(f"bug {self.bug}")
+        if self.expires_sessions:
+            self.write("option session_ttl 3")
         self.write("advance 350ms")
         steps = [self.client] * 10 + [self.fault] * 6 + [self.backup] * 2
         steps += [self.snapshot] * self.can.snapshots + [self.change] * 4 * self.changes_members
+        steps += [self.backups_during_retry] + [self.idle_session] * 2 * self.expires_sessions
         if self.is_long:
             self.many_writes()
             self.backup()
@@ -163,6 +206,8 @@ class Writer:
         if self.chance(70):
             self.write("heal", "release disk all", "restart all")
         self.write("advance 500ms")
+        if self.expires_sessions:
+            self.idle_session()
         for node in self.nodes:  # after a split, each side has a leader of its own
             self.query(node)
             if self.is_long:

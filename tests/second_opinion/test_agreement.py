@@ -20,7 +20,7 @@ def test_the_catalogue(t, planted_bugs):
 
 
 @pytest.mark.slow
-def test_a_thousand_runs_with_an_operator(t):
+def test_a_thousand_runs_with_an_operator(t, planted_bugs):
     opinions = list(Comparison(PROGRAM, Path(t.folder)).judge_seeds(range(1, 1001)))
     check_none(one for one in opinions if one.is_missed)
     assert sum(one.result == "passed" for one in opinions) > 600

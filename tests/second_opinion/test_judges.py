@@ -316,7 +316,7 @@ def test_the_command_fails_if_wavetank_hides_a_violation(t, monkeypatch, capsys)
 
 
 @pytest.mark.slow
-def test_both_judges_confirm_violations_of_random_runs(t, porcupine):
+def test_both_judges_confirm_violations_of_random_runs(t, porcupine, planted_bugs):
     opinions = Comparison(PROGRAM, Path(t.folder), porcupine=porcupine).judge_batch(range(1, 41))
     assert any(one.violation and one.refutations for one in opinions)
     assert sum(one.result == "passed" and not one.refutations for one in opinions) >= 20
@@ -324,7 +324,8 @@ def test_both_judges_confirm_violations_of_random_runs(t, porcupine):
 
 def test_the_generator_uses_all_that_an_engine_can_do():
     everywhere = ["wiped", " from copy", "accepting loss", "request ", "advance 2200ms"]
-    optional = ["forcing config", "snapshot n", "snapshot_every", "read ", "remove ", "as spare"]
+    optional = ["forcing config", "snapshot n", "snapshot_every", "read ", "remove ", "as spare",
+                "\nbug "]
     for can, expected in ((ENGINES["native"], everywhere + optional), (Abilities(), everywhere)):
         text = "".join(scenario_of(seed, can) for seed in range(1, 401))
         assert [word for word in everywhere + optional if word in text] == expected
