@@ -99,7 +99,6 @@ def test_the_state_machine_takes_a_snapshot_at_an_entry_that_it_did_not_get(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_an_adapter_of_a_released_template_builds_with_this_binding(t):
     shutil.copytree(Path(ROOT, "tests/compat/frozen/5853071/new/my_go"), t.path("old"))
     t.wavetank("new", "--upgrade", "old").expect(0)

@@ -52,7 +52,6 @@ def test_it_has_the_version_of_wavetank(t):
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_a_released_adapter_runs_with_it_as_a_module(t):
     folder = Path(shutil.copytree(RELEASED, t.path("old")))
     t.wavetank("new", "--upgrade", "old").expect(0)
