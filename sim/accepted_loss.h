@@ -18,6 +18,8 @@ void sim_expect_loss(sim *t);
  * that.
  */
 void sim_accept_loss(sim *t, sim_set nodes);
+/* The run is over.  Gives up the writes that still survive only as uncommitted copies. */
+void sim_conclude_losses(sim *t);
 
 /* An event of the kind SIM_EVENT_LOSS.  It lives as long as the cluster. */
 typedef struct sim_loss {

@@ -9,6 +9,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 run_ending run_ending_of(const scenario_outcome *outcome)
@@ -34,7 +35,7 @@ const char *run_ending_name(run_ending ending)
 
 run_caveats run_caveats_of(const sim *cluster)
 {
-    return (run_caveats){
+    run_caveats caveats = {
         .has_confirmed = sim_library_has_confirmed(cluster),
         .has_directory_syncs = sim_has_directory_syncs(cluster),
         .has_doubted = sim_library_only_doubts(cluster),
@@ -45,13 +46,19 @@ run_caveats run_caveats_of(const sim *cluster)
         .unmeasured_bound = sim_doubted_bound_line(cluster, SIM_BOUND_UNMEASURED),
         .incomplete_bound = sim_doubted_bound_line(cluster, SIM_BOUND_INCOMPLETE),
         .spared_bound = sim_doubted_bound_line(cluster, SIM_BOUND_SPARED)};
+    const sim_id unrestored = sim_library_lacks_snapshot(cluster);
+    if (unrestored)
+        (void)snprintf(caveats.unrestored, sizeof caveats.unrestored, "%s",
+                       sim_name(cluster, unrestored));
+    return caveats;
 }
 
 bool run_caveats_matter(const run_caveats *caveats)
 {
     return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
            caveats->missed_error || caveats->unmeasured_bound || caveats->incomplete_bound ||
-           caveats->spared_bound || caveats->writes_on_no_disk || caveats->uncompared_index;
+           caveats->spared_bound || caveats->writes_on_no_disk || caveats->uncompared_index ||
+           *caveats->unrestored;
 }
 
 static uint32_t bit_of_invariant(const char *name)
@@ -117,6 +124,8 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
         sim_max(all->caveats.writes_on_no_disk, part->caveats.writes_on_no_disk);
     all->caveats.uncompared_index =
         sim_max(all->caveats.uncompared_index, part->caveats.uncompared_index);
+    if (strcmp(part->caveats.unrestored, all->caveats.unrestored) > 0)
+        memcpy(all->caveats.unrestored, part->caveats.unrestored, sizeof all->caveats.unrestored);
     keep_first_line(&all->caveats.missed_error, part->caveats.missed_error);
     keep_first_line(&all->caveats.unmeasured_bound, part->caveats.unmeasured_bound);
     keep_first_line(&all->caveats.incomplete_bound, part->caveats.incomplete_bound);
@@ -185,6 +194,10 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
         sim_text_format(out, " with %" PRIu64 " seed%s (first with --seed %" PRIu64 ")",
                         j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
     put_recovery_caveats(j, start, out);
+    if (*j->caveats.unrestored)
+        sim_text_format(out, "%sthe state machine of %s has not restored its snapshot at the end%s",
+                        out->len > start ? ", and " : "", j->caveats.unrestored,
+                        j->passed > 1 ? " in at least one run" : "");
     const struct {
         uint32_t line;
         const char *before, *after;

@@ -54,6 +54,7 @@ typedef struct run_caveats {
     /* Of several runs, the most. */
     uint64_t writes_on_no_disk; /* acknowledged ones, at the end */
     uint64_t uncompared_index;  /* see sim_uncompared_index() */
+    char unrestored[48];        /* the name of sim_library_lacks_snapshot(), or "" */
 } run_caveats;
 
 typedef struct run_judgment {

@@ -44,6 +44,13 @@ static uint64_t hash_maps(const sim_check *c)
     for (const check_newest_request *it = NULL; (it = sim_map_next(&c->sessions, it));) {
         uint64_t hash = 0;
         SIM_FOLD(&hash, it->session, it->serial);
+        if (c->loss.seq)
+            SIM_FOLD(&hash, it->highest_serial);
+        sum += hash;
+    }
+    for (const check_uncompared_request *it = NULL; (it = sim_map_next(&c->loss.requests, it));) {
+        uint64_t hash = 0;
+        SIM_FOLD(&hash, it->index, it->known.effect);
         sum += hash;
     }
     for (const check_open_read *read = NULL; (read = sim_map_next(&c->reads, read));) {
@@ -80,6 +87,8 @@ uint64_t sim_check_fingerprint(const sim_check *c)
              c->members.learners, c->deferred != NULL, c->answered);
     for (uint32_t id = 1; id <= c->nodes; id++) {
         fold_node(&hash, &c->at[id]);
+        if (c->loss.seq)
+            SIM_FOLD(&hash, c->at[id].dropped);
         if (c->at[id].heard.index > c->committed)
             SIM_FOLD(&hash, c->at[id].heard.index, c->at[id].heard.term);
     }
@@ -89,7 +98,7 @@ uint64_t sim_check_fingerprint(const sim_check *c)
         SIM_FOLD(&hash, c->backups[i].discarded.first, c->backups[i].discarded.last);
     if (c->loss.seq)
         SIM_FOLD(&hash, c->loss.forgotten, c->loss.regained.index, c->loss.regained.term,
-                 c->forcings.has_members);
+                 c->forcings.has_members, c->loss.committed_then);
     if (c->decided.index > c->committed)
         SIM_FOLD(&hash, c->decided.index, c->decided.term);
     for (uint64_t i = c->history_begin; i < check_history_end(c); i++)

@@ -20,6 +20,7 @@ sim_check *sim_check_new(sim_pool *pool, uint32_t nodes, const char *const *name
     c->history_begin = 1;
     c->leaders.item_bytes = sizeof(check_leader);
     c->sessions.item_bytes = sizeof(check_newest_request);
+    c->loss.requests.item_bytes = sizeof(check_uncompared_request);
     c->reads.item_bytes = sizeof(check_open_read);
     c->at = sim_pool_alloc(own, (nodes + 1) * sizeof *c->at);
     for (uint32_t i = 1; i <= nodes; i++) {

@@ -1,4 +1,5 @@
 /* clients.c - the answers that clients get: acknowledged requests, reads and sessions. */
+#include "sim/base/compare.h"
 #include "sim/checker/inner.h"
 #include "sim/checker/library.h"
 #include "sim/checker/losses.h"
@@ -62,27 +63,63 @@ static bool applied_again(sim_check *c, const sim_event *event,
                                  : RULE_request_applied_twice);
 }
 
+static void note_effect(sim_check *c, const sim_event *event)
+{
+    check_newest_request *newest = sim_map_place(c->pool, &c->sessions, event->as.apply.session);
+    newest->applied = check_source_of(event->seq, event->node);
+    newest->serial = event->as.apply.serial;
+    newest->index = event->as.apply.to;
+    newest->highest_serial = sim_max(newest->highest_serial, newest->serial);
+}
+
+/* What is known of the session's request at this index, or NULL. */
+static check_index *request_at(const sim_check *c, uint64_t index)
+{
+    if (index > c->loss.forgotten)
+        return check_index_at(c, index);
+    check_uncompared_request *request = sim_map_find(&c->loss.requests, index);
+    return request ? &request->known : NULL;
+}
+
+/* A second recovery may have brought back the effect of a request, in the part of the log that is
+ * not compared any more.  Then its session began in that part, and it has taken effect once. */
+static bool may_be_regained(const sim_check *c, const check_newest_request *newest,
+                            uint64_t serial)
+{
+    return newest && newest->session <= c->loss.committed_then &&
+           serial <= newest->highest_serial;
+}
+
 bool check_session(sim_check *c, const sim_event *event)
 {
     const uint64_t session = event->as.apply.session, serial = event->as.apply.serial;
+    const uint64_t index = event->as.apply.to;
     const bool took = event->as.apply.took;
-    check_index *at = check_index_at(c, event->as.apply.to);
-    if (!at)
-        return true;
-    if (at->effect)
+    check_index *at = request_at(c, index);
+    if (at && at->effect)
         return (at->effect == EFFECT_TAKEN) == took || differs(c, event, at);
+    if (!at && c->loss.committed_then < index && index <= c->loss.forgotten) {
+        check_uncompared_request *request = sim_map_place(c->pool, &c->loss.requests, index);
+        request->session = session;
+        at = &request->known;
+        at->applied = check_source_of(event->seq, event->node);
+    }
     const check_newest_request *newest = sim_map_find(&c->sessions, session);
     const bool is_repeated = newest && newest->serial >= serial;
-    if (!took) { /* its effect may lie in the part of the log that is not compared any more */
-        at->effect = is_repeated || c->loss.forgotten ? EFFECT_REPEATED : EFFECT_MISSING;
+    if (!at) { /* nobody can tell whether this is the first node that applies it */
+        if (took && !is_repeated && index <= c->loss.committed_then)
+            note_effect(c, event);
+        return true;
+    }
+    if (!took) {
+        at->effect =
+            is_repeated || may_be_regained(c, newest, serial) ? EFFECT_REPEATED : EFFECT_MISSING;
         return true;
     }
     if (is_repeated && !applied_again(c, event, newest))
         return false;
     at->effect = EFFECT_TAKEN;
-    *(check_newest_request *)sim_map_place(c->pool, &c->sessions, session) =
-        (check_newest_request){session, check_source_of(event->seq, event->node), serial,
-                               event->as.apply.to};
+    note_effect(c, event);
     return true;
 }
 
@@ -312,7 +349,7 @@ bool sim_check_response(sim_check *c, uint64_t seq, sim_id node, uint64_t reques
      * committed and wherever a disk gives something up, not once more here. */
     if (!check_is_committed(c, at))
         return not_committed(c, node, request, at, seq);
-    check_index *it = check_index_at(c, at.index);
+    check_index *it = request_at(c, at.index);
     if (it && session && it->effect == EFFECT_MISSING)
         return took_no_effect(c, node, request, at, it, seq);
     if (it && it->effect == EFFECT_REPEATED) /* the write is the earlier entry */

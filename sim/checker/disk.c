@@ -130,7 +130,11 @@ bool check_lower_synced(sim_check *c, sim_id node, uint64_t synced, uint64_t seq
     if (high > synced)
         high = check_agrees_up_to(c, n, synced, high);
     n->synced = synced;
-    return high <= synced || still_held(c, node, high, seq);
+    if (high <= synced)
+        return true;
+    if (!n->crashed || !c->design.mirrors_memory) /* else it may never have been durable */
+        n->dropped = sim_max(n->dropped, high);
+    return still_held(c, node, high, seq);
 }
 
 void check_note_truncation(check_node *n, uint64_t from)

@@ -64,6 +64,7 @@ typedef struct check_newest_request { /* of a session, that has taken effect */
     uint64_t session;
     check_source applied;
     uint64_t serial, index;
+    uint64_t highest_serial; /* also of the requests that a loss has given up */
 } check_newest_request;
 typedef struct check_open_read {
     uint64_t request;
@@ -96,6 +97,12 @@ typedef struct check_index {
     uint16_t effect; /* check_effect */
     uint16_t is_acknowledged; /* a client has got `ok` for it */
 } check_index;
+
+/* For a session's request at an index whose contents are forgotten (losses.c). */
+typedef struct check_uncompared_request {
+    uint64_t index, session;
+    check_index known; /* only its effect, and who has applied it */
+} check_uncompared_request;
 
 typedef struct check_other {
     check_entry entry;
@@ -160,6 +167,7 @@ typedef struct check_node {
     uint64_t truncate_from; /* the lowest since the last write was submitted; 0: none */
     /* What an operator took from the disk, which goes on counting; 0@0: nothing. */
     sim_entry_id lost;
+    uint64_t dropped;  /* see sim_check_dropped() */
     bool disk_damaged; /* since it started last */
     bool crashed;
     bool has_stopped_thread;
@@ -268,6 +276,9 @@ struct sim_check {
     struct {
         uint64_t seq;       /* of the last loss, or restart that accepts one; 0: there is none */
         uint64_t forgotten; /* because of a loss, the contents up to this index are unknown */
+        /* What was committed at that time.  The requests after it are still judged. */
+        uint64_t committed_then;
+        sim_map requests;      /* check_uncompared_request */
         sim_entry_id regained; /* the last entry that a second recovery has brought back */
         check_source regained_source; /* the restart */
         check_set_aside *writes;

@@ -10,7 +10,7 @@
  *
  * A second recovery may start from such a log, and then its entries count again.  Others may
  * have had their indexes and terms meanwhile, so the checker forgets the contents up to there.
- * The verdict says so.
+ * The verdict says so.  The sessions' requests that are committed later are judged all the same.
  */
 #include "sim/checker/losses.h"
 #include "sim/base/compare.h"
@@ -93,6 +93,11 @@ uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_d
     return holding_of(c, &n->discarded, check_rank_on_disk(c, n, on_disk), n->log_seq).index;
 }
 
+uint64_t sim_check_dropped(const sim_check *c, sim_id node)
+{
+    return c->at[node].dropped;
+}
+
 static bool is_acknowledged_write(const sim_check *c, uint64_t index)
 {
     if (!check_index_at(c, index)->is_acknowledged)
@@ -166,6 +171,8 @@ static void forget_contents(sim_check *c)
     c->configs_n = 0;
     c->configs_forgotten = true;
     c->loss.forgotten = last;
+    c->loss.committed_then = c->committed;
+    c->loss.requests = (sim_map){.item_bytes = sizeof(check_uncompared_request)};
 }
 
 /* ---- the loss ---------------------------------------------------------------------------- */
@@ -277,6 +284,8 @@ static void regain(sim_check *c, const sim_event *loss)
 void check_loss(sim_check *c, const sim_event *event)
 {
     assert(event->kind == SIM_EVENT_LOSS);
+    if (event->as.loss.kept >= c->committed && !event->as.loss.regained)
+        return; /* it only names writes, and excuses nothing */
     c->unusual = true;
     c->loss.seq = event->seq;
     if (event->as.loss.kept < c->committed) {
@@ -321,6 +330,8 @@ static void accept(sim_check *c, const sim_event *restart, uint64_t term)
 {
     check_node *n = &c->at[restart->node];
     c->loss.seq = restart->seq;
+    for (sim_id id = 1; id <= c->nodes; id++)
+        c->at[id].dropped = 0;
     n->unrecovered_last = sim_min(n->unrecovered_last, c->committed);
     size_t earlier = c->commits_n;
     while (earlier && c->commits[earlier - 1].term > term)

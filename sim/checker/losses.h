@@ -20,6 +20,9 @@ sim_check_holding sim_check_backup_holds(const sim_check *c, uint64_t copied);
 bool sim_check_has_lost_data(const sim_check *c);
 /* The committed entries up to this index are on the node's disk, which ends at on_disk. */
 uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_disk);
+/* The highest committed entry that the node has dropped from its disk since the last restart
+ * that accepts a loss, or 0. */
+uint64_t sim_check_dropped(const sim_check *c, sim_id node);
 /* How many of the committed entries after this index are writes that a client has got `ok` for.
  */
 uint64_t sim_check_writes_after(const sim_check *c, uint64_t index);

@@ -301,7 +301,9 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
     if (t->engine->stops_when_removed)
         SIM_FOLD(&h.hash, t->removed);
     if (t->loss.is_open)
-        SIM_FOLD(&h.hash, t->loss.safe, t->loss.committed);
+        SIM_FOLD(&h.hash, t->loss.safe, t->loss.committed, t->loss.voters, t->loss.outgoing);
+    if (t->loss.copies_n)
+        SIM_FOLD(&h.hash, t->loss.copies_n);
     for (uint32_t id = 1; id <= t->nodes; id++)
         fold_node(&h, &t->node[id]);
     for (const sim_disk_backup *backup = t->backups; backup; backup = backup->next) {

@@ -7,7 +7,11 @@
  *
  * The longest log need not win, though.  If two of three nodes are wiped, they can elect one of
  * themselves, and the third may as well catch them up.  Then the decision waits: a leader may
- * lack what a majority has lacked since the recovery, until the cluster commits again. */
+ * lack what a majority has lacked ever since the recovery, until the cluster commits again.
+ *
+ * A session's write can be in the surviving log as an earlier attempt, which was never committed.
+ * That decision waits too.  The write is saved when such a copy takes effect.  It is given up when
+ * a leader goes on without one, or when the run ends. */
 #include "sim/accepted_loss.h"
 #include "sim/base/compare.h"
 #include "sim/checker/losses.h"
@@ -17,6 +21,15 @@
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
+
+typedef struct sim_removed_write {
+    uint64_t removed_at; /* the loss that has taken its entry out of the history, or 0 */
+    enum {
+        WRITE_SETTLED,  /* it counts, or a loss has named it */
+        WRITE_HAS_COPY, /* it may still take effect */
+        WRITE_TO_NAME,  /* by the next loss */
+    } state;
+} sim_removed_write;
 
 void sim_expect_loss(sim *t)
 {
@@ -38,8 +51,15 @@ uint64_t sim_writes_given_up(const sim *t)
 {
     uint64_t n = 0;
     for (size_t id = 1; id < t->loss.requests_n; id++)
-        n += t->loss.given_up_at[id] != 0;
+        n += t->loss.writes[id].removed_at != 0;
     return n;
+}
+
+/* The committed entries up to this index are on the node's disk. */
+static uint64_t held_on_disk(const sim *t, const sim_node *n)
+{
+    const sim_entry_id end = sim_disk_point(&n->disk, sim_disk_sound(&n->disk));
+    return n->disk.snapshot_damaged ? 0 : sim_check_disk_holds(t->check, n->id, end);
 }
 
 uint64_t sim_writes_on_no_disk(const sim *t)
@@ -47,11 +67,8 @@ uint64_t sim_writes_on_no_disk(const sim *t)
     if (!sim_check_has_lost_data(t->check))
         return 0;
     uint64_t held = 0;
-    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
-        const sim_entry_id end = sim_disk_point(&n->disk, sim_disk_sound(&n->disk));
-        if (!n->disk.snapshot_damaged)
-            held = sim_max(held, sim_check_disk_holds(t->check, n->id, end));
-    }
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
+        held = sim_max(held, held_on_disk(t, n));
     return sim_check_writes_after(t->check, held);
 }
 
@@ -87,55 +104,60 @@ typedef struct survivor {
     uint64_t last;
 } survivor;
 
-/* A session's write can be in that log as an earlier attempt, which was never committed.  It
- * will take effect there.  Returns its index, or 0. */
-static uint64_t find_attempt(const sim_request_args *args, survivor log, uint64_t kept)
+static bool is_attempt(const sim_entry *e, const sim_request_args *args)
+{
+    return e->bytes == args->entry_len && memcmp(e->data, args->entry, e->bytes) == 0;
+}
+
+static bool has_attempt_after(survivor log, uint64_t index, const sim_request_args *args)
 {
     const sim_entry *e;
-    if (!args || !log.disk || args->session > kept)
-        return 0;
-    for (uint64_t i = kept + 1; i <= log.last && (e = sim_disk_written(log.disk, i)); i++)
-        if (e->bytes == args->entry_len && memcmp(e->data, args->entry, e->bytes) == 0)
-            return i;
-    return 0;
+    while (log.disk && ++index <= log.last && (e = sim_disk_written(log.disk, index)))
+        if (is_attempt(e, args))
+            return true;
+    return false;
 }
 
-/* Returns how many writes the event `seq` gives up. */
-static uint32_t mark_writes(sim *t, const sim_event_data *as, survivor log, uint64_t seq)
+/* Decides what the loss, which will be the next event, does to each write. */
+static void mark_writes(sim *t, const sim_event_data *as, survivor log)
 {
-    t->loss.given_up_at = sim_pool_grow(t->pool, t->loss.given_up_at, &t->loss.capacity,
-                                        (size_t)t->requests_n + 1, sizeof *t->loss.given_up_at);
+    const uint64_t kept = as->loss.kept;
+    t->loss.writes = sim_pool_grow(t->pool, t->loss.writes, &t->loss.capacity,
+                                   (size_t)t->requests_n + 1, sizeof *t->loss.writes);
     while (t->loss.requests_n <= t->requests_n)
-        t->loss.given_up_at[t->loss.requests_n++] = 0;
-    uint32_t n = 0;
+        t->loss.writes[t->loss.requests_n++] = (sim_removed_write){0};
+    t->loss.copies_n = 0;
     for (uint64_t id = 1; id <= t->requests_n; id++) {
-        uint64_t *given_up_at = &t->loss.given_up_at[id];
+        sim_removed_write *write = &t->loss.writes[id];
         const uint64_t index = index_of_write(t, id);
-        if (!*given_up_at && index > as->loss.kept) {
-            sim_request_args *args = sim_request_record(t, id)->args;
-            const uint64_t attempt = find_attempt(args, log, as->loss.kept);
-            if (attempt)
-                args->took_effect_at = attempt;
-            *given_up_at = attempt ? 0 : seq;
-            n += !attempt;
-        } else if (*given_up_at == as->loss.undoes && index <= as->loss.regained) {
-            *given_up_at = 0;
+        if (write->removed_at && write->removed_at == as->loss.undoes &&
+            index <= as->loss.regained) {
+            *write = (sim_removed_write){0};
+        } else if (write->removed_at ? write->state == WRITE_HAS_COPY : index > kept) {
+            const sim_request_args *args = sim_request_record(t, id)->args;
+            const bool has_copy =
+                args && args->session <= kept && has_attempt_after(log, kept, args);
+            write->removed_at = write->removed_at ? write->removed_at : t->seq + 1;
+            write->state = has_copy ? WRITE_HAS_COPY : WRITE_TO_NAME;
+            t->loss.copies_n += has_copy;
         }
     }
-    return n;
 }
 
-static void list_writes(sim *t, sim_event_data *as, survivor log, uint64_t seq)
+static void name_writes(sim *t, sim_event_data *as)
 {
-    const uint32_t n = mark_writes(t, as, log, seq);
+    uint32_t n = 0;
+    for (size_t id = 1; id < t->loss.requests_n; id++)
+        n += t->loss.writes[id].state == WRITE_TO_NAME;
     if (!n)
         return;
     const char **requests = (const char **)sim_arena_take(&t->arena, 3 * sizeof *requests * n);
     const char **commands = requests + n;
     const char **entries = commands + n;
-    for (uint64_t id = 1, i = 0; id <= t->requests_n; id++) {
-        if (t->loss.given_up_at[id] != seq)
+    for (uint64_t id = 1, i = 0; id < t->loss.requests_n; id++) {
+        if (t->loss.writes[id].state != WRITE_TO_NAME)
             continue;
+        t->loss.writes[id].state = WRITE_SETTLED;
         const sim_record *r = sim_request_record(t, id);
         char text[48];
         (void)snprintf(text, sizeof text, "%" PRIu64, id);
@@ -155,24 +177,31 @@ static void list_writes(sim *t, sim_event_data *as, survivor log, uint64_t seq)
 
 /* ---- giving up --------------------------------------------------------------------------- */
 
-static void give_up(sim *t, const sim_node *n, sim_event_data as, survivor log, uint64_t cause)
+/* Returns the number of the event. */
+static uint64_t emit_loss(sim *t, sim_id node, sim_event_data as, uint64_t cause)
 {
     as.loss.last = sim_check_committed(t->check);
-    assert(as.loss.kept < as.loss.last || as.loss.regained > as.loss.kept);
-    list_writes(t, &as, log, t->seq + 1);
+    name_writes(t, &as);
     sim_loss **end = &t->loss.events;
     while (*end)
         end = &(*end)->next;
     sim_loss *loss = *end = sim_pool_alloc(t->pool, sizeof **end);
     loss->event = (sim_event){
-        .kind = SIM_EVENT_LOSS, .node = n->id, .cause = cause, .line = t->line, .as = as};
-    sim_emit(t, &loss->event);
+        .kind = SIM_EVENT_LOSS, .node = node, .cause = cause, .line = t->line, .as = as};
+    return sim_emit(t, &loss->event);
+}
+
+static void give_up(sim *t, const sim_node *n, sim_event_data as, survivor log, uint64_t cause)
+{
+    assert(as.loss.kept < sim_check_committed(t->check) || as.loss.regained > as.loss.kept);
+    mark_writes(t, &as, log);
+    const uint64_t seq = emit_loss(t, n->id, as, cause);
     /* A session is known by its index, which another client may get now. */
     for (size_t i = 0; i < t->clients_n; i++)
         if (t->clients[i].session > as.loss.kept)
             t->clients[i].session = 0;
     t->applied_members.commit = 0;
-    sim_proposals_discard(t, as.loss.kept, loss->event.seq);
+    sim_proposals_discard(t, as.loss.kept, seq);
 }
 
 static sim_check_holding holding_of(const sim *t, const sim_node *n)
@@ -234,30 +263,91 @@ bool sim_loss_before_restart(sim *t, const sim_node *n, const sim_recovery *how)
     return true;
 }
 
+/* ---- uncommitted copies ------------------------------------------------------------------ */
+
+/* Gives up the writes of which this log has no copy after the index.  No entry goes with them. */
+static void give_up_copies(sim *t, sim_id node, survivor log, uint64_t index, uint64_t cause)
+{
+    const size_t before = t->loss.copies_n;
+    for (size_t id = 1; id < t->loss.requests_n; id++) {
+        if (t->loss.writes[id].state != WRITE_HAS_COPY ||
+            has_attempt_after(log, index, sim_request_record(t, id)->args))
+            continue;
+        t->loss.writes[id].state = WRITE_TO_NAME;
+        t->loss.copies_n--;
+    }
+    if (t->loss.copies_n < before)
+        emit_loss(t, node, (sim_event_data){.loss.kept = sim_check_committed(t->check)}, cause);
+}
+
+void sim_loss_note_apply(sim *t, const sim_node *n, const sim_entry *request, uint64_t cause)
+{
+    for (size_t id = 1; request && id < t->loss.requests_n; id++) {
+        if (t->loss.writes[id].state != WRITE_HAS_COPY ||
+            !is_attempt(request, sim_request_record(t, id)->args))
+            continue;
+        sim_request_record(t, id)->args->took_effect_at = n->applied;
+        t->loss.writes[id] = (sim_removed_write){0};
+        t->loss.copies_n--;
+    }
+    if (n->view.role == SIM_LEADER)
+        give_up_copies(t, n->id, (survivor){&n->disk, UINT64_MAX}, n->applied, cause);
+}
+
+void sim_conclude_losses(sim *t)
+{
+    if (!t->loss.copies_n || t->violation.invariant)
+        return;
+    const sim_loss *latest = t->loss.events;
+    while (latest->next)
+        latest = latest->next;
+    give_up_copies(t, latest->event.node, (survivor){0}, 0, latest->event.seq);
+}
+
 /* ---- the next leader --------------------------------------------------------------------- */
 
-void sim_loss_after_restart(sim *t, const sim_node *n)
+/* The lowest index beyond which a majority holds nothing.  held: by id. */
+static uint64_t safe_index(const sim *t, const uint64_t *held)
 {
     const sim_set all = sim_first_nodes(t->nodes);
-    uint64_t held[SIM_NODES_MAX + 1] = {0};
-    for (sim_id id = 0; (id = sim_next(all, id));)
-        held[id] = holding_of(t, sim_node_at(t, id)).index;
-    t->loss.safe = t->loss.committed = sim_check_committed(t->check);
+    uint64_t safe = t->loss.committed;
     for (sim_id id = 0; (id = sim_next(all, id));) {
         sim_set no_longer = 0;
         for (sim_id other = 0; (other = sim_next(all, other));)
             no_longer |= held[other] <= held[id] ? sim_one(other) : 0;
-        if (held[id] < t->loss.safe &&
-            sim_is_quorum(no_longer, n->view.voters, n->view.outgoing, false))
-            t->loss.safe = held[id];
+        if (held[id] < safe && sim_is_quorum(no_longer, t->loss.voters, t->loss.outgoing, false))
+            safe = held[id];
     }
+    return safe;
+}
+
+void sim_loss_after_restart(sim *t, const sim_node *n)
+{
+    uint64_t held[SIM_NODES_MAX + 1] = {0};
+    for (sim_id id = 1; id <= t->nodes; id++)
+        held[id] = holding_of(t, sim_node_at(t, id)).index;
+    t->loss.voters = n->view.voters;
+    t->loss.outgoing = n->view.outgoing;
+    t->loss.committed = sim_check_committed(t->check);
+    t->loss.safe = safe_index(t, held);
     t->loss.is_open = t->loss.safe < t->loss.committed;
+}
+
+/* What has reached the disks of a majority again is protected again, even if one of them has
+ * dropped it since. */
+static void protect_restored_entries(sim *t)
+{
+    uint64_t held[SIM_NODES_MAX + 1] = {0};
+    for (sim_id id = 1; id <= t->nodes; id++)
+        held[id] = sim_max(held_on_disk(t, sim_node_at(t, id)), sim_check_dropped(t->check, id));
+    t->loss.safe = sim_max(t->loss.safe, safe_index(t, held));
 }
 
 void sim_loss_before_election(sim *t, const sim_node *n, uint64_t cause)
 {
     assert(t->loss.is_open);
     const sim_check_holding own = holding_of(t, n);
+    protect_restored_entries(t);
     t->loss.is_open = sim_check_committed(t->check) <= t->loss.committed;
     if (!t->loss.is_open || t->violation.invariant || own.discarded ||
         own.index < t->loss.safe || own.index >= sim_check_committed(t->check))

@@ -163,6 +163,8 @@ static uint64_t apply_some(sim *t, sim_node *n, uint64_t end, uint64_t cause)
     while (!event.as.apply.wrong && n->applied < end && !a.asked && !event.as.apply.session &&
            a.entry.kind != SIM_ENTRY_CONFIG && apply_next(t, n, &event, &a));
     const uint64_t seq = emit_applied(t, n, &event, t->hashes);
+    if (t->loss.copies_n && !t->violation.invariant)
+        sim_loss_note_apply(t, n, event.as.apply.took ? &a.entry : NULL, seq);
     if (!t->violation.invariant)
         follow(t, n, &a, seq);
     return seq;

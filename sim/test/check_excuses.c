@@ -510,15 +510,20 @@ START_TEST(a_forced_node_must_keep_its_forced_members)
 }
 END_TEST
 
+static void lose_second_entry(world *w)
+{
+    for (sim_id id = 1; id <= 3; id++)
+        crash(w, id);
+    tell(w, 1, SIM_EVENT_LOSS, (sim_event){.as.loss = {.kept = 1, .last = 2}});
+}
+
 /* All have 1@1 to 3@1, and n1 has committed two of them.  Only the first is kept. */
 static world after_loss(void)
 {
     world w = cluster_of(3, 7, 0);
     lead_with_entries(&w, 7, 3);
     commit(&w, 1, 2);
-    for (sim_id id = 1; id <= 3; id++)
-        crash(&w, id);
-    tell(&w, 1, SIM_EVENT_LOSS, (sim_event){.as.loss = {.kept = 1, .last = 2}});
+    lose_second_entry(&w);
     return w;
 }
 
@@ -563,20 +568,19 @@ START_TEST(a_discarded_log_is_not_compared_until_it_serves)
 END_TEST
 
 /* A second recovery brings 2@1 back. */
-static world after_second_recovery(void)
+static void regain_second_entry(world *w)
 {
-    world w = after_loss();
     const sim_event_data regain = {
-        .loss = {.kept = 1, .last = 1, .regained = 2, .undoes = w.seq}};
-    tell(&w, 2, SIM_EVENT_LOSS, (sim_event){.as = regain});
-    restart(&w, 2, 3, 1, 0);
-    restart(&w, 3, 3, 1, 0);
-    return w;
+        .loss = {.kept = 1, .last = 1, .regained = 2, .undoes = w->seq}};
+    tell(w, 2, SIM_EVENT_LOSS, (sim_event){.as = regain});
+    restart(w, 2, 3, 1, 0);
+    restart(w, 3, 3, 1, 0);
 }
 
 START_TEST(after_a_second_recovery_only_the_later_entries_are_compared)
 {
-    world w = after_second_recovery();
+    world w = after_loss();
+    regain_second_entry(&w);
     restart_wiped(&w, 1);
     for (int i = 0; i < 3; i++)
         put(&w, 1, 1, "other");
@@ -586,18 +590,25 @@ START_TEST(after_a_second_recovery_only_the_later_entries_are_compared)
 }
 END_TEST
 
-START_TEST(only_after_a_second_recovery_may_a_request_lack_its_effect)
+/* Session 1 has its first request at index 2, which a second recovery brings back.  A later entry
+ * of that session has no effect, and is acknowledged. */
+START_TEST(only_a_request_that_is_brought_back_may_lack_its_effect)
 {
-    world w = _i == LEGAL ? after_second_recovery() : cluster_of(3, 7, 0);
-    if (_i == ILLEGAL)
-        lead_with_entries(&w, 7, 3);
+    world w = cluster_of(3, 7, 0);
+    lead_with_entries(&w, 7, 3);
+    commit(&w, 1, 2);
+    tell(&w, 1, SIM_EVENT_APPLY,
+         (sim_event){.as.apply = {.from = 1, .to = 2, .session = 1, .serial = 1, .took = true}});
+    lose_second_entry(&w);
+    regain_second_entry(&w);
     for (sim_id id = 2; id <= 3; id++) {
         put(&w, id, 1, "request");
         sync(&w, id);
     }
     commit(&w, 2, 4);
+    const uint64_t serial = _i == LEGAL ? 1 : 2;
     tell(&w, 2, SIM_EVENT_APPLY,
-         (sim_event){.as.apply = {.from = 1, .to = 4, .session = 1, .serial = 1}});
+         (sim_event){.as.apply = {.from = 1, .to = 4, .session = 1, .serial = serial}});
     answer(&w, 2, 1, SIM_STATUS_OK, (sim_entry_id){4, 1});
     judge(&w, _i, "acknowledged");
 }
@@ -720,7 +731,7 @@ int main(void)
         a_wiped_disk_does_not_count_for_a_later_entry_in_the_place_of_its_own,
         a_discarded_log_is_not_compared_until_it_serves,
         after_a_second_recovery_only_the_later_entries_are_compared,
-        only_after_a_second_recovery_may_a_request_lack_its_effect,
+        only_a_request_that_is_brought_back_may_lack_its_effect,
         only_a_stale_read_may_miss_a_commit,
         a_nodes_word_about_its_members_counts_only_where_that_is_declared,
         a_resumed_leader_may_rewrite_only_what_no_other_log_has,

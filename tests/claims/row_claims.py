@@ -798,7 +798,8 @@ def corrupt_entry(c, node, index):
 
 @summary(
     "row: recovery",
-    r"the recovery (?:gives up nothing|(?:gives up entr(?:y|ies) <k>(?:\.\.<k>)?)?(?:, and )?"
+    r"the recovery (?:gives up (?:nothing|an uncommitted copy|uncommitted copies)|"
+    r"(?:gives up entr(?:y|ies) <k>(?:\.\.<k>)?)?(?:, and )?"
     r"(?:brings back (?:the earlier )?entr(?:y|ies) \d+(?:\.\.<k>)?)?)(?: \((?:at the cost of "
     r")?<k> acknowledged writes?\): (.*))?",
 )

@@ -23,6 +23,9 @@ void given_up_put_range(const sim_event_data *as, sim_text *out)
     if (as->loss.regained > as->loss.kept)
         put_indexes(discards ? ", and brings back the earlier" : "brings back", as->loss.kept,
                     as->loss.regained, out);
+    else if (!discards && as->loss.commands_n)
+        sim_text_put(out, as->loss.commands_n == 1 ? "gives up an uncommitted copy"
+                                                   : "gives up uncommitted copies");
     else if (!discards)
         sim_text_put(out, "gives up nothing");
 }
