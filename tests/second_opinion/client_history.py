@@ -53,13 +53,13 @@ class Operation:
     def take_release(self, release: Event) -> None:
         if self.refusal and excuses.may_be_revived(self.refusal):
             self.refusal = None
-        if release["kind"] != "loss" or not self.success:
+        if release["kind"] != "given_up" or not self.success:
             return
         if self.given_up_at == release.get("undoes") and self.seen_index <= release["regained"]:
             self.given_up_at = 0
         elif not self.given_up_at and (
                 excuses.is_read_of_given_up_history(self.seen_index, self.success, release)
-                if self.is_query else excuses.is_reported_as_given_up(self.request, release)):
+                if self.is_query else excuses.is_write_given_up(self.request, release)):
             self.given_up_at = release["seq"]
 
     @property

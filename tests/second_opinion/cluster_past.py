@@ -31,6 +31,15 @@ class Entry:
             self.successors[term, text] = Entry(self, self.index + 1, term, text)
         return self.successors[term, text]
 
+    def detach(self) -> None:
+        """An equal entry that is written from now on is another one."""
+        assert self.before
+        self.before.successors.pop((self.term, self.text), None)
+
+    def attach(self) -> None:
+        assert self.before
+        self.before.successors[self.term, self.text] = self
+
     def backwards(self) -> Iterator[Entry]:
         """This entry and all before it."""
         entry = self

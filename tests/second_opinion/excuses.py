@@ -1,5 +1,6 @@
 """All that the two judges forgive.  Each function quotes the manual, and has a legal and an illegal
-case in test_judges.py.  An excuse that the manual does not state must not be added here."""
+case in test_judges.py or test_recoveries.py.  An excuse that the manual does not state must not be
+added here."""
 
 from cluster_past import Entry, Leadership, Release
 from stored_trace import Event
@@ -54,9 +55,21 @@ def is_read_of_given_up_history(seen_index: int, answer: Event, loss: Event) -> 
     return is_given_up(seen_index, loss) or ("undoes" in loss and loss["undoes"] < answer["seq"])
 
 
-def is_reported_as_given_up(request: Event, loss: Event) -> bool:
-    """docs/reference/language.md: "A passing run lists the acknowledged writes among them."  A
-    write that is not listed must stay."""
+def is_shut_out(node: str, restart: Event, voters: set[str]) -> bool:
+    """docs/reference/recovery.md: "After `forcing config`, a running node counts only if it is one
+    of the new voters." """
+    return "forced" in restart and node not in voters
+
+
+def is_left_to_next_leader(lacking: set[str], voters: list[set[str]]) -> bool:
+    """docs/reference/recovery.md: "when a majority lacks entries, Wavetank waits for the next
+    leader, and gives up what that leader lacks."  These nodes have lacked one ever since."""
+    return all(2 * len(lacking & part) > len(part) for part in voters)
+
+
+def is_write_given_up(request: Event, loss: Event) -> bool:
+    """docs/reference/recovery.md: "as if it had never been committed".  recoveries.py has found the
+    write among these entries."""
     return (request["name"] or str(request["id"])) in loss.get("requests", ())
 
 

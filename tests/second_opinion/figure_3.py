@@ -3,7 +3,7 @@
     breaches = judge_figure_3(read_trace(path))  # {"Election Safety": "event 61: n1 and n2 …"}
 
 It deliberately has no early checks of votes, quorums or disks.  It sees a bug only once that has
-broken one of the five properties."""
+broken one of the five properties.  Only the events of recoveries.py give up entries."""
 
 from collections import defaultdict
 
@@ -105,7 +105,7 @@ class Judge:
             self.state_machine_safety(node, node.entry_at(event["to"]))
         elif kind == "snapshot" and event["op"] in ("installed", "restored"):
             self.state_machine_safety(node, node.entry_at(point_of(event["point"])[0]))
-        elif kind == "loss":
+        elif kind == "given_up":
             self.give_up(event)
 
     def change_log(self, node: Node, change: LogChange, event: Event) -> None:

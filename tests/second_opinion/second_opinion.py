@@ -26,6 +26,7 @@ from pathlib import Path
 from client_history import build_porcupine, history_of, judge_histories
 from figure_3 import judge_figure_3
 from operator_runs import ENGINES, Abilities, scenario_of
+from recoveries import review_recoveries
 from stored_trace import Unreadable, read_trace
 
 SEEDS_IN_BATCH = 100
@@ -79,7 +80,9 @@ class Comparison:
             opinion = Opinion(source, path, trace.footer["result"], trace.violation)
             opinions.append(opinion)
             try:
-                opinion.refutations = judge_figure_3(trace)
+                review = review_recoveries(trace)
+                trace = review.trace
+                opinion.refutations = review.breaches | judge_figure_3(trace)
             except Unreadable as reason:
                 opinion.doubts.append(f"Figure 3 is not judged: {reason}")
             try:

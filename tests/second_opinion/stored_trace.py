@@ -10,7 +10,7 @@ Event = dict[str, Any]
 Point = tuple[int, int]  # an entry's index and term
 
 # No judge needs these events, and decoding them would take a third of the time.
-NEEDLESS = re.compile(r'"(?:kind":"(?:timer|drop|hold|client)|op":"(?:submitted|durable))"')
+NEEDLESS = re.compile(r'"(?:kind":"(?:timer|drop|hold|client)|op":"submitted)"')
 
 
 class Unreadable(Exception):
@@ -33,6 +33,8 @@ class Trace:
 def read_trace(path: Path) -> Trace:
     with open(path, encoding="utf-8") as file:
         lines = [line for line in file if not NEEDLESS.search(line)]
+    if not any('"accepts_loss"' in line for line in lines):  # only recoveries.py looks at disks
+        lines = [line for line in lines if '"op":"durable"' not in line]
     header, *rest = json.loads(f"[{','.join(lines)}]")
     footer = rest.pop() if rest and "result" in rest[-1] else {"result": "incomplete", "why": ""}
     return Trace(header, rest, footer)
@@ -46,5 +48,5 @@ def point_of(text: str) -> Point:
 
 def is_release(event: Event) -> bool:
     """Whether the operator gives up a part of the past here, by forcing or `accepting loss`."""
-    return event["kind"] == "loss" or (
+    return event["kind"] == "given_up" or (
         event["kind"] == "restart" and "yes" in (event.get("forced"), event.get("accepts_loss")))

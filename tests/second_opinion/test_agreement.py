@@ -1,9 +1,10 @@
-"""Wavetank passes no run that breaks Figure 3.  `.ci/long second-opinion` adds the second judge."""
+"""Wavetank passes no run that a judge refutes.  `.ci/long second-opinion` has a larger sample."""
 
 from pathlib import Path
 
 import pytest
 from build_folder import PROGRAM, ROOT
+from client_history import build_porcupine
 from harness import check_none
 from second_opinion import Comparison
 
@@ -20,7 +21,10 @@ def test_the_catalogue(t, planted_bugs):
 
 
 @pytest.mark.slow
-def test_a_thousand_runs_with_an_operator(t, planted_bugs):
-    opinions = list(Comparison(PROGRAM, Path(t.folder)).judge_seeds(range(1, 1001)))
+def test_runs_with_an_operator(t, planted_bugs):
+    """Without Go, the clients' histories are left out."""
+    work = Path(t.folder)
+    comparison = Comparison(PROGRAM, work, porcupine=build_porcupine(work))
+    opinions = list(comparison.judge_seeds(range(1, 501)))
     check_none(one for one in opinions if one.is_missed)
-    assert sum(one.result == "passed" for one in opinions) > 600
+    assert sum(one.result == "passed" for one in opinions) > 300

@@ -14,73 +14,31 @@ from build_folder import PROGRAM, ROOT
 from client_history import build_porcupine, history_of, judge_histories
 from figure_3 import judge_figure_3
 from operator_runs import ENGINES, Abilities, scenario_of
+from recoveries import LOST_SILENTLY, review_recoveries
 from second_opinion import Comparison, main
 from stored_trace import Trace, Unreadable, read_trace
-
-ELECTION, APPEND_ONLY, MATCHING = "Election Safety", "Leader Append-Only", "Log Matching"
-COMPLETENESS, MACHINE = "Leader Completeness", "State Machine Safety"
-
-
-def trace_of(events, **header):
-    rows = [{"seq": seq, "node": node, "kind": kind, **fields}
-            for seq, (node, kind, fields) in enumerate(events, 1)]
-    return Trace({"nodes": ["a", "b", "c"], "app": "counter", **header}, rows, {})
-
-
-def leads(node, term, **more):
-    return [(node, "term", {"state": {"term": term}}),
-            (node, "role", {"state": {"role": "leader"}, **more})]
-
-
-def appends(node, *entries):
-    return [(node, "append", {"index": int(entries[0].split("@")[0]), "entries": entries,
-                              "state": {"last": entries[-1].split()[0]}})]
-
-
-def commits(node, index):
-    return [(node, "commit", {"to": index})]
-
-
-def applies(node, index):
-    return [(node, "apply", {"to": index, "state": {"applied": index}})]
-
-
-def restarts(node, term=0, last="0@0", **how):
-    state = {"role": "follower", "term": term, "last": last}
-    return [(node, "crash", {}), (node, "restart", {"state": state, **how})]
-
-
-def wiped(node, **more):
-    return restarts(node, how="wiped", **more)
-
-
-def sends(node, term):
-    return [(node, "send", {"id": 1, "term": term})]
-
-
-def receives(node, sender, number=1):
-    return [(node, "deliver", {"id": number, "from": sender})]
-
-
-def gives_up(kept, **more):
-    return [("c", "loss", {"kept": kept, **more})]
-
-
-def asks(number, command, **more):
-    return [("a", "request", {"id": number, "name": "", "command": command, **more})]
-
-
-def answers(number, answer, status="ok", at="1@1"):
-    return [("a", "response", {"id": number, "status": status, "answer": answer, "at": at})]
-
-
-def reads(number, answer, query="get"):
-    return asks(number, f'read "{query}" index', linearizable="yes") + answers(number, answer)
-
-
-def writes(number, command, answer, at="1@1"):
-    return asks(number, command) + answers(number, answer, at=at)
-
+from test_recoveries import EXCUSES
+from written_traces import (
+    APPEND_ONLY,
+    COMPLETENESS,
+    ELECTION,
+    MACHINE,
+    MATCHING,
+    answers,
+    appends,
+    applies,
+    asks,
+    commits,
+    gives_up,
+    leads,
+    reads,
+    receives,
+    restarts,
+    sends,
+    trace_of,
+    wiped,
+    writes,
+)
 
 # ---- Figure 3 ----
 
@@ -234,8 +192,8 @@ COUNTER = {
         + answers(1, "1"), "Ok"),
     # The excuses, each before its nearest illegal cases.
     "may_be_stale": (FIVE + asks(2, 'read "get" stale') + answers(2, "0"), "Ok"),
-    "is_reported_as_given_up": (FIVE + gives_up(0, requests=["1"]) + reads(2, "0"), "Ok"),
-    "a loss that is not reported": (FIVE + gives_up(0) + reads(2, "0"), "Illegal"),
+    "is_write_given_up": (FIVE + gives_up(0, requests=["1"]) + reads(2, "0"), "Ok"),
+    "a write that is kept": (FIVE + gives_up(0) + reads(2, "0"), "Illegal"),
     "a given-up write returns": (FIVE + gives_up(0, requests=["1"]) + reads(2, "5"), "Illegal"),
     "has_other_attempts": (
         asks(1, "ann: add 5") + writes(1, "ann: add 5", "5") + gives_up(0, requests=["1"])
@@ -273,7 +231,7 @@ def test_histories(porcupine):
 def test_every_excuse_quotes_the_manual_and_has_its_cases():
     for name, function in inspect.getmembers(excuses, inspect.isfunction):
         if function.__module__ == "excuses":
-            assert name in (*FIGURE_3_EXCUSES, *COUNTER, "is_resumed")
+            assert name in (*FIGURE_3_EXCUSES, *EXCUSES, *COUNTER, "is_resumed")
             page, quote = re.match(r'(docs/\S+): "(.*?)"', function.__doc__, re.S).groups()
             manual = Path(ROOT, page).read_text("utf-8")
             assert " ".join(quote.split()) in " ".join(manual.split()), name
@@ -297,9 +255,11 @@ def test_a_real_trace_is_refuted_once_its_loss_is_cut_out(t):
     t.scenario("x.scenario", WRONG_SURVIVOR.replace("config n3", "config n3 accepting loss"))
     t.wavetank("run", "x.scenario").expect(0)
     trace = read_trace(Path(t.path("out/json/x.trace.jsonl")))
-    assert not judge_figure_3(trace)
+    review = review_recoveries(trace)
+    assert not review.breaches and not judge_figure_3(review.trace)
+    assert sorted(judge_figure_3(trace)) == [COMPLETENESS, MACHINE]  # `loss` excuses nothing
     trace.events = [event for event in trace.events if event["kind"] != "loss"]
-    assert sorted(judge_figure_3(trace)) == [COMPLETENESS, MACHINE]
+    assert list(review_recoveries(trace).breaches) == [LOST_SILENTLY]
 
 
 @pytest.mark.slow
