@@ -4,7 +4,7 @@ run_files = files('annotated_text.c', 'header.c', 'judgment.c',
   'reruns/bounds.c', 'reruns/candidates.c', 'reruns/idle_cluster.c',
   'reruns/missing_steps.c', 'reruns/other_arguments.c',
   'reruns/ranking.c', 'reruns/search.c', 'reruns/settings.c',
-  'reruns/still_hold.c', 'reruns/trial.c', 'reruns/words.c')
+  'reruns/still_hold.c', 'reruns/trial.c', 'reruns/whole_runs.c', 'reruns/words.c')
 run_lib = static_library('run', run_files, include_directories: root,
   link_with: [scenario_lib, trace_data_lib])
 run_dep = declare_dependency(link_with: run_lib, include_directories: root)

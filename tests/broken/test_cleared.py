@@ -9,6 +9,7 @@ from pathlib import Path
 import broken_engine
 import pytest
 from harness import Case
+from hosted_library import built_engine
 
 CLEARED = "no fault of the library"
 ALIKE = "The built-in core fails in the same way."
@@ -18,6 +19,16 @@ LOST_WRITE = """cluster 3; elect n1; converge; isolate n3; propose n1 "add 5"; s
     restart n3 forcing config n3; elect n3"""
 RESTORE = """cluster 3; elect n1; backup n3 as b; propose n1 "add 5"; converge; crash n3
     restart n3 from b; advance 1s"""
+HARMLESS = """cluster 3; backup n3 as b; elect n1; crash n3; restart n3 from b; isolate n3
+    propose n1 "add 5"; settle"""
+# On the core, these pass with their own seeds.  Another winner of an election does harm.
+BY_SEED = [
+    """cluster 3; elect n1; propose n1 "add 1"; converge; isolate n3; propose n1 "add 2"; converge
+    isolate n2; propose n1 "add 4"; settle; shutdown all; heal; restart all forcing config n1 n2 n3
+    await leader within 3s; advance 500ms; propose leader "add 8" as w; await w ok within 2s""",
+    """cluster 3; seed 2; elect n1; converge; backup n1 as nightly; propose n1 "add 1"; converge
+    crash n1; restart n1 from nightly forcing config n1; advance 2s""",
+]
 
 
 @pytest.fixture(scope="module")
@@ -47,13 +58,30 @@ def test_a_library_is_cleared_if_the_core_fails_alike(t: Case, builds: Path) -> 
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("script", BY_SEED)
+def test_one_seed_of_the_core_does_not_blame_a_library(t: Case, script: str) -> None:
+    t.wavetank("run", write(t, script)).expect(0)
+    result = t.wavetank("run", "--engine", built_engine("hashicorp", "hashicorp"), "x.scenario")
+    result.expect(1, out=["fails in the same way with seed", CLEARED], not_out="may be at fault")
+
+
+@pytest.mark.slow
 def test_the_blame_stays_open_if_the_core_survives(t: Case, builds: Path) -> None:
     engine = broken_engine.with_flaw(builds, "plugin", "false_failure")
-    script = """cluster 3; backup n3 as b; elect n1; crash n3; restart n3 from b; isolate n3
-        propose n1 "add 5"; settle"""
-    t.wavetank("run", write(t, script)).expect(0)
+    t.wavetank("run", write(t, HARMLESS)).expect(0)
     result = t.wavetank("run", "--engine", engine, "x.scenario")
     result.expect(1, out="The built-in core does not fail in the same way", not_out=CLEARED)
+
+
+@pytest.mark.slow
+def test_a_core_that_fails_otherwise_is_no_evidence(t: Case, builds: Path) -> None:
+    engine = broken_engine.with_flaw(builds, "plugin", "false_failure")
+    for rest, reason in (
+        ("crash all; restart all wiped; elect n1", "has another violation"),
+        ("restart n1", "does not get to the end of this scenario"),
+    ):
+        result = t.wavetank("run", "--engine", engine, write(t, f"{HARMLESS}; {rest}"))
+        result.expect(1, out=f"{reason}, so this neither blames nor clears", not_out=CLEARED)
 
 
 @pytest.mark.slow

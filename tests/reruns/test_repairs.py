@@ -144,6 +144,42 @@ def test_the_failed_line_keeps_its_demand(t: Case) -> None:
     assert not changes(t, "cluster 3\nnever leader within 1s\n")
 
 
+FORCED = """\
+cluster 3
+spare n4
+elect n1
+converge
+crash all
+restart n3 forcing config n3
+await n3 leader within 2s
+propose n3 "add 1"
+advance 1s
+"""
+
+
+def test_a_repair_leaves_down_what_a_recovery_has_forced_out(t: Case) -> None:
+    text = FORCED + "add n4 as joined\nawait joined ok within 2s\nadvance 200ms\n"
+    assert changes(t, text) == ["with `restart n4` before line 11"]
+
+
+def test_a_repair_says_that_it_brings_back_such_a_node(t: Case) -> None:
+    text = FORCED + "isolate n2\nexpect n1 up\n"
+    assert changes(t, text)[-1].endswith(" (but that brings back n1, which was forced out)")
+
+
+@pytest.mark.parametrize("rest, harm", [
+    ("", " (but then Leader Completeness is violated)"),
+    ("expect n1 up\nadvance 1s\ncrash n3\n", " (but then Leader Completeness is violated)"),
+    ("crash n3\n", ""),
+    ("crash n3\nrestart n1 n2\nadvance 9000s\n", " (not checked for later violations)"),
+])  # fmt: skip
+def test_a_repair_says_what_follows_it(t: Case, rest: str, harm: str) -> None:
+    """n3 lacks a write, and leads once its timer fires."""
+    text = f"{LED}isolate n3\n{WRITE}settle\ncrash all\nrestart n3 forcing config n3\npause n3\n"
+    found = changes(t, f"{text}note \"it is frozen\"\nexpect n3 up\n{rest}")
+    assert f"with `resume n3` before line 10{harm}" in found
+
+
 def shrunk(t: Case, text: str) -> tuple[str, str]:
     """The result of `shrink`, and its report."""
     t.wavetank("shrink", t.write("x.scenario", text)).expect(1, not_out="could not be verified")

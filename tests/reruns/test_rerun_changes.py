@@ -1,14 +1,17 @@
-"""Every printed change works: it is applied to the text, and the line then holds."""
+"""Every printed change works: it is applied to the text, and the line then holds.  No invariant is
+violated afterwards, unless the change says so."""
 
 import random
 import re
 import sys
 from collections import Counter
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from harness import ROOT, Case
+from operator_runs import ENGINES, scenario_of
 from rerun_changes import Files, changes_in, reports_in
 
 sys.path.append(ROOT)
@@ -51,6 +54,20 @@ def structured(rng: random.Random) -> Texts:
     return {"x.scenario": "\n".join(lines) + "\n", "library.inc": "\n".join(library) + "\n"}
 
 
+def with_recoveries(seed: int) -> Texts:
+    """A run of the second opinion, with one check at some place after its first recovery."""
+    rng = random.Random(seed)
+    lines = scenario_of(seed, replace(ENGINES["native"], bugs=False)).splitlines()
+    first = next(i for i, line in enumerate(lines) if re.search("wiped| from |forcing", line))
+    at = rng.randint(first + 1, min(first + 6, len(lines)))
+    check = rng.choice([
+        "expect leader", "expect all applied equal", "expect all up", "await leader within 100ms",
+        'request carl "get" as asked\nawait asked ok within 50ms', "expect n1 term at least 1",
+    ])  # fmt: skip
+    rest = rng.choice([[], lines[at : at + 8], lines[at:]])
+    return {"x.scenario": "\n".join([*lines[:at], check, *rest, ""])}
+
+
 def write(t: Case, folder: str, texts: Texts) -> None:
     for name, text in texts.items():
         t.write(f"{folder}/{name}", text)
@@ -76,7 +93,16 @@ def check_change(t: Case, texts: Texts, name: str, line: int, change: str) -> No
     # If a call fails at its first command, the change may lead to a failure of its second one.
     is_same_call = "n3 is crashed already" in r.err
     least = files.moved(line) + (not is_same_call) if r.code else 0
-    assert r.code == 0 or (later and int(later[1]) >= least), f"{change}\n{r.story()}"
+    assert r.code == 0 or (later and int(later[1]) >= least) or "is violated)" in change, (
+        f"{change}\n{r.story()}"
+    )
+    if "expect violation" in text or "not checked" in change:
+        return
+    t.write("changed/x.scenario", f"{text}\nadvance 1s\n")
+    r = t.wavetank("run", "--no-trace", "--keep-going", *files.arguments, path)
+    told = re.findall(r"but then (.*) is violated", change)
+    found = re.findall(r"error: (.*) is violated$", r.out, re.M)
+    assert found == told, f"{change}\n{text}\n{r.story()}"
 
 
 def check_all(t: Case, cases: list[Texts], last_line: Callable[[Texts, str], int]) -> Counter[str]:
@@ -92,7 +118,7 @@ def check_all(t: Case, cases: list[Texts], last_line: Callable[[Texts, str], int
             for change in changes:
                 texts = cases[int(name.split("/")[1])]
                 check_change(t, texts, name, last_line(texts, report), change)
-                kinds.update(re.findall("without|before|in place|option|with seed|library", change))
+                kinds.update(re.findall("without|before|in place|option|with seed|library|but", change))
     return kinds
 
 
@@ -126,3 +152,10 @@ def test_in_the_catalogue_with_one_mistake(t: Case, count: int) -> None:
     cases = [{"x.scenario": next(texts)} for _ in range(count)]
     kinds = check_all(t, cases, lambda _, report: failed_line(report))
     assert kinds.total() >= count // 4, kinds
+
+
+@pytest.mark.parametrize("count", sizes(50, 1000))
+def test_after_recoveries(t: Case, count: int) -> None:
+    cases = [with_recoveries(seed) for seed in range(count, 2 * count)]
+    kinds = check_all(t, cases, lambda _, report: failed_line(report))
+    assert kinds["but"] and kinds.total() >= count // 4, kinds

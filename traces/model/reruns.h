@@ -50,6 +50,19 @@ typedef struct trace_reruns { /* plain data */
     bool is_pending;      /* the search is yet to come, so a NUL ends the report at its place */
 } trace_reruns;
 
+/* How the built-in core fares with the recoveries after which a library has a violation. */
+typedef struct trace_core_comparison {
+    enum {
+        TRACE_CORE_CANNOT_TELL,     /* it hardly ever gets to the scenario's end */
+        TRACE_CORE_DIFFERS,         /* it violates nothing, with any seed that was tried */
+        TRACE_CORE_FAILS_OTHERWISE, /* with `seed`, another invariant or at another line */
+        TRACE_CORE_FAILS_ALIKE,     /* with `seed` */
+    } result;
+    uint64_t seed;
+    bool has_other_seed; /* than the run */
+    uint32_t passes;     /* the seeds with which it gets to the end */
+} trace_core_comparison;
+
 /* Appends an empty line, the heading "What would make it hold" and the indented changes.
  * Appends nothing if `reruns` is NULL or has no change, except that the search has ended early.
  */

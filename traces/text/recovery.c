@@ -5,6 +5,7 @@
 #include "traces/causes/dependencies.h"
 #include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
+#include "traces/model/reruns.h"
 #include "traces/model/typed_fields.h"
 #include "traces/shorthand.h"
 #include "traces/text/entry_words.h"
@@ -298,7 +299,7 @@ static bool resumes_saved_commit(const account *a)
     return false;
 }
 
-/* Returns the sentence that leaves the blame open, or NULL. */
+/* Returns the sentence that leaves the blame open whatever the core does, or NULL. */
 static const char *doubt_of(const account *a)
 {
     const trace *t = a->h->t;
@@ -311,25 +312,56 @@ static const char *doubt_of(const account *a)
     if (a->discards_commit)
         return "The library's own tool has discarded a committed entry, so the library may be "
                "at fault.\n";
-    if (stops_over_lost_entries(a) || resumes_saved_commit(a) || is_of_plain_core(t) ||
-        t->on_core == TRACE_CORE_FAILS_ALIKE)
-        return NULL;
-    return t->on_core == TRACE_CORE_DIFFERS
-               ? "The built-in core does not fail in the same way, so the library may be at "
-                 "fault.\n"
-               : "A trace alone cannot tell whether the library is at fault too. `wavetank "
-                 "run` "
-                 "tries the built-in core.\n";
+    return NULL;
+}
+
+static void put_core_failure(const trace_core_comparison *core, sim_text *out)
+{
+    sim_text_put(out, core->result == TRACE_CORE_FAILS_ALIKE
+                          ? "The built-in core fails in the same way"
+                          : "The built-in core has another violation");
+    if (core->has_other_seed)
+        sim_text_format(out, " with seed %" PRIu64, core->seed);
+}
+
+/* The core has not failed in the same way. */
+static void put_open_blame(const trace_core_comparison *core, sim_text *out)
+{
+    if (!core) {
+        sim_text_put(out, "A trace alone cannot tell whether the library is at fault too. "
+                          "`wavetank run` tries the built-in core.\n");
+    } else if (core->result == TRACE_CORE_DIFFERS) {
+        sim_text_format(out,
+                        "The built-in core does not fail in the same way, so the library may be "
+                        "at fault.\nThe core was tried with %" PRIu32 " seeds.\n",
+                        core->passes);
+    } else {
+        if (core->result == TRACE_CORE_FAILS_OTHERWISE)
+            put_core_failure(core, out);
+        else
+            sim_text_put(out, "The built-in core does not get to the end of this scenario");
+        sim_text_put(out, ", so this neither blames nor clears the library.\n");
+    }
 }
 
 static void put_verdict(const account *a)
 {
+    const trace_core_comparison *core = a->h->t->on_core;
     const char *doubt = doubt_of(a);
-    if (!doubt && a->h->t->on_core == TRACE_CORE_FAILS_ALIKE)
-        sim_text_put(a->out, "The built-in core fails in the same way.\n");
-    sim_text_put(a->out, doubt ? doubt
-                               : "Raft promises no safety after such a recovery, so this shows "
-                                 "no fault of the library.\n");
+    if (doubt) {
+        sim_text_put(a->out, doubt);
+        return;
+    }
+    if (core && core->result == TRACE_CORE_FAILS_ALIKE) {
+        put_core_failure(core, a->out);
+        sim_text_put(a->out, ".\n");
+    } else if (!stops_over_lost_entries(a) && !resumes_saved_commit(a) &&
+               !is_of_plain_core(a->h->t)) {
+        put_open_blame(core, a->out);
+        return;
+    }
+    sim_text_put(a->out, "Raft promises no safety after such a recovery, so this shows no fault "
+                         "of the library.\n");
 }
 
 /* ---- losses that are accepted ------------------------------------------------------------ */

@@ -48,7 +48,7 @@ static bool can_confirm(const rerun_search *s)
 }
 
 /* A change that has missed some seeds gives way to one of its rank that misses none. */
-static bool keep_better(rerun_search *s, const rerun_change *change)
+static bool keep_better(rerun_search *s, rerun_change *change)
 {
     const rerun_rank rank = rerun_rank_of(&s->subject, change);
     for (uint32_t i = 0; rank <= RERUN_RANK_SEVERAL && i < s->out->changes_n; i++) {

@@ -123,6 +123,7 @@ rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change)
 {
     const uint64_t runs = x->cost->runs;
     const rerun_observation seen = rerun_try(x, change, x->seed);
+    change->revived = seen.revived & ~x->unchanged.revived;
     x->changes_tried += x->cost->runs > runs;
     if (seen.end == RERUN_HOLDS && has_hidden_price(x, change, &seen))
         return RERUN_ELSEWHERE;

@@ -175,6 +175,21 @@ void rerun_list_ends_before_next(rerun_candidates *out)
     free(all);
 }
 
+/* `restart all` would also bring back the nodes that a recovery has forced out. */
+static void offer_restart_of_others(rerun_candidates *out, const fault *f, size_t step)
+{
+    const rerun_subject *x = out->subject;
+    const rerun_moment *moment = rerun_moment_at(x, step);
+    const sim_set others = moment ? moment->down & ~moment->forced_out : 0;
+    if (!others || others == moment->down || !takes_node_down(x, f))
+        return;
+    sim_text line = sim_text_of("restart");
+    for (sim_id id = 0; (id = sim_next(others, id));)
+        sim_text_format(&line, " %s", scenario_config(x->s)->names[id - 1]);
+    offer_before(out, (rerun_idea){RERUN_END_FAULT, f->line, 0}, step, line.at);
+    sim_text_free(&line);
+}
+
 void rerun_list_ends(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
@@ -184,10 +199,13 @@ void rerun_list_ends(rerun_candidates *out)
         if (!is_last &&
             (!moves_cluster(x, step) || rerun_role_of(x, step) == SCENARIO_ROLE_FAULT))
             continue;
-        for (const fault *f = all->at; f < all->at + all->n; f++)
-            if (f->step < step && f->end == x->step &&
-                (has_had_effect(x, f, step) || (is_last && takes_node_down(x, f))))
-                offer_undos(out, (rerun_idea){RERUN_END_FAULT, f->line, 0}, f, step);
+        for (const fault *f = all->at; f < all->at + all->n; f++) {
+            if (f->step >= step || f->end != x->step ||
+                !(has_had_effect(x, f, step) || (is_last && takes_node_down(x, f))))
+                continue;
+            offer_restart_of_others(out, f, step);
+            offer_undos(out, (rerun_idea){RERUN_END_FAULT, f->line, 0}, f, step);
+        }
     }
     free(all);
 }

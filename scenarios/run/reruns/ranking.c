@@ -40,9 +40,12 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
 }
 
 /* A script that fails usually lacks a step, so without a bound the order is that of the moves.
- * That the core differs only without the scenario's modes says least. */
+ * That the core differs only without the scenario's modes says least.  An edit that does harm is
+ * the last resort. */
 static uint32_t position_of(const rerun_subject *x, const rerun_change *change)
 {
+    if (change->move != RERUN_NO_EDIT && rerun_is_harmful(change))
+        return RERUN_REMOVE + 2;
     if (change->kind == TRACE_REMEDY_ENGINE && rerun_core_lacks_modes(x))
         return RERUN_REMOVE + 1;
     if (x->bound.is_bound && rerun_is_second_best(change))
@@ -125,8 +128,9 @@ void rerun_drop_found(rerun_search *s, uint32_t index)
     }
 }
 
-void rerun_add_found(rerun_search *s, const rerun_change *change, rerun_seed_tally seeds)
+void rerun_add_found(rerun_search *s, rerun_change *change, rerun_seed_tally seeds)
 {
+    rerun_does_harm(&s->subject, change);
     const rerun_subject *x = &s->subject;
     rerun_result *out = s->out;
     assert(out->changes_n < RERUN_CHANGES_MAX);

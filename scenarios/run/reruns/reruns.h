@@ -21,6 +21,8 @@
  * about.
  * - An edit must also work with other seeds with which the line fails.  Almost every edit
  *   changes the random delays, and so can help by luck.
+ * - Each change is played to the scenario's end, and for one more second.  One that does harm is
+ *   offered only for want of a better one, and says so.
  *
  * The engine runs in the caller's process.  tools/run/isolated_reruns.h survives its crash. */
 #ifndef SCENARIOS_RUN_RERUNS_RERUNS_H
@@ -88,6 +90,18 @@ typedef enum rerun_move {
     RERUN_REMOVE,
 } rerun_move;
 
+/* What follows a change, in the rest of the scenario and in the second after it. */
+typedef struct rerun_aftermath {
+    enum {
+        RERUN_HARM_NOT_TRIED,
+        RERUN_HARM_NONE,
+        RERUN_HARM_UNKNOWN, /* the budget has ended first */
+        RERUN_HARM_VIOLATION,
+        RERUN_HARM_ENGINE_FAILS,
+    } harm;
+    char violated[32];
+} rerun_aftermath;
+
 /* One change, in a form that can be applied. */
 typedef struct rerun_change {
     trace_remedy_kind kind;
@@ -103,6 +117,8 @@ typedef struct rerun_change {
     bool is_drastic; /* it cuts the election timeout to a tenth or less */
     uint64_t
         waited_us; /* a longer `within` in the failed line: how much of it was needed; else 0 */
+    sim_set revived; /* the nodes that it restarts, although a recovery has forced them out */
+    rerun_aftermath aftermath;
 } rerun_change;
 
 /* The commands just before the failed line that only let the cluster work. */
@@ -138,8 +154,9 @@ bool rerun_has_load(const scenario *s);
 bool rerun_still_hold(const scenario *s, const scenario_overrides *over,
                       const rerun_result *original, uint64_t events_max, rerun_cost *cost);
 /* Whether the built-in core, without planted bugs, violates the same invariant at the same line
- * as the run with this outcome, which had so many events.  It calls no library. */
-bool rerun_core_fails_alike(const scenario *s, const scenario_overrides *over,
-                            const scenario_outcome *violation, uint64_t events);
+ * as the run with this outcome, which had so many events.  It tries several seeds, and calls no
+ * library. */
+trace_core_comparison rerun_compare_with_core(const scenario *s, const scenario_overrides *over,
+                                              const scenario_outcome *violation, uint64_t events);
 
 #endif

@@ -17,10 +17,9 @@ typedef struct rerun_search {
     rerun_candidates list;
 } rerun_search;
 
-/* Counts from 1, and leaves out the scenario's own. */
 static inline uint64_t rerun_other_seed(const rerun_subject *x, uint32_t index)
 {
-    return (uint64_t)index + 1 + (x->seed && index + 1 >= x->seed);
+    return rerun_seed_besides(x->seed, index);
 }
 
 /* ---- ranking.c --------------------------------------------------------------------------- */
@@ -49,7 +48,7 @@ static inline bool rerun_is_second_best(const rerun_change *change)
 
 rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change);
 /* Adds a change that works to the result, and chooses those of the report anew. */
-void rerun_add_found(rerun_search *s, const rerun_change *change, rerun_seed_tally seeds);
+void rerun_add_found(rerun_search *s, rerun_change *change, rerun_seed_tally seeds);
 /* Another change must be added next. */
 void rerun_drop_found(rerun_search *s, uint32_t index);
 uint32_t rerun_count_found(const rerun_search *s, trace_remedy_kind kind);

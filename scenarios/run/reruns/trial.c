@@ -29,7 +29,25 @@ typedef struct watcher {
     rerun_moment *moments;    /* gets them, or is NULL */
     const rerun_bound *bound; /* the run stops once it has exceeded this; or NULL */
     const sim *cluster;
+    sim_set with_logs, forced_out;
 } watcher;
+
+static void follow_forcing(watcher *w, const sim_event *e)
+{
+    const sim_set node = sim_one(e->node);
+    if (e->kind == SIM_EVENT_APPEND) {
+        w->with_logs |= node;
+    } else if (e->kind == SIM_EVENT_CONFIG && !(node & w->forced_out)) { /* it may add one again */
+        w->forced_out &= ~(e->as.config.now.voters | e->as.config.now.learners);
+    } else if (e->kind == SIM_EVENT_RESTART && e->as.lifecycle.forced) {
+        w->forced_out = w->with_logs & ~e->state.config.voters & ~node;
+    } else if (e->kind == SIM_EVENT_RESTART && !e->state.last.index) {
+        w->with_logs &= ~node;
+        w->forced_out &= ~node;
+    } else if (e->kind == SIM_EVENT_RESTART) {
+        w->seen.revived |= node & w->forced_out;
+    }
+}
 
 static bool has_exceeded_bound(const watcher *w)
 {
@@ -43,6 +61,7 @@ static void watch(void *self, const sim_event *e)
     if (++w->events % EVENTS_BETWEEN_LOOKS == 0 && w->bound && w->cluster)
         w->seen.is_cut_short |= has_exceeded_bound(w);
     w->stop = w->events >= w->events_max || w->seen.is_cut_short;
+    follow_forcing(w, e);
     if (e->kind != SIM_EVENT_ROLE || e->as.role.to != SIM_LEADER)
         return;
     w->seen.leaders |= sim_one(e->node);
@@ -53,7 +72,7 @@ static void watch(void *self, const sim_event *e)
 static rerun_moment moment_of(const sim *t, const watcher *w)
 {
     const sim_set all = sim_first_nodes(sim_nodes(t));
-    rerun_moment moment = {.has_had_leader = w->seen.leaders != 0};
+    rerun_moment moment = {.has_had_leader = w->seen.leaders != 0, .forced_out = w->forced_out};
     sim_set led = 0;
     for (sim_id id = 0; (id = sim_next(all, id));) {
         const sim_lifecycle lifecycle = sim_lifecycle_of(t, id);
@@ -82,9 +101,14 @@ typedef struct ending {
     uint64_t failure;     /* and a hash of what it has found */
 } ending;
 
-static uint64_t event_cost(const scenario *s)
+uint64_t rerun_event_cost(const scenario *s)
 {
     return scenario_config(s)->engine == &sim_engine_native ? 1 : RERUN_LIBRARY_EVENT_COST;
+}
+
+uint64_t rerun_events_of_one_run(uint64_t events)
+{
+    return RUN_EVENTS_FACTOR * events + RUN_EVENTS_EXTRA;
 }
 
 bool rerun_has_budget(const rerun_subject *x)
@@ -97,7 +121,7 @@ uint64_t rerun_runs_left(const rerun_subject *x)
     if (!rerun_has_budget(x))
         return 0;
     const uint64_t runs =
-        (x->events_max - x->cost->events) / ((x->events + 1) * event_cost(x->s));
+        (x->events_max - x->cost->events) / ((x->events + 1) * rerun_event_cost(x->s));
     return runs < RERUN_RUNS_MAX - x->cost->runs ? runs : RERUN_RUNS_MAX - x->cost->runs;
 }
 
@@ -148,7 +172,7 @@ static ending run_charged(rerun_subject *x, const scenario *s, scenario_override
                           size_t steps_n, watcher *w)
 {
     assert(rerun_has_budget(x));
-    const uint64_t left = (x->events_max - x->cost->events) / event_cost(s) + 1;
+    const uint64_t left = (x->events_max - x->cost->events) / rerun_event_cost(s) + 1;
     const sim_observer observer = {watch, w};
     w->events_max = left < x->run_events_max ? left : x->run_events_max;
     over.observers = &observer;
@@ -172,7 +196,7 @@ static ending run_charged(rerun_subject *x, const scenario *s, scenario_override
      */
     if (w->seen.is_cut_short && w->events < x->events)
         w->events = x->events;
-    x->cost->events += w->events * event_cost(s);
+    x->cost->events += w->events * rerun_event_cost(s);
     x->was_denied |= w->stop && !w->seen.is_cut_short && (w->moments || !rerun_has_budget(x));
     return end;
 }
@@ -259,7 +283,7 @@ bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides
                            .seed = over->seed ? *over->seed : scenario_config(s)->seed,
                            .options = scenario_config(s)->options,
                            .events_max = budget.most,
-                           .run_events_max = first_run_max / event_cost(s),
+                           .run_events_max = first_run_max / rerun_event_cost(s),
                            .cost = cost,
                            .progress = budget.progress};
     out->over.library_observer = (sim_library_observer){0};
@@ -275,10 +299,10 @@ bool rerun_begin(rerun_subject *out, const scenario *s, const scenario_overrides
     out->unchanged = w.seen;
     out->digest = end.digest;
     out->events = w.events;
-    out->run_events_max = RUN_EVENTS_FACTOR * w.events + RUN_EVENTS_EXTRA;
+    out->run_events_max = rerun_events_of_one_run(w.events);
     if (may_grow)
         out->events_max =
-            grown_budget(budget, (w.events + 1) * event_cost(s) + parsing_cost(s));
+            grown_budget(budget, (w.events + 1) * rerun_event_cost(s) + parsing_cost(s));
     out->budget_has_grown = out->events_max > budget.least;
     scenario_override_options(over, &out->options, &(sim_error){0}); /* the run has used them */
     scenario_editor_open(&out->text, s);
@@ -406,68 +430,53 @@ static const char **omit_options(scenario_overrides *over, uint32_t omitted,
     return options;
 }
 
-static rerun_observation run_other_engine(rerun_subject *x, trace_remedy_kind kind,
-                                          scenario_overrides over)
+/* The classes of the lines that go with this change of the engine; 0: it is none. */
+static uint32_t classes_that_go(trace_remedy_kind kind)
 {
-    size_t n;
-    scenario_edit *edits = list_what_must_go(
-        &x->text, kind == TRACE_REMEDY_ENGINE ? NOT_FOR_CORE : SCENARIO_PLANTS_BUG, &n);
-    over.bugs_n = 0;
-    const sim_engine *engine =
-        kind == TRACE_REMEDY_ENGINE ? &sim_engine_native : scenario_config(x->s)->engine;
-    const rerun_observation seen = run_edited(x, edits, n, engine, &over);
-    free(edits);
-    return seen;
+    return kind == TRACE_REMEDY_ENGINE ? NOT_FOR_CORE
+           : kind == TRACE_REMEDY_BUGS ? SCENARIO_PLANTS_BUG
+                                       : 0;
 }
 
-bool rerun_core_fails_alike(const scenario *s, const scenario_overrides *over,
-                            const scenario_outcome *violation, uint64_t events)
+static const sim_engine *engine_after(const scenario *s, const rerun_change *change)
 {
-    assert(violation->ending == SCENARIO_VIOLATION);
-    size_t n;
-    scenario_editor text = {0};
-    scenario_editor_open(&text, s);
-    scenario_edit *edits = list_what_must_go(&text, NOT_FOR_CORE, &n);
-    scenario_editor_free(&text);
-    scenario *on_core = scenario_edited(s, edits, n, &sim_engine_native);
-    watcher w = {.events_max = RUN_EVENTS_FACTOR * events + RUN_EVENTS_EXTRA};
-    const sim_observer observer = {watch, &w};
-    scenario_overrides own = {.seed = over->seed,
-                              .options = over->options,
-                              .options_n = over->options_n,
-                              .observers = &observer,
-                              .observers_n = 1,
-                              .keep_going = true};
-    const char **options = omit_options(&own, 0, TRACE_REMEDY_ENGINE);
-    scenario_diagnostics mistakes = {0};
-    scenario_outcome outcome = {0};
-    sim *cluster = on_core ? scenario_cluster(on_core, &own, &mistakes) : NULL;
-    if (cluster)
-        scenario_run_with(on_core, cluster, &own, &w.stop, &outcome);
-    const bool is_alike = outcome.ending == SCENARIO_VIOLATION &&
-                          outcome.line == violation->line &&
-                          strcmp(outcome.violated, violation->violated) == 0;
-    scenario_outcome_free(&outcome);
-    sim_free(cluster);
-    scenario_diagnostics_free(&mistakes);
-    free((void *)options);
-    scenario_free(on_core);
-    free(edits);
-    return is_alike;
+    return change->kind == TRACE_REMEDY_ENGINE ? &sim_engine_native : scenario_config(s)->engine;
+}
+
+rerun_variant rerun_variant_of(const scenario *s, const scenario_editor *text,
+                               scenario_overrides over, const rerun_change *change)
+{
+    size_t n = change->edits_n;
+    const uint32_t classes = classes_that_go(change->kind);
+    scenario_edit *removals = classes ? list_what_must_go(text, classes, &n) : NULL;
+    over.bugs_n = classes ? 0 : over.bugs_n;
+    omit_options(&over, change->override, change->kind);
+    scenario *edited =
+        scenario_edited(s, classes ? removals : change->edits, n, engine_after(s, change));
+    free(removals);
+    return (rerun_variant){edited, over};
+}
+
+void rerun_variant_free(rerun_variant *variant)
+{
+    scenario_free(variant->s);
+    free((void *)variant->over.options);
 }
 
 rerun_observation rerun_try(rerun_subject *x, const rerun_change *change, uint64_t seed)
 {
     assert(change->override <= x->over.options_n);
+    size_t n = change->edits_n;
+    const uint32_t classes = classes_that_go(change->kind);
+    scenario_edit *removals = classes ? list_what_must_go(&x->text, classes, &n) : NULL;
     scenario_overrides over = x->over;
     over.seed = &seed;
+    over.bugs_n = classes ? 0 : over.bugs_n;
     const char **options = omit_options(&over, change->override, change->kind);
     const rerun_observation seen =
-        change->kind == TRACE_REMEDY_ENGINE || change->kind == TRACE_REMEDY_BUGS
-            ? run_other_engine(x, change->kind, over)
-            : run_edited(x, change->edits, change->edits_n, scenario_config(x->s)->engine,
-                         &over);
+        run_edited(x, classes ? removals : change->edits, n, engine_after(x->s, change), &over);
     free((void *)options);
+    free(removals);
     return seen;
 }
 
@@ -489,17 +498,13 @@ bool rerun_is_harmless(rerun_subject *x, const rerun_change *change)
 {
     if (change->kind != TRACE_REMEDY_OPTION)
         return true;
-    scenario_overrides over = x->over;
-    const char **options = omit_options(&over, change->override, change->kind);
-    scenario *s = x->cost->hung ? NULL
-                                : scenario_edited(x->s, change->edits, change->edits_n,
-                                                  scenario_config(x->s)->engine);
+    rerun_variant variant = rerun_variant_of(x->s, &x->text, x->over, change);
     uint64_t events = 0;
-    const bool is_calm = s && rerun_idle_cluster_is_calm(x, s, over, &events);
+    const bool is_calm = variant.s && !x->cost->hung &&
+                         rerun_idle_cluster_is_calm(x, variant.s, variant.over, &events);
     /* This guard must not cost a change its turn, so the budget grows with it. */
-    x->cost->events += events * event_cost(x->s);
-    x->events_max += events * event_cost(x->s);
-    scenario_free(s);
-    free((void *)options);
+    x->cost->events += events * rerun_event_cost(x->s);
+    x->events_max += events * rerun_event_cost(x->s);
+    rerun_variant_free(&variant);
     return is_calm;
 }
