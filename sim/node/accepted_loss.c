@@ -109,13 +109,15 @@ static bool is_attempt(const sim_entry *e, const sim_request_args *args)
     return e->bytes == args->entry_len && memcmp(e->data, args->entry, e->bytes) == 0;
 }
 
-static bool has_attempt_after(survivor log, uint64_t index, const sim_request_args *args)
+/* Returns its index, or 0. */
+static uint64_t find_attempt(survivor log, uint64_t after, const sim_request_args *args)
 {
     const sim_entry *e;
-    while (log.disk && ++index <= log.last && (e = sim_disk_written(log.disk, index)))
+    for (uint64_t i = after + 1; log.disk && i <= log.last && (e = sim_disk_written(log.disk, i));
+         i++)
         if (is_attempt(e, args))
-            return true;
-    return false;
+            return i;
+    return 0;
 }
 
 /* Decides what the loss, which will be the next event, does to each write. */
@@ -134,12 +136,15 @@ static void mark_writes(sim *t, const sim_event_data *as, survivor log)
             index <= as->loss.regained) {
             *write = (sim_removed_write){0};
         } else if (write->removed_at ? write->state == WRITE_HAS_COPY : index > kept) {
-            const sim_request_args *args = sim_request_record(t, id)->args;
-            const bool has_copy =
-                args && args->session <= kept && has_attempt_after(log, kept, args);
+            sim_request_args *args = sim_request_record(t, id)->args;
+            const uint64_t copy = args && args->session <= kept ? find_attempt(log, kept, args) : 0;
+            if (copy && sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES)) {
+                args->took_effect_at = copy;
+                continue;
+            }
             write->removed_at = write->removed_at ? write->removed_at : t->seq + 1;
-            write->state = has_copy ? WRITE_HAS_COPY : WRITE_TO_NAME;
-            t->loss.copies_n += has_copy;
+            write->state = copy ? WRITE_HAS_COPY : WRITE_TO_NAME;
+            t->loss.copies_n += copy != 0;
         }
     }
 }
@@ -271,7 +276,7 @@ static void give_up_copies(sim *t, sim_id node, survivor log, uint64_t index, ui
     const size_t before = t->loss.copies_n;
     for (size_t id = 1; id < t->loss.requests_n; id++) {
         if (t->loss.writes[id].state != WRITE_HAS_COPY ||
-            has_attempt_after(log, index, sim_request_record(t, id)->args))
+            find_attempt(log, index, sim_request_record(t, id)->args))
             continue;
         t->loss.writes[id].state = WRITE_TO_NAME;
         t->loss.copies_n--;
@@ -347,7 +352,8 @@ void sim_loss_before_election(sim *t, const sim_node *n, uint64_t cause)
 {
     assert(t->loss.is_open);
     const sim_check_holding own = holding_of(t, n);
-    protect_restored_entries(t);
+    if (!sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES))
+        protect_restored_entries(t);
     t->loss.is_open = sim_check_committed(t->check) <= t->loss.committed;
     if (!t->loss.is_open || t->violation.invariant || own.discarded ||
         own.index < t->loss.safe || own.index >= sim_check_committed(t->check))

@@ -4,7 +4,7 @@ also after a long run, a snapshot and a restart."""
 import re
 
 import pytest
-from harness import Case, Result
+from harness import ROOT, Case, Result
 from hosted_library import built_engine
 from test_accepted_loss import given_up
 from test_apply_path import RESTORE, plugin
@@ -138,6 +138,15 @@ def test_a_session_that_begins_after_a_recovery_is_judged(t: Case, past: str, ta
         script = f"{start}; {EXPIRES.format(meanwhile=meanwhile)}"
         run(t, script).expect(0, out="not compared after a second recovery")
         violates(t, run(t, script, "--bug", "expired_is_done"), "acknowledged")
+
+
+# ---- traces of 0.11.0 ----
+
+
+@pytest.mark.parametrize("name", ["overwritten_copy", "majority_again", "expired_session"])
+def test_a_run_that_was_excused_still_replays(t: Case, name: str) -> None:
+    path = f"{ROOT}/tests/checkers/once_passed/{name}.trace.jsonl"
+    t.wavetank("replay", path).expect(0, out="the same again")
 
 
 # ---- a snapshot that the library's state machine never gets ----

@@ -61,6 +61,7 @@ class Reviewer:
         self.durable: dict[str, int] = defaultdict(int)
         # Since a recovery, until the cluster commits again: the most that each node has held.
         self.held: dict[str, int] = {}
+        self.accepted_at = 0  # the latest such restart
         self.voters: list[set[str]] = []
         self.requests: dict[int, Event] = {}
         self.writes: dict[tuple[str, str], Write] = {}  # by name and entry, as Wavetank lists them
@@ -115,6 +116,7 @@ class Reviewer:
 
     def accept_loss(self, node: Node, restart: Event) -> None:
         self.voters = voters_of(restart["state"].get("config", " ".join(self.cluster.nodes)))
+        self.accepted_at = restart["seq"]
         last = self.last_kept_by(restart)
         own = self.shared(node.log, last)
         others = [self.held_by(other) for other in self.cluster.nodes.values()
@@ -139,6 +141,12 @@ class Reviewer:
         lacking = {name for name, held in self.held.items() if held <= kept}
         if kept < len(self.history) - 1 and excuses.is_left_to_next_leader(lacking, self.voters):
             self.give_up(kept, event, [])
+
+    def commit(self, node: Node, last: int, event: Event) -> None:
+        kept = self.shared(node.log, last)
+        self.history[kept + 1:] = node.log[kept + 1:last + 1]
+        is_by_forcing = self.held and event.get("cause") == self.accepted_at
+        self.held = self.held | {node.name: last} if is_by_forcing else {}
 
     # ---- the writes ----
 
@@ -192,9 +200,7 @@ class Reviewer:
         elif node.leads and not led and self.held:
             self.elect(node, event)
         elif kind == "commit" and not holds(self.history, last := node.entry_at(event["to"])):
-            kept = self.shared(node.log, last.index)
-            self.history[kept + 1:] = node.log[kept + 1:last.index + 1]
-            self.held = {}
+            self.commit(node, last.index, event)
         elif kind == "apply" and event.get("took") == "yes":
             self.note_effect(node, node.entry_at(event["to"]))
         elif kind == "request":

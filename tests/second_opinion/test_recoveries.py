@@ -69,6 +69,9 @@ CASES = {
         ALL_DOWN + wiped("c", **ACCEPTS) + forces("b", "1@1", "b") + leads("c", 2), [COMPLETENESS]),
     "an equal write does not": (
         ALL_DOWN + wiped("c", **ACCEPTS) + appends("c", X) + commits("c", 1), [LOST_SILENTLY]),
+    "forcing commits what a majority lacks": (
+        leads("a", 1) + stores("a", X) + forces("a", "1@1", "a b c")
+        + [("a", "commit", {"to": 1, "cause": 6})] + C_LEADS, []),
     "a copy takes effect": (COPIED + leads("a", 3) + takes_effect("a", 2), []),
     "a copy is committed without effect": (COPIED + leads("a", 3) + commits("a", 2),
                                            [LOST_SILENTLY]),
