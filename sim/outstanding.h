@@ -34,7 +34,8 @@ bool sim_client_is_waiting(const sim *t);
 bool sim_asked_to_leave_by_hand(const sim *t);
 /* The line of the first `disk n1 error` of which no error has arrived, or 0. */
 uint32_t sim_missed_error_line(const sim *t);
-/* A running node whose library's state machine lacks a command that only its snapshot has, or 0. */
+/* A running node whose library's state machine lacks a command that only its snapshot has, or
+ * 0. */
 sim_id sim_library_lacks_snapshot(const sim *t);
 /* Whether a library has not answered a write, although its node has applied that index. */
 bool sim_answer_is_owed(const sim *t);

@@ -125,7 +125,8 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
     all->caveats.uncompared_index =
         sim_max(all->caveats.uncompared_index, part->caveats.uncompared_index);
     if (strcmp(part->caveats.unrestored, all->caveats.unrestored) > 0)
-        memcpy(all->caveats.unrestored, part->caveats.unrestored, sizeof all->caveats.unrestored);
+        memcpy(all->caveats.unrestored, part->caveats.unrestored,
+               sizeof all->caveats.unrestored);
     keep_first_line(&all->caveats.missed_error, part->caveats.missed_error);
     keep_first_line(&all->caveats.unmeasured_bound, part->caveats.unmeasured_bound);
     keep_first_line(&all->caveats.incomplete_bound, part->caveats.incomplete_bound);
@@ -195,7 +196,8 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
                         j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
     put_recovery_caveats(j, start, out);
     if (*j->caveats.unrestored)
-        sim_text_format(out, "%sthe state machine of %s has not restored its snapshot at the end%s",
+        sim_text_format(out,
+                        "%sthe state machine of %s has not restored its snapshot at the end%s",
                         out->len > start ? ", and " : "", j->caveats.unrestored,
                         j->passed > 1 ? " in at least one run" : "");
     const struct {

@@ -48,7 +48,8 @@ static uint64_t hash_maps(const sim_check *c)
             SIM_FOLD(&hash, it->highest_serial);
         sum += hash;
     }
-    for (const check_uncompared_request *it = NULL; (it = sim_map_next(&c->loss.requests, it));) {
+    for (const check_uncompared_request *it = NULL;
+         (it = sim_map_next(&c->loss.requests, it));) {
         uint64_t hash = 0;
         SIM_FOLD(&hash, it->index, it->known.effect);
         sum += hash;

@@ -10,7 +10,8 @@
  *
  * A second recovery may start from such a log, and then its entries count again.  Others may
  * have had their indexes and terms meanwhile, so the checker forgets the contents up to there.
- * The verdict says so.  The sessions' requests that are committed later are judged all the same.
+ * The verdict says so.  The sessions' requests that are committed later are judged all the
+ * same.
  */
 #include "sim/checker/losses.h"
 #include "sim/base/compare.h"
@@ -330,7 +331,7 @@ static void accept(sim_check *c, const sim_event *restart, uint64_t term)
 {
     check_node *n = &c->at[restart->node];
     c->loss.seq = restart->seq;
-    for (sim_id id = 1; id <= c->nodes; id++)
+    for (uint32_t id = 1; id <= c->nodes; id++)
         c->at[id].dropped = 0;
     n->unrecovered_last = sim_min(n->unrecovered_last, c->committed);
     size_t earlier = c->commits_n;

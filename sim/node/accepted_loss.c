@@ -9,9 +9,9 @@
  * themselves, and the third may as well catch them up.  Then the decision waits: a leader may
  * lack what a majority has lacked ever since the recovery, until the cluster commits again.
  *
- * A session's write can be in the surviving log as an earlier attempt, which was never committed.
- * That decision waits too.  The write is saved when such a copy takes effect.  It is given up when
- * a leader goes on without one, or when the run ends. */
+ * A session's write can be in the surviving log as an earlier attempt, which was never
+ * committed. That decision waits too.  The write is saved when such a copy takes effect.  It is
+ * given up when a leader goes on without one, or when the run ends. */
 #include "sim/accepted_loss.h"
 #include "sim/base/compare.h"
 #include "sim/checker/losses.h"
@@ -113,8 +113,8 @@ static bool is_attempt(const sim_entry *e, const sim_request_args *args)
 static uint64_t find_attempt(survivor log, uint64_t after, const sim_request_args *args)
 {
     const sim_entry *e;
-    for (uint64_t i = after + 1; log.disk && i <= log.last && (e = sim_disk_written(log.disk, i));
-         i++)
+    for (uint64_t i = after + 1;
+         log.disk && i <= log.last && (e = sim_disk_written(log.disk, i)); i++)
         if (is_attempt(e, args))
             return i;
     return 0;
@@ -137,7 +137,8 @@ static void mark_writes(sim *t, const sim_event_data *as, survivor log)
             *write = (sim_removed_write){0};
         } else if (write->removed_at ? write->state == WRITE_HAS_COPY : index > kept) {
             sim_request_args *args = sim_request_record(t, id)->args;
-            const uint64_t copy = args && args->session <= kept ? find_attempt(log, kept, args) : 0;
+            const uint64_t copy =
+                args && args->session <= kept ? find_attempt(log, kept, args) : 0;
             if (copy && sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES)) {
                 args->took_effect_at = copy;
                 continue;
@@ -270,7 +271,8 @@ bool sim_loss_before_restart(sim *t, const sim_node *n, const sim_recovery *how)
 
 /* ---- uncommitted copies ------------------------------------------------------------------ */
 
-/* Gives up the writes of which this log has no copy after the index.  No entry goes with them. */
+/* Gives up the writes of which this log has no copy after the index.  No entry goes with them.
+ */
 static void give_up_copies(sim *t, sim_id node, survivor log, uint64_t index, uint64_t cause)
 {
     const size_t before = t->loss.copies_n;
@@ -320,7 +322,8 @@ static uint64_t safe_index(const sim *t, const uint64_t *held)
         sim_set no_longer = 0;
         for (sim_id other = 0; (other = sim_next(all, other));)
             no_longer |= held[other] <= held[id] ? sim_one(other) : 0;
-        if (held[id] < safe && sim_is_quorum(no_longer, t->loss.voters, t->loss.outgoing, false))
+        if (held[id] < safe &&
+            sim_is_quorum(no_longer, t->loss.voters, t->loss.outgoing, false))
             safe = held[id];
     }
     return safe;
@@ -329,8 +332,8 @@ static uint64_t safe_index(const sim *t, const uint64_t *held)
 void sim_loss_after_restart(sim *t, const sim_node *n)
 {
     uint64_t held[SIM_NODES_MAX + 1] = {0};
-    for (sim_id id = 1; id <= t->nodes; id++)
-        held[id] = holding_of(t, sim_node_at(t, id)).index;
+    for (const sim_node *each = t->node + 1; each <= t->node + t->nodes; each++)
+        held[each->id] = holding_of(t, each).index;
     t->loss.voters = n->view.voters;
     t->loss.outgoing = n->view.outgoing;
     t->loss.committed = sim_check_committed(t->check);
@@ -343,8 +346,8 @@ void sim_loss_after_restart(sim *t, const sim_node *n)
 static void protect_restored_entries(sim *t)
 {
     uint64_t held[SIM_NODES_MAX + 1] = {0};
-    for (sim_id id = 1; id <= t->nodes; id++)
-        held[id] = sim_max(held_on_disk(t, sim_node_at(t, id)), sim_check_dropped(t->check, id));
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
+        held[n->id] = sim_max(held_on_disk(t, n), sim_check_dropped(t->check, n->id));
     t->loss.safe = sim_max(t->loss.safe, safe_index(t, held));
 }
 

@@ -590,15 +590,16 @@ START_TEST(after_a_second_recovery_only_the_later_entries_are_compared)
 }
 END_TEST
 
-/* Session 1 has its first request at index 2, which a second recovery brings back.  A later entry
- * of that session has no effect, and is acknowledged. */
+/* Session 1 has its first request at index 2, which a second recovery brings back.  A later
+ * entry of that session has no effect, and is acknowledged. */
 START_TEST(only_a_request_that_is_brought_back_may_lack_its_effect)
 {
     world w = cluster_of(3, 7, 0);
     lead_with_entries(&w, 7, 3);
     commit(&w, 1, 2);
-    tell(&w, 1, SIM_EVENT_APPLY,
-         (sim_event){.as.apply = {.from = 1, .to = 2, .session = 1, .serial = 1, .took = true}});
+    tell(
+        &w, 1, SIM_EVENT_APPLY,
+        (sim_event){.as.apply = {.from = 1, .to = 2, .session = 1, .serial = 1, .took = true}});
     lose_second_entry(&w);
     regain_second_entry(&w);
     for (sim_id id = 2; id <= 3; id++) {

@@ -33,7 +33,7 @@ FATES = {
     "takes effect": (SAVED, []),
     "takes effect after a restart": (f"crash all; restart all; {SAVED}", []),
     "outlasts a leader that commits nothing": (
-        f"""isolate n1; timeout n2; settle until n2 leader; crash n2; drop all; heal
+        """isolate n1; timeout n2; settle until n2 leader; crash n2; drop all; heal
         await n1 n3 state "11" within 3s""",
         [],
     ),

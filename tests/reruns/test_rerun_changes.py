@@ -18,6 +18,7 @@ sys.path.append(ROOT)
 from bench.reruns import mistakes
 
 BATCH = 25  # so many failures cannot spend the budget of one command
+KINDS = "without|before|in place|option|with seed|library|but"
 Texts = dict[str, str]
 
 
@@ -118,7 +119,7 @@ def check_all(t: Case, cases: list[Texts], last_line: Callable[[Texts, str], int
             for change in changes:
                 texts = cases[int(name.split("/")[1])]
                 check_change(t, texts, name, last_line(texts, report), change)
-                kinds.update(re.findall("without|before|in place|option|with seed|library|but", change))
+                kinds.update(re.findall(KINDS, change))
     return kinds
 
 

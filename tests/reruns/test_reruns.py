@@ -194,7 +194,8 @@ def python_library(t: Case, name: str, more: str) -> list[str]:
 def test_the_engines_do_not_differ_if_the_core_is_only_lucky(t: Case) -> None:
     engine = python_library(t, "mine", "")
     for node in "n1", "n2", "n3", "n4", "n5":
-        t.write(f"all/{node}.scenario", f"cluster 5\nawait leader within 2s\nexpect {node} leader\n")
+        text = f"cluster 5\nawait leader within 2s\nexpect {node} leader\n"
+        t.write(f"all/{node}.scenario", text)
     assert "passed  " in t.wavetank("run", "all").out
     t.wavetank("run", *engine, "all").expect(1, out="with seed", not_out="the built-in core")
 

@@ -331,10 +331,11 @@ static void put_open_blame(const trace_core_comparison *core, sim_text *out)
         sim_text_put(out, "A trace alone cannot tell whether the library is at fault too. "
                           "`wavetank run` tries the built-in core.\n");
     } else if (core->result == TRACE_CORE_DIFFERS) {
-        sim_text_format(out,
-                        "The built-in core does not fail in the same way, so the library may be "
-                        "at fault.\nThe core was tried with %" PRIu32 " seeds.\n",
-                        core->passes);
+        sim_text_format(
+            out,
+            "The built-in core does not fail in the same way, so the library may be "
+            "at fault.\nThe core was tried with %" PRIu32 " seeds.\n",
+            core->passes);
     } else {
         if (core->result == TRACE_CORE_FAILS_OTHERWISE)
             put_core_failure(core, out);
@@ -360,8 +361,9 @@ static void put_verdict(const account *a)
         put_open_blame(core, a->out);
         return;
     }
-    sim_text_put(a->out, "Raft promises no safety after such a recovery, so this shows no fault "
-                         "of the library.\n");
+    sim_text_put(a->out,
+                 "Raft promises no safety after such a recovery, so this shows no fault "
+                 "of the library.\n");
 }
 
 /* ---- losses that are accepted ------------------------------------------------------------ */

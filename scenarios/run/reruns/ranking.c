@@ -40,8 +40,8 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
 }
 
 /* A script that fails usually lacks a step, so without a bound the order is that of the moves.
- * That the core differs only without the scenario's modes says least.  An edit that does harm is
- * the last resort. */
+ * That the core differs only without the scenario's modes says least.  An edit that does harm
+ * is the last resort. */
 static uint32_t position_of(const rerun_subject *x, const rerun_change *change)
 {
     if (change->move != RERUN_NO_EDIT && rerun_is_harmful(change))

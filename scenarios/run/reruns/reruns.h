@@ -21,8 +21,8 @@
  * about.
  * - An edit must also work with other seeds with which the line fails.  Almost every edit
  *   changes the random delays, and so can help by luck.
- * - Each change is played to the scenario's end, and for one more second.  One that does harm is
- *   offered only for want of a better one, and says so.
+ * - Each change is played to the scenario's end, and for one more second.  One that does harm
+ * is offered only for want of a better one, and says so.
  *
  * The engine runs in the caller's process.  tools/run/isolated_reruns.h survives its crash. */
 #ifndef SCENARIOS_RUN_RERUNS_RERUNS_H
@@ -157,6 +157,7 @@ bool rerun_still_hold(const scenario *s, const scenario_overrides *over,
  * as the run with this outcome, which had so many events.  It tries several seeds, and calls no
  * library. */
 trace_core_comparison rerun_compare_with_core(const scenario *s, const scenario_overrides *over,
-                                              const scenario_outcome *violation, uint64_t events);
+                                              const scenario_outcome *violation,
+                                              uint64_t events);
 
 #endif

@@ -37,7 +37,8 @@ static void follow_forcing(watcher *w, const sim_event *e)
     const sim_set node = sim_one(e->node);
     if (e->kind == SIM_EVENT_APPEND) {
         w->with_logs |= node;
-    } else if (e->kind == SIM_EVENT_CONFIG && !(node & w->forced_out)) { /* it may add one again */
+    } else if (e->kind == SIM_EVENT_CONFIG &&
+               !(node & w->forced_out)) { /* it may add one again */
         w->forced_out &= ~(e->as.config.now.voters | e->as.config.now.learners);
     } else if (e->kind == SIM_EVENT_RESTART && e->as.lifecycle.forced) {
         w->forced_out = w->with_logs & ~e->state.config.voters & ~node;
@@ -440,7 +441,8 @@ static uint32_t classes_that_go(trace_remedy_kind kind)
 
 static const sim_engine *engine_after(const scenario *s, const rerun_change *change)
 {
-    return change->kind == TRACE_REMEDY_ENGINE ? &sim_engine_native : scenario_config(s)->engine;
+    return change->kind == TRACE_REMEDY_ENGINE ? &sim_engine_native
+                                               : scenario_config(s)->engine;
 }
 
 rerun_variant rerun_variant_of(const scenario *s, const scenario_editor *text,

@@ -9,7 +9,8 @@
 
 enum {
     AFTERMATH_US = 1000000,
-    AFTERMATH_SHARE = 4, /* of the budget, for one run that is much longer than the failed one */
+    AFTERMATH_SHARE =
+        4, /* of the budget, for one run that is much longer than the failed one */
     CORE_SEEDS_MIN = 3,
     CORE_SEEDS_MAX = 21,
 };
@@ -83,7 +84,8 @@ bool rerun_does_harm(rerun_subject *x, rerun_change *change)
         rerun_variant variant = rerun_variant_of(x->s, &x->text, over, change);
         const uint64_t cost = rerun_event_cost(variant.s ? variant.s : x->s);
         const uint64_t left = x->events_max - sim_min(x->aftermath_events, x->events_max);
-        const uint64_t most = sim_max(x->run_events_max, x->events_max / AFTERMATH_SHARE / cost);
+        const uint64_t most =
+            sim_max(x->run_events_max, x->events_max / AFTERMATH_SHARE / cost);
         whole_run w = {.events_max = sim_min(most, left / cost),
                        .found.harm = RERUN_HARM_UNKNOWN};
         if (w.events_max && !x->cost->hung)
@@ -101,17 +103,19 @@ bool rerun_does_harm(rerun_subject *x, rerun_change *change)
 /* Who wins an election decides what a recovery loses, and the core draws other timeouts than a
  * library.  So one seed with which the core passes shows nothing. */
 trace_core_comparison rerun_compare_with_core(const scenario *s, const scenario_overrides *over,
-                                              const scenario_outcome *violation, uint64_t events)
+                                              const scenario_outcome *violation,
+                                              uint64_t events)
 {
     assert(violation->ending == SCENARIO_VIOLATION);
     const uint64_t own_seed = over->seed ? *over->seed : scenario_config(s)->seed;
     uint64_t seed = own_seed;
     scenario_editor text = {0};
     scenario_editor_open(&text, s);
-    rerun_variant variant = rerun_variant_of(
-        s, &text,
-        (scenario_overrides){.seed = &seed, .options = over->options, .options_n = over->options_n},
-        &(rerun_change){.kind = TRACE_REMEDY_ENGINE});
+    rerun_variant variant = rerun_variant_of(s, &text,
+                                             (scenario_overrides){.seed = &seed,
+                                                                  .options = over->options,
+                                                                  .options_n = over->options_n},
+                                             &(rerun_change){.kind = TRACE_REMEDY_ENGINE});
     scenario_editor_free(&text);
     trace_core_comparison found = {.result = TRACE_CORE_CANNOT_TELL};
     uint64_t spent = 0;
