@@ -388,6 +388,16 @@ uint32_t sim_missed_error_line(const sim *t)
     return order ? order->line : 0;
 }
 
+sim_id sim_library_lacks_snapshot(const sim *t)
+{
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        const uint64_t next = sim_library_unapplied(t, n->id);
+        if (next && next <= n->disk.base && n->lifecycle == SIM_UP && !n->installing)
+            return n->id;
+    }
+    return 0;
+}
+
 bool sim_answer_is_owed(const sim *t)
 {
     for (size_t i = 0; i < t->proposals.open_n; i++) {
