@@ -25,6 +25,8 @@ void sim_conclude_losses(sim *t);
 typedef struct sim_loss {
     sim_event event;
     struct sim_loss *next;
+    struct sim_open_session *sessions; /* for each client that there was at that time */
+    size_t sessions_n;
 } sim_loss;
 /* The oldest first; NULL: there is none. */
 const sim_loss *sim_losses(const sim *t);

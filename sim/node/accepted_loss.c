@@ -86,6 +86,57 @@ void sim_loss_note_answer(sim *t, uint64_t id)
     args->took_effect_at = sim_check_session_index(t->check, args->session);
 }
 
+typedef struct sim_open_session {
+    uint64_t session, serial;
+    uint64_t request;      /* the open one, or 0 */
+    sim_request_args args; /* with the entry of its latest attempt */
+} sim_open_session;
+
+static uint64_t open_request_of(const sim_client *c)
+{
+    const sim_number_ring *ring = &c->waiting;
+    return ring->first == ring->last ? 0 : ring->at[ring->first & (ring->capacity - 1)];
+}
+
+/* A session is known by its index, which another client may get now. */
+static void end_sessions(sim *t, sim_loss *loss)
+{
+    loss->sessions_n = t->clients_n;
+    loss->sessions = sim_pool_alloc(t->pool, (t->clients_n + 1) * sizeof *loss->sessions);
+    for (size_t i = 0; i < t->clients_n; i++) {
+        sim_client *c = &t->clients[i];
+        sim_open_session *open = &loss->sessions[i];
+        *open = (sim_open_session){
+            .session = c->session, .serial = c->serial, .request = open_request_of(c)};
+        if (open->request)
+            open->args = *sim_request_record(t, open->request)->args;
+        if (c->session > loss->event.as.loss.kept)
+            c->session = 0;
+    }
+}
+
+/* The log that comes back may have an attempt of a request that is still open.  In another
+ * session, that request would take effect a second time. */
+static void resume_sessions(sim *t, const sim_event_data *as)
+{
+    const sim_loss *undone = t->loss.events;
+    while (undone->event.seq != as->loss.undoes)
+        undone = undone->next;
+    for (size_t i = 0; i < undone->sessions_n; i++) {
+        const sim_open_session *old = &undone->sessions[i];
+        sim_client *c = &t->clients[i];
+        if (c->session || !old->request || old->request != open_request_of(c) ||
+            old->session > as->loss.regained)
+            continue;
+        c->session = old->session;
+        c->serial = old->serial;
+        sim_request_args *args = sim_request_record(t, old->request)->args;
+        args->session = old->args.session;
+        args->entry = old->args.entry;
+        args->entry_len = old->args.entry_len;
+    }
+}
+
 /* The index of an acknowledged write; 0 for any other request. */
 static uint64_t index_of_write(const sim *t, uint64_t id)
 {
@@ -183,8 +234,7 @@ static void name_writes(sim *t, sim_event_data *as)
 
 /* ---- giving up --------------------------------------------------------------------------- */
 
-/* Returns the number of the event. */
-static uint64_t emit_loss(sim *t, sim_id node, sim_event_data as, uint64_t cause)
+static sim_loss *emit_loss(sim *t, sim_id node, sim_event_data as, uint64_t cause)
 {
     as.loss.last = sim_check_committed(t->check);
     name_writes(t, &as);
@@ -194,20 +244,20 @@ static uint64_t emit_loss(sim *t, sim_id node, sim_event_data as, uint64_t cause
     sim_loss *loss = *end = sim_pool_alloc(t->pool, sizeof **end);
     loss->event = (sim_event){
         .kind = SIM_EVENT_LOSS, .node = node, .cause = cause, .line = t->line, .as = as};
-    return sim_emit(t, &loss->event);
+    sim_emit(t, &loss->event);
+    return loss;
 }
 
 static void give_up(sim *t, const sim_node *n, sim_event_data as, survivor log, uint64_t cause)
 {
     assert(as.loss.kept < sim_check_committed(t->check) || as.loss.regained > as.loss.kept);
     mark_writes(t, &as, log);
-    const uint64_t seq = emit_loss(t, n->id, as, cause);
-    /* A session is known by its index, which another client may get now. */
-    for (size_t i = 0; i < t->clients_n; i++)
-        if (t->clients[i].session > as.loss.kept)
-            t->clients[i].session = 0;
+    sim_loss *loss = emit_loss(t, n->id, as, cause);
+    end_sessions(t, loss);
+    if (as.loss.regained && !sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES))
+        resume_sessions(t, &as);
     t->applied_members.commit = 0;
-    sim_proposals_discard(t, as.loss.kept, seq);
+    sim_proposals_discard(t, as.loss.kept, loss->event.seq);
 }
 
 static sim_check_holding holding_of(const sim *t, const sim_node *n)

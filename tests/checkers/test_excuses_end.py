@@ -140,6 +140,16 @@ def test_a_session_that_begins_after_a_recovery_is_judged(t: Case, past: str, ta
         violates(t, run(t, script, "--bug", "expired_is_done"), "acknowledged")
 
 
+@pytest.mark.parametrize("meanwhile", ["", "elect n2; isolate n2; retry ten to n2; settle"])
+def test_a_request_that_is_open_in_two_histories_takes_effect_once(t: Case, meanwhile: str) -> None:
+    script = f"""cluster 3; elect n1; converge; backup n1 as old; request ann "add 1"; converge
+        isolate n1; request ann "add 10" to n1 as ten; settle; backup n1 as new; crash all; heal
+        restart all from old accepting loss; {meanwhile}; crash all; heal
+        restart all from new accepting loss; await ten ok within 5s; advance 1s
+        expect all state "11" """
+    assert "was given up" not in run(t, script).expect(0).out
+
+
 # ---- traces of 0.11.0 ----
 
 
