@@ -1,6 +1,7 @@
 /* cmd_run.c - `wavetank run`: scenarios in, results, traces and pictures out. */
 #include "sim/base/memory.h"
 #include "sim/builds.h"
+#include "sim/engines/outside/greeted.h"
 #include "tools/bugs.h"
 #include "tools/io/worker_pool.h"
 #include "tools/mixed_builds.h"
@@ -362,6 +363,8 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
         return CMD_USAGE;
     int given = cmd_check_output(args->value[JUNIT], FILE_JUNIT);
     mixed_builds_prepare(args->value[AGAINST]);
+    if (!args->value[WATCH]) /* the program may be rebuilt meanwhile */
+        outside_greeted_want();
     if (given == CMD_OK)
         given = measure ? measure_load_engines(measure, args, ENGINE)
                         : outside_given("run", args, ENGINE);
@@ -427,6 +430,7 @@ static int action(const cmd_args *args)
     measure_plan plan = {.wants_png = is_given(args, "png"),
                          .is_verbose = args->value[VERBOSE] != NULL};
     const int code = read_and_run(args, args->value[MEASURE] ? &plan : NULL);
+    outside_greeted_end();
     sim_arena_free(&plan.arena);
     return code;
 }

@@ -4,6 +4,7 @@
  * a hosted engine gets no second task, so no result depends on the scenarios before it. */
 #include "tools/run/jobs.h"
 #include "sim/base/memory.h"
+#include "sim/engines/outside/greeted.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/unfinished.h"
@@ -197,6 +198,7 @@ static void schedule(void *self, pool_worker *w)
     if (!has_more(b) || (must_slice && b->next_sliced == b->list->n)) {
         pool_stop(w);
     } else if (pool_start(w, b->settings->foreign)) {
+        outside_greeted_leave_to_worker();
         if (must_slice) {
             *t = (task){.scenario = b->next_sliced, .is_slice = true};
             const run_settings settings = settings_of(b, t);
