@@ -56,6 +56,12 @@ static uint64_t request_of(const sim_proposal *p)
     return sim_ticket_request(p->ticket);
 }
 
+/* A request's first attempt has the request's number as its ticket. */
+static sim_proposal *next_attempt(const sim *t, const sim_proposal *p)
+{
+    return sim_proposal_of(t, p->ticket + SIM_TICKET_ATTEMPT);
+}
+
 /* Whether its client still waits for this very attempt. */
 static bool is_awaited(const sim *t, const sim_proposal *p)
 {
@@ -408,13 +414,12 @@ void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo, uint64_t 
     }
 }
 
-bool sim_proposal_is_watched(const sim *t, const sim_node *n, sim_entry_id at)
+bool sim_proposal_is_watched(const sim *t, const sim_node *n, uint64_t id, sim_entry_id at)
 {
-    for (size_t i = t->proposals.open_n; i--;) {
-        const sim_proposal *p = open_at(t, i);
-        if (p->node == n->id && sim_same_entry(p->placed, at))
-            return p->state == SIM_PROPOSAL_WATCHED;
-    }
+    for (const sim_proposal *p = sim_proposal_of(t, id); p; p = next_attempt(t, p))
+        if (p->state == SIM_PROPOSAL_WATCHED && p->node == n->id &&
+            sim_same_entry(p->placed, at))
+            return true;
     return false;
 }
 
@@ -453,20 +458,29 @@ void sim_proposals_before_apply(sim *t, sim_node *n, uint64_t end, uint64_t caus
     }
 }
 
-void sim_proposal_applied(sim *t, const sim_node *n, sim_proposal_result result, uint64_t cause)
+static void take_result(sim *t, const sim_node *n, sim_proposal *p, sim_proposal_result result,
+                        uint64_t cause)
+{
+    if (p->committed.index != n->applied || !waits_for_apply(t, n, p))
+        return;
+    p->result = result;
+    if (result.text)
+        p->result.text =
+            sim_arena_text(sim_request_texts(t, request_of(p)), result.text, result.len);
+    if (p->state == SIM_PROPOSAL_HELD && !t->violation.invariant)
+        release(t, p, cause);
+}
+
+void sim_proposal_applied(sim *t, const sim_node *n, uint64_t id, sim_proposal_result result,
+                          uint64_t cause)
 {
     assert(result.is_known);
-    for (size_t i = t->proposals.open_n; i--;) {
-        sim_proposal *p = open_at(t, i);
-        if (p->committed.index != n->applied || !waits_for_apply(t, n, p))
-            continue;
-        p->result = result;
-        if (result.text)
-            p->result.text =
-                sim_arena_text(sim_request_texts(t, request_of(p)), result.text, result.len);
-        if (p->state == SIM_PROPOSAL_HELD && !t->violation.invariant)
-            release(t, p, cause);
-        if (!p->is_guessed)
+    for (sim_proposal *p = sim_proposal_of(t, id); p; p = next_attempt(t, p)) {
+        if (p->committed.index == n->applied && !p->is_guessed) {
+            take_result(t, n, p, result, cause);
             return;
+        }
     }
+    for (size_t i = t->proposals.open_n; i--;) /* the entry may be that of several requests */
+        take_result(t, n, open_at(t, i), result, cause);
 }

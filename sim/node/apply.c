@@ -90,7 +90,8 @@ static bool apply_next(sim *t, sim_node *n, sim_event *event, applied *out)
     return true;
 }
 
-SIM_COLD static void pass_result(sim *t, const sim_node *n, const applied *a, uint64_t seq)
+SIM_COLD static void pass_result(sim *t, const sim_node *n, uint64_t id, const applied *a,
+                                 uint64_t seq)
 {
     const sim_text *answer = a->answer;
     const sim_proposal_result result = {
@@ -99,7 +100,7 @@ SIM_COLD static void pass_result(sim *t, const sim_node *n, const applied *a, ui
         .opened = a->client,
         .has_expired = a->state == SIM_SESSION_EXPIRED || a->state == SIM_SESSION_OLD,
         .is_known = true};
-    sim_proposal_applied(t, n, result, seq);
+    sim_proposal_applied(t, n, id, result, seq);
 }
 
 /* Answers those who wait for the entry that was applied last; seq: the event of that. */
@@ -115,8 +116,8 @@ static void follow(sim *t, sim_node *n, const applied *a, uint64_t seq)
     if (!id)
         return; /* its own entry was replaced by this one */
     if (t->proposals.n && a->entry.kind != SIM_ENTRY_CONFIG &&
-        !sim_proposal_is_watched(t, n, at)) {
-        pass_result(t, n, a, seq);
+        !sim_proposal_is_watched(t, n, id, at)) {
+        pass_result(t, n, id, a, seq);
         return;
     }
     if (a->client) {

@@ -269,20 +269,22 @@ static void craft_timer(void *self, sim_us now, sim_timer timer)
 static void craft_persisted(void *self, sim_us now, sim_entry_id up_to)
 {
     server *s = begin(self, now);
-    uint32_t done = 0;
+    uint32_t done = s->appends_done;
     (void)up_to; /* an index may have been written twice, with different entries */
     sim_outbox_written(&s->out);
     if (s->raft.state == RAFT_FOLLOWER && s->leader_commit > s->raft.last_applied)
         craft_give_up_snapshot(s);
     while (done < s->appends_n && s->appends[done].write <= s->out.durable)
         done++;
-    for (uint32_t i = 0; i < done; i++) { /* more may come behind them */
-        struct raft_io_append *request = s->appends[i].request;
+    while (s->appends_done < done) { /* more may come behind them */
+        struct raft_io_append *request = s->appends[s->appends_done++].request;
         request->cb(request, 0);
     }
-    s->appends_n -= done;
-    if (done)
+    if (done && 2 * done >= s->appends_n) { /* not each time, or a long queue would be slow */
+        s->appends_n -= done;
+        s->appends_done = 0;
         memmove(s->appends, s->appends + done, s->appends_n * sizeof(append));
+    }
     end(s);
 }
 

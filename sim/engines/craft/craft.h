@@ -97,6 +97,7 @@ typedef struct server {
     raft_index next, leader_commit;
     struct raft_io_send **sent;
     append *appends;
+    uint32_t appends_done; /* so many at their start are finished */
     struct raft_io_snapshot_get **gets;
     uint32_t sent_n, appends_n, gets_n, sent_capacity, appends_capacity, gets_capacity;
     struct raft_io_snapshot_put *put; /* it waits until its snapshot is saved */
