@@ -75,11 +75,25 @@ static int check_feature(const char *path, const char *name)
 static const char kinds[] =
     "files end in .scenario or .trace.jsonl, or in .md in a folder of 'features'";
 
+/* `import --out` accepts any name. */
+static bool begins_like_trace(const char *path)
+{
+    static const char opening[] = "{\"format\":\"wavetank-";
+    char start[sizeof opening] = "";
+    FILE *file = files_irregular_kind(path) ? NULL : fopen(path, "rb");
+    if (!file)
+        return false;
+    const size_t n = fread(start, 1, strlen(opening), file);
+    fclose(file);
+    return n && strcmp(start, opening) == 0;
+}
+
 /* The reader says best what is wrong with these. */
 static bool may_be_trace(const char *path)
 {
     return strcmp(path, "-") == 0 || files_ends_in(path, ".gz") ||
-           files_ends_in(path, ".json") || files_ends_in(path, ".ndjson");
+           files_ends_in(path, ".json") || files_ends_in(path, ".ndjson") ||
+           begins_like_trace(path);
 }
 
 static int check_file(checks *c, const char *path, bool named)

@@ -20,7 +20,7 @@ enum {
     X(LEADER, "leader", "", "term")                                                            \
     X(TERM, "term", "term", "")                                                                \
     X(CAMPAIGN, "campaign", "", "term")                                                        \
-    X(LEADING, "leading", "", "term")                                                          \
+    X(LEADING, "leading", "", "term peer")                                                     \
     X(STEPS_DOWN, "steps-down", "why", "already")                                              \
     X(HAS_LED, "has-led", "why", "")                                                           \
     X(LOST_QUORUM, "lost-quorum", "", "")                                                      \

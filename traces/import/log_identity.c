@@ -11,7 +11,9 @@ typedef struct node {
     uint32_t root;
     const log_stream *stream; /* the largest with its own lines, or NULL */
     int64_t first_us, last_us;
-    sim_set peers; /* that it talks to, so they are other servers */
+    sim_set peers;    /* that it talks to, so they are other servers */
+    sim_set followed; /* the leaders that it names as a follower, which are probably others */
+    bool is_follower; /* at the fact that is being read */
     bool has_role, several_places;
 } node;
 
@@ -89,7 +91,8 @@ static bool talks_to_peer(const log_fact *fact)
     return fact->kind == FACT_ASKS || fact->kind == FACT_REFUSES ||
            fact->kind == FACT_REFUSED_BY || fact->kind == FACT_SENDS ||
            fact->kind == FACT_RECEIVES || fact->kind == FACT_UNREACHABLE ||
-           fact->kind == FACT_REACHABLE || fact->kind == FACT_LOST_LEADER;
+           fact->kind == FACT_REACHABLE || fact->kind == FACT_LOST_LEADER ||
+           fact->kind == FACT_LEADING;
 }
 
 static void describe_nodes(census *c)
@@ -109,6 +112,10 @@ static void describe_nodes(census *c)
         if (!own->stream || stream->facts_n > own->stream->facts_n)
             own->stream = stream;
         own->has_role |= fact->kind <= FACT_CAMPAIGN;
+        if (fact->kind <= FACT_CAMPAIGN && fact->kind != FACT_TERM)
+            own->is_follower = fact->kind == FACT_FOLLOWER;
+        if (peer && own->is_follower && fact->kind == FACT_SEES_LEADER)
+            own->followed |= sim_one(peer);
         own->peers |= peer && talks_to_peer(fact) ? sim_one(peer) : 0;
         c->members |= peer && fact->kind == FACT_MEMBER ? sim_one(peer) : 0;
     }
@@ -270,6 +277,17 @@ static const char *word_for(const census *c, sim_id id)
     return c->nodes[id].stream ? c->nodes[id].stream->stem : server->name;
 }
 
+/* A follower's leader is hardly that follower itself. It is not impossible, because Consul
+ * repeats old announcements to a server that rejoins. */
+static sim_set likely_twins(const census *c, sim_id id, sim_set twins)
+{
+    sim_set likely = twins & ~c->nodes[id].followed;
+    for (sim_id twin = 0; (twin = sim_next(twins, twin));)
+        if (sim_has(c->nodes[twin].followed, id))
+            likely &= ~sim_one(twin);
+    return likely ? likely : twins;
+}
+
 static void report_twins(const census *c)
 {
     log_import *import = c->labels.import;
@@ -287,15 +305,16 @@ static void report_twins(const census *c)
             shown++ >= AMBIGUITIES_SHOWN)
             continue;
         mentioned |= twins;
+        const sim_set likely = likely_twins(c, id, twins);
         sim_text_clear(&names);
-        for (sim_id twin = 0; (twin = sim_next(twins, twin));)
+        for (sim_id twin = 0; (twin = sim_next(likely, twin));)
             sim_text_format(&names, "%s%s", names.len ? " or " : "", servers[twin].name);
         log_warn(import,
                  "The identity of %s is ambiguous: it may be the same server as %s. No "
                  "violation between them is reported. "
                  "Name each server with an option such as %s",
                  servers[id].name, names.at,
-                 log_server_option(import, word_for(c, id), word_for(c, sim_next(twins, 0))));
+                 log_server_option(import, word_for(c, id), word_for(c, sim_next(likely, 0))));
     }
     sim_text_free(&names);
 }
