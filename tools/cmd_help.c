@@ -230,6 +230,17 @@ static void add_completion(const cmd *const *all, sim_text *out)
 }
 
 /* Text for man: a backslash and a leading dot or quote mean something there. */
+/* Without -k, groff reads Latin-1.  Returns the last byte of this character in UTF-8. */
+static const char *add_roff_code_point(const char *text, sim_text *out)
+{
+    const unsigned char first = (unsigned char)*text;
+    unsigned code = first & (first >= 0xF0 ? 0x07U : first >= 0xE0 ? 0x0FU : 0x1FU);
+    while ((text[1] & 0xC0) == 0x80)
+        code = code << 6 | (*++text & 0x3F);
+    sim_text_format(out, "\\[u%04X]", code);
+    return text;
+}
+
 static void add_roff(const char *text, sim_text *out)
 {
     for (bool at_start = true; *text; text++) {
@@ -242,6 +253,8 @@ static void add_roff(const char *text, sim_text *out)
             sim_text_put(out, "\\-");
         else if (text[0] == '\n' && text[1] == '\n')
             sim_text_put(out, "\n.PP");
+        else if (*text & 0x80)
+            text = add_roff_code_point(text, out);
         else
             sim_text_char(out, *text);
     }
@@ -291,12 +304,13 @@ static void add_roff_summary(const char *title, const cmd *c, sim_text *out)
 
 static void add_man(const cmd *const *all, sim_text *out)
 {
+    static const char date[] = "2027-01-03"; /* of this version; a build must not depend on a clock */
     sim_text_format(out,
-                    ".TH WAVETANK 1 \"\" \"wavetank %s\" \"User Commands\"\n"
+                    ".TH WAVETANK 1 \"%s\" \"wavetank %s\" \"User Commands\"\n"
                     ".nh\n.ad l\n.SH NAME\n" /* a hyphenated path could not be copied */
                     "wavetank \\- a deterministic simulator for Raft\n.SH SYNOPSIS\n"
-                    ".B wavetank\nSUBCOMMAND [OPTIONS] …\n.SH DESCRIPTION\n",
-                    TRACE_PROGRAM_VERSION);
+                    ".B wavetank\nSUBCOMMAND [OPTIONS] \\[u2026]\n.SH DESCRIPTION\n",
+                    date, TRACE_PROGRAM_VERSION);
     add_roff(purpose, out);
     sim_text_put(out, ".PP\n.nf\n");
     add_roff(first_steps, out);

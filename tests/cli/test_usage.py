@@ -132,6 +132,12 @@ def test_the_manual_page_names_every_option(t):
         assert ("Examples:" in shown) == ("Examples:" in part), name
 
 
+def test_the_manual_page_has_a_date_and_needs_no_encoding(t):
+    page = t.wavetank("help", "--man").expect(0).out
+    assert re.match(r'\.TH WAVETANK 1 "\d{4}-\d\d-\d\d" ', page)
+    assert page.isascii() and r"PATH\[u2026]" in page
+
+
 def test_options_can_be_written_in_every_usual_way(t):
     t.scenario("x.scenario", "cluster 3\nelect n1\n")
     t.wavetank("run", "-qo", "one", "-j2", "x.scenario").expect(0)
