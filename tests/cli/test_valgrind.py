@@ -16,6 +16,7 @@ pytestmark = [
     "command",
     [
         "run x.scenario",
+        "shrink fails.scenario",
         pytest.param("run --seeds 1..3 --measure x.scenario", marks=pytest.mark.long),
         pytest.param("fuzz --seeds 1..3 --bug vote_twice", marks=pytest.mark.long),
         pytest.param("conformance native --scenarios . --seeds 1..2", marks=pytest.mark.long),
@@ -25,5 +26,7 @@ def test_wavetank_itself_causes_no_report(t, command):
     if "--bug" in command:
         needs_bugs(t)
     t.write("x.scenario", "cluster 3\nelect n1\nexpect n1 leader\n")
-    done = t.wavetank("-q", PROGRAM, *command.split(), "-j1", program="valgrind")
-    done.expect(1 if "--bug" in command else 0, not_err="==")
+    t.write("fails.scenario", "cluster 1\nexpect n1 leader\n")
+    jobs = [] if "shrink" in command else ["-j1"]
+    done = t.wavetank("-q", PROGRAM, *command.split(), *jobs, program="valgrind")
+    done.expect(1 if "--bug" in command or "fails" in command else 0, not_err="==")

@@ -151,6 +151,7 @@ static void find_in_child(void *data)
 {
     isolated_call *call = data;
     find_here(call->trial, &call->result);
+    POOL_CLEAR_PADDING(call);
 }
 
 static void play_alone(void *data)

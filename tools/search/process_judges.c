@@ -74,6 +74,7 @@ static void judge_in_child(void *data)
     trial.outline = trial.outline ? &call->outline : NULL;
     trial.finds_reason = trial.finds_reason ? &call->reason : NULL;
     worker_judge_here(&trial, &call->verdict);
+    POOL_CLEAR_PADDING(call);
 }
 
 void worker_judge_isolated(const search_trial *trial, search_verdict *out)

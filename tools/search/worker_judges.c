@@ -29,6 +29,7 @@ static void judge_file_here(void *data)
     search_append_line(file->words, trace_or_empty(words.at));
     sim_text_free(&words);
     load_free(&loaded);
+    POOL_CLEAR_PADDING(file);
 }
 
 run_course worker_judge_file(const char *path, const char *const *bugs, bool isolate,
