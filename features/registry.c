@@ -163,12 +163,17 @@ static bool is_badge(const char *line, size_t len)
            (line[len - 1] == ')' || line[len - 1] == ']');
 }
 
+static bool has_triple_quotes(const char *value)
+{
+    return sim_starts_with(value, "\"\"\"") || sim_starts_with(value, "'''");
+}
+
 /* The rest of a value stands in indented lines, or in TOML up to its closing quotes. */
-static void add_continued_lines(lines *l, sim_text *value)
+static void add_continued_lines(lines *l, bool is_toml, sim_text *value)
 {
     const char *line;
     size_t len;
-    const bool is_long = sim_starts_with(value->at, "\"\"\"") || sim_starts_with(value->at, "'''");
+    const bool is_long = is_toml && has_triple_quotes(value->at);
     for (lines ahead = *l; next_filled_line(&ahead, &line, &len); *l = ahead) {
         const size_t blanks = count_leading(line, len, *line == '\t' ? '\t' : ' ');
         const bool is_open =
@@ -179,30 +184,64 @@ static void add_continued_lines(lines *l, sim_text *value)
     }
 }
 
+/* `s` is behind a backslash.  Returns the end of the escape.  A title has no line breaks. */
+static const char *add_escaped(const char *s, sim_text *out)
+{
+    const size_t digits = *s == 'x' ? 2 : *s == 'u' ? 4 : *s == 'U' ? 8 : 0;
+    char hex[9] = "";
+    if (digits && strspn(s + 1, "0123456789abcdefABCDEF") >= digits)
+        memcpy(hex, s + 1, digits);
+    const unsigned long code = strtoul(hex, NULL, 16);
+    if (code >= ' ' && code <= 0x10FFFF && (code < 0xD800 || code > 0xDFFF)) {
+        sim_text_code_point(out, (uint32_t)code);
+        return s + 1 + digits;
+    }
+    if (!strchr("nrt\"\\/ ", *s))
+        sim_text_char(out, '\\');
+    sim_text_char(out, strchr("nrt", *s) ? ' ' : *s);
+    return s + 1;
+}
+
+/* False: the value is no quoted text, with at most a comment behind it. */
+static bool unquote(const char *value, bool is_toml, sim_text *out)
+{
+    const char quote = *value;
+    const size_t quotes = is_toml && has_triple_quotes(value) ? 3 : 1;
+    if (quote != '"' && quote != '\'')
+        return false;
+    for (const char *s = value + quotes; *s;) {
+        if (quote == '"' && *s == '\\' && s[1]) {
+            s = add_escaped(s + 1, out);
+        } else if (quote == '\'' && !is_toml && sim_starts_with(s, "''")) {
+            sim_text_char(out, quote);
+            s += 2;
+        } else if (strncmp(s, value, quotes) == 0 && s[quotes] != quote) {
+            s += quotes + strspn(s + quotes, " \t");
+            return !*s || *s == '#';
+        } else {
+            sim_text_char(out, *s++);
+        }
+    }
+    return false;
+}
+
 /* `line` begins with the value of `title`.  A title is one line, even if it was written as a
  * block with `>` or `|`. */
-static const char *read_title(feature_registry *r, lines *l, const char *line, size_t len)
+static const char *read_title(feature_registry *r, lines *l, bool is_toml, const char *line,
+                              size_t len)
 {
     const bool is_block = len && strchr(">|", *line);
-    sim_text value = sim_text_of("");
+    sim_text value = sim_text_of(""), unquoted = sim_text_of("");
     sim_text_add(&value, line, is_block ? 0 : len);
-    add_continued_lines(l, &value);
-    size_t from = 0, end = value.len;
-    const char quote = value.at[0];
-    const bool is_quoted = quote == '"' || quote == '\'';
-    const char *comment =
-        is_quoted && !is_block ? strstr(strrchr(value.at, quote), " #") : NULL;
-    end = comment ? (size_t)(comment - value.at) : end;
-    while (end && value.at[end - 1] == ' ')
+    add_continued_lines(l, is_toml, &value);
+    const sim_text *text = !is_block && unquote(value.at, is_toml, &unquoted) ? &unquoted : &value;
+    size_t end = text->len;
+    while (end && text->at[end - 1] == ' ')
         end--;
-    while (!is_block && from + 1 < end && is_quoted && value.at[from] == quote &&
-           value.at[end - 1] == quote)
-        from++, end--;
-    while (from < end && value.at[end - 1] == ' ')
-        end--;
-    from += count_leading(value.at + from, end - from, ' ');
-    const char *title = sim_arena_text(&r->arena, value.at + from, end - from);
+    const size_t from = count_leading(text->at, end, ' ');
+    const char *title = sim_arena_text(&r->arena, text->at + from, end - from);
     sim_text_free(&value);
+    sim_text_free(&unquoted);
     return title;
 }
 
@@ -225,7 +264,7 @@ static bool skip_front_matter(feature_registry *r, lines *l, const char **title)
             continue;
         while (at < len && strchr(" :=", line[at]))
             at++;
-        *title = read_title(r, &ahead, line + at, len - at);
+        *title = read_title(r, &ahead, *fence == '+', line + at, len - at);
     }
     return false;
 }

@@ -93,7 +93,7 @@ bool sim_text_is_foreign(const char *bytes, size_t len, sim_decode_error *error)
 
 /* ---- UTF-16. iconv is not used, because WebAssembly and macOS would need another library. */
 
-static void put_code_point(sim_text *out, uint32_t c)
+void sim_text_code_point(sim_text *out, uint32_t c)
 {
     static const uint8_t lead[] = {0x00, 0xC0, 0xE0, 0xF0};
     const int more = (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
@@ -128,7 +128,7 @@ static bool convert_utf16(sim_text *text, bool big_endian, sim_decode_error *err
             return false;
         }
         line += c == '\n' || (c == '\r' && next != '\n');
-        put_code_point(&out, c);
+        sim_text_code_point(&out, c);
     }
     sim_text_free(text);
     *text = out;

@@ -29,6 +29,9 @@ bool sim_text_decode(sim_text *text, sim_decode_error *error);
 /* False if sim_text_decode() would succeed and change nothing, so a caller needs no copy. */
 bool sim_text_needs_decoding(const char *bytes, size_t len);
 
+/* Appends the character in UTF-8. */
+void sim_text_code_point(sim_text *out, uint32_t c);
+
 typedef struct sim_space {
     size_t bytes; /* 0: the text does not begin with a space */
     uint32_t code_point;

@@ -84,6 +84,25 @@ def test_a_heading_is_the_summary(t, head):
     assert shown.startswith("tcp.blip\nCuts in C#\ncite: RFC 6298\n\nIt is late.\n\n- one\n- two\n")
 
 
+@pytest.mark.parametrize(
+    ("line", "title"),
+    [
+        ("title: 'A follower''s first day' # checked", "A follower's first day"),
+        ("title: '''Tis the day'\ntags: x", "'Tis the day"),
+        ("title: 'It says ''no''' # it's so", "It says 'no'"),
+        (r'title: "A \"stale\" read, a \\ and a caf\u00e9"', 'A "stale" read, a \\ and a café'),
+        (r"title: 'C:\new'", r"C:\new"),
+        ("title: It''s plain", "It''s plain"),
+        (r'title = "A \"stale\" read"', 'A "stale" read'),
+        ("title = '''Two '' stay'''", "Two '' stay"),
+    ],
+)
+def test_a_quoted_title_means_what_yaml_or_toml_says(t, line, title):
+    fence = "---" if line.startswith("title:") else "+++"
+    project(t, f"{fence}\n{line}\n{fence}\n\nIt is late.\n")
+    assert call(t, "features", "tcp.blip").expect(0).out.splitlines()[1] == title
+
+
 @pytest.mark.slow
 def test_markdown_reaches_the_site_and_other_markup_stays_text(t):
     project(t, MARKDOWN)
