@@ -134,8 +134,11 @@ const search_phase_row search_phases[PHASE_COUNT] = {
                             .because = "every run on own files has large writes"},
     /* The goals begin with a repair, which would end a deadlock of the starting scenario. */
     [PHASE_EARLY_PROBE] = {"early probe", 8, DRAW_BY_HASH, has_start, 0x70726f62,
-                           .excludes = BIT(PHASE_CALM_START),
-                           .because = "a starting scenario takes the place of the calm start"},
+                           .excludes = BIT(PHASE_CALM_START) | BIT(PHASE_POWER_LOSS) |
+                                       BIT(PHASE_LATE_ACKNOWLEDGMENT) |
+                                       BIT(PHASE_LEADER_LOST_WITH_LEARNERS),
+                           .because = "a starting scenario takes the place of the calm start, "
+                                      "and of the drawn cluster that the others ask for"},
     [PHASE_EXPIRING_LEASE] = {"expiring lease", 4, DRAW_BY_HASH, has_leases, 0x6021f09200000},
     [PHASE_CALM_START] = {"calm start", 2, DRAW_IN_RUN, has_no_start},
     [PHASE_LEAD_AFTER_REPAIR] = {"lead after a repair", 8, DRAW_BY_HASH, has_followers,
@@ -145,7 +148,9 @@ const search_phase_row search_phases[PHASE_COUNT] = {
                                        has_four_nodes, 0x600044dd00000},
     [PHASE_STORAGE_ERRORS] = {"storage errors", 4, DRAW_BY_HASH, takes_errors, 0x6572726f},
     [PHASE_LATE_ACKNOWLEDGMENT] = {"late acknowledgment", 8, DRAW_BY_HASH, hosts_five_voters,
-                                   0x6036507300000},
+                                   0x6036507300000,
+                                   .excludes = BIT(PHASE_LEADER_LOST_WITH_LEARNERS),
+                                   .because = "only fewer than five voters get learners"},
     [PHASE_TORN_AND_WRITTEN_AGAIN] = {"torn and written again", 4, DRAW_IN_RUN, reports_syncs},
     [PHASE_CRASHES_BETWEEN_SYNCS] = {"crashes between syncs", 2, DRAW_IN_RUN, reports_syncs},
     [PHASE_VOTE_BEFORE_POWER_LOSS] = {"vote before a power loss", 4, DRAW_IN_RUN,
@@ -180,6 +185,14 @@ bool search_plan_has(search_generator *g, search_phase phase)
     return (!row->is_possible || row->is_possible(g)) && search_plan_draws(g, phase);
 }
 
+void search_plan_play(search_generator *g, search_phase phase,
+                      void (*play)(search_generator *g))
+{
+    const uint32_t before = g->run->moves_n;
+    play(g);
+    g->run->phases |= g->run->moves_n > before ? BIT(phase) : 0;
+}
+
 /* ---- a whole run ------------------------------------------------------------------------- */
 
 /* race_share: how many of four tactics give way to a race; 0: this run stops no thread. */
@@ -204,10 +217,15 @@ static void await_owed_answers(search_generator *g)
         search_add(g, (search_move){.verb = MOVE_ADVANCE, .amount = STEP_US});
 }
 
+static void probe_write(search_generator *g)
+{
+    step(g, MOVE_PROBE_WRITE, 0, 0);
+}
+
 static void play_phase(search_generator *g, search_phase phase, search_tactic *play)
 {
     if (search_plan_has(g, phase))
-        play(g);
+        search_plan_play(g, phase, play);
 }
 
 static void draw_work(search_generator *g)
@@ -245,7 +263,7 @@ static void play_tactics(search_generator *g, bool timed, bool has_modes)
         play_phase(g, PHASE_STORAGE_ERRORS, search_storage_error);
         play_tactic(g, chosen[search_below(g, chosen_n)], race_share);
         if (g->repaired)
-            search_lead_after_repair(g);
+            search_plan_play(g, PHASE_LEAD_AFTER_REPAIR, search_lead_after_repair);
         search_upgrade_between_tactics(g);
     }
     g->follows_repairs = false;
@@ -262,8 +280,7 @@ void search_generate(search_generator *g)
     const bool timed = search_one_in(g, degraded || has_modes ? 2 : 5);
     search_draw_mix(g, timed, degraded);
     draw_work(g);
-    if (search_plan_has(g, PHASE_EARLY_PROBE))
-        step(g, MOVE_PROBE_WRITE, 0, 0);
+    play_phase(g, PHASE_EARLY_PROBE, probe_write);
     search_ask_before_elections(g);
     play_phase(g, PHASE_EXPIRING_LEASE, search_expiring_lease);
     play_phase(g, PHASE_CALM_START, calm);

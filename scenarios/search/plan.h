@@ -3,8 +3,8 @@
  *     if (search_plan_has(g, PHASE_STORAGE_ERRORS))
  *         search_storage_error(g);
  *
- * One table has the share and the requirement of each phase.  Any two phases meet in some run,
- * unless the table excludes that and says why. */
+ * One table has the share and the requirement of each phase.  Any two phases are played in some
+ * run, unless the table excludes that and says why. */
 #ifndef SCENARIOS_SEARCH_PLAN_H
 #define SCENARIOS_SEARCH_PLAN_H
 #include "scenarios/search/generator.h"
@@ -56,5 +56,8 @@ extern const search_phase_row search_phases[PHASE_COUNT];
 /* Whether the phase gets its share in this run, whatever its requirement. */
 bool search_plan_draws(search_generator *g, search_phase phase);
 bool search_plan_has(search_generator *g, search_phase phase);
+/* Plays the tactic of a phase, and notes in the run whether it has made a move. */
+void search_plan_play(search_generator *g, search_phase phase,
+                      void (*play)(search_generator *g));
 
 #endif
