@@ -52,6 +52,15 @@ def test_each_file_of_the_reading_order_has_its_entry_function():
         assert re.search(head, Path(ROOT, path).read_text("utf-8")), f"{path}: {function}"
 
 
+def test_the_way_of_a_message_follows_the_reading_order():
+    text = Path(ROOT, "sim/README.md").read_text("utf-8").partition("## From `deliver`")[2]
+    way = re.findall(r"`(\w+\(\))`", text.partition("\n## ")[0])
+    order = [function for _, function in table_rows("Reading order")]
+    assert {"sim_deliver()", "sim_pause()", "sim_input_message()", "page_draw()"} <= set(way)
+    assert set(way) <= set(order)
+    assert [function for function in order if function in way[1:]][-4:] == way[-4:]
+
+
 @pytest.mark.parametrize(
     ("heading", "folder"), [("What you can skip", ""), ("Files that serve only", "sim/node")]
 )
