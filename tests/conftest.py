@@ -1,7 +1,8 @@
-"""What all Python tests share: the fixture `t`, the folder of a failed test, and skips."""
+"""What all Python tests share: the fixture `t`, the folder of a failed test, skips and costs."""
 
 import compileall
 import os
+import resource
 import shlex
 import shutil
 import signal
@@ -23,6 +24,7 @@ QUICK_COMMANDS = {
 }
 FOLDER = pytest.StashKey[str]()
 FAILED = pytest.StashKey[bool]()
+CPU_AT_START = pytest.StashKey[float]()
 
 os.environ["WAVETANK"] = PROGRAM  # for the benchmarks and test runners that the tests start
 # Python would not notice an edit that a test makes within a second, if it had kept the bytecode.
@@ -104,8 +106,22 @@ def planted_bugs():
         pytest.skip("built without bugs that could be planted")
 
 
+def cpu_seconds():
+    """Of this process, and of the child processes that have ended, with their own children."""
+    usages = map(resource.getrusage, (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+    return sum(usage.ru_utime + usage.ru_stime for usage in usages)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_protocol(item):
+    item.stash[CPU_AT_START] = cpu_seconds()
+
+
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item):
+def pytest_runtest_makereport(item, call):
+    if call.when == "teardown":  # for the JUnit file; a shared fixture counts for its first user
+        spent = cpu_seconds() - item.stash[CPU_AT_START]
+        item.user_properties.append(("cpu_seconds", f"{spent:.3f}"))
     report = (yield).get_result()
     if report.skipped and NO_SKIPS:
         report.outcome, report.longrepr = "failed", f"it must run here, but: {report.longrepr[2]}"

@@ -168,6 +168,46 @@ def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("part", "titles"), [
+    ("lint", ["Linters"]),
+    ("plain", ["Packages", "Fetching Mermaid", "Building without sanitizers (build-test)",
+               "Testing without sanitizers", "Random runs (findings go to build-test/found)"]),
+    ("sanitizers", ["Packages", "Building with ASan and UBSan (build-sanitize)",
+                    "Testing with ASan and UBSan"]),
+])
+def test_ci_runs_one_part_alone(t, part, titles):
+    ci_checkout(t)
+    r = run(t, ".ci/run", part).expect(0)
+    assert stages(r) == [*titles, "in total"]
+    assert len(section(r, "Left out")) == (part != "lint")
+
+
+def test_ci_refuses_an_unknown_part(t):
+    ci_checkout(t)
+    run(t, ".ci/run", "fast").expect(2, err="there is no option 'fast'", not_out="Linters")
+    run(t, ".ci/run", "lint", "plain").expect(2, not_out="Linters")
+
+
+COSTS = "Costliest test files (CPU time, with child processes)"
+# It takes a fixed CPU time, however busy the machine is.
+BURN = "import time\nwhile time.process_time() < {}: pass\n"
+
+
+@pytest.mark.slow
+def test_the_summary_has_the_twenty_costliest_files_with_their_child_processes(t):
+    python = f"{sys.executable} -S {t.path(t.write('burn.py', BURN.format(0.3)))}"
+    cases = f"import os\ndef test_a(): os.system({python!r})\ndef test_b(): test_a()\n"
+    cheap = "".join(GOOD.replace("good", f"good {number}") for number in range(20))
+    unit = shell_test("unit", f"{python}; echo 1..2; echo ok 1; echo ok 2")
+    r = run_tests(t, cheap + unit + python_tests(t, cases)).expect(0)
+    rows = [re.fullmatch(r" *([\d.]+) s  (.*)", line).groups() for line in section(r, COSTS)]
+    assert len(rows) == 21 and rows[-1][1] == "all 22 files"
+    costs = {name: float(seconds) for seconds, name in rows[:2]}
+    assert list(costs) == ["tests/cli/test_example.py", "unit"]
+    assert costs["tests/cli/test_example.py"] >= 0.6 and costs["unit"] >= 0.3
+
+
+@pytest.mark.slow
 def test_ci_ends_with_the_summary_after_an_early_failure(t):
     ci_checkout(t, lint="exit 3")
     r = run(t, ".ci/run")
@@ -202,7 +242,8 @@ def test_the_long_check_fails_for_any_case_that_never_runs(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_the_long_check_fails_for_a_failed_case(t):
-    every_case(t, tap("new test", "1..1", "not ok 1 - one")).expect(1, out=", 0 never ran")
+    r = every_case(t, tap("new test", "1..1", "not ok 1 - one")).expect(1, out=", 0 never ran")
+    assert {"new test", "tests/cli/test_plant.py"} < {x.split("  ")[-1] for x in section(r, COSTS)}
 
 
 @pytest.mark.slow

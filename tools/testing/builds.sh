@@ -5,6 +5,9 @@
 # The cases are too short to repay the time that more optimization adds to the build.
 # shellcheck disable=SC2034 # the scripts that source this file use it
 PLAIN_TEST_OPTIONS=(-Dwerror=true -Doptimization=g)
+# With these options, `meson test` records what costs.py reads.
+# shellcheck disable=SC2034
+TIMED=(--wrapper "'$ROOT/tools/testing/timed'")
 
 # The package alone: its parser needs none of those that it depends on.
 fetch_mermaid() {

@@ -6,7 +6,7 @@ prints, and those of the test "pytest" are in its JUnit file.
 
 import json
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Literal
 from xml.etree import ElementTree
@@ -18,6 +18,7 @@ PLAN = re.compile(r"^1\.\.(\d+)(?: *# *SKIP\S* *(.*))?$", re.M | re.I)
 # A result line of TAP, with the comments below it.
 RESULT = re.compile(r"^(ok|not ok)\b *(\d*) *(?:- )?(.*)\n?((?:#.*\n?)*)", re.M)
 SKIP = re.compile(r"(.*?) *(?<!\\)# *SKIP\S* *(.*)", re.I)
+CPU_TIME = re.compile(r"\nCPU seconds: (\S+) (\S+)\n?$")  # the script `timed` writes it
 
 
 @dataclass(frozen=True)
@@ -26,6 +27,8 @@ class Case:
     name: str  # empty if the case stands for the whole test
     verdict: Verdict
     detail: tuple[str, ...] = ()  # why it failed or was skipped
+    # With child processes. The first case of a unit test has the time of the whole program.
+    cpu_seconds: float | None = field(default=None, compare=False)
 
     @property
     def title(self) -> str:
@@ -74,9 +77,15 @@ def junit_case(element: ElementTree.Element) -> Case:
     return Case(file, name, "passed")
 
 
+def timed_junit_case(element: ElementTree.Element) -> Case:
+    times = element.findall("*/property[@name='cpu_seconds']")  # from tests/conftest.py
+    seconds = float(times[0].attrib["value"]) if times else None
+    return replace(junit_case(element), cpu_seconds=seconds)
+
+
 def cases_of_pytest(junit: Path, result: str, stdout: str, stderr: str) -> list[Case]:
     elements = ElementTree.parse(junit).iter("testcase") if junit.exists() else iter([])
-    cases = [junit_case(element) for element in elements]
+    cases = [timed_junit_case(element) for element in elements]
     if result != "OK" and not any(case.verdict == "failed" for case in cases):
         cases += cases_of_test("pytest", result, "", stdout + stderr)
     return cases
@@ -90,9 +99,14 @@ def read_cases(folder: Path) -> list[Case]:
         test = json.loads(line)
         # Meson puts the project and the suite before the name; how depends on its version.
         name = re.sub(r"^\S+ / |^\S+ - [^\s:]+:|^[^\s:]+:(?=\S)", "", test["name"])
-        outcome = test["result"], test.get("stdout", ""), test.get("stderr", "")
+        stderr = test.get("stderr", "")
+        outcome = test["result"], test.get("stdout", ""), CPU_TIME.sub("", stderr)
         if name == "pytest":
             cases += cases_of_pytest(folder / "meson-logs/pytest.junit.xml", *outcome)
-        else:
-            cases += cases_of_test(name, *outcome)
+            continue
+        first, *others = cases_of_test(name, *outcome)
+        if times := CPU_TIME.search(stderr):
+            seconds = sum(float(time.replace(",", ".")) for time in times.groups())
+            first = replace(first, cpu_seconds=seconds)
+        cases += [first, *others]
     return cases

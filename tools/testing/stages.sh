@@ -26,12 +26,13 @@ stage() {
 }
 
 # test_stage TITLE FOLDER [OPTION…] : runs tests of a build folder.  The summary counts their cases.
+# It needs builds.sh.
 test_stage() {
     local title=$1
     stage_folder=$2
     shift 2
     rm -f "$stage_folder"/meson-logs/{testlog*.json,pytest.junit.xml}
-    stage "$title" meson test -C "$stage_folder" --no-rebuild --print-errorlogs "$@"
+    stage "$title" meson test -C "$stage_folder" --no-rebuild --print-errorlogs "${TIMED[@]}" "$@"
 }
 
 summarize() {

@@ -1,4 +1,4 @@
-"""Prints the end of tools/test and .ci/run: times, skipped cases, failures and the counts.
+"""Prints the end of tools/test and .ci/run: costs, times, skipped cases, failures and the counts.
 
     summary.py STAGES_FILE LEFT_OUT
 
@@ -11,6 +11,7 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
+from costs import HEADING, cost_lines
 from meson_cases import Case, read_cases
 
 LINE_CHARACTERS_MAX = 200
@@ -66,7 +67,8 @@ def failure_lines(results: list[tuple[str, Case]]) -> list[str]:
 def main() -> int:
     stages = read_stages(Path(sys.argv[1]))
     results = [(stage.folder, case) for stage in stages for case in cases_of_stage(stage)]
-    for heading, lines in (("Times", time_lines(stages)), ("Skipped", skip_lines(results)),
+    for heading, lines in ((HEADING, cost_lines(case for _, case in results)),
+                           ("Times", time_lines(stages)), ("Skipped", skip_lines(results)),
                            ("Failures", failure_lines(results)),
                            ("Left out", sys.argv[2].splitlines())):
         if lines:
