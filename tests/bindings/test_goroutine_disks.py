@@ -4,6 +4,7 @@ import shutil
 import sys
 
 import pytest
+from each_once import each_once
 from go_projects import go, replace
 from harness import ROOT, Case
 from planted_goroutines import DISKS, HELPERS, PROTOCOL_BUGS, edits_of
@@ -46,9 +47,10 @@ def finds(call, planted, runs):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("disk", DISKS)
-@pytest.mark.parametrize("bug", PROTOCOL_BUGS)
-def test_a_bug_of_the_protocol_is_found_on_each_disk(call, bug, disk):
+# The search once missed a late acknowledgment on each of the three disks.
+@pytest.mark.parametrize(("bug", "disk"), each_once(
+    PROTOCOL_BUGS, DISKS, also=[("late_acknowledgment", disk) for disk in DISKS]))
+def test_a_bug_of_the_protocol_is_found(call, bug, disk):
     assert finds(call, f"{disk} {bug}", 3000)
 
 

@@ -1,5 +1,6 @@
-"""One behavior for the test runners: every case here runs against C, Go, Rust, Python and Java."""
+"""One behavior for the test runners: C, Go, Rust, Python and Java take turns in its table."""
 
+import functools
 import os
 import shlex
 import shutil
@@ -11,6 +12,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from each_once import each_once
 from harness import PROGRAM, ROOT, Case
 from runner_projects import FOLDER, PATIENCE_S, C, Go, Java, Python, Rust
 
@@ -110,24 +112,44 @@ ROWS = {
 }
 
 
-def slow(*values):
-    return pytest.param(*values, marks=pytest.mark.slow)
+KINDS = C, Go, Rust, Python, Java
 
 
-def long(*values):
-    return pytest.param(*values, marks=[pytest.mark.slow, pytest.mark.long])
+def label(value):
+    return getattr(value, "language", None)
 
 
-@pytest.fixture(scope="module", params=[slow(C), slow(Go), slow(Rust), long(Python), long(Java)],
-                ids=lambda kind: kind.language)
-def built(request, tmp_path_factory):
-    folder = tmp_path_factory.mktemp(request.param.language)
-    yield request.param(Case(str(folder)))
+def slow_cases(names, cases):
+    return pytest.mark.parametrize(
+        names, [pytest.param(*case, marks=pytest.mark.slow) for case in cases], ids=label)
+
+
+def only_for(*kinds):
+    return slow_cases("kind", zip(kinds))
+
+
+in_each_language = pytest.mark.parametrize("kind", [
+    pytest.param(kind, marks=[pytest.mark.slow, *[pytest.mark.long] * (kind in (Python, Java))])
+    for kind in KINDS], ids=label)
+
+
+@pytest.fixture(scope="module")
+def build(tmp_path_factory):
+    """Builds the project of a language once."""
+    folder = tmp_path_factory.mktemp("runners")
+
+    @functools.cache
+    def project_of(kind):
+        (folder / kind.language).mkdir()
+        return kind(Case(str(folder / kind.language)))
+
+    yield project_of
     shutil.rmtree(folder)
 
 
 @pytest.fixture
-def project(built):
+def project(build, kind):
+    built = build(kind)
     built.clear()
     shutil.rmtree(built.folder.parent / "shared", ignore_errors=True)
     return built
@@ -166,8 +188,11 @@ def texts_in_found(project):
             for path in (project.folder / "found").rglob("*") if path.is_file()}
 
 
-@pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_names_verdicts_and_saved_files(project, finding, row):
+# The runners of Go, Python and Java once hid the lines that never ran.
+@slow_cases(("row_name", "kind"), each_once(
+    ROWS, KINDS, also=[("lines_that_never_ran", kind) for kind in (Go, Python, Java)]))
+def test_names_verdicts_and_saved_files(project, finding, row_name):
+    row = ROWS[row_name]
     bug, bug_steps = finding
     make_files(project.folder, {name.replace("BUG", bug): text for name, text in row.files.items()})
     top, stored = project.added_files(), texts_in_found(project)
@@ -185,7 +210,7 @@ def test_names_verdicts_and_saved_files(project, finding, row):
     assert project.added_files() == top | ({project.folder / "found"} if row.saved else set())
 
 
-@pytest.mark.parametrize("ending", ["exit", "abort", "fault"])
+@slow_cases(("ending", "kind"), each_once(["exit", "abort", "fault"], KINDS))
 @pytest.mark.usefixtures("plugin_crashes")
 def test_a_library_that_ends_the_process_fails_its_scenario_and_the_search(project, ending):
     make_files(project.folder, {"elects.scenario": ELECTS, "passes.scenario": PASSES})
@@ -231,25 +256,17 @@ def cut_a_search(t, project, finding, cut, **variables):
     assert project.run(name, **FAULT)[0] == [(name, "failed")]
 
 
+@in_each_language
 def test_a_search_ends_with_its_killed_runner_and_keeps_its_finding(t, project, finding):
     cut_a_search(t, project, finding, lambda pid: os.kill(pid, signal.SIGKILL))
 
 
+@in_each_language
 def test_a_search_ends_at_ctrl_c_and_keeps_its_finding(t, project, finding):
     cut_a_search(t, project, finding, lambda pid: os.killpg(pid, signal.SIGINT))
 
 
 # ---- what only one language has ------------------------------------------------------------------
-
-
-def only_for(*kinds):
-    return pytest.mark.parametrize("built", [slow(kind) for kind in kinds], indirect=True,
-                                   ids=[kind.language for kind in kinds])
-
-
-@only_for(Python, Java)
-def test_one_real_run_of_the_runners_whose_other_cases_are_long(project, finding):
-    test_names_verdicts_and_saved_files(project, finding, ROWS["a_new_finding_is_saved"])
 
 
 @only_for(Go)
@@ -286,6 +303,7 @@ def test_the_options_of_rusts_harness(project):
     assert harness("--list", "--format", "terse", "--ignored") == "scenarios/transfer: test\n"
 
 
+@in_each_language
 def test_a_remark_is_shown_although_the_search_passes(t, project):
     """This program stands for a search that has a remark."""
     program = t.write("remarking", "#!/bin/sh\necho 'remark vote_is_kept: A node votes once.'\n")

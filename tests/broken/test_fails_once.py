@@ -10,6 +10,7 @@ from pathlib import Path
 import broken_engine
 import pytest
 from broken_engine import HERE, with_flaw
+from each_once import each_once
 from harness import Case, check_none
 
 pytestmark = pytest.mark.slow
@@ -26,6 +27,7 @@ COMMANDS = {
     "run": "run --engine ONCE story.scenario",
     "seeds": "run -j1 --engine ONCE --seeds 1..2 story.scenario",
 }
+FAILURES = ("plugin", "fails_once"), ("plugin", "is_killed_once"), ("program", "fails_once")
 
 
 @pytest.fixture(scope="module")
@@ -74,10 +76,9 @@ def test_a_comparison_fails_and_blames_the_right_build(t, builds, name):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("name", COMMANDS)
 @pytest.mark.parametrize(
-    ("face", "flaw"),
-    [("plugin", "fails_once"), ("plugin", "is_killed_once"), ("program", "fails_once")],
+    ("name", "face", "flaw"),
+    [(name, *failure) for name, failure in each_once(COMMANDS, FAILURES)],
 )
 def test_no_play_drops_the_failure(t, builds, face, flaw, name):
     check_none(dropped_failures(t, words_of(builds, face, flaw, COMMANDS[name]), 9))

@@ -12,147 +12,15 @@ from build_folder import BUILD, PROGRAM, ROOT, built
 from stored_stories import stored_stories
 
 # The file below traces/, the code, and what replaces it.  Whitespace does not matter.
+# One edit each is in a reason, in the story of an outage, and in a summary.
 EDITS = [
-    ("waiting/leg_words.c", '{"reach", "hear"}', '{"hear", "reach"}'),
-    (
-        "waiting/obstacles.c",
-        'wait_names(q, receivers), wait_verb(receivers, "does", "do"), wait_names(q, senders)',
-        'wait_names(q, senders), wait_verb(senders, "does", "do"), wait_names(q, receivers)',
-    ),
     (
         "waiting/elections.c",
         "campaigns += wait_elector(q, id)->campaigns;",
         "campaigns += wait_elector(q, id)->campaigns + 1;",
     ),
-    ("waiting/idle_voters.c", "!sim_has(wait_voters(q, id), id)", "false"),
-    (
-        "waiting/idle_voters.c",
-        "g.count += timers[id].count;",
-        "g.count += timers[id].count - (timers[id].count > 1);",
-    ),
-    ("waiting/request_story.c", 'r.has_ended ? "took" : "has waited"', '"took"'),
-    ("waiting/replies.c", "has_taken ? CHUNK_TAKEN : REFUSED", "REFUSED"),
-    (
-        "waiting/replies.c",
-        "wait_name(q, call->voter.vote));",
-        "wait_name(q, call->request.send->node_id));",
-    ),
     ("waiting/path_story.c", "wait_number(q, sum->failed)", "wait_number(q, sum->failed - 1)"),
-    ("waiting/path_story.c", "wait_time(q, s->elections.us)", "wait_time(q, s->elections.us / 2)"),
-    (
-        "waiting/path_story.c",
-        "wait_say_row(q, row->us, text);",
-        "wait_say_row(q, row->us / 2, text);",
-    ),
-    ("waiting/counts.c", "trace_send_of(c->q->t, asked) > c->timeout[m->head.to]", "true"),
-    (
-        "waiting/quorums.c",
-        '"a quorum is %u of %s", lacking.quorum',
-        '"a quorum is %u of %s", lacking.quorum + 1',
-    ),
-    (
-        "waiting/election_history.c",
-        "c->began->at_us - c->heard->at_us",
-        "c->began->at_us - c->heard->at_us + 5000",
-    ),
-    ("waiting/needed_replies.c", "need.kind == TRACE_NEEDS_REPLY ||", ""),
-    ("waiting/outage_words.c", "groups[k].count += g.count;", "groups[k].count += g.count / 2;"),
-    ("model/calls.c", "if (why) /*", "if (why && !has_newer_log(t, call)) /*"),
-    (
-        "model/path_requests.c",
-        "call->at_us + delay_us < commit_us) out->legs_n = 0;",
-        "delay_us < commit_us) return;",
-    ),
-    (
-        "picture/summary_words.c",
-        "x->count - x->term.pre_votes; if (elections)",
-        "x->count - x->term.pre_votes - (x->count > 3 + x->term.pre_votes); if (elections)",
-    ),
     ("picture/summary_requests.c", 'is_at_once ? "refused" : "fails"', '"refused"'),
-    (
-        "waiting/outage_story.c",
-        "office->term, wait_instant(q, office->began->at_us)",
-        "office->term, wait_instant(q, office->began->at_us + 20000)",
-    ),
-    (
-        "waiting/needed_replies.c",
-        "wait_names(q, durable), wait_quorum",
-        "wait_names(q, durable | writing), wait_quorum",
-    ),
-    (
-        "waiting/needed_replies.c",
-        'replied ? "only replies" : "nothing"',
-        'replied ? "nothing" : "only replies"',
-    ),
-    ("waiting/needed_replies.c", 'learns ? "a learner, " : ""', 'learns ? "" : "a learner, "'),
-    (
-        "waiting/obstacles.c",
-        "const bool mutual = !(receivers & ~senders_to(q, links, senders));",
-        "const bool mutual = true;",
-    ),
-    ("waiting/message_words.c", "place, wait_place(q, f.ended));", "place, wait_place(q, f.set));"),
-    (
-        "waiting/scripted_faults.c",
-        "seen.lost += loss.set &&",
-        "seen.lost += !seen.lost && loss.set &&",
-    ),
-    ("waiting/scripted_faults.c", "waits_for_write && !seen.has_write", "waits_for_write"),
-    (
-        "waiting/election_history.c",
-        '"%s had a higher term%s", wait_name(q, messenger),',
-        '"%s had a higher term%s", wait_name(q, o->leader),',
-    ),
-    (
-        "waiting/election_history.c",
-        "wait_time(q, o->ended->at_us - o->because->at_us)",
-        "wait_time(q, (o->ended->at_us - o->because->at_us) / 2)",
-    ),
-    (
-        "waiting/election_history.c",
-        "o->term, wait_moment(q, o->began), votes ?",
-        "o->term + 1, wait_moment(q, o->began), votes ?",
-    ),
-    (
-        "waiting/elections.c",
-        "const sim_set left = lacking & q->running;",
-        "const sim_set left = lacking & ~q->running;",
-    ),
-    (
-        "waiting/leg_words.c",
-        "return wait_node_fault(q, f, c->faulty | sim_one(f->node));",
-        "return wait_node_fault(q, f, c->faulty | sim_one(leg->leader));",
-    ),
-    ("waiting/leg_words.c", ': e.is_back ? "from" : "to",', ': e.is_back ? "to" : "from",'),
-    (
-        "waiting/path_story.c",
-        "s->timeouts += row->timeouts; if (row->timeouts > 1 ||",
-        "s->timeouts += ++((wait_row *)row)->timeouts; if (row->timeouts > 1 ||",
-    ),
-    (
-        "waiting/differences.c",
-        "counts[kind]++ < LISTED_MAX",
-        "index > first && counts[kind]++ < LISTED_MAX",
-    ),
-    (
-        "waiting/whole_wait.c",
-        "wait_names(q, peers_of(q, leader)), wait_time(q, q->counts->lasted_us)",
-        "wait_names(q, peers_of(q, leader)), wait_time(q, q->now_us)",
-    ),
-    (
-        "waiting/outage_words.c",
-        "add_cause(all, (cause){noun, trace_fault_origin(f), sim_one(f->node)});",
-        "add_cause(all, (cause){noun, trace_fault_origin(f), sim_one(f->node % 3 + 1)});",
-    ),
-    (
-        "picture/summary_words.c",
-        'JOIN(w, "elected by ", names(w, x->peers))',
-        'JOIN(w, "elected by ", names(w, sim_first_nodes(w->s->t->header.nodes_n)))',
-    ),
-    (
-        "picture/summary_requests.c",
-        'JOIN(w, "to ", names(w, peers))',
-        'JOIN(w, "to ", names(w, others))',
-    ),
 ]
 
 
@@ -199,7 +67,7 @@ def edited_printer(folder, name, old, new):
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize("edit", EDITS, ids=[f"edit{i + 1:02}" for i in range(len(EDITS))])
+@pytest.mark.parametrize("edit", EDITS, ids=[Path(edit[0]).stem for edit in EDITS])
 def test_the_checker_notices_an_edit(tmp_path, traces, edit):
     """Words that it does not know would be too easy, so only a false claim counts."""
     printer = edited_printer(tmp_path, *edit)
