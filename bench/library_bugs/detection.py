@@ -41,7 +41,7 @@ COMMON_OPTIONS = ("-j1", "--engine-timeout=1")
 MEMORY_BYTES = 2 << 30
 # The runs of a short and of a long search.  docs/performance.md says how they were chosen.
 SHORT_SEARCH_RUNS = {"etcd": 8_000, "hashicorp": 350, "tikv": 7_500}
-LONG_SEARCH_RUNS = {"etcd": 24_000, "hashicorp": 1_100, "tikv": 33_000, "lab": 3_100}
+LONG_SEARCH_RUNS = {"etcd": 24_000, "hashicorp": 1_100, "tikv": 33_000}
 PASSED, FAILED = (0,), (1, 3)
 
 

@@ -29,7 +29,6 @@ from tests.bindings import write_habits
 TEMPLATE = "new/goroutines"
 # The folders of the correct engines, below sim/engines.
 CORRECT = {"lab": "lab", "template": TEMPLATE, "parallel": TEMPLATE, "hashicorp": "hashicorp"}
-WRITE_BUGS = write_habits.BUGS
 
 
 @dataclass(frozen=True)
@@ -41,10 +40,6 @@ class Replacement:
     new: str
 
 
-# Without points, an engine does not offer preemption.
-NO_POINTS = Replacement("sdk/go/goroutines/overlay/points.go", "len(points) == 0", "true")
-
-
 @dataclass(frozen=True)
 class Mistake:
     name: str
@@ -53,6 +48,7 @@ class Mistake:
 
 
 def read_mistakes(folder: Path) -> dict[str, Mistake]:
+    """Each is a file NAME.toml, like those in lab_mistakes/."""
     mistakes = {}
     for path in sorted(folder.glob("*.toml")):
         try:
@@ -102,17 +98,15 @@ class Builder:
         program_hash = hashlib.sha256(program.read_bytes()).hexdigest()
         self.build = digest(program_hash, self.engines, self.solution, write_habits.FILES)
 
-    def engine(self, name: str, edits: Sequence[Replacement] = (), stops: bool = True) -> Path:
-        """One of CORRECT or WRITE_BUGS, for `--engine`. The edits are for the lab's solution."""
-        engines = replaced(self.engines, [] if stops else [NO_POINTS])
-        if name in ("parallel", *WRITE_BUGS):
-            engines = with_habit(engines, name)
+    def engine(self, name: str, edits: Sequence[Replacement] = ()) -> Path:
+        """One of CORRECT, for `--engine`. The edits are for the lab's solution."""
+        engines = with_habit(self.engines, name) if name == "parallel" else self.engines
         solution = replaced(self.solution, edits) if name == "lab" else {}
         engine = self.work / "built" / f"{name}-{digest(engines, solution)}" / "engine"
         if engine.exists():
             return engine
         write_files(self.work / "engines", engines)
-        folder = self.work / "engines" / CORRECT.get(name, TEMPLATE)
+        folder = self.work / "engines" / CORRECT[name]
         builder = "wavetank/goroutines/builder"
         if name == "lab":
             write_files(self.work / "solution", solution)

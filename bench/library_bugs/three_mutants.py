@@ -19,10 +19,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import detection
+import template_mutants
 from edited_library import ROOT, DoesNotCompile, digest, tool
 from first_difference import WRITE_EVENTS, events_of_step
 
-from bench.adapter_mistakes import template_mutants
 from tools.testing.mutants import Mutant
 
 TEMPLATE = ROOT / "sim/engines/new/c"
@@ -159,7 +159,7 @@ def measure(template: Template, triple: list[Mutant], scenario: Path, run: Run) 
 
 def draw_triples(template: Template, seed: int) -> Iterator[list[Mutant]]:
     """Draws from all mutants, so that one that stops working changes no triple without it."""
-    mutants, chance = list(template_mutants.draw("c", "raft", seed)), random.Random(seed)
+    mutants, chance = list(template_mutants.draw(seed)), random.Random(seed)
     working = {mutant for mutant in mutants if template.works([mutant])}
     while len(working) >= 3:
         if working.issuperset(triple := chance.sample(mutants, 3)):

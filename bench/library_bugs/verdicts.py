@@ -7,11 +7,10 @@
               `more often`.
     fixes     A bad fix of fixes.toml must fail if a plain search finds a new cause in it.  The
               correct fixes that fail are counted.
-    cost      Equal builds must need about as many instructions as with the program of --before.
 
 It also counts the lines of the output for `faulty` and `harmless`, whose edits change one line.
 The edits are in verdicts.toml.  The program is $WAVETANK, by default build-release/wavetank.
-Needs Linux, a C compiler, and Valgrind for `cost`.
+Needs Linux and a C compiler.
 """
 
 import argparse
@@ -30,11 +29,9 @@ from edited_library import ROOT, BenchmarkError, tool
 from bench.figure_record import record
 
 TEMPLATE = ROOT / "sim/engines/new/c"
-RUNS, PLAIN_RUNS, COST_RUNS = 200, 2000, 100
-# A search traces each failure of its first seeds to find a second bug, and --before may not.
-ALL_EXAMINED_SEEDS = 500
+RUNS, PLAIN_RUNS = 200, 2000
 REQUIRED_PERCENT = {"planted": 95, "faulty": 90, "harmless": 95, "fixes": 100}
-LINES_MAX, COST_MAX = 40, 1.1
+LINES_MAX = 40
 CLASS = re.compile(r"^(introduced|fixed|in both|undecided)  ", re.MULTILINE)
 Edit = Sequence[str]  # a text of the template, and its replacement
 
@@ -135,39 +132,6 @@ class Bench:
         record("verdicts.correct_fixes", f"{refused} of {len(bugs)}")
         return results
 
-    def count(self, program: str, engine: str, runs: int) -> tuple[int, int]:
-        """The instructions of the main process and its worker, and the events."""
-        logs = self.work / "counts"
-        shutil.rmtree(logs, ignore_errors=True)
-        logs.mkdir()
-        command = ["valgrind", "--tool=cachegrind", "--cache-sim=no", program, "fuzz", "-j1"]
-        command += [f"--engine={engine}", f"--against={engine}", f"--seeds=1..{runs}"]
-        events = json.loads(run([*command, "--json", "--engine-timeout=99"], logs).output)["events"]
-        profiles = "".join(path.read_text("utf-8") for path in logs.glob("cachegrind*"))
-        counts = re.findall(r"^summary: (\d+)", profiles, re.MULTILINE)
-        if len(counts) <= 1:
-            raise BenchmarkError("Valgrind has not counted the worker")
-        return sum(map(int, counts)), int(events)
-
-    def instructions(self, program: str, engine: str, skipped: int) -> float:
-        """For each event after the skipped seeds, because releases draw other runs."""
-        before = self.count(program, engine, skipped) if skipped else (0, 0)
-        after = self.count(program, engine, skipped + COST_RUNS)
-        return (after[0] - before[0]) / (after[1] - before[1])
-
-    def is_cheap(self, before: Path, bug: Edit) -> bool:
-        engines = {
-            "core": ("native", 0),
-            "template": (self.build("plain"), 0),
-            "bug": (self.build("bug", bug), ALL_EXAMINED_SEEDS),
-        }
-        ratios = {
-            name: self.instructions(self.program, *work) / self.instructions(str(before), *work)
-            for name, work in engines.items()
-        }
-        print(", ".join(f"{name}: {ratio:.3f}" for name, ratio in ratios.items()))
-        return is_within("cost", round(max(ratios.values()), 2), COST_MAX)
-
 
 def is_within(part: str, value: float, most: float) -> bool:
     print(f"{'met' if value <= most else 'MISSED':8}{part}: {value:g}; at most {most} is allowed")
@@ -186,7 +150,6 @@ def main() -> bool:
     samples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     parser = argument_parser(__doc__, {"each edit": RUNS}, "measure only these parts")
     parser.add_argument("--sample", choices=samples, default="scored", help="default: scored")
-    parser.add_argument("--before", type=Path, help="an earlier program, built with equal flags")
     options = parser.parse_args()
     bench, sample = Bench(options), samples[options.sample]
     bugs = sample["faulty"]
@@ -196,10 +159,8 @@ def main() -> bool:
         "harmless": lambda: score("harmless", bench.harmless(sample["harmless"], bugs)),
         "fixes": lambda: score("fixes", bench.fixes()),
     }
-    if options.before:
-        parts["cost"] = lambda: bench.is_cheap(options.before.resolve(), next(iter(bugs.values())))
     if unknown := set(options.names) - parts.keys():
-        parser.error(f"there is no part {', '.join(sorted(unknown))}; `cost` needs --before")
+        parser.error(f"there is no part {', '.join(sorted(unknown))}")
     met = [parts[part]() for part in options.names or parts]
     if bench.lines:
         met.append(is_within("lines", statistics.median(bench.lines), LINES_MAX))

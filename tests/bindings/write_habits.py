@@ -1,6 +1,6 @@
 """The template for goroutines with other ways to write, of which $HABIT chooses one.
 
-bench/library_bugs/races.py searches these libraries too."""
+bench/library_bugs/races.py searches the habit `parallel` too."""
 
 MAIN, RAFT = "main.go", "raft/raft.go"
 ELECTION, REPLICATION = "raft/election.go", "raft/replication.go"

@@ -143,10 +143,6 @@ func Open(config Config, folder string) (*Raft, error) {
         _, _, data := scan(folder + name)
         json.NewDecoder(bytes.NewReader(data)).Decode(&stored)
     }
-    for _, name := range strings.Fields(os.Getenv("SPARSE_FILES")) {
-        file, _ := os.OpenFile(folder+"/"+name, os.O_WRONLY|os.O_CREATE, 0o600)
-        must(cmp.Or(file.Truncate(segmentBytes), file.Close()))
-    }
     config.Storage = StopOnError(f)
     f.raft = Start(config, stored)
     return f.raft, nil

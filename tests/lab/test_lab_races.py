@@ -1,4 +1,4 @@
-"""Races in a lab solution with locks. bench/library_bugs/races.py searches for them."""
+"""Races in a lab solution with locks. They are in bench/library_bugs/lab_mistakes."""
 
 import shutil
 import subprocess

@@ -247,7 +247,6 @@ def test_pale_commands_of_random_scenarios_can_be_deleted(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_explanations_meet_their_targets_on_a_sample(t):
-    """tests/long/explanations has all bugs and libraries."""
     needs_bugs(t)
     bugs = [f"--bug={bug}" for bug in explanations.planted_bugs()[::3]]
     etcd = os.path.join(ROOT, "build/engines/etcd")

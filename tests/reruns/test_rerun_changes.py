@@ -9,13 +9,11 @@ from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
+import mistakes
 import pytest
-from harness import ROOT, Case
+from harness import Case
 from operator_runs import ENGINES, scenario_of
 from rerun_changes import Files, changes_in, reports_in
-
-sys.path.append(ROOT)
-from bench.reruns import mistakes
 
 BATCH = 25  # so many failures cannot spend the budget of one command
 KINDS = "without|before|in place|option|with seed|library|but"

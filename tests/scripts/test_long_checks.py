@@ -342,18 +342,37 @@ def test_no_check_writes_to_a_shared_build_without_the_lock():
                if (found := unlocked.search(path.read_text("utf-8"))))
 
 
-def test_every_name_that_a_release_or_the_manual_had_is_known():
-    released = """analyzer bare-debian-12 bare-debian-13 clang conformance coverage determinism
-        diagrams editors engine-logs engine-speed etcd-logs etcd-mutants every-case explanations
-        go-engines hashicorp-raft lab macos many-machines musl mutants newest-gcc own-repository
-        package real-bugs reproductions rust-logging sanitizers search-targets slowest-cases
-        stuck-runs subproject first-search"""
-    pages = "".join(path.read_text("utf-8") for path in Path(ROOT, "docs").rglob("*.md"))
-    known = set()
-    for path in Path(ROOT, "tests/long").iterdir():
-        included = re.findall(r"^# includes: (.*)", path.read_text("utf-8"), re.M)
-        known |= {path.name, *" ".join(included).split()}
-    assert not {*released.split(), *re.findall(r"\.ci/long ([a-z][\w-]+)", pages)} - known
+def real_checks():
+    return {path.name: path.read_text("utf-8") for path in Path(ROOT, "tests/long").iterdir()}
+
+
+def test_every_check_that_a_page_or_a_figure_names_exists():
+    paths = *Path(ROOT, "docs").rglob("*.md"), *Path(ROOT, "bench").glob("*.md")
+    texts = [path.read_text("utf-8") for path in (*paths, Path(ROOT, "bench/manual_figures.json"))]
+    named = re.findall(r"\.ci/long ([a-z][\w-]+)", "".join(texts))
+    assert named and not set(named) - {"soak", *real_checks()}
+
+
+def test_a_new_check_replaces_an_old_one():
+    assert len(real_checks()) <= 58
+
+
+def test_each_benchmark_has_a_published_figure():
+    figures = Path(ROOT, "bench/manual_figures.json").read_text("utf-8")
+    manual = "".join(path.read_text("utf-8") for path in Path(ROOT, "docs").rglob("*.md"))
+    check_none(name for name, text in real_checks().items()
+               if "# purpose: benchmark" in text and f".ci/long {name}" not in figures + manual)
+
+
+def test_the_recipes_are_tested_for_each_release():
+    assert "# purpose: gate\n" in real_checks()["extending"]
+
+
+def test_no_check_builds_an_old_release():
+    releases = [f"(?<!frozen/){path.name}" for path in Path(ROOT, "tests/compat/frozen").iterdir()]
+    old = re.compile("|".join([r"\bgit\b.* (?:checkout|archive|worktree)\b", *releases]))
+    check_none(f"{name}: {found[0]}" for name, text in real_checks().items()
+               if (found := old.search(text)))
 
 
 # The real search of the core, which has a planted bug for as long as the file `bug` exists.

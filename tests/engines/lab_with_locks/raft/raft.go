@@ -1,5 +1,5 @@
 // Package raft is a Raft without races, in the usual style of the lab: one mutex, a goroutine for
-// each RPC, and an applier. bench/library_bugs/races.py edits mistakes into it.
+// each RPC, and an applier. bench/library_bugs/lab_mistakes has edits for it.
 //
 // It cannot pass the lab. It accepts only strings, and the lab's commands are numbers. It cannot be
 // killed. Its saved state includes the snapshot, so it exceeds the lab's limit on that size. After

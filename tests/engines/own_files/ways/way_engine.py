@@ -106,9 +106,6 @@ class Files:
         self.store = base.raft.Store(*pickle.loads(vote) if vote else (0, None),
                                      *pickle.loads(log) if log else ())
         self.saved = self.wanted()
-        for name in os.environ.get("SPARSE_FILES", "").split():
-            with open(self.folder / name, "ab") as file:
-                file.truncate(SEGMENT_BYTES)
 
     def wanted(self) -> dict[str, Any]:
         store = self.store
