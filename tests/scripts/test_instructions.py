@@ -15,12 +15,17 @@ PLAYED = {
     "dpkg-query": "#!/bin/sh\necho installed amd64\n",
     "readelf": "#!/bin/sh\necho '  [ 0]  GCC: (Debian 12.2.0-14) 12.2.0'\n",
     # The case has number 8 and costs 5000 and, each time, what the file says; who waits for it
-    # has number 7.
+    # has number 7.  Each of the two processes of a whole command saves its cost twice.
     "valgrind": """#!/bin/sh
 for word; do
-    case $word in --callgrind-out-file=*) folder=$(dirname "${word#*=}") ;; esac
+    case $word in --callgrind-out-file=*) file=${word#*=} ;; esac
     scale=$word
 done
+folder=$(dirname "$file")
+case $file in *.%p.callgrind)
+    for pid in 7 8 7 8; do echo "summary: $(cat whole)" >>"${file%.%p.*}.$pid.callgrind"; done
+    exit
+esac
 case $scale in 1..*) n=${scale#1..} ;; *) n=$((100000 / scale)) ;; esac
 touch "$folder/7" "$folder/8"
 echo "==8== Collected : $((5000 + n * $(cat cost)))" >&2
@@ -35,9 +40,11 @@ class Stage:
 
     def __init__(self, folder):
         self.folder = folder
-        for name in ("bench", "tools", "bin"):
-            os.mkdir(os.path.join(folder, name))
-        for name in ("tools/instructions", "tools/common.sh"):
+        for name in ("bench", "tools", "bin", "build-release", "sim/engines/new/c"):
+            os.makedirs(os.path.join(folder, name))
+        self.write("build-release/wavetank", "#!/bin/sh\n")
+        self.write("whole", "1000000000")
+        for name in ("tools/instructions", "tools/common.sh", "sim/engines/new/c/raft.c"):
             shutil.copy(os.path.join(ROOT, name), os.path.join(folder, name))
         for name, text in PLAYED.items():
             self.write("bin/" + name, text)
@@ -72,3 +79,11 @@ def test_more_than_two_per_cent_fail(stage):
     stage.expect(1021, [], 1, "a command 1000 1021 +2.1 %", "plug-in event 1000 1021", "failed")
     stage.expect(1021, ["--bless"], 0)
     stage.expect(1021, [], 0, "+0.0 %", "passed")
+
+
+@pytest.mark.slow
+def test_a_whole_command_counts_with_all_its_processes(stage):
+    rows = "200 seeds on the template", "a comparison with a shared bug", "summary of a long trace"
+    stage.expect(1000, ["--bless"], 0, *(f"{row} - 4000000000 new" for row in rows))
+    stage.write("whole", "1030000000")
+    stage.expect(1000, [], 1, *(f"{row} 4000000000 4120000000 +3.0 %" for row in rows))
