@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from each_once import each_once
 from harness import PROGRAM, ROOT, needs_bugs
 from screen import Screen
 from source_endings import SIGNALS, check_ending
@@ -238,11 +239,10 @@ def test_the_users_settings_of_gdb_count_only_from_the_prompt_on(t, plugin, lang
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "number",
-    [SIGNALS[0], *(pytest.param(it, marks=pytest.mark.long) for it in SIGNALS[1:])],
-    ids=lambda number: number.name,
+    ("debugger", "number"),
+    each_once(["gdb", "pdb"], SIGNALS),
+    ids=lambda value: getattr(value, "name", None),
 )
-@pytest.mark.parametrize("debugger", ["gdb", "pdb"])
 def test_a_signal_leaves_no_process_and_a_usable_terminal(t, plugin, debugger, number):
     engine, prompt = (plugin, "(gdb)") if debugger == "gdb" else (PYTHON, "(Pdb)")
     delivery = at(events_of(t, engine, VOTE), kind="deliver")

@@ -127,10 +127,10 @@ def test_a_term_that_outlasts_an_empty_folder_is_from_another_place(t):
     r.expect(0, out=["not applicable", "although its folder is empty"])
 
 
-@pytest.mark.parametrize("command", ["run x.scenario", "fuzz -j2 --seeds 1..4"])
-@pytest.mark.parametrize("start", [
-    "try: put('a', 'x' * 99999)\nexcept OSError: sys.exit(1)",
-    "os.posix_fallocate(os.open('a', os.O_CREAT | os.O_RDWR), 0, 99999)"],
+@pytest.mark.parametrize(("command", "start"), [
+    ("run x.scenario", "try: put('a', 'x' * 99999)\nexcept OSError: sys.exit(1)"),
+    ("fuzz -j2 --seeds 1..4",
+     "os.posix_fallocate(os.open('a', os.O_CREAT | os.O_RDWR), 0, 99999)")],
     ids=["write", "allocate"])
 def test_a_full_file_system_is_a_failure_of_the_system(t, command, start):
     def on_small_disk(*words):

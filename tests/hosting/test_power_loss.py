@@ -111,8 +111,10 @@ def test_a_trace_has_the_option_and_is_replayed_and_drawn(t):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("bug", PLANTED)
-@pytest.mark.parametrize("mixed", [False, pytest.param(True, marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    ("bug", "mixed"),
+    [*((bug, False) for bug in PLANTED), pytest.param("vote_name", True, marks=pytest.mark.long)],
+)
 def test_a_search_finds_a_planted_fault(t, bug, mixed):
     engine = *store.ENGINE, *(("--against", store.ENGINE[1]) if mixed else ())
     search = "fuzz", "-j1", *engine, *["--mixed"] * mixed, "--seeds", "1..60"

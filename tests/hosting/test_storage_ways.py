@@ -61,7 +61,8 @@ def test_a_right_way_survives_crashes(t, engine, name):
 
 def test_large_sparse_files_are_not_held_in_memory(t):
     """Each node makes two of 64 MB, as a store that allocates its segments in advance."""
-    peak = "import os, subprocess, sys; print(os.wait4(subprocess.Popen(sys.argv[1:]).pid, 0)[2][2])"
+    peak = ("import os, subprocess, sys; "
+            "print(os.wait4(subprocess.Popen(sys.argv[1:]).pid, 0)[2].ru_maxrss)")
     command = "-c", peak, PROGRAM, "run", "--engine", built("tests/engines/own_files/ways.so")
     scenario = t.scenario("x.scenario", CRASHES.format("on", 2))
     peaks_kb = []
