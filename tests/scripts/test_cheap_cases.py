@@ -17,7 +17,7 @@ def test_each_value_is_tried_once():
 
 
 def test_the_costly_files_have_no_product_of_parameters():
-    paths = [path for path in TESTS.glob("*/test_*.py") if b"each_once(" in path.read_bytes()]
+    paths = [p for p in TESTS.glob("*/test_*.py") if b"from each_once" in p.read_bytes()]
     assert len(paths) > 4
     for path in paths:
         for function in ast.walk(ast.parse(path.read_bytes())):
