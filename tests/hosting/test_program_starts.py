@@ -44,3 +44,10 @@ def test_the_report_of_a_crash_has_its_exit_code(t):
 def test_a_process_that_has_ended_while_it_waited_is_replaced(t):
     run(t, "a", GREETED="[ $number != 1 ] || exit 0").expect(0)
     assert len(t.read("starts")) == 3
+
+
+def test_in_the_log_each_run_follows_the_greeting_of_its_process(t):
+    t.write("a.scenario", "cluster 1\n")
+    engine = f"sh {t.write('idle.sh', ENGINE)}"
+    t.wavetank("run", "--engine", engine, "--engine-log", "log", "a.scenario").expect(0)
+    assert [part.count('"start"') for part in t.read("log").split('"hello"')[-2:]] == [1, 1]

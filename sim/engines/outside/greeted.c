@@ -43,7 +43,8 @@ void outside_greeted_offer(char *const *argv, outside_child *c)
     end_child();
     kept.argv = argv;
     kept.child = c;
-    if (!kept.is_wanted)
+    /* In --engine-log, a greeting marks where the calls of a new process begin. */
+    if (!kept.is_wanted || outside_has_log())
         end_child();
 }
 
