@@ -50,6 +50,8 @@ static const struct {
      0},
     {"missed entry", "n3 lacks what is committed, and is not elected", try_missed_entry, false,
      0, 0},
+    {"deposed", "n1 steps down for a candidate that it refuses, and can stand again", try_deposed,
+     false, 0, 0},
     {"append", "an entry that nobody else had is replaced", try_conflict, false, 0, 0},
     {"campaign", "n1 stands for election by hand", try_campaign, false, OFFERED(campaign), 0},
     {"step_down", "n1 leads no more", try_step_down, false, OFFERED(step_down), 0},

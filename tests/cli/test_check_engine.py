@@ -100,7 +100,7 @@ def test_a_good_one_passes(t):
 
 
 def test_our_own_can_all(t):
-    t.wavetank("check", "--engine", "native").expect(0, out="30 right, 0 wrong")
+    t.wavetank("check", "--engine", "native").expect(0, out="31 right, 0 wrong")
 
 
 @pytest.mark.slow

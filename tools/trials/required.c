@@ -250,6 +250,26 @@ bool try_missed_entry(trial *a)
     return trial_expect(a, trial_do(a, DO_TIMEOUT, 3), "%s", a->error.text) && trial_settle(a);
 }
 
+/* No vote and no leader's message starts the election timer of n1 here.  If it does not do that
+ * itself, the only node that can win never stands.  With pre-votes, n3 deposes nobody. */
+bool try_deposed(trial *a)
+{
+    enum { TIMEOUTS_US = 2000000 }; /* several election timeouts of any engine */
+    if (!trial_lead(a) || !trial_expect(a, trial_advance(a, TIMEOUTS_US), "%s", a->error.text))
+        return false;
+    trial_do(a, DO_ISOLATE, 3);
+    if (!trial_propose(a, 1, "add 5"))
+        return false;
+    trial_do(a, DO_CRASH, 2);
+    trial_heal(a);
+    if (!trial_expect(a, trial_do(a, DO_TIMEOUT, 3), "%s", a->error.text) || !trial_settle(a))
+        return false;
+    return trial_expect(
+        a, trial_view(a, 1)->role != SIM_FOLLOWER || trial_is_armed(a, 1, SIM_TIMER_ELECTION),
+        "n1 has stepped down for the higher term of n3, and has refused its vote, but has not "
+        "started its election timer: only n1 can win, and it would never stand");
+}
+
 bool try_conflict(trial *a)
 {
     if (!trial_lead(a))

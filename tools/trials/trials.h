@@ -16,6 +16,7 @@ bool try_heartbeat(trial *a);
 bool try_propose(trial *a);
 bool try_crash(trial *a);
 bool try_missed_entry(trial *a);
+bool try_deposed(trial *a);
 bool try_conflict(trial *a);
 bool try_time(trial *a);
 
