@@ -2,6 +2,7 @@
 #include "traces/model/calls.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
+#include "traces/model/members.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/replies.h"
 #include "traces/model/typed_fields.h"
@@ -81,7 +82,8 @@ static trace_call *call_of_term(trace_calls *calls, trace_call *latest, uint64_t
         call = call->previous;
     const trace_envelope *m = call ? trace_envelope_of(call->request.send) : NULL;
     const bool fits = m && m->rpc == TRACE_RPC_VOTE && m->head.term == term;
-    return fits && trace_message_arrived(call->request) && !call->reply.send
+    return fits && trace_message_arrived(call->request) && !call->reply.send &&
+                   !trace_call_reason(call)
                ? calls->by_send[m->send]
                : latest;
 }
@@ -138,6 +140,8 @@ static bool read_end(const trace_model *model, trace_call *call, const trace_eve
         const trace_node *voter = trace_model_node(model, trace_envelope_of(e)->head.to);
         call->voter.term = voter->term;
         call->voter.last = voter->last;
+        call->voter.excludes_caller =
+            voter->members.voters && !sim_has(trace_all_members(voter->members), send->node_id);
         call->voter.vote = (sim_id)(trace_node_of(t, voter->vote) + 1);
         call->voter.leader = (sim_id)(trace_node_of(t, voter->leader) + 1);
     }

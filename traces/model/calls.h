@@ -32,6 +32,7 @@ typedef struct trace_call {
         uint64_t term;
         sim_entry_id last;
         sim_id vote, leader;
+        bool excludes_caller; /* from its members */
     } voter;
 } trace_call;
 

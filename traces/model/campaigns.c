@@ -8,6 +8,7 @@
 #include "traces/model/election_reader.h"
 #include "traces/model/event_times.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/written.h"
 
 #include <assert.h>
 
@@ -185,6 +186,10 @@ void campaigns_read(trace_elections *a, const trace_event *e)
         end_campaign(s, e);
         s->restart = e->kind == SIM_EVENT_RESTART ? e : s->restart;
         s->shown.campaigns = 0;
+        if (trace_replaces_disk(e)) {
+            s->shown.heard = NULL;
+            s->shown.followed = NULL;
+        }
     } else if (e->kind == SIM_EVENT_VOTE) {
         if (e->as->vote.candidate == e->node_id && !e->as->vote.leads &&
             (e->cause || t->foreign)) /* a preset vote has no cause */

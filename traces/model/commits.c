@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/members.h"
 #include "traces/model/node_states.h"
+#include "traces/model/written.h"
 
 #include <stdlib.h>
 
@@ -50,21 +51,54 @@ typedef struct member_survey {
     sim_set ever;
 } member_survey;
 
+static void add_removal(trace_commits *c, trace_removal removal)
+{
+    if (removal.removed != trace_commits_removed(c, removal.seq))
+        SIM_APPEND(c->removals, c->removals_n, c->removals_capacity, removal);
+}
+
+/* A node is a member again if the entry that has removed it is given up. */
+static void give_up_members(trace_commits *c, member_survey *s, const trace_event *loss)
+{
+    size_t n = c->removals_n;
+    while (n && c->removals[n - 1].index > loss->as->loss.kept)
+        n--;
+    trace_removal earlier = n ? c->removals[n - 1] : (trace_removal){0};
+    earlier.seq = loss->seq;
+    add_removal(c, earlier);
+    s->committed = s->committed > loss->as->loss.kept ? 0 : s->committed;
+    memset(s->adopted, 0, sizeof s->adopted);
+}
+
+/* So it is if a wipe or a restore leaves no node that knows of the removal. */
+static void forget_removals(trace_commits *c, member_survey *s, const trace_model *m,
+                            uint64_t seq)
+{
+    trace_removal left = c->removals_n ? c->removals[c->removals_n - 1] : (trace_removal){0};
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(m, &n);
+    sim_set excluded = 0;
+    for (uint32_t i = 0; i < n; i++)
+        excluded |= ~trace_all_members(nodes[i].members);
+    if (!(left.removed & ~excluded))
+        return;
+    add_removal(c, (trace_removal){seq, left.removed & excluded, left.index});
+    s->committed = 0;
+}
+
 static void read_members(trace_commits *c, member_survey *s, const trace_node *n,
                          const trace_event *e)
 {
     uint64_t *adopted = &s->adopted[e->node_id];
     if (e->kind == SIM_EVENT_CONFIG || e->delta->changed & SIM_STATE_CONFIG)
         *adopted = e->kind == SIM_EVENT_CONFIG ? e->as->config.index : 0;
-    if (*adopted <= s->committed || *adopted > n->commit || !n->members.voters)
+    if (e->kind == SIM_EVENT_RESTART && e->as->lifecycle.forced)
+        memset(s->adopted, 0, sizeof s->adopted);
+    else if (*adopted <= s->committed || *adopted > n->commit || !n->members.voters)
         return;
     s->committed = *adopted;
     s->ever |= trace_all_members(n->members);
-    const sim_set removed = s->ever & ~trace_all_members(n->members);
-    if (removed == trace_commits_removed(c, e->seq))
-        return;
-    SIM_APPEND(c->removals, c->removals_n, c->removals_capacity,
-               (trace_removal){e->seq, removed});
+    add_removal(c, (trace_removal){e->seq, s->ever & ~trace_all_members(n->members), *adopted});
 }
 
 void trace_commits_find(const trace *t, trace_commits *out)
@@ -79,9 +113,10 @@ void trace_commits_find(const trace *t, trace_commits *out)
             continue;
         if (e->kind == SIM_EVENT_LOSS) {
             give_up(out, e);
-            members.committed = members.committed > e->as->loss.kept ? 0 : members.committed;
-            memset(members.adopted, 0, sizeof members.adopted);
+            give_up_members(out, &members, e);
         }
+        if (trace_replaces_disk(e))
+            forget_removals(out, &members, m, e->seq);
         if (e->delta->changed & SIM_STATE_COMMIT)
             read_entries(out, m, e);
         read_members(out, &members, trace_model_node(m, e->node_id), e);

@@ -25,6 +25,7 @@ typedef struct trace_given_up { /* such entries, until an operator has accepted 
 typedef struct trace_removal { /* from this event on, these former members are none */
     uint64_t seq;
     sim_set removed;
+    uint64_t index; /* of the configuration; 0: an operator has forced it */
 } trace_removal;
 
 typedef struct trace_commits { /* the lists are in the order of their events */
@@ -46,7 +47,7 @@ static inline bool trace_commits_have(const trace_commits *c, sim_entry_id entry
 {
     return trace_commits_first(c, entry, seq) != 0;
 }
-/* The servers that a committed configuration has removed by event seq. */
+/* The servers that a committed or a forced configuration has removed by event seq. */
 sim_set trace_commits_removed(const trace_commits *c, uint64_t seq);
 /* The commit index of a server at the model's moment.  Of one that is down, it is the last
  * index of its log that the cluster has committed. */

@@ -664,7 +664,8 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     for (sim_id id = 1; s->t->imported && id <= s->t->header.nodes_n; id++)
         excerpt_compare_nodes(s, id);
     excerpt_compare_nodes(s, node);
-    if (e->kind == SIM_EVENT_COMMIT || e->kind == SIM_EVENT_CONFIG)
+    if (e->kind == SIM_EVENT_COMMIT || e->kind == SIM_EVENT_CONFIG ||
+        e->kind == SIM_EVENT_RESTART || e->kind == SIM_EVENT_LOSS)
         take_removals(s, e, shown);
     if (e->kind == SIM_EVENT_DUPLICATE)
         copy_message(s, e);

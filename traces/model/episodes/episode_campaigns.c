@@ -16,9 +16,11 @@ typedef struct campaign_result {
     bool is_unsent;  /* the run ends before its first request leaves */
 } campaign_result;
 
+/* A library gives no reason, and may refuse a stranger before it looks at the request. */
 static trace_setback setback_of(const trace *t, const trace_call *call, bool has_winner)
 {
-    if (trace_reason_is_membership(trace_or_empty(trace_call_reason(call))))
+    const char *why = trace_call_reason(call);
+    if (why ? trace_reason_is_membership(why) : call->voter.excludes_caller)
         return TRACE_SETBACK_MEMBER;
     switch (trace_call_objection(t, call)) {
     case TRACE_OBJECTION_LOG:

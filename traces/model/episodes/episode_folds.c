@@ -82,9 +82,9 @@ static bool have_like_answers(const trace_episode *a, const trace_episode *b, bo
     const trace_event *other = b->asked.last.answer;
     if (!one || !other || one->as->request.status != other->as->request.status)
         return !one && !other;
-    if (a->asked.miss != b->asked.miss)
-        return false;
     const sim_status status = one->as->request.status;
+    if (a->asked.miss != b->asked.miss || a->asked.tries_again != b->asked.tries_again)
+        return false;
     if (is_traffic(a) && status == SIM_STATUS_OK &&
         ((is_plain(value_of(a)) && is_plain(value_of(b))) ||
          (is_busy && is_error(value_of(a)) == is_error(value_of(b)))))

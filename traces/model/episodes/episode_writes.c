@@ -210,6 +210,7 @@ static void tell_answer(episode_survey *s, followed_request *r, const trace_even
     }
     trace_episode *x = episode_at(s, *place);
     x->asked.first.answer = x->asked.last.answer = e;
+    x->asked.tries_again = request_is_retried(s->model, e);
     if (!x->asked.last.append)
         x->node = e->node_id;
     if (x->asked.loads && x->asked.kind == TRACE_REQUEST_READ)
@@ -426,7 +427,8 @@ static sim_id committer_of(const episode_survey *s, const followed_entry *x,
     const trace_event *call =
         trace_model_heard(s->model, e->node_id, 0, TRACE_REQUESTS(TRACE_RPC_APPEND));
     const trace_envelope *heard = call ? trace_envelope_of(call) : NULL;
-    return heard && trace_fields_of(heard).commit >= x->is.entry.index &&
+    return heard && !trace_node_leads(episode_node(s, e->node_id)) &&
+                   trace_fields_of(heard).commit >= x->is.entry.index &&
                    has_in_log(s, heard->head.from, x)
                ? heard->head.from
                : e->node_id;
