@@ -94,7 +94,7 @@ REASONS = {
         "not a member, since `remove n3` (line 3)"),
     "a write of a leader that was replaced": (
         LED + 'isolate n1; propose n1 "add 1" as w; elect n2; heal; converge; expect w ok',
-        "`elect n2` (line 5)", "the obstacle then: n1 cannot reach n2 and n3 (cut, line 3)."),
+        "`elect n2` (line 5)", "the obstacle then: n1 could not reach n2 and n3 (cut, line 3)."),
     "an entry that a restart has lost": (
         LED + "corrupt disk n2 entry 1; crash n2; restart n2; expect n2 last 1",
         "it had that index before its restart (line 5), which found damage (line 3)."),
@@ -172,7 +172,7 @@ def test_refused_requests_restart_the_timer_of_etcd(t):
         'propose n1 "add 5"; settle; crash n1; heal; await n2 leader within 2s'
     )
     reason = reason_in(report(t, script, "--engine", built_engine("etcd", "etcd")))
-    assert re.search(r"n2 refused \d+ vote requests of n3; .* restarts the election timer", reason)
+    assert re.search(r"n2 refused \d+ vote requests of n3 and never .* restart the election timer", reason)
     assert "(cut, line 6; healed, line 10)" in reason and "never fired" not in reason
 
 

@@ -256,14 +256,14 @@ CASES = {
         "expect elections at most 1",
         "native",
         {3, 4},
-        "n3 still takes itself for a voter, despite `remove n3`",
+        "n3 still took itself for a voter, despite `remove n3`",
     ),
     "a removed node that disrupts": (
         'cluster 3; elect n1; load "add 1" every 20ms; isolate n3; remove n3; advance 1s; '
         "heal; advance 400ms; expect outage at most 50ms",
         "etcd.so",
         {4, 5},
-        "n3 still takes itself for a voter",
+        "n3 still took itself for a voter",
     ),
     "a voter that has restarted behind a cut": (
         "cluster 3; option check_quorum on; elect n1; crash n2; advance 10ms; isolate n1; "

@@ -125,7 +125,7 @@ STORIES = {
         "converge; expect w ok",
         [
             "n2 committed the request's entry 2@1",
-            "n1 cannot know that, because it installed a snapshot",
+            "n1 could not know that, because it installed a snapshot",
         ],
         [],
     ),

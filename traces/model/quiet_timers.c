@@ -7,15 +7,24 @@
 
 #include <assert.h>
 
+enum { CERTAIN = 1000000, CREDIBLE = CERTAIN / 1000 };
+
 typedef struct restarts { /* of a timer, if one reason is right */
     trace_quiet_timer why;
+    sim_range timeout;
     uint64_t last_us, longest_gap_us;
+    uint64_t chance; /* that a running timer has outlasted all gaps, out of CERTAIN */
 } restarts;
 
 static void restart_at(restarts *r, uint64_t at_us)
 {
-    if (at_us - r->last_us > r->longest_gap_us)
-        r->longest_gap_us = at_us - r->last_us;
+    const uint64_t gap_us = at_us - r->last_us;
+    if (gap_us > r->longest_gap_us)
+        r->longest_gap_us = gap_us;
+    if (gap_us > r->timeout.high)
+        r->chance = 0;
+    else if (gap_us > r->timeout.low)
+        r->chance = r->chance * (r->timeout.high - gap_us) / (r->timeout.high - r->timeout.low);
     r->last_us = at_us;
 }
 
@@ -90,7 +99,8 @@ trace_quiet_timer trace_why_timer_is_quiet(const trace_elections *a, sim_id node
 {
     assert(node && !a->nodes[node - 1].crashed && since <= trace_model_seq(a->model));
     const elector *s = &a->electors[node];
-    const uint64_t timeout_us = trace_model_options(a->model, node)->election_timeout.high;
+    const sim_range timeout = trace_model_options(a->model, node)->election_timeout;
+    const uint64_t timeout_us = timeout.high;
     if (hears_leader(a, node, timeout_us))
         return (trace_quiet_timer){TRACE_QUIET_LEADER, sim_one(s->shown.followed->leader),
                                    .shown = s->shown.heard};
@@ -101,7 +111,10 @@ trace_quiet_timer trace_why_timer_is_quiet(const trace_elections *a, sim_id node
     const uint64_t from_us = since ? a->t->events[since - 1].at_us : 0;
     const uint64_t now_us = trace_model_at_us(a->model);
     restarts votes = {.why.reason = TRACE_QUIET_VOTES, .last_us = from_us};
-    restarts refusals = {.why.reason = TRACE_QUIET_REFUSALS, .last_us = from_us};
+    restarts refusals = {.why.reason = TRACE_QUIET_REFUSALS,
+                         .timeout = timeout,
+                         .last_us = from_us,
+                         .chance = CERTAIN};
     for (uint64_t i = since; i < trace_model_seq(a->model); i++) {
         const trace_event *e = &a->t->events[i];
         if (e->node_id != node)
@@ -120,8 +133,7 @@ trace_quiet_timer trace_why_timer_is_quiet(const trace_elections *a, sim_id node
         return votes.why;
     if (now_us - from_us <= timeout_us)
         return (trace_quiet_timer){.reason = TRACE_QUIET_NOT_DUE};
-    if (refusals.why.count && refusals.longest_gap_us <= timeout_us &&
-        keeps_time(a, node, since))
+    if (refusals.why.count && refusals.chance >= CREDIBLE && keeps_time(a, node, since))
         return refusals.why;
     return (trace_quiet_timer){.reason = TRACE_QUIET_UNEXPLAINED};
 }

@@ -7,7 +7,8 @@
  * A trace does not show that a timer is restarted, and engines differ in what restarts it.  The
  * thesis names a leader's message and a granted vote (3.4), and etcd adds every new term.  So a
  * reason is given only if its events are never further apart than the node's longest election
- * timeout, and if the reasons before it in this list do not suffice. */
+ * timeout, and if the reasons before it in this list do not suffice.  Refusals count only if a
+ * timer that they restart could well have stayed quiet.  Otherwise it has probably stopped. */
 #ifndef TRACES_MODEL_QUIET_TIMERS_H
 #define TRACES_MODEL_QUIET_TIMERS_H
 #include "traces/model/elections.h"

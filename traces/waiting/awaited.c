@@ -62,27 +62,10 @@ typedef struct goal {
     uint32_t stage;   /* of its row */
 } goal;
 
-/* The thesis and the help promise a membership from its append on, which some engines delay. */
-static void say_membership_delay(inquiry *q, sim_id id)
-{
-    const sim_members_count from = q->t->header.members_count;
-    const trace_node *n = wait_node(q, id);
-    if (from == SIM_MEMBERS_FROM_APPEND || n->crashed)
-        return;
-    const bool applies = from == SIM_MEMBERS_FROM_APPLY;
-    const uint64_t index = trace_change_after(q->model, id, applies ? n->applied : n->durable);
-    if (index > q->servers[id].config_index)
-        wait_say(q, WAIT_SUBJECT,
-                 "%s has the change %s in its log, but in this engine it counts only when it "
-                 "is %s (`help config`)",
-                 n->name, wait_entry(q, trace_entry_at(q->model, id, index)),
-                 applies ? "applied" : "durable");
-}
-
 static void explain_membership(inquiry *q, const goal *g)
 {
     const sim_id id = g->id;
-    say_membership_delay(q, id);
+    wait_say_delayed_change(q, WAIT_SUBJECT, id, 0);
     const wait_server *leader = &q->servers[q->leader];
     const wait_request open = wait_original_request(q, wait_find_request(q, NULL));
     const wait_request last = wait_original_request(q, wait_request_before(q, q->seq + 1));
@@ -265,6 +248,18 @@ static void explain_match(inquiry *q, const goal *g)
         wait_for_calls(q, g->id, sim_one(g->named));
 }
 
+/* The faults that have kept a request from its success may have ended before its answer. */
+static void explain_outcome(inquiry *q, wait_request request)
+{
+    wait_for_request(q, request);
+    const bool has_waited =
+        request.response && (request.index || request.attempt->as->request.linearizable);
+    const char *then = has_waited && !q->blocked ? wait_past_obstacle(q, request) : "";
+    if (*then)
+        wait_say(q, WAIT_DETAIL, "%s could not %s%s", request.attempt->node,
+                 request.index ? "commit its entry" : "confirm the read", then);
+}
+
 static void explain_request(inquiry *q, const goal *g)
 {
     const bool pending = g->part->found == TRACE_FOUND_PENDING;
@@ -284,13 +279,9 @@ static void explain_request(inquiry *q, const goal *g)
     if (!q->awaited)
         q->awaited = pending ? wait_first_stuck_attempt(q, request.attempt) : request.attempt;
     q->has_failed |= !pending && request.response;
-    wait_for_request(q, request);
-    const bool has_waited =
-        request.response && (request.index || request.attempt->as->request.linearizable);
-    const char *then = has_waited && !q->blocked ? wait_past_obstacle(q, request) : "";
-    if (*then)
-        wait_say(q, WAIT_DETAIL, "%s could not %s%s", request.attempt->node,
-                 request.index ? "commit its entry" : "confirm the read", then);
+    explain_outcome(q, request);
+    if (g->part->subject == TRACE_SUBJECT_COMMITTED && request.index)
+        q->ended_request = NULL; /* its entry goes on waiting */
 }
 
 /* Each function says nothing if its server has reached or passed the goal. */
@@ -394,8 +385,14 @@ static void explain_part(inquiry *q, const trace_part *part, sim_set nodes)
         x->explain(q, &g);
 }
 
+typedef struct ended_requests { /* one for each alternative of a condition, or none at all */
+    const trace_event **attempts;
+    uint32_t n;
+} ended_requests;
+
 /* e: as for trace_parts_of().  Returns whether the explanation is known to be about it. */
-static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
+static bool explain_condition(inquiry *q, const trace_event *e, bool *waits,
+                              ended_requests *ended)
 {
     const bool in_command = q->command && q->command->line == e->line;
     if (in_command && e->kind == SIM_EVENT_EXPECT && trace_verb(q->command) == SIM_VERB_NEVER)
@@ -403,18 +400,27 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits)
     trace_parts parts;
     trace_parts_of(q->t, e, &q->arena, &parts);
     bool explained = false;
+    bool still_waits = false;
+    ended->attempts =
+        (const trace_event **)sim_arena_take(&q->arena, parts.n * sizeof(trace_event *));
     for (uint32_t i = 0; i < parts.n; i++) {
         if (i &&
             !sim_equals(parts.at[i].about, parts.at[i - 1].about)) { /* one cause for each */
             q->earlier_sentences = q->sentences_n;
             q->explained = false;
         }
-        if (!has_findings(q))
-            explain_part(q, &parts.at[i],
-                         e->kind == SIM_EVENT_EXPECT ? trace_condition_nodes(q->t, e, q->leader)
-                                                     : 0);
+        if (has_findings(q))
+            continue;
+        q->ended_request = NULL;
+        explain_part(q, &parts.at[i],
+                     e->kind == SIM_EVENT_EXPECT ? trace_condition_nodes(q->t, e, q->leader)
+                                                 : 0);
         explained |= q->explained;
+        still_waits |= has_findings(q) && !q->ended_request;
+        if (q->ended_request)
+            ended->attempts[ended->n++] = q->ended_request;
     }
+    ended->n = still_waits ? 0 : ended->n;
     q->earlier_sentences = 0;
     q->explained = explained;
     if (has_findings(q) || q->is_about_election || q->is_settled) /* see "Why it differs" */
@@ -510,18 +516,39 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
     return waits;
 }
 
+/* What has happened after the last of the answers is no reason for them.  So this replaces the
+ * inquiry by one at that moment. */
+static inquiry *return_to_answer(inquiry *q, ended_requests ended)
+{
+    const trace_event *last = NULL;
+    for (uint32_t i = 0; i < ended.n; i++) {
+        const trace_event *response = wait_request_of(q, ended.attempts[i]).response;
+        last = wait_seq(response) > wait_seq(last) ? response : last;
+    }
+    inquiry *then = last ? wait_open_at_answer(q, last) : NULL;
+    if (!then)
+        return q;
+    then->awaited = q->awaited;
+    for (uint32_t i = 0; i < ended.n; i++)
+        explain_outcome(then, wait_request_of(then, ended.attempts[i]));
+    wait_close(q);
+    return then;
+}
+
 /* awaiting: as for trace_parts_of(), or NULL. */
 static bool explain_moment(const trace *t, uint64_t seq, const trace_event *awaiting,
                            trace_waiting *out)
 {
     inquiry *q = wait_open(t, seq);
     bool waits = false, certain = true;
+    ended_requests ended = {0};
     if (t->imported)
         waits = wait_for_logged_leader(q);
     else if (awaiting)
-        certain = explain_condition(q, awaiting, &waits);
+        certain = explain_condition(q, awaiting, &waits, &ended);
     else
         explain_cluster(q);
+    q = return_to_answer(q, ended);
     return conclude(q, waits || has_findings(q), certain, out);
 }
 
@@ -540,6 +567,14 @@ bool trace_why_command_waits(const trace *t, sim_verb verb, trace_waiting *out)
     return trace_verb(command) == verb && explain_moment(t, t->events_n, command, out);
 }
 
+static bool explain_missing_leader(const trace *t, trace_waiting *out)
+{
+    inquiry *q = wait_open(t, t->events_n);
+    if (!q->leader)
+        wait_for_election(q, q->all);
+    return conclude(q, has_findings(q), true, out) && !out->unknown;
+}
+
 bool trace_why_command_fails(const trace *t, trace_waiting *out)
 {
     const trace_event *command = trace_last_command(t);
@@ -547,6 +582,8 @@ bool trace_why_command_fails(const trace *t, trace_waiting *out)
         return false;
     if (trace_verb(command) == SIM_VERB_ELECT)
         return trace_why_command_waits(t, SIM_VERB_ELECT, out) && !out->unknown;
+    if (sim_equals(trace_failure_at_line(t, command->line), "there is no leader"))
+        return explain_missing_leader(t, out);
     const trace_event *drop = trace_loss_before_command(t, command);
     if (!drop)
         return false;

@@ -409,6 +409,14 @@ static void explain_missing_role(inquiry *q, sim_id id)
     wait_say_obstacles(q);
 }
 
+static inquiry *return_to_answer(inquiry *q, wait_request r)
+{
+    inquiry *then = wait_has_ended(q, r) ? wait_open_at_answer(q, r.response) : NULL;
+    if (then)
+        wait_close(q);
+    return then ? then : q;
+}
+
 /* It may replace the inquiry by one at the moment of the answer. */
 static inquiry *explain_request(inquiry *q, const trace_part *part)
 {
@@ -424,8 +432,10 @@ static inquiry *explain_request(inquiry *q, const trace_part *part)
         q = wait_open(t, r.response->seq);
         say_answer(q, r);
     } else if (is_ok) {
+        q = return_to_answer(q, r);
         say_success(q, r, part);
     } else if (r.attempt && !wait_wants(part, SIM_STATUS_OK)) {
+        q = return_to_answer(q, r);
         wait_for_request(q, r);
         wait_say_obstacles(q);
     }

@@ -197,20 +197,31 @@ static const char *attempt_words(inquiry *q, const trace_campaign *c)
     return wait_format(q, "%s campaigned in term %" PRIu64, name, c->term);
 }
 
+static bool is_unaware(const trace_model *m, sim_id id)
+{
+    const trace_view view = trace_model_view(m, id);
+    return sim_has(trace_voters(view.own) & ~trace_voters(view.newest), id);
+}
+
 /* A node that has missed its removal keeps campaigning, even after the fault has ended (thesis
  * 4.2.3).  "": that is not the case, or it has been said. */
 static const char *unaware_words(inquiry *q, const trace_campaign *c)
 {
-    const trace_view view = trace_model_view(q->model, c->node);
-    const bool is_unaware =
-        sim_has(trace_voters(view.own) & ~trace_voters(view.newest), c->node);
-    const trace_event *removal =
-        is_unaware ? trace_removal_of(q->model, q->seq, c->node) : NULL;
+    const trace_event *removal = trace_removal_of(q->model, c->began->seq, c->node);
     if (!removal || c->motive != TRACE_MOTIVE_TIMER ||
         wait_shows_line(&q->draft, 1, removal->line))
         return "";
-    return wait_format(q, WAIT_AND "%s still takes itself for a voter, despite %s",
-                       wait_name(q, c->node),
+    trace_model_seek(q->past, c->began->seq);
+    if (!is_unaware(q->past, c->node))
+        return "";
+    trace_model_seek(q->past,
+                     trace_failing_seq(q->t) > q->seq ? trace_failing_seq(q->t) : q->seq);
+    /* The voters may have told it since, although its log lacks the entry. */
+    const trace_node *n = trace_model_node(q->past, c->node);
+    const bool goes_on =
+        is_unaware(q->past, c->node) && !n->crashed && !sim_is_passive(n->role_id);
+    return wait_format(q, WAIT_AND "%s still %s itself for a voter, despite %s",
+                       wait_name(q, c->node), goes_on ? "takes" : "took",
                        wait_command_words(q, wait_command_at(q->t, removal)));
 }
 

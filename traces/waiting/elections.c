@@ -3,12 +3,13 @@
  * A candidate needs three things, and the first that it lacks is the reason: a path to a
  * majority, a timer that expires, and the votes. */
 #include "sim/engine_modes.h"
+#include "traces/model/hindrances.h"
 #include "traces/model/majorities.h"
 #include "traces/waiting/inquiry.h"
 
 void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
 {
-    if (q->endless) /* a timer would not end endless messages */
+    if (q->endless || q->later_seq) /* a timer would end no messages, and change no answer */
         return;
     q->advises_wait = true;
     const bool are_own =
@@ -73,6 +74,33 @@ static void say_sole_candidate(inquiry *q, sim_id id)
              wait_name(q, id), wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
 }
 
+/* Its own vote counts only when its disk has it. */
+static bool has_unused_votes(const inquiry *q, sim_id id)
+{
+    const trace_campaign *c = wait_elector(q, id)->campaign;
+    return c && c->term && !c->ended && sim_count(c->votes) > 1 && !q->t->foreign &&
+           !wait_lacking_quorum(q, id, c->votes, false) &&
+           !trace_model_unconfirmed(q->model, id).oldest;
+}
+
+/* Returns the candidates that have a quorum, and so wait for no further vote. */
+static sim_set say_unused_votes(inquiry *q, sim_set candidates)
+{
+    sim_set told = 0;
+    for (sim_id id = 0; (id = sim_next(candidates, id));) {
+        if (!has_unused_votes(q, id))
+            continue;
+        const trace_campaign *c = wait_elector(q, id)->campaign;
+        wait_cite(q, c->stood);
+        wait_say(q, WAIT_OMISSION,
+                 "%s has the votes of a quorum (%s) in term %" PRIu64
+                 ", but has not become leader",
+                 wait_name(q, id), wait_names(q, c->votes), c->term);
+        told |= sim_one(id);
+    }
+    return told;
+}
+
 /* Candidates with the same result share a sentence. */
 static void explain_candidates(inquiry *q, sim_set candidates)
 {
@@ -129,10 +157,12 @@ sim_id wait_best_informed(const inquiry *q)
     return can_elect && wait_voters(q, running) != wait_voters(q, best) ? running : best;
 }
 
-/* Whether too few of the voters that it reaches would accept its log. */
+/* Whether it reaches enough voters, but too few of them would accept its log. */
 static bool is_too_far_behind(inquiry *q, sim_id id)
 {
     sim_set willing = wait_reachable(q, id, q->all, true);
+    if (wait_lacking_quorum(q, id, willing, false))
+        return false;
     for (sim_id peer = 0; (peer = sim_next(willing, peer));)
         if (trace_log_is_ahead(wait_node(q, peer)->last, wait_node(q, id)->last))
             willing &= ~sim_one(peer);
@@ -251,10 +281,11 @@ void wait_for_election(inquiry *q, sim_set candidates)
     else
         wait_say_no_majority(q, candidates);
     wait_say_instability(q);
-    explain_candidates(q, able & started);
+    const sim_set elected = say_unused_votes(q, able & started);
+    explain_candidates(q, able & started & ~elected);
     explain_idle_voters(q, able & ~started, !(able & started));
     uint32_t in_flight;
     trace_model_queue(q->model, &in_flight);
-    if (able && !q->timers_run && (!in_flight || !(able & started)))
+    if (able && !elected && !q->timers_run && (!in_flight || !(able & started)))
         suggest_timeout(q, most_up_to_date(q, able));
 }

@@ -1,6 +1,7 @@
 /* evidence.c - collects what each server has last done. */
 #include "sim/base/memory.h"
 #include "sim/membership.h"
+#include "traces/model/written.h"
 #include "traces/waiting/inquiry.h"
 
 #include <stdlib.h>
@@ -95,6 +96,12 @@ static void read_append(inquiry *q, wait_server *s, const trace_event *e)
 static void read_server_event(inquiry *q, const trace_event *e)
 {
     wait_server *s = &q->servers[e->node_id];
+    if (trace_replaces_disk(e)) {
+        memset((void *)s->latest, 0, sizeof s->latest);
+        s->config_index = 0;
+    }
+    if (e->kind == SIM_EVENT_RESTART)
+        s->transfer = s->catch_up = NULL;
     s->latest[e->kind] = e;
     if (e->kind != SIM_EVENT_DROP) {
         if (s->seen && e->at_us - s->seen->at_us > s->longest_silence_us)
@@ -202,6 +209,36 @@ void wait_close(inquiry *q)
     sim_arena_free(&q->arena);
     free(q->servers);
     free(q);
+}
+
+/* ---- steps ---- */
+
+bool wait_is_other_step(const trace_event *e, const trace_event *other)
+{
+    return other->node_id != e->node_id || other->at_us != e->at_us ||
+           other->kind == SIM_EVENT_DELIVER || other->kind == SIM_EVENT_TIMER ||
+           other->kind == SIM_EVENT_REQUEST;
+}
+
+uint64_t wait_end_of_step(const inquiry *q, const trace_event *e)
+{
+    uint64_t seq = e->seq;
+    while (seq < q->seq && !wait_is_other_step(e, &q->t->events[seq]))
+        seq++;
+    return seq;
+}
+
+inquiry *wait_open_at_answer(const inquiry *q, const trace_event *response)
+{
+    const uint64_t end = wait_end_of_step(q, response);
+    const trace_event *e = q->t->events + end;
+    while (e < q->now && e->kind == SIM_EVENT_EXPECT)
+        e++;
+    if (e >= q->now && response->at_us == q->now_us)
+        return NULL;
+    inquiry *then = wait_open(q->t, end);
+    then->later_seq = q->seq;
+    return then;
 }
 
 /* ---- requests ---- */

@@ -56,8 +56,8 @@ static void say_busy_voters(inquiry *q, quiet_group g)
 static void say_refusing_voters(inquiry *q, quiet_group g)
 {
     wait_say(q, WAIT_COUNTED,
-             "%s refused %s of %s; each had a new term, which in this engine "
-             "restarts the election timer%s",
+             "%s refused %s of %s and never campaigned; each had a new term, with which some "
+             "engines restart the election timer%s",
              wait_names(q, g.servers), wait_counted(q, g.count, "vote request"),
              wait_names(q, g.senders),
              wait_option(q, TRACE_OPTION_election_timeout, g.servers | g.senders));

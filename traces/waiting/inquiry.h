@@ -30,6 +30,7 @@
  *     message_words.c     says why one message has not arrived
  *     logged.c      replaces all of these for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
+ *     past_tense.c        rewords them for what has ended
  *     unmet.c       words the failed condition itself (traces/waiting/unmet.h)
  *
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
@@ -114,6 +115,9 @@ enum { WAIT_UNSTABLE_STEP_DOWNS = 3 }; /* without a new fault: leaders do not la
 typedef struct inquiry {
     const trace *t;
     uint64_t seq, now_us;
+    /* Not 0: the inquiry is at a request's answer, and the run has gone on to this event.  Its
+     * sentences then stand in the past tense, and give no advice. */
+    uint64_t later_seq;
     const trace_event *now;   /* the event seq, or NULL */
     trace_elections *account; /* up to seq */
     const trace_model *model; /* at seq */
@@ -138,6 +142,7 @@ typedef struct inquiry {
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
     const trace_event *stuck_append;  /* see trace_waiting.append */
+    const trace_event *ended_request; /* the attempt whose answer is all that a part rests on */
 
     const trace_event *stalled_send; /* the awaited message that TCP repeats first, or NULL */
     trace_transit stalled;           /* about that message */
@@ -151,6 +156,7 @@ typedef struct inquiry {
     bool explained;          /* a cause was found */
     bool named;              /* an omission was found */
     bool has_stopped_thread; /* one has been named */
+    bool has_delayed_change; /* the same */
     bool advises_wait;
     bool blocked; /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
@@ -219,6 +225,13 @@ static inline uint64_t wait_seq(const trace_event *e)
 /* Reads the events up to seq. The caller frees the result with wait_close(). */
 inquiry *wait_open(const trace *t, uint64_t seq);
 void wait_close(inquiry *q);
+/* The last event of the server's step that contains this one. */
+uint64_t wait_end_of_step(const inquiry *q, const trace_event *e);
+/* Whether a search from e through its step ends at the other event. */
+bool wait_is_other_step(const trace_event *e, const trace_event *other);
+/* A new inquiry at the end of the step that gives this answer.  NULL: nothing has happened
+ * since, so q is as good. */
+inquiry *wait_open_at_answer(const inquiry *q, const trace_event *response);
 /* Whether the latest command is an `await` in which the clock has not moved. */
 bool wait_took_no_time(const inquiry *q);
 /* The command during which an event happened, or NULL. */
@@ -307,6 +320,13 @@ void wait_say_term(inquiry *q, sim_id id);
 /* ---- member_views.c ---- */
 
 void wait_say_member_views(inquiry *q);
+/* The index of a change of members in the node's log that its engine does not count yet, or 0.
+ */
+uint64_t wait_delayed_change(const inquiry *q, sim_id id);
+/* The node's voters that the request behind this entry of its log removes. */
+sim_set wait_removed_by(const inquiry *q, sim_id id, uint64_t index);
+/* Says that of the first node, together with the others that have the same entry. */
+void wait_say_delayed_change(inquiry *q, wait_rank rank, sim_id id, sim_set others);
 
 /* ---- quorums.c ---- */
 
@@ -404,6 +424,9 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
                                         sim_id peer);
 /* For a peer that lacks an entry and accepts the leader's calls.  False: it said nothing. */
 bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
+
+/* For a peer that lacks an entry.  False: the size of the batches is not what it waits for. */
+bool wait_say_small_batches(inquiry *q, sim_id leader, sim_id peer);
 
 /* The latest restart with which this value of the node has fallen below `had`, or NULL. */
 const trace_event *wait_lowering_restart(const inquiry *q, sim_id id, uint32_t value,
@@ -545,6 +568,10 @@ const char *wait_delay_words(inquiry *q, const trace_delay *d);
 const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us until_us);
 /* "n2 and n3 are down (line 4)" */
 const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes);
+
+/* ---- past_tense.c ---- */
+
+const char *wait_in_past(inquiry *q, const char *text);
 
 /* ---- sentences.c ---- */
 

@@ -78,6 +78,50 @@ static void say_leaving_voter(inquiry *q, sim_id id)
     trace_commits_free(&commits);
 }
 
+/* The thesis and the help promise a membership from its append on, which some engines delay. */
+uint64_t wait_delayed_change(const inquiry *q, sim_id id)
+{
+    const sim_members_count from = q->t->header.members_count;
+    const trace_node *n = wait_node(q, id);
+    if (from == SIM_MEMBERS_FROM_APPEND || n->crashed)
+        return 0;
+    const uint64_t index = trace_change_after(
+        q->model, id, from == SIM_MEMBERS_FROM_APPLY ? n->applied : n->durable);
+    return index > q->servers[id].config_index ? index : 0;
+}
+
+sim_set wait_removed_by(const inquiry *q, sim_id id, uint64_t index)
+{
+    const trace_event *request =
+        request_attempt_for(q->model, trace_entry_at(q->model, id, index));
+    sim_membership members = q->servers[id].members;
+    return request && trace_request_change(q->t, request, &members)
+               ? wait_voters(q, id) & ~trace_all_members(members)
+               : 0;
+}
+
+void wait_say_delayed_change(inquiry *q, wait_rank rank, sim_id id, sim_set others)
+{
+    const uint64_t index = wait_delayed_change(q, id);
+    if (!index)
+        return;
+    const sim_entry_id entry = trace_entry_at(q->model, id, index);
+    const sim_set removed = wait_removed_by(q, id, index);
+    sim_set nodes = sim_one(id);
+    for (sim_id other = 0; (other = sim_next(others, other));)
+        if (wait_delayed_change(q, other) == index && trace_has_entry(q->model, other, entry))
+            nodes |= sim_one(other);
+    wait_say(q, rank, "%s the %s in %s, but in this engine it counts only when it is %s%s",
+             wait_phrase(q, "% has|% have", nodes),
+             removed ? wait_format(q, "removal of %s (%s)", wait_names(q, removed),
+                                   wait_entry(q, entry))
+                     : wait_format(q, "change %s", wait_entry(q, entry)),
+             wait_verb(nodes, "its log", "their logs"),
+             q->t->header.members_count == SIM_MEMBERS_FROM_APPLY ? "applied" : "durable",
+             " (`help config`)");
+    q->has_delayed_change = true;
+}
+
 void wait_say_member_views(inquiry *q)
 {
     trace_view views[SIM_NODES_MAX + 1];

@@ -634,8 +634,9 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
         say_no_successor(&s);
     q->delays = s.elections.delays;
     for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++) {
-        const char *text = wait_join(q, wait_row_is_sum(&s.rows, row) ? "on and off" : "", ", ",
-                                     row_words(&s, row));
+        const bool has_gaps =
+            wait_row_is_sum(&s.rows, row) || row->us * 5 < (row->to_us - row->from_us) * 4;
+        const char *text = wait_join(q, has_gaps ? "on and off" : "", ", ", row_words(&s, row));
         text = wait_join(q, text, WAIT_AND, row == electing ? campaigns_during(s, row) : "");
         wait_cover(q, row->from_us, row->to_us);
         wait_say_row(q, row->us, text);

@@ -156,9 +156,12 @@ void wait_say_non_voters(inquiry *q)
         return;
     sim_set others = 0;
     wait_drop_citations(q);
-    say_new_voters(q, informed,
-                   wait_voters(q, informed) &
-                       (q->lacking | ~wait_reachable(q, informed, q->all, true)));
+    const sim_set absent =
+        wait_voters(q, informed) & (q->lacking | ~wait_reachable(q, informed, q->all, true));
+    say_new_voters(q, informed, absent);
+    const uint64_t change = q->has_delayed_change ? 0 : wait_delayed_change(q, informed);
+    if (change && wait_removed_by(q, informed, change) & absent)
+        wait_say_delayed_change(q, WAIT_DETAIL, informed, q->running);
     for (sim_id id = 0; (id = sim_next(q->running & ~wait_voters(q, informed), id));) {
         const bool learns = sim_has(q->servers[informed].members.learners, id);
         const char *since = wait_no_vote_since(q, id);

@@ -206,30 +206,13 @@ static const char *ask_at(inquiry *q, wait_request request, uint64_t seq,
     return text;
 }
 
-/* Whether a search from e through its step ends at this event. */
-static bool is_other_step(const trace_event *e, const trace_event *other)
-{
-    return other->node_id != e->node_id || other->at_us != e->at_us ||
-           other->kind == SIM_EVENT_DELIVER || other->kind == SIM_EVENT_TIMER ||
-           other->kind == SIM_EVENT_REQUEST;
-}
-
-/* The last event of the server's step that contains this one. */
-static uint64_t end_of_step(const inquiry *q, const trace_event *e)
-{
-    uint64_t seq = e->seq;
-    while (seq < q->seq && !is_other_step(e, &q->t->events[seq]))
-        seq++;
-    return seq;
-}
-
 /* A node ends its open requests while it changes its term or its role.  At that point it knows
  * no leader, although the states before and after the step may both have one. */
 static bool loses_leader_in_step(const inquiry *q, const trace_event *response)
 {
-    for (uint64_t seq = end_of_step(q, response); seq; seq--) {
+    for (uint64_t seq = wait_end_of_step(q, response); seq; seq--) {
         const trace_event *e = &q->t->events[seq - 1];
-        if (is_other_step(response, e))
+        if (wait_is_other_step(response, e))
             break;
         if (e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_ROLE)
             return true;
@@ -276,7 +259,7 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
     const char *doubt = ask_at(q, r, before, given->doubt);
     if (doubt && given->doubt == doubt_lag && say_missing_acknowledgments(q, r))
         return true;
-    if (doubt && ask_at(q, r, end_of_step(q, r.response), given->doubt)) {
+    if (doubt && ask_at(q, r, wait_end_of_step(q, r.response), given->doubt)) {
         wait_say(q, WAIT_OMISSION, "that is the engine's reason, but %s", doubt);
         q->explained = false;
         return given->is_final || is_last_word;

@@ -2,9 +2,11 @@
  *
  * replies.c reports the usual fate of the recent calls.  If an engine does not repeat a lost
  * append or acknowledgment, these are accepted heartbeats, and the loss lies far back. */
+#include "traces/causes/dependencies.h"
 #include "traces/waiting/inquiry.h"
 
 enum { HEARTBEATS_MIN = 4 }; /* in a row, before they show that the leader sends nothing else */
+enum { BATCHES_MIN = 3 };    /* in a row, before they show that their size sets the pace */
 
 void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64_t index,
                               uint64_t since)
@@ -68,9 +70,13 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
     const char *name = wait_name(q, peer);
     const char *why = "none was under way";
     const trace_call_message leg = reply ? wait_message_of(q, reply) : (trace_call_message){0};
-    if (leg.end && leg.end->kind == SIM_EVENT_DELIVER)
+    const trace_event *end =
+        reply && q->later_seq
+            ? trace_transit_end(trace_model_transit(q->model, reply, q->later_seq))
+            : leg.end;
+    if (end && end->kind == SIM_EVENT_DELIVER)
         why = wait_format(q, "the %s arrived only later (%s)", trace_envelope_of(reply)->type,
-                          wait_place(q, leg.end));
+                          wait_place(q, end));
     else if (reply)
         why = wait_undelivered(q, leg);
     else if (wait_node(then, peer)->durable < last.index)
@@ -118,6 +124,60 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
         was_lost ? wait_format(q, "; the %s before them%s", trace_envelope_of(last->send)->type,
                                wait_loss(q, last->end))
                  : "");
+    return true;
+}
+
+/* The appends with which a follower has been catching up since the last fault or repair. */
+typedef struct batches {
+    uint64_t n, entries;
+    const trace_event *first_send;
+    bool are_serial; /* each was sent only after the one before it had been appended */
+} batches;
+
+static batches full_batches(const inquiry *q, sim_id leader, sim_id peer, uint64_t size)
+{
+    batches found = {.are_serial = true};
+    for (const trace_event *e = q->now; e->seq > q->changed && e > q->t->events; e--) {
+        if (e->kind != SIM_EVENT_APPEND || e->node_id != peer)
+            continue;
+        const trace_event *delivery = trace_delivery_behind(q->t, e);
+        if (e->as->append.n != size || !delivery || trace_sender(delivery) != leader)
+            break;
+        found.are_serial &= !found.first_send || found.first_send > e;
+        found.first_send = trace_send_of(q->t, delivery);
+        found.entries += size;
+        found.n++;
+    }
+    return found;
+}
+
+bool wait_say_small_batches(inquiry *q, sim_id leader, sim_id peer)
+{
+    const uint64_t size = trace_model_options(q->model, leader)->batch_max;
+    const trace_event *latest = q->servers[peer].latest[SIM_EVENT_APPEND];
+    if (!q->timers_run || q->t->foreign || !latest)
+        return false;
+    const batches b = full_batches(q, leader, peer, size);
+    if (b.n < BATCHES_MIN)
+        return false;
+    const sim_us us = q->now_us - b.first_send->at_us;
+    if ((q->now_us - latest->at_us) * 2 > us) /* it has come to a halt */
+        return false;
+    wait_cite(q, latest);
+    wait_cover(q, b.first_send->at_us, q->now_us);
+    wait_say(q, WAIT_DETAIL,
+             "%s is still catching up, with %s in each %s%s%s: %s entries in %s",
+             wait_name(q, peer),
+             size == 1 ? "one entry" : wait_format(q, "%s entries", wait_number(q, size)),
+             b.are_serial ? "round trip" : "message",
+             wait_option(q, TRACE_OPTION_batch_max, sim_one(leader)),
+             wait_option(q, TRACE_OPTION_pipeline_max, sim_one(leader)),
+             wait_number(q, b.entries), wait_time(q, us));
+    uint32_t kept = 0; /* a fault that is over counts only if it has taken more of the time */
+    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
+        if (d->us > us || d->leg.to_us > b.first_send->at_us)
+            q->delays.at[kept++] = *d;
+    q->delays.n = kept;
     return true;
 }
 

@@ -211,6 +211,25 @@ static clause other_refusal(inquiry *q, const trace_call *call)
     return verbs(q, "refuses", "refuse", rest);
 }
 
+/* Whether the receiver no longer has what its refusal rests on. */
+static bool is_outdated(const inquiry *q, const trace_call *call)
+{
+    if (!trace_message_arrived(call->request) || q->t->foreign)
+        return false;
+    const sim_id id = trace_envelope_of(call->request.send)->head.to;
+    const trace_node then = trace_node_after(q->past, id, call->request.end->seq - 1);
+    const trace_node *now = wait_node(q, id);
+    const trace_objection objection = trace_call_objection(q->t, call);
+    if (objection == TRACE_OBJECTION_LEADER)
+        return !sim_equals(then.leader, now->leader);
+    if (objection == TRACE_OBJECTION_TERM)
+        return then.term != now->term;
+    const bool is_stale = trace_envelope_of(call->request.send)->head.term < then.term;
+    return (call->reply.send || objection == TRACE_OBJECTION_LOG) &&
+           (!sim_same_entry(then.last, now->last) ||
+            (objection != TRACE_OBJECTION_LOG && is_stale && then.term != now->term));
+}
+
 static clause refusal(inquiry *q, const trace_call *call)
 {
     static clause (*const words[])(inquiry *, const trace_call *) = {
@@ -219,7 +238,12 @@ static clause refusal(inquiry *q, const trace_call *call)
         [TRACE_OBJECTION_LEADER] = has_leader,
     };
     assert(call->reply.send || call->request.end);
-    return words[trace_call_objection(q->t, call)](q, call);
+    clause c = words[trace_call_objection(q->t, call)](q, call);
+    if (is_outdated(q, call)) {
+        c.singular = wait_in_past(q, c.singular);
+        c.plural = wait_in_past(q, c.plural);
+    }
+    return c;
 }
 
 static clause chunks(inquiry *q, const trace_call *call)
@@ -261,7 +285,7 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
     else if (q->timers_run)
         rest = wait_format(q, " is still in flight%s", latency_of(q, leg->send));
     else
-        needs_settle = !is_useless;
+        needs_settle = !is_useless && !q->later_seq;
     q->advises_wait |= needs_settle;
     return (clause){wait_format(q, "the %s %s ", m->type, call->reply.send ? "from" : "to"),
                     rest, rest, needs_settle};
@@ -313,7 +337,8 @@ const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum)
                : sum->objections[most] * 2 > sum->failed
                    ? "in most of them, the votes are split"
                    : "";
-    return wait_format(q, "when %s asks, %s%s", wait_name(q, call->campaign->node),
+    return wait_format(q, "when %s %s, %s%s", wait_name(q, call->campaign->node),
+                       is_outdated(q, call) ? "asked" : "asks",
                        wait_name(q, trace_envelope_of(call->request.send)->head.to),
                        refusal(q, call).singular);
 }

@@ -62,14 +62,15 @@ wait_request wait_failed_request(const inquiry *q)
     return original.has_failed ? original : r;
 }
 
-/* The event that has first committed its entry, or NULL. */
+/* The event that has first committed its entry, before or after its answer; or NULL. */
 static const trace_event *commit_of(const inquiry *q, wait_request r)
 {
     if (!r.index)
         return NULL;
     trace_commits commits;
     trace_commits_find(q->t, &commits);
-    const uint64_t seq = trace_commits_first(&commits, (sim_entry_id){r.index, r.term}, q->seq);
+    const uint64_t seq = trace_commits_first(&commits, (sim_entry_id){r.index, r.term},
+                                             q->later_seq ? q->later_seq : q->seq);
     trace_commits_free(&commits);
     return trace_event_numbered(q->t, seq);
 }

@@ -110,9 +110,7 @@ static const char *effect_words(inquiry *q, const trace_fault_span *f)
     assert(f->nodes);
     if (f->kind == TRACE_FAULT_CLOCK_SKEWED || f->kind == TRACE_FAULT_CLOCK_DRIFTS)
         return clock_words(q, f);
-    /* differences.c explains an answer at its own moment, and the fault may have ended since.
-     */
-    if (!f->ended && q->now->kind == SIM_EVENT_RESPONSE)
+    if (!f->ended && (q->later_seq || q->now->kind == SIM_EVENT_RESPONSE))
         return "was in force at the time of the answer";
     const effects seen = effects_of(q, f);
     const char *dormant = dormant_words(q, f, seen);

@@ -404,9 +404,12 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
         sim_text text = {0};
         out->lines[i] = q->sentences[i];
         out->lines[i].text[0] = '\0';
-        put_instants(q, q->sentences[i].text, false, &text);
+        const char *words = q->sentences[i].text;
+        if (q->later_seq && !(doubt && i + 1 == q->sentences_n))
+            words = wait_in_past(q, words);
+        put_instants(q, words, false, &text);
         append(out->lines[i].text, text.at);
-        put_instants(q, q->sentences[i].text, true, &text);
+        put_instants(q, words, true, &text);
         append(out->lines[i].in_ms, text.at);
         sim_text_free(&text);
     }

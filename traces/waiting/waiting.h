@@ -33,7 +33,8 @@ typedef struct trace_waiting_line {
     uint32_t first_shown; /* the one that its text shows first, or 0 */
     bool is_row; /* of a path: its text is indented; a further clause has no duration */
     /* What it claims is about this time, and about no event after `as_of`.  The two ends are
-     * equal for a sentence about one moment.  tests/claims/ checks each clause in that period.
+     * equal for a sentence about one moment.  tests/claims/ finds the end of a reason by
+     * itself, and learns from these only which part of a wait a row is about.
      */
     sim_us from_us, to_us;
     uint64_t as_of;
@@ -68,7 +69,8 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
 /* Explains the moment after event seq, in time linear in seq. False: nothing waits there.
  *
  * If that event is a failed expectation, its condition is explained. Otherwise the cluster is
- * examined for a missing leader, an open request or a server that is behind. */
+ * examined for a missing leader, an open request or a server that is behind.  If the condition
+ * fails because of a request's answer, the reason ends with that answer. */
 bool trace_why_waiting(const trace *t, uint64_t seq, trace_waiting *out);
 /* For the report of the failed expectation at seq: what it waits for, or else where its actual
  * value comes from.  False: neither is known. */
@@ -77,7 +79,7 @@ bool trace_why_it_fails(const trace *t, uint64_t seq, trace_waiting *out);
  * or of the end of a recording that is stuck.  False: it has none. */
 bool trace_why_run_fails(const trace *t, trace_waiting *out);
 /* For a run that has ended at an impossible command: a failed `elect`, or one that selects a
- * message that is lost.  False: no cause is known. */
+ * message that is lost or a leader that is missing.  False: no cause is known. */
 bool trace_why_command_fails(const trace *t, trace_waiting *out);
 /* Explains what the last command waits for at the end of the trace, if it has this verb:
  * `elect` or `never`. Neither leaves a failed expectation when its goal is not reached. */
