@@ -25,6 +25,7 @@ import request_claims
 import row_claims
 from context import Context
 from grammar import TIME, reason, summary
+from periods import present_verbs
 from run_record import Run, microseconds
 
 CHECKS = (
@@ -57,15 +58,19 @@ def claims_of_reason(c, line):
         c.row_us = microseconds(row[1]) if row else None
 
     c.begin_line(line)
+    if c.is_over:
+        verbs = present_verbs(text)
+        yield c.claim("past tense", text, tuple(verbs), not verbs)
     if row and row[1]:
         c.is_rest = line["from_us"] == line["to_us"]
         is_within = c.whole[0] <= line["from_us"] and line["to_us"] <= c.whole[1]
         fits = c.row_us * 0.9949 <= (
             c.whole[1] - c.whole[0] if c.is_rest else line["to_us"] - line["from_us"]
         )
-        # Unless it says "on and off", a row omits at most a fifth of the whole wait.
-        omitted_us = line["to_us"] - line["from_us"] - c.row_us
-        fits &= text.startswith("on and off") or omitted_us * 5 <= c.whole[1] - c.whole[0]
+        # Unless it says "on and off", a row omits at most a fifth of its stretch.
+        stretch_us = line["to_us"] - line["from_us"]
+        fits &= text.startswith("on and off") or stretch_us * 0.795 <= c.row_us
+        c.rows_us += c.row_us
         yield c.claim("a row's time", row[1], (c.row_us,), fits and (is_within or c.is_rest))
     for found in OPTION.finditer(text):
         yield from reason.read(c, found[1])
@@ -85,9 +90,8 @@ def claims_of_reason(c, line):
 def is_quotation(c, text):
     e = c.cited[0]
     own = e.get(QUOTING.get(e["kind"], ""), "")
-    return own and text.removeprefix("meanwhile, ").removeprefix(f"{e['node']}: ").startswith(
-        " ".join(own.split())[:20]
-    )
+    words = text.removeprefix("meanwhile, ").removeprefix(f"{e['node'] or e.get('on')}: ")
+    return own and words.startswith(" ".join(own.split())[:20])
 
 
 def claims_of_row(c, line):
@@ -112,13 +116,20 @@ def claims_of_row(c, line):
 
 
 def claims_of(path, paragraphs):
+    return claims_in(Run(path), paragraphs)
+
+
+def claims_in(run, paragraphs):
     """Yields the heading, the line and the claim of each clause."""
-    run = Run(path)
     for paragraph in paragraphs:
         c = Context(run, paragraph["heading"], " ".join(x["text"] for x in paragraph["lines"]))
         for line in paragraph["lines"]:
             for claim in (claims_of_row if c.is_summary else claims_of_reason)(c, line):
                 yield paragraph["heading"], line["text"], claim
+        if c.rows_us:  # they may leave out a sixth
+            whole_us = c.whole[1] - c.whole[0]
+            adds_up = whole_us * 0.828 <= c.rows_us <= whole_us * 1.0051
+            yield paragraph["heading"], "", c.claim("the rows' sum", "", (c.rows_us,), adds_up)
         if c.is_summary and c.told:
             yield (
                 "Summary",

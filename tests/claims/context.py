@@ -3,6 +3,7 @@
 import re
 
 from grammar import Claim, placeholders
+from periods import end_of_reason
 
 
 class Context:
@@ -10,6 +11,12 @@ class Context:
         self.run, self.paragraph = run, paragraph
         self.failure = next((e["seq"] for e in run.find("expect", passed="no")), len(run.events))
         self.is_summary = heading == "Summary"
+        # The trace decides where a reason ends, and not the program.
+        self.end, self.is_over = self.failure, False
+        if heading.startswith(("Why it", "The outage")):
+            self.end, self.is_over = end_of_reason(run, run.event(self.failure), paragraph)
+        elif self.is_summary:
+            self.end = None
         self.has_plain_names = all(re.fullmatch(r"n\d+", x) for x in run.nodes)
         names = "|".join(map(re.escape, sorted(run.nodes, key=len, reverse=True)))
         self.node_pattern = r"n\d+" if self.has_plain_names else f"(?:{names})"
@@ -19,14 +26,16 @@ class Context:
         self.lagging = None  # the node that lacks that entry, or its commit
         self.awaits_news = False  # it has the entry
         self.needs_replies = None  # the leader that waits for a quorum
+        self.read_index = None
         self.load = None  # its name
         self.whole = None  # the two ends of the outage or the request that the rows divide
         self.node = None  # "it"; in a row, where the request waits
         self.row_us = None
+        self.rows_us = 0  # of all rows so far
         self.command = None
         self.told = []  # the campaigns that the rows of a summary have counted
         self.too_few = None  # the nodes that the clause before has named as no quorum
-        self.line = self.rest = None
+        self.line = self.clause = self.rest = None
 
     def begin_line(self, line):
         self.line = line
@@ -34,7 +43,8 @@ class Context:
 
     def begin_sentence(self):
         run, line = self.run, self.line
-        self.from_us, self.to_us, self.now = line["from_us"], line["to_us"], line["as_of"]
+        self.from_us, self.to_us = line["from_us"], line["to_us"]
+        self.now = self.end or line["as_of"]
         self.cited = [run.event(seq) for seq in line["events"]]
         self.first = self.last = self.now
         if self.row_us is not None:

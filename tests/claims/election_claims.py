@@ -6,6 +6,8 @@ from fault_claims import command_of
 from grammar import is_shortened, reason
 from run_record import CAMPAIGNING, LOG_REQUESTS, VOTE_REQUESTS, is_ahead
 
+LINK_OPS = ("link", "hold", "release")
+
 # ---- who leads ----
 
 
@@ -130,12 +132,21 @@ def raises_term(c):
     )
 
 
+def timer_starts(c):
+    """The start of the run, and the times of all faults, repairs and ends of offices."""
+    moments = [x for x in c.run.turns if x <= c.now]
+    moments += [e["seq"] for kind in ("heal", "restart", "resume") for e in c.find(kind)]
+    moments += [e["seq"] for e in c.find("disk", write=0) + c.find("command", op=LINK_OPS)]
+    return {0, *map(c.run.time, moments)}
+
+
 @reason("has not started", r"<ns> ha(?:s|ve) not started (an|a new) election(?: within <t>)?")
 def has_not_started(c, nodes, which, time):
     since_us = c.run.time(c.now) - (time or 0) * 0.994
     own = [x for x in c.run.campaigns if x.node in nodes and x.began <= c.now]
     return (
         bool(own) == (which == "a new")
+        and (not time or any(time.is_about(c.run.time(c.now) - us) for us in timer_starts(c)))
         and not any(c.run.time(x.began) > since_us for x in own)
         and not any(c.state(x).role in CAMPAIGNING and series_of(c, x) for x in nodes)
     )
@@ -275,9 +286,15 @@ def ignored_leader(c, follower, leader, rival):
 @reason("has missed its removal", r"<n> still takes itself for a voter, despite <command> \(<at>\)")
 def missed_removal(c, node, text, at):
     command_of(c, text, at)
-    return node in c.state(node).config.voters and any(
-        node not in c.state(x).config.voters for x in c.run.nodes
-    )
+
+    def is_unaware(seq):
+        voters = {x: c.run.state(x, seq).config.voters for x in c.run.nodes}
+        return node in voters[node] and any(node not in x for x in voters.values())
+
+    if "takes" in c.clause:
+        role = c.run.state(node, c.failure).role
+        return is_unaware(c.failure) and role in (*CAMPAIGNING, "leader")
+    return any(is_unaware(x.began) for x in c.run.campaigns if x.node == node and x.began <= c.now)
 
 
 @reason("got votes", r" and got only its own vote(?: and (?:that|those) of <ns>)?")
@@ -327,13 +344,24 @@ def quorum_by_itself(c, node, has_not):
 
 @reason("cannot win", r"<n> cannot win these votes until a leader has updated its log")
 def cannot_win(c, node):
-    willing = {
-        x
-        for x in c.run.side(node, c.now)
-        if not is_ahead(c.state(x).last, c.state(node).last)
-        and not c.run.faults("disk held", x, "", c.now, c.now)
-    }
-    return not c.run.is_quorum(node, willing, c.now)
+    side = c.run.side(node, c.now)
+    able = {x for x in side if not c.run.faults("disk held", x, "", c.now, c.now)}
+    willing = {x for x in able if not is_ahead(c.state(x).last, c.state(node).last)}
+    return c.run.is_quorum(node, able, c.now) and not c.run.is_quorum(node, willing, c.now)
+
+
+@reason(
+    "has the votes of a quorum",
+    r"<n> has the votes of a quorum \(<ns>\) in term <k>, but has not become leader",
+)
+def has_quorum_of_votes(c, node, voters, term):
+    replies = [c.run.sends[e["id"]] for e in c.find("deliver", node, type="RequestVoteReply")]
+    granted = {e["from"] for e in replies if (e["granted"], e["term"]) == ("yes", term)}
+    return (
+        (c.state(node).role, c.state(node).term) == ("candidate", term)
+        and voters == granted | {node}
+        and c.run.is_quorum(node, voters, c.now)
+    )
 
 
 @reason("a pre-vote raises no term", "a pre-vote raises no term unless a majority grants it")
@@ -390,18 +418,25 @@ def gave_votes(c, voters, count, candidates):
 
 @reason(
     "refused new terms",
-    r"<ns> refused <k> vote requests? of <ns>; each had a new term, "
-    "which in this engine restarts the election timer",
+    r"<ns> refused <k> vote requests? of <ns> and never campaigned; each had a new term, "
+    "with which some engines restart the election timer",
 )
 def refused_new_terms(c, voters, count, candidates):
-    return count <= sum(
-        x.delivery["seq"] <= c.now
+    """It cites the first refusal of each."""
+    firsts = {x: next(e for e in c.cited if (e["kind"], e["node"]) == ("term", x)) for x in voters}
+    refused = sum(
+        c.run.input_of(firsts[voter])["seq"] <= x.delivery["seq"] <= c.now
         and x.request["type"] == "RequestVote"
-        and (x.is_refused or not x.reply)
+        and (x.is_refused or not x.reply or x.reply["seq"] > c.now)
         and x.request["term"] > c.run.state(voter, x.delivery["seq"] - 1).term
         for voter in voters
         for node in candidates - {voter}
         for x in c.run.calls(node, voter)
+    )
+    if c.row_us:
+        return count <= refused
+    return count <= refused < count * 1.2 + len(voters) and not any(
+        x.node in voters and firsts[x.node]["seq"] < x.began <= c.now for x in c.run.campaigns
     )
 
 
@@ -671,7 +706,7 @@ def no_term(c):
 def elections_go_back(c, count, total, text, at):
     first = min(e["seq"] for e in c.find("command") if at.has(e) and is_shortened(text, e["text"]))
     terms = measured_terms(c)
-    return total == len(terms) and count <= sum(e["seq"] > first for e in terms)
+    return total == len(terms) and 1 < count <= sum(e["seq"] > first for e in terms)
 
 
 @reason("campaigns fail", r"(?:at least )?<k> campaigns fail( while no leader works)?")

@@ -127,13 +127,34 @@ def restart_reset(c, at):
 
 @reason("leader has no entry", r"the leader <n> has no entry <k>")
 def leader_has_no_entry(c, leader, index):
-    return leader == c.leader and c.state(leader).last[0] < index
+    """That is the one which the condition or a read waits for."""
+    failure = c.run.event(c.failure)
+    wanted = [int(x) for text in failure.get("wanted", ()) for x in re.findall(r"^\d+", text)]
+    is_awaited = index in wanted or index == c.read_index
+    return leader == c.leader and c.state(leader).last[0] < index and is_awaited
 
 
 @reason("is catching up", r"<n> is still catching up: it appended <e> in the last <t>")
 def catching_up(c, node, entry, time):
     return c.state(node).last == entry and time.is_about(
         c.run.time(c.now) - c.find("append", node)[-1]["at_us"]
+    )
+
+
+@reason(
+    "small batches",
+    r"<n> is still catching up, with (?:one entry|<k> entries) in each (round trip|message): <k> "
+    r"entries in <t>",
+)
+def small_batches(c, node, size, unit, count, time):
+    size = size or 1
+    appends = c.find("append", node)[-(count // size) :]
+    sends = [c.run.sends[c.run.input_of(e)["id"]] for e in appends]
+    is_serial = all(e["seq"] < send["seq"] for e, send in zip(appends, sends[1:], strict=False))
+    return (
+        [len(e["entries"]) for e in appends] * size == [size] * count
+        and is_serial == (unit == "round trip")
+        and time.is_about(c.run.time(c.now) - sends[0]["at_us"])
     )
 
 
@@ -254,9 +275,8 @@ def none_under_way(c):
 
 @reason("arrived later", r"the <type> arrived only later \(<at>\)")
 def arrived_later(c, kind, at):
-    return any(
-        at.has(e) for e in c.find("deliver", c.needs_replies, c.first, type=kind, sender=c.voter)
-    )
+    later = c.run.find("deliver", c.needs_replies, c.first, c.failure, type=kind, sender=c.voter)
+    return any(map(at.has, later))
 
 
 # ---- where a value comes from ----

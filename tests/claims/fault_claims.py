@@ -3,6 +3,7 @@
 import re
 
 from grammar import is_shortened, reason
+from held_up import can_have_taken, covered
 from run_record import LOG_REQUESTS, NEVER, VOTE_REQUESTS, microseconds
 
 WAITS_FOR_WRITE = ("disk held", "reports held", "disk slow", "disk full", "disk fail", "errors")
@@ -84,11 +85,7 @@ def explains(c, faults):
         )
         for f in faults
     )
-    covered = reached = 0
-    for begin, end in spans:
-        covered += max(0, end - max(begin, reached))
-        reached = max(reached, end)
-    return covered * 3 >= c.row_us
+    return covered(spans) * 3 >= c.row_us
 
 
 def all_have(c, kinds, places, lines):
@@ -363,10 +360,9 @@ def has_missed_heartbeat(c):
 @reason("has held this up", r"<command> \(<at>\) has held this up(?: for <t>)?")
 def held_up(c, text, at, time):
     command_of(c, text, at)
-    first = min(e["at_us"] for e in c.find("command", line=c.command["line"]))
-    if time and time * 0.99 > c.run.time(c.now) - (first if c.awaits_news else 0):
+    if time and not can_have_taken(c, c.command["line"], time):
         return False
-    is_about_all = re.search(r"\ball\b|equal|converge", c.run.event(c.now).get("condition", ""))
+    is_about_all = re.search(r"\ball\b|equal|converge", c.run.event(c.failure).get("condition", ""))
     is_about_news = c.awaits_news and not (
         is_about_all and any(f.kind in ("down", "paused", "cut", "held") for f in faults_of(c))
     )

@@ -16,9 +16,57 @@ from functools import cache, lru_cache
 from run_record import microseconds, point
 
 TIME = r"(?:\d[\d.]*(?:us|ms|s|min|h))+"
-VARIABLE_DIGIT = re.compile(r"(?<!step )\d")  # "step 2 of" is a part of a rule
+VARIABLE_DIGIT = re.compile(r"(?<!step )[1-9]")  # "step 2 of" and "0@0" are parts of rules
 # After its words, each clause must end or go on with one of these.
 JOINT = re.compile(r"(?P<stop>\.(?: |$))|; |: |, (?:as|after|but|and) |(?=,? )|$")
+
+# A pattern in the present tense also reads the past.  The keys are pieces of patterns.
+PAST = {
+    "is": "was",
+    "are": "were",
+    "ha(?:s|ve)": "had",
+    "has": "had",
+    "have": "had",
+    "do(?:es)?": "did",
+    "does": "did",
+    "do": "did",
+    "cannot": "could not",
+    "can": "could",
+    "must": "had to",
+    "acts": "acted",
+    "answers": "answered",
+    "asks": "asked",
+    "come": "came",
+    "counts?": "counted",
+    "counts": "counted",
+    "fail": "failed",
+    "fails": "failed",
+    "fires": "fired",
+    "gets?": "got",
+    "hears?": "heard",
+    "ignores": "ignored",
+    "knows?": "knew",
+    "lacks": "lacked",
+    "leads": "led",
+    "loses": "lost",
+    "needs": "needed",
+    "reach": "reached",
+    "reaches": "reached",
+    "refuses?": "refused",
+    "replaces": "replaced",
+    "restart": "restarted",
+    "runs?": "ran",
+    "starts?": "started",
+    "stays": "stayed",
+    "take": "took",
+    "takes": "took",
+    "waits?": "waited",
+    "waits": "waited",
+}
+VERB = re.compile(rf"(?<![\w<])(?:{'|'.join(map(re.escape, PAST))})(?![\w\[?]|\(\?:[se])")
+# For the words that a check gets from such a pattern.
+PRESENT = {"had to": "must", "had": "has", "was": "is", "did": "does", "reached": "reaches"}
+PAST_VERB = re.compile(rf"\b(?:{'|'.join(PRESENT)})\b")
 
 
 class Time(float):
@@ -61,7 +109,7 @@ def placeholders(node, nodes):
         "ns": (rf"{node}(?:(?:, | and ){node}(?![\w-]))*(?: and \d+ more)?", listed),
         "row": (rf"{node}(?:[ –]{node}(?![\w-]))*", listed),  # as a summary lists nodes
         "k": (r"\d+(?:,\d\d\d)*|no|none", lambda x: int(x.replace(",", "")) if x[0] != "n" else 0),
-        "e": (r"\d+(?:@\d+)?", point),
+        "e": (r"0@0|\d+(?:@(?!0\b)\d+|(?![@\d]))", point),  # a bare index has an unknown term
         "t": (TIME, lambda x: Time(microseconds(x))),
         "at": (rf"line \d+|at {TIME}", Place),
         "lines": (r"lines? \d+(?:(?:, | and )\d+)*", lambda x: [*map(int, re.findall(r"\d+", x))]),
@@ -88,8 +136,8 @@ class Claim:
 
 
 class Grammar:
-    def __init__(self):
-        self.rules = []
+    def __init__(self, reads_past):
+        self.rules, self.reads_past = [], reads_past
 
     def __call__(self, kind, *patterns):
         def register(check):
@@ -103,7 +151,7 @@ class Grammar:
         return {kind for kind, _, _ in self.rules}
 
     @cache  # noqa: B019 - there are only two grammars
-    def compiled(self, node):
+    def compiled(self, node, in_past=False):
         """Each rule, with the placeholder of each of its groups."""
         table = placeholders(node, ())
         found = []
@@ -112,7 +160,7 @@ class Grammar:
             text = re.sub(
                 r"<([a-z]+)>",
                 lambda x, n=numbers: f"(?P<{x[1]}_{next(n)}>{table[x[1]][0]})",
-                pattern,
+                VERB.sub(lambda x: f"(?:{x[0]}|{PAST[x[0]]})", pattern) if in_past else pattern,
             )
             regex = re.compile(rf"(?:{text})(?=[.;:, ]|$)")
             names = {i: name.partition("_")[0] for name, i in regex.groupindex.items()}
@@ -121,10 +169,16 @@ class Grammar:
 
     @lru_cache(maxsize=1 << 16)  # noqa: B019 - as above
     def rule_for(self, node, text):
-        """The one that reads the most words at the beginning of the text, or None."""
-        found = [(m.end(), rule) for rule in self.compiled(node) if (m := rule[1].match(text))]
-        end, rule = max(found, key=lambda x: x[0], default=(0, None))
-        return rule if end else None
+        """The one that reads the most words at the beginning of the text, or None; and whether
+        it needs the past tense for that."""
+        found = [
+            (m.end(), rule, in_past)
+            for in_past in {False, self.reads_past}
+            for rule in self.compiled(node, in_past)
+            if (m := rule[1].match(text))
+        ]
+        end, rule, in_past = max(found, key=lambda x: (x[0], not x[2]), default=(0, None, False))
+        return rule if end else None, in_past
 
     def read(self, c, text):
         """Yields the claims of one line."""
@@ -132,19 +186,19 @@ class Grammar:
         text = lowered(c, text)
         seen = set()  # a check may put words back
         while text:
-            rule = self.rule_for(c.node_pattern, shape_of(c, text))
-            if not rule or text in seen:
+            rule, in_past = self.rule_for(c.node_pattern, shape_of(c, text))
+            m = rule and rule[1].match(text)  # a rule may have a number of its own
+            if not m or text in seen:
                 if not text.endswith("…"):  # a line that was too long
                     yield c.claim("unknown", text, (), False)
                 return
             seen.add(text)
-            kind, regex, names, check = rule
-            m = regex.match(text)
+            kind, _, names, check = rule
             values = tuple(
-                table[name][1](x) if name and x is not None else x
+                table[name][1](x) if name and x is not None else in_present(x) if in_past else x
                 for name, x in zip(names, m.groups(), strict=True)
             )
-            c.rest = text[m.end() :]
+            c.clause, c.rest = m[0], text[m.end() :]
             try:
                 holds = bool(check(c, *values))
             except (LookupError, StopIteration, ValueError):  # what it speaks of does not exist
@@ -155,6 +209,12 @@ class Grammar:
             if joint and joint["stop"]:
                 c.begin_sentence()
                 text = lowered(c, text)
+
+
+def in_present(words):
+    """A long text is an engine's own, and has kept its tense."""
+    is_own = words and ";" not in words and "(" not in words
+    return PAST_VERB.sub(lambda x: PRESENT[x[0]], words) if is_own else words
 
 
 def shape_of(c, text):
@@ -171,5 +231,5 @@ def is_shortened(shown, whole):
     return shown == whole or (shown.endswith("…") and whole.startswith(shown[:-1]))
 
 
-reason = Grammar()
-summary = Grammar()
+reason = Grammar(reads_past=True)
+summary = Grammar(reads_past=False)

@@ -172,14 +172,25 @@ def learners_not_listed(c, nodes):
 
 @reason(
     "change does not count yet",
-    r"<n> has the change <e> in its log, but in this engine it counts only when it is (applied|"
-    r"durable) \(`help config`\)",
+    r"<ns> ha(?:s|ve) the (?:change <e>|removal of <ns> \(<e>\)) in (?:its log|their logs), but in "
+    r"this engine it counts only when it is (applied|durable) \(`help config`\)",
 )
-def does_not_count_yet(c, node, entry, stage):
+def does_not_count_yet(c, nodes, change, removed, removal, stage):
+    entry = change or removal
+    commands = [e["command"].split() for e in c.find("request") if e["command"].strip()]
     return (
         c.run.header["members_count"] == stage
-        and c.run.has(node, entry, c.now)
-        and getattr(c.state(node), stage) < entry[0]
+        and all(
+            c.run.has(x, entry, c.now)
+            and " config" in c.run.entry(x, entry[0], c.now)[1]
+            and getattr(c.state(x), stage) < entry[0]
+            and (removed or set()) <= c.state(x).config.voters
+            for x in nodes
+        )
+        and all(
+            any(verb == ("remove" if x in words else "reconfigure") for verb, *words in commands)
+            for x in removed or ()
+        )
     )
 
 

@@ -1,9 +1,12 @@
 """Claims about messages: where one is, how it was lost, and why it was refused."""
 
 import re
+from statistics import mean
 
+from election_claims import series_of
 from fault_claims import in_period
 from grammar import reason
+from periods import present_verbs
 from run_record import LOG_REQUESTS, VOTE_REQUESTS, is_ahead, point
 
 RECENT = 40  # messages on one link; an older one is no news
@@ -104,7 +107,8 @@ def is_kept_by(c, send, at):
         for kind in ("held", "type held")
         for f in c.run.faults(kind, send["from"], send["to"], send["seq"], c.last)
     ]
-    return any(at.has(e) for e in holds + [c.run.event(f.began) for f in faults])
+    orders = [e for e in holds if c.run.command_at(e["seq"])["verb"] in ("hold", "delay")]
+    return any(at.has(e) for e in orders + [c.run.event(f.began) for f in faults])
 
 
 @reason("held", r" (is|was) (held|delayed)(?: until <t>)? \(<at>\)")
@@ -328,8 +332,9 @@ def objections(run, call):
     return found | ({VOTE} if has_voted and request["type"] == "RequestVote" else set())
 
 
-def each_peer(c, peers, types, holds):
-    """Whether a recent call to each peer, which has arrived in the period, is so."""
+def each_peer(c, peers, types, holds, lasting=lambda _: None):
+    """Whether a recent call to each peer, which has arrived in the period, is so.  In the present
+    tense, the peer must still have the part of its state that `lasting` picks."""
 
     def calls(caller, peer):
         found = [
@@ -346,7 +351,12 @@ def each_peer(c, peers, types, holds):
     def voter_of(call):
         return c.run.state(call.delivery["node"], call.delivery["seq"] - 1)
 
-    return all(any(holds(x, voter_of(x)) for x in calls(*pair)) for pair in peers_of(c, peers))
+    def is_so(call):
+        voter, now = voter_of(call), c.state(call.delivery["node"])
+        is_current = lasting(voter) == lasting(now) or now.down or not present_verbs(c.clause)
+        return is_current and holds(call, voter)
+
+    return all(any(map(is_so, calls(*pair))) for pair in peers_of(c, peers))
 
 
 def is_answered(c, call):
@@ -396,6 +406,7 @@ def refuses_for_leader(c, peers, ignored, leader):
             and bool(ignored) != bool(x.reply)
             and voter.leader == (leader or x.delivery["node"])
         ),
+        lambda s: s.leader,
     )
 
 
@@ -421,6 +432,7 @@ def refuses_for_log(c, peers, unanswered, own, offered, fields):
                 else x.is_refused and has_fields(x.reply, fields)
             )
         ),
+        lambda s: s.last,
     )
 
 
@@ -438,6 +450,7 @@ def is_in_later_term(c, peers, term, caller, own):
             peers,
             VOTE_REQUESTS,
             lambda x, voter: TERM in objections(c.run, x) and voter.term == term,
+            lambda s: s.term,
         )
     )
 
@@ -486,7 +499,7 @@ def compares_rightly(c, call, voter, words):
     return words == "reason unknown" and not call.stated
 
 
-@reason("refuses", rf"{PEERS} (refuse|ignore)s? <type> \(((?:[^()]|\([^()]*\))*)\)")
+@reason("refuses", rf"{PEERS} (refuse|ignore)[sd]? <type> \(((?:[^()]|\([^()]*\))*)\)")
 def refuses(c, peers, verb, kind, details):
     def holds(call, voter):
         if call.request["type"] != kind or (
@@ -500,7 +513,7 @@ def refuses(c, peers, verb, kind, details):
         rest = details.removeprefix(call.stated or "")
         return all(compares_rightly(c, call, voter, x) for x in rest.split("; ") if x)
 
-    return each_peer(c, peers, kind, holds)
+    return each_peer(c, peers, kind, holds, lambda s: verb == "refuse" and s.last)
 
 
 @reason("has not answered", rf"{PEERS} ha(?:s|ve) not answered <type>")
@@ -534,9 +547,13 @@ def asks(c, node):
     return any(x.node == node for x in c.rows[1])
 
 
+def campaigns_meant(c):
+    """Those that a row has counted, or else those of the running nodes since they had a leader."""
+    return c.rows[1] if c.rows else [x for node in c.running for x in series_of(c, node)]
+
+
 def late_replies(c):
     """How long each took that has come after its campaign had ended."""
-    campaigns = c.rows[1] if c.rows else [x for x in c.run.campaigns if x.began <= c.now]
     return [
         [
             end["at_us"] - call.request["at_us"]
@@ -547,14 +564,13 @@ def late_replies(c):
             and (end := c.run.end_of(call.reply, c.now)).get("kind") == "deliver"
             and end["seq"] > x.ended
         ]
-        for x in campaigns
-        if c.rows or not c.callers or x.node in c.callers or "take" in c.words
+        for x in campaigns_meant(c)
+        if c.rows or not c.callers or x.node in c.callers or "timeout" in c.clause
     ]
 
 
 @reason("late replies", "replies come after their campaigns have ended")
 def replies_are_late(c):
-    c.words = ""
     if not c.rows and any(
         call.delivery and call.request in x.requests and x.ended < call.delivery["seq"] <= c.now
         for x in c.run.campaigns
@@ -570,17 +586,16 @@ def replies_are_late(c):
     "replies outlast the timeout", r"replies take <t>, but the election timeout fires every <t>"
 )
 def replies_outlast(c, trip, period):
-    c.words = "take"
     trips = [us for x in late_replies(c) for us in x]
     lengths = [
         c.run.time(x.ended) - c.run.time(x.began)
-        for x in c.run.campaigns
-        if x.ended <= c.now and not x.won
+        for x in campaigns_meant(c)
+        if x.ended <= c.now
     ]
     return (
         trip >= period
-        and min(trips) * 0.99 <= trip <= max(trips) * 1.01
-        and min(lengths) * 0.99 <= period <= max(lengths) * 1.01
+        and abs(trip - mean(trips)) <= trip * 0.2
+        and abs(period - mean(lengths)) <= period * 0.2
     )
 
 

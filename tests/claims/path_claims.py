@@ -28,6 +28,16 @@ def is_period(c, begin, end):
     return begin.is_about(c.line["from_us"]) and end.is_about(c.line["to_us"])
 
 
+def begins_outage(c, us, served):
+    """The first request after a success is due within one interval, unless the load was off."""
+    loads = [e for e in c.find("command", verb="load") if e.get("load", "") == c.load]
+    starts = served + [e["at_us"] for e in loads + c.find("section")]
+    every = max(e.get("every_us", 0) for e in loads)
+    latest = max(x for x in starts if x <= us)
+    timers = c.run.find("timer", None, c.run.before(latest), c.run.until(us))
+    return us - latest <= every or any(not c.run.time_flows(e["seq"]) for e in timers)
+
+
 @reason(
     "no success",
     rf"no {LOAD} succeeded from <t> to (the end at |<command> \(<at>\) at )?<t>"
@@ -50,12 +60,15 @@ def no_success(c, noun, load, begin, is_open, text, at, end, count):
         and not is_prepared
         and b <= c.run.time(c.failure)
     ]
+    is_ending = [e["seq"] for e in c.run.successes(c.load) if e["at_us"] == last and not is_open]
     return (
         is_period(c, begin, end)
+        and begins_outage(c, first, served)
+        and (is_open or c.now in is_ending)
         and not any(first < us < last for us in served)
         and (is_open or last in served)
         and (noun == "read") == ("reads" in load_command(c))
-        and not (count and (longer or count > len(served) + len(breaks)))
+        and (count is None or (not longer and 1 < count <= len(served) + len(breaks)))
     )
 
 
@@ -67,7 +80,20 @@ def request_took(c, name, load, verb, time, begin):
     response = response_of(c, latest)
     has_ended = bool(response) and not c.run.is_retried(latest, response)
     end_us = response["at_us"] if has_ended else c.run.time(c.now)
-    return bool(load) or (
+    if load:  # its wait begins when it is due, and ends when its client has the answer
+        ends = c.run.find("client", after=x.request["seq"], name=load)
+        end = next((e for e in ends if not e["outcome"].endswith("_cut")), None)
+        has_ended = verb == "took"
+        end_us = end["at_us"] if has_ended else c.run.time(c.now)
+        return (
+            c.whole[0] <= x.request["at_us"]
+            and begin.is_about(c.whole[0])
+            and end_us == c.whole[1]
+            and time.is_about(end_us - c.whole[0])
+        )
+    c.whole = x.request["at_us"], end_us
+    c.end = c.now = response["seq"] if has_ended else c.now
+    return (
         begin.is_about(x.request["at_us"])
         and has_ended == (verb == "took")
         and time.is_about(end_us - x.request["at_us"])

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Runs random scenarios that fail, and checks each claim of their reasons and summaries.
+"""Runs random scenarios, and checks each claim of their reasons and summaries.
 
+The scenarios of this file fail.  Those of other_runs.py may also pass or violate an invariant.
 It fails if a claim is false, or of a kind that has no check."""
 
 import argparse
@@ -15,6 +16,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 
 import checker
+import other_runs
 import random_scenarios
 import templates
 from grammar import reason, summary
@@ -125,7 +127,12 @@ def failures(program, seeds, engine, folder):
 
 
 def failures_of(program, texts, engine, folder):
-    """The traces of the scenarios that fail.  A table of several scenarios needs no reruns."""
+    paths = traces_of(program, texts, engine, folder)
+    return [x for x in paths if b'"result":"failed"' in x.read_bytes()[-2000:]]
+
+
+def traces_of(program, texts, engine, folder):
+    """A table of several scenarios needs no reruns."""
     names = [f"{name}.scenario" for name in texts]
     for name, text in zip(names, texts.values(), strict=True):
         Path(folder, name).write_text(text, "utf-8")
@@ -144,7 +151,7 @@ def failures_of(program, texts, engine, folder):
         check=False,
     )
     paths = [Path(folder, f"out/json/{name}.trace.jsonl") for name in texts]
-    return [x for x in paths if x.exists() and b'"result":"failed"' in x.read_bytes()[-2000:]]
+    return [x for x in paths if x.exists()]
 
 
 @dataclass
@@ -182,12 +189,29 @@ def check(program, print_claims, first_seed, count, engine="native", sample=None
     return sample
 
 
+def check_other(program, print_claims, generator, seeds, engine="native", sample=None):
+    """Adds the run of each seed to the sample."""
+    sample = sample or Sample()
+    for first in range(0, len(seeds), BATCH):
+        texts = {seed: generator(seed, engine) for seed in seeds[first : first + BATCH]}
+        with tempfile.TemporaryDirectory(prefix="claims-") as folder:
+            paths = traces_of(program, texts, engine, folder)
+            if len(paths) * 2 < len(texts):
+                raise RuntimeError(f"only {len(paths)} of {len(texts)} scenarios ran on {engine}")
+            sample.add(print_claims, paths)
+    return sample
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("wavetank", type=Path)
     parser.add_argument("print_claims", type=Path)
     parser.add_argument(
-        "samples", nargs="+", metavar="ENGINE=FAILURES", help="such as native=300 or mine.so=50"
+        "samples",
+        nargs="+",
+        metavar="[GENERATOR:]ENGINE=RUNS",
+        help="such as native=300, mine.so=50 or recoveries:native=100; the generators are "
+        + ", ".join(other_runs.GENERATORS),
     )
     parser.add_argument("--first-seed", type=int, default=1)
     parser.add_argument(
@@ -198,17 +222,25 @@ def main():
     )
     args = parser.parse_args()
     sample = Sample()
-    for engine, count in (x.rsplit("=", 1) for x in args.samples):
+    for name, count in (x.rsplit("=", 1) for x in args.samples):
+        kind, _, engine = name.partition(":")
+        generator = other_runs.GENERATORS.get(kind)
+        engine = engine if generator else name
         path = engine if engine == "native" else str(Path(engine).resolve())
         if args.show:
-            print(scenario(args.show, path).text(), end="")
+            text = generator(args.show, path) if generator else scenario(args.show, path).text()
+            print(text, end="")
             return 0
-        before = len(sample.problems)
-        check(args.wavetank.resolve(), args.print_claims, args.first_seed, int(count), path, sample)
+        before, programs = len(sample.problems), (args.wavetank.resolve(), args.print_claims)
+        if generator:
+            seeds = range(args.first_seed, args.first_seed + int(count))
+            check_other(*programs, generator, seeds, path, sample)
+        else:
+            check(*programs, args.first_seed, int(count), path, sample)
         seeds = {x.split(":")[0] for x in sample.problems[before:]}
         print(
             *sample.problems[before:],
-            f"{engine}: {len(seeds)} of {count} failures have a false or unknown claim",
+            f"{name}: {len(seeds)} of {count} runs have a false or unknown claim",
             sep="\n",
             flush=True,
         )

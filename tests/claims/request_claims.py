@@ -98,7 +98,7 @@ def committed_anyway(c, node, entry, at):
     return (
         e["node"] == node
         and at.has(e)
-        and e["seq"] <= c.now
+        and e["seq"] <= c.failure
         and point(response_of(c, c.attempt).get("at", "{}@{}".format(*entry))) == entry
     )
 
@@ -138,7 +138,7 @@ def answered_at_once(c, node, name, at):
 def applied_is_ok(c):
     return any(
         e["answer"]
-        for e in c.find("response", status="ok", name=tuple(c.run.event(c.now)["about"]))
+        for e in c.find("response", status="ok", name=tuple(c.run.event(c.failure)["about"]))
     )
 
 
@@ -181,6 +181,7 @@ def has_confirmed(c, nodes, leader):
 
 @reason("the library has confirmed", r"the library has confirmed the read at index <k>")
 def library_confirmed(c, index):
+    c.read_index = index
     words = f"read R{c.attempt.request['id']} ready at {index}"
     return any(words in e.get("library_reports", "") for e in c.run.events[: c.now])
 
@@ -438,7 +439,7 @@ def answered_rounds(c, since_us):
         """The built-in core numbers its rounds, and an append between two begins none."""
         if c.run.header["engine"] != "native":
             return send["at_us"]
-        same = c.find("send", c.node, type=LOG_REQUESTS, term=term, round=send.get("round"))
+        same = c.run.find("send", c.node, type=LOG_REQUESTS, term=term, round=send.get("round"))
         return same[0]["at_us"]
 
     return {

@@ -6,7 +6,7 @@ import re
 
 from grammar import is_shortened, summary
 from message_claims import LEADER, LOG, TERM, VOTE, objections
-from run_record import LOG_REQUESTS, NEVER, members, microseconds, point, seq_of
+from run_record import LOG_REQUESTS, NEVER, members, microseconds, point, replaces_disk, seq_of
 
 RANGE = r"<e>(?:…<e>)?"
 LINKS = r"(on all links|(?:(?:[\w–-]+ )+[→↔](?: (?!is\b|are\b)[\w–-]+)+(?:, (?=[^→↔:;]+[→↔]))?)+)"
@@ -169,6 +169,14 @@ def counts_all_campaigns(c):
     return sorted(c.told) == sorted(failed)
 
 
+def is_stranger(c, call):
+    """A library does not say why it refuses, so then the members of the voter decide."""
+    if call.stated:
+        return "not a member" in call.stated
+    own = c.run.state(call.delivery["node"], call.delivery["seq"] - 1).config
+    return call.is_refused and call.request["from"] not in own.voters | own.learners
+
+
 def has_met(c, x, voter, setback):
     calls = [call for call in c.run.calls(x.node, voter) if call.request in x.requests]
     if setback == "silence":
@@ -182,7 +190,7 @@ def has_met(c, x, voter, setback):
     return any(
         call.is_refused
         if setback == "refused"
-        else "not a member" in (call.stated or "")
+        else is_stranger(c, call)
         if setback == "member"
         else (call.is_refused or call.stated) and setback in objections(c.run, call)
         for call in calls
@@ -449,33 +457,45 @@ def misses_answer(c, words):
     )
 
 
-def own_entries(c):
-    """Those of which the row may speak."""
-    return [entry for _, entry in c.entries[: c.count + 8 if c.writer else 2]]
+def entries_are(c, holds):
+    """Whether the entries of which the row may speak are so.  `holds` gets the index and term, the
+    text, and the first commit or {}."""
+
+    def fits(append, entry):
+        made = c.run.origins(entry, (append or own(c))["seq"])
+        return any(holds(entry, text, commit) for e, text, commit in made if append in (None, e))
+
+    if c.writer:
+        return any(fits(*x) for x in c.entries[: c.count + 8])
+    return all(fits(*x) for x in c.entries)
 
 
 @summary("row: committed", r"committed(?: by <n>)?")
 def committed(c, node):
-    fits = [x in c.run.commits and node in (None, c.run.commits[x]["node"]) for x in own_entries(c)]
-    return any(fits) if c.writer else all(fits)
+    def is_committed(_entry, _text, commit):
+        return commit and node in (None, commit["node"])
+
+    return entries_are(c, is_committed)
 
 
 @summary("row: not committed", "not committed")
 def not_committed(c):
-    return any(c.run.commits.get(x, {"seq": NEVER})["seq"] > own(c)["seq"] for x in own_entries(c))
+    return entries_are(c, lambda _entry, _text, commit: commit.get("seq", NEVER) > own(c)["seq"])
 
 
 @summary(
     "row: lost", r"lost(, although acknowledged)?", r"(?:these copies are|this copy is) discarded()"
 )
 def lost(c, was_acknowledged):
-    if was_acknowledged:
-        return keep(c, lambda x: outcome_of(c, x).get("status") == "ok")
-    fits = [
-        x not in c.run.commits or bool(c.find("loss")) or c.run.footer.get("result") == "violation"
-        for x in own_entries(c)
-    ]
-    return any(fits) if c.writer else all(fits)
+    def is_lost(entry, text, commit):
+        """A committed entry is lost only if no log has it, or if a later term has replaced it."""
+        kept = [c.run.entry(x, entry[0], own(c)["seq"])[1] for x in c.run.nodes]
+        is_replaced = any(x[0] <= entry[0] and x[1] > entry[1] for x in c.run.commits)
+        return not commit or text not in kept or is_replaced
+
+    return entries_are(c, is_lost) and (
+        not was_acknowledged or keep(c, lambda x: outcome_of(c, x).get("status") == "ok")
+    )
 
 
 @summary("row: members", r"(?:joint members old <row>, new|members) (.*?)( \(requested\))?$")
@@ -582,8 +602,19 @@ def log(c, nodes, is_removed, text):
 
     seq = own(c)["seq"]  # the trace does not show the log of a node that is down
     return all(c.run.state(x, seq).down or holds(x, seq) for x in nodes or c.run.nodes) and (
-        not is_removed or any(not nodes & members(e["members"]).voters for e in c.find("config"))
+        not is_removed or all(is_excluded(c, x, seq) for x in nodes)
     )
+
+
+def is_excluded(c, node, seq):
+    """Some node has had members without it, and not all have lost these with their disks."""
+
+    def excludes(s):
+        return node not in s.config.voters | s.config.learners
+
+    recoveries = [e["seq"] for e in c.run.find("restart", until=seq) if replaces_disk(e)]
+    since = max(recoveries, default=0)
+    return any(excludes(s) for x in c.run.nodes for s in c.run.states(x, since, c.now))
 
 
 # ---- faults ----
@@ -638,8 +669,9 @@ for pattern, (event_kind, event_values) in NODE_EVENTS.items():
 CIRCUMSTANCES = {
     r" with an empty disk": lambda _, e: e["how"] == "wiped",
     r" in the middle of a write": lambda _, e: e["how"] == "torn",
-    r" \(unsaved data is lost\)": lambda c, e: any(
-        x["at_us"] == e["at_us"]
+    r" \(unsaved data is lost\)": lambda c, _: any(
+        x["at_us"] == crash["at_us"]
+        for crash in with_own(c, "crash")[: len(c.listed(c.line["text"]))]
         for x in c.find("disk", op=("lost", "failed", "torn", "unsynced", "discarded"))
     ),
     r" \((disk f\w+|storage error|application \w+)\)": lambda _, e, how: e["how"] == how,

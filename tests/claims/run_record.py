@@ -256,6 +256,14 @@ class Run:
         moments, states = self.changes[node]
         return states[bisect_right(moments, first) - 1 : bisect_right(moments, last)]
 
+    def life_of(self, e):
+        """From its node's last wipe or restore to the next, after which terms may come again."""
+        moments = [x["seq"] for x in self.find("restart", e["node"]) if replaces_disk(x)]
+        return (
+            max((x for x in moments if x <= e["seq"]), default=0),
+            min((x for x in moments if x > e["seq"]), default=NEVER),
+        )
+
     def is_writing(self, node, seq):
         ops = {e["write"]: e["op"] for e in self.find("disk", node, until=seq)}
         return "submitted" in ops.values()
@@ -285,12 +293,23 @@ class Run:
                 found[e["node"], point(text)[0]].append((e, text))
         return found
 
-    def entry(self, node, index, seq):
-        """The event that has put this index into the node's log, and the entry's text."""
-        found = [x for x in self.appends[node, index] if x[0]["seq"] <= seq]
-        for e in self.find("restart", node, until=seq) if found[1:] else ():
+    def written(self, node, index, seq):
+        """The appends of this index that the node's log may go back to.  A wipe ends them all, and
+        a backup brings those of the node from which it was made."""
+        restarts = self.find("restart", node, until=seq)
+        recoveries = [e for e in restarts if replaces_disk(e)]
+        since, found = (recoveries[-1] if recoveries else {"seq": 0}), []
+        if "backup" in since:
+            found = self.written(self.event(since["copied"])["node"], index, since["copied"])
+        found += [x for x in self.appends[node, index] if since["seq"] < x[0]["seq"] <= seq]
+        for e in (x for x in restarts if x["seq"] >= since["seq"]) if found[1:] else ():
             term = point(e["state"]["last"])[1]  # a later entry had not reached the disk
             found = [x for x in found if x[0]["seq"] > e["seq"] or point(x[1])[1] <= term]
+        return found
+
+    def entry(self, node, index, seq):
+        """The event that has put this index into the node's log, and the entry's text."""
+        found = self.written(node, index, seq)
         return found[-1] if found and index <= self.state(node, seq).last[0] else (None, "")
 
     def has(self, node, entry, seq):
@@ -301,17 +320,41 @@ class Run:
         return bool(text) and entry[1] in (0, point(text)[1])
 
     @cached_property
-    def commits(self):
-        """The first commit of each entry."""
-        found = {}
+    def all_commits(self):
+        """By index and term: each commit, with the text that its node had there."""
+        found = defaultdict(list)
         for e in self.find("commit"):
             # A snapshot from another node says nothing about the entries that it has replaced.
             arrived = self.find("snapshot", e["node"], until=e["seq"], op="arrived")
             first = max([e["from"], *(point(x["point"])[0] + 1 for x in arrived)])
             for index in range(first, e["to"] + 1):
                 _, text = self.entry(e["node"], index, e["seq"])
-                found.setdefault(point(text or index), e)
-        return found
+                found[point(text or index)].append((e, text))
+        return dict(found)
+
+    @cached_property
+    def commits(self):
+        """The first commit of each index and term."""
+        return {entry: found[0][0] for entry, found in self.all_commits.items()}
+
+    def origins(self, entry, seq):
+        """Each append up to this moment with which a leader has made an entry of this index and
+        term, with its text and its first commit or {}.  After a recovery, there can be several."""
+        found = [
+            (e, text)
+            for node in self.nodes
+            for e, text in self.appends[node, entry[0]]
+            if e["seq"] <= seq
+            and point(text) == entry
+            and self.state(node, e["seq"]).role == "leader"
+        ]
+        losses = [e["seq"] for e in self.find("loss", until=seq) if e["kept"] < entry[0]]
+        since = max(losses, default=0)  # a backup can bring it back, and it is committed anew
+        commits = [x for x in self.all_commits.get(entry, ()) if x[0]["seq"] > since]
+        return [
+            (e, text, next((x for x, own in commits if x["seq"] > e["seq"] and own == text), {}))
+            for e, text in found
+        ]
 
     @cached_property
     def committed_terms(self):
@@ -358,7 +401,7 @@ class Run:
         if e["kind"] == "vote":  # hashicorp/raft can give up its role while it stores the term
             is_late = e["cause"] and self.event(e["cause"])["kind"] == "disk"
             is_follower = self.state(e["node"], e["seq"]).role == "follower"
-            roles = self.find("role", e["node"], until=e["seq"], to="candidate")
+            roles = self.find("role", e["node"], self.life_of(e)[0], e["seq"], to="candidate")
             was_seen = any(self.state(e["node"], x["seq"]).term == e["term"] for x in roles)
             return is_late and is_follower and e["candidate"] == e["node"] and not was_seen
         if e["kind"] == "role":
@@ -367,7 +410,7 @@ class Run:
             self.find("vote", e["node"], e["seq"], e["seq"] + 1, term=e["to"], candidate=e["node"])
             or self.state(e["node"], e["seq"]).role == "candidate"
             and (
-                self.find("vote", e["node"], term=e["to"], candidate=e["node"])
+                self.find("vote", e["node"], *self.life_of(e), term=e["to"], candidate=e["node"])
                 or self.event(e["cause"]).get("timer") == "election"
             )
         )
@@ -501,6 +544,11 @@ class Run:
             and response["status"] != "ok"
             and response["answer"] != "session_expired"
         )
+
+    def has_appended(self, response):
+        """Whether the request of this answer has got an entry."""
+        request = self.attempts_by_id[response["id"]][-1].request
+        return "at" in response or bool(self.find("append", request["node"], cause=request["seq"]))
 
     def successes(self, load):
         """The events with which the load of this name, or the one without a name, is served."""
@@ -701,6 +749,10 @@ class Run:
         return sum(
             b - a for x, a, b in zip(moments, times, times[1:], strict=False) if b > a and holds(x)
         )
+
+
+def replaces_disk(restart):
+    return "backup" in restart or restart.get("how") == "wiped"
 
 
 def seq_of(e):

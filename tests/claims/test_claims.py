@@ -3,7 +3,9 @@
 import subprocess
 import sys
 
+import changed_numbers
 import checker
+import other_runs
 import pytest
 import random_failures
 import templates
@@ -72,6 +74,31 @@ def test_the_claims_of_random_failures_hold():
     sample = random_failures.check(PROGRAM, built("tests/print_claims"), 1, 300)
     check_none(sample.problems)
     assert len(sample.kinds) > 100, "the sample has become narrow"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "count", "kind"),
+    [("recoveries", 110, "row: recovery"), ("figures", 12, "section"), ("passing", 28, "row: ok")],
+)
+def test_the_claims_hold_in_the_runs_of_other_generators(name, count, kind):
+    generator, seeds = other_runs.GENERATORS[name], range(1, count + 1)
+    sample = random_failures.check_other(PROGRAM, built("tests/print_claims"), generator, seeds)
+    check_none(sample.problems)
+    assert sample.kinds[kind], "the sample has become narrow"
+
+
+def test_a_note_on_nodes_is_a_quotation(t):
+    text = 'cluster 3\npreset elected n1\nfigure "A write"\nnote n2 "It is near."\nsettle\n'
+    t.wavetank("run", t.write("x.scenario", text)).expect(0)
+    trace = t.path("out/json/x.trace.jsonl")
+    check_none(checker.problems(built("tests/print_claims"), [trace]))
+    assert kinds_that_fail(trace, "n2: It", "n3: It") == {"unknown"}
+
+
+@pytest.mark.slow
+def test_a_changed_number_is_noticed():
+    assert len(changed_numbers.missed(PROGRAM, built("tests/print_claims"), 1, 50)) <= 1
 
 
 @pytest.mark.slow

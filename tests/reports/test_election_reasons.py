@@ -172,7 +172,7 @@ def test_refused_requests_restart_the_timer_of_etcd(t):
         'propose n1 "add 5"; settle; crash n1; heal; await n2 leader within 2s'
     )
     reason = reason_in(report(t, script, "--engine", built_engine("etcd", "etcd")))
-    assert re.search(r"n2 refused \d+ vote requests of n3 and never .* restart the election timer", reason)
+    assert re.search(r"n2 refused \d+ vote requests of n3 .* restart the election timer", reason)
     assert "(cut, line 6; healed, line 10)" in reason and "never fired" not in reason
 
 

@@ -1,0 +1,82 @@
+"""Which time a reason is about, and in which tense it must therefore stand.
+
+A reason ends at the failed line.  If the answer to a request has decided that line, the reason
+ends with the step that gives the answer, and nothing that happens later is a cause."""
+
+import re
+
+from grammar import is_shortened
+
+MEASURES = re.compile(r"outage|elections|unserved|latency")
+RETURNED = re.compile(r"Request (?:'(.*?)'|(\d+)) to (\S+) returned ")
+QUOTED = re.compile(r"""`[^`]*`|(?<= )(['"]).*?\1(?=[ ;:,.)]|$)|\((?:[^()]|\([^()]*\))*\)""")
+TIMELESS = re.compile(
+    r"That is the engine's reason|An applied command is|whatever the application answers"
+    r"|a snapshot makes room|some engines restart|The cause is unknown"
+)
+PRESENT = re.compile(
+    r"(?<!\bnot )(?<!\bto )(?<!\bcould )(?<!\bthe )(?<!\ba )(?<!\bits )(?<![\w-])"
+    r"(?:is|are|has|have|does|do|can|cannot|must|try|acts|answers|asks|comes?|counts?|fails?|fires"
+    r"|gets?|hears?|ignores?|keeps?|knows?|lacks?|leads|loses?|needs?|raises|reach(?:es)?"
+    r"|reconnects?|refuses?|replaces|retransmits?|runs|stands|starts?|stays|takes?|waits?)"
+    r"(?![\w-])"
+)
+
+
+def present_verbs(text):
+    return PRESENT.findall(QUOTED.sub("…", TIMELESS.sub("", text)))
+
+
+def final_answer(run, failure, is_meant):
+    """The response with which the latest such request has ended before the failed line, or None."""
+    own = [x for x in run.attempts if x.request["seq"] < failure["seq"] and is_meant(x.request)]
+    answers = [e for x in own[-1:] for e in x.responses if e["seq"] < failure["seq"]]
+    return answers[-1] if answers and not run.is_retried(own[-1], answers[-1]) else None
+
+
+def deciding_answers(run, failure, paragraph):
+    """One for each alternative of the condition; None for an alternative that still waits."""
+    parts = list(zip(failure.get("subjects", ()), failure.get("about", ()), strict=True))
+    if parts and all(subject == "pending" and name for subject, name in parts):
+        return [final_answer(run, failure, lambda e, x=name: e["name"] == x) for _, name in parts]
+    # Any other condition may depend on a request, and the reason then begins with that.
+    found = RETURNED.match(paragraph)
+    if not found:
+        return []
+    answer = final_answer(
+        run,
+        failure,
+        lambda e: e["node"] == found[3]
+        and is_shortened(found[1] or found[2], e["name"] or e["command"] or str(e["id"])),
+    )
+    goes_on = answer and parts and parts[0][0] == "committed" and run.has_appended(answer)
+    return [] if goes_on else [answer]
+
+
+def end_of_step(run, e):
+    """An engine may report its state only after its answer."""
+    seq = e["seq"]
+    for later in run.events[seq:]:
+        is_input = later["kind"] in ("deliver", "timer", "request")
+        if is_input or (later["node"], later["at_us"]) != (e["node"], e["at_us"]):
+            break
+        seq = later["seq"]
+    return seq
+
+
+def end_of_reason(run, failure, paragraph):
+    """Its last moment, and whether the run has gone on since then.  None: it is about a measure,
+    and its first sentence names its period."""
+    if MEASURES.search(" ".join(failure.get("subjects", ()))):
+        return None, False
+    answers = deciding_answers(run, failure, paragraph)
+    if not answers or not all(answers):
+        return failure["seq"], False
+    answer = max(answers, key=lambda e: e["seq"])
+    if answer["status"] == "ok" and " had then applied " in paragraph:
+        return answer["seq"], False
+    end = end_of_step(run, answer)
+    between = run.events[end : failure["seq"] - 1]
+    if failure["at_us"] == answer["at_us"] and all(e["kind"] == "expect" for e in between):
+        return failure["seq"], False
+    return end, True
