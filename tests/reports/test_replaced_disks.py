@@ -30,11 +30,17 @@ SUMMARIES = {
         'n2 writes "add 5" to n1 n3: ok',
         "committed by",
     ),
+    "a message brings back what all nodes have lost": (
+        'cluster 3; elect n1; converge; backup n1 as old; hold n1 -> n2; propose n1 "add 1"; '
+        "settle; heartbeat n1; crash all; restart all from old; release n1 -> n2; settle",
+        'n1 writes "add 1" to n3: ok',
+        "committed by",
+    ),
     "a backup of another node": (
         'cluster 3; seed 303; await leader within 5s; propose leader "add 101"; backup n1 as old; '
         "crash n1; advance 300ms; crash n3; restart n3 from old; advance 400ms",
         "n3 restarts from the backup old",
-        "FALSE",
+        "n3: empty",
     ),
     "forcing removes at once": (FORCED, "log of n1 n2 (removed)", "n3 (removed)"),
     "a restore undoes the forcing": (

@@ -132,6 +132,7 @@ static void tell_commit(episode_survey *s, followed_entry *x, const trace_event 
         *place = add_outcome(s, *place, e);
     episode_at(s, *place)->asked.fate = x->fate = TRACE_FATE_COMMITTED;
     episode_at(s, *place)->asked.committer = committer;
+    x->was_committed = true;
     w->committed_by[committer] = *place;
     w->answered = episode_later(w->answered, *place); /* a read may see it from now on */
 }
@@ -167,7 +168,8 @@ static void retract_loss(const episode_survey *s, followed_entry *x)
     assert(x->fate == TRACE_FATE_LOST);
     trace_episode *told = episode_at(s, x->lost);
     told->is_void = !told->asked.last.answer;
-    told->asked.fate = x->fate = TRACE_FATE_OPEN;
+    told->asked.fate = TRACE_FATE_OPEN;
+    x->fate = x->was_committed ? TRACE_FATE_COMMITTED : TRACE_FATE_OPEN;
     if (x->request)
         x->request->entries_left++;
 }
@@ -491,6 +493,7 @@ static void give_up_entries(episode_survey *s, const trace_event *loss)
     const uint64_t kept = loss->as->loss.kept;
     for (size_t i = slots_from(w, kept + 1); i < w->slots_used; i++) {
         for (followed_entry **x = &w->slots[i].entries; *x;) {
+            (*x)->was_committed = false;
             if ((*x)->fate == TRACE_FATE_COMMITTED)
                 *x = (*x)->next;
             else
