@@ -152,6 +152,11 @@ def has_not_started(c, nodes, which, time):
     )
 
 
+def is_in_step(c, seq, e):
+    own = c.run.event(seq)
+    return (own["node"], own["at_us"]) == (e["node"], e["at_us"])
+
+
 @reason(
     "campaigned",
     r"<n> (?:started a pre-vote|campaigned(?: <k> times in a row, last)? in term "
@@ -165,7 +170,7 @@ def campaigned(c, node, count, term, at):
         if (x.term if x.stood <= c.now else 0) == (term or 0)
         and (not at or at.has(c.run.event(x.began)))
     ]
-    cited = [x for x in found if x.stood in c.line["events"]]
+    cited = [x for x in found if any(is_in_step(c, x.stood, e) for e in c.cited)]
     c.campaign, c.callers = (cited or found)[-1], {node}
     c.silence = (c.run.nodes, {node})
     c.look_at(0, c.campaign.began)

@@ -113,6 +113,9 @@ def node_fault(kind):
             for x in nodes
         ):
             return False
+        commands = [e for line in lines for e in c.find("command", line=line)]
+        if any(c.run.time_flows(e["seq"]) for e in commands):  # that orders no fault
+            return False
         return all_have(c, [kind], [[(x, "")] for x in nodes], lines)
 
     return check

@@ -268,7 +268,7 @@ def why_view_is_behind(c, _, has_not, verb):
             for index, text in changes
         )
 
-    return all(
+    return changes and all(
         any(lags(node, seq) == bool(has_not) for seq in c.moments()) for node in c.outdated
     )
 

@@ -489,7 +489,10 @@ def not_committed(c):
 def lost(c, was_acknowledged):
     def is_lost(entry, text, commit):
         """A committed entry is lost only if no log has it, or if a later term has replaced it."""
-        kept = [c.run.entry(x, entry[0], own(c)["seq"])[1] for x in c.run.nodes]
+        seq = own(c)["seq"]
+        states = {x: c.run.state(x, seq) for x in c.run.nodes}
+        holders = [x for x, s in states.items() if not s.down or s.durable >= entry[0]]
+        kept = [c.run.entry(x, entry[0], seq)[1] for x in holders]
         is_replaced = any(x[0] <= entry[0] and x[1] > entry[1] for x in c.run.commits)
         return not commit or text not in kept or is_replaced
 

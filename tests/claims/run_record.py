@@ -325,7 +325,7 @@ class Run:
         found = defaultdict(list)
         for e in self.find("commit"):
             # A snapshot from another node says nothing about the entries that it has replaced.
-            arrived = self.find("snapshot", e["node"], until=e["seq"], op="arrived")
+            arrived = self.find("snapshot", e["node"], self.life_of(e)[0], e["seq"], op="arrived")
             first = max([e["from"], *(point(x["point"])[0] + 1 for x in arrived)])
             for index in range(first, e["to"] + 1):
                 _, text = self.entry(e["node"], index, e["seq"])

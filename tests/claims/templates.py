@@ -4,9 +4,10 @@ import re
 from pathlib import Path
 
 TRACES = Path(__file__).resolve().parents[2] / "traces"
-# Sentences about imported logs have their tests in tests/logs/.
+# Sentences about imported logs have their tests in tests/logs/.  past_tense.c has only verbs.
+WITHOUT_TEMPLATES = ("logged.c", "past_tense.c")
 SOURCES = [
-    *(x for x in sorted(TRACES.glob("waiting/*.c")) if x.name != "logged.c"),
+    *(x for x in sorted(TRACES.glob("waiting/*.c")) if x.name not in WITHOUT_TEMPLATES),
     *(TRACES / f"picture/{x}.c" for x in ("summary", "summary_words", "summary_requests")),
 ]
 LITERAL = r'"(?:[^"\\\n]|\\.)*"'
