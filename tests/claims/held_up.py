@@ -6,7 +6,7 @@ that follow each other."""
 
 from itertools import combinations, pairwise
 
-from run_record import NEVER
+from run_record import NEVER, seq_of
 
 MOST = 0.76  # a change by a third leaves it, in either direction
 CHAIN_MAX = 3
@@ -27,7 +27,8 @@ def spells_of_message(c, send):
     if end.get("kind") != "drop":
         return [(send["at_us"], end.get("at_us", NEVER))]
     ends = send["from"], send["to"]
-    later = c.find("send", None, send["seq"], sender=ends, to=ends)
+    later = [e for node in ends for e in c.find("send", node, send["seq"], to=ends)]
+    later.sort(key=seq_of)
     arrives = (e for e in later if c.run.end_of(e, c.now).get("kind") == "deliver")
     times = [e["at_us"] for e in later[:2]] + [next(arrives, {"at_us": NEVER})["at_us"]]
     return [(send["at_us"], us) for us in times]
@@ -64,7 +65,6 @@ def spells_of_line(c, line):
     hit = c.find("hold") + [c.run.order_of_drop(e) | {"id": e["id"]} for e in c.find("drop")]
     sends += [c.run.sends[e["id"]] for e in hit if e["line"] == line]
     first, last = start_of_wait(c), c.run.time(c.now)
-    sends = [e for e in sends if c.run.end_of(e, c.now).get("at_us", NEVER) >= first]
     spells = [x for e in sends for x in spells_of_message(c, e)]
     spells += [x for f in faults if not f.peer for x in spells_of_node(c, f)]
     return sorted({(max(a, first), min(b, last)) for a, b in spells if b > first and a < last})
