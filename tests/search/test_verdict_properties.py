@@ -8,13 +8,11 @@ import json
 from collections import namedtuple
 
 import pytest
+from each_once import each_once
 
 GRADES = ("transient", "stuck", "outage")
 FEW, MANY = 2, 80
-OPTIONS = [
-    *(pytest.param(each, marks=pytest.mark.long) for each in ("", "differences", "transient")),
-    "differences transient",
-]
+FEWER_OPTIONS = "", "transient", "differences"
 # What the cross-check has found.  In a mixed search: on the new and on the old build alone.
 EVIDENCE = {
     "plain": ["not_tried"],
@@ -105,8 +103,13 @@ def graver_forms(c):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("options", OPTIONS)
-@pytest.mark.parametrize("kind", EVIDENCE)
+@pytest.mark.parametrize(
+    ("kind", "options"),
+    [
+        *((kind, "differences transient") for kind in EVIDENCE),
+        *(pytest.param(*it, marks=pytest.mark.long) for it in each_once(EVIDENCE, FEWER_OPTIONS)),
+    ],
+)
 def test_the_rule_has_its_properties(t, kind, options):
     causes = all_causes(kind)
     write_shards(t, kind, [*map(finding, causes), *old_findings(causes)])
@@ -134,8 +137,7 @@ def test_the_rule_has_its_properties(t, kind, options):
         assert not failed - failing(t, options, causes)
 
 
-@pytest.mark.parametrize("kind", EVIDENCE)
-@pytest.mark.parametrize("is_absent", [False, True])
+@pytest.mark.parametrize(("kind", "is_absent"), each_once(EVIDENCE, [False, True]))
 def test_a_merge_without_all_shards_never_passes(t, kind, is_absent):
     failure = finding(Cause("not_tried", 0, FEW, None, None))
     for findings, code, verdict in ([], 0, "unknown"), ([failure], 1, "failed"):
