@@ -1,8 +1,10 @@
 """The script that counts instructions can fail. Valgrind is a stand-in."""
 
 import os
+import re
 import shutil
 import subprocess
+from pathlib import Path
 
 import pytest
 from harness import ROOT
@@ -87,3 +89,10 @@ def test_a_whole_command_counts_with_all_its_processes(stage):
     stage.expect(1000, ["--bless"], 0, *(f"{row} - 4000000000 new" for row in rows))
     stage.write("whole", "1030000000")
     stage.expect(1000, [], 1, *(f"{row} 4000000000 4120000000 +3.0 %" for row in rows))
+
+
+def test_each_row_has_a_figure_to_compare_with():
+    script, figures = (Path(ROOT, name).read_text("utf-8")
+                       for name in ("tools/instructions", "bench/instructions.txt"))
+    names = re.findall(r'(?m)^add_row "(.+?)"', script)
+    assert len(names) == 3 and all(re.search(rf"(?m)^ *\d+  {name}$", figures) for name in names)
