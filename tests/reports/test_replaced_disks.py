@@ -60,6 +60,17 @@ SUMMARIES = {
         "n3 restarts with an empty disk",
         "last heard",
     ),
+    "an entry has come with a backup": (
+        f"{WRITTEN}; backup n3 as old; crash n2; restart n2 from old; expect n2 last 1",
+        "the log of n2 has",
+        "n2 got entry",
+    ),
+    "a spare has no configuration in its log": (
+        "cluster 3; elect n1; converge; isolate n1; remove n2; step_down n1; crash n2; "
+        "restart n2 wiped as spare; expect leader",
+        "n2 restarts with an empty disk as a spare",
+        "uncommitted configuration",
+    ),
     "only a session's write is retried": (
         'cluster 3; propose n1 "add 1"; request ann "add 2" to n1; advance 5ms',
         'write "add 1" at n1: refused',

@@ -65,6 +65,8 @@ static void give_up_members(trace_commits *c, member_survey *s, const trace_even
         n--;
     trace_removal earlier = n ? c->removals[n - 1] : (trace_removal){0};
     earlier.seq = loss->seq;
+    if (!earlier.index && n < c->removals_n) /* the forced members may have been replaced too */
+        earlier.removed = 0;
     add_removal(c, earlier);
     s->committed = s->committed > loss->as->loss.kept ? 0 : s->committed;
     memset(s->adopted, 0, sizeof s->adopted);

@@ -112,7 +112,8 @@ static void say_commit(inquiry *q, uint64_t index)
 static const trace_event *arrival_of(const inquiry *q, sim_id id, sim_entry_id entry)
 {
     const trace_event *e = event_append_of(q->model, id, entry.index, q->now);
-    const trace_event *delivery = e && trace_has_entry(q->model, id, entry) &&
+    const trace_event *delivery = wait_seq(e) > wait_seq(q->servers[id].new_disk) &&
+                                          trace_has_entry(q->model, id, entry) &&
                                           entry.index - e->as->append.index < e->as->append.n
                                       ? trace_delivery_behind(q->t, e)
                                       : NULL;

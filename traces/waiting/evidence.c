@@ -99,6 +99,7 @@ static void read_server_event(inquiry *q, const trace_event *e)
     if (trace_replaces_disk(e)) {
         memset((void *)s->latest, 0, sizeof s->latest);
         s->config_index = 0;
+        s->new_disk = e;
     }
     if (e->kind == SIM_EVENT_RESTART)
         s->transfer = s->catch_up = NULL;

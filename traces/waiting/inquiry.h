@@ -61,6 +61,7 @@
 typedef struct wait_server {
     const trace_event *silent_since; /* in a recording: its last event, if it seems down */
     const trace_event *seen, *latest[SIM_EVENT_COUNT];
+    const trace_event *new_disk;            /* its latest wipe or restore */
     const trace_event *backlog;             /* since this event it has committed nothing */
     const trace_event *transfer, *catch_up; /* their delta has the details */
     sim_membership members;

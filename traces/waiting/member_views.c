@@ -31,7 +31,7 @@ static sim_set counted_by(const inquiry *q, sim_id id)
 
 static void say_unaware_voter(inquiry *q, sim_id id, trace_view view)
 {
-    bool is_longest = true;
+    bool is_longest = wait_node(q, id)->last.index > 0;
     for (sim_id other = 0; (other = sim_next(q->running & ~sim_one(id), other));)
         is_longest &= trace_log_is_ahead(wait_node(q, id)->last, wait_node(q, other)->last);
     const bool learns = sim_has(view.own.learners, id);
@@ -134,7 +134,7 @@ void wait_say_member_views(inquiry *q)
         else if (sim_has(trace_voters(views[id].newest), id))
             say_unaware_voter(q, id, views[id]);
         else if (counted_by(q, id) && !wait_elector(q, id)->campaigns && id != q->leader &&
-                 trace_removal_of(q->model, q->seq, id))
+                 q->servers[id].config_index && trace_removal_of(q->model, q->seq, id))
             say_leaving_voter(q, id);
     }
     for (sim_id first; (first = sim_next(outdated, 0));) {

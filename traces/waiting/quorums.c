@@ -1,6 +1,7 @@
 /* quorums.c - says how many servers must agree, and that no side of a cut has so many. */
 #include "sim/quorum.h"
 #include "traces/model/majorities.h"
+#include "traces/model/written.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -119,8 +120,10 @@ static void say_new_voters(inquiry *q, sim_id informed, sim_set voters)
             continue;
         const sim_set after = e->delta->config.voters;
         const sim_set added = after & ~before & voters;
-        if (added && (sim_quorum_size(after, false) > sim_quorum_size(before, false) ||
-                      before & ~after)) {
+        if (trace_replaces_disk(e) || trace_is_recovery(e)) { /* no request has done that */
+            found = NULL;
+        } else if (added && (sim_quorum_size(after, false) > sim_quorum_size(before, false) ||
+                             before & ~after)) {
             found = request;
             replacing = before & ~after ? added : 0;
         } else if (sim_quorum_size(after, false) < sim_quorum_size(before, false)) {
