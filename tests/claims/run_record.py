@@ -398,6 +398,8 @@ class Run:
         return own[-1 - later :][:1] if current else []
 
     def begins_election(self, e):
+        if e["kind"] == "vote" and self.find("violation", e["node"], cause=e["seq"]):
+            return e["candidate"] == e["node"]  # the run has ended before its change of role
         if e["kind"] == "vote":  # hashicorp/raft can give up its role while it stores the term
             is_late = e["cause"] and self.event(e["cause"])["kind"] == "disk"
             is_follower = self.state(e["node"], e["seq"]).role == "follower"
