@@ -260,7 +260,10 @@ def still_stalled(c, sender, receiver):
     return stalls(c, sender, receiver)
 
 
-@reason("retransmits", r"<ns> (?:reconnect|retransmit)s? only at <t>( or later)?(?: \(to <ns>\))?")
+@reason(
+    "retransmits",
+    r"<ns> (?:reconnect|retransmit)(?:s|t?ed)? only at <t>( or later)?(?: \(to <ns>\))?",
+)
 def retransmits(c, senders, time, or_later, peers):
     def attempts(sender, receiver):
         events = c.run.find("connection", after=c.message["seq"] - 1, sender=sender)

@@ -120,13 +120,14 @@ static void say_new_voters(inquiry *q, sim_id informed, sim_set voters)
             continue;
         const sim_set after = e->delta->config.voters;
         const sim_set added = after & ~before & voters;
-        if (trace_replaces_disk(e) || trace_is_recovery(e)) { /* no request has done that */
-            found = NULL;
-        } else if (added && (sim_quorum_size(after, false) > sim_quorum_size(before, false) ||
-                             before & ~after)) {
+        const bool is_restored = trace_replaces_disk(e) || trace_is_recovery(e);
+        if (added && !is_restored &&
+            (sim_quorum_size(after, false) > sim_quorum_size(before, false) ||
+             before & ~after)) {
             found = request;
             replacing = before & ~after ? added : 0;
-        } else if (sim_quorum_size(after, false) < sim_quorum_size(before, false)) {
+        } else if (is_restored ||
+                   sim_quorum_size(after, false) < sim_quorum_size(before, false)) {
             found = NULL;
         }
         before = after;
