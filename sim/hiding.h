@@ -1,16 +1,19 @@
-/* hiding.h - marks the messages that diagrams leave out.
+/* hiding.h - marks the messages, appends and commits that diagrams leave out.
  *
  *     sim_hide_messages(t, is_heartbeat, NULL);
  *
- * The mark is the field `hidden` of a send.  It is not in the digest, and changes no run. */
+ * The mark is the field `hidden` of the event.  It is not in the digest, and changes no run. */
 #ifndef SIM_HIDING_H
 #define SIM_HIDING_H
 #include "sim/event/event.h"
 
-typedef bool sim_hiding_fn(void *self, const sim_event *send);
+typedef bool sim_hiding_fn(void *self, const sim_event *event);
 
 struct sim;
 /* From now on, fn is asked about every send, even if nobody observes the cluster. */
 void sim_hide_messages(struct sim *t, sim_hiding_fn *fn, void *self);
+/* From now on, fn is asked about every append and commit that an observer sees.  It shares
+ * `self` with the function for messages. */
+void sim_hide_log_changes(struct sim *t, sim_hiding_fn *fn, void *self);
 
 #endif

@@ -76,7 +76,7 @@ bool cmd_range(const char *option, const char *text, uint64_t *first, uint64_t *
 
 /* A heading in the help, for subcommands or options.  A table of groups ends with one that has
  * no names, and that one gets all the rest. */
-enum { CMD_GROUP_NAMES_MAX = 12 };
+enum { CMD_GROUP_NAMES_MAX = 16 };
 typedef struct cmd_group {
     const char *title;
     const char *names[CMD_GROUP_NAMES_MAX + 1];

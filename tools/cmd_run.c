@@ -104,7 +104,7 @@ static const cmd_group groups[] = {
      {"annotate", "watch", "keep-going", "filter", "seed", "seeds", "option", "bug"}},
     {"Read and replay a failure", {"verbose", "html", "report"}},
     {"Draw a run",
-     {"svg", "png", "summary", "text", "timeline", "logs", "mermaid", "plantuml", "plantuml-svg",
+     {"svg", "png", "summary", "text", "ascii", "timeline", "logs", "mermaid", "plantuml", "plantuml-svg",
       "for", "theme", "all"}},
     {"Measure outages", {"measure"}},
     {"Test your own Raft", {"engine", "against", "engine-log", "engine-timeout"}},

@@ -129,6 +129,16 @@ bool lang_parse_at_as(lang_parser *p, lang_args *out, const char *at)
             said_as = true;
             if (!parse_as(p, &out->request))
                 return false;
+        } else if (lang_next_is(p, "at") && p->at + 1 < p->n &&
+                   lang_site_of(p, &p->tokens[p->at + 1])) {
+            p->has_final_hint = true;
+            return lang_mistake(
+                p, lang_peek(p),
+                lang_format(p->arena,
+                            "only a load stands at a site: load NAME \"command\" every "
+                            "DURATION at %s",
+                            p->tokens[p->at + 1].text),
+                "'at' does not belong here");
         } else {
             return lang_parse_done(p);
         }

@@ -133,6 +133,10 @@ void sim_notify_observers(sim *t, sim_event *n)
         n->as.message.hidden = t->hides && t->hides(t->hides_self, n);
     if (!t->observers_n)
         return;
+    if (n->kind == SIM_EVENT_APPEND)
+        n->as.append.hidden = t->hides_changes && t->hides_changes(t->hides_self, n);
+    if (n->kind == SIM_EVENT_COMMIT)
+        n->as.range.hidden = t->hides_changes && t->hides_changes(t->hides_self, n);
     sim_annotate(t, n);
     for (uint32_t i = 0; i < t->observers_n; i++)
         t->observers[i].event(t->observers[i].self, n);
@@ -264,4 +268,10 @@ void sim_hide_messages(sim *t, sim_hiding_fn *fn, void *self)
     t->hides = fn;
     t->hides_self = self;
     t->shown_kinds |= UINT64_C(1) << SIM_EVENT_SEND;
+}
+
+void sim_hide_log_changes(sim *t, sim_hiding_fn *fn, void *self)
+{
+    t->hides_changes = fn;
+    t->hides_self = self;
 }

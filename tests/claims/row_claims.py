@@ -107,7 +107,7 @@ def steps_down(c, node, term, why):
 @summary(
     "row: campaigns",
     r"<row> (?:stands? in terms? <k>(?:–<k>)?|wants? to stand): "
-    r"(?:(not elected yet|not elected|the pre-vote fails)|(?:<k> elections?)?(?: and )?(?:<k> "
+    r"(?:(not elected yet|not elected|the pre-vote fails)|(?:<k> campaigns?)?(?: and )?(?:<k> "
     r"pre-votes?)?( fail|, none won yet))",
 )
 def campaigns(c, nodes, first, last, single, elections, pre_votes, outcome):

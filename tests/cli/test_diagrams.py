@@ -1,17 +1,12 @@
 """PlantUML's own jar and Mermaid's own parser read our diagrams, and show what people wrote
 letter by letter.  Each test is left out where its tool is missing."""
-import json
 import os
 import re
-import shutil
-import subprocess
 import xml.etree.ElementTree as xml
 
 import pytest
 from harness import ROOT, check
-
-JAR = os.environ.get("WAVETANK_PLANTUML_JAR") or "/usr/share/plantuml/plantuml.jar"
-MERMAID = os.path.join(ROOT, "build-mermaid/package/dist/mermaid.esm.min.mjs")
+from real_parsers import missing_mermaid, missing_plantuml, read_by_mermaid
 
 HOSTILE = [
     "<b>bold</b> <script>alert(1)</script> <br/> <&key> <U+0041> <size:40>x</size>",
@@ -128,8 +123,8 @@ def test_they_say_why_a_run_is_stuck(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_plantuml_draws_them(t):
-    if not os.path.exists(JAR) or not shutil.which("java"):
-        pytest.skip("no PlantUML, or no java")
+    if missing_plantuml():
+        pytest.skip(missing_plantuml())
     t.write("scenarios/hostile.scenario", hostile_scenario())
     t.scenario("scenarios/long.scenario", long_scenario())
     t.wavetank("run", "--plantuml-svg", "scenarios/hostile.scenario", "scenarios/long.scenario",
@@ -150,21 +145,15 @@ def test_plantuml_draws_them(t):
 
 @pytest.mark.slow
 def test_mermaid_reads_them(t):
-    if not shutil.which("node"):
-        pytest.skip("no node")
-    if not os.path.exists(MERMAID):
-        pytest.skip("no Mermaid: tools/test --mermaid fetches it")
+    if missing_mermaid():
+        pytest.skip(missing_mermaid())
     t.write("scenarios/hostile.scenario", hostile_scenario())
     r = t.wavetank("run", "--mermaid", "scenarios/hostile.scenario",
                    *a_section_of_each_kind()).expect(0)
     files = re.findall(r"^out/mermaid/.*\.mmd$", r.out, re.M)
     check(len(files) > 8 and "out/mermaid/hostile_1.mmd" in files, r.story())
     t.write("mistake.mmd", "sequenceDiagram\nn1 ->> : x\n")
-    done = subprocess.run(["node", os.path.join(ROOT, "tests/mermaid/read.mjs"), MERMAID, *files,
-                           "mistake.mmd"], cwd=t.folder, capture_output=True, timeout=500,
-                          encoding="utf-8")
-    read = [json.loads(line) for line in done.stdout.splitlines()]
-    check(len(read) == len(files) + 1, done.stderr)
+    read = list(read_by_mermaid([t.path(x) for x in (*files, "mistake.mmd")]).values())
     check("error" in read.pop(), "Mermaid found no mistake where one is")
     for file, result in zip(files, read):
         check("error" not in result, f"{file}: {result}\n{t.read(file)}")

@@ -10,6 +10,10 @@ Function.prototype.sanitize = (text) => text;
 const [library, ...files] = process.argv.slice(2);
 const mermaid = (await import(library)).default;
 
+// For a `box`, Mermaid asks the browser whether its first word is a color.
+const isColor = (word) => /^(transparent|red|green|blue|rgba?\(.*\))$/.test(word);
+globalThis.window = { CSS: { supports: (_, word) => isColor(word) } };
+
 // What stands for a character by its number, "#59;", as Mermaid itself takes it out of the way of
 // its parser, and puts it back when it draws.
 const hide = (text) => text.replace(/#(\d+);/g, "\u{E000}$1\u{E001}");
@@ -22,8 +26,10 @@ for (const file of files) {
         await mermaid.parse(text);
         const { db } = await mermaid.mermaidAPI.getDiagramFromText(hide(text));
         const nodes = [...db.getActors().values()].map((actor) => actor.description);
-        const lines = db.getMessages().map((message) => message.message);
-        console.log(JSON.stringify({ texts: [db.getDiagramTitle(), ...nodes, ...lines].map(show) }));
+        const sites = db.getBoxes().map((box) => box.name);
+        // `autonumber` is a message too, but has settings in the place of a text.
+        const lines = db.getMessages().map((message) => message.message).filter((x) => typeof x === "string");
+        console.log(JSON.stringify({ texts: [db.getDiagramTitle(), ...sites, ...nodes, ...lines].map(show) }));
     } catch (error) {
         console.log(JSON.stringify({ error: error.message }));
     }

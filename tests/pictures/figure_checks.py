@@ -126,8 +126,9 @@ class Run:
         sent = sent if x.made["section"] == x.send["section"] else []
         return [*sent, *([x.end["section"]] if x.end else [])]
 
-    def sections(self):
-        starts = [e for e in self.events if e["kind"] == "section" and e["role"] != "prepare"]
+    def sections(self, with_preparation=False):
+        starts = [e for e in self.events if e["kind"] == "section"]
+        starts = [e for e in starts if with_preparation or e["role"] != "prepare"]
         return [(Section(self, e["section"]), "figure" in e) for e in starts]
 
 
@@ -158,13 +159,13 @@ def counted_on(pages):
     return said
 
 
-def count_rules(s, hidden):
+def count_rules(s, hidden, has_slides):
     true = Counter(x.send["type"] for x in hidden)
     ends = [(x, s.end_of(x)) for x in hidden]
     true += Counter(f"lost {x.send['type']}" for x, e in ends if e and e["kind"] == "drop")
     for folder, ending in (
         ("svg", "svg"),
-        ("slides/svg", "svg"),
+        *[("slides/svg", "svg")] * has_slides,
         ("plantuml", "puml"),
         ("mermaid", "mmd"),
     ):
@@ -330,11 +331,11 @@ def client_rules(s):
             lost.add(e["seq"])
 
 
-def rules_of(run, hides):
+def rules_of(run, hides, has_slides=True):
     yield from mark_rules(run, hides)
     for s, is_figure in run.sections():
         hidden = [x for x in s.messages if "hidden" in x.send]
-        yield from count_rules(s, hidden)
+        yield from count_rules(s, hidden, has_slides)
         yield from text_rules(s, hidden)
         if is_figure or hidden:
             yield from message_rules(s, hidden)

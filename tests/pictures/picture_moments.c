@@ -20,8 +20,8 @@ int main(void)
         return 1;
     sim_text pictures = {0};
     uint64_t *moments = sim_alloc((size_t)(t->events_n + 1) * sizeof *moments);
-    const bool is_drawn = trace_export_pictures(t, &(trace_picture_options){.moments = moments},
-                                                trace_text_files(&pictures));
+    const trace_picture_options options = {.moments = moments, .prepare = true};
+    const bool is_drawn = trace_export_pictures(t, &options, trace_text_files(&pictures));
     for (uint64_t i = 0; i < t->events_n; i++)
         printf("%" PRIu64 "\n", moments[i]);
     free(moments);

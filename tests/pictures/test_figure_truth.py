@@ -10,6 +10,7 @@ from random_scenarios import under_load, with_writes
 from seed_ranges import for_the_long_check
 from svg_checks import look_at, pictures
 
+SET_UP = tuple("cluster spare learner seed tolerant option preset site app bug".split())
 FIELDS = {
     "AppendEntries": ["", "", "entries 0", "entries 1"],
     "AppendEntriesReply": ["", "", "ok yes"],
@@ -31,21 +32,21 @@ def random_hide(dice):
     )
 
 
-def shaped(seed):
+def shaped(seed, source=None, hides=True):
     """A random scenario, and its filters by their lines.  Most of its sections are figures."""
     dice = random.Random(seed)
-    source = (under_load if seed % 3 == 0 else with_writes)(seed).lines
-    first = next(i for i, x in enumerate(source) if x.startswith(("advance", "load")))
-    lines, hides = source[:first], {}
+    source = source or (under_load if seed % 3 == 0 else with_writes)(seed).lines
+    first = next(i for i, x in enumerate(source) if not x.startswith(SET_UP))
+    lines, filters = source[:first], {}
     for line in ['section "The start"', *source[first:]]:
         starts = line.startswith("section")
         lines.append(line.replace("section", "figure") if starts and dice.random() < 0.8 else line)
-        for _ in range(dice.randint(0, 3) if starts else dice.random() < 0.04):
-            hides[len(lines) + 1] = random_hide(dice)
-            lines.append(hides[len(lines) + 1].line())
+        for _ in range(hides * (dice.randint(0, 3) if starts else dice.random() < 0.04)):
+            filters[len(lines) + 1] = random_hide(dice)
+            lines.append(filters[len(lines) + 1].line())
         if dice.random() < 0.03:
             lines.append(f'note {dice.choice(["n2", "n1 n3", "all"])} "A remark"')
-    return "\n".join(lines) + "\n", hides
+    return "\n".join(lines) + "\n", filters
 
 
 def draw(t, text, out):

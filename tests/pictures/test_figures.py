@@ -104,7 +104,7 @@ def test_a_message_from_a_node_without_a_lifeline_names_its_sender(t, load):
 @pytest.mark.parametrize("kind", ["figure", "section"])
 def test_a_new_leader_appends_in_every_format(t, kind):
     for words in draw(t, f'cluster 3\n{kind} "An election"\nhide AppendEntries\nelect n1\n'):
-        assert words.count("appends 1@1") == 3
+        assert words.count("appends 1@1") == (2 if "over n2, n3" in words else 3)
 
 
 def test_the_text_formats_keep_the_parts_of_a_label_apart(t):

@@ -107,4 +107,4 @@ def test_the_section_with_that_crash_is_in_the_report_however_long_it_is(t, coun
     script += f"crash n2\ncrash n3\n{commands(count)}"
     script += 'section "b"\npropose n1 "add 1" as w\nawait w ok within 1s\n'
     earlier, _ = diagrams_of_report(t, script)
-    assert re.search(r"note over n2 : (● )?crash", earlier)
+    assert re.search(r"note over n2, n3 : (● )?crash", earlier)

@@ -17,6 +17,7 @@ from summary_claims import names
 from svg_checks import look_at, pictures, words_of
 from test_folded_labels import FAULTS, Run, fold_claims
 
+WORDS = {"election": "campaign", "pre-vote": "pre-vote"}
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LOAD_SEEDS", "1..12").split(".."))
 TRACE = "out/json/a.trace.jsonl"
 OUTCOME = "ok|unanswered|still under way|redirected|timed out|found the node down|outcome unknown"
@@ -107,7 +108,7 @@ def campaign_claims(run, words, events):
         stands = end.get("kind") == "term" and (node, end["to"]) in votes
         found["election" if stands else "pre-vote"].append((node, end["to"] if stands else 0))
     for noun, own in found.items():
-        said = re.findall(rf"(\d+) more failed {noun}s? of ({run.names})(?:, up to T(\d+))?", words)
+        said = re.findall(rf"(\d+) more failed {WORDS[noun]}s? of ({run.names})(?:, up to T(\d+))?", words)
         said = [(int(n), set(names(nodes)), int(term or 0)) for n, nodes, term in said]
         true = [(len(own), {x for x, _ in own}, max(x for _, x in own))] if own else []
         yield f"failed {noun}s", said, true
@@ -350,7 +351,7 @@ def test_changes_of_members_are_drawn_and_automatic_snapshots_are_counted(t):
 
 
 def test_a_long_mermaid_diagram_keeps_its_faults_and_elections(t):
-    writes = 'propose leader "add 1"\nsettle\n' * 90
+    writes = 'propose leader "add 1"\nsettle\n' * 120
     text = f"cluster 3\nelect n1\n{writes}crash n1\nelect n2\n{writes}"
     t.wavetank("run", "--mermaid", t.write("a.scenario", text)).expect(0)
     diagram = t.read("out/mermaid/a_1.mmd")

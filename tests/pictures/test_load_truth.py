@@ -167,7 +167,7 @@ def test_heartbeats_do_not_name_a_removed_node(t):
 def test_elections_that_tcp_delivers_after_the_heal_stay_folded(t):
     text = f"cluster 3\noption network tcp\npreset elected n1\n{WRITES}advance 200ms\n"
     words = " ".join(map(words_of, draw(t, text + "isolate n3\nadvance 3s\nheal\nadvance 2s\n")))
-    assert re.search(r"\d\d more failed elections of n3.*earlier elections to n1", words)
+    assert re.search(r"\d\d more failed campaigns of n3.*earlier elections to n1", words)
 
 
 def test_the_disk_write_of_a_counted_campaign_gets_no_band_of_its_own(t):
@@ -260,9 +260,9 @@ def test_plantuml_says_when_a_disk_is_released(t):
     assert re.search(r"release disk n2 · at \d+ ms", t.read("out/plantuml/a_1.puml"))
 
 
-def test_plantuml_has_these_times_in_a_run_that_moves_step_by_step(t):
+def test_plantuml_has_these_times_of_steps_if_the_scenario_also_lets_time_pass(t):
     text = "cluster 3\ncrash n3\ntimeout n1\ndrop n1 -> n2\ntimeout n1\nsettle\nstep_down n1\n"
-    draw(t, text, "--plantuml")
+    draw(t, text + "advance 1ms\n", "--plantuml")
     for words in "crash", "dropped", "timeout again", "leader T2", "follower T2":
         assert re.search(rf"{words}.*at \d+ ms", t.read("out/plantuml/a_1.puml")), words
 

@@ -240,7 +240,7 @@ def test_an_engine_whose_followers_fetch_shows_the_entries(t: Case) -> None:
     [
         ("Pull", {"offset": 7, "tail": "6@2"}, "Pull T2 offset 7 tail 6@2"),
         ("Push", {"records": ["3@2 noop", "4@2 noop"]}, "Push T2 +3@2…4@2"),
-        ("Probe", {"urgent": "yes", "final": "no"}, "Probe T2 urgent yes final no"),
+        ("Probe", {"urgent": "yes", "final": "no"}, "Probe T2 urgent not final"),
         ("AppendEntries", {"records": ["3@2 noop"]}, "AppendEntries T2 +3@2"),
         ("RequestVote", {"height": 5}, "RequestVote T2 height 5"),
     ],

@@ -129,7 +129,7 @@ STORIES = {
     ),
     "failed elections": (
         LED + "isolate n3\nrepeat 5\ntimeout n3\nend\n",
-        ["n3 is cut off", "n3 stands in terms 2–6: 5 elections fail"],
+        ["n3 is cut off", "n3 stands in terms 2–6: 5 campaigns fail"],
     ),
     "failed pre-votes": (
         "cluster 3\noption pre_vote on\nisolate n3\nrepeat 4\ntimeout n3\nend\n",

@@ -54,7 +54,7 @@ STORIES = {
     ),
     "a split vote": (
         "cluster 4\ntimeout n1\ntimeout n4\ndeliver n1 -> n2\ndeliver n4 -> n3\nsettle\n",
-        "2 elections fail (split vote: n1 n2 for n1, n3 n4 for n4)",
+        "2 campaigns fail (split vote: n1 n2 for n1, n3 n4 for n4)",
     ),
     "an outdated log": (
         LED + 'isolate n3\npropose n1 "add 1"\nsettle\nheal\ncrash n1\ntimeout n3\nsettle\n',

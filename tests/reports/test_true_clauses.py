@@ -30,7 +30,7 @@ STORIES = {
     ),
     "the summary also counts an open campaign that has no chance": (
         "cluster 3; preset elected n1; crash n3; remove n2 as r; await r ok within 1s",
-        ["at least 3 campaigns fail", "4 elections fail"],
+        ["at least 3 campaigns fail", "4 campaigns fail"],
         [],
     ),
     "equal timeouts split every vote": (

@@ -135,6 +135,7 @@ void c_test_report(const run *ran, const char *trace_path, sim_text *out)
     sim_text_format(out, " --at %" PRIu64, seq);
     add_command("step to it", "replay --step", trace_path, out);
     sim_text_format(out, " --at %" PRIu64, seq);
+    add_command("as a diagram", "render --text", trace_path, out);
     add_command("draw it", "render", trace_path, out);
     add_command("the signs", "help", "notation", out);
     sim_text_put(out, "\n\n");

@@ -153,7 +153,7 @@ uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t p
 
 /* ---- sections ---- */
 
-static excerpt *start_text(const trace *t, trace_picture_options options)
+excerpt *markup_start(const trace *t, trace_picture_options options)
 {
     excerpt *s = sim_alloc(sizeof *s);
     options.prepare = true;
@@ -167,7 +167,7 @@ static excerpt *start_text(const trace *t, trace_picture_options options)
 bool markup_export(const trace *t, markup_writer *write, const trace_picture_options *options,
                    trace_files files)
 {
-    excerpt *s = start_text(t, options ? *options : (trace_picture_options){0});
+    excerpt *s = markup_start(t, options ? *options : (trace_picture_options){0});
     sim_text text = {0};
     bool good = true;
     while (good && diagram_next(s)) {
@@ -194,7 +194,7 @@ bool markup_section(const trace *t, markup_writer *write, uint32_t section,
     if (!t->events_n)
         return false;
     section = section ? section : t->events[trace_failing_seq(t) - 1].section;
-    excerpt *s = start_text(t, (trace_picture_options){.section = section});
+    excerpt *s = markup_start(t, (trace_picture_options){.section = section});
     s->filter = filter;
     /* With section 0, a failure before the first section is the first thing that is drawn. */
     const bool found = diagram_next(s);

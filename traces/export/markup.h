@@ -26,6 +26,8 @@ enum { MARKUP_ENTRIES = 1, MARKUP_UNWRITTEN = 2, MARKUP_SNAPSHOT = 4, MARKUP_EVI
 uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t per_line,
                     sim_text *out);
 
+/* The model for a format of text.  The caller calls excerpt_free(), and frees it. */
+excerpt *markup_start(const trace *t, trace_picture_options options);
 /* Writes the section that diagram_next() has built. */
 typedef void markup_writer(excerpt *s, sim_text *out);
 /* One file for each section that the options select. They may be NULL. */

@@ -82,9 +82,7 @@ static void begin_line(writer *w, const char *keyword)
 
 static void put_label(writer *w, const statement *x)
 {
-    const bool can_lead =
-        x->kind == STATEMENT_ARROW || x->kind == STATEMENT_NOTE || x->kind == STATEMENT_LINKS;
-    sim_text_put(w->out, can_lead && w->all.has_pale && !x->pale ? "● " : "");
+    sim_text_put(w->out, w->all.has_pale && statement_is_cause(x) ? "● " : "");
     /* Mermaid fits a loop's label into its frame only if the label has no line break. */
     markup syntax = mermaid;
     syntax.line_break = x->kind == STATEMENT_LOOP ? " " : mermaid.line_break;

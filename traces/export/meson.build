@@ -10,6 +10,8 @@ trace_data_files += files(
   'page_selection.c',
   'plantuml.c',
   'shiviz.c',
+  'statement_joins.c',
   'statements.c',
   'summary_text.c',
+  'text_diagram.c',
 )

@@ -55,7 +55,7 @@ static void put_sites(trace_out *o, const trace *t)
         put_texts(o, "sites", names, t->header.nodes_n);
     sim_arena arena = {0};
     if (t->sites.distances_n)
-        page_put_text(o, "latencies", sites_latency_words(&arena, t));
+        page_put_text(o, "latencies", sites_latency_words(&arena, t, SIZE_MAX));
     sim_arena_free(&arena);
 }
 

@@ -79,7 +79,11 @@ void page_put_figures(trace_out *o, const trace *t, const struct trace_dependenc
 {
     bool is_shaped = false;
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
-        is_shaped |= (e->kind == SIM_EVENT_SECTION && e->as->section.figure) ||
+        is_shaped |= (e->kind == SIM_EVENT_SECTION &&
+                      (e->as->section.figure || e->as->section.hides_logs ||
+                       e->as->section.hides_time)) ||
+                     (e->kind == SIM_EVENT_APPEND && e->as->append.hidden) ||
+                     (e->kind == SIM_EVENT_COMMIT && e->as->range.hidden) ||
                      (e->kind == SIM_EVENT_SEND && e->as->message.hidden);
     if (is_shaped)
         page_put_pictures(o, "figures", trace_export_pictures, t,

@@ -12,6 +12,8 @@ enum {
     /* PlantUML cuts a picture off at 4,096 pixels. The rest is for titles, names, logs and
        legend. */
     PAGE_PX = 3550,
+    TITLE_LINES = 4, /* that this rest includes */
+    TITLE_LINE_PX = 21,
     BAND_COLUMNS = 64,
     BAND_COLUMNS_WIDE = 96, /* from five lifelines on */
 };
@@ -61,6 +63,7 @@ typedef struct writer {
     sim_text *out;
     statements all;
     uint32_t legend; /* MARKUP_ bits */
+    sim_set free_bars; /* columns, from 1, whose bar can begin or end at the latest arrow */
 } writer;
 
 static void put_label(writer *w, const statement *x, const char *style, const char *more_marks)
@@ -176,6 +179,7 @@ static void put_arrow(writer *w, const statement *x)
 /* PlantUML would give it a number too. */
 static void put_hidden_arrow(writer *w)
 {
+    w->free_bars = ~(sim_set)0;
     sim_text_put(w->out, w->s->is_figure ? "autonumber stop\n" : "");
     markup_participant(w->s, 0, w->out);
     sim_text_put(w->out, " -[hidden]> ");
@@ -202,6 +206,8 @@ static void put_band(writer *w, const statement *x)
 static void put_statement(writer *w, const statement *x)
 {
     sim_text *out = w->out;
+    if (x->kind < STATEMENT_BAR)
+        w->free_bars = x->kind == STATEMENT_ARROW ? ~(sim_set)0 : 0;
     switch (x->kind) {
     case STATEMENT_ARROW:
         put_arrow(w, x);
@@ -210,8 +216,8 @@ static void put_statement(writer *w, const statement *x)
         if (x->band == MOMENT_NOTE)
             begin_note(w, false, "note", x->from, x->to, NOTE_FILL);
         else
-            begin_note(w, x->beside, x->role ? "hnote" : "rnote", x->wide ? x->from : x->to,
-                       x->to,
+            begin_note(w, x->beside, x->role && !x->wide ? "hnote" : "rnote",
+                       x->wide ? x->from : x->to, x->to,
                        x->pale          ? "#FFFFFF"
                        : fills[x->look] ? fills[x->look]
                                         : fills[LOOK_PLAIN]);
@@ -224,9 +230,11 @@ static void put_statement(writer *w, const statement *x)
         break;
     case STATEMENT_BAR:
     case STATEMENT_BAR_END:
-        /* A bar begins and ends at the latest arrow, however many notes follow that. */
-        if (x[-1].kind != STATEMENT_ARROW && x[-1].kind < STATEMENT_BAR)
+        /* A bar begins and ends at the latest arrow, however many notes follow that.  PlantUML
+         * refuses a diagram in which one arrow does that twice for a lifeline. */
+        if (!sim_has(w->free_bars, (sim_id)(x->to + 1)))
             put_hidden_arrow(w);
+        w->free_bars &= ~sim_one((sim_id)(x->to + 1));
         sim_text_put(out, x->kind == STATEMENT_BAR ? "activate " : "deactivate ");
         markup_participant(w->s, x->to, out);
         sim_text_put(out, x->kind != STATEMENT_BAR  ? ""
@@ -320,18 +328,29 @@ static void put_legend(writer *w)
     sim_text_put(w->out, n ? "\n" : "");
 }
 
+static int32_t count_lines(const char *text)
+{
+    int32_t lines = *text != '\0';
+    for (; (text = strchr(text, '\n')); text++)
+        lines++;
+    return lines;
+}
+
 static void write_section(excerpt *s, sim_text *out)
 {
     writer w = {.s = s, .out = out};
     const size_t columns = s->columns_n < 5 ? BAND_COLUMNS : BAND_COLUMNS_WIDE;
-    statements_make(s, (statement_limits){columns, PAGE_PX}, &w.all);
+    const char *title = statements_title(s, BAND_COLUMNS_WIDE);
+    const char *latencies = statements_latencies(s, BAND_COLUMNS_WIDE);
+    const int32_t lines = length_max(count_lines(title) + count_lines(latencies) - TITLE_LINES, 0);
+    const int32_t page_px = length_max(PAGE_PX - (lines * TITLE_LINE_PX), PAGE_PX / 4);
+    statements_make(s, (statement_limits){columns, page_px}, &w.all);
     sim_text_put(out,
                  "@startuml\nhide footbox\nskinparam Shadowing false\n"
                  "skinparam NoteBorderColor #AAB6C3\nskinparam ParticipantBorderColor #59636E\n"
                  "skinparam SequenceLifeLineBorderColor #59636E\nskinparam MinClassWidth 100\n"
                  "title ");
-    markup_text(&plantuml, statements_title(s, BAND_COLUMNS_WIDE), "", "", out);
-    const char *latencies = statements_latencies(s, BAND_COLUMNS_WIDE);
+    markup_text(&plantuml, title, "", "", out);
     if (*latencies) {
         sim_text_put(out, "\\n");
         markup_text(&plantuml, latencies, "<size:12><color:#59636E>", "", out);

@@ -18,7 +18,8 @@
 enum {
     NOTE_COLUMNS = 26, /* for pieces that share a line; one piece may have a few more */
     ARROW_COLUMNS = 44,
-    SUMMARY_LANE_COLUMNS = 22,
+    LANE_COLUMNS = 22,
+    LATENCIES_BYTES = 1200,
     ROUND_MAX = 40, /* statements; a loop with more is only named */
 };
 
@@ -30,6 +31,7 @@ typedef struct builder {
     uint64_t unserved;             /* as in a moment */
     const trace_outage *outage;    /* the same */
     const char *frame;
+    const server_cuts *cuts;
     uint64_t folded_us;     /* the end of the latest fold */
     uint64_t counted_until; /* a seq; earlier pages count the hidden messages before it */
     uint64_t stated_ms;     /* the latest time in a summary */
@@ -73,9 +75,17 @@ static const char *filtered(excerpt *s, const char *text)
     return sim_arena_keep(&s->arena, &out);
 }
 
+static bool is_unwrapped(const builder *b)
+{
+    return b->limits.band_columns == STATEMENT_UNWRAPPED;
+}
+
+/* Without lines, a comma parts what a node has done. */
 static void begin_line(builder *b)
 {
-    sim_text_put(&b->text, b->text.len ? "\n" : "");
+    const int last = b->text.len ? b->text.at[b->text.len - 1] : 0;
+    if (last)
+        sim_text_put(&b->text, !is_unwrapped(b) ? "\n" : last == ':' || last == ',' ? " " : ", ");
 }
 
 /* "leader T2, elected by n1 n2". The second piece follows a blank if the first is a name. A
@@ -92,16 +102,55 @@ static void put_pieces(builder *b, const pieces *p, bool named, size_t columns)
         const bool has_comma = last == ',', continues = (i == 1 && named) || last == ':';
         const bool joins = !has_comma && (continues || p->at[0].look == LOOK_PLAIN),
                    fits = joins || (!has_comma && used + 2 + width <= columns);
-        sim_text_put(&b->text, !i || !len ? "" : joins ? " " : fits ? ", " : "\n");
+        if (i && len && fits)
+            sim_text_put(&b->text, joins ? " " : ", ");
+        else if (i && len)
+            begin_line(b);
         sim_text_add(&b->text, p->at[i].text, len);
         used = (i && fits ? used + 2 : 0) + width;
     }
+}
+
+static bool is_leader(const node_state *n)
+{
+    return n->role_id == SIM_LEADER && !n->down;
+}
+
+/* A client that stands at no node is on no side of a partition. */
+static sim_set side_of(const builder *b, int32_t column)
+{
+    const sim_set nodes = b->s->columns[column].nodes | b->s->columns[column].beside;
+    sim_set side = 0;
+    for (sim_id id = 0; b->cuts && (id = sim_next(nodes, id));)
+        side |= b->cuts[id].group;
+    return side;
+}
+
+static lifelines lifelines_now(const builder *b)
+{
+    lifelines now = {0};
+    for (int32_t i = 0; i < b->s->columns_n; i++) {
+        const node_state *n = &b->now[i];
+        const sim_set line = sim_one((sim_id)(i + 1));
+        const sim_set side = side_of(b, i), next = i + 1 < b->s->columns_n ? side_of(b, i + 1) : 0;
+        now.walls |= side && next && !(side & next) ? line : 0;
+        if (column_is_client(b->s, i) || n->differs & DIFFERENT_ROLES)
+            continue;
+        now.leaders |= is_leader(n) ? line : 0;
+        now.paused |= n->paused ? line : 0;
+        now.down |= n->down ? line : 0;
+    }
+    return now;
 }
 
 /* Gives it the text that was collected. */
 static void add(builder *b, statement made, size_t columns)
 {
     statements *out = b->out;
+    columns = is_unwrapped(b) ? STATEMENT_UNWRAPPED : columns;
+    made.lifelines = lifelines_now(b);
+    if (!made.columns && (made.kind == STATEMENT_ARROW || made.kind == STATEMENT_NOTE))
+        made.columns = sim_one((sim_id)(made.to + 1));
     made.text = wrapped(&b->s->arena, filtered(b->s, trace_or_empty(b->text.at)), columns);
     made.frame = b->frame;
     sim_text_clear(&b->text);
@@ -124,11 +173,11 @@ const char *statements_title(excerpt *s, size_t columns)
     const trace_header *h = &s->t->header;
     const char *section = excerpt_title(s), *library = sheet_library(&s->arena, s->t);
     const char *title = s->is_figure ? section : h->title;
-    sim_text text = sim_text_of(*title ? words_join(a, title, NULL) : "A run");
+    sim_text text = sim_text_of(*title ? title : "A run");
     if (s->options.summary && s->moments.n < s->summary.n)
         sim_text_put(&text, words_join(a, "\npage ", words_number(a, s->view), NULL));
     if (!s->options.summary && *section && strcmp(section, title) != 0)
-        sim_text_put(&text, words_join(a, "\n", section, NULL));
+        sim_text_put(&text, words_whole(a, "\n", section, NULL));
     if (*library)
         sim_text_put(&text, words_join(a, "\n", library, NULL));
     if (h->bugs_n)
@@ -138,7 +187,7 @@ const char *statements_title(excerpt *s, size_t columns)
 
 const char *statements_latencies(excerpt *s, size_t columns)
 {
-    const char *words = sites_latency_words(&s->arena, s->t);
+    const char *words = sites_latency_words(&s->arena, s->t, LATENCIES_BYTES);
     return *words ? wrapped(&s->arena, words, columns) : "";
 }
 
@@ -165,12 +214,13 @@ const char *statements_role(excerpt *s, const node_state *n)
                       n->paused && !(n->differs & DIFFERENT_ROLES) ? ", paused" : "", NULL);
 }
 
-/* NULL in a run in which no time passes. */
+/* NULL in a run in which the clock only jumps. */
 static const char *time_of(excerpt *s, const moment *m)
 {
     /* A row may join several votes, of which only the last has the effects. */
     const trace_event *e = m->effects ? m->effects->e : m->head.first;
-    return s->t->events[s->t->events_n - 1].at_us ? diagram_time(s, e) : NULL;
+    const bool has_time = s->has_flowing_time && s->t->events[s->t->events_n - 1].at_us;
+    return has_time && !s->hides_time ? diagram_time(s, e) : NULL;
 }
 
 /* ---- arrows ---- */
@@ -186,17 +236,30 @@ static bool is_outdated(const builder *b, const message *x)
            now->role_id != then->role_id;
 }
 
-/* One arrow for all messages of the moment that come from this column.  If their senders have
- * no lifeline, a note at the receiver names them instead. */
-static void add_arrow(builder *b, const moment *m, int32_t from)
+/* A message that is lost near its sender may have several receivers.  The text has an arrowhead
+ * for each, and the other formats name them in the label. */
+static bool share_arrow(const builder *b, const message *x, const message *y)
+{
+    return message_from_column(b->s, x) == message_from_column(b->s, y) &&
+           (!b->s->has_rows_of_text || (message_to_column(b->s, x) == message_to_column(b->s, y) &&
+                                        x->resumes == y->resumes));
+}
+
+/* One arrow for all messages of the moment that go the way of `first`.  If their senders have
+ * no lifeline, a note at the receiver names them instead.  A message that waits is a note at
+ * its sender if its arrowhead follows below. */
+static void add_arrow(builder *b, const moment *m, const message *first)
 {
     excerpt *s = b->s;
+    const int32_t from = message_from_column(s, first);
+    const bool is_note = from < 0 || (m->in_flight && first->resumes);
     moment part = *m;
     bool led = false, outdated = true;
     part.received = NULL;
     part.count = 0;
-    for (const message *x = m->received; x; x = x->next_received) {
-        if (message_from_column(s, x) != from)
+    part.near &= !s->has_rows_of_text || is_note;
+    for (const message *x = first; x; x = x->next_received) {
+        if (!share_arrow(b, first, x))
             continue;
         message *copy = sim_arena_take(&s->arena, sizeof *copy);
         *copy = *x;
@@ -216,30 +279,31 @@ static void add_arrow(builder *b, const moment *m, int32_t from)
         pieces_add(&label, LOOK_DIM, "sent earlier");
     /* "add 1, first opens a session": without the comma, that would read as one command. */
     const load_call *call = part.received->call;
-    const bool is_command = s->is_figure && call && !call->is_answer;
+    const bool is_command = s->is_figure && call && (!call->is_answer || !call->reason);
     put_pieces(b, &label, !is_command, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
     add(b,
-        (statement){.kind = from < 0 ? STATEMENT_NOTE : STATEMENT_ARROW,
+        (statement){.kind = is_note ? STATEMENT_NOTE : STATEMENT_ARROW,
                     .look = label.at[0].look,
                     .pale = excerpt_is_pale(s, led),
                     .from = from,
-                    .to = message_to_column(s, part.received),
-                    .reply = message_answers(part.received),
+                    .to = is_note && from >= 0 ? from : message_to_column(s, first),
+                    .reply = message_answers(first),
                     .time = moment_is_tampered(&part) ? time_of(s, m) : NULL,
-                    .lost = m->kind == MOMENT_LOSS},
+                    .waits = m->in_flight,
+                    .lost = m->kind == MOMENT_LOSS && !m->in_flight},
         ARROW_COLUMNS);
 }
 
 static void add_arrows(builder *b, const moment *m)
 {
-    bool done[SIM_NODES_MAX + 1] = {0}; /* by column, from EVERYWHERE */
-    for (const message *x = m->received; x && !m->in_flight; x = x->next_received) {
-        const int32_t from = message_from_column(b->s, x);
-        if (message_to_column(b->s, x) < 0) /* as in a damaged trace */
-            continue;
-        if (!done[from + 1])
-            add_arrow(b, m, from);
-        done[from + 1] = true;
+    if (m->in_flight && !b->s->has_rows_of_text)
+        return;
+    for (const message *x = m->received; x; x = x->next_received) {
+        const message *first = m->received;
+        while (!share_arrow(b, first, x))
+            first = first->next_received;
+        if (first == x && message_to_column(b->s, x) >= 0) /* else the trace is damaged */
+            add_arrow(b, m, x);
     }
 }
 
@@ -272,6 +336,37 @@ static const effect *put_appends(builder *b, const effect *first, uint64_t seq)
     return end;
 }
 
+/* The event in this moment that is a fact of a violation, or NULL.  *words are the violation's
+ * for it. */
+static const trace_event *find_fact(excerpt *s, const moment *m, const char **words)
+{
+    const int fact = !(m->marks & 1);
+    for (const trace_event *e = m->head.first; m->marks & 3 && e < s->t->events + s->t->events_n;
+         e++) {
+        const uint64_t seq = e->kind == SIM_EVENT_VIOLATION ? trace_violation_seq(e, fact) : 0;
+        moment *own = seq ? moments_of(&s->index, seq) : NULL;
+        if (own && moment_shown_in(own) == m) {
+            *words = trace_violation_words(e, fact, &s->arena);
+            return &s->t->events[seq - 1];
+        }
+    }
+    return NULL;
+}
+
+/* A sent message is no effect, so without this its number would stand beside nothing. */
+static void put_fact(builder *b, const moment *m)
+{
+    const char *words = NULL;
+    const trace_event *e = find_fact(b->s, m, &words);
+    const trace_envelope *sent = e && e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
+    if (sent && sent->rpc == TRACE_RPC_VOTE && sent->answer == TRACE_YES) {
+        begin_line(b);
+        sim_text_format(&b->text, "grants its vote to %s", b->s->t->names[sent->head.to]);
+    } else if (e && !b->text.len) {
+        sim_text_put(&b->text, words);
+    }
+}
+
 static void put_effects(builder *b, const moment *m, statement *note)
 {
     excerpt *s = b->s;
@@ -296,6 +391,7 @@ static void put_effects(builder *b, const moment *m, statement *note)
                        x->e->kind == SIM_EVENT_PROCEED || x->e->kind == SIM_EVENT_LOSS;
     }
     put_appends(b, appends, UINT64_MAX);
+    put_fact(b, m);
     for (uint32_t i = 0; i < s->focus.losses_n; i++) {
         if (!moment_labels_loss(s, m, i))
             continue;
@@ -312,8 +408,11 @@ static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
 
 static void add_note(builder *b, const moment *m, size_t row_start)
 {
-    statement note = {.kind = STATEMENT_NOTE, .to = m->column, .pale = moment_is_pale(b->s, m)};
-    if (m->in_flight) {
+    statement note = {.kind = STATEMENT_NOTE,
+                      .to = m->column,
+                      .pale = moment_is_pale(b->s, m),
+                      .is_deed = m->kind == MOMENT_NODE};
+    if (m->in_flight && !b->s->has_rows_of_text) {
         pieces label = {0};
         message_words(b->s, m, &label);
         put_pieces(b, &label, true, NOTE_COLUMNS);
@@ -379,14 +478,13 @@ static void add_band(builder *b, const moment *m)
         const size_t columns = sim_text_columns(p->text, strlen(p->text));
         const bool shares_line =
             is_list && used && used + 3 + columns <= b->limits.band_columns;
-        sim_text_put(&b->text, shares_line ? " · " : p == m->text ? "" : "\n");
+        const bool goes_on = is_unwrapped(b) && m->kind == MOMENT_FOLD && p == m->text->next &&
+                             p->look == LOOK_DIM;
+        sim_text_put(&b->text, shares_line ? " · " : goes_on ? ", " : p == m->text ? "" : "\n");
         used = shares_line ? used + 3 + columns : columns;
         if (p->number && *p->number != '!')
             sim_text_put(&b->text, fact_signs[*p->number - '0']);
-        sim_text_put(&b->text, p->lines_max ? few_lines(b, p)
-                               : is_list || m->kind == MOMENT_REASONS
-                                   ? p->text
-                                   : words_join(&b->s->arena, p->text, NULL));
+        sim_text_put(&b->text, p->lines_max && !is_unwrapped(b) ? few_lines(b, p) : p->text);
     }
     add(b,
         (statement){.kind = m->kind == MOMENT_LINKS ? STATEMENT_LINKS : STATEMENT_BAND,
@@ -401,22 +499,27 @@ static void add_band(builder *b, const moment *m)
 /* In Mermaid, a note across lifelines does not grow with its text. */
 static void add_note_at_nodes(builder *b, const moment *m)
 {
-    const int32_t lanes = m->note.last - m->note.first;
-    sim_text_put(&b->text, words_join(&b->s->arena, m->text->text, NULL));
+    const int32_t spanned = m->note.last - m->note.first;
+    sim_text_put(&b->text, m->text->text);
     add(b,
         (statement){.kind = STATEMENT_NOTE,
                     .from = m->note.first,
                     .to = m->note.last,
-                    .wide = lanes > 0,
+                    .columns = m->note.columns,
+                    .wide = spanned > 0,
                     .band = MOMENT_NOTE},
-        (size_t)length_min((SUMMARY_LANE_COLUMNS * length_max(lanes, 1)) + 6,
+        (size_t)length_min((LANE_COLUMNS * length_max(spanned, 1)) + 6,
                            (int32_t)b->limits.band_columns));
 }
 
-static void add_remark(builder *b, const char *text)
+static void add_remark(builder *b, const char *text, bool is_footnote)
 {
     sim_text_put(&b->text, text);
-    add(b, (statement){.kind = STATEMENT_BAND, .look = LOOK_SCRIPT, .band = MOMENT_SETTING},
+    add(b,
+        (statement){.kind = STATEMENT_BAND,
+                    .look = LOOK_SCRIPT,
+                    .band = MOMENT_SETTING,
+                    .is_footnote = is_footnote},
         b->limits.band_columns);
 }
 
@@ -431,7 +534,8 @@ static void add_logs(builder *b, const node_state *nodes)
 {
     for (int32_t i = 0; i < b->s->columns_n; i++)
         b->now[i] = nodes[b->s->columns[i].first];
-    add(b, (statement){.kind = STATEMENT_LOGS, .logs = copy_logs(b)}, 1);
+    const bool shows = hidden_shows_logs(b->s, b->now, nodes == b->s->end);
+    add(b, (statement){.kind = STATEMENT_LOGS, .logs = copy_logs(b), .hides_logs = !shows}, 1);
 }
 
 /* ---- rows ---- */
@@ -459,9 +563,10 @@ static void add_outages(builder *b, uint64_t unserved)
 static void add_unnamed_outage(builder *b, const trace_outage *o)
 {
     if (o && o != b->outage) {
-        sim_text_format(&b->text, "outage: the load is not served, %s",
-                        routine_period_words(&b->s->arena, o->gap->began, o->gap->ended));
-        add(b, (statement){.kind = STATEMENT_BAND, .look = LOOK_TROUBLE, .band = MOMENT_FOLD},
+        sim_text_format(&b->text, "outage: the load is not served%s",
+                        routine_period_words(b->s, o->gap->began, o->gap->ended));
+        const moment_kind like = is_unwrapped(b) ? MOMENT_SETTING : MOMENT_FOLD;
+        add(b, (statement){.kind = STATEMENT_BAND, .look = LOOK_TROUBLE, .band = like},
             b->limits.band_columns);
     }
     b->outage = o;
@@ -482,7 +587,7 @@ static size_t add_row(builder *b, const moment_list *all, size_t first)
             take_state(b, all->at[i]);
         }
     }
-    if (all->at[first]->note.nodes)
+    if (all->at[first]->note.columns)
         add_note_at_nodes(b, all->at[first]);
     else if (all->at[first]->column == EVERYWHERE)
         add_band(b, all->at[first]);
@@ -610,7 +715,7 @@ static bool add_count(builder *b, uint64_t end)
     const char *count = hidden_words(b->s, b->counted_until, end, b->limits.band_columns);
     b->counted_until = end > b->counted_until ? end : b->counted_until;
     if (count)
-        add_remark(b, count);
+        add_remark(b, count, true);
     return count != NULL;
 }
 
@@ -623,7 +728,8 @@ static void add_pages(builder *b)
             move_last(out, at++);
         add(b, (statement){.kind = STATEMENT_PAGE}, 1);
         move_last(out, at);
-        add(b, (statement){.kind = STATEMENT_LOGS, .logs = logs}, 1);
+        add(b, (statement){.kind = STATEMENT_LOGS, .logs = logs, .hides_logs = b->s->hides_logs},
+            1);
         move_last(out, at + 1);
         out->has_pages = true;
     }
@@ -648,8 +754,12 @@ static size_t add_step(builder *b, size_t first)
     const size_t start = b->out->n;
     size_t end = first + 1;
     b->frame = changes_links ? NULL : b->frame;
-    if (changes_links && !first && s->cuts) /* their frame would be empty */
-        add_remark(b, trace_still_cut_words(&s->arena, s->t, s->cuts));
+    if (!first && s->cuts && is_unwrapped(b)) { /* the text has no frames */
+        sim_text_put(&b->text, trace_still_cut_words(&s->arena, s->t, s->cuts));
+        add(b, (statement){.kind = STATEMENT_LINKS, .band = MOMENT_SETTING}, 1);
+    } else if (!first && s->cuts && changes_links) { /* their frame would be empty */
+        add_remark(b, trace_still_cut_words(&s->arena, s->t, s->cuts), false);
+    }
     if (m->silence) {
         sim_text_put(&b->text, m->silence);
         add(b, (statement){.kind = STATEMENT_SILENCE, .wide = b->unserved != 0}, NOTE_COLUMNS);
@@ -670,15 +780,17 @@ static size_t add_step(builder *b, size_t first)
     if (m->fold.until_us > b->folded_us)
         b->folded_us = m->fold.until_us;
     b->frame = changes_links ? frame_of(b, m->cuts) : b->frame;
+    b->cuts = m->cuts;
     return end;
 }
 
 static void add_section(builder *b)
 {
     excerpt *s = b->s;
+    b->cuts = s->cuts;
     add_logs(b, s->start);
     if (s->names_at_start)
-        add_remark(b, s->names_at_start);
+        add_remark(b, s->names_at_start, false);
     add_outages(b, s->unserved_at_start);
     b->frame = frame_of(b, s->cuts);
     for (size_t i = 0, changes = 0; i < s->moments.n; i = add_step(b, i))
@@ -688,10 +800,10 @@ static void add_section(builder *b)
     add_logs(b, s->end);
     const char *variants = variants_words(s, b->now);
     if (variants)
-        add_remark(b, variants);
+        add_remark(b, variants, true);
     const char *columns = columns_words(s);
     if (columns)
-        add_remark(b, columns);
+        add_remark(b, columns, true);
 }
 
 /* ---- a summary ---- */
@@ -736,7 +848,7 @@ static bool add_summary_arrows(builder *b, const summary_row *row)
                         .to = row->arrows.inward ? hub : end,
                         .reply = row->look != LOOK_APPEND && row->look != LOOK_SNAPSHOT,
                         .lost = row->arrows.lost},
-            (size_t)length_min(SUMMARY_LANE_COLUMNS * abs(end - hub) + 8,
+            (size_t)length_min(LANE_COLUMNS * abs(end - hub) + 8,
                                (int32_t)b->limits.band_columns));
     }
     return ends[longer] != hub;
@@ -759,15 +871,10 @@ static void add_summary_note(builder *b, const summary_row *row)
                                             : MOMENT_SETTING;
     }
     const size_t columns =
-        (size_t)(x.wide ? SUMMARY_LANE_COLUMNS * (to - from) + 6 : NOTE_COLUMNS + 2);
+        (size_t)(x.wide ? LANE_COLUMNS * (to - from) + 6 : NOTE_COLUMNS + 2);
     add(b, x,
         x.kind == STATEMENT_NOTE && columns < b->limits.band_columns ? columns
                                                                      : b->limits.band_columns);
-}
-
-static bool is_leader(const node_state *n)
-{
-    return n->role_id == SIM_LEADER && !n->down;
 }
 
 /* NULL: all bars end. */
@@ -842,6 +949,12 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
         add_summary(b);
     else
         add_section(b);
+    statements_join_notes(out, !s->has_rows_of_text);
+    for (statement *x = out->at; x < out->at + out->n && !is_unwrapped(b); x++)
+        if (x->is_deed && x->wide) /* in Mermaid, it does not grow with its text */
+            x->text = wrapped(&s->arena, x->text, (size_t)(LANE_COLUMNS * (x->to - x->from)) + 8);
+    if (s->has_rows_of_text)
+        statements_join_arrows(out);
     if (limits.page_px)
         add_pages(b);
     add_count(b, s->last + 1);
@@ -851,7 +964,7 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
 
 bool statement_has_entries(const excerpt *s, const statement *logs)
 {
-    for (int32_t i = 0; i < s->columns_n; i++)
+    for (int32_t i = 0; !logs->hides_logs && i < s->columns_n; i++)
         if (logs->logs[i].log || logs->logs[i].snapshot.index ||
             logs->logs[i].differs & DIFFERENT_LOGS)
             return true;

@@ -1,5 +1,5 @@
 /* statements.h - a section of the diagram model (picture/diagram.h) as a list of statements, in
- * the order in which PlantUML and Mermaid want them.
+ * the order in which PlantUML, Mermaid and the text want them.
  *
  * An SVG has slanted arrows, and moments side by side. These formats have one thing after
  * another, so a message stands where it arrives, and a row of the model becomes its arrows and
@@ -7,6 +7,7 @@
 #ifndef TRACES_EXPORT_STATEMENTS_H
 #define TRACES_EXPORT_STATEMENTS_H
 #include "traces/picture/diagram.h"
+#include "traces/text/lanes.h"
 
 typedef enum statement_kind {
     STATEMENT_ARROW,
@@ -30,6 +31,12 @@ typedef struct statement {
     look look;
     bool pale;
     int32_t from, to;       /* columns; a note has only `to`, unless it is wide */
+    sim_set columns;        /* from 1: an arrow's receivers, or the lifelines of a note */
+    lifelines lifelines;    /* before it */
+    bool waits;             /* an arrow that has not arrived; only the text has such */
+    bool is_deed;           /* a note that says what a node has done */
+    bool is_footnote;       /* a band that is about the whole diagram */
+    bool hides_logs;        /* a STATEMENT_LOGS that only gives the roles */
     bool wide;              /* a note from `from` to `to`, or a silence during an outage */
     bool reply, lost;       /* of an arrow */
     bool role;              /* a note that tells of a new role */
@@ -41,6 +48,8 @@ typedef struct statement {
     uint64_t seq;                  /* with `logs_before`: the first event of its row */
     const char *time;              /* of a fault or an election; else NULL */
 } statement;
+
+enum { STATEMENT_UNWRAPPED = 1 << 20 }; /* as a number of columns: the writer breaks the lines */
 
 typedef struct statement_limits {
     size_t band_columns; /* characters in a line of a band */
@@ -57,7 +66,19 @@ typedef struct statements {
 /* For the section that diagram_next() has built. */
 void statements_make(excerpt *s, statement_limits limits, statements *out);
 
-/* Whether any log of a STATEMENT_LOGS has an entry or a snapshot. */
+/* statement_joins.c.  Notes of nodes that do the same become one; with `needs_neighbors`, only
+ * in adjacent columns.  Arrows of one sender become one with several heads. */
+void statements_join_notes(statements *all, bool needs_neighbors);
+void statements_join_arrows(statements *all);
+
+/* Whether it gets the sign of what led to the failure, in a diagram that has pale parts. */
+static inline bool statement_is_cause(const statement *x)
+{
+    return !x->pale && (x->kind == STATEMENT_ARROW || x->kind == STATEMENT_NOTE ||
+                        (x->kind == STATEMENT_LINKS && x->band == MOMENT_LINKS));
+}
+
+/* Whether a STATEMENT_LOGS shows logs: one of them has an entry or a snapshot. */
 bool statement_has_entries(const excerpt *s, const statement *logs);
 
 /* The titles of the run and of the section, the library and the planted bugs, a line each. */

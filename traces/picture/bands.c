@@ -2,7 +2,6 @@
 #include "traces/picture/page.h"
 
 enum {
-    NOTE_LINES_MAX = 12,
     NOTE_WIDTH = 140 * PX,
     NOTE_OVERHANG = 20 * PX, /* beyond its outer lifelines */
 };
@@ -27,18 +26,25 @@ static int32_t note_width_max(const layout *l, const moment *m)
     return length_min(length_max(span + l->lane - BAND_PADDING, NOTE_WIDTH), full_width(l));
 }
 
-static void add_note_at_nodes(layout *l, moment *m)
+/* A plain note leaves a strip free at the right, so that arrows can pass it. */
+static int32_t note_room(const layout *l, const moment *m)
+{
+    return m->note.columns ? note_width_max(l, m) - BAND_PADDING - (4 * PX)
+                           : full_width(l) - (3 * BAND_PADDING);
+}
+
+/* No word of it is left out. */
+static void add_note(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
     piece line = {LOOK_PLAIN, 0, NULL};
     const int32_t size = piece_size(&line, l->small);
-    const int32_t room = note_width_max(l, m) - BAND_PADDING - (4 * PX);
+    const int32_t room = note_room(l, m);
     const char *text = m->text->text;
-    for (int32_t i = 0; i < NOTE_LINES_MAX && *(text += strspn(text, " \n")); i++) {
+    for (int32_t i = 0; *(text += strspn(text, " \n")); i++) {
         const char *from = text;
-        line.text = i + 1 < NOTE_LINES_MAX ? words_line(a, &text, room, size, false)
-                                           : words_cut(a, text, room, size, false);
-        if (i + 1 < NOTE_LINES_MAX && !sim_starts_with(from, line.text)) { /* a long word */
+        line.text = words_line(a, &text, room, size, false);
+        if (!sim_starts_with(from, line.text)) { /* a long word */
             text = from;
             line.text = words_whole_line(a, &text, room, size);
         }
@@ -98,22 +104,6 @@ static void add_list(layout *l, moment *m)
         layout_add_label(l, m, 1, lines, &line, 1);
 }
 
-int32_t band_place(layout *l, moment *m)
-{
-    if (m->kind == MOMENT_LINKS)
-        return (partition_change(l, NULL, m, 0) + LINE - 1) / LINE;
-    if (m->kind == MOMENT_CLIENTS)
-        return (operations_draw(l, NULL, m, 0) + LINE - 1) / LINE;
-    if (is_list(m))
-        add_list(l, m);
-    else if (m->note.nodes)
-        add_note_at_nodes(l, m);
-    for (const paragraph *p = m->text; p && !is_list(m) && !m->note.nodes; p = p->next)
-        add_paragraph(l, m, p);
-    const int32_t signs = m->fold.has_links ? partition_after(l, NULL, m, 0) : 0;
-    return count_lines(m) + (signs + LINE - 1) / LINE;
-}
-
 static int32_t text_width(const layout *l, const moment *m)
 {
     int32_t widest = 0;
@@ -123,6 +113,42 @@ static int32_t text_width(const layout *l, const moment *m)
     return widest;
 }
 
+/* The box of a note, or of the settings in a figure, within its row. */
+static occupied box_of(const layout *l, const moment *m)
+{
+    const int32_t lines = length_max(count_lines(m), 1);
+    int32_t left = l->margin, width = text_width(l, m) + BAND_PADDING;
+    if (is_list(m))
+        return (occupied){NULL, left, left + length_min(width, full_width(l)), 0,
+                          (lines * LINE) + (2 * PX)};
+    const int32_t span = l->x[m->note.last] - l->x[m->note.first] + (2 * NOTE_OVERHANG);
+    width = length_min(m->note.columns ? length_max(width, span) : width + BAND_PADDING,
+                       full_width(l));
+    const int32_t centered = (l->x[m->note.first] + l->x[m->note.last] - width) / 2;
+    if (m->note.columns)
+        left = length_max(length_min(centered, l->width - EDGE - width), l->margin);
+    return (occupied){NULL, left, left + width, -3 * PX, (lines * LINE) + (5 * PX)};
+}
+
+int32_t band_place(layout *l, moment *m)
+{
+    if (m->kind == MOMENT_LINKS)
+        return (partition_change(l, NULL, m, 0) + LINE - 1) / LINE;
+    if (m->kind == MOMENT_CLIENTS)
+        return (operations_draw(l, NULL, m, 0) + LINE - 1) / LINE;
+    if (is_list(m))
+        add_list(l, m);
+    else if (m->kind == MOMENT_NOTE)
+        add_note(l, m);
+    else
+        for (const paragraph *p = m->text; p; p = p->next)
+            add_paragraph(l, m, p);
+    if (band_is_remark(l, m))
+        layout_occupy(l, &l->rows[m->row], box_of(l, m));
+    const int32_t signs = m->fold.has_links ? partition_after(l, NULL, m, 0) : 0;
+    return count_lines(m) + (signs + LINE - 1) / LINE;
+}
+
 static void draw_ground(page *p, const char *css, int32_t x, int32_t y, int32_t width,
                         int32_t height, int32_t round)
 {
@@ -130,16 +156,18 @@ static void draw_ground(page *p, const char *css, int32_t x, int32_t y, int32_t 
     page_cover(p, x, y, width, height);
 }
 
+static void draw_box(page *p, const char *css, const moment *m, int32_t y)
+{
+    const occupied box = box_of(p->l, m);
+    draw_ground(p, css, box.left, y + box.top, box.right - box.left, box.bottom - box.top,
+                (is_list(m) ? 3 : 4) * PX);
+}
+
 static void draw_note_at_nodes(page *p, const moment *m, int32_t y)
 {
-    const layout *l = p->l;
-    const int32_t span = l->x[m->note.last] - l->x[m->note.first] + (2 * NOTE_OVERHANG);
-    const int32_t width =
-        length_min(length_max(text_width(l, m) + BAND_PADDING, span), full_width(l));
-    const int32_t centered = (l->x[m->note.first] + l->x[m->note.last] - width) / 2;
-    const int32_t left = length_max(length_min(centered, l->width - EDGE - width), l->margin);
-    draw_ground(p, "note", left, y - (3 * PX), width,
-                (length_max(count_lines(m), 1) * LINE) + (8 * PX), 4 * PX);
+    const occupied box = box_of(p->l, m);
+    const int32_t left = box.left, width = box.right - box.left;
+    draw_box(p, "note", m, y);
     for (const label *line = m->labels; line; line = line->next)
         if (line->side)
             svg_pieces(&p->sheet.body, left + (width / 2), y + (line->line * LINE) + 110,
@@ -156,13 +184,10 @@ static void draw_text(page *p, const moment *m, int32_t y)
     if (fold) {
         svg_line(o, "ln", l->margin, y + 7 * PX, l->width - EDGE, y + 7 * PX);
         draw_ground(p, "bg ln", middle - width / 2, y, width, height + PX, 7 * PX);
-    } else if (is_list(m)) {
-        draw_ground(p, m->kind == MOMENT_PASSED ? "pass" : "bg ln", l->margin, y,
-                    length_min(width, full_width(l)), height + 2 * PX, 3 * PX);
+    } else if (note || is_list(m)) {
+        draw_box(p, note ? "note" : m->kind == MOMENT_PASSED ? "pass" : "bg ln", m, y);
     } else {
-        draw_ground(p, note ? "note" : "bad", l->margin, y - 3 * PX,
-                    length_min(full_width(l), note ? width + BAND_PADDING : INT32_MAX),
-                    height + 8 * PX, 4 * PX);
+        draw_ground(p, "bad", l->margin, y - 3 * PX, full_width(l), height + 8 * PX, 4 * PX);
     }
     for (const label *line = m->labels; line; line = line->next)
         if (line->side)
@@ -180,7 +205,7 @@ void band_draw(page *p, const moment *m, int32_t y)
     else if (m->kind == MOMENT_CLIENTS)
         page_cover(p, l->margin, y - 3 * PX, full_width(l),
                    operations_draw(l, &p->sheet.body, m, y) + 8 * PX);
-    else if (m->note.nodes)
+    else if (m->note.columns)
         draw_note_at_nodes(p, m, y);
     else
         draw_text(p, m, y);

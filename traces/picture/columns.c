@@ -39,7 +39,7 @@ static void add_links(const trace_model *m, uint64_t *histories)
     }
 }
 
-typedef struct link_survey { /* of the whole run */
+typedef struct link_survey {
     uint64_t histories[SIM_NODES_MAX + 1];
     node_groups *partitions; /* as far as they separate the nodes that are shown */
     size_t partitions_n, partitions_capacity;
@@ -67,8 +67,20 @@ static bool ends_link_change(const trace *t, const trace_event *e)
     return next == end || next->kind != e->kind || next->at_us != e->at_us;
 }
 
-static void survey_links(const trace *t, sim_set shown, link_survey *out)
+/* The last event of the figure that is being read. */
+static uint64_t figure_end(const excerpt *s)
 {
+    uint64_t seq = s->first;
+    while (seq < s->t->events_n && s->t->events[seq].section == s->section->section &&
+           seq != s->options.last)
+        seq++;
+    return seq;
+}
+
+static void survey_links(const excerpt *s, sim_set shown, link_survey *out)
+{
+    const trace *t = s->t;
+    const uint64_t end = s->is_figure ? figure_end(s) : t->events_n;
     trace_model *model = trace_model_new(t);
     node_groups before = {.n = 0};
     for (uint64_t i = 0; i < t->events_n; i++) {
@@ -77,8 +89,12 @@ static void survey_links(const trace *t, sim_set shown, link_survey *out)
         while (trace_model_seq(model) <= i)
             trace_model_step(model);
         add_links(model, out->histories);
+        if (s->is_figure && i + 1 < s->first) { /* it ends the partition before it unseen */
+            out->partitions_n = 0;
+            before = (node_groups){.n = 0};
+        }
         const node_groups now = groups_now(model, shown);
-        if (now.n > 1 && memcmp(now.at, before.at, sizeof now.at) != 0)
+        if (i < end && now.n > 1 && memcmp(now.at, before.at, sizeof now.at) != 0)
             SIM_APPEND(out->partitions, out->partitions_n, out->partitions_capacity, now);
         before = now;
     }
@@ -112,7 +128,8 @@ typedef struct histories {
     sim_set leaders;
 } histories;
 
-sim_set note_nodes(const trace *t, const trace_event *e)
+/* The nodes at which a note stands; 0 for any other event. */
+static sim_set note_nodes(const trace *t, const trace_event *e)
 {
     const char *names = e->kind == SIM_EVENT_NOTE ? trace_or_empty(e->as->text.nodes) : "";
     sim_set nodes = 0;
@@ -250,7 +267,10 @@ void excerpt_find_columns(excerpt *s)
     const int32_t fit = (int32_t)s->options.width / COLUMN_MIN - 2;
     const int32_t most = length_min(length_max(fit, COLUMNS), NODE_COLUMNS_MAX);
     link_survey links = {.partitions = NULL};
-    survey_links(s->t, shown, &links);
+    survey_links(s, shown, &links);
+    s->has_partitions |= links.partitions_n > 0;
+    memset(s->node_columns, 0, sizeof s->node_columns);
+    s->node_columns_n = 0;
     add_sites(s->t, shown, &links);
     node_order order = s->options.order;
     if (!order.n)

@@ -35,8 +35,8 @@ static const char *band_words(excerpt *s, const trace_event *first)
     }
     const char *ending = op == SIM_CONNECTION_RESET ? " reset" : " resumption";
     return words_join(a, "TCP: ", words_number(a, n),
-                      op == SIM_CONNECTION_STALLED ? " stall" : ending, sim_plural(n), ", ",
-                      routine_period_words(a, first->at_us, until_us), ": ",
+                      op == SIM_CONNECTION_STALLED ? " stall" : ending, sim_plural(n),
+                      routine_period_words(s, first->at_us, until_us), ": ",
                       trace_links_words(a, s->t, links), NULL);
 }
 

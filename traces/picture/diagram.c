@@ -166,7 +166,8 @@ static void add_cuts_and_silences(excerpt *s)
                 until_us = e->at_us;
         }
         const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
-        if (begins_row && hidden_us <= until_us && m->at_us >= until_us + SILENCE_US)
+        if (begins_row && !s->hides_time && hidden_us <= until_us &&
+            m->at_us >= until_us + SILENCE_US)
             m->silence =
                 (s->t->imported ? words_duration : words_ms)(&s->arena, m->at_us - until_us);
         const uint64_t end_us = m->fold.all   ? m->fold.all_last->at_us

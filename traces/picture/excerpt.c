@@ -12,6 +12,7 @@
 #include "traces/picture/figure.h"
 #include "traces/picture/hidden.h"
 #include "traces/picture/load_lifelines.h"
+#include "traces/picture/notes.h"
 #include "traces/picture/refusals.h"
 #include "traces/text/harm.h"
 #include <stdlib.h>
@@ -467,12 +468,19 @@ static bool lacks_label(excerpt *s, const moment *m, const trace_event *append)
     return (m->received && m->received->hidden) || (cause && figure_client_of(s, cause));
 }
 
+/* Two requests of one load have the same cause, and can reach a node in the same instant. */
+static bool has_own_arrow(excerpt *s, const trace_event *e)
+{
+    const trace_event *load = e->kind == SIM_EVENT_REQUEST ? excerpt_load_of(s, e) : NULL;
+    return figure_is_attempt(s, e) || (load && load->as->command.load && e->cause == load->seq);
+}
+
 static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
                          const node_state *before)
 {
     moment *cause = moments_of(&s->index, e->cause);
     /* Only one arrow can arrive in a moment. */
-    moment *m = figure_is_attempt(s, e) ? NULL : moments_find(&s->index, s->t, e, node);
+    moment *m = has_own_arrow(s, e) ? NULL : moments_find(&s->index, s->t, e, node);
     const bool appends = e->kind == SIM_EVENT_APPEND && e->as->append.n;
     const bool told = is_told(s, e, before) || (appends && lacks_label(s, m, e));
     if (!m && !told && e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER &&
@@ -559,25 +567,6 @@ static moment *read_client(excerpt *s, const trace_event *e)
     return column < 0 ? NULL : new_moment(s, MOMENT_LOAD, column, e);
 }
 
-/* It begins with the names of its nodes if its place does not tell them. */
-static moment *read_note(excerpt *s, const trace_event *e)
-{
-    moment *m = new_moment(s, MOMENT_NOTE, EVERYWHERE, e);
-    const sim_set named = note_nodes(s->t, e);
-    for (int32_t i = 0; i < s->columns_n; i++) {
-        if (!(s->columns[i].nodes & named))
-            continue;
-        m->note.first = m->note.nodes ? m->note.first : i;
-        m->note.last = i;
-        m->note.nodes |= s->columns[i].nodes;
-    }
-    if (named && (!m->note.nodes || m->note.nodes & ~named)) {
-        sim_text text = sim_text_formatted("%s: %s", names_words(s, named), e->as->text.text);
-        m->reason = sim_arena_keep(&s->arena, &text);
-    }
-    return m;
-}
-
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
@@ -593,7 +582,7 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
             return new_moment(s, MOMENT_FAILURE, EVERYWHERE, e);
         if (node)
             break;
-        return read_note(s, e);
+        return notes_place(s, new_moment(s, MOMENT_NOTE, EVERYWHERE, e));
     case SIM_EVENT_PARTITION:
     case SIM_EVENT_HEAL:
         return read_links(s, e);
@@ -636,9 +625,17 @@ static void begin_view(excerpt *s, uint64_t first)
     s->view++;
     s->first = first;
     s->moments.n = s->silent_n = s->hidden_n = 0;
-    s->is_figure = s->section->kind == SIM_EVENT_SECTION && s->section->as->section.figure &&
-                   !s->options.ignores_figures;
+    const bool is_shaped = s->section->kind == SIM_EVENT_SECTION && !s->options.ignores_figures;
+    const bool was_figure = s->is_figure;
+    s->is_figure = is_shaped && s->section->as->section.figure;
+    s->hides_logs = is_shaped && !s->options.all && s->section->as->section.hides_logs;
+    s->hides_time = is_shaped && !s->options.all && s->section->as->section.hides_time;
+    const bool reorders = s->has_partitions && (was_figure || s->is_figure);
+    if (reorders)
+        excerpt_find_columns(s);
     excerpt_arrange_columns(s);
+    for (sim_id id = 1; reorders && id <= s->t->header.nodes_n; id++)
+        excerpt_compare_nodes(s, id);
     s->names_at_start = s->is_figure ? NULL : s->names;
     s->open_links = NULL;
     s->script = s->script_last = NULL;
@@ -772,14 +769,22 @@ bool excerpt_next(excerpt *s)
     return false;
 }
 
+/* Otherwise the clock only jumps to the timers that the script fires. */
+static bool lets_time_flow(sim_verb verb)
+{
+    return verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
+}
+
 /* A trace may have nothing but preparation, or no sections at all. */
 static void count_sections(excerpt *s)
 {
     bool others = false;
     s->widest_title = "";
+    s->has_flowing_time = trace_is_recording(s->t) || !*s->t->header.scenario;
     for (uint64_t i = 0; i < s->t->events_n; i++) {
         const trace_event *e = &s->t->events[i];
         s->sections += e->kind == SIM_EVENT_SECTION;
+        s->has_flowing_time |= e->kind == SIM_EVENT_COMMAND && lets_time_flow(trace_verb(e));
         if (e->kind != SIM_EVENT_SECTION || is_preparation(e))
             continue;
         others = true;

@@ -5,6 +5,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/load_lifelines.h"
+#include "traces/picture/notes.h"
 
 #include <stdlib.h>
 
@@ -52,22 +53,36 @@ const char *figure_command_of(const excerpt *s, const trace_event *request)
 
 /* ---- their columns ---- */
 
+typedef struct name_list {
+    const char **at;
+    size_t n, capacity;
+} name_list;
+
+static void add_name(name_list *list, const char *name)
+{
+    for (size_t i = 0; i < list->n; i++)
+        if (strcmp(list->at[i], name) == 0)
+            return;
+    SIM_APPEND(list->at, list->n, list->capacity, name);
+}
+
 void figure_add_columns(excerpt *s)
 {
-    const char **names = NULL;
-    size_t n = 0;
-    size_t capacity = 0;
+    name_list list = {0};
     for (uint64_t seq = s->first; s->is_figure && seq <= s->t->events_n; seq++) {
         const trace_event *e = &s->t->events[seq - 1];
         if (e->section != s->section->section || (s->options.last && seq > s->options.last))
             break;
         const char *name = figure_client_of(s, e);
-        size_t at = 0;
-        while (name && at < n && strcmp(names[at], name) != 0)
-            at++;
-        if (name && at == n)
-            SIM_APPEND(names, n, capacity, name);
+        if (name)
+            add_name(&list, name);
+        const char *noted = e->kind == SIM_EVENT_NOTE ? e->as->text.nodes : NULL;
+        while (noted && (name = notes_next_name(s, &noted)))
+            if (notes_is_script_client(s, name))
+                add_name(&list, name);
     }
+    const char **names = list.at;
+    const size_t n = list.n;
     if (n > LOAD_LIFELINES_MAX)
         s->columns[s->columns_n++] =
             (excerpt_column){.client = words_count(&s->arena, n, "client")};
@@ -76,23 +91,14 @@ void figure_add_columns(excerpt *s)
     free((void *)names);
 }
 
-int32_t figure_column_of(const excerpt *s, const char *client)
-{
-    int32_t shared = EVERYWHERE;
-    for (int32_t i = 0; i < s->columns_n; i++) {
-        if (s->columns[i].client && strcmp(s->columns[i].client, client) == 0)
-            return i;
-        shared = s->columns[i].client ? i : shared;
-    }
-    return shared;
-}
-
 /* ---- texts ---- */
+
+#define UNTIL " until " /* the sentence needs an end there */
 
 /* The length of " (line 6)", ", line 6" or " at event 12" at the start of the text, or 0. */
 static size_t citation_bytes(const char *text)
 {
-    static const char *const leads[] = {" (", ", ", " at ", " in ", " of ", " since "};
+    static const char *const leads[] = {" (", ", ", " at ", " in ", " of ", " since ", UNTIL};
     static const char *const nouns[] = {"line ", "lines ", "event ", "events "};
     const char *at = text;
     for (size_t i = 0; at == text && i < sizeof leads / sizeof *leads; i++)
@@ -115,6 +121,7 @@ const char *figure_without_numbers(excerpt *s, const char *text)
     while (*text) {
         const size_t bytes = citation_bytes(text);
         sim_text_add(&out, text, !bytes);
+        sim_text_put(&out, bytes && sim_starts_with(text, UNTIL) ? UNTIL "a later step" : "");
         text += bytes ? bytes : 1;
     }
     return sim_arena_keep(&s->arena, &out);

@@ -15,7 +15,6 @@ const char *figure_command_of(const excerpt *s, const trace_event *request);
 
 /* Appends a column for each client of the section.  More than four share one. */
 void figure_add_columns(excerpt *s);
-int32_t figure_column_of(const excerpt *s, const char *client);
 
 /* "n2 is down (line 6)." becomes "n2 is down." */
 const char *figure_without_numbers(excerpt *s, const char *text);

@@ -6,6 +6,7 @@
 #include "traces/model/transit.h"
 #include "traces/picture/band_counts.h"
 #include "traces/picture/connection_bands.h"
+#include "traces/picture/distance_bands.h"
 #include "traces/picture/figure.h"
 #include "traces/picture/hidden.h"
 #include "traces/picture/load_arrows.h"
@@ -316,7 +317,7 @@ static bool asks_alike(const moment *a, const moment *b)
 }
 
 /* Requests that came before anything else moved: the first one asks for all, and what is lost
- * at a cut link is drawn once for each server. */
+ * at a cut link is drawn once for each server.  The text counts those losses instead. */
 static void fold_requests(excerpt *s, size_t i)
 {
     const moment_list *all = &s->moments;
@@ -337,7 +338,7 @@ static void fold_requests(excerpt *s, size_t i)
         if (m->kind == MOMENT_LOSS) {
             const sim_id to = message_to(m->received);
             lost = lost ? lost : m;
-            m->shown_in = m->near && sim_has(cut, to) ? lost : NULL;
+            m->shown_in = m->near && sim_has(cut, to) && !s->has_rows_of_text ? lost : NULL;
             cut |= m->near ? sim_one(to) : 0;
             continue;
         }
@@ -505,4 +506,5 @@ void excerpt_fold(excerpt *s)
     if (excerpt_counts_messages(s))
         band_counts_find(s);
     connection_bands_add(s);
+    distance_bands_add(s);
 }

@@ -7,13 +7,6 @@
 
 enum { HEAD = 92 * PX, COMPACT_HEAD = 60 * PX, FLAT_HEAD = 45 * PX };
 
-/* Planted bugs, distances and the brackets of sites move the rest of the head down. */
-static int32_t remarks_height(const layout *l)
-{
-    return sheet_remarks(NULL, &l->s->arena, l->s->t, 0, 0, l->width - 2 * SHEET_EDGE) +
-           site_brackets_height(l);
-}
-
 /* "section 2 of 3 · ". A run that ends early does not show how many sections would have
  * followed, so without the header's count the total is left out. */
 static const char *section_words(excerpt *s)
@@ -53,25 +46,73 @@ static const char *place_words(const page *p)
 
 enum { TITLE_PX = 16, NAME_PX = 14, LESS_PX = 11 /* of either, when it is too wide */ };
 
+/* Draws a title of the smaller size, in as many lines as it needs.  `o` may be NULL.  Returns
+ * the height that it takes beyond one line. */
+static int32_t draw_small_title(const layout *l, sim_text *o, const char *css, const char *title,
+                                int32_t y, int32_t room)
+{
+    int32_t more = -LINE;
+    const int32_t plain_room = *css ? room * 10 / 11 : room;
+    do {
+        const char *line = words_whole_line(&l->s->arena, &title, plain_room, LESS_PX);
+        more += LINE;
+        if (o)
+            svg_text(o, css, 12 * PX, y + more, SVG_START, line);
+    } while (*title);
+    return more;
+}
+
+/* The titles of the run and of the section.  Returns how far long ones move the rest down. */
+static int32_t draw_title_lines(const layout *l, sim_text *o)
+{
+    enum { PLACE_ROOM = 250 * PX }; /* for "section 2 of 3 · events 1–99" on any page */
+    excerpt *s = l->s;
+    const int32_t room = l->width - (24 * PX);
+    const char *title = s->is_figure ? excerpt_title(s) : s->t->header.title;
+    int32_t more = 0;
+    if (words_width(title, TITLE_PX, true) > room)
+        more = draw_small_title(l, o, "b", title, 24 * PX, room);
+    else if (o)
+        svg_text(o, "h", 12 * PX, 24 * PX, SVG_START, title);
+    const int32_t library = length_min(words_width(sheet_library(&s->arena, s->t), 10, false),
+                                       l->width / 4);
+    if (strcmp(excerpt_title(s), title) != 0)
+        more += draw_small_title(l, o, "", excerpt_title(s), (42 * PX) + more,
+                                 length_max(room - PLACE_ROOM - library, 100 * PX));
+    return more;
+}
+
+static const char *compact_title(const excerpt *s)
+{
+    return (s->sections > 1 || s->is_figure) && *excerpt_title(s) ? excerpt_title(s)
+                                                                  : s->t->header.title;
+}
+
+/* Long titles, planted bugs, distances and the brackets of sites move the rest of the head
+ * down. */
+static int32_t remarks_height(const layout *l)
+{
+    sim_arena *a = &l->s->arena;
+    const int32_t titles =
+        l->compact ? sheet_title_overflow(a, l->s->t, l->width, compact_title(l->s))
+                   : draw_title_lines(l, NULL);
+    return titles + sheet_remarks(NULL, a, l->s->t, 0, 0, l->width - 2 * SHEET_EDGE) +
+           site_brackets_height(l);
+}
+
 static void draw_titles(const page *p, sim_text *o)
 {
     excerpt *s = p->l->s;
     sim_arena *a = &s->arena;
-    const int32_t right = p->l->width - 12 * PX;
     const char *place = place_words(p);
-    const char *title = s->is_figure ? excerpt_title(s) : s->t->header.title;
-    const bool fits = words_width(title, TITLE_PX, true) <= right - 12 * PX;
-    svg_text(o, fits ? "h" : "b", 12 * PX, 24 * PX, SVG_START,
-             words_cut(a, title, right - 12 * PX, fits ? TITLE_PX : LESS_PX, true));
-    if (strcmp(excerpt_title(s), title) != 0)
-        svg_text(o, "", 12 * PX, 42 * PX, SVG_START,
-                 words_cut(a, excerpt_title(s), right - 28 * PX - words_width(place, 10, false),
-                           11, false));
+    const int32_t more = draw_title_lines(p->l, o);
     if (*place)
-        svg_text(o, "d", right, 42 * PX, SVG_END, place);
+        svg_text(o, "d", p->l->width - 12 * PX, 42 * PX + more, SVG_END, place);
     const int32_t unit_y =
-        835 + site_brackets_height(p->l) +
-        sheet_remarks(o, a, s->t, 12 * PX, 45 * PX, p->l->width - 2 * SHEET_EDGE);
+        835 + more + site_brackets_height(p->l) +
+        sheet_remarks(o, a, s->t, 12 * PX, 45 * PX + more, p->l->width - 2 * SHEET_EDGE);
+    if (s->hides_time)
+        return;
     const uint64_t first = p->from < p->to ? p->l->rows[p->from].first_seq : s->first;
     if (!s->t->imported) {
         svg_text(o, "d", 42 * PX, unit_y, SVG_END, "ms");
@@ -193,21 +234,19 @@ static void draw_compact_title(page *p)
 {
     excerpt *s = p->l->s;
     sim_arena *a = &s->arena;
-    const char *title = (s->sections > 1 || s->is_figure) && *excerpt_title(s)
-                            ? excerpt_title(s)
-                            : s->t->header.title;
     sheet_title(&p->sheet, a,
-                words_join(a, title, p->count > 1 ? " (" : NULL, words_number(a, p->number),
-                           "/", words_number(a, p->count), ")", NULL));
+                words_whole(a, compact_title(s), p->count > 1 ? " (" : NULL,
+                            words_number(a, p->number), "/", words_number(a, p->count), ")",
+                            NULL));
 }
 
-static bool has_logs(const layout *l, const node_state *states)
+static bool has_logs(const layout *l, const node_state *states, bool is_end)
 {
     bool any = false;
     for (int32_t i = 0; i < l->s->columns_n; i++)
         any |= states[i].log || states[i].snapshot.index || states[i].outside ||
                states[i].differs & DIFFERENT_LOGS;
-    return any;
+    return any && hidden_shows_logs(l->s, states, is_end);
 }
 
 static int32_t head_height(const layout *l)
@@ -218,7 +257,7 @@ static int32_t head_height(const layout *l)
 /* A slide has room for the logs only once, at its foot. */
 int32_t heading_height(const layout *l, const node_state *first)
 {
-    return head_height(l) + (!layout_is_slide(l) && has_logs(l, first) ? LOGS : 0);
+    return head_height(l) + (!layout_is_slide(l) && has_logs(l, first, false) ? LOGS : 0);
 }
 
 int32_t heading_foot_space(const layout *l)
@@ -240,7 +279,7 @@ int32_t heading_leaves(const layout *l, int32_t row)
 
 static void draw_logs(page *p, int32_t y, const node_state *states)
 {
-    if (!p->l->compact)
+    if (!p->l->compact && p->l->margin >= FIGURE_MARGIN)
         svg_text(&p->sheet.body, "d", p->l->margin - 12 * PX, y + 10 * PX, SVG_END,
                  "log (terms)");
     for (int32_t i = 0; i < p->l->s->columns_n; i++)
@@ -250,9 +289,12 @@ static void draw_logs(page *p, int32_t y, const node_state *states)
 
 static bool ends_with_logs(const page *p, const node_state *first)
 {
+    if (!hidden_shows_logs(p->l->s, p->now, p->has_failure))
+        return false;
     if (layout_is_slide(p->l))
-        return has_logs(p->l, p->now) && p->end + LOGS + p->l->count_height <= SLIDE_HEIGHT;
-    bool changed = p->has_failure && has_logs(p->l, p->now);
+        return has_logs(p->l, p->now, true) &&
+               p->end + LOGS + p->l->count_height <= SLIDE_HEIGHT;
+    bool changed = p->has_failure && has_logs(p->l, p->now, true);
     for (int32_t i = 0; i < p->l->s->columns_n; i++)
         changed |= (first[i].differs ^ p->now[i].differs) & DIFFERENT_LOGS ||
                    first[i].log != p->now[i].log || first[i].commit != p->now[i].commit ||
@@ -268,13 +310,33 @@ static int32_t draw_foot(const layout *l, sim_text *o, const char *text, int32_t
     return !text ? 0
                  : 2 * PX + sheet_paragraph(o, &l->s->arena, (piece){LOOK_DIM, 0, text},
                                             l->margin, y + 2 * PX, l->width - EDGE - l->margin,
-                                            6);
+                                            INT32_MAX);
 }
 
+/* All names, if one of them is too wide for its column; else NULL. */
+static const char *whole_names(const layout *l)
+{
+    const char *names = "From left to right:";
+    bool is_cut = false;
+    for (int32_t i = 0; i < l->s->columns_n; i++) {
+        int32_t room;
+        const char *name = column_name(l, i, l->s->first, &room);
+        is_cut |= words_width(name, LESS_PX, true) > room && l->s->columns[i].n < 2;
+        names = words_whole(&l->s->arena, names, i ? ", " : " ", name, NULL);
+    }
+    return is_cut ? names : NULL;
+}
+
+/* What the page leaves out: the ends of names, and hidden messages. */
 static const char *count_words(const layout *l, uint64_t first, uint64_t end)
 {
     enum { LETTER = 6 * PX }; /* more than the mean of a count's letters */
-    return hidden_words(l->s, first, end, (size_t)((l->width - EDGE - l->margin) / LETTER));
+    const char *names = whole_names(l);
+    const char *count =
+        hidden_words(l->s, first, end, (size_t)((l->width - EDGE - l->margin) / LETTER));
+    return names && count ? words_whole(&l->s->arena, names, "\n", count, NULL)
+           : names        ? names
+                          : count;
 }
 
 int32_t heading_count_height(const layout *l)
@@ -287,6 +349,9 @@ int32_t heading_count_height(const layout *l)
 static void draw_legend(page *p, int32_t y)
 {
     const char *const lines[] = {
+        p->legend & LOG_SHOWS_ENTRIES && p->l->margin < FIGURE_MARGIN
+            ? "boxes: the terms in a log"
+            : NULL,
         p->legend & LOG_SHOWS_ENTRIES ? "underlined: committed" : NULL,
         p->legend & LOG_SHOWS_CONFIG ? "dark corner: members" : NULL,
         p->legend & LOG_SHOWS_UNWRITTEN ? "dashed with *: not on disk" : NULL,
@@ -323,7 +388,7 @@ void heading_draw(page *p, const node_state *first)
     const int32_t names_px = name_size(l);
     for (int32_t i = 0; i < l->s->columns_n; i++)
         draw_name(p, &p->sheet.body, i, &first[i], names_px);
-    if (!layout_is_slide(l) && has_logs(l, first))
+    if (!layout_is_slide(l) && has_logs(l, first, false))
         draw_logs(p, heading_height(l, first) - LOGS + 4 * PX, first);
     const bool logs = ends_with_logs(p, first);
     if (logs)

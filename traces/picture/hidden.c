@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
+#include "traces/picture/entries.h"
 
 #include <inttypes.h>
 
@@ -35,6 +36,21 @@ void hidden_count(excerpt *s, message *x)
     x->counted_in = s->view;
     SIM_APPEND(s->hidden, s->hidden_n, s->hidden_capacity,
                (hidden_message){x, trace_model_seq(s->model)});
+}
+
+/* ---- logs ---- */
+
+bool hidden_shows_logs(const excerpt *s, const node_state *logs, bool is_end)
+{
+    if (!s->hides_logs)
+        return true;
+    if (!is_end || s->focus.failure < s->first || s->focus.failure > s->last)
+        return false;
+    for (int32_t i = 0; i < s->columns_n; i++)
+        for (const log_link *e = logs[i].log; e; e = e->before)
+            if (entry_is_evidence(s, e->at.index))
+                return true;
+    return false;
 }
 
 /* ---- the count ---- */

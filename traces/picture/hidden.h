@@ -23,8 +23,12 @@ void hidden_count(excerpt *s, message *x);
 /* Before folding: finds the exchanges of which nothing is drawn. */
 void hidden_find_exchanges(excerpt *s);
 bool hidden_is_whole_exchange(const excerpt *s, const trace_event *e);
-/* After folding. */
+/* After folding.  It also removes the appends and commits that `hide` has marked. */
 void hidden_remove(excerpt *s);
+
+/* Whether a diagram draws these logs, which are by column.  Those with the evidence of a
+ * failure are drawn even with `hide logs`, below the section in which the run fails. */
+bool hidden_shows_logs(const excerpt *s, const node_state *logs, bool is_end);
 
 /* The count for a page with the events from `first` up to `end`.  NULL if the section hides
  * nothing.  Its lines have so many columns, and end where no number is parted from its type. */

@@ -1,4 +1,4 @@
-/* hidden_moments.c - takes hidden messages out of their moments; see hidden.h. */
+/* hidden_moments.c - takes what is hidden out of its moments; see hidden.h. */
 #include "traces/picture/hidden.h"
 
 #include "traces/picture/routine.h"
@@ -70,15 +70,40 @@ static bool remove_messages(moment *m)
     return had_any;
 }
 
+/* `hide appends` or `hide commits` applies to it, and the failure does not need it. */
+static bool is_hidden_change(const excerpt *s, const moment *m, const trace_event *e)
+{
+    const bool is_marked = (e->kind == SIM_EVENT_APPEND && e->as->append.hidden) ||
+                           (e->kind == SIM_EVENT_COMMIT && e->as->range.hidden);
+    return is_marked && !s->options.all && !s->options.ignores_figures && !m->marks &&
+           !(s->is_evidence && trace_depends_on(&s->focus, e->seq));
+}
+
+/* Returns whether the list had any. */
+static bool remove_changes(const excerpt *s, const moment *m, effect **at, effect **last)
+{
+    bool had_any = false;
+    for (*last = NULL; *at;) {
+        const bool is_hidden = is_hidden_change(s, m, (*at)->e);
+        had_any |= is_hidden;
+        if (is_hidden)
+            *at = (*at)->next;
+        else
+            at = &(*last = *at)->next;
+    }
+    return had_any;
+}
+
 void hidden_remove(excerpt *s)
 {
-    if (!s->hidden_n)
-        return;
     moment waiting = {0}; /* has the lines of the script that have lost their moment */
     size_t kept = 0;
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
-        const bool is_empty = remove_messages(m) && !m->received && !m->sent &&
+        bool has_lost = s->hidden_n && remove_messages(m);
+        has_lost |= remove_changes(s, m, &m->effects, &m->effects_last);
+        has_lost |= remove_changes(s, m, &m->appends, &m->appends_last);
+        const bool is_empty = has_lost && !m->received && !m->sent &&
                               (m->kind == MOMENT_LOSS || !has_own_words(m));
         m->typical &= !is_empty;
         if (is_empty && !m->shown_in) {

@@ -55,7 +55,7 @@ static void place_columns(layout *l, int32_t first, sim_set borders)
 static void find_columns(layout *l, sim_set borders)
 {
     const int32_t n = l->s->columns_n, asked = (int32_t)l->s->options.width * PX;
-    l->margin = l->s->is_figure ? FIGURE_MARGIN : MARGIN;
+    l->margin = !l->s->is_figure ? MARGIN : l->s->hides_time ? TIMELESS_MARGIN : FIGURE_MARGIN;
     const int32_t room = (asked ? asked : TRACE_PICTURE_WIDTH * PX) - l->margin - EDGE;
     const int32_t ribbon = l->beside - BESIDE, wide = border_lane(l, false);
     const int32_t wide_n = room / n < wide ? (int32_t)sim_count(borders) : 0;
@@ -135,13 +135,18 @@ static void add_crossings(layout *l, const arrow *a)
     }
 }
 
-/* The row from whose bottom a message to the moment leaves. */
-static int32_t leaving_row(const message *x, const moment *m)
+/* The row from whose bottom a message to the moment leaves.  If remarks follow the sender's
+ * row in the same instant, it leaves below them, so that it need not bend around them. */
+static int32_t leaving_row(const layout *l, const message *x, const moment *m)
 {
     const moment *sender = moment_shown_in(x->from);
     while (sender->loss_below && sender->loss_below->row < m->row)
         sender = sender->loss_below;
-    return sender->row;
+    int32_t row = sender->row;
+    while (row + 1 < m->row && band_is_remark(l, l->rows[row + 1].moments) &&
+           l->rows[row + 1].at_us / 1000 == sender->at_us / 1000)
+        row++;
+    return row;
 }
 
 static void add_arrow(layout *l, moment *m, const message *x)
@@ -149,7 +154,7 @@ static void add_arrow(layout *l, moment *m, const message *x)
     const excerpt *s = l->s;
     const int32_t from = message_from_column(s, x), to = message_to_column(s, x);
     const bool here = x->from && from >= 0 && from != to;
-    arrow a = {.x = x, .m = m, .from = here ? leaving_row(x, m) : -1, .to = m->row};
+    arrow a = {.x = x, .m = m, .from = here ? leaving_row(l, x, m) : -1, .to = m->row};
     a.x1 = l->x[m->column < 0 ? to : m->column];
     if (m->near)
         a.x1 = l->x[from] + layout_stub(l) * (to > from ? 1 : -1);
@@ -275,12 +280,16 @@ static void place_row(layout *l, layout_row *r)
         m->labels = NULL;
         place_script(l, m);
     }
-    if (r->moments->column == EVERYWHERE)
-        r->height = length_max(band_place(l, r->moments), 1) * LINE + 2 * PX;
-    else if (l->cards)
+    if (r->moments->column == EVERYWHERE) {
+        const int32_t lines = length_max(band_place(l, r->moments), 1);
+        /* Arrows leave and bend at the bottom of the row, which must be clear of a note's box. */
+        const int32_t box = r->leaving || r->crossings ? r->height + 2 * PX : 0;
+        r->height = length_max(box, lines * LINE + 2 * PX);
+    } else if (l->cards) {
         cards_place(l, r);
-    else
+    } else {
         beside_place(l, r);
+    }
     const int32_t least = layout_is_slide(l) ? 5 * PX /* for a timer, say */
                                              : length_max(r->script_lines, 1) * LINE + 2 * PX;
     r->height = length_max(r->height, least);

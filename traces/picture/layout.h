@@ -9,6 +9,7 @@
 enum {
     MARGIN = 158 * PX,       /* at the left: time and script */
     FIGURE_MARGIN = 74 * PX, /* only the time */
+    TIMELESS_MARGIN = 12 * PX, /* of a figure with `hide time` */
     EDGE = 6 * PX,           /* at the right */
     LINE = 13 * PX,          /* a line of text */
     BESIDE = 9 * PX,         /* from a lifeline without a ribbon to its words */
@@ -91,6 +92,12 @@ static inline bool layout_is_slide(const layout *l)
 static inline const server_cuts *layout_cuts_before(const layout *l, int32_t row)
 {
     return row ? l->rows[row - 1].cuts : l->s->cuts;
+}
+
+/* Such a band only remarks on the messages that pass it, so it must not cover their arrows. */
+static inline bool band_is_remark(const layout *l, const moment *m)
+{
+    return m->kind == MOMENT_NOTE || (m->kind == MOMENT_SETTING && l->s->is_figure);
 }
 
 /* Whether its arrow begins at a ring on its sender's lifeline; see load_arrows.h. */

@@ -7,11 +7,12 @@ static bool is_in_band(moment *m)
 }
 
 /* The sender keeps a copy that never arrives. */
-static void leave_stub(excerpt *s, message **at)
+static void leave_stub(excerpt *s, message **at, bool resumes)
 {
     message *stub = sim_arena_take(&s->arena, sizeof *stub);
     *stub = **at;
     stub->to = NULL;
+    stub->resumes = resumes;
     *at = stub;
 }
 
@@ -46,7 +47,7 @@ static void untangle_sends(excerpt *s, moment *m)
         const bool crosses_band =
             x->to && moment_shown_in(x->to)->bands_above != moment_shown_in(m)->bands_above;
         if (ends_in_band || (crosses_band && !x->to->near))
-            leave_stub(s, at);
+            leave_stub(s, at, !ends_in_band);
         else if (crosses_band)
             *at = x->next_sent;
         if (!ends_in_band && crosses_band)

@@ -75,6 +75,17 @@ int32_t load_lifelines_column(const excerpt *s, const sim_service_client *client
 }
 
 /* NULL if the column has several. */
+int32_t load_lifelines_script_column(const excerpt *s, const char *client)
+{
+    int32_t shared = EVERYWHERE;
+    for (int32_t i = 0; i < s->columns_n; i++) {
+        if (s->columns[i].client && strcmp(s->columns[i].client, client) == 0)
+            return i;
+        shared = s->columns[i].client ? i : shared;
+    }
+    return shared;
+}
+
 static const sim_service_client *only_load(const excerpt *s, int32_t column)
 {
     const sim_set loads = s->columns[column].loads;

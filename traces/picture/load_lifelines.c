@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
+#include "traces/picture/diagram.h"
 #include "traces/picture/figure.h"
 #include "traces/picture/routine.h"
 
@@ -142,7 +143,7 @@ static void connect(drawing *d, load_call call, const trace_event *e, moment *fr
     *kept = call;
     kept->load = d->name;
     kept->column = d->column;
-    kept->words = with_name(d, call.words);
+    kept->words = with_name(d, call.is_answer ? call.words : words_quoted(&s->arena, call.words));
     *x = (message){.send = e, .view = s->view, .from = from, .to = to, .call = kept};
     if (from) {
         x->next_sent = from->sent;
@@ -171,7 +172,7 @@ static load_call answer_call(excerpt *s, const trace_attempt *a)
         call.look = LOOK_TROUBLE;
         return call;
     }
-    const char *answer = trace_or_empty(as->request.answer);
+    const char *answer = words_quoted(&s->arena, trace_or_empty(as->request.answer));
     call.look = as->request.status == SIM_STATUS_OK ? LOOK_CLIENT : LOOK_TROUBLE;
     if (as->request.status == SIM_STATUS_OK) {
         const bool says_more = *answer && !(s->is_figure && strcmp(answer, "ok") == 0);
@@ -264,6 +265,11 @@ static const trace_outage *outage_ended_by(const drawing *d, size_t *cursor)
     return NULL;
 }
 
+static const char *after_words(excerpt *s, uint64_t us)
+{
+    return words_join(&s->arena, "after ", words_ms(&s->arena, us), NULL);
+}
+
 static void draw_end(drawing *d, const trace_outage *ended)
 {
     excerpt *s = d->s;
@@ -273,14 +279,14 @@ static void draw_end(drawing *d, const trace_outage *ended)
     if (trace_turn_timeout(s->t, d->turn)) {
         m->gives_up = true;
         moment_add_text(s, m, LOOK_TROUBLE, NULL, with_name(d, "times out"));
-        moment_add_text(s, m, LOOK_DIM, NULL,
-                        words_join(&s->arena, "after ",
-                                   words_ms(&s->arena, d->turn->ended - d->turn->due), NULL));
+        if (!s->hides_time)
+            moment_add_text(s, m, LOOK_DIM, NULL, after_words(s, d->turn->ended - d->turn->due));
     } else if (ended) {
+        const char *length =
+            words_join(&s->arena, " of ", words_ms(&s->arena, sim_gap_length(ended->gap)), NULL);
         moment_add_text(s, m, LOOK_DIM, NULL,
-                        with_name(d, words_join(&s->arena, "outage of ",
-                                                words_ms(&s->arena, sim_gap_length(ended->gap)),
-                                                " ends", NULL)));
+                        with_name(d, words_join(&s->arena, "outage",
+                                                s->hides_time ? "" : length, " ends", NULL)));
     }
 }
 
@@ -352,11 +358,17 @@ static void draw_attempt(drawing *d, moment *m, const trace_event *request)
 
 static void draw_answer(drawing *d, moment *m, const trace_event *response)
 {
+    excerpt *s = d->s;
     moment *to = insert(d, MOMENT_LOAD, m, (2 * response->seq) + 1);
     to->at_us = response->at_us;
     to->head.first = response;
-    connect(d, answer_call(d->s, &(trace_attempt){response->node_id, .response = response}),
-            response, m, to);
+    load_call call = answer_call(s, &(trace_attempt){response->node_id, .response = response});
+    /* The gaps leave out the short waits, so they do not add up to this. */
+    const uint64_t us =
+        response->at_us - request_record_of(s->model, response)->first_attempt->at_us;
+    if (s->has_flowing_time && !s->hides_time && us >= SILENCE_US)
+        call.after = after_words(s, us);
+    connect(d, call, response, m, to);
 }
 
 /* Folding has kept all their moments. */
@@ -369,7 +381,7 @@ static void draw_figure_clients(drawing *d)
             d->name = figure_client_of(s, x->e);
             if (!d->name)
                 continue;
-            d->column = figure_column_of(s, d->name);
+            d->column = load_lifelines_script_column(s, d->name);
             if (x->e->kind == SIM_EVENT_REQUEST)
                 draw_attempt(d, m, x->e);
             else if (m->kind == MOMENT_NODE) /* else the request has not arrived */

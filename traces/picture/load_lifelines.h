@@ -17,6 +17,8 @@ enum { LOAD_LIFELINES_MAX = 4 };
 void load_lifelines_add_columns(excerpt *s);
 /* The column of a load; EVERYWHERE for NULL, for the load without a name, and in a summary. */
 int32_t load_lifelines_column(const excerpt *s, const sim_service_client *client);
+/* The column of a client of the script, which only a figure has. */
+int32_t load_lifelines_script_column(const excerpt *s, const char *client);
 /* "alice", or "5 loads" */
 const char *load_lifelines_name(excerpt *s, int32_t column);
 /* What stands in the place of a role: "client", "client at n1", "client at east", or "". */

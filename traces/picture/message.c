@@ -199,6 +199,14 @@ static bool was_refused(const moment *m)
     return false;
 }
 
+/* A follower's question for the index at which it may read (thesis 6.4), or the answer.  Its
+ * `ticket` only pairs the two, which the arrows show. */
+static bool is_read_index(const trace_envelope *m)
+{
+    return strcmp(m->type, m->reply ? "ReadIndexReply" : "ReadIndex") == 0 &&
+           (!m->reply || trace_own(m, "index", TRACE_NUMBER));
+}
+
 static const char *name_of(sim_arena *a, const trace_event *e)
 {
     static const char *const replies[TRACE_RPC_COUNT][3] = {
@@ -208,6 +216,8 @@ static const char *name_of(sim_arena *a, const trace_event *e)
         [TRACE_RPC_APPEND] = {"answer unknown", "refused", "ok"},
         [TRACE_RPC_SNAPSHOT] = {NULL, "has", "has"}};
     const trace_envelope *m = trace_envelope_of(e);
+    if (is_read_index(m) && m->reply)
+        return m->answer == TRACE_NO ? "read refused" : "read index";
     if (m->reply && replies[m->rpc][m->answer])
         return replies[m->rpc][m->answer];
     if (m->reply)
@@ -264,13 +274,21 @@ static const char *fields_of(excerpt *s, const moment *m, bool with_prev)
 
 /* ---- fields that only the engine knows ---- */
 
-/* " offset 7–9", " last 2@1, 3@1" or " done no" */
-static const char *declared_words(sim_arena *a, const moment *m, const trace_value *field)
+/* "7–9", or "2@1, 3@1" */
+static const char *field_values(sim_arena *a, const moment *m, const trace_value *field)
 {
     value_list values = {.texts_n = 0};
     for (const message *x = m->received; x; x = x->next_received)
         values_add(&values, trace_own(trace_envelope_of(x->send), field->name, field->kind));
-    const char *words = values_words(a, &values);
+    return values_words(a, &values);
+}
+
+/* " offset 7–9", " last 2@1, 3@1", " done" or " not done" */
+static const char *declared_words(sim_arena *a, const moment *m, const trace_value *field)
+{
+    const char *words = field_values(a, m, field);
+    if (strcmp(words, "yes") == 0 || strcmp(words, "no") == 0)
+        return words_join(a, *words == 'y' ? " " : " not ", field->name, NULL);
     return words_join(a, " ", field->name, " ", *words ? words : "none", NULL);
 }
 
@@ -293,7 +311,9 @@ static const char *carried_words(excerpt *s, const moment *m, bool with_prev)
     sim_arena *a = &s->arena;
     const trace_event *send = m->received_last->send;
     const trace_envelope *is = trace_envelope_of(send);
-    if (!is->own_n || has_usual_fields(is))
+    if (is_read_index(is) && is->reply && is->answer != TRACE_NO)
+        return field_values(a, m, trace_own(is, "index", TRACE_NUMBER));
+    if (!is->own_n || has_usual_fields(is) || is_read_index(is))
         return fields_of(s, m, with_prev);
     const bool has_reason = says_no(send) && !m->ignored; /* that tells the other fields */
     const char *words = words_join(a, terms_words(a, m), entries_words(s, m), NULL);
@@ -338,6 +358,8 @@ static void call_words(excerpt *s, const moment *m, pieces *out)
                call->words);
     if (call->reason)
         pieces_add(out, LOOK_DIM, call->reason);
+    if (call->after)
+        pieces_add(out, LOOK_DIM, call->after);
     if (m->kind == MOMENT_LOSS)
         pieces_add(out, LOOK_DIM,
                    m->near ? words_join(&s->arena, "→ ", receiver, " ", m->reason, NULL)
@@ -454,7 +476,7 @@ static void add_time_sent(excerpt *s, const moment *m, pieces *out)
     if (m->received->from || m->received->forged)
         return;
     pieces_add(out, LOOK_DIM,
-               m->received->call && !first
+               (m->received->call && !first) || s->hides_time
                    ? "sent earlier"
                    : words_join(&s->arena, "sent at ",
                                 words_range(&s->arena, first / 1000, last / 1000), " ms",

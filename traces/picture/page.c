@@ -563,6 +563,8 @@ static void draw_time(page *p, sim_text *o, const layout_row *r, int32_t row_at,
     sim_arena *a = &p->l->s->arena;
     const uint64_t ms = r->at_us / 1000;
     const bool is_period = r->moments->until_us / 1000 > ms;
+    if (p->l->s->hides_time)
+        return;
     if (!p->l->compact && p->l->s->t->imported)
         draw_origin(p->l->s, o, &p->l->s->t->events[r->moments->seq - 1], y + 11 * PX);
     else if (!p->l->compact && (is_period || ms != r->before_us / 1000 || row_at == p->from))

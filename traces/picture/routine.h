@@ -66,7 +66,7 @@ void routine_add_unasked(excerpt *s);
 
 /* Gives a band its text. */
 void routine_words(excerpt *s, moment *band);
-/* "2200 ms to 5300 ms", in the unit of the margin */
-const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us);
+/* ", 2200 ms to 5300 ms", in the unit of the margin; "" with `hide time`. */
+const char *routine_period_words(excerpt *s, uint64_t from_us, uint64_t to_us);
 
 #endif

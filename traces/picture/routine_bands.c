@@ -359,8 +359,7 @@ void routine_add_unasked(excerpt *s)
         band->at_us = turn->due;
         moment_add_text(s, band, LOOK_TROUBLE, NULL,
                         words_join(&s->arena, words_count(&s->arena, turn->intervals, "write"),
-                                   ", ",
-                                   routine_period_words(&s->arena, turn->due, turn->ended),
+                                   routine_period_words(s, turn->due, turn->ended),
                                    ": no leader", NULL));
         moments_add(&bands, band);
     }

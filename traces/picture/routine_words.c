@@ -44,10 +44,19 @@ bool routine_is_counted(const moment *m)
     return !earliest || m->at_us / 1000 >= earliest->due / 1000;
 }
 
-const char *routine_period_words(sim_arena *a, uint64_t from_us, uint64_t to_us)
+const char *routine_period_words(excerpt *s, uint64_t from_us, uint64_t to_us)
 {
-    return words_join(a, words_ms(a, from_us), to_us / 1000 > from_us / 1000 ? " to " : NULL,
-                      words_ms(a, to_us), NULL);
+    sim_arena *a = &s->arena;
+    return s->hides_time ? ""
+                         : words_join(a, ", ", words_ms(a, from_us),
+                                      to_us / 1000 > from_us / 1000 ? " to " : NULL,
+                                      words_ms(a, to_us), NULL);
+}
+
+/* A time between two texts; "" with `hide time`. */
+static const char *deadline_words(excerpt *s, const char *lead, uint64_t us, const char *end)
+{
+    return s->hides_time ? "" : words_join(&s->arena, lead, words_ms(&s->arena, us), end, NULL);
 }
 
 static const char *listed(sim_arena *a, const char *list, const char *item)
@@ -115,18 +124,19 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
     }
     const char *late = of->late < of->n || of->counts[1] ? words_number(a, of->late) : "";
     if (of->late && of->late_until_us - end_us >= LATE_US)
-        outcomes = words_join(a, outcomes, " (", late, *late ? " " : "", "ended later, by ",
-                              words_ms(a, of->late_until_us), ")", NULL);
+        outcomes = words_join(a, outcomes, " (", late, *late ? " " : "", "ended later",
+                              deadline_words(s, ", by ", of->late_until_us, ""), ")", NULL);
     const char *share = of->waited < of->n ? words_number(a, of->waited)
                         : of->n > 1        ? "all"
                                            : "";
     if (of->waited)
         outcomes = listed(a, outcomes,
-                          words_join(a, share, *share ? " " : "", "waited (served by ",
-                                     words_ms(a, of->waited_until_us), ")", NULL));
+                          words_join(a, share, *share ? " " : "", "waited",
+                                     deadline_words(s, " (served by ", of->waited_until_us, ")"),
+                                     NULL));
     return words_join(a, c->name, *c->name ? ": " : "",
-                      words_count(a, of->n, c->reads ? "more read" : "more write"), ", ",
-                      routine_period_words(a, of->first->due, of->last->due), ": ", outcomes,
+                      words_count(a, of->n, c->reads ? "more read" : "more write"),
+                      routine_period_words(s, of->first->due, of->last->due), ": ", outcomes,
                       NULL);
 }
 
@@ -191,7 +201,7 @@ static traffic traffic_of(const excerpt *s, const moment *band)
     return sum;
 }
 
-/* "7 more failed elections of n4 n5, up to T11".  Without a noun, it has no number. */
+/* "7 more failed campaigns of n4 n5, up to T11".  Without a noun, it has no number. */
 static void add_campaigns(excerpt *s, moment *band, const campaigns *of, const char *noun,
                           const char *link)
 {
@@ -261,11 +271,11 @@ void routine_words(excerpt *s, moment *band)
     if (!has_requests)
         moment_add_text(
             s, band, LOOK_DIM, NULL,
-            words_join(a, messages_words(s, band, &sum), ", ",
-                       routine_period_words(a, band->fold.routine->at_us, sum.end_us), NULL));
+            words_join(a, messages_words(s, band, &sum),
+                       routine_period_words(s, band->fold.routine->at_us, sum.end_us), NULL));
     const char *rest = traffic_words(s, &sum);
     if (*rest && band->fold.earliest && sum.end_us >= sum.last_due_us + LATE_US)
-        rest = words_join(a, rest, " (by ", words_ms(a, sum.end_us), ")", NULL);
+        rest = words_join(a, rest, deadline_words(s, " (by ", sum.end_us, ")"), NULL);
     const char *commit = band->fold.last
                              ? words_join(a, "commit ", words_number(a, band->fold.first - 1),
                                           " to ", words_number(a, band->fold.last), NULL)
@@ -275,7 +285,7 @@ void routine_words(excerpt *s, moment *band)
     else
         band->text->text = listed(a, band->text->text, commit);
     add_campaigns(s, band, &sum.pre_votes, "more failed pre-vote", " of ");
-    add_campaigns(s, band, &sum.elections, "more failed election", " of ");
+    add_campaigns(s, band, &sum.elections, "more failed campaign", " of ");
     if (excerpt_counts_messages(s)) /* some of these messages may be hidden or drawn */
         add_campaigns(s, band, &sum.earlier, NULL, "earlier elections reach ");
     else

@@ -208,6 +208,45 @@ static int32_t shared_row(const excerpt *s, const moment *m, const moment *above
                : otherwise;
 }
 
+/* ---- the order of roles ---- */
+
+typedef struct role_order {
+    node_state before[SIM_NODES_MAX]; /* by column */
+    int32_t changed;   /* the lowest row in which a role changes */
+    int32_t began, ended; /* the first rows below all in which a leadership begins, and ends */
+} role_order;
+
+static bool leads(const node_state *n)
+{
+    return n->role_id == SIM_LEADER && !n->down;
+}
+
+/* The highest row in which the moment's new role tells the truth.  Two nodes are drawn as
+ * leaders side by side if, and only if, the one began before the other ended. */
+static int32_t below_roles(const role_order *o, const moment *m, int32_t row, int32_t top)
+{
+    const node_state *before = m->kind == MOMENT_NODE ? &o->before[m->column] : NULL;
+    if (!before || (before->role_id == m->after.role_id && before->down == m->after.down))
+        return row;
+    row = length_max(row, length_min(o->changed, top)); /* only a shared row lies above `top` */
+    if (leads(before) == leads(&m->after))
+        return row;
+    return length_max(row, leads(before) ? o->began : o->ended);
+}
+
+static void take_role(role_order *o, const moment *m, int32_t row)
+{
+    if (m->kind != MOMENT_NODE)
+        return;
+    const node_state *before = &o->before[m->column];
+    if (before->role_id != m->after.role_id || before->down != m->after.down)
+        o->changed = length_max(o->changed, row);
+    int32_t *below = leads(before) ? &o->ended : &o->began;
+    if (leads(before) != leads(&m->after))
+        *below = length_max(*below, row + 1);
+    o->before[m->column] = m->after;
+}
+
 /* The first moment of a row gives its times. */
 static void find_periods(const moment_list *list)
 {
@@ -242,6 +281,9 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
     int32_t top = 0, bottom = -1, band_row = -1, fence = -1;
     uint64_t ms = UINT64_MAX;
     size_t kept = 0;
+    role_order roles = {.changed = 0};
+    for (int32_t i = 0; i < s->columns_n; i++)
+        roles.before[i] = s->start[s->columns[i].first];
     for (size_t i = 0; i < list->n; i++) {
         moment *m = list->at[i];
         find_side(s, m);
@@ -252,17 +294,21 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
         ms = m->at_us / 1000;
         int32_t row = below_causes(
             m, m->column < 0 ? top : shared_row(s, m, lowest[m->column], fence, top));
+        row = below_roles(&roles, m, row, top);
         moment **lane = m->column < 0 ? NULL : &last[m->column][lane_of(s, m)];
         moment *before = lane ? *lane : NULL;
         if (before && before->row >= row && !m->script && is_same(s, before, m)) {
-            if (join(s, before, m))
+            if (join(s, before, m)) {
+                take_role(&roles, m, before->row);
                 continue;
+            }
             m->steps = before->steps + 1;
             row = length_max(row, top);
         }
         m->row = before && before->row >= row ? before->row + 1 : row;
         if (lane && !s->as_text)
             stack_in_column(m, lowest[m->column], band_row);
+        take_role(&roles, m, m->row);
         if (lane)
             *lane = lowest[m->column] = m;
         else

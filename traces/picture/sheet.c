@@ -73,8 +73,13 @@ int32_t sheet_paragraph(sim_text *out, sim_arena *a, piece text, int32_t x, int3
     const bool strong = look_is_strong(text.look);
     int32_t lines = 0;
     for (const char *rest = text.text; lines < lines_max && *(rest += strspn(rest, " \n"));) {
+        const char *from = rest;
         const char *line = ++lines < lines_max ? words_line(a, &rest, room, 10, strong)
                                                : words_cut(a, rest, room, 10, strong);
+        if (lines < lines_max && !sim_starts_with(from, line)) { /* a long word */
+            rest = from;
+            line = words_whole_line(a, &rest, strong ? room * 10 / 11 : room, 10);
+        }
         if (out)
             svg_text(out, look_class(text.look), x, y + lines * SHEET_LINE - 2 * PX, SVG_START,
                      line);
@@ -93,8 +98,14 @@ const char *sheet_planted_words(sim_arena *a, const trace *t)
 int32_t sheet_latencies(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
                         int32_t room)
 {
-    return sheet_paragraph(out, a, (piece){LOOK_DIM, 0, sites_latency_words(a, t)}, x, y, room,
-                           4);
+    enum { LESS_BYTES = 16 };
+    const int32_t lines_max = room < PAPER_WIDTH ? 10 : 5; /* enough for five sites */
+    size_t bytes = (size_t)(lines_max * room / (5 * PX)); /* more than those lines hold */
+    piece words = {LOOK_DIM, 0, sites_latency_words(a, t, bytes)};
+    while (bytes > LESS_BYTES &&
+           sheet_paragraph(NULL, a, words, x, y, room, INT32_MAX) > lines_max * SHEET_LINE)
+        words.text = sites_latency_words(a, t, bytes -= LESS_BYTES);
+    return sheet_paragraph(out, a, words, x, y, room, INT32_MAX);
 }
 
 int32_t sheet_remarks(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
@@ -103,6 +114,16 @@ int32_t sheet_remarks(sim_text *out, sim_arena *a, const trace *t, int32_t x, in
     const int32_t planted =
         sheet_paragraph(out, a, (piece){LOOK_DIM, 0, sheet_planted_words(a, t)}, x, y, room, 3);
     return planted + sheet_latencies(out, a, t, x, y + planted, room);
+}
+
+int32_t sheet_title_overflow(sim_arena *a, const trace *t, int32_t width, const char *title)
+{
+    int32_t room = width - 2 * SHEET_EDGE;
+    const char *library = words_cut(a, sheet_library(a, t), room / 3, 10, false);
+    room -= *library ? words_width(library, 10, false) + SHEET_EDGE : 0;
+    const piece numbered = {LOOK_STRONG, 0, words_whole(a, title, " (10/10)", NULL)};
+    return length_max(sheet_paragraph(NULL, a, numbered, 0, 0, room, INT32_MAX) - 2 * SHEET_LINE,
+                      0);
 }
 
 int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
@@ -118,7 +139,7 @@ int32_t sheet_title(sheet *s, sim_arena *a, const char *title)
                                      words_width(trace_or_empty(s->longest_title), 16, true));
     if (width / 16 * 13 > room)
         bottom = 8 * PX + sheet_paragraph(&s->body, a, (piece){LOOK_STRONG, 0, title},
-                                          SHEET_EDGE, 5 * PX, room, 2);
+                                          SHEET_EDGE, 5 * PX, room, INT32_MAX);
     else
         svg_text(&s->body, width > room ? "m" : "h", SHEET_EDGE, 19 * PX, SVG_START, title);
     return bottom + sheet_remarks(&s->body, a, s->t, SHEET_EDGE, bottom - 3 * PX,

@@ -194,7 +194,8 @@ static int32_t draw_title(const layout *l, sim_text *o)
     if (width / 16 * 13 > room)
         return (4 * PX) + sheet_paragraph(o, &l->s->arena,
                                           (piece){LOOK_STRONG, 0, title_words(l)}, SHEET_EDGE,
-                                          3 * PX, l->compact ? room : room * 10 / 11, 2);
+                                          3 * PX, l->compact ? room : room * 10 / 11,
+                                          INT32_MAX);
     if (o)
         svg_text(o, is_large ? "h" : "m", SHEET_EDGE, (is_large ? 22 : 15) * PX, SVG_START,
                  title_words(l));

@@ -12,6 +12,7 @@
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/cuts.h"
+#include "traces/picture/site_words.h"
 #include "traces/picture/timeline_loads.h"
 #include "traces/text/notation.h"
 
@@ -669,7 +670,7 @@ static void draw_site(timeline *l, const sim_site *site, bool is_first, bool is_
     sim_text_put(o, "\"/>");
     if (is_first)
         svg_text(o, "d", SHEET_EDGE, bar + (10 * PX), SVG_START,
-                 words_cut(&l->arena, site->name, l->sites_width - (2 * SPACE), 10, false));
+                 sites_label(&l->arena, l->sheet.t, site, l->sites_width - (2 * SPACE)));
 }
 
 /* Draws as many of the clients and servers as fit a page, and returns the other servers. */

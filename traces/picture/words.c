@@ -68,6 +68,28 @@ const char *words_join(sim_arena *a, const char *first, ...)
     return sim_arena_text(a, whole, n);
 }
 
+const char *words_whole(sim_arena *a, const char *first, ...)
+{
+    sim_text whole = sim_text_of("");
+    va_list more;
+    va_start(more, first);
+    for (const char *s = first; s; s = va_arg(more, const char *))
+        sim_text_put(&whole, s);
+    va_end(more);
+    return sim_arena_keep(a, &whole);
+}
+
+const char *words_quoted(sim_arena *a, const char *text)
+{
+    enum { KEPT_BYTES = 140, SHORT_BYTES = 180 }; /* so that two fit one label */
+    const size_t len = strlen(text), kept = sim_text_fitting(text, len, KEPT_BYTES);
+    if (len <= SHORT_BYTES)
+        return text;
+    return words_join(a, sim_arena_text(a, text, kept), "… (",
+                      words_count(a, sim_text_columns(text + kept, len - kept), "more character"),
+                      ")", NULL);
+}
+
 const char *words_number(sim_arena *a, uint64_t n)
 {
     char digits[20];

@@ -60,6 +60,11 @@ look look_of_role(sim_role role);
  * WORDS_BYTES_MAX: the rest is left out, with "…". */
 enum { WORDS_BYTES_MAX = 400 };
 const char *words_join(sim_arena *a, const char *first, ...) __attribute__((sentinel));
+/* The same without a limit, for a text that has words of the user. */
+const char *words_whole(sim_arena *a, const char *first, ...) __attribute__((sentinel));
+/* A command or an answer can have 64 KB.  Of a long one, it keeps the beginning and counts the
+ * rest: "put key aaa… (900 more characters)". */
+const char *words_quoted(sim_arena *a, const char *text);
 const char *words_number(sim_arena *a, uint64_t n);
 const char *words_range(sim_arena *a, uint64_t from, uint64_t to); /* "2–5", or "2" */
 const char *words_count(sim_arena *a, uint64_t n, const char *noun); /* "1 write", "2 writes" */

@@ -1,5 +1,6 @@
 trace_data_files += files(
   'causes.c',
+  'cells.c',
   'changes.c',
   'condensed.c',
   'crash_output.c',
@@ -10,6 +11,7 @@ trace_data_files += files(
   'given_up.c',
   'harm.c',
   'interrupted_syncs.c',
+  'lanes.c',
   'library_text.c',
   'link_words.c',
   'node_changes.c',

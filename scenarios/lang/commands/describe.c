@@ -130,22 +130,74 @@ static bool parse_features(lang_parser *p, lang_args *out)
 
 /* ---- notes ------------------------------------------------------------------------- */
 
+/* A note may come before the line that gives its client a request or a load. */
+static bool is_client(const lang_parser *p, const lang_token *t)
+{
+    const scenario *s = p->s;
+    if (!t || t->quoted || lang_is_nodes(p, t))
+        return false;
+    if (lang_is_word(t, "client") || lang_load_named(s, t->text))
+        return true;
+    for (const lang_lines *file = s->lines; file < s->lines + s->files_n; file++)
+        for (const lang_line *x = file->at; x < file->at + file->n; x++)
+            if (x->n > 2 && lang_is_word(&x->tokens[1], t->text) &&
+                (lang_is_word(x->tokens, "request") ||
+                 (lang_is_word(x->tokens, "load") && !lang_is_word(t, "read"))))
+                return true;
+    for (size_t i = s->steps_n; i-- > 0;) /* its name may have come from a variable */
+        if (sim_equals(s->steps[i].args->client, t->text))
+            return true;
+    return false;
+}
+
+/* Each name in out->client follows a blank. */
+static void take_clients(lang_parser *p, lang_args *out)
+{
+    while (is_client(p, lang_peek(p)))
+        out->client =
+            lang_format(p->arena, "%s %s", out->client ? out->client : "", lang_take(p)->text);
+}
+
+/* Diagrams have the whole note, but PlantUML cuts a page off, and Mermaid limits its text. */
+static void warn_of_long_note(lang_parser *p, const lang_args *a)
+{
+    enum { CHARACTERS_MAX = 2000, LINES_MAX = 60 };
+    size_t lines = 1;
+    for (size_t i = 0; i < a->len; i++)
+        lines += a->text[i] == '\n';
+    const lang_token *t = &p->tokens[p->at - 1];
+    if (!p->dry && (lines > LINES_MAX || sim_text_columns(a->text, a->len) > CHARACTERS_MAX))
+        lang_warn_in_runs(
+            p->diags, (lang_place){p->line, t->column, t->width, p->frame},
+            lang_format(p->arena, "split it into notes of at most %d characters and %d lines",
+                        CHARACTERS_MAX, LINES_MAX),
+            "PlantUML and Mermaid may not show all of so long a note");
+}
+
 static bool parse_note(lang_parser *p, lang_args *out)
 {
     /* In `note n1 is slow`, the quotes are missing, and no list of nodes is wrong. */
-    const bool has_nodes = lang_peek(p) && !lang_peek(p)->quoted && p->tokens[p->n - 1].quoted;
-    if (has_nodes && !lang_parse_nodes(p, &out->nodes))
+    if (lang_peek(p) && p->tokens[p->n - 1].quoted) {
+        take_clients(p, out);
+        if (!lang_peek(p)->quoted && !lang_parse_nodes(p, &out->nodes))
+            return false;
+        take_clients(p, out);
+    }
+    if (!lang_parse_text(p, "the text", &out->text, &out->len))
         return false;
-    return lang_parse_text(p, "the text", &out->text, &out->len) && lang_parse_done(p);
+    warn_of_long_note(p, out);
+    return lang_parse_done(p);
 }
 
 static bool run_note(lang_run *r, const lang_args *a)
 {
     sim_text_clear(&r->targets);
     lang_put_set(r, r->nodes, &r->targets);
+    if (a->client)
+        sim_text_put(&r->targets, a->client + !r->nodes);
     sim_script_event(
         r->t, r->step->trace_line, SIM_EVENT_NOTE,
-        &(sim_event_data){.text = {.text = a->text, .nodes = r->nodes ? r->targets.at : NULL}});
+        &(sim_event_data){.text = {.text = a->text, .nodes = r->targets.len ? r->targets.at : NULL}});
     return true;
 }
 
@@ -282,10 +334,11 @@ const scenario_command_info lang_describe_commands[] = {
                               .phase = LANG_DESCRIBE,
                               .parse = parse_features}},
     {.name = "note",
-     .forms = "note [NODES] \"text\"",
+     .forms = "note [NODES] \"text\"\nnote CLIENT \"text\"",
      .summary = "Adds a note to the trace and the diagram.",
      .text = "It appears between the events of the lines before and after it. With nodes, it "
-             "stands on their lifelines, from the leftmost to the rightmost.",
+             "stands on their lifelines, from the leftmost to the rightmost. It can also "
+             "stand at a named load, at a client of `request`, or at the `client` of a figure.",
      .example = "cluster 3\n"
                 "note \"No node has voted yet.\"\n"
                 "note n1 \"Its timer is the shortest.\"\n"

@@ -1,6 +1,6 @@
-/* hide.c - the command that leaves messages out of diagrams.
+/* hide.c - the command that leaves messages and other parts out of diagrams.
  *
- * It only marks their sends.  The diagram decides what it can leave out and still be true. */
+ * It only marks their events.  The diagram decides what it can leave out and still be true. */
 #include "scenarios/lang/commands/commands.h"
 #include "sim/hiding.h"
 
@@ -10,6 +10,49 @@ typedef struct lang_hiding { /* a `hide` line, with the nodes that it meant when
     bool has_matched;
     struct lang_hiding *next;
 } lang_hiding;
+
+/* The bits of lang_args.mode.  A line with any of them has no filter of messages. */
+enum { HIDES_LOGS = 1, HIDES_TIME = 2, HIDES_APPENDS = 4, HIDES_COMMITS = 8 };
+static const char *const part_words[] = {"logs", "time", "appends", "commits"};
+enum { PARTS_N = sizeof part_words / sizeof *part_words };
+
+/* 0 for any other word, and for a node, a site or a type of message with such a name. */
+static uint8_t part_of(const lang_parser *p, const lang_token *t)
+{
+    for (size_t i = 0; t && i < PARTS_N; i++)
+        if (lang_is_word(t, part_words[i]) && !lang_is_nodes(p, t) && !lang_type_of(p, t))
+            return (uint8_t)(1U << i);
+    return 0;
+}
+
+/* The next word, if it is close to a part but means nothing itself. */
+static const char *misspelled_part(const lang_parser *p)
+{
+    const lang_token *t = lang_peek(p);
+    if (!t || t->quoted || lang_is_nodes(p, t) || lang_type_of(p, t))
+        return NULL;
+    return sim_text_nearest(t->text, part_words, PARTS_N);
+}
+
+static bool parse_parts(lang_parser *p, lang_args *out)
+{
+    while (part_of(p, lang_peek(p)))
+        out->mode |= part_of(p, lang_take(p));
+    const lang_token *rest = lang_peek(p);
+    if (rest) {
+        const char *meant = misspelled_part(p);
+        p->has_final_hint = true;
+        return lang_mistake(p, rest,
+                            meant ? lang_format(p->arena, "did you mean '%s'?", meant)
+                                  : "messages need a 'hide' line of their own",
+                            "%s is none of logs, time, appends and commits", lang_q(p, rest));
+    }
+    if (!p->dry) {
+        lang_section_now(p)->hides_logs |= (out->mode & HIDES_LOGS) != 0;
+        lang_section_now(p)->hides_time |= (out->mode & HIDES_TIME) != 0;
+    }
+    return true;
+}
 
 static bool names_only_nodes(const lang_parser *p)
 {
@@ -21,6 +64,8 @@ static bool names_only_nodes(const lang_parser *p)
 
 static bool parse_hide(lang_parser *p, lang_args *out)
 {
+    if (!lang_has_arrow(p) && (part_of(p, lang_peek(p)) || misspelled_part(p)))
+        return parse_parts(p, out);
     if (names_only_nodes(p)) {
         p->has_final_hint = true;
         return lang_mistake(
@@ -61,15 +106,25 @@ static bool hides(void *run, const sim_event *send)
     lang_run *r = run;
     bool is_hidden = false;
     for (lang_hiding *h = r->hidings; h && h->step->section + 1 == send->section; h = h->next) {
-        if (matches(r, h, send))
+        if (!h->step->args->mode && matches(r, h, send))
             is_hidden = h->has_matched = true;
     }
     return is_hidden;
 }
 
+static bool hides_change(void *run, const sim_event *e)
+{
+    const lang_run *r = run;
+    const uint8_t part = e->kind == SIM_EVENT_APPEND ? HIDES_APPENDS : HIDES_COMMITS;
+    for (const lang_hiding *h = r->hidings; h && h->step->section + 1 == e->section; h = h->next)
+        if (h->step->args->mode & part)
+            return true;
+    return false;
+}
+
 static bool run_hide(lang_run *r, const lang_args *a)
 {
-    lang_hiding made = {.step = r->step, .next = r->hidings};
+    lang_hiding made = {.step = r->step, .has_matched = a->mode != 0, .next = r->hidings};
     if (r->nodes && !lang_resolve_link(r, a, &made.from, &made.to, &r->refusal))
         return false;
     for (const lang_hiding *h = r->hidings; h && h->step->section == r->step->section;
@@ -78,7 +133,10 @@ static bool run_hide(lang_run *r, const lang_args *a)
             return true; /* another round of a loop */
     r->hidings = sim_arena_take(sim_memory(r->t), sizeof *r->hidings);
     *r->hidings = made;
-    sim_hide_messages(r->t, hides, r);
+    if (a->mode)
+        sim_hide_log_changes(r->t, hides_change, r);
+    else
+        sim_hide_messages(r->t, hides, r);
     return true;
 }
 
@@ -109,17 +167,19 @@ void lang_warn_of_idle_hiding(lang_run *r)
 const scenario_command_info lang_hide_commands[] = {
     {.name = "hide",
      .forms = "hide A -> B [TYPE [FIELD VALUE]…]\nhide A <-> B [TYPE [FIELD VALUE]…]\n"
-              "hide TYPE [FIELD VALUE]…",
-     .summary = "Leaves matching messages out of the diagram of this section.",
-     .text = "It takes the filter of `hold`, and applies to what is sent from this line to the "
-             "end of the section. Several lines add up. The run does not change, and what the "
-             "nodes did is still drawn. Each page counts what it leaves out. Messages that a "
-             "violation or a guilty step depends on are drawn anyway, and `render --all` draws "
-             "all. A line that matches nothing gets a warning.",
+              "hide TYPE [FIELD VALUE]…\nhide [logs] [time] [appends] [commits]",
+     .summary = "Leaves messages or other parts out of the diagram of this section.",
+     .text = "For messages, it takes the filter of `hold`, and each page counts what it leaves "
+             "out. Hidden messages, `appends` and `commits` are left out from this line to the "
+             "end of the section. `logs` and `time` apply to the whole section. Several lines "
+             "add up, and the run does not change. Removed entries and the evidence of a "
+             "failure are drawn anyway, and `render --all` draws all. A filter that matches no "
+             "message gets a warning.",
      .example = "cluster 3\n"
                 "figure \"An election\"\n"
                 "  hide AppendEntriesReply\n"
                 "  hide n1 <-> n3\n"
+                "  hide logs time\n"
                 "  elect n1\n"
                 "  expect n1 leader\n",
      .guesses = LANG_GUESSES(

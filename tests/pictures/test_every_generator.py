@@ -1,0 +1,80 @@
+"""The diagrams of every generator meet every judge of diagrams.
+
+DRAWN_SEEDS chooses other seeds, such as 101..300, and DRAWN_DENSE that many more dense runs."""
+
+import os
+from collections import Counter
+from pathlib import Path
+
+import figure_checks
+import pytest
+import real_parsers
+import text_checks
+from drawn_runs import GENERATORS
+from harness import check_none
+from leader_checks import leader_rules
+
+FIRST, LAST = map(int, os.environ.get("DRAWN_SEEDS", "1..8").split(".."))
+MORE_DENSE = int(os.environ.get("DRAWN_DENSE", "0"))
+
+
+def seeds_of(name):
+    return range(FIRST, LAST + 1 + MORE_DENSE * (name == "dense"))
+
+
+def draw(t, text, out):
+    """Returns the run and its text diagrams, or None if the generator has written a mistake."""
+    path = t.write("a.scenario", text)
+    ran = t.wavetank("run", "-q", "--out", out, path)
+    if ran.code == 2:
+        return None
+    formats = "--text", "--svg", "--prepare", "--plantuml", "--mermaid"
+    drawn = t.wavetank("render", "-q", *formats, "--out", out, f"{out}/json/a.trace.jsonl")
+    return figure_checks.Run(t.path(out)), drawn.expect(0).out
+
+
+def rules_of(run, text, hides):
+    yield from text_checks.line_rules(text)
+    sections = run.sections(with_preparation=True)
+    diagrams = text_checks.read_diagrams(text, run.nodes)
+    for (s, is_figure), diagram in zip(sections, diagrams[-len(sections) :], strict=True):
+        yield from text_checks.message_rules(s, diagram, is_figure)
+        yield from leader_rules(s, diagram)
+    if any(is_figure for _, is_figure in sections):
+        yield from figure_checks.rules_of(run, hides, has_slides=False)
+
+
+def judge(t, text, hides, out):
+    """Returns what is wrong, and the names of the rules that were checked."""
+    drawn = draw(t, text, out)
+    rules = list(rules_of(*drawn, hides)) if drawn else []
+    wrong = [f"{out}, {rule}: {said}, but {true}" for rule, said, true in rules if said != true]
+    return wrong, Counter(rule for rule, _, _ in rules)
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(3600)
+def test_the_diagrams_of_random_runs_are_true_and_can_be_read(t):
+    wrong, checked, runs = [], Counter(), Counter()
+    for name, generate in GENERATORS.items():
+        for seed in seeds_of(name):
+            faults, rules = judge(t, *generate(seed), f"{name.replace(' ', '_')}/{seed}")
+            wrong += faults
+            checked += rules
+            runs[name] += bool(rules)
+        assert runs[name] > len(seeds_of(name)) / 2, name
+    missing = []
+    for ending, why, errors in (
+        ("puml", real_parsers.missing_plantuml(), real_parsers.plantuml_errors),
+        ("mmd", real_parsers.missing_mermaid(), real_parsers.mermaid_errors),
+    ):
+        paths = sorted(map(str, Path(t.folder).rglob(f"*.{ending}")))
+        checked[ending] = 0 if why else len(paths)
+        missing += [why] if why else []
+        for first in range(0, checked[ending], 2000):
+            wrong += [f"{path}: {x}" for path, x in errors(paths[first : first + 2000]).items()]
+    print(f"# {runs.total()} runs: {dict(runs)}; {dict(checked)}")
+    check_none(wrong[:40])
+    assert checked["all messages"] and checked["two leaders"] and checked["numbers of lines"]
+    if missing:
+        pytest.skip(f"the other judges agree, but: {'; '.join(missing)}")
