@@ -60,6 +60,11 @@ static json_t *side_json(const trace *t, uint64_t seq)
     return side;
 }
 
+static bool is_of_script(const trace *t, uint64_t seq)
+{
+    return seq && !compare_is_of_cluster(&t->events[seq - 1]);
+}
+
 static int report(const compare_side sides[2], const cmd_args *args)
 {
     const trace *a = sides[0].trace, *b = sides[1].trace;
@@ -82,6 +87,9 @@ static int report(const compare_side sides[2], const cmd_args *args)
             sim_text_format(&out, "\n%s: %s (%s)", sides[i].name, args->rest[i], result_of(t));
             trace_moment(t, parted.seq[i] ? parted.seq[i] : t->events_n, 0, colour, &out);
         }
+        if (!ignore_script && (is_of_script(a, parted.seq[0]) || is_of_script(b, parted.seq[1])))
+            sim_text_put(&out, "\nThe scripts differ here. With --ignore-script, only what the "
+                               "nodes do is compared.\n");
         fputs(out.at, stdout);
     } else {
         printf("%s and %s have the same %" PRIu64 " event%s\n", args->rest[0], args->rest[1],

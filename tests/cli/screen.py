@@ -17,7 +17,7 @@ READ_BYTES = 7
 class Screen:
     """A terminal of so many rows and columns with the program in it."""
 
-    def __init__(self, t, rows, columns, *args, env=None, program=PROGRAM):
+    def __init__(self, t, rows, columns, *args, env=None, program=PROGRAM, read_bytes=READ_BYTES):
         try:
             pid, self.fd = pty.fork()
         except OSError as reason:
@@ -27,12 +27,13 @@ class Screen:
             os.chdir(t.folder)
             os.execve(program, [program, *args], t.environment(**(env or {})))
         self.pid = pid
+        self.read_bytes = read_bytes
         self.seen = ""
         self.decoder = codecs.getincrementaldecoder("utf-8")(errors="replace")
 
     def read(self):
         """The next characters. Raises OSError when the program has ended."""
-        piece = os.read(self.fd, READ_BYTES)
+        piece = os.read(self.fd, self.read_bytes)
         if not piece:
             raise OSError("the terminal is closed")
         return self.decoder.decode(piece)

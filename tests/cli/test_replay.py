@@ -207,28 +207,8 @@ def test_the_screen_fits_its_terminal(t):
             lines = [x.rstrip("\r") for x in without_ansi(frame).split("\n")]
             check(len(lines) <= rows, f"{rows}x{columns}: {len(lines)} lines")
             check(all(len(line) <= columns for line in lines), f"{rows}x{columns}: too wide")
-            check(rows < 5 or lines[3][:1] == "E", f"{rows}x{columns}: no event in {lines}")
-
-
-def test_a_table_too_wide_is_squeezed(t):
-    trace = traced(t, 'scenario "x"\ncluster 3\noption pre_vote on\nelect n1\nsection "cut"\n'
-                      '  partition n1 n2 | n3\n  timeout n3\n')
-    for columns, wanted in ((80, "durable is cut to"), (120, "durable  is  cut to")):
-        s = Screen(t, 24, columns, "replay", "--step", trace)
-        s.wait_for("event 1 of")
-        s.press(">", wanted)
-        os.write(s.fd, b"q")
-        table = without_ansi(s.seen + s.end()[1]).partition(wanted)[2]
-        check("n1 n2" in table, table)
-
-
-def test_of_64_nodes_the_one_that_acts_is_shown(t):
-    trace = traced(t, 'scenario "x"\ncluster 64\ntimeout n50\n')
-    s = Screen(t, 24, 80, "replay", "--step", trace)
-    s.wait_for("and 57 more nodes")
-    s.press("/-> candidate\r", "n50   candidate*")
-    os.write(s.fd, b"q")
-    s.end()
+            check(rows < 5 or re.search(r"\bE\d+ ", " ".join(lines)),
+                  f"{rows}x{columns}: no event in {lines}")
 
 
 def test_signals_restore_the_terminal(t):

@@ -8,6 +8,7 @@ import pytest
 from harness import PROGRAM, check, golden, needs_bugs, without_ansi
 from recorded import record
 from screen import Screen
+from screens import last_frame
 
 HEALTHY = """scenario "Two leaders"
 cluster 3
@@ -359,18 +360,11 @@ def test_piped_commands_may_come_from_any_editor(t):
 
 
 def frame(t, columns, keys, *args):
-    """The screen after the keys."""
-    screen = Screen(t, 24, columns, "replay", "--step", *args)
-    seen = screen.wait_for("q quit")
-    os.write(screen.fd, keys.encode() + b"q")
-    code, rest = screen.end()
-    check(code == 0, rest)
-    lines = without_ansi((seen + rest).split("\x1b[H")[-1]).split("\n")
-    return "".join(line.rstrip() + "\n" for line in lines)
+    return last_frame(t, (columns, 24), keys, *args)
 
 
 @pytest.mark.slow
-def test_the_screen_shows_logs_overview_and_causes(t):
+def test_the_screen_of_a_run_that_passes(t):
     trace = traced(t, HEALTHY)
     for columns in (80, 160):
         golden(f"debugger/screen{columns}.txt", frame(t, columns, ":until n2 last 3\rhq<o", trace))
@@ -390,12 +384,12 @@ def test_a_failed_run_opens_at_its_readable_violation(t):
         result.expect(0, out="n1", not_out="vote_twice")
 
 
-def test_a_narrow_screen_wraps_events_and_marks_what_it_cuts(t):
+def test_a_narrow_screen_wraps_the_event_and_marks_what_it_cuts(t):
     for name in ("c", "a_server_with_a_long_name"):
         trace = traced(t, f'cluster a b {name}\nelect a\nisolate {name}\npropose a "add 1"\n')
         shown = frame(t, 80, "/drop\r", trace)
         drops = re.findall(rf"drop #\d+ [^#]* {name}: cut", " ".join(shown.split()))
-        assert len(drops) == 2 and ("…" in shown) == (name != "c"), shown
+        assert len(drops) == 1 and ("…" in shown) == (name != "c"), shown
 
 
 def test_a_narrow_screen_shows_views_of_the_members_that_differ(t):
@@ -526,8 +520,8 @@ def test_the_command_line_has_history_and_completion(t):
         pytest.skip("built without libedit")
     trace = traced(t, HEALTHY)
     for keys, wanted in (
-        (":unt\tn1 lead\t\r", "n1    leader*"),
-        (":until n1 leader\r:\x1b[A" + "\x1b[D" * 7 + "\x7f2\r", "n2    leader*"),
+        (":unt\tn1 lead\t\r", "n1  leader*"),
+        (":until n1 leader\r:\x1b[A" + "\x1b[D" * 7 + "\x7f2\r", "n2  leader*"),
         (":reverse-n\t\r:print n1 mat\t\r", "n1 match: it is not a leader"),
         (":until n1 leader\r:sa\t! f\r", "saved f"),
         (':do not\t"größer"\r', 'step 1: note "größer"'),

@@ -56,3 +56,11 @@ def test_bad_input_is_not_a_difference(t):
     t.wavetank("diff", a).expect(2, err="name two traces")
     t.wavetank("diff", a, t.write("b.jsonl", "nonsense\n")).expect(2, err="b.jsonl")
     t.wavetank("diff", "missing.jsonl", a).expect(4, err="missing.jsonl")
+
+
+def test_a_difference_of_the_scripts_names_the_option_that_ignores_it(t):
+    for name, node in (("first", "n2"), ("second", "n3")):
+        t.wavetank("run", t.write(f"{name}.scenario", f"cluster 3\nelect n1\ncrash {node}\n"))
+    traces = "out/json/first.trace.jsonl", "out/json/second.trace.jsonl"
+    t.wavetank("diff", *traces).expect(1, out="With --ignore-script")
+    t.wavetank("diff", "--ignore-script", *traces).expect(1, out="crash", not_out="With --ignore")

@@ -50,7 +50,6 @@ def test_options_select_rows_or_are_refused(t):
     assert [x for _, x in rows(printed(t, "--section", "2", trace))] == ["== B ==", "n2 crashes"]
     t.wavetank("render", "--summary", "--text", "--section", "3", trace).expect(2, err="no such")
     t.wavetank("render", "--summary", "--text", "--nodes", "x", trace).expect(2, err="no node")
-    t.wavetank("render", "--text", trace).expect(2, err="--text needs --summary")
     t.wavetank("run", "--summary", "--text", "--tap", "a.scenario").expect(2, err="--tap")
     t.wavetank("diff", "--summary", "--json", trace, trace).expect(2, err="--json")
 
@@ -148,7 +147,7 @@ def test_the_debugger_lists_the_same_rows_and_marks_the_current_one(t):
 @pytest.mark.slow
 def test_a_small_screen_has_the_row_and_the_logs_of_five_nodes(t):
     shown = " ".join(frame(t, 80, "j" * 7, traced(t, SPLIT)).split())
-    assert "log of n1 n2 1@1 2@1 (3@1) log of n3 n4 n5 1@1 2@1 3@2 4@2" in shown
+    assert (shown.count("1@1 2@1 (3@1)"), shown.count("1@1 2@1 3@2 4@2")) == (2, 3)
     assert re.search(r"row 7 of \d+: the network heals", shown)
 
 

@@ -1,6 +1,7 @@
 /* terminal.c - raw mode, keys and the screen (see terminal.h). */
 #include "tools/io/terminal.h"
 #include "tools/cmd.h"
+#include "traces/text/cells.h"
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
@@ -15,8 +16,13 @@ static struct termios before;
 static volatile bool is_raw;
 static volatile sig_atomic_t closed, resized, suspended, interrupt_cancels;
 
-static const char enter[] = "\033[?1049h\033[?25l";
-static const char leave[] = "\033[?25h\033[?1049l";
+static pid_t owner; /* a child that it has forked leaves the terminal alone */
+static int click_row, click_column;
+
+#define MOUSE_ON  "\033[?1000h\033[?1006h"
+#define MOUSE_OFF "\033[?1006l\033[?1000l"
+static const char enter[] = "\033[?1049h\033[?25l" MOUSE_ON;
+static const char leave[] = MOUSE_OFF "\033[?25h\033[?1049l";
 
 static void put(const char *bytes, size_t len)
 {
@@ -25,7 +31,7 @@ static void put(const char *bytes, size_t len)
 
 static void restore(void)
 {
-    if (!is_raw)
+    if (!is_raw || getpid() != owner)
         return;
     is_raw = false;
     put(leave, sizeof leave - 1);
@@ -95,6 +101,17 @@ bool terminal_is_dumb(void)
     return term && strcmp(term, "dumb") == 0;
 }
 
+bool terminal_has_unicode(void)
+{
+    static const char *const names[] = {"LC_ALL", "LC_CTYPE", "LANG"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        const char *locale = getenv(names[i]);
+        if (locale && *locale)
+            return strcasestr(locale, "utf-8") || strcasestr(locale, "utf8");
+    }
+    return false;
+}
+
 bool terminal_open(void)
 {
     if (terminal_is_dumb() || !isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) ||
@@ -102,10 +119,20 @@ bool terminal_open(void)
         return false;
     static const int closing[] = {SIGINT, SIGTERM, SIGHUP};
     static const int deaths[] = {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGQUIT};
+    /* These end the program too, unless it has given them another meaning. */
+    static const int others[] = {SIGTRAP,   SIGSYS,  SIGUSR1, SIGUSR2, SIGALRM,
+                                 SIGVTALRM, SIGPROF, SIGXCPU, SIGXFSZ, SIGPIPE};
     for (size_t i = 0; i < sizeof closing / sizeof *closing; i++)
         handle(closing[i], on_close);
     for (size_t i = 0; i < sizeof deaths / sizeof *deaths; i++)
         handle(deaths[i], on_death);
+    struct sigaction old;
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+        if (sigaction(others[i], NULL, &old) == 0 && old.sa_handler == SIG_DFL)
+            handle(others[i], on_death);
+    if (!owner)
+        atexit(restore);
+    owner = getpid();
     handle(SIGWINCH, on_resize);
     handle(SIGTSTP, on_suspend);
     make_raw();
@@ -150,11 +177,13 @@ size_t terminal_fitting(const char *line, size_t len, int columns)
             at += skip;
             continue;
         }
-        if (columns-- <= 0)
+        const char *next = memchr(line + at + 1, '\033', len - at - 1);
+        const size_t text = (next ? (size_t)(next - line) : len) - at;
+        const size_t fits = columns > 0 ? cells_fitting(line + at, text, (size_t)columns) : 0;
+        columns -= (int)cells_width(line + at, fits);
+        at += fits;
+        if (fits < text)
             break;
-        at++;
-        while (at < len && (line[at] & 0xC0) == 0x80)
-            at++;
     }
     return at;
 }
@@ -195,14 +224,15 @@ void terminal_clear_line(void)
 
 void terminal_begin_line(void)
 {
-    static const char to_bottom[] = "\033[9999;1H\033[K\033[?25h";
+    static const char to_bottom[] = MOUSE_OFF "\033[9999;1H\033[K\033[?25h";
     put(to_bottom, sizeof to_bottom - 1);
 }
 
 void terminal_end_line(void)
 {
+    static const char back[] = "\033[?25l" MOUSE_ON;
     set_raw_mode();
-    put("\033[?25l", 6);
+    put(back, sizeof back - 1);
 }
 
 void terminal_show_above(const char *text)
@@ -212,7 +242,7 @@ void terminal_show_above(const char *text)
     const size_t len = terminal_fitting(text, strlen(text), columns - 1);
     sim_text out = sim_text_formatted("\0337\033[%d;1H\033[K", rows - 1);
     cmd_clean(text, len, false, &out);
-    sim_text_put(&out, text[len] ? "…\0338" : "\0338");
+    sim_text_put(&out, !text[len] ? "\0338" : terminal_has_unicode() ? "…\0338" : ">\0338");
     put(out.at, out.len);
     sim_text_free(&out);
 }
@@ -246,6 +276,47 @@ static int next_byte(int timeout_ms)
     return -2;
 }
 
+enum { NO_KEY = -1, SEQUENCE_WAIT_MS = 50 };
+
+/* The lowest two bits name the button, and 64 is the wheel.  Others are for Shift and Ctrl. */
+static int mouse_key(long buttons, long column, long row)
+{
+    enum { BUTTON = 3, MOTION = 32, WHEEL = 64, OTHER_BUTTONS = 128 };
+    click_row = (int)row - 1;
+    click_column = (int)column - 1;
+    switch (buttons & (BUTTON | MOTION | WHEEL | OTHER_BUTTONS)) {
+    case 0:
+        return KEY_CLICK;
+    case WHEEL:
+        return KEY_WHEEL_UP;
+    case WHEEL + 1:
+        return KEY_WHEEL_DOWN;
+    default:
+        return NO_KEY;
+    }
+}
+
+/* "[<0;12;5M" is a press, and the same with "m" a release.  An older terminal sends "[M" and
+ * three bytes. */
+static int mouse_report(const char *got)
+{
+    long numbers[3] = {0};
+    const char *at = got + 1;
+    for (size_t i = 0; i < 3; i++) {
+        char *end = NULL;
+        numbers[i] = *at == 'M' && at == got + 1 ? next_byte(SEQUENCE_WAIT_MS) - ' '
+                                                 : strtol(at + (*at != '\0'), &end, 10);
+        at = end ? end : at;
+    }
+    return *at == 'M' ? mouse_key(numbers[0], numbers[1], numbers[2]) : NO_KEY;
+}
+
+void terminal_click(int *row, int *column)
+{
+    *row = click_row;
+    *column = click_column;
+}
+
 static int after_escape(void)
 {
     static const struct {
@@ -258,16 +329,20 @@ static int after_escape(void)
         {"OH", KEY_HOME},     {"OF", KEY_END},        {"[1~", KEY_HOME},   {"[4~", KEY_END},
         {"[7~", KEY_HOME},    {"[8~", KEY_END},       {"[3~", KEY_DELETE},
     };
-    char got[8] = {0};
+    char got[32] = {0};
     for (size_t n = 0; n + 1 < sizeof got; n++) {
-        int c = next_byte(50);
+        int c = next_byte(SEQUENCE_WAIT_MS);
         if (c < 0)
             return n ? KEY_OTHER : KEY_ESCAPE;
         got[n] = (char)c;
-        for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
-            if (strcmp(got, keys[i].sequence) == 0)
-                return keys[i].key;
+        if (n ? c >= '@' : c != '[' && c != 'O') /* the last byte of a sequence */
+            break;
     }
+    if (sim_starts_with(got, "[<") || sim_starts_with(got, "[M"))
+        return mouse_report(got);
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+        if (strcmp(got, keys[i].sequence) == 0)
+            return keys[i].key;
     return KEY_OTHER;
 }
 
@@ -286,7 +361,7 @@ int terminal_key(void)
         }
         int c = next_byte(SIGNAL_CHECK_MS);
         if (c == '\033')
-            return after_escape();
+            c = after_escape();
         if (c >= 0)
             return c;
     }

@@ -1,7 +1,7 @@
 /* terminal.h - the terminal as a screen that is drawn whole and keys that come one by one.
  *
- * Always true: the terminal is as it was when the program ends, whether by terminal_close(),
- * a signal or a failed assertion, and while it is stopped (ctrl-Z). */
+ * Always true: the terminal and its mouse are as they were when the program ends, whether by
+ * terminal_close(), exit(), a signal or a failed assertion, and while it is stopped (ctrl-Z). */
 #ifndef TOOLS_IO_TERMINAL_H
 #define TOOLS_IO_TERMINAL_H
 #include "sim/base/text.h"
@@ -17,6 +17,9 @@ enum terminal_key { /* other keys are their byte */
                     KEY_HOME,
                     KEY_END,
                     KEY_DELETE,
+                    KEY_WHEEL_UP,
+                    KEY_WHEEL_DOWN,
+                    KEY_CLICK, /* see terminal_click() */
                     KEY_OTHER, /* an escape sequence without a meaning here */
                     KEY_ESCAPE,
                     KEY_RESIZED, /* draw again */
@@ -26,6 +29,8 @@ enum terminal_key { /* other keys are their byte */
 
 /* Whether it says that it knows no escape sequences, as in an editor's window. */
 bool terminal_is_dumb(void);
+/* Whether the locale says that it shows UTF-8. */
+bool terminal_has_unicode(void);
 /* False: standard input and output are no terminal, or a dumb one. */
 bool terminal_open(void);
 void terminal_close(void);
@@ -36,6 +41,8 @@ void terminal_draw(const sim_text *lines);
 /* Empties the line that the cursor is on, after what was printed. */
 void terminal_clear_line(void);
 int terminal_key(void);
+/* Where the last KEY_CLICK was.  Both count from 0. */
+void terminal_click(int *row, int *column);
 /* A line typed at the bottom after the prompt; false: escape was pressed. */
 bool terminal_ask(const char *prompt, sim_text *answer);
 

@@ -66,7 +66,7 @@ heal
 advance 1s
 """
 FIGURES = "election", "split_vote", "write", "repair", "figure_8", "stale_read", "joint_change"
-DEBUGGER_SIZE, EDITOR_SIZE = (100, 28), (88, 19)
+DEBUGGER_SIZE, EDITOR_SIZE = (112, 30), (88, 19)
 
 
 def example(name: str) -> str:
@@ -171,13 +171,13 @@ def debugger(shop: Workshop, scenario: str, title: str, *steps: tuple[str, str])
 
 def debugger_cause(shop: Workshop) -> str:
     title = "The debugger, at the fault behind the failure"
-    return debugger(shop, failing_split(), title, ("ccccc", r"\n> E\d+ [^\n]*> partition.*q quit"))
+    return debugger(shop, failing_split(), title, ("ccccc", r"\nE\d+ > partition.*q quit"))
 
 
 def readme_debugger(shop: Workshop) -> str:
     broken = readme_scenario().replace("  heartbeat n1\n", "")
     title = "The debugger at the heal, with two leaders"
-    return debugger(shop, broken, title, ("c", r"\n> E\d+ [^\n]*heal all.*q quit"))
+    return debugger(shop, broken, title, ("c", r"\nE\d+ heal all.*q quit"))
 
 
 def debugger_branch(shop: Workshop) -> str:
@@ -187,7 +187,7 @@ def debugger_branch(shop: Workshop) -> str:
         example("stuck"),
         "The debugger on a branch in which n2 restarts",
         prompt,
-        ("back write pending\r", r"\n> E\d+ [^\n]*request.*q quit"),
+        ("back write pending\r", r"\nE\d+ [^\n]*request.*q quit"),
         prompt,
         ("do restart n2\r", "branch.*q quit"),
     )

@@ -19,7 +19,8 @@ CELL_WIDTH, CELL_HEIGHT, PADDING = 7.8, 17, 12
 BACKGROUND, FOREGROUND, DIM = "#14161b", "#e6edf3", "#9aa4af"
 PALETTE = ["#484f58", "#ff7b72", "#56d364", "#e3b341", "#6cb6ff", "#d2a8ff", "#56c8cf", "#e6edf3"]
 # Many fonts leave gaps between these characters, so they become rectangles: top and height.
-BARS = {"█": (2, CELL_HEIGHT - 4), "─": (CELL_HEIGHT // 2, 1)}
+BARS = {"█": (2, CELL_HEIGHT - 4), "─": (CELL_HEIGHT // 2, 1), "━": (CELL_HEIGHT // 2 - 1, 3)}
+LIFELINES = {"│": 1, "┃": 3}  # their widths
 
 
 def capture(
@@ -103,7 +104,7 @@ def runs_of(screen: str) -> Iterator[tuple[int, int, str, Style]]:
     style = Style()
     for row, line in enumerate(screen.splitlines()):
         column = 0
-        for piece in re.finditer(r"\x1b\[(.*?)m|█+|─+|[^\x1b█─]+", line):
+        for piece in re.finditer(r"\x1b\[(.*?)m|█+|─+|━+|[│┃]|[^\x1b█─━│┃]+", line):
             if piece[1] is not None:
                 style = style.after(piece[1])
             else:
@@ -123,6 +124,10 @@ def shapes_of(row: int, column: int, text: str, style: Style) -> Iterator[str]:
 
     if paper != BACKGROUND:
         yield bar(0, CELL_HEIGHT, paper)
+    if text in LIFELINES:
+        left = PADDING + (column + 0.5) * CELL_WIDTH - LIFELINES[text] / 2
+        yield f'<path d="M{left:g} {top}v{CELL_HEIGHT}h{LIFELINES[text]}V{top}" fill="{ink}"/>'
+        return
     if text[0] in BARS:
         yield bar(*BARS[text[0]], ink)
         return

@@ -1,7 +1,7 @@
 /* debugger.c - `wavetank replay --step`: one trace, one place in it, and keys that move it.
  *
  * The same table of keys serves the terminal and, when standard input is no terminal,
- * lines of commands; the same views are drawn on the screen and printed. */
+ * lines of commands. */
 #include "tools/replay/debugger.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
@@ -11,12 +11,11 @@
 #include "tools/replay/debugger_moves.h"
 #include "tools/replay/debugger_summary.h"
 #include "tools/replay/line_editor.h"
-#include "tools/replay/log_view.h"
+#include "tools/replay/screen/screen.h"
 #include "tools/replay/source_session.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include <unistd.h>
 
 /* ---- moving ------------------------------------------------------------------------- */
@@ -73,7 +72,8 @@ static void failure(debugger *s, const char *a)
         return;
     }
     s->seq = trace_failing_seq(s->trace);
-    if (!trace_is_failure(event_at(s, s->seq))) /* a command that could not do what it says */
+    /* A command could not do what it says.  The screen tells that by itself. */
+    if (!s->columns && !trace_is_failure(event_at(s, s->seq)))
         sim_text_format(&s->answer, "%s\n", s->trace->footer.why);
 }
 
@@ -269,7 +269,8 @@ static void show_help(debugger *s, const char *a)
     }
     sim_text_put(out, "Commands (: opens the command line)\n");
     debugger_list_commands(out);
-    sim_text_put(out, "Overview\n" OVERVIEW_LEGEND "Logs\n" LOG_VIEW_LEGEND);
+    sim_text_put(out, "Mouse\n  The wheel moves by a row.  A click goes to a row, a line or a time.\n"
+                      "  Hold Shift to select text.\nSigns\n" SCREEN_LEGEND);
 }
 
 static void clear_answer(debugger *s)
@@ -401,6 +402,8 @@ static bool scroll(debugger *s, int code)
     terminal_size(&rows, &columns);
     if (code == KEY_DOWN || code == KEY_UP)
         s->scrolled += code == KEY_DOWN ? 1 : -1;
+    else if (code == KEY_WHEEL_DOWN || code == KEY_WHEEL_UP)
+        s->scrolled += code == KEY_WHEEL_DOWN ? 3 : -3;
     else if (code == ' ' || code == KEY_PAGE_DOWN || code == KEY_PAGE_UP)
         s->scrolled += code == KEY_PAGE_UP ? 2 - rows : rows - 2;
     else if (code == KEY_HOME || code == KEY_END)
@@ -410,11 +413,34 @@ static bool scroll(debugger *s, int code)
     return true;
 }
 
-static void do_key(debugger *s, line_editor *editor, int code)
+/* A click beside every target does nothing, because it may only bring the window to the front.
+ */
+static void do_mouse(debugger *s, const screen *shown, int code)
+{
+    const uint64_t from = s->seq;
+    int row = 0;
+    int column = 0;
+    terminal_click(&row, &column);
+    const uint64_t to = code == KEY_CLICK ? screen_event_at(shown, row, column)
+                                          : screen_next_row(shown, code == KEY_WHEEL_DOWN);
+    if (!to)
+        return;
+    clear_answer(s);
+    s->seq = to;
+    if (code == KEY_CLICK)
+        remember_jump(s, from);
+    debugger_show_displays(s);
+}
+
+static void do_key(debugger *s, const screen *shown, line_editor *editor, int code)
 {
     const struct key *k = key_of(code);
     if (code == KEY_RESIZED || (s->paging && scroll(s, code)))
         return;
+    if (code == KEY_CLICK || code == KEY_WHEEL_UP || code == KEY_WHEEL_DOWN) {
+        do_mouse(s, shown, code);
+        return;
+    }
     clear_answer(s);
     if (code == ':') {
         ask_command(s, editor);
@@ -432,8 +458,22 @@ static void do_key(debugger *s, line_editor *editor, int code)
     sim_text_free(&answer);
 }
 
-static int walk_screen(debugger *s)
+/* Without a place, it opens at the failure.  A report's own place for the failure, such as the
+ * beginning of an outage, shows the reason too. */
+static screen *open_screen(debugger *s, uint64_t seq)
 {
+    screen *shown = screen_new(s, !terminal_has_unicode());
+    const uint64_t failing = screen_failure(shown);
+    if (failing && !seq)
+        s->seq = failing;
+    else if (failing && seq == trace_replay_seq(s->trace, failing))
+        screen_explain_at(shown, seq);
+    return shown;
+}
+
+static int walk_screen(debugger *s, uint64_t seq)
+{
+    screen *shown = open_screen(s, seq);
     sim_text out = {0};
     line_editor editor = {.words = debugger_complete, .self = s};
     int code = CMD_OK;
@@ -441,14 +481,15 @@ static int walk_screen(debugger *s)
         int rows, columns;
         terminal_size(&rows, &columns);
         sim_text_clear(&out);
-        debugger_screen(s, rows, columns, &out);
+        screen_draw(shown, rows, columns, &out);
         terminal_draw(&out);
         int key = terminal_key();
         if (key == KEY_CLOSED)
             code = CMD_INTERRUPTED;
-        do_key(s, &editor, key);
+        do_key(s, shown, &editor, key);
     }
     line_editor_free(&editor);
+    screen_free(shown);
     sim_text_free(&out);
     return code;
 }
@@ -464,15 +505,8 @@ int debugger_walk(const trace *t, const char *path, uint64_t seq, bool hide_bug)
     int code;
     if (terminal_open()) {
         s.colour = cmd_colour(stdout);
-        if (!seq && debugger_has_failure(t))
-            failure(&s, "");
-        const uint64_t end = debugger_has_failure(t) ? trace_failing_seq(t) : t->events_n;
-        if ((!seq || seq == end) && !t->imported && debugger_explain_wait(&s))
-            s.seq = end;
-        else if (seq != end && seq == trace_replay_seq(t, end))
-            debugger_explain_wait(&s);
         s.open_source = open_source_from_screen;
-        code = walk_screen(&s);
+        code = walk_screen(&s, seq);
         terminal_close();
     } else {
         s.open_source = open_source_from_lines;

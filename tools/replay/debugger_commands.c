@@ -430,7 +430,7 @@ static const struct command {
     {"clear", "LINE", "remove the breakpoints on a line", debugger_clear, 0, ""},
     {"disable", "[N…]", "pass over these stops, or all", debugger_disable, 0, "dis"},
     {"enable", "[N…]", "stop at them again", debugger_enable, 0, ""},
-    {"print", "WHAT", "show a NODE, NODE FIELD, #7, REQUEST or CONDITION", debugger_print_value,
+    {"print", "WHAT", "show a NODE [FIELD], #7, REQUEST, CLIENT or CONDITION", debugger_print_value,
      TAKES_CONDITION | TAKES_DETAIL, "p"},
     {"display", "[WHAT]", "the same after each move", command_display,
      TAKES_CONDITION | TAKES_DETAIL, ""},

@@ -41,7 +41,7 @@ static void visit(debugger_outages *d, uint64_t seq)
     if (trail.n) {
         d->trail = trail;
         d->start = seq;
-        d->words = !of_bound.n ? "the wait goes back to"
+        d->words = !of_bound.n ? "caused by"
                    : d->t->events[trail.at[0] - 1].kind == SIM_EVENT_TERM
                        ? "the election goes back to"
                        : OUTAGE_WORDS;
@@ -65,6 +65,11 @@ void debugger_outages_free(debugger_outages *d)
     trace_outages_free(&d->all);
     trace_model_free(d->model);
     free(d);
+}
+
+const sim_service *debugger_outages_service(const debugger_outages *d)
+{
+    return d->all.service;
 }
 
 static bool is_on_trail(const debugger_outages *d, uint64_t seq)

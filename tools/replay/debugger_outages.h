@@ -5,6 +5,7 @@
  * instead (traces/waiting/waiting.h). */
 #ifndef TOOLS_REPLAY_DEBUGGER_OUTAGES_H
 #define TOOLS_REPLAY_DEBUGGER_OUTAGES_H
+#include "sim/service.h"
 #include "traces/waiting/waiting.h"
 
 typedef struct debugger_outages debugger_outages;
@@ -20,5 +21,7 @@ void debugger_put_outages(const debugger_outages *d, uint64_t seq, sim_text *out
 /* Appends their explanations. */
 void debugger_explain_outages(const debugger_outages *d, uint64_t seq, bool colour,
                               sim_text *out);
+/* NULL if the run has no load. */
+const sim_service *debugger_outages_service(const debugger_outages *d);
 
 #endif

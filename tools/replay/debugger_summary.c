@@ -4,7 +4,7 @@
  * so only :summary asks for it. */
 #include "tools/replay/debugger_summary.h"
 
-static void find_rows(debugger *d)
+void debugger_find_rows(debugger *d)
 {
     if (d->summary.at)
         return;
@@ -25,7 +25,7 @@ static uint64_t seq_of(const debugger *d, size_t row)
 /* Of several rows at this event, it is the one that a key has chosen, or else the first. */
 static size_t current_row(debugger *d)
 {
-    find_rows(d);
+    debugger_find_rows(d);
     if (seq_of(d, d->row) == d->seq)
         return d->row;
     size_t found = d->row = 0;

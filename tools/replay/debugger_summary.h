@@ -3,6 +3,8 @@
 #define TOOLS_REPLAY_DEBUGGER_SUMMARY_H
 #include "tools/replay/debugger_view.h"
 
+/* The others do this when they first need the rows.  It reads the whole trace. */
+void debugger_find_rows(debugger *d);
 /* The command :summary. */
 bool debugger_list_rows(debugger *d, const char *unused);
 /* These two return NULL, or why they have not moved. */

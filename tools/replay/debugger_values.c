@@ -154,6 +154,19 @@ static bool print_message(debugger *d, uint64_t id)
     return true;
 }
 
+static bool print_client(debugger *d, const char *name)
+{
+    const trace_clients *all = debugger_clients(d);
+    const trace_client *client = trace_client_named(all, name);
+    if (!client)
+        return false;
+    sim_text_format(&d->answer, "%s ", name);
+    if (!trace_client_state(all, client, d->seq, &d->answer))
+        sim_text_put(&d->answer, "has asked nothing yet");
+    sim_text_char(&d->answer, '\n');
+    return true;
+}
+
 bool debugger_print_value(debugger *d, const char *argument)
 {
     /* A condition comes first, such as `leader` or `n1 leader`, because scripts read its truth.
@@ -173,6 +186,8 @@ bool debugger_print_value(debugger *d, const char *argument)
         p = try_probe(d, argument, len, strcmp(argument, "queue") == 0 ? "0" : "pending");
     if (p)
         return answer_with(d, p, false);
+    if (print_client(d, argument))
+        return true;
     p = probe_new(&d->branches, argument, &d->answer); /* for its mistake */
     return p && answer_with(d, p, true);
 }

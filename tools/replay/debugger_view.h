@@ -1,12 +1,12 @@
-/* debugger_view.h - what `replay --step` shows of the place where it stands. */
+/* debugger_view.h - the place where `replay --step` stands, and what a piped session prints of it. */
 #ifndef TOOLS_REPLAY_DEBUGGER_VIEW_H
 #define TOOLS_REPLAY_DEBUGGER_VIEW_H
 #include "scenarios/run/line_effects.h"
 #include "tools/replay/debugger_outages.h"
 #include "tools/replay/debugger_stops.h"
-#include "tools/replay/overview.h"
 #include "tools/replay/sampled_state.h"
 #include "traces/export/summary_text.h"
+#include "traces/model/clients.h"
 
 enum { DEBUGGER_CLIMBS_MAX = 64, DEBUGGER_DISPLAYS_MAX = 16 };
 
@@ -22,14 +22,15 @@ typedef struct debugger {
     sim_text answer;   /* lines from a command or the help, until the next key */
     bool only_answers; /* piped output omits the unchanged state */
     bool help;         /* the answer is the help */
-    bool paging;       /* the answer fills the screen; set by debugger_screen() */
+    bool paging;       /* the answer fills the screen; set by screen_draw() */
     int scrolled;      /* lines of the answer above the screen */
     branches branches;
     debugger_stop *stops;
     size_t stops_n, stops_capacity;
     uint64_t *jumps; /* where each jump in this trace began */
     size_t jumps_n, jumps_capacity;
-    overview overview;
+    uint32_t switches; /* so often has `trace` changed */
+    trace_clients clients; /* see debugger_clients() */
     sim_arena arena; /* the texts of the stops */
     uint32_t stops_numbered;
     line_effects effects; /* of the trace; both are made when they are first needed */
@@ -53,9 +54,9 @@ typedef struct debugger {
 void debugger_switch_trace(debugger *s, uint64_t seq);
 /* Frees all that the debugger has allocated. */
 void debugger_free(debugger *s);
-/* A screen of so many rows. */
-void debugger_screen(debugger *s, int rows, int columns, sim_text *out);
-/* The same without a screen: the event, its cause, the nodes, the queue. */
+/* They are found when they are first needed. */
+const trace_clients *debugger_clients(debugger *s);
+/* Without a screen: the event, its cause, the nodes, the queue. */
 void debugger_print(debugger *s, sim_text *out);
 
 /* Answers with the rows of these nodes, in several tables if one is too wide for the screen. */

@@ -1,13 +1,14 @@
-/* log_view.c - prints logs as lists and as strips (see log_view.h). */
+/* log_view.c - prints logs as lists and as runs (see log_view.h). */
 #include "tools/replay/log_view.h"
 #include "traces/model/entry_members.h"
+#include "traces/model/written.h"
 #include "traces/model/phrases.h"
-#include "traces/picture/cuts.h"
+#include "traces/text/cells.h"
 
 #include <inttypes.h>
-#include <stdio.h>
+#include <string.h>
 
-enum { STRIP_ENTRIES_MIN = 2, ENTRY_BYTES_MAX = 48 };
+enum { RUN_ENTRIES_MAX = 2048 }; /* so many are read of one run, which then has no beginning */
 
 static const char *progress_of(const trace *t, const trace_node *node, uint64_t index)
 {
@@ -57,76 +58,68 @@ void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
     }
 }
 
-void log_view_strip(const trace_model *model, int node, int columns, sim_text *out)
+/* ---- runs ---- */
+
+static const char *brackets_of(const trace_model *model, sim_id id, uint64_t index)
 {
-    uint32_t nodes_n;
-    const trace_node *nodes = trace_model_nodes(model, &nodes_n);
-    uint64_t last = 0, term = 0;
-    for (uint32_t i = 0; i < nodes_n; i++) {
-        last = nodes[i].last.index > last ? nodes[i].last.index : last;
-        term = nodes[i].last.term > term ? nodes[i].last.term : term;
-    }
-    const int width = entry_width(last, term) + 2, fitting = (columns - 1) / width;
-    if (!last || fitting < STRIP_ENTRIES_MIN)
-        return;
-    if (node < 0) {
-        sim_text_put(out, "  log");
-        return;
-    }
-    const trace_node *server = &nodes[node];
-    uint64_t index = last > (uint64_t)fitting ? last - (uint64_t)fitting : 0;
-    sim_text_put(out, index && server->last.index ? "…" : " ");
-    while (index++ < server->last.index) {
-        char cell[ENTRY_BYTES_MAX];
-        const bool committed = index <= server->commit;
-        if (trace_model_entry(model, (uint32_t)node, index, &term, NULL))
-            snprintf(cell, sizeof cell, "%s%s%s", committed ? " " : "(",
-                     trace_entry((sim_entry_id){index, term}).text, committed ? "" : ")");
+    const trace_node *server = trace_model_node(model, id);
+    if (index > trace_model_written(model, id - 1U) &&
+        !trace_model_trace(model)->header.mirrors_memory)
+        return "[]";
+    return index > server->commit ? "()" : "";
+}
+
+/* Appends the run that ends at `last`, and returns the index before it.  That is 0 if the rest
+ * of the log is not to be shown. */
+static uint64_t put_run(const trace_model *model, sim_id id, uint64_t last, sim_text *out)
+{
+    const sim_entry_id snapshot = trace_model_node(model, id)->snapshot;
+    uint64_t term = 0;
+    if (last <= snapshot.index || !trace_model_entry(model, id - 1U, last, &term, NULL)) {
+        const sim_entry_id end = trace_model_node(model, id)->last;
+        if (last <= snapshot.index)
+            sim_text_format(out, "≤%s", trace_entry(snapshot).text);
+        else if (last == end.index)
+            sim_text_format(out, "? up to %s", trace_entry(end).text);
         else
-            snprintf(cell, sizeof cell, "  %s", index <= server->snapshot.index ? "~" : "?");
-        sim_text_format(out, "%-*s", width, cell);
+            sim_text_put(out, "?");
+        return last <= snapshot.index ? 0 : snapshot.index;
     }
+    const char *brackets = brackets_of(model, id, last);
+    uint64_t first = last;
+    uint64_t other = 0;
+    while (first - 1 > snapshot.index && last - first < RUN_ENTRIES_MAX &&
+           trace_model_entry(model, id - 1U, first - 1, &other, NULL) && other == term &&
+           strcmp(brackets_of(model, id, first - 1), brackets) == 0)
+        first--;
+    sim_text_format(out, "%.1s", brackets);
+    if (last - first == RUN_ENTRIES_MAX)
+        sim_text_put(out, "…–");
+    else if (last - first == 1)
+        sim_text_format(out, "%s ", trace_entry((sim_entry_id){first, term}).text);
+    else if (first < last)
+        sim_text_format(out, "%" PRIu64 "–", first);
+    sim_text_format(out, "%s%s", trace_entry((sim_entry_id){last, term}).text,
+                    *brackets ? brackets + 1 : "");
+    return last - first == RUN_ENTRIES_MAX ? 0 : first - 1;
 }
 
-/* A log that ends before the part that is shown would look empty. */
-static const char *strip_words(sim_arena *a, const trace_model *model, uint32_t node,
-                               int columns)
+void log_view_runs(const trace_model *model, sim_id id, int columns, sim_text *out)
 {
-    const trace_node *server = trace_model_node(model, (sim_id)(node + 1));
-    sim_text text = {0};
-    log_view_strip(model, (int)node, columns, &text);
-    if (text.len && !server->last.index)
-        sim_text_put(&text, server->unknown & SIM_STATE_LAST ? " not recorded" : " empty");
-    else if (text.len == strlen("…"))
-        sim_text_format(&text, " ends at %s", trace_entry(server->last).text);
-    return sim_arena_keep(a, &text);
-}
-
-void log_view_lines(const trace_model *model, int columns, sim_text *out)
-{
-    const trace *t = trace_model_trace(model);
-    const int margin = columns / 3;
-    const char *strips[SIM_NODES_MAX + 1];
-    sim_arena arena = {0};
-    sim_set left = sim_first_nodes(t->header.nodes_n);
-    for (sim_id id = 0; (id = sim_next(left, id));)
-        strips[id] = strip_words(&arena, model, id - 1U, columns - margin);
-    for (sim_id first; (first = sim_next(left, 0)) && *strips[first];) {
-        sim_set alike = 0;
-        const char *label = "";
-        for (sim_id id = 0; (id = sim_next(left, id));) {
-            if (strcmp(strips[id], strips[first]) != 0)
-                continue;
-            const char *names = trace_servers_words(&arena, t, alike | sim_one(id));
-            if (alike && strlen("  log of ") + strlen(names) > (size_t)margin)
-                break;
-            alike |= sim_one(id);
-            label = names;
+    const trace_node *server = trace_model_node(model, id);
+    sim_text runs = sim_text_of(server->unknown & SIM_STATE_LAST ? "?" : "");
+    for (uint64_t last = runs.len ? 0 : server->last.index; last;) {
+        sim_text longer = {0};
+        last = put_run(model, id, last, &longer);
+        sim_text_format(&longer, "%s%s", runs.len ? " " : "", runs.at);
+        if (runs.len && (int)cells_width(longer.at, longer.len) + (last ? 2 : 0) > columns) {
+            sim_text_put(out, "… ");
+            last = 0;
+        } else {
+            sim_text_set(&runs, longer.at);
         }
-        left &= ~alike;
-        sim_text_format(out, "  log of %s", label);
-        sim_text_pad(out, (size_t)margin);
-        sim_text_format(out, "%s\n", strips[first]);
+        sim_text_free(&longer);
     }
-    sim_arena_free(&arena);
+    sim_text_put(out, runs.at);
+    sim_text_free(&runs);
 }

@@ -18,12 +18,23 @@ debugger_files = files(
   'event_place.c',
   'log_view.c',
   'node_details.c',
-  'overview.c',
   'probe.c',
   'sampled_state.c',
 )
 tools_files += debugger_files + files('debugger.c', 'engine_calls.c', 'line_editor.c',
   'session_keeper.c', 'source_debuggers.c', 'source_session.c')
+tools_files += files(
+  'screen/diagram_pane.c',
+  'screen/failure.c',
+  'screen/nodes_pane.c',
+  'screen/pane.c',
+  'screen/row_words.c',
+  'screen/run_index.c',
+  'screen/screen.c',
+  'screen/script_pane.c',
+  'screen/strip_pane.c',
+  'screen/text_panes.c',
+)
 
 # Without libedit, the debugger's command line has no history and no completion.
 libedit = dependency('libedit', version: '>=3.1', required: false)

@@ -14,6 +14,7 @@
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/notes.h"
 #include "traces/picture/refusals.h"
+#include "traces/text/fates.h"
 #include "traces/text/harm.h"
 #include <stdlib.h>
 #include <string.h>
@@ -246,9 +247,7 @@ static moment *read_loss(excerpt *s, const trace_event *e)
     moment *m = new_moment(s, MOMENT_LOSS, s->column_of[near ? from : to], e);
     m->near = near;
     x->lost = true;
-    m->reason = reason == SIM_DROP_SCRIPT    ? "dropped"
-                : reason == SIM_DROP_CRASHED ? "node is down"
-                                             : sim_drop_name(reason);
+    m->reason = trace_loss_words(reason);
     arrive(s, x, m);
     return m;
 }

@@ -2,6 +2,7 @@
 #include "traces/picture/figure.h"
 
 #include "sim/base/memory.h"
+#include "traces/model/clients.h"
 #include "traces/model/event_times.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/load_lifelines.h"
@@ -11,18 +12,6 @@
 
 /* ---- clients ---- */
 
-/* A request with a session reads "alice: add 1".  Its cause is no command if it had to wait for
- * the answer to an earlier one.  Returns 0 for a request without a session. */
-static size_t name_bytes(const excerpt *s, const request_record *r)
-{
-    const trace_event *cause = trace_event_numbered(s->t, r->first_attempt->cause);
-    const char *command = r->first_attempt->as->request.command;
-    const size_t bytes = strcspn(command, ": ");
-    const bool has_session =
-        cause && (cause->kind != SIM_EVENT_COMMAND || trace_verb(cause) == SIM_VERB_REQUEST);
-    return has_session && sim_starts_with(command + bytes, ": ") ? bytes : 0;
-}
-
 const char *figure_client_of(excerpt *s, const trace_event *e)
 {
     if (!s->is_figure || (e->kind != SIM_EVENT_REQUEST && e->kind != SIM_EVENT_RESPONSE))
@@ -30,9 +19,9 @@ const char *figure_client_of(excerpt *s, const trace_event *e)
     const request_record *r = request_record_of(s->model, e);
     if (!r || excerpt_load_of(s, e))
         return NULL;
-    const size_t bytes = name_bytes(s, r);
+    const size_t bytes = trace_session_name_bytes(s->t, r->first_attempt);
     return bytes ? sim_arena_text(&s->arena, r->first_attempt->as->request.command, bytes)
-                 : "client";
+                 : TRACE_SCRIPT_CLIENT;
 }
 
 bool figure_is_attempt(excerpt *s, const trace_event *e)
@@ -47,7 +36,7 @@ bool figure_is_attempt(excerpt *s, const trace_event *e)
 const char *figure_command_of(const excerpt *s, const trace_event *request)
 {
     const request_record *r = request_record_of(s->model, request);
-    const size_t bytes = name_bytes(s, r);
+    const size_t bytes = trace_session_name_bytes(s->t, r->first_attempt);
     return r->first_attempt->as->request.command + (bytes ? bytes + strlen(": ") : 0);
 }
 

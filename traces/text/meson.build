@@ -1,6 +1,6 @@
 trace_data_files += files(
   'causes.c',
-  'cells.c',
+  'cells.c', 'fates.c',
   'changes.c',
   'condensed.c',
   'crash_output.c',

@@ -266,6 +266,10 @@ static void put_field(filler *f, size_t field)
         put_range(f->out, false, as->disk.index, as->disk.index + as->disk.n - 1);
     } else if (field == VERDICT)
         sim_text_put(f->out, as->expect.passed ? "holds" : "FAILED");
+    else if (e->kind == SIM_EVENT_CLIENT && field == AS(client.outcome) &&
+             as->client.outcome >= SIM_CLIENT_REQUEST_CUT)
+        sim_text_format(f->out, "%s lost at a cut",
+                        as->client.outcome == SIM_CLIENT_REQUEST_CUT ? "request" : "answer");
     else if (e->kind == SIM_EVENT_ROLE && field == AS(role.why) &&
              trace_role_reason(f->t, e) != as->role.why && as->role.why)
         sim_text_put(f->out, trace_role_reason(f->t, e));

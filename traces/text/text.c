@@ -13,6 +13,7 @@
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/transit.h"
 #include "traces/shorthand.h"
+#include "traces/text/fates.h"
 #include "traces/text/notation.h"
 
 #include <inttypes.h>
@@ -300,15 +301,6 @@ void trace_model_table(const trace_model *m, bool colour, sim_text *out)
 
 /* ---- the queue -------------------------------------------------------------------------- */
 
-static void put_hold(const trace_in_flight *f, bool colour, sim_text *out)
-{
-    sim_text_put(out, colour ? " \033[33m(" : " (");
-    sim_text_put(out, f->link_held ? "held" : "delayed until ");
-    if (!f->link_held)
-        sim_text_us(out, f->due_us);
-    sim_text_put(out, colour ? ")\033[0m" : ")");
-}
-
 void trace_model_queue_lines(const trace_model *m, bool colour, sim_text *out)
 {
     uint32_t n;
@@ -319,10 +311,7 @@ void trace_model_queue_lines(const trace_model *m, bool colour, sim_text *out)
                         trace_model_trace(m)->names[trace_envelope_of(send)->head.from],
                         trace_model_trace(m)->names[trace_envelope_of(send)->head.to]);
         trace_message_words(send, out);
-        if (queue[i].held)
-            put_hold(&queue[i], colour, out);
-        else if (trace_model_transit_of(m, &queue[i]).state == TRACE_TRANSIT_STALLED)
-            sim_text_put(out, " (stalled)");
+        trace_put_queued_wait(m, &queue[i], colour, out);
         sim_text_char(out, '\n');
     }
     if (!n)

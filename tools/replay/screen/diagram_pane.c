@@ -1,0 +1,425 @@
+/* diagram_pane.c - the sequence diagram around the current event.
+ *
+ *     • E47          ═════════════ cut n1 | n2 n3
+ *       E49           *  ░ │    │  n1: client asks: add 5, appends 2@1
+ *       E62   285ms  ~~~~~~~~~~~~~ 10 messages, all lost
+ *     > E186 1.235s   ┃  ░ │    │  FAILED: expected write ok, found write pending
+ *
+ * Rows are in the order of the trace.  A long stretch between two notable rows keeps its first
+ * rows, and a band counts the rest.  The band opens around the current row. */
+#include "tools/replay/screen/panes.h"
+#include "traces/model/server_logs/origin.h"
+#include "traces/text/cells.h"
+#include "traces/text/lanes.h"
+#include "traces/text/notation.h"
+
+enum {
+    LIFELINES_MAX = 9,  /* of a larger cluster, only those that the rows touch are drawn */
+    KEPT_MAX = 5,       /* rows at the beginning of a stretch: one for each node, up to this */
+    OPEN_BEFORE = 6,    /* rows around the current one that are in no band */
+    OPEN_AFTER = 3,
+    WORDS_MIN = 24,     /* columns that the lifelines of a large cluster leave */
+    CURRENT_LINES = 4,  /* at most, however long its words are */
+    LINES_WITH_BANDS = 8,
+    LINES_MAX = 256,
+};
+
+typedef struct item { /* one line: a row, several that say the same, or a band */
+    size_t first, end; /* positions of the listed rows; equal for an unlisted current row */
+    run_row row;       /* the first of them */
+    bool is_band, is_current;
+    const char *words;
+    uint8_t marks;
+    sim_id sender;
+    sim_set nodes; /* the receivers, or the node that acts */
+} item;
+
+typedef struct items {
+    item at[(2 * LINES_MAX) + 1];
+    int n;
+} items;
+
+/* ---- which rows ---- */
+
+static const trace_event *first_event(const view *v, const item *x)
+{
+    return &v->d->trace->events[x->row.first - 1];
+}
+
+static bool has_arrow(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP ||
+           (e->kind == SIM_EVENT_HOLD && !e->as->message.released);
+}
+
+static item row_item(view *v, run_row row, size_t first, size_t end)
+{
+    item x = {.first = first, .end = end, .row = row};
+    uint64_t told = row.first;
+    x.is_current = row.first == v->row.first;
+    for (uint64_t seq = row.first; v->failure->marks && seq <= row.last; seq++) {
+        x.marks |= v->failure->marks[seq];
+        told = v->failure->marks[seq] & ~FAILURE_CAUSE ? seq : told;
+    }
+    const trace_event *e = first_event(v, &x);
+    x.words = row_words(v->teller, &row, x.is_current ? v->d->seq : told);
+    x.sender = has_arrow(e) ? trace_sender(e) : 0;
+    x.nodes = sim_one(has_arrow(e) ? trace_envelope_of(e)->head.to : e->node_id);
+    return x;
+}
+
+static item band_item(view *v, size_t first, size_t end)
+{
+    return (item){.first = first, .end = end, .row = v->index->rows[first], .is_band = true,
+                  .words = row_band_words(v->teller, first, end)};
+}
+
+/* The row at this position, or the band that it is in. */
+static item item_at(view *v, size_t at)
+{
+    const run_index *x = v->index;
+    const size_t kept = x->t->header.nodes_n < KEPT_MAX ? x->t->header.nodes_n : KEPT_MAX;
+    const size_t here = run_index_find(x, v->row.first);
+    const size_t below = position_list_below(&x->notable, at + 1);
+    size_t first = below ? x->notable.at[below - 1] + 1 : 0;
+    size_t end = below < x->notable.n ? x->notable.at[below] : x->rows_n;
+    if (end - first > (2 * kept) + 2) {
+        const bool is_open = first <= here && here < end;
+        first += kept;
+        /* The messages before a won election or a repair belong to it. */
+        end -= end < x->rows_n && has_arrow(&x->t->events[x->rows[end].first - 1]) ? 2 : 0;
+        if (is_open && at < here && here < end + OPEN_BEFORE)
+            end = here > OPEN_BEFORE ? here - OPEN_BEFORE : 0;
+        else if (is_open && at >= here && first <= here + OPEN_AFTER)
+            first = here + OPEN_AFTER + 1;
+        if (first <= at && at < end && end - first > 1)
+            return band_item(v, first, end);
+    }
+    return row_item(v, x->rows[at], at, at + 1);
+}
+
+/* The copies of one message share a line, if the same becomes of them. */
+static bool join(const view *v, item *x, const item *next)
+{
+    if (!x->sender || x->sender != next->sender || x->nodes & next->nodes ||
+        (x->marks ^ next->marks) & ~FAILURE_PINNED || first_event(v, x)->kind != first_event(v, next)->kind ||
+        strcmp(x->words, next->words) != 0)
+        return false;
+    x->nodes |= next->nodes;
+    x->row = next->first < x->first ? next->row : x->row;
+    x->first = next->first < x->first ? next->first : x->first;
+    x->end = next->end > x->end ? next->end : x->end;
+    return true;
+}
+
+/* Up to `most` lines from position `at` on, or before it.  The nearest one is the first. */
+static void collect(view *v, size_t at, bool forward, int most, items *out)
+{
+    out->n = 0;
+    while (forward ? at < v->index->rows_n : at > 0) {
+        const item x = item_at(v, forward ? at : at - 1);
+        if (!out->n || !join(v, &out->at[out->n - 1], &x)) {
+            if (out->n == most)
+                return;
+            out->at[out->n++] = x;
+        }
+        at = forward ? x.end : x.first;
+    }
+}
+
+/* The positions of the most important pinned rows before `end`, rising.  Returns their number. */
+static int find_pins(const view *v, size_t end, int most, size_t *pins)
+{
+    int n = 0;
+    for (uint32_t i = 0; i < v->failure->pins_n && n < most; i++) {
+        const size_t pin = run_index_find(v->index, v->failure->pins[i]);
+        int place = 0;
+        while (place < n && pins[place] < pin)
+            place++;
+        if (pin >= end || (place < n && pins[place] == pin))
+            continue;
+        memmove(pins + place + 1, pins + place, (size_t)(n++ - place) * sizeof *pins);
+        pins[place] = pin;
+    }
+    return n;
+}
+
+/* Each pinned row, and a band or a row for what lies between it and the next. */
+static void add_pins(view *v, const size_t *pins, int n, size_t end, bool has_bands, items *out)
+{
+    for (int i = 0; i < n; i++) {
+        const size_t next = !has_bands ? 0 : i + 1 < n ? pins[i + 1] : end;
+        out->at[out->n++] = row_item(v, v->index->rows[pins[i]], pins[i], pins[i] + 1);
+        if (next == pins[i] + 2)
+            out->at[out->n++] = row_item(v, v->index->rows[next - 1], next - 1, next);
+        else if (next > pins[i] + 2)
+            out->at[out->n++] = band_item(v, pins[i] + 1, next);
+    }
+}
+
+/* The rows that the reason is about stay in view, even if other notable ones must go for them.
+ * In very few lines, only their numbers show what lies between them. */
+static void add_earlier(view *v, const items *near, size_t here, int lines, items *out)
+{
+    const bool has_bands = lines >= LINES_WITH_BANDS;
+    size_t pins[FAILURE_PINS_MAX];
+    int kept = near->n < lines ? near->n : lines;
+    for (;; kept--) {
+        const size_t end = kept ? near->at[kept - 1].first : here;
+        const int pins_n =
+            v->shows_reason ? find_pins(v, end, has_bands ? lines / 2 : lines, pins) : 0;
+        out->n = 0;
+        add_pins(v, pins, pins_n, end, has_bands, out);
+        const bool bands_meet =
+            out->n && kept && out->at[out->n - 1].is_band && near->at[kept - 1].is_band;
+        if (out->n + kept <= lines && !bands_meet)
+            break;
+    }
+    if (out->n && kept && near->at[kept - 1].is_band) { /* it must count all since the pin */
+        out->at[out->n] = band_item(v, out->at[out->n - 1].end, near->at[--kept].end);
+        out->n++;
+    }
+    while (kept)
+        out->at[out->n++] = near->at[--kept];
+}
+
+/* A quarter of the lines are for later rows, or more if there are few earlier ones. */
+static void choose_items(view *v, int lines, items *out)
+{
+    const size_t here = run_index_find(v->index, v->row.first);
+    const bool is_listed = v->index->rows[here].first == v->row.first;
+    items *earlier = sim_arena_take(&v->f.arena, sizeof *earlier);
+    items *later = sim_arena_take(&v->f.arena, sizeof *later);
+    collect(v, here, false, lines, earlier);
+    collect(v, here + is_listed, true, lines - earlier->n > lines / 4 ? lines - earlier->n : lines / 4,
+            later);
+    add_earlier(v, earlier, here, lines - later->n, out);
+    out->at[out->n++] = row_item(v, v->row, here, here + is_listed);
+    for (int i = 0; i < later->n; i++)
+        out->at[out->n++] = later->at[i];
+}
+
+/* ---- which lifelines ---- */
+
+typedef struct painter {
+    view *v;
+    pane out;
+    lanes lanes;
+    sim_id line_of[SIM_NODES_MAX + 1]; /* 0: the node has no lifeline */
+    sim_id node_of[SIM_NODES_MAX + 1];
+    int seq_width, clock_width;
+    const char *clock; /* of the line above */
+} painter;
+
+static sim_set with_room(sim_set chosen, sim_set wanted, uint32_t most)
+{
+    for (sim_id id = 0; sim_count(chosen) < most && (id = sim_next(wanted, id));)
+        chosen |= sim_one(id);
+    return chosen;
+}
+
+/* The nodes of the rows nearest to the current one come first. */
+static sim_set choose_nodes(const view *v, const items *all, uint32_t most)
+{
+    const sim_set cluster = sim_first_nodes(v->d->trace->header.nodes_n);
+    if (sim_count(cluster) <= most)
+        return cluster;
+    int here = 0;
+    while (!all->at[here].is_current)
+        here++;
+    sim_set chosen = 0;
+    for (int pass = 0; pass < 2; pass++) { /* at first, only one receiver of each broadcast */
+        for (int step = 0; step < 2 * all->n; step++) {
+            const int i = here + (step % 2 ? -(step + 1) / 2 : step / 2);
+            const item *x = i >= 0 && i < all->n ? &all->at[i] : &all->at[here];
+            chosen = with_room(chosen, sim_one(x->sender), most);
+            chosen = with_room(chosen, pass ? x->nodes : sim_one(sim_next(x->nodes, 0)), most);
+        }
+    }
+    return chosen ? chosen : sim_one(1);
+}
+
+static void arrange(painter *p, const items *all, int columns)
+{
+    enum { LANE = 4, SPARED = 8 };
+    const trace *t = p->v->d->trace;
+    const int fitting = ((columns - WORDS_MIN) / LANE) + 1;
+    const int most = fitting < 2 ? 2 : fitting < LIFELINES_MAX ? fitting : LIFELINES_MAX;
+    const sim_set shown = choose_nodes(p->v, all, (uint32_t)most);
+    p->lanes = (lanes){.ascii = p->v->f.ascii};
+    memset(p->line_of, 0, sizeof p->line_of);
+    for (uint32_t i = 0; i < t->header.nodes_n; i++) {
+        const sim_id node = p->v->index->order[i];
+        if (!sim_has(shown, node))
+            continue;
+        p->lanes.names[p->lanes.n++] = frame_clean(&p->v->f, t->names[node]);
+        p->line_of[node] = (sim_id)p->lanes.n;
+        p->node_of[p->lanes.n] = node;
+    }
+    lanes_arrange(&p->lanes, columns - SPARED);
+}
+
+static lifelines lifelines_after(const painter *p, uint64_t seq)
+{
+    const server_cuts *cuts = run_index_cuts(p->v->index, seq);
+    lifelines now = {0};
+    for (sim_id line = 1; line <= p->lanes.n; line++) {
+        const sim_id node = p->node_of[line];
+        const node_look look = run_index_span(p->v->index, node, seq)->look;
+        now.leaders |= look == NODE_LEADER ? sim_one(line) : 0;
+        now.candidates |= look == NODE_CANDIDATE || look == NODE_PRE_CANDIDATE ? sim_one(line) : 0;
+        now.paused |= look == NODE_PAUSED ? sim_one(line) : 0;
+        now.down |= look == NODE_DOWN ? sim_one(line) : 0;
+        if (cuts && line < p->lanes.n && !sim_has(cuts[node].group, p->node_of[line + 1]))
+            now.walls |= sim_one(line);
+    }
+    return now;
+}
+
+/* ---- painting ---- */
+
+const char *diagram_clock(view *v, const trace_event *e)
+{
+    const uint64_t ms = e->at_us / 1000;
+    if (v->d->trace->imported && e->origin->wall_us) {
+        sim_text time = {0};
+        trace_time_text(v->d->trace, e->origin->wall_us, &time);
+        return sim_arena_keep(&v->f.arena, &time);
+    }
+    return ms < 1000 ? frame_format(&v->f, "%" PRIu64 "ms", ms)
+                     : frame_format(&v->f, "%" PRIu64 ".%03" PRIu64 "s", ms / 1000, ms % 1000);
+}
+
+/* Words name the ends of a message that have no lifeline. */
+static lanes_row signs_of(const painter *p, const item *x, const char **words)
+{
+    const trace *t = p->v->d->trace;
+    const trace_event *e = first_event(p->v, x);
+    if (x->is_band || e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
+        return (lanes_row){.rule = x->is_band ? LANES_BAND : LANES_CUT};
+    sim_set lines = 0;
+    for (sim_id id = 0; (id = sim_next(x->nodes, id));)
+        lines |= sim_one(p->line_of[id]);
+    const bool is_drawn = x->sender && p->line_of[x->sender] && lines;
+    if (has_arrow(e) && (!is_drawn || sim_count(lines) < sim_count(x->nodes)))
+        *words = frame_format(&p->v->f, "%s→%s: %s", t->names[x->sender],
+                              trace_servers_words(&p->v->f.arena, t, x->nodes), *words);
+    if (!is_drawn)
+        return (lanes_row){.acts = has_arrow(e) ? 0 : lines};
+    lanes_row row = {.sender = p->line_of[x->sender], .is_reply = trace_envelope_of(e)->reply};
+    *(e->kind == SIM_EVENT_DELIVER ? &row.arrives
+      : e->kind == SIM_EVENT_DROP  ? &row.lost
+                                   : &row.waits) = lines;
+    return row;
+}
+
+static const char *ink_of(const view *v, const item *x)
+{
+    const trace_event *e = first_event(v, x);
+    if (x->is_band)
+        return INK_CYAN;
+    if (trace_is_failure(e) || e->kind == SIM_EVENT_CRASH)
+        return INK_ALARM;
+    if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_CLIENT)
+        return INK_RED;
+    if (e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_PAUSE)
+        return INK_MAGENTA;
+    const size_t below = position_list_below(&v->index->notable, x->first);
+    const bool is_notable = x->end > x->first && below < v->index->notable.n &&
+                            v->index->notable.at[below] == x->first;
+    return e->kind == SIM_EVENT_HEAL ? INK_GREEN : is_notable ? INK_BOLD : "";
+}
+
+/* The current row has ">", and after it the mark of a fact or a cause. */
+static const char *gutter_of(painter *p, const item *x, bool is_later)
+{
+    frame *f = &p->v->f;
+    const char *clock = diagram_clock(p->v, first_event(p->v, x));
+    const char *mark = x->marks & FAILURE_FIRST_FACT   ? "1"
+                       : x->marks & FAILURE_OTHER_FACT ? "2"
+                       : x->marks & FAILURE_CAUSE      ? lanes_cause_sign(&p->lanes)
+                                                       : " ";
+    const char *seq = frame_format(f, TRACE_PRI_EVENT, x->row.first);
+    const char *rest = frame_format(f, "%-*s %*s", p->seq_width, seq, p->clock_width,
+                                    sim_equals(clock, p->clock) ? "" : clock);
+    p->clock = clock;
+    if (x->is_current)
+        return frame_format(f, INK_INVERSE ">%s%s" INK_PLAIN " ", mark, rest);
+    return frame_format(f, "%s%s" INK_PLAIN INK_DIM " %s %s", is_later ? INK_DIM : INK_ALARM, mark,
+                        rest, is_later ? "" : INK_PLAIN);
+}
+
+static int words_width(const painter *p)
+{
+    const int width = p->out.width - p->seq_width - p->clock_width - p->lanes.width - 5;
+    return width > 2 ? width : 2;
+}
+
+/* Only the current row takes several lines. */
+static void paint(painter *p, const item *x, bool is_later, int lines_max)
+{
+    static const char *const inks[LANES_INK_COUNT] = {
+        [LANES_INK_PLAIN] = INK_PLAIN,
+        [LANES_INK_FAINT] = INK_PLAIN INK_DIM,
+        [LANES_INK_LEADER] = INK_PLAIN INK_GREEN,
+        [LANES_INK_CANDIDATE] = INK_PLAIN INK_CYAN,
+        [LANES_INK_PAUSED] = INK_PLAIN INK_MAGENTA,
+        [LANES_INK_TROUBLE] = INK_PLAIN INK_RED};
+    const lifelines state = lifelines_after(p, x->row.first);
+    const char *words = x->words;
+    const lanes_row signs = signs_of(p, x, &words);
+    const char *ink = x->is_current ? INK_INVERSE : is_later ? "" : ink_of(p->v, x);
+    const char *gutter = gutter_of(p, x, is_later);
+    words = frame_clean(&p->v->f, words);
+    for (int i = 0; i < lines_max && (!i || *words); i++) {
+        const size_t len =
+            i + 1 < lines_max ? cells_line(words, (size_t)words_width(p)) : strlen(words);
+        sim_text line = i ? sim_text_formatted("%*s", frame_width(gutter), "") : sim_text_of(gutter);
+        lanes_paint(&p->lanes, &state, i ? &(lanes_row){0} : &signs, is_later ? NULL : inks, &line);
+        sim_text_format(&line, " %s%.*s", ink, (int)len, words);
+        pane_add(&p->out, x->is_band ? x->row.first : x->row.last, "", line.at);
+        sim_text_free(&line);
+        words = cells_after_line(words, len);
+    }
+}
+
+static pane paint_all(painter *p, const items *all, int current_lines)
+{
+    p->out = pane_new(&p->v->f, p->out.width);
+    p->clock = NULL;
+    const int gutter = p->seq_width + p->clock_width + 4;
+    arrange(p, all, p->out.width - gutter);
+    sim_text names = {0};
+    lanes_put_names(&p->lanes, &names);
+    for (const char *at = names.at; *at; at += strcspn(at, "\n") + 1)
+        pane_add(&p->out, 0, INK_BOLD,
+                 frame_format(&p->v->f, "%*s%.*s", gutter, "", (int)strcspn(at, "\n"), at));
+    sim_text_free(&names);
+    bool is_later = false;
+    for (const item *x = all->at; x < all->at + all->n; x++) {
+        paint(p, x, is_later, x->is_current ? current_lines : 1);
+        is_later |= x->is_current;
+    }
+    return p->out;
+}
+
+pane diagram_pane(view *v, int width, int lines)
+{
+    const trace *t = v->d->trace;
+    painter p = {.v = v, .out = pane_new(&v->f, width)};
+    p.seq_width = (int)strlen(frame_format(&v->f, TRACE_PRI_EVENT, t->events_n));
+    p.clock_width = (int)strlen(diagram_clock(v, &t->events[t->events_n - 1]));
+    items *all = sim_arena_take(&v->f.arena, sizeof *all);
+    /* The names and the current row take a line each, and sometimes more. */
+    int others = (lines < LINES_MAX ? lines : LINES_MAX) - 2;
+    for (int current_lines = CURRENT_LINES;;) {
+        choose_items(v, others > 0 ? others : 0, all);
+        pane painted = paint_all(&p, all, current_lines);
+        if (painted.n <= lines || (all->n == 1 && current_lines == 1)) {
+            pane_shorten(&painted, lines, "");
+            return painted;
+        }
+        current_lines -= all->n == 1;
+        others = all->n - 1 - (painted.n - lines);
+    }
+}

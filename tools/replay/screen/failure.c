@@ -1,0 +1,171 @@
+/* failure.c - see failure.h. */
+#include "tools/replay/screen/failure.h"
+
+#include "sim/base/memory.h"
+#include "tools/replay/debugger_view.h"
+#include "traces/causes/dependencies.h"
+#include "traces/picture/script.h"
+#include "traces/text/harm.h"
+
+#include <stdlib.h>
+
+bool failure_view_cites(const failure_view *view, uint32_t line)
+{
+    for (uint32_t i = 0; i < view->lines_n; i++)
+        if (view->lines[i] == line)
+            return true;
+    return false;
+}
+
+static void cite(failure_view *view, uint64_t line)
+{
+    if (line && view->lines_n < FAILURE_LINES_MAX && !failure_view_cites(view, (uint32_t)line))
+        view->lines[view->lines_n++] = (uint32_t)line;
+}
+
+/* Most commands have no row, because their first effect says the same. */
+static void mark(const trace *t, failure_view *view, uint64_t seq, unsigned bits)
+{
+    if (!seq)
+        return;
+    const trace_event *e = &t->events[seq - 1];
+    if (e->kind == SIM_EVENT_COMMAND && !script_is_setting(e)) {
+        if (seq == t->events_n || e[1].cause != seq)
+            return;
+        seq++;
+    }
+    if (bits & FAILURE_PINNED && !(view->marks[seq] & FAILURE_PINNED) && seq < view->seq) {
+        if (view->pins_n < FAILURE_PINS_MAX)
+            view->pins[view->pins_n++] = seq;
+    }
+    view->marks[seq] |= (uint8_t)bits;
+}
+
+static bool is_fault(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_PAUSE ||
+           e->kind == SIM_EVENT_PARTITION || trace_is_recovery(e) || script_is_setting(e) ||
+           (e->kind == SIM_EVENT_RESTART && e->as->lifecycle.how_id == SIM_HOW_WIPED) ||
+           (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT) ||
+           e->kind == SIM_EVENT_DUPLICATE;
+}
+
+static void find_violation(const trace *t, failure_view *view)
+{
+    const trace_event *e = &t->events[view->seq - 1];
+    view->heading = "These two facts contradict each other";
+    sim_text_format(&view->reason, "1 %s\n2 %s\n", e->as->violation.one, e->as->violation.other);
+    trace_harm_briefly(t, e, &view->reason);
+    mark(t, view, trace_violation_seq(e, 1), FAILURE_OTHER_FACT | FAILURE_PINNED);
+    mark(t, view, trace_violation_seq(e, 0), FAILURE_FIRST_FACT | FAILURE_PINNED);
+    trace_dependencies d;
+    trace_dependencies_of(t, e, &d);
+    for (uint32_t i = 0; i < d.losses_n; i++) {
+        mark(t, view, d.losses[i].seq, FAILURE_PINNED);
+        cite(view, t->events[d.losses[i].seq - 1].line);
+    }
+    for (uint64_t seq = view->seq - 1; d.distance && seq; seq--) {
+        if (!trace_depends_on(&d, seq))
+            continue;
+        const bool is_cited = is_fault(&t->events[seq - 1]);
+        mark(t, view, seq, FAILURE_CAUSE | (is_cited ? FAILURE_PINNED : 0));
+        cite(view, is_cited ? t->events[seq - 1].line : 0);
+    }
+    trace_dependencies_free(&d);
+}
+
+static bool is_stopped(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_DROP || (e->kind == SIM_EVENT_HOLD && !e->as->message.released);
+}
+
+/* The first lost or held message after the pinned rows, or else the last one before.  It shows
+ * what the fault does, but need not be a cause. */
+static void pin_stopped_message(const trace *t, failure_view *view)
+{
+    uint64_t seq = 0;
+    for (uint32_t i = 0; i < view->pins_n; i++)
+        seq = view->pins[i] > seq ? view->pins[i] : seq;
+    if (!seq || !view->lines_n)
+        return;
+    while (seq < view->seq && !is_stopped(&t->events[seq - 1]))
+        seq++;
+    while (seq && !is_stopped(&t->events[seq - 1]))
+        seq--;
+    mark(t, view, seq, FAILURE_PINNED);
+}
+
+/* Who has taken over since the fault is part of every story. */
+static void pin_last_election(const trace *t, failure_view *view)
+{
+    uint64_t earliest = view->seq;
+    for (uint32_t i = 0; i < view->pins_n; i++)
+        earliest = view->pins[i] < earliest ? view->pins[i] : earliest;
+    for (uint64_t seq = view->seq; seq > earliest; seq--) {
+        const trace_event *e = &t->events[seq - 1];
+        if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER) {
+            mark(t, view, seq, FAILURE_PINNED);
+            return;
+        }
+    }
+}
+
+static void find_reason(const trace *t, const trace_waiting *why, debugger_outages *outages,
+                        failure_view *view)
+{
+    view->heading = trace_waiting_heading(why);
+    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++) {
+        sim_text_format(&view->reason, "%s\n", x->text);
+        cite(view, x->first_shown);
+    }
+    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++) {
+        for (uint32_t i = 0; i < x->shown_n; i++)
+            cite(view, x->shown[i]);
+        for (uint32_t i = 0; i < x->events_n; i++) {
+            const trace_event *e = &t->events[x->events[i] - 1];
+            const bool is_cited =
+                failure_view_cites(view, e->line) && (is_fault(e) || e->kind == SIM_EVENT_COMMAND);
+            if (is_cited)
+                mark(t, view, e->seq, FAILURE_CAUSE | FAILURE_PINNED);
+        }
+    }
+    /* The way that `c` takes ends at a command. */
+    const char *words = NULL;
+    uint64_t seq = debugger_cause(outages, view->seq, &words);
+    for (int i = 0; i < TRACE_TRAIL_MAX && seq; i++) {
+        mark(t, view, seq, FAILURE_CAUSE | (i ? 0 : FAILURE_PINNED));
+        seq = t->events[seq - 1].kind == SIM_EVENT_COMMAND ? 0
+                                                           : debugger_cause(outages, seq, &words);
+    }
+    debugger_cause(outages, view->seq, &words); /* it remembers the latest trail */
+    pin_stopped_message(t, view);
+    pin_last_election(t, view);
+}
+
+void failure_view_find(const trace *t, debugger_outages *outages, failure_view *out)
+{
+    trace_waiting why;
+    const bool has_failed = debugger_has_failure(t);
+    const bool is_explained = !t->imported && trace_why_run_fails(t, &why);
+    *out = (failure_view){0};
+    if (!has_failed && !is_explained)
+        return;
+    out->seq = has_failed ? trace_failing_seq(t) : t->events_n;
+    out->marks = sim_alloc((size_t)t->events_n + 1);
+    const trace_event *e = &t->events[out->seq - 1];
+    if (has_failed && !trace_is_failure(e)) { /* a command could not do what it says */
+        out->heading = "The run ends here";
+        sim_text_format(&out->reason, "%s\n", t->footer.why);
+    }
+    if (e->kind == SIM_EVENT_VIOLATION)
+        find_violation(t, out);
+    else if (is_explained)
+        find_reason(t, &why, outages, out);
+}
+
+void failure_view_free(failure_view *view)
+{
+    sim_text_free(&view->reason);
+    free(view->marks);
+    *view = (failure_view){0};
+}

@@ -1,0 +1,253 @@
+/* run_index.c - see run_index.h. */
+#include "tools/replay/screen/run_index.h"
+
+#include "sim/base/lower_bound.h"
+#include "sim/base/memory.h"
+#include "traces/picture/excerpt.h"
+
+#include <stdlib.h>
+
+#define KIND(name) (UINT64_C(1) << SIM_EVENT_##name)
+
+/* ---- which events make a row ---- */
+
+/* Nothing else joins such an event. */
+static bool stands_alone(const trace_event *e)
+{
+    const uint64_t kinds = KIND(DROP) | KIND(HOLD) | KIND(DUPLICATE) | KIND(CLIENT) |
+                           KIND(CONNECTION) | KIND(EXPECT) | KIND(VIOLATION);
+    return !e->node_id || kinds >> e->kind & 1;
+}
+
+/* `cut east <-> west` has an event for each link, but it is one change.  Returns the last of
+ * those.  The messages that were on the other links are lost in between. */
+static const trace_event *end_of_cut(const trace *t, const trace_event *first)
+{
+    const uint64_t between = KIND(DROP) | KIND(HOLD) | KIND(CONNECTION);
+    const bool is_cut = first->kind == SIM_EVENT_PARTITION || first->kind == SIM_EVENT_HEAL;
+    const trace_event *last = first;
+    for (const trace_event *e = first + 1; is_cut && first->cause && e < t->events + t->events_n; e++) {
+        if (e->kind == first->kind && e->cause == first->cause)
+            last = e;
+        else if (!(between >> e->kind & 1))
+            break;
+    }
+    return last;
+}
+
+static bool begins_row(const trace_event *e)
+{
+    const uint64_t kinds = KIND(TIMER) | KIND(DELIVER) | KIND(REQUEST) | KIND(CRASH) |
+                           KIND(RESTART) | KIND(PAUSE) | KIND(RESUME);
+    return e->seq == 1 || kinds >> e->kind & 1 || stands_alone(e) || stands_alone(e - 1) ||
+           e->node_id != e[-1].node_id || e->at_us != e[-1].at_us;
+}
+
+/* A fault or its end. */
+static bool is_fault(const trace_event *e)
+{
+    const uint64_t kinds = KIND(CRASH) | KIND(RESTART) | KIND(PAUSE) | KIND(RESUME) |
+                           KIND(PARTITION) | KIND(HEAL) | KIND(PREEMPT) | KIND(DUPLICATE);
+    return kinds >> e->kind & 1 || (script_is_setting(e) && trace_verb(e) != SIM_VERB_LET) ||
+           (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT) ||
+           (e->kind == SIM_EVENT_DISK && e->cause == e->seq - 1 && e->cause &&
+            e[-1].kind == SIM_EVENT_COMMAND && effect_is_shown(e));
+}
+
+/* The only section of a scenario has its title, which the screen has already. */
+static bool is_heading(const trace *t, const trace_event *e)
+{
+    return e->kind == SIM_EVENT_SECTION && !sim_equals(e->as->section.title, t->header.title);
+}
+
+static bool is_notable(const trace *t, const trace_event *e)
+{
+    const uint64_t kinds = KIND(ROLE) | KIND(CONFIG) | KIND(TRUNCATE) | KIND(LOSS);
+    return kinds >> e->kind & 1 || is_fault(e) || is_heading(t, e) || trace_is_failure(e) ||
+           trace_verb(e) == SIM_VERB_LOAD || (e->kind == SIM_EVENT_NOTE && !e->node_id) ||
+           (e->kind == SIM_EVENT_REQUEST && *trace_or_empty(e->as->request.name));
+}
+
+static bool has_words(const trace_event *e)
+{
+    const uint64_t kinds = KIND(DELIVER) | KIND(DROP) | KIND(EXPECT) | KIND(CONNECTION);
+    if (e->kind == SIM_EVENT_CLIENT) /* else the node's answer has said it */
+        return e->as->client.outcome > SIM_CLIENT_UNKNOWN;
+    return kinds >> e->kind & 1 || effect_is_shown(e) || script_is_setting(e) ||
+           (e->kind == SIM_EVENT_HOLD && !e->as->message.released) ||
+           (e->kind == SIM_EVENT_APPEND && e->as->append.n);
+}
+
+static void count(const trace_event *e, uint32_t *counts)
+{
+    counts[COUNT_REQUESTS] += e->kind == SIM_EVENT_REQUEST;
+    counts[COUNT_ANSWERS_OK] +=
+        e->kind == SIM_EVENT_RESPONSE && e->as->request.status == SIM_STATUS_OK;
+    counts[COUNT_ARRIVED] += e->kind == SIM_EVENT_DELIVER;
+    counts[COUNT_LOST] += e->kind == SIM_EVENT_DROP;
+    counts[COUNT_HELD] += e->kind == SIM_EVENT_HOLD && !e->as->message.released;
+    counts[COUNT_CAMPAIGNS] += e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == e->node_id &&
+                               !e->as->vote.leads;
+}
+
+/* ---- the pass ---- */
+
+static node_look look_of(const trace_node *n)
+{
+    static const node_look by_role[] = {
+        [SIM_FOLLOWER] = NODE_FOLLOWER,   [SIM_PRE_CANDIDATE] = NODE_PRE_CANDIDATE,
+        [SIM_CANDIDATE] = NODE_CANDIDATE, [SIM_LEADER] = NODE_LEADER,
+        [SIM_LEARNER] = NODE_LEARNER,     [TRACE_ROLE_UNKNOWN] = NODE_UNKNOWN,
+    };
+    return n->crashed ? NODE_DOWN : n->paused ? NODE_PAUSED : by_role[n->role_id];
+}
+
+/* Only at the end of a row: within one, an old leader has the new term for a moment. */
+static void sample(run_index *x, const trace_model *model, sim_id node, uint64_t seq)
+{
+    const trace_node *n = trace_model_node(model, node);
+    const node_span now = {seq, look_of(n) == NODE_LEADER ? n->term : 0, look_of(n)};
+    const node_span *last = x->spans[node].n ? &x->spans[node].at[x->spans[node].n - 1] : NULL;
+    if (!last || last->look != now.look || last->term != now.term)
+        SIM_LIST_ADD(&x->spans[node], now);
+}
+
+static void sample_all(run_index *x, const trace_model *model, uint64_t seq)
+{
+    for (sim_id id = 1; id <= x->t->header.nodes_n; id++)
+        sample(x, model, id, seq);
+}
+
+static void order_nodes(run_index *x)
+{
+    size_t n = 0;
+    sim_set left = sim_first_nodes(x->t->header.nodes_n);
+    for (sim_id first; (first = sim_next(left, 0));) {
+        const sim_site *site = sim_site_of(&x->t->sites, first);
+        const sim_set together = site ? site->nodes : sim_one(first);
+        for (sim_id id = 0; (id = sim_next(together, id));)
+            x->order[n++] = id;
+        left &= ~together;
+    }
+}
+
+static void note_line(run_index *x, const trace_event *e)
+{
+    if (e->line >= x->lines_n) {
+        const size_t before = x->lines_n;
+        x->line_starts =
+            sim_grow(x->line_starts, &x->lines_n, e->line + 1U, sizeof *x->line_starts);
+        memset(x->line_starts + before, 0, (x->lines_n - before) * sizeof *x->line_starts);
+    }
+    if (!x->line_starts[e->line] || x->t->events[x->line_starts[e->line] - 1].kind == SIM_EVENT_SECTION)
+        x->line_starts[e->line] = e->seq;
+}
+
+/* Takes the row that begins with `first`, and returns the event after it. */
+static const trace_event *take_row(run_index *x, trace_model *model, const uint8_t *marks,
+                                   const trace_event *first, uint32_t *counts)
+{
+    const trace *t = x->t;
+    const sim_id node = first->node_id;
+    run_row row = {.first = first->seq, .term = node ? trace_model_node(model, node)->term : 0};
+    memcpy(row.before, counts, sizeof row.before);
+    bool is_listed = false;
+    bool stays = false;
+    bool is_named = false;
+    const trace_event *least_last = end_of_cut(t, first);
+    const trace_event *e = first;
+    do {
+        is_named |= is_fault(e) || trace_verb(e) == SIM_VERB_LOAD;
+        stays |= is_notable(t, e) || (marks && marks[e->seq] & ~FAILURE_CAUSE);
+        is_listed |= stays || has_words(e);
+        count(e, counts);
+        if (t->header.source_n && e->line <= t->header.source[0].len + 1)
+            note_line(x, e);
+        row.last = e++->seq;
+    } while (e <= least_last || (e < t->events + t->events_n && !begins_row(e)));
+    trace_model_seek(model, row.last);
+    if (t->imported) /* any event can make a role unknown */
+        sample_all(x, model, row.first);
+    else if (node)
+        sample(x, model, node, row.first);
+    if (first->kind == SIM_EVENT_PARTITION || first->kind == SIM_EVENT_HEAL)
+        SIM_APPEND(x->cuts, x->cuts_n, x->cuts_capacity,
+                   (cut_span){row.first, trace_cuts_of(&x->arena, model)});
+    if (stays)
+        SIM_LIST_ADD(&x->notable, x->rows_n);
+    if (is_named)
+        SIM_LIST_ADD(&x->faults, x->rows_n);
+    if (is_listed)
+        SIM_APPEND(x->rows, x->rows_n, x->rows_capacity, row);
+    return e;
+}
+
+void run_index_make(run_index *x, trace_model *model, const failure_view *failure)
+{
+    const trace *t = trace_model_trace(model);
+    *x = (run_index){.t = t};
+    order_nodes(x);
+    trace_model_seek(model, 0);
+    sample_all(x, model, 0);
+    run_row totals = {.first = t->events_n + 1, .last = t->events_n + 1};
+    for (const trace_event *e = t->events; e < t->events + t->events_n;)
+        e = take_row(x, model, failure->marks, e, totals.before);
+    SIM_APPEND(x->rows, x->rows_n, x->rows_capacity, totals);
+    x->rows_n--;
+}
+
+void run_index_free(run_index *x)
+{
+    for (size_t i = 0; i <= SIM_NODES_MAX; i++)
+        free(x->spans[i].at);
+    free(x->rows);
+    free(x->notable.at);
+    free(x->faults.at);
+    free(x->cuts);
+    free(x->line_starts);
+    sim_arena_free(&x->arena);
+    *x = (run_index){0};
+}
+
+/* ---- questions ---- */
+
+size_t run_index_find(const run_index *x, uint64_t seq)
+{
+    size_t at = 0;
+    SIM_LOWER_BOUND(at, x->rows_n, x->rows[at].last < seq);
+    return at;
+}
+
+run_row run_index_row_of(const run_index *x, uint64_t seq)
+{
+    const run_row *listed = &x->rows[run_index_find(x, seq)];
+    run_row row = {.first = seq, .last = seq};
+    if (listed->first <= seq)
+        return *listed;
+    while (!begins_row(&x->t->events[row.first - 1]))
+        row.first--;
+    while (row.last < x->t->events_n && !begins_row(&x->t->events[row.last]))
+        row.last++;
+    return row;
+}
+
+const node_span *run_index_span(const run_index *x, sim_id node, uint64_t seq)
+{
+    size_t after = 0;
+    SIM_LOWER_BOUND(after, x->spans[node].n, x->spans[node].at[after].seq <= seq);
+    return &x->spans[node].at[after - 1];
+}
+
+const server_cuts *run_index_cuts(const run_index *x, uint64_t seq)
+{
+    size_t after = 0;
+    SIM_LOWER_BOUND(after, x->cuts_n, x->cuts[after].seq <= seq);
+    return after ? x->cuts[after - 1].cuts : NULL;
+}
+
+size_t position_list_below(const position_list *list, size_t position)
+{
+    size_t n = 0;
+    SIM_LOWER_BOUND(n, list->n, list->at[n] < position);
+    return n;
+}
