@@ -87,7 +87,8 @@ static int report(const compare_side sides[2], const cmd_args *args)
             sim_text_format(&out, "\n%s: %s (%s)", sides[i].name, args->rest[i], result_of(t));
             trace_moment(t, parted.seq[i] ? parted.seq[i] : t->events_n, 0, colour, &out);
         }
-        if (!ignore_script && (is_of_script(a, parted.seq[0]) || is_of_script(b, parted.seq[1])))
+        if (!ignore_script &&
+            (is_of_script(a, parted.seq[0]) || is_of_script(b, parted.seq[1])))
             sim_text_put(&out, "\nThe scripts differ here. With --ignore-script, only what the "
                                "nodes do is compared.\n");
         fputs(out.at, stdout);

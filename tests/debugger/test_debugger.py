@@ -253,8 +253,8 @@ def test_a_stuck_run_is_explained_and_fixed(t):
 @pytest.mark.slow
 def test_a_failed_command_is_tried_again_after_the_branch(t):
     for failing, remedy in (
-        ("await leader within 1s", "note \"wait\""),
-        ("expect n2 up", "note \"look\""),
+        ("await leader within 1s", 'note "wait"'),
+        ("expect n2 up", 'note "look"'),
         ("elect n1", "settle"),
         ("deliver", "timeout n1"),
         ("deliver 2", "timeout n1"),

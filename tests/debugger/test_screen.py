@@ -219,7 +219,9 @@ def test_wide_letters_move_no_pane(t):
     text = 'cluster 3\nelect n1\nnote "' + "日本語" * 30 + '"\npropose n1 "add 1"\nsettle\n'
     lines = shown(t, text, SIZES[1], ">").split("\n")
     assert max(map(width_of, lines)) <= 120
-    starts = {width_of(line[: x.start()]) for line in lines if (x := re.search(r" E\d+ .*[│┃●]", line))}
+    starts = {
+        width_of(line[: x.start()]) for line in lines if (x := re.search(r" E\d+ .*[│┃●]", line))
+    }
     assert len(starts) == 1, lines
 
 

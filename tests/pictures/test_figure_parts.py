@@ -280,7 +280,7 @@ def test_the_title_counts_for_the_height_of_a_page_of_plantuml(t):
 # ---- runs in which a judge has found a false diagram ----
 
 FOUND = {
-    "two outages meet": "cluster 3\nseed 2\npreset elected n1\nload app \"add 1\" every 20ms\n"
+    "two outages meet": 'cluster 3\nseed 2\npreset elected n1\nload app "add 1" every 20ms\n'
     "link all <-> all loss 30% latency 20ms..60ms\nadvance 3s\n",
     "a handover": "cluster e1 e2 e3 w1 w2\nseed 2\nsite east e1 e2 e3\nsite west w1 w2\n"
     "option east <-> west latency 10ms\noption latency 200us..500us\n"

@@ -40,10 +40,19 @@ def test_a_label(t, name, true, false):
         assert squeezed(true) in words and squeezed(false) not in words
 
 
-@pytest.mark.parametrize(("script", "labels"), [
-    ("link all <-> all loss 70%; advance 5s", ["elected by n1 n3", "a majority would vote for it"]),
-    ("partition n1 | n2 | n3; advance 1s; heal; campaign n2; settle", ["10 more failed pre-votes"]),
-])
+@pytest.mark.parametrize(
+    ("script", "labels"),
+    [
+        (
+            "link all <-> all loss 70%; advance 5s",
+            ["elected by n1 n3", "a majority would vote for it"],
+        ),
+        (
+            "partition n1 | n2 | n3; advance 1s; heal; campaign n2; settle",
+            ["10 more failed pre-votes"],
+        ),
+    ],
+)
 def test_an_election_is_not_confused_with_the_failed_pre_votes_before_it(t, script, labels):
     t.write("a.scenario", f"cluster 3; option pre_vote on; {script}; ".replace("; ", "\n"))
     for words in in_all_formats(t, Path(t.path("a.scenario"))):

@@ -89,8 +89,11 @@ def request_claims(words, folded):
 
 def campaign_claims(run, words, events):
     """A band changes a role, a term or a vote only for a campaign that fails."""
-    wins = {(e["node"], run.state(e["node"], e["seq"])["term"])
-            for e in of_kind(run.events, "role") if e["to"] == "leader"}
+    wins = {
+        (e["node"], run.state(e["node"], e["seq"])["term"])
+        for e in of_kind(run.events, "role")
+        if e["to"] == "leader"
+    }
     votes = {(e["from"], e["term"]) for e in run.sends.values() if e["type"] == "RequestVote"}
     found = {"election": [], "pre-vote": []}
     for timer in of_kind(events, "timer"):
@@ -98,17 +101,33 @@ def campaign_claims(run, words, events):
         if not any(e["kind"] == "term" or "PreVote" in e.get("type", "") for e in done):
             continue
         later = (e for e in run.events[timer["seq"] :] if e["node"] == node)
-        end = next((e for e in later if e["kind"] == "term" or
-                    ("PreVote" in e.get("type", "") and e["kind"] == "send" and e not in done
-                     and "Re" not in e["type"][2:])), {})
-        ends = [e for e in run.events[timer["seq"] :] if e["node"] == node and e not in done
-                and e["kind"] in ("role", "crash")]
+        end = next(
+            (
+                e
+                for e in later
+                if e["kind"] == "term"
+                or (
+                    "PreVote" in e.get("type", "")
+                    and e["kind"] == "send"
+                    and e not in done
+                    and "Re" not in e["type"][2:]
+                )
+            ),
+            {},
+        )
+        ends = [
+            e
+            for e in run.events[timer["seq"] :]
+            if e["node"] == node and e not in done and e["kind"] in ("role", "crash")
+        ]
         if not end and not ends:  # the run is over before this pre-vote has failed
             continue
         stands = end.get("kind") == "term" and (node, end["to"]) in votes
         found["election" if stands else "pre-vote"].append((node, end["to"] if stands else 0))
     for noun, own in found.items():
-        said = re.findall(rf"(\d+) more failed {WORDS[noun]}s? of ({run.names})(?:, up to T(\d+))?", words)
+        said = re.findall(
+            rf"(\d+) more failed {WORDS[noun]}s? of ({run.names})(?:, up to T(\d+))?", words
+        )
         said = [(int(n), set(names(nodes)), int(term or 0)) for n, nodes, term in said]
         true = [(len(own), {x for x, _ in own}, max(x for _, x in own))] if own else []
         yield f"failed {noun}s", said, true

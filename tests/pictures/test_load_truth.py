@@ -135,7 +135,7 @@ def test_a_deaf_leader_campaigns_once_and_no_reply_comes_from_nowhere(t):
 
 @pytest.mark.slow
 def test_heartbeats_name_a_member_that_gets_none(t):
-    text = 'cluster 3\noption network tcp\npreset elected n1\npause n3\nadvance 1s\n'
+    text = "cluster 3\noption network tcp\npreset elected n1\npause n3\nadvance 1s\n"
     check(t, text + 'section "Later"\nadvance 300ms\n', built_engine("hashicorp", "hashicorp.so"))
     first, later = map(words_of, pages(t))
     assert "of them not sent to n3" in first

@@ -132,7 +132,9 @@ def test_repeated_losses_are_counted_for_each_receiver(t):
 @pytest.mark.parametrize("ascii", [[], ["--ascii"]])
 def test_a_text_of_the_user_moves_no_lifeline(t, ascii):
     words = "領導者 " * 12 + "e\u0301 \ttab\\nnext ─×> " + "x" * 130 + " END"
-    scenario = f'cluster 3\npreset elected n1\nfigure "{words}"\nnote n2 "{words}"\nnote "{words}"\n'
+    scenario = (
+        f'cluster 3\npreset elected n1\nfigure "{words}"\nnote n2 "{words}"\nnote "{words}"\n'
+    )
     text = text_of(t, scenario + "heartbeat n1\n", *ascii)
     check_none(faults_of(text))
     lines = text.splitlines()

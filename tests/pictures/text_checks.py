@@ -93,7 +93,9 @@ def read_diagrams(text, nodes):
     for top, bottom in zip(edges[::2], edges[1::2], strict=True):
         assert lines[top] == lines[bottom] and not lines[top - 1]
         names = re.finditer(r"\d+ (?:loads|clients)|\S+", lines[top])
-        diagram = Diagram(lines[start : top - 1], {x[0]: x.start() + (len(x[0]) > 1) for x in names})
+        diagram = Diagram(
+            lines[start : top - 1], {x[0]: x.start() + (len(x[0]) > 1) for x in names}
+        )
         read_rows(diagram, lines[top + 1 : bottom])
         start = next((i for i in range(bottom, len(lines)) if not lines[i]), len(lines)) + 1
         diagram.foot = lines[bottom + 1 : start - 1]
@@ -105,7 +107,11 @@ def line_rules(text, columns=80):
     for line in text.splitlines():
         yield "width", (line, width_of(line) <= columns), (line, True)
         yield "blank at the end", line, line.rstrip()
-    yield "control characters", [c for c in text if unicodedata.category(c) == "Cc" and c != "\n"], []
+    yield (
+        "control characters",
+        [c for c in text if unicodedata.category(c) == "Cc" and c != "\n"],
+        [],
+    )
 
 
 def message_rules(s, diagram, is_figure):

@@ -204,9 +204,7 @@ def test_failed_campaigns_stand_in_the_row_of_their_own_time(t):
         "cluster 5; option check_quorum on; elect n1; advance 200ms; partition n1 n2 | n3 n4 n5; "
         f"{WRITE} as w; advance 1500ms; heal; advance 1s; expect w ok"
     )
-    run(t, script, "--engine", engine).expect(
-        1, out="n1 deposed n3", not_out="the votes are split"
-    )
+    run(t, script, "--engine", engine).expect(1, out="n1 deposed n3", not_out="the votes are split")
 
 
 def test_a_latency_is_explained_by_a_request_that_is_as_slow(t):

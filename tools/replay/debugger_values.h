@@ -19,7 +19,8 @@ const char *debugger_select(debugger *d, const char *words, sim_set *nodes);
 const char *debugger_split_field(debugger *d, const char *argument, const char **field);
 
 /* Answers with a condition's truth, a field of nodes, whole nodes, a message, a request, a
- * client or the queue's length.  False: the argument is none of these, and the answer says why. */
+ * client or the queue's length.  False: the argument is none of these, and the answer says why.
+ */
 bool debugger_print_value(debugger *d, const char *argument);
 
 #endif

@@ -62,7 +62,7 @@ typedef struct writer {
     excerpt *s;
     sim_text *out;
     statements all;
-    uint32_t legend; /* MARKUP_ bits */
+    uint32_t legend;   /* MARKUP_ bits */
     sim_set free_bars; /* columns, from 1, whose bar can begin or end at the latest arrow */
 } writer;
 
@@ -342,7 +342,8 @@ static void write_section(excerpt *s, sim_text *out)
     const size_t columns = s->columns_n < 5 ? BAND_COLUMNS : BAND_COLUMNS_WIDE;
     const char *title = statements_title(s, BAND_COLUMNS_WIDE);
     const char *latencies = statements_latencies(s, BAND_COLUMNS_WIDE);
-    const int32_t lines = length_max(count_lines(title) + count_lines(latencies) - TITLE_LINES, 0);
+    const int32_t lines =
+        length_max(count_lines(title) + count_lines(latencies) - TITLE_LINES, 0);
     const int32_t page_px = length_max(PAGE_PX - (lines * TITLE_LINE_PX), PAGE_PX / 4);
     statements_make(s, (statement_limits){columns, page_px}, &w.all);
     sim_text_put(out,

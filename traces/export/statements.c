@@ -85,7 +85,9 @@ static void begin_line(builder *b)
 {
     const int last = b->text.len ? b->text.at[b->text.len - 1] : 0;
     if (last)
-        sim_text_put(&b->text, !is_unwrapped(b) ? "\n" : last == ':' || last == ',' ? " " : ", ");
+        sim_text_put(&b->text, !is_unwrapped(b)             ? "\n"
+                               : last == ':' || last == ',' ? " "
+                                                            : ", ");
 }
 
 /* "leader T2, elected by n1 n2". The second piece follows a blank if the first is a name. A
@@ -132,7 +134,8 @@ static lifelines lifelines_now(const builder *b)
     for (int32_t i = 0; i < b->s->columns_n; i++) {
         const node_state *n = &b->now[i];
         const sim_set line = sim_one((sim_id)(i + 1));
-        const sim_set side = side_of(b, i), next = i + 1 < b->s->columns_n ? side_of(b, i + 1) : 0;
+        const sim_set side = side_of(b, i),
+                      next = i + 1 < b->s->columns_n ? side_of(b, i + 1) : 0;
         now.walls |= side && next && !(side & next) ? line : 0;
         if (column_is_client(b->s, i) || n->differs & DIFFERENT_ROLES)
             continue;
@@ -241,8 +244,9 @@ static bool is_outdated(const builder *b, const message *x)
 static bool share_arrow(const builder *b, const message *x, const message *y)
 {
     return message_from_column(b->s, x) == message_from_column(b->s, y) &&
-           (!b->s->has_rows_of_text || (message_to_column(b->s, x) == message_to_column(b->s, y) &&
-                                        x->resumes == y->resumes));
+           (!b->s->has_rows_of_text ||
+            (message_to_column(b->s, x) == message_to_column(b->s, y) &&
+             x->resumes == y->resumes));
 }
 
 /* One arrow for all messages of the moment that go the way of `first`.  If their senders have
@@ -341,8 +345,8 @@ static const effect *put_appends(builder *b, const effect *first, uint64_t seq)
 static const trace_event *find_fact(excerpt *s, const moment *m, const char **words)
 {
     const int fact = !(m->marks & 1);
-    for (const trace_event *e = m->head.first; m->marks & 3 && e < s->t->events + s->t->events_n;
-         e++) {
+    for (const trace_event *e = m->head.first;
+         m->marks & 3 && e < s->t->events + s->t->events_n; e++) {
         const uint64_t seq = e->kind == SIM_EVENT_VIOLATION ? trace_violation_seq(e, fact) : 0;
         moment *own = seq ? moments_of(&s->index, seq) : NULL;
         if (own && moment_shown_in(own) == m) {
@@ -728,7 +732,8 @@ static void add_pages(builder *b)
             move_last(out, at++);
         add(b, (statement){.kind = STATEMENT_PAGE}, 1);
         move_last(out, at);
-        add(b, (statement){.kind = STATEMENT_LOGS, .logs = logs, .hides_logs = b->s->hides_logs},
+        add(b,
+            (statement){.kind = STATEMENT_LOGS, .logs = logs, .hides_logs = b->s->hides_logs},
             1);
         move_last(out, at + 1);
         out->has_pages = true;
@@ -870,8 +875,7 @@ static void add_summary_note(builder *b, const summary_row *row)
                  : row->look == LOOK_SCRIPT ? MOMENT_NOTE
                                             : MOMENT_SETTING;
     }
-    const size_t columns =
-        (size_t)(x.wide ? LANE_COLUMNS * (to - from) + 6 : NOTE_COLUMNS + 2);
+    const size_t columns = (size_t)(x.wide ? LANE_COLUMNS * (to - from) + 6 : NOTE_COLUMNS + 2);
     add(b, x,
         x.kind == STATEMENT_NOTE && columns < b->limits.band_columns ? columns
                                                                      : b->limits.band_columns);
@@ -952,7 +956,8 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
     statements_join_notes(out, !s->has_rows_of_text);
     for (statement *x = out->at; x < out->at + out->n && !is_unwrapped(b); x++)
         if (x->is_deed && x->wide) /* in Mermaid, it does not grow with its text */
-            x->text = wrapped(&s->arena, x->text, (size_t)(LANE_COLUMNS * (x->to - x->from)) + 8);
+            x->text =
+                wrapped(&s->arena, x->text, (size_t)(LANE_COLUMNS * (x->to - x->from)) + 8);
     if (s->has_rows_of_text)
         statements_join_arrows(out);
     if (limits.page_px)

@@ -49,7 +49,9 @@ typedef struct statement {
     const char *time;              /* of a fault or an election; else NULL */
 } statement;
 
-enum { STATEMENT_UNWRAPPED = 1 << 20 }; /* as a number of columns: the writer breaks the lines */
+enum {
+    STATEMENT_UNWRAPPED = 1 << 20
+}; /* as a number of columns: the writer breaks the lines */
 
 typedef struct statement_limits {
     size_t band_columns; /* characters in a line of a band */

@@ -61,8 +61,8 @@ static void put_sites(writer *w)
     sim_text words = {0};
     for (int32_t i = 0; i < w->s->columns_n; i++) {
         if (column_ends_site(w->s, i, -1))
-            sim_text_format(&words, "%s%s (", words.len ? ", " : "sites: ",
-                            column_site(w->s, i)->name);
+            sim_text_format(&words, "%s%s (",
+                            words.len ? ", " : "sites: ", column_site(w->s, i)->name);
         if (column_site(w->s, i))
             sim_text_format(&words, "%s%s", statements_column_name(w->s, i),
                             column_ends_site(w->s, i, 1) ? ")" : " ");
@@ -167,7 +167,8 @@ static void put_logs(writer *w, const statement *x)
         if (column_is_client(w->s, i))
             continue;
         sim_text log = sim_text_of(x->logs[i].differs & DIFFERENT_LOGS ? "" : "log ");
-        const uint32_t signs = markup_log(&unmarked, w->s, &x->logs[i], LOG_ENTRIES_PER_LINE, &log);
+        const uint32_t signs =
+            markup_log(&unmarked, w->s, &x->logs[i], LOG_ENTRIES_PER_LINE, &log);
         w->log_signs |= strchr(log.at, '(') ? signs : signs & MARKUP_SNAPSHOT;
         words[i] = sim_arena_keep(&w->s->arena, &log);
     }
@@ -236,7 +237,8 @@ static void put_statement(writer *w, const statement *x)
         break;
     case STATEMENT_BAND:
         if (!is_footnote(x))
-            put_row(w, x, (lanes_row){.rule = x->band == MOMENT_FOLD ? LANES_BAND : 0}, x->text);
+            put_row(w, x, (lanes_row){.rule = x->band == MOMENT_FOLD ? LANES_BAND : 0},
+                    x->text);
         else if (x->band == MOMENT_FAILURE)
             put_failure(w, x);
         break;

@@ -5,7 +5,11 @@
 #define TRACES_EXPORT_TEXT_DIAGRAM_H
 #include "traces/picture/picture.h"
 
-enum { TEXT_DIAGRAM_COLUMNS = 80, TEXT_DIAGRAM_COLUMNS_MIN = 40, TEXT_DIAGRAM_COLUMNS_MAX = 1000 };
+enum {
+    TEXT_DIAGRAM_COLUMNS = 80,
+    TEXT_DIAGRAM_COLUMNS_MIN = 40,
+    TEXT_DIAGRAM_COLUMNS_MAX = 1000
+};
 
 typedef struct text_diagram_format { /* zero-initialized: the usual */
     uint32_t columns;                /* only very many lifelines make a line longer */

@@ -39,8 +39,9 @@ static request *request_of(const trace_clients *all, const trace_event *e)
     if (e->kind != SIM_EVENT_REQUEST && e->kind != SIM_EVENT_RESPONSE)
         return NULL;
     SIM_LOWER_BOUND(at, all->requests_n, all->requests[at].id < e->as->request.id);
-    return at < all->requests_n && all->requests[at].id == e->as->request.id ? &all->requests[at]
-                                                                             : NULL;
+    return at < all->requests_n && all->requests[at].id == e->as->request.id
+               ? &all->requests[at]
+               : NULL;
 }
 
 static trace_client *client_of_load(const trace_clients *all, const char *name)
@@ -82,7 +83,8 @@ static void take_request_event(trace_clients *all, const trace_event *e)
         return;
     trace_client *c = &all->at[r->client];
     const trace_client_step before = c->n ? c->at[c->n - 1] : (trace_client_step){0};
-    const request *top = before.open ? request_of(all, &all->t->events[before.shown - 1]) : NULL;
+    const request *top =
+        before.open ? request_of(all, &all->t->events[before.shown - 1]) : NULL;
     const bool is_open = e->kind == SIM_EVENT_REQUEST;
     const uint64_t open = before.open + is_open - r->is_open;
     r->is_open = is_open;
@@ -101,11 +103,12 @@ void trace_clients_find(const trace *t, const sim_service *service, trace_client
     *out = (trace_clients){.t = t};
     for (size_t i = 0; service && i < service->clients_n; i++) {
         const sim_service_client *load = &service->clients[i];
-        SIM_LIST_ADD(out, (trace_client){.name = *load->name ? load->name : "load", .load = load});
+        SIM_LIST_ADD(out,
+                     (trace_client){.name = *load->name ? load->name : "load", .load = load});
     }
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
-        trace_client *c = e->kind == SIM_EVENT_CLIENT ? client_of_load(out, e->as->client.name)
-                                                      : NULL;
+        trace_client *c =
+            e->kind == SIM_EVENT_CLIENT ? client_of_load(out, e->as->client.name) : NULL;
         if (c)
             SIM_LIST_ADD(c, (trace_client_step){e->seq, e->seq, 0});
         else if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
@@ -186,7 +189,8 @@ static void put_end_of_turn(const trace_clients *all, const sim_turn *turn, sim_
 
 static bool is_cut_in(const trace_event *e, const sim_turn *turn)
 {
-    return e && e->kind == SIM_EVENT_CLIENT && e->as->client.outcome >= SIM_CLIENT_REQUEST_CUT &&
+    return e && e->kind == SIM_EVENT_CLIENT &&
+           e->as->client.outcome >= SIM_CLIENT_REQUEST_CUT &&
            e->as->client.began_us >= turn->due;
 }
 
@@ -201,8 +205,9 @@ static void put_open_turn(const trace_clients *all, const sim_turn *turn,
         sim_text_format(out, ": %s at %s", command_of(all, latest), latest->node);
     else if (is_cut_in(latest, turn))
         sim_text_format(out, ": %s %s is lost at a cut",
-                        latest->as->client.outcome == SIM_CLIENT_REQUEST_CUT ? "its request to"
-                                                                             : "the answer from",
+                        latest->as->client.outcome == SIM_CLIENT_REQUEST_CUT
+                            ? "its request to"
+                            : "the answer from",
                         all->t->names[latest->as->client.server]);
 }
 

@@ -4,7 +4,8 @@
 /* 0 if the link has no distance. */
 static sim_us least_latency(const sim_sites *sites, sim_id from, sim_id to)
 {
-    for (const sim_distance *d = sites->distances; d < sites->distances + sites->distances_n; d++)
+    for (const sim_distance *d = sites->distances; d < sites->distances + sites->distances_n;
+         d++)
         if ((sim_has(d->from, from) && sim_has(d->to, to)) ||
             (d->is_two_way && sim_has(d->from, to) && sim_has(d->to, from)))
             return d->latency.low;

@@ -48,8 +48,8 @@ enum { TITLE_PX = 16, NAME_PX = 14, LESS_PX = 11 /* of either, when it is too wi
 
 /* Draws a title of the smaller size, in as many lines as it needs.  `o` may be NULL.  Returns
  * the height that it takes beyond one line. */
-static int32_t draw_small_title(const layout *l, sim_text *o, const char *css, const char *title,
-                                int32_t y, int32_t room)
+static int32_t draw_small_title(const layout *l, sim_text *o, const char *css,
+                                const char *title, int32_t y, int32_t room)
 {
     int32_t more = -LINE;
     const int32_t plain_room = *css ? room * 10 / 11 : room;
@@ -74,8 +74,8 @@ static int32_t draw_title_lines(const layout *l, sim_text *o)
         more = draw_small_title(l, o, "b", title, 24 * PX, room);
     else if (o)
         svg_text(o, "h", 12 * PX, 24 * PX, SVG_START, title);
-    const int32_t library = length_min(words_width(sheet_library(&s->arena, s->t), 10, false),
-                                       l->width / 4);
+    const int32_t library =
+        length_min(words_width(sheet_library(&s->arena, s->t), 10, false), l->width / 4);
     if (strcmp(excerpt_title(s), title) != 0)
         more += draw_small_title(l, o, "", excerpt_title(s), (42 * PX) + more,
                                  length_max(room - PLACE_ROOM - library, 100 * PX));
@@ -93,9 +93,9 @@ static const char *compact_title(const excerpt *s)
 static int32_t remarks_height(const layout *l)
 {
     sim_arena *a = &l->s->arena;
-    const int32_t titles =
-        l->compact ? sheet_title_overflow(a, l->s->t, l->width, compact_title(l->s))
-                   : draw_title_lines(l, NULL);
+    const int32_t titles = l->compact
+                               ? sheet_title_overflow(a, l->s->t, l->width, compact_title(l->s))
+                               : draw_title_lines(l, NULL);
     return titles + sheet_remarks(NULL, a, l->s->t, 0, 0, l->width - 2 * SHEET_EDGE) +
            site_brackets_height(l);
 }

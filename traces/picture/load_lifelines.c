@@ -143,7 +143,8 @@ static void connect(drawing *d, load_call call, const trace_event *e, moment *fr
     *kept = call;
     kept->load = d->name;
     kept->column = d->column;
-    kept->words = with_name(d, call.is_answer ? call.words : words_quoted(&s->arena, call.words));
+    kept->words =
+        with_name(d, call.is_answer ? call.words : words_quoted(&s->arena, call.words));
     *x = (message){.send = e, .view = s->view, .from = from, .to = to, .call = kept};
     if (from) {
         x->next_sent = from->sent;
@@ -280,10 +281,11 @@ static void draw_end(drawing *d, const trace_outage *ended)
         m->gives_up = true;
         moment_add_text(s, m, LOOK_TROUBLE, NULL, with_name(d, "times out"));
         if (!s->hides_time)
-            moment_add_text(s, m, LOOK_DIM, NULL, after_words(s, d->turn->ended - d->turn->due));
+            moment_add_text(s, m, LOOK_DIM, NULL,
+                            after_words(s, d->turn->ended - d->turn->due));
     } else if (ended) {
-        const char *length =
-            words_join(&s->arena, " of ", words_ms(&s->arena, sim_gap_length(ended->gap)), NULL);
+        const char *length = words_join(&s->arena, " of ",
+                                        words_ms(&s->arena, sim_gap_length(ended->gap)), NULL);
         moment_add_text(s, m, LOOK_DIM, NULL,
                         with_name(d, words_join(&s->arena, "outage",
                                                 s->hides_time ? "" : length, " ends", NULL)));

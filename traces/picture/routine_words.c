@@ -130,10 +130,10 @@ static const char *tally_words(excerpt *s, const sim_service_client *c, const ta
                         : of->n > 1        ? "all"
                                            : "";
     if (of->waited)
-        outcomes = listed(a, outcomes,
-                          words_join(a, share, *share ? " " : "", "waited",
-                                     deadline_words(s, " (served by ", of->waited_until_us, ")"),
-                                     NULL));
+        outcomes = listed(
+            a, outcomes,
+            words_join(a, share, *share ? " " : "", "waited",
+                       deadline_words(s, " (served by ", of->waited_until_us, ")"), NULL));
     return words_join(a, c->name, *c->name ? ": " : "",
                       words_count(a, of->n, c->reads ? "more read" : "more write"),
                       routine_period_words(s, of->first->due, of->last->due), ": ", outcomes,

@@ -100,7 +100,7 @@ int32_t sheet_latencies(sim_text *out, sim_arena *a, const trace *t, int32_t x, 
 {
     enum { LESS_BYTES = 16 };
     const int32_t lines_max = room < PAPER_WIDTH ? 10 : 5; /* enough for five sites */
-    size_t bytes = (size_t)(lines_max * room / (5 * PX)); /* more than those lines hold */
+    size_t bytes = (size_t)(lines_max * room / (5 * PX));  /* more than those lines hold */
     piece words = {LOOK_DIM, 0, sites_latency_words(a, t, bytes)};
     while (bytes > LESS_BYTES &&
            sheet_paragraph(NULL, a, words, x, y, room, INT32_MAX) > lines_max * SHEET_LINE)
@@ -122,8 +122,8 @@ int32_t sheet_title_overflow(sim_arena *a, const trace *t, int32_t width, const 
     const char *library = words_cut(a, sheet_library(a, t), room / 3, 10, false);
     room -= *library ? words_width(library, 10, false) + SHEET_EDGE : 0;
     const piece numbered = {LOOK_STRONG, 0, words_whole(a, title, " (10/10)", NULL)};
-    return length_max(sheet_paragraph(NULL, a, numbered, 0, 0, room, INT32_MAX) - 2 * SHEET_LINE,
-                      0);
+    return length_max(
+        sheet_paragraph(NULL, a, numbered, 0, 0, room, INT32_MAX) - 2 * SHEET_LINE, 0);
 }
 
 int32_t sheet_title(sheet *s, sim_arena *a, const char *title)

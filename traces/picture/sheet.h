@@ -41,7 +41,8 @@ int32_t sheet_latencies(sim_text *out, sim_arena *a, const trace *t, int32_t x, 
  * be NULL. */
 int32_t sheet_remarks(sim_text *out, sim_arena *a, const trace *t, int32_t x, int32_t y,
                       int32_t room);
-/* How much higher than two lines the title is on a sheet of this width, with a page's number. */
+/* How much higher than two lines the title is on a sheet of this width, with a page's number.
+ */
 int32_t sheet_title_overflow(sim_arena *a, const trace *t, int32_t width, const char *title);
 /* Draws the whole title at the top, a hosted library's name beside it, and the
  * planted bugs below it. Returns the lower edge. */

@@ -11,7 +11,8 @@ static const char *next_line(const layout *l, int32_t first, int32_t last, const
 {
     const int32_t room = groups_edge(l, last, 1) - groups_edge(l, first, -1);
     const char *from = *rest;
-    const char *line = words_whole_line(&l->s->arena, rest, room * 10 / 11, 10); /* it is bold */
+    const char *line =
+        words_whole_line(&l->s->arena, rest, room * 10 / 11, 10); /* it is bold */
     const char *hyphen = **rest ? strrchr(line, '-') : NULL;
     if (!hyphen || hyphen == line)
         return line;

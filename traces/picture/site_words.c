@@ -50,6 +50,7 @@ const char *sites_label(sim_arena *a, const trace *t, const sim_site *site, int3
 {
     if (words_width(site->name, 10, false) <= room)
         return site->name;
-    const char *number = words_join(a, words_number(a, (uint64_t)(site - t->sites.at) + 1), ". ", NULL);
+    const char *number =
+        words_join(a, words_number(a, (uint64_t)(site - t->sites.at) + 1), ". ", NULL);
     return words_cut(a, words_join(a, number, site->name, NULL), room, 10, false);
 }

@@ -4,7 +4,8 @@
  *     for (size_t len; *rest; rest = cells_after_line(rest, len))
  *         printf("%.*s\n", (int)(len = cells_line(rest, 40)), rest);
  *
- * The widths come from a table and not from the locale, so the output is the same everywhere. */
+ * The widths come from a table and not from the locale, so the output is the same everywhere.
+ */
 #ifndef TRACES_TEXT_CELLS_H
 #define TRACES_TEXT_CELLS_H
 #include "sim/base/arena.h"

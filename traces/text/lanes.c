@@ -9,7 +9,7 @@ enum {
     LANE_MIN = 4, /* a lifeline, an arrowhead, a wall and another arrowhead */
     LANE_USUAL = 10,
     LANE_MAX = 24,
-    WORDS_USUAL = 44, /* columns that the lanes leave, if they can */
+    WORDS_USUAL = 44,        /* columns that the lanes leave, if they can */
     WORDS_BESIDE_NAMES = 28, /* the same, if long names then fit one line */
     CELLS_MAX = (SIM_NODES_MAX * LANE_MAX) + 3,
 };
@@ -126,7 +126,8 @@ static cell lifeline_cell(const lifelines *state, sim_id line)
 
 /* The line runs over the lifelines that it only passes.  Between nodes that share a lifeline,
  * a message has only its two ends. */
-static void draw_arrow(const lanes *l, const lifelines *state, const lanes_row *row, cell *cells)
+static void draw_arrow(const lanes *l, const lifelines *state, const lanes_row *row,
+                       cell *cells)
 {
     const sim_set receivers = row->arrives | row->lost | row->waits;
     const int32_t from = l->x[row->sender - 1];

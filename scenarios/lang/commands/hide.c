@@ -116,7 +116,8 @@ static bool hides_change(void *run, const sim_event *e)
 {
     const lang_run *r = run;
     const uint8_t part = e->kind == SIM_EVENT_APPEND ? HIDES_APPENDS : HIDES_COMMITS;
-    for (const lang_hiding *h = r->hidings; h && h->step->section + 1 == e->section; h = h->next)
+    for (const lang_hiding *h = r->hidings; h && h->step->section + 1 == e->section;
+         h = h->next)
         if (h->step->args->mode & part)
             return true;
     return false;

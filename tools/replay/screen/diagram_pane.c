@@ -14,17 +14,17 @@
 #include "traces/text/notation.h"
 
 enum {
-    LIFELINES_MAX = 9,  /* of a larger cluster, only those that the rows touch are drawn */
-    KEPT_MAX = 5,       /* rows at the beginning of a stretch: one for each node, up to this */
-    OPEN_BEFORE = 6,    /* rows around the current one that are in no band */
+    LIFELINES_MAX = 9, /* of a larger cluster, only those that the rows touch are drawn */
+    KEPT_MAX = 5,      /* rows at the beginning of a stretch: one for each node, up to this */
+    OPEN_BEFORE = 6,   /* rows around the current one that are in no band */
     OPEN_AFTER = 3,
-    WORDS_MIN = 24,     /* columns that the lifelines of a large cluster leave */
-    CURRENT_LINES = 4,  /* at most, however long its words are */
+    WORDS_MIN = 24,    /* columns that the lifelines of a large cluster leave */
+    CURRENT_LINES = 4, /* at most, however long its words are */
     LINES_WITH_BANDS = 8,
     LINES_MAX = 256,
 };
 
-typedef struct item { /* one line: a row, several that say the same, or a band */
+typedef struct item {  /* one line: a row, several that say the same, or a band */
     size_t first, end; /* positions of the listed rows; equal for an unlisted current row */
     run_row row;       /* the first of them */
     bool is_band, is_current;
@@ -70,7 +70,10 @@ static item row_item(view *v, run_row row, size_t first, size_t end)
 
 static item band_item(view *v, size_t first, size_t end)
 {
-    return (item){.first = first, .end = end, .row = v->index->rows[first], .is_band = true,
+    return (item){.first = first,
+                  .end = end,
+                  .row = v->index->rows[first],
+                  .is_band = true,
                   .words = row_band_words(v->teller, first, end)};
 }
 
@@ -102,7 +105,8 @@ static item item_at(view *v, size_t at)
 static bool join(const view *v, item *x, const item *next)
 {
     if (!x->sender || x->sender != next->sender || x->nodes & next->nodes ||
-        (x->marks ^ next->marks) & ~FAILURE_PINNED || first_event(v, x)->kind != first_event(v, next)->kind ||
+        (x->marks ^ next->marks) & ~FAILURE_PINNED ||
+        first_event(v, x)->kind != first_event(v, next)->kind ||
         strcmp(x->words, next->words) != 0)
         return false;
     x->nodes |= next->nodes;
@@ -127,7 +131,8 @@ static void collect(view *v, size_t at, bool forward, int most, items *out)
     }
 }
 
-/* The positions of the most important pinned rows before `end`, rising.  Returns their number. */
+/* The positions of the most important pinned rows before `end`, rising.  Returns their number.
+ */
 static int find_pins(const view *v, size_t end, int most, size_t *pins)
 {
     int n = 0;
@@ -191,8 +196,8 @@ static void choose_items(view *v, int lines, items *out)
     items *earlier = sim_arena_take(&v->f.arena, sizeof *earlier);
     items *later = sim_arena_take(&v->f.arena, sizeof *later);
     collect(v, here, false, lines, earlier);
-    collect(v, here + is_listed, true, lines - earlier->n > lines / 4 ? lines - earlier->n : lines / 4,
-            later);
+    collect(v, here + is_listed, true,
+            lines - earlier->n > lines / 4 ? lines - earlier->n : lines / 4, later);
     add_earlier(v, earlier, here, lines - later->n, out);
     out->at[out->n++] = row_item(v, v->row, here, here + is_listed);
     for (int i = 0; i < later->n; i++)
@@ -267,7 +272,8 @@ static lifelines lifelines_after(const painter *p, uint64_t seq)
         const sim_id node = p->node_of[line];
         const node_look look = run_index_span(p->v->index, node, seq)->look;
         now.leaders |= look == NODE_LEADER ? sim_one(line) : 0;
-        now.candidates |= look == NODE_CANDIDATE || look == NODE_PRE_CANDIDATE ? sim_one(line) : 0;
+        now.candidates |=
+            look == NODE_CANDIDATE || look == NODE_PRE_CANDIDATE ? sim_one(line) : 0;
         now.paused |= look == NODE_PAUSED ? sim_one(line) : 0;
         now.down |= look == NODE_DOWN ? sim_one(line) : 0;
         if (cuts && line < p->lanes.n && !sim_has(cuts[node].group, p->node_of[line + 1]))
@@ -320,7 +326,8 @@ static const char *ink_of(const view *v, const item *x)
         return INK_CYAN;
     if (trace_is_failure(e) || e->kind == SIM_EVENT_CRASH)
         return INK_ALARM;
-    if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_CLIENT)
+    if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_PARTITION ||
+        e->kind == SIM_EVENT_CLIENT)
         return INK_RED;
     if (e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_PAUSE)
         return INK_MAGENTA;
@@ -345,8 +352,8 @@ static const char *gutter_of(painter *p, const item *x, bool is_later)
     p->clock = clock;
     if (x->is_current)
         return frame_format(f, INK_INVERSE ">%s%s" INK_PLAIN " ", mark, rest);
-    return frame_format(f, "%s%s" INK_PLAIN INK_DIM " %s %s", is_later ? INK_DIM : INK_ALARM, mark,
-                        rest, is_later ? "" : INK_PLAIN);
+    return frame_format(f, "%s%s" INK_PLAIN INK_DIM " %s %s", is_later ? INK_DIM : INK_ALARM,
+                        mark, rest, is_later ? "" : INK_PLAIN);
 }
 
 static int words_width(const painter *p)
@@ -374,8 +381,10 @@ static void paint(painter *p, const item *x, bool is_later, int lines_max)
     for (int i = 0; i < lines_max && (!i || *words); i++) {
         const size_t len =
             i + 1 < lines_max ? cells_line(words, (size_t)words_width(p)) : strlen(words);
-        sim_text line = i ? sim_text_formatted("%*s", frame_width(gutter), "") : sim_text_of(gutter);
-        lanes_paint(&p->lanes, &state, i ? &(lanes_row){0} : &signs, is_later ? NULL : inks, &line);
+        sim_text line =
+            i ? sim_text_formatted("%*s", frame_width(gutter), "") : sim_text_of(gutter);
+        lanes_paint(&p->lanes, &state, i ? &(lanes_row){0} : &signs, is_later ? NULL : inks,
+                    &line);
         sim_text_format(&line, " %s%.*s", ink, (int)len, words);
         pane_add(&p->out, x->is_band ? x->row.first : x->row.last, "", line.at);
         sim_text_free(&line);

@@ -54,7 +54,8 @@ static void find_violation(const trace *t, failure_view *view)
 {
     const trace_event *e = &t->events[view->seq - 1];
     view->heading = "These two facts contradict each other";
-    sim_text_format(&view->reason, "1 %s\n2 %s\n", e->as->violation.one, e->as->violation.other);
+    sim_text_format(&view->reason, "1 %s\n2 %s\n", e->as->violation.one,
+                    e->as->violation.other);
     trace_harm_briefly(t, e, &view->reason);
     mark(t, view, trace_violation_seq(e, 1), FAILURE_OTHER_FACT | FAILURE_PINNED);
     mark(t, view, trace_violation_seq(e, 0), FAILURE_FIRST_FACT | FAILURE_PINNED);
@@ -123,8 +124,8 @@ static void find_reason(const trace *t, const trace_waiting *why, debugger_outag
             cite(view, x->shown[i]);
         for (uint32_t i = 0; i < x->events_n; i++) {
             const trace_event *e = &t->events[x->events[i] - 1];
-            const bool is_cited =
-                failure_view_cites(view, e->line) && (is_fault(e) || e->kind == SIM_EVENT_COMMAND);
+            const bool is_cited = failure_view_cites(view, e->line) &&
+                                  (is_fault(e) || e->kind == SIM_EVENT_COMMAND);
             if (is_cited)
                 mark(t, view, e->seq, FAILURE_CAUSE | FAILURE_PINNED);
         }
@@ -134,8 +135,9 @@ static void find_reason(const trace *t, const trace_waiting *why, debugger_outag
     uint64_t seq = debugger_cause(outages, view->seq, &words);
     for (int i = 0; i < TRACE_TRAIL_MAX && seq; i++) {
         mark(t, view, seq, FAILURE_CAUSE | (i ? 0 : FAILURE_PINNED));
-        seq = t->events[seq - 1].kind == SIM_EVENT_COMMAND ? 0
-                                                           : debugger_cause(outages, seq, &words);
+        seq = t->events[seq - 1].kind == SIM_EVENT_COMMAND
+                  ? 0
+                  : debugger_cause(outages, seq, &words);
     }
     debugger_cause(outages, view->seq, &words); /* it remembers the latest trail */
     pin_stopped_message(t, view);

@@ -15,7 +15,18 @@
 #include <inttypes.h>
 
 typedef enum column {
-    SITE, NAME, BUILD, ROLE, TERM, VOTE, LEADER, COMMIT, APPLIED, CUT_TO, LOG, COLUMNS
+    SITE,
+    NAME,
+    BUILD,
+    ROLE,
+    TERM,
+    VOTE,
+    LEADER,
+    COMMIT,
+    APPLIED,
+    CUT_TO,
+    LOG,
+    COLUMNS
 } column;
 
 static const struct {
@@ -85,7 +96,9 @@ static const char *cell_of(view *v, sim_id id, column c)
     case COMMIT:
     case APPLIED:
         return frame_format(&v->f, "%" PRIu64,
-                            c == TERM ? n->term : c == COMMIT ? n->commit : n->applied);
+                            c == TERM     ? n->term
+                            : c == COMMIT ? n->commit
+                                          : n->applied);
     case VOTE:
         return *n->vote ? n->vote : "-";
     case LEADER:
@@ -260,11 +273,14 @@ static void add_line(const table *t, const line *x, pane *out)
     sim_text text = {0};
     for (column c = 0; c < COLUMNS; c++) {
         const bool is_changed = x->changed >> c & 1 && (*x->cells[c] != '-' || c == VOTE);
-        const bool repeats = c == SITE && x > t->lines && sim_equals(x[-1].cells[c], x->cells[c]);
+        const bool repeats =
+            c == SITE && x > t->lines && sim_equals(x[-1].cells[c], x->cells[c]);
         const char *cell = frame_format(f, "%s%s%s%s" INK_PLAIN,
-                                        c == NAME ? INK_BOLD : c == ROLE ? x->ink : "",
-                                        is_changed ? INK_INVERSE : "", repeats ? "" : x->cells[c],
-                                        is_changed ? "*" : "");
+                                        c == NAME   ? INK_BOLD
+                                        : c == ROLE ? x->ink
+                                                    : "",
+                                        is_changed ? INK_INVERSE : "",
+                                        repeats ? "" : x->cells[c], is_changed ? "*" : "");
         if (c == LOG)
             sim_text_put(&text, cell);
         else if (t->widths[c])
@@ -309,7 +325,10 @@ nodes_table nodes_pane(view *v, int width, int lines)
     fill_lines(t);
     fill_logs(t, measure(t, width));
     pane members = views_of_members(v, width);
-    pane_shorten(&members, lines - 1 - t->n > 2 ? lines - 1 - t->n : lines > 4 ? 2 : 0,
+    pane_shorten(&members,
+                 lines - 1 - t->n > 2 ? lines - 1 - t->n
+                 : lines > 4          ? 2
+                                      : 0,
                  "; :info shows all");
     const int room = lines - 1 - members.n;
     if (t->n > room)
@@ -339,8 +358,9 @@ pane clients_pane(view *v, int width, int lines)
         sim_text state = {0};
         const uint64_t seq = trace_client_state(all, &all->at[i], v->d->seq, &state);
         if (seq)
-            pane_add(&out, seq, "",
-                     frame_format(&v->f, INK_BOLD "%s" INK_PLAIN " %s", all->at[i].name, state.at));
+            pane_add(
+                &out, seq, "",
+                frame_format(&v->f, INK_BOLD "%s" INK_PLAIN " %s", all->at[i].name, state.at));
         sim_text_free(&state);
     }
     pane_shorten(&out, lines > 1 || out.n < 2 ? lines : 2, " of clients");

@@ -29,7 +29,8 @@ const char *frame_clean(frame *f, const char *text)
         const size_t ink = *at == '\033' ? strcspn(at, "m") + 1 : 0;
         const size_t len = strcspn(at + ink, "\033");
         sim_text_add(&given, at, ink);
-        sim_text_put(&given, cells_plain(&f->arena, sim_arena_text(&f->arena, at + ink, len), true));
+        sim_text_put(&given,
+                     cells_plain(&f->arena, sim_arena_text(&f->arena, at + ink, len), true));
         at += ink + len;
     }
     sim_text_free(f->ascii ? &clean : &given);
@@ -98,8 +99,8 @@ void pane_add(pane *p, uint64_t seq, const char *ink, const char *text)
 
 void pane_add_heading(pane *p, const char *ink, const char *title, const char *remark)
 {
-    const char *words = frame_format(p->f, "%s%s%s %s%s%s", ink, title, INK_PLAIN, INK_DIM, remark,
-                                     *remark ? " " : "");
+    const char *words = frame_format(p->f, "%s%s%s %s%s%s", ink, title, INK_PLAIN, INK_DIM,
+                                     remark, *remark ? " " : "");
     sim_text line = sim_text_of(frame_clean(p->f, words));
     for (int used = frame_width(line.at); used < p->width; used++)
         sim_text_put(&line, p->f->ascii ? "-" : "─");
@@ -137,7 +138,8 @@ static void add_rows(pane *p, const char *ink, const char *text, size_t len, int
     for (int row = 1; row == 1 || len; row++) {
         const char *before = row > 1 ? margin : "";
         const int room = p->width - frame_width(before);
-        const size_t fits = row == rows_max ? len : terminal_fitting(text, len, room > 2 ? room : 2);
+        const size_t fits =
+            row == rows_max ? len : terminal_fitting(text, len, room > 2 ? room : 2);
         size_t end = fits;
         while (fits < len && end > fits / 2 && text[end] != ' ')
             end--;

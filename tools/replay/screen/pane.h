@@ -50,17 +50,20 @@ const char *frame_clean(frame *f, const char *text);
 /* A clean text of exactly this width: padded, or cut with a mark. */
 const char *frame_fit(frame *f, const char *clean, int width);
 int frame_width(const char *clean);
-const char *frame_format(frame *f, const char *format, ...) __attribute__((format(printf, 2, 3)));
+const char *frame_format(frame *f, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 static inline pane pane_new(frame *f, int width)
 {
     return (pane){.f = f, .width = width > 1 ? width : 1};
 }
-/* One line, which is cleaned and fitted.  A click on it goes to event `seq`, unless that is 0. */
+/* One line, which is cleaned and fitted.  A click on it goes to event `seq`, unless that is 0.
+ */
 void pane_add(pane *p, uint64_t seq, const char *ink, const char *text);
 /* "Queue (2) ────────", with a dim remark before the rule. */
 void pane_add_heading(pane *p, const char *ink, const char *title, const char *remark);
-/* Each line of the text in as many lines as it needs, or at most `lines_max` if that is not 0. */
+/* Each line of the text in as many lines as it needs, or at most `lines_max` if that is not 0.
+ */
 void pane_add_wrapped(pane *p, const char *ink, const char *text, int lines_max);
 void pane_add_target(pane *p, pane_target target);
 /* Keeps at most so many lines.  The last one then counts the others, and adds the advice. */

@@ -31,9 +31,9 @@ pane script_pane(view *v, int width, int lines, bool has_heading);
 
 /* nodes_pane.c */
 typedef struct nodes_table {
-    pane nodes;                 /* its first line names the columns */
+    pane nodes; /* its first line names the columns */
     sim_set left_out;
-    sim_id ids[SIM_NODES_MAX];  /* of the further lines; 0 unless a line has exactly one node */
+    sim_id ids[SIM_NODES_MAX]; /* of the further lines; 0 unless a line has exactly one node */
 } nodes_table;
 nodes_table nodes_pane(view *v, int width, int lines);
 pane clients_pane(view *v, int width, int lines);

@@ -18,7 +18,8 @@ struct row_teller {
     excerpt s;
 };
 
-row_teller *row_teller_new(const run_index *index, trace_model *model, const trace_clients *clients)
+row_teller *row_teller_new(const run_index *index, trace_model *model,
+                           const trace_clients *clients)
 {
     row_teller *teller = sim_alloc(sizeof *teller);
     teller->index = index;
@@ -92,9 +93,9 @@ static void find_effects(row_teller *teller, const run_row *row, moment *m)
     excerpt *s = &teller->s;
     const trace_event *first = &s->t->events[row->first - 1];
     const trace_event *last = &s->t->events[row->last - 1];
-    const bool campaigns = first->kind != SIM_EVENT_DELIVER && !s->t->imported &&
-                           run_index_span(teller->index, first->node_id, row->first)->look ==
-                               NODE_CANDIDATE;
+    const bool campaigns =
+        first->kind != SIM_EVENT_DELIVER && !s->t->imported &&
+        run_index_span(teller->index, first->node_id, row->first)->look == NODE_CANDIDATE;
     uint64_t term = row->term;
     for (const trace_event *e = first; e <= last; e++) {
         term = e->delta->changed & SIM_STATE_TERM ? e->delta->term : term;
@@ -128,7 +129,8 @@ static void put_effect(row_teller *teller, const moment *m, const effect *x, sim
     pieces words = {0};
     effect_words(s, m, x, &words);
     const bool is_brief = x->e->kind == SIM_EVENT_ROLE || x->e->kind == SIM_EVENT_COMMIT;
-    const trace_client *client = x->count == 1 ? trace_client_behind(teller->clients, x->e) : NULL;
+    const trace_client *client =
+        x->count == 1 ? trace_client_behind(teller->clients, x->e) : NULL;
     for (uint32_t i = 0; i < words.n; i++) {
         const char *text = words.at[i].text;
         if (is_brief && words.at[i].look == LOOK_DIM)
@@ -138,7 +140,8 @@ static void put_effect(row_teller *teller, const moment *m, const effect *x, sim
             sim_text_put(out, client->name);
             text += strlen(TRACE_SCRIPT_CLIENT);
         }
-        put_without_name(text, client && x->e->kind == SIM_EVENT_REQUEST ? client->name : NULL, out);
+        put_without_name(text, client && x->e->kind == SIM_EVENT_REQUEST ? client->name : NULL,
+                         out);
         while (out->len && out->at[out->len - 1] == ' ')
             out->at[--out->len] = '\0';
     }
@@ -166,7 +169,8 @@ static void put_links(row_teller *teller, const run_row *row, sim_text *out)
     if (row->last > row->first)
         m.links = sim_arena_take(&teller->s.arena, t->header.nodes_n * sizeof *m.links);
     for (uint64_t seq = row->first; m.links && seq <= row->last; seq++)
-        for (uint32_t i = 0; t->events[seq - 1].kind == m.head.first->kind && i < t->header.nodes_n; i++)
+        for (uint32_t i = 0;
+             t->events[seq - 1].kind == m.head.first->kind && i < t->header.nodes_n; i++)
             m.links[i] |= t->events[seq - 1].as->links.to[i];
     band_add_text(&teller->s, &m);
     for (const char *at = m.text->text; *at; at++)
@@ -217,7 +221,8 @@ static void put_count(sim_arena *a, const char *separator, uint32_t n, const cha
                       const char *after, sim_text *out)
 {
     if (n)
-        sim_text_format(out, "%s%s%s", out->len ? separator : "", words_count(a, n, noun), after);
+        sim_text_format(out, "%s%s%s", out->len ? separator : "", words_count(a, n, noun),
+                        after);
 }
 
 const char *row_band_words(row_teller *teller, size_t first, size_t end)
@@ -228,14 +233,16 @@ const char *row_band_words(row_teller *teller, size_t first, size_t end)
         n[i] = teller->index->rows[end].before[i] - teller->index->rows[first].before[i];
     const position_list *faults = &teller->index->faults;
     sim_text out = sim_text_of("");
-    put_count(a, "", (uint32_t)(position_list_below(faults, end) - position_list_below(faults, first)),
+    put_count(a, "",
+              (uint32_t)(position_list_below(faults, end) - position_list_below(faults, first)),
               "change", " by the script", &out);
     put_count(a, "; ", n[COUNT_CAMPAIGNS], "campaign", "", &out);
     put_count(a, "; ", n[COUNT_REQUESTS], "request", "", &out);
     put_count(a, n[COUNT_REQUESTS] ? ", " : "; ", n[COUNT_ANSWERS_OK], "answer", " ok", &out);
     put_count(a, "; ", n[COUNT_ARRIVED] + n[COUNT_LOST], "message", "", &out);
     if (n[COUNT_LOST])
-        sim_text_format(&out, ", %s lost", n[COUNT_ARRIVED] ? words_number(a, n[COUNT_LOST]) : "all");
+        sim_text_format(&out, ", %s lost",
+                        n[COUNT_ARRIVED] ? words_number(a, n[COUNT_LOST]) : "all");
     put_count(a, "; ", n[COUNT_HELD], "message", " held", &out);
     if (!out.len)
         put_count(a, "", (uint32_t)(end - first), "more row", "", &out);

@@ -8,13 +8,14 @@
 
 typedef struct row_teller row_teller;
 
-row_teller *row_teller_new(const run_index *index, trace_model *model, const trace_clients *clients);
+row_teller *row_teller_new(const run_index *index, trace_model *model,
+                           const trace_clients *clients);
 void row_teller_free(row_teller *teller); /* NULL is fine */
 /* Frees the texts that it has returned so far. */
 void row_teller_forget(row_teller *teller);
 
-/* "granted T2; n2: leader T2, appends 2@2".  A row that has no words of its own, such as a write
- * to the disk, gets those of event `seq`. */
+/* "granted T2; n2: leader T2, appends 2@2".  A row that has no words of its own, such as a
+ * write to the disk, gets those of event `seq`. */
 const char *row_words(row_teller *teller, const run_row *row, uint64_t seq);
 /* "2 campaigns; 33 messages, all lost", for the listed rows from `first` up to `end`. */
 const char *row_band_words(row_teller *teller, size_t first, size_t end);

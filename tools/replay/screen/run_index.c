@@ -26,7 +26,8 @@ static const trace_event *end_of_cut(const trace *t, const trace_event *first)
     const uint64_t between = KIND(DROP) | KIND(HOLD) | KIND(CONNECTION);
     const bool is_cut = first->kind == SIM_EVENT_PARTITION || first->kind == SIM_EVENT_HEAL;
     const trace_event *last = first;
-    for (const trace_event *e = first + 1; is_cut && first->cause && e < t->events + t->events_n; e++) {
+    for (const trace_event *e = first + 1;
+         is_cut && first->cause && e < t->events + t->events_n; e++) {
         if (e->kind == first->kind && e->cause == first->cause)
             last = e;
         else if (!(between >> e->kind & 1))
@@ -86,8 +87,8 @@ static void count(const trace_event *e, uint32_t *counts)
     counts[COUNT_ARRIVED] += e->kind == SIM_EVENT_DELIVER;
     counts[COUNT_LOST] += e->kind == SIM_EVENT_DROP;
     counts[COUNT_HELD] += e->kind == SIM_EVENT_HOLD && !e->as->message.released;
-    counts[COUNT_CAMPAIGNS] += e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == e->node_id &&
-                               !e->as->vote.leads;
+    counts[COUNT_CAMPAIGNS] +=
+        e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == e->node_id && !e->as->vote.leads;
 }
 
 /* ---- the pass ---- */
@@ -139,7 +140,8 @@ static void note_line(run_index *x, const trace_event *e)
             sim_grow(x->line_starts, &x->lines_n, e->line + 1U, sizeof *x->line_starts);
         memset(x->line_starts + before, 0, (x->lines_n - before) * sizeof *x->line_starts);
     }
-    if (!x->line_starts[e->line] || x->t->events[x->line_starts[e->line] - 1].kind == SIM_EVENT_SECTION)
+    if (!x->line_starts[e->line] ||
+        x->t->events[x->line_starts[e->line] - 1].kind == SIM_EVENT_SECTION)
         x->line_starts[e->line] = e->seq;
 }
 

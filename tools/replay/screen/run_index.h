@@ -1,9 +1,9 @@
 /* run_index.h - the rows of the debugger's diagram, and the roles and cuts over the whole run.
  *
  * A row is what one node does at once: a message arrives, the term changes, answers leave.  One
- * pass over the trace lists the rows that have something to say.  A frame then needs only binary
- * searches, however long the run is.  The diagram model (traces/picture/diagram.h) would take
- * seconds for that, and it changes the order of the rows. */
+ * pass over the trace lists the rows that have something to say.  A frame then needs only
+ * binary searches, however long the run is.  The diagram model (traces/picture/diagram.h) would
+ * take seconds for that, and it changes the order of the rows. */
 #ifndef TOOLS_REPLAY_SCREEN_RUN_INDEX_H
 #define TOOLS_REPLAY_SCREEN_RUN_INDEX_H
 #include "tools/replay/screen/failure.h"

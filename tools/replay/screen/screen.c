@@ -108,9 +108,10 @@ static void add_title(view *v, pane *out)
                                      d->trace->events_n, diagram_clock(v, view_event(v)));
     const int room = out->width - frame_width(place) - 2;
     pane_add(out, 0, "",
-             room < 4 ? place
-                      : frame_format(&v->f, "%s  %s",
-                                     frame_fit(&v->f, frame_clean(&v->f, left.at), room), place));
+             room < 4
+                 ? place
+                 : frame_format(&v->f, "%s  %s",
+                                frame_fit(&v->f, frame_clean(&v->f, left.at), room), place));
     sim_text_free(&left);
 }
 
@@ -123,14 +124,15 @@ static void add_footer(view *v, pane *out)
     else if (out->width < FOOTER_COLUMNS)
         pane_add(out, 0, INK_DIM, "h help  q quit");
     else
-        pane_add(out, 0, INK_DIM,
-                 frame_format(&v->f,
-                              "n next  p back  j k rows  %s  c cause  / find  : command  h help  "
-                              "q quit%s",
-                              debugger_has_failure(d->trace) ? "f failure" : "e expect",
-                              d->trace->complete || trace_is_recording(d->trace)
-                                  ? ""
-                                  : "  (the run was cut short)"));
+        pane_add(
+            out, 0, INK_DIM,
+            frame_format(&v->f,
+                         "n next  p back  j k rows  %s  c cause  / find  : command  h help  "
+                         "q quit%s",
+                         debugger_has_failure(d->trace) ? "f failure" : "e expect",
+                         d->trace->complete || trace_is_recording(d->trace)
+                             ? ""
+                             : "  (the run was cut short)"));
 }
 
 /* ---- the layouts; each fills at most so many lines ---- */
@@ -162,7 +164,8 @@ static void lay_out_narrow(view *v, room r, pane *out)
 {
     enum { SCRIPT_USUAL = 3, SCRIPT_MAX = 5, EVENT_LINES = 4 };
     const int cited = v->shows_reason ? (int)v->failure->lines_n : 0;
-    const pane story = told(v, r, v->shows_reason ? r.lines / 3 : most(EVENT_LINES, r.lines / 5));
+    const pane story =
+        told(v, r, v->shows_reason ? r.lines / 3 : most(EVENT_LINES, r.lines / 5));
     pane queue = queue_pane(v, r.width, 1);
     const pane clients = clients_pane(v, r.width, r.lines / 8);
     int left = r.lines - story.n - queue.n - clients.n;
@@ -177,14 +180,15 @@ static void lay_out_narrow(view *v, room r, pane *out)
     left -= table.nodes.n;
     const int script_wanted = most(least(1 + cited, SCRIPT_MAX), most(SCRIPT_USUAL, left / 6));
     const pane script = script_pane(
-        v, r.width, most(least(script_wanted, left - DIAGRAM_MIN), least(script_least, left - 2)),
-        false);
+        v, r.width,
+        most(least(script_wanted, left - DIAGRAM_MIN), least(script_least, left - 2)), false);
     left -= script.n;
-    const pane strip =
-        left - 2 >= DIAGRAM_BESIDE_STRIP ? strip_of_leaders(v, r.width) : pane_new(&v->f, r.width);
+    const pane strip = left - 2 >= DIAGRAM_BESIDE_STRIP ? strip_of_leaders(v, r.width)
+                                                        : pane_new(&v->f, r.width);
     pane diagram = diagram_pane(v, r.width, left - strip.n);
     pane_fill(&diagram, left - strip.n);
-    const pane *const order[] = {&script, &diagram, &queue, &table.nodes, &clients, &story, &strip};
+    const pane *const order[] = {&script,  &diagram, &queue, &table.nodes,
+                                 &clients, &story,   &strip};
     for (size_t i = 0; i < sizeof order / sizeof *order; i++)
         pane_put_below(out, order[i]);
 }
@@ -219,7 +223,8 @@ static pane third_column(view *v, int width, int lines, bool has_story)
         pane_add_heading(&out, INK_BOLD, "This event", "");
     const pane story = story_pane(v, width, has_story ? lines / 2 : 0);
     pane_put_below(&out, &story);
-    pane_fill(&out, has_story ? most(out.n + 1, lines / 4) : 0); /* so that the rest stays put */
+    pane_fill(&out,
+              has_story ? most(out.n + 1, lines / 4) : 0); /* so that the rest stays put */
     const pane queue = queue_pane(v, width, (lines - out.n) / 3);
     pane_put_below(&out, &queue);
     pane_fill(&out, out.n + (queue.n > 0));
@@ -237,8 +242,8 @@ static void lay_out_wide(view *v, room r, pane *out)
                      : told(v, r, v->shows_reason ? r.lines / 4 + 1 : EVENT_LINES);
     if (!has_third && !r.answer && !v->shows_reason)
         pane_fill(&story, EVENT_LINES); /* so that the diagram does not jump with each key */
-    const pane cluster =
-        cluster_pane(v, r.width, most(least(r.lines * 2 / 5, r.lines - story.n - DIAGRAM_MIN), 5));
+    const pane cluster = cluster_pane(
+        v, r.width, most(least(r.lines * 2 / 5, r.lines - story.n - DIAGRAM_MIN), 5));
     const int lines = r.lines - story.n - cluster.n;
     const bool is_large = v->d->trace->header.nodes_n > 5;
     const int side = has_third ? r.width / 4 : is_large ? 32 : 40;

@@ -67,7 +67,8 @@ pane script_pane(view *v, int width, int lines, bool has_heading)
         show(&s, step % 2 ? 0 : here + (step / 2));
     }
     if (has_heading)
-        pane_add_heading(&out, INK_BOLD, "Script", v->failure->lines_n ? "• led to the failure" : "");
+        pane_add_heading(&out, INK_BOLD, "Script",
+                         v->failure->lines_n ? "• led to the failure" : "");
     for (uint32_t number = 1; number <= s.n; number++)
         if (s.is_shown[number])
             add_line(v, &s, number, &out);

@@ -66,7 +66,8 @@ static stretch stretch_of_cluster(view *v, uint64_t seq)
     if (!best)
         return (stretch){NODE_FOLLOWER, is_known ? "no leader" : "no known leader", ""};
     const char *name = frame_clean(&v->f, v->d->trace->names[leader]);
-    return (stretch){NODE_LEADER, frame_format(&v->f, "%s leads T%" PRIu64, name, best->term), name};
+    return (stretch){NODE_LEADER, frame_format(&v->f, "%s leads T%" PRIu64, name, best->term),
+                     name};
 }
 
 static stretch stretch_at(view *v, sim_id node, int column, int width)
@@ -87,7 +88,7 @@ static void add_lane(view *v, sim_id node, pane *out)
         }
         const char *word = frame_width(own.word) < end - x         ? own.word
                            : frame_width(own.short_word) < end - x ? own.short_word
-                                                                    : "";
+                                                                   : "";
         sim_text_format(&line, INK_PLAIN "%s%s", looks[own.look].ink, word);
         for (int used = x + frame_width(word); used < end; used++)
             sim_text_put(&line, looks[own.look].fill[v->f.ascii]);
@@ -102,7 +103,8 @@ static void add_lane(view *v, sim_id node, pane *out)
 static const char *fault_word(view *v, const trace_event *e, bool names_node)
 {
     if (e->kind == SIM_EVENT_COMMAND)
-        return frame_format(&v->f, "%.*s", (int)strcspn(e->as->text.text, " "), e->as->text.text);
+        return frame_format(&v->f, "%.*s", (int)strcspn(e->as->text.text, " "),
+                            e->as->text.text);
     const char *word = e->kind == SIM_EVENT_PARTITION ? "cut" : sim_event_kind_name(e->kind);
     const bool is_of_node = e->node_id && !sim_event_is_message(e->kind);
     return names_node && is_of_node ? frame_format(&v->f, "%s %s", word, e->node) : word;
@@ -113,7 +115,8 @@ static const trace_event *fault_in(const view *v, int column, int width)
 {
     const run_index *x = v->index;
     const uint64_t events_n = x->t->events_n;
-    const uint64_t first = 1 + ((((uint64_t)column * events_n) + (uint64_t)width - 1) / (uint64_t)width);
+    const uint64_t first =
+        1 + ((((uint64_t)column * events_n) + (uint64_t)width - 1) / (uint64_t)width);
     const size_t below = position_list_below(&x->faults, run_index_find(x, first));
     const uint64_t seq = below < x->faults.n ? x->rows[x->faults.at[below]].first : 0;
     return seq && column_of(v, seq, width) == column ? &x->t->events[seq - 1] : NULL;
@@ -137,7 +140,8 @@ static void add_marks(view *v, bool names_nodes, pane *out)
         }
         const char *word = frame_clean(&v->f, fault_word(v, e, names_nodes));
         const int end = x + frame_width(word);
-        const bool fits = end < width && (here < x || here > end) && (failure < x || failure > end);
+        const bool fits =
+            end < width && (here < x || here > end) && (failure < x || failure > end);
         const bool ends_fault = e->kind == SIM_EVENT_HEAL || e->kind == SIM_EVENT_RESTART ||
                                 e->kind == SIM_EVENT_RESUME;
         sim_text_format(&line, "%s%s%s" INK_PLAIN,

@@ -1,4 +1,5 @@
-/* text_panes.c - the panes of plain lines: the reason or the event, the queue, and the events. */
+/* text_panes.c - the panes of plain lines: the reason or the event, the queue, and the events.
+ */
 #include "tools/replay/cause_tree.h"
 #include "tools/replay/debugger_summary.h"
 #include "tools/replay/node_details.h"
@@ -16,7 +17,8 @@ enum { LINE_ROWS = 3, LIBRARY_ROWS = 4 };
 /* "E121 n1  truncate from 2 on".  The title has its time. */
 static const char *event_words(view *v, const trace_event *e)
 {
-    sim_text text = sim_text_formatted(TRACE_PRI_EVENT " %s%s", e->seq, e->node, *e->node ? "  " : "");
+    sim_text text =
+        sim_text_formatted(TRACE_PRI_EVENT " %s%s", e->seq, e->node, *e->node ? "  " : "");
     trace_event_words(v->d->trace, e, &text);
     if (trace_witness(e))
         sim_text_format(&text, " (reported by %s)", v->d->trace->names[trace_witness(e)]);
@@ -53,7 +55,8 @@ static void add_cause(view *v, pane *out)
     uint32_t n = 0;
     const uint64_t *quorum = trace_causes(view_event(v), &n);
     if (cause) {
-        sim_text text = sim_text_formatted("  %s %s", words, event_words(v, &v->d->trace->events[cause - 1]));
+        sim_text text = sim_text_formatted("  %s %s", words,
+                                           event_words(v, &v->d->trace->events[cause - 1]));
         add_text(out, "", &text);
         pane_add_target(out, (pane_target){row, 0, out->width, cause, 0});
     }
@@ -109,8 +112,8 @@ static const char *queued_words(view *v, const trace_in_flight *x)
 {
     const trace *t = v->d->trace;
     const sim_message *head = &trace_envelope_of(x->send)->head;
-    sim_text text =
-        sim_text_formatted("#%" PRIu64 " %s→%s ", x->id, t->names[head->from], t->names[head->to]);
+    sim_text text = sim_text_formatted("#%" PRIu64 " %s→%s ", x->id, t->names[head->from],
+                                       t->names[head->to]);
     sim_text wait = sim_text_of("");
     trace_put_queued_wait(v->d->model, x, false, &wait);
     /* If the line is cut, what the message waits for should remain. */
@@ -126,8 +129,8 @@ static void add_queue_line(view *v, const trace_in_flight *queue, uint32_t n, pa
     const char *line = frame_format(f, INK_BOLD "Queue (%u)" INK_PLAIN, n);
     for (uint32_t i = 0; i < n; i++) {
         const char *rest = i + 1 < n ? frame_format(f, ", and %u more", n - i - 1) : "";
-        const char *longer =
-            frame_clean(f, frame_format(f, "%s%s%s", line, i ? ", " : " ", queued_words(v, &queue[i])));
+        const char *longer = frame_clean(
+            f, frame_format(f, "%s%s%s", line, i ? ", " : " ", queued_words(v, &queue[i])));
         const int room = out->width - frame_width(rest);
         if (frame_width(longer) > room) {
             line = i ? frame_format(f, "%s, and %u more", line, n - i)
@@ -156,7 +159,8 @@ pane queue_pane(view *v, int width, int lines)
         pane_add(&out, queue[i].send->seq, queue[i].held ? INK_MAGENTA : "",
                  queued_words(v, &queue[i]));
     if (shown < n)
-        pane_add(&out, 0, INK_DIM, frame_format(&v->f, "and %u more; :queue shows all", n - shown));
+        pane_add(&out, 0, INK_DIM,
+                 frame_format(&v->f, "and %u more; :queue shows all", n - shown));
     return out;
 }
 
@@ -177,8 +181,14 @@ pane events_pane(view *v, int width, int lines)
     cause_tree_mark(t, first, here, is_cause);
     pane_add_heading(&out, INK_BOLD, "Events", "* led to the current one");
     for (uint64_t seq = first; seq <= last; seq++)
-        pane_add(&out, seq, seq == here ? INK_INVERSE : seq > here ? INK_DIM : "",
-                 frame_format(&v->f, "%s %s", seq == here ? ">" : is_cause[seq - first] ? "*" : " ",
+        pane_add(&out, seq,
+                 seq == here  ? INK_INVERSE
+                 : seq > here ? INK_DIM
+                              : "",
+                 frame_format(&v->f, "%s %s",
+                              seq == here             ? ">"
+                              : is_cause[seq - first] ? "*"
+                                                      : " ",
                               event_words(v, &t->events[seq - 1])));
     return out;
 }
