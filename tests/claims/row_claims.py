@@ -622,6 +622,7 @@ def is_excluded(c, node, seq):
 
 # ---- faults ----
 
+SITE = r"([a-z][\w-]*)"
 NODE_EVENTS = {
     r"<row> crash(?:es)?": ("crash", {}),
     r"<row> shuts? down": ("crash", {"how": "shutdown"}),
@@ -668,6 +669,16 @@ def node_event(kind, values):
 
 for pattern, (event_kind, event_values) in NODE_EVENTS.items():
     summary("row: fault of a node", pattern)(node_event(event_kind, event_values))
+
+
+def site_event(check):
+    return lambda c, site: len(nodes := side_of(c, site)) > 1 and check(c, nodes)
+
+
+for pattern, (event_kind, event_values) in list(NODE_EVENTS.items())[:6]:
+    summary("row: fault of a node", pattern.replace("<row>", SITE))(
+        site_event(node_event(event_kind, event_values))
+    )
 
 CIRCUMSTANCES = {
     r" with an empty disk": lambda _, e: e["how"] == "wiped",
@@ -938,9 +949,13 @@ CAUSE = "|".join([*CAUSES, *OPERATIONS])
 
 @summary(
     "row: cause",
-    rf"(?:, caused by |, | and |)(?:({CAUSE})(?: <ns>| \d+ nodes)?(?: \(<at>\))?|other faults)",
+    rf"(?:, caused by |, | and |)(?:({CAUSE})(?: <ns>| \d+ nodes|(?<= of) {SITE})?(?: \(<at>\))?"
+    r"|other faults)",
 )
-def cause(c, noun, nodes, at):
+def cause(c, noun, nodes, site, at):
+    nodes = side_of(c, site) if site else nodes
+    if site and len(nodes) < 2:
+        return False
     last = c.run.until(c.line["to_us"])
     if noun in CAUSES:
         faults = [

@@ -283,3 +283,12 @@ def test_the_download_is_the_figure(t):
     assert "Not drawn" not in b.value("shown.pictures.join('')")
     picture = Path(downloaded(t, b, "Download as SVG", ".svg")).read_text("utf-8")
     assert "Not drawn: 2 AppendEntriesReply" in picture and not b.problems
+
+
+@pytest.mark.slow
+def test_the_bars_of_two_leaders_do_not_cover_each_other(t):
+    b = stored(t, 'cluster 3\nelect n1\nload "add 1" every 100ms\nisolate n1\nadvance 2s\n', 0)
+    tops = b.value(
+        "[...document.querySelectorAll('.leader > .bar')].map(x => x.getBoundingClientRect().top)"
+    )
+    assert len(tops) == 2 and tops[1] - tops[0] >= 15, tops

@@ -10,7 +10,10 @@ from random_scenarios import under_load, with_writes
 from seed_ranges import for_the_long_check
 from svg_checks import look_at, pictures
 
-SET_UP = tuple("cluster spare learner seed tolerant option preset site app bug".split())
+SET_UP = (
+    *("cluster", "spare", "learner", "seed", "tolerant"),
+    *("option", "preset", "site", "app", "bug"),
+)
 FIELDS = {
     "AppendEntries": ["", "", "entries 0", "entries 1"],
     "AppendEntriesReply": ["", "", "ok yes"],

@@ -170,6 +170,18 @@ def test_words_for_cuts(t, sites, faults, row, band):
     assert any(line.endswith(row) for line in summary.splitlines()), summary
 
 
+def test_a_site_that_crashes_is_named_and_normal_service_is_not_red(t):
+    story = 'elect e1\nload shop "add 1" every 10ms at tie\nadvance 1s\n'
+    story += "crash east\nadvance 2s\nrestart east\ncrash w1\nadvance 1s\n"
+    out = t.wavetank("run", "--summary", "--text", t.write("a.scenario", THREE + story)).out
+    for words in ("  east crashes", "the crash of east (line", "  east restarts", "  w1 crashes"):
+        assert words in out, out
+    t.wavetank("run", "--summary", "a.scenario").expect(0)
+    root = ElementTree.parse(t.path("out/summary/a.svg")).getroot()
+    looks = {x.text.strip(): x.get("class") for x in root.iter() if x.text}
+    assert looks["redirected to e1"] != looks["east crashes"], looks
+
+
 def test_words_after_a_shape(t):
     text = THREE + "with shape every partition between sites\ncut $shape\nadvance 1ms\n"
     t.wavetank("run", "-q", "--svg", t.write("a.scenario", text)).expect(0)

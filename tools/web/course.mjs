@@ -19,6 +19,22 @@ const TAB_STOPS_MAX = 12; // with more outages, only the keys o and O reach them
 const element = (tag, className, textContent = '') =>
     Object.assign(document.createElement(tag), { className, textContent });
 
+/**
+ * A leader that would visibly cover an older one gets a lane below.
+ * @param {Lane} lane @param {number} visible in microseconds @returns {Lane[]}
+ */
+function withoutOverlaps(lane, visible) {
+    if (lane.kind !== 'leader') return [lane];
+    /** @type {Lane[]} */
+    const lanes = [{ ...lane, bars: [] }];
+    for (const bar of lane.bars) {
+        const free = lanes.find(({ bars }) => (bars.at(-1)?.[1] ?? 0) <= bar[0] + visible);
+        if (free) free.bars.push(bar);
+        else lanes.push({ name: '', kind: lane.kind, bars: [bar] });
+    }
+    return lanes;
+}
+
 export class Course {
     /** @param {HTMLElement} root @param {Actions} actions */
     constructor(root, actions) {
@@ -59,12 +75,9 @@ export class Course {
     /** A label may be longer than its bar, up to the next one. @param {Lane} lane */
     drawLane({ kind, bars }) {
         const lane = element('div', `lane ${kind}`);
-        let covered = 0;
         bars.forEach(([from, to, label, hint, what], i) => {
             const bar = this.place(element(what ? 'button' : 'div', 'bar'), from, to);
             bar.title = hint;
-            bar.classList.toggle('overlaps', from < covered);
-            covered = Math.max(covered, to);
             if (what) {
                 bar.ariaLabel = hint;
                 bar.dataset.what = what;
@@ -91,8 +104,9 @@ export class Course {
             const cross = this.place(element('span', 'cross', '✕'), failedAt, failedAt);
             axis.append(Object.assign(cross, { title: 'the failure' }));
         }
-        this.names.replaceChildren(...data.lanes.map(({ name }) => element('div', '', name)));
-        this.track.replaceChildren(...data.lanes.map(lane => this.drawLane(lane)), axis, this.shade, this.cursor);
+        const lanes = data.lanes.flatMap(lane => withoutOverlaps(lane, (data.to_us - data.from_us) / 200));
+        this.names.replaceChildren(...lanes.map(({ name }) => element('div', '', name)));
+        this.track.replaceChildren(...lanes.map(lane => this.drawLane(lane)), axis, this.shade, this.cursor);
         this.showSelection(null);
     }
 

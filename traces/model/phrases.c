@@ -117,3 +117,10 @@ const trace_fault_phrases trace_fault_words[TRACE_FAULT_OF_MESSAGE + 1] = {
     [TRACE_FAULT_MESSAGE_HELD] = {"a held message"},
     [TRACE_FAULT_OF_MESSAGE] = {"a delayed message"},
 };
+
+const char *trace_whole_site(const trace *t, sim_set nodes)
+{
+    const sim_site *site =
+        sim_count(nodes) > 1 ? sim_site_of(&t->sites, sim_next(nodes, 0)) : NULL;
+    return site && site->nodes == nodes ? site->name : NULL;
+}

@@ -41,5 +41,7 @@ typedef struct trace_fault_phrases {
     const char *unrecorded; /* if no event has set it, so that another one is cited */
 } trace_fault_phrases;
 extern const trace_fault_phrases trace_fault_words[TRACE_FAULT_OF_MESSAGE + 1];
+/* The name of the site that has exactly these nodes, if they are several; else NULL. */
+const char *trace_whole_site(const trace *t, sim_set nodes);
 
 #endif

@@ -159,8 +159,27 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
     trace_path_free(&path);
 }
 
+/* The site that the cause's line has crashed as a whole, or NULL. */
+static const char *crashed_site(const trace *t, const cause *c)
+{
+    const trace_event *command = c->event && c->event->kind == SIM_EVENT_CRASH
+                                     ? trace_event_numbered(t, c->event->cause)
+                                     : c->event;
+    if (!command || command->kind != SIM_EVENT_COMMAND)
+        return NULL;
+    sim_set crashed = 0;
+    for (const trace_event *e = command + 1;
+         e < t->events + t->events_n && e->kind != SIM_EVENT_COMMAND &&
+         e->at_us == command->at_us;
+         e++)
+        crashed |=
+            e->kind == SIM_EVENT_CRASH && e->cause == command->seq ? sim_one(e->node_id) : 0;
+    return c->nodes & ~crashed ? NULL : trace_whole_site(t, crashed);
+}
+
 void trace_outage_cause(const trace_elections *account, const trace_outage *o, sim_text *out)
 {
+    const trace *t = trace_model_trace(trace_elections_model(account));
     causes all = {.n = 0};
     find_causes(account, o, &all);
     sim_text_put(out, "");
@@ -169,8 +188,11 @@ void trace_outage_cause(const trace_elections *account, const trace_outage *o, s
         const int before = (int)strcspn(c->noun, "%");
         sim_text_put(out, sim_list_separator(i, all.n + all.has_more));
         sim_text_format(out, "%.*s", before, c->noun);
-        if (c->noun[before])
-            put_servers(trace_model_trace(trace_elections_model(account)), c->nodes, out);
+        const char *site = c->noun[before] ? crashed_site(t, c) : NULL;
+        if (site)
+            sim_text_put(out, site);
+        else if (c->noun[before])
+            put_servers(t, c->nodes, out);
         if (line_of(c))
             sim_text_format(out, " (line %u)", line_of(c));
     }

@@ -187,10 +187,9 @@ static void lay_out_narrow(view *v, room r, pane *out)
                                                         : pane_new(&v->f, r.width);
     pane diagram = diagram_pane(v, r.width, left - strip.n);
     pane_fill(&diagram, left - strip.n);
-    const pane *const order[] = {&script,  &diagram, &queue, &table.nodes,
-                                 &clients, &story,   &strip};
+    const pane order[] = {script, diagram, queue, table.nodes, clients, story, strip};
     for (size_t i = 0; i < sizeof order / sizeof *order; i++)
-        pane_put_below(out, order[i]);
+        pane_put_below(out, &order[i]);
 }
 
 /* The nodes beside their strips, and the clients below them. */
