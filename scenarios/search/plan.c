@@ -185,14 +185,6 @@ bool search_plan_has(search_generator *g, search_phase phase)
     return (!row->is_possible || row->is_possible(g)) && search_plan_draws(g, phase);
 }
 
-void search_plan_play(search_generator *g, search_phase phase,
-                      void (*play)(search_generator *g))
-{
-    const uint32_t before = g->run->moves_n;
-    play(g);
-    g->run->phases |= g->run->moves_n > before ? BIT(phase) : 0;
-}
-
 /* ---- a whole run ------------------------------------------------------------------------- */
 
 /* race_share: how many of four tactics give way to a race; 0: this run stops no thread. */

@@ -57,7 +57,12 @@ extern const search_phase_row search_phases[PHASE_COUNT];
 bool search_plan_draws(search_generator *g, search_phase phase);
 bool search_plan_has(search_generator *g, search_phase phase);
 /* Plays the tactic of a phase, and notes in the run whether it has made a move. */
-void search_plan_play(search_generator *g, search_phase phase,
-                      void (*play)(search_generator *g));
+static inline void search_plan_play(search_generator *g, search_phase phase,
+                                    void (*play)(search_generator *g))
+{
+    const uint32_t before = g->run->moves_n;
+    play(g);
+    g->run->phases |= (uint32_t)(g->run->moves_n > before) << phase;
+}
 
 #endif

@@ -287,7 +287,11 @@ def test_the_download_is_the_figure(t):
 
 @pytest.mark.slow
 def test_the_bars_of_two_leaders_do_not_cover_each_other(t):
-    b = stored(t, 'cluster 3\nelect n1\nload "add 1" every 100ms\nisolate n1\nadvance 2s\n', 0)
+    b = window()
+    t.write("a.scenario", 'cluster 3\nelect n1\nload "add 1" every 100ms\nisolate n1\nadvance 2s\n')
+    t.wavetank("run", "--html", "a.scenario").expect(0)
+    b.open(t.path("out/html/a.html"))
+    b.wait("!!shown")
     tops = b.value(
         "[...document.querySelectorAll('.leader > .bar')].map(x => x.getBoundingClientRect().top)"
     )

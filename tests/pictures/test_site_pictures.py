@@ -178,8 +178,9 @@ def test_a_site_that_crashes_is_named_and_normal_service_is_not_red(t):
         assert words in out, out
     t.wavetank("run", "--summary", "a.scenario").expect(0)
     root = ElementTree.parse(t.path("out/summary/a.svg")).getroot()
-    looks = {x.text.strip(): x.get("class") for x in root.iter() if x.text}
-    assert looks["redirected to e1"] != looks["east crashes"], looks
+    red = " ".join(x.text or "" for x in root.iter() if x.get("class") == "r")
+    assert "redirected" in "".join(root.itertext()), "the run has no redirect"
+    assert "east crashes" in red and "redirected" not in red, red
 
 
 def test_words_after_a_shape(t):

@@ -397,6 +397,11 @@ bool trace_is_failure(const trace_event *e)
            (e->kind == SIM_EVENT_EXPECT && !e->as->expect.passed);
 }
 
+uint64_t trace_failing_seq(const trace *t)
+{
+    return t->first_failure ? t->first_failure : t->events_n;
+}
+
 void trace_free(trace *t)
 {
     if (!t)

@@ -109,8 +109,3 @@ void trace_planted_bugs(const trace_header *header, sim_text *out)
         sim_text_format(out, " %s", header->bugs[i]);
     sim_text_char(out, '\n');
 }
-
-uint64_t trace_failing_seq(const trace *t)
-{
-    return t->first_failure ? t->first_failure : t->events_n;
-}

@@ -328,14 +328,14 @@ uint64_t wait_delayed_change(const inquiry *q, sim_id id);
 sim_set wait_removed_by(const inquiry *q, sim_id id, uint64_t index);
 /* Says that of the first node, together with the others that have the same entry. */
 void wait_say_delayed_change(inquiry *q, wait_rank rank, sim_id id, sim_set others);
+/* ", since `remove n3` (line 3)" for a node that is no voter, or "". */
+const char *wait_no_vote_since(inquiry *q, sim_id id);
 
 /* ---- quorums.c ---- */
 
 /* The voters of this server, new or old, of which the set is no quorum; 0: it is one of both.
  */
 sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit);
-/* ", since `remove n3` (line 3)" for a node that is no voter, or "". */
-const char *wait_no_vote_since(inquiry *q, sim_id id);
 /* After wait_quorum(): names the running nodes that do not count toward that quorum, and the
  * change of members by which an absent one does. */
 void wait_say_non_voters(inquiry *q);

@@ -3,7 +3,17 @@
  *     n4 has the longest log, but still takes itself for a learner, because it has not learned
  *     that its promotion is committed.  n2 and n3 count it as a voter. */
 #include "traces/model/commits.h"
+#include "traces/model/members.h"
 #include "traces/waiting/inquiry.h"
+
+const char *wait_no_vote_since(inquiry *q, sim_id id)
+{
+    const trace_event *request = trace_removal_of(q->model, q->seq, id);
+    return request ? wait_format(q, ", since `%.*s` (%s)",
+                                 SIM_SHORTENED(request->as->request.command, 60),
+                                 wait_place(q, request))
+                   : "";
+}
 
 /* nodes: 0 for the subject of the sentence. */
 static const char *lag_words(inquiry *q, trace_view view, sim_set nodes, const char *change)

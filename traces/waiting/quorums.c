@@ -144,15 +144,6 @@ static void say_new_voters(inquiry *q, sim_id informed, sim_set voters)
 
 /* ---- nodes that do not count ---- */
 
-const char *wait_no_vote_since(inquiry *q, sim_id id)
-{
-    const trace_event *request = trace_removal_of(q->model, q->seq, id);
-    return request ? wait_format(q, ", since `%.*s` (%s)",
-                                 SIM_SHORTENED(request->as->request.command, 60),
-                                 wait_place(q, request))
-                   : "";
-}
-
 void wait_say_non_voters(inquiry *q)
 {
     const sim_id informed = q->short_of_voters;

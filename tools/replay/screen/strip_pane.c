@@ -6,7 +6,7 @@
  * Each stretch has its word inside, so the strip needs no legend.  A column stands for an equal
  * share of the events, and shows the state in its middle. */
 #include "tools/replay/screen/panes.h"
-#include "traces/picture/script.h"
+#include "traces/model/typed_fields.h"
 
 #include <inttypes.h>
 
@@ -102,9 +102,11 @@ static void add_lane(view *v, sim_id node, pane *out)
 
 static const char *fault_word(view *v, const trace_event *e, bool names_node)
 {
+#define VERB_TEXT(name, text) text,
+    static const char *const verbs[] = {"", SIM_VERBS(VERB_TEXT)};
+#undef VERB_TEXT
     if (e->kind == SIM_EVENT_COMMAND)
-        return frame_format(&v->f, "%.*s", (int)strcspn(e->as->text.text, " "),
-                            e->as->text.text);
+        return verbs[trace_verb(e)];
     const char *word = e->kind == SIM_EVENT_PARTITION ? "cut" : sim_event_kind_name(e->kind);
     const bool is_of_node = e->node_id && !sim_event_is_message(e->kind);
     return names_node && is_of_node ? frame_format(&v->f, "%s %s", word, e->node) : word;
