@@ -41,7 +41,7 @@ static void visit(debugger_outages *d, uint64_t seq)
     if (trail.n) {
         d->trail = trail;
         d->start = seq;
-        d->words = !of_bound.n ? "caused by"
+        d->words = !of_bound.n ? "the reason goes back to"
                    : d->t->events[trail.at[0] - 1].kind == SIM_EVENT_TERM
                        ? "the election goes back to"
                        : OUTAGE_WORDS;

@@ -135,7 +135,7 @@ START_TEST(text_is_shown_letter_by_letter)
 }
 END_TEST
 
-START_TEST(long_text_is_broken_and_ends)
+START_TEST(long_text_is_broken_but_whole)
 {
     char text[1001];
     for (size_t i = 0; i < sizeof text - 1; i++)
@@ -145,8 +145,10 @@ START_TEST(long_text_is_broken_and_ends)
     const char *note = strstr(page, "note over n1 #FFF8D6 : ");
     ck_assert_ptr_nonnull(note);
     ck_assert_ptr_nonnull(strstr(note, " xxxxxxxxx\\nxxxxxxxxx "));
-    ck_assert_ptr_nonnull(strstr(note, "…\n@enduml"));
-    ck_assert_uint_lt(strlen(note), 480);
+    size_t letters = 0;
+    for (const char *at = note; *at; at++)
+        letters += *at == 'x';
+    ck_assert_uint_eq(letters, 900);
 }
 END_TEST
 
@@ -260,7 +262,7 @@ int main(void)
     TCase *tcase = tcase_create("sequence diagrams");
     tcase_add_test(tcase, every_kind_of_event_looks_as_before);
     tcase_add_test(tcase, text_is_shown_letter_by_letter);
-    tcase_add_test(tcase, long_text_is_broken_and_ends);
+    tcase_add_test(tcase, long_text_is_broken_but_whole);
     tcase_add_test(tcase, a_node_has_a_name_that_no_parser_takes_for_a_word);
     tcase_add_test(tcase, mermaid_leaves_out_the_middle_of_what_it_would_refuse);
     tcase_add_test(tcase, plantuml_continues_on_further_pages);
