@@ -4,9 +4,11 @@ Each message, write or stop that the line's faults have met gives a spell: two t
 something could not go on.  A wait has been held up for most of all spells, or for a few of them
 that follow each other."""
 
+import re
 from itertools import combinations, pairwise
 
-from run_record import NEVER, seq_of
+from grammar import TIME
+from run_record import NEVER, microseconds, seq_of
 
 MOST = 0.76  # a change by a third leaves it, in either direction
 CHAIN_MAX = 3
@@ -29,9 +31,14 @@ def spells_of_message(c, send):
     ends = send["from"], send["to"]
     later = [e for node in ends for e in c.find("send", node, send["seq"], to=ends)]
     later.sort(key=seq_of)
-    arrives = (e for e in later if c.run.end_of(e, c.now).get("kind") == "deliver")
-    times = [e["at_us"] for e in later[:2]] + [next(arrives, {"at_us": NEVER})["at_us"]]
-    return [(send["at_us"], us) for us in times]
+    arrived = [e for e in later if c.run.end_of(e, c.now).get("kind") == "deliver"]
+    times = [e["at_us"] for e in later[:2] + (arrived[:1] or [{"at_us": NEVER}])]
+    # Older exchanges may end first.  The wait for the repetition then begins after those.
+    own = (e for e in later if e["from"] == send["from"] and e["at_us"] > send["at_us"])
+    again = next(own, {"seq": c.now, "at_us": NEVER})
+    replies = c.run.find("deliver", send["from"], send["seq"], again["seq"], sender=send["to"])
+    waits = [(e["at_us"], again["at_us"]) for e in replies[-1:]]
+    return [(send["at_us"], us) for us in times] + waits
 
 
 def messages_met(c, f):
@@ -81,6 +88,10 @@ def covered(spells):
 def can_have_taken(c, line, time):
     spells = spells_of_line(c, line)
     if MOST * covered(spells) <= time <= covered(spells) * 1.0051:
+        return True
+    # Faults that delay different voters side by side end with the first one's reply.
+    others = re.findall(rf"(?<!line {line}\)) ha[sd] held this up for ({TIME})", c.paragraph)
+    if time <= covered(spells) and time in map(microseconds, others):
         return True
     turns = {c.run.time(x) for x in c.run.turns}  # at which another fault may take over
     parts = [(us - a, b - us) for a, b in spells for us in turns if a < us < b]

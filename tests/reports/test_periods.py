@@ -81,6 +81,12 @@ REASONS = {
         ["'put it is'"],
         [],
     ),
+    "a fault from before the request": (
+        "cluster 5; option pre_vote on; preset elected n1; shutdown n1; advance 800ms; "
+        'restart n1; advance 200ms; read n1 "get" index as it; await it ok within 2ms',
+        ["Request 'it' waits on n1"],
+        ["held this up"],
+    ),
     "a removal that is known by now": (REMOVED_UNAWARE, ["n4 still took itself"], ["takes"]),
     "a term that is over": (FAR_APART, ["the others were already in term 7"], []),
     "small batches take most of the time": (

@@ -168,6 +168,20 @@ bool wait_name_disk(inquiry *q, sim_id id)
     return wait_name_leg(q, &leg);
 }
 
+/* A fault that has delayed the leader's calls before the request was made has not held that up
+ * for this time.  It is named without a duration if its delay has lasted into the wait. */
+static void say_held_up(inquiry *q, const trace_delay *d, const trace_event *command)
+{
+    const request_record *r =
+        q->named_request ? request_record_of(q->model, q->named_request) : NULL;
+    const bool is_earlier = r && d->leg.from_us < r->first_attempt->at_us;
+    if (is_earlier && d->leg.to_us <= r->first_attempt->at_us)
+        wait_drop_citations(q);
+    else
+        wait_say(q, WAIT_SCRIPTED, "%s has held this up%s", wait_command_words(q, command),
+                 d->us && !is_earlier ? wait_format(q, " for %s", wait_time(q, d->us)) : "");
+}
+
 /* For a fault that no other sentence has named. */
 static void say_delay(inquiry *q, const trace_delay *d)
 {
@@ -184,8 +198,7 @@ static void say_delay(inquiry *q, const trace_delay *d)
     if (d->leg.kind == TRACE_LEG_DISK && d->leg.ended->seq == q->seq)
         wait_say(q, WAIT_OBSTACLE, "%s", wait_node_fault(q, f, d->nodes));
     else if (d->leg.purpose < TRACE_FOR_VOTE)
-        wait_say(q, WAIT_SCRIPTED, "%s has held this up%s", wait_command_words(q, command),
-                 d->us ? wait_format(q, " for %s", wait_time(q, d->us)) : "");
+        say_held_up(q, d, command);
     else if (!is_over)
         wait_say(q, WAIT_OBSTACLE, "%s", wait_delay_words(q, d));
     else if (fault_of(q, TRACE_FAULT_DISK_HELD, d->leg.voter, 0))
