@@ -87,6 +87,9 @@ def covered(spells):
 
 def can_have_taken(c, line, time):
     spells = spells_of_line(c, line)
+    if not spells and c.run.header["options"].get("network") == "tcp":
+        # What a reset connection has swallowed has no events, so only the wait bounds the time.
+        return time <= (c.run.time(c.now) - start_of_wait(c)) * 1.0051
     if MOST * covered(spells) <= time <= covered(spells) * 1.0051:
         return True
     # Faults that delay different voters side by side end with the first one's reply.

@@ -144,7 +144,7 @@ def no_request_failed(c):
     "To wait for the answers, write `load off` and a short `advance` before it",
 )
 def still_under_way(c, count):
-    return count <= sum(
+    return 0 < count <= sum(
         bool(x.load) and x.response.get("seq", c.failure + 1) > c.failure for x in c.run.attempts
     ) + len({e["load"] for e in c.run.find("command", verb="load") if "load" in e})
 
