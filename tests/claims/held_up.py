@@ -96,7 +96,9 @@ def can_have_taken(c, line, time):
     others = re.findall(rf"(?<!line {line}\)) ha[sd] held this up for ({TIME})", c.paragraph)
     if time <= covered(spells) and time in map(microseconds, others):
         return True
-    turns = {c.run.time(x) for x in c.run.turns}  # at which another fault may take over
+    # At these times another fault or another voter may take over, or a new call may begin.
+    turns = {c.run.time(x) for x in c.run.turns}
+    turns |= {e["at_us"] for kind in ("timer", "commit", "append") for e in c.find(kind)}
     parts = [(us - a, b - us) for a, b in spells for us in turns if a < us < b]
     return any(time.is_about(us) for part in parts for us in part) or any(
         time.is_about(covered(chain))
