@@ -97,10 +97,15 @@ def can_have_taken(c, line, time):
     if time <= covered(spells) and time in map(microseconds, others):
         return True
     # At these times another fault or another voter may take over, or a new call may begin.
-    turns = {c.run.time(x) for x in c.run.turns}
-    turns |= {e["at_us"] for kind in ("timer", "commit", "append") for e in c.find(kind)}
-    parts = [(us - a, b - us) for a, b in spells for us in turns if a < us < b]
-    return any(time.is_about(us) for part in parts for us in part) or any(
+    changes = {c.run.time(x) for x in c.run.turns}
+    turns = changes | {e["at_us"] for kind in ("timer", "deliver", "disk") for e in c.find(kind)}
+    parts = (
+        later - earlier
+        for a, b in spells[:SPELLS_TRIED]
+        for earlier, later in combinations([a, *sorted(us for us in turns if a < us < b), b], 2)
+        if earlier == a or earlier in changes or later == b or c.awaits_news
+    )
+    return any(map(time.is_about, parts)) or any(
         time.is_about(covered(chain))
         for size in range(1, CHAIN_MAX + 1)
         for chain in combinations(spells[:SPELLS_TRIED], size)
