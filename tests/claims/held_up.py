@@ -97,13 +97,16 @@ def can_have_taken(c, line, time):
     if time <= covered(spells) and time in map(microseconds, others):
         return True
     # At these times another fault or another voter may take over, or a new call may begin.
-    changes = {c.run.time(x) for x in c.run.turns}
-    turns = changes | {e["at_us"] for kind in ("timer", "deliver", "disk") for e in c.find(kind)}
+    is_shared = c.awaits_news or any(
+        line not in f.lines and f.began <= c.now for x in c.run.all_faults.values() for f in x
+    )
+    turns = {c.run.time(x) for x in c.run.turns}
+    turns |= {e["at_us"] for kind in ("timer", "deliver", "disk") for e in c.find(kind)}
     parts = (
         later - earlier
         for a, b in spells[:SPELLS_TRIED]
         for earlier, later in combinations([a, *sorted(us for us in turns if a < us < b), b], 2)
-        if earlier == a or earlier in changes or later == b or c.awaits_news
+        if earlier == a or later == b or is_shared
     )
     return any(map(time.is_about, parts)) or any(
         time.is_about(covered(chain))
