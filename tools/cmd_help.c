@@ -229,7 +229,6 @@ static void add_completion(const cmd *const *all, sim_text *out)
     free(w.at);
 }
 
-/* Text for man: a backslash and a leading dot or quote mean something there. */
 /* Without -k, groff reads Latin-1.  Returns the last byte of this character in UTF-8. */
 static const char *add_roff_code_point(const char *text, sim_text *out)
 {
@@ -241,6 +240,7 @@ static const char *add_roff_code_point(const char *text, sim_text *out)
     return text;
 }
 
+/* Text for man: a backslash and a leading dot or quote mean something there. */
 static void add_roff(const char *text, sim_text *out)
 {
     for (bool at_start = true; *text; text++) {

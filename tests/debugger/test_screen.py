@@ -114,6 +114,26 @@ def test_the_election_after_a_fault_stays_in_view(t):
     assert re.search(r"cut n1 \| n2 n3.*~ .*: leader T3", shown(t, OUTAGE, SIZES[1]), re.S)
 
 
+def test_the_crashes_after_a_cited_fault_stay_in_view(t):
+    text = 'cluster 6\nelect n1\ncrash n6\ndisk n4 n5 full\nrequest bob "add 1" as w\n'
+    frame = shown(t, text + "await w ok within 1s\n", SIZES[1])
+    for words in ("n6: crash", "n4: disk full", "n4: crash", "n5: crash"):
+        assert words in frame, frame
+    assert re.search(r"\nn4 +crashed .* 1@1 ", frame), "it has committed this entry"
+
+
+def test_a_gap_without_a_band_has_a_sign(t):
+    frame = shown(t, SITES)
+    assert re.search(r"cut east ↔ west\n> E\d+ .* … FAILED", frame), frame
+
+
+def test_a_lost_broadcast_is_drawn_whole(t):
+    text = 'cluster 5\nelect n1\nisolate n1\npropose n1 "add 1" as w\nawait w ok within 2s\n'
+    for size in SIZES:
+        lost = re.findall(r"●.*AppendEntries T1 \+2@1 lost", shown(t, text, size))
+        assert lost and all(row.count("×") == 4 for row in lost), lost
+
+
 def test_sites_and_clients_have_their_rows(t):
     for keys in ("", ":goto 3s\r"):
         frame = shown(t, SITES, keys=keys)

@@ -180,3 +180,23 @@ def test_the_catalogue_fits_80_columns(t):
         assert text.count("┃ leader") + text.count("# leader") > 500
         check_none(faults_of(text))
         assert text.isascii() == bool(options)
+
+
+def test_a_figure_has_no_line_of_the_script_and_no_obvious_reason(t):
+    text = """cluster 3
+learner n4
+elect n1
+figure "F"
+  promote n4
+  converge
+  request ann "add 1"
+  settle
+  request ann "add 2"
+  crash n1
+  campaign n2
+  settle
+"""
+    out = t.wavetank("run", "--text", t.write("a.scenario", text)).expect(0).out
+    figure = out[out.index("\nF\n") :]
+    assert "follower T1, commits 1\n" in figure and "connection lost, outcome unknown" in figure, figure
+    assert "n2: candidate T2" in figure and "campaign n2" not in figure, figure

@@ -60,18 +60,19 @@ void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
 
 /* ---- runs ---- */
 
-static const char *brackets_of(const trace_model *model, sim_id id, uint64_t index)
+static const char *brackets_of(const trace_model *model, sim_id id, uint64_t commit,
+                               uint64_t index)
 {
-    const trace_node *server = trace_model_node(model, id);
     if (index > trace_model_written(model, id - 1U) &&
         !trace_model_trace(model)->header.mirrors_memory)
         return "[]";
-    return index > server->commit ? "()" : "";
+    return index > commit ? "()" : "";
 }
 
 /* Appends the run that ends at `last`, and returns the index before it.  That is 0 if the rest
  * of the log is not to be shown. */
-static uint64_t put_run(const trace_model *model, sim_id id, uint64_t last, sim_text *out)
+static uint64_t put_run(const trace_model *model, sim_id id, uint64_t commit, uint64_t last,
+                        sim_text *out)
 {
     const sim_entry_id snapshot = trace_model_node(model, id)->snapshot;
     uint64_t term = 0;
@@ -85,12 +86,12 @@ static uint64_t put_run(const trace_model *model, sim_id id, uint64_t last, sim_
             sim_text_put(out, "?");
         return last <= snapshot.index ? 0 : snapshot.index;
     }
-    const char *brackets = brackets_of(model, id, last);
+    const char *brackets = brackets_of(model, id, commit, last);
     uint64_t first = last;
     uint64_t other = 0;
     while (first - 1 > snapshot.index && last - first < RUN_ENTRIES_MAX &&
            trace_model_entry(model, id - 1U, first - 1, &other, NULL) && other == term &&
-           strcmp(brackets_of(model, id, first - 1), brackets) == 0)
+           strcmp(brackets_of(model, id, commit, first - 1), brackets) == 0)
         first--;
     sim_text_format(out, "%.1s", brackets);
     if (last - first == RUN_ENTRIES_MAX)
@@ -104,13 +105,14 @@ static uint64_t put_run(const trace_model *model, sim_id id, uint64_t last, sim_
     return last - first == RUN_ENTRIES_MAX ? 0 : first - 1;
 }
 
-void log_view_runs(const trace_model *model, sim_id id, int columns, sim_text *out)
+void log_view_runs(const trace_model *model, sim_id id, uint64_t commit, int columns,
+                   sim_text *out)
 {
     const trace_node *server = trace_model_node(model, id);
     sim_text runs = sim_text_of(server->unknown & SIM_STATE_LAST ? "?" : "");
     for (uint64_t last = runs.len ? 0 : server->last.index; last;) {
         sim_text longer = {0};
-        last = put_run(model, id, last, &longer);
+        last = put_run(model, id, commit, last, &longer);
         sim_text_format(&longer, "%s%s", runs.len ? " " : "", runs.at);
         if (runs.len && (int)cells_width(longer.at, longer.len) + (last ? 2 : 0) > columns) {
             sim_text_put(out, "… ");

@@ -7,6 +7,7 @@
 void log_view_list(const trace_model *model, uint32_t node, sim_text *out);
 /* Appends as much of the end of a log as fits: "≤9@1 10–400@1 (401@2) [402@2]" is a snapshot,
  * committed entries, one that is not committed, and one that is not on the disk. */
-void log_view_runs(const trace_model *model, sim_id id, int columns, sim_text *out);
+void log_view_runs(const trace_model *model, sim_id id, uint64_t commit, int columns,
+                   sim_text *out);
 
 #endif

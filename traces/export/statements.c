@@ -282,9 +282,8 @@ static void add_arrow(builder *b, const moment *m, const message *first)
     else if (outdated && !m->near)
         pieces_add(&label, LOOK_DIM, "sent earlier");
     /* "add 1, first opens a session": without the comma, that would read as one command. */
-    const load_call *call = part.received->call;
-    const bool is_command = s->is_figure && call && (!call->is_answer || !call->reason);
-    put_pieces(b, &label, !is_command, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
+    const bool is_call = s->is_figure && part.received->call;
+    put_pieces(b, &label, !is_call, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
     add(b,
         (statement){.kind = is_note ? STATEMENT_NOTE : STATEMENT_ARROW,
                     .look = label.at[0].look,

@@ -39,7 +39,7 @@ typedef struct listed_line { /* an expectation or a setting, with its repeats */
 /* Under load, the repair of a disk divides two bands, so it must be seen too. */
 static bool is_setting(const excerpt *s, const trace_event *e)
 {
-    if (s->is_figure && trace_verb(e) == SIM_VERB_LET)
+    if (s->is_figure && (trace_verb(e) == SIM_VERB_LET || trace_verb(e) == SIM_VERB_CAMPAIGN))
         return false;
     const bool has_next =
         s->outages.service && e->kind == SIM_EVENT_COMMAND && e->seq < s->last;

@@ -267,6 +267,9 @@ static void put_field(filler *f, size_t field)
     } else if (field == VERDICT)
         sim_text_put(f->out, as->expect.passed ? "holds" : "FAILED");
     else if (e->kind == SIM_EVENT_CLIENT && field == AS(client.outcome) &&
+             as->client.outcome == SIM_CLIENT_DOWN)
+        sim_text_put(f->out, "the node is down");
+    else if (e->kind == SIM_EVENT_CLIENT && field == AS(client.outcome) &&
              as->client.outcome >= SIM_CLIENT_REQUEST_CUT)
         sim_text_format(f->out, "%s lost at a cut",
                         as->client.outcome == SIM_CLIENT_REQUEST_CUT ? "request" : "answer");

@@ -58,7 +58,7 @@ static void play(const rerun_variant *variant, sim_us afterwards, whole_run *w)
     const bool is_expected = sim_violation(cluster) && outcome.ending == SCENARIO_PASSED;
     if (afterwards && !sim_violation(cluster) && !sim_failure(cluster) && !w->stop)
         play_on(cluster, afterwards, w);
-    if (sim_violation(cluster) && !is_expected) {
+    if (sim_violation(cluster) && !is_expected && !sim_failure(cluster)) {
         w->found.harm = RERUN_HARM_VIOLATION;
         (void)snprintf(w->found.violated, sizeof w->found.violated, "%s",
                        sim_violation(cluster)->invariant);

@@ -28,6 +28,7 @@ typedef struct item {  /* one line: a row, several that say the same, or a band 
     size_t first, end; /* positions of the listed rows; equal for an unlisted current row */
     run_row row;       /* the first of them */
     bool is_band, is_current;
+    bool precedes_gap; /* rows after it are left out, and no band counts them */
     const char *words;
     uint8_t marks;
     sim_id sender;
@@ -77,6 +78,17 @@ static item band_item(view *v, size_t first, size_t end)
                   .words = row_band_words(v->teller, first, end)};
 }
 
+/* Whether the row is a further copy of the message above it.  A band must not take only some.
+ */
+static bool is_copy(const run_index *x, size_t at)
+{
+    const trace_event *e = &x->t->events[x->rows[at < x->rows_n ? at : 0].first - 1];
+    const trace_event *above = &x->t->events[x->rows[at ? at - 1 : 0].first - 1];
+    return at && at < x->rows_n && has_arrow(e) && e->kind != SIM_EVENT_DELIVER &&
+           e->kind == above->kind && e->at_us == above->at_us &&
+           trace_sender(e) == trace_sender(above);
+}
+
 /* The row at this position, or the band that it is in. */
 static item item_at(view *v, size_t at)
 {
@@ -95,6 +107,10 @@ static item item_at(view *v, size_t at)
             end = here > OPEN_BEFORE ? here - OPEN_BEFORE : 0;
         else if (is_open && at >= here && first <= here + OPEN_AFTER)
             first = here + OPEN_AFTER + 1;
+        for (int i = 0; i < SIM_NODES_MAX && first < end && is_copy(x, first); i++)
+            first++;
+        for (int i = 0; i < SIM_NODES_MAX && first < end && is_copy(x, end); i++)
+            end--;
         if (first <= at && at < end && end - first > 1)
             return band_item(v, first, end);
     }
@@ -105,11 +121,12 @@ static item item_at(view *v, size_t at)
 static bool join(const view *v, item *x, const item *next)
 {
     if (!x->sender || x->sender != next->sender || x->nodes & next->nodes ||
-        (x->marks ^ next->marks) & ~FAILURE_PINNED ||
+        (x->marks ^ next->marks) & (FAILURE_FIRST_FACT | FAILURE_OTHER_FACT) ||
         first_event(v, x)->kind != first_event(v, next)->kind ||
         strcmp(x->words, next->words) != 0)
         return false;
     x->nodes |= next->nodes;
+    x->marks |= next->marks;
     x->row = next->first < x->first ? next->row : x->row;
     x->first = next->first < x->first ? next->first : x->first;
     x->end = next->end > x->end ? next->end : x->end;
@@ -152,18 +169,27 @@ static int find_pins(const view *v, size_t end, int most, size_t *pins)
 /* Each pinned row, and a band or a row for what lies between it and the next. */
 static void add_pins(view *v, const size_t *pins, int n, size_t end, bool has_bands, items *out)
 {
-    for (int i = 0; i < n; i++) {
-        const size_t next = !has_bands ? 0 : i + 1 < n ? pins[i + 1] : end;
-        out->at[out->n++] = row_item(v, v->index->rows[pins[i]], pins[i], pins[i] + 1);
-        if (next == pins[i] + 2)
-            out->at[out->n++] = row_item(v, v->index->rows[next - 1], next - 1, next);
-        else if (next > pins[i] + 2)
-            out->at[out->n++] = band_item(v, pins[i] + 1, next);
+    for (int i = 0; i < n;) {
+        item x = row_item(v, v->index->rows[pins[i]], pins[i], pins[i] + 1);
+        for (item copy; x.end < end && is_copy(v->index, x.end);) {
+            copy = row_item(v, v->index->rows[x.end], x.end, x.end + 1);
+            if (!join(v, &x, &copy))
+                break;
+        }
+        while (i < n && pins[i] < x.end)
+            i++;
+        const size_t next = i < n ? pins[i] : end;
+        x.precedes_gap = !has_bands && next > x.end;
+        out->at[out->n++] = x;
+        if (has_bands && next == x.end + 1)
+            out->at[out->n++] = row_item(v, v->index->rows[x.end], x.end, next);
+        else if (has_bands && next > x.end)
+            out->at[out->n++] = band_item(v, x.end, next);
     }
 }
 
 /* The rows that the reason is about stay in view, even if other notable ones must go for them.
- * In very few lines, only their numbers show what lies between them. */
+ * In very few lines, a sign takes the place of the bands between them. */
 static void add_earlier(view *v, const items *near, size_t here, int lines, items *out)
 {
     const bool has_bands = lines >= LINES_WITH_BANDS;
@@ -181,6 +207,7 @@ static void add_earlier(view *v, const items *near, size_t here, int lines, item
             break;
     }
     if (out->n && kept && near->at[kept - 1].is_band) { /* it must count all since the pin */
+        out->at[out->n - 1].precedes_gap = false;
         out->at[out->n] = band_item(v, out->at[out->n - 1].end, near->at[--kept].end);
         out->n++;
     }
@@ -214,6 +241,7 @@ typedef struct painter {
     sim_id node_of[SIM_NODES_MAX + 1];
     int seq_width, clock_width;
     const char *clock; /* of the line above */
+    bool follows_gap;
 } painter;
 
 static sim_set with_room(sim_set chosen, sim_set wanted, uint32_t most)
@@ -362,7 +390,6 @@ static int words_width(const painter *p)
     return width > 2 ? width : 2;
 }
 
-/* Only the current row takes several lines. */
 static void paint(painter *p, const item *x, bool is_later, int lines_max)
 {
     static const char *const inks[LANES_INK_COUNT] = {
@@ -377,7 +404,9 @@ static void paint(painter *p, const item *x, bool is_later, int lines_max)
     const lanes_row signs = signs_of(p, x, &words);
     const char *ink = x->is_current ? INK_INVERSE : is_later ? "" : ink_of(p->v, x);
     const char *gutter = gutter_of(p, x, is_later);
-    words = frame_clean(&p->v->f, words);
+    words = frame_clean(&p->v->f,
+                        frame_format(&p->v->f, "%s%s", p->follows_gap ? "… " : "", words));
+    p->follows_gap = x->precedes_gap;
     for (int i = 0; i < lines_max && (!i || *words); i++) {
         const size_t len =
             i + 1 < lines_max ? cells_line(words, (size_t)words_width(p)) : strlen(words);
@@ -396,6 +425,7 @@ static pane paint_all(painter *p, const items *all, int current_lines)
 {
     p->out = pane_new(&p->v->f, p->out.width);
     p->clock = NULL;
+    p->follows_gap = false;
     const int gutter = p->seq_width + p->clock_width + 4;
     arrange(p, all, p->out.width - gutter);
     sim_text names = {0};
@@ -406,7 +436,9 @@ static pane paint_all(painter *p, const items *all, int current_lines)
     sim_text_free(&names);
     bool is_later = false;
     for (const item *x = all->at; x < all->at + all->n; x++) {
-        paint(p, x, is_later, x->is_current ? current_lines : 1);
+        const bool is_told_fully =
+            p->v->shows_reason && x->marks & FAILURE_PINNED && all->n >= LINES_WITH_BANDS;
+        paint(p, x, is_later, x->is_current ? current_lines : 1 + is_told_fully);
         is_later |= x->is_current;
     }
     return p->out;

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "tools/replay/debugger_view.h"
 #include "traces/causes/dependencies.h"
+#include "traces/picture/excerpt.h"
 #include "traces/picture/script.h"
 #include "traces/text/harm.h"
 
@@ -34,19 +35,23 @@ static void mark(const trace *t, failure_view *view, uint64_t seq, unsigned bits
             return;
         seq++;
     }
-    if (bits & FAILURE_PINNED && !(view->marks[seq] & FAILURE_PINNED) && seq < view->seq) {
-        if (view->pins_n < FAILURE_PINS_MAX)
-            view->pins[view->pins_n++] = seq;
-    }
+    if (bits & FAILURE_PINNED && !(view->marks[seq] & FAILURE_PINNED) && seq < view->seq &&
+        view->pins_n < FAILURE_PINS_MAX)
+        view->pins[view->pins_n++] = seq;
     view->marks[seq] |= (uint8_t)bits;
 }
 
 static bool is_fault(const trace_event *e)
 {
+    const sim_disk_op op = trace_disk_op(e);
+    const bool is_ordered =
+        e->cause && e->cause == e->seq - 1 && e[-1].kind == SIM_EVENT_COMMAND;
     return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_PAUSE ||
            e->kind == SIM_EVENT_PARTITION || trace_is_recovery(e) || script_is_setting(e) ||
            (e->kind == SIM_EVENT_RESTART && e->as->lifecycle.how_id == SIM_HOW_WIPED) ||
            (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT) ||
+           (e->kind == SIM_EVENT_DISK && is_ordered && effect_is_shown(e) &&
+            op != SIM_DISK_OP_OK && op != SIM_DISK_OP_RELEASED) ||
            e->kind == SIM_EVENT_DUPLICATE;
 }
 
@@ -96,6 +101,20 @@ static void pin_stopped_message(const trace *t, failure_view *view)
     mark(t, view, seq, FAILURE_PINNED);
 }
 
+/* What the cited lines have done, and the crashes that have followed them. */
+static void pin_cited_faults(const trace *t, failure_view *view)
+{
+    uint32_t pinned = 0; /* the last line that has its row */
+    for (const trace_event *e = t->events; view->lines_n && e->seq < view->seq; e++) {
+        if (e->line != pinned && is_fault(e) && failure_view_cites(view, e->line)) {
+            mark(t, view, e->seq, FAILURE_CAUSE | FAILURE_PINNED);
+            pinned = e->line;
+        } else if (pinned && e->kind == SIM_EVENT_CRASH && e->line != pinned) {
+            mark(t, view, e->seq, FAILURE_PINNED);
+        }
+    }
+}
+
 /* Who has taken over since the fault is part of every story. */
 static void pin_last_election(const trace *t, failure_view *view)
 {
@@ -141,6 +160,7 @@ static void find_reason(const trace *t, const trace_waiting *why, debugger_outag
     }
     debugger_cause(outages, view->seq, &words); /* it remembers the latest trail */
     pin_stopped_message(t, view);
+    pin_cited_faults(t, view);
     pin_last_election(t, view);
 }
 
@@ -155,7 +175,8 @@ void failure_view_find(const trace *t, debugger_outages *outages, failure_view *
     out->seq = has_failed ? trace_failing_seq(t) : t->events_n;
     out->marks = sim_alloc((size_t)t->events_n + 1);
     const trace_event *e = &t->events[out->seq - 1];
-    if (has_failed && !trace_is_failure(e)) { /* a command could not do what it says */
+    out->has_failed = has_failed && (trace_is_failure(e) || *trace_or_empty(t->footer.why));
+    if (out->has_failed && !trace_is_failure(e)) { /* a command could not do what it says */
         out->heading = "The run ends here";
         sim_text_format(&out->reason, "%s\n", t->footer.why);
     }

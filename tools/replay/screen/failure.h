@@ -14,6 +14,7 @@ enum {
 
 typedef struct failure_view { /* all zero for a run without a failure */
     uint64_t seq;
+    bool has_failed;     /* false for a run that is only stuck, or a recording that ends */
     const char *heading; /* "Why it waits"; NULL if there is nothing to add to the event */
     sim_text reason;     /* lines */
     uint8_t *marks;      /* FAILURE_ bits by seq, or NULL */

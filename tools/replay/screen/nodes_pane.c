@@ -187,8 +187,11 @@ static void fill_logs(table *t, int room)
     for (line *x = t->lines; x < t->lines + t->n; x++) {
         sim_text log = sim_text_of("");
         const sim_id id = sim_next(x->nodes, 0);
+        const trace_node *n = trace_model_node(v->d->model, id);
+        const uint64_t commit =
+            n->crashed ? run_index_span(v->index, id, v->d->seq)->commit : n->commit;
         /* ASCII needs up to a third more. */
-        log_view_runs(v->d->model, id, v->f.ascii ? room - 4 : room - 1, &log);
+        log_view_runs(v->d->model, id, commit, v->f.ascii ? room - 4 : room - 1, &log);
         x->cells[LOG] = frame_clean(&v->f, log.at);
         sim_text_free(&log);
     }
@@ -243,18 +246,22 @@ static sim_set keep_lines(table *t, int most)
 
 /* ---- the table ---- */
 
+/* If only one legend fits, it is that of the rarer brackets. */
 static const char *log_head(const table *t, int room)
 {
-    sim_text head = sim_text_of("log");
-    static const char *const legends[] = {", (not committed)", ", [not on disk]"};
-    for (size_t i = 0; i < sizeof legends / sizeof *legends; i++) {
-        bool is_used = false;
-        for (const line *x = t->lines; x < t->lines + t->n; x++)
-            is_used |= strchr(x->cells[LOG], legends[i][2]) != NULL;
-        if (is_used && head.len + strlen(legends[i]) <= (size_t)room)
-            sim_text_put(&head, legends[i]);
+    bool has_round = false;
+    bool has_square = false;
+    for (const line *x = t->lines; x < t->lines + t->n; x++) {
+        has_round |= strchr(x->cells[LOG], '(') != NULL;
+        has_square |= strchr(x->cells[LOG], '[') != NULL;
     }
-    return sim_arena_keep(&t->v->f.arena, &head);
+    const char *const heads[] = {
+        has_round && has_square ? "log, (not committed), [not on disk]" : NULL,
+        has_square ? "log, [not on disk]" : NULL, has_round ? "log, (not committed)" : NULL};
+    for (size_t i = 0; i < sizeof heads / sizeof *heads; i++)
+        if (heads[i] && (int)strlen(heads[i]) <= room)
+            return heads[i];
+    return "log";
 }
 
 static void add_heads(const table *t, int room, pane *out)

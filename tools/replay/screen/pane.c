@@ -172,6 +172,18 @@ void pane_shorten(pane *p, int lines, const char *advice)
         pane_add(p, 0, INK_DIM, frame_format(p->f, "and %d more lines%s", all - p->n, advice));
 }
 
+void pane_cut(pane *p, int lines)
+{
+    if (p->n <= lines)
+        return;
+    p->n = lines;
+    while (p->targets_n && p->targets[p->targets_n - 1].row >= p->n)
+        p->targets_n--;
+    if (lines > 0)
+        p->lines[lines - 1] =
+            frame_fit(p->f, frame_format(p->f, "%s and more", p->lines[lines - 1]), p->width);
+}
+
 void pane_fill(pane *p, int lines)
 {
     while (p->n < lines)

@@ -68,6 +68,8 @@ void pane_add_wrapped(pane *p, const char *ink, const char *text, int lines_max)
 void pane_add_target(pane *p, pane_target target);
 /* Keeps at most so many lines.  The last one then counts the others, and adds the advice. */
 void pane_shorten(pane *p, int lines, const char *advice);
+/* The same with only a mark at the end of the last line. */
+void pane_cut(pane *p, int lines);
 void pane_fill(pane *p, int lines);
 
 void pane_put_below(pane *whole, const pane *part);

@@ -135,7 +135,8 @@ static void put_effect(row_teller *teller, const moment *m, const effect *x, sim
         const char *text = words.at[i].text;
         if (is_brief && words.at[i].look == LOOK_DIM)
             continue;
-        sim_text_put(out, i ? " " : out->len ? ", " : "");
+        const bool is_remark = words.at[i].look == LOOK_DIM && x->e->kind == SIM_EVENT_REQUEST;
+        sim_text_put(out, i && !is_remark ? " " : out->len ? ", " : "");
         if (!i && client && sim_starts_with(text, TRACE_SCRIPT_CLIENT)) {
             sim_text_put(out, client->name);
             text += strlen(TRACE_SCRIPT_CLIENT);
@@ -235,7 +236,7 @@ const char *row_band_words(row_teller *teller, size_t first, size_t end)
     sim_text out = sim_text_of("");
     put_count(a, "",
               (uint32_t)(position_list_below(faults, end) - position_list_below(faults, first)),
-              "change", " by the script", &out);
+              "change", "", &out);
     put_count(a, "; ", n[COUNT_CAMPAIGNS], "campaign", "", &out);
     put_count(a, "; ", n[COUNT_REQUESTS], "request", "", &out);
     put_count(a, n[COUNT_REQUESTS] ? ", " : "; ", n[COUNT_ANSWERS_OK], "answer", " ok", &out);

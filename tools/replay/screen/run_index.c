@@ -107,7 +107,9 @@ static node_look look_of(const trace_node *n)
 static void sample(run_index *x, const trace_model *model, sim_id node, uint64_t seq)
 {
     const trace_node *n = trace_model_node(model, node);
-    const node_span now = {seq, look_of(n) == NODE_LEADER ? n->term : 0, look_of(n)};
+    x->commits[node] = n->crashed ? x->commits[node] : n->commit;
+    const node_span now = {seq, look_of(n) == NODE_LEADER ? n->term : 0, x->commits[node],
+                           look_of(n)};
     const node_span *last = x->spans[node].n ? &x->spans[node].at[x->spans[node].n - 1] : NULL;
     if (!last || last->look != now.look || last->term != now.term)
         SIM_LIST_ADD(&x->spans[node], now);

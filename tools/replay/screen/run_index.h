@@ -39,7 +39,8 @@ typedef enum node_look {
 
 typedef struct node_span { /* from the row that begins at `seq` until the next span */
     uint64_t seq;
-    uint64_t term; /* of a leader; else 0 */
+    uint64_t term;   /* of a leader; else 0 */
+    uint64_t commit; /* of a node that is down, before its crash */
     node_look look;
 } node_span;
 
@@ -68,6 +69,7 @@ typedef struct run_index {
     uint64_t *line_starts; /* by line of the script: its first event, or 0 */
     size_t lines_n;
     sim_id order[SIM_NODES_MAX]; /* of the nodes on the screen: each site stays together */
+    uint64_t commits[SIM_NODES_MAX + 1]; /* only during the pass */
     sim_arena arena;
 } run_index;
 

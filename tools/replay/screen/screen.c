@@ -195,14 +195,16 @@ static void lay_out_narrow(view *v, room r, pane *out)
 /* The nodes beside their strips, and the clients below them. */
 static pane cluster_pane(view *v, int width, int lines)
 {
-    const int table_width = least(width - 40, most(66, width * 2 / 5));
+    const int table_width =
+        least(width - 40, most(v->d->trace->sites.n ? 78 : 68, width * 2 / 5));
     const pane clients = clients_pane(v, width, most(lines / 4, 1));
     const nodes_table table = nodes_pane(v, table_width, lines - 1 - clients.n);
     pane left = pane_new(&v->f, table_width);
     pane right = pane_new(&v->f, width - table_width - 2);
     pane_add_heading(&left, INK_BOLD, "Nodes", "* changed");
     pane_put_below(&left, &table.nodes);
-    pane_add_heading(&right, INK_BOLD, "The whole run", "^ now  ! failure");
+    pane_add_heading(&right, INK_BOLD, "The whole run",
+                     v->failure->has_failed ? "^ now  ! failure" : "^ now");
     int lanes = 0;
     bool has_each = true;
     while (lanes < (int)v->d->trace->header.nodes_n && lanes + 1 < table.nodes.n)

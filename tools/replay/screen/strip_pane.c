@@ -129,8 +129,7 @@ static void add_marks(view *v, bool names_nodes, pane *out)
 {
     const int width = out->width;
     const int here = column_of(v, v->d->seq, width);
-    const bool has_failed = debugger_has_failure(v->d->trace);
-    const int failure = has_failed ? column_of(v, v->failure->seq, width) : width;
+    const int failure = v->failure->has_failed ? column_of(v, v->failure->seq, width) : width;
     sim_text line = {0};
     for (int x = 0; x < width; x++) {
         const trace_event *e = x == here || x == failure ? NULL : fault_in(v, x, width);

@@ -100,7 +100,7 @@ pane story_pane(view *v, int width, int lines)
         pane_shorten(&out, lines, "; :why shows all");
     } else {
         add_event(v, &out);
-        out.n = out.n < lines ? out.n : lines; /* each line stands for itself */
+        pane_cut(&out, lines);
     }
     return out;
 }
