@@ -1,6 +1,7 @@
 """A search remarks on the rules that runs break although they pass."""
 
 import shlex
+import sys
 
 import pytest
 from harness import ROOT, needs_bugs
@@ -69,6 +70,31 @@ def test_a_remark_on_a_library_opens_its_source(t):
     summary = fuzz(t, "--engine", engine, "--seeds=1..100", "-j1", code=0)[1]
     assert "vote_restarts_timer" in rules(summary)
     assert all(" replay --debug --at " in it["replay"] for it in summary["broken_rules"])
+
+
+SAYS_BLOCKED = """import subprocess, sys
+with subprocess.Popen([sys.executable, "mine/main.py"], stdout=subprocess.PIPE, text=True) as p:
+    print(p.stdout.readline(), end="", flush=True)
+    for line in p.stdout:
+        rest = line.strip()[1:]
+        print('{"blocked":"handler.py:7"' + "," * (rest != "}") + rest, flush=True)
+"""
+
+
+def test_a_blocked_handler_gets_no_remark(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    answer = "self.send(sender, self._on_append_entries(sender, m))"
+    unless_idle = (
+        "r = self._on_append_entries(sender, m); "
+        "(r.success and not m.entries and self.commit == self._last()) or self.send(sender, r)"
+    )
+    t.write("mine/raft.py", t.read("mine/raft.py").replace(answer, unless_idle))
+    t.write("blocked.py", SAYS_BLOCKED)
+    search = "--seeds=2..2", "-j1"
+    silent = fuzz(t, "--engine", f"{sys.executable} mine/main.py", *search, code=0)[1]
+    blocked = fuzz(t, "--engine", f"{sys.executable} blocked.py", *search, code=0)[1]
+    assert "request_is_answered" in rules(silent)
+    assert (rules(blocked), blocked["reviewed_runs"]) == ([], 1)
 
 
 def test_the_documented_race_of_hashicorp_gets_its_remark(t):

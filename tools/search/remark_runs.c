@@ -47,15 +47,15 @@ static void watch_limit(void *self, const sim_event *e)
     limit->is_exceeded = limit->events_max && e->seq > limit->events_max;
 }
 
-static search_result find_breaches(const char *text, const char *const *bugs,
-                                   uint64_t events_max, first_breaches *out)
+static search_result play(const char *text, const char *const *bugs, uint64_t events_max,
+                          bool keeps_output, first_breaches *out)
 {
     event_limit limit = {.events_max = events_max};
     /* The library's reports must stay, or nothing would seem to be applied. */
     run_options options = {.over = search_planting(bugs),
                            .record = TRACE_TYPED,
                            .stop = &limit.is_exceeded,
-                           .omits_library_output = true,
+                           .omits_library_output = !keeps_output,
                            .watches_no_files = true};
     options.over.observers = &(sim_observer){watch_limit, &limit};
     options.over.observers_n = 1;
@@ -83,6 +83,25 @@ static search_result find_breaches(const char *text, const char *const *bugs,
         run_free(&ran);
     }
     scenario_diagnostics_free(&mistakes);
+    return result;
+}
+
+static search_result find_breaches(const char *text, const char *const *bugs,
+                                   uint64_t events_max, first_breaches *out)
+{
+    return play(text, bugs, events_max, false, out);
+}
+
+/* Judges the trace that `run` would write.  Only the library's output shows that a handler is
+ * blocked, which excuses its node.  That output is slow, so a run without a breach needs none.
+ */
+static search_result find_confirmed_breaches(const remark_job *job, const char *text,
+                                             first_breaches *out)
+{
+    const search_result result = find_breaches(text, job->bugs, 0, out);
+    for (size_t rule = 0; sim_engine_used()->take_output && rule < CONDUCT_RULE_COUNT; rule++)
+        if (out->of[rule].seq)
+            return play(text, job->bugs, 0, true, out);
     return result;
 }
 
@@ -169,7 +188,7 @@ static void report_shrunk(const remark_job *job, size_t rule, const remark_examp
                                              .is_late = is_late,
                                              .self = &s});
     current = NULL;
-    (void)find_breaches(s.best.at, job->bugs, 0, &found);
+    (void)find_confirmed_breaches(job, s.best.at, &found);
     found.of[rule].seed = job->seed;
     if (found.of[rule].seq)
         job->found(&found.of[rule], s.best.at);
@@ -183,7 +202,7 @@ search_result remarks_review(const remark_job *job)
 {
     static bool has_example[CONDUCT_RULE_COUNT];
     static first_breaches found;
-    const search_result result = find_breaches(job->text, job->bugs, 0, &found);
+    const search_result result = find_confirmed_breaches(job, job->text, &found);
     for (size_t rule = 0; rule < CONDUCT_RULE_COUNT; rule++) {
         if (!found.of[rule].seq)
             continue;
