@@ -51,6 +51,18 @@ def test_a_cause_that_is_much_more_frequent_fails_the_gate(t):
     t.wavetank("fuzz", *reverted).expect(0, out="in both", not_out="more often")
 
 
+def test_runs_that_live_longer_after_a_fix_are_no_evidence_against_it(t):
+    """Both builds fail at their third command.  The old one has failed at its second."""
+    before = "    raft_heartbeat(r);\n    return r->last;"
+    second = before, "if (r->last == 3) r->commit = r->last;"
+    before = "    append(r, r->last + 1, &(raft_entry){r->term, data, bytes}, 1);"
+    third = before, "if (r->last == 3) { save(r, r->term - 1, 0); return 0; }"
+    old, new = build(t, "old", second, third), build(t, "new", third)
+    search = "--engine", new, "--against", old, "--seeds=1..60", GATE
+    for command in ((*search, "--shard=1/1", "--found=s"), ("--merge", "s", GATE)):
+        t.wavetank("fuzz", *command).expect(0, out=[" fixed, ", " in both"], not_out="more often")
+
+
 @pytest.fixture
 def builds(t):
     """The folder `known` has the bug of the first build."""

@@ -1,6 +1,7 @@
 /* cause_class.c - see cause_class.h. */
 #include "tools/search/cause_class.h"
 #include "scenarios/search/crash_cause.h"
+#include "sim/base/compare.h"
 #include "tools/search/cause_record.h"
 #include "tools/search/mixed_class.h"
 #include "tools/search/sign_test.h"
@@ -134,9 +135,10 @@ bool cause_class_is_old(const finding *f)
     return f->class == CLASS_IN_BOTH || f->class == CLASS_FIXED;
 }
 
-/* The pairs are the seeds with which only one build has the cause.  Other timers can make an
- * old bug a little more likely, and a long search proves that too.  So the count must also
- * have doubled.  Known files can split a cause into several findings, which count together. */
+/* The pairs are the seeds with which only one build has the cause.  A seed is none if the old
+ * build has not survived up to that point.  Other timers can make an old bug a little more
+ * likely, and a long search proves that too.  So the count must also have doubled.  Known files
+ * can split a cause into several findings, which count together. */
 static bool is_more_often(const finding_list *list, const finding *f)
 {
     enum { FACTOR = 2 };
@@ -148,7 +150,8 @@ static bool is_more_often(const finding_list *list, const finding *f)
             continue;
         const uint64_t old = part->side == BUILD_OLD ? part->runs : part->runs_on[BUILD_OLD];
         before = old > before ? old : before;
-        now += part->runs_on[BUILD_NEW];
+        now +=
+            part->runs_on[BUILD_NEW] - sim_min(part->outlived_runs, part->runs_on[BUILD_NEW]);
         shared += part->shared_runs;
     }
     if (!cause_class_is_old(f) || now < FACTOR * before)

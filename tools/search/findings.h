@@ -83,6 +83,7 @@ typedef struct finding {
     build_side side;      /* of a failure: the build that has it */
     uint64_t lone_runs;   /* of the new build's failure: those that count for no difference */
     uint64_t shared_runs; /* of that failure: the old build has this cause with that seed too */
+    uint64_t outlived_runs; /* the old build has failed earlier in these, with another cause */
     bool is_rule_trial; /* it only tries whether the rule of its excess is new; cause_class.h */
     uint64_t own_seed;  /* the lowest of its other seeds, if there is one */
     uint64_t showing_runs;    /* of a difference: those in which a build fails in that step */

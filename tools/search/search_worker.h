@@ -43,6 +43,7 @@ typedef struct worker_message {
     shown_step step;     /* of a difference */
     bool is_lone;        /* see finding.lone_runs */
     bool is_shared;      /* see finding.shared_runs */
+    bool has_outlived;   /* see finding.outlived_runs */
     bool is_uncounted;   /* the failure is not that of a seed's own run */
     bool is_rule_trial;  /* see finding.is_rule_trial; it follows the run's own message */
     cross_check check;
