@@ -88,6 +88,11 @@ bool sim_check_has_lost_data(const sim_check *c)
     return c->has_lost_data;
 }
 
+sim_set sim_check_forced_out(const sim_check *c)
+{
+    return c->forcings.left_out;
+}
+
 uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_disk)
 {
     const check_node *n = &c->at[node];

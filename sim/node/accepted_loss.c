@@ -64,11 +64,12 @@ static uint64_t held_on_disk(const sim *t, const sim_node *n)
 
 uint64_t sim_writes_on_no_disk(const sim *t)
 {
-    if (!sim_check_has_lost_data(t->check))
+    const sim_set forced_out = sim_check_forced_out(t->check);
+    if (!sim_check_has_lost_data(t->check) && !forced_out)
         return 0;
     uint64_t held = 0;
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
-        held = sim_max(held, held_on_disk(t, n));
+        held = sim_has(forced_out, n->id) ? held : sim_max(held, held_on_disk(t, n));
     return sim_check_writes_after(t->check, held);
 }
 

@@ -175,3 +175,11 @@ def test_a_pass_names_the_state_machine_that_lacks_its_snapshot(t: Case) -> None
     run(t, INSTALLED, "--engine", broken, "--seeds", "1..3").expect(0, out=f"{words} in at least")
     later = f'{INSTALLED}; propose leader "add 1"; converge'
     run(t, later, "--engine", broken).expect(1, out="is violated")
+
+
+def test_the_disk_of_a_node_that_is_forced_out_saves_no_write(t):
+    start = 'cluster 3\nelect n1\nisolate n3\npropose n1 "add 1"\nsettle\ncrash all\n'
+    for survivor, is_lost in (("n3", True), ("n1", False)):
+        text = f"{start}restart {survivor} forcing config {survivor}\n"
+        out = t.wavetank("run", t.write("a.scenario", text)).expect(0).out
+        assert ("but 1 acknowledged write is on no disk" in out) == is_lost, out

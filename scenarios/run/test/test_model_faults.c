@@ -92,6 +92,10 @@ static void observe(void *self, const sim_event *e)
         if (strcmp(sim_engine_of(w->cluster)->types[m->type].name, "AppendEntries") == 0)
             w->seen.heard_append[m->to][m->from] = e->seq;
     } else if (e->kind == SIM_EVENT_RESTART) {
+        if (e->as.lifecycle.how_id == SIM_HOW_WIPED || e->as.lifecycle.backup) {
+            memset(w->seen.heard[e->node], 0, sizeof w->seen.heard[e->node]);
+            memset(w->seen.heard_append[e->node], 0, sizeof w->seen.heard_append[e->node]);
+        }
         w->seen.torn &= ~sim_one(e->node);
         w->refusing &= ~sim_one(e->node);
     } else if (e->kind == SIM_EVENT_DISK && strcmp(e->as.disk.op, "torn") == 0) {
