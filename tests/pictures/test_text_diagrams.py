@@ -198,5 +198,18 @@ figure "F"
 """
     out = t.wavetank("run", "--text", t.write("a.scenario", text)).expect(0).out
     figure = out[out.index("\nF\n") :]
-    assert "follower T1, commits 1\n" in figure and "connection lost, outcome unknown" in figure, figure
+    assert "follower T1, commits 1\n" in figure and "connection lost, outcome unknown" in figure, (
+        figure
+    )
     assert "n2: candidate T2" in figure and "campaign n2" not in figure, figure
+
+
+def test_no_gap_stands_for_a_flight(t):
+    start = 'cluster 3\noption latency 30ms..30ms\noption heartbeat 140ms\npreset elected n1\nfigure "F"\n'
+    for rest, gaps in (
+        ('propose n1 "add 1" as x\nawait x ok within 1s\n', []),
+        ("crash n1\nadvance 100ms\ncrash n2\n", ["100"]),
+    ):
+        text = start + "hide n2 n3 -> n1\n" * bool(gaps) + rest
+        out = t.wavetank("run", "--text", t.write("a.scenario", text)).expect(0).out
+        assert re.findall(r"… (\d+) ms …", out) == gaps, out

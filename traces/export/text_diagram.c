@@ -166,7 +166,10 @@ static void put_logs(writer *w, const statement *x)
     for (int32_t i = 0; statement_has_entries(w->s, x) && i < w->s->columns_n; i++) {
         if (column_is_client(w->s, i))
             continue;
-        sim_text log = sim_text_of(x->logs[i].differs & DIFFERENT_LOGS ? "" : "log ");
+        const bool is_stranger =
+            x->logs[i].outside && !x->logs[i].log && !x->logs[i].snapshot.index;
+        sim_text log =
+            sim_text_of(x->logs[i].differs & DIFFERENT_LOGS || is_stranger ? "" : "log ");
         const uint32_t signs =
             markup_log(&unmarked, w->s, &x->logs[i], LOG_ENTRIES_PER_LINE, &log);
         w->log_signs |= strchr(log.at, '(') ? signs : signs & MARKUP_SNAPSHOT;

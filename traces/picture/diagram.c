@@ -145,6 +145,16 @@ static void add_all_lines(excerpt *s)
 
 /* ---- the whole ---- */
 
+/* Where arrows are level, a gap above one reads as if its sender had waited.  So the time that
+ * a message is on its way gets none. */
+static bool shows_silence(const excerpt *s, const moment *m, uint64_t since_us)
+{
+    const trace_event *send = m->received ? m->received->send : NULL;
+    const bool is_flight =
+        send && send->at_us < since_us + SILENCE_US && !moment_is_tampered(m);
+    return !s->hides_time && !(s->as_text && is_flight);
+}
+
 /* The time of a fold is no silence, nor is that of several requests in one row.  A silence
  * lasts from one row to the next, so there is none if a load's hidden traffic comes between
  * them. */
@@ -166,7 +176,7 @@ static void add_cuts_and_silences(excerpt *s)
                 until_us = e->at_us;
         }
         const bool begins_row = !i || s->moments.at[i - 1]->row != m->row;
-        if (begins_row && !s->hides_time && hidden_us <= until_us &&
+        if (begins_row && shows_silence(s, m, until_us) && hidden_us <= until_us &&
             m->at_us >= until_us + SILENCE_US)
             m->silence =
                 (s->t->imported ? words_duration : words_ms)(&s->arena, m->at_us - until_us);
