@@ -136,7 +136,10 @@ def test_one_repair_does_not_hide_another_of_its_rank(t: Case) -> None:
 
 
 def test_a_fault_is_not_ended_before_it_has_done_anything(t: Case) -> None:
-    assert changes(t, f"{LED}isolate n1\n{WRITE}{DONE}") == ["without line 3: isolate n1"]
+    assert changes(t, f"{LED}isolate n1\n{WRITE}{DONE}") == [
+        "with `heal n1` before line 6, and with `converge` before line 6",
+        "without line 3: isolate n1",
+    ]
 
 
 def test_the_failed_line_keeps_its_demand(t: Case) -> None:

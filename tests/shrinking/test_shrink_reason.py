@@ -21,8 +21,8 @@ def shrink(t: Case, text: str, *arguments: str) -> str:
 def test_a_leader_in_a_minority_stays_there(t: Case) -> None:
     assert UNVERIFIED not in shrink(t, MINORITY + "snapshot n3\nsettle\nexpect w ok\n")
     assert "snapshot" not in t.read(RESULT)
-    [change] = changes_in(t.wavetank("run", RESULT).expect(1).out)
-    assert change.startswith("without line ")
+    repair, change = changes_in(t.wavetank("run", RESULT).expect(1).out)
+    assert repair.startswith("with `heal`") and change.startswith("without line ")
     assert ": partition " in change
 
 

@@ -31,12 +31,17 @@ typedef void rerun_lister(rerun_candidates *out);
 rerun_lister rerun_list_ends_before_next;
 /* Ends a fault that lasts until the failed line, as late as possible. */
 rerun_lister rerun_list_ends;
+/* The same just before the failed line, and deliveries, because an end alone sends nothing. */
+rerun_lister rerun_list_ends_and_deliveries;
 /* `load off`, so that the cluster can come to rest. */
 rerun_lister rerun_list_load_ends;
 /* A transfer before the leader is shut down (thesis 3.10). */
 rerun_lister rerun_list_handovers;
 /* An election before a step that needs a leader, and has none within reach. */
 rerun_lister rerun_list_elections;
+/* The election or the timeout of a node that the failed line wants as a leader or a candidate.
+ */
+rerun_lister rerun_list_campaigns;
 /* The vote request of a candidate that has lost a race is delivered first. */
 rerun_lister rerun_list_head_starts;
 /* Deliveries and waits just before the failed line, or in it. */

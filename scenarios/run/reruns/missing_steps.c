@@ -210,6 +210,36 @@ void rerun_list_ends(rerun_candidates *out)
     free(all);
 }
 
+static void offer_with_deliveries(rerun_candidates *out, const fault *f,
+                                  const scenario_edit *end)
+{
+    static const char *const deliveries[] = {"settle", "converge"};
+    for (size_t i = 0; i < sizeof deliveries / sizeof *deliveries; i++) {
+        rerun_change change = {0};
+        rerun_add_edit(&change, SCENARIO_INSERT, end->at, end->text);
+        rerun_add_edit(&change, SCENARIO_INSERT, end->at, deliveries[i]);
+        rerun_offer_change(out, (rerun_idea){RERUN_END_FAULT, f->line, 1 + i}, &change);
+    }
+}
+
+void rerun_list_ends_and_deliveries(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    faults *all = find_faults(x);
+    rerun_candidates *ends = sim_alloc(sizeof *ends);
+    ends->subject = x;
+    for (const fault *f = all->at; f < all->at + all->n; f++) {
+        if (f->end != x->step || !has_had_effect(x, f, x->step))
+            continue;
+        ends->n = 0;
+        offer_undos(ends, (rerun_idea){RERUN_END_FAULT, f->line, 0}, f, x->step);
+        for (uint32_t i = 0; i < ends->n; i++)
+            offer_with_deliveries(out, f, ends->at[i].edits);
+    }
+    free(ends);
+    free(all);
+}
+
 /* In a loop, `transfer leader` may choose the node that stops next.  The shutdown's own
  * argument does not, because a follower refuses the transfer. */
 void rerun_list_handovers(rerun_candidates *out)
@@ -302,6 +332,35 @@ void rerun_list_elections(rerun_candidates *out)
             offer_election(out, step, node);
         else if (!node && !is_check)
             offer_any_leader(out, step, moment);
+    }
+}
+
+void rerun_list_campaigns(rerun_candidates *out)
+{
+    static const struct {
+        const char *word, *command;
+    } wishes[] = {{"leader", "elect"},
+                  {"follows", "elect"},
+                  {"vote", "elect"},
+                  {"candidate", "timeout"},
+                  {"pre_candidate", "timeout"}};
+    const rerun_subject *x = out->subject;
+    const scenario_parsed_line *line = rerun_line_of(x, x->step);
+    for (size_t i = 0; i < sizeof wishes / sizeof *wishes; i++) {
+        if (line->head.role != SCENARIO_ROLE_EXPECT || !rerun_find_word(line, wishes[i].word))
+            continue;
+        for (const scenario_part *part = line->parts; part < line->parts + line->parts_n;
+             part++) {
+            const sim_id node = part->kind == SCENARIO_PART_NODE
+                                    ? scenario_step_node(x->s, x->step, part->first)
+                                    : 0;
+            if (!node)
+                continue;
+            sim_text text = sim_text_formatted("%s %s", wishes[i].command,
+                                               scenario_config(x->s)->names[node - 1]);
+            offer_before(out, (rerun_idea){RERUN_ELECT, line, 1}, x->step, text.at);
+            sim_text_free(&text);
+        }
     }
 }
 

@@ -27,7 +27,8 @@ static bool still_holds(rerun_subject *x, const rerun_change *original)
         rerun_list_removals,         rerun_list_shorter_timeouts,
         rerun_list_longer_timeouts,  rerun_list_load_ends,
         rerun_list_client_timeouts,  rerun_list_reconnects,
-        rerun_list_several_settings, rerun_list_handovers};
+        rerun_list_several_settings, rerun_list_handovers,
+        rerun_list_campaigns,        rerun_list_ends_and_deliveries};
     if (original->move == RERUN_NO_EDIT) {
         const uint64_t seed = original->kind == TRACE_REMEDY_SEED ? original->seed : x->seed;
         return rerun_try(x, original, seed).end == RERUN_HOLDS &&
