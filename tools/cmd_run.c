@@ -23,6 +23,7 @@ enum {
     SEED,
     SEEDS,
     MEASURE,
+    REACH,
     EVERY_ORDER,
     DROPS,
     CRASHES,
@@ -56,6 +57,7 @@ static const cmd_option options[] = {
     [SEEDS] = {"seeds", 0, "A..B", "run with each of these seeds, and report which fail"},
     [MEASURE] = {"measure", 0, NULL,
                  "print and plot how long the cluster was down, on each --engine"},
+    [REACH] = {"reach", 0, NULL, "find the steps that make each expect hold, and write a copy"},
     [EVERY_ORDER] = {"every-order", 0, NULL,
                      "try every delivery order that a scenario leaves open"},
     [DROPS] = {"drops", 0, "N", "with --every-order: also lose up to N messages"},
@@ -66,7 +68,7 @@ static const cmd_option options[] = {
     [MAX_MEMORY] = {"max-memory", 0, "N",
                     "with --every-order: memory limit in MiB for each scenario (default: 256)"},
     [FOUND] = {"found", 0, "DIR",
-               "with --every-order: write failing orders here (default: found)"},
+               "with --every-order or --reach: write scenarios here (default: found)"},
     [BUG] = {"bug", 0, "NAME",
              "plant this bug in addition to the scenarios' own; may be given several times"},
     [OPTION] = {"option", 0, "NAME=VALUE",
@@ -101,7 +103,7 @@ static const cmd_option options[] = {
 
 static const cmd_group groups[] = {
     {"Write and run scenarios",
-     {"annotate", "watch", "keep-going", "filter", "seed", "seeds", "option", "bug"}},
+     {"annotate", "reach", "watch", "keep-going", "filter", "seed", "seeds", "option", "bug"}},
     {"Read and replay a failure", {"verbose", "html", "report"}},
     {"Draw a run",
      {"svg", "png", "summary", "text", "ascii", "timeline", "logs", "mermaid", "plantuml", "plantuml-svg",
@@ -218,11 +220,13 @@ static bool read_variations(const cmd_args *args, run_variations *out)
         !read_optional(args, MAX_MEMORY, 1, MIB_MAX, &mib))
         return false;
     out->every_order = args->value[EVERY_ORDER] != NULL;
-    out->has_seeds = args->value[SEEDS] != NULL;
+    out->reaches = args->value[REACH] != NULL;
+    out->has_seeds = args->value[SEEDS] && !out->reaches;
+    out->has_own_runs = args->value[SEEDS] && out->reaches;
     out->orders.drops = (uint32_t)drops;
     out->orders.crashes = (uint32_t)crashes;
     out->orders.bytes_max = mib << 20;
-    if (out->has_seeds &&
+    if (args->value[SEEDS] &&
         !cmd_range("seeds", args->value[SEEDS], &out->first_seed, &out->last_seed))
         return false;
     return !args->value[MEASURE] || out->last_seed - out->first_seed < MEASURE_SEEDS_MAX ||
@@ -260,15 +264,18 @@ static int check_options(const cmd_args *args, const outputs *made)
         {SEEDS, SEED},           {SEEDS, EVERY_ORDER},      {SEEDS, GOLDEN},
         {EVERY_ORDER, GOLDEN},   {EVERY_ORDER, KEEP_GOING}, {ANNOTATE, SEEDS},
         {ANNOTATE, EVERY_ORDER}, {ANNOTATE, GOLDEN},        {ANNOTATE, TAP},
-        {MEASURE, EVERY_ORDER}};
+        {MEASURE, EVERY_ORDER},  {REACH, EVERY_ORDER},      {REACH, MEASURE},
+        {REACH, ANNOTATE},       {REACH, GOLDEN},           {REACH, KEEP_GOING}};
     for (size_t i = 0; i < sizeof exclusive / sizeof *exclusive; i++)
         if (args->value[exclusive[i][0]] && args->value[exclusive[i][1]])
             return cmd_mistake(NULL, "run: --%s cannot be combined with --%s",
                                options[exclusive[i][0]].name, options[exclusive[i][1]].name);
     for (int option = DROPS; option <= FOUND; option++)
-        if (args->value[option] && !args->value[EVERY_ORDER])
+        if (args->value[option] && !args->value[EVERY_ORDER] &&
+            !(option == FOUND && args->value[REACH]))
             return cmd_mistake("for example: wavetank run --every-order --drops 1 x.scenario",
-                               "run: --%s needs --every-order", options[option].name);
+                               "run: --%s needs --every-order%s", options[option].name,
+                               option == FOUND ? " or --reach" : "");
     if (args->value[BLESS] && !args->value[GOLDEN])
         return cmd_mistake("for example: --golden tests/golden --bless",
                            "run: --bless wants --golden DIR beside it");
@@ -377,7 +384,7 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
         return CMD_USAGE;
     const char *overridden[CMD_GIVEN_MAX];
     const scenario_overrides over = {.seed = args->value[SEED]    ? &seed
-                                             : args->value[SEEDS] ? &variations.first_seed
+                                             : variations.has_seeds ? &variations.first_seed
                                                                   : NULL,
                                      .bugs = bugs.names,
                                      .bugs_n = bugs.n,
@@ -471,6 +478,11 @@ const cmd cmd_run = {
         "each order in which settle, elect and converge can deliver, and writes a failing one "
         "to found/NAME.scenario. With --drops or --crashes, only invariants are judged. A "
         "search that reaches a limit exits with 3. See docs/writing/every_order.md.\n\n"
+        "--reach adds lines before each expect that does not hold, and writes the result to "
+        "found/NAME-reached.scenario. That copy is an ordinary scenario, which passes with other "
+        "seeds too. The search makes 3,000 random runs, or those that --seeds numbers. It exits "
+        "with 3 if it finds nothing, and with 1 if it meets a violation, which it saves. See "
+        "docs/writing/reach.md.\n\n"
         "--measure prints a table of outages, waits, elections and messages, and writes "
         "measures/NAME.csv and the plot measures/NAME.svg, to which --for, --theme and --png "
         "apply. Of a single run, that picture is its timeline. If 'with' varies a shape, it has "
@@ -497,6 +509,7 @@ const cmd cmd_run = {
         "wavetank run --seeds 1..100 scenarios/elections\tsee which seeds fail\n"
         "wavetank run --measure --seeds 1..100 scenarios/partitions/cost_of_a_cut.scenario\tsee how "
         "long clients wait\n"
+        "wavetank run --reach wish.scenario\tfind the steps to its expectations\n"
         "wavetank run --every-order scenarios/reads\ttry every order of the messages\n"
         "wavetank run --engine ./mine.so scenarios\trun your own Raft (see docs/library/engines.md)\n"
         "wavetank run --engine ./new --against ./old upgrade.scenario\tmix two builds\n",

@@ -1,18 +1,22 @@
 /* cmd_shrink.c - `wavetank shrink`: shortens a failing scenario. */
+#include "scenarios/search/flat_text.h"
+#include "scenarios/search/scripts/reduction.h"
 #include "tools/io/files.h"
 #include "tools/load.h"
 #include "tools/mixed_builds.h"
 #include "tools/outside.h"
 #include "tools/search/campaign.h"
 #include "tools/search/cause_record.h"
+#include "tools/search/process_judges.h"
 #include "tools/search/service.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-enum { FOUND, JSON, BUG, AGAINST, ENGINE };
+enum { SEED, FOUND, JSON, BUG, AGAINST, ENGINE };
 
 static const cmd_option options[] = {
+    [SEED] = {"seed", 's', "N", "use this seed instead of the scenario's own"},
     [FOUND] = {"found", 0, "DIR", "write the short scenario here (default: found)"},
     [JSON] = {"json", 0, NULL, "print the result as a line of JSON"},
     [BUG] = {"bug", 0, "NAME",
@@ -45,6 +49,54 @@ static const char *hint_for_passing(const char *path)
                     : "give the --engine and --bug with which it fails";
 }
 
+typedef struct seed_count { /* a worker sends it back */
+    const campaign *campaign;
+    search_judge_fn *judge;
+    uint32_t tried, failing;
+} seed_count;
+
+/* Each hang would take the engine's whole timeout, so the count ends at the first. */
+static void count_seeds(void *data)
+{
+    seed_count *count = data;
+    const campaign *c = count->campaign;
+    const finding *f = c->findings.at;
+    const char *text = finding_best_example(f)->text.at;
+    scenario_editor result = {0};
+    scenario_editor_read(&result, text);
+    const uint64_t own = scenario_config(result.parsed)->seed;
+    const uint64_t end = cmd_wall_us() + (c->budget_s * 1000000);
+    search_verdict verdict = {0};
+    sim_text seeded = {0};
+    while (count->tried < SCRIPT_OTHER_SEEDS && !verdict.hung && !cmd_interrupted &&
+           cmd_wall_us() < end) {
+        sim_text_clear(&seeded);
+        search_write_with_seed(text, search_other_seed(own, count->tried), &seeded);
+        count->judge(&(search_trial){.text = seeded.at, .bugs = c->bugs}, &verdict);
+        count->tried += !cmd_interrupted;
+        count->failing += !cmd_interrupted && strcmp(verdict.cause, f->cause.at) == 0;
+    }
+    sim_text_free(&seeded);
+    scenario_editor_free(&result);
+}
+
+/* If the engine can end its process, each seed needs a new one. */
+static void try_other_seeds(campaign *c, bool may_crash)
+{
+    seed_count count = {.campaign = c, .judge = worker_judge_here};
+    const pool_function all = {
+        .call = count_seeds, .data = &count, .bytes = sizeof count, .loads = true};
+    pool_loss loss = {0};
+    if (may_crash || !pool_call(all, &loss)) {
+        sim_text_free(&loss.output);
+        count = (seed_count){.campaign = c, .judge = worker_judge_isolated};
+        if (!loss.hung)
+            count_seeds(&count);
+    }
+    c->other_seeds = count.tried;
+    c->other_seeds_failing = count.failing;
+}
+
 static int shrink(campaign *c, const char *path)
 {
     if (load_refuses_trace(path))
@@ -70,6 +122,8 @@ static int shrink(campaign *c, const char *path)
             cmd_message("engine hang: %s; shrinking it takes several timeouts",
                         verdict.message);
         code = campaign_run(c);
+        if (code == CMD_OK && !verdict.took_another_course && !verdict.hung && !cmd_interrupted)
+            try_other_seeds(c, verdict.result == VERDICT_CRASH);
         if (code == CMD_OK && c->findings.at->examples->out_of_time)
             cmd_message("shrinking reached its limit of %" PRIu64 " s, so a shorter scenario "
                         "may exist; shrink the result to go on",
@@ -86,7 +140,11 @@ static int action(const cmd_args *args)
     if (args->rest_n != 1)
         return cmd_mistake("for example: wavetank shrink long.scenario",
                            "shrink: name one failing scenario");
+    uint64_t seed = 0;
+    if (args->value[SEED] && !cmd_number("seed", args->value[SEED], 0, UINT64_MAX, &seed))
+        return CMD_USAGE;
     campaign c = {.folder = args->value[FOUND] ? args->value[FOUND] : "found",
+                  .seed = args->value[SEED] ? &seed : NULL,
                   .json = args->value[JSON] != NULL,
                   .jobs = 1};
     cmd_catch_interrupt(); /* an engine may take a while to start */
@@ -111,10 +169,18 @@ const cmd cmd_shrink = {
         "--known. The original is not changed. Shrinking has a limit of events, and takes at "
         "most a minute, or six times --engine-timeout if that is more. It says when it reaches "
         "a limit.\n\n"
+        "If a violation or a failed never needs its seed, shrink tries to replace time, loads "
+        "and lossy links with explicit steps, which fail with any seed. They are one way to "
+        "the "
+        "failure, and not the original run's. It always says with how many of 20 other seeds "
+        "the "
+        "result fails in the same way, unless the engine hangs or does not repeat its runs.\n\n"
         "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if "
         "the scenario passes. SIGINT and SIGTERM keep the shortest scenario so far.",
-    .examples = "wavetank shrink long.scenario\twrite found/long-shrunk.scenario\n"
-                "wavetank shrink --engine ./mine.so long.scenario\tthe same on your own Raft\n",
+    .examples =
+        "wavetank shrink long.scenario\twrite found/long-shrunk.scenario\n"
+        "wavetank shrink --seed 11 long.scenario\ta failure that run --seeds has found\n"
+        "wavetank shrink --engine ./mine.so long.scenario\tthe same on your own Raft\n",
     .options = options,
     .action = action,
 };

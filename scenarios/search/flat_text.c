@@ -109,6 +109,27 @@ bool search_add_settle_limit(const char *text, unsigned deliveries, sim_text *ou
     return true;
 }
 
+static bool is_seed(scenario_head head)
+{
+    return head.command && strcmp(head.command->name, "seed") == 0;
+}
+
+bool search_sets_seed(const scenario_parsed_line *line)
+{
+    return is_seed(line->head);
+}
+
+void search_write_with_seed(const char *text, uint64_t seed, sim_text *out)
+{
+    for (const char *end; (end = strchr(text, '\n')) && search_line_is_setup(text);
+         text = end + 1)
+        if (!is_seed(scenario_head_of(text)))
+            sim_text_add(out, text, (size_t)(end + 1 - text));
+    sim_text_put(out, "seed ");
+    sim_text_u64(out, seed);
+    sim_text_format(out, "\n%s", text);
+}
+
 uint32_t search_count_commands(const char *text)
 {
     uint32_t n = 0;

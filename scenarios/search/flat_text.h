@@ -31,6 +31,14 @@ uint32_t search_duration_rank(sim_us duration);
 sim_us search_round_duration(uint32_t rank);
 /* Appends the text with the option `settle_limit`.  False: it has that already. */
 bool search_add_settle_limit(const char *text, unsigned deliveries, sim_text *out);
+bool search_sets_seed(const scenario_parsed_line *line);
+/* Appends the text with a `seed` line at the end of its set-up, in the place of any other. */
+void search_write_with_seed(const char *text, uint64_t seed, sim_text *out);
+/* The seeds from 1 on, without a text's own. */
+static inline uint64_t search_other_seed(uint64_t own, uint32_t index)
+{
+    return (uint64_t)index + 1 + (own && index + 1 >= own);
+}
 /* Counts the lines that are not set-up. */
 uint32_t search_count_commands(const char *text);
 /* Appends a text without blocks, with repeated stretches turned into `repeat` blocks. */

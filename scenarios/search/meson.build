@@ -4,8 +4,10 @@ search_lib = static_library('search', generator_files, 'activity.c', 'blockers.c
   'circling.c', 'crash_cause.c', 'drill.c', 'drill_rules.c',
   'failure_words.c', 'flat_text.c', 'grade.c', 'guilty_step.c', 'line_facts.c',
   'missing_step.c', 'move_text.c', 'outline.c', 'probe_matcher.c', 'random_run.c', 'reason.c',
-  'shrink_cuts.c', 'shrink_haste.c', 'shrink_trials.c', 'shrinker.c', 'situations.c', 'story.c',
+  'shrink_cuts.c', 'shrink_haste.c', 'shrink_luck.c', 'shrink_trials.c', 'shrinker.c', 'situations.c', 'story.c',
   'text_cost.c', 'verdict.c',
+  'scripts/attempt.c', 'scripts/reach.c', 'scripts/reduction.c', 'scripts/script.c',
+  'scripts/spelling.c', 'scripts/stages.c',
   include_directories: root, link_with: [scenario_lib, run_lib],
   override_options: fast_options + warm_options)
 search_dep = declare_dependency(link_with: search_lib, include_directories: root,

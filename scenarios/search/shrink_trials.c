@@ -1,6 +1,7 @@
 /* shrink_trials.c - see shrink_trials.h. */
 #include "scenarios/search/shrink_trials.h"
 #include "scenarios/search/flat_text.h"
+#include "scenarios/search/scripts/reduction.h"
 #include "scenarios/search/story.h"
 #include "scenarios/search/text_cost.h"
 #include "sim/base/hash.h"
@@ -118,6 +119,42 @@ void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)
     sim_text_free(&shortened);
 }
 
+bool shrink_fails_with_other_seeds(shrinker *s, const char *text, const search_verdict *verdict)
+{
+    const uint64_t own = scenario_config(s->best.parsed)->seed;
+    sim_text seeded = {0};
+    bool fails = true;
+    for (uint32_t i = 0; i < SCRIPT_OTHER_SEEDS && fails; i++) {
+        search_verdict other;
+        sim_text_clear(&seeded);
+        search_write_with_seed(text, search_other_seed(own, i), &seeded);
+        shrink_run_trial(s,
+                         &(search_trial){.text = seeded.at,
+                                         .bugs = s->job->bugs,
+                                         .events_max = s->events_max},
+                         &other);
+        fails = strcmp(other.cause, verdict->cause) == 0;
+    }
+    sim_text_free(&seeded);
+    return fails;
+}
+
+/* Time may flow only in a last `never`, which must fail at once.  A preset would hide steps. */
+static bool candidate_stays_scripted(shrinker *s, const search_outline *outline,
+                                     const search_verdict *verdict)
+{
+    if (!s->is_scripted)
+        return true;
+    if (scenario_find_line(s->candidate.at, SCENARIO_PRESETS_LEADER) &&
+        !scenario_find_class(&s->best, SCENARIO_PRESETS_LEADER))
+        return false;
+    for (const char *line = s->candidate.at; *line; line = strchr(line, '\n') + 1)
+        if (scenario_head_of(line).role == SCENARIO_ROLE_WAIT)
+            return false;
+    return (verdict->result != VERDICT_UNMET || !outline->last_us) &&
+           shrink_fails_with_other_seeds(s, s->candidate.at, verdict);
+}
+
 static bool candidate_keeps_reason(shrinker *s)
 {
     search_verdict verdict = {0};
@@ -179,8 +216,10 @@ void shrink_report(shrinker *s)
     }
     /* No reason was found if messages circle, or if the engine has ended each search for one.
      */
-    const bool lacks_reason = s->job->keeps_reason && s->verdict.result == VERDICT_UNMET;
+    const bool lacks_reason =
+        s->job->keeps_reason && s->verdict.result == VERDICT_UNMET && !s->is_scripted;
     s->verdict.reason = s->proof || !lacks_reason ? s->proof : REASON_UNVERIFIED;
+    s->verdict.is_scripted = s->is_scripted;
     s->job->improved(s->job->self, s->best.text, &s->verdict, shrink_result_cost(s));
 }
 
@@ -229,7 +268,8 @@ bool shrink_adopt_below(shrinker *s, uint64_t limit)
     search_verdict verdict;
     search_outline outline;
     uint64_t cost = cost_of_candidate(s, &outline, &verdict);
-    if (cost < limit && !(candidate_keeps_bug(s, &verdict) && candidate_keeps_reason(s)))
+    if (cost < limit && !(candidate_keeps_bug(s, &verdict) && candidate_keeps_reason(s) &&
+                          candidate_stays_scripted(s, &outline, &verdict)))
         cost = UINT64_MAX;
     if (cost >= limit) {
         *refusal = (shrink_refusal){hash, cost};

@@ -42,6 +42,7 @@ typedef struct shrinker {
     shrink_haste haste;
     bool keeps_sections;
     bool spells_out;   /* best is tentative, and must not get an `advance` again */
+    bool is_scripted;  /* best needs neither time nor a seed, and that must stay so */
     bool waits_longer; /* the candidate may take many times the events of best */
     bool shows_harm;   /* a stale read must miss a write */
     /* There are planted bugs, and no reason is kept.  A run without them then steers a finding,
@@ -91,6 +92,9 @@ bool shrink_has_budget(const shrinker *s);
 void shrink_run_trial(shrinker *s, const search_trial *trial, search_verdict *out);
 /* Without an outline, it runs the fixed engine. */
 void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out);
+/* Whether the text has the cause of that verdict with each of SCRIPT_OTHER_SEEDS seeds. */
+bool shrink_fails_with_other_seeds(shrinker *s, const char *text,
+                                   const search_verdict *verdict);
 /* An `advance` lets many other lines go, so it is cheap while shrinking.  Among results, one
  * that shows its steps is better, and then one that takes less time. */
 uint64_t shrink_result_cost(const shrinker *s);
@@ -124,6 +128,11 @@ void shrink_hurry(shrinker *s);
 void shrink_confirm_if_due(shrinker *s);
 /* The same at once.  True: it has stood, and trials are no longer hasty. */
 bool shrink_end_haste(shrinker *s);
+
+/* ---- shrink_luck.c ----------------------------------------------------------------------- */
+
+/* True: the best text is now a script.  `original_line` is where the job's text fails. */
+bool shrink_remove_luck(shrinker *s, uint32_t original_line);
 
 /* ---- shrink_cuts.c ----------------------------------------------------------------------- */
 

@@ -738,6 +738,7 @@ search_shrink_end search_shrink(const search_shrink_job *job)
     search_shrink_end end = SHRINK_FINISHED;
     sim_text_put(&s.candidate, job->text);
     if (shrink_adopt_below(&s, UINT64_MAX)) {
+        const uint32_t original_line = s.verdict.line;
         s.keeps_sections =
             job->keeps_titles && scenario_has_role(&s.best, SCENARIO_ROLE_SECTION);
         s.events_max = 4 * s.verdict.events + 20000;
@@ -751,6 +752,8 @@ search_shrink_end search_shrink(const search_shrink_job *job)
         do
             end = reduce(&s);
         while (!shrink_end_haste(&s));
+        if (job->removes_luck && shrink_remove_luck(&s, original_line))
+            end = run_passes(&s);
         add_missed_write(&s);
         s.shows_harm = false;
         spell_out_failing_preset(&s);

@@ -134,6 +134,7 @@ typedef struct search_verdict {
     search_crash_site site;
     search_guilty_step guilty;  /* only if the trial asks for it */
     search_reason_proof reason; /* the same */
+    bool is_scripted;           /* the shrinker has replaced its luck with explicit steps */
     run_caveats caveats;
     bool has_caveats;         /* it has passed, and `wavetank run` would add a "but" */
     bool has_skipped;         /* it has passed without some of its lines */

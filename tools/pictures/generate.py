@@ -95,6 +95,13 @@ def figure(name: str, shop: Workshop) -> str:
     return drawn(shop, scenario, f"svg/x_{scenario.count('prepare') + 1}.svg", "--svg")
 
 
+def reached(shop: Workshop) -> str:
+    lesson = (ROOT / "docs/writing/reach.md").read_text("utf-8")
+    shop.write("x.scenario", lesson.split("```scenario\n")[1].split("```")[0])
+    shop.wavetank("run", "--reach", "--svg", "x.scenario")
+    return shop.read("out/svg/found/x-reached_2.svg")
+
+
 def measures(shop: Workshop) -> str:
     options = "--measure", "--seeds", "1..100", "--for", "slide"
     return drawn(shop, example("three_sites"), "measures/x.svg", *options)
@@ -249,6 +256,7 @@ IMAGES = [
         lambda shop: drawn(shop, readme_scenario(), "svg/x_2.svg", "--svg"),
     ),
     Image("pictures/readme_debugger.svg", readme_debugger),
+    Image("pictures/three_logs.svg", reached),
     Image("pictures/legend.svg", legend.draw),
     Image(
         "pictures/sequence.svg", lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg")

@@ -1,12 +1,8 @@
 /* each_order.c - `wavetank run --every-order`: reports a search, and writes what it found. */
-#include "scenarios/search/story.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/io/write_scenario.h"
 #include "tools/run/jobs.h"
-#include "tools/run/order_files.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 static void describe_success(const sim_engine *engine, const orders_options *options,
                              const orders_result *result, sim_text *out)
@@ -31,67 +27,6 @@ static void report_limit(const orders_result *result, const char *limit, const c
     run_result_set(out, RUN_NO_PROGRESS);
     sim_text_format(&out->why, "incomplete: reached %s after %" PRIu64 " states; %s", limit,
                     result->states, advice);
-}
-
-/* A plain run of the written file gives the report, and confirms that the file fails. */
-static void run_found(const run_settings *s, const load_name *found, run_result *out)
-{
-    run_settings plain = *s;
-    plain.vary.every_order = false;
-    plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
-    run_one(&plain, found, run_loaded, out);
-    if (out->code == CMD_OK) {
-        run_result_set(out, RUN_FAILED);
-        sim_text_put(&out->why, "the search failed there, but a plain run of that file passes");
-    }
-    sim_text why = sim_text_formatted("fails in the order of %s: %s", found->path.at,
-                                      out->why.len ? out->why.at : "");
-    sim_text_free(&out->why);
-    out->why = why;
-}
-
-/* Gives the failing order its title and sections, and ends it soon after the failure. */
-static void make_story(sim_text *script)
-{
-    search_outline outline;
-    search_verdict verdict;
-    sim_text text = {0};
-    search_judge(&(search_trial){.text = script->at, .outline = &outline}, &verdict);
-    if (!search_cut_last_wait(script->at, &verdict, &outline, 0, &text))
-        sim_text_put(&text, script->at);
-    if (!*outline.failure)
-        search_name_failure(&outline, "one order of the messages fails");
-    sim_text_clear(script);
-    search_write_story(text.at, &outline, script);
-    sim_text_free(&text);
-}
-
-static void report_failure(const run_settings *s, const load_name *name, const sim_text *script,
-                           run_result *out)
-{
-    sim_text usual = {0}, path = {0};
-    files_error error;
-    load_name found;
-    run_order_file(s->vary.found, name, &usual);
-    if (files_are_same(usual.at, name->path.at)) {
-        run_result_set(out, RUN_MISTAKES);
-        sim_text_put(&out->why, "a failing order would overwrite the scenario itself; choose "
-                                "another folder with --found");
-    } else if (files_write_finding(usual.at, script->at, NULL, &path, &error) &&
-               load_name_of(&found, path.at, path.at, &error)) {
-        /* The ".2" of a second file belongs to the name of its trace too. */
-        const char *number = path.at + usual.len - strlen(".scenario");
-        sim_text_clear(&found.short_name);
-        sim_text_format(&found.short_name, "found/%s%.*s", name->short_name.at,
-                        (int)(path.len - usual.len), number);
-        run_found(s, &found, out);
-        files_explain_finding(usual.at, path.at, NULL, &out->mistakes);
-        load_name_free(&found);
-    } else {
-        run_result_write_failed(out, name, &error);
-    }
-    sim_text_free(&usual);
-    sim_text_free(&path);
 }
 
 /* run_judge() repeats only a run that passes, and the search might not fail in its place. */
@@ -138,8 +73,8 @@ void run_each_order(const run_settings *s, load *l, const load_name *name, run_r
                                 "--option network=messages");
         break;
     case ORDERS_FAILS:
-        make_story(&result.script);
-        report_failure(s, name, &result.script, out);
+        run_report_found(s, name, &result.script, "fails in the order of",
+                         "one order of the messages fails", out);
         break;
     case ORDERS_STATE_LIMIT:
         report_limit(&result, "the state limit", "--max-states raises it", out);

@@ -36,6 +36,7 @@ typedef struct task {
 
 typedef struct shared_state { /* of one scenario, for all processes */
     uint64_t rerun;           /* that is under way */
+    uint64_t reach_runs;      /* so far */
     bool has_failed;
 } shared_state;
 
@@ -120,10 +121,14 @@ static run_settings settings_of(const batch *b, const task *t)
 static void run_task(const batch *b, task t, bool is_in_worker, run_result *out)
 {
     run_settings settings = settings_of(b, &t);
-    settings.announces = is_in_worker && b->announce && !settings.vary.every_order;
+    settings.announces = is_in_worker && b->announce && !run_searches(&settings);
+    settings.reach_runs = b->shared ? &b->shared[t.scenario].reach_runs : NULL;
     rerun_count_progress_at(b->shared ? &b->shared[t.scenario].rerun : NULL);
     run_one(&settings, &b->list->at[t.scenario],
-            settings.vary.every_order ? run_each_order : run_loaded, out);
+            settings.vary.every_order ? run_each_order
+            : settings.vary.reaches   ? run_reach
+                                      : run_loaded,
+            out);
 }
 
 /* What an engine prints goes with the scenario: into the report, if there is one. */
@@ -161,7 +166,7 @@ static void work(void *self, pool_message *message)
     }
     run_result r;
     /* After many runs, the reported one must also take its course in a new process. */
-    line_library_prefer(!b->settings->vary.every_order && !b->tallies);
+    line_library_prefer(!run_searches(b->settings) && !b->tallies);
     run_task(b, *t, true, &r);
     if (pool_failure_vanished())
         say_failure_vanished(b, &r);
@@ -330,13 +335,16 @@ static void describe(void *self, sim_text *line)
 {
     const batch *b = self;
     const uint64_t rerun = b->shared ? b->shared[b->reported].rerun : 0;
-    if (!rerun && !b->tallies && !pool_can_show_progress())
+    const uint64_t reach_runs = b->shared ? b->shared[b->reported].reach_runs : 0;
+    if (!rerun && !reach_runs && !b->tallies && !pool_can_show_progress())
         return; /* a plain run logs nothing */
     sim_text_format(line, "[%zu/%zu] %s", b->reported, b->list->n,
                     b->list->at[b->reported].short_name.at);
     const run_variations *range = &b->settings->vary;
     if (rerun)
         sim_text_format(line, ": it fails; searching for repairs, rerun %" PRIu64, rerun);
+    else if (reach_runs)
+        sim_text_format(line, ": searching for steps, run %" PRIu64, reach_runs);
     else if (b->tallies)
         sim_text_format(line, ": %" PRIu64 " of the seeds %" PRIu64 "..%" PRIu64 " are done",
                         b->tallies[b->reported].judgment.runs, range->first_seed,

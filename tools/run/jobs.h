@@ -17,7 +17,9 @@ typedef struct run_variations {
     uint64_t first_seed, last_seed;
     bool every_order;
     orders_options orders; /* the faults and the limits */
-    const char *found;     /* the folder for failing orders */
+    bool reaches;          /* then the seeds number the random runs, and has_seeds is false */
+    bool has_own_runs;     /* with that: the user has given their numbers */
+    const char *found;     /* the folder for the scenarios that a search writes */
 } run_variations;
 
 typedef struct run_settings {
@@ -39,6 +41,7 @@ typedef struct run_settings {
     bool annotate;         /* the annotated scenario takes the place of the report */
     bool explains_passes;  /* an expected violation gets a report too */
     bool skips_reruns;     /* the command's budget for them is spent */
+    bool offers_reach;     /* in this report, because no rerun has made the line hold */
     size_t position;       /* of the scenario in the list; the first always gets its reruns */
     const load_list *list; /* all scenarios of the command, or NULL */
     struct measure_plan *measure; /* or NULL; it says which engine each of them runs on */
@@ -46,7 +49,14 @@ typedef struct run_settings {
     bool (*may_rerun)(const struct run_settings *s);
     bool announces; /* set by run_all(): the parent wants the verdict before those reruns */
     const struct batch *batch;
+    volatile uint64_t *reach_runs; /* set by run_all(): for the progress line; or NULL */
 } run_settings;
+
+/* Whether a scenario gets many runs in one task. */
+static inline bool run_searches(const run_settings *s)
+{
+    return s->vary.every_order || s->vary.reaches;
+}
 
 typedef enum run_verdict {
     RUN_NOT_RUN, /* interrupted, or the disk was full before it came to it */
@@ -84,6 +94,7 @@ typedef struct run_result {
     bool is_trace_cut;               /* at the size that can be read */
     bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
     bool is_violation;
+    bool is_of_reach; /* RUN_PASSED then means "reached", and RUN_NO_PROGRESS "not reached" */
     uint32_t violated, violated_as_expected; /* as in run_judgment */
     bool follows_failure;            /* of a simpler combination of its sweep */
     sim_text measures;               /* for --measure: an array of sim_measure_value */
@@ -127,13 +138,18 @@ const char *run_verdict_name(run_verdict v); /* "passed", "failed", "no progress
 /* Appends the options that a command needs to make the same run, each after a blank. */
 void run_put_settings(const run_settings *s, sim_text *out);
 
-/* What is done with a file once it is loaded: run_loaded() or run_each_order(). */
+/* What is done with a file once it is loaded: run_loaded(), run_each_order() or run_reach(). */
 typedef void run_way(const run_settings *s, load *l, const load_name *name, run_result *out);
 /* Runs one scenario and writes what belongs below --out.  cmd_interrupted ends the run. */
 void run_one(const run_settings *s, const load_name *name, run_way *way, run_result *out);
-/* For a scenario that was loaded without mistakes: one ordinary run, or --every-order. */
+/* For a scenario that was loaded without mistakes: one ordinary run, or a search. */
 void run_loaded(const run_settings *s, load *l, const load_name *name, run_result *out);
 void run_each_order(const run_settings *s, load *l, const load_name *name, run_result *out);
+void run_reach(const run_settings *s, load *l, const load_name *name, run_result *out);
+/* Gives a failing flat scenario its story, writes it below --found, and reports its run.  In
+ * the verdict, `words` stand before its path.  `untitled` names a failure that has no name. */
+void run_report_found(const run_settings *s, const load_name *name, sim_text *script,
+                      const char *words, const char *untitled, run_result *out);
 /* For the parent of a worker that ended in the middle of a scenario: puts the cut trace in its
  * place, and removes what was made of an earlier one. */
 void run_keep_cut_trace(const run_settings *s, const load_name *name, pid_t worker);

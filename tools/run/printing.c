@@ -7,6 +7,13 @@
 
 enum { SWEEP_LINES_MAX = 10 };
 
+static const char *verdict_word(const run_result *r)
+{
+    if (!r->is_of_reach)
+        return run_verdict_name(r->verdict);
+    return r->verdict == RUN_PASSED ? "reached" : "not reached";
+}
+
 static void print_verdict(const run_printer *t, size_t i, const run_result *r)
 {
     if (t->quiet && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN ||
@@ -16,8 +23,8 @@ static void print_verdict(const run_printer *t, size_t i, const run_result *r)
     if (t->line && !r->why.len && !r->report.len && !has_remark &&
         (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
         return;
-    sim_text line = sim_text_formatted("%-11s  %s", run_verdict_name(r->verdict),
-                                       t->list->at[i].short_name.at);
+    sim_text line =
+        sim_text_formatted("%-11s  %s", verdict_word(r), t->list->at[i].short_name.at);
     if (r->verdict == RUN_PASSED && !r->why.len)
         sim_text_format(&line, "  (%" PRIu64 " expectation%s, %" PRIu64 " event%s)", r->expects,
                         sim_plural(r->expects), r->events, sim_plural(r->events));
@@ -89,7 +96,10 @@ void run_print_head(void *self, size_t i, const run_result *r)
 void run_print_result(void *self, size_t i, const run_result *r)
 {
     run_printer *t = self;
-    t->counts[r->verdict]++;
+    if (r->is_of_reach)
+        ++*(r->verdict == RUN_PASSED ? &t->reached : &t->not_reached);
+    else
+        t->counts[r->verdict]++;
     t->expects += r->expects;
     t->without_reruns += r->lacks_reruns;
     cmd_worsen(&t->code, r->code);
@@ -149,7 +159,13 @@ void run_print_summary(const run_printer *t, uint64_t us)
             "The budget for reruns was spent before the last %zu failure%s. Run one alone to "
             "see what would make it hold.\n",
             t->without_reruns, sim_plural(t->without_reruns));
-    printf("%zu passed, %zu failed", t->counts[RUN_PASSED], t->counts[RUN_FAILED]);
+    if (t->reached || t->not_reached) {
+        printf("%zu reached, %zu not reached", t->reached, t->not_reached);
+        add_count(t, RUN_PASSED, "passed");
+        add_count(t, RUN_FAILED, "failed");
+    } else {
+        printf("%zu passed, %zu failed", t->counts[RUN_PASSED], t->counts[RUN_FAILED]);
+    }
     add_count(t, RUN_NOT_APPLICABLE, "not applicable");
     add_count(t, RUN_NO_PROGRESS, "without progress");
     add_count(t, RUN_MISTAKES, "with mistakes");

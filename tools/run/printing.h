@@ -14,6 +14,7 @@ typedef struct run_printer {
     bool annotate;         /* standard output is for the scenarios, so verdicts go to stderr */
     int code;
     size_t counts[RUN_VERDICT_COUNT];
+    size_t reached, not_reached; /* these results are in no other count */
     uint64_t expects;
     size_t without_reruns; /* failures that came after the budget was spent */
     run_result head;       /* what is printed already of the next result */

@@ -162,12 +162,18 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
 {
     sim_text flat = {0};
     int code = read_flat(path, false, true, &flat);
+    if (c->seed && flat.len) {
+        sim_text seeded = {0};
+        search_write_with_seed(flat.at, *c->seed, &seeded);
+        sim_text_free(&flat);
+        flat = seeded;
+    }
     search_fold_repeats(flat.at, text);
     sim_text_free(&flat);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
     if (text->len)
         code = judge_without_long_circles(c, path, text, verdict);
-    if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED)
+    if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED || c->seed)
         return code;
     if (worker_judge_file(path, c->bugs, true, verdict) == RUN_COURSE_DIFFERS)
         *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, SEARCH_NOT_REPEATABLE);

@@ -166,6 +166,7 @@ void finding_improve(finding_example *e, const char *text, const search_verdict 
     e->site = verdict->site;
     e->guilty = verdict->guilty;
     e->reason = verdict->reason;
+    e->is_scripted = verdict->is_scripted;
     e->step = (shown_step){0};
 }
 

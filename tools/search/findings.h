@@ -45,6 +45,7 @@ typedef struct finding_example {
     search_crash_site site;
     search_guilty_step guilty;
     search_reason_proof reason;
+    bool is_scripted; /* as in search_verdict */
     finding_seeds seeds;
     shown_step step;   /* of a difference, in the run of `story` */
     bool is_from_file; /* it is a file of --known, and no run of a seed */

@@ -1,0 +1,398 @@
+/* reach.c - see reach.h.
+ *
+ * Most runs go on from where an earlier one has stood: at the start of a stage, or where many
+ * parts of its conditions held.  These ways are kept as they are, and many of them, because the
+ * shortest way to one stage can rule out the next. */
+#include "scenarios/search/scripts/reach.h"
+#include "scenarios/search/scripts/attempt.h"
+#include "scenarios/search/verdict.h"
+#include "sim/base/compare.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    ARRIVALS_MAX = 40,
+    APPROACHES_MAX = 128,
+    APPROACHES_ALIKE = 3,    /* that are kept with the same parts holding */
+    APPROACH_LINES_MAX = 48, /* after the start of its stage, on average */
+    TOURNAMENT = 4,
+    /* The built-in core is fast enough for more results to choose from, and a harder check. */
+    RESULTS = 3,
+    CORE_RESULTS = 12,
+    CORE_OTHER_SEEDS = 200,
+    TRIALS = 500, /* of one reduction */
+    CORE_TRIALS = 1500,
+    REDUCTIONS_PER_RESULT = 4, /* some give lines that fail with another seed */
+    RUNS_AFTER_RESULT = 200,   /* besides as many as it has taken */
+    LINES_ENOUGH = 1,          /* no other result is sought after one as short as this */
+};
+
+typedef struct approach {
+    script lines;
+    uint64_t parts;
+    bool is_used;
+} approach;
+
+typedef struct stage_ways {
+    script arrivals[ARRIVALS_MAX];
+    uint64_t arrivals_seen;
+    approach approaches[APPROACHES_MAX];
+} stage_ways;
+
+typedef struct search {
+    const reach_options *options;
+    reach_result *out;
+    bool is_core;
+    stage_ways **ways; /* for each stage; NULL until a run has waited there */
+    reach_attempt attempt;
+    sim_random random;
+    uint32_t watched_stage; /* at which the attempt has waited last */
+    size_t furthest_step;
+    uint32_t results, reductions;
+    uint64_t events, runs_max;
+    bool has_held;
+    bool engine_failed;   /* each further failure may take the engine's whole timeout */
+    const char *violated; /* while a failure is reduced: its invariant, or "" */
+    size_t last_step;     /* that the latest trial has run */
+} search;
+
+static bool is_stopped(const search *s)
+{
+    return s->options->stop && *s->options->stop;
+}
+
+/* ---- trials ------------------------------------------------------------------------------ */
+
+static bool meets_goal(search *s, const scenario_outcome *outcome)
+{
+    if (!s->violated)
+        return outcome->result == SCENARIO_PASSED;
+    return reach_is_broken(outcome) &&
+           strcmp(s->violated, outcome->violated ? outcome->violated : "") == 0;
+}
+
+/* Seed 0 is the scenario's own. */
+static sim *new_cluster(const search *s, const scenario *filled, uint32_t index)
+{
+    scenario_overrides over = s->options->over;
+    const uint64_t seed = (over.seed ? *over.seed : scenario_config(filled)->seed) + index;
+    scenario_diagnostics mistakes = {0};
+    over.seed = &seed;
+    sim *t = scenario_cluster(filled, &over, &mistakes);
+    scenario_diagnostics_free(&mistakes);
+    return t;
+}
+
+static bool run_filled(search *s, const scenario *filled, const script *lines, uint32_t seed,
+                       bool *idle)
+{
+    sim *t = new_cluster(s, filled, seed);
+    if (!t)
+        return false;
+    scenario_outcome outcome;
+    scenario_stepper *r =
+        scenario_stepper_new(filled, t, s->options->stop, idle != NULL, &outcome);
+    size_t step = 0;
+    while (r && step < scenario_steps_n(filled) && scenario_stepper_run(r, step))
+        step++;
+    bool meets = meets_goal(s, &outcome);
+    for (size_t i = 0; i < lines->n; i++) {
+        const size_t own = reach_step_of(&s->out->stages, lines, i);
+        const bool is_idle = own > step || (outcome.skipped && outcome.skipped[own]);
+        if (idle)
+            idle[i] = is_idle;
+        else
+            meets &= !is_idle;
+    }
+    s->last_step = step;
+    s->events += sim_seq(t);
+    scenario_outcome_free(&outcome);
+    sim_free(t);
+    return meets;
+}
+
+static bool trial(void *self, const script *lines, uint32_t seed, bool *idle)
+{
+    search *s = self;
+    scenario *filled = is_stopped(s) ? NULL : reach_stages_fill(&s->out->stages, lines);
+    const bool meets = filled && run_filled(s, filled, lines, seed, idle);
+    if (filled)
+        scenario_free(filled);
+    return meets;
+}
+
+static bool reduce(search *s, script *lines, uint32_t seeds_n)
+{
+    const reach_stages *stages = &s->out->stages;
+    script_reduction job = {.trial = trial,
+                            .self = s,
+                            .seeds_n = seeds_n,
+                            .trials_left = s->is_core ? CORE_TRIALS : TRIALS,
+                            .nodes = sim_first_nodes(scenario_config(stages->scenario)->nodes),
+                            .conditions =
+                                s->violated ? &(script_conditions){0} : &stages->conditions};
+    return script_reduce(&job, lines);
+}
+
+/* ---- results ----------------------------------------------------------------------------- */
+
+static bool holds_with_other_seeds(search *s, const script *lines)
+{
+    const uint32_t end = SCRIPT_SEEDS + (s->is_core ? CORE_OTHER_SEEDS : SCRIPT_OTHER_SEEDS);
+    for (uint32_t seed = SCRIPT_SEEDS; seed < end; seed++)
+        if (!trial(s, lines, seed, NULL))
+            return false;
+    return true;
+}
+
+static void take_success(search *s, script *lines)
+{
+    reach_result *out = s->out;
+    s->has_held = true;
+    if (!reduce(s, lines, SCRIPT_SEEDS))
+        return;
+    s->reductions++;
+    if (!s->results || script_cost(lines) < script_cost(&out->lines)) {
+        if (!holds_with_other_seeds(s, lines))
+            return;
+        script_copy(&out->lines, lines);
+    }
+    if (!s->results++)
+        s->runs_max = (2 * out->runs) + RUNS_AFTER_RESULT;
+}
+
+/* Without the expectations and all after the failure, it passes once the bug is fixed. */
+static void write_failure(search *s, const script *lines, sim_text *out)
+{
+    scenario *filled = reach_stages_fill(&s->out->stages, lines);
+    const sim_config *config = scenario_config(filled);
+    sim_text setup = {0};
+    run_filled(s, filled, lines, 0, NULL);
+    scenario_write_setup(filled, &s->options->over, &setup);
+    script_write_line(&(script_line){.text = setup.at}, config, out);
+    for (size_t i = 0; i <= s->last_step && i < scenario_steps_n(filled); i++) {
+        const scenario_step step = scenario_step_at(filled, i);
+        if (step.kind == SCENARIO_STEP_OBSERVE)
+            continue;
+        script_write_line(&(script_line){.text = step.text}, config, out);
+        sim_text_char(out, '\n');
+    }
+    sim_text_free(&setup);
+    scenario_free(filled);
+}
+
+/* A `timeout` can move the clock past a leader's timer, which breaks its lease through no fault
+ * of the engine.  Such a run only counts as one that has missed its goal. */
+static void take_failure(search *s, script *lines, const char *violated)
+{
+    s->violated = violated;
+    if (reduce(s, lines, 1)) {
+        search_verdict verdict;
+        write_failure(s, lines, &s->out->failure);
+        search_judge(&(search_trial){.text = s->out->failure.at}, &verdict);
+        if (verdict.excuse == EXCUSE_TIMER)
+            sim_text_clear(&s->out->failure);
+    }
+    s->violated = NULL;
+}
+
+/* ---- ways to go on from ------------------------------------------------------------------ */
+
+static uint64_t below(search *s, uint64_t n)
+{
+    return sim_random_between(&s->random, 0, n - 1);
+}
+
+/* Each way has the same chance to be among those that are kept. */
+static void keep_arrival(search *s, const reach_attempt *a)
+{
+    if (!s->ways[a->stage])
+        s->ways[a->stage] = sim_alloc(sizeof **s->ways);
+    stage_ways *ways = s->ways[a->stage];
+    const uint64_t seen = ways->arrivals_seen++;
+    const uint64_t slot = seen < ARRIVALS_MAX ? seen : below(s, seen + 1);
+    if (slot >= ARRIVALS_MAX)
+        return;
+    script *kept = &ways->arrivals[slot];
+    script_copy(kept, &a->lines);
+    while (kept->n && kept->at[kept->n - 1].stage == a->stage)
+        kept->n--;
+}
+
+static void keep_approach(search *s, const reach_attempt *a)
+{
+    const uint64_t parts = reach_attempt_parts(a);
+    const uint64_t slot = sim_random_key(parts * APPROACHES_ALIKE, below(s, APPROACHES_ALIKE));
+    approach *kept = &s->ways[a->stage]->approaches[slot % APPROACHES_MAX];
+    const bool is_better = kept->parts == parts ? a->lines.n <= kept->lines.n + 1
+                                                : sim_count(parts) >= sim_count(kept->parts);
+    if ((kept->is_used && !is_better) || a->lines.n > (a->stage + 1UL) * APPROACH_LINES_MAX)
+        return;
+    script_copy(&kept->lines, &a->lines);
+    kept->parts = parts;
+    kept->is_used = true;
+}
+
+static void watch(void *self, const reach_attempt *a)
+{
+    search *s = self;
+    if (a->stage != s->watched_stage)
+        keep_arrival(s, a);
+    s->watched_stage = a->stage;
+    keep_approach(s, a);
+}
+
+/* Mostly the furthest one. */
+static uint32_t draw_stage(search *s)
+{
+    uint32_t n = 0;
+    for (size_t i = 0; i < s->out->stages.n; i++)
+        n += s->ways[i] != NULL;
+    uint64_t skipped = below(s, 3) ? n - 1 : below(s, n);
+    uint32_t stage = 0;
+    while (!s->ways[stage] || skipped--)
+        stage++;
+    return stage;
+}
+
+static const approach *draw_approach(search *s, const stage_ways *ways)
+{
+    const approach *used[APPROACHES_MAX];
+    const approach *best = NULL;
+    size_t n = 0;
+    for (size_t i = 0; i < APPROACHES_MAX; i++)
+        if (ways->approaches[i].is_used)
+            used[n++] = &ways->approaches[i];
+    for (uint64_t round = n ? 1 + below(s, (uint64_t)2 * TOURNAMENT) : 0; round; round--) {
+        const approach *drawn = used[below(s, n)];
+        best = !best || sim_count(drawn->parts) > sim_count(best->parts) ? drawn : best;
+    }
+    return best;
+}
+
+static void go_to_start(search *s)
+{
+    const stage_ways *ways = s->ways[draw_stage(s)];
+    const approach *near = below(s, 3) ? draw_approach(s, ways) : NULL;
+    const script *lines =
+        near ? &near->lines
+             : &ways->arrivals[below(s, sim_min(ways->arrivals_seen, ARRIVALS_MAX))];
+    reach_attempt_repeat(&s->attempt, lines,
+                         near && !below(s, 3) ? below(s, lines->n + 1) : lines->n);
+}
+
+/* ---- the whole --------------------------------------------------------------------------- */
+
+static void make_attempt(search *s, uint64_t number)
+{
+    reach_attempt *a = &s->attempt;
+    s->random = sim_random_stream(number, 0, 0);
+    if (!reach_attempt_begin(a, &s->options->over, s->options->stop))
+        return;
+    go_to_start(s);
+    s->watched_stage = a->state == REACH_WAITING && s->ways[a->stage] ? a->stage : UINT32_MAX;
+    reach_attempt_wander(a, &s->random);
+    reach_attempt_conclude(a);
+    sim_text violated = sim_text_of(a->outcome.violated ? a->outcome.violated : "");
+    s->engine_failed |= a->state == REACH_BROKEN && !a->outcome.violated;
+    s->events += sim_seq(a->cluster);
+    s->furthest_step = sim_max(s->furthest_step, a->step);
+    reach_attempt_end(a);
+    if (a->state == REACH_PASSED)
+        take_success(s, &a->lines);
+    else if (a->state == REACH_BROKEN && !s->out->failure.len)
+        take_failure(s, &a->lines, violated.at);
+    sim_text_free(&violated);
+}
+
+static bool is_over(const search *s)
+{
+    const reach_result *out = s->out;
+    const uint32_t wanted = s->is_core ? CORE_RESULTS : RESULTS;
+    return is_stopped(s) || (out->failure.len && s->engine_failed) || s->results >= wanted ||
+           s->reductions >= wanted * REDUCTIONS_PER_RESULT ||
+           (s->results && (out->lines.n <= LINES_ENOUGH || out->runs >= s->runs_max)) ||
+           (s->options->events_max && s->events >= s->options->events_max);
+}
+
+static uint32_t line_of_step(const scenario *s, size_t step)
+{
+    scenario_origin origin;
+    scenario_origin_of(s, step, &origin);
+    return origin.event_line;
+}
+
+static void conclude(const search *s)
+{
+    reach_result *out = s->out;
+    const reach_stages *stages = &out->stages;
+    out->verdict = is_stopped(s)      ? REACH_STOPPED
+                   : out->failure.len ? REACH_FOUND_FAILURE
+                   : s->results       ? REACH_REACHED
+                   : s->has_held      ? REACH_NEEDS_LUCK
+                                      : REACH_NOT_REACHED;
+    if (out->verdict != REACH_NOT_REACHED)
+        return;
+    out->first_line = out->last_line = line_of_step(stages->scenario, s->furthest_step);
+    for (const reach_stage *stage = stages->at; stage < stages->at + stages->n; stage++)
+        if (stage->first == s->furthest_step)
+            out->last_line = line_of_step(stages->scenario, stage->end - 1);
+}
+
+/* False: the scenario alone does not come to a stage that fails. */
+static bool find_first_stage(search *s)
+{
+    reach_attempt *a = &s->attempt;
+    if (!reach_attempt_begin(a, &s->options->over, s->options->stop))
+        return false;
+    reach_attempt_conclude(a);
+    if (a->state == REACH_WAITING)
+        keep_arrival(s, a);
+    s->furthest_step = a->step;
+    reach_attempt_end(a);
+    return a->state == REACH_WAITING;
+}
+
+static void free_ways(stage_ways *ways)
+{
+    for (size_t i = 0; ways && i < ARRIVALS_MAX; i++)
+        script_free(&ways->arrivals[i]);
+    for (size_t i = 0; ways && i < APPROACHES_MAX; i++)
+        script_free(&ways->approaches[i].lines);
+    free(ways);
+}
+
+void reach_search(const scenario *subject, const reach_options *options, reach_result *out)
+{
+    *out = (reach_result){.verdict = REACH_NOT_SEARCHED};
+    reach_stages_find(subject, &out->stages);
+    search s = {.options = options,
+                .out = out,
+                .is_core = scenario_config(subject)->engine == &sim_engine_native,
+                .ways = (stage_ways **)sim_alloc((out->stages.n + 1) * sizeof(void *)),
+                .attempt = {.stages = &out->stages, .watch = watch, .self = &s}};
+    if (find_first_stage(&s)) {
+        for (uint64_t number = options->first_run; !is_over(&s); number++) {
+            out->runs++;
+            if (options->progress)
+                *options->progress = out->runs;
+            make_attempt(&s, number);
+            if (number == options->last_run)
+                break;
+        }
+        conclude(&s);
+    }
+    for (size_t i = 0; i < out->stages.n; i++)
+        free_ways(s.ways[i]);
+    free((void *)s.ways);
+    reach_attempt_free(&s.attempt);
+}
+
+void reach_result_free(reach_result *result)
+{
+    reach_stages_free(&result->stages);
+    script_free(&result->lines);
+    sim_text_free(&result->failure);
+}

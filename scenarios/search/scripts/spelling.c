@@ -1,0 +1,262 @@
+/* spelling.c - see spelling.h. */
+#include "scenarios/search/scripts/spelling.h"
+#include "scenarios/lang/stepper.h"
+#include "sim/base/memory.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { LINES_MAX = 4000, EVENTS_MAX = 100000, FIELDS_MAX = 12 };
+
+typedef struct field {
+    const char *name;
+    sim_field_kind kind;
+    sim_entry_id value; /* only a point has a term */
+} field;
+
+typedef struct flight {
+    uint64_t id;
+    script_line line; /* its link, its type and its cause */
+    field fields[FIELDS_MAX];
+    uint32_t fields_n;
+} flight;
+
+typedef struct speller {
+    const scenario *scenario;
+    sim_arena *arena;
+    script *out;
+    bool holds_disks, has_begun, is_lossy;
+    bool spells; /* the current command */
+    volatile bool stop;
+    uint64_t newest_request;
+    struct { /* for each event, the line that has led to it */
+        uint32_t *at;
+        size_t n, capacity;
+    } causes;
+    struct { /* the oldest first */
+        flight *at;
+        size_t n, capacity;
+    } flights;
+} speller;
+
+static void add_line(speller *w, script_line line)
+{
+    line.id = (uint32_t)w->out->n + 1;
+    script_add(w->out, line);
+    w->causes.at[w->causes.n - 1] = line.id;
+}
+
+/* Takes the text, with or without a newline. */
+static void add_text(speller *w, sim_text text, bool is_fixed)
+{
+    text.len -= text.at[text.len - 1] == '\n';
+    add_line(w, (script_line){.text = sim_arena_text(w->arena, text.at, text.len),
+                              .is_fixed = is_fixed});
+    sim_text_free(&text);
+}
+
+/* ---- messages ---------------------------------------------------------------------------- */
+
+static void add_field(void *self, const sim_field *f)
+{
+    flight *own = self;
+    field kept = {f->name, f->kind, {.index = f->kind == SIM_FIELD_ENTRIES ? f->n : f->number}};
+    if (f->kind == SIM_FIELD_POINT)
+        kept.value = f->point;
+    if (own->fields_n < FIELDS_MAX &&
+        (f->kind == SIM_FIELD_NUMBER || f->kind == SIM_FIELD_POINT ||
+         f->kind == SIM_FIELD_YESNO || f->kind == SIM_FIELD_ENTRIES))
+        own->fields[own->fields_n++] = kept;
+}
+
+static void add_flight(speller *w, const sim_event *e, uint64_t id)
+{
+    const sim_message *m = e->as.message.message;
+    flight own = {.id = id,
+                  .line = {.node = m->from,
+                           .to = m->to,
+                           .type = (uint8_t)m->type,
+                           .cause = w->causes.at[w->causes.n - 1]}};
+    add_field(&own, &(sim_field){.name = "term", .number = m->term});
+    sim_message_describe(scenario_config(w->scenario)->engine, m, add_field, &own);
+    SIM_LIST_ADD(&w->flights, own);
+}
+
+/* The first field in which it differs from a message of the same link and type, or -1. */
+static int difference(const flight *a, const flight *b)
+{
+    if (a->line.node != b->line.node || a->line.to != b->line.to ||
+        a->line.type != b->line.type)
+        return -1;
+    for (uint32_t i = 0; i < a->fields_n && i < b->fields_n; i++)
+        if (a->fields[i].value.index != b->fields[i].value.index ||
+            a->fields[i].value.term != b->fields[i].value.term)
+            return (int)i;
+    return -1;
+}
+
+static const char *selecting_fields(const speller *w, const flight *own)
+{
+    bool is_needed[FIELDS_MAX] = {0};
+    for (const flight *older = w->flights.at; older < own; older++)
+        if (difference(own, older) >= 0)
+            is_needed[difference(own, older)] = true;
+    sim_text text = {0};
+    for (uint32_t i = 0; i < own->fields_n; i++) {
+        const field *f = &own->fields[i];
+        if (!is_needed[i])
+            continue;
+        if (f->kind == SIM_FIELD_YESNO)
+            sim_text_format(&text, " %s %s", f->name, f->value.index ? "yes" : "no");
+        else
+            sim_text_format(&text, " %s %" PRIu64, f->name, f->value.index);
+        if (f->kind == SIM_FIELD_POINT)
+            sim_text_format(&text, "@%" PRIu64, f->value.term);
+    }
+    const char *kept = text.len ? sim_arena_text(w->arena, text.at, text.len) : NULL;
+    sim_text_free(&text);
+    return kept;
+}
+
+/* A cut link loses its messages in manual mode too. */
+static void end_flight(speller *w, const sim_event *e)
+{
+    flight *own = w->flights.at;
+    flight *end = own + w->flights.n;
+    while (own < end && own->id != e->as.message.id)
+        own++;
+    if (own == end)
+        return;
+    const bool is_delivery = e->kind == SIM_EVENT_DELIVER;
+    const sim_drop why = e->as.message.drop;
+    if (is_delivery ? w->spells
+                    : why == SIM_DROP_LOSSY || (w->spells && why == SIM_DROP_CRASHED)) {
+        script_line line = own->line;
+        line.verb = is_delivery ? SCRIPT_DELIVER : SCRIPT_DROP;
+        line.text = selecting_fields(w, own);
+        add_line(w, line);
+    }
+    memmove(own, own + 1, (size_t)(end - own - 1) * sizeof *own);
+    w->flights.n--;
+}
+
+/* ---- commands ---------------------------------------------------------------------------- */
+
+static void take_command(speller *w, const sim_event *e)
+{
+    const sim_verb verb = e->as.command.verb_id;
+    if (verb == SIM_VERB_OPTION)
+        return;
+    if (w->holds_disks && !w->has_begun)
+        add_line(w, (script_line){.verb = SCRIPT_HOLD_DISKS});
+    w->has_begun = true;
+    w->is_lossy |= verb == SIM_VERB_LINK && e->as.command.loss;
+    const bool settles =
+        verb == SIM_VERB_SETTLE || verb == SIM_VERB_ELECT || verb == SIM_VERB_CONVERGE;
+    w->spells = verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER ||
+                (settles && (w->is_lossy || w->holds_disks));
+    const bool names_node =
+        e->as.command.node && (verb == SIM_VERB_ELECT || verb == SIM_VERB_TIMEOUT);
+    w->causes.at[w->causes.n - 1] = 0;
+    if (w->spells || verb == SIM_VERB_LINK || verb == SIM_VERB_LOAD)
+        return;
+    if (verb == SIM_VERB_LET && e->as.command.name && e->as.command.on)
+        add_text(w, sim_text_formatted("let %s = %s", e->as.command.name, e->as.command.on),
+                 false);
+    else if (names_node)
+        add_line(w,
+                 (script_line){.verb = verb == SIM_VERB_ELECT ? SCRIPT_ELECT : SCRIPT_TIMEOUT,
+                               .node = e->as.command.node});
+    else
+        add_text(w, sim_text_of(e->as.command.head.text), false);
+}
+
+static void take_request(speller *w, const sim_event *e)
+{
+    const char *node = e->node ? scenario_config(w->scenario)->names[e->node - 1] : NULL;
+    const bool is_new = e->as.request.id > w->newest_request;
+    w->newest_request = is_new ? e->as.request.id : w->newest_request;
+    if (!w->spells || !node)
+        return;
+    if (is_new && e->as.request.command) {
+        sim_text head =
+            sim_text_formatted("%s %s", e->as.request.linearizable ? "read" : "propose", node);
+        sim_text line = {0};
+        scenario_write_quoted(
+            head.at, sim_arena_text(w->arena, e->as.request.command, e->as.request.command_len),
+            &line);
+        add_text(w, line, false);
+        sim_text_free(&head);
+    } else if (!is_new && e->as.request.name) {
+        add_text(w, sim_text_formatted("retry %s to %s", e->as.request.name, node), false);
+    }
+}
+
+/* Conditions count events from the start of their section. */
+static void take_section(speller *w, const sim_event *e)
+{
+    uint32_t n = 0;
+    const scenario_section *sections = scenario_sections(w->scenario, &n);
+    for (uint32_t i = 0; i < n; i++) {
+        if (sections[i].line != e->line || !scenario_names_section(w->scenario, i))
+            continue;
+        sim_text line = {0};
+        scenario_write_quoted(sections[i].prepare ? "prepare" : "section", sections[i].title,
+                              &line);
+        add_text(w, line, true);
+        return;
+    }
+}
+
+static void observe(void *self, const sim_event *e)
+{
+    speller *w = self;
+    w->stop |= w->out->n > LINES_MAX || e->seq > EVENTS_MAX;
+    while (w->causes.n < e->seq)
+        SIM_LIST_ADD(&w->causes, 0);
+    const uint32_t cause = e->cause < e->seq ? w->causes.at[e->cause] : 0;
+    SIM_LIST_ADD(&w->causes, cause);
+    if (e->kind == SIM_EVENT_COMMAND)
+        take_command(w, e);
+    else if (e->kind == SIM_EVENT_SECTION)
+        take_section(w, e);
+    else if (e->kind == SIM_EVENT_SEND)
+        add_flight(w, e, e->as.message.id);
+    else if (e->kind == SIM_EVENT_DUPLICATE)
+        add_flight(w, e, e->as.message.copy);
+    else if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP)
+        end_flight(w, e);
+    else if (e->kind == SIM_EVENT_REQUEST)
+        take_request(w, e);
+    else if (e->kind == SIM_EVENT_TIMER && w->spells && e->as.timer.timer != SIM_TIMER_WAKE)
+        add_line(w, (script_line){.verb = e->as.timer.timer == SIM_TIMER_ELECTION
+                                              ? SCRIPT_TIMEOUT
+                                              : SCRIPT_HEARTBEAT,
+                                  .node = e->node});
+    else if (e->kind == SIM_EVENT_DISK && e->as.disk.op_id == SIM_DISK_OP_DURABLE &&
+             w->holds_disks && w->spells)
+        add_line(w, (script_line){.verb = SCRIPT_SYNC, .node = e->node, .cause = cause});
+}
+
+bool script_spell(const scenario *s, const scenario_overrides *over, bool holds_disks,
+                  sim_arena *arena, script *out)
+{
+    speller w = {.scenario = s, .arena = arena, .out = out, .holds_disks = holds_disks};
+    scenario_overrides watched = *over;
+    watched.observers = &(sim_observer){observe, &w};
+    watched.observers_n = 1;
+    scenario_diagnostics mistakes = {0};
+    sim *t = scenario_cluster(s, &watched, &mistakes);
+    const bool has_run = t != NULL;
+    if (t) {
+        scenario_outcome outcome;
+        scenario_run(s, t, &w.stop, &outcome);
+        scenario_outcome_free(&outcome);
+        sim_free(t);
+    }
+    scenario_diagnostics_free(&mistakes);
+    free(w.causes.at);
+    free(w.flights.at);
+    return has_run && !w.stop;
+}

@@ -1,0 +1,202 @@
+"""`run --reach` adds the steps with which a scenario's expectations hold."""
+
+import re
+import signal
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+from harness import PROGRAM, needs_bugs
+
+THREE_LOGS = """cluster 5
+elect n1
+propose n1 "add 1"
+expect n1 last 2@1 and n2 last 2@2 and n3 last 2@3
+"""
+IMPOSSIBLE = THREE_LOGS.replace("cluster 5", "cluster 3")
+COPY = "found/x-reached.scenario"
+HONEST = {"timeout", "heartbeat", "elect", "propose", "settle", "converge", "deliver", "drop"}
+HONEST |= {"isolate", "heal", "crash", "restart", "snapshot"}
+
+
+def run(t, text, *options):
+    return t.wavetank("run", "--reach", *options, t.write("x.scenario", text.replace("; ", "\n")))
+
+
+def reach(t, text, *options):
+    """The added lines.  The copy is the original with these, and passes with other seeds."""
+    out = run(t, text, *options).expect(0, out=["reached      x  ", "holds with 20 seeds"]).out
+    copy = t.lines(COPY)[:-1]  # the last line has its checksum
+    added = {int(n): line for n, line in re.findall(r"^ *(\d+) \+ (.*)", out, re.M)}
+    assert f" {len(added)} line" in out
+    assert all(copy[number - 1] == line for number, line in added.items())
+    assert [x for n, x in enumerate(copy, 1) if n not in added] == t.lines("x.scenario")
+    assert t.read("x.scenario") == text.replace("; ", "\n")
+    assert {line.split()[0] for line in added.values()} <= HONEST
+    t.wavetank("run", "--seeds", "1001..1020", *options, COPY).expect(0)
+    return list(added.values())
+
+
+@pytest.mark.slow
+def test_three_different_logs_take_about_five_lines(t):
+    assert len(reach(t, THREE_LOGS)) <= 6
+
+
+@pytest.mark.slow
+def test_the_same_command_gives_the_same_file(t):
+    reach(t, "cluster 3; expect n1 n2 leader")
+    run(t, "cluster 3; expect n1 n2 leader", "--found", "again").expect(0)
+    assert t.read("again/x-reached.scenario") == t.read(COPY)
+
+
+def test_the_added_lines_are_printed_in_their_place(t):
+    text = 'cluster 3; elect n1; remove n3; expect n1 config n1 n2; note "Rolled back."; '
+    out = run(t, text + "expect n1 config n1 n2 n3").expect(0, out="1 reached, 0 not reached").out
+    shown = '    5 | note "Rolled back."\n    6 + elect n2\n    7 | expect n1 config n1 n2 n3\n'
+    assert f"{COPY}:\n{shown}" in out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("text", [
+    "cluster 3; expect n2 leader; expect n3 crashed",
+    "cluster 3; elect n1; expect n2 term 7 leader or n3 candidate term 2",
+    "cluster 3; elect n1; expect event snapshot n3 op installed",
+    "cluster 3; app kv; elect n1; expect n1 commit 3 and others last at most 3",
+    "cluster 3; option pre_vote on; option check_quorum on; elect n1; expect n1 n2 leader",
+    "cluster 3; elect n1; crash n3; expect n3 follows n2",
+    "cluster 3; repeat 2; expect n2 leader; end",
+])  # fmt: skip
+def test_a_situation_is_reached(t, text):
+    assert len(reach(t, text)) <= 8
+
+
+@pytest.mark.slow
+def test_the_way_to_one_stage_leaves_room_for_the_next(t):
+    """`elect n2` alone would let n1 learn of it, and n1 would then refuse the write."""
+    text = 'cluster 3; elect n1; expect n2 leader; propose n1 "add 1" as w; expect w pending'
+    assert reach(t, text) != ["elect n2"]
+
+
+@pytest.mark.slow
+def test_names_sites_sections_and_comments_stay(t):
+    text = """scenario "Two \\$ leaders"
+cluster ann bob cy
+site east ann
+site west bob cy
+prepare "A leader"
+  elect east   # the first
+figure "A second one"
+  # Both believe that they lead.
+  expect leader west and ann leader
+  expect event role to leader 1 times
+"""
+    added = reach(t, text)
+    assert all(line.startswith("  ") for line in added)
+    assert f'figure "A second one"\n{added[0]}\n' in t.read(COPY)
+    assert "lead.\n  expect leader west" in t.read(COPY)
+
+
+def test_the_copy_finds_the_included_file(t):
+    t.write("lib/common.inc", "define leads n\n  expect $n leader\nend\n")
+    t.write("tests/x.scenario", 'include "../lib/common.inc"  # shared\ncluster 3\nleads n2\n')
+    t.wavetank("run", "--reach", "--found", "a/b", "tests/x.scenario").expect(0, out="+ elect n2")
+    copy = "a/b/tests/x-reached.scenario"
+    assert t.lines(copy)[0] == 'include "../../../lib/common.inc"  # shared'
+    t.wavetank("run", copy).expect(0)
+
+
+def test_what_holds_already_writes_nothing(t):
+    run(t, "cluster 3; elect n1; expect n1 leader").expect(0, out="it holds already")
+    assert not t.exists("found")
+
+
+@pytest.mark.slow
+def test_a_miss_gives_the_bounds_of_the_search(t):
+    told = "not reached  x  line 4 held in none of 3,000 runs; it may still be possible"
+    run(t, IMPOSSIBLE).expect(3, out=[told, "up to 24 random moves"], not_out="impossible")
+    assert not t.exists("found")
+
+
+def test_the_seeds_number_the_runs(t):
+    text = "cluster 3; expect n1 leader; expect n1 follower"
+    run(t, text, "--seeds", "5..24").expect(3, out="lines 2 to 3 held together in none of 20 runs")
+
+
+@pytest.mark.slow
+def test_lines_that_need_a_seed_are_not_written(t):
+    text = "cluster 3; let x = any all; expect x candidate term 1 and others term 0"
+    run(t, text, "--seeds", "1..200").expect(3, out="with every seed in none of 200 runs")
+    assert not t.exists("found")
+
+
+@pytest.mark.slow
+def test_a_violation_on_the_way_is_saved(t):
+    needs_bugs(t)
+    told = "fails on the way, in found/x.scenario"
+    run(t, IMPOSSIBLE, "--bug", "vote_twice").expect(1, out=[told, "Election Safety"])
+    t.wavetank("run", "found/x.scenario").expect(1, out="Election Safety is violated")
+    t.write("fixed.scenario", t.read("found/x.scenario").replace("bug vote_twice\n", "tolerant\n"))
+    t.wavetank("run", "fixed.scenario").expect(0)
+
+
+@pytest.mark.slow
+def test_a_violation_does_not_cost_the_result(t):
+    needs_bugs(t)
+    out = ["fails on the way", "Other steps reach the situation", COPY]
+    run(t, THREE_LOGS, "--bug", "vote_by_length").expect(1, out=out)
+    t.wavetank("run", "--bug", "vote_by_length", COPY).expect(0)
+
+
+@pytest.mark.slow
+def test_an_expected_violation_is_a_situation_too(t):
+    needs_bugs(t)
+    reach(t, 'cluster 3; bug vote_twice; expect violation "Election Safety"')
+
+
+@pytest.mark.parametrize(("text", "reason"), [
+    ("with cluster 3; expect leader", "has 'with'"),
+    ("cluster 3; option network tcp; expect leader", "option network tcp"),
+])  # fmt: skip
+def test_what_steps_cannot_drive_is_refused(t, text, reason):
+    run(t, text).expect(2, out=["--reach cannot search", reason])
+
+
+@pytest.mark.parametrize(
+    "text", ["heartbeat n1; expect leader", "repeat 2; settle; expect leader; end"]
+)
+def test_another_failure_gets_the_ordinary_report(t, text):
+    assert not run(t, "cluster 3; " + text).expect(1, out="What next").out.count("--reach")
+    assert not t.exists("found")
+
+
+def test_an_edited_copy_is_kept(t):
+    run(t, "cluster 3; expect leader").expect(0)
+    t.write(COPY, "# mine\n" + t.read(COPY))
+    run(t, "cluster 3; expect n2 leader").expect(0, err="found/x-reached.2.scenario")
+    assert t.lines(COPY)[0] == "# mine"
+
+
+def test_it_does_not_go_with_other_ways_to_run(t):
+    run(t, THREE_LOGS, "--every-order").expect(2, err="--reach cannot be combined with")
+
+
+@pytest.mark.slow
+def test_it_works_on_a_library(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    added = reach(t, "cluster 3; expect n2 leader", "--engine", "python3 mine/main.py")
+    assert added == ["elect n2"]
+
+
+@pytest.mark.slow
+def test_an_interrupt_ends_the_search(t):
+    """The first scenario's trace shows that the program has come to its searches."""
+    t.write("a.scenario", "cluster 1\n")
+    t.write("x.scenario", IMPOSSIBLE)
+    command = [PROGRAM, "run", "-j2", "--reach", "--seeds", "1..999999999", "."]
+    with subprocess.Popen(command, cwd=t.folder, stdout=subprocess.PIPE, text=True) as search:
+        while not Path(t.path("out/metadata/a.json")).exists() and search.poll() is None:
+            time.sleep(0.01)
+        search.send_signal(signal.SIGINT)
+        search.communicate()
+    assert search.returncode == 130 and not t.exists("found")
