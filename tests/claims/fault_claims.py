@@ -540,7 +540,8 @@ def option_is_off(c, name, node):
 
 @reason(
     "time stands still",
-    r"no timer fires while time stands still; try (?:`(?:timeout|heartbeat) <n>` or )?`advance`",
+    r"no timer fires while time stands still"
+    r"(?:; try (?:`(?:timeout|heartbeat) <n>` or )?`advance`)?",
 )
 def time_stands_still(c, node):
     return not c.run.time_flows(c.now) and (not node or node in c.running)

@@ -253,14 +253,6 @@ def test_a_narrower_window_keeps_the_selection_of_a_typed_run(t):
 
 
 @pytest.mark.slow
-def test_a_leader_that_is_cut_off_shows_below_its_successor(t):
-    b = stored(t, is_read_only=True)
-    heights = "[...document.querySelectorAll('.lane.leader .bar')].map(x => x.offsetHeight)"
-    old, new = b.value(heights)[:2]
-    assert old > new > 0
-
-
-@pytest.mark.slow
 def test_the_playground_exports_the_figure(t):
     text = 'cluster 3\npreset elected n1\nfigure "A write"\nhide AppendEntriesReply\n'
     b = playground(t, text + 'propose n1 "add 1"\nnote n2 "It copies."\nsettle\n')

@@ -88,6 +88,7 @@ def read_diagrams(text, nodes):
         i
         for i, line in enumerate(lines)
         if set(nodes) <= set(line.split()) and re.fullmatch(r"[\w \-]+", line)
+        and lines.count(line) > 1
     ]
     diagrams, start = [], 0
     for top, bottom in zip(edges[::2], edges[1::2], strict=True):
