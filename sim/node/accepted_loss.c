@@ -64,7 +64,8 @@ static uint64_t held_on_disk(const sim *t, const sim_node *n)
 
 uint64_t sim_writes_on_no_disk(const sim *t)
 {
-    const sim_set forced_out = sim_check_forced_out(t->check);
+    /* A violation has told of that loss already. */
+    const sim_set forced_out = t->violation.invariant ? 0 : sim_check_forced_out(t->check);
     if (!sim_check_has_lost_data(t->check) && !forced_out)
         return 0;
     uint64_t held = 0;

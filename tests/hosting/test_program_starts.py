@@ -5,7 +5,8 @@ import pytest
 # It notes each call under the number of its process.  $FAULT runs before each `start`.
 ENGINE = """#!/bin/sh
 echo >>starts
-number=$(($(wc -l <starts)))
+number=1
+until mkdir process$number 2>/dev/null; do number=$((number + 1)); done
 while read -r line; do
     echo "$line" >>calls$number
     case $line in

@@ -205,7 +205,8 @@ figure "F"
 
 
 def test_no_gap_stands_for_a_flight(t):
-    start = 'cluster 3\noption latency 30ms..30ms\noption heartbeat 140ms\npreset elected n1\nfigure "F"\n'
+    start = "cluster 3\noption latency 30ms..30ms\noption heartbeat 140ms\n"
+    start += 'preset elected n1\nfigure "F"\n'
     for rest, gaps in (
         ('propose n1 "add 1" as x\nawait x ok within 1s\n', []),
         ("crash n1\nadvance 100ms\ncrash n2\n", ["100"]),

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from harness import PROGRAM, needs_bugs
+from hosted_library import built_engine
 
 THREE_LOGS = """cluster 5
 elect n1
@@ -200,3 +201,18 @@ def test_an_interrupt_ends_the_search(t):
         search.send_signal(signal.SIGINT)
         search.communicate()
     assert search.returncode == 130 and not t.exists("found")
+
+
+def test_a_violation_on_the_way_does_not_hide_that_nothing_was_reached(t):
+    needs_bugs(t)
+    text = "cluster 3\nbug vote_twice\nexpect n1 leader and n1 follower\n"
+    result = t.wavetank("run", "--reach", "--seeds=1..200", t.write("a.scenario", text))
+    result.expect(1, out="No steps that reach the situation were found in 200 runs")
+
+
+@pytest.mark.slow
+def test_a_go_plugin_is_not_blamed_for_its_reset(t):
+    engine = built_engine("etcd", "etcd.so")
+    for condition in ("n1 leader", "n2 leader"):
+        path = t.write("a.scenario", f"cluster 3\nelect n1\nexpect {condition}\n")
+        t.wavetank("run", "--reach", "--engine", engine, path).expect(0, not_err="reset")

@@ -1,6 +1,7 @@
 /* reach.c - `wavetank run --reach`: reports the search for steps, and writes what it found. */
 #include "scenarios/search/scripts/reach.h"
 #include "scenarios/search/scripts/attempt.h"
+#include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/io/write_scenario.h"
 #include "tools/run/jobs.h"
@@ -112,6 +113,11 @@ static void report_failure(const run_settings *s, const load_name *name, reach_r
 {
     run_report_found(s, name, &found->failure, "fails on the way, in",
                      "a search for steps fails", out);
+    if (!found->lines.n && out->verdict == RUN_FAILED) {
+        sim_text_put(&out->report, "\nNo steps that reach the situation were found in ");
+        put_thousands(found->runs, &out->report);
+        sim_text_format(&out->report, " run%s.\n", sim_plural(found->runs));
+    }
     if (!found->lines.n || out->verdict != RUN_FAILED)
         return;
     run_result copy = {0};
@@ -171,11 +177,11 @@ static void report_plain_run(const run_settings *s, load *l, const load_name *na
 {
     run_loaded(s, l, name, out);
     if (out->verdict == RUN_PASSED && !out->why.len)
-        sim_text_put(&out->why, "it holds already, so no copy is written");
+        sim_text_put(&out->why, "with this seed, it holds already, so no copy is written");
     else if (out->verdict == RUN_FAILED && out->wants_reruns)
         sim_text_format(&out->mistakes,
                         "wavetank: %s: nothing was searched, because --reach adds lines only "
-                        "before an `expect` outside of blocks\n",
+                        "before an `expect` outside of blocks, and another line fails first\n",
                         name->path.at);
 }
 
@@ -198,7 +204,8 @@ void run_reach(const run_settings *s, load *l, const load_name *name, run_result
     outside_reuse(true);
     reach_search(l->scenario, &options, &found);
     outside_reuse(false);
-    pool_take_output(NULL); /* of runs that nobody sees */
+    line_library_prefer(true); /* for the plain run, which would else blame a reset */
+    pool_take_output(NULL);    /* of runs that nobody sees */
     switch (found.verdict) {
     case REACH_NOT_SEARCHED:
         report_plain_run(s, l, name, out);

@@ -11,13 +11,13 @@ void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
 {
     if (q->endless || q->later_seq) /* a timer would end no messages, and change no answer */
         return;
+    q->advises_wait = true;
     if (q->leader && q->leader != id && wait_role_is(q, id, SIM_FOLLOWER) &&
         sim_has(wait_reachable(q, q->leader, q->all, true), id)) {
         /* More time would only bring heartbeats, and a timeout alone elects no one. */
         wait_say(q, WAIT_DETAIL, "no timer fires while time stands still");
         return;
     }
-    q->advises_wait = true;
     const bool are_own =
         sim_modes_include(trace_model_options(q->model, id)->modes, "own_timers");
     wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try %s`advance`",
