@@ -221,6 +221,12 @@ def test_of_64_nodes_the_one_that_acts_is_shown(t, size):
     assert re.search(r"\nn50 +candidate\*", frame) and "n50: candidate T1" in frame, frame
 
 
+def test_a_long_run_of_entries_is_shown_with_its_beginning(t):
+    writes = 'repeat 150\npropose leader "add 1"\nend\nconverge\n'
+    frame = shown(t, f"cluster 3\nelect n1\n{writes}elect n2\n{writes}", SIZES[1], ">")
+    assert frame.count(" 1–151@1 152–302@2 ") == 3, frame
+
+
 def test_a_branch_has_its_own_diagram(t):
     frame = shown(t, STUCK, SIZES[1], ":back write pending\r:do restart n2\r:resume\rn")
     assert "[branch" in frame and "n2: restart" in frame and "FAILED" not in frame, frame

@@ -8,7 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { RUN_ENTRIES_MAX = 2048 }; /* so many are read of one run, which then has no beginning */
+/* So many entries of a run are read one by one.  Before those, the terms are taken to rise. */
+enum { RUN_ENTRIES_READ = 64 };
 
 static const char *progress_of(const trace *t, const trace_node *node, uint64_t index)
 {
@@ -88,21 +89,23 @@ static uint64_t put_run(const trace_model *model, sim_id id, uint64_t commit, ui
     }
     const char *brackets = brackets_of(model, id, commit, last);
     uint64_t first = last;
-    uint64_t other = 0;
-    while (first - 1 > snapshot.index && last - first < RUN_ENTRIES_MAX &&
-           trace_model_entry(model, id - 1U, first - 1, &other, NULL) && other == term &&
-           strcmp(brackets_of(model, id, commit, first - 1), brackets) == 0)
-        first--;
+    for (uint64_t step = 1, outside = snapshot.index; first - 1 > outside;) {
+        const uint64_t index = first - step;
+        uint64_t other = 0;
+        const bool belongs = trace_model_entry(model, id - 1U, index, &other, NULL) &&
+                             other == term &&
+                             strcmp(brackets_of(model, id, commit, index), brackets) == 0;
+        *(belongs ? &first : &outside) = index;
+        step = last - first < RUN_ENTRIES_READ ? 1 : (first - outside) / 2;
+    }
     sim_text_format(out, "%.1s", brackets);
-    if (last - first == RUN_ENTRIES_MAX)
-        sim_text_put(out, "…–");
-    else if (last - first == 1)
+    if (last - first == 1)
         sim_text_format(out, "%s ", trace_entry((sim_entry_id){first, term}).text);
     else if (first < last)
         sim_text_format(out, "%" PRIu64 "–", first);
     sim_text_format(out, "%s%s", trace_entry((sim_entry_id){last, term}).text,
                     *brackets ? brackets + 1 : "");
-    return last - first == RUN_ENTRIES_MAX ? 0 : first - 1;
+    return first - 1;
 }
 
 void log_view_runs(const trace_model *model, sim_id id, uint64_t commit, int columns,

@@ -12,6 +12,10 @@
 
 enum { LINE_ROWS = 3, LIBRARY_ROWS = 4 };
 
+/* What a node has last heard takes a pass over its term.  In a longer run, only :print has it.
+ */
+enum { DETAILED_EVENTS_MAX = 40000 };
+
 /* ---- the reason, or the event ---- */
 
 /* "E121 n1  truncate from 2 on".  The title has its time. */
@@ -83,7 +87,7 @@ static void add_event(view *v, pane *out)
     add_text(out, "", &text);
     debugger_put_outages(d->outages, d->seq, &text);
     add_text(out, "", &text);
-    if (e->node_id)
+    if (e->node_id && d->trace->events_n <= DETAILED_EVENTS_MAX)
         node_details_summary(d, e->node_id, &text);
     add_text(out, INK_DIM, &text);
 }
@@ -115,7 +119,8 @@ static const char *queued_words(view *v, const trace_in_flight *x)
     sim_text text = sim_text_formatted("#%" PRIu64 " %s→%s ", x->id, t->names[head->from],
                                        t->names[head->to]);
     sim_text wait = sim_text_of("");
-    trace_put_queued_wait(v->d->model, x, false, &wait);
+    if (x->held || t->has[SIM_EVENT_CONNECTION]) /* the first such question reads all events */
+        trace_put_queued_wait(v->d->model, x, false, &wait);
     /* If the line is cut, what the message waits for should remain. */
     sim_text_format(&text, "%s%s", wait.at + (wait.len > 0), wait.len ? " " : "");
     trace_message_words(x->send, &text);
@@ -178,7 +183,11 @@ pane events_pane(view *v, int width, int lines)
     last = last < t->events_n ? last : t->events_n;
     const uint64_t first = last > room ? last - room + 1 : 1;
     bool *is_cause = sim_arena_take(&v->f.arena, (size_t)(last - first + 1));
-    cause_tree_mark(t, first, here, is_cause);
+    const uint8_t *marks = here == v->failure->seq ? v->failure->marks : NULL;
+    for (uint64_t seq = first; marks && seq < here; seq++)
+        is_cause[seq - first] = marks[seq] & FAILURE_CAUSE;
+    if (!marks)
+        cause_tree_mark(t, first, here, is_cause);
     pane_add_heading(&out, INK_BOLD, "Events", "* led to the current one");
     for (uint64_t seq = first; seq <= last; seq++)
         pane_add(&out, seq,
