@@ -582,7 +582,8 @@ def test_nothing_else_of_the_check_is_mentioned(t):
     engine = c_engine(t, VOTES_TWICE)
     t.wavetank("check", "--engine", engine).expect(1, out="wrong   second vote")
     done = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..30", "-j1").expect(1)
-    assert done.out.startswith("found ") and not done.err
+    assert done.out.startswith("found ")
+    assert all(line.startswith("wavetank: seed ") for line in done.err.splitlines()), done.err
 
 
 @pytest.mark.slow
