@@ -232,11 +232,15 @@ static const struct key {
 static void find(debugger *s, const struct key *k)
 {
     const uint64_t by = (uint64_t)k->by; /* -1 wraps round */
-    for (uint64_t i = s->seq + by; i >= 1 && i <= s->trace->events_n; i += by)
-        if (k->wanted(event_at(s, i))) {
-            s->seq = i;
+    const bool is_rare = k->wanted != is_message_or_section;
+    const uint64_t n = is_rare ? s->landmarks.n : s->trace->events_n;
+    for (uint64_t i = !is_rare ? s->seq - 1 : k->by > 0 ? 0 : n - 1; i < n; i += by) {
+        const uint64_t seq = is_rare ? s->landmarks.at[i] : i + 1;
+        if ((k->by > 0 ? seq > s->seq : seq < s->seq) && k->wanted(event_at(s, seq))) {
+            s->seq = seq;
             return;
         }
+    }
     sim_text_clear(&s->message);
     sim_text_format(&s->message, "there is no %s", k->what);
 }

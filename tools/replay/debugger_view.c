@@ -62,6 +62,11 @@ void debugger_switch_trace(debugger *s, uint64_t seq)
     s->seq = seq;
     s->jumps_n = 0;
     s->switches++;
+    s->landmarks.n = 0;
+    for (const trace_event *e = s->trace->events; e < s->trace->events + s->trace->events_n; e++)
+        if (e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_EXPECT ||
+            e->kind == SIM_EVENT_VIOLATION)
+            SIM_LIST_ADD(&s->landmarks, e->seq);
     line_effects_free(&s->effects);
     sim_text_free(&s->annotated);
 }
@@ -80,6 +85,7 @@ void debugger_free(debugger *s)
     sim_arena_free(&s->arena);
     free(s->stops);
     free(s->jumps);
+    free(s->landmarks.at);
     line_effects_free(&s->effects);
     sim_text_free(&s->annotated);
     *s = (debugger){0};

@@ -29,6 +29,10 @@ typedef struct debugger {
     size_t stops_n, stops_capacity;
     uint64_t *jumps; /* where each jump in this trace began */
     size_t jumps_n, jumps_capacity;
+    struct {
+        uint64_t *at;
+        size_t n, capacity;
+    } landmarks; /* its sections, expectations and violations, which keys look for */
     uint32_t switches; /* so often has `trace` changed */
     trace_clients clients; /* see debugger_clients() */
     sim_arena arena; /* the texts of the stops */
