@@ -70,7 +70,7 @@ START_TEST(a_tab_is_one_column_and_so_is_a_letter_of_many_bytes)
           "x.scenario:2:12: error: 'n7' does not belong here\n"
           "    2 |  note \"\303\251\342\206\222\" n7\n"
           "      |            ^~\n"
-          "      = write: note [NODES] \"text\"\n");
+          "      = write: note [NODES] \"text\", or note CLIENT \"text\"\n");
 }
 END_TEST
 

@@ -55,7 +55,7 @@ static const struct mistake of_blocks[] = {
      "4:7+1 control character 0x01 in the text | a scenario is plain text in UTF-8\n"
      "5:3+1 the byte 0x80 here is not UTF-8 | a scenario is plain text in UTF-8\n"
      "6:10+2 there is no node 'n7' in this cluster | the cluster is n1 n2 n3\n"
-     "7:11+2 'n7' does not belong here | write: note [NODES] \"text\"\n"},
+     "7:11+2 'n7' does not belong here | write: note [NODES] \"text\", or note CLIENT \"text\"\n"},
     {"an end without a block",
      TEXT("cluster 5\n"
           "end\n"
