@@ -317,7 +317,7 @@ static void draw_flow(const habits *h, sim_id node, uint32_t others, sim_id cand
     play(h, line, below(h, 6) ? 0 : 1 + below(h, FEW_DELIVERIES));
 }
 
-/* Where nobody votes who hears a leader, the voters' timers must run out first. */
+/* If a follower that hears a leader refuses to vote, its own timer must run out first. */
 static void draw_election(const habits *h, sim_id node)
 {
     const sim *t = h->attempt->cluster;
