@@ -120,3 +120,10 @@ def test_the_task_for_vs_code_finds_mistakes(t):
     first = re.match(pattern["regexp"], r.err, re.M)
     found = [first[pattern[part]] for part in ("file", "line", "column", "severity")]
     check(found == ["x.scenario", "2", "7", "error"], found)
+
+
+def test_the_extension_shows_whole_inlay_hints():
+    """By default, VS Code cuts the hints of a line off after 43 characters."""
+    adds = json.loads((EDITORS / "vscode-package.json").read_text())["contributes"]
+    defaults = adds["configurationDefaults"][f"[{adds['languages'][0]['id']}]"]
+    assert defaults["editor.inlayHints.maximumLength"] == 0
