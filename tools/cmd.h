@@ -8,7 +8,7 @@
  * Always true: mistakes and messages go to standard error and begin with "wavetank:"; standard
  * output holds only what was asked for.
  *
- *     cmd.c      messages, exit codes, interrupts      usage.c    what --help prints
+ *     cmd.c      messages, exit codes, interrupts      usage.c    what -h and --help print
  *     options.c  from the command line to cmd_args     print.c    clean and coloured streams */
 #ifndef TOOLS_CMD_H
 #define TOOLS_CMD_H
@@ -86,7 +86,7 @@ typedef struct cmd_group {
 typedef struct cmd {
     const char *name, *summary;
     const char *usage;                   /* after the name: "[OPTIONS] PATH…" */
-    const char *text;                    /* paragraphs for --help and the manual page */
+    const char *text;                    /* what it does; later paragraphs are details */
     const char *examples;                /* lines "command<TAB>what it does"; NULL: none */
     const cmd_option *options;           /* a table that ends with {0} */
     int (*action)(const cmd_args *args); /* returns the exit code */
@@ -94,20 +94,29 @@ typedef struct cmd {
      * options in cmd_args.value. */
     const cmd_option *retired;
     const cmd_group *groups; /* of its options; NULL: one list */
+    const char *main_options; /* the names that -h shows, with blanks between them; NULL: all */
 } cmd;
 enum { CMD_SUBCOMMANDS_MAX = 64 };
 
 /* Does what the command line says; argv[0] is the subcommand's name.  Options may stand
  * anywhere:
- * --name VALUE, --name=VALUE, -oVALUE, -o VALUE; what follows -- is none.  --help, and a
+ * --name VALUE, --name=VALUE, -oVALUE, -o VALUE; what follows -- is none.  -h, --help, and a
  * mistake, which is reported with the nearest name, end it before the action. */
 int cmd_call(const cmd *c, const cmd *const *all, int argc, char **argv);
 
 const cmd *cmd_find(const cmd *const *all, const char *name); /* NULL: there is none */
 const char *cmd_nearest(const cmd *const *all, const char *name);
 
-/* Prints `wavetank NAME --help`. */
+/* Prints `wavetank NAME --help`: what it does, options, examples, and then the details. */
 void cmd_usage(const cmd *c, FILE *to);
+/* Prints `wavetank NAME -h`: what it does, the main options, and the first examples. */
+void cmd_short_usage(const cmd *c, FILE *to);
+/* Prints `wavetank -h`. */
+void cmd_short_overview(const cmd *const *all, FILE *to);
+/* The two parts of a subcommand's text.  The caller frees the first.  NULL: it has no details.
+ */
+sim_text cmd_purpose(const cmd *c);
+const char *cmd_details(const cmd *c);
 /* Calls add for each subcommand, or each option, in the order of their groups.  title is NULL
  * unless a group begins there. */
 void cmd_list_subcommands(const cmd *const *all, sim_text *out,

@@ -181,18 +181,23 @@ const cmd cmd_check = {
     .summary = "check scenarios, features and traces, or an adapter (--engine)",
     .usage = "[OPTIONS] [PATH…]",
     .text =
+        "Finds the mistakes in scenarios without running them, and checks traces against "
+        "Raft's safety properties. With --engine and no path, it checks that your own Raft is "
+        "correctly connected to Wavetank.\n\n"
         "Parses .scenario files, checks .jsonl traces against every invariant, and reads .md "
         "files in a 'features' folder as features. Folders are searched for all three. Every "
         "mistake is reported. The exit code is 1 when an invariant is violated, and 2 when "
         "there are mistakes. Warnings, which mark what is probably unintended, leave it at 0. "
         "A trace that ends stuck gets the paragraph 'Why it waits'.\n\n"
         "With --engine and no path, it checks the engine: it exercises each declared "
-        "capability, and explains what is wrong with the answers. Reports that contradict each "
-        "other or the request are told apart from broken rules of Raft (docs/library/engines.md).",
-    .examples = "wavetank check scenarios features\tcheck all scenarios and features\n"
-                "wavetank check x.trace.jsonl\tcheck a trace, or a recording from another "
-                "program\n"
-                "wavetank check --engine \"python3 main.py\"\tcheck your own engine\n",
+        "capability, and explains what is wrong with the answers. Reports that contradict "
+        "each other or the request are told apart from broken rules of Raft "
+        "(docs/library/engines.md).",
+    .examples =
+        "wavetank check scenarios\tcheck all scenarios in that folder\n"
+        "wavetank check x.trace.jsonl\tcheck a trace, or a recording from another program\n"
+        "wavetank check --engine \"python3 main.py\"\tcheck the adapter of your own Raft\n",
     .options = options,
+    .main_options = "quiet engine",
     .action = action,
 };

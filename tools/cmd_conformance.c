@@ -19,11 +19,10 @@ static const cmd_option options[] = {
     [JUNIT] = {"junit", 0, "FILE", "write the results as JUnit XML"},
     [JSON] = {"json", 0, NULL, "print the results as one JSON object"},
     [JOBS] = {"jobs", 'j', "N", "runs at a time (default: one for each core)"},
-    [PATHS] = {"scenarios", 0, "PATH",
-               "run these instead of the catalogue; may be given several times"},
+    [PATHS] = {"scenarios", 0, "PATH", "run these instead of the bundled ones; repeatable"},
     [SEEDS] = {"seeds", 0, "A..B", "the random runs, or 'none' (default: 1..500)"},
-    [KNOWN] = {"known", 0, "DIR", "do not fail for the causes that the scenarios here record"},
-    [BUG] = {"bug", 0, "NAME", "plant this bug in 'native'; may be given several times"},
+    [KNOWN] = {"known", 0, "DIR", "accept the failures that the scenarios in DIR show"},
+    [BUG] = {"bug", 0, "NAME", "put this example bug into 'native'; repeatable"},
     [TIMEOUT] = {"engine-timeout", 0, "N",
                  "seconds to wait for each answer from an engine (default: 10)"},
     [DIFFERS] = {"differs", 0, NULL,
@@ -223,18 +222,20 @@ const cmd cmd_conformance = {
     .summary = "test a Raft engine, and separate bugs from mere differences",
     .usage = "[OPTIONS] ENGINE…",
     .text =
-        "Runs the catalogue past failed expectations, and a fixed range of random runs, on "
-        "each ENGINE: 'native', a plug-in ./mine.so, or a command in quotes. Engines run "
-        "with your permissions and without a sandbox; for a course, this runs the students' "
+        "Tests a Raft implementation with all bundled scenarios and 500 random runs, and "
+        "separates its bugs from harmless differences in behaviour. ENGINE is 'native' (the "
+        "built-in Raft), a plug-in ./mine.so, or a command in quotes. It runs with your "
+        "permissions and without a sandbox.\n\n"
+        "Scenarios continue after a failed expectation. For a course, this runs the students' "
         "code.\n\n"
-        "A scenario is safe if no invariant is violated and the engine does not crash. It "
-        "is as expected if all its expectations hold. Failures are grouped by cause, in the "
+        "A scenario is safe if no invariant is violated and the engine does not crash. It is "
+        "as expected if all its expectations hold. Failures are grouped by cause, in the "
         "classes safety, crash, stuck and differs. Each cause comes with its shortest "
         "scenario and the command that replays it. A failure after a fault outside Raft's "
         "model, such as a wiped disk, only differs.\n\n"
         "It also runs the traps, which are the scenarios of scenarios/bugs without their "
-        "planted bugs and expectations. --scenarios leaves them out. Traps and random runs add "
-        "causes, but are not counted as scenarios.\n\n"
+        "planted bugs and expectations. --scenarios leaves them out. Traps and random runs "
+        "add causes, but are not counted as scenarios.\n\n"
         "Each run has a minute, or six times --engine-timeout if that is more. A run that "
         "needs longer is reported as not judged. SIGINT and SIGTERM report the causes so far, "
         "and exit with 130.\n\n"
@@ -245,12 +246,14 @@ const cmd cmd_conformance = {
         "of the counts, and a class gets one row for each student (docs/teaching/lab.md).\n\n"
         "The exit code is 1 if there is a cause of any class but differs, unless a file of "
         "--known records it. It is 2 if no run of an engine gets any class. An engine that "
-        "does not start, hangs or dies costs only its own "
-        "results. See docs/library/conformance.md.",
-    .examples = "wavetank conformance native --bug vote_twice\tsee how a bug is reported\n"
-                "wavetank conformance ./mine.so \"python3 main.py\"\tcompare two engines\n"
-                "wavetank conformance --junit junit.xml ./mine.so\tfor a CI system\n"
-                "wavetank conformance --known accepted ./mine.so\tfail only for new causes\n",
+        "does not start, hangs or dies costs only its own results. See "
+        "docs/library/conformance.md.",
+    .examples =
+        "wavetank conformance native --bug vote_twice\tsee how a bug is reported\n"
+        "wavetank conformance ./mine.so \"python3 main.py\"\tcompare two implementations\n"
+        "wavetank conformance --junit junit.xml ./mine.so\tfor a CI system\n"
+        "wavetank conformance --known accepted ./mine.so\tfail only for new kinds of failure\n",
     .options = options,
+    .main_options = "out junit scenarios seeds known bug",
     .action = action,
 };

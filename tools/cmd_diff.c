@@ -16,7 +16,8 @@ static const cmd_option options[] = {
     [IGNORE_SCRIPT] = {"ignore-script", 0, NULL,
                        "skip sections, commands, notes, expectations and line numbers"},
     [JSON] = {"json", 0, NULL, "print the result as JSON"},
-    [SUMMARY] = {"summary", 0, NULL, "compare the rows of the summaries, as a unified diff"},
+    [SUMMARY] = {"summary", 0, NULL,
+                 "compare only the elections, writes and faults, as a unified diff"},
     {0},
 };
 
@@ -147,9 +148,11 @@ const cmd cmd_diff = {
     .summary = "show the first event at which two traces differ, and both states",
     .usage = "[OPTIONS] A B",
     .text =
-        "Compares two traces or recordings event by event, as replay does. The exit code is 0 "
-        "if their events and results are the same, and 1 if they differ. Headers are not "
-        "compared.\n\n"
+        "Compares two traces. It shows the first event at which they differ, and the state of "
+        "the nodes in both runs. The exit code is 0 if they are the same, and 1 if they "
+        "differ.\n\n"
+        "Events and results are compared as replay does it, and headers are not compared. A "
+        "recording of real servers counts as a trace.\n\n"
         "--summary compares what happened instead: the rows of `render --summary --text`, "
         "without their times, their event numbers and the explanation of a failure.\n\n"
         "--json has the keys same and common_events, and an object for each of a and b with "

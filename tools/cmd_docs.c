@@ -573,16 +573,16 @@ const cmd cmd_docs = {
     .summary = "generate Sphinx pages with pictures from scenarios",
     .usage = "[OPTIONS] [PATH…]",
     .text =
-        "Runs each scenario and writes rst/NAME.rst: its result, engine and expectations, its "
-        "source, and for each "
-        "section its features, its picture, and a table of what each node did. It also writes "
-        "a page for each feature that the scenarios name, an index with thumbnails, a matrix "
-        "of features and scenarios, and a legend. The other outputs of each trace go to their "
-        "usual folders.\n\n"
+        "Runs scenarios, and writes a page of documentation for each, with its source, its "
+        "result and its pictures. The pages are reStructuredText for Sphinx, in out/rst.\n\n"
+        "The page rst/NAME.rst has the scenario's result, engine and expectations, its "
+        "source, and for each section its features, its picture, and a table of what each "
+        "node did. It also writes a page for each feature that the scenarios name, an index "
+        "with thumbnails, a matrix of features and scenarios, and a legend. The other outputs "
+        "of each trace go to their usual folders.\n\n"
         "Sphinx builds the pages without extensions: sphinx-build -C -D project=Raft out/rst "
-        "site. Only what "
-        "has changed is regenerated. --into copies pages and pictures into another "
-        "documentation tree, where the file wavetank.map assigns them to folders.",
+        "site. Only what has changed is regenerated. --into copies pages and pictures into "
+        "another documentation tree, where the file wavetank.map assigns them to folders.",
     .examples = "wavetank docs scenarios\tpages for all scenarios, in out/rst\n"
                 "wavetank docs --engine ./mine.so scenarios\tthe same for your own Raft\n"
                 "wavetank docs --from out/json\tpages for stored traces\n"
@@ -590,5 +590,6 @@ const cmd cmd_docs = {
                 "wavetank docs scenarios --into ../project/docs\tcopy the pages that its "
                 "wavetank.map lists\n",
     .options = options,
+    .main_options = "out from into check engine",
     .action = action,
 };

@@ -71,13 +71,14 @@ static int action(const cmd_args *args)
 
 const cmd cmd_explain = {
     .name = "explain",
-    .summary = "print the built-in core's tables of roles and message handlers",
+    .summary = "print the built-in Raft's tables of roles and message handlers",
     .usage = "[OPTIONS] [roles|handlers]",
     .text =
-        "Prints the tables of the built-in core. 'roles' lists each role with its transitions "
+        "Prints the tables of the built-in Raft. 'roles' lists each role with its transitions "
         "and invariants. 'handlers' gives the rule for each role and message, or why the "
-        "message is ignored, with the section of the thesis.",
+        "message is ignored, with the section of the Raft thesis.",
     .examples = "wavetank explain roles\tthe roles only\n",
     .options = options,
+    .main_options = "",
     .action = action,
 };

@@ -180,15 +180,19 @@ const cmd cmd_features = {
     .name = "features",
     .summary = "list the features and the scenarios that test them",
     .usage = "[OPTIONS] [NAME…]",
-    .text = "Without arguments, prints the tree of features. With a feature's NAME, prints its "
-            "description and the scenarios that test or use it. With any other word, lists the "
-            "features that mention it.",
-    .examples = "wavetank features\tthe tree\n"
-                "wavetank features log_replication.conflict_resolution\tone of them\n"
-                "wavetank features conflict\tthose that mention conflicts\n"
-                "wavetank features --matrix\twhich scenario tests what\n"
-                "wavetank features --check\tthe matrix, errors (exit code 2), and features "
-                "that no scenario tests\n",
+    .text =
+        "Lists the parts of Raft, such as leader election, which scenarios can name with "
+        "'tests' and 'uses'. With a feature's NAME, it prints its description and the "
+        "scenarios that test or use it. With any other word, it lists the features that "
+        "mention it.",
+    .examples =
+        "wavetank features\tlist all features\n"
+        "wavetank features log_replication.conflict_resolution\tdescribe one of them\n"
+        "wavetank features conflict\tlist those that mention conflicts\n"
+        "wavetank features --matrix\tsee which scenario tests what\n"
+        "wavetank features --check\tthe matrix, errors (exit code 2), and features that no "
+        "scenario tests\n",
     .options = options,
+    .main_options = "check matrix csv",
     .action = action,
 };

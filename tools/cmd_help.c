@@ -32,7 +32,7 @@ static const char exit_codes[] =
     "130 interrupted\n";
 
 static const char purpose[] =
-    "A deterministic simulator for Raft: scripted scenarios in, traces and diagrams out.\n\n"
+    "Simulates a Raft cluster from a short text, explains failures, and draws runs.\n\n"
     "To begin:\n";
 
 static const char first_steps[] =
@@ -57,6 +57,25 @@ static void add_overview(const cmd *const *all, sim_text *out)
                  "  wavetank help notation       the signs in reports, such as E66 and 3@2\n"
                  "\nExit codes:\n");
     sim_text_lines(out, exit_codes, "  ");
+}
+
+static void add_short_summary(const char *title, const cmd *c, sim_text *out)
+{
+    if (title)
+        sim_text_format(out, "%s:\n", title);
+    add_summary(NULL, c, out);
+}
+
+void cmd_short_overview(const cmd *const *all, FILE *to)
+{
+    sim_text out = {0};
+    cmd_list_subcommands(all, &out, add_short_summary);
+    fprintf(to,
+            "Usage: wavetank SUBCOMMAND [OPTIONS] …\n\n%s%s\n%s\n"
+            "The options of a subcommand: wavetank SUBCOMMAND -h\n"
+            "More help, and the exit codes: wavetank --help\n",
+            purpose, first_steps, out.at);
+    sim_text_free(&out);
 }
 
 /* ---- words of the language ----------------------------------------------------------- */
@@ -280,7 +299,9 @@ static void add_roff_subcommand(const char *title, const cmd *c, sim_text *out)
     sim_text_format(out, ".SS \"%s ", c->name);
     add_roff(c->usage, out);
     sim_text_put(out, "\"\n");
-    add_roff(c->text, out);
+    sim_text what = cmd_purpose(c);
+    add_roff(what.at, out);
+    sim_text_free(&what);
     sim_text_char(out, '\n');
     cmd_list_options(c, out, add_roff_option);
     if (c->examples) {
@@ -290,6 +311,11 @@ static void add_roff_subcommand(const char *title, const cmd *c, sim_text *out)
         add_roff(lines.at, out);
         sim_text_put(out, ".fi\n");
         sim_text_free(&lines);
+    }
+    if (cmd_details(c)) {
+        sim_text_put(out, ".PP\n");
+        add_roff(cmd_details(c), out);
+        sim_text_char(out, '\n');
     }
 }
 
@@ -343,13 +369,17 @@ static void add_markdown_option(const char *title, const cmd_option *o, sim_text
 static void add_markdown_subcommand(const char *title, const cmd *c, sim_text *out)
 {
     (void)title;
+    sim_text what = cmd_purpose(c);
     sim_text_format(out, "\n## wavetank %s\n\n    wavetank %s %s\n\n%s\n", c->name, c->name,
-                    c->usage, c->text);
+                    c->usage, what.at);
+    sim_text_free(&what);
     cmd_list_options(c, out, add_markdown_option);
     if (c->examples) {
         sim_text_char(out, '\n');
         cmd_examples(c->examples, "- `", "`: ", "\n", out);
     }
+    if (cmd_details(c))
+        sim_text_format(out, "\n%s\n", cmd_details(c));
 }
 
 static void add_commands_reference(const cmd *const *all, sim_text *out)
@@ -405,5 +435,6 @@ const cmd cmd_help = {
                 "wavetank help language\tall words\n"
                 "source <(wavetank help --completion)\tcompletion for bash\n",
     .options = options,
+    .main_options = "completion man vim",
     .action = action,
 };

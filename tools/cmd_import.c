@@ -29,26 +29,24 @@ const cmd cmd_import = {
     .usage = "[OPTIONS] LOG…",
     .text =
         "Reads the logs of etcd, Consul, Nomad, Vault, Kafka's controllers, ClickHouse Keeper "
-        "or "
-        "raft-rs, and writes one recording for check, render, replay --step and page. Says why "
-        "the leader changed and which member is broken, and whether the logs prove that or "
-        "only "
-        "suggest it. It quotes the warnings and errors that it cannot explain. "
-        "Then it lists who led when, when there provably was no leader, and when "
-        "the "
-        "logs do not show it. Several Raft groups in one log are judged separately.\n\n"
+        "or raft-rs. It says who led when, why the leader changed, and which member is "
+        "broken. It also writes a trace for check, render, replay --step and page.\n\n"
+        "The report says whether the logs prove a diagnosis, or only suggest it. It quotes "
+        "the warnings and errors that it cannot explain. Then it lists who led when, when "
+        "there provably was no leader, and when the logs do not show it. Several Raft groups "
+        "in one log are judged separately.\n\n"
         "A LOG is a file, a gzipped file, a folder of logs, or - for standard input. It may "
-        "hold "
-        "one server or several, and unrelated lines.\n\n"
+        "hold one server or several, and unrelated lines.\n\n"
         "--since and --until are inclusive, so --until 02:30 includes 02:30:59. The period "
         "begins with the state that the earlier lines show. In a log with Raft groups, lines "
         "that name no group, such as a shutdown, count only with --group.\n\n"
-        "The exit code is 0 if a recording was written, even if it shows a violation. "
-        "It is 2 if the input has no Raft line.",
+        "The exit code is 0 if a recording was written, even if it shows a violation. It is 2 "
+        "if the input has no Raft line.",
     .examples = "wavetank import s1.log s2.log s3.log\twho led when\n"
                 "wavetank import logs/ --since 02:00 --until 02:15\tone period of the night\n"
                 "wavetank import tikv.log --group 48\tone region\n"
                 "wavetank import --format mine.format all.log\tyour own server's log\n",
     .options = options,
+    .main_options = "out format since until server group zone json",
     .action = import_run,
 };

@@ -21,7 +21,7 @@ static const cmd_option options[] = {
     [FROM] = {"from", 0, "PATH", "for lab: the solution's repository, src or raft folder"},
     [FIELD] = {"field", 0, "ROLE=NAME",
                "for lab: an unusual name, such as votedFor=ballot; repeatable"},
-    [UPGRADE] = {"upgrade", 0, NULL, "renew the binding in the engine's folder NAME"},
+    [UPGRADE] = {"upgrade", 0, NULL, "update Wavetank's own files in the folder NAME"},
     {0},
 };
 
@@ -404,23 +404,25 @@ const cmd cmd_new = {
     .summary = "create a scenario, or an adapter for your own Raft",
     .usage = "[OPTIONS] NAME",
     .text =
-        "Writes NAME.scenario, which passes as it is. An existing file is never "
-        "overwritten.\n\n"
-        "With --engine it writes a working project in the folder NAME: a small Raft in "
-        "that language, which you replace with your own library, and its adapter to "
-        "Wavetank (docs/library/engines.md). goroutines is for a Go library with its own goroutines "
-        "and timers (docs/library/goroutines.md). Inside a Go module, a Go folder becomes a package "
-        "of that module.\n\n"
-        "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, "
-        "and prints the commands that build and judge it. The solution's files are only "
-        "read. Judging runs the student's code with your permissions (docs/teaching/lab.md).\n\n"
+        "Writes NAME.scenario, a small scenario that passes, for you to edit. With --engine, "
+        "it writes a folder NAME with a small working Raft, which you replace with your own "
+        "library to test that. An existing file is never overwritten.\n\n"
+        "With --engine it writes a working project in the folder NAME: a small Raft in that "
+        "language, which you replace with your own library, and its adapter to Wavetank "
+        "(docs/library/engines.md). goroutines is for a Go library with its own goroutines "
+        "and timers (docs/library/goroutines.md). Inside a Go module, a Go folder becomes a "
+        "package of that module.\n\n"
+        "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, and "
+        "prints the commands that build and judge it. The solution's files are only read. "
+        "Judging runs the student's code with your permissions (docs/teaching/lab.md).\n\n"
         "With --upgrade it renews the binding in a folder that this or an earlier version "
         "wrote, and a lab's adapter. Your own files stay as they are. A file of the binding "
         "that you have changed is kept as FILE.yours (docs/library/own_repository.md).",
-    .examples = "wavetank new scenarios/partitions/my_case\tthen: wavetank run it\n"
-                "wavetank new --engine c mine\ta Raft of your own in C\n"
-                "wavetank new --engine lab --from 6.5840 anna\tan adapter for a student's lab\n"
-                "wavetank new --upgrade mine\tgive that folder this version's binding\n",
+    .examples =
+        "wavetank new first\twrite first.scenario; then try: wavetank run first.scenario\n"
+        "wavetank new --engine c mine\tbegin to test a Raft library that is written in C\n"
+        "wavetank new --engine lab --from 6.5840 anna\tan adapter for a student's lab\n"
+        "wavetank new --upgrade mine\tupdate Wavetank's files in that folder to this version\n",
     .options = options,
     .action = action,
 };

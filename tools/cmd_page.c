@@ -198,13 +198,14 @@ const cmd cmd_page = {
         "Writes one self-contained HTML file that needs no server. You can edit scenarios in "
         "it: each key press reruns the scenario and updates the picture. For a trace, or a "
         "recording of another Raft, it shows every event, its causes, and the state of every "
-        "node at that point. Without arguments, the page contains the catalogue.\n\n"
+        "node at that point. Without arguments, the page contains the bundled scenarios.\n\n"
         "Running scenarios in a page needs Wavetank as WebAssembly, which ./tools/page "
         "builds. Without it, the scenarios run now, and the page shows their traces.",
     .examples =
-        "wavetank page\tthe catalogue, ready to edit\n"
+        "wavetank page\tall bundled scenarios, ready to edit\n"
         "wavetank page --out case.html my.scenario\ta page to share\n"
         "wavetank page --out run.html out/json/partitions/x.trace.jsonl\texplore a run\n",
     .options = options,
+    .main_options = "out engine",
     .action = action,
 };

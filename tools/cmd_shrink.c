@@ -160,27 +160,30 @@ const cmd cmd_shrink = {
     .summary = "shorten a failing scenario",
     .usage = "[OPTIONS] SCENARIO",
     .text =
-        "Removes and simplifies commands, options and nodes as long as the scenario fails "
-        "with the same cause and grade. A failed expectation keeps its expected and its actual "
-        "value, and its reason: what makes the original line hold must still make it hold. If "
-        "nothing is known to, shrink keeps the reasons of 'Why it waits', and says that the "
-        "reason could not be verified. The result is NAME-shrunk.scenario below --found, and "
-        "records its cause for "
-        "--known. The original is not changed. Shrinking has a limit of events, and takes at "
-        "most a minute, or six times --engine-timeout if that is more. It says when it reaches "
-        "a limit.\n\n"
+        "Makes a failing scenario shorter. It removes and simplifies lines and nodes as long "
+        "as the scenario fails in the same way, and writes the result to "
+        "found/NAME-shrunk.scenario. The original is not changed.\n\n"
+        "The short scenario has the same failure signature and severity. A failed expectation "
+        "keeps its expected and its actual value, and its reason: what makes the original "
+        "line hold must still make it hold. If nothing is known to, shrink keeps the reasons "
+        "of 'Why it waits', and says that the reason could not be verified. The result "
+        "records its failure signature, for --known. Shrinking has a limit of events, and "
+        "takes at most a minute, or six times --engine-timeout if that is more. It says when "
+        "it reaches a limit.\n\n"
         "If a violation or a failed never needs its seed, shrink tries to replace time, loads "
         "and lossy links with explicit steps, which fail with any seed. They are one way to "
-        "the "
-        "failure, and not the original run's. It always says with how many of 20 other seeds "
-        "the "
-        "result fails in the same way, unless the engine hangs or does not repeat its runs.\n\n"
-        "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if "
-        "the scenario passes. SIGINT and SIGTERM keep the shortest scenario so far.",
+        "the failure, and not the original run's. It always says with how many of 20 other "
+        "seeds the result fails in the same way, unless the engine hangs or does not repeat "
+        "its runs.\n\n"
+        "As with fuzz, the exit code is 1 when a failing scenario was written. It is 2 if the "
+        "scenario passes. SIGINT and SIGTERM keep the shortest scenario so far.",
     .examples =
         "wavetank shrink long.scenario\twrite found/long-shrunk.scenario\n"
-        "wavetank shrink --seed 11 long.scenario\ta failure that run --seeds has found\n"
-        "wavetank shrink --engine ./mine.so long.scenario\tthe same on your own Raft\n",
+        "wavetank shrink --seed 11 long.scenario\tshorten a failure that run --seeds has "
+        "found\n"
+        "wavetank shrink --engine ./mine.so long.scenario\tshorten a failure of your own "
+        "Raft\n",
     .options = options,
+    .main_options = "seed found engine",
     .action = action,
 };

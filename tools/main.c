@@ -92,7 +92,11 @@ int main(int argc, char **argv)
         cmd_call(&cmd_help, all, 1, none);
         return cmd_flush(CMD_USAGE);
     }
-    if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0)
+    if (strcmp(argv[1], "-h") == 0) {
+        cmd_short_overview(all, stdout);
+        return cmd_flush(CMD_OK);
+    }
+    if (strcmp(argv[1], "--help") == 0)
         argv[1] = help;
     if (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-V") == 0)
         argv[1] = version;

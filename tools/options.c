@@ -144,11 +144,6 @@ static bool parse_letters(const cmd_option *options, int argc, char **argv, int 
     return true;
 }
 
-static bool wants_help(const char *arg)
-{
-    return strcmp(arg, "--help") == 0 || strcmp(arg, "-h") == 0;
-}
-
 static bool parse(const cmd *c, int argc, char **argv, cmd_args *args)
 {
     cmd_option options[CMD_OPTIONS_MAX + 1] = {{0}};
@@ -167,7 +162,10 @@ static bool parse(const cmd *c, int argc, char **argv, cmd_args *args)
         bool good = true;
         if (!literal && strcmp(arg, "--") == 0) {
             literal = true;
-        } else if (!literal && wants_help(arg)) {
+        } else if (!literal && strcmp(arg, "-h") == 0) {
+            cmd_short_usage(c, stdout);
+            return stop(args, CMD_OK);
+        } else if (!literal && strcmp(arg, "--help") == 0) {
             cmd_usage(c, stdout);
             return stop(args, CMD_OK);
         } else if (!literal && strncmp(arg, "--", 2) == 0) {

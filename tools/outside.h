@@ -12,8 +12,7 @@
 #define OUTSIDE_OPTIONS(at)                                                                    \
     [at] = {                                                                                   \
         .name = "engine", .value = "WHAT",                                                     \
-        .help = "the Raft to run: a plug-in ./mine.so, a command, or a name; may be given " \
-                "several times, for scenarios that name their engine",                               \
+        .help = "run your own Raft: a plug-in ./mine.so, a command, or a name; repeatable",    \
     },                                                                                         \
     [(at) + 1] = {                                                                             \
         .name = "engine-log", .value = "FILE",                                                 \

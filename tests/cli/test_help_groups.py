@@ -8,7 +8,7 @@ import pytest
 def groups(text, item):
     found = re.findall(r"(?m)^([A-Z].*):\n((?:  .*\n)+)", text)
     return [re.findall(item, lines, re.M) for title, lines in found
-            if title not in ("To begin", "Exit codes", "Examples")]
+            if title not in ("To begin", "Exit codes", "Examples", "Details")]
 
 
 def test_the_subcommands_are_grouped_by_job(t):
