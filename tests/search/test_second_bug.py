@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 from harness import needs_bugs
 from test_causes import fuzz, plugin
+from test_known import ON_REPLY, RECORD, STALLS
 
 pytestmark = pytest.mark.slow
 
@@ -167,3 +168,26 @@ def test_the_only_failing_run_of_a_second_bug_is_examined_wherever_it_comes(t):
     both = "--bug=read_before_own_term", "--bug=read_joins_round", "--known=known"
     for first in range(seed - 4, seed):
         t.wavetank("fuzz", *both, f"--seeds={first}..{seed}").expect(1, out="read_is_confirmed")
+
+
+def test_a_late_violation_with_a_known_cause_is_examined(t):
+    """The second bug's only run comes long after the first seeds of the range."""
+    needs_bugs(t)
+    fuzz(t, "--bug=read_before_own_term", "--seeds=788..788", "--found=known")
+    both = "--bug=read_before_own_term", "--bug=late_read_index", "--known=known"
+    findings, summary = fuzz(t, *both, "--seeds=1..1283", "--shard=83/100")
+    assert "read_is_confirmed" in new_rules(findings) and "unexamined_runs" not in summary
+
+
+def test_the_missed_goals_that_are_left_out_are_counted(t):
+    engine = "--engine", plugin(t, "mine", "-O0", deaf=(ON_REPLY, "if (r->last) return;"))
+    records = "".join(f"{RECORD} while this passes: {cause}\n" for cause in STALLS)
+    t.write("known/a.scenario", f"{records}cluster 1\n")
+    search = *engine, "--seeds=1..20", "--known=known"
+    whole = fuzz(t, *search, "-j1", code=0)[1]
+    assert 0 < whole["unexamined_runs"] <= whole["known_runs"]
+    for shard in 1, 2:
+        fuzz(t, *search, "-j2", f"--shard={shard}/2", f"--found=s/{shard}", code=0)
+    t.wavetank("fuzz", "--merge", "s").expect(
+        0, out=f"not examined for a second bug: {whole['unexamined_runs']} failing runs"
+    )

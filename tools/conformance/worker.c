@@ -82,8 +82,7 @@ static search_result try_script(task_state *x, const char *script, search_result
                               .seen = seen,
                               .judge = judge,
                               .trial = {.text = script, .bugs = x->space.bugs, .grades = true},
-                              .known = seen && x->c->known_files.n ? &none : NULL,
-                              .first_seed = x->c->first_seed};
+                              .known = seen && x->c->known_files.n ? &none : NULL};
     search_verdict verdict;
     const uint64_t rules = failed_seed_examine(&seed, &verdict);
     verdict.guilty.rules = rules;

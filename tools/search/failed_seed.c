@@ -12,12 +12,21 @@ static bool refutes(search_result seen, bool is_drill, const search_verdict *ver
            !(verdict->result == VERDICT_UNMET && (verdict->endless || is_drill));
 }
 
-uint64_t failed_seed_sample(const failed_seed *seed, search_verdict *failure)
+bool failed_seed_is_examined(const failed_seed *seed, const search_verdict *failure)
 {
     if (!seed->known || tally_end_of(failure) != TALLY_FAILED ||
-        !known_samples(seed->known, seed->run->seed - seed->first_seed, seed->run->events,
-                       failure))
-        return 0;
+        !search_can_have_rules(failure))
+        return false;
+    if (!seed->unexamined || known_examines(seed->known, seed->first_seed, seed->run->seed,
+                                            seed->run->events, failure))
+        return true;
+    if (builds_are_compared() || known_find(seed->known, failure))
+        ++*seed->unexamined;
+    return false;
+}
+
+uint64_t failed_seed_find_rules(const failed_seed *seed, search_verdict *failure)
+{
     search_verdict traced = *failure;
     if (!known_find_rules(seed->trial.text, seed->trial.bugs, seed->judge, &traced))
         second_look_note(seed->side, seed->trial.text, VERDICT_CRASH);
@@ -33,5 +42,7 @@ uint64_t failed_seed_examine(const failed_seed *seed, search_verdict *out)
     second_look_end();
     if (search_is_finding(seed->seen) && refutes(seed->seen, seed->run->drill.purpose, out))
         second_look_note(seed->side, seed->trial.text, seed->seen);
-    return second_look_has_note() ? 0 : failed_seed_sample(seed, out);
+    return !second_look_has_note() && failed_seed_is_examined(seed, out)
+               ? failed_seed_find_rules(seed, out)
+               : 0;
 }

@@ -16,15 +16,18 @@ typedef struct failed_seed {
     search_trial trial;      /* with the run's text */
     const known_list *known; /* NULL: no rules are wanted */
     uint64_t first_seed;     /* of the whole range */
+    uint64_t *unexamined;    /* see campaign_totals; NULL: every run is examined */
 } failed_seed;
 
 /* Plays it again for its verdict, and notes it if the failure does not repeat.  Otherwise it
- * returns failed_seed_sample().  `fuzz` and `conformance` examine every failed seed with this.
- */
+ * goes on with the two functions below.  `fuzz` and `conformance` examine every failed seed
+ * with this. */
 uint64_t failed_seed_examine(const failed_seed *seed, search_verdict *out);
-/* Finds the rules that the run breaks, if it is in the sample of known_samples().  A known
- * failure gets them, and may then no longer be known.  Returns those of a failure that is not
- * known, for a later search.  They are no part of its report. */
-uint64_t failed_seed_sample(const failed_seed *seed, search_verdict *failure);
+/* Whether its rules are wanted; see known_examines().  It counts a run that is left out. */
+bool failed_seed_is_examined(const failed_seed *seed, const search_verdict *failure);
+/* Finds the rules that the run breaks.  A known failure gets them, and may then no longer be
+ * known.  Returns those of a failure that is not known, for a later search.  They are no part
+ * of its report. */
+uint64_t failed_seed_find_rules(const failed_seed *seed, search_verdict *failure);
 
 #endif

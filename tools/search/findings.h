@@ -73,7 +73,7 @@ typedef struct finding {
     uint64_t first_rank; /* the lowest of them, even if it is no example */
     search_grade grade;  /* the gravest of them; the examples of a new finding all have it */
     known_excess excess; /* it tells this finding from the known one with the same cause */
-    uint64_t rules;      /* that a sample of its runs breaks; see known_samples() */
+    uint64_t rules;      /* that its examined runs break; see known_examines() */
     sim_text modes;      /* that were on in every failure; `at` is NULL before the first */
     sim_us shrinking_us; /* of all tasks that have ended */
     uint32_t examples_n, examples_max;

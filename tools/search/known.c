@@ -118,38 +118,15 @@ static void look_behind_expectations(const char *path, const char *const *bugs,
     sim_text_free(&source);
 }
 
-/* A hash of the message without its nodes and numbers, and without the "and" of their lists. */
-static uint64_t wording_of(const search_verdict *failure)
-{
-    char words[SEARCH_CAUSE_BYTES] = "";
-    search_append_wording(words, failure->message, "", NULL);
-    uint64_t hash = 0;
-    size_t len = 0;
-    for (const char *at = words; *at; at += len) {
-        len = 1 + strcspn(at + 1, " ");
-        if (len != strlen(" and") || memcmp(at, " and", len) != 0)
-            hash = sim_hash_bytes(hash, at, len);
-    }
-    return hash;
-}
-
-static bool has_known_wording(const known_list *list, const search_verdict *failure)
-{
-    const uint64_t wording = wording_of(failure);
-    for (size_t i = 0; i < list->causes_n; i++)
-        if (list->causes[i].wording == wording)
-            return true;
-    return false;
-}
-
-static bool is_in_sample(uint64_t position, uint64_t events, bool is_wording_known)
+/* A traced run costs about four plain ones, and a missed goal ends the longest runs.  So the
+ * sample prefers short runs, and thins out in a long search. */
+static bool is_in_sample(uint64_t seed, uint64_t events)
 {
     enum { THINNING_SEEDS = 500, THINNING_MAX = 4 };
-    const uint64_t thinning = 1 + (position / THINNING_SEEDS);
-    const uint64_t one_in = is_wording_known ? 3 + (events / 40) : 1 + (events / 100);
-    return sim_hash_final(position) %
-               (one_in * (thinning < THINNING_MAX ? thinning : THINNING_MAX)) ==
-           0;
+    const uint64_t thinning = 1 + ((seed - 1) / THINNING_SEEDS);
+    const uint64_t one_in =
+        (3 + (events / 40)) * (thinning < THINNING_MAX ? thinning : THINNING_MAX);
+    return sim_hash_final(seed - 1) % one_in == 0;
 }
 
 /* A file without a guilty rule may list only the rules of a sample (cause_record.h).  Looking
@@ -159,21 +136,14 @@ static bool may_lack_rules(const known_cause *known)
     return (known->rules & search_thesis_rules()) == search_thesis_rules();
 }
 
-/* A traced run costs about four plain ones.  So after the first seeds, the sample goes where
- * that is worth most: to short runs, and to a failure whose message has other words than those
- * of the known files, such as "durable on no node" beside "durable only on n1". */
-bool known_samples(const known_list *list, uint64_t position, uint64_t events,
-                   const search_verdict *failure)
+bool known_examines(const known_list *list, uint64_t first_seed, uint64_t seed, uint64_t events,
+                    const search_verdict *failure)
 {
     enum { ALL_EXAMINED_SEEDS = 500 };
-    if (!search_can_have_rules(failure))
-        return false;
     const known_cause *known = known_find(list, failure);
-    if (position < ALL_EXAMINED_SEEDS && !(known && may_lack_rules(known)))
-        return true;
-    return known
-               ? is_in_sample(position, events, has_known_wording(list, failure))
-               : is_in_sample(position, events, true) || is_in_sample(position, events, false);
+    const bool is_due =
+        failure->result == VERDICT_VIOLATION || seed - first_seed < ALL_EXAMINED_SEEDS;
+    return (is_due && !(known && may_lack_rules(known))) || is_in_sample(seed, events);
 }
 
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
@@ -274,7 +244,6 @@ static void add_cause(known_list *list, const char *path, const cause_record *re
     if (shown) {
         added->grade = shown->grade;
         added->rules = shown->guilty.rules;
-        added->wording = wording_of(shown);
     }
     sim_text_put(&added->path, path);
 }

@@ -40,8 +40,8 @@ typedef struct known_cause {
     bool is_shown;      /* its file has just failed with it, so a crash has its current line */
     bool needs_fault;   /* outside Raft's model, such as a recovery; its file has one */
     bool needs_error;   /* of the storage; its file has one */
-    search_grade grade; /* with `is_shown`, these three are those of its file's run */
-    uint64_t rules, wording;
+    search_grade grade; /* with `is_shown`, these two are those of its file's run */
+    uint64_t rules;
     mixed_kind kind; /* in a mixed search: what its file's failure needs */
 } known_cause;
 
@@ -98,12 +98,13 @@ const known_cause *known_find(const known_list *list, const search_verdict *fail
 const known_cause *known_find_of_kind(const known_list *list, const search_verdict *failure,
                                       mixed_kind kind);
 known_excess known_excess_of(const known_list *list, const search_verdict *failure);
-/* Finding the rules takes a run with a whole trace, so only a sample of the hidden runs gets
- * one.  It depends on the run alone, so that jobs and shards do not affect it.
- * A failure that is not known is taken if any list would take it, as in a later search.
- * `position` is that of its seed in the whole range, and `events` is its length. */
-bool known_samples(const known_list *list, uint64_t position, uint64_t events,
-                   const search_verdict *failure);
+/* Whether a failing run is played again to find the rules that it breaks.  Every violation is,
+ * and every missed goal in the first seeds of a range, unless its file names no guilty rule. Of
+ * the others a sample is, which depends on the seed and the length of its run, so jobs and
+ * shards do not affect it.  A failure that is not known is taken if any list would take it, as
+ * in a later search. */
+bool known_examines(const known_list *list, uint64_t first_seed, uint64_t seed, uint64_t events,
+                    const search_verdict *failure);
 /* Sets failure->guilty by another run of its text.  False: the engine has failed in that. */
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
                       search_verdict *failure);
