@@ -21,7 +21,7 @@ PAIRS, RATIO_MAX = 7, 2.0
 GUARDS = "pre_vote", "check_quorum"
 ALL = *GUARDS, "own_timers"
 LIBRARIES = [
-    ("built-in core", "native", GUARDS),
+    ("built-in Raft", "native", GUARDS),
     ("etcd raft", "build/engines/etcd.so", ALL),
     ("raft-rs", "build/engines/tikv.so", ALL),
     ("hashicorp/raft", "build/engines/hashicorp.so", ALL),

@@ -44,7 +44,7 @@ static const struct {
 } roles[RAFT_ROLE_COUNT] = {
     [RAFT_FOLLOWER] = {{RAFT_FOLLOWER,
                         BIT(RAFT_PRE_CANDIDATE) | BIT(RAFT_CANDIDATE) | BIT(RAFT_LEARNER),
-                        "answers leaders and candidates; stands when it hears no leader",
+                        "answers leaders and candidates; campaigns when it hears no leader",
                         "does not lead, collects no votes, and is no learner", "3.3"},
                        follower_holds},
     [RAFT_PRE_CANDIDATE] = {{RAFT_PRE_CANDIDATE, BIT(RAFT_FOLLOWER) | BIT(RAFT_CANDIDATE),
@@ -62,7 +62,7 @@ static const struct {
                      leader_holds},
     [RAFT_LEARNER] = {{RAFT_LEARNER,
                        BIT(RAFT_FOLLOWER) | BIT(RAFT_PRE_CANDIDATE) | BIT(RAFT_CANDIDATE),
-                       "receives the log and counts for nothing; stands only where what made "
+                       "receives the log and counts for nothing; campaigns only where what made "
                        "it a learner may not be committed",
                        "is a learner in its log's newest configuration, and no voter",
                        "4.2.1, 4.2.2"},

@@ -23,7 +23,7 @@ typedef struct handler {
 #define TAKE \
     raft_on_install_snapshot, "takes a snapshot of the leader, unless its log has as much", "5.1"
 #define STAND \
-    raft_on_timeout_now, "stands for election at once, asking nobody first", "3.10"
+    raft_on_timeout_now, "campaigns at once, asking nobody first", "3.10"
 #define DENY_READ raft_on_read_index, "says that it does not lead", "6.4"
 #define READ \
     raft_on_read_index_reply, "may answer its reads once that index is applied", "6.4"
@@ -52,7 +52,7 @@ static const handler handlers[RAFT_ROLE_COUNT][RAFT_MSG_COUNT] = {
         [RAFT_MSG_REQUEST_VOTE_REPLY]   = {NOT_STANDING},
         [RAFT_MSG_PRE_VOTE]             = {SAY},
         [RAFT_MSG_PRE_VOTE_REPLY]       = {raft_on_pre_vote_reply,
-            "stands for election when a majority would vote for it", "9.6"},
+            "campaigns when a majority would vote for it", "9.6"},
         [RAFT_MSG_APPEND_ENTRIES]       = {FOLLOW},
         [RAFT_MSG_APPEND_ENTRIES_REPLY] = {NOT_LEADING},
         [RAFT_MSG_INSTALL_SNAPSHOT]       = {TAKE},

@@ -36,7 +36,7 @@ static const struct {
     uint32_t lacks;  /* that it must not */
 } trials[] = {
     {"start", "three nodes boot as followers", try_start, true, 0, 0},
-    {"timer election", "n1 stands for election and asks the others", try_timeout, true, 0, 0},
+    {"timer election", "n1 starts an election and asks the others", try_timeout, true, 0, 0},
     {"receive, written", "it gets their votes and leads", try_votes, true, 0, 0},
     {"second vote", "n1 and n3 ask n2 in one term, and it votes for one", try_second_vote,
      false, 0, 0},
@@ -53,7 +53,7 @@ static const struct {
     {"deposed", "n1 steps down for a candidate that it refuses, and can stand again", try_deposed,
      false, 0, 0},
     {"append", "an entry that nobody else had is replaced", try_conflict, false, 0, 0},
-    {"campaign", "n1 stands for election by hand", try_campaign, false, OFFERED(campaign), 0},
+    {"campaign", "n1 starts an election by hand", try_campaign, false, OFFERED(campaign), 0},
     {"step_down", "n1 leads no more", try_step_down, false, OFFERED(step_down), 0},
     {"transfer", "n1 hands leadership over to n2", try_transfer, false, OFFERED(transfer), 0},
     {"read", "a client reads what it has written", try_read, false, OFFERED(read), 0},
@@ -70,7 +70,7 @@ static const struct {
      OFFERED(snapshot), 0},
     {"late snapshot", "n2 takes one while its application lags", try_late_snapshot, false,
      OFFERED(snapshot), 0},
-    {"pre_vote", "n1 asks before it stands", try_pre_vote, false, 0, SIM_LACKS_PRE_VOTE},
+    {"pre_vote", "n1 asks before it campaigns", try_pre_vote, false, 0, SIM_LACKS_PRE_VOTE},
     {"check_quorum", "n1 leads no more when it is cut off", try_check_quorum, false, 0,
      SIM_LACKS_CHECK_QUORUM},
     {"busy", "n2 receives several messages before it acts", try_busy, false,
@@ -208,7 +208,7 @@ static void tell_replay(const trial *a, size_t i)
         if (*c != ',')
             sim_text_char(&path, *c == ' ' ? '_' : *c);
     sim_text_put(&path, ".scenario");
-    sim_text_format(&text, "# The trial '%s' of `wavetank check --engine` expects: %s.\n%s",
+    sim_text_format(&text, "# The check '%s' of `wavetank check --engine` expects: %s.\n%s",
                     trials[i].name, trials[i].says, a->script.at);
     if (files_write_scenario(path.at, text.at, false, &error)) {
         sim_text_clear(&text);
@@ -278,7 +278,7 @@ static bool attempt_twice(session *s, size_t i, trial *a)
         *a = first;
         sim_text_put(
             &a->wrong,
-            "\nnot repeatable: the trial passes in a new process; " RUN_CAUSES_OF_CHANCE);
+            "\nnot repeatable: the check passes in a new process; " RUN_CAUSES_OF_CHANCE);
     }
     return passes_alone && !has_vanished;
 }
@@ -399,7 +399,7 @@ static int await_trials(pid_t child, const volatile bool *is_complete)
     const int code = WEXITSTATUS(status);
     if (*is_complete || code == CMD_SYSTEM || code == CMD_INTERRUPTED)
         return code;
-    cmd_message("the engine has ended its process in the middle of a trial");
+    cmd_message("the engine has ended its process in the middle of a check");
     return CMD_FAILED;
 }
 

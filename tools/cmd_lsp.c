@@ -19,7 +19,7 @@ const cmd cmd_lsp = {
         "Speaks the Language Server Protocol on standard input and output. An editor gets "
         "mistakes and failed expectations as diagnostics, the effect of each line as an inlay "
         "hint, help on hover, completion, and the sections as symbols.\n\n"
-        "After each change it runs the unsaved text on the built-in core, for at most 100,000 "
+        "After each change it runs the unsaved text on the built-in Raft, for at most 100,000 "
         "events. It starts no other program, loads no plug-in and writes no file. "
         "See docs/writing/editors.md.\n\n"
         "The exit code is 0 after the editor's 'shutdown' request, and 1 without it.",

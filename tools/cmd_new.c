@@ -276,7 +276,7 @@ static const char *why_name_is_taken(const char *language, const char *name)
         const char *language; /* NULL: all */
         const char *name, *why;
     } taken[] = {
-        {NULL, "native", "it is the name of the built-in core"},
+        {NULL, "native", "it is the name of the built-in Raft"},
         {"c", "raft", "the adapter would be raft.c, which is the template's library"},
         {"rust", "build", by_cargo},
         {"rust", "deps", by_cargo},

@@ -136,7 +136,7 @@ static void add_catalogue(page_job *m)
     } else {
         cmd_worsen(&m->code,
                    cmd_mistake("name some: wavetank page my.scenario",
-                               "page: there is no catalogue of scenarios beside the program"));
+                               "page: the bundled scenarios are not beside the program"));
     }
     sim_text_free(&folder);
 }

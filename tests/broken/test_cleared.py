@@ -12,7 +12,7 @@ from harness import Case
 from hosted_library import built_engine
 
 CLEARED = "no fault of the library"
-ALIKE = "The built-in core fails in the same way."
+ALIKE = "The built-in Raft fails in the same way."
 TWO_LEADERS = """cluster 3; backup n2 as b; isolate n3; elect n1; crash n1 n2
     restart n2 from b; heal; elect n3"""
 LOST_WRITE = """cluster 3; elect n1; converge; isolate n3; propose n1 "add 5"; settle; crash all
@@ -70,7 +70,7 @@ def test_the_blame_stays_open_if_the_core_survives(t: Case, builds: Path) -> Non
     engine = broken_engine.with_flaw(builds, "plugin", "false_failure")
     t.wavetank("run", write(t, HARMLESS)).expect(0)
     result = t.wavetank("run", "--engine", engine, "x.scenario")
-    result.expect(1, out="The built-in core does not fail in the same way", not_out=CLEARED)
+    result.expect(1, out="The built-in Raft does not fail in the same way", not_out=CLEARED)
 
 
 @pytest.mark.slow

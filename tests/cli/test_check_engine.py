@@ -36,7 +36,7 @@ PYTHON = f"{sys.executable} -S" # it needs nothing that is installed, and starts
 MISTAKES = [
     ("no timer", "start", "after `start` n1 has not started its election timer"),
     ("no election", "timer election",
-     "after `timer election` n1 stays follower of term 0: it neither stood for election nor said "
+     "after `timer election` n1 stays follower of term 0: it neither started an election nor said "
      "why not"),
     ("no message", "timer election",
      "after `timer election` n1 is candidate, and has asked nobody for a vote"),
@@ -73,7 +73,7 @@ MISTAKES_OF_BEGINNERS = [
      "missed entry", "Leader Completeness is violated"),
     ('self.role, self.leader = "follower", m.sender\n        self.ready.restart_timer = True',
      'self.role, self.leader = "follower", m.sender', "timer heartbeat",
-     "n1 leads and is heard, and within two seconds another node stood for election"),
+     "n1 leads and is heard, and within two seconds another node started an election"),
     ("disk.term, disk.vote, log", 'disk.term, "", log', "vote kept", "Election Safety is violated"),
     ("for entry in disk.entries]", "for entry in []]", "stop, start",
      "Leader Append-Only is violated"),

@@ -1233,7 +1233,7 @@ def test_the_page_says_that_it_measures_a_library_s_scenario_on_the_core(t):
     b = playground(t, "cluster 3\nawait leader within 9s\n")
     b.value("subject.engine = 'mine'")
     b.click("#measure")
-    b.wait("$('measures').textContent.includes('on the built-in core, not mine: ')")
+    b.wait("$('measures').textContent.includes('on the built-in Raft, not mine: ')")
 
 
 @pytest.mark.slow

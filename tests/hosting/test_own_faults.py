@@ -138,7 +138,7 @@ def test_a_failed_assertion_of_the_built_in_core_is_a_crash_of_that_engine(t, co
 
 def test_run_names_the_built_in_core(t):
     result = with_fault(t, "core assert", *arguments(t, "run", "native"))
-    result.expect(4, err=["the built-in core failed", "a planted fault"])
+    result.expect(4, err=["the built-in Raft failed", "a planted fault"])
 
 
 THREAD = """

@@ -48,7 +48,7 @@ def test_the_log_stands_beside_a_failure(t):
 @pytest.mark.parametrize("function", ["exit", "_exit"])
 def test_a_plugin_that_ends_the_process_fails(t, function):
     engine = c_engine(t, HEADERS, (ELECTS, LOGS[1] + f"    {function}(0);\n"))
-    t.wavetank("check", "--engine", engine).expect(1, err=["n1 stands\n", "middle of a trial"])
+    t.wavetank("check", "--engine", engine).expect(1, err=["n1 stands\n", "middle of a check"])
 
 
 def refusing(t, call):

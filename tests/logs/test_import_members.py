@@ -73,7 +73,7 @@ def refused_elections(count: int, logs: tuple[str, ...]) -> list[str]:
 @pytest.mark.parametrize(("logs", "name"), [(("ash", "elm"), "ash"), (("elm",), "192.0.2.3:8300")])
 def test_the_answer_names_an_endless_candidate(t: Case, logs: tuple[str, ...], name: str) -> None:
     answer = imported(t, str(t.write("x.log", "".join(refused_elections(6, logs)))))["answer"]
-    said = f"{name} stood for election 6 times in 35s, and was refused each time, although 192"
+    said = f"{name} campaigned 6 times in 35s, and was refused each time, although 192"
     assert any(said in line for line in answer), answer
     assert not found(t, str(t.write("x.log", "".join(refused_elections(3, logs)))))
 

@@ -155,7 +155,7 @@ def role_claims(run, words, events):
     while found := words.take(rf"({ROLES})(?: T\d+)?"):
         said.append(found[1])
         words.rest += " ".join(found[0].split()[1:]) + " "
-    again = ["candidate"] if words.take("election timeout again|stands again") else []
+    again = ["candidate"] if words.take("election timeout again|campaigns again") else []
     yield "roles", sorted(said), sorted([e["to"].replace("_", "-") for e in roles] + again)
     restarts = of_kind(events, "restart")
     yield "restart", words.take_text("restart"), bool(restarts)

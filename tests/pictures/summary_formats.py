@@ -31,7 +31,7 @@ SIGNS = {
     r">≤\d+<": "≤2:",
     r'middle">[\d–]+@\d+<': "2@1:",
     ' gone"': "red rim:",
-    ' un open"': "pale:",
+    ' un open"': "faint:",
 }
 
 

@@ -289,7 +289,7 @@ def test_a_bound_without_an_outage_leads_to_the_slowest_write(t):
 def test_the_report_leads_to_the_outage_and_keeps_the_fault_first(t):
     out = t.wavetank("run", write(t, f"{RETURN}; expect unserved_writes at most 3%")).expect(1).out
     assert out.index("option pre_vote on") < out.index("without line 5")
-    assert "ended early" not in out and "load off" not in out and "of line 8" not in out
+    assert "Not all changes" not in out and "load off" not in out and "of line 8" not in out
     event = json.loads(t.lines(TRACE)[int(re.search(r"--at (\d+)", out)[1])])
     assert (event["kind"], event["from"]) == ("role", "leader")
 
@@ -357,7 +357,7 @@ def test_a_trace_of_an_earlier_release_has_its_outages(t, name):
 @pytest.mark.slow
 def test_a_report_says_that_the_search_for_repairs_ended_early(t):
     script = "cluster 5; elect n1; advance 4min; crash n1; expect leader"
-    t.wavetank("run", "--no-trace", write(t, script)).expect(1, out="for repairs ended early")
+    t.wavetank("run", "--no-trace", write(t, script)).expect(1, out="Not all changes were tried")
 
 
 SAMPLE = Path(__file__).with_name("outages.txt").read_text().splitlines()

@@ -197,14 +197,14 @@ def test_the_engines_do_not_differ_if_the_core_is_only_lucky(t: Case) -> None:
         text = f"cluster 5\nawait leader within 2s\nexpect {node} leader\n"
         t.write(f"all/{node}.scenario", text)
     assert "passed  " in t.wavetank("run", "all").out
-    t.wavetank("run", *engine, "all").expect(1, out="with seed", not_out="the built-in core")
+    t.wavetank("run", *engine, "all").expect(1, out="with seed", not_out="the built-in Raft")
 
 
 @pytest.mark.slow
 def test_no_edit_hides_the_bug_of_a_library(t: Case) -> None:
     engine = python_library(t, "mine", WAITS_FOR_ALL)
     for text in ONE_IS_MISSING, "engine mine\n" + ONE_IS_MISSING:
-        assert changes(t, text, *engine) == ["on the built-in core: the engines differ"]
+        assert changes(t, text, *engine) == ["on the built-in Raft: the engines differ"]
 
 
 @pytest.mark.usefixtures("planted_bugs")

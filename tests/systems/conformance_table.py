@@ -9,7 +9,7 @@ MARK = "<!-- generated -->\n"
 CLASSES = ("safety", "crash", "stuck", "differs")
 COUNTS = ("safe", "as_expected", "not_applicable")
 LIBRARIES = {
-    "native": "built-in core",
+    "native": "built-in Raft",
     "etcd": "etcd raft",
     "tikv": "raft-rs",
     "hashicorp": "hashicorp/raft",

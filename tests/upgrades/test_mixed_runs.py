@@ -218,7 +218,7 @@ def test_plugins_that_cannot_be_mixed_are_refused(t, builds, edit, difference):
 @pytest.mark.slow
 def test_other_kinds_of_engines_are_refused(t, builds):
     t.scenario("u.scenario", UPGRADE)
-    t.wavetank("run", *builds[2:], "u.scenario").expect(2, err="the new build is the built-in core")
+    t.wavetank("run", *builds[2:], "u.scenario").expect(2, err="the new build is the built-in Raft")
     t.wavetank("run", "--engine", python(), *builds[2:], "u.scenario").expect(
         2, err="the old build is a plug-in"
     )

@@ -34,7 +34,7 @@ static const char head[] =
 
 static const char about_counts[] =
     "<p>A scenario is <em>safe</em> if no invariant was violated and the engine did not crash. "
-    "It is <em>as expected</em> if the engine also behaved like Wavetank's own core.</p>\n";
+    "It is <em>as expected</em> if the engine also behaved like the built-in Raft.</p>\n";
 
 static const char about_causes[] =
     "<p>Failed scenarios and random runs are grouped by cause, the most urgent first. A "

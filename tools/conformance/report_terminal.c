@@ -81,7 +81,7 @@ static void put_lab_omissions(const conformance *c, const conformance_engine *e,
             out, " Not tried: %zu run%s that the started parts or the adapter cannot do.",
             inapplicable, sim_plural(inapplicable));
     if (hidden)
-        sim_text_format(out, " --differs shows %zu difference%s from Wavetank's own core.",
+        sim_text_format(out, " --differs shows %zu difference%s from the built-in Raft.",
                         hidden, sim_plural(hidden));
 }
 

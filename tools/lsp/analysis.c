@@ -130,7 +130,7 @@ static void report(analysis *a, const scenario_diagnostic *d, uint32_t line,
 static void report_not_run(analysis *a, scenario_diagnostic d, const char *engine)
 {
     sim_text text = sim_text_formatted(
-        "not run: the editor has only the built-in core, not the engine '%s'", engine);
+        "not run: the editor has only the built-in Raft, not the engine '%s'", engine);
     d.hint = "'wavetank run --engine PATH' runs it";
     report(a, &d, d.line, LSP_INFORMATION, text.at);
     sim_text_free(&text);

@@ -27,7 +27,7 @@ static void put_engine(const trace *t, sim_text *out)
     } else if (trace_is_recording(t)) {
         sim_text_put(out, "unknown");
     } else {
-        sim_text_put(out, "native, the built-in core of Wavetank ");
+        sim_text_put(out, "native, the built-in Raft of Wavetank ");
         rst_words(out, trace_or_empty(t->header.program));
     }
     sim_text_char(out, '\n');

@@ -400,8 +400,9 @@ static const struct command {
     {"next", "[N]", "go to the next command of the scenario", debugger_next, MOVES | REPEATS,
      "n"},
     {"finish", "", "go to the last event of this command", debugger_finish, MOVES, "fin"},
-    {"continue", "[N]", "go to the next stop", debugger_continue, MOVES | REPEATS, "c"},
-    {"until", "PLACE", "go to the next CONDITION, LINE or message such as #7", debugger_until,
+    {"continue", "[N]", "go to the next breakpoint or watch", debugger_continue, MOVES | REPEATS,
+     "c"},
+    {"until", "POSITION", "go to the next CONDITION, LINE or message such as #7", debugger_until,
      MOVES | REPEATS | TAKES_CONDITION, "u"},
     {"reverse-step", "[N]", "go to the previous event", debugger_reverse_step, MOVES | REPEATS,
      "rs rsi reverse-stepi rni reverse-nexti"},
@@ -409,26 +410,28 @@ static const struct command {
      MOVES | REPEATS, "rn"},
     {"reverse-finish", "", "go to the first event of this command", debugger_reverse_finish,
      MOVES, ""},
-    {"reverse", "[N]", "go to the previous stop", debugger_reverse, MOVES | REPEATS,
+    {"reverse", "[N]", "go to the previous breakpoint or watch", debugger_reverse, MOVES | REPEATS,
      "rc reverse-continue reverse-cont"},
-    {"back", "PLACE", "as :until, backward", debugger_back, MOVES | REPEATS | TAKES_CONDITION,
+    {"back", "POSITION", "as :until, backward", debugger_back, MOVES | REPEATS | TAKES_CONDITION,
      ""},
     {"up", "[N]", "go to the cause", debugger_up, MOVES | REPEATS, ""},
     {"down", "[N]", "go back from :up, or to the first effect", debugger_down, MOVES | REPEATS,
      ""},
     {"goto", "EVENT", "go to an event, a time, or a message's send", debugger_goto, MOVES,
      "seek"},
-    {"run", "[EVENT]", "go from the start to the first stop", debugger_run, MOVES, "r"},
-    {"break", "[PLACE]", "stop there, such as: 12 if n3 leader; alone: list", debugger_break,
+    {"run", "[EVENT]", "go from the start to the first breakpoint or watch", debugger_run, MOVES,
+     "r"},
+    {"break", "[POSITION]", "stop there, such as: 12 if n3 leader; alone: list", debugger_break,
      TAKES_CONDITION, "b br"},
-    {"tbreak", "PLACE", "the same, only once", debugger_break_once, TAKES_CONDITION, ""},
+    {"tbreak", "POSITION", "the same, only once", debugger_break_once, TAKES_CONDITION, ""},
     {"watch", "NODES FIELD", "stop where this value changes, such as: leader term",
      debugger_watch, 0, ""},
-    {"condition", "N [IF]", "change the condition after the `if` of a stop", debugger_condition,
+    {"condition", "N [IF]", "change the condition after the `if` of a breakpoint", debugger_condition,
      TAKES_CONDITION, ""},
-    {"delete", "[N…]", "remove these stops, or all", debugger_delete, 0, "d de"},
+    {"delete", "[N…]", "remove these breakpoints or watches, or all", debugger_delete, 0, "d de"},
     {"clear", "LINE", "remove the breakpoints on a line", debugger_clear, 0, ""},
-    {"disable", "[N…]", "pass over these stops, or all", debugger_disable, 0, "dis"},
+    {"disable", "[N…]", "pass over these breakpoints or watches, or all", debugger_disable, 0,
+     "dis"},
     {"enable", "[N…]", "stop at them again", debugger_enable, 0, ""},
     {"print", "WHAT", "show a NODE [FIELD], #7, REQUEST, CLIENT or CONDITION",
      debugger_print_value, TAKES_CONDITION | TAKES_DETAIL, "p"},
@@ -439,7 +442,7 @@ static const struct command {
      debugger_list_rows, 0, ""},
     {"frame", "", "show the current event", command_frame, 0, "f when"},
     {"list", "[LINE]", "show the scenario, with the effect of each line", command_list, 0, "l"},
-    {"info", "[break]", "show all nodes, or the stops", command_info, 0, "i"},
+    {"info", "[break]", "show all nodes, or the breakpoints and watches", command_info, 0, "i"},
     {"log", "NODE", "show a node's log", command_log, 0, ""},
     {"queue", "", "show all messages in flight", command_queue, 0, ""},
     {"why", "", "show the causes, and why a stuck run waits; also :bt", command_why, 0,
@@ -521,9 +524,9 @@ static void explain_command(const struct command *c, sim_text *out)
     list_command(c, out);
     if (*c->aliases)
         sim_text_format(out, "  Other names: %s\n", c->aliases);
-    if (strstr(c->arguments, "PLACE"))
+    if (strstr(c->arguments, "POSITION"))
         sim_text_put(
-            out, "  A PLACE is where a condition becomes true (n1 leader), a line begins (12),"
+            out, "  A POSITION is where a condition becomes true (n1 leader), a line begins (12),"
                  " or something happens to a message (#7, deliver #7). 'if CONDITION' "
                  "may follow it.\n");
     if (c->run != debugger_watch && !(c->flags & TAKES_DETAIL))
@@ -655,7 +658,7 @@ void debugger_complete(void *self, const char *start, sim_text *out)
         sim_text_put(out, "breakpoints\ndisplay\nframe\nlocals\n");
     if (!is_first && (is_watch || c->flags & TAKES_DETAIL))
         put_fields(!is_watch, "", "\n", out);
-    if (!is_first && (is_watch || strstr(c->arguments, "PLACE")))
+    if (!is_first && (is_watch || strstr(c->arguments, "POSITION")))
         sim_text_put(out, "if\n");
     if (!takes_condition && !(is_first && (is_watch || c->run == command_log)))
         return;

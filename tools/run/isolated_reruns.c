@@ -52,7 +52,7 @@ static void find_in_child(const scenario *s, const scenario_overrides *over, rer
     outside_reuse(false); /* the child must not share a waiting program with this process */
     const bool foreign = scenario_config(s)->engine->version != NULL;
     uint32_t files_n;
-    ticker_start("searching for repairs of", scenario_files(s, &files_n)->path, NULL);
+    ticker_start("trying changes to", scenario_files(s, &files_n)->path, NULL);
     pool_run(&(pool_client){.self = &j, .foreign = foreign, .work = work, .lose = lose});
     ticker_stop();
     if (!cmd_interrupted) /* that may have come while the child was writing */

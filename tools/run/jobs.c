@@ -313,7 +313,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     } else {
         run_result_set(r, RUN_SYSTEM);
         if (loss->culprit == OUTSIDE_BY_ENGINE)
-            sim_text_format(&r->why, "wavetank %s while running it: the built-in core failed",
+            sim_text_format(&r->why, "wavetank %s while running it: the built-in Raft failed",
                             loss->reason);
         else
             pool_explain_loss(loss, "while running it", &r->why);
@@ -342,7 +342,7 @@ static void describe(void *self, sim_text *line)
                     b->list->at[b->reported].short_name.at);
     const run_variations *range = &b->settings->vary;
     if (rerun)
-        sim_text_format(line, ": it fails; searching for repairs, rerun %" PRIu64, rerun);
+        sim_text_format(line, ": it fails; trying changes, rerun %" PRIu64, rerun);
     else if (reach_runs)
         sim_text_format(line, ": searching for steps, run %" PRIu64, reach_runs);
     else if (b->tallies)

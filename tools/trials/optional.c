@@ -309,7 +309,7 @@ bool try_pre_vote(trial *a)
                a,
                trial_view(a, 1)->role == SIM_PRE_CANDIDATE &&
                    trial_view(a, 1)->term == a->booted.term,
-               "with pre_vote n1 asks before it stands for election: a pre_candidate of "
+               "with pre_vote n1 asks before it starts an election: a pre_candidate of "
                "term 0, "
                "not %s of term %" PRIu64,
                sim_role_name(trial_view(a, 1)->role), trial_view(a, 1)->term) &&

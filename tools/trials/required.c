@@ -43,7 +43,7 @@ bool try_timeout(trial *a)
                         sent ? sent : "") &&
            trial_expect(
                a, v->role != SIM_FOLLOWER || v->term,
-               "after `timer election` n1 stays follower of term 0: it neither stood for "
+               "after `timer election` n1 stays follower of term 0: it neither started an "
                "election nor said why not") &&
            trial_expect(a, v->role != SIM_FOLLOWER,
                         "after `timer election` n1 is in term %" PRIu64
@@ -183,11 +183,11 @@ bool try_heartbeat(trial *a)
     return trial_expect(
                a, lasts || !a->heartbeat,
                "the heartbeat of n1 is a message of the type %s, and within two seconds "
-               "another node stood for election: the adapter must start the election "
+               "another node started an election: the adapter must start the election "
                "timer anew for that type, as for an AppendEntries",
                a->heartbeat ? a->heartbeat : "") &&
            trial_expect(a, lasts,
-                        "n1 leads and is heard, and within two seconds another node stood for "
+                        "n1 leads and is heard, and within two seconds another node started an "
                         "election: who hears a leader starts its election timer anew");
 }
 

@@ -129,7 +129,7 @@ function runSoon() {
     pausing = setTimeout(run, PAUSE_MS);
 }
 const bugsOf = text => [...(subject.bugs ?? []), ...hiddenBug(text)].join(' ');
-const coreRemark = () => /^(native|$)/.test(subject.engine ?? '') ? '' : `on the built-in core, not ${subject.engine}: `;
+const coreRemark = () => /^(native|$)/.test(subject.engine ?? '') ? '' : `on the built-in Raft, not ${subject.engine}: `;
 function measure() {
     const [own, text] = [newWorker(), $('text').value];
     own.postMessage({ module });

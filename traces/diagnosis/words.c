@@ -68,7 +68,7 @@ static const struct {
          "cluster"},
     [TRACE_CAUSE_ENDLESS_CANDIDATE] =
         {"endless_candidate",
-         "{server} stood for election {elections} times in {lasted}, and was refused "
+         "{server} campaigned {elections} times in {lasted}, and was refused "
          "{refusals}, although {peer} was leader",
          "whether {server} is still among the members that {peer} lists, and the route from "
          "{peer} to {server}. If it was removed, stop it"},

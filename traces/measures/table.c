@@ -175,7 +175,7 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
         unsigned bit;
         const char *sentence;
     } rows[] = {
-        {SIM_MEASURED_CORE_TIMERS, "The built-in core ran on Wavetank's timers."},
+        {SIM_MEASURED_CORE_TIMERS, "The built-in Raft ran on Wavetank's timers."},
         {SIM_MEASURED_OWN_TIMERS, "The library's own timers ran."},
         {SIM_MEASURED_OUR_TIMERS,
          "Wavetank's timers ran, so real times can differ. For those of "
@@ -192,7 +192,7 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
         {SIM_MEASURED_WITHOUT_TCP,
          "The default network met a heal or a loss. Real connections recover at other times, "
          "so add: option network tcp"},
-        {SIM_MEASURED_LOSS, "Figures under loss are rough, even with TCP."},
+        {SIM_MEASURED_LOSS, "Measurements under loss are rough, even with TCP."},
         {SIM_MEASURED_SPARED_CLIENT,
          "A client ignored the loss or hold at its site, so a real one would fare worse."},
         {SIM_MEASURED_IDLE_RECONNECT,
@@ -214,7 +214,7 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
          "\" to the option modes."},
         {SIM_MEASURED_PAST_VIOLATION,
          "A run went on after a violation that did not stop its cluster. It fails, but its "
-         "figures count."},
+         "measurements count."},
     };
     unsigned occurred = 0;
     uint64_t runs = 0;
@@ -258,7 +258,7 @@ void measurement_table(const measurement *m, sim_text *out)
     if (t.has_incomplete)
         sim_text_put(
             out,
-            "A run that ended too early counts as the worst. A figure that depends on it is\n"
+            "A run that ended too early counts as the worst. A number that depends on it is\n"
             "a lower bound ('>'), or unknown.\n");
     if (commands.len)
         sim_text_format(out, "To replay the worst seed:\n%s", commands.at);

@@ -5,7 +5,7 @@
 
 void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
 {
-    static const char early[] = "The search for repairs ended early.";
+    static const char early[] = "Not all changes were tried.";
     if (reruns && reruns->is_pending)
         sim_text_char(out, '\0');
     if (reruns && !reruns->changes_n && reruns->has_ended_early)

@@ -398,7 +398,7 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     if (e->kind == SIM_EVENT_TERM && before->role_id == SIM_CANDIDATE &&
         m->head.first->kind != SIM_EVENT_DELIVER && !s->t->imported)
         x->again =
-            m->head.first->kind == SIM_EVENT_TIMER ? "election timeout again" : "stands again";
+            m->head.first->kind == SIM_EVENT_TIMER ? "election timeout again" : "campaigns again";
     if (m->effects_last)
         m->effects_last->next = x;
     else

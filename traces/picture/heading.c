@@ -358,12 +358,12 @@ static void draw_legend(page *p, int32_t y)
         p->legend & LOG_SHOWS_EVIDENCE ? "framed entry: evidence" : NULL,
         p->shades_n ? "dashed: sides of a partition" : NULL,
         p->legend & LINKS_SHOW_SPLIT_GROUP ? "linked boxes: one side" : NULL,
-        p->legend & LINKS_SHOW_ONE_WAY ? "ribbon ››: only this way works" : NULL,
-        p->legend & LINKS_SHOW_BOTH_WAYS ? "ribbon ××: cut both ways" : NULL,
+        p->legend & LINKS_SHOW_ONE_WAY ? "orange ››: only this way works" : NULL,
+        p->legend & LINKS_SHOW_BOTH_WAYS ? "orange ××: cut both ways" : NULL,
         p->legend & LOADS_SHOW_OUTAGE ? "red bar: the client is not served" : NULL,
         p->legend & LOADS_SHOW_STOP ? "bar at a line's end: it waits" : NULL,
         p->legend & LOADS_SHOW_RESUMED ? "ring: it was sent earlier" : NULL,
-        p->has_pale ? "pale: did not lead to the failure" : NULL,
+        p->has_pale ? "faint: did not lead to the failure" : NULL,
     };
     const char *joined = NULL;
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {

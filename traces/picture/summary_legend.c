@@ -61,14 +61,14 @@ static const char *const texts[LEGEND_ITEMS] = {
     [STOPPED] = "II: paused",
     [FAULT] = "disk, app: its fault begins",
     [READ] = "read: a query",
-    [FACT] = "① ②: conflicting facts",
+    [FACT] = "① ②: these conflict",
     [HARMFUL] = "!: harmful step",
     [SNAPSHOT] = "≤2: snapshot up to index 2",
     [ENTRY] = "2@1: index 2, term 1",
     [VARIANT] = "2@1a, 2@1b: different contents",
     [GONE] = "red rim: discarded",
     [EVIDENCE] = "red in a log: evidence",
-    [UNCOMMITTED] = "pale: not committed",
+    [UNCOMMITTED] = "faint: not committed",
     [COMMITTED] = "underlined: committed",
 };
 

@@ -318,8 +318,8 @@ static const char *doubt_of(const account *a)
 static void put_core_failure(const trace_core_comparison *core, sim_text *out)
 {
     sim_text_put(out, core->result == TRACE_CORE_FAILS_ALIKE
-                          ? "The built-in core fails in the same way"
-                          : "The built-in core has another violation");
+                          ? "The built-in Raft fails in the same way"
+                          : "The built-in Raft has another violation");
     if (core->has_other_seed)
         sim_text_format(out, " with seed %" PRIu64, core->seed);
 }
@@ -329,18 +329,18 @@ static void put_open_blame(const trace_core_comparison *core, sim_text *out)
 {
     if (!core) {
         sim_text_put(out, "A trace alone cannot tell whether the library is at fault too. "
-                          "`wavetank run` tries the built-in core.\n");
+                          "`wavetank run` tries the built-in Raft.\n");
     } else if (core->result == TRACE_CORE_DIFFERS) {
         sim_text_format(
             out,
-            "The built-in core does not fail in the same way, so the library may be "
-            "at fault.\nThe core was tried with %" PRIu32 " seeds.\n",
+            "The built-in Raft does not fail in the same way, so the library may be "
+            "at fault.\nThe built-in Raft was tried with %" PRIu32 " seeds.\n",
             core->passes);
     } else {
         if (core->result == TRACE_CORE_FAILS_OTHERWISE)
             put_core_failure(core, out);
         else
-            sim_text_put(out, "The built-in core does not get to the end of this scenario");
+            sim_text_put(out, "The built-in Raft does not get to the end of this scenario");
         sim_text_put(out, ", so this neither blames nor clears the library.\n");
     }
 }

@@ -253,8 +253,8 @@ const scenario_command_info lang_client_commands[] = {
      .summary = "Submits a command from a client with a session (thesis 6.3).",
      .text = "CLIENT is any name. The client registers with its first request and numbers its "
              "commands, so a retried command is applied only once. Without `to`, it finds the "
-             "leader itself. It follows redirects. In manual mode it retries only at a "
-             "`retry` command; in timed mode, after an election timeout.",
+             "leader itself. It follows redirects. While time stands still, it retries only "
+             "at a `retry` command. While time runs, it retries after an election timeout.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "request alice \"add 1\" as one\n"

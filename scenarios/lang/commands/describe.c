@@ -324,7 +324,7 @@ const scenario_command_info lang_describe_commands[] = {
      .text = "`wavetank features --check` reports each feature that no scenario tests, and "
              "each scenario that names no feature.",
      .example = "cluster 3\n"
-                "section \"A follower stands for election\"\n"
+                "section \"A follower starts an election\"\n"
                 "  tests leader_election.follower_promotion\n"
                 "  timeout n1\n"
                 "  expect n1 candidate\n",

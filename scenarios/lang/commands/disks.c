@@ -118,11 +118,11 @@ const scenario_command_info lang_disk_commands[] = {
      .summary = "Makes disks fail, fill up, slow down, return errors, or work again.",
      .text = "A node whose write fails reports the failure and stops, because it must never "
              "acknowledge data that it cannot store. A full disk fails when entries are "
-             "appended. `slow` adds to the duration of every write in timed mode. With "
+             "appended. `slow` adds to the duration of every write while time runs. With "
              "`error`, the next N writes (one by default), or reads of the log or of a "
              "snapshot, return an error to the running library, and such a write stores "
              "nothing. A restart keeps the remaining errors, and `ok` ends them. This needs an "
-             "engine with the capability `storage_errors`. The built-in core stops at a failed "
+             "engine with the capability `storage_errors`. The built-in Raft stops at a failed "
              "write, and reads only when it starts.",
      .example = "cluster 3\n"
                 "preset elected n1\n"

@@ -412,7 +412,7 @@ const scenario_command_info lang_link_commands[] = {
          "With a type, only messages of that type wait, including later ones, and other "
          "types overtake them. Fields select as for `deliver`, so `hold n1 -> n3 AppendEntries "
          "entries at least 1` stops appends and lets heartbeats pass, unless the engine "
-         "puts missing entries into them, as the built-in core does after a refusal. "
+         "puts missing entries into them, as the built-in Raft does after a refusal. "
          "`#12` holds one message that is in flight. With "
          "`option network tcp`, only a whole link can be held. A held disk "
          "accepts writes but does not make them durable: a crash before `release disk` or "

@@ -227,10 +227,8 @@ const scenario_command_info lang_load_commands[] = {
          "interval, and tries the node after the one at which that request began. `to` "
          "limits the nodes that it tries by itself. `at` puts it beside a node, where it "
          "begins, and shares the cuts and latencies of that node's links. At a site, it begins "
-         "at "
-         "the first node, and each trip borrows the link of the first node that is not cut "
-         "from "
-         "the one that it asks. A load lasts until "
+         "at the first node. Each request uses the link of the site's first node that can reach "
+         "the target. A load lasts until "
          "it is turned off, or replaced by one of the same name. `load off` ends all loads. A "
          "scenario can have 16 names. See `outage`, and `wavetank run --measure`.",
      .example = "cluster 3\n"

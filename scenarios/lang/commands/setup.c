@@ -350,7 +350,7 @@ const scenario_command_info lang_setup_commands[] = {
     {.name = "engine",
      .forms = "engine NAME",
      .summary = "Selects the Raft implementation that the nodes run.",
-     .text = "The default, `native`, is the built-in core. `--engine` loads another one.",
+     .text = "The default, `native`, is the built-in Raft. `--engine` loads another one.",
      .example = "engine native\n"
                 "cluster 3\n"
                 "elect n1\n"

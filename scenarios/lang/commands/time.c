@@ -67,7 +67,7 @@ static bool run_never(lang_run *r, const lang_args *a)
 const scenario_command_info lang_time_commands[] = {
     {.name = "advance",
      .forms = "advance DURATION",
-     .summary = "Runs in timed mode for this duration.",
+     .summary = "Lets time run for this duration.",
      .text = "Messages and writes take their latency, and timers fire when due. Overdue "
              "events come first. More events than the option `advance_limit` allows end the "
              "run with no progress.",
@@ -86,7 +86,7 @@ const scenario_command_info lang_time_commands[] = {
                               .run = run_advance}},
     {.name = "await",
      .forms = "await CONDITION within DURATION",
-     .summary = "Runs in timed mode until the condition holds.",
+     .summary = "Lets time run until the condition holds.",
      .text = "The condition is checked at the start and after every event. The scenario fails "
              "if it does not hold within the duration.",
      .example = "cluster 5\n"
@@ -107,7 +107,7 @@ const scenario_command_info lang_time_commands[] = {
                               .run = run_await}},
     {.name = "never",
      .forms = "never CONDITION within DURATION",
-     .summary = "Runs in timed mode, and fails if the condition ever holds.",
+     .summary = "Lets time run, and fails if the condition ever holds.",
      .text = "The opposite of `await`. Use it to show that something does not happen, or that "
              "a planted bug prevents progress.",
      .example = "cluster 3\n"

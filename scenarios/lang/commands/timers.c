@@ -16,7 +16,7 @@ const scenario_command_info lang_timer_commands[] = {
     {.name = "timeout",
      .forms = "timeout NODE",
      .summary = "Moves the clock to a node's election deadline and fires only that timer.",
-     .text = "This is the usual way to start an election in manual mode. It fails for a node "
+     .text = "This is the usual way to start an election at a chosen node. It fails for a node "
              "without an election timer: a crashed node, or a leader. With `check_quorum`, a "
              "leader has this timer, and uses it to check that it has heard from a majority.",
      .example = "cluster 3\n"

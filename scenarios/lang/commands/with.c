@@ -202,7 +202,7 @@ const scenario_command_info lang_with_commands[] = {
          "After `with shape every partition`, `cut $shape` tries each set of two-way cuts, for "
          "up to six nodes. `every cut` includes one-way cuts, for up to four. With `leaving a "
          "majority`, some node keeps links in both directions to a majority of all nodes, "
-         "among which learners and spares count too. A shape is laid around the leader, and "
+         "among which learners and spares count too. In a shape, L means the current leader, and "
          "the seed places the other nodes. `between sites` cuts whole sites apart instead, for "
          "up "
          "to four sites, or three with `every cut`. Each node must then have a site, and only "

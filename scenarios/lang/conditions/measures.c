@@ -325,7 +325,7 @@ const scenario_command_info lang_measure_conditions[] = {
      .summary = "The intervals of a `load` in which its write has not succeeded so far.",
      .text =
          "A share refers to all of its intervals. Without `of`, all loads that write count "
-         "together. Writes that are still under way count too, so for an exact figure, turn "
+         "together. Writes that are still under way count too, so for an exact number, turn "
          "the load off and let them finish. The caveats are those of `outage`.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\ncrash n1\nadvance 2s\n"
                 "expect unserved_writes at least 1\nexpect unserved_writes at most 50%\n",

@@ -611,7 +611,7 @@ const scenario_command_info lang_node_conditions[] = {
     {.name = "commit",
      .forms = "NODES commit [at least|most] N",
      .summary = "The nodes' commit index.",
-     .text = "The no-op that each new leader appends counts too. The built-in core does not "
+     .text = "The no-op that each new leader appends counts too. The built-in Raft does not "
              "save this index, so it restarts at 0 or at its snapshot (thesis 3.8). One "
              "message can commit several entries and skip a value, so use `at least` with "
              "`await`.",
@@ -697,7 +697,7 @@ const scenario_command_info lang_node_conditions[] = {
      .forms = "NODES config NODE…\nNODES config NODE… | NODE…",
      .summary = "The voters in the nodes' configuration; if it is joint, old | new (thesis 4).",
      .text =
-         "In the built-in core, a configuration takes effect as soon as it is in a node's log, "
+         "In the built-in Raft, a configuration takes effect as soon as it is in a node's log, "
          "committed or not "
          "(thesis 4.1), so nodes can differ. Some libraries use it later: etcd and raft-rs "
          "when "

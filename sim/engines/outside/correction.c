@@ -166,7 +166,7 @@ void outside_correction_end(sim_text *out)
     const struct offset *o = &experiment.offsets[r];
     sim_text facts =
         sim_text_formatted("%s is %" PRId64 " at first, where it must be %" PRIu64
-                           ", and the engine passes this trial if 1 is always %s it",
+                           ", and the engine passes this check if 1 is always %s it",
                            reports[r].words, (int64_t)o->first, o->right,
                            o->added == 1 ? "added to" : "taken from");
     outside_contradiction_put(CONTRADICTS_OFFSET, facts.at, out);

@@ -96,7 +96,7 @@ static bool check_kinds(const sim_engine *now, const sim_engine *before, sim_err
     if (now == &sim_engine_native || before == &sim_engine_native)
         return outside_fail(
             error, "give two builds of your own: --engine ./new --against ./old",
-            "the %s build is the built-in core", now == &sim_engine_native ? "new" : "old");
+            "the %s build is the built-in Raft", now == &sim_engine_native ? "new" : "old");
     if (outside_is_process(now) != outside_is_process(before))
         return outside_fail(error, "build both in the same way",
                             "the %s build is a plug-in in C, and the other speaks the protocol",

@@ -58,7 +58,7 @@ static bool is_fault(const trace_event *e)
 static void find_violation(const trace *t, failure_view *view)
 {
     const trace_event *e = &t->events[view->seq - 1];
-    view->heading = "These two facts contradict each other";
+    view->heading = "These two contradict each other";
     sim_text_format(&view->reason, "1 %s\n2 %s\n", e->as->violation.one,
                     e->as->violation.other);
     trace_harm_briefly(t, e, &view->reason);
