@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "tools/cmd.h"
 #include "tools/editors/highlighting.h"
+#include "tools/glossary/glossary.h"
 #include "traces/text/notation.h"
 #include "traces/trace.h"
 #include <ctype.h>
@@ -54,6 +55,8 @@ static void add_overview(const cmd *const *all, sim_text *out)
     sim_text_put(out,
                  "\n  wavetank SUBCOMMAND --help   its options\n"
                  "  wavetank help WORD           a word of the scenario language\n"
+                 "  wavetank help TERM           a term in the output, such as remark or guilty step\n"
+                 "  wavetank help glossary       all of these terms\n"
                  "  wavetank help notation       the signs in reports, such as E66 and 3@2\n"
                  "\nExit codes:\n");
     sim_text_lines(out, exit_codes, "  ");
@@ -101,6 +104,9 @@ static words all_words(const cmd *const *all)
     scenario_names(add_helped, &w);
     for (const char *const *bug = sim_engine_native.bug_names; *bug; bug++)
         SIM_LIST_ADD(&w, *bug);
+    for (const glossary_term *term = glossary_terms; term->name; term++)
+        SIM_LIST_ADD(&w, term->word);
+    SIM_LIST_ADD(&w, "glossary");
     SIM_LIST_ADD(&w, "language");
     SIM_LIST_ADD(&w, "notation");
     return w;
@@ -179,6 +185,20 @@ static bool help_invariant(const char *word, sim_text *out)
     return false;
 }
 
+/* A term of the glossary, and then what the same word means in a scenario. */
+static bool help_term(const char *word, sim_text *out)
+{
+    if (!glossary_explain(word, out))
+        return false;
+    sim_text of_language = {0};
+    if (scenario_help(word, &of_language))
+        sim_text_format(out, "\nIn the scenario language%s:\n\n%s",
+                        scenario_is_only_guess(word) ? ", you may be looking for this" : "",
+                        of_language.at);
+    sim_text_free(&of_language);
+    return true;
+}
+
 static int help_word(const cmd *const *all, const char *word, sim_text *out)
 {
     const cmd *c = cmd_find(all, word);
@@ -192,6 +212,12 @@ static int help_word(const cmd *const *all, const char *word, sim_text *out)
         trace_notation_legend(out);
         return CMD_OK;
     }
+    if (strcmp(word, "glossary") == 0) {
+        glossary_list(out);
+        return CMD_OK;
+    }
+    if (!c && help_term(word, out))
+        return CMD_OK;
     bool found = !(c && scenario_is_only_guess(word)) && scenario_help(word, out);
     if (c && found) /* a word of both worlds: one after the other */
         putchar('\n');
@@ -206,7 +232,8 @@ static int help_word(const cmd *const *all, const char *word, sim_text *out)
     words w = all_words(all);
     const char *near = sim_text_nearest(word, w.at, w.n);
     free(w.at);
-    return cmd_mistake(cmd_hint_near(near, "see: wavetank help, and wavetank help language"),
+    return cmd_mistake(cmd_hint_near(near, "see: wavetank help, wavetank help language, and "
+                                           "wavetank help glossary"),
                        "help: nothing is called '%s'", word);
 }
 
@@ -422,15 +449,17 @@ static int action(const cmd_args *args)
 
 const cmd cmd_help = {
     .name = "help",
-    .summary = "explain a subcommand, or a word of the scenario language",
+    .summary = "explain a subcommand, a word of the scenario language, or a term",
     .usage = "[OPTIONS] [WORD]",
     .text =
         "WORD is a subcommand, a command or condition of the scenario language, a scenario "
         "option, a refusal, an application, a planted bug, an invariant, or 'language' for a "
-        "list of all of these. 'notation' explains the signs in reports. Words such as "
+        "list of all of these. It can also be a term that Wavetank prints, and 'glossary' lists "
+        "those. 'notation' explains the signs in reports. Words such as "
         "'wipe' or 'sleep' lead to what the language has for them.",
     .examples = "wavetank help run\ta subcommand\n"
                 "wavetank help partition\ta command of the language\n"
+                "wavetank help guilty step\ta term\n"
                 "wavetank help wipe\thow to say that in the language\n"
                 "wavetank help language\tall words\n"
                 "source <(wavetank help --completion)\tcompletion for bash\n",
