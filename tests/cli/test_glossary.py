@@ -52,7 +52,8 @@ def test_a_term_is_found_as_it_is_typed(t, word, start):
 
 
 def test_a_word_with_two_meanings_has_both(t):
-    t.wavetank("help", "cause").expect(0, out=["cause (in the debugger) - ", "cause (of a finding) - "])
+    both = ["cause (in the debugger) - ", "cause (of a finding) - "]
+    t.wavetank("help", "cause").expect(0, out=both)
     t.wavetank("help", "load").expect(0, out=["load - A simulated client", "\n    load off"])
     t.wavetank("help", "repair").expect(0, out=["suggested change - ", "\nheal - "])
 

@@ -1,4 +1,4 @@
-"""embed.py GLOSSARY.md OUT.c - turns the tables of the manual's glossary into the rows of glossary.h."""
+"""embed.py GLOSSARY.md OUT.c - turns the tables of the glossary into the rows of glossary.h."""
 
 import json
 import posixpath
@@ -22,7 +22,8 @@ def rows(page: str) -> Iterator[tuple[str, ...]]:
             link = LINK.search(meaning)
             see = posixpath.normpath(f"{FOLDER}/{link[2]}") if link else ""
             plain = LINK.sub(r"\1", meaning).replace("`", "'")
-            yield group, name, name.replace(" ", "_"), context, other_words.replace(", ", ","), plain, see
+            word = name.replace(" ", "_")
+            yield group, name, word, context, other_words.replace(", ", ","), plain, see
 
 
 def main() -> None:

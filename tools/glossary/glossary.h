@@ -21,8 +21,8 @@ typedef struct glossary_term {
 /* Ends with a row without a name. */
 extern const glossary_term glossary_terms[];
 
-/* Appends each meaning of the word, and returns false if it has none.  The word may be a plural,
- * in any case, and may have _ or - for a blank. */
+/* Appends each meaning of the word, and returns false if it has none.  The word may be a
+ * plural, in any case, and may have _ or - for a blank. */
 bool glossary_explain(const char *word, sim_text *out);
 /* Appends the names of all terms, below their headings. */
 void glossary_list(sim_text *out);

@@ -526,8 +526,7 @@ const scenario_command_info lang_link_commands[] = {
     {.name = "resume",
      .forms = "resume NODES",
      .summary = "Resumes paused nodes.",
-     .text = "Timers that expired during the pause fire as soon as the scenario enters timed "
-             "mode.",
+     .text = "Timers that expired during the pause fire as soon as time runs.",
      .example = "cluster 3\n"
                 "pause n2 n3\n"
                 "resume n2\n"
