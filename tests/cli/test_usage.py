@@ -101,6 +101,12 @@ def test_the_reference_pages_are_up_to_date(t):
                                    f"wavetank help {option} > docs/reference/{page}")
 
 
+def test_the_first_example_of_the_reference_passes(t):
+    opening = t.wavetank("help", "--reference").expect(0).out.partition("\n## ")[0]
+    t.write("first.scenario", opening.split("```scenario\n")[1].split("```")[0])
+    t.wavetank("run", "first.scenario").expect(0, out="1 expectation")
+
+
 def test_completion_is_bash_that_completes(t):
     script = t.write("completion.bash", t.wavetank("help", "--completion").expect(0).out)
 

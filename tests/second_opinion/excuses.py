@@ -7,9 +7,9 @@ from stored_trace import Event
 
 
 def is_unheard_leadership(leadership: Leadership) -> bool:
-    """docs/reference/recovery.md: "So only a sole voter can lead a term again that its disk has
-    lost, and only if none of its messages has arrived and no client has got `ok` since its first
-    commit." """
+    """docs/reference/recovery.md: "Only a sole voter may lead a term again that its disk has
+    lost, and only if nobody has heard of that term: none of its messages has arrived, and no
+    client has got `ok` since its first commit." """
     return leadership.stay.is_lost and not leadership.stay.heard_at
 
 
@@ -21,9 +21,10 @@ def is_unheard_entry(entry: Entry, restart: Event) -> bool:
 
 
 def is_released_leadership(leadership: Leadership, releases: list[Release]) -> bool:
-    """docs/reference/recovery.md: "release the terms above that of the restarted node, but only
-    what happened in them before that line. A term is not free if its leader still leads, or has
-    committed or been heard as a leader after the line." """
+    """docs/reference/recovery.md: "release the terms above that of the restarted node. They release
+    only what happened in those terms before their line. A second leader in such a term remains a
+    violation while the first is active: if the first still leads, or has committed an entry or
+    been heard as a leader after that line." """
     latest = max(leadership.began_at, leadership.committed_at, leadership.heard_at)
     return bool(leadership.ended_at) and any(
         latest < release.seq and leadership.term > release.term for release in releases)
@@ -31,7 +32,7 @@ def is_released_leadership(leadership: Leadership, releases: list[Release]) -> b
 
 def was_gone_before(leadership: Leadership, entry: Entry) -> bool:
     """docs/reference/recovery.md: "A leader that was gone before an entry was written need not have
-    it"."""
+    that entry"."""
     return 0 < leadership.ended_at < entry.written_at
 
 

@@ -285,11 +285,12 @@ const scenario_command_info lang_describe_commands[] = {
                               .parse = parse_section}},
     {.name = "figure",
      .forms = "figure \"title\"",
-     .summary = "Starts a section whose diagram is drawn for readers.",
-     .text = "Its diagram has no script, no passed expectations, and no numbers of events or "
-             "lines. Each client of `request` has a lifeline, and the other requests share one "
-             "called \"client\". PlantUML and Mermaid number the arrows. Prefer `propose`, "
-             "because `request` first opens a session. See also `hide` and `note`.",
+     .summary = "Starts a section whose diagram explains one point to a reader.",
+     .text = "Its diagram leaves out the scenario's commands, the passed expectations, and "
+             "the numbers of events and lines. Each client of `request` has a lifeline, and "
+             "the other requests share one called \"client\". PlantUML and Mermaid number "
+             "the arrows. Prefer `propose`, because `request` first opens a session. See "
+             "also `hide` and `note`.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "figure \"A write\"\n"
@@ -336,9 +337,9 @@ const scenario_command_info lang_describe_commands[] = {
     {.name = "note",
      .forms = "note [NODES] \"text\"\nnote CLIENT \"text\"",
      .summary = "Adds a note to the trace and the diagram.",
-     .text = "It appears between the events of the lines before and after it. With nodes, it "
-             "stands on their lifelines, from the leftmost to the rightmost. It can also "
-             "stand at a named load, at a client of `request`, or at the `client` of a figure.",
+     .text = "It appears between the events of the lines before and after it. If it names "
+             "nodes, it is drawn across their lifelines. It can also name a load, a client "
+             "of `request`, or the `client` of a figure.",
      .example = "cluster 3\n"
                 "note \"No node has voted yet.\"\n"
                 "note n1 \"Its timer is the shortest.\"\n"

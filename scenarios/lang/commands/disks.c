@@ -92,8 +92,8 @@ const scenario_command_info lang_disk_commands[] = {
      .forms = "sync NODES [N]",
      .summary = "Makes all pending writes durable, or the next N, even on a held disk.",
      .text = "A held disk stays held: later writes wait again. For a library with its own "
-             "files, N counts syncs, so a `crash` after `sync n2 2` falls into the third. If "
-             "there are fewer than N, the scenario fails.",
+             "files, N counts syncs, so a `crash` after `sync n2 2` happens during the "
+             "third. If there are fewer than N, the scenario fails.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "hold disk n2\n"

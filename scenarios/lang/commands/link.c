@@ -186,10 +186,11 @@ const scenario_command_info lang_link_quality_commands[] = {
      .forms = "link A -> B loss PERCENT\nlink A -> B latency RANGE\nlink A -> B ok",
      .summary = "Makes links lossy or slow, or normal again.",
      .text = "`<->` means both directions, each side may be several nodes, and one line can "
-             "set both `loss` and `latency`. They apply to messages that are sent afterwards, "
-             "until `ok` or a plain `heal`. The seed decides which messages are lost, also "
-             "while time stands still. `latency` replaces the normal latency of these links, so it "
-             "matters only while time runs. It is a fault; for a distance, see `site`.",
+             "set both `loss` and `latency`. They apply to messages that are sent "
+             "afterwards, until `ok` or a plain `heal`. The seed decides which messages are "
+             "lost, also while time stands still. `latency` replaces the normal latency of "
+             "these links, so it matters only while time runs. It counts as a fault. To set "
+             "the normal latency between distant nodes, see `site`.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "link n1 <-> n2 n3 loss 20% latency 10ms..20ms\n"

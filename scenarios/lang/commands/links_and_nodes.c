@@ -375,14 +375,15 @@ const scenario_command_info lang_link_commands[] = {
      .forms = "cut A -> B\ncut A <-> B\ncut SHAPE",
      .summary = "Cuts a link, one way or both.",
      .text =
-         "Messages in flight on it are lost, and so are those sent on it later. With "
-         "`option network tcp`, they wait instead. Each side may be several nodes: "
-         "`cut n1 -> n2 n3`. A shape usually comes from `with shape every partition`. In the "
-         "shape `L-ab_c2L`, the leader L is cut off from the nodes a and b, and the messages "
-         "from c to L are cut. L is the node that leads when this line runs. The seed gives "
-         "the other nodes their places, and chooses L if no node leads. In the shape "
-         "`A-BC`, the first site is cut off from the second and the third. `heal $shape` "
-         "restores the links that this shape has cut.",
+         "Messages in flight on it are lost, and so are those sent on it later. With `option "
+         "network tcp`, they wait instead. Each side may be several nodes: `cut n1 -> n2 "
+         "n3`.\n\n"
+         "A shape is a partition pattern, and usually comes from `with shape every "
+         "partition`. In the shape `L-ab_c2L`, the leader L is cut off from the nodes a and "
+         "b, and the messages from c to L are cut. L is the node that leads when this line "
+         "runs. The seed decides which of the other nodes is a, b or c, and chooses L if no "
+         "node leads. In the shape `A-BC`, the first site is cut off from the second and the "
+         "third. `heal $shape` restores the links that this shape has cut.",
      .example = "cluster 3\n"
                 "cut n1 -> n2\n"
                 "timeout n1\n"
@@ -408,21 +409,21 @@ const scenario_command_info lang_link_commands[] = {
               "hold disk NODES\nhold persisted NODES\nhold noop NODES",
      .summary = "Postpones messages, disk writes or persisted notifications.",
      .text =
-         "Unlike a cut link, a held link loses nothing: messages wait until `release`. "
-         "With a type, only messages of that type wait, including later ones, and other "
-         "types overtake them. Fields select as for `deliver`, so `hold n1 -> n3 AppendEntries "
-         "entries at least 1` stops appends and lets heartbeats pass, unless the engine "
-         "puts missing entries into them, as the built-in Raft does after a refusal. "
-         "`#12` holds one message that is in flight. With "
-         "`option network tcp`, only a whole link can be held. A held disk "
-         "accepts writes but does not make them durable: a crash before `release disk` or "
-         "`sync` loses them, and messages that depend on them are not sent. With `hold "
-         "persisted`, writes become durable and the messages that waited for them are "
+         "Unlike a cut link, a held link loses nothing: messages wait until `release`. With "
+         "a type, only messages of that type wait, including later ones, and other types "
+         "overtake them. Fields select as for `deliver`, so `hold n1 -> n3 AppendEntries "
+         "entries at least 1` stops appends and lets heartbeats pass, unless the engine puts "
+         "missing entries into them, as the built-in Raft does after a refusal. `#12` holds "
+         "one message that is in flight. With `option network tcp`, only a whole link can be "
+         "held.\n\n"
+         "A held disk accepts writes but does not make them durable: a crash before `release "
+         "disk` or `sync` loses them, and messages that depend on them are not sent. With "
+         "`hold persisted`, writes become durable and the messages that waited for them are "
          "sent, but the node is not notified: a leader does not count itself toward the "
          "quorum, and a received snapshot is not installed. A crash discards the "
-         "notifications, and the node finds the data on its disk. `hold noop` withholds "
-         "the no-op that Wavetank proposes for a new leader whose library appends none. "
-         "It has no effect on other engines.",
+         "notifications, and the node finds the data on its disk.\n\n"
+         "`hold noop` withholds the no-op that Wavetank proposes for a new leader whose "
+         "library appends none. It has no effect on other engines.",
      .example = "cluster 3\n"
                 "hold n1 -> n2\n"
                 "timeout n1\n"
@@ -457,12 +458,12 @@ const scenario_command_info lang_link_commands[] = {
               "release disk NODES\nrelease persisted NODES\nrelease noop NODES",
      .summary = "Ends a hold.",
      .text =
-         "It takes the same filter as `hold`. A link without a type ends every hold on "
-         "that link, and a type without fields ends every hold of that type. `#12` releases "
-         "that message, even if its link or type stays held. Fields that no `hold` has named "
-         "do the same for the messages that match them. "
-         "With `option network tcp`, only a whole link can be released. A "
-         "released disk makes its writes durable. The node gets one notification for each "
+         "It takes the same filter as `hold`. A link without a type ends every hold on that "
+         "link, and a type without fields ends every hold of that type. `#12` releases that "
+         "message, even if its link or type stays held. A filter with fields that no `hold` "
+         "has named works in the same way: it releases the matching messages, even if their "
+         "link stays held. With `option network tcp`, only a whole link can be released.\n\n"
+         "A released disk makes its writes durable. The node gets one notification for each "
          "write, with the log position that this write made durable; its log may have "
          "changed since. A node that still leads gets its withheld no-op.",
      .example = "cluster 3\n"
@@ -480,8 +481,8 @@ const scenario_command_info lang_link_commands[] = {
      .forms = "heal\nheal NODES\nheal A -> B\nheal A <-> B\nheal SHAPE",
      .summary = "Removes all cuts, those to and from some nodes, or that of one link.",
      .text = "`heal n3` undoes `isolate n3`. A plain `heal` also resets what `link` has set. "
-             "Holds stay. Lost messages stay lost and nothing is sent, so use `converge` or "
-             "`heartbeat` to let followers catch up.",
+             "It does not end a `hold`. Lost messages stay lost and nothing is sent, so use "
+             "`converge` or `heartbeat` to let followers catch up.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "isolate n1\n"
@@ -595,20 +596,21 @@ const scenario_command_info lang_link_commands[] = {
      .summary = "Boots crashed nodes from their disks, from empty ones, or from a backup.",
      .text = "`restart all` starts those that are down. `with` gives the nodes other options "
              "from now on, or another `build`; it first shuts a running node down "
-             "cleanly. A wiped node has lost its vote and the entries that it acknowledged. "
-             "The checkers do not report that loss itself. Raft does not guarantee safety "
-             "after it, however, and a second leader in a term or the permanent loss of a "
-             "committed entry is still reported as a violation. A wiped node has the first "
-             "members again, so it may campaign. With `as spare`, it starts outside them, and "
-             "waits until a leader adds it; remove it before that. A violation can also follow "
-             "`from`, "
-             "which replaces the disk with a `backup`, and `forcing config`, which makes "
-             "the given nodes the only members without asking a quorum. Forcing commits or "
-             "discards the node's uncommitted entries, and needs an engine with the capability "
-             "`force_config`. With `accepting loss`, the entries that such a restart discards "
-             "leave the history, and the run goes on without them. A passing run lists the "
-             "acknowledged writes among them. An old member that serves them again is a "
-             "violation.",
+             "cleanly.\n\n"
+             "A wiped node has lost its vote and the entries that it acknowledged. The "
+             "checkers do not report that loss itself. Raft does not guarantee safety after "
+             "it, however, and a second leader in a term or the permanent loss of a "
+             "committed entry is still reported as a violation. A wiped node believes that "
+             "the cluster has its initial members, so it may campaign. With `as spare`, it "
+             "starts as no member, and waits until a leader adds it. Remove it from the "
+             "cluster before you add it again.\n\n"
+             "`from` replaces the disk with a `backup`. `forcing config` makes the given "
+             "nodes the only members, without asking a quorum. Both can lead to a violation "
+             "too. Forcing commits or discards the node's uncommitted entries, and needs an "
+             "engine with the capability `force_config`. With `accepting loss`, the entries "
+             "that such a restart discards are given up, and the run is judged as if they "
+             "had never been committed. A passing run lists the acknowledged writes among "
+             "them. It is a violation if an old member serves them again.",
      .example = "cluster 3\n"
                 "preset elected n1\n"
                 "crash n2\n"

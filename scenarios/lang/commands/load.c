@@ -217,20 +217,22 @@ const scenario_command_info lang_load_commands[] = {
          "[timeout DURATION]\n"
          "load [NAME] off",
      .summary =
-         "Starts a steady client, which makes a request in each interval while time flows.",
+         "Starts a steady client, which makes a request in each interval while time runs.",
      .text =
-         "Without a name, it is an ideal client. Each write goes to every node that NODES "
-         "means at this line, or else to the leader with the highest term. Without a leader, "
-         "that write is unserved. With a name, it is a real client, which has one request "
-         "under way at a time. It stays with the node that served it, and follows "
-         "redirects. After a refusal or its timeout (1s by default), it waits for its next "
-         "interval, and tries the node after the one at which that request began. `to` "
-         "limits the nodes that it tries by itself. `at` puts it beside a node, where it "
-         "begins, and shares the cuts and latencies of that node's links. At a site, it begins "
-         "at the first node. Each request uses the link of the site's first node that can reach "
-         "the target. A load lasts until "
-         "it is turned off, or replaced by one of the same name. `load off` ends all loads. A "
-         "scenario can have 16 names. See `outage`, and `wavetank run --measure`.",
+         "A load without a name is an ideal client, which always knows the leader. Each "
+         "write goes to the leader with the highest term, and is unserved if there is none. "
+         "With `to`, each write goes instead to every node that NODES means when this line "
+         "runs.\n\n"
+         "A load with a name is like a real client, which has one request under way at a "
+         "time. It stays with the node that served it, and follows redirects. After a "
+         "refusal or its timeout (1s by default), it waits for its next interval, and tries "
+         "the node after the one at which that request began. `to` limits the nodes that it "
+         "tries by itself. `at` puts it beside a node, where it begins, and shares the cuts "
+         "and latencies of that node's links. At a site, it begins at the first node. Each "
+         "request uses the link of the site's first node that can reach the target.\n\n"
+         "A load lasts until it is turned off, or replaced by one of the same name. `load "
+         "off` ends all loads. A scenario can have 16 named loads. See `outage`, and "
+         "`wavetank run --measure`.",
      .example = "cluster 3\n"
                 "elect n1\n"
                 "load \"add 1\" every 100ms\n"

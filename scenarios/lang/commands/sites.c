@@ -193,8 +193,9 @@ const scenario_command_info lang_site_commands[] = {
      .summary = "Places nodes at a site, such as a data centre.",
      .text = "The line comes after `cluster`, `learner` and `spare`. A node has at most one "
              "site, and another line with the same name adds nodes. `option east <-> west "
-             "latency 30ms` sets the distance between two sites. That is no fault, so `heal` "
-             "keeps it. The name means the site's nodes, with these exceptions. `isolate east` "
+             "latency 30ms` sets the distance between two sites. `heal` does not reset that "
+             "latency.\n\n"
+             "The name of a site means its nodes, with these exceptions. `isolate east` "
              "keeps the links inside the site. `elect`, `preset elected` and the target of "
              "`transfer` take its first node. `leader east` holds if the cluster's leader is "
              "there. `load … at east` puts a client there.",

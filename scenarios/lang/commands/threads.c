@@ -99,13 +99,13 @@ const scenario_command_info lang_thread_commands[] = {
               "preempt NODE pick N",
      .summary = "Stops the next thread of a node that reaches a place in its library.",
      .text =
-         "A place is a file and a line, such as \"raft.go:383\". The node's other threads go "
+         "PLACE is a file and a line, such as \"raft.go:383\". The node's other threads go "
          "on, so it still handles messages and timers. Findings also name the function and "
-         "the statement. File and line are then only hints, so the scenario outlives edits. "
-         "A place that does not exist or stops no thread gets a warning. `pick` "
-         "is what a random run has before it is shrunk: the engine derives a set of places "
-         "from the number. Only an engine with threads can do this, such as a Go library "
-         "on the goroutines package. On others, the scenario is not applicable.",
+         "the statement. File and line are then only hints, so the scenario still works "
+         "after the library is edited. A place that does not exist or stops no thread gets a "
+         "warning. `pick` appears in random runs that are not yet shrunk: the engine uses "
+         "its number to choose some places. Only an engine with threads can do this, such as "
+         "a Go library on the goroutines package. On others, the scenario is not applicable.",
      .example = "cluster 3\n"
                 "preempt n1 at \"raft.go:383\"\n"
                 "timeout n1\n"

@@ -69,8 +69,8 @@ const scenario_command_info lang_time_commands[] = {
      .forms = "advance DURATION",
      .summary = "Lets time run for this duration.",
      .text = "Messages and writes take their latency, and timers fire when due. Overdue "
-             "events come first. More events than the option `advance_limit` allows end the "
-             "run with no progress.",
+             "events come first. If there are more events than the option `advance_limit` "
+             "allows, the run ends with the result `no progress`.",
      .example = "cluster 3\n"
                 "advance 2s\n"
                 "expect leader\n"

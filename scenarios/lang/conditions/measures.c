@@ -302,10 +302,10 @@ const scenario_command_info lang_measure_conditions[] = {
      .forms = "outage [of NAME] at least|most DURATION",
      .summary = "The longest time that a `load` has gone without a success so far.",
      .text =
-         "It begins when a request is due, and ends when any request of that load succeeds. "
-         "Without `of`, it is the longest of any load. `prepare` sections do not count. An "
-         "upper bound passes with a caveat if nothing was measured, or if service has not "
-         "returned.",
+         "An outage begins when a request is due, and ends when any request of that load "
+         "succeeds. Without `of`, it is the longest of any load. `prepare` sections do not "
+         "count. An upper bound passes with a caveat if nothing was measured, or if service "
+         "has not returned.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 10ms\ncrash n1\nadvance 2s\n"
                 "expect outage at least 100ms\nexpect outage at most 1s\n",
      .guesses =
@@ -324,9 +324,10 @@ const scenario_command_info lang_measure_conditions[] = {
      .forms = "unserved_writes [of NAME] [at least|most] N|PERCENT",
      .summary = "The intervals of a `load` in which its write has not succeeded so far.",
      .text =
-         "A share refers to all of its intervals. Without `of`, all loads that write count "
-         "together. Writes that are still under way count too, so for an exact number, turn "
-         "the load off and let them finish. The caveats are those of `outage`.",
+         "A percentage is relative to all intervals of the load. Without `of`, all loads "
+         "that write count together. Writes that are still under way count too, so for an "
+         "exact number, turn the load off and let them finish. A bound gets the same caveats "
+         "as one on `outage`.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\ncrash n1\nadvance 2s\n"
                 "expect unserved_writes at least 1\nexpect unserved_writes at most 50%\n",
      .guesses =
@@ -400,9 +401,10 @@ const scenario_command_info lang_measure_conditions[] = {
      .ops = DETAIL_OF(SIM_READERS)},
     {.name = "catch_up",
      .forms = "catch_up at least|most DURATION",
-     .summary = "The time from the last repair until the running members have caught up.",
-     .text = "Each must have applied what was committed at that repair. Until then, no upper "
-             "bound holds. After a later fault, no bound holds at all.",
+     .summary = "The time from the end of the last fault until the running members have "
+                "caught up.",
+     .text = "Each must have applied what was committed when that fault ended. Until then, "
+             "no upper bound holds. After a later fault, no bound holds at all.",
      .example = "cluster 3\nelect n1\ncrash n3\npropose n1 \"add 1\"\nsettle\nrestart n3\n"
                 "advance 1s\nexpect catch_up at most 500ms\n",
      .guesses =

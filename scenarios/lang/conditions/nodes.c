@@ -562,8 +562,8 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "The cluster's leader is the one with the highest term among the nodes that are "
              "not crashed. An isolated leader remains the cluster's leader until another one "
              "is elected, so `await leader` returns at once; `await leader other than old` "
-             "waits for its successor. `expect n3 leader` also holds for a leader of an older "
-             "term. With a site in the place of NODE, it holds if the leader is there.",
+             "waits for its successor. `expect n3 leader` also holds for a leader of an "
+             "older term. With a site instead of a node, it holds if the leader is there.",
      .example = "cluster 3\nexpect no leader\nelect n1\nexpect leader\nexpect leader n1\n"
                 "isolate n1\nawait leader other than n1 within 2s\nexpect n1 leader\n",
      .guesses = LANG_GUESSES(
