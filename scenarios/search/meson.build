@@ -4,8 +4,8 @@ search_lib = static_library('search', generator_files, 'activity.c', 'blockers.c
   'circling.c', 'crash_cause.c', 'drill.c', 'drill_rules.c',
   'failure_words.c', 'flat_text.c', 'grade.c', 'guilty_step.c', 'line_facts.c',
   'missing_step.c', 'move_text.c', 'outline.c', 'probe_matcher.c', 'random_run.c', 'reason.c',
-  'shrink_cuts.c', 'shrink_haste.c', 'shrink_luck.c', 'shrink_trials.c', 'shrinker.c', 'situations.c', 'story.c',
-  'text_cost.c', 'verdict.c',
+  'recording.c', 'shrink_cuts.c', 'shrink_haste.c', 'shrink_luck.c', 'shrink_trials.c', 'shrinker.c',
+  'situations.c', 'story.c', 'text_cost.c', 'verdict.c',
   'scripts/attempt.c', 'scripts/reach.c', 'scripts/reduction.c', 'scripts/script.c',
   'scripts/spelling.c', 'scripts/stages.c',
   include_directories: root, link_with: [scenario_lib, run_lib],
@@ -20,7 +20,7 @@ if check.found()
   test('random search', executable('test_random_search', 'test/test_random_search.c',
     dependencies: [search_dep, check],
     override_options: test_options), protocol: 'tap', env: tap, suite: 'search')
-  foreach t : ['blockers', 'callers', 'depositions', 'drill', 'fairness', 'plan', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'shrink_cost', 'verdicts', 'spellings'] : [])
+  foreach t : ['blockers', 'callers', 'depositions', 'drill', 'fairness', 'plan', 'shrinker', 'stopped_servers', 'variety'] + (planted_bugs ? ['goals', 'recording', 'shrink_cost', 'verdicts', 'spellings'] : [])
     test('search ' + t, executable('test_' + t, 'test/test_' + t + '.c',
       dependencies: [search_dep, check],
       override_options: test_options), protocol: 'tap', env: tap, suite: 'search')

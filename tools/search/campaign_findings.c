@@ -19,6 +19,12 @@ bool campaign_is_difference(const campaign *c, const finding *f)
     return campaign_compares(c) && cause_is_difference(f->title.at);
 }
 
+bool campaign_allows_difference(const campaign *c, const finding *f)
+{
+    return c->allows_differences && campaign_is_difference(c, f) &&
+           !finding_is_not_repeatable(f);
+}
+
 bool campaign_is_compared_failure(const campaign *c, const finding *f)
 {
     return campaign_compares(c) && !campaign_is_difference(c, f) && !finding_is_measured(f);

@@ -219,6 +219,8 @@ static int check_known_file(const char *path)
 int campaign_read_known(campaign *c, const char *const *folders, uint32_t folders_n)
 {
     int code = known_find_files(folders, folders_n, &c->known_files);
+    for (uint32_t i = 0; i < folders_n; i++)
+        remarks_find_stored(folders[i], &c->stored_remarks);
     for (size_t i = 0; i < c->known_files.n && code == CMD_OK; i++)
         code = check_known_file(c->known_files.at[i]);
     return code == CMD_OK && c->known_files.n ? campaign_run_known(c) : code;

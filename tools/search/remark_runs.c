@@ -22,12 +22,21 @@ enum {
     SAMPLE_SALT = 0x72756c65,
 };
 
-bool remarks_sample(uint64_t seed, uint64_t position, uint64_t events)
+uint64_t remarks_events_max(uint64_t seed, uint64_t position)
 {
-    if (position >= LONG_SEARCH && events > LONG_SEARCH_EVENTS_MAX)
-        return false;
     const uint64_t one_in = position < LONG_SEARCH ? SAMPLED_ONE_IN : LONG_SEARCH_ONE_IN;
-    return position < SAMPLED_FIRST || sim_hash_final(seed ^ SAMPLE_SALT) % one_in == 0;
+    if (position >= SAMPLED_FIRST && sim_hash_final(seed ^ SAMPLE_SALT) % one_in)
+        return 0;
+    return position < LONG_SEARCH ? RUN_RECORDED_EVENTS_MAX : LONG_SEARCH_EVENTS_MAX;
+}
+
+bool remarks_suspect(const trace *passed)
+{
+    trace_breaches found;
+    trace_breaches_find_in_passed(passed, &found);
+    const bool has_breach = found.n > 0;
+    trace_breaches_free(&found);
+    return has_breach;
 }
 
 /* The first breach of each rule.  Its seq is 0 if there is none. */
@@ -93,16 +102,11 @@ static search_result find_breaches(const char *text, const char *const *bugs,
 }
 
 /* Judges the trace that `run` would write.  Only the library's output shows that a handler is
- * blocked, which excuses its node.  That output is slow, so a run without a breach needs none.
- */
+ * blocked, which excuses its node.  That output is slow, so the other plays do without it. */
 static search_result find_confirmed_breaches(const remark_job *job, const char *text,
                                              first_breaches *out)
 {
-    const search_result result = find_breaches(text, job->bugs, 0, out);
-    for (size_t rule = 0; sim_engine_used()->take_output && rule < CONDUCT_RULE_COUNT; rule++)
-        if (out->of[rule].seq)
-            return play(text, job->bugs, 0, true, out);
-    return result;
+    return play(text, job->bugs, 0, true, out);
 }
 
 /* ---- shrinking ---- */
@@ -198,6 +202,24 @@ static void report_shrunk(const remark_job *job, size_t rule, const remark_examp
     sim_text_free(&s.best);
 }
 
+/* The example of an earlier search is as good as a new one while it breaks its rule. */
+static bool report_stored(const remark_job *job, size_t rule)
+{
+    static first_breaches found;
+    bool holds = false;
+    for (size_t i = 0; i < job->stored->n && !holds; i++) {
+        sim_text text = {0};
+        holds = remarks_read(job->stored->at[i], trace_rules[rule].name, &text) &&
+                find_confirmed_breaches(job, text.at, &found) == VERDICT_PASSED &&
+                found.of[rule].seq;
+        found.of[rule].seed = job->seed;
+        if (holds)
+            job->found(&found.of[rule], text.at);
+        sim_text_free(&text);
+    }
+    return holds;
+}
+
 search_result remarks_review(const remark_job *job)
 {
     static bool has_example[CONDUCT_RULE_COUNT];
@@ -209,7 +231,7 @@ search_result remarks_review(const remark_job *job)
         found.of[rule].seed = job->seed;
         if (has_example[rule])
             job->found(&found.of[rule], "");
-        else
+        else if (!report_stored(job, rule))
             report_shrunk(job, rule, &found.of[rule]);
         has_example[rule] = true;
     }

@@ -60,6 +60,34 @@ void remarks_write(remark_list *list, const char *folder)
     }
 }
 
+void remarks_find_stored(const char *folder, files_list *out)
+{
+    files_list all = {0};
+    if (files_exists(folder))
+        (void)files_walk(folder, ".scenario", &all, &(files_error){0});
+    for (size_t i = 0; i < all.n; i++)
+        if (strstr(all.at[i], "remarks"))
+            files_list_add(out, all.at[i]);
+    files_list_free(&all);
+}
+
+bool remarks_read(const char *path, const char *rule, sim_text *out)
+{
+    sim_text file = {0};
+    const char *name = sim_file_name(path);
+    const bool is_read = sim_starts_with(name, rule) && name[strlen(rule)] == '.' &&
+                         files_read(path, SCENARIO_TEXT_MAX, &file, &(files_error){0}) &&
+                         file.len && remarks_is_file(file.at);
+    for (const char *line = file.at; is_read && *line;) {
+        const size_t len = strcspn(line, "\n");
+        if (len && *line != '#')
+            sim_text_format(out, "%.*s\n", (int)len, line);
+        line += len + (line[len] == '\n');
+    }
+    sim_text_free(&file);
+    return out->len > 0;
+}
+
 bool remarks_is_file(const char *text)
 {
     return strncmp(text, opening, strlen(opening) - 1) == 0;

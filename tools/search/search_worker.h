@@ -67,6 +67,8 @@ typedef struct worker_slot {
     campaign_totals before; /* the totals without it */
     bool has_differed;      /* the current run */
     search_result seen;     /* its result; VERDICT_CRASH while it is generated */
+    bool is_reviewed;       /* it has passed, and was judged by the rules as it was played */
+    bool is_suspect;        /* it has broken one */
     bool is_reported;       /* so only a further play can end the worker, such as a drill's */
     second_look look;
     volatile uint64_t proving; /* see service_client */
