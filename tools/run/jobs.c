@@ -1,7 +1,8 @@
 /* jobs.c - runs many scenarios in the worker pool, and reports them in the order of the list.
  *
  * A worker that dies or hangs costs only the scenario that it was running.  One that has run
- * a hosted engine gets no second task, so no result depends on the scenarios before it. */
+ * a hosted engine gets no second task, so no result depends on the scenarios before it.  Only
+ * the combinations of a sweep share one (sweep.h). */
 #include "tools/run/jobs.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/greeted.h"
@@ -12,6 +13,7 @@
 #include "tools/run/each_seed.h"
 #include "tools/run/isolated_reruns.h"
 #include "tools/run/measure.h"
+#include "tools/run/sweep.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +34,7 @@ typedef struct task {
     bool skips_reruns;
     bool is_slice;    /* of --seeds, and not the ordinary run */
     seed_slice seeds; /* those that are left of a slice; the first is also that of the run */
+    sweep_slice sweep; /* of a run: it begins with `scenario`, until the task has ended */
 } task;
 
 typedef struct shared_state { /* of one scenario, for all processes */
@@ -54,6 +57,7 @@ typedef struct batch {
     bool full;                /* nothing can be written any more, so no other one begins */
     rerun_cost finished_cost, reported_cost; /* of the reruns of those scenarios */
     volatile shared_state *shared;           /* or NULL */
+    sweep_plays *plays;                      /* of each scenario; or NULL */
     sim_text lost_output; /* of the latest worker that a line library has ended */
 } batch;
 
@@ -74,12 +78,13 @@ static void add_cost(rerun_cost *sum, rerun_cost cost)
 /* A failure gets its reruns if those before it in the list have not spent the budget.  That
  * does not depend on the number of jobs.  All finished scenarios stand before the next one, so
  * they can only show that it gets none.  Otherwise finish() decides. */
-static task next_task(const batch *b)
+static task task_at(const batch *b, size_t i)
 {
-    task t = {.scenario = b->next,
+    task t = {.scenario = i,
+              .sweep = {.at = i, .end = i + 1},
               .skips_reruns = is_spent(b->finished_cost) || is_spent(b->reported_cost)};
     if (b->tallies)
-        t.seeds.first = b->tallies[b->next].judgment.seed;
+        t.seeds.first = b->tallies[i].judgment.seed;
     return t;
 }
 
@@ -110,6 +115,11 @@ static run_settings settings_of(const batch *b, const task *t)
     settings.position = t->scenario;
     settings.may_rerun = may_rerun;
     settings.batch = b;
+    settings.skips_repetition = t->sweep.skips_repetition;
+    if (t->sweep.step == SWEEP_SHARED) {
+        settings.slice = &t->sweep;
+        settings.plays = &b->plays[t->scenario];
+    }
     settings.over.seed = b->tallies ? &t->seeds.first : settings.over.seed;
     if (settings.measure) {
         settings.foreign = settings.measure->rows[t->scenario].engine->option;
@@ -158,16 +168,31 @@ static void say_failure_vanished(const batch *b, run_result *r)
 static void work(void *self, pool_message *message)
 {
     const batch *b = self;
-    const task *t = message->head;
+    task *t = message->head;
     if (t->is_slice) {
         const run_settings settings = settings_of(b, t);
         seed_slice_run(&settings, &b->list->at[t->scenario], t->seeds);
         return;
     }
-    run_result r;
+    run_result r = {0};
+    if (t->sweep.step == SWEEP_EARLY) {
+        const run_settings settings = settings_of(b, t);
+        outside_reuse(true);
+        if (!message->is_repeated) /* the combination that has ended the worker will show why */
+            sweep_play_early(&settings, b->list, &t->sweep, b->plays);
+        outside_reuse(false);
+        run_result_set(&r, cmd_interrupted ? RUN_STOPPED : RUN_NOT_RUN);
+        run_result_reply(&r, false);
+        return;
+    }
+    if (message->is_repeated)
+        t->sweep = (sweep_slice){0};
     /* After many runs, the reported one must also take its course in a new process. */
     line_library_prefer(!run_searches(b->settings) && !b->tallies);
+    outside_reuse(t->sweep.step == SWEEP_SHARED);
     run_task(b, *t, true, &r);
+    if (r.verdict == RUN_NOT_RUN || t->sweep.at + 1 == t->sweep.end)
+        outside_reuse(false);
     if (pool_failure_vanished())
         say_failure_vanished(b, &r);
     pool_take_output(&r.printed);
@@ -177,9 +202,9 @@ static void work(void *self, pool_message *message)
     run_result_reply(&r, false);
 }
 
-static bool has_more(const batch *b)
+static bool may_begin(const batch *b)
 {
-    return !cmd_interrupted && !b->full && b->next < b->list->n;
+    return !cmd_interrupted && !b->full;
 }
 
 static bool awaits_seeds(const batch *b, size_t i)
@@ -199,8 +224,10 @@ static void schedule(void *self, pool_worker *w)
         return;
     while (b->tallies && b->next_sliced < b->list->n && b->tallies[b->next_sliced].is_given_out)
         b->next_sliced++;
-    const bool must_slice = has_more(b) && !t->is_slice && awaits_seeds(b, b->next);
-    if (!has_more(b) || (must_slice && b->next_sliced == b->list->n)) {
+    const bool sweeps_on = t->sweep.at < t->sweep.end;
+    const bool has_more = may_begin(b) && (sweeps_on || b->next < b->list->n);
+    const bool must_slice = has_more && !t->is_slice && !sweeps_on && awaits_seeds(b, b->next);
+    if (!has_more || (must_slice && b->next_sliced == b->list->n)) {
         pool_stop(w);
     } else if (pool_start(w, b->settings->foreign)) {
         outside_greeted_leave_to_worker();
@@ -208,9 +235,13 @@ static void schedule(void *self, pool_worker *w)
             *t = (task){.scenario = b->next_sliced, .is_slice = true};
             const run_settings settings = settings_of(b, t);
             t->seeds = seed_tally_next_slice(&b->tallies[t->scenario], &settings);
+        } else if (sweeps_on) {
+            t->scenario = t->sweep.at;
         } else if (!t->is_slice) {
-            *t = next_task(b);
-            b->next++;
+            *t = task_at(b, b->next);
+            if (b->plays)
+                t->sweep = sweep_slice_at(b->settings, b->list, b->next);
+            b->next = t->sweep.end;
         }
         POOL_CLEAR_PADDING(t);
         pool_assign(w, &(pool_message){.head = t, .head_bytes = sizeof *t}, 0);
@@ -258,11 +289,25 @@ static void finish(batch *b, size_t i)
     announce_next(b);
 }
 
+static void end_task(batch *b, task *t)
+{
+    const size_t i = t->scenario;
+    if (b->results[i].verdict == RUN_NOT_RUN && t->sweep.step != SWEEP_ORDINARY) {
+        run_result_free(&b->results[i]);
+        sweep_retry(&t->sweep);
+        return;
+    }
+    sweep_advance(&t->sweep, b->plays ? &b->plays[i] : &(sweep_plays){0}, &b->list->at[i],
+                  &b->results[i]);
+    finish(b, i);
+}
+
 static void receive(void *self, pool_worker *w, pool_message *reply)
 {
     batch *b = self;
     task *t = &b->running[w->index];
     run_result *r = &b->results[t->scenario];
+    const bool was_shared = t->sweep.step == SWEEP_SHARED;
     if (t->is_slice) {
         seed_tally_add(&b->tallies[t->scenario], &t->seeds, reply);
         t->is_slice = reply->more;
@@ -273,9 +318,11 @@ static void receive(void *self, pool_worker *w, pool_message *reply)
         if (reply->more)
             announce_next(b);
         else
-            finish(b, t->scenario);
+            end_task(b, t);
     }
-    if (!w->busy && b->settings->foreign)
+    const bool shares_on =
+        was_shared && t->sweep.step == SWEEP_SHARED && t->sweep.at < t->sweep.end;
+    if (!w->busy && b->settings->foreign && !shares_on)
         pool_stop(w);
 }
 
@@ -296,6 +343,10 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     const run_settings settings = settings_of(b, t);
     run_result lost = {0}, *r = t->is_slice ? &lost : &b->results[i];
     run_result_free(r);
+    if (t->sweep.step == SWEEP_EARLY && !cmd_interrupted) {
+        end_task(b, t);
+        return;
+    }
     run_keep_cut_trace(b->settings, &b->list->at[i], loss->pid);
     if (WIFEXITED(loss->status) && WEXITSTATUS(loss->status) == CMD_INTERRUPTED) {
         run_result_unfinished(r);
@@ -321,7 +372,7 @@ static void lose(void *self, pool_worker *w, const pool_loss *loss)
     }
     add_output(b->settings, &loss->output, r);
     if (!t->is_slice) {
-        finish(b, i);
+        end_task(b, t);
         return;
     }
     /* The ordinary run of that seed shows the details, and whether Wavetank is to blame. */
@@ -360,6 +411,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
     if (s->vary.has_seeds)
         b.tallies = sim_alloc(list->n * sizeof *b.tallies);
     b.shared = os_shared_memory((list->n + 1) * sizeof *b.shared);
+    b.plays = os_shared_memory((list->n + 1) * sizeof *b.plays);
     unfinished_share();
     pool_run(&(pool_client){.jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,
                             .self = &b,
@@ -373,15 +425,17 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
                             .logs_progress = s->progress,
                             .interactive = true});
     /* If no process can be started, the rest runs here.  What never ran is reported, too. */
-    for (; b.next < list->n; finish(&b, b.next++))
-        if (has_more(&b) && b.tallies)
-            run_result_system_failed(&results[b.next], &list->at[b.next],
+    for (size_t i = b.reported; i < list->n; finish(&b, i), i = b.reported)
+        if (may_begin(&b) && b.tallies)
+            run_result_system_failed(&results[i], &list->at[i],
                                      "cannot start a process for the seeds");
-        else if (has_more(&b))
-            run_task(&b, next_task(&b), false, &results[b.next]);
+        else if (may_begin(&b))
+            run_task(&b, task_at(&b, i), false, &results[i]);
     rerun_count_progress_at(NULL);
     if (b.shared)
         munmap((void *)b.shared, (list->n + 1) * sizeof *b.shared);
+    if (b.plays)
+        munmap(b.plays, (list->n + 1) * sizeof *b.plays);
     free(b.tallies);
     free(b.finished);
     sim_text_free(&b.lost_output);

@@ -50,6 +50,10 @@ typedef struct run_settings {
     bool announces; /* set by run_all(): the parent wants the verdict before those reruns */
     const struct batch *batch;
     volatile uint64_t *reach_runs; /* set by run_all(): for the progress line; or NULL */
+    bool skips_repetition; /* a run that passes is not played again to test that it repeats */
+    /* Set by run_all() if the run shares its program (sweep.h); else NULL. */
+    const struct sweep_slice *slice;
+    struct sweep_plays *plays;
 } run_settings;
 
 /* Whether a scenario gets many runs in one task. */
@@ -75,6 +79,8 @@ typedef struct run_result {
     int code;
     bool fatal;                   /* nothing can be written any more: the others need not try */
     uint64_t expects, events, us; /* us: wall time */
+    uint64_t digest;              /* as in run_judgment */
+    run_course course;
     sim_text report;              /* for standard output */
     sim_text mistakes;            /* for standard error */
     sim_text why;                 /* one line; empty when a single run passed */
@@ -113,6 +119,7 @@ void run_result_reply(run_result *r, bool more);
 void run_result_set(run_result *out, run_verdict verdict); /* and its exit code */
 /* Sets the verdict, the exit code and the caveats, and warns if `reset` does not work. */
 void run_result_judge(run_result *out, const load_name *name, const run_judgment *j);
+void run_result_warn_of_reset(run_result *out, const load_name *name);
 /* Appends the separator and "Log Matching is violated, as expected", if that is how it passed. */
 void run_result_put_expected(const run_result *r, const char *separator, sim_text *out);
 /* Appends the measures of a run, unless it is not applicable. */
