@@ -46,6 +46,7 @@ struct lang_parser {
     bool has_final_hint;  /* no rewriting can improve it */
     bool has_broken_with; /* so its variable is unknown */
     const lang_token *unknown_request;
+    const lang_token *unknown_node; /* which is not even like the name of one */
     const char *missing_spare; /* a node that later lines may name without another report */
     const lang_line *misspelled_block; /* its variables and its name are unknown */
     bool dry; /* a definition that nobody calls: its mistakes are reported, it does nothing */

@@ -628,7 +628,7 @@ static void parse_line(lang_parser *p)
         !lang_command_named(tokens->text, tokens->len))
         return;
     p->similar.name = NULL;
-    p->unknown_request = NULL;
+    p->unknown_request = p->unknown_node = NULL;
     p->has_final_hint = false;
     lang_parse_line(p);
     p->tokens = tokens;

@@ -198,6 +198,7 @@ bool lang_no_node(lang_parser *p, const lang_token *t)
         return lang_looks_like_node(t) || p->cluster_doubtful || p->dry
                    ? false
                    : lang_mistake(p, t, NULL, "%s is no node", lang_q(p, t));
+    p->unknown_node = lang_looks_like_node(t) ? NULL : t;
     return lang_mistake(p, t, cluster_hint(p, t), "there is no node %s in this cluster",
                         lang_q(p, t));
 }

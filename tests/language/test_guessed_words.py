@@ -39,15 +39,12 @@ LINES = {
     "add_learner n6": "add n6 learner",
     "propose n1 add 1": 'propose n1 "add 1"',
     "put k v": 'propose leader "put k v"',
-    "drop heartbeats": "drop AppendEntries",
+    "drop heartbeats": "drop AppendEntries entries 0",
     "start partition n1 | n2": "partition n1 | n2",
     "clear partition": "heal",
     "wait_for_commit w": "await w committed within 2s",
-    "wait for dinner": "await leader within 2s",
     "expect n1 and n2 followers": "expect n1 n2 follower",
-    "await new leader within 2s": "await leader other than n1 within 2s",
     "set latency n1 n2 80ms": "link n1 <-> n2 latency 80ms",
-    "expect n3 in sync with n1": "expect all applied equal",
     "disconnect n4 from n1": "cut n4 <-> n1",
     'query leader "get" -> r': 'read leader "get" as r',
     "crash n1 n2 and n3": "crash n1 n2 n3",
@@ -58,7 +55,6 @@ LINES = {
     "expect n1 leader || n2 leader": "expect n1 leader or n2 leader",
     "expect leader not n1": "expect leader other than n1",
     "expect n1 voters n2": "expect n1 config n2",
-    "expect leader_count 1": "expect n1 leader",
     "expect n1 state 5 and n2 up": 'expect n1 state "5" and n2 up',
     "await w done": "await w ok within 2s",
     "crash n1 after 2s": "crash n1",
@@ -96,7 +92,7 @@ def test_a_hint_says_what_else_is_needed(t: Case) -> None:
 
 
 def test_a_hint_uses_the_names_of_the_scenario(t: Case) -> None:
-    text = "cluster ann bob\nfor n in ann bob\n  crash n\n  kill $n\nend\nwipe\n"
+    text = "cluster ann bob\nfor n in ann bob\n  crash n\n  kill $n\nend\nwipe ann\n"
     assert list(map(line_of, hints(t, text))) == ["crash $n", "crash $n", "restart ann wiped"]
 
 

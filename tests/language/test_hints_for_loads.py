@@ -7,7 +7,7 @@ HINTS = {
     "expect alice's outage <= 2s": "expect outage of alice at most 2s",
     "expect alice has unserved_writes 0": "expect unserved_writes of alice 0",
     "expect log n1 == log n2": "expect logs equal (this compares all members)",
-    "await n1.log = n2.log within 1s": "await logs equal within 1s",
+    "await n1.log = n2.log within 1s": "await logs equal within DURATION",
     'expect n1 config "n1 n2 n3"': "expect n1 config n1 n2 n3 (without quotes)",
     'partition "n1" | "n2, n3"': "partition n1 | n2 n3",
     "client bob writes every 50ms": 'load bob "add 1" every 50ms',

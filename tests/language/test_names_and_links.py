@@ -255,7 +255,7 @@ def test_a_mistake_has_its_position_and_a_hint(t):
             ("await leader other n1 within 1s", 20, "'than' must stand", "other than NODES"),
             ("await leader other than leader within 1s", 25, "name the nodes", "let old"),
             ("heal n7", 6, "no node 'n7'", "n1 n2 n3"),
-            ("link n1 loss 5%", 6, "a link such as", "link n1 <-> all loss 5%"),
+            ("link n1 loss 5%", 6, "a link such as", "link n1 <-> others loss 5%"),
             ("link n1 -> n2", 14, "is missing", "link A -> B"),
             ("link n1 -> n1 ok", 12, "no link to itself", "link A -> B"),
             ("link n1 -> n2 los 5%", 15, "no setting", "did you mean 'loss'"),

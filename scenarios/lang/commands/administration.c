@@ -228,7 +228,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "settle\n"
                 "expect n2 leader term 2\n",
      .guesses = LANG_GUESSES(
-         {"transfer transfer-leadership transfer-leader hand-over handoff move-leader",
+         {"transfer transfer-leadership transfer-leader hand-over handoff move-leader "
+          "transfer+to",
           "transfer {leader} -> {n2}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .disturbances =
@@ -333,8 +334,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect it ok and n1 config n1 n2 n4\n",
      .guesses = LANG_GUESSES(
          {"propose-conf-change change-membership membership change-config reconfig joint "
-          "swap-node swap-nodes replace config members voters",
-          "reconfigure {...n1 n2 n3}", NULL}),
+          "config members voters",
+          "reconfigure {...n1 n2 n3}", NULL},
+         {"swap swap-node swap-nodes replace", "reconfigure n1 n2 n3", "list all voters"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_reconfigure,
                               .run = run_change,
@@ -369,7 +371,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "snapshot n1\n"
                 "expect n1 snapshot 2@1 first 3 state \"1\"\n",
      .guesses = LANG_GUESSES(
-         {"compact take-snapshot trigger-snapshot purge truncate", "snapshot {...n1}", NULL}),
+         {"compact", "snapshot {n1}", NULL},
+         {"take-snapshot trigger-snapshot purge truncate", "snapshot {...n1}", NULL}),
      .ops =
          &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                            .disturbances = LANG_DISTURBANCES({.line = "snapshot NODE",

@@ -260,7 +260,7 @@ const scenario_command_info lang_client_commands[] = {
                 "request alice \"add 1\" as one\n"
                 "settle\n"
                 "expect one ok \"1\"\n",
-     .guesses = LANG_GUESSES({"client clients session client-request client-write request",
+     .guesses = LANG_GUESSES({"client session client-request client-write request",
                               "request alice {\"add 1\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_request,

@@ -25,7 +25,7 @@ static bool parse_skew(lang_parser *p, lang_args *out)
         return false;
     const lang_token *t = &p->tokens[p->at - 1];
     if (bare.quoted || !sim_parse_us(bare.text, bare.len, &us))
-        return lang_mistake(p, t, "write: skew n2 +200ms, or skew n2 -1s",
+        return lang_mistake(p, t, "the amount is a duration, such as +200ms or -1s",
                             "%s is no duration with a sign", lang_q(p, t));
     if (us > SIM_OPTION_US_MAX)
         return lang_mistake(p, t, "a year is the most: 8760h", "%s is too long", lang_q(p, t));
@@ -54,7 +54,7 @@ static bool parse_drift(lang_parser *p, lang_args *out)
         return false;
     const lang_token *t = &p->tokens[p->at - 1];
     if (bare.quoted || !sim_parse_ppm(bare.text, bare.len, &ppm))
-        return lang_mistake(p, t, "write: drift n2 1%, drift n2 -0.5%, or drift n2 1/200",
+        return lang_mistake(p, t, "the drift is a ratio, such as 1%, -0.5% or 1/200",
                             "%s is no ratio", lang_q(p, t));
     if (ppm > DRIFT_PPM_MAX)
         return lang_mistake(p, t, "at most 50%", "no clock drifts by %s", lang_q(p, t));

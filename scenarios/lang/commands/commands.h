@@ -25,6 +25,8 @@ bool lang_parse_held_messages(lang_parser *p, lang_args *out);
 
 /* What can only be said when the whole file was read. */
 void lang_members_finish(lang_parser *p); /* somebody votes */
+/* After a wrong `site` line, later lines may use its name.  The scenario will not run. */
+void lang_assume_site(lang_parser *p, const lang_token *name, sim_set nodes);
 void lang_distances_finish(lang_parser *p); /* the sides of `option A <-> B` get their nodes */
 void lang_presets_finish(lang_parser *p); /* whoever voted did so in a term */
 /* The same, when there was no mistake: a cluster that can be left without a leader. */

@@ -2,6 +2,8 @@
  * between sites.  `heal L-ab` ends it. */
 #include "scenarios/lang/commands/commands.h"
 
+#include <ctype.h>
+
 enum { REPORTED_BYTES_MAX = 400 }; /* a loop can lay a shape around many leaders */
 
 typedef struct lang_laid_shape {
@@ -16,6 +18,31 @@ bool lang_next_is_shape(const lang_parser *p)
            !lang_is_nodes(p, lang_peek(p));
 }
 
+/* With the sites B, A and C, the pattern `A-C` is about the first and the third. */
+static void warn_of_letters(lang_parser *p, const lang_token *name)
+{
+    const sim_sites *sites = &p->s->config.sites;
+    for (const char *at = name->text; *at; at++) {
+        const char letter[] = {*at, '\0'}, lower[] = {(char)tolower((unsigned char)*at), '\0'};
+        const sim_site *site = sim_site_named(sites, letter);
+        site = site ? site : sim_site_named(sites, lower);
+        if (!site || site - sites->at == *at - 'A')
+            continue;
+        const char *meaning =
+            isupper((unsigned char)*at) && *at - 'A' < (int)sites->n
+                ? lang_format(p->arena, "the site %s", sites->at[*at - 'A'].name)
+            : *at == 'L' ? "the leader"
+                         : "a node other than the leader";
+        lang_warn_in_runs(
+            p->diags, (lang_place){p->line, name->column, name->width, p->frame},
+            lang_format(p->arena, "to name sites, write an arrow: %s SITE <-> SITE",
+                        p->command->name),
+            lang_format(p->arena, "in %s, the letter %c means %s, and not the site %s",
+                        lang_q(p, name), *at, meaning, site->name));
+        return;
+    }
+}
+
 bool lang_parse_shape(lang_parser *p, lang_args *out)
 {
     const lang_token *name = lang_take(p);
@@ -26,8 +53,11 @@ bool lang_parse_shape(lang_parser *p, lang_args *out)
                                   .is_of_sites = of_sites};
     out->nodes.words = LANG_ALL;
     lang_part(p, SCENARIO_PART_TARGET, 1, 0);
-    if (!p->cluster_set || sim_shape_is_of(any, out->number))
+    if (!p->cluster_set || sim_shape_is_of(any, out->number)) {
+        if (!p->line->tokens[p->line->n - 1].dollar)
+            warn_of_letters(p, name);
         return true;
+    }
     return lang_mistake(p, name,
                         of_sites
                             ? "A, B and so on are the sites, in the order of the 'site' lines"

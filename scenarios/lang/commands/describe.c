@@ -183,6 +183,8 @@ static bool parse_note(lang_parser *p, lang_args *out)
             return false;
         take_clients(p, out);
     }
+    while (p->at + 1 < p->n && lang_node_of(p, lang_peek(p))) /* the mistake is in the text */
+        p->at++;
     if (!lang_parse_text(p, "the text", &out->text, &out->len))
         return false;
     warn_of_long_note(p, out);
@@ -297,8 +299,10 @@ const scenario_command_info lang_describe_commands[] = {
                 "  propose n1 \"add 1\" as write\n"
                 "  settle\n"
                 "  expect write ok\n",
-     .guesses = LANG_GUESSES({"diagram picture fig illustration draw sequence-diagram caption",
-                              "figure {...\"A title\"}", NULL}),
+     .guesses = LANG_GUESSES({"diagram picture fig illustration sequence-diagram caption",
+                              "figure {...\"A title\"}", NULL},
+                             {"draw render plot", "figure \"A title\"",
+                              "'wavetank render -h' lists the kinds of pictures"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SECTION,
                               .classes = SCENARIO_STARTS_SECTION,
                               .phase = LANG_DESCRIBE,

@@ -132,7 +132,8 @@ const scenario_command_info lang_disk_commands[] = {
                 "expect n2 crashed\n"
                 "expect one ok\n",
      .guesses = LANG_GUESSES(
-         {"slow-disk disk-slow slow+disk delay+disk disk+slow disk+latency disk+delay",
+         {"slow-disk disk-slow slow+disk delay+disk disk+slow disk+latency disk+delay "
+          "slow+fsync",
           "disk {n1} slow {50ms}", NULL},
          {"disk-fail disk-failure fail-disk broken failing fails failure fail+disk break+disk",
           "disk {n1} *fail*", NULL},

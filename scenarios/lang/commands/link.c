@@ -65,7 +65,7 @@ static bool parse_latency(lang_parser *p, link_args *out)
     sim_text text = {0};
     const char *mistake = sim_options_set(options, "latency", t->text, &text);
     if (mistake)
-        lang_mistake(p, t, "write: latency 50ms..200ms, or latency 100ms", "%s", mistake);
+        lang_mistake(p, t, "a latency is like 100ms or 50ms..200ms", "%s", mistake);
     else if (options->latency.low == options->latency.high)
         sim_text_us(&text, options->latency.low);
     else
@@ -202,8 +202,13 @@ const scenario_command_info lang_link_quality_commands[] = {
          {"loss lossy packet-loss message-loss loss-rate drop-rate drop lose flaky unreliable "
           "link+loss cut+loss",
           "link {all} <-> {all} *loss* {20%}", NULL},
-         {"latency delay lag slow slow-link slow-network jitter throttle link+latency",
+         {"latency delay lag slow slow-link slow-network link+latency",
           "link {all} <-> {all} *latency* {50ms..200ms}", NULL},
+         {"jitter", "link all <-> all latency 50ms..200ms", "the range is the jitter"},
+         {"throttle bandwidth", "link all <-> all latency 50ms..200ms",
+          "no bandwidth is simulated, but a link can be slow"},
+         {"tc netem toxic toxiproxy", "link {all} <-> {all} latency {50ms..200ms}", NULL},
+         {"tc netem toxic toxiproxy", "link {all} <-> {all} loss {20%}", NULL},
          {"reliable reset-link normal link+up", "link {all} <-> {all} *ok*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "link TARGET ok\nheal",

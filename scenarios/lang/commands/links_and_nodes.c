@@ -17,7 +17,7 @@ static bool parse_partition(lang_parser *p, lang_args *out)
         if (!lang_parse_nodes(p, &groups[n]))
             return false;
         if (groups[n].words & LANG_ALL)
-            return lang_mistake(p, first, "write the groups apart: partition n1 n2 | n3",
+            return lang_mistake(p, first, "write the groups apart: partition NODES | NODES",
                                 "'all' leaves nobody on the other side");
         if ((groups[n].fixed & seen.fixed) || (groups[n].lets & seen.lets) ||
             (groups[n].words & seen.words & ~LANG_NAMED))
@@ -392,7 +392,8 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n2 term 0\n",
      .guesses = LANG_GUESSES(
          {"cut disconnect disconnect-link unlink block sever break blackhole isolate+from "
-          "disconnect+from link+down partition+->",
+          "disconnect+from link+down partition+-> iptables firewall deny cannot-reach can't-reach "
+          "unreachable isolate+->",
           "cut {n1} <-> {others}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
@@ -496,9 +497,9 @@ const scenario_command_info lang_link_commands[] = {
      .guesses = LANG_GUESSES(
          {"reconnect reconnect-node unpartition unisolate rejoin repair restore fix merge "
           "online plug clear+partition clear+network reset+network reset+links stop+partition "
-          "remove+partition undo+partition restore+network",
+          "remove+partition undo+partition restore+network nemesis+stop nemesis+heal iptables+-F",
           "heal {...}", NULL},
-         {"connect reconnect-link uncut unblock", "heal {n1} <-> {others}", NULL}),
+         {"connect reconnect-link uncut unblock restore+link repair+link fix+link", "heal {n1} <-> {others}", NULL}),
      .ops =
          &(const lang_ops){.role = SCENARIO_ROLE_REPAIR, .parse = parse_heal, .run = run_heal}},
     {.name = "pause",

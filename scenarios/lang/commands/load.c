@@ -13,9 +13,9 @@ typedef struct load_args {
     lang_nodes site;
 } load_args;
 
-static bool needs_name(lang_parser *p, const char *example)
+static bool needs_name(lang_parser *p)
 {
-    return lang_mistake(p, lang_peek(p), lang_format(p->arena, "write: load alice %s", example),
+    return lang_mistake(p, lang_peek(p), "write a name after 'load', such as alice",
                         "only a load with a name has %s", lang_q(p, lang_peek(p)));
 }
 
@@ -93,14 +93,14 @@ static bool parse_settings(lang_parser *p, load_args *args, lang_nodes *to)
         const uint32_t first = p->at;
         bool is_valid;
         if (!args->load.name && (lang_next_is(p, "at") || lang_next_is(p, "timeout")))
-            return needs_name(p, "\"add 1\" every 10ms at n1 timeout 2s");
+            return needs_name(p);
         if (!to->fixed && !to->words && lang_take_if(p, "to"))
             is_valid = lang_parse_nodes(p, to);
         else if (!args->site.fixed && !args->site.words && lang_take_if(p, "at"))
             is_valid = parse_place(p, args);
         else if (!args->load.timeout && lang_take_if(p, "timeout"))
-            is_valid = parse_span(p, "the timeout", "write, for instance: timeout 2s",
-                                  &args->load.timeout);
+            is_valid =
+                parse_span(p, "the timeout", "a timeout is like 2s", &args->load.timeout);
         else
             return lang_parse_done(p);
         if (!is_valid)
@@ -121,7 +121,7 @@ static bool parse_load(lang_parser *p, lang_args *out)
     load->reads = load->name && lang_take_if(p, "read");
     if (!declare(p, load) || !lang_parse_steady_request(p, load->reads, out) ||
         !lang_need_word(p, "every") ||
-        !parse_span(p, "the interval", "write, for instance: every 10ms", &out->us) ||
+        !parse_span(p, "the interval", "an interval is like 10ms", &out->us) ||
         !parse_settings(p, args, &out->nodes))
         return false;
     load->text = out->text;
@@ -243,8 +243,9 @@ const scenario_command_info lang_load_commands[] = {
                 "advance 1s\n"
                 "expect all state \"15\"\n",
      .guesses = LANG_GUESSES(
-         {"workload traffic", "load {\"add 1\"} every {10ms}", NULL},
-         {"stop+load stop-load end-load pause-load cancel-load unload load+stop load+end",
+         {"workload traffic clients rate", "load {\"add 1\"} every {10ms}", NULL},
+         {"stop+load stop-load end-load pause-load cancel-load unload load+stop load+end "
+          "stop+clients stop+client stop+writes",
           "load *off*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_load,

@@ -210,7 +210,8 @@ const scenario_command_info lang_setup_commands[] = {
                 "expect alice carol follows bob\n",
      .guesses = LANG_GUESSES(
          {"nodes servers replicas peers members voters size create-new-nodes start-node "
-          "start-nodes create-cluster new-cluster start-cluster init",
+          "start-nodes create-cluster new-cluster start-cluster init add-nodes "
+          "make-config",
           "cluster {...3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .classes = SCENARIO_NAMES_NODES,
@@ -283,15 +284,17 @@ const scenario_command_info lang_setup_commands[] = {
      .guesses = LANG_GUESSES(
          {"set config configure setting options param", "option {...pre_vote on}", NULL},
          {"enable use", "option {...pre_vote} on", NULL},
-         {"disable", "option {...pre_vote} off", NULL},
+         {"disable no", "option {...pre_vote} off", NULL},
          {"mixed old-build old-version", "option {} *build* {old}", NULL},
          {"timeout timeouts election election-timer election-time election-tick "
           "election-timeout-ms",
           "option {} *election_timeout* {150ms..300ms}", NULL},
          {"heartbeat-interval heartbeat-timeout heartbeat-period heartbeat-tick heartbeat-ms",
           "option {} *heartbeat* {50ms}", NULL},
-         {"delay network-delay network-latency message-delay jitter rtt",
+         {"delay network-delay network-latency message-delay",
           "option *latency* {1ms..5ms}", NULL},
+         {"rtt round-trip", "option latency 1ms..5ms", "a latency is half of the round trip"},
+         {"jitter", "option latency 1ms..5ms", "the range is the jitter"},
          {"disk-delay fsync-latency fsync-delay write-latency",
           "option {} *disk_latency* {0ms..2ms}", NULL},
          {"persisted-delay", "option {} *persisted_latency* {0ms..1ms}", NULL},

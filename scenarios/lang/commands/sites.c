@@ -8,7 +8,7 @@
 static bool is_free_name(lang_parser *p, const lang_token *t)
 {
     if (lang_node_of(p, t) || lang_looks_like_node(t))
-        return lang_mistake(p, t, "write the site's name first: site east n1 n2",
+        return lang_mistake(p, t, "write the site's name first: site NAME NODE…",
                             "%s is a node, and no name for a site", lang_q(p, t));
     if (lang_is_option(t))
         return lang_mistake(p, t, "choose another name", "%s is the name of an option",
@@ -47,6 +47,19 @@ static bool parse_placed_node(lang_parser *p, sim_site *site)
     return true;
 }
 
+void lang_assume_site(lang_parser *p, const lang_token *name, sim_set nodes)
+{
+    sim_sites *all = &p->s->config.sites;
+    if (!p->cluster_set || all->n >= p->s->config.nodes)
+        return;
+    sim_site *site = site_named(p, name);
+    for (sim_id id = 0; (id = sim_next(nodes ? nodes : sim_one((sim_id)(all->n + 1)), id));)
+        if (!sim_site_of(all, id) || !site->nodes)
+            sim_site_add(site, id);
+    p->s->site_names =
+        all->n++ ? lang_format(p->arena, "%s %s", p->s->site_names, site->name) : site->name;
+}
+
 static bool parse_site(lang_parser *p, lang_args *out)
 {
     (void)out;
@@ -75,7 +88,8 @@ typedef struct lang_distance_line {
     struct lang_distance_line *next;
 } lang_distance_line;
 
-static const char distance_hint[] = "write: option east <-> west latency 30ms..36ms";
+static const char distance_hint[] =
+    "the form is: option A <-> B latency RANGE; a RANGE is like 30ms or 25ms..35ms";
 
 static bool parse_sides(lang_parser *p, uint32_t end, lang_distance_line *out)
 {
@@ -91,7 +105,7 @@ static bool parse_sides(lang_parser *p, uint32_t end, lang_distance_line *out)
         return lang_mistake(p, first, "name sites or nodes, or write 'others'",
                             "a selector cannot be used before the first action");
     return valid && (!(out->from.words & out->to.words & LANG_OTHERS) ||
-                     lang_mistake(p, first, "for all links, write: option latency 30ms",
+                     lang_mistake(p, first, "for all links, write: option latency RANGE",
                                   "'others' cannot stand on both sides"));
 }
 
@@ -121,7 +135,8 @@ bool lang_parse_distance(lang_parser *p)
         setting--;
     const lang_token *name = &p->tokens[setting];
     if (setting == 1 || !lang_is_word(name, "latency")) {
-        p->has_final_hint = true;
+        p->has_final_hint =
+            setting > 1 || !lang_has_word("rtt ping delay", p->tokens[p->n - 2].text);
         return lang_mistake(p, setting == 1 ? &p->tokens[p->n - 1] : name, distance_hint,
                             "only 'latency RANGE' can follow a link in 'option'");
     }
@@ -150,6 +165,16 @@ static sim_set nodes_of_side(const sim_config *c, lang_nodes side, lang_nodes ot
 {
     const sim_set rest = sim_first_nodes(c->nodes) & ~named_nodes(c, other);
     return named_nodes(c, side) | (side.words & LANG_OTHERS ? rest : 0);
+}
+
+/* `east <-> all` reads like a distance to the other sites. */
+static void warn_of_all(lang_parser *p, const lang_distance_line *line, const sim_distance *d)
+{
+    const bool is_from_all = line->from.words & LANG_ALL, is_to_all = line->to.words & LANG_ALL;
+    if (is_from_all != is_to_all && sim_count(d->from & d->to) > 1)
+        lang_warn_in_runs(p->diags, line->place, "to leave those links out, write 'others'",
+                          "with 'all', this also sets the latency between the nodes of the "
+                          "other side");
 }
 
 /* False if an earlier line has set one of its links. */
@@ -182,6 +207,7 @@ void lang_distances_finish(lang_parser *p)
         sim_distance d = line->distance;
         d.from = nodes_of_side(c, line->from, line->to);
         d.to = nodes_of_side(c, line->to, line->from);
+        warn_of_all(p, line, &d);
         if (d.from && d.to && sim_count(d.from | d.to) > 1 && is_new(p, line, &d))
             all[c->sites.distances_n++] = d;
     }

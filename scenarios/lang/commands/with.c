@@ -42,7 +42,7 @@ static bool has_variable(const lang_token *t, const lang_token *name)
 static bool is_variable(const lang_parser *p, const lang_token *name)
 {
     const scenario *s = p->written ? p->written : p->s;
-    if (name->quoted || !lang_is_name(name->text, name->len) || strchr(name->text, '-'))
+    if (name->quoted || !lang_is_name(name->text, name->len))
         return false;
     for (const lang_lines *lines = s->lines; lines < s->lines + s->files_n; lines++)
         for (size_t i = 0; i < lines->n; i++)
@@ -135,6 +135,17 @@ static bool parse_variable(lang_parser *p, const lang_token *name)
     return lang_add_axis(p, axis) != NULL;
 }
 
+static bool refuse_dash(lang_parser *p, const lang_token *name)
+{
+    char *allowed = sim_arena_text(p->arena, name->text, name->len);
+    for (char *dash = allowed; (dash = strchr(dash, '-'));)
+        *dash = '_';
+    p->has_final_hint = true;
+    return lang_mistake(p, name,
+                        lang_format(p->arena, "write %s here, and $%s later", allowed, allowed),
+                        "the name of a variable cannot have a '-'");
+}
+
 static bool parse_with(lang_parser *p, lang_args *out)
 {
     const char *settings[OWN_COMMANDS + LANG_OPTIONS_MAX + 1] = {"cluster", "seed", "app"};
@@ -156,7 +167,7 @@ static bool parse_with(lang_parser *p, lang_args *out)
                                 "'with' cannot use a variable");
     if (!lang_is_in(settings, settings_n, name->text)) {
         if (is_variable(p, name))
-            return parse_variable(p, name);
+            return strchr(name->text, '-') ? refuse_dash(p, name) : parse_variable(p, name);
         const char *hint =
             lang_format(p->arena, "it is no option, and no line uses $%s", name->text);
         return lang_mistake(p, name,

@@ -195,7 +195,7 @@ const scenario_command_info lang_cluster_conditions[] = {
              "their indexes and terms, and `entries \"2@1 add 5\"` also their commands.",
      .example = "cluster 3\ntimeout n1\nexpect message n1 -> n2 RequestVote term 1 last 0@0\n"
                 "expect no message n2 -> n1\n",
-     .guesses = LANG_GUESSES({"in-flight msg", "expect *message* n1 -> n2 RequestVote", NULL}),
+     .guesses = LANG_GUESSES({"in-flight msg messages", "expect *message* n1 -> n2 RequestVote", NULL}),
      .ops = &(const lang_ops){.cluster_parse = parse_message,
                               .cluster_holds = has_message,
                               .cluster_actual = show_message,

@@ -6,6 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
+static const char node_form[] =
+    "the form is: expect NODES CONDITION, with a condition such as 'leader' or 'term 2'";
+
 enum { ATOMS_MAX = 32, PREDICATES_MAX = 16 };
 
 const scenario_group scenario_conditions[] = {
@@ -44,7 +47,7 @@ static bool no_condition(lang_parser *p, const lang_token *t)
     if (lang_looks_like_node(t))
         return lang_no_node(p, t);
     if (!t->quoted && lang_is_in(fillers, sizeof fillers / sizeof *fillers, t->text))
-        return lang_mistake(p, t, "write, for instance: expect n1 leader term 2",
+        return lang_mistake(p, t, node_form,
                             "%s does not belong here", lang_q(p, t));
     p->condition = t->quoted ? NULL : lang_condition_named(t->text, t->len);
     if (p->condition)
@@ -102,7 +105,7 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
         return false;
     const lang_token *negation = lang_next_is(p, "not") ? lang_take(p) : NULL;
     if (lang_at_end(p))
-        return lang_mistake(p, lang_peek(p), "write, for instance: expect n1 leader term 1",
+        return lang_mistake(p, lang_peek(p), node_form,
                             "what must be true of the nodes is missing here");
     const uint32_t from = p->at;
     while (!lang_at_end(p)) {
@@ -111,7 +114,7 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
         if (lang_is_word(t, "not"))
             return misplaced_not(p, t);
         if (other_nodes && !is_node_condition(t))
-            return lang_mistake(p, t, "write, for instance: expect n1 leader and n2 follower",
+            return lang_mistake(p, t, "the form is: expect CONDITION and CONDITION",
                                 "'and' is missing before %s", lang_q(p, t));
         if (!is_node_condition(t))
             return no_condition(p, t);
@@ -197,13 +200,13 @@ static bool no_subject(lang_parser *p, const lang_token *t)
     uint32_t n = 0;
     const lang_token *next = p->at < p->n ? &p->tokens[p->at] : NULL;
     if (t->quoted)
-        return lang_mistake(p, t, "write, for instance: expect n1 leader term 1",
+        return lang_mistake(p, t, node_form,
                             "a condition does not begin with a text");
     if (lang_is_word(t, "eventually"))
-        return lang_mistake(p, t, "let time flow: await leader within 2s",
+        return lang_mistake(p, t, "let time flow: await CONDITION within DURATION",
                             "'expect' asks what is true now");
     if (lang_is_word(t, "await"))
-        return lang_mistake(p, t, "write, for instance: await leader within 2s",
+        return lang_mistake(p, t, "the form is: await CONDITION within DURATION",
                             "the bound of an 'await' is its own 'within'");
     if (lang_load_named(p->s, t->text))
         return lang_mistake(p, t,
@@ -280,14 +283,13 @@ static bool parse_atom(lang_parser *p, lang_atom *out)
         out->negated = !out->negated;
         if (!lang_at_end(p) && !no_fits(p))
             return lang_mistake(p, &p->tokens[p->at - 1],
-                                "write, for instance: expect no event crash, or expect not "
-                                "n1 leader",
+                                "for any other condition, write 'not' before it",
                                 "'no' goes with leader, message and event");
     }
     const bool is_request =
         lang_next_is(p, "or") && p->at + 1 < p->n && is_status(lang_peek(p) + 1);
     if (lang_at_end(p) && !is_request)
-        return lang_mistake(p, lang_peek(p), "write, for instance: expect n1 leader term 1",
+        return lang_mistake(p, lang_peek(p), node_form,
                             "a condition is missing here");
     if (!parse_subject(p, out))
         return false;

@@ -448,7 +448,8 @@ const scenario_command_info lang_history_conditions[] = {
                 "expect sent n2 -> n1 RequestVoteReply granted yes 1 times\n"
                 "expect not sent n2 -> n3 AppendEntries\nadvance 1s\n"
                 "expect sent n1 -> n2 AppendEntries at least 10 times\n",
-     .guesses = LANG_GUESSES({"sends send votes", "expect *sent* n1 -> n2 RequestVote", NULL}),
+     .guesses = LANG_GUESSES({"sends send votes", "expect *sent* n1 -> n2 RequestVote", NULL},
+                             {"received receives", "expect sent n1 -> n2 RequestVote", "A is the sender"}),
      .ops = &(const lang_ops){.cluster_parse = parse_sent,
                               .cluster_holds = was_counted,
                               .cluster_actual = show_counted,

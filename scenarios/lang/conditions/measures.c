@@ -127,14 +127,12 @@ static bool parse_duration(lang_parser *p, lang_predicate *out)
     const unsigned loads = out->what->ops->loads;
     if (!ask_measures(p) || (loads && !parse_client(p, out)) || !lang_parse_bound(p, out))
         return false;
-    const bool names_load =
-        p->s->loads && loads & (p->s->loads->reads ? SIM_READERS : SIM_WRITERS);
     if (!out->at_least && !out->at_most)
         return lang_mistake(
             p,
             lang_peek(p) && !isdigit((unsigned char)*lang_peek(p)->text) ? lang_peek(p) : name,
-            lang_format(p->arena, "write, for instance: expect %s%s%s at most 1s", name->text,
-                        names_load ? " of " : "", names_load ? p->s->loads->name : ""),
+            lang_format(p->arena, "the form is: expect %s%s at most DURATION, such as 200ms",
+                        name->text, p->s->loads && loads ? " [of NAME]" : ""),
             "'at most' or 'at least' must follow '%s'", name->text);
     return lang_parse_us(p, lang_format(p->arena, "the %s", name->text), &out->number) &&
            (!loads || need_load(p, name, loads));

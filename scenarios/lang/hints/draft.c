@@ -74,6 +74,11 @@ void draft_add_text(mender *m, draft *d, const char *text, size_t len)
     }
 }
 
+void draft_append(mender *m, draft *d, const char *text)
+{
+    draft_add_text(m, d, text, strlen(text));
+}
+
 draft draft_replace(mender *m, const draft *d, uint32_t at, uint32_t n, const char *text)
 {
     draft out = *d;
@@ -137,6 +142,7 @@ static lang_parser *new_scratch(const lang_parser *real, const draft *d,
     memcpy(p->names, real->names, (s->config.nodes + 1) * sizeof *p->names);
     memcpy(s->lets, real->s->lets, sizeof s->lets);
     s->lets_n = real->s->lets_n;
+    s->site_names = real->s->site_names;
     s->config.sites.n = real->s->config.sites.n;
     if (real->sites) {
         p->sites = sim_arena_take(p->arena, (SIM_NODES_MAX + 1) * sizeof *p->sites);
@@ -189,7 +195,10 @@ draft_verdict draft_judge(mender *m, const draft *d)
         !mistakes.errors && (p->s->steps_n || (v.command && v.command->ops->phase != LANG_ACT));
     v.at = mistakes.errors ? mistakes.at->column - 1 : d->n;
     v.wants_quotes = p->wants_quotes;
-    if (p->similar.name && p->similar.column == v.at + 1)
+    /* A name that only contains the word can mean the opposite, as `unserved_writes` does. */
+    if (p->similar.name && p->similar.column == v.at + 1 && v.at < d->n &&
+        (draft_is(d, 0, "option with") ||
+         sim_text_nearest(tokens[v.at].text, &p->similar.name, 1)))
         v.similar = sim_arena_string(&m->arena, p->similar.name);
     scenario_free(p->s);
     free(p);

@@ -10,7 +10,11 @@ static uint32_t match(const draft *d, uint32_t at, const lang_guess *guess)
     size_t len;
     const char *own = lang_starred_words(guess, &len);
     const char *word = draft_text(d, at);
-    if (lang_lists_word(guess->words, word, draft_text(d, at + 1)))
+    const char *next = draft_text(d, at + 1);
+    const size_t first = own ? strcspn(own, "_*") : 0;
+    if (lang_lists_word(guess->words, word, next) ||
+        (first < len && lang_is_same_word(own, first, word) && /* `snapshot every` */
+         lang_is_same_word(own + first + 1, len - first - 1, next)))
         return 2;
     return lang_lists_word(guess->words, word, NULL) ||
            (own && lang_is_same_word(own, len, word));
@@ -39,11 +43,15 @@ bool draft_use_guess(mender *m, const draft *d, const draft_verdict *v, uint32_t
             if (choice--)
                 continue;
             *out = draft_replace(m, d, places[i].at, places[i].n, own);
+            if (places[i].n == 2) /* the "1" of `1 leader` */
+                draft_converts(m, draft_text(d, places[i].at), own);
             out->note = c.guess->note ? c.guess->note : d->note;
             return true;
         }
     }
     const char *type = lang_message_called(draft_text(d, v->at));
+    if (draft_is(d, v->at, "heartbeat heartbeats"))
+        type = "AppendEntries entries 0";
     if (type)
         *out = draft_replace(m, d, v->at, 1, type);
     return type && !choice && strcmp(type, draft_text(d, v->at)) != 0;
@@ -74,6 +82,10 @@ static void add_example(filler *f, const char *text)
     draft_add_text(f->mender, f->out, text, strlen(text));
     for (uint32_t i = first; i < f->out->n; i++) {
         lang_token *t = &f->out->words[i].token;
+        /* `east <-> all` would include the links inside the site. */
+        if (draft_is(f->out, i, "all") && draft_is(f->out, i - 1, "-> <->") &&
+            !draft_is(f->out, i - 2, "all"))
+            *t = (lang_token){.text = "others", .len = (uint32_t)strlen("others")};
         const uint32_t id = lang_looks_like_node(t) ? (uint32_t)(t->text[1] - '0') : 0;
         if (id && id <= p->s->config.nodes && p->cluster_set)
             *t = (lang_token){.text = p->names[id], .len = (uint32_t)strlen(p->names[id])};
@@ -96,12 +108,14 @@ static bool fill_nodes(filler *f, const char *example)
         end++;
     for (uint32_t i = first; i < f->from->n; i++)
         all += is_node(f, i);
-    if (--f->nodes_left == 0)
+    if (--f->nodes_left == 0) {
         end = f->from->n;
-    else if (all == 1 && lang_has_word("leader others", example))
+    } else if (all == 1 && lang_has_word("leader others", example)) {
         return false;
-    else if (all == end - first)
+    } else if (all == end - first) {
         end = first + (all > 0);
+        f->out->ignored_n += all > 2; /* where the first side ends is unknown */
+    }
     for (uint32_t i = first; i < end; i++)
         if (is_node(f, i))
             take(f, i);
@@ -211,6 +225,10 @@ static void fill_gap(filler *f, const char *gap)
                                                    : fill_value(f, sort_of(&value, 0));
     if (is_filled)
         return;
+    if (is_rest && *example && f->from->n > f->out->leading_n) {
+        f->out->ignored_n++; /* `run until 5s` is not about the example's `leader` */
+        return;
+    }
     add_example(f, example);
     f->out->is_example |= *example && (is_rest || !lang_has_word("leader all others", example));
 }
@@ -321,6 +339,7 @@ draft draft_of_example(mender *m, const lang_guess *guess)
 {
     draft out = {0};
     fill_line(&(filler){.mender = m, .from = &(draft){0}, .out = &out}, guess);
-    out.is_example = true;
+    out.n = strstr(guess->line, "{...") ? 1 : out.n;
+    out.ignored_n = 1;
     return out;
 }

@@ -16,6 +16,8 @@ static void add_pieces(mender *m, const char *word, int *brackets, draft *out)
     for (const char *at = word + (strncmp(word, "--", 2) == 0 && word[2] ? 2 : 0); *at;) {
         size_t len = strspn(at, "<>=!");
         if (strchr("([{", *at)) {
+            if (*brackets && draft_is_node(m, out, out->n - 1)) /* `[[n1], [n2]]` */
+                draft_append(m, out, ",");
             ++*brackets;
         } else if (strchr(")]}", *at)) {
             --*brackets;
@@ -61,8 +63,7 @@ static const char *without_number_commas(mender *m, const char *word)
     return sim_arena_keep(&m->arena, &list);
 }
 
-/* The unit of the language for one in other words, or NULL. */
-static const char *unit_of(const char *word)
+const char *draft_unit_of(const char *word)
 {
     static const struct {
         const char *words, *unit;
@@ -84,7 +85,7 @@ static void join_units(mender *m, draft *d)
         const char *word = draft_text(d, i);
         const int len = (int)strspn(word, "0123456789.");
         const char *dash = strchr(word, '-');
-        const char *unit = unit_of(word[len] ? word + len : draft_text(d, i + 1));
+        const char *unit = draft_unit_of(word[len] ? word + len : draft_text(d, i + 1));
         if (!isdigit((unsigned char)*word))
             continue;
         if (unit) {
@@ -108,6 +109,81 @@ static void join_units(mender *m, draft *d)
     }
 }
 
+static bool add_half(const char *duration, size_t len, sim_text *out)
+{
+    sim_us us = 0;
+    const bool is_valid = sim_parse_us(duration, len, &us);
+    sim_text_us(out, us / 2);
+    return is_valid;
+}
+
+/* `rtt 70ms` is a latency of 35ms. */
+static void halve_round_trip(mender *m, draft *d)
+{
+    uint32_t name = 0, time = 0;
+    while (name < d->n && !draft_is(d, name, "rtt round round-trip round-trip-time ping"))
+        name++;
+    while (time < d->n && !draft_is_duration(d, time))
+        time++;
+    const bool is_two_words = draft_is(d, name, "round");
+    if (name == d->n || is_two_words != draft_is(d, name + 1, "trip") ||
+        draft_has(d, "every ->") ||
+        (name && !draft_is(d, 0, "option set link with") && !draft_is_node(m, d, 0)))
+        return;
+    const char *range = draft_text(d, time), *dots = strstr(range, "..");
+    sim_text half = {0};
+    bool is_valid = add_half(range, dots ? (size_t)(dots - range) : strlen(range), &half);
+    if (dots) {
+        sim_text_put(&half, "..");
+        is_valid &= add_half(dots + 2, strlen(dots + 2), &half);
+    }
+    range = sim_arena_keep(&m->arena, &half);
+    if (!is_valid)
+        return;
+    *d = draft_replace(m, d, time, 1, range);
+    *d = draft_replace(m, d, name, 1 + is_two_words, "latency");
+    d->note = "a latency is one way, so it is half of the round trip";
+}
+
+static void use_own_signs(mender *m, draft *d)
+{
+    static const char *const arrows[][2] = {
+        {"↔ <=> <-->", "<->"}, {"→ --> ->>", "->"}, {"← <--", "<-"}};
+    const bool is_repair = draft_is(d, 0, "connect reconnect");
+    for (uint32_t i = 1; i < d->n; i++) {
+        for (size_t k = 0; k < sizeof arrows / sizeof *arrows; k++)
+            if (draft_is(d, i, arrows[k][0]))
+                *d = draft_replace(m, d, i, 1, arrows[k][1]);
+        const char *word = draft_text(d, i), *dash = strchr(word, '-');
+        if (dash && !draft_is_node(m, d, i)) { /* `east-west` */
+            const draft link = draft_replace(
+                m, d, i, 1,
+                lang_format(&m->arena, "%.*s <-> %s", (int)(dash - word), word, dash + 1));
+            if (draft_is_site(m, &link, i) && draft_is_site(m, &link, i + 2))
+                *d = link;
+        }
+        if (is_repair && draft_is(d, i, "to") && draft_is_node(m, d, i - 1))
+            *d = draft_replace(m, d, i, 1, "<->");
+    }
+    for (uint32_t i = 1; i < d->n; i++) {
+        const uint32_t other = draft_is(d, i - 1, "-> <-> <- to")   ? i - 2
+                               : draft_is(d, i + 1, "-> <-> <- to") ? i + 2
+                                                                    : d->n;
+        if (other < d->n && draft_is(d, i, "* any anyone everyone everybody everything"))
+            *d = draft_replace(
+                m, d, i, 1,
+                draft_is_node(m, d, other) && !draft_is(d, other, "all") ? "others" : "all");
+    }
+    /* `at 5s crash n1` is `crash n1 at 5s`. */
+    if (d->n > 2 && draft_is(d, 0, "at after") && draft_is_duration(d, 1)) {
+        draft_add(d, d->words[0]);
+        draft_add(d, d->words[1]);
+        *d = draft_replace(m, d, 0, 2 + draft_is(d, 2, ","), "");
+    }
+    if (draft_is(d, 0, "kill") && draft_is(d, 1, "-9"))
+        *d = draft_replace(m, d, 1, 1, "");
+}
+
 draft draft_of_line(mender *m)
 {
     const lang_parser *p = m->parser;
@@ -124,7 +200,7 @@ draft draft_of_line(mender *m)
             draft_add(
                 &d, (draft_word){*t, sim_arena_text(&m->arena, p->line->source + source->offset,
                                                     source->end_offset - source->offset)});
-        } else if (t->quoted || strstr(t->text, "->") ||
+        } else if (t->quoted || strstr(t->text, "->") || sim_starts_with(t->text, "<-") ||
                    (!i && !isalpha((unsigned char)*t->text))) {
             draft_add(&d, (draft_word){*t, NULL});
         } else {
@@ -134,6 +210,8 @@ draft draft_of_line(mender *m)
         }
     }
     join_units(m, &d);
+    use_own_signs(m, &d);
+    halve_round_trip(m, &d);
     /* The parser sees only the first value of a draft of `with`, so all are mended here. */
     for (uint32_t i = d.n; draft_is(&d, 0, "with vary sweep matrix") && i-- > 1;) {
         if (draft_is(&d, i, ", = | in over and or option"))
@@ -153,7 +231,7 @@ static const struct {
 } signs[] = {
     {", from / - -- vs versus against and", "|"},
     {"to => > towards", "->"},
-    {"and from <=> <> <--> - -- , with", "<->"},
+    {"and from <> - -- , with", "<->"},
     {">= min minimum atleast", "at least"},
     {"<= max maximum atmost", "at most"},
     {"&& & , but", "and"},
@@ -219,6 +297,8 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
     const bool parts_nodes = !places_leader &&
                              draft_is(d, v->at, "from to at on in with by for") &&
                              draft_is_node(m, d, v->at - 1) && draft_is_node(m, d, v->at + 1);
+    const bool is_point_in_time =
+        draft_is(d, v->at, "to until up-to") && draft_is_duration(d, v->at + 1);
     /* The command has that word, so something is missing before it. */
     const bool is_keyword = v->command &&
                             lang_has_word(v->command->forms, draft_text(d, v->at)) &&
@@ -229,11 +309,11 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
     const bool is_text =
         v->wants_quotes && v->at == 1 && !(d->n > 2 && d->words[2].token.quoted);
     const bool drops_own = v->at ? is_twice || (draft_is_filler(d, v->at) && !parts_nodes &&
-                                                !is_keyword && !is_text)
+                                                !is_keyword && !is_text && !is_point_in_time)
                                  : d->n > 1 && draft_is(d, 0,
                                                         "make set node server network net "
                                                         "client simulate trigger force do "
-                                                        "then begin");
+                                                        "then begin nemesis");
     if (drops_own && !choice--) {
         *out = draft_replace(m, d, v->at, 1, "");
         return true;
@@ -258,7 +338,8 @@ bool draft_drop_verb(mender *m, const draft *d, const draft_verdict *v, uint32_t
     (void)v;
     const scenario_command_info *next =
         lang_command_named(draft_text(d, 1), strlen(draft_text(d, 1)));
-    if (choice || !next || next->ops->phase != LANG_ACT ||
+    const bool is_action = next ? next->ops->phase == LANG_ACT : draft_is(d, 1, "latency loss");
+    if (choice || !is_action ||
         !draft_is(d, 0,
                   "start create add inject introduce cause take send issue perform apply"))
         return false;
@@ -317,9 +398,11 @@ bool draft_use_bound(mender *m, const draft *d, const draft_verdict *v, uint32_t
         !sim_parse_u64(draft_text(d, at), strlen(draft_text(d, at)), &n) ||
         n == (is_above ? UINT64_MAX : 0))
         return false;
-    *out = draft_replace(m, d, v->at, at + 1 - v->at,
-                         lang_format(&m->arena, "at %s %" PRIu64, is_above ? "least" : "most",
-                                     is_above ? n + 1 : n - 1));
+    const char *bound = draft_converts(
+        m, draft_text(d, at), lang_format(&m->arena, "%" PRIu64, is_above ? n + 1 : n - 1));
+    *out =
+        draft_replace(m, d, v->at, at + 1 - v->at,
+                      lang_format(&m->arena, "at %s %s", is_above ? "least" : "most", bound));
     return true;
 }
 
@@ -336,15 +419,19 @@ bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t
     const size_t len = strcspn(word.token.text, digits);
     const char *stem = sim_arena_text(&m->arena, word.token.text, len);
     const char *name = lang_format(&m->arena, "n%s", word.token.text + len);
-    if (!len && draft_is(d, v->at + 1, "followers nodes servers random times"))
+    if (!len && (draft_is(d, v->at + 1, "followers nodes servers replicas random times") ||
+                 (d->n == 3 && draft_is(d, 0, "site"))))
         return false; /* that is a count */
-    if (!len && v->at + 1 == d->n && v->command->ops->role == SCENARIO_ROLE_REQUEST)
-        return false; /* that is rather the value to write */
+    if (!len && v->at + 1 == d->n &&
+        (v->command->ops->role == SCENARIO_ROLE_REQUEST ||
+         v->command->ops->role == SCENARIO_ROLE_CHECKED_WAIT))
+        return false; /* that is rather the value to write, or the time */
     if (len && (word.written || !lang_lists_word("n s r node server peer", stem, NULL)))
         return false;
-    *out = draft_replace(m, d, v->at, 1, name);
+    *out = draft_replace(m, d, v->at, 1, draft_converts(m, word.token.text, name));
     if (word.written)
-        out->words[v->at].written = lang_format(&m->arena, "n%s", word.written);
+        out->words[v->at].written =
+            draft_converts(m, word.written, lang_format(&m->arena, "n%s", word.written));
     return strcmp(name, word.token.text) != 0 &&
            lang_node_of(m->parser, &out->words[v->at].token);
 }
@@ -357,7 +444,8 @@ bool draft_use_variable(mender *m, const draft *d, const draft_verdict *v, uint3
     if (choice || !value)
         return false;
     *out = *d;
-    out->words[v->at] = (draft_word){*value, lang_format(&m->arena, "$%s", name)};
+    out->words[v->at] =
+        (draft_word){*value, draft_converts(m, name, lang_format(&m->arena, "$%s", name))};
     return true;
 }
 
@@ -400,8 +488,9 @@ bool draft_put_nodes_first(mender *m, const draft *d, const draft_verdict *v, ui
 bool draft_add_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                       draft *out)
 {
-    const bool is_number =
-        isdigit((unsigned char)*draft_text(d, v->at)) && !draft_is_duration(d, v->at);
+    const bool is_number = draft_takes_condition(v) &&
+                           isdigit((unsigned char)*draft_text(d, v->at)) &&
+                           !draft_is_duration(d, v->at);
     if (choice || !v->command || v->command->ops->role == SCENARIO_ROLE_REQUEST ||
         !(v->wants_quotes || is_number))
         return false;
@@ -528,7 +617,10 @@ bool draft_end_fault(mender *m, const draft *d, const draft_verdict *v, uint32_t
     const char *time =
         d->words[last].written ? d->words[last].written : d->words[last].token.text;
     *out = draft_replace(m, d, v->at, d->n - v->at, "");
-    if (draft_is(d, v->at, "after at in"))
+    if (draft_is(d, v->at, "at"))
+        out->note = lang_format(&m->arena,
+                                "before it, 'advance' by the time that is left until %s", time);
+    else if (draft_is(d, v->at, "after in"))
         out->note = lang_format(&m->arena, "put 'advance %s' before it", time);
     else if (ops->undo && (v->at == last || draft_is(d, v->at, "for during")))
         out->note = lang_format(&m->arena, "then 'advance %s', and end the fault with '%.*s'",

@@ -9,10 +9,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define READS "read reads reading reader get gets query queries"
+#define CLIENTS "clients writers readers users"
+#define READS   "read reads reading reader readers get gets query queries"
 #define WRITES                                                                                 \
     "load workload client clients request requests write writes writing writer propose "       \
-    "proposes send sends"
+    "proposes send sends writers users"
 
 /* Removes each of these words or pairs of words.  False: the draft has none. */
 static bool take(mender *m, draft *d, const char *words)
@@ -80,32 +81,93 @@ bool draft_stop_load(mender *m, const draft *d, draft *out)
     return has_only_fillers(&rest);
 }
 
-/* `every 50ms`, or a rate such as `20/s` or `20 rps`.  NULL: the line has neither. */
+/* The length of `second` in `per second`, or of `100ms` in `per 100ms`.  0: it has none. */
+static sim_us take_period(mender *m, draft *d, const char *after)
+{
+    for (uint32_t i = 1; i < d->n; i++) {
+        const char *unit = draft_unit_of(draft_text(d, i));
+        const char *period = unit ? lang_format(&m->arena, "1%s", unit) : draft_text(d, i);
+        sim_us us = 0;
+        if (draft_is(d, i - 1, after) && (unit || draft_is_duration(d, i)) &&
+            sim_parse_us(period, strlen(period), &us) && take_at(m, d, i - 1, 2))
+            return us;
+    }
+    return 0;
+}
+
+/* `every 50ms`, or a rate such as `20/s`, `20 rps` or `6 per minute`.  NULL: the line has
+ * neither. */
 static const char *take_interval(mender *m, draft *d, bool is_load)
 {
-    const char *number = take_number(m, d, "every each interval period");
-    const bool is_rate = !number && take(m, d, "rate rps qps tps hz s sec per-second per-sec");
-    number = !number && (is_rate || is_load) ? take_number(m, d, NULL) : number;
+    enum { SECOND_US = 1000000 };
+    const draft before = *d;
+    sim_us period = take_period(m, d, "per , a every each interval period");
+    const bool has_rate_word = take(m, d, "rate rps qps tps hz");
+    const char *number = period || has_rate_word || is_load ? take_number(m, d, NULL) : NULL;
     char *unit = NULL;
-    const uint64_t rate = number ? strtoull(number, &unit, 10) : 0;
-    if (!rate || !(*unit ? lang_lists_word("rps qps tps hz", unit, NULL) : is_rate))
+    double rate = number ? strtod(number, &unit) : 1;
+    if (unit && *unit == 'k') {
+        rate *= 1000;
+        unit++;
+    }
+    const bool has_rate_unit = unit && lang_lists_word("rps qps tps hz", unit, NULL);
+    if (!period && (has_rate_word || has_rate_unit))
+        period = SECOND_US;
+    if (!period)
         return number;
+    if (!(rate >= 0.001) || (unit && *unit && !has_rate_unit))
+        return "?"; /* which does not parse */
     sim_text text = {0};
-    sim_text_us(&text, 1000000 / rate);
-    return sim_arena_keep(&m->arena, &text);
+    sim_text_us(&text, (uint64_t)((double)period / rate + 0.5));
+    const char *interval = sim_arena_keep(&m->arena, &text);
+    for (uint32_t i = 0; i < before.n; i++) {
+        const char *word = draft_text(&before, i);
+        if (isdigit((unsigned char)*word) && !draft_has(d, word))
+            draft_converts(m, word, interval);
+    }
+    return interval;
+}
+
+/* The 5 of `5 clients` and `clients 5`.  NULL: the line has no such number. */
+static const char *take_clients(mender *m, draft *d)
+{
+    for (uint32_t i = 0; i < d->n; i++)
+        if (d->words[i].token.len && lang_all_digits(&d->words[i].token) &&
+            (draft_is(d, i + 1, CLIENTS) ||
+             (draft_is(d, i - 1, CLIENTS) && !draft_is(d, i + 1, ", per rps qps"))))
+            return take_at(m, d, i, 1);
+    return NULL;
+}
+
+/* Whether the client stands at these nodes, and does not send to them. */
+static bool is_place(const mender *m, const draft *d, uint32_t at)
+{
+    return draft_is(d, at - 1, "at from near in") ||
+           (draft_is_site(m, d, at) && !draft_is(d, at - 1, "to -> via through against on"));
+}
+
+/* In `load "add 1" every 1s at dr`, an unknown `dr` is no name of a client. */
+static bool is_place_of_name(const draft *d, const lang_token *t)
+{
+    uint32_t at = 0;
+    while (at < d->n && d->words[at].token.text != t->text)
+        at++;
+    return at < 2 || draft_is(d, at - 1, "as named name called = client writer reader load");
 }
 
 /* `client bob writes every 50ms` is a steady client, whichever word begins it. */
 bool draft_make_load(mender *m, const draft *d, draft *out)
 {
     draft rest = *d;
+    const char *clients = take_clients(m, &rest);
     const bool reads = take(m, &rest, READS);
     if (!take(m, &rest, WRITES) && !reads)
         return false;
-    take(m, &rest, "= , add start begin as named name called times ops req");
+    take(m, &rest, "= add start begin as named name called times ops req");
     const char *timeout = take_number(m, &rest, "timeout deadline within");
     const char *length = take_number(m, &rest, "for during duration");
     const char *interval = take_interval(m, &rest, draft_has(d, "load workload"));
+    take(m, &rest, "each");
     const char *example = lang_app_example(m->parser, reads);
     draft_word text = {
         .token = {.text = example, .len = (uint32_t)strlen(example), .quoted = true}};
@@ -120,21 +182,27 @@ bool draft_make_load(mender *m, const draft *d, draft *out)
             mode = t->text;
         else if (draft_is_node(m, &rest, i) && !rest.words[i].written)
             nodes = lang_format(&m->arena, "%s %s %s", nodes,
-                                i && draft_is_node(m, &rest, i - 1)         ? ""
-                                : draft_is(&rest, i - 1, "at from near in") ? "at"
-                                                                            : "to",
+                                i && draft_is_node(m, &rest, i - 1) ? ""
+                                : is_place(m, &rest, i)             ? "at"
+                                                                    : "to",
                                 t->text);
         else if (draft_is_filler(&rest, i) || draft_is(&rest, i, "near via through against ->"))
             continue;
-        else if (!*name && lang_is_name(t->text, t->len) &&
+        else if (!*name && lang_is_name(t->text, t->len) && is_place_of_name(d, t) &&
                  !lang_command_named(t->text, t->len) && !lang_looks_like_node(t))
             name = t->text;
         else
             return false;
     }
-    const bool lacks_name = !*name && (reads || timeout || strstr(nodes, " at "));
+    const bool has_site = strstr(nodes, " at ");
+    const bool lacks_name = !*name && (reads || timeout || has_site || clients);
     *out = (draft){.is_example = text.token.text == example || lacks_name || !interval};
-    name = lacks_name ? "alice" : name;
+    name = !lacks_name ? name : lang_load_named(m->parser->s, "alice") ? "bob" : "alice";
+    out->ignored_n =
+        clients && interval && !draft_has(d, "each every"); /* or of all together? */
+    if (clients)
+        out->note = lang_format(
+            &m->arena, "one line with its own name for each of the %s clients", clients);
     if (length)
         out->note = lang_format(&m->arena, "to end it, write 'advance %s' and 'load %s%soff'",
                                 length, name, *name ? " " : "");
@@ -145,7 +213,14 @@ bool draft_make_load(mender *m, const draft *d, draft *out)
                          lang_format(&m->arena, "%s every %s %s %s %s", mode,
                                      interval ? interval : "10ms", nodes,
                                      timeout ? "timeout" : "", timeout ? timeout : ""));
-    return interval || (draft_is(d, 0, "load") && text.token.text != example);
+    if (!interval && has_site &&
+        !draft_is(d, 0, "load workload client reader writer " CLIENTS)) {
+        out->ignored_n = 1; /* a single request is no steady client */
+        out->note = "only a load can stand at a site";
+        return draft_is_site(m, out, out->n - 1);
+    }
+    return interval || clients || has_site ||
+           (draft_is(d, 0, "load") && text.token.text != example);
 }
 
 /* ---- bounds ---- */
@@ -190,6 +265,7 @@ static const char *take_limit(mender *m, draft *d, bool is_duration, bool is_rev
         (take(m, d, ">= least at-least min minimum") || is_above) != (is_negated && is_strict);
     const bool is_most = take(m, d, "<= most at-most max maximum within up-to");
     const char *amount = take_number(m, d, NULL);
+    const char *written = amount;
     amount = is_reversed ? other_share(m, amount) : amount;
     if (!amount || (is_negated && !is_strict))
         return !amount && is_negated && !is_reversed ? "0" : NULL;
@@ -197,6 +273,7 @@ static const char *take_limit(mender *m, draft *d, bool is_duration, bool is_rev
     if (is_strict && !is_negated && !is_duration && sim_parse_u64(amount, strlen(amount), &n) &&
         (n || is_least))
         amount = lang_format(&m->arena, "%" PRIu64, is_least ? n + 1 : n - 1);
+    draft_converts(m, written, amount);
     if (!is_least && !is_most && !is_strict)
         return is_duration || is_reversed ? lang_format(&m->arena, "at most %s", amount)
                                           : amount;

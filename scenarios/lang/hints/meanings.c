@@ -1,10 +1,15 @@
-/* meanings.c - says how a mended line differs from what its author's words mean.
+/* meanings.c - whether a mended line means what its author has written.
  *
- * `expect leader` is the nearest line to `expect exactly one leader`, but it also holds with
- * two leaders.  Several rewritings can lead there, so this compares only the first and last
- * drafts. */
+ * Every node, site and amount of the written line must stand in the mended one, and so must its
+ * direction, and it has no other node.  `cut n1 -> others` is no line for `block * -> n1`.  A
+ * finer difference gets a note: `expect leader` is the nearest line to `expect exactly one
+ * leader`, but it also holds with two leaders.  Several rewritings can lead there, so this
+ * compares only the first and last drafts. */
 #include "scenarios/lang/hints/guesses.h"
 #include "scenarios/lang/hints/mending.h"
+
+#include <ctype.h>
+#include <string.h>
 
 static const struct {
     const char *written; /* the author's words, as in a guess */
@@ -46,4 +51,120 @@ const char *draft_difference(const draft *written, const draft *mended)
             draft_has(mended, differences[i].mended))
             return differences[i].note;
     return NULL;
+}
+
+const char *draft_converts(mender *m, const char *written, const char *mended)
+{
+    sim_text_format(&m->conversions, "%s %s\n", written, mended);
+    return mended;
+}
+
+/* Whether the text has this word, and not only a longer one: "5s" is not in "1.5s". */
+static bool has_word(const char *text, const char *word)
+{
+    const size_t len = strlen(word);
+    for (const char *at = text; (at = strstr(at, word)); at++) {
+        const bool begins = at == text || strchr(" \"'+=(", at[-1]) ||
+                            (at > text + 1 && at[-1] == '.' && at[-2] == '.');
+        if (begins && (strchr(" \"',:;)", at[len]) || sim_starts_with(at + len, "..")))
+            return true;
+    }
+    return false;
+}
+
+/* Whether the text has the word, or its other side in a conversion. */
+static bool has_same(mender *m, const char *text, const char *word)
+{
+    for (const char *at = m->conversions.at; at && *at; at = strchr(at, '\n') + 1) {
+        const size_t n = strcspn(at, " ");
+        const char *written = sim_arena_text(&m->arena, at, n);
+        const char *mended = sim_arena_text(&m->arena, at + n + 1, strcspn(at + n + 1, "\n"));
+        if ((strcmp(word, written) == 0 && has_word(text, mended)) ||
+            (strcmp(word, mended) == 0 && has_word(text, written)))
+            return true;
+    }
+    return has_word(text, word);
+}
+
+static const char *word_at(const draft *d, uint32_t at)
+{
+    return d->words[at].written ? d->words[at].written : d->words[at].token.text;
+}
+
+/* `leader` and `all` are also plain words, as in `make n1 leader`. */
+static bool names_nodes(const mender *m, const draft *d, uint32_t at)
+{
+    return draft_is_node(m, d, at) && !draft_is(d, at, "leader all others followers");
+}
+
+static bool is_amount(const draft *d, uint32_t at)
+{
+    const char *word = draft_text(d, at);
+    return isdigit((unsigned char)word[*word == '+' || *word == '-']);
+}
+
+/* Whether the text has each node and amount of the draft.  A range may have become two bounds.
+ */
+static bool has_all(mender *m, const char *text, const draft *d)
+{
+    for (uint32_t i = 0; i < d->n; i++) {
+        const char *word = word_at(d, i);
+        const char *dots = strstr(word, "..");
+        if ((!names_nodes(m, d, i) && !is_amount(d, i)) || has_same(m, text, word))
+            continue;
+        if (!dots || !has_word(text, dots + 2) ||
+            !has_word(text, sim_arena_text(&m->arena, word, (size_t)(dots - word))))
+            return false;
+    }
+    return true;
+}
+
+static bool adds_node(mender *m, const draft *written, const draft *mended)
+{
+    const char *line = draft_line(m, written);
+    for (uint32_t i = 0; i < mended->n; i++)
+        if (names_nodes(m, mended, i) && !has_same(m, line, word_at(mended, i)))
+            return true;
+    return false;
+}
+
+/* A side that the author has left open may have any nodes. */
+static bool is_same_side(const mender *m, const draft *written, draft_span side,
+                         const draft *mended, draft_span other)
+{
+    uint32_t at = other.first;
+    for (uint32_t i = side.first; i < side.first + side.n; i++)
+        if (draft_is_node(m, written, i) &&
+            (at == other.first + other.n ||
+             strcmp(word_at(written, i), word_at(mended, at++)) != 0))
+            return false;
+    return !side.n || at == other.first + other.n;
+}
+
+static bool keeps_direction(const mender *m, const draft *written, const draft *mended)
+{
+    const draft_direction meant = draft_direction_of(m, written);
+    const draft_direction is = draft_direction_of(m, mended);
+    if (!meant.from.n && !meant.to.n)
+        return true;
+    if (!draft_has(mended, "-> <->")) {
+        const lang_token *name = &mended->words->token;
+        const scenario_command_info *row = lang_command_named(name->text, name->len);
+        if (row && strstr(row->forms, " | ")) /* it parts nodes in both directions */
+            return !meant.is_one_way;
+        /* Without a link, `from` and `to` are about one node, as in `read x from n2`. */
+        return row && !strstr(row->forms, "->") && !draft_is(mended, 0, "isolate") &&
+               (!meant.from.n || !meant.to.n || draft_has(mended, "to from"));
+    }
+    return meant.is_one_way == is.is_one_way &&
+           is_same_side(m, written, meant.from, mended, is.from) &&
+           is_same_side(m, written, meant.to, mended, is.to);
+}
+
+bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended)
+{
+    const char *text = lang_format(&m->arena, "%s %s", draft_line(m, mended),
+                                   mended->note ? mended->note : "");
+    return !mended->ignored_n && has_all(m, text, written) && !adds_node(m, written, mended) &&
+           keeps_direction(m, written, mended);
 }

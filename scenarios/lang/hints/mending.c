@@ -1,5 +1,6 @@
 /* mending.c - the search for a draft that parses, and the hint that follows from it. */
 #include "scenarios/lang/hints/mending.h"
+#include "scenarios/lang/commands/commands.h"
 
 #include <assert.h>
 #include <string.h>
@@ -15,7 +16,7 @@ static bool is_late(const mender *m, const draft *d)
 {
     const scenario_command_info *row =
         lang_command_named(d->words->token.text, d->words->token.len);
-    return row && row->ops->phase == LANG_SETUP && m->parser->acted;
+    return row && row->ops->phase == LANG_SETUP && m->parser->acted && m->parser->s->steps_n;
 }
 
 /* Lower is better.  What counts most is that all words have a place, and then that two of them
@@ -105,8 +106,9 @@ static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t 
     const bool is_command = v->command != NULL;
     const bool is_authors = depth == 0 || !is_command;
     out->n = 1;
-    static draft_line_rule *const line_rules[] = {draft_make_distance, draft_stop_load,
-                                                  draft_make_bound, draft_make_load};
+    static draft_line_rule *const line_rules[] = {draft_make_note, draft_make_distance,
+                                                  draft_stop_load, draft_make_bound,
+                                                  draft_make_load};
     for (size_t i = 0; is_authors && i < sizeof line_rules / sizeof *line_rules; i++)
         if (line_rules[i](m, d, out->at) && draft_judge(m, out->at).is_valid)
             return true;
@@ -146,6 +148,12 @@ static bool mend(mender *m, draft *d, uint32_t depth)
     return true;
 }
 
+static void keep_example(mender *m, const lang_guess *guess, drafts *out)
+{
+    const draft example = draft_of_example(m, guess);
+    keep_best(m, &example, out);
+}
+
 static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uint32_t at,
                           uint32_t n, drafts *out)
 {
@@ -160,10 +168,29 @@ static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uin
             named && c.is_condition
                 ? c.guess == named->guesses && at != v->at
                 : lang_lists_word(c.guess->words, word, n == 2 ? draft_text(d, at + 1) : NULL);
-        if (draft_has_room_for(v, &c) && is_meant && !is_own_word) {
-            const draft example = draft_of_example(m, c.guess);
-            keep_best(m, &example, out);
-        }
+        if (draft_has_room_for(v, &c) && is_meant && !is_own_word)
+            keep_example(m, c.guess, out);
+    }
+}
+
+/* The command is unknown, but a part of it or a later word says what the line is about. */
+static void keep_examples_of_any_word(mender *m, const draft *line, const draft_verdict *v,
+                                      drafts *out)
+{
+    draft d = *line;
+    for (uint32_t i = 0; !out->n && i < d.n; i++) {
+        draft split;
+        keep_examples(m, &d, v, i, 2, out);
+        if (out->n || draft_is_node(m, &d, i))
+            continue;
+        if (draft_split_word(m, &d, &(draft_verdict){.at = i}, 0, &split))
+            d = split;
+        const char *word = draft_text(&d, i);
+        const scenario_command_info *row = lang_command_named(word, strlen(word));
+        if (row && row->ops->phase != LANG_BLOCK && !draft_is(&d, i, "with"))
+            keep_example(m, row->guesses, out);
+        if (!draft_is_filler(&d, i) || draft_is(&d, i, "clock client"))
+            keep_examples(m, &d, v, i, 1, out);
     }
 }
 
@@ -186,30 +213,84 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
     if (!out->n && v->command && draft_split_word(m, d, v, 0, &split)) /* `leader_count` */
         for (uint32_t i = v->at; !out->n && i <= v->at + split.n - d->n; i++)
             keep_examples(m, &split, &(draft_verdict){.command = v->command}, i, 1, out);
+    if (!out->n && !v->command)
+        keep_examples_of_any_word(m, d, v, out);
     return out->n > 0;
 }
 
 /* ---- the hint ---------------------------------------------------------------------------- */
 
-static const char *write_hint(mender *m, const draft *written, const drafts *found)
+static void add_notes(mender *m, const draft *written, const draft *d, sim_text *hint)
 {
-    const draft *first = found->at;
-    const draft *last = first + found->n - 1;
-    sim_text hint = sim_text_of(first->is_example || first->ignored_n ? "write, for instance: "
-                                                                      : "write: ");
-    for (const draft *d = first; d <= last; d++) {
-        sim_text_format(&hint, "%s%s", d == first ? "" : ", or ", draft_line(m, d));
-        const char *note = d->note ? d->note : draft_difference(written, d);
-        if (note)
-            sim_text_format(&hint, " (%s)", note);
-        if (is_late(m, d))
-            sim_text_put(&hint, " (before the first action)");
-    }
-    sim_text plain = {0};
-    sim_text_plain(&plain, hint.at, hint.len);
+    const char *const notes[] = {d->note, written->note, draft_difference(written, d)};
+    for (size_t i = 0; i < sizeof notes / sizeof *notes; i++)
+        if (notes[i] && !strstr(hint->at, notes[i]))
+            sim_text_format(hint, " (%s)", notes[i]);
+    if (is_late(m, d))
+        sim_text_put(hint, " (before the first action)");
+}
+
+static const char *keep_hint(mender *m, const char *lead, sim_text *hint)
+{
+    sim_text plain = sim_text_of(lead);
+    sim_text_plain(&plain, hint->at, hint->len);
     plain.len -= plain.at[plain.len - 1] == '\n';
-    sim_text_free(&hint);
+    sim_text_free(hint);
     return sim_arena_keep(&m->arena, &plain);
+}
+
+/* The only place that offers a line.  NULL: none of the drafts keeps the meaning. */
+static const char *offer_lines(mender *m, const draft *written, const drafts *found)
+{
+    sim_text hint = {0};
+    bool is_example = false;
+    for (const draft *d = found->at; d < found->at + found->n; d++) {
+        if (!draft_keeps_meaning(m, written, d))
+            continue;
+        sim_text_format(&hint, "%s%s", hint.len ? ", or " : "", draft_line(m, d));
+        add_notes(m, written, d, &hint);
+        is_example |= d->is_example;
+    }
+    return hint.len ? keep_hint(m, is_example ? "write, for instance: " : "write: ", &hint)
+                    : NULL;
+}
+
+static const char *offer_forms(mender *m, const draft *written, const drafts *found)
+{
+    sim_text hint = sim_text_of("");
+    for (const draft *d = found->at; d < found->at + found->n; d++) {
+        const size_t before = hint.len;
+        draft_add_forms(m, d, &hint);
+        if (hint.len > before)
+            add_notes(m, written, d, &hint);
+    }
+    draft_explain_forms(&hint);
+    return keep_hint(m, "the form is: ", &hint);
+}
+
+static bool find_drafts(mender *m, const draft *d, drafts *out)
+{
+    const draft_verdict v = draft_judge(m, d);
+    *out = (drafts){{*d}, v.is_valid};
+    if (v.is_valid || rewrite(m, d, &v, 0, out) || show_examples(m, d, &v, out))
+        return true;
+    out->n = 0;
+    return false;
+}
+
+/* Tries the line as it is, and then with an arrow for the direction that it has in words. */
+static const char *offer(mender *m, const draft *written, drafts *out)
+{
+    const char *lines = find_drafts(m, written, out) ? offer_lines(m, written, out) : NULL;
+    drafts *other = sim_arena_take(&m->arena, sizeof *other);
+    draft with_arrow;
+    m->trials_left = TRIALS_MAX;
+    if (!lines && draft_with_arrow(m, written, &with_arrow) &&
+        find_drafts(m, &with_arrow, other)) {
+        lines = offer_lines(m, written, other);
+        *out = lines || !out->n ? *other : *out;
+    }
+    return lines || !out->n ? lines : offer_forms(m, written, out);
 }
 
 /* Whether the word is no slip of the pen, but a guess.  `prevote` is a slip for pre_vote. */
@@ -223,7 +304,7 @@ static bool is_guess(const draft_verdict *v, const char *word, const char *name)
 }
 
 /* Returns the hint, or NULL if the parser's own is the best.  *out gets the lines. */
-static const char *find_hint(mender *m, drafts *out)
+static const char *find_hint(mender *m, const char *own_hint, drafts *out)
 {
     const lang_parser *p = m->parser;
     draft as_written = {0};
@@ -248,14 +329,21 @@ static const char *find_hint(mender *m, drafts *out)
         *out = (drafts){{respelled}, 1};
         return NULL;
     }
-    out->at[0] = draft_of_line(m);
-    const draft first = out->at[0];
-    const draft_verdict v = draft_judge(m, &first);
-    out->n = v.is_valid;
-    if (first.n &&
-        (v.is_valid || rewrite(m, &first, &v, 0, out) || show_examples(m, &first, &v, out)))
-        return write_hint(m, &first, out);
+    const draft written = draft_of_line(m);
+    const char *hint = written.n ? offer(m, &written, out) : NULL;
+    if (hint)
+        return hint;
     *out = (drafts){{respelled}, stands};
+    /* In `read x from n2`, a list of the nodes alone does not help. */
+    const lang_token *word = p->unknown_node;
+    if (!stands && word && !draft_takes_condition(&own) &&
+        (lang_is_name(word->text, word->len) ? p->n > 2 && !sim_starts_with(own_hint, "did you")
+                                             : *word->text != '$')) {
+        const char *nodes = strstr(own_hint, "the cluster is");
+        return lang_format(&m->arena, "%s; %s",
+                           offer_forms(m, &written, &(drafts){{as_written}, 1}),
+                           nodes ? nodes : own_hint);
+    }
     return has_similar && !stands ? p->similar.otherwise : NULL;
 }
 
@@ -310,6 +398,29 @@ static void excuse_block(lang_parser *p, bool looks_ahead)
     }
 }
 
+/* Later lines know the sites that a wrong `site` line names, with its nodes if it has any. */
+static void keep_sites(mender *m)
+{
+    lang_parser *p = m->parser;
+    const draft d = draft_of_line(m);
+    sim_set nodes = 0;
+    for (uint32_t i = 1; i < d.n; i++)
+        if (lang_node_of(p, &d.words[i].token))
+            nodes |= sim_one(lang_node_of(p, &d.words[i].token));
+    for (uint32_t i = 1; i < d.n; i++) {
+        lang_token name = d.words[i].token;
+        name.quoted = false;
+        name.text = sim_arena_text(p->arena, name.text, name.len);
+        if (lang_site_of(p, &name))
+            return;
+        if (!is_free_name(p, &name) || lang_looks_like_node(&name) || draft_is_filler(&d, i))
+            continue;
+        lang_assume_site(p, &name, nodes);
+        if (nodes || draft_is(&d, 0, "site"))
+            return;
+    }
+}
+
 static void excuse_later_lines(lang_parser *p, const draft *meant)
 {
     const scenario_command_info *row =
@@ -330,11 +441,11 @@ static void excuse_later_lines(lang_parser *p, const draft *meant)
     }
 }
 
-/* Odd quotes have a hint of their own. */
+/* Odd quotes have a hint of their own.  Pictures print arrows, and people paste them. */
 static bool is_plain(const lang_parser *p)
 {
     for (uint32_t i = 0; i < p->n; i++)
-        if (!p->tokens[i].quoted &&
+        if (!p->tokens[i].quoted && !lang_lists_word("↔ → ← ±", p->tokens[i].text, NULL) &&
             sim_text_columns(p->tokens[i].text, p->tokens[i].len) != p->tokens[i].len)
             return false;
     return p->n < DRAFT_WORDS_MAX && p->line->end - p->line->source < LINE_BYTES_MAX;
@@ -347,7 +458,8 @@ void lang_mend(lang_parser *p, uint32_t first)
     mender m = {.parser = p, .trials_left = TRIALS_MAX};
     drafts *found = sim_arena_take(&m.arena, sizeof *found);
     *found = (drafts){0};
-    const char *hint = is_plain(p) ? find_hint(&m, found) : NULL;
+    const char *hint =
+        is_plain(p) ? find_hint(&m, mistake->hint ? mistake->hint : "", found) : NULL;
     if (hint) {
         mistake->hint = *hint ? sim_arena_string(&p->diags->arena, hint) : NULL;
     }
@@ -361,8 +473,11 @@ void lang_mend(lang_parser *p, uint32_t first)
     for (uint32_t i = 0; !found->n && i < p->n; i++)
         draft_add(meant, (draft_word){p->tokens[i], NULL});
     excuse_later_lines(p, meant);
+    if (draft_is(meant, 0, "site") && !p->acted && is_plain(p))
+        keep_sites(&m);
     /* One `as` is missing, however often the name is used. */
     if (!found->n && p->unknown_request && is_free_name(p, p->unknown_request))
         lang_request_named(p, p->unknown_request->text);
+    sim_text_free(&m.conversions);
     sim_arena_free(&m.arena);
 }

@@ -5,8 +5,9 @@
  *
  * A draft of the line is rewritten, one word at a time, at the place where the parser stops.  A
  * rewriting uses a row's guesses (guesses.h), or undoes a habit from other languages, such as a
- * comma.  Only a draft that parses becomes a hint, so no hint names what cannot stand there. If
- * there is none, the parser's own hint stays.  The scenario is refused either way. */
+ * comma.  A draft becomes a hint only if it parses, and keeps the meaning of the author's line
+ * (meanings.c).  If it only parses, the hint is the form of its command.  If there is no draft,
+ * the parser's own hint stays.  The scenario is refused either way. */
 #ifndef SCENARIOS_LANG_HINTS_MENDING_H
 #define SCENARIOS_LANG_HINTS_MENDING_H
 #include "scenarios/lang/arguments.h"
@@ -53,6 +54,7 @@ typedef struct mender {
     lang_parser *parser;
     sim_arena arena;
     uint32_t trials_left;
+    sim_text conversions; /* of draft_converts(): lines "written mended" */
 } mender;
 
 /* draft.c */
@@ -68,6 +70,7 @@ bool draft_is_duration(const draft *d, uint32_t at);
 void draft_add(draft *d, draft_word word);
 /* Appends the words of a text that has blanks between them, and may have quotes. */
 void draft_add_text(mender *m, draft *d, const char *text, size_t len);
+void draft_append(mender *m, draft *d, const char *text);
 /* A copy with `text` in the place of n words. */
 draft draft_replace(mender *m, const draft *d, uint32_t at, uint32_t n, const char *text);
 /* The words from `first` up to `end` as one text in quotes. */
@@ -84,6 +87,8 @@ bool draft_has_room_for(const draft_verdict *v, const lang_guess_cursor *c);
 /* The line at hand, with `n1,n2`, `term(n1)>=2` and `5 seconds` in the words of the language.
  */
 draft draft_of_line(mender *m);
+/* The unit of the language for one in other words, or NULL. */
+const char *draft_unit_of(const char *word);
 
 /* Each of these makes *out from the draft, or returns false if it has nothing to change.  Some
  * have several results, which `choice` counts from 0. */
@@ -105,8 +110,40 @@ draft_line_rule draft_stop_load, draft_make_load, draft_make_bound;
 draft_line_rule draft_make_distance;
 bool draft_is_site(const mender *m, const draft *d, uint32_t at);
 
+/* notes.c */
+
+draft_line_rule draft_make_note;
+
+/* directions.c */
+
+typedef struct draft_span {
+    uint32_t first, n;
+} draft_span;
+
+typedef struct draft_direction {
+    draft_span from, to; /* empty if the line leaves that side open */
+    bool is_one_way;
+} draft_direction;
+
+draft_direction draft_direction_of(const mender *m, const draft *d);
+/* The same line with `A -> B`.  False: it names no single direction. */
+draft_line_rule draft_with_arrow;
+
+/* forms.c */
+
+/* Appends the forms of the draft's command that are most like it, unless `out` has them. */
+void draft_add_forms(mender *m, const draft *d, sim_text *out);
+/* Appends what their words in capitals stand for. */
+void draft_explain_forms(sim_text *forms);
+
 /* meanings.c */
 
+/* A rule says that the author's word means the same as another: `2` as `n2`, or the rate `20`
+ * as the interval `50ms`.  Returns the second. */
+const char *draft_converts(mender *m, const char *written, const char *mended);
+/* Whether the mended line has a place for every word of the written one, and has the same
+ * nodes, sites, amounts and direction. */
+bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended);
 /* A note if the mended line means something else than the written one, or NULL. */
 const char *draft_difference(const draft *written, const draft *mended);
 
@@ -117,6 +154,7 @@ draft_rule draft_use_guess;
 /* Fills the line of a guess with the author's words.  False: they do not lead to this guess.
  * With `pairs`, only two words count, such as `add-voter` or `expect+within`. */
 bool draft_fill(mender *m, const draft *d, const lang_guess *guess, bool pairs, draft *out);
+/* It has no place for the author's words, so only its form is shown. */
 draft draft_of_example(mender *m, const lang_guess *guess);
 
 #endif

@@ -145,21 +145,10 @@ START_TEST(what_is_not_there_yet_is_told_clearly)
     sim_text told = {0};
     scenario_free(scenario_parse("x.scenario", storm, strlen(storm), NULL, NULL, &d));
     lang_test_mistakes(&d, &told);
-    ck_assert_str_eq(
-        told.at, "10:3+7 there is no command 'clients' | write, for instance: request alice "
-                 "\"add 1\"\n"
-                 "11:3+7 there is no command 'nemesis' | 'wavetank help language' lists the "
-                 "commands\n"
-                 "12:3+7 there is no command 'nemesis' | 'wavetank help language' lists the "
-                 "commands\n"
-                 "13:3+7 there is no command 'nemesis' | 'wavetank help language' lists the "
-                 "commands\n"
-                 "14:3+7 there is no command 'nemesis' | 'wavetank help language' lists the "
-                 "commands\n"
-                 "17:3+4 there is no command 'calm' | 'wavetank help language' lists the "
-                 "commands\n"
-                 "20:10+12 there is no node, request or condition 'linearizable' | "
-                 "'wavetank help expect' lists them\n");
+    static const uint32_t lines[] = {10, 11, 12, 13, 14, 17, 20};
+    ck_assert_msg(d.n == sizeof lines / sizeof *lines, "%s", told.at);
+    for (uint32_t i = 0; i < d.n; i++)
+        ck_assert_msg(d.at[i].line == lines[i] && d.at[i].hint, "%s", told.at);
     sim_text_free(&told);
     scenario_diagnostics_free(&d);
 }

@@ -76,8 +76,9 @@ static void check_word(void *self, const scenario_guess *guess)
     if (!guess->begins_line || lang_command_named(guess->word, strlen(guess->word)))
         return;
     tell("cluster 4\n", guess->word, text);
-    ck_assert_msg(strstr(text->at, "there is no command") && strstr(text->at, "| write"), "%s",
-                  text->at);
+    ck_assert_msg(strstr(text->at, "there is no command") &&
+                      (strstr(text->at, "| write") || strstr(text->at, "| the form is")),
+                  "%s", text->at);
 }
 
 START_TEST(each_word_is_refused_with_a_line_and_has_help)

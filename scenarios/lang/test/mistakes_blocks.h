@@ -391,9 +391,9 @@ static const struct mistake of_blocks[] = {
           "torn crash n9\n"
           "crash \\$x\n"
           "crash n\303\251\n"),
-     "2:10+3 there is no node 'foo' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
-     "3:16+3 there is no node 'foo' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
-     "4:12+3 there is no node 'foo' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
+     "2:10+3 there is no node 'foo' in this cluster | the form is: crash NODES; the cluster is n1 n2 n3 n4 n5\n"
+     "3:16+3 there is no node 'foo' in this cluster | the form is: partition NODES | NODES [| NODES]…; the cluster is n1 n2 n3 n4 n5\n"
+     "4:12+3 there is no node 'foo' in this cluster | the form is: restart NODES [wiped], or restart NODES [from NAME] [forcing config NODES] [with OPTION VALUE…]; the cluster is n1 n2 n3 n4 n5\n"
      "5:18+2 there is no node 'n7' in this cluster | the cluster is n1 n2 n3 n4 n5\n"
      "6:8+4 a condition does not begin with a text | write: expect n1 leader (without quotes)\n"
      "7:13+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3 n4 n5\n"

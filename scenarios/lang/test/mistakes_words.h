@@ -79,7 +79,7 @@ static const struct mistake of_words[] = {
           "partition n1 n2 | n2 n3\n"
           "partition all | n1\n"),
      "2:19+2 a node stands on both sides\n"
-     "3:11+3 'all' leaves nobody on the other side | write the groups apart: partition n1 n2 | n3\n"},
+     "3:11+3 'all' leaves nobody on the other side | write the groups apart: partition NODES | NODES\n"},
     {"a node to itself",
      TEXT("cluster 5\n"
           "cut n1 -> n1\n"
@@ -118,7 +118,7 @@ static const struct mistake of_words[] = {
           "expect eventually leader\n"
           "expect n1 term at 3\n"),
      "2:7+1 there is no node '1' in this cluster | write: elect n1\n"
-     "3:7+1 there is no node '4' in this cluster | the cluster is n1 n2 n3\n"
+     "3:7+1 there is no node '4' in this cluster | the form is: elect NODE; the cluster is n1 n2 n3\n"
      "4:11+5 there is no node 'n1,n2' in this cluster | write: partition n1 n2 | n3\n"
      "5:9+6 there is no message type 'MsgApp' | write: deliver AppendEntries\n"
      "6:9+3 'deliver' moves one message, or the next N | write: settle\n"
@@ -135,7 +135,7 @@ static const struct mistake of_words[] = {
           "delivr n1\n"
           "nemesis loss 5%\n"),
      "2:1+6 there is no command 'delivr' | did you mean 'deliver'?\n"
-     "3:1+7 there is no command 'nemesis' | 'wavetank help language' lists the commands\n"},
+     "3:1+7 there is no command 'nemesis' | write: link all <-> all loss 5%\n"},
     {"a missing node",
      TEXT("cluster 3\n"
           "transfer -> n2\n"
@@ -233,16 +233,16 @@ static const struct mistake of_words[] = {
           "expect n1 leader and\n"),
      "2:11+5 there is no condition 'termm' on a node | did you mean 'term'?\n"
      "3:8+3 there is no node, request or condition 'foo' | 'wavetank help expect' lists them\n"
-     "4:10+1 what must be true of the nodes is missing here | write, for instance: expect n1 leader term 1\n"
-     "5:7+1 a condition is missing here | write, for instance: expect n1 leader term 1\n"
-     "6:11+1 a condition is missing here | write, for instance: expect n1 leader term 1\n"
-     "7:21+1 a condition is missing here | write, for instance: expect n1 leader term 1\n"},
+     "4:10+1 what must be true of the nodes is missing here | the form is: expect NODES CONDITION, with a condition such as 'leader' or 'term 2'\n"
+     "5:7+1 a condition is missing here | the form is: expect NODES CONDITION, with a condition such as 'leader' or 'term 2'\n"
+     "6:11+1 a condition is missing here | the form is: expect NODES CONDITION, with a condition such as 'leader' or 'term 2'\n"
+     "7:21+1 a condition is missing here | the form is: expect NODES CONDITION, with a condition such as 'leader' or 'term 2'\n"},
     {"nodes behind a condition",
      TEXT("cluster 3\n"
           "expect n1 follower n2 follower\n"
           "expect n1 term 0 all follower\n"),
-     "2:20+2 'and' is missing before 'n2' | write, for instance: expect n1 leader and n2 follower\n"
-     "3:18+3 'and' is missing before 'all' | write, for instance: expect n1 leader and n2 follower\n"},
+     "2:20+2 'and' is missing before 'n2' | the form is: expect CONDITION and CONDITION\n"
+     "3:18+3 'and' is missing before 'all' | the form is: expect CONDITION and CONDITION\n"},
     {"a doubled condition",
      TEXT("cluster 5\n"
           "expect n1 term 1 term 2\n"),
@@ -372,8 +372,8 @@ static const struct mistake of_words[] = {
           "drift n1 x\n"
           "skew n1 200\n"),
      "2:10+4 no clock drifts by '200%' | at most 50%\n"
-     "3:10+1 'x' is no ratio | write: drift n2 1%, drift n2 -0.5%, or drift n2 1/200\n"
-     "4:9+3 '200' is no duration with a sign | write: skew n2 +200ms, or skew n2 -1s\n"},
+     "3:10+1 'x' is no ratio | the drift is a ratio, such as 1%, -0.5% or 1/200\n"
+     "4:9+3 '200' is no duration with a sign | the amount is a duration, such as +200ms or -1s\n"},
     {"bad disks",
      TEXT("cluster 5\n"
           "disk n1 broken\n"
@@ -397,7 +397,7 @@ static const struct mistake of_words[] = {
      "3:11+1 the command is missing here | write, for instance: propose n1 \"add 1\"\n"
      "4:16+2 'az' does not belong here | write: propose NODE \"command\" [as NAME]\n"
      "5:6+1 a node is missing here | write: crash NODES\n"
-     "6:13+1 a condition is missing here | write, for instance: expect n1 leader term 1\n"},
+     "6:13+1 a condition is missing here | the form is: expect NODES CONDITION, with a condition such as 'leader' or 'term 2'\n"},
     {"words too many",
      TEXT("cluster 5\n"
           "scenario \"a\" b\n"
@@ -435,7 +435,7 @@ static const struct mistake of_words[] = {
           "preset log n5 1@1\n"),
      "2:15+9 2@1 follows 1@2: terms never fall along a log | a log is written \"1@1 2@1 3@2\": index@term from 1 on\n"
      "3:15+5 1@0: no entry has term 0; the first term is 1 | a log is written \"1@1 2@1 3@2\": index@term from 1 on\n"
-     "4:15+3 the log must stand in \"quotes\" | write: preset log n5 \"1@1\"\n"},
+     "4:15+3 the log must stand in \"quotes\" | a log is written \"1@1 2@1 3@2\"\n"},
     {"presets that contradict each other",
      TEXT("cluster 5\n"
           "preset log n1 \"1@3\"\n"

@@ -1,0 +1,155 @@
+"""A hint offers a line only if it means what was written.  Otherwise it shows the form."""
+
+import re
+
+import pytest
+from harness import Case
+
+SET_UP = "cluster 5\nspare n6\nsite east n1 n2\nsite west n3 n4 n5\n"
+RUNNING = SET_UP + 'elect n1\npropose n1 "add 1" as w\n'
+
+
+def hints(t: Case, text: str) -> list[str]:
+    err = t.wavetank("check", t.write("x.scenario", text)).expect(2).err
+    assert err.count(": error: ") == err.count("  = "), err
+    return re.findall(r"(?m)^ += (.*)", err)
+
+
+def offered(hint: str) -> str:
+    return re.sub(r"^write(, for instance)?: | \(.*\)$", "", hint)
+
+
+DISTANCES = {
+    "option east <-> * latency 35ms": "option east <-> others latency 35ms",
+    "option east ↔ west latency 30ms": "option east <-> west latency 30ms",
+    "option east ← west latency 30ms": "option west -> east latency 30ms",
+    "latency from east to west 40ms": "option east -> west latency 40ms",
+    "latency east-west 30ms": "option east <-> west latency 30ms",
+    "east to west 40ms": "option east -> west latency 40ms",
+    "rtt east west 70ms": "option east <-> west latency 35ms",
+    "round trip east west 60ms..80ms": "option east <-> west latency 30ms..40ms",
+    "option rtt 10ms": "option latency 5ms",
+    "election timeout n1 500ms": "option n1 election_timeout 500ms",
+}
+
+ACTIONS = {
+    "block * -> n1": "cut others -> n1",
+    "block n1 <- n2": "cut n2 -> n1",
+    "block inbound n1": "cut others -> n1",
+    "block n1 outgoing": "cut n1 -> others",
+    "block all from n3": "cut n3 -> others",
+    "block incoming n1 from n2": "cut n2 -> n1",
+    "cut to n1 from n2": "cut n2 -> n1",
+    "cut n1 from n2": "cut n1 <-> n2",
+    "partition one-way n1 n2": "cut n1 -> n2",
+    "partition [[n1,n2],[n3,n4]]": "partition n1 n2 | n3 n4",
+    "reconnect n1 to n2": "heal n1 <-> n2",
+    "drop 10% from n1 to n2": "link n1 -> n2 loss 10%",
+    "drop votes to n1 from n2": "drop n2 -> n1 RequestVote",
+    "slow east 200ms": "link east <-> others latency 200ms",
+    "transfer to n2": "transfer leader -> n2",
+    "transfer to n2 from n1": "transfer n1 -> n2",
+    "kill -9 n2": "crash n2",
+    "nemesis stop": "heal",
+    "clients 5 at west": 'load alice "add 1" every 10ms at west',
+    "client bob 10 writes per minute": 'load bob "add 1" every 6s',
+    "client cy east 50 rps": 'load cy "add 1" every 20ms at east',
+    'load "add 1" 10 per 100ms': 'load "add 1" every 10ms',
+    "load 0.5/s": 'load "add 1" every 2s',
+    "note n1 waits for a majority": 'note n1 "waits for a majority"',
+    "note over n1, n2: split vote, term=2": 'note n1 n2 "split vote, term=2"',
+}
+
+
+@pytest.mark.parametrize(("start", "lines"), [(SET_UP, DISTANCES), (RUNNING, ACTIONS)],
+                         ids=["set-up", "actions"])  # fmt: skip
+def test_an_offered_line_has_the_same_nodes_direction_and_amounts(t: Case, start, lines) -> None:
+    found = hints(t, start + "\n".join(lines) + "\n")
+    assert dict(zip(lines, map(offered, found), strict=True)) == lines
+
+
+# No line of the language is known to mean the same.
+FORMS = {
+    "sleep 500": "advance DURATION; a DURATION is like",
+    "run until 5s": "await CONDITION within DURATION",
+    "kill 2 nodes": "crash NODES",
+    "block n1 n2 n3": "cut A -> B",
+    "wipe": "restart NODES [wiped]",
+    "iptables -A INPUT -s n1 -d n2 -j DROP": "cut A -> B",
+    "loss n1 -> n2 0.3": "link A -> B loss PERCENT;",
+    "jitter 5ms": "link A -> B latency RANGE",
+    "distance east west 30": "option A <-> B latency RANGE",
+    "election_timeout 150 300": "option election_timeout VALUE",
+    "clock n1 behind 200ms": "skew NODES +DURATION, or skew NODES -DURATION",
+    "replace n3 n6": "reconfigure NODES",
+    "compact 1 5": "snapshot NODES",
+    "deliver-msgs 2": "deliver ",
+    "clients 10 rate 100/s": "load NAME",
+    'propose "add 1" at west': "load NAME",
+    "read x from n2": "read NODE",
+    "await new leader within 2s": "await leader other than NODES within DURATION",
+    "expect n3 in sync with n1": "expect all applied equal",
+    "expect west latency < 50ms": "expect write_latency [of NAME]",
+}
+
+
+def test_otherwise_the_hint_is_the_form(t: Case) -> None:
+    found = hints(t, RUNNING + "\n".join(FORMS) + "\n")
+    for hint, (line, form) in zip(found, FORMS.items(), strict=True):
+        assert hint.startswith(f"the form is: {form}"), line
+
+
+def test_a_part_of_a_name_is_not_offered_as_a_line(t: Case) -> None:
+    [hint] = hints(t, RUNNING + "expect writes > 100\n")
+    assert not hint.startswith("write")
+
+
+@pytest.mark.parametrize("wrong", [
+    "site primary: a1 a2\nsite dr: b1\n",
+    "region primary = a1, a2\nsite dr b9\n",
+    'site a1 a2 primary\ndatacenter "dr" b1\n',
+    "sites primary dr\n",
+])  # fmt: skip
+def test_a_wrong_site_line_does_not_spoil_later_hints(t: Case, wrong: str) -> None:
+    later = (
+        'latency primary dr 35ms\nelect a1\nload "add 1" every 20ms at dr\n'
+        "isolate dr\nexpect leader in primary\n"
+    )
+    right = hints(t, f"cluster a1 a2 b1\nsite primary a1 a2\nsite dr b1\n{later}")
+    assert offered(right[0]) == "option primary <-> dr latency 35ms"
+    assert hints(t, f"cluster a1 a2 b1\n{wrong}{later}")[wrong.count("\n") :] == right
+
+
+def test_curly_quotes_are_named_behind_a_node_too(t: Case) -> None:
+    plain, at_node = hints(t, "cluster 3\nnote “it waits”\nnote n1 “it waits”\n")
+    assert plain == at_node
+    assert "straight quotes" in plain
+
+
+def test_a_variable_with_a_hyphen_gets_a_name_that_is_allowed(t: Case) -> None:
+    text = "cluster 3\nwith wait-time 200ms 400ms\nelect n1\nadvance $wait-time\n"
+    assert hints(t, text) == ["write wait_time here, and $wait_time later"]
+
+
+@pytest.mark.parametrize(("link", "warns"), [
+    ("east <-> all", True), ("all -> west", True), ("east <-> others", False),
+    ("n1 <-> all", False), ("all <-> all", False),
+])  # fmt: skip
+def test_a_latency_to_all_gets_a_warning(t: Case, link: str, warns: bool) -> None:
+    t.write("x.scenario", f"{SET_UP}option {link} latency 35ms\n")
+    assert ("write 'others'" in t.wavetank("run", "x.scenario").expect(0).err) == warns
+
+
+@pytest.mark.parametrize(("sites", "pattern", "warning"), [
+    ("B A C", "A-C", "the letter A means the site B, and not the site A"),
+    ("b a c", "A-C", "the letter A means the site b, and not the site a"),
+    ("a b c", "a-c", "the letter a means a node other than the leader, and not the site a"),
+    ("A B C", "A-C", None),
+    ("a b c", "A-C", None),
+    ("x y z", "A-C", None),
+])  # fmt: skip
+def test_a_letter_that_is_not_the_site_of_that_name_gets_a_warning(t, sites, pattern, warning):
+    lines = "".join(f"site {name} n{i}\n" for i, name in enumerate(sites.split(), 1))
+    t.write("x.scenario", f"cluster 4\n{lines}elect n1\ncut {pattern}\n")
+    run = t.wavetank("run", "x.scenario").expect(0, err=warning)
+    assert ("warning" in run.err) == bool(warning)
