@@ -55,6 +55,7 @@ def spellings(form: str) -> list[str]:
     forms = [re.sub(OPTIONAL, lambda m, k=k: f" {m[1]}" * (m.start() in k), form) for k in kept]
     if "TYPE" in form:  # fields belong to a type
         forms = [x for x in forms if "TYPE" in x or "FIELD" not in x]
+    forms = [x for x in forms if x != "hide"]  # it needs one of its optional parts
     return list(dict.fromkeys(choice for form in forms for choice in choices(form)))
 
 
@@ -100,6 +101,7 @@ CONTEXTS = [
     [*BUSY, "cut L-a"],
     [*BUSY, "converge", "snapshot n2"],
     ["cluster 3", "preset term all 1"],
+    ["cluster 3", 'load bob "add 1" every 10ms'],
     ["cluster 3", "site east n1 n2", "site west n3"],
 ]
 

@@ -29,6 +29,7 @@ DISTANCES = {
     "rtt east west 70ms": "option east <-> west latency 35ms",
     "round trip east west 60ms..80ms": "option east <-> west latency 30ms..40ms",
     "option rtt 10ms": "option latency 5ms",
+    "option no_pre_vote": "option pre_vote off",
     "election timeout n1 500ms": "option n1 election_timeout 500ms",
 }
 
@@ -50,6 +51,8 @@ ACTIONS = {
     "transfer to n2": "transfer leader -> n2",
     "transfer to n2 from n1": "transfer n1 -> n2",
     "kill -9 n2": "crash n2",
+    "kill link n1 n2": "cut n1 <-> n2",
+    "remove latency n1 n2": "link n1 <-> n2 ok",
     "nemesis stop": "heal",
     "clients 5 at west": 'load alice "add 1" every 10ms at west',
     "client bob 10 writes per minute": 'load bob "add 1" every 6s',
@@ -73,18 +76,21 @@ FORMS = {
     "sleep 500": "advance DURATION; a DURATION is like",
     "run until 5s": "await CONDITION within DURATION",
     "kill 2 nodes": "crash NODES",
+    "crash leader in west": "crash NODES",
+    "pause link n1 n2": "pause NODES",
+    "split east west": "partition NODES | NODES",
     "block n1 n2 n3": "cut A -> B",
     "wipe": "restart NODES [wiped]",
     "iptables -A INPUT -s n1 -d n2 -j DROP": "cut A -> B",
     "loss n1 -> n2 0.3": "link A -> B loss PERCENT;",
-    "jitter 5ms": "link A -> B latency RANGE",
+    "jitter 5ms": "option latency VALUE",
     "distance east west 30": "option A <-> B latency RANGE",
     "election_timeout 150 300": "option election_timeout VALUE",
     "clock n1 behind 200ms": "skew NODES +DURATION, or skew NODES -DURATION",
     "replace n3 n6": "reconfigure NODES",
     "compact 1 5": "snapshot NODES",
     "deliver-msgs 2": "deliver ",
-    "clients 10 rate 100/s": "load NAME",
+    "clients 10 rate 100/s": 'load "command" every DURATION',
     'propose "add 1" at west': "load NAME",
     "read x from n2": "read NODE",
     "await new leader within 2s": "await leader other than NODES within DURATION",
@@ -100,8 +106,8 @@ def test_otherwise_the_hint_is_the_form(t: Case) -> None:
 
 
 def test_a_part_of_a_name_is_not_offered_as_a_line(t: Case) -> None:
-    [hint] = hints(t, RUNNING + "expect writes > 100\n")
-    assert not hint.startswith("write")
+    found = hints(t, SET_UP + "option disable_pre_vote true\noption max_latency 5ms\nexpect writes > 9\n")
+    assert [hint.startswith("write") for hint in found] == [False, False, False]
 
 
 @pytest.mark.parametrize("wrong", [

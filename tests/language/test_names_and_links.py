@@ -263,7 +263,7 @@ def test_a_mistake_has_its_position_and_a_hint(t):
             ("link n1 -> n2 loss 101%", 20, "no ratio", "loss 20%"),
             ("link n1 -> n2 loss 1% loss 2%", 23, "earlier setting", "link A -> B"),
             ("link n1 -> n2 latency 9ms..1ms", 23, "begins above", "50ms..200ms"),
-            ("option n1 latency 5ms", 11, "single nodes", "option n1 <-> others"),
+            ("option n1 latency 5ms", 11, "single nodes", "option A <-> B"),
             ("option n1 pre_vote", 19, "value of 'pre_vote'", "option n1 pre_vote on"),
             ("option n9 pre_vote on", 8, "no node 'n9'", "n1 n2 n3"),
             ("option leader pre_vote on", 8, "before the first action", "name the nodes"),

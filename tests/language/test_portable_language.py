@@ -172,7 +172,7 @@ def test_misuse_gets_position_and_hint(t):
         ("show node", 6, "did you mean 'nodes'"),
         ("expect n1 commit at most", 25, "write: expect"),
         ("expect n1 leader or", 20, "the form is"),
-        ("expect or n1 leader", 8, "write"),
+        ("expect or n1 leader", 8, "the form is"),
         ("expect leader or violation log_matching", 1, "name a violation"),
         ("expect fife committed", 8, "did you mean 'five'"),
         ("expect five commited", 13, "did you mean 'committed'"),

@@ -229,7 +229,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect n2 leader term 2\n",
      .guesses = LANG_GUESSES(
          {"transfer transfer-leadership transfer-leader hand-over handoff move-leader "
-          "transfer+to",
+          "transfer+to failover",
           "transfer {leader} -> {n2}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .disturbances =

@@ -204,12 +204,15 @@ const scenario_command_info lang_link_quality_commands[] = {
           "link {all} <-> {all} *loss* {20%}", NULL},
          {"latency delay lag slow slow-link slow-network link+latency",
           "link {all} <-> {all} *latency* {50ms..200ms}", NULL},
-         {"jitter", "link all <-> all latency 50ms..200ms", "the range is the jitter"},
+         {"jitter", "link all <-> all latency 50ms..200ms",
+          "each delay is drawn from the range"},
          {"throttle bandwidth", "link all <-> all latency 50ms..200ms",
           "no bandwidth is simulated, but a link can be slow"},
          {"tc netem toxic toxiproxy", "link {all} <-> {all} latency {50ms..200ms}", NULL},
          {"tc netem toxic toxiproxy", "link {all} <-> {all} loss {20%}", NULL},
-         {"reliable reset-link normal link+up", "link {all} <-> {all} *ok*", NULL}),
+         {"reliable reset-link normal link+up remove+latency remove+loss clear+latency "
+          "clear+loss stop+loss no+loss reset+<-> reset+->",
+          "link {all} <-> {all} *ok*", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "link TARGET ok\nheal",
                               .disturbances = LANG_DISTURBANCES(

@@ -393,7 +393,8 @@ const scenario_command_info lang_link_commands[] = {
      .guesses = LANG_GUESSES(
          {"cut disconnect disconnect-link unlink block sever break blackhole isolate+from "
           "disconnect+from link+down partition+-> iptables firewall deny cannot-reach can't-reach "
-          "unreachable isolate+->",
+          "unreachable isolate+-> disable+link kill+link crash+link fail+link stop+link "
+          "down+link disable+network kill+network stop+network",
           "cut {n1} <-> {others}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
@@ -497,9 +498,11 @@ const scenario_command_info lang_link_commands[] = {
      .guesses = LANG_GUESSES(
          {"reconnect reconnect-node unpartition unisolate rejoin repair restore fix merge "
           "online plug clear+partition clear+network reset+network reset+links stop+partition "
-          "remove+partition undo+partition restore+network nemesis+stop nemesis+heal iptables+-F",
+          "remove+partition undo+partition restore+network nemesis+stop nemesis+heal iptables+-F "
+          "restart+network",
           "heal {...}", NULL},
-         {"connect reconnect-link uncut unblock restore+link repair+link fix+link", "heal {n1} <-> {others}", NULL}),
+         {"connect reconnect-link uncut unblock restore+link repair+link fix+link "
+          "enable+link allow undo+cut remove+cut", "heal {n1} <-> {others}", NULL}),
      .ops =
          &(const lang_ops){.role = SCENARIO_ROLE_REPAIR, .parse = parse_heal, .run = run_heal}},
     {.name = "pause",
@@ -626,7 +629,7 @@ const scenario_command_info lang_link_commands[] = {
           "restart {...n1}", NULL},
          {"wipe wiped wipe-disk wiped-disk empty-disk erase clear reset format lose-disk "
           "disk-loss amnesia empty clean fresh blank crash+wiped crash+wipe disk+wipe "
-          "disk+wiped",
+          "disk+wiped without-disk no-disk",
           "restart {n1} *wiped*", "after 'crash'"},
          {"replace-node replace-server rejoin", "restart {n1} wiped *as spare*",
           "after 'remove' and 'crash', and before 'add'"},

@@ -77,8 +77,9 @@ const scenario_command_info lang_time_commands[] = {
                 "expect all commit 1\n",
      .guesses = LANG_GUESSES(
          {"let+pass await sleep wait tick ticks elapse run run-for periodic-one periodic-all "
-          "time after at pause delay settle step simulate fast-forward",
-          "advance {2s}", NULL}),
+          "time after pause delay settle step simulate fast-forward",
+ "advance {2s}", NULL},
+ {"at", "advance 2s", "this counts from the line before it"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_WAIT,
                               .step = SCENARIO_STEP_FLOW,
                               .classes = SCENARIO_HIDES_STEPS,

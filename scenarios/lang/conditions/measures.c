@@ -306,11 +306,11 @@ const scenario_command_info lang_measure_conditions[] = {
          "has not returned.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 10ms\ncrash n1\nadvance 2s\n"
                 "expect outage at least 100ms\nexpect outage at most 1s\n",
-     .guesses =
-         LANG_GUESSES({"downtime unavailability outages unavailable max-outage failover-time",
-                       "expect *outage* at most {1s}", NULL},
-                      {"slowest-read", "expect *outage* at most {1s}",
-                       "a slow read counts as an outage of its load"}),
+     .guesses = LANG_GUESSES(
+         {"downtime unavailability outages unavailable max-outage failover-time failover",
+          "expect *outage* at most {1s}", NULL},
+         {"slowest-read", "expect *outage* at most {1s}",
+          "a slow read counts as an outage of its load"}),
      .ops = &(const lang_ops){.available = is_simulated,
                               .loads = SIM_WRITERS | SIM_READERS,
                               .cluster_parse = parse_duration,

@@ -2,6 +2,7 @@
 #include "scenarios/lang/hints/mending.h"
 #include "scenarios/lang/parser.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -195,10 +196,12 @@ draft_verdict draft_judge(mender *m, const draft *d)
         !mistakes.errors && (p->s->steps_n || (v.command && v.command->ops->phase != LANG_ACT));
     v.at = mistakes.errors ? mistakes.at->column - 1 : d->n;
     v.wants_quotes = p->wants_quotes;
-    /* A name that only contains the word can mean the opposite, as `unserved_writes` does. */
+    /* A word that only contains the name, or begins otherwise, can mean something else, as
+     * `no_pre_vote` does. */
     if (p->similar.name && p->similar.column == v.at + 1 && v.at < d->n &&
-        (draft_is(d, 0, "option with") ||
-         sim_text_nearest(tokens[v.at].text, &p->similar.name, 1)))
+        tolower((unsigned char)*tokens[v.at].text) ==
+            tolower((unsigned char)*p->similar.name) &&
+        sim_text_nearest(tokens[v.at].text, &p->similar.name, 1))
         v.similar = sim_arena_string(&m->arena, p->similar.name);
     scenario_free(p->s);
     free(p);

@@ -123,10 +123,13 @@ static void halve_round_trip(mender *m, draft *d)
     uint32_t name = 0, time = 0;
     while (name < d->n && !draft_is(d, name, "rtt round round-trip round-trip-time ping"))
         name++;
-    while (time < d->n && !draft_is_duration(d, time))
-        time++;
+    uint32_t times = 0;
+    for (uint32_t i = 0; i < d->n; i++) {
+        time = draft_is_duration(d, i) ? i : time;
+        times += draft_is_duration(d, i);
+    }
     const bool is_two_words = draft_is(d, name, "round");
-    if (name == d->n || is_two_words != draft_is(d, name + 1, "trip") ||
+    if (name == d->n || times != 1 || is_two_words != draft_is(d, name + 1, "trip") ||
         draft_has(d, "every ->") ||
         (name && !draft_is(d, 0, "option set link with") && !draft_is_node(m, d, 0)))
         return;
@@ -273,6 +276,9 @@ bool draft_use_sign(mender *m, const draft *d, const draft_verdict *v, uint32_t 
         if (parts_groups &&
             (!takes_groups(v) || (draft_is(d, v->at, ", and") && draft_has(d, "| from"))))
             continue;
+        if (draft_is(d, v->at, "every each") &&
+            isdigit((unsigned char)*draft_text(d, v->at + 1)))
+            continue;
         if (*signs[i].sign == '<' && !draft_is_node(m, d, v->at - 1))
             continue;
         if (!choice--) {
@@ -306,8 +312,8 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
     const bool is_twice =
         draft_is(d, v->at, "| all") && draft_is(d, v->at - 1, draft_text(d, v->at));
     /* Every word of a note or a title is meant. */
-    const bool is_text =
-        v->wants_quotes && v->at == 1 && !(d->n > 2 && d->words[2].token.quoted);
+    const bool is_text = v->wants_quotes && (v->at == 1 || draft_is(d, 0, "note")) &&
+                         !(d->n > 2 && d->words[2].token.quoted);
     const bool drops_own = v->at ? is_twice || (draft_is_filler(d, v->at) && !parts_nodes &&
                                                 !is_keyword && !is_text && !is_point_in_time)
                                  : d->n > 1 && draft_is(d, 0,
@@ -492,9 +498,9 @@ bool draft_add_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_
                            isdigit((unsigned char)*draft_text(d, v->at)) &&
                            !draft_is_duration(d, v->at);
     if (choice || !v->command || v->command->ops->role == SCENARIO_ROLE_REQUEST ||
-        !(v->wants_quotes || is_number))
+        d->has_similar_name || !(v->wants_quotes || is_number))
         return false;
-    const bool is_title = v->at == 1;
+    const bool is_title = v->at == 1 || draft_is(d, 0, "note");
     uint32_t end = v->at;
     while (end < d->n && !d->words[end].token.quoted &&
            (is_title || !draft_is(d, end, "and or within")))

@@ -111,7 +111,7 @@ static const char *take_interval(mender *m, draft *d, bool is_load)
         unit++;
     }
     const bool has_rate_unit = unit && lang_lists_word("rps qps tps hz", unit, NULL);
-    if (!period && (has_rate_word || has_rate_unit))
+    if (!period && (has_rate_unit || (has_rate_word && !(unit && draft_unit_of(unit)))))
         period = SECOND_US;
     if (!period)
         return number;
@@ -166,7 +166,7 @@ bool draft_make_load(mender *m, const draft *d, draft *out)
     take(m, &rest, "= add start begin as named name called times ops req");
     const char *timeout = take_number(m, &rest, "timeout deadline within");
     const char *length = take_number(m, &rest, "for during duration");
-    const char *interval = take_interval(m, &rest, draft_has(d, "load workload"));
+    const char *interval = take_interval(m, &rest, draft_has(d, "load workload client"));
     take(m, &rest, "each");
     const char *example = lang_app_example(m->parser, reads);
     draft_word text = {

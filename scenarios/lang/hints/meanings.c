@@ -161,10 +161,38 @@ static bool keeps_direction(const mender *m, const draft *written, const draft *
            is_same_side(m, written, meant.to, mended, is.to);
 }
 
+/* In `crash leader in west`, the site is no second victim.  `split n1 n2` does not say who
+ * stays together. */
+static bool keeps_groups(const mender *m, const draft *written, const draft *mended)
+{
+    const bool is_one_list = draft_is(mended, 0, "partition") && !draft_has(mended, "|");
+    for (uint32_t i = 1; i + 1 < mended->n && !draft_is(mended, 0, "expect await never"); i++) {
+        if (!draft_is_node(m, mended, i) || !draft_is_node(m, mended, i + 1))
+            continue;
+        const char *first = word_at(mended, i), *second = word_at(mended, i + 1);
+        for (uint32_t k = 1; k + 1 < written->n; k++)
+            if (draft_is(written, k, "in of at on") && draft_is(written, k - 1, first) &&
+                draft_is(written, k + 1, second))
+                return false;
+        if (is_one_list)
+            return false;
+    }
+    return true;
+}
+
+/* `kill link n1 n2` is about the network, although `link` says nothing in most lines. */
+static bool keeps_subject(const draft *written, const draft *mended)
+{
+    return !draft_has(written, "link links network net traffic message messages packet packets "
+                               "partition partitions client") ||
+           !draft_is(mended, 0, "crash shutdown restart pause resume add remove");
+}
+
 bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended)
 {
     const char *text = lang_format(&m->arena, "%s %s", draft_line(m, mended),
                                    mended->note ? mended->note : "");
     return !mended->ignored_n && has_all(m, text, written) && !adds_node(m, written, mended) &&
-           keeps_direction(m, written, mended);
+           keeps_direction(m, written, mended) && keeps_groups(m, written, mended) &&
+           keeps_subject(written, mended);
 }

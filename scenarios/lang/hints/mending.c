@@ -173,12 +173,13 @@ static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uin
     }
 }
 
-/* The command is unknown, but a part of it or a later word says what the line is about. */
+/* The command or condition is unknown, but a later word or a part of one says what it is about.
+ */
 static void keep_examples_of_any_word(mender *m, const draft *line, const draft_verdict *v,
                                       drafts *out)
 {
     draft d = *line;
-    for (uint32_t i = 0; !out->n && i < d.n; i++) {
+    for (uint32_t i = v->at; !out->n && i < d.n; i++) {
         draft split;
         keep_examples(m, &d, v, i, 2, out);
         if (out->n || draft_is_node(m, &d, i))
@@ -187,7 +188,7 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
             d = split;
         const char *word = draft_text(&d, i);
         const scenario_command_info *row = lang_command_named(word, strlen(word));
-        if (row && row->ops->phase != LANG_BLOCK && !draft_is(&d, i, "with"))
+        if (row && !v->command && row->ops->phase != LANG_BLOCK && !draft_is(&d, i, "with"))
             keep_example(m, row->guesses, out);
         if (!draft_is_filler(&d, i) || draft_is(&d, i, "clock client"))
             keep_examples(m, &d, v, i, 1, out);
@@ -213,7 +214,9 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
     if (!out->n && v->command && draft_split_word(m, d, v, 0, &split)) /* `leader_count` */
         for (uint32_t i = v->at; !out->n && i <= v->at + split.n - d->n; i++)
             keep_examples(m, &split, &(draft_verdict){.command = v->command}, i, 1, out);
-    if (!out->n && !v->command)
+    const bool is_unknown_condition =
+        draft_takes_condition(v) && v->at == 1 && !v->similar && !m->parser->unknown_request;
+    if (!out->n && (!v->command || is_unknown_condition))
         keep_examples_of_any_word(m, d, v, out);
     return out->n > 0;
 }

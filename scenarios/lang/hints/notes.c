@@ -6,13 +6,14 @@
 static bool is_named_node(const mender *m, const char *word)
 {
     const lang_token t = {.text = word, .len = (uint32_t)strlen(word)};
-    return lang_node_of(m->parser, &t) || lang_site_of(m->parser, &t);
+    return lang_node_of(m->parser, &t) || lang_site_of(m->parser, &t) ||
+           lang_load_named(m->parser->s, word);
 }
 
 /* The text comes from the line itself, because a draft has lost its punctuation. */
 bool draft_make_note(mender *m, const draft *d, draft *out)
 {
-    if (!draft_is(d, 0, "note highlight label callout"))
+    if (d->has_similar_name || !draft_is(d, 0, "note highlight label callout"))
         return false;
     const lang_parser *p = m->parser;
     draft line = {0};
