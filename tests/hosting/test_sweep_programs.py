@@ -104,3 +104,11 @@ def test_a_plugin_repeats_one_combination_in_32(t):
     )
     t.wavetank("run", "--engine", engine, "--no-trace", t.scenario("x.scenario", FORTY)).expect(0)
     assert len(t.read("plays")) == 42
+
+
+@pytest.mark.slow
+def test_a_library_whose_calls_are_logged_is_not_started_for_each_combination(t):
+    build(t)
+    sweep = t.scenario("x.scenario", "cluster 1\nwith wait 1ms 2ms 3ms\nadvance $wait\n")
+    call(t, "run", "--engine", LIBRARY, "--engine-log=calls", sweep).expect(0)
+    assert t.lines("loaded") == ["host"] * 3

@@ -191,3 +191,11 @@ def test_the_missed_goals_that_are_left_out_are_counted(t):
     t.wavetank("fuzz", "--merge", "s").expect(
         0, out=f"not examined for a second bug: {whole['unexamined_runs']} failing runs"
     )
+
+
+def test_every_violation_is_examined_although_its_file_has_no_guilty_step(t):
+    needs_bugs(t)
+    search = "--bug=sole_voter_keeps_term", "--seeds=1..60"
+    findings, _ = fuzz(t, *search, "--found=known")
+    assert any("guilty_step" not in it and it["runs"] > 1 for it in findings)
+    assert "unexamined_runs" not in fuzz(t, *search, "--known=known", code=0)[1]

@@ -129,11 +129,14 @@ static bool is_in_sample(uint64_t seed, uint64_t events)
     return sim_hash_final(seed - 1) % one_in == 0;
 }
 
-/* A file without a guilty rule may list only the rules of a sample (cause_record.h).  Looking
- * at more runs than its own search did would report its bug again. */
-static bool may_lack_rules(const known_cause *known)
+/* A file of an earlier release names no guilty rule, and lists only the rules of a sample
+ * (cause_record.h).  Looking at more runs than its own search did would report its bug again. A
+ * violation is spared only if the file is surely that old, because its run has a guilty step,
+ * or if the file hides all rules anyway. */
+static bool may_lack_rules(const known_cause *known, const search_verdict *failure)
 {
-    return (known->rules & search_thesis_rules()) == search_thesis_rules();
+    return (known->rules & search_thesis_rules()) == search_thesis_rules() &&
+           (failure->result != VERDICT_VIOLATION || known->has_guilty_step || !known->is_shown);
 }
 
 bool known_examines(const known_list *list, uint64_t first_seed, uint64_t seed, uint64_t events,
@@ -143,7 +146,7 @@ bool known_examines(const known_list *list, uint64_t first_seed, uint64_t seed, 
     const known_cause *known = known_find(list, failure);
     const bool is_due =
         failure->result == VERDICT_VIOLATION || seed - first_seed < ALL_EXAMINED_SEEDS;
-    return (is_due && !(known && may_lack_rules(known))) || is_in_sample(seed, events);
+    return (is_due && !(known && may_lack_rules(known, failure))) || is_in_sample(seed, events);
 }
 
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
@@ -244,6 +247,7 @@ static void add_cause(known_list *list, const char *path, const cause_record *re
     if (shown) {
         added->grade = shown->grade;
         added->rules = shown->guilty.rules;
+        added->has_guilty_step = *shown->guilty.rule;
     }
     sim_text_put(&added->path, path);
 }

@@ -40,8 +40,9 @@ typedef struct known_cause {
     bool is_shown;      /* its file has just failed with it, so a crash has its current line */
     bool needs_fault;   /* outside Raft's model, such as a recovery; its file has one */
     bool needs_error;   /* of the storage; its file has one */
-    search_grade grade; /* with `is_shown`, these two are those of its file's run */
+    search_grade grade; /* with `is_shown`, these three are those of its file's run */
     uint64_t rules;
+    bool has_guilty_step;
     mixed_kind kind; /* in a mixed search: what its file's failure needs */
 } known_cause;
 
@@ -99,7 +100,7 @@ const known_cause *known_find_of_kind(const known_list *list, const search_verdi
                                       mixed_kind kind);
 known_excess known_excess_of(const known_list *list, const search_verdict *failure);
 /* Whether a failing run is played again to find the rules that it breaks.  Every violation is,
- * and every missed goal in the first seeds of a range, unless its file names no guilty rule. Of
+ * and every missed goal in the first seeds of a range, unless its file may be an older one. Of
  * the others a sample is, which depends on the seed and the length of its run, so jobs and
  * shards do not affect it.  A failure that is not known is taken if any list would take it, as
  * in a later search. */
