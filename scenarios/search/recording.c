@@ -32,6 +32,7 @@ static void record_event(void *self, const sim_event *e)
 static trace_recorder *new_recorder(const scenario *opening, sim_config config)
 {
     static const char *const names[] = {"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"};
+    static const trace_source no_text = {"", "", 0};
     const run_options options = {.name = ""};
     sim_arena arena = {0};
     trace_header header;
@@ -41,7 +42,7 @@ static trace_recorder *new_recorder(const scenario *opening, sim_config config)
         assert(config.nodes <= sizeof names / sizeof *names);
         config.names = names;
         run_header_of_config(&config, &options, &arena, &header);
-        header.source = &(trace_source){"", "", 0}; /* or it would count as a real cluster's */
+        header.source = &no_text; /* or it would count as a real cluster's */
         header.source_n = 1;
     }
     trace_recorder *recorder = trace_recorder_new(config.engine, &header, TRACE_TYPED);
