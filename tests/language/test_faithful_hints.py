@@ -24,6 +24,7 @@ DISTANCES = {
     "option east ↔ west latency 30ms": "option east <-> west latency 30ms",
     "option east ← west latency 30ms": "option west -> east latency 30ms",
     "latency from east to west 40ms": "option east -> west latency 40ms",
+    "latency west→east 30ms": "option west -> east latency 30ms",
     "latency east-west 30ms": "option east <-> west latency 30ms",
     "east to west 40ms": "option east -> west latency 40ms",
     "rtt east west 70ms": "option east <-> west latency 35ms",
@@ -124,6 +125,24 @@ def test_a_wrong_site_line_does_not_spoil_later_hints(t: Case, wrong: str) -> No
     right = hints(t, f"cluster a1 a2 b1\nsite primary a1 a2\nsite dr b1\n{later}")
     assert offered(right[0]) == "option primary <-> dr latency 35ms"
     assert hints(t, f"cluster a1 a2 b1\n{wrong}{later}")[wrong.count("\n") :] == right
+
+
+def test_site_lines_without_a_cluster_get_the_cluster_of_their_nodes(t: Case) -> None:
+    text = "site east e1 e2\nsite west w1\nlatency east west 30ms\nelect e1\nfail site west\n"
+    cluster, distance, crash = hints(t, text)
+    assert cluster == "write 'cluster e1 e2 w1' before it"
+    assert distance == "write: option east <-> west latency 30ms"
+    assert crash.startswith("write: crash west")
+
+
+def test_later_hints_know_the_cluster_and_the_loads_of_earlier_hints(t: Case) -> None:
+    text = "servers 5\nkill 5\nclient cy writes every 1s\nexpect cy downtime < 2s\n"
+    assert list(map(offered, hints(t, text))) == [
+        "cluster 5",
+        "crash n5",
+        'load cy "add 1" every 1s',
+        "expect outage of cy at most 2s",
+    ]
 
 
 def test_curly_quotes_are_named_behind_a_node_too(t: Case) -> None:

@@ -11,7 +11,7 @@ HINTS = {
     'expect n1 config "n1 n2 n3"': "expect n1 config n1 n2 n3 (without quotes)",
     'partition "n1" | "n2, n3"': "partition n1 | n2 n3",
     "client bob writes every 50ms": 'load bob "add 1" every 50ms',
-    "bob reads every 10 ms at n2": 'load bob read "get" every 10ms at n2',
+    "cy reads every 10 ms at n2": 'load cy read "get" every 10ms at n2',
     'propose n1 "add 2" every 1s': 'load "add 2" every 1s to n1',
 }
 

@@ -372,6 +372,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect n1 snapshot 2@1 first 3 state \"1\"\n",
      .guesses = LANG_GUESSES(
          {"compact", "snapshot {n1}", NULL},
+         {"send-snapshot", "snapshot n1", "the leader then sends it to a follower that needs it"},
          {"take-snapshot trigger-snapshot purge truncate", "snapshot {...n1}", NULL}),
      .ops =
          &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,

@@ -624,7 +624,7 @@ const scenario_command_info lang_link_commands[] = {
                 "timeout n2\n"
                 "expect n2 pre_candidate\n",
      .guesses = LANG_GUESSES(
-         {"enable start boot reboot restart-node recover revive restarts up bring bring-up "
+         {"enable start boot reboot restart-node recover restore revive restarts up bring bring-up "
           "bring-back back relaunch resurrect power-on respawn bounce",
           "restart {...n1}", NULL},
          {"wipe wiped wipe-disk wiped-disk empty-disk erase clear reset format lose-disk "

@@ -94,7 +94,7 @@ draft_word draft_quote(mender *m, const draft *d, uint32_t first, uint32_t end)
 {
     sim_text text = sim_text_of("");
     for (const draft_word *word = d->words + first; word < d->words + end; word++)
-        sim_text_format(&text, "%s%s", text.len ? " " : "",
+        sim_text_format(&text, "%s%s", text.len && !lang_is_word(&word->token, ",") ? " " : "",
                         word->written ? word->written : word->token.text);
     const bool has_apostrophes =
         text.len > 2 && text.at[0] == '\'' && text.at[text.len - 1] == '\'';

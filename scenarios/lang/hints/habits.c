@@ -148,10 +148,21 @@ static void halve_round_trip(mender *m, draft *d)
     d->note = "a latency is one way, so it is half of the round trip";
 }
 
+const char *draft_in_ascii(mender *m, const char *word)
+{
+    static const char *const pasted[][2] = {
+        {"↔", " <-> "}, {"→", " -> "}, {"←", " <- "}, {"±", " +- "}, {"µ", "u"}};
+    for (size_t i = 0; i < sizeof pasted / sizeof *pasted; i++)
+        for (const char *at; (at = strstr(word, pasted[i][0]));)
+            word = lang_format(&m->arena, "%.*s%s%s", (int)(at - word), word, pasted[i][1],
+                               at + strlen(pasted[i][0]));
+    return word;
+}
+
 static void use_own_signs(mender *m, draft *d)
 {
     static const char *const arrows[][2] = {
-        {"↔ <=> <-->", "<->"}, {"→ --> ->>", "->"}, {"← <--", "<-"}};
+        {"<=> <-->", "<->"}, {"--> ->>", "->"}, {"<--", "<-"}};
     const bool is_repair = draft_is(d, 0, "connect reconnect");
     for (uint32_t i = 1; i < d->n; i++) {
         for (size_t k = 0; k < sizeof arrows / sizeof *arrows; k++)
@@ -203,6 +214,8 @@ draft draft_of_line(mender *m)
             draft_add(
                 &d, (draft_word){*t, sim_arena_text(&m->arena, p->line->source + source->offset,
                                                     source->end_offset - source->offset)});
+        } else if (!t->quoted && draft_in_ascii(m, t->text) != t->text) {
+            draft_append(m, &d, draft_in_ascii(m, t->text));
         } else if (t->quoted || strstr(t->text, "->") || sim_starts_with(t->text, "<-") ||
                    (!i && !isalpha((unsigned char)*t->text))) {
             draft_add(&d, (draft_word){*t, NULL});
@@ -346,8 +359,7 @@ bool draft_drop_verb(mender *m, const draft *d, const draft_verdict *v, uint32_t
         lang_command_named(draft_text(d, 1), strlen(draft_text(d, 1)));
     const bool is_action = next ? next->ops->phase == LANG_ACT : draft_is(d, 1, "latency loss");
     if (choice || !is_action ||
-        !draft_is(d, 0,
-                  "start create add inject introduce cause take send issue perform apply"))
+        !draft_is(d, 0, "start create add inject introduce cause take issue perform apply"))
         return false;
     *out = draft_replace(m, d, 0, 1, "");
     return true;

@@ -115,7 +115,7 @@ static const char *take_interval(mender *m, draft *d, bool is_load)
         period = SECOND_US;
     if (!period)
         return number;
-    if (!(rate >= 0.001) || (unit && *unit && !has_rate_unit))
+    if (!(rate > 0 && (double)period / rate < 1e18) || (unit && *unit && !has_rate_unit))
         return "?"; /* which does not parse */
     sim_text text = {0};
     sim_text_us(&text, (uint64_t)((double)period / rate + 0.5));
@@ -197,7 +197,9 @@ bool draft_make_load(mender *m, const draft *d, draft *out)
     const bool has_site = strstr(nodes, " at ");
     const bool lacks_name = !*name && (reads || timeout || has_site || clients);
     *out = (draft){.is_example = text.token.text == example || lacks_name || !interval};
-    name = !lacks_name ? name : lang_load_named(m->parser->s, "alice") ? "bob" : "alice";
+    name = lacks_name ? "alice" : name;
+    for (uint32_t i = 2; lacks_name && lang_load_named(m->parser->s, name); i++)
+        name = lang_format(&m->arena, "client%u", i);
     out->ignored_n =
         clients && interval && !draft_has(d, "each every"); /* or of all together? */
     if (clients)

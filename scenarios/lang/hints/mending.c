@@ -1,6 +1,5 @@
 /* mending.c - the search for a draft that parses, and the hint that follows from it. */
 #include "scenarios/lang/hints/mending.h"
-#include "scenarios/lang/commands/commands.h"
 
 #include <assert.h>
 #include <string.h>
@@ -182,7 +181,7 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
     for (uint32_t i = v->at; !out->n && i < d.n; i++) {
         draft split;
         keep_examples(m, &d, v, i, 2, out);
-        if (out->n || draft_is_node(m, &d, i))
+        if (out->n || draft_is_node(m, &d, i) || lang_type_of(m->parser, &d.words[i].token))
             continue;
         if (draft_split_word(m, &d, &(draft_verdict){.at = i}, 0, &split))
             d = split;
@@ -253,6 +252,7 @@ static const char *offer_lines(mender *m, const draft *written, const drafts *fo
         sim_text_format(&hint, "%s%s", hint.len ? ", or " : "", draft_line(m, d));
         add_notes(m, written, d, &hint);
         is_example |= d->is_example;
+        m->has_offered |= d == found->at;
     }
     return hint.len ? keep_hint(m, is_example ? "write, for instance: " : "write: ", &hint)
                     : NULL;
@@ -350,107 +350,15 @@ static const char *find_hint(mender *m, const char *own_hint, drafts *out)
     return has_similar && !stands ? p->similar.otherwise : NULL;
 }
 
-/* ---- one mistake is reported once -------------------------------------------------------- */
-
-static bool is_free_name(const lang_parser *p, const lang_token *t)
+/* Odd quotes have a hint of their own. */
+static bool is_plain(mender *m)
 {
-    return !t->quoted && lang_is_name(t->text, t->len) && !lang_is_nodes(p, t) &&
-           !lang_is_reserved(t->text, false);
-}
-
-/* Later lines may use the names that this one was meant to give. */
-static void give_names(lang_parser *p, const draft *d)
-{
-    for (uint32_t i = 1; i + 1 < d->n; i++) {
-        const lang_token *t = &d->words[i + 1].token;
-        if (!draft_is(d, i, "as") || !is_free_name(p, t))
-            continue;
-        lang_backup *backup = sim_arena_take(p->arena, sizeof *backup);
-        *backup = (lang_backup){sim_arena_text(p->arena, t->text, t->len), p->s->backups};
-        p->s->backups = backup;
-        lang_request_named(p, backup->name);
-    }
-    const lang_token *t = &d->words[1].token;
-    if (draft_is(d, 0, "with") && d->n > 1)
-        p->has_broken_with = true;
-    if (draft_is(d, 0, "let") && d->n > 2 && is_free_name(p, t))
-        lang_let_add(p, sim_arena_text(p->arena, t->text, t->len), false);
-}
-
-void lang_keep_names(lang_parser *p)
-{
-    draft line = {0};
-    for (uint32_t i = 0; i < p->n; i++)
-        draft_add(&line, (draft_word){p->tokens[i], NULL});
-    give_names(p, &line);
-}
-
-/* Withdraws the report about the other end of a block whose first or last line is misspelled.
- */
-static void excuse_block(lang_parser *p, bool looks_ahead)
-{
-    const lang_lines *lines = &p->s->lines[p->line->file - p->s->files];
-    for (size_t i = (size_t)(p->line - lines->at); i < lines->n;
-         i += looks_ahead ? 1 : SIZE_MAX) {
-        lang_line *line = &lines->at[i];
-        if (line->is_unmatched && (line->match == 0) == looks_ahead) {
-            line->is_unmatched = false;
-            lang_withdraw(p->diags, line);
-            return;
-        }
-    }
-}
-
-/* Later lines know the sites that a wrong `site` line names, with its nodes if it has any. */
-static void keep_sites(mender *m)
-{
-    lang_parser *p = m->parser;
-    const draft d = draft_of_line(m);
-    sim_set nodes = 0;
-    for (uint32_t i = 1; i < d.n; i++)
-        if (lang_node_of(p, &d.words[i].token))
-            nodes |= sim_one(lang_node_of(p, &d.words[i].token));
-    for (uint32_t i = 1; i < d.n; i++) {
-        lang_token name = d.words[i].token;
-        name.quoted = false;
-        name.text = sim_arena_text(p->arena, name.text, name.len);
-        if (lang_site_of(p, &name))
-            return;
-        if (!is_free_name(p, &name) || lang_looks_like_node(&name) || draft_is_filler(&d, i))
-            continue;
-        lang_assume_site(p, &name, nodes);
-        if (nodes || draft_is(&d, 0, "site"))
-            return;
-    }
-}
-
-static void excuse_later_lines(lang_parser *p, const draft *meant)
-{
-    const scenario_command_info *row =
-        lang_command_named(meant->words->token.text, meant->words->token.len);
-    give_names(p, meant);
-    if (!row)
-        return;
-    const scenario_role role = row->ops->role;
-    if (row->ops->classes & SCENARIO_NAMES_NODES)
-        p->cluster_missed = p->cluster_doubtful = true;
-    if (row->ops->phase != LANG_ACT && !p->s->steps_n)
-        p->acted = false;
-    if (role == SCENARIO_ROLE_END)
-        excuse_block(p, false);
-    if (role == SCENARIO_ROLE_LOOP || role == SCENARIO_ROLE_DEFINITION) {
-        excuse_block(p, true);
-        p->misspelled_block = p->line;
-    }
-}
-
-/* Odd quotes have a hint of their own.  Pictures print arrows, and people paste them. */
-static bool is_plain(const lang_parser *p)
-{
-    for (uint32_t i = 0; i < p->n; i++)
-        if (!p->tokens[i].quoted && !lang_lists_word("↔ → ← ±", p->tokens[i].text, NULL) &&
-            sim_text_columns(p->tokens[i].text, p->tokens[i].len) != p->tokens[i].len)
+    const lang_parser *p = m->parser;
+    for (uint32_t i = 0; i < p->n; i++) {
+        const char *word = draft_in_ascii(m, p->tokens[i].text);
+        if (!p->tokens[i].quoted && sim_text_columns(word, strlen(word)) != strlen(word))
             return false;
+    }
     return p->n < DRAFT_WORDS_MAX && p->line->end - p->line->source < LINE_BYTES_MAX;
 }
 
@@ -462,7 +370,7 @@ void lang_mend(lang_parser *p, uint32_t first)
     drafts *found = sim_arena_take(&m.arena, sizeof *found);
     *found = (drafts){0};
     const char *hint =
-        is_plain(p) ? find_hint(&m, mistake->hint ? mistake->hint : "", found) : NULL;
+        is_plain(&m) ? find_hint(&m, mistake->hint ? mistake->hint : "", found) : NULL;
     if (hint) {
         mistake->hint = *hint ? sim_arena_string(&p->diags->arena, hint) : NULL;
     }
@@ -475,12 +383,10 @@ void lang_mend(lang_parser *p, uint32_t first)
         *meant = (draft){0};
     for (uint32_t i = 0; !found->n && i < p->n; i++)
         draft_add(meant, (draft_word){p->tokens[i], NULL});
-    excuse_later_lines(p, meant);
-    if (draft_is(meant, 0, "site") && !p->acted && is_plain(p))
-        keep_sites(&m);
-    /* One `as` is missing, however often the name is used. */
-    if (!found->n && p->unknown_request && is_free_name(p, p->unknown_request))
-        lang_request_named(p, p->unknown_request->text);
+    m.trials_left = TRIALS_MAX;
+    const char *better = draft_prepare_later_lines(&m, meant, is_plain(&m));
+    if (better)
+        mistake->hint = sim_arena_string(&p->diags->arena, better);
     sim_text_free(&m.conversions);
     sim_arena_free(&m.arena);
 }

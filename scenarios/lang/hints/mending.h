@@ -54,6 +54,7 @@ typedef struct mender {
     lang_parser *parser;
     sim_arena arena;
     uint32_t trials_left;
+    bool has_offered;     /* the hint has the first draft that was found */
     sim_text conversions; /* of draft_converts(): lines "written mended" */
 } mender;
 
@@ -87,6 +88,8 @@ bool draft_has_room_for(const draft_verdict *v, const lang_guess_cursor *c);
 /* The line at hand, with `n1,n2`, `term(n1)>=2` and `5 seconds` in the words of the language.
  */
 draft draft_of_line(mender *m);
+/* The word with `->` for `→`, and so on.  Pictures print such signs, and people paste them. */
+const char *draft_in_ascii(mender *m, const char *word);
 /* The unit of the language for one in other words, or NULL. */
 const char *draft_unit_of(const char *word);
 
@@ -109,6 +112,11 @@ draft_line_rule draft_stop_load, draft_make_load, draft_make_bound;
 
 draft_line_rule draft_make_distance;
 bool draft_is_site(const mender *m, const draft *d, uint32_t at);
+
+/* later_lines.c */
+
+/* Returns a better hint for the line at hand, or NULL.  is_plain: it has no odd characters. */
+const char *draft_prepare_later_lines(mender *m, const draft *meant, bool is_plain);
 
 /* notes.c */
 
