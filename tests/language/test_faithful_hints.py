@@ -51,6 +51,8 @@ ACTIONS = {
     "slow east 200ms": "link east <-> others latency 200ms",
     "transfer to n2": "transfer leader -> n2",
     "transfer to n2 from n1": "transfer n1 -> n2",
+    "firewall n3 deny from n1": "cut n1 -> n3",
+    "kill -STOP n2": "pause n2",
     "kill -9 n2": "crash n2",
     "kill link n1 n2": "cut n1 <-> n2",
     "remove latency n1 n2": "link n1 <-> n2 ok",
@@ -107,7 +109,8 @@ def test_otherwise_the_hint_is_the_form(t: Case) -> None:
 
 
 def test_a_part_of_a_name_is_not_offered_as_a_line(t: Case) -> None:
-    found = hints(t, SET_UP + "option disable_pre_vote true\noption max_latency 5ms\nexpect writes > 9\n")
+    lines = "option disable_pre_vote true\noption max_latency 5ms\nexpect writes > 9\n"
+    found = hints(t, SET_UP + lines)
     assert [hint.startswith("write") for hint in found] == [False, False, False]
 
 

@@ -392,7 +392,7 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n2 term 0\n",
      .guesses = LANG_GUESSES(
          {"cut disconnect disconnect-link unlink block sever break blackhole isolate+from "
-          "disconnect+from link+down partition+-> iptables firewall deny cannot-reach can't-reach "
+          "disconnect+from link+down partition+-> iptables firewall deny reject cannot-reach can't-reach "
           "unreachable isolate+-> disable+link kill+link crash+link fail+link stop+link "
           "down+link disable+network kill+network stop+network",
           "cut {n1} <-> {others}", NULL}),
@@ -520,7 +520,7 @@ const scenario_command_info lang_link_commands[] = {
                 "settle\n"
                 "expect n2 follows n1\n",
      .guesses = LANG_GUESSES(
-         {"freeze suspend sigstop pause-node hang gc gc-pause", "pause {...n1}", NULL}),
+         {"freeze suspend sigstop pause-node hang gc gc-pause kill+-STOP", "pause {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "resume TARGET\nresume all",
                               .disturbances = LANG_DISTURBANCES(
@@ -582,7 +582,7 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n1 last 2\n",
      .guesses = LANG_GUESSES(
          {"shut-down close sigterm graceful-stop graceful-shutdown stop+gracefully "
-          "crash+gracefully",
+          "crash+gracefully kill+-15 kill+-TERM",
           "shutdown {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "restart TARGET\nrestart all",

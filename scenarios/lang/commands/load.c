@@ -243,7 +243,7 @@ const scenario_command_info lang_load_commands[] = {
                 "advance 1s\n"
                 "expect all state \"15\"\n",
      .guesses = LANG_GUESSES(
-         {"workload traffic rate", "load {\"add 1\"} every {10ms}", NULL},
+         {"workload traffic rate throughput", "load {\"add 1\"} every {10ms}", NULL},
          {"client clients", "load alice \"add 1\" every 10ms at n1", NULL},
          {"stop+load stop-load end-load pause-load cancel-load unload load+stop load+end "
           "stop+clients stop+client stop+writes",

@@ -296,7 +296,7 @@ const scenario_command_info lang_setup_commands[] = {
           "option *latency* {1ms..5ms}", NULL},
          {"rtt round-trip", "option latency 1ms..5ms", "a latency is half of the round trip"},
          {"jitter min-latency max-latency", "option latency 1ms..5ms", "each delay is drawn from a range"},
-         {"site-latency inter-site-latency wan-latency local-latency",
+         {"site-latency inter-site-latency wan-latency local-latency cross-region-latency",
           "option n1 <-> n2 latency 30ms", NULL},
          {"disk-delay fsync fsync-latency fsync-delay write-latency",
           "option {} *disk_latency* {0ms..2ms}", NULL},

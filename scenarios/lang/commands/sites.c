@@ -236,7 +236,7 @@ const scenario_command_info lang_site_commands[] = {
                 "await east follows leader within 1s\n",
      .guesses = LANG_GUESSES(
          {"sites region regions zone zones datacenter datacentre data-center data-centre dc az "
-          "availability-zone location rack place assign",
+          "availability-zone location rack place assign group",
           "site {...east n1 n2}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .phase = LANG_SETUP,

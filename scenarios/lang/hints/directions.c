@@ -57,7 +57,9 @@ draft_direction draft_direction_of(const mender *m, const draft *d)
         first++;
     const draft_span nodes = nodes_from(m, d, first);
     const bool is_bare = nodes.n && !is_in(out.from, first) && !is_in(out.to, first);
-    if (is_bare && draft_has(d, INBOUND) && !out.to.n)
+    /* As in `n3 denies from n1`, and not in `cut n3 from n1`. */
+    const bool receives = out.from.first > first + nodes.n + 1;
+    if (is_bare && (receives || draft_has(d, INBOUND)) && !out.to.n)
         out.to = nodes;
     else if (is_bare && (out.to.n || draft_has(d, OUTBOUND)) && !out.from.n)
         out.from = nodes;

@@ -22,7 +22,7 @@ bool draft_make_note(mender *m, const draft *d, draft *out)
     *out = draft_replace(m, &(draft){0}, 0, 0, "note");
     uint32_t first = 1; /* of the text */
     for (uint32_t i = 1; i < line.n; i++) {
-        const char *word = draft_text(&line, i);
+        const char *word = draft_text(&line, i) + (*draft_text(&line, i) == '@');
         const char *name = sim_arena_text(&m->arena, word, strcspn(word, ",:"));
         if (is_named_node(m, name) && strlen(word) <= strlen(name) + 1)
             draft_append(m, out, name);
