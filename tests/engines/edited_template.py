@@ -4,6 +4,8 @@ lags        a follower applies nothing, and installs a snapshot below its commit
 goes_back   it installs that snapshot too, but has applied the later entries
 blind       a heartbeat is accepted whatever its previous entry is
 compacts    a request that follows the last entry of the snapshot is refused; correct
+volatile    it starts with the commit index 0, although it has restored a snapshot; correct
+falls       its commit index falls to 0 once it has three entries
 twice       the members that it reports name one voter twice once it has two entries
 """
 
@@ -44,10 +46,15 @@ class Adapter(main.Adapter):
         super().start(node, disk)
         self.raft.__class__ = Raft
         self.raft.restore = self.load_state
+        self.restored = self.raft.commit
 
     def memory(self):
         shown = super().memory()
         repeats = EDIT == "twice" and self.raft._last() > 1
+        if EDIT == "volatile" and self.raft.commit == self.restored:
+            return shown._replace(commit=0)
+        if EDIT == "falls" and self.raft._last() > 2:
+            return shown._replace(commit=0)
         return shown._replace(members=[*self.raft.voters, "n3"]) if repeats else shown
 
 

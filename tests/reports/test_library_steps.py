@@ -32,6 +32,14 @@ def test_an_older_snapshot_is_wrong_only_if_later_entries_are_applied(t):
     run_edited(t, "goes_back", OLD_SNAPSHOT).expect(1, out="goes back to a snapshot up to entry 2")
 
 
+def test_a_library_may_start_with_a_commit_index_below_its_snapshot(t):
+    script = """cluster 3; elect n1; propose n1 "add 1"; settle; snapshot n1; crash n1; restart n1
+        expect n1 commit 2; elect n1; propose n1 "add 2"; converge; expect all state "3" """
+    run_edited(t, "volatile", script).expect(0)
+    t.wavetank("check", "out/json/x.trace.jsonl").expect(0)
+    run_edited(t, "falls", script).expect(1, out="a commit index falls")
+
+
 @pytest.mark.parametrize("option", ["", "option persisted_latency 5ms..5ms"])
 def test_an_acceptance_is_marked_also_while_a_write_is_pending(t, option):
     script = f"""cluster 3; {option}; elect n1; isolate n1; propose n1 "add 1"; elect n2; heal

@@ -735,6 +735,7 @@ void outside_read_answer(outside_node *n, const sim_json *a)
     sim_view now = before, *v = &n->out.view;
     if (sim_json_same(n->call, "transfer") && *outside_text(n->child, a, "refused", NULL))
         now.transferring_to = n->earlier_target; /* an answer may omit what has not changed */
+    now.commit = n->out.told_commit; /* which may lag behind the snapshot */
     read_state(n, a, &now);
     outside_read_match(n, a);
     if (n->cluster->logs && sim_json_get(a, "blocked")->kind)
@@ -749,7 +750,8 @@ void outside_read_answer(outside_node *n, const sim_json *a)
         v->role = now.role;
     if (starts || !sim_same_members(&before, &now)) {
         n->out.members = &members;
-        n->out.members_index = change_in_force(n, now.commit);
+        n->out.members_index =
+            change_in_force(n, now.commit > v->snapshot.index ? now.commit : v->snapshot.index);
     }
     if (!sim_same_members(&before, &now))
         note_result(n, n->out.members_index, &members);
@@ -761,7 +763,6 @@ void outside_read_answer(outside_node *n, const sim_json *a)
     v->vote = now.vote;
     v->transferring_to = now.transferring_to;
     sim_outbox_end(&n->out, now.role, now.leader, now.commit);
-    v->commit = now.commit; /* also when it has gone back: then it is accused */
     add_refusal(n, a);
     add_transfer(n, before.transferring_to && !now.transferring_to && now.role == SIM_LEADER);
     if (!n->out.todo.n && memcmp(&before, v, sizeof *v) != 0) /* nobody would look */
