@@ -549,6 +549,12 @@ def test_a_campaign_without_a_saved_vote_is_not_denied(t, engine):
     assert "follower -> candidate" in report and "No node has started" not in report, report
 
 
+def test_a_node_that_carries_a_vote_into_a_term_is_not_said_to_have_none(t, engine):
+    script = ELECTED + "isolate n1\ntimeout n2\nsettle\n"
+    report = run(t, engine, "new_term_has_no_vote", script, "--verbose")
+    assert "n3 has a vote for n1 in term 2" in report and "voted for no other" not in report
+
+
 def test_a_commit_index_that_falls_is_not_shown_as_a_range(t, engine):
     report = run(t, engine, "commit_never_falls", MISTAKES["commit_never_falls"][0])
     assert "commit falls to 0" in report and "commit 3..0" not in report, report

@@ -114,12 +114,14 @@ static void judge_refusal(review *r, server *s, const trace_event *reply)
     const reaction *re = &s->reaction;
     const sim_message *m = &re->message->head;
     const trace_fields f = trace_fields_of(re->message);
+    /* A vote that it has carried into the term is another rule's matter. */
+    const sim_id vote = vote_of(r, review_node(r, s->id));
     trace_breach *b = NULL;
     if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND))
         b = review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
                           "does not answer the RequestVote of %s in term %" PRIu64,
                           r->t->names[m->from], m->term);
-    else if (is_refusal_without_reason(reply))
+    else if (is_refusal_without_reason(reply) && (!vote || vote == m->from))
         b = review_accuse(r, s, FIGURE_2_vote_is_granted, re->input,
                           "refuses %s in term %" PRIu64
                           ", although it has voted for no other, and "
