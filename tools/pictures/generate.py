@@ -168,12 +168,18 @@ def for_any_page(picture: str) -> str:
     return picture.replace("<g>", '<rect width="100%" height="100%" fill="#fff"/><g>', 1) + "\n"
 
 
-def debugger(shop: Workshop, scenario: str, title: str, *steps: tuple[str, str]) -> str:
+def debugger(
+    shop: Workshop,
+    scenario: str,
+    title: str,
+    *steps: tuple[str, str],
+    size: tuple[int, int] = DEBUGGER_SIZE,
+) -> str:
     shop.write("x.scenario", scenario)
     shop.wavetank("run", "x.scenario", exit_code=1)
     command = [str(shop.program), "replay", "--step", "out/json/x.trace.jsonl"]
-    screen = terminal.capture(shop, command, DEBUGGER_SIZE, [("", "q quit"), *steps])
-    return terminal.as_svg(screen, DEBUGGER_SIZE[0], title)
+    screen = terminal.capture(shop, command, size, [("", "q quit"), *steps])
+    return terminal.as_svg(screen, size[0], title)
 
 
 def debugger_cause(shop: Workshop) -> str:
@@ -184,7 +190,7 @@ def debugger_cause(shop: Workshop) -> str:
 def readme_debugger(shop: Workshop) -> str:
     broken = readme_scenario().replace("  heartbeat n1\n", "")
     title = "The debugger at the heal, with two leaders"
-    return debugger(shop, broken, title, ("c", r"\nE\d+ heal all.*q quit"))
+    return debugger(shop, broken, title, ("c", r"E\d+ heal all.*q quit"), size=(120, 34))
 
 
 def debugger_branch(shop: Workshop) -> str:
