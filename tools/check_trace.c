@@ -1,5 +1,6 @@
 /* check_trace.c - judges a trace while it is read, so that no event stays in memory. */
 #include "tools/check_trace.h"
+#include "sim/checker/rules.h"
 #include "sim/sim.h"
 #include "tools/cmd.h"
 #include "tools/io/fit.h"
@@ -212,9 +213,9 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     if (judged_nothing(&p->verdict))
         load_print_trace_warning(path, &nothing);
     if (p->seq && !expected) {
-        sim_text text = sim_text_formatted(
-            "%s:%u: error: %s is violated (%s)\n    %s\n    %s\n", path, p->file_line,
-            found->invariant, found->cite, found->one, found->other);
+        sim_text text = sim_text_formatted("%s:%u: error: ", path, p->file_line);
+        check_put_violated(found->invariant, &text);
+        sim_text_format(&text, " (%s)\n    %s\n    %s\n", found->cite, found->one, found->other);
         for (int i = 0; i < 2; i++)
             if (p->origins[i].len)
                 sim_text_format(&text, "          = recorded at %s\n", p->origins[i].at);
@@ -230,7 +231,8 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         return CMD_FAILED;
     }
     if (p->seq && !quiet)
-        printf("%s: %s is violated, as its scenario expects\n", path, found->invariant);
+        printf("%s: the invariant \"%s\" is violated, as its scenario expects\n", path,
+               found->invariant);
     if (p->given_up.len && !quiet)
         printf("%s: the run accepts a loss\n%s", path, p->given_up.at);
     if (t->complete || trace_is_recording(t))

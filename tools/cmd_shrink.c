@@ -46,7 +46,7 @@ static const char *hint_for_passing(const char *path)
     known_free(&recorded);
     return compares ? "it shows a change between two builds, and fuzz --against has already "
                       "shortened it"
-                    : "give the --engine and --bug with which it fails";
+                    : "give the --engine, --bug and --seed with which it fails";
 }
 
 typedef struct seed_count { /* a worker sends it back */

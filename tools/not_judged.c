@@ -164,11 +164,14 @@ bool not_judged_put_parts(not_judged_set set, sim_text *out)
 void not_judged_put(not_judged_set set, sim_text *out)
 {
     assert(set >> PARTS == 0);
-    sim_text_put(out, "not judged:");
-    const bool can_add = not_judged_put_parts(set, out);
-    sim_text_put(
-        out, can_add ? ". docs/reference/not_judged.md says how to add each."
-                     : " nothing that an engine can add. See docs/reference/not_judged.md.");
+    sim_text missing = {0};
+    if (not_judged_put_parts(set, &missing))
+        sim_text_format(out, "not judged:%s. docs/reference/not_judged.md says how to add each.",
+                        missing.at);
+    else
+        sim_text_put(out, "All optional checks ran. docs/reference/not_judged.md says what is "
+                          "never judged.");
+    sim_text_free(&missing);
     if (put_list(set, true, " On own files, ", out))
         sim_text_char(out, '.');
 }

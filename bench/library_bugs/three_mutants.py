@@ -69,7 +69,7 @@ class Run:
 
 def is_violation(report: str) -> bool:
     """A failed assertion counts as a crash."""
-    return bool(re.search(r"(?<!assertion) is violated$", report.partition("\n")[0]))
+    return bool(re.search(r'(?<!"assertion") violated: ', report.partition("\n")[0]))
 
 
 class Template:

@@ -3,6 +3,7 @@
 #include "sim/accepted_loss.h"
 #include "sim/base/compare.h"
 #include "sim/checker/invariants.h"
+#include "sim/checker/rules.h"
 #include "sim/folders.h"
 #include "sim/measures.h"
 #include "sim/outstanding.h"
@@ -75,11 +76,12 @@ void run_put_violated(uint32_t invariants, sim_text *out)
 {
     assert(invariants);
     const size_t n = sim_count(invariants);
-    for (size_t i = 0, listed = 0; listed < n; i++)
-        if (invariants >> i & 1)
-            sim_text_format(out, "%s%s", sim_list_separator(listed++, n),
-                            sim_invariants[i].name);
-    sim_text_put(out, n > 1 ? " are violated" : " is violated");
+    for (size_t i = 0, listed = 0; listed < n; i++) {
+        if (!(invariants >> i & 1))
+            continue;
+        sim_text_put(out, sim_list_separator(listed++, n));
+        check_put_violated(sim_invariants[i].name, out);
+    }
 }
 
 run_judgment run_judgment_of(const scenario *s, const sim *cluster,
@@ -216,7 +218,7 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
                             lines[i].before, lines[i].line, lines[i].after,
                             j->passed > 1 ? " in at least one run" : "");
     if (j->repeated && j->repeated < j->runs)
-        sim_text_format(out, "%sonly a sample of %" PRIu64 " runs was repeated",
+        sim_text_format(out, "%sdeterminism was checked on a sample of %" PRIu64 " runs",
                         out->len > start ? ", and " : "", j->repeated);
 }
 

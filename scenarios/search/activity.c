@@ -54,8 +54,8 @@ void search_activity_follow(search_activity *a, const sim *cluster, const sim_ev
 static bool is_election_rule(const char *id)
 {
     const check_rule rule = check_rule_named(id);
-    return check_rules[rule].invariant == check_rules[RULE_two_votes].invariant ||
-           check_rules[rule].invariant == check_rules[RULE_term_falls].invariant;
+    return check_invariant_of(rule) == check_invariant_of(RULE_two_votes) ||
+           check_invariant_of(rule) == check_invariant_of(RULE_term_falls);
 }
 
 static bool has_leader(const sim *t)

@@ -12,7 +12,11 @@
 const sim_invariant_info sim_invariants[] = {INVARIANTS(SIM_NAME){NULL, NULL, NULL, NULL}};
 #undef SIM_NAME
 
-#define SIM_NAME(id, invariant, cause, title, harm) {#id, invariant, cause, title, harm},
+#define SIM_NAME(constant, invariant, promise, opposite) {invariant, promise, opposite},
+const check_promise_info check_promises[PROMISE_COUNT] = {PROMISES(SIM_NAME)};
+#undef SIM_NAME
+
+#define SIM_NAME(id, promise, cause, title, harm) {#id, PROMISE_##promise, cause, title, harm},
 const check_rule_info check_rules[RULE_COUNT] = {RULES(SIM_NAME)};
 #undef SIM_NAME
 
@@ -24,12 +28,32 @@ check_rule check_rule_named(const char *id)
     return rule;
 }
 
+void check_put_violated(const char *invariant, sim_text *out)
+{
+    bool is_in_thesis = false;
+    for (check_invariant i = 0; i <= STATE_MACHINE_SAFETY; i++)
+        is_in_thesis |= strcmp(sim_invariants[i].name, invariant) == 0;
+    sim_text_format(out, is_in_thesis ? "%s is violated" : "Invariant \"%s\" violated",
+                    invariant);
+}
+
+void check_put_verdict(const char *invariant, const char *rule, const char *assertion,
+                       sim_text *out)
+{
+    const check_rule broken = check_rule_named(rule);
+    check_put_violated(invariant, out);
+    if (assertion)
+        sim_text_format(out, ": \"%s\"", assertion);
+    else if (broken != RULE_COUNT)
+        sim_text_format(out, ": %s", check_promises[check_rules[broken].promise].opposite);
+}
+
 void sim_check_finding_name(sim_check_finding *finding, check_rule rule)
 {
     assert(rule < RULE_COUNT);
     finding->rule = rule;
-    finding->invariant = sim_invariants[check_rules[rule].invariant].name;
-    finding->cite = sim_invariants[check_rules[rule].invariant].cite;
+    finding->invariant = sim_invariants[check_invariant_of(rule)].name;
+    finding->cite = sim_invariants[check_invariant_of(rule)].cite;
 }
 
 static bool awaits_one(const sim_check *c)
@@ -39,7 +63,7 @@ static bool awaits_one(const sim_check *c)
 
 static bool is_left_out(const sim_check *c, check_rule rule)
 {
-    const check_invariant invariant = check_rules[rule].invariant;
+    const check_invariant invariant = check_invariant_of(rule);
     if (c->judges_only_awaited)
         return !c->awaited || strcmp(c->awaited, sim_invariants[invariant].name) != 0;
     return c->left_out >> invariant & 1;

@@ -20,7 +20,7 @@ static world with_outsider(uint64_t term)
 
 static void assert_rule(world *w, check_rule rule)
 {
-    ck_assert(violates(w, sim_invariants[check_rules[rule].invariant].name));
+    ck_assert(violates(w, sim_invariants[check_invariant_of(rule)].name));
     ck_assert_str_eq(check_rules[w->found.rule].id, check_rules[rule].id);
     world_free(w);
 }
@@ -89,7 +89,8 @@ START_TEST(no_two_rules_share_a_cause)
 {
     for (const check_rule_info *a = check_rules; a < check_rules + RULE_COUNT; a++)
         for (const check_rule_info *b = check_rules; b < a; b++)
-            ck_assert_msg(a->invariant != b->invariant || strcmp(a->cause, b->cause) != 0,
+            ck_assert_msg(check_promises[a->promise].invariant != check_promises[b->promise].invariant ||
+                              strcmp(a->cause, b->cause) != 0,
                           "%s and %s", a->id, b->id);
 }
 END_TEST

@@ -152,7 +152,7 @@ def test_a_broken_rule_of_the_binding_is_the_adapters_mistake(t, old, new_text, 
     new(t)
     edit(t, "mine/main.py", old, new_text)
     t.wavetank("check", "--quiet", "--engine", f"{PYTHON} mine/main.py").expect(
-        1, out=[f"breaks a rule of its binding: {says}", "contradiction: "], not_out="is violated")
+        1, out=[f"breaks a rule of its binding: {says}", "contradiction: "], not_out=" violated")
 
 
 @pytest.mark.slow
@@ -251,4 +251,4 @@ def test_an_asyncio_raft_that_awaits_no_write_is_caught(t):
     path = t.scenario("x.scenario", steps.replace("; ", "\n"))
     t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT, path).expect(0, out="1 passed")
     t.wavetank("run", "--no-trace", "--engine", ASYNCIO_RAFT + " hasty", path).expect(
-        1, out="is violated")
+        1, out=" violated")

@@ -135,7 +135,7 @@ def test_a_range_notices_the_clock(t, builds):
 def test_only_a_range_of_over_100_seeds_repeats_a_sample(t, builds, face):
     run = "run", "--engine", prepare(t, builds, "correct", "election", face=face), "story.scenario"
     t.wavetank(*run, "--seeds", "1..100").expect(0, out="holds with 100 seeds\n")
-    t.wavetank(*run, "--seeds", "1..101").expect(0, out="only a sample of")
+    t.wavetank(*run, "--seeds", "1..101").expect(0, out="checked on a sample of")
 
 
 def test_every_order_says_that_it_repeats_only_the_first_order(t, builds):

@@ -13,7 +13,7 @@ def test_the_next_leader_may_lack_only_what_a_majority_has_lost(t: Case, recover
         crash n2 n3; restart {recovered} wiped accepting loss
         {"restart n2 wiped" if code else ""}
         timeout n2; settle; timeout n2; settle; timeout n2; settle; expect n2 leader"""
-    run(t, script).expect(code, out="is violated" if code else "1 passed")
+    run(t, script).expect(code, out=" violated" if code else "1 passed")
 
 
 @pytest.mark.parametrize(

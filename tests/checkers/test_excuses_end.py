@@ -4,7 +4,7 @@ also after a long run, a snapshot and a restart."""
 import re
 
 import pytest
-from harness import ROOT, Case, Result
+from harness import ROOT, Case, Result, violated
 from hosted_library import built_engine
 from test_accepted_loss import given_up
 from test_apply_path import RESTORE, plugin
@@ -16,8 +16,8 @@ PASTS = ["", pytest.param(LONG_PAST, id="long", marks=pytest.mark.slow)]
 
 
 def violates(t: Case, result: Result, invariant: str) -> None:
-    result.expect(1, out=f"{invariant} is violated")
-    t.wavetank("check", TRACE).expect(1, err=f"{invariant} is violated")
+    result.expect(1, out=violated(invariant))
+    t.wavetank("check", TRACE).expect(1, err=violated(invariant))
 
 
 # ---- a write that survives only as an uncommitted copy ----
@@ -174,7 +174,7 @@ def test_a_pass_names_the_state_machine_that_lacks_its_snapshot(t: Case) -> None
         run(t, script, "--engine", broken).expect(0, out=words)
     run(t, INSTALLED, "--engine", broken, "--seeds", "1..3").expect(0, out=f"{words} in at least")
     later = f'{INSTALLED}; propose leader "add 1"; converge'
-    run(t, later, "--engine", broken).expect(1, out="is violated")
+    run(t, later, "--engine", broken).expect(1, out=" violated")
 
 
 def test_the_disk_of_a_node_that_is_forced_out_saves_no_write(t):

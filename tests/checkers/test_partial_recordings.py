@@ -234,5 +234,5 @@ def test_an_inserted_violation_renumbers_causes_and_messages(t):
         ],
     )
     t.wavetank("replay", "--step", path, stdin=">\np\n").expect(
-        0, out=["its quorum E1 E5", "because of E4", "why 3 source 4"]
+        0, out=[" at E1 and E5", "caused by E4", "why 3 source 4"]
     )

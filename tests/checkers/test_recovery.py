@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from harness import ROOT, Case, Result, check, needs_bugs
+from harness import ROOT, Case, Result, check, needs_bugs, violated
 from hosted_library import built_engine
 from lsp_session import ask, opened, session
 from test_causes import plugin
@@ -185,7 +185,7 @@ def test_the_wrong_survivor_loses_each_acknowledged_write(t: Case) -> None:
     ids=["old_term", "conflict", "two_survivors", "stale_read", "unequal_logs", "copy"],
 )
 def test_a_bad_recovery_is_a_violation(t: Case, script: str, invariant: str, line: str) -> None:
-    result = run(t, script).expect(1, out=f"{invariant} is violated", not_out="Raft's rule")
+    result = run(t, script).expect(1, out=violated(invariant), not_out="Raft's rule")
     lines = recovery(result)
     check(line in lines and lines[-1] == CLEARED, result.story())
     run(t, f'{script}; expect violation "{invariant}"').expect(0)
@@ -210,7 +210,7 @@ def test_a_restore_that_has_healed_excuses_no_later_failure(t: Case) -> None:
 
 def test_a_library_that_stops_over_lost_entries_is_not_blamed(t: Case) -> None:
     engine = "--engine", built_engine("etcd", "etcd")
-    result = run(t, OLD_BACKUP, *engine).expect(1, out="Committed stays is violated: tocommit")
+    result = run(t, OLD_BACKUP, *engine).expect(1, out="Invariant \"Committed stays\" violated: tocommit")
     lines = recovery(result)
     check(lines[0] == "Line 9: restart n3 from monday" and lines[-1] == CLEARED, lines)
     run(t, f'{OLD_BACKUP}; expect violation "Committed stays"', *engine).expect(0)
@@ -239,7 +239,7 @@ wavetank.run(wavetank.About("stops", "1", main.MESSAGES), Server)
     assert 'Lost on n3: the acknowledged write "add 5" (2@1, request 1).' in recovery(result)
     t.wavetank("check", TRACE).expect(1, err="Committed stays")
     fresh = run(t, f"{FIVE}; backup n3 as b; {rest}", *engine)
-    fresh.expect(1, out="the engine 'stops'", not_out=["is violated", CLEARED])
+    fresh.expect(1, out="the engine 'stops'", not_out=[" violated", CLEARED])
 
 
 @pytest.mark.slow
@@ -264,7 +264,7 @@ def test_a_library_may_discard_entries(t: Case) -> None:
         ("raises", "no such folder"),
         ("invents", "forces the members at 3@1, which is not in the log"),
         ("ignores", "forces other members than it was asked for"),
-        ("skips", "equal state is violated"),
+        ("skips", "Invariant \"equal state\" violated"),
     ],
 )
 def test_a_faulty_recovery_tool_fails(t: Case, style: str, words: str) -> None:

@@ -8,7 +8,7 @@ from harness import ROOT
 
 WHOLE = {
     "ID": "term_leaps",
-    "invariant": "MONOTONIC_TERM",
+    "promise": "TERM_RISES",
     "cause": '"was in term; leaps to term"',
     "title": '"%n skips terms"',
     "harm": '"%n deposes a leader."',

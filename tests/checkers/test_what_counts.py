@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
-from harness import ROOT, Case
+from harness import ROOT, Case, violated
 from hosted_library import built_engine
 from test_recovery import TRACE, run, write
 
@@ -140,8 +140,8 @@ def test_a_wrong_snapshot_with_the_empty_state_is_compared(t: Case):
         isolate n3; propose n1 "add 0"; settle; snapshot n1; heal; heartbeat n1
         settle until message n1 -> n3 InstallSnapshot offset 0; deliver n1 -> n3 InstallSnapshot
         drop n3 -> n1 InstallSnapshotReply; propose n1 "add 5"; settle; snapshot n1; converge"""
-    run(t, script).expect(1, out="equal state is violated")
-    t.wavetank("check", TRACE).expect(1, err="equal state is violated")
+    run(t, script).expect(1, out="Invariant \"equal state\" violated")
+    t.wavetank("check", TRACE).expect(1, err="Invariant \"equal state\" violated")
 
 
 ROUNDS = 3000
@@ -344,4 +344,4 @@ def test_an_unsafe_run_that_once_passed_replays_with_a_warning(t: Case, name: st
     path = f"{ROOT}/tests/checkers/once_passed/{name}.trace.jsonl"
     replayed = t.wavetank("replay", path).expect(0, out="the same again")
     (invariant,) = re.findall(r"violates (.*), which its version did not report", replayed.err)
-    t.wavetank("check", path).expect(1, err=f"{invariant} is violated")
+    t.wavetank("check", path).expect(1, err=violated(invariant))

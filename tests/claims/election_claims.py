@@ -714,7 +714,7 @@ def elections_go_back(c, count, total, text, at):
     return total == len(terms) and 1 < count <= sum(e["seq"] > first for e in terms)
 
 
-@reason("campaigns fail", r"(?:at least )?<k> campaigns fail( while no leader works)?")
+@reason("campaigns fail", r"(?:at least )?<k> campaigns fail( while no leader can commit)?")
 def campaigns_fail(c, count, is_limited):
     first, last = c.run.before(c.line["from_us"]), min(c.now, c.run.until(c.line["to_us"]))
     failed = [x for x in c.run.campaigns if not x.won and first < x.ended <= last]

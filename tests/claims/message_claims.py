@@ -372,6 +372,7 @@ def has_fields(reply, text):
 
 
 PEERS = "(?:<ns>|the others)"
+REPLY_FIELDS = r"(?:; the reply has ((?:[^;.]|\.(?! |$))+))?"
 
 
 def campaigns_with(c, objection):
@@ -414,7 +415,7 @@ def refuses_for_leader(c, peers, ignored, leader):
     "refuses for its log",
     rf"{PEERS} (?:refuses?, because|ha(?:s|ve) not answered <type>, and) (?:its log is|"
     r"their logs are)"
-    r" ahead \(<e> against <e>(?:; the reply has ([^)]*))?\)",
+    r" ahead \(<e> against <e>\)" + REPLY_FIELDS,
 )
 def refuses_for_log(c, peers, unanswered, own, offered, fields):
     return is_typical(c, LOG) and each_peer(
@@ -472,35 +473,49 @@ def split_votes(c, most):
     return c.rows and campaigns_with(c, VOTE) >= (c.rows[0] // 2 + 1 if most else c.rows[0])
 
 
+COMPARISON = (
+    r"the request had term \d+, but the receiver was in term \d+|"
+    r"the request (?:followed|named) [\d@]+, (?:which the receiver had|but the receiver had "
+    r"[\d@]+ there|(?:but|and) the receiver's \w+ ended at [\d@]+)|\S+ was the known leader"
+)
+
+
 def compares_rightly(c, call, voter, words):
-    """For "term 1 against its term 2", or "prev 5@2 against 5@1 in its log"."""
-    if found := re.fullmatch(r"term (\d+) against its term (\d+)", words):
-        return (call.request["term"], voter.term) == (int(found[1]), int(found[2]))
-    if found := re.fullmatch(r"(prev|last) (\S+) against (.*?)(\d+@\d+)( in its log)?", words):
-        own = point(found[4])
-        return call.request[found[1]] == found[2] and (
-            own == voter.snapshot
-            if "snapshot" in found[3]
-            else own == voter.last
-            if found[3]
-            else c.run.has(call.delivery["node"], own, call.delivery["seq"] - 1)
-        )
-    if found := re.fullmatch(r"(\S+) was the known leader", words):
-        return voter.leader == found[1]
-    if words.startswith("the reply has "):
-        return has_fields(call.reply, words.removeprefix("the reply has "))
-    if words == "outdated term":
-        return call.request["term"] < voter.term
-    if words in ("missing entry", "conflicting entry"):
-        previous = point(call.request["prev"])
-        return not c.run.has(call.delivery["node"], previous, call.delivery["seq"] - 1) and (
-            voter.last[0] < previous[0]
-        ) == (words == "missing entry")
-    return words == "reason unknown" and not call.stated
+    """For the words of COMPARISON."""
+    node, before = call.delivery["node"], call.delivery["seq"] - 1
+    if words.endswith("known leader"):
+        return voter.leader == words.split()[0]
+    if "had term" in words:
+        terms = tuple(map(int, re.findall(r"\d+", words)))
+        return (call.request["term"], voter.term) == terms and terms[0] < terms[1]
+    named, *own = map(point, re.findall(r"\d+@\d+", words))
+    if point(call.request["prev" if "followed" in words else "last"]) != named:
+        return False
+    if not own:
+        return not named[0] or c.run.has(node, named, before)
+    if words.endswith("there"):
+        return own[0] != named and own[0][0] == named[0] and c.run.has(node, own[0], before)
+    if "snapshot" in words:
+        return own[0] == voter.snapshot
+    return own[0] == voter.last and (", but" not in words or voter.last[0] < named[0])
 
 
-@reason("refuses", rf"{PEERS} (refuse|ignore)[sd]? <type> \(((?:[^()]|\([^()]*\))*)\)")
-def refuses(c, peers, verb, kind, details):
+@reason(
+    "refuses",
+    rf"{PEERS} (refuse|ignore)[sd]? <type>(?: with the reason <text>|( for an unknown reason)|"
+    rf", because <n> is being removed|(?=: the request))(?:: ({COMPARISON}))?{REPLY_FIELDS}",
+)
+def refuses(c, peers, verb, kind, stated, is_unknown, removed, compared, fields):
+    def is_its_reason(call, voter):
+        if removed:
+            own = voter.config
+            return (
+                "being removed" in (call.stated or "")
+                and call.request["from"] == removed
+                and removed not in own.voters | own.learners
+            )
+        return stated == (call.stated or None) and bool(stated or is_unknown or ", but" in compared)
+
     def holds(call, voter):
         if call.request["type"] != kind or (
             call.is_refused if verb == "ignore" else not call.is_refused
@@ -508,10 +523,11 @@ def refuses(c, peers, verb, kind, details):
             return False
         if call.reply and call.reply.get("next") and kind == "InstallSnapshot":
             return False  # it has taken a chunk
-        if call.stated and not details.startswith(call.stated):
-            return False
-        rest = details.removeprefix(call.stated or "")
-        return all(compares_rightly(c, call, voter, x) for x in rest.split("; ") if x)
+        return (
+            is_its_reason(call, voter)
+            and (not compared or compares_rightly(c, call, voter, compared))
+            and has_fields(call.reply, fields)
+        )
 
     return each_peer(c, peers, kind, holds, lambda s: verb == "refuse" and s.last)
 

@@ -200,7 +200,7 @@ def time_without_working_leader(c):
     return c.run.time_with(lambda seq: not works(c, seq), c.line["from_us"], c.line["to_us"])
 
 
-@reason("no leader works", r"for <t>, no leader works, and no other node takes over")
+@reason("no leader works", r"for <t>, no leader can commit, and no other node takes over")
 def no_leader_works(c, time):
     c.row_us, c.node = time, None
     return time.is_about(time_without_working_leader(c))

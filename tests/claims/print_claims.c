@@ -80,6 +80,9 @@ static void print_claims(const trace *t)
         add_reason(paragraphs, &why);
         if (failure && trace_why_awaited(t, failure->seq, &why, &path))
             add_reason(paragraphs, &path);
+        why.lines_n = 0; /* the debugger tells the whole path */
+        if (failure && trace_why_awaited(t, failure->seq, &why, &path))
+            add_reason(paragraphs, &path);
     }
     if (failure && failure->kind == SIM_EVENT_EXPECT)
         add_unmet(paragraphs, t, failure);

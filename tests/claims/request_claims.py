@@ -71,10 +71,10 @@ def is_queued(c, name):
     return c.find("command", request=name, verb="request") and not attempts_named(c, name)
 
 
-@reason("the obstacle then", r"the obstacle then(?=: )")
+@reason("the obstacle then", r", because(?= )", r"while it was open(?=, )")
 def obstacle_then(c):
     c.look_at(c.attempt.request["seq"], response_of(c, c.attempt)["seq"])
-    c.entry = None
+    c.entry, c.rest = None, c.rest.lstrip(", ")
     return True  # the next clause must hold in that time
 
 

@@ -46,7 +46,7 @@ def test_a_false_clause_and_an_unknown_one_are_both_refused(trace):
     assert kinds_that_fail(trace, "cannot hear", "cannot reach") == {"cannot reach"}
     assert kinds_that_fail(trace, "has waited", "took") == {"request took"}
     assert kinds_that_fail(
-        trace, "has not committed it", "has not committed it, because it is lazy"
+        trace, "has not committed it", "has not committed it, being lazy"
     ) == {"unknown"}
 
 

@@ -173,6 +173,12 @@ def bugs_that_can_be(t):
     return re.findall(r"^  (\w+) ", page.split("Bugs that can be planted")[1], re.M)
 
 
+def violated(invariant):
+    """As a verdict says it.  Only the thesis's own properties go without quotes."""
+    is_in_thesis = invariant.istitle()
+    return f"{invariant} is violated" if is_in_thesis else f'Invariant "{invariant}" violated'
+
+
 def needs_bugs(t):
     if not bugs_that_can_be(t):
         pytest.skip("built without bugs that could be planted")

@@ -45,7 +45,7 @@ def test_a_trace_is_judged_as_its_run_was(t):
     check(len(expected) > 40, expected)
     t.wavetank("check", "out/json").expect(0, out=", 0 with mistakes")
     err = t.wavetank("check", "cut").expect(1).err
-    found = dict(re.findall(r"^cut/(\S+?):\d+: error: (.*) is violated", err, re.M))
+    found = dict(re.findall(r'^cut/(\S+?):\d+: error: (?:Invariant ")?(.*?)"? (?:is )?violated', err, re.M))
     check(found == expected, {n: (i, found.get(n)) for n, i in expected.items()
                               if found.get(n) != i})
 
@@ -88,9 +88,9 @@ def test_a_recording_is_judged_by_what_it_tells(t):
     recording(t, ('"1@1 noop","2@1 command', '"1@1 noop","2@1 session')).expect(
         1, err=["Log Matching is violated", "b wrote 2@1 with different content"])
     recording(t, ('["1@1 noop","2@1 command \\"add 5\\""]', '["1@1 noop"]')).expect(
-        1, err=["Committed stays is violated", "entry 2@1 is durable only on a"])
+        1, err=["Invariant \"Committed stays\" violated", "entry 2@1 is durable only on a"])
     recording(t, ('"at":"2@1"', '"at":"3@1"')).expect(
-        1, err=["acknowledged is violated", "wavetank replay --step x.trace.jsonl, then f"])
+        1, err=["Invariant \"acknowledged\" violated", "wavetank replay --step x.trace.jsonl, then f"])
 
 
 def test_what_is_wrong_with_a_recording_is_shown_where_it_happened(t):
@@ -99,7 +99,7 @@ def test_what_is_wrong_with_a_recording_is_shown_where_it_happened(t):
                   '{"seq":12,"kind":"term","node":"c","to":1}\n'
                   '{"seq":12,"kind":"role","node":"c","to":"leader"}\n{"seq":12')).expect(1)
     r = t.wavetank("replay", "--step", "x.trace.jsonl", stdin="f\n1\n2\nn\nn\n/deliver\n").expect(0)
-    check(re.search(r"  deliver #(\d+) .*\n  because of E\d+ .*  send #\1 .*\n(.*\n)*\Z", r.out),
+    check(re.search(r"  deliver #(\d+) .*\n  caused by E\d+ .*  send #\1 .*\n(.*\n)*\Z", r.out),
           "what comes later has lost its cause")
     places = [int(x) for x in re.findall(r"^event (\d+) of", r.out, re.M)]
     check(places[1:6] == [14, 11, 13, 14, 15] and places[6] > 15, places)
@@ -139,12 +139,12 @@ def test_a_recording_says_from_when_on_members_count(t):
         t.write("x.trace.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
         return t.wavetank("check", "x.trace.jsonl")
 
-    checked(begun).expect(1, err=["x.trace.jsonl:9: error: Committed stays is violated",
+    checked(begun).expect(1, err=["x.trace.jsonl:9: error: Invariant \"Committed stays\" violated",
                                   "a quorum is 3 of 4"])
     for count in ("durable", "applied"):
         checked(begun, members_count=count).expect(0)
         checked(begun + further, members_count=count).expect(
-            1, err=["x.trace.jsonl:13: error: Committed stays is violated",
+            1, err=["x.trace.jsonl:13: error: Invariant \"Committed stays\" violated",
                     "a quorum is 3 of 4"])
     checked(begun, members_count="later").expect(
         2, err=["'members_count' cannot be 'later'", "known are appended durable applied"])

@@ -29,7 +29,7 @@ def planted(t, *more, text=VOTES):
 
 
 def next_commands(r):
-    return dict(re.findall(r"^  (replay to it|step to it|draw it) +wavetank (.*)$", r.out, re.M))
+    return dict(re.findall(r"^  (show the state|open the debugger|draw it) +wavetank (.*)$", r.out, re.M))
 
 
 def test_a_bug_is_planted_from_the_command_line(t):
@@ -94,8 +94,8 @@ def test_the_printed_commands_work_as_printed(t):
     needs_bugs(t)
     for more in ([], ["--no-trace"], ["--no-trace", "--seed", "4", "--bug", "two_changes"]):
         commands = next_commands(planted(t, "--verbose", *more).expect(1))
-        check(set(commands) == {"replay to it", "step to it", "draw it"}, commands)
-        for what in ("replay to it", "step to it"):
+        check(set(commands) == {"show the state", "open the debugger", "draw it"}, commands)
+        for what in ("show the state", "open the debugger"):
             t.wavetank(*shlex.split(commands[what])).expect(
                 0, out=["VIOLATION of Election Safety", "vote_twice"])
 

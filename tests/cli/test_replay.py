@@ -125,7 +125,7 @@ def test_why_an_expectation_failed_is_an_event(t):
         gone = "  crash n1\n  crash n2\n" if expected == "leader" else ""
         trace = traced(t, SCENARIO + gone + f"  expect {expected}\n")
         r = t.wavetank("replay", "--step", trace, stdin="f\n").expect(0)
-        reason = re.findall(r"^  because of (.*)", r.out, re.M)[-1]
+        reason = re.findall(r"^  caused by (.*)", r.out, re.M)[-1]
         check(why in reason, f"{expected}: {reason}")
         report = t.wavetank("run", "--verbose", "scenarios").expect(1).out
         told = report.partition("How it came to this")[2]
@@ -158,8 +158,8 @@ def test_what_failed_is_told_where_it_failed(t):
 def test_a_recorded_message_came_from_its_sender(t):
     recording = os.path.join(ROOT, "docs", "examples", "recording.trace.jsonl")
     r = t.wavetank("replay", "--step", recording, stdin="/deliver\nc\nc\n").expect(
-        0, out=["because of what was not recorded", "its cause was not recorded"])
-    check(re.search(r"  deliver #(\d+) .*\n  because of E\d+ .*  send #\1 ", r.out), r.out)
+        0, out=["caused by what was not recorded", "its cause was not recorded"])
+    check(re.search(r"  deliver #(\d+) .*\n  caused by E\d+ .*  send #\1 ", r.out), r.out)
 
 
 def test_a_scenario_steps_without_being_written(t):

@@ -199,7 +199,7 @@ def test_a_program_may_claim_what_it_likes(t):
 def test_what_to_type_next_names_the_engine_again(t):
     two_scenarios(t, "exit 0")
     r = t.wavetank("run", "--no-trace", "--engine", ENGINE, "a.scenario")
-    typed = re.search(r"replay to it +(\S+) (.*)", r.out).group(2)
+    typed = re.search(r"show the state +(\S+) (.*)", r.out).group(2)
     t.wavetank(*shlex.split(typed)).expect(0, out="Nodes after event 4 of 4,")
 
 
@@ -209,7 +209,7 @@ def test_what_to_type_next_names_every_engine(t):
     t.write("a.scenario", t.read("a.scenario").replace("cluster", "engine other\ncluster"))
     r = t.wavetank("run", "--no-trace", "--engine", "sh other.sh",
                    "--engine", ENGINE, "a.scenario")
-    typed = re.search(r"replay to it +(\S+) (.*)", r.out).group(2)
+    typed = re.search(r"show the state +(\S+) (.*)", r.out).group(2)
     t.wavetank(*shlex.split(typed)).expect(0, out="Nodes after event 4 of 4,")
 
 
@@ -218,7 +218,7 @@ def test_a_command_is_no_read_that_can_be_ready(t):
     t.scenario("a.scenario", 'scenario "a"\ncluster 3\npropose n1 "add 1" as one\ntimeout n1\n'
                              'expect one pending\n')
     t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(
-        1, out=["acknowledged is violated", "no node was given a read with the ticket 1"])
+        1, out=["Invariant \"acknowledged\" violated", "no node was given a read with the ticket 1"])
 
 
 @pytest.mark.slow

@@ -106,14 +106,14 @@ def test_the_report_shows_the_facts_and_the_events_in_words(t):
 def test_every_command_of_the_report_works_as_printed(t):
     for name, report in reports(t).items():
         seq = violation_of(t, name)["seq"]
-        commands = dict(re.findall(r"^  (replay to it|step to it|draw it) +wavetank (.*)$", report,
+        commands = dict(re.findall(r"^  (show the state|open the debugger|draw it) +wavetank (.*)$", report,
                                    re.M))
         check(len(commands) == 3, report)
-        shown = t.wavetank(*shlex.split(commands["replay to it"])).expect(
+        shown = t.wavetank(*shlex.split(commands["show the state"])).expect(
             0, out=[f"Nodes after event {seq} ", "These two contradict each other:"]).out
         block = report[report.index("  It promises:"):report.index("\nNodes after event")]
         check(block in shown, shown)
-        t.wavetank(*shlex.split(commands["step to it"])).expect(0, out=f"event {seq} of")
+        t.wavetank(*shlex.split(commands["open the debugger"])).expect(0, out=f"event {seq} of")
 
 
 def test_the_diagram_tells_it(t):

@@ -120,7 +120,7 @@ def test_random_runs_are_shrunk_and_jobs_change_nothing(t):
     check(list(cause) == ["class", "summary", "scenarios", "guilty_step"], cause)
     check(cause["class"] == "safety" and cause["guilty_step"]["rule"] == "vote_is_kept", cause)
     check(counts(alone) == (1, 1, 0) and len(commands(t.read(cause["scenarios"][0]))) < 7, alone)
-    t.wavetank("run", "--bug", "vote_twice", cause["scenarios"][0]).expect(1, out="is violated")
+    t.wavetank("run", "--bug", "vote_twice", cause["scenarios"][0]).expect(1, out=" violated")
     t.wavetank("run", cause["scenarios"][0]).expect(0)
 
 
@@ -140,7 +140,7 @@ def test_a_violation_counts_behind_a_failed_expectation_unless_it_is_expected(t)
     check(native["causes"][0]["scenarios"] == ["own/hidden.scenario"], native)
     report = t.wavetank("conformance", *options).out
     check("An expected violation ended 2 scenarios." in " ".join(report.split()), report)
-    replays(t, report)[0].expect(1, out="is violated")
+    replays(t, report)[0].expect(1, out=" violated")
 
 
 def test_faults_outside_the_model_only_differ(t):
@@ -214,7 +214,7 @@ def test_a_failure_in_the_progress_probe_is_a_cause_but_the_scenario_is_safe(t):
     (native,) = judge(t, "native", "--bug", "vote_twice", *own(t, a=race))
     check(classes(native) == ["safety"] and counts(native) == (1, 0, 0), native)
     shortest = native["causes"][0]["scenarios"][0]
-    t.wavetank("run", "--bug", "vote_twice", shortest).expect(1, out="is violated")
+    t.wavetank("run", "--bug", "vote_twice", shortest).expect(1, out=" violated")
     intended = race + 'settle\n  expect  violation "Election Safety"\n'
     judge(t, "native", "--bug", "vote_twice", *own(t, a=intended), code=0)
 

@@ -102,7 +102,7 @@ def test_a_recording_says_what_it_does_not_know(t):
     assert answers(t, record(t, events), ">", ":print a", ":print b c contact") == [
         "a election timer: deadline unknown",
         "a heartbeat timer: deadline unknown",
-        "a contact: b 0ms ago (E6), c unknown",
+        "a heard from b 0ms ago (E6); may not have heard from c",
         "a match, by the replies: b 4, c unknown",
         "a lease: unknown",
         "b contact: heard leader a 0ms ago (E4)",
@@ -115,4 +115,4 @@ def test_stored_traces_of_every_release_have_details(t):
         traces = [*release.glob("traces/*.trace.jsonl")] or release.glob("*.trace.jsonl")
         trace = max(traces, key=os.path.getsize)
         shown = "\n".join(answers(t, str(trace), ":until leader", ":step 40", ":print all"))
-        assert re.search(r"contact: .* ago.*\n\w+ match.*: \w+ \d", shown) and " timer: " in shown
+        assert re.search(r"heard from .* ago.*\n\w+ match.*: \w+ \d", shown) and " timer: " in shown

@@ -184,7 +184,7 @@ def test_a_cause_does_not_speak_of_a_wait(t):
     text = 'cluster 3\nelect n1\nisolate n1\npropose n1 "add 1" as w\nelect n2\nheal\nconverge\n'
     path = t.write("a.scenario", text + "expect w ok\n")
     out = t.wavetank("replay", "--step", path, stdin="f\n" + "c\n" * 6).out
-    assert "  the reason goes back to E" in out and "wait goes" not in out, out
+    assert "  traced back to E" in out and "wait goes" not in out, out
 
 
 @pytest.mark.parametrize("size", SIZES)

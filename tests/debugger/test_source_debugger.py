@@ -142,7 +142,7 @@ def test_the_command_that_a_crash_report_offers_leads_to_the_crash(t):
     t.write("bad.c", text.replace(first, first + "if (head->to == 3) *(volatile int *)8 = 0;"))
     engine = compile_plugin(t.folder, "-g", adapter=t.path("bad.c"))
     done = t.wavetank("run", "--engine", engine, t.scenario("a.scenario", VOTE))
-    offer = re.search(r"debug it +wavetank (.*)", done.expect(1, not_out="replay to it").out)
+    offer = re.search(r"debug it +wavetank (.*)", done.expect(1, not_out="show the state").out)
     t.wavetank(*shlex.split(offer[1]), stdin="continue\n").expect(0, out=["n3 handles", "SIGSEGV"])
 
 
@@ -302,4 +302,4 @@ def test_each_obstacle_has_a_message_that_says_what_to_do(t, plugin):
 def test_an_engine_that_is_not_supported_gets_a_hint_and_no_offer(t, fields, hint):
     engine, name = greeting_only(t, **fields), t.scenario("a.scenario", VOTE)
     debug(t, engine, "", subject=name).expect(2, err=hint)
-    t.wavetank("run", "--engine", engine, name).expect(1, out="replay to it", not_out="--debug")
+    t.wavetank("run", "--engine", engine, name).expect(1, out="show the state", not_out="--debug")

@@ -55,7 +55,7 @@ def test_the_report_and_the_trace_are_those_of_wavetank_run(t: Case) -> None:
     [
         (ELECTS + "expect n1 term 7\n", "", "line 3: expected n1 term 7, found n1 term 1", True),
         (ELECTS + "expect n1 term 7\n", "unrepeatable", "What next", True),
-        (ELECTS + "crash n3\nrestart n3\n", "forgets", "is violated", True),
+        (ELECTS + "crash n3\nrestart n3\n", "forgets", " violated", True),
         (ELECTS, "crashes", "died in timer(): Aborted", True),
         (ELECTS + "expect n1 term 7\n", "varies", "not deterministic", False),
         (ELECTS, "varies", "not deterministic", False),

@@ -591,7 +591,7 @@ def test_a_crash_in_start_is_an_engine_failure(t):
     start = "    sim_outbox_start(&s->out, &s->config, disk);\n"
     engine = c_engine(t, (start, f"    if (disk->n)\n        abort();\n{start}"))
     t.wavetank("run", "--engine", engine, t.scenario("a.scenario", RESTART)).expect(
-        1, out=["died in start(): Aborted", "my_raft.c:"], not_out="is violated"
+        1, out=["died in start(): Aborted", "my_raft.c:"], not_out=" violated"
     )
 
 

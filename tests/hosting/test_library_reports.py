@@ -160,7 +160,7 @@ FORBIDDEN = [
         "assertion_fails",
         [on("n2", always("log has 2 ends", detail="3 > 2"))],
         [
-            'error: assertion is violated: "log has 2 ends"',
+            'error: Invariant \"assertion\" violated: "log has 2 ends"',
             'The assertion "log has 2 ends", in the library or its adapter, fails on n2',
             'the library or its adapter asserts "log has 2 ends"',
             "assertion (the library or its adapter)",

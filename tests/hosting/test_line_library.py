@@ -80,7 +80,7 @@ def test_run_reports_a_failure_as_for_a_program(t, fault, words):
     limit = ["--engine-timeout=3"] if fault == "hang" else []
     for engine, out in ((LIBRARY, "library"), (AS_PROGRAM, "program")):
         ran = call(t, "run", "--engine", engine, "--out", out, *limit, "a.scenario", fault=fault)
-        ran.expect(1, out=[words, "step to it"])
+        ran.expect(1, out=[words, "open the debugger"])
     assert traces(t, "library") == traces(t, "program")
 
 

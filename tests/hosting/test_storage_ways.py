@@ -76,7 +76,7 @@ def test_large_sparse_files_are_not_held_in_memory(t):
 @each_way(WRONG, "c go python")
 def test_a_wrong_way_loses_what_was_confirmed(t, engine, name):
     r = crash(t, engine, WRONG[name], 20, "on" if name == "folder_not_synced" else "off")
-    report = " ".join(r.expect(1, out="is violated").out.split())
+    report = " ".join(r.expect(1, out=" violated").out.split())
     assert "lost in the restart" in report, report
     assert ("had truncated the file" in report) == ("truncated" in name), report
     assert ("sync had failed" in report) == ("error" in name), report

@@ -114,7 +114,7 @@ def test_a_failed_bound_shows_a_request_that_has_its_value(t, bound, reason):
 @pytest.mark.parametrize("measure", ["outage", "slowest_write"])
 def test_the_offered_replay_of_a_bound_gives_its_reason(t, measure):
     out = t.wavetank("run", t.write("x.scenario", f"{STORY}expect {measure} at most 50ms\n")).out
-    command = re.search(r"replay to it .* (replay .*)", out)[1].split()
+    command = re.search(r"show the state .* (replay .*)", out)[1].split()
     t.wavetank(*command).expect(0, re.search(r"Why it failed\n(.+\n)+", out)[0])
 
 
@@ -159,8 +159,8 @@ def test_a_folders_table_has_each_named_load_and_names_a_violation(t, planted_bu
     t.write("table/unsafe.scenario", unsafe)
     t.write("table/wanted.scenario", unsafe + 'expect violation "Election Safety"\n')
     out = t.wavetank("run", "--measure", "--seeds", "1..3", "table").expect(1).out
-    assert re.search(r"^table/unsafe .* 3 of 3 failed .* Election Safety is violated$", out, re.M)
-    assert re.search(r"^table/wanted .* passed .* is violated, as expected$", out, re.M)
+    assert re.search(r"^table/unsafe .* 3 of 3 failed .* Election Safety is violated: .*$", out, re.M)
+    assert re.search(r"^table/wanted .* passed .* violated, as expected$", out, re.M)
     for load in ("near", "far"):
         figure, unit = re.search(rf"^  load {load} +\S+ +([\d.]+)(m?s) ", out, re.M).groups()
         worst = max(float(row["value"]) for row in values(t, "table/two", f"outage:{load}"))

@@ -57,7 +57,7 @@ def test_a_steady_reader_finds_an_unconfirmed_read(t):
     script = (f'cluster 3; elect n1; {LOAD}; load carol read "get" every 50ms; '
               "partition n1 | n2 n3; advance 600ms")
     run(t, script).expect(0)
-    run(t, f"bug read_unconfirmed; {script}").expect(1, out="is violated")
+    run(t, f"bug read_unconfirmed; {script}").expect(1, out=" violated")
 
 
 @pytest.mark.slow

@@ -94,7 +94,7 @@ REASONS = {
         "not a member, since `remove n3` (line 3)"),
     "a write of a leader that was replaced": (
         LED + 'isolate n1; propose n1 "add 1" as w; elect n2; heal; converge; expect w ok',
-        "`elect n2` (line 5)", "the obstacle then: n1 could not reach n2 and n3 (cut, line 3)."),
+        "`elect n2` (line 5)", "because n1 could not reach n2 and n3 (cut, line 3)."),
     "an entry that a restart has lost": (
         LED + "corrupt disk n2 entry 1; crash n2; restart n2; expect n2 last 1",
         "it had that index before its restart (line 5), which found damage (line 3)."),

@@ -144,13 +144,13 @@ def test_a_failed_request_is_not_blamed_on_a_later_fault(t, script):
     trace = Path(t.path("out/json/x.trace.jsonl"))
     last = json.loads(trace.read_text("utf-8").splitlines()[-2])["seq"]
     waits = t.wavetank("replay", str(trace), "--at", str(last)).out
-    assert "the obstacle then: n1 cannot reach n2 and n3 (cut, line 3)." in waits
+    assert "while it was open, n1 could not reach n2 and n3 (cut, line 3)." in waits
 
 
 def test_a_failed_request_is_not_blamed_on_a_disk_that_its_commit_did_not_wait_for(t):
     waits, _ = why(t, f"cluster 3; elect n1; hold disk n1; isolate n1; {LOST_WRITE}; elect n2; "
                       "heal; heartbeat n2; settle; expect n1 durable 2")  # fmt: skip
-    assert "the obstacle then: n1 cannot reach n2 and n3 (cut, line 4)." in waits
+    assert "while it was open, n1 could not reach n2 and n3 (cut, line 4)." in waits
 
 
 @pytest.mark.parametrize(

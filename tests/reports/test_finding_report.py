@@ -91,7 +91,7 @@ def test_it_has_all_that_a_maintainer_needs(t):
     check(re.search(r"^\*\*Harm:\*\* [^.\n]*two leaders[^.\n]*\.$", text, re.M | re.I), text)
     check("sequenceDiagram" in blocks(text, "mermaid")[0], text)
     check("…/engine.py:7 got ``` " in blocks(text, "text")[-1], text)
-    repeat_as_stranger(t, text, script).expect(1, out="is violated")
+    repeat_as_stranger(t, text, script).expect(1, out=" violated")
 
 
 @pytest.mark.slow

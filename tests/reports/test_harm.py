@@ -155,8 +155,9 @@ def test_different_states_of_etcd_are_named_by_their_commands(t):
     wanted = [
         '2@1 is "add 2" on n1 and "add 1" on n5.',
         "On n5, the acknowledged write \"add 2\" (2@1, request 'two') is lost.",
-        'After index 2, the state is "2" on n1 and "1" on n5.',
+        "A client's answer then depends on the node that it asks.",
     ]
+    check(all(x in report for x in ('n1\'s state is "2"', 'n5\'s state is "1"')), report)
     check(harm(report) == wanted and not re.search("[0-9a-f]{16}", report), report)
 
 
@@ -218,7 +219,7 @@ def refused(t, request, reply):
 def test_a_refused_append_shows_both_entries_and_the_fields_of_the_reply(t):
     report = refused(t, {"prev": "2@2"}, {"ok": "no", "match": 1, "retry_from": 2})
     wait = " ".join(paragraph(report))
-    check("reason unknown; prev 2@2 against 2@1 in its log" in wait, report)
+    check("unknown reason: the request followed 2@2, but the receiver had 2@1 there" in wait, report)
     check("match 1, retry_from 2" in wait and "not ok match 1 retry_from 2" in report, report)
     wait = " ".join(paragraph(refused(t, {"prev": "5@0"}, {"ok": "no", "match": 0})))
-    check("prev 5@0 against its last entry 2@1)" in wait, wait)
+    check("followed 5@0, but the receiver's log ended at 2@1" in wait, wait)

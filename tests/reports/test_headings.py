@@ -53,7 +53,9 @@ def test_the_snapshot_of_a_crashed_node_differs(t):
 
 def test_an_open_request_waits(t):
     script = 'elect n1; isolate n1; propose n1 "add 1" as p; settle until n1 state "1"'
-    assert explanation(t, script).startswith("Why it waits: Entry 2@1 is durable only on n1")
+    assert explanation(t, script).startswith(
+        "Why it waits: n2 and n3 do not hear n1 (cut, line 4). Entry 2@1 is durable only on n1"
+    )
 
 
 def test_a_state_waits_for_a_leader_while_an_entry_is_left(t):
@@ -72,21 +74,21 @@ def test_a_failed_write_names_its_storage_error(t):
     writes = 'propose n1 "add 1" as p; propose n1 "add 2"'
     script = f"elect n1; disk n1 error write; {writes}; await p ok within 1s"
     assert explanation(t, script, "--engine", python_engine("storage_engine", "skips")) == (
-        "Why it failed: Request 'p' to n1 returned 'disk_failed'. n1 had a storage error (line 4)."
+        "Why it failed: n1 had a storage error (line 4). Request 'p' to n1 returned 'disk_failed'."
     )
 
 
 @pytest.mark.parametrize(("script", "reason"), [
     ("elect n1; crash n2; await n2 candidate within 1s", "n2 is down (line 4)."),
     ("expect n2 vote n1", "n1 has not started an election. "
-         "No timer fires while time stands still; try `timeout n1` or `advance`."),
+         "No timer fires while time stands still."),
     ("timeout n1; expect n2 vote n1",
      "n1 campaigned in term 1 because of `timeout n1` (line 3). "
      "The RequestVote to n2 is in flight; try `settle`."),
     ("isolate n3; elect n1; advance 1s; expect n3 follower",
+     "n3 does not hear n1 (cut, line 3). "
      "n3 campaigned 4 times in a row, last in term 4 (at 1.08s) without hearing the leader n1: "
-     "the link from n1 to n3 was cut (line 3). n1 leads term 1. "
-     "n3 does not hear n1 (cut, line 3)."),
+     "the link from n1 to n3 was cut (line 3). n1 leads term 1."),
 ])  # fmt: skip
 def test_a_role_or_a_vote_waits(t, script, reason):
     heading = "Why it waits" if "await" in script else "Why it failed"
@@ -95,4 +97,4 @@ def test_a_role_or_a_vote_waits(t, script, reason):
 
 def test_any_other_wait_is_explained_by_the_cluster(t):
     script = 'elect n1; crash n2 n3; propose n1 "add 1"; await queue 9 within 1s'
-    assert explanation(t, script).startswith("Why it waits: Request 'add 1' waits on n1. Entry 2@1")
+    assert "(line 4). Request 'add 1' waits on n1. Entry 2@1" in explanation(t, script)

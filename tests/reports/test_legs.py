@@ -77,7 +77,7 @@ def test_a_sum_of_several_stretches_says_so(t):
 def test_campaigns_count_wherever_the_client_waits(t):
     """The campaigns of n3 go on for all 8 s, mostly while a write waits on n2."""
     told = reason(t, f"{START}; crash n1; pause n2; advance 8s; {BOUND}")
-    pattern = r"For 8s, no leader works.* are no majority; at least 3\d campaigns fail"
+    pattern = r"For 8s, no leader can commit.* are no majority; at least 3\d campaigns fail"
     assert re.search(pattern, told), told
 
 

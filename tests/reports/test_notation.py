@@ -32,7 +32,7 @@ def test_only_messages_have_a_number_sign(t):
         assert not re.findall(r".*#\d.*", re.sub(message, "", text))
     for text in (debugger, table):
         assert "request R1 to n1" in text and "disk submitted W3" in text
-    assert re.search(r"^  because of E\d+ ", debugger, re.M)
+    assert re.search(r"^  caused by E\d+ ", debugger, re.M)
 
 
 def test_a_report_for_a_tracker_says_where_the_signs_are_explained(t):

@@ -29,7 +29,7 @@ def story(t, script, *options):
     out = t.wavetank("replay", "--step", *options, path, stdin=keys).expect(0).out
     told = re.search(r"The outage\n((?:  .*\n)+)", out)[1]
     told = re.sub(r"\n {11}", "; ", told)  # the further clauses of a row
-    return told, re.findall(r"(?:because of|goes back to) E.* > (.*)", out)[-1]
+    return told, re.findall(r"(?:caused by|traced back to) E.* > (.*)", out)[-1]
 
 
 STORIES = {

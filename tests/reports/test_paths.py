@@ -85,7 +85,7 @@ def cited(text):
 
 # The script, the lines that its reason must cite and those that it must not, and its words.
 REASONS = {
-    "the pause has lost the write": (PAUSE_AND_CRASH, {6}, {4}, ["obstacle then: n1 is paused"]),
+    "the pause has lost the write": (PAUSE_AND_CRASH, {6}, {4}, ["n1 was paused (line 6)", "Earlier, request"]),
     "a disk that has the entry": (LATE_HOLD, {3}, {6}, ["100ms  the write waits on n1"]),
     "the ways to a dead leader are a part of the election": (
         FAR_CLIENT, {7}, set(), ["1.19s  no node leads: n1 crashed"]),
@@ -372,7 +372,8 @@ def test_a_reason_begins_with_the_node_that_is_furthest_behind(t, goal):
         "crash n3; advance 500ms; disk n3 slow 600ms; restart n3; advance 1s; "
         f"await {goal} within 500ms"
     )
-    first = reason(t, script).splitlines()[0]
+    fault, first = reason(t, script).splitlines()[:2]
+    assert fault == "  n3 has a slow disk (line 8)."
     assert re.match("  n3 has been sent .* a newer one replaces each before it is stored", first)
 
 
@@ -384,13 +385,15 @@ def test_a_report_accounts_for_a_voter_that_would_not_complete_the_quorum(t):
     t.wavetank("run", write(t, script)).expect(1, out=["n2 is down (line 4)", "(cut, line 3)"])
 
 
-def test_a_report_lists_the_legs_of_an_awaited_request(t):
+def test_the_debugger_lists_the_legs_that_a_reason_has_summed_up(t):
     script = (
         'cluster 3; option election_timeout 5s..6s; elect n1; pause n1; propose n1 "add 1" as w; '
         "advance 300ms; crash n2 n3; resume n1; await w ok within 500ms"
     )
     out = t.wavetank("run", write(t, script)).expect(1).out
-    assert re.search(r"The request\n.* 800ms.*\n +300ms .*line 4\)\n +500ms .*line 7\)\n", out)
+    assert "The request" not in out and "(line 4) has held this up for 300ms" in out
+    legs = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=":goto 54\n:why\n").out
+    assert re.search(r"The request\n.* 800ms.*\n +300ms .*line 4\)\n +500ms .*line 7\)\n", legs)
 
 
 def test_times_that_differ_do_not_look_equal(t):

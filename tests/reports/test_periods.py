@@ -136,7 +136,7 @@ def test_a_reason_is_about_its_period(t, name):
         (
             SLOW_NEWCOMER,
             "6).",
-            "6). n4 refused AppendEntries (its log lacks the previous entry).",
+            '6). n4 refused AppendEntries with the reason "its log lacks the previous entry".',
         ),
         (REMOVED_UNAWARE, "took", "takes"),
         (FAR_APART, "were already", "are already"),

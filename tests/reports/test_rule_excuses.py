@@ -73,7 +73,7 @@ def report(t, script, *options):
 
 def violation(t, script, *options):
     path = t.write("x.scenario", script.replace(";", "\n"))
-    return t.wavetank("run", "--verbose", *options, path).expect(1, out="is violated")
+    return t.wavetank("run", "--verbose", *options, path).expect(1, out=" violated")
 
 
 def engine(variants):

@@ -371,7 +371,7 @@ def test_the_report_has_the_same_reason(t, name):
 
 
 def test_what_only_reruns_know_follows_the_reason(t):
-    path = write(t, "cluster 3; elect n1; expect n3 follows n2")
+    path = write(t, "cluster 3; elect n1; propose n1 \"add 1\"; expect n3 last 2@2")
     t.wavetank("run", path).expect(1, out="neither `settle` nor more time was enough")
 
 
@@ -407,7 +407,7 @@ def test_c_visits_each_fault_of_the_reason():
 
 def test_c_passes_a_series_of_timers_in_one_step(t):
     out = debug(t, "cluster 3; isolate all; advance 3s", "g 2.9s\n" + "c\n" * 6)
-    assert re.search(r"the series goes back to E\d+ +[\d.]+ms +n\d +.*timer", out), out
+    assert re.search(r"traced back to E\d+ +[\d.]+ms +n\d +.*timer", out), out
 
 
 def test_the_table_of_nodes_shows_views_that_differ(t):

@@ -18,9 +18,9 @@ MARK = re.compile(
 PLANTED = {
     "applies_ahead": (58, "apply_needs_commit", "n1 applies entry 2"),
     "change_before_own_term": (172, "change_needs_own_term", "the change 2@1 of n1"),
-    "config_at_commit_only": (75, "newest_members_are_used", "that it reports (n1 n2 n3)"),
+    "config_at_commit_only": (75, "newest_members_are_used", "members (voters n1, n2 and n3)"),
     "config_survives_truncation": (108, "newest_members_are_used", "has no configuration"),
-    "joint_new_only": (174, "election_counts_voters", "n1 n2 n3 | n1 n4 n5"),
+    "joint_new_only": (174, "election_counts_voters", "and n3, new voters n1, n4 and n5"),
     "late_read_index": (106, "read_is_confirmed", "n2 serves the read R3 on a reply of n1"),
     "lease_ignores_drift": (123, "lease_ends_in_time", "150ms"),
     "lease_survives_transfer": (128, "lease_ends_in_time", "told n2 to take over"),
@@ -40,7 +40,7 @@ PLANTED = {
 # The same for stored findings, without the step.
 REAL = {
     "etcd/found/variants/demoted_leader_misleads_a_learner": ("read_is_confirmed", "n2 serves"),
-    "etcd/found/stale_lease": ("lease_ends_in_time", "that its adapter reports"),
+    "etcd/found/stale_lease": ("lease_ends_in_time", "according to its adapter"),
     "hashicorp/found/nonvoter_obeys_a_transfer": ("only_voters_campaign", "n2 campaigns"),
     "hashicorp/found/failed_change_is_used": ("newest_members_are_used", "fails to store"),
     "hashicorp/found/variants/failed_change_commits_alone": (

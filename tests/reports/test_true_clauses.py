@@ -17,7 +17,6 @@ STORIES = {
         "await w ok within 1s",
         [
             "'no_leader_yet', and is still being retried",
-            "has waited 1s",
             "at n1: still being retried",
         ],
         ["took", ": fails"],
@@ -30,7 +29,7 @@ STORIES = {
     ),
     "the summary also counts an open campaign that has no chance": (
         "cluster 3; preset elected n1; crash n3; remove n2 as r; await r ok within 1s",
-        ["at least 3 campaigns fail", "4 campaigns fail"],
+        ["4 campaigns fail"],
         [],
     ),
     "equal timeouts split every vote": (
@@ -194,7 +193,7 @@ def test_a_command_whose_message_is_lost_leads_to_the_line_that_lost_it(t):
     )
     seq = re.search(r"--at (\d+)", result.out)[1]
     steps = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", "--at", seq, stdin="c\nc\nq\n")
-    assert re.search(r"goes back to E\d+ .* partition n1 \| n2 n3", steps.out), steps.story()
+    assert re.search(r"traced back to E\d+ .* partition n1 \| n2 n3", steps.out), steps.story()
 
 
 @pytest.mark.slow

@@ -67,7 +67,7 @@ def test_an_acknowledgment_that_comes_after_the_refusal_is_late(t):
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize(("reason", "words"), [
-    ("it has shut down", "n1 ignores RequestVote (it has shut down)."),
+    ("it has shut down", "n1 ignores RequestVote with the reason \"it has shut down\"."),
     ("", "n1 has not answered RequestVote, and its log is ahead (2@1 against 1@1)."),
 ])
 def test_a_voter_that_sends_nothing_has_not_refused(t, reason, words):
@@ -258,7 +258,7 @@ def test_a_follower_that_accepts_only_heartbeats_under_changing_leaders(t):
     appends = {e["seq"] for e in events
                if e["kind"] == "deliver" and e["node"] == "n4" and e["id"] in sent}
     assert int(count) == sum(e["cause"] in appends and e.get("ok") == "no" for e in events)
-    assert "  n4 has to catch up" in text and not re.search(r"n[23].* to catch up", text)
+    assert "n4 has to catch up" in text and not re.search(r"n[23].* to catch up", text)
     assert text.count("n1 stepped down: gave up") == 1
 
 

@@ -247,7 +247,7 @@ def test_a_violation_is_stated_once_and_names_its_request(t):
             continue
         out = t.wavetank("run", t.write("x.scenario", text)).expect(1).out
         v = violation(t)
-        check(f"error: {v['invariant']} is violated\n" in out, out)
+        check(re.search(rf"error: .*{v['invariant']}.* violated: ", out), out)
         check([out.count(v[part]) for part in ("one", "other", "cite")] == [1, 1, 1], out)
         for name in re.findall(r"request '(\w+)'", v["one"] + v["other"]):
             check(f" as {name}" in text, out)
@@ -265,5 +265,5 @@ def test_a_report_fits_the_width_and_loses_no_word(t):
         out = run(t, script, *folder, env={"COLUMNS": str(columns)}).out
         check(max(map(len, out.splitlines())) <= columns, out)
         check(set(out.split("What next")[0].split()) == words, out)
-        command = re.search(r"replay to it +wavetank (.*)", out.replace("\\\n", ""))[1]
+        command = re.search(r"show the state +wavetank (.*)", out.replace("\\\n", ""))[1]
         t.wavetank(*shlex.split(command)).expect(0, out="Why it waits")

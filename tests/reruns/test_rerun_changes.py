@@ -100,7 +100,7 @@ def check_change(t: Case, texts: Texts, name: str, line: int, change: str) -> No
     t.write("changed/x.scenario", f"{text}\nadvance 1s\n")
     r = t.wavetank("run", "--no-trace", "--keep-going", *files.arguments, path)
     told = re.findall(r"but then (.*) is violated", change)
-    found = re.findall(r"error: (.*) is violated$", r.out, re.M)
+    found = re.findall(r'error: (?:Invariant ")?(.*?)"? (?:is )?violated: ', r.out)
     assert found == told, f"{change}\n{text}\n{r.story()}"
 
 

@@ -49,7 +49,7 @@ def test_a_legal_reaction_is_no_finding(t, variant):
 @pytest.mark.parametrize(
     ("variant", "said"),
     [
-        ("ignores", ["is violated", "storage error: write fails"]),
+        ("ignores", [" violated", "storage error: write fails"]),
         ("fragile", ["stale cache", "storage error: write fails"]),
         ("sulks", ["Why it waits", "has had a storage error (line"]),
     ],

@@ -78,7 +78,7 @@ def test_a_drop_reveals_a_bug(t):
     text = WRITE + "heartbeat n1\nsettle\nisolate n1\nelect n2\n"
     states(search(t, text, "--bug", "commit_regresses"))
     search(t, text, "--bug", "commit_regresses", "--drops", "1").expect(1)
-    commands = found(t, "is violated")
+    commands = found(t, " violated")
     check(sum(c.startswith("drop ") for c in commands) == 1, commands)
 
 

@@ -49,5 +49,5 @@ def play(t, steps, *options, **greeting):
     scenario = t.scenario("x.scenario", "\n".join([*lines, ""]))
     result = t.wavetank("run", "--engine", engine, *options, scenario)
     if result.code not in (2, 4):
-        t.wavetank("check", "out/json/x.trace.jsonl").expect(int("is violated" in result.out))
+        t.wavetank("check", "out/json/x.trace.jsonl").expect(int(" violated" in result.out))
     return result

@@ -84,7 +84,7 @@ def test_a_finding_of_a_search(t):
     for name in NAMES:
         search = ["--bug", "vote_twice", "--seeds", "1..20"]
         out = t.wavetank("fuzz", *search, "--found", name).expect(1).out
-        paste(t, re.search(r"wavetank run .*", out)[0]).expect(1, out="is violated")
+        paste(t, re.search(r"wavetank run .*", out)[0]).expect(1, out=" violated")
 
 
 @pytest.mark.slow

@@ -161,7 +161,7 @@ def test_a_misread_snapshot_is_not_blamed_on_the_adapter(t, builds):
     done = t.wavetank("run", *builds, "--report", "u.scenario").expect(
         1, out="equal state", not_out="adapter"
     )
-    replay = re.search(r"replay to it +wavetank (.*)", done.out)[1]
+    replay = re.search(r"show the state +wavetank (.*)", done.out)[1]
     assert "--against" in replay
     t.wavetank(*shlex.split(replay)).expect(0)
     report = t.read("out/report/u.md")

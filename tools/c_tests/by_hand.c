@@ -1,5 +1,6 @@
 /* by_hand.c - records and judges a cluster that a test drives itself (see wavetank_test.h). */
 #include "sim/base/memory.h"
+#include "sim/checker/rules.h"
 #include "tools/c_tests/inner.h"
 #include "traces/picture/words.h"
 
@@ -133,9 +134,8 @@ static void blame_engine(recording *r, scenario_outcome *out)
 
 static void blame_violation(recording *r, const sim_violation_info *v, scenario_outcome *out)
 {
-    sim_text text = sim_text_formatted("%s is violated", v->invariant);
-    if (v->assertion)
-        sim_text_format(&text, ": \"%s\"", v->assertion);
+    sim_text text = {0};
+    check_put_verdict(v->invariant, v->rule, v->assertion, &text);
     out->result = SCENARIO_VIOLATION;
     out->violated = v->invariant;
     out->where.text = out->headline = sim_arena_keep(&r->arena, &text);

@@ -118,7 +118,7 @@ const char *c_test_program(void)
 
 static void add_command(const char *what, const char *command, const char *word, sim_text *out)
 {
-    sim_text_format(out, "\n  %-13s ", what);
+    sim_text_format(out, "\n  %-18s ", what);
     sim_shell_word(c_test_program(), out);
     sim_text_format(out, " %s ", command);
     sim_shell_word(word, out);
@@ -131,12 +131,12 @@ void c_test_report(const run *ran, const char *trace_path, sim_text *out)
         return;
     const uint64_t seq = trace_replay_seq(ran->trace, run_failing_seq(ran));
     sim_text_put(out, "\nWhat next");
-    add_command("replay to it", "replay", trace_path, out);
+    add_command("show the state", "replay", trace_path, out);
     sim_text_format(out, " --at %" PRIu64, seq);
-    add_command("step to it", "replay --step", trace_path, out);
+    add_command("open the debugger", "replay --step", trace_path, out);
     sim_text_format(out, " --at %" PRIu64, seq);
     add_command("as a diagram", "render --text", trace_path, out);
     add_command("draw it", "render", trace_path, out);
-    add_command("the signs", "help", "notation", out);
+    add_command("notation", "help", "notation", out);
     sim_text_put(out, "\n\n");
 }

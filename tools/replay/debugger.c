@@ -224,7 +224,7 @@ static const struct key {
     {{KEY_PAGE_UP, 'u'}, "u  PgUp", "ten events back", .by = -10},
     {{KEY_HOME, '<'}, "<  Home", "the first event", .act = first},
     {{KEY_END, '>'}, ">  End", "the last event", .act = last},
-    {{'h', '?'}, "h  ?", "this help, and away with it", .act = show_help},
+    {{'h', '?'}, "h  ?", "show or hide help", .act = show_help},
     {{'q', KEY_CLOSED}, "q", "quit", .act = quit},
 };
 

@@ -4,10 +4,10 @@
 #include "traces/model/event_times.h"
 #include "traces/model/outages.h"
 #include "traces/reason.h"
+#include "traces/text/notation.h"
 
 #include <stdlib.h>
 
-#define OUTAGE_WORDS "the outage goes back to"
 
 struct debugger_outages {
     const trace *t;
@@ -16,7 +16,6 @@ struct debugger_outages {
     uint64_t
         start; /* the failure, the answer or the beginning of an outage that was last visited */
     trace_trail trail;
-    const char *words; /* for a step on it */
 };
 
 static void visit(debugger_outages *d, uint64_t seq)
@@ -41,10 +40,6 @@ static void visit(debugger_outages *d, uint64_t seq)
     if (trail.n) {
         d->trail = trail;
         d->start = seq;
-        d->words = !of_bound.n ? "the reason goes back to"
-                   : d->t->events[trail.at[0] - 1].kind == SIM_EVENT_TERM
-                       ? "the election goes back to"
-                       : OUTAGE_WORDS;
     }
 }
 
@@ -115,17 +110,28 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
         trace_why_outage(d->t, outage, &why);
         d->trail = why.trail;
         d->start = seq;
-        d->words = OUTAGE_WORDS;
     }
     const uint64_t own = first_of_series(d->t, e);
     uint64_t next = seq == d->start && d->trail.n ? d->trail.at[0] : own;
     for (uint32_t i = 0; i < d->trail.n; i++)
         if (d->trail.at[i] == seq)
             next = i + 1 < d->trail.n ? d->trail.at[i + 1] : own;
-    *words = next != own && !trace_is_failure(e)              ? d->words
-             : e->kind == SIM_EVENT_TIMER && next != e->cause ? "the series goes back to"
-                                                              : "because of";
+    /* An event on the way to a fault need not be a cause of this one. */
+    const bool is_detour = (next != own && !trace_is_failure(e)) ||
+                           (e->kind == SIM_EVENT_TIMER && next != e->cause);
+    *words = is_detour ? "traced back to" : "caused by";
     return next;
+}
+
+bool debugger_put_quorum(const trace_event *e, sim_text *out)
+{
+    uint32_t n;
+    const uint64_t *quorum = trace_causes(e, &n);
+    const char *what = e->kind == SIM_EVENT_ROLE ? "  votes received at " : "  copies confirmed at ";
+    for (uint32_t i = 0; i < n; i++)
+        sim_text_format(out, "%s" TRACE_PRI_EVENT, i ? sim_list_separator(i, n) : what,
+                        quorum[i]);
+    return n > 0;
 }
 
 static bool goes_on_at(const trace_outage *o, uint64_t seq)

@@ -164,11 +164,8 @@ static void add_cause(const debugger *s, sim_text *out)
                         plain(s));
     else
         add_event(s, seq, out);
-    uint32_t n;
-    const uint64_t *quorum = trace_causes(current(s), &n);
-    for (uint32_t i = 0; i < n; i++)
-        sim_text_format(out, "%s%s%s " TRACE_PRI_EVENT "%s", dim(s), i ? "" : "  its quorum",
-                        plain(s), quorum[i], i + 1 < n ? "" : "\n");
+    if (debugger_put_quorum(current(s), out))
+        sim_text_char(out, '\n');
 }
 
 /* The event, the line of the scenario that it belongs to, and what led to it. A violation's
@@ -185,8 +182,12 @@ static void add_current(const debugger *s, sim_text *out)
         const char *name = strstr(out->at + before, e->as->violation.invariant);
         out->len = name ? (size_t)(name - out->at) + strlen(e->as->violation.invariant)
                         : out->len - 1;
-        sim_text_format(out, "%s\n%s  1%s %s\n%s  2%s %s\n", plain(s), bold(s), plain(s),
-                        e->as->violation.one, bold(s), plain(s), e->as->violation.other);
+        sim_text_format(out, "%s\n", plain(s));
+        for (int fact = 0; fact < 2; fact++) {
+            sim_text_format(out, "%s  %d%s ", bold(s), fact + 1, plain(s));
+            trace_put_fact(s->trace, e, fact, out);
+            sim_text_char(out, '\n');
+        }
         trace_harm(s->trace, e, out);
     }
     trace_library_lines(e, "  ", TRACE_ALL_LINES, out);

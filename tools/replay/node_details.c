@@ -143,17 +143,20 @@ static void put_leader_contact(const details *x)
     }
 }
 
+/* "n1 has not heard from n2 in this term; heard from n3 4ms ago (E80)" */
 static void put_peer_contacts(const details *x)
 {
     const sim_set peers = peers_of(x);
-    sim_text_put(x->out, x->trace->imported ? "unknown" : peers ? "" : "it has no peers");
+    sim_text_put(x->out, x->trace->imported ? "contact: unknown" : peers ? "" : "has no peers");
     for (sim_id id = 0; !x->trace->imported && (id = sim_next(peers, id));) {
-        sim_text_format(x->out, "%s%s ", id == sim_next(peers, 0) ? "" : ", ",
-                        x->trace->names[id]);
-        if (x->contacts.peers[id].heard)
-            put_ago(x, "", x->contacts.peers[id].heard);
-        else
-            sim_text_put(x->out, x->trace->foreign ? "unknown" : "not in this term");
+        const trace_event *heard = x->contacts.peers[id].heard;
+        sim_text_format(x->out,
+                        heard               ? "%sheard from %s"
+                        : x->trace->foreign ? "%smay not have heard from %s"
+                                            : "%shas not heard from %s in this term",
+                        id == sim_next(peers, 0) ? "" : "; ", x->trace->names[id]);
+        if (heard)
+            put_ago(x, " ", heard);
     }
 }
 
@@ -291,7 +294,7 @@ void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *o
     if (all || which == DETAIL_TIMERS)
         put_timers(&x, samples_of(d, SAMPLE_DEADLINE));
     if (all || which == DETAIL_CONTACT) {
-        begin_line(&x, "contact");
+        sim_text_format(out, leads(&x) ? "%s " : "%s contact: ", x.trace->names[node]);
         (leads(&x) ? put_peer_contacts : put_leader_contact)(&x);
         sim_text_char(out, '\n');
     }

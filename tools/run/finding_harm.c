@@ -4,6 +4,7 @@
 #include "scenarios/search/circling.h"
 #include "scenarios/search/majority.h"
 #include "scenarios/search/probe_matcher.h"
+#include "sim/checker/rules.h"
 #include "tools/io/worker_pool.h"
 #include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
@@ -182,7 +183,7 @@ static void put_clauses(const finding_run *f, sim_text *out)
     if (f->failure && f->failure->kind == SIM_EVENT_VIOLATION) {
         trace_harm(f->ran->trace, f->failure, out);
         if (!out->len)
-            sim_text_format(out, "%s is violated", f->failure->as->violation.invariant);
+            check_put_violated(f->failure->as->violation.invariant, out);
     } else if (outcome->not_applicable) {
         sim_text_format(out, "unknown, because %s", outcome->where.text);
     } else if (outcome->engine_failed) {

@@ -50,7 +50,7 @@ void run_report_found(const run_settings *s, const load_name *name, sim_text *sc
     run_order_file(s->vary.found, name, &usual);
     if (files_are_same(usual.at, name->path.at)) {
         run_result_set(out, RUN_MISTAKES);
-        sim_text_put(&out->why, "a failing order would overwrite the scenario itself; choose "
+        sim_text_put(&out->why, "the failing run would overwrite the scenario itself; choose "
                                 "another folder with --found");
     } else if (files_write_finding(usual.at, script->at, NULL, &path, &error) &&
                load_name_of(&found, path.at, path.at, &error)) {

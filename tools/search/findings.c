@@ -368,6 +368,7 @@ int finding_write(finding *f, const char *folder, const char *remarks, const fil
     cause_record_write_grade(f->grade, &file);
     cause_record_write_guilty_rule(e->guilty.rule, &file);
     cause_record_write_rules(further_rules(f, e), &file);
+    sim_text_put(&file, "# This signature omits names and numbers.\n");
     cause_record_write(f->cause.at, &e->site, &file);
     files_error error;
     const bool written = files_write_finding(f->usual_path.at, file.at, kept, &f->path, &error);

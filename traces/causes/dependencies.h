@@ -51,6 +51,7 @@ typedef struct trace_mark {
     sim_id node;
     const trace_rule *rule;      /* NULL: it is not guilty */
     char deed[TRACE_DEED_BYTES]; /* how it breaks that rule; else "" */
+    char row[TRACE_DEED_BYTES];  /* the same, in the words of a summary */
 } trace_mark;
 
 enum { TRACE_LOSSES_MAX = 4, TRACE_UNRELATED = UINT8_MAX };
@@ -168,7 +169,9 @@ sim_set trace_quorum(const trace *t, const trace_event *e);
 void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out);
 /* "n1 loses 4@1 here: it installs a snapshot up to 3@1" */
 void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out);
-/* The same for a place away from the event: "n1 loses 4@1 at event 125: it installs …" */
+/* The same for a summary, whose words stay because users keep it as a golden file. */
+void trace_loss_row(const trace *t, const trace_loss *loss, sim_text *out);
+/* The sentence for a place away from the event: "n1 loses 4@1 at event 125: it installs …" */
 void trace_loss_account(const trace *t, const trace_loss *loss, sim_text *out);
 /* Appends each loss with its event, and for a failed line the writes that were given up. */
 void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour,

@@ -23,6 +23,7 @@ static void describe(const trace_dependencies *d, const trace_breach *b, trace_m
 {
     *mark = (trace_mark){.step = d->step[b->seq], .node = b->node, .rule = b->rule};
     (void)snprintf(mark->deed, sizeof mark->deed, "%s", b->deed);
+    (void)snprintf(mark->row, sizeof mark->row, "%s", b->row);
 }
 
 static void mark_guilty(trace_dependencies *d, const trace_breaches *all,

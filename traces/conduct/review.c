@@ -60,6 +60,17 @@ static bool is_excused_by_error(const server *s, conduct_rule rule, const trace_
     return is_omission && (step < error || step->cause == error->cause);
 }
 
+/* Users keep summaries as golden files, so a row keeps its own words for the members. */
+static const char *row_of(review *r, const char *deed)
+{
+    const char *at = r->members_in_deed ? strstr(deed, r->members_in_deed) : NULL;
+    if (!at)
+        return deed;
+    sim_text row = sim_text_formatted("%.*s%s%s", (int)(at - deed), deed, r->members_in_row,
+                                      at + strlen(r->members_in_deed));
+    return sim_arena_keep(&r->out->arena, &row);
+}
+
 trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                             const trace_event *step, const char *format, ...)
 {
@@ -78,6 +89,7 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                         .topic = trace_rules[rule].topic,
                         .whose = s->id,
                         .index_max = UINT64_MAX};
+    b->row = row_of(r, b->deed);
     find_terms(r, s, step, b);
     return b;
 }
@@ -158,13 +170,38 @@ const char *review_names(review *r, sim_set set)
     return sim_arena_keep(&r->out->arena, &names);
 }
 
+static void put_group(review *r, const char *noun, sim_set nodes, sim_text *out)
+{
+    if (nodes)
+        sim_text_format(out, "%s%s%s %s", out->at[out->len - 1] == '(' ? "" : ", ", noun,
+                        sim_plural(sim_count(nodes)), review_names(r, nodes));
+}
+
+static const char *membership_words(review *r, const char *plain, const char *in_row,
+                                    const sim_membership *members)
+{
+    sim_text text = sim_text_formatted("%s (", plain);
+    put_group(r, "old voter", members->outgoing, &text);
+    put_group(r, members->outgoing ? "new voter" : "voter", members->voters, &text);
+    put_group(r, "learner", members->learners, &text);
+    sim_text_format(&text, "%s%s)", sim_members_of(members) ? "" : "none",
+                    r->is_hosted ? ", according to its adapter" : "");
+    sim_text row = sim_text_formatted("%sthe members that %s reports (", in_row,
+                                      r->is_hosted ? "its adapter" : "it");
+    sim_membership_put(members, r->t->names, &row);
+    sim_text_char(&row, ')');
+    r->members_in_row = sim_arena_keep(&r->out->arena, &row);
+    return r->members_in_deed = sim_arena_keep(&r->out->arena, &text);
+}
+
 const char *review_members(review *r, const sim_membership *members)
 {
-    sim_text text = sim_text_formatted("the members that %s reports (",
-                                       r->is_hosted ? "its adapter" : "it");
-    sim_membership_put(members, r->t->names, &text);
-    sim_text_char(&text, ')');
-    return sim_arena_keep(&r->out->arena, &text);
+    return membership_words(r, "its members", "", members);
+}
+
+const char *review_new_members(review *r, const sim_membership *members)
+{
+    return membership_words(r, "the membership", "to ", members);
 }
 
 const char *review_duration(review *r, sim_us us)

@@ -192,6 +192,7 @@ typedef struct review {
     bool changes_members; /* some server has had a membership entry */
     bool is_hosted;       /* an adapter makes its reports */
     bool has_passed;      /* see trace_breaches_find_in_passed() */
+    const char *members_in_deed, *members_in_row; /* of the latest review_members(), or NULL */
 
     /* If the last event is a violation.  Otherwise these are NULL and RULE_COUNT. */
     const trace_event *violation;
@@ -229,7 +230,9 @@ bool review_term_at(const review *r, sim_id id, uint64_t index, uint64_t *term);
 bool review_write_completes(const review *r, server *s, const trace_event *now);
 /* "n1", "n1 and n2", "n1, n2 and n3".  Valid as long as the breaches. */
 const char *review_names(review *r, sim_set set);
-/* "the members that its adapter reports (n1 n2)" */
+/* "the membership (voter n1, learner n2)", for what a node changes. */
+const char *review_new_members(review *r, const sim_membership *members);
+/* "its members (voters n1 and n2)" */
 const char *review_members(review *r, const sim_membership *members);
 const char *review_duration(review *r, sim_us us);
 

@@ -473,7 +473,7 @@ static const char *find_reason(const trace *t, const trace_dependencies *d, sim_
     const trace_event *failure = d->failure ? &t->events[d->failure - 1] : NULL;
     if (failure && failure->kind == SIM_EVENT_VIOLATION) {
         for (int fact = 0; fact < 2; fact++)
-            sim_text_format(lines, "%s\n", trace_violation_words(failure, fact, arena));
+            sim_text_format(lines, "%s\n", trace_fact_words(t, failure, fact, arena));
         return words_join(arena, "Violated: ", failure->as->violation.invariant, NULL);
     }
     trace_waiting why;

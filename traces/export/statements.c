@@ -11,6 +11,7 @@
 #include "traces/picture/sheet.h"
 #include "traces/picture/site_words.h"
 #include "traces/picture/summary.h"
+#include "traces/text/harm.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -349,7 +350,7 @@ static const trace_event *find_fact(excerpt *s, const moment *m, const char **wo
         const uint64_t seq = e->kind == SIM_EVENT_VIOLATION ? trace_violation_seq(e, fact) : 0;
         moment *own = seq ? moments_of(&s->index, seq) : NULL;
         if (own && moment_shown_in(own) == m) {
-            *words = trace_violation_words(e, fact, &s->arena);
+            *words = trace_fact_words(s->t, e, fact, &s->arena);
             return &s->t->events[seq - 1];
         }
     }

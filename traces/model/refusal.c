@@ -8,27 +8,28 @@
 #include <assert.h>
 #include <inttypes.h>
 
-static void put_log_at(const trace_model *model, sim_id node, uint64_t index, sim_text *out)
+/* The consistency check of an append (thesis 3.5).  True: it fails. */
+static bool put_previous(const trace_model *model, sim_id node, sim_entry_id prev, sim_text *out)
 {
     const trace_node *receiver = trace_model_node(model, node);
+    const bool has_it = prev.index <= receiver->last.index && trace_has_entry(model, node, prev);
     uint64_t term;
-    if (trace_model_entry(model, node - 1U, index, &term, NULL))
-        sim_text_format(out, "%s in its log", trace_entry((sim_entry_id){index, term}).text);
-    else if (index && index <= receiver->snapshot.index)
-        sim_text_format(out, "its snapshot up to %s", trace_entry(receiver->snapshot).text);
+    sim_text_format(out, "the request followed %s, ", trace_entry(prev).text);
+    if (prev.index > receiver->last.index)
+        sim_text_format(out, "but the receiver's log ended at %s",
+                        trace_entry(receiver->last).text);
+    else if (!trace_model_entry(model, node - 1U, prev.index, &term, NULL) && prev.index)
+        sim_text_format(out, "and the receiver's snapshot ended at %s",
+                        trace_entry(receiver->snapshot).text);
+    else if (prev.index && term != prev.term)
+        sim_text_format(out, "but the receiver had %s there",
+                        trace_entry((sim_entry_id){prev.index, term}).text);
     else
-        sim_text_format(out, "its last entry %s", trace_entry(receiver->last).text);
+        sim_text_put(out, "which the receiver had");
+    return !has_it;
 }
 
-/* The consistency check of an append (thesis 3.5). */
-static const char *mismatch_of(const trace_model *model, sim_id node, sim_entry_id prev)
-{
-    if (prev.index > trace_model_node(model, node)->last.index)
-        return "missing entry";
-    return trace_has_entry(model, node, prev) ? NULL : "conflicting entry";
-}
-
-const char *trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out)
+bool trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out)
 {
     assert(delivery->kind == SIM_EVENT_DELIVER);
     const trace_envelope *m = trace_envelope_of(delivery);
@@ -37,22 +38,22 @@ const char *trace_refusal_compared(const trace *t, const trace_event *delivery, 
     trace_model *model = trace_model_new(t);
     trace_model_seek(model, delivery->seq - 1);
     const trace_node *receiver = trace_model_node(model, m->head.to);
-    const sim_entry_id id = is_append ? f.prev : f.last;
-    const char *reason = NULL;
+    const bool knows_log = !(receiver->unknown & SIM_STATE_LAST) && !t->imported;
+    bool is_justified = false;
     if (!m->term_unknown && !(receiver->unknown & SIM_STATE_TERM) &&
         m->head.term < receiver->term) {
-        sim_text_format(out, "term %" PRIu64 " against its term %" PRIu64, m->head.term,
-                        receiver->term);
-        reason = is_append ? "outdated term" : NULL;
-    } else if ((is_append ? f.has_prev : f.has_last) && !(receiver->unknown & SIM_STATE_LAST) &&
-               !t->imported) {
-        sim_text_format(out, "%s %s against ", is_append ? "prev" : "last",
-                        trace_entry(id).text);
-        put_log_at(model, m->head.to, is_append ? id.index : 0, out);
-        reason = is_append && !t->foreign ? mismatch_of(model, m->head.to, id) : NULL;
+        sim_text_format(out,
+                        "the request had term %" PRIu64 ", but the receiver was in term %" PRIu64,
+                        m->head.term, receiver->term);
+        is_justified = is_append;
+    } else if (is_append && f.has_prev && knows_log) {
+        is_justified = put_previous(model, m->head.to, f.prev, out) && !t->foreign;
+    } else if (!is_append && f.has_last && knows_log) {
+        sim_text_format(out, "the request named %s, and the receiver's log ended at %s",
+                        trace_entry(f.last).text, trace_entry(receiver->last).text);
     }
     trace_model_free(model);
-    return reason;
+    return is_justified;
 }
 
 bool trace_field_is_shown(const trace_envelope *message, const trace_value *field)

@@ -5,11 +5,10 @@
 #define TRACES_MODEL_REFUSAL_H
 #include "traces/trace.h"
 
-/* Appends "prev 5@2 against 5@1 in its log", or "term 2 against its term 3": the request's
- * value, then the receiver's before the delivery.  Appends nothing if either is unknown.
- * Returns the reason if Raft demands the refusal of this append, such as "conflicting entry",
- * or else NULL. */
-const char *trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out);
+/* Appends "the request followed 5@2, but the receiver had 5@1 there": the request's value, then
+ * the receiver's before the delivery.  Appends nothing if either is unknown.  Returns whether
+ * Raft demands the refusal of this append. */
+bool trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out);
 /* Appends "conflict 4@1, hint 3": the reply's fields, other than its answer, that say
  * something. */
 void trace_refusal_fields(const trace_event *reply, sim_text *out);

@@ -350,9 +350,8 @@ bool trace_violation_is_indirect(const trace_event *violation)
                                     strstr(as->violation.other, TRACE_INDIRECT);
 }
 
-const char *trace_violation_words(const trace_event *violation, int fact, sim_arena *arena)
+const char *trace_without_event(const char *text, sim_arena *arena)
 {
-    const char *text = fact ? violation->as->violation.other : violation->as->violation.one;
     const char *event = NULL;
     for (const char *at = text; (at = strstr(at, " (event ")); at++)
         event = at;

@@ -133,8 +133,8 @@ bool trace_compared_numbers(const trace_event *e, const char *phrase, uint64_t *
 /* fact: 0 or 1.  The log index that it is about, or 0. */
 uint64_t trace_violation_index(const trace_event *violation, int fact);
 bool trace_violation_is_indirect(const trace_event *violation);
-/* The sentence of that fact, without the number of its event. */
-const char *trace_violation_words(const trace_event *violation, int fact, sim_arena *arena);
+/* The sentence of a fact, without the number of its event. */
+const char *trace_without_event(const char *text, sim_arena *arena);
 
 /* ---- what every trace has only as text ---- */
 

@@ -5,6 +5,7 @@
 #include "traces/picture/routine.h"
 #include "traces/picture/site_words.h"
 #include "traces/text/crash_output.h"
+#include "traces/text/harm.h"
 
 /* ---- operations of clients ---- */
 
@@ -77,7 +78,7 @@ static const char *with_section(excerpt *s, const char *words, uint64_t seq)
 
 static const char *fact_words(excerpt *s, const trace_event *e, int fact)
 {
-    return with_section(s, trace_violation_words(e, fact, &s->arena),
+    return with_section(s, trace_fact_words(s->t, e, fact, &s->arena),
                         fact ? e->as->violation.other_seq : e->as->violation.one_seq);
 }
 

@@ -1,6 +1,7 @@
 /* causes.c - the losses and the steps that a failure depends on, as text (see dependencies.h).
  */
 #include "sim/base/memory.h"
+#include "sim/base/word_matching.h"
 #include "traces/causes/dependencies.h"
 #include "traces/faults.h"
 #include "traces/model/phrases.h"
@@ -126,14 +127,43 @@ static void put_cause(const trace *t, const trace_loss *loss, sim_text *out)
     }
 }
 
-void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
+/* "the crash loses n1's unsynced entry 2@1".  False: it is another kind of loss. */
+static bool put_unsynced(const trace *t, const trace_loss *loss, bool is_beside, sim_text *out)
+{
+    const trace_event *e = &t->events[loss->seq - 1];
+    if (loss->cause != TRACE_LOSS_CRASH || e->kind == SIM_EVENT_RESTART)
+        return false;
+    sim_text_put(out, "the crash");
+    if (!is_beside)
+        sim_text_format(out, " at event %" PRIu64, loss->seq);
+    put_line_number(e, out);
+    sim_text_format(out, " loses %s's unsynced ", t->names[loss->node]);
+    sim_text lost = {0};
+    put_lost(t, loss, &lost);
+    const char *words = lost.at;
+    if (!sim_skip(&words, "its ") && loss->first.term)
+        sim_text_put(out, loss->first.index == loss->last.index ? "entry " : "entries ");
+    sim_text_put(out, words);
+    sim_text_free(&lost);
+    return true;
+}
+
+void trace_loss_row(const trace *t, const trace_loss *loss, sim_text *out)
 {
     put_label(t, loss, true, out);
     put_cause(t, loss, out);
 }
 
+void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
+{
+    if (!put_unsynced(t, loss, true, out))
+        trace_loss_row(t, loss, out);
+}
+
 void trace_loss_account(const trace *t, const trace_loss *loss, sim_text *out)
 {
+    if (put_unsynced(t, loss, false, out))
+        return;
     put_label(t, loss, false, out);
     put_cause(t, loss, out);
 }

@@ -18,6 +18,7 @@ typedef struct harm {
     const trace_event *violation;
     uint64_t index[2]; /* of each fact */
     sim_text *out;
+    bool follows_facts; /* which have said the states */
 } harm;
 
 static sim_id node_of(const harm *x, int fact)
@@ -282,17 +283,17 @@ static void compare_states(harm *x)
     sim_text quoted[2] = {{0}, {0}};
     const bool known[2] = {rebuild_state(x, 0, &states[0]), rebuild_state(x, 1, &states[1])};
     entry_words_contrast(states, quoted);
-    if (known[0] && known[1])
+    if (known[0] && known[1] && !x->follows_facts)
         sim_text_format(x->out,
                         "After index %" PRIu64 ", the state is %s on %s and %s on %s.\n",
                         x->index[0], quoted[0].at, names[0], quoted[1].at, names[1]);
-    else if (known[0] || known[1])
+    else if (known[0] != known[1] && !x->follows_facts)
         sim_text_format(x->out,
                         "The commands up to index %" PRIu64
                         " give the state %s, as on %s. %s has another, which the trace does "
                         "not show.\n",
                         x->index[0], quoted[known[1]].at, names[known[1]], names[known[0]]);
-    else if (!commands_differ)
+    else if (!known[0] && !known[1] && !commands_differ)
         sim_text_put(x->out, "The trace shows no command that differs between the two, and "
                              "their states are unknown.\n");
     for (int fact = 0; fact < 2; fact++) {
@@ -527,7 +528,8 @@ static void describe(const trace *t, const trace_event *violation, sim_text *out
     harm x = {
         .violation = violation,
         .index = {trace_violation_index(violation, 0), trace_violation_index(violation, 1)},
-        .out = out};
+        .out = out,
+        .follows_facts = recovery && recovery != out};
     history_read(&x.history, t, violation);
     if (!recovery && !names_entries(check_rules[rule].harm))
         put_recovered_losses(&x);
@@ -539,6 +541,51 @@ static void describe(const trace *t, const trace_event *violation, sim_text *out
     if (advice)
         recovery_advice(&x.history, violation, advice);
     history_free(&x.history);
+}
+
+/* The checker compares only hashes, so its words name no state. */
+static bool put_state_fact(const trace *t, const trace_event *violation, int fact, sim_text *out)
+{
+    harm x = {
+        .violation = violation,
+        .index = {trace_violation_index(violation, 0), trace_violation_index(violation, 1)}};
+    history_read(&x.history, t, violation);
+    const bool is_told = node_of(&x, 0) && node_of(&x, 1) && x.index[0] == x.index[1];
+    sim_text states[2] = {{0}, {0}};
+    sim_text quoted[2] = {{0}, {0}};
+    if (is_told) {
+        const bool known[2] = {rebuild_state(&x, 0, &states[0]),
+                               rebuild_state(&x, 1, &states[1])};
+        entry_words_contrast(states, quoted);
+        sim_text_format(out, "after index %" PRIu64 ", %s's state is ", x.index[0],
+                        name_of(&x, node_of(&x, fact)));
+        if (known[fact])
+            sim_text_put(out, quoted[fact].at);
+        else
+            sim_text_put(out, fact || known[1] ? "a different one, which the trace does not show"
+                                               : "one that the trace does not show");
+        sim_text_format(out, " (event %" PRIu64 ")", x.history.facts[fact]->seq);
+    }
+    for (int i = 0; i < 2; i++) {
+        sim_text_free(&states[i]);
+        sim_text_free(&quoted[i]);
+    }
+    history_free(&x.history);
+    return is_told;
+}
+
+void trace_put_fact(const trace *t, const trace_event *violation, int fact, sim_text *out)
+{
+    if (rule_of(violation) != RULE_states_differ || !put_state_fact(t, violation, fact, out))
+        sim_text_put(out, fact ? violation->as->violation.other : violation->as->violation.one);
+}
+
+const char *trace_fact_words(const trace *t, const trace_event *violation, int fact,
+                             sim_arena *arena)
+{
+    sim_text text = {0};
+    trace_put_fact(t, violation, fact, &text);
+    return trace_without_event(sim_arena_keep(arena, &text), arena);
 }
 
 void trace_harm(const trace *t, const trace_event *violation, sim_text *out)

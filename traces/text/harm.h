@@ -11,6 +11,12 @@
 #define TRACES_TEXT_HARM_H
 #include "traces/trace.h"
 
+/* One of the two facts, as the trace has it.  But two states that differ are shown. */
+void trace_put_fact(const trace *t, const trace_event *violation, int fact, sim_text *out);
+/* The same without its "(event 17)". */
+const char *trace_fact_words(const trace *t, const trace_event *violation, int fact,
+                             sim_arena *arena);
+
 /* Appends one sentence per line, and then what an operator's recoveries have cost.  A violation
  * without a known rule may have none. */
 void trace_harm(const trace *t, const trace_event *violation, sim_text *out);

@@ -248,15 +248,57 @@ static void explain_match(inquiry *q, const goal *g)
         wait_for_calls(q, g->id, sim_one(g->named));
 }
 
+/* Whether a sentence shows the line, or will when the obstacles are said. */
+static bool is_named(const inquiry *q, uint32_t line)
+{
+    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
+        if (trace_fault_origin(&d->leg.fault)->line == line)
+            return true;
+    return wait_has_cited_line(q, line);
+}
+
+/* The first fault that kept the request waiting until it had to fail, or "". */
+static const char *past_obstacle(inquiry *q, wait_request r)
+{
+    trace_path path;
+    trace_path_of_request(q->model, r.attempt, r.response->seq, &path);
+    /* A leader that has been replaced may learn it much later, and the faults of that time are
+     * not the reason. */
+    const trace_event *replaced = r.response;
+    const trace_office *before = trace_latest_office(q->account);
+    for (; before && before->began > r.attempt; before = before->previous)
+        replaced = before->began < replaced ? before->began : replaced;
+    if (before && before->leader != r.attempt->node_id && wait_elected(q, r.attempt->node_id))
+        for (replaced = r.attempt; replaced < r.response &&
+                                   replaced->kind != SIM_EVENT_COMMAND &&
+                                   replaced->at_us == r.attempt->at_us;)
+            replaced++;
+    wait_row row;
+    const char *text = "";
+    wait_row_of_obstacle(&path, replaced, &row);
+    for (uint32_t i = 0; i < row.clauses_n; i++)
+        if (row.clauses[i].leg->fault.set &&
+            !is_named(q, trace_fault_origin(&row.clauses[i].leg->fault)->line))
+            text = wait_join(q, text, "; ", wait_clause_words(q, &row.clauses[i]));
+    trace_path_free(&path);
+    return *text ? wait_in_past(q, text) : "";
+}
+
+const char *wait_past_obstacle(inquiry *q, wait_request r)
+{
+    const char *text = past_obstacle(q, r);
+    return *text ? wait_format(q, "; while it was open, %s", text) : "";
+}
+
 /* The faults that have kept a request from its success may have ended before its answer. */
 static void explain_outcome(inquiry *q, wait_request request)
 {
     wait_for_request(q, request);
     const bool has_waited =
         request.response && (request.index || request.attempt->as->request.linearizable);
-    const char *then = has_waited && !q->blocked ? wait_past_obstacle(q, request) : "";
+    const char *then = has_waited && !q->blocked ? past_obstacle(q, request) : "";
     if (*then)
-        wait_say(q, WAIT_DETAIL, "%s could not %s%s", request.attempt->node,
+        wait_say(q, WAIT_DETAIL, "%s could not %s, because %s", request.attempt->node,
                  request.index ? "commit its entry" : "confirm the read", then);
 }
 
@@ -432,32 +474,6 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits,
     return false;
 }
 
-const char *wait_past_obstacle(inquiry *q, wait_request r)
-{
-    trace_path path;
-    trace_path_of_request(q->model, r.attempt, r.response->seq, &path);
-    /* A leader that has been replaced may learn it much later, and the faults of that time are
-     * not the reason. */
-    const trace_event *replaced = r.response;
-    const trace_office *before = trace_latest_office(q->account);
-    for (; before && before->began > r.attempt; before = before->previous)
-        replaced = before->began < replaced ? before->began : replaced;
-    if (before && before->leader != r.attempt->node_id && wait_elected(q, r.attempt->node_id))
-        for (replaced = r.attempt; replaced < r.response &&
-                                   replaced->kind != SIM_EVENT_COMMAND &&
-                                   replaced->at_us == r.attempt->at_us;)
-            replaced++;
-    wait_row row;
-    const char *text = "";
-    wait_row_of_obstacle(&path, replaced, &row);
-    for (uint32_t i = 0; i < row.clauses_n; i++)
-        if (row.clauses[i].leg->fault.set)
-            text = wait_format(q, "%s%s%s", text, *text ? "; " : "; the obstacle then: ",
-                               wait_clause_words(q, &row.clauses[i]));
-    trace_path_free(&path);
-    return text;
-}
-
 static void say_failed_request(inquiry *q)
 {
     const wait_request r = wait_failed_request(q);
@@ -491,12 +507,13 @@ static bool conclude(inquiry *q, bool waits, bool certain, trace_waiting *out)
     if (waits && !q->t->imported) {
         wait_say_misunderstandings(q);
         wait_say_whole_wait(q);
-        say_failed_request(q);
     }
     const bool has_cause = q->explained || q->named;
     if (waits) {
         wait_say_obstacles(q);
         wait_say_non_voters(q);
+        if (!q->t->imported)
+            say_failed_request(q);
         /* Without any other sentence, differences.c takes over. */
         if (q->sentences_n)
             wait_say_scripted_faults(q, q->is_about_election || !certain);

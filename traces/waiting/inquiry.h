@@ -98,11 +98,11 @@ typedef struct wait_counts {
 } wait_counts;
 
 typedef enum wait_rank { /* in the order of the text */
+                         WAIT_OBSTACLE,
                          WAIT_SUBJECT,
                          WAIT_OMISSION, /* a server has not done what was its turn; it stands
                                            with the subjects, and the search for faults goes on
                                          */
-                         WAIT_OBSTACLE,
                          WAIT_SCRIPTED, /* what a line has done, which may not be the cause */
                          WAIT_DETAIL,
                          WAIT_SYMPTOM, /* a detail of the last messages, which a counted
@@ -159,6 +159,7 @@ typedef struct inquiry {
     bool has_stopped_thread; /* one has been named */
     bool has_delayed_change; /* the same */
     bool advises_wait;
+    const trace_waiting *reason; /* that stands above this paragraph, or NULL */
     bool blocked; /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
@@ -265,8 +266,8 @@ wait_request wait_find_request(const inquiry *q, const char *name);
 
 /* ---- awaited.c ---- */
 
-/* "; the obstacle then: " and the first fault that kept the request waiting until it had to
- * fail; or "". */
+/* "; while it was open, " and the first fault that kept the request waiting, which need not be
+ * why it failed.  "": there is none, or it has been named. */
 const char *wait_past_obstacle(inquiry *q, wait_request r);
 /* Whether a condition with this subject is about a role, a term or a leader. */
 bool wait_is_about_election(trace_subject subject);
@@ -603,6 +604,12 @@ const char *wait_line(inquiry *q, uint32_t line); /* cites it: "line 5" */
 /* Whether a sentence shows the reader this line of the scenario. */
 bool wait_shows_line(const trace_waiting_line *sentences, uint32_t n, uint64_t line);
 bool wait_has_cited_line(const inquiry *q, uint32_t line);
+bool wait_reason_shows(const inquiry *q, uint64_t line);
+/* Whether the sentence shows a line that the reason does not. */
+bool wait_has_news(const inquiry *q, const trace_waiting_line *sentence);
+/* For a sentence that would suggest `settle`, a timer or more time.  False: reruns have tried
+ * that in vain. */
+bool wait_may_advise_wait(inquiry *q);
 /* Cites it: "`crash n1` (line 5)". */
 const char *wait_command_words(inquiry *q, const trace_event *command);
 const char *wait_number(inquiry *q, uint64_t n);                    /* "1,200" */

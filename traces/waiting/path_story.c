@@ -266,11 +266,14 @@ static void say_no_successor(const teller *s)
     const char *text = s->elections.us > election_timeout(q) && !s->rows.is_refused_anyway
                            ? campaign_words(s)
                            : "";
-    if (!*text)
+    /* Below a reason, the elections are news only if a further line has held them up. */
+    if (!*text || (q->reason && !wait_has_news(q, &q->draft))) {
+        wait_drop_citations(q);
         return;
+    }
     wait_cover(q, s->elections.first_us, s->elections.last_us);
     const trace_waiting_line cited = q->draft;
-    wait_say(q, WAIT_DETAIL, "for %s, no leader works, and no other node takes over",
+    wait_say(q, WAIT_DETAIL, "for %s, no leader can commit, and no other node takes over",
              wait_time(q, s->elections.us));
     q->draft = cited;
     wait_say_row(q, UINT64_MAX, text);
@@ -342,6 +345,8 @@ static const char *clauses_of(const teller *s, const wait_row *row)
         const bool is_behind =
             behind && !c->leg->fault.set && c->nodes == sim_one(behind->voter);
         if (!is_worth_telling(row, c) || is_behind ||
+            (c->leg->fault.set &&
+             wait_reason_shows(q, trace_fault_origin(&c->leg->fault)->line)) ||
             (row->is_again && is_told_before(s, row, c)))
             continue;
         const bool is_brief = c->leg->fault.set && c->us * 3 < row->us * 2;
@@ -628,7 +633,7 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
     wait_drop_citations(q);
     trace_sum_elections_of(q->account, path, &s.elections);
     const wait_row *electing = electing_row(&s);
-    const bool is_main = s.elections.failed > 1 &&
+    const bool is_main = s.elections.failed > 1 && !q->reason &&
                          (s.elections.us - s.elections.minority_us) * 3 >= s.rows.us * 2;
     if (!electing && is_main)
         say_no_successor(&s);

@@ -149,7 +149,7 @@ static clause has_newer_log(inquiry *q, const trace_call *call)
                          : wait_format(q, "has not answered %s, and its log is", m->type),
         call->reply.send ? "refuse, because their logs are"
                          : wait_format(q, "have not answered %s, and their logs are", m->type),
-        wait_format(q, " ahead (%s against %s%s)", wait_entry(q, call->voter.last),
+        wait_format(q, " ahead (%s against %s)%s", wait_entry(q, call->voter.last),
                     trace_entry(last).text, reply_fields(q, call)));
 }
 
@@ -180,35 +180,38 @@ static clause has_voted(inquiry *q, const trace_call *call)
     return verbs(q, had, had, wait_name(q, call->voter.vote));
 }
 
+/* The built-in Raft's words, in which "this node" is the sender. */
+#define BEING_REMOVED "this node is being removed, it need not be heard"
+
 /* No rule of elections explains it, so the engine's reason is quoted, if it gives one. */
 static clause other_refusal(inquiry *q, const trace_call *call)
 {
     const trace_envelope *m = trace_envelope_of(call->request.send);
     const char *why = trace_call_reason(call);
-    const char *rule = NULL;
-    sim_text compared = {0}; /* such as "prev 5@2 against 5@1 in its log" */
-    if (!call->is_reply_unpaired && trace_message_arrived(call->request))
-        rule = trace_refusal_compared(q->t, call->request.end, &compared);
-    const char *values = compared.len ? wait_format(q, "; %s", compared.at) : "";
-    sim_text_free(&compared);
-    const bool is_stale = !m->term_unknown && m->head.term < call->voter.term;
-    if (!call->reply.send && why)
-        return verbs(q, "ignores", "ignore",
-                     wait_format(q, " %s (%s%s)", m->type, why,
-                                 is_stale || !call->campaign ? values : ""));
-    if (!call->reply.send)
+    if (!call->reply.send && !why)
         return verbs(q, "has not answered ", "have not answered ",
                      wait_format(q, "%s%s", m->type,
                                  wait_option(q, TRACE_OPTION_disk_latency,
                                              is_storing(q, call) ? sim_one(m->head.to) : 0)));
-    if (!why && !rule && call->voter.leader && !call->is_reply_unpaired)
-        values = wait_format(q, "; %s was the known leader", wait_name(q, call->voter.leader));
-    const char *rest = wait_format(q, " %s (%s%s%s)", m->type,
-                                   why    ? why
-                                   : rule ? rule
-                                          : "reason unknown",
-                                   values, reply_fields(q, call));
-    return verbs(q, "refuses", "refuse", rest);
+    bool is_justified = false;
+    sim_text text = {0};
+    const bool is_stale = !m->term_unknown && m->head.term < call->voter.term;
+    if (!call->is_reply_unpaired && trace_message_arrived(call->request) &&
+        (call->reply.send || is_stale || !call->campaign))
+        is_justified = trace_refusal_compared(q->t, call->request.end, &text);
+    const char *compared = sim_arena_keep(&q->arena, &text);
+    if (!why && !is_justified && call->voter.leader && !call->is_reply_unpaired)
+        compared = wait_format(q, "%s was the known leader", wait_name(q, call->voter.leader));
+    const char *reason =
+        sim_equals(why, BEING_REMOVED)
+            ? wait_format(q, ", because %s is being removed", wait_name(q, m->head.from))
+        : why          ? wait_format(q, " with the reason \"%s\"", why)
+        : is_justified ? ""
+                       : " for an unknown reason";
+    const char *rest = wait_format(q, " %s%s%s%s%s", m->type, reason, *compared ? ": " : "",
+                                   compared, reply_fields(q, call));
+    return call->reply.send ? verbs(q, "refuses", "refuse", rest)
+                            : verbs(q, "ignores", "ignore", rest);
 }
 
 /* Whether the receiver no longer has what its refusal rests on. */
@@ -285,8 +288,7 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
     else if (q->timers_run)
         rest = wait_format(q, " is still in flight%s", latency_of(q, leg->send));
     else
-        needs_settle = !is_useless && !q->later_seq;
-    q->advises_wait |= needs_settle;
+        needs_settle = !is_useless && !q->later_seq && wait_may_advise_wait(q);
     return (clause){wait_format(q, "the %s %s ", m->type, call->reply.send ? "from" : "to"),
                     rest, rest, needs_settle};
 }

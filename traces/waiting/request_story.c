@@ -100,17 +100,33 @@ static sim_us length_of(const trace_path *path)
     return path->legs_n ? path->legs[path->legs_n - 1].to_us - path->legs->from_us : 0;
 }
 
-/* False: it has taken no time, and waits for nothing that the trace shows. */
+/* To a reason, the path adds a further line of the scenario, or different waits. */
+static bool adds_to_reason(const inquiry *q)
+{
+    const char *first = NULL;
+    for (const trace_waiting_line *x = q->sentences; x < q->sentences + q->sentences_n; x++) {
+        const char *words = x->text + strlen("  ");
+        const size_t time = x->is_row ? strcspn(words, " ") : 0;
+        words += time + strspn(words + time, " ");
+        if (wait_has_news(q, x) || (time && first && strcmp(first, words) != 0))
+            return true;
+        first = time ? words : first;
+    }
+    return false;
+}
+
+/* reason: what has been said already, or NULL.  False: the request has taken no time and waits
+ * for nothing that the trace shows, or the reason has said it all. */
 static bool tell(const trace_model *m, const trace_event *request, const trace_event *until,
-                 trace_waiting *out)
+                 const trace_waiting *reason, trace_waiting *out)
 {
     told_request r = path_of(m, request, until);
-    const bool is_told =
-        length_of(&r.path) || (!r.has_ended && r.path.legs_n &&
-                               r.path.legs[r.path.legs_n - 1].kind != TRACE_LEG_NODE);
+    bool is_told = length_of(&r.path) || (!r.has_ended && r.path.legs_n &&
+                                          r.path.legs[r.path.legs_n - 1].kind != TRACE_LEG_NODE);
     *out = (trace_waiting){.is_path = true};
     if (is_told) {
         inquiry *q = wait_open(trace_model_trace(m), r.end->seq);
+        q->reason = reason;
         const bool is_named = is_named_load(r.subject.load);
         wait_cite(q, request);
         wait_cover(q, r.path.legs->from_us, r.path.legs->from_us + length_of(&r.path));
@@ -119,6 +135,7 @@ static bool tell(const trace_model *m, const trace_event *request, const trace_e
                  r.has_ended ? "took" : "has waited", wait_time(q, length_of(&r.path)),
                  wait_instant(q, r.path.legs->from_us));
         wait_tell_path(q, &r.subject, &r.path);
+        is_told = !reason || adds_to_reason(q);
         wait_pack(q, NULL, out);
         wait_close(q);
     }
@@ -139,7 +156,7 @@ bool trace_why_request(const trace *t, uint64_t seq, trace_waiting *out)
         request = oldest_open_request(m, service, now);
         trace_service_free(service);
     }
-    const bool is_told = request && tell(m, request, until, out);
+    const bool is_told = request && tell(m, request, until, NULL, out);
     trace_model_free(m);
     return is_told;
 }
@@ -159,7 +176,7 @@ bool trace_why_awaited(const trace *t, uint64_t seq, const trace_waiting *why,
     if (!request || !has_time_flowed(t, request, now))
         return false;
     trace_model *m = trace_model_new(t);
-    const bool is_told = tell(m, request, now, out);
+    const bool is_told = tell(m, request, now, why->lines_n ? why : NULL, out);
     trace_model_free(m);
     return is_told;
 }

@@ -229,7 +229,26 @@ bool wait_shows_line(const trace_waiting_line *sentences, uint32_t n, uint64_t l
 
 bool wait_has_cited_line(const inquiry *q, uint32_t line)
 {
-    return wait_shows_line(q->sentences, q->sentences_n, line);
+    return wait_shows_line(q->sentences, q->sentences_n, line) || wait_reason_shows(q, line);
+}
+
+bool wait_reason_shows(const inquiry *q, uint64_t line)
+{
+    return q->reason && wait_shows_line(q->reason->lines, q->reason->lines_n, line);
+}
+
+bool wait_has_news(const inquiry *q, const trace_waiting_line *sentence)
+{
+    for (uint32_t i = 0; i < sentence->shown_n; i++)
+        if (!wait_reason_shows(q, sentence->shown[i]))
+            return true;
+    return false;
+}
+
+bool wait_may_advise_wait(inquiry *q)
+{
+    q->advises_wait = true;
+    return !q->t->reruns || !q->t->reruns->waiting_is_useless;
 }
 
 /* ---- lines ---- */
@@ -396,6 +415,7 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
         append(q->sentences[q->sentences_n++].text, doubt);
     }
     out->advises_wait = q->advises_wait;
+    out->awaits_reruns = q->advises_wait && q->t->reruns && q->t->reruns->is_pending;
     out->has_doubt = doubt != NULL;
     out->lines_n = q->sentences_n;
     out->counted = q->counted;
@@ -426,6 +446,8 @@ const char *trace_waiting_heading(const trace_waiting *why)
 
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out)
 {
+    if (why->awaits_reruns)
+        sim_text_char(out, '\0');
     if (why->lines_n)
         sim_text_format(out, colour ? "\n\033[1m%s\033[0m\n" : "\n%s\n",
                         trace_waiting_heading(why));
@@ -449,6 +471,6 @@ void trace_waiting_print_reruns(const trace *t, const trace_waiting *why, sim_te
         sim_text_format(out, "%sline %" PRIu64 "%s",
                         i ? sim_list_separator(i, n) : "\nThe failure also depends on ",
                         lines[i], i + 1 == n ? ".\n" : "");
-    if (r && r->waiting_is_useless && why->advises_wait)
+    if (r && r->waiting_is_useless && why->advises_wait && !r->changes_n)
         sim_text_put(out, "\nIn reruns, neither `settle` nor more time was enough.\n");
 }

@@ -63,6 +63,7 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     uint64_t counted_since; /* the seq from which it counts */
     trace_trail trail;      /* empty unless it is about an outage or a bound */
     bool advises_wait;      /* it suggests `settle`, a timer or more time */
+    bool awaits_reruns;     /* they may refute that, so a NUL ends the report before it */
     bool is_path;           /* of one request, which need not have failed */
 } trace_waiting;
 
@@ -93,7 +94,8 @@ void trace_why_outage(const trace *t, const struct trace_outage *outage, trace_w
 /* Tells the path of the request that event seq is about, to its end.  At any other event, it
  * tells the path so far of the oldest request that is open.  False: there is none. */
 bool trace_why_request(const trace *t, uint64_t seq, trace_waiting *out);
-/* Tells the path of `why->request` up to event seq.  False: time has not flowed for one. */
+/* Tells the path of `why->request` up to event seq, without the faults that `why` names.  False:
+ * time has not flowed for one, or the path adds nothing to `why`. */
 bool trace_why_awaited(const trace *t, uint64_t seq, const trace_waiting *why,
                        trace_waiting *out);
 /* From a success, a timeout or a failed expectation back along its request's legs, to the fault

@@ -136,7 +136,7 @@ START_TEST(the_seeds_of_a_loss_follow_that_loss_and_no_other_caveat)
     ck_assert_str_eq(words.at,
                      "1 acknowledged write was given up with 2 seeds (first with --seed 3), "
                      "and the storage error of line 8 never arrived in at least one run, "
-                     "and only a sample of 20 runs was repeated");
+                     "and determinism was checked on a sample of 20 runs");
     sim_text_free(&words);
 }
 END_TEST

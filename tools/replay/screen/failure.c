@@ -59,8 +59,11 @@ static void find_violation(const trace *t, failure_view *view)
 {
     const trace_event *e = &t->events[view->seq - 1];
     view->heading = "These two contradict each other";
-    sim_text_format(&view->reason, "1 %s\n2 %s\n", e->as->violation.one,
-                    e->as->violation.other);
+    for (int fact = 0; fact < 2; fact++) {
+        sim_text_format(&view->reason, "%d ", fact + 1);
+        trace_put_fact(t, e, fact, &view->reason);
+        sim_text_char(&view->reason, '\n');
+    }
     trace_harm_briefly(t, e, &view->reason);
     mark(t, view, trace_violation_seq(e, 1), FAILURE_OTHER_FACT | FAILURE_PINNED);
     mark(t, view, trace_violation_seq(e, 0), FAILURE_FIRST_FACT | FAILURE_PINNED);

@@ -56,8 +56,6 @@ static void add_cause(view *v, pane *out)
     const char *words = NULL;
     const uint64_t cause = debugger_cause(v->d->outages, v->d->seq, &words);
     const int row = out->n;
-    uint32_t n = 0;
-    const uint64_t *quorum = trace_causes(view_event(v), &n);
     if (cause) {
         sim_text text = sim_text_formatted("  %s %s", words,
                                            event_words(v, &v->d->trace->events[cause - 1]));
@@ -65,8 +63,7 @@ static void add_cause(view *v, pane *out)
         pane_add_target(out, (pane_target){row, 0, out->width, cause, 0});
     }
     sim_text text = {0};
-    for (uint32_t i = 0; i < n; i++)
-        sim_text_format(&text, "%s " TRACE_PRI_EVENT, i ? "" : "  its quorum", quorum[i]);
+    debugger_put_quorum(view_event(v), &text);
     add_text(out, INK_DIM, &text);
 }
 

@@ -1,0 +1,115 @@
+"""A report says each fact once, the deciding one first, and in the words of the field."""
+
+import re
+
+import pytest
+from harness import ROOT, needs_bugs
+
+BUGS = f"{ROOT}/scenarios/bugs"
+
+
+def report(t, script, *options):
+    path = t.write("x.scenario", script.replace("; ", "\n") + "\n")
+    return t.wavetank("run", *options, path).expect(1).out
+
+
+def paragraph(out, heading):
+    return re.search(rf"^{heading}\n((?:  .*\n)+)", out, re.M)[1].splitlines()
+
+
+def planted(t, bug):
+    """The scenario of a planted bug, which no longer expects its violation."""
+    needs_bugs(t)
+    text = re.sub(r"(?m)^ *expect violation.*\n", "", t.read(f"{BUGS}/{bug}.scenario"))
+    return t.wavetank("run", t.write("x.scenario", text)).expect(1).out
+
+
+def test_the_fault_comes_first_and_is_named_once(t):
+    out = report(t, "cluster 3; elect n1; converge; crash n3; remove n2 as r; await r ok within 2s")
+    assert paragraph(out, "Why it waits")[0] == "  n3 is down (line 4)."
+    assert out.count("n3 is down") == 1 and "The request" not in out
+
+
+def test_the_request_tells_only_how_the_time_was_divided(t):
+    out = report(
+        t, 'cluster 3; elect n1; hold disk n2 n3; request bob "add 1" as w; advance 1s; expect w ok'
+    )
+    rows = paragraph(out, "The request")
+    assert len(rows) == 3 and "line 3" not in "".join(rows)
+    assert "(line 3)" in paragraph(out, "Why it failed")[0]
+
+
+def test_the_request_is_left_out_if_the_reason_has_divided_the_time(t):
+    out = report(
+        t,
+        'cluster 3; elect n1; cut n2 n3 -> n1; propose n1 "add 1" as w; advance 50ms; '
+        "hold n2 n3 -> n1; heal; await w ok within 50ms",
+    )
+    assert "(line 3) has held this up for" in out and "The request" not in out
+
+
+def test_a_fault_that_failed_an_earlier_request_is_named_once(t):
+    out = report(t, "cluster 3; elect n1; crash n2; transfer n1 -> n2; advance 1s; expect n2 leader")
+    assert "Earlier, request" in out and len(re.findall(r"n2 (?:is|was) down", out)) == 1
+
+
+def test_advice_that_a_rerun_refutes_is_not_given(t):
+    begin = 'cluster 5; elect n1; propose n1 "add 1"; '
+    out = report(t, begin + "expect n1 last 2@1 and n2 last 2@2 and n3 last 2@3")
+    assert "try `" not in out and "neither `settle` nor more time was enough" in out
+    assert out.count("Why it failed") == 1
+    out = report(t, begin + "expect n2 last 2@1")
+    assert "try `settle`" in out and out.count("Why it failed") == 1
+
+
+def test_a_refusal_is_a_sentence_that_names_the_removed_node(t):
+    out = report(t, "cluster 3; elect n1; crash n3; remove n2; await n2 term 99 within 1s")
+    assert "n1 ignores RequestVote, because n2 is being removed" in out
+
+
+@pytest.mark.parametrize(
+    ("bug", "verdict", "promise"),
+    [
+        (
+            "reply_before_durable",
+            'Invariant "Committed stays" violated: a committed entry is not durable',
+            "a committed entry is on the disks of a majority",
+        ),
+        (
+            "vote_twice",
+            "Election Safety is violated: a node votes twice in one term",
+            "a node votes for at most one candidate in a term",
+        ),
+        (
+            "half_is_quorum",
+            "Election Safety is violated: a term has two leaders",
+            "a term has at most one leader",
+        ),
+    ],
+)
+def test_a_violation_states_only_the_broken_promise(t, bug, verdict, promise):
+    out = planted(t, bug)
+    assert re.search(rf"^x\.scenario:\d+:\d+: error: {verdict}$", out, re.M)
+    assert f"  It promises: {promise}.\n" in out
+
+
+@pytest.mark.parametrize(
+    ("bug", "in_report", "in_summary"),
+    [
+        ("chunks_mixed", 'after index 4, n1\'s state is "3"', "n1 reached one state after index 4"),
+        (
+            "vote_not_durable",
+            "loses n3's unsynced vote for n1 in term 1",
+            "n3 loses its vote for n1 in term 1 here: it crashes, and its disk does not have that",
+        ),
+        (
+            "change_before_own_term",
+            "changes the membership (voters n2, n3 and n4)",
+            "changes to the members that it reports (n2 n3 n4)",
+        ),
+    ],
+)
+def test_a_summary_keeps_its_words_because_users_store_it(t, bug, in_report, in_summary):
+    out = planted(t, bug)
+    assert in_report in out and in_summary not in out
+    t.wavetank("render", "--summary", "--text", "out/json/x.trace.jsonl").expect(0, out=in_summary)
