@@ -108,6 +108,99 @@ def test_otherwise_the_hint_is_the_form(t: Case) -> None:
         assert hint.startswith(f"the form is: {form}"), line
 
 
+SENTENCES = {
+    "n3 times out": "timeout n3",
+    "n2 steps down": "step_down n2",
+    "the leader shuts down": "shutdown leader",
+    "n2 wakes up": "resume n2",
+    "n2 fails": "crash n2, or disk n2 fail",
+    "n2 becomes the leader": "elect n2",
+    "n2 starts an election": "timeout n2",
+    "n2 is cut off": "isolate n2",
+    "n2 goes offline": "isolate n2, or crash n2",
+    "n2 cannot reach n1": "cut n2 -> n1",
+    "n1 hands over to n2": "transfer n1 -> n2",
+    "client writes x = 1 to n1": 'propose n1 "put x 1"',
+}
+
+NEGATIONS = {
+    "expect n2 not leader for 2s": "never n2 leader within 2s",
+    "always not n2 leader": "never n2 leader within 2s",
+    "expect n2 is no longer leader": "expect n2 not leader",
+    "expect logs differ": "expect not logs equal",
+}
+
+MEMBERS = {
+    "kill all followers": "crash followers",
+    "join n6 as learner": "add n6 learner",
+    "make n2 learner": "demote n2",
+    "force n2 leader": "elect n2",
+    "delete n2": "remove n2",
+    "expect leader in east or west": "expect leader east or leader west",
+}
+
+
+@pytest.mark.parametrize("lines", [SENTENCES, NEGATIONS, MEMBERS],
+                         ids=["sentences", "negations", "members"])  # fmt: skip
+def test_an_offered_line_has_the_same_verb_and_subject(t: Case, lines) -> None:
+    found = hints(t, RUNNING + "\n".join(lines) + "\n")
+    assert dict(zip(lines, map(offered, found), strict=True)) == lines
+
+
+# What the hint must not show.
+WRONG = {
+    "n1 kills n2": "crash",
+    "leader removes n3": "elect",
+    "n2 stops responding": "crash",
+    "n2 does not crash": "crash",
+    "n2 catches up": "restart",
+    "n2 leaves the cluster": "cluster N",
+    "speed up n2": "restart",
+    "stop clock n2": "crash",
+    "reset election timer n2": "restart",
+    "delete snapshot n2": "propose",
+    "append 5 entries to n1": "append",
+    "expect 2 leaders": "n2",
+    "expect n1 n2 not leader for 2s": "never n",
+    "expect n1 leader and n2 follower for 2s": "never n",
+}
+
+
+def test_a_stray_word_does_not_choose_the_hint(t: Case) -> None:
+    found = hints(t, RUNNING + "\n".join(WRONG) + "\n")
+    for hint, (line, wrong) in zip(found, WRONG.items(), strict=True):
+        assert wrong not in hint, line
+
+
+# What the hint must also say.
+ADVICE = {
+    "expect x=2 not committed": ["expect not NAME committed", "'as NAME'"],
+    "expect read returns 1": ['expect NAME ok ["answer"]', "'as NAME'"],
+    "delay n1 -> n2 100ms jitter 20ms": ["now in flight", "'link n1 -> n2 latency RANGE'"],
+    "delay messages from n3 by 1s": ["now in flight", "'link n3 -> others latency 1s'"],
+    "drop all messages to n2": ["now in flight", "'cut others -> n2'"],
+    "corrupt messages to n2": ["now in flight", "'link others -> n2 loss PERCENT'"],
+    "duplicate 10% of messages": ["now in flight"],
+    "expect no messages from n2": ["now in flight"],
+    "expect all nodes agree": ["expect logs equal", "expect all applied equal"],
+    "reboot n2": ["restart n2", "after 'crash'"],
+    "expect n1.term < n3.term": ["compare nodes", "expect NODE term"],
+    "flap n1 n2 every 500ms": ["cut A <-> B", "'heal'", "'repeat N'"],
+    "write 100 entries": ["propose", "'repeat N'"],
+    "promote n7 to voter": ["spare n7"],
+    "add learner n8": ["spare n8"],
+    "expect no elections": ["expect elections 0", "'prepare'"],
+    "slow link n2 n3 by 200ms": ["does not add"],
+    "expect leader steps down": ["let old = leader"],
+}
+
+
+def test_a_hint_says_how_its_line_differs_and_what_else_it_needs(t: Case) -> None:
+    found = hints(t, RUNNING + "\n".join(ADVICE) + "\n")
+    for hint, (line, parts) in zip(found, ADVICE.items(), strict=True):
+        assert all(part in hint for part in parts), (line, hint)
+
+
 def test_a_part_of_a_name_is_not_offered_as_a_line(t: Case) -> None:
     lines = "option disable_pre_vote true\noption max_latency 5ms\nexpect writes > 9\n"
     found = hints(t, SET_UP + lines)

@@ -140,7 +140,12 @@ def test_a_count_is_not_taken_for_a_missing_request(t: Case) -> None:
 
 @pytest.mark.parametrize(
     ("line", "lasting"),
-    [("drop n1 -> n2", "cut n1 -> n2"), ("delay n1 -> n2 100ms", "link n1 -> n2 latency 100ms")],
+    [
+        ("drop", "cut n1 -> n2"),
+        ("drop all others -> n2", "cut n1 n3 -> n2"),
+        ("drop all all -> n2", "cut n1 n2 n3 -> n2"),
+        ("delay n3 -> n1 70ms", "link n3 -> n1 latency 70ms"),
+    ],
 )
 def test_a_fault_without_a_message_points_to_the_link(t: Case, line: str, lasting: str) -> None:
     result = t.wavetank("run", t.write("x.scenario", f"cluster 3\n{line}\n")).expect(1)

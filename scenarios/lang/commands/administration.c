@@ -187,8 +187,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "expect n1 leader term 1 commit 1\n"
                 "expect others commit 0 and n1 last 1\n",
      .guesses = LANG_GUESSES(
-         {"promote-to-leader choose-leader force-leader leader become-leader make-leader "
-          "set-leader elect-leader lead",
+         {"promote-to-leader promote+leader force+leader "
+          "choose-leader force-leader leader become-leader make-leader "
+          "set-leader elect-leader lead win-election",
           "elect {n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
                               .step = SCENARIO_STEP_ELECT,
@@ -205,7 +206,9 @@ const scenario_command_info lang_admin_commands[] = {
                 "step_down n1\n"
                 "expect n1 follower term 1\n"
                 "expect no leader\n",
-     .guesses = LANG_GUESSES({"resign step-down abdicate depose", "step_down {leader}", NULL}),
+     .guesses = LANG_GUESSES(
+         {"resign step-down abdicate depose demote+follower become-follower lose-leadership",
+          "step_down {leader}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .disturbances = LANG_DISTURBANCES({.line = "step_down NODE",
                                                                  .words = "NODE steps down",
@@ -279,7 +282,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "promote n4 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 n3 n4 learners nobody\n",
-     .guesses = LANG_GUESSES({"make-voter promote-learner", "promote {...n4}", NULL}),
+     .guesses = LANG_GUESSES({"make-voter make+voter promote-learner", "promote {...n4}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_promote,
                               .run = run_change}},
@@ -294,7 +297,7 @@ const scenario_command_info lang_admin_commands[] = {
                 "demote n3 as it\n"
                 "settle\n"
                 "expect it ok and n1 config n1 n2 learners n3\n",
-     .guesses = LANG_GUESSES({"make-learner", "demote {...n3}", NULL}),
+     .guesses = LANG_GUESSES({"make-learner make+learner", "demote {...n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .parse = parse_demote,
                               .run = run_change}},
@@ -309,7 +312,8 @@ const scenario_command_info lang_admin_commands[] = {
                 "settle\n"
                 "expect it ok and n1 config n1 n2\n",
      .guesses = LANG_GUESSES(
-         {"remove-node remove-member remove-server evict decommission kick leave delete-node",
+         {"remove-node remove-member remove-server evict decommission kick leave delete-node "
+          "delete",
           "remove {...n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                               .disturbances = LANG_DISTURBANCES({.line = "remove NODE",
@@ -373,7 +377,7 @@ const scenario_command_info lang_admin_commands[] = {
      .guesses = LANG_GUESSES(
          {"compact", "snapshot {n1}", NULL},
          {"send-snapshot", "snapshot n1", "the leader then sends it to a follower that needs it"},
-         {"take-snapshot trigger-snapshot purge truncate", "snapshot {...n1}", NULL}),
+         {"take-snapshot trigger-snapshot purge", "snapshot {...n1}", NULL}),
      .ops =
          &(const lang_ops){.role = SCENARIO_ROLE_ADMIN,
                            .disturbances = LANG_DISTURBANCES({.line = "snapshot NODE",

@@ -343,7 +343,7 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n3 leader term 2\n"
                 "expect n1 leader term 1\n",
      .guesses = LANG_GUESSES(
-         {"network-partition partitions partitioned split netsplit split-brain divide "
+         {"network-partition network-partitions partitions partitioned split netsplit split-brain divide "
           "separate",
           "partition {...n1 | n2 n3}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
@@ -392,10 +392,13 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n2 term 0\n",
      .guesses = LANG_GUESSES(
          {"cut disconnect disconnect-link unlink block sever break blackhole isolate+from "
-          "disconnect+from link+down partition+-> iptables firewall deny reject cannot-reach can't-reach "
+          "disconnect+from link+down partition+-> iptables firewall deny reject "
           "unreachable isolate+-> disable+link kill+link crash+link fail+link stop+link "
-          "down+link disable+network kill+network stop+network",
-          "cut {n1} <-> {others}", NULL}),
+          "down+link drop+link drop+connection disable+network kill+network stop+network",
+          "cut {n1} <-> {others}", NULL},
+         {"cannot-reach can't-reach", "cut {n1} -> {others}", "'<->' cuts both directions"},
+         {"flap flapping", "cut {n1} <-> {others}",
+          "then 'advance', 'heal' and 'advance', all between 'repeat N' and 'end'"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "heal TARGET\nheal",
                               .disturbances = LANG_DISTURBANCES({.line = "cut {others -> NODE}",
@@ -499,7 +502,7 @@ const scenario_command_info lang_link_commands[] = {
          {"reconnect reconnect-node unpartition unisolate rejoin repair restore fix merge "
           "online plug clear+partition clear+network reset+network reset+links stop+partition "
           "remove+partition undo+partition restore+network nemesis+stop nemesis+heal iptables+-F "
-          "restart+network",
+          "restart+network clear+faults partition-heals",
           "heal {...}", NULL},
          {"connect reconnect-link uncut unblock restore+link repair+link fix+link "
           "enable+link allow undo+cut remove+cut", "heal {n1} <-> {others}", NULL}),
@@ -558,7 +561,7 @@ const scenario_command_info lang_link_commands[] = {
                 "expect n2 leader term 2\n",
      .guesses = LANG_GUESSES(
          {"disable bring+down take+down kill stop terminate sigkill stop-node kill-node fail "
-          "down die dies crashes halt power-off",
+          "down die dies crashes halt power-off offline",
           "crash {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_FAULT,
                               .undo = "restart TARGET\nrestart all",
@@ -624,9 +627,10 @@ const scenario_command_info lang_link_commands[] = {
                 "timeout n2\n"
                 "expect n2 pre_candidate\n",
      .guesses = LANG_GUESSES(
-         {"enable start boot reboot restart-node recover restore revive restarts up bring bring-up "
-          "bring-back back relaunch resurrect power-on respawn bounce",
+         {"enable start boot restart-node recover restore revive restarts up bring bring-up "
+          "bring-back back relaunch resurrect power-on respawn online",
           "restart {...n1}", NULL},
+         {"reboot bounce power-cycle", "restart {...n1}", "after 'crash', if it is running"},
          {"wipe wiped wipe-disk wiped-disk empty-disk erase clear reset format lose-disk "
           "disk-loss amnesia empty clean fresh blank crash+wiped crash+wipe disk+wipe "
           "disk+wiped without-disk no-disk",

@@ -244,7 +244,7 @@ const scenario_command_info lang_setup_commands[] = {
                 "elect n1\n"
                 "expect n4 learner last 1\n",
      .guesses =
-         LANG_GUESSES({"learners non-voter non-voters observer", "learner {...n4}", NULL}),
+         LANG_GUESSES({"learners non-voter non-voters observer make+learner", "learner {...n4}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SETUP,
                               .phase = LANG_SETUP,
                               .parse = parse_learner}},
@@ -284,7 +284,7 @@ const scenario_command_info lang_setup_commands[] = {
      .guesses = LANG_GUESSES(
          {"set config configure setting options param", "option {...pre_vote on}", NULL},
          {"enable use", "option {...pre_vote} on", NULL},
-         {"disable no without", "option {...pre_vote} off", NULL},
+         {"disable no", "option {...pre_vote} off", NULL},
          {"mixed old-build old-version", "option {} *build* {old}", NULL},
          {"timeout timeouts election election-timer election-time election-tick "
           "election-timeout-ms",

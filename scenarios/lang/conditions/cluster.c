@@ -180,7 +180,10 @@ const scenario_command_info lang_cluster_conditions[] = {
      .guesses = LANG_GUESSES(
          {"logs-match logs-same same-log same-logs logs-identical logs-consistent logs-agree "
           "identical-logs",
-          "expect *logs equal*", NULL}),
+          "expect *logs equal*", NULL},
+         {"agree agrees consistent", "expect logs equal", NULL},
+         {"logs-differ logs-diverge logs-diverged logs-different", "expect *not logs equal*",
+          NULL}),
      .ops = &(const lang_ops){.reads = SIM_STATE_LAST,
                               .cluster_parse = parse_logs,
                               .cluster_holds = logs_equal,

@@ -602,7 +602,8 @@ const scenario_command_info lang_node_conditions[] = {
                 "expect followers follows leader\nexpect all follows n1\n",
      .guesses =
          LANG_GUESSES({"knows following follow follower-of leader-is leader-id knows-leader",
-                       "expect n2 *follows* n1", NULL}),
+                       "expect n2 *follows* n1", NULL},
+                      {"agree agrees", "expect n2 follows n1", NULL}),
      .ops = &(const lang_ops){.value = followed,
                               .reads = SIM_STATE_ROLE | SIM_STATE_LEADER,
                               .node_parse = parse_node,
@@ -633,9 +634,10 @@ const scenario_command_info lang_node_conditions[] = {
                 "heartbeat n1\nsettle\nexpect all applied equal\n",
      .guesses = LANG_GUESSES(
          {"last-applied applied-index apply applies", "expect n1 *applied* 2", NULL},
-         {"converge converges converged consistent in-sync synced caught-up catches-up "
-          "catch-up up-to-date agree same-state states-equal",
-          "expect *all applied equal*", NULL}),
+         {"converge converges converged in-sync synced caught-up catches-up "
+          "catch-up up-to-date same-state states-equal",
+          "expect *all applied equal*", NULL},
+         {"agree agrees consistent", "expect all applied equal", NULL}),
      .ops = &(const lang_ops){NUMBER(applied), .reads = SIM_STATE_APPLIED,
                               .cluster_parse = parse_equal, .cluster_holds = applied_equal,
                               .cluster_actual = show_applied_equal, .not_first = true}},

@@ -172,6 +172,8 @@ const scenario_command_info lang_request_conditions[] = {
           "expect w *ok*", NULL},
          {"fails failure error errors lost",
           "expect w *failed*", "'refused' covers every refusal"},
+         {"transfer-succeeded transfer-succeeds", "expect w ok", NULL},
+         {"transfer-failed transfer-fails", "expect w failed", NULL},
          {"rejected denied", "expect w *refused*", NULL},
          {"redirected redirects not-leader", "expect w *redirect*", NULL},
          {"timed-out times-out", "expect w *timeout*", NULL}),

@@ -146,8 +146,9 @@ static bool fill_text(filler *f)
     for (uint32_t first = d->n < WORDS_BEFORE_MAX ? d->n : WORDS_BEFORE_MAX; first--;) {
 
         uint32_t end = first + 1;
-        while (end < d->n && !draft_is_node(f->mender, d, end) &&
-               !draft_is(d, end, "as to on at from via lease stale"))
+        while (
+            end < d->n && !draft_is_node(f->mender, d, end) &&
+            !draft_is(d, end, "as to on at from via lease stale entries commands snapshot log"))
             end++;
         const draft_word text = draft_quote(f->mender, d, first, end);
         const sim_app *app = app_with(f, &text);
@@ -264,10 +265,25 @@ static bool fill_voter(filler *f)
     return true;
 }
 
+/* The `not` of `never not` covers one condition, and cancels the author's own. */
+static bool cancels_not(filler *f)
+{
+    const draft *d = f->from;
+    uint32_t nodes = 0, nots = 0;
+    for (uint32_t i = 0; i < d->n; i++) {
+        nodes += is_node(f, i) && !draft_is(d, i, "leader");
+        nodes += draft_is(d, i, "all followers others");
+        nots += draft_is(d, i, "not");
+        f->is_used[i] |= draft_is(d, i, "not");
+    }
+    f->out->ignored_n += draft_has(d, "and or ,") || nots > 1 || (nots && nodes > 1);
+    return nots > 0;
+}
+
 /* The line keeps the direction that the author has written. */
 static void add_literal(filler *f, const char *word)
 {
-    if (fill_backup(f) || fill_voter(f))
+    if (fill_backup(f) || fill_voter(f) || (strcmp(word, "not") == 0 && cancels_not(f)))
         return;
     const bool is_one_way = strcmp(word, "<->") == 0 && draft_has(f->from, "->");
     add_example(f, is_one_way ? "->" : word);

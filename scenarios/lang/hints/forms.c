@@ -1,6 +1,7 @@
 /* forms.c - the form of a command, for a line whose meaning no draft keeps.
  *
  *     sleep 500      the form is: advance DURATION; a DURATION is like 200ms or 2s */
+#include "scenarios/lang/conditions/conditions.h"
 #include "scenarios/lang/hints/mending.h"
 
 #include <ctype.h>
@@ -47,18 +48,29 @@ static void add_option(const draft *d, const sim_option_info *option, sim_text *
                     option->name, option->help, option->standard);
 }
 
+/* The author's `not` stays, unless the draft says it in other words.  Before a measure, it is
+ * part of a bound, as in `not above 2s`. */
+static bool is_denied(const mender *m, const draft *d, const scenario_command_info *condition)
+{
+    return draft_is(d, 1, "not") ||
+           (draft_has(m->written, "not no never isn't doesn't cannot can't without") &&
+            !draft_has(d, "no never other") && !lang_is_measure(condition));
+}
+
 void draft_add_forms(mender *m, const draft *d, sim_text *out)
 {
     const scenario_command_info *row =
         lang_command_named(d->words->token.text, d->words->token.len);
     const char *gap = row ? strstr(row->forms, "CONDITION") : NULL;
     for (uint32_t i = d->n; gap && i-- > 1;) {
-        const scenario_command_info *condition =
-            lang_condition_named(draft_text(d, i), strlen(draft_text(d, i)));
+        const bool is_result = draft_is(d, i, "ok failed refused redirect timeout") &&
+                               !draft_is_node(m, m->written, 1);
+        const char *name = is_result ? "pending" : draft_text(d, i);
+        const scenario_command_info *condition = lang_condition_named(name, strlen(name));
         if (condition) {
             const char *before = lang_format(&m->arena, "%s %s%s", row->name,
                                              draft_has(d, "until") ? "until " : "",
-                                             draft_is(d, 1, "not") ? "not " : "");
+                                             is_denied(m, d, condition) ? "not " : "");
             add_nearest(m, condition, d, before,
                         strstr(gap, "within") ? " within DURATION" : "", out);
             return;
@@ -90,6 +102,8 @@ void draft_explain_forms(sim_text *forms)
         {"DURATION", "a DURATION is like 200ms or 2s"},
         {"RANGE", "a RANGE is like 30ms or 25ms..35ms"},
         {"PERCENT", "a PERCENT is like 10%"},
+        {"NAME ok", "'as NAME' at the end of a write, a read or another request names it"},
+        {"NAME committed", "'as NAME' at the end of a write names it"},
         {"CONDITION", "'wavetank help expect' lists the conditions"},
     };
     const size_t len = forms->len;

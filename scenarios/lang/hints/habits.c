@@ -188,6 +188,11 @@ static void use_own_signs(mender *m, draft *d)
                 m, d, i, 1,
                 draft_is_node(m, d, other) && !draft_is(d, other, "all") ? "others" : "all");
     }
+    /* `all followers` would include the leader, and `as learner` would only name a request. */
+    for (uint32_t i = 1; i < d->n && !draft_is(d, 0, "drop delay duplicate corrupt"); i++)
+        if (lang_lists_word("all-followers all-others as-learner as-voter", draft_text(d, i),
+                            draft_text(d, i + 1)))
+            *d = draft_replace(m, d, i, 1, "");
     /* `at 5s crash n1` is `crash n1 at 5s`. */
     if (d->n > 2 && draft_is(d, 0, "at after") && draft_is_duration(d, 1)) {
         draft_add(d, d->words[0]);
@@ -196,6 +201,30 @@ static void use_own_signs(mender *m, draft *d)
     }
     if (draft_is(d, 0, "kill") && draft_is(d, 1, "-9"))
         *d = draft_replace(m, d, 1, 1, "");
+}
+
+/* `leader in east or west` asks twice for the leader, and `no longer` is `not`. */
+static void spell_out_condition(mender *m, draft *d)
+{
+    for (uint32_t i = 1; i < d->n; i++) {
+        if (lang_lists_word("no-longer does-not", draft_text(d, i), draft_text(d, i + 1)))
+            *d = draft_replace(m, d, i, 2, "not");
+        if (draft_is(d, 1, "leader") && !draft_has(d, "not other !=") &&
+            draft_is(d, i - 1, "or") && draft_is_node(m, d, i) &&
+            (i + 1 == d->n || draft_is(d, i + 1, "or within")))
+            *d = draft_replace(m, d, i, 0, "leader");
+    }
+}
+
+/* `write x = 1` is `put x 1`. */
+static void spell_out_assignment(mender *m, draft *d)
+{
+    const uint32_t verb = draft_is(d, 0, "client") || draft_is_node(m, d, 0);
+    if (draft_is(d, verb, "write writes put puts") && draft_is(d, verb + 2, "=") &&
+        !draft_has(d, "every per rate interval timeout latency")) {
+        *d = draft_replace(m, d, verb + 2, 1, "");
+        *d = draft_replace(m, d, verb, 1, "put");
+    }
 }
 
 draft draft_of_line(mender *m)
@@ -228,6 +257,9 @@ draft draft_of_line(mender *m)
     join_units(m, &d);
     use_own_signs(m, &d);
     halve_round_trip(m, &d);
+    spell_out_assignment(m, &d);
+    if (draft_is(&d, 0, "expect assert await wait never"))
+        spell_out_condition(m, &d);
     /* The parser sees only the first value of a draft of `with`, so all are mended here. */
     for (uint32_t i = d.n; draft_is(&d, 0, "with vary sweep matrix") && i-- > 1;) {
         if (draft_is(&d, i, ", = | in over and or option"))
@@ -437,7 +469,9 @@ bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t
     const size_t len = strcspn(word.token.text, digits);
     const char *stem = sim_arena_text(&m->arena, word.token.text, len);
     const char *name = lang_format(&m->arena, "n%s", word.token.text + len);
-    if (!len && (draft_is(d, v->at + 1, "followers nodes servers replicas random times") ||
+    if (!len && (draft_is(d, v->at + 1,
+                          "followers nodes servers replicas random times leaders "
+                          "candidates voters learners members messages") ||
                  (d->n == 3 && draft_is(d, 0, "site"))))
         return false; /* that is a count */
     if (!len && v->at + 1 == d->n &&
@@ -467,35 +501,26 @@ bool draft_use_variable(mender *m, const draft *d, const draft_verdict *v, uint3
     return true;
 }
 
-/* `expect term of n1 2` and `n1 crashes`: the nodes stand before a condition, and after a
- * command. */
+/* `expect term of n1 2`: the nodes stand before a condition. */
 bool draft_put_nodes_first(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                            draft *out)
 {
-    const bool is_command = v->at == 0;
-    uint32_t word = v->at;
-    uint32_t first = is_command ? 0 : word + 1 + draft_is(d, word + 1, "of on at for in");
+    const uint32_t word = v->at;
+    const uint32_t first = word + 1 + draft_is(d, word + 1, "of on at for in");
     uint32_t end = first;
     while (draft_is_node(m, d, end) && (end == first || !draft_is(d, end, "leader")))
         end++;
     uint32_t request;
-    end += !is_command && end == first &&
-           lang_request_find(m->parser, draft_text(d, end), &request);
-    if (is_command)
-        word = end + draft_is(d, end, "is gets becomes");
-    if (choice || end == first || !isalpha((unsigned char)*draft_text(d, word)) ||
-        draft_is_filler(d, word) ||
-        (!is_command && (draft_is_node(m, d, word) || draft_is_node(m, d, word - 1))))
+    end += end == first && lang_request_find(m->parser, draft_text(d, end), &request);
+    if (choice || !word || end == first || !isalpha((unsigned char)*draft_text(d, word)) ||
+        draft_is_filler(d, word) || draft_is_node(m, d, word) || draft_is_node(m, d, word - 1))
         return false;
     *out = *d;
-    out->n = is_command ? 0 : word;
-    if (is_command)
-        draft_add(out, d->words[word]);
+    out->n = word;
     for (uint32_t i = first; i < end; i++)
         draft_add(out, d->words[i]);
-    if (!is_command)
-        draft_add(out, d->words[word]);
-    for (uint32_t i = is_command ? word + 1 : end; i < d->n; i++)
+    draft_add(out, d->words[word]);
+    for (uint32_t i = end; i < d->n; i++)
         draft_add(out, d->words[i]);
     return true;
 }

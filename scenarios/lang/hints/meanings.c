@@ -29,6 +29,13 @@ static const struct {
     {"log-length log-len log-size length", "last",
      "this is the last index, which also counts the entries in a snapshot"},
     {"committed-on", "has", "this also holds before the entry is committed"},
+    {"leader-steps leader-stepped leader-down leader-dead", "follower crashed",
+     "'leader' is the one of that moment, so name it earlier: let old = leader"},
+    {"no zero", "elections", "an 'elect' counts too, unless it is in a 'prepare' section"},
+    {"messages", "message", "this is about those now in flight; 'sent' counts earlier ones"},
+    {"by extra additional", "latency", "this replaces the latency, and does not add to it"},
+    {"entries commands writes values times", "propose",
+     "for several, put it between 'repeat N' and 'end'"},
 };
 
 static bool has_phrase(const draft *d, const char *words)
@@ -180,12 +187,35 @@ static bool keeps_groups(const mender *m, const draft *written, const draft *men
     return true;
 }
 
+#define OF_NODES "crash shutdown restart pause resume add remove"
+
 /* `kill link n1 n2` is about the network, although `link` says nothing in most lines. */
-static bool keeps_subject(const draft *written, const draft *mended)
+static const struct {
+    const char *words, *wrong_commands;
+} subjects[] = {
+    {"link links network net traffic message messages packet packets partition partitions "
+     "latency client timer timers heartbeat heartbeats election elections transfer reads "
+     "writes replication voting term queue",
+     OF_NODES},
+    {"clock clocks", OF_NODES " link cut isolate hold heal propose"},
+    {"snapshot snapshots disk", "propose heal link crash"},
+};
+
+bool draft_keeps_subject(mender *m, const draft *written, const draft *mended)
 {
-    return !draft_has(written, "link links network net traffic message messages packet packets "
-                               "partition partitions client") ||
-           !draft_is(mended, 0, "crash shutdown restart pause resume add remove");
+    const char *line = draft_line(m, mended);
+    const bool is_condition = draft_is(mended, 0, "expect await never settle");
+    for (uint32_t i = 0; i < written->n && !is_condition; i++) {
+        if (strstr(line, draft_text(written, i)))
+            continue;
+        if (draft_is(written, i, "not don't doesn't never"))
+            return false;
+        for (size_t k = 0; k < sizeof subjects / sizeof *subjects; k++)
+            if (draft_is(written, i, subjects[k].words) &&
+                draft_is(mended, 0, subjects[k].wrong_commands))
+                return false;
+    }
+    return true;
 }
 
 bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended)
@@ -194,5 +224,5 @@ bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended)
                                    mended->note ? mended->note : "");
     return !mended->ignored_n && has_all(m, text, written) && !adds_node(m, written, mended) &&
            keeps_direction(m, written, mended) && keeps_groups(m, written, mended) &&
-           keeps_subject(written, mended);
+           draft_keeps_subject(m, written, mended);
 }

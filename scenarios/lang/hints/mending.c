@@ -34,7 +34,8 @@ typedef struct drafts {
 
 static void keep_best(mender *m, const draft *d, drafts *best)
 {
-    if (best->n && rank_of(m, d) > rank_of(m, best->at))
+    if (!draft_keeps_subject(m, m->written, d) ||
+        (best->n && rank_of(m, d) > rank_of(m, best->at)))
         return;
     if (best->n && rank_of(m, d) < rank_of(m, best->at))
         best->n = 0;
@@ -56,6 +57,7 @@ static bool fill_lines(mender *m, const draft *d, const draft_verdict *v, bool p
         draft filled;
         if (!draft_fill(m, d, c.guess, pairs, &filled) ||
             (is_command && (filled.ignored_n || d->n == 1)) ||
+            (filled.ignored_n && draft_is_node(m, d, 0)) || /* `leader removes n3` */
             (is_command && !pairs && filled.is_example && c.row != v->command))
             continue;
         if (mend(m, &filled, is_command && !pairs ? DEPTH_MAX - 1 : depth + 1)) {
@@ -100,6 +102,23 @@ static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint3
 }
 
 static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
+                    drafts *out);
+
+/* A verb alone says too little if words are left over, as in `n2 stops responding`.  A sentence
+ * without a value sets no option, and writes nothing. */
+static bool rewrite_sentence(mender *m, const draft *d, uint32_t depth, drafts *out)
+{
+    draft command;
+    if (depth >= DEPTH_MAX || !draft_make_command(m, d, &command))
+        return false;
+    const draft_verdict v = draft_judge(m, &command);
+    *out = (drafts){{command}, 1};
+    return (v.is_valid || rewrite(m, &command, &v, depth + 1, out)) &&
+           (command.leading_n == 2 || !out->at->ignored_n) &&
+           !(out->at->is_example && draft_is(out->at, 0, "option propose"));
+}
+
+static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
                     drafts *out)
 {
     const bool is_command = v->command != NULL;
@@ -111,6 +130,8 @@ static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t 
     for (size_t i = 0; is_authors && i < sizeof line_rules / sizeof *line_rules; i++)
         if (line_rules[i](m, d, out->at) && draft_judge(m, out->at).is_valid)
             return true;
+    if (!is_command && rewrite_sentence(m, d, depth, out))
+        return true;
     if (is_authors && fill_lines(m, d, v, true, depth, out))
         return true;
     out->n = 1;
@@ -178,6 +199,7 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
                                       drafts *out)
 {
     draft d = *line;
+    bool is_in_phrase = false; /* as `up` is in `speed up` */
     for (uint32_t i = v->at; !out->n && i < d.n; i++) {
         draft split;
         keep_examples(m, &d, v, i, 2, out);
@@ -187,10 +209,16 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
             d = split;
         const char *word = draft_text(&d, i);
         const scenario_command_info *row = lang_command_named(word, strlen(word));
-        if (row && !v->command && row->ops->phase != LANG_BLOCK && !draft_is(&d, i, "with"))
-            keep_example(m, row->guesses, out);
-        if (!draft_is_filler(&d, i) || draft_is(&d, i, "clock client"))
+        const bool is_filler = draft_is_filler(&d, i) && !draft_is(&d, i, "link partition");
+        if (row && !v->command && row->ops->phase != LANG_BLOCK && !is_filler) {
+            draft named = draft_replace(m, &d, 0, i, "");
+            named.ignored_n = 1;
+            keep_best(m, &named, out);
+        } else if (draft_is(&d, i, "clock client latency") ||
+                   (!is_filler && (v->command || !is_in_phrase))) {
             keep_examples(m, &d, v, i, 1, out);
+        }
+        is_in_phrase |= !is_filler;
     }
 }
 
@@ -207,7 +235,8 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
         keep_examples(m, d, v, v->at - 1, 2, out);
     if (!out->n)
         keep_examples(m, d, v, v->at, 2, out);
-    for (uint32_t n = 2; n && !out->n; n--)
+    const bool is_subject = !at && draft_is_node(m, d, 0);
+    for (uint32_t n = 2; n && !out->n && !is_subject; n--)
         keep_examples(m, d, v, at, n, out);
     draft split;
     if (!out->n && v->command && draft_split_word(m, d, v, 0, &split)) /* `leader_count` */
@@ -293,6 +322,8 @@ static const char *offer(mender *m, const draft *written, drafts *out)
         lines = offer_lines(m, written, other);
         *out = lines || !out->n ? *other : *out;
     }
+    if (!lines && out->n && !draft_keeps_subject(m, written, out->at))
+        out->n = 0;
     return lines || !out->n ? lines : offer_forms(m, written, out);
 }
 
@@ -333,7 +364,11 @@ static const char *find_hint(mender *m, const char *own_hint, drafts *out)
         return NULL;
     }
     const draft written = draft_of_line(m);
-    const char *hint = written.n ? offer(m, &written, out) : NULL;
+    m->written = memcpy(sim_arena_take(&m->arena, sizeof written), &written, sizeof written);
+    const char *hint = draft_takes_condition(&own) || draft_is(&written, 0, "assert check wait")
+                           ? draft_explain_comparison(m, &written)
+                           : NULL;
+    hint = hint || !written.n ? hint : offer(m, &written, out);
     if (hint)
         return hint;
     *out = (drafts){{respelled}, stands};
@@ -383,6 +418,9 @@ void lang_mend(lang_parser *p, uint32_t first)
         *meant = (draft){0};
     for (uint32_t i = 0; !found->n && i < p->n; i++)
         draft_add(meant, (draft_word){p->tokens[i], NULL});
+    if (m.written && mistake->hint)
+        mistake->hint =
+            sim_arena_string(&p->diags->arena, draft_with_advice(&m, meant, mistake->hint));
     m.trials_left = TRIALS_MAX;
     const char *better = draft_prepare_later_lines(&m, meant, is_plain(&m));
     if (better)

@@ -53,6 +53,7 @@ typedef struct draft_verdict {
 typedef struct mender {
     lang_parser *parser;
     sim_arena arena;
+    const draft *written; /* the author's line, once drafts are sought */
     uint32_t trials_left;
     bool has_offered;     /* the hint has the first draft that was found */
     sim_text conversions; /* of draft_converts(): lines "written mended" */
@@ -122,6 +123,17 @@ const char *draft_prepare_later_lines(mender *m, const draft *meant, bool is_pla
 
 draft_line_rule draft_make_note;
 
+/* sentences.c */
+
+/* out->leading_n is 2 if the verb and its next word name a command together. */
+draft_line_rule draft_make_command;
+
+/* advice.c */
+
+const char *draft_with_advice(mender *m, const draft *meant, const char *hint);
+/* The hint for a condition that compares two nodes, or NULL if it does not. */
+const char *draft_explain_comparison(mender *m, const draft *d);
+
 /* directions.c */
 
 typedef struct draft_span {
@@ -152,6 +164,8 @@ const char *draft_converts(mender *m, const char *written, const char *mended);
 /* Whether the mended line has a place for every word of the written one, and has the same
  * nodes, sites, amounts and direction. */
 bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended);
+/* False: even its form would mislead, as that of `crash` does for `stop clock n1`. */
+bool draft_keeps_subject(mender *m, const draft *written, const draft *mended);
 /* A note if the mended line means something else than the written one, or NULL. */
 const char *draft_difference(const draft *written, const draft *mended);
 

@@ -37,7 +37,8 @@ static const row mistakes[] = {
      "2:16+2 there is no node 'n4' in this cluster | the cluster is n1 n2 n3\n"
      "3:5+2 there is no node 'n4' in this cluster | set it up as a node that runs and is no member yet: spare n4\n"
      "4:14+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3\n"
-     "5:16+2 there is no node 'n7' in this cluster | the cluster is n1 n2 n3\n"
+     "5:16+2 there is no node 'n7' in this cluster | the cluster is n1 n2 n3 "
+     "(a node that joins later needs 'spare n7' in the set-up)\n"
      "6:10+2 there is no node 'n8' in this cluster | the cluster is n1 n2 n3\n"},
     {"administration with too much",
      "cluster 3\nadd n1 lerner\nreconfigure n1 by force\nreconfigure others\nleave n1\n",
