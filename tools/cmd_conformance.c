@@ -22,7 +22,7 @@ static const cmd_option options[] = {
     [PATHS] = {"scenarios", 0, "PATH", "run these instead of the bundled ones; repeatable"},
     [SEEDS] = {"seeds", 0, "A..B", "the random runs, or 'none' (default: 1..500)"},
     [KNOWN] = {"known", 0, "DIR", "accept the failures that the scenarios in DIR show"},
-    [BUG] = {"bug", 0, "NAME", "put this example bug into 'native'; repeatable"},
+    [BUG] = {"bug", 0, "NAME", "put this planted bug into 'native'; repeatable"},
     [TIMEOUT] = {"engine-timeout", 0, "N",
                  "seconds to wait for each answer from an engine (default: 10)"},
     [DIFFERS] = {"differs", 0, NULL,

@@ -232,8 +232,8 @@ static int help_word(const cmd *const *all, const char *word, sim_text *out)
     words w = all_words(all);
     const char *near = sim_text_nearest(word, w.at, w.n);
     free(w.at);
-    return cmd_mistake(cmd_hint_near(near, "see: wavetank help, wavetank help language, and "
-                                           "wavetank help glossary"),
+    return cmd_mistake(cmd_hint_near(near, "see: wavetank help language, wavetank help glossary, "
+                                           "and wavetank help notation for signs such as E66"),
                        "help: nothing is called '%s'", word);
 }
 

@@ -520,7 +520,7 @@ const cmd cmd_run = {
         "wavetank run --engine ./new --against ./old upgrade.scenario\tmix two builds\n",
     .options = options,
     .main_options =
-        "annotate watch keep-going seeds option verbose svg text measure engine junit",
+        "annotate reach watch keep-going seeds option verbose svg text measure engine junit",
     .groups = groups,
     .action = action,
 };

@@ -93,8 +93,13 @@ void check_say_holders(sim_check *c, sim_set holders, uint64_t index, uint64_t s
     const char *which = old ? " outgoing voters" : " incoming voters";
     if (!m->outgoing)
         which = holders & ~of ? " voters" : "";
+    bool others_hold_it = false;
+    for (sim_id id = 1; id <= c->nodes; id++)
+        others_hold_it |= !sim_has(holders | m->voters | m->outgoing, id) &&
+                          holds(c, &c->at[id], index);
     const check_index *at = check_index_at(c, index);
-    check_say_other(c, seq, index, "%sentry %s is %s %s%s; a quorum is %u of %u%s", why,
+    check_say_other(c, seq, index, "%s%sentry %s is %s %s%s; a quorum is %u of %u%s", why,
+                    others_hold_it ? "among the voters, " : "",
                     check_entry_name(c, index, at ? at->entry.term : 0),
                     c->design.mirrors_memory ? "in the log" : "durable",
                     holders ? "only on " : "on no node", names,

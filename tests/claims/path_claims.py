@@ -248,7 +248,7 @@ def attempts_of_story(c):
     ]
 
 
-REQUESTS = r"(?:(?:the|the first|the next|a later|later) )?(?:write|read|request|attempt)s?"
+REQUESTS = r"(?:(?:the|the first|the next|a later|further) )?(?:write|read|request|attempt)s?"
 
 
 @reason("waits on a node", rf"{REQUESTS} waits? on <n>(, which does not lead)?")

@@ -318,8 +318,9 @@ def at_refusal(c):
     return c.run.state(c.node, c.last)
 
 
-@reason("the engine's reason", "that is the engine's reason")
+@reason("the engine's reason", "that is the engine's reason", "when it answered(?=, )")
 def engines_reason(c):
+    c.rest = c.rest.removeprefix(",").lstrip() if c.clause.startswith("when") else c.rest
     return at_refusal(c) and response_of(c, c.attempt)["answer"]
 
 

@@ -114,14 +114,14 @@ def test_planted_bugs_lose_entries_votes_and_terms(t):
     for name, sentence in (
         ("stale_append_truncates", "n2 loses 3@1 here: it truncates its log from index 3"),
         ("snapshot_ack_early", "loses n3's unsynced entry 3@1"),
-        ("vote_not_durable", "loses n3's unsynced vote for n1 in term 1"),
+        ("vote_not_durable", "loses n3's unsaved vote for n1 in term 1"),
         ("vote_cleared_on_step_down", "n1 forgets its vote for n1 in term 1 here"),
         ("config_survives_truncation", "n1 loses 2@1 here: it truncates its log from index 2"),
     ):
         all_say(t, planted(name), sentence)
     # A run that awaits another violation goes on past the first message in the unsaved term.
     past_the_message = planted("term_not_durable") + 'expect violation "Log Matching"\n'
-    all_say(t, past_the_message, "loses n2's unsynced term 1 and its vote for n1")
+    all_say(t, past_the_message, "loses n2's unsaved term 1 and its vote for n1")
 
 
 def test_a_harmless_loss_is_not_named(t):
@@ -165,7 +165,7 @@ def test_a_hosted_engine_loses_its_entry_in_a_crash(t):
     if not os.path.exists(engine):
         pytest.skip("the adapter of etcd is not built")
     text = explanations.read_scenario(Path(ROOT, "sim/engines/etcd/found/led_twice.scenario"))
-    all_say(t, text, "loses n1's unsynced term 1 and its vote for n1", "--engine", engine)
+    all_say(t, text, "loses n1's unsaved term 1 and its vote for n1", "--engine", engine)
 
 
 def test_a_trace_without_typed_fields_names_the_loss(t):

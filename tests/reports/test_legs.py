@@ -59,13 +59,13 @@ def test_a_line_that_names_several_nodes_loses_none(t, faults, words):
 def test_two_requests_are_not_told_as_one(t):
     first, later = rows_after(t, "hold disk all; advance 2500ms")
     assert first[1].startswith("the write waits") and "it times out" in first[1]
-    assert later == ("1.5s", "n2 and n3 redirect later writes to n1 again; 1 write times out")
+    assert later == ("1.5s", "n2 and n3 redirect further writes to n1 again; 1 write times out")
 
 
 def test_rows_of_equal_words_are_all_shown(t):
     told = rows_after(t, "crash n2 n3; advance 2500ms")
     assert [time for time, _ in told] == ["1s", "200ms", "1s", "200ms"]
-    assert told[1][1] == told[3][1] == "later writes find n2 and n3 down (line 5)"
+    assert told[1][1] == told[3][1] == "further writes find n2 and n3 down (line 5)"
     assert told[2][1] == "the next write waits on n1; it times out"
 
 

@@ -79,13 +79,13 @@ STORIES = {
     "no majority, between two requests": (
         'cluster 3; preset elected n1; load ann "add 1" every 50ms timeout 100ms; advance 200ms; '
         "partition n1 | n2 | n3; advance 900ms",
-        ["(cut, line 5); it times out (line 3)", "later writes wait on n1; 4 writes time out"],
+        ["(cut, line 5); it times out (line 3)", "further writes wait on n1; 4 writes time out"],
         "partition n1 | n2 | n3",
     ),
     "behind a write that was given up": (
         "cluster 3; option election_timeout 5s..6s; elect n1; "
         'load ann "add 1" every 50ms to n1 timeout 100ms; advance 60ms; isolate n1; advance 500ms',
-        ["later writes wait on n1; 3 writes time out"],
+        ["further writes wait on n1; 3 writes time out"],
         "isolate n1",
     ),
     "by hand": (f"{START}; crash n1; elect n2; advance 50ms", ["`await", "(line 6)"], "crash n1"),

@@ -255,7 +255,7 @@ REASONS = {
         "expect outage at most 200ms",
         {12},
         set(),
-        ["later writes wait on n1, which is paused"],
+        ["further writes wait on n1, which is paused"],
     ),
     "a step-down for a cut that hides a pause": (
         'cluster 3; option check_quorum on; preset elected n1; load alice "add 1" every 50ms; '
@@ -392,7 +392,7 @@ def test_the_debugger_lists_the_legs_that_a_reason_has_summed_up(t):
     )
     out = t.wavetank("run", write(t, script)).expect(1).out
     assert "The request" not in out and "(line 4) has held this up for 300ms" in out
-    legs = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=":goto 54\n:why\n").out
+    legs = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=":goto 48\n:why\n").out
     assert re.search(r"The request\n.* 800ms.*\n +300ms .*line 4\)\n +500ms .*line 7\)\n", legs)
 
 

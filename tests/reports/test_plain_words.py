@@ -30,13 +30,57 @@ def test_the_fault_comes_first_and_is_named_once(t):
     assert out.count("n3 is down") == 1 and "The request" not in out
 
 
-def test_the_request_tells_only_how_the_time_was_divided(t):
+def test_the_request_tells_only_where_the_time_went(t):
+    out = report(
+        t,
+        'cluster 3; elect n1; pause n1 n2; request bob "add 1" to n1 as w; await w ok within 700ms',
+    )
+    rows = paragraph(out, "The request")
+    assert len(rows) > 2 and "line 3" not in "".join(rows[:3])
+    assert "(line 3)" in paragraph(out, "Why it waits")[0]
+
+
+def test_attempts_at_the_same_node_add_nothing_to_the_reason(t):
     out = report(
         t, 'cluster 3; elect n1; hold disk n2 n3; request bob "add 1" as w; advance 1s; expect w ok'
     )
-    rows = paragraph(out, "The request")
-    assert len(rows) == 3 and "line 3" not in "".join(rows)
-    assert "(line 3)" in paragraph(out, "Why it failed")[0]
+    assert "The request" not in out
+
+
+def test_a_quorum_is_given_once(t):
+    out = report(
+        t,
+        'cluster 4; elect n1; partition n1 n2 | n3 n4; propose n1 "add 1" as w; await w ok within 2s',
+    )
+    assert "No side has a majority" in out and out.count("a quorum is 3 of 4") == 1
+
+
+def test_a_request_is_explained_by_its_own_entry_and_not_by_the_no_op(t):
+    out = report(
+        t,
+        'cluster 3; timeout n1; settle until n1 leader; isolate n1; propose n1 "add 1" as w; '
+        "await w ok within 1s",
+    )
+    assert "Entry 2@1 is durable only on n1" in out
+
+
+def test_a_vote_that_a_crash_has_lost_is_named(t):
+    out = report(
+        t,
+        "cluster 3; hold disk n2; timeout n1; deliver n1 -> n2; crash n2; restart n2; "
+        "expect n2 vote n1",
+    )
+    assert "n2 had term 1, but restarted without it (line 6)" in out
+
+
+def test_an_entry_on_learners_is_not_said_to_be_only_on_the_leader(t):
+    needs_bugs(t)
+    out = report(
+        t,
+        "cluster 3; learner n4 n5; bug learner_counts; elect n1; partition n1 n4 n5 | n2 n3; "
+        'propose n1 "add 1"; settle',
+    )
+    assert "among the voters, entry 2@1 is durable only on n1;" in out
 
 
 def test_the_request_is_left_out_if_the_reason_has_divided_the_time(t):
@@ -99,7 +143,7 @@ def test_a_violation_states_only_the_broken_promise(t, bug, verdict, promise):
         ("chunks_mixed", 'after index 4, n1\'s state is "3"', "n1 reached one state after index 4"),
         (
             "vote_not_durable",
-            "loses n3's unsynced vote for n1 in term 1",
+            "loses n3's unsaved vote for n1 in term 1",
             "n3 loses its vote for n1 in term 1 here: it crashes, and its disk does not have that",
         ),
         (

@@ -204,7 +204,9 @@ def test_the_engines_do_not_differ_if_the_core_is_only_lucky(t: Case) -> None:
 def test_no_edit_hides_the_bug_of_a_library(t: Case) -> None:
     engine = python_library(t, "mine", WAITS_FOR_ALL)
     for text in ONE_IS_MISSING, "engine mine\n" + ONE_IS_MISSING:
-        assert changes(t, text, *engine) == ["on the built-in Raft: the engines differ"]
+        assert changes(t, text, *engine) == [
+            "on the built-in Raft, in place of this engine: the engines differ"
+        ]
 
 
 @pytest.mark.usefixtures("planted_bugs")

@@ -137,7 +137,8 @@ static bool put_unsynced(const trace *t, const trace_loss *loss, bool is_beside,
     if (!is_beside)
         sim_text_format(out, " at event %" PRIu64, loss->seq);
     put_line_number(e, out);
-    sim_text_format(out, " loses %s's unsynced ", t->names[loss->node]);
+    sim_text_format(out, " loses %s's %s ", t->names[loss->node],
+                    loss->first.index ? "unsynced" : "unsaved");
     sim_text lost = {0};
     put_lost(t, loss, &lost);
     const char *words = lost.at;

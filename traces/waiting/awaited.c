@@ -164,6 +164,9 @@ static void explain_vote(inquiry *q, const goal *g)
         return;
     const trace_campaign *c = wait_elector(q, g->named)->campaign;
     const trace_node *voter = wait_node(q, g->id);
+    wait_say_forgotten_term(q, g->id);
+    if (has_findings(q))
+        return;
     if (c && c->term && c->term >= voter->term + (*voter->vote != '\0') && g->named != g->id)
         wait_say_unheard_term(q, g->id, c);
     else if (!*voter->vote && !(c && c->term))

@@ -561,7 +561,8 @@ typedef struct wait_subject {
 } wait_subject;
 wait_subject wait_subject_of(const sim_service_client *client, const trace_event *load);
 /* Says a row for each leg that took much of the time.  The inquiry is at the path's end. */
-void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path);
+/* Returns whether the request has waited in several places. */
+bool wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path);
 struct wait_clause;
 const char *wait_clause_words(inquiry *q, const struct wait_clause *clause);
 /* For a delay of the elections. */

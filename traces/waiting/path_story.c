@@ -388,18 +388,18 @@ static const char *timeout_words(teller *s, const wait_row *row)
     return row->timeouts ? wait_format(q, WAIT_AND "it times out%s", place) : "";
 }
 
-/* "the write", or else "the next write" or "later writes" if an earlier row had another. */
+/* "the write", or else "the next write" or "further writes" if an earlier row had another. */
 static const char *request_words(teller *s, const wait_row *row)
 {
     const sim_turn *before = s->turn;
     s->turn = row->last_turn;
     if (row->is_again && !s->subject->load)
-        return row->has_several_attempts ? "later attempts" : "the next attempt";
+        return row->has_several_attempts ? "further attempts" : "the next attempt";
     const bool is_later = before ? row->turn != before : row->is_again;
     /* The row before it may be a sum that reaches further. */
     const bool is_first = row->turn && row->turn == s->path->legs->turn;
     if (has_several(row))
-        return wait_format(s->q, "%s%ss", is_later && !is_first ? "later " : "",
+        return wait_format(s->q, "%s%ss", is_later && !is_first ? "further " : "",
                            s->subject->noun);
     return wait_format(s->q, "%s %s",
                        !is_later                           ? "the"
@@ -625,7 +625,7 @@ static const char *row_words(teller *s, const wait_row *row)
     return node_words(s, row);
 }
 
-void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
+bool wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
 {
     enum { REST_SHARE = 6 };
     teller s = {q, subject, .path = path};
@@ -657,4 +657,9 @@ void wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
                  wait_counted(q, s.rows.timeouts, subject->noun),
                  wait_time(q, subject->load->as->command.timeout_us),
                  wait_place(q, subject->load));
+    bool has_moved = false;
+    for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++)
+        has_moved |=
+            row->node != s.rows.at->node || (!row->node && row->place != s.rows.at->place);
+    return has_moved;
 }

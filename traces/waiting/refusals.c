@@ -128,7 +128,7 @@ static const char *state_lease(const refusal *r)
         return wait_format(r->q, "%s was not the leader", name);
     const trace_lease lease = trace_model_lease(m, r->id);
     if (lease.kind == TRACE_LEASE_OFF)
-        return "lease_reads is off";
+        return "the option lease_reads was off";
     if (lease.kind == TRACE_LEASE_NONE)
         return wait_format(
             r->q, "no quorum had answered a round of heartbeats of %s in its term", name);
@@ -246,7 +246,7 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
         return given && given->is_final;
     const uint64_t before = r.response->seq - 1;
     if (given->state) {
-        wait_say(q, WAIT_SUBJECT, "that is the engine's reason; %s",
+        wait_say(q, WAIT_SUBJECT, "when it answered, %s",
                  ask_at(q, r, before, given->state));
         return given->is_final;
     }

@@ -100,21 +100,6 @@ static sim_us length_of(const trace_path *path)
     return path->legs_n ? path->legs[path->legs_n - 1].to_us - path->legs->from_us : 0;
 }
 
-/* To a reason, the path adds a further line of the scenario, or different waits. */
-static bool adds_to_reason(const inquiry *q)
-{
-    const char *first = NULL;
-    for (const trace_waiting_line *x = q->sentences; x < q->sentences + q->sentences_n; x++) {
-        const char *words = x->text + strlen("  ");
-        const size_t time = x->is_row ? strcspn(words, " ") : 0;
-        words += time + strspn(words + time, " ");
-        if (wait_has_news(q, x) || (time && first && strcmp(first, words) != 0))
-            return true;
-        first = time ? words : first;
-    }
-    return false;
-}
-
 /* reason: what has been said already, or NULL.  False: the request has taken no time and waits
  * for nothing that the trace shows, or the reason has said it all. */
 static bool tell(const trace_model *m, const trace_event *request, const trace_event *until,
@@ -134,8 +119,10 @@ static bool tell(const trace_model *m, const trace_event *request, const trace_e
                  is_named ? " of " : "", is_named ? r.subject.client : "",
                  r.has_ended ? "took" : "has waited", wait_time(q, length_of(&r.path)),
                  wait_instant(q, r.path.legs->from_us));
-        wait_tell_path(q, &r.subject, &r.path);
-        is_told = !reason || adds_to_reason(q);
+        /* To a reason, the path adds another place, or a further line of the scenario. */
+        is_told = wait_tell_path(q, &r.subject, &r.path) || !reason;
+        for (uint32_t i = 0; i < q->sentences_n; i++)
+            is_told |= wait_has_news(q, &q->sentences[i]);
         wait_pack(q, NULL, out);
         wait_close(q);
     }

@@ -331,6 +331,19 @@ void wait_retract(inquiry *q, const char *text)
             remove_sentence(q, i);
 }
 
+/* Removes a last clause "; a quorum is 3 of 4" with which another sentence ends. */
+static void drop_repeated_ending(const inquiry *q, char *text)
+{
+    char *ending = strrchr(text, ';');
+    for (uint32_t i = 0; ending && i < q->sentences_n; i++) {
+        if (sim_equals(strrchr(q->sentences[i].text, ';'), ending) &&
+            sim_starts_with(ending, "; a quorum is")) {
+            memcpy(ending, ".", sizeof ".");
+            return;
+        }
+    }
+}
+
 static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_row)
 {
     if (!q->draft.as_of)
@@ -345,6 +358,7 @@ static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_r
     for (uint32_t i = 0; !is_row && i < q->sentences_n; i++)
         if (strcmp(q->sentences[i].text, sentence.text) == 0)
             return;
+    drop_repeated_ending(q, sentence.text);
     if (q->sentences_n == WAIT_SENTENCES_MAX)
         join_shortest(q);
     uint32_t at = q->sentences_n++;
