@@ -98,6 +98,11 @@ class Section:
         leaves_in_cycle = words and not re.search(f"{ROUTINE}|more chunk", words)
         return self.origin_of(x) if leaves_in_cycle else self.moment_of(x)
 
+    def ends_in_band(self, x):
+        """A band of a load's requests can have the number of a row that is drawn beside it."""
+        seq = self.moment_of(x)
+        return seq in self.bands and not (seq in self.labels and x in self.arrows.get(seq, ()))
+
     def moment_of(self, x):
         """Where it ends, or else where it leaves."""
         return self.run.moment[(self.end_of(x) or x.send)["seq"] - 1]

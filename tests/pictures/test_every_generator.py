@@ -78,3 +78,10 @@ def test_the_diagrams_of_random_runs_are_true_and_can_be_read(t):
     assert checked["all messages"] and checked["two leaders"] and checked["numbers of lines"]
     if missing:
         pytest.skip(f"the other judges agree, but: {'; '.join(missing)}")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "seed"), [("under load", 8020), ("outages", 8005)])
+def test_an_arrow_may_have_the_number_of_a_band(t, name, seed):
+    wrong, checked = judge(t, *GENERATORS[name](seed), "out")
+    assert checked["arrowheads"] and not wrong
