@@ -274,3 +274,15 @@ def test_a_letter_that_is_not_the_site_of_that_name_gets_a_warning(t, sites, pat
     t.write("x.scenario", f"cluster 4\n{lines}elect n1\ncut {pattern}\n")
     run = t.wavetank("run", "x.scenario").expect(0, err=warning)
     assert ("warning" in run.err) == bool(warning)
+
+
+@pytest.mark.parametrize(("line", "words"), [
+    ("skew n3 +10%", "drift NODES PERCENT"),
+    ("expect n1 caught up", "not about particular nodes"),
+    ("compact n1 up to 10", "this has no number"),
+    ("expect nobody is leader", "write: expect no leader"),
+    ('caption "A vote"', "this begins a new figure"),
+])  # fmt: skip
+def test_a_hint_says_what_it_does_not_keep(t: Case, line: str, words: str) -> None:
+    (hint,) = hints(t, f"{RUNNING}{line}\n")
+    assert words in hint

@@ -299,8 +299,10 @@ const scenario_command_info lang_describe_commands[] = {
                 "  propose n1 \"add 1\" as write\n"
                 "  settle\n"
                 "  expect write ok\n",
-     .guesses = LANG_GUESSES({"diagram picture fig illustration sequence-diagram caption",
+     .guesses = LANG_GUESSES({"diagram picture fig illustration sequence-diagram",
                               "figure {...\"A title\"}", NULL},
+                             {"caption", "figure {...\"A title\"}",
+                              "this begins a new figure, whose title is its caption"},
                              {"draw render plot", "figure \"A title\"",
                               "'wavetank render -h' lists the kinds of pictures"}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_SECTION,

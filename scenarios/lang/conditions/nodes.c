@@ -573,7 +573,7 @@ const scenario_command_info lang_node_conditions[] = {
          {"new-leader another-leader different-leader other-leader leader-change "
           "leader-changes leader-changed",
           "await leader other than n1 within 2s", "name the old leader"},
-         {"leaderless no-leader no-leaders", "expect *no leader*", NULL}),
+         {"leaderless no-leader no-leaders nobody-leads", "expect *no leader*", NULL}),
      .ops =
          &(const lang_ops){WORD(role), .reads = SIM_STATE_ROLE, .cluster_parse = parse_leader,
                            .cluster_holds = has_leader, .cluster_actual = show_leader}},

@@ -227,3 +227,34 @@ bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended)
            keeps_direction(m, written, mended) && keeps_groups(m, written, mended) &&
            draft_keeps_subject(m, written, mended);
 }
+
+static bool has_any(const char *text, const char *const *words)
+{
+    while (*words && !strstr(text, *words))
+        words++;
+    return *words != NULL;
+}
+
+void draft_say_what_is_lost(const mender *m, const draft *written, sim_text *forms)
+{
+    static const char *const of_nodes[] = {"NODE", "A -", "A <", "CONDITION", "SITE", NULL};
+    static const char *const of_amounts[] = {" N",    "N]",    "DURATION",  "RANGE", "PERCENT",
+                                             "VALUE", "INDEX", "CONDITION", "\"",    NULL};
+    if (forms->len && forms->at[forms->len - 1] == ')') /* it has a note of its own */
+        return;
+    bool has_node = false;
+    bool has_amount = false;
+    for (uint32_t i = 1; i < written->n; i++) {
+        has_amount |= is_amount(written, i) && !written->words[i].token.quoted &&
+                      !draft_is(written, i - 1, "=");
+        has_node |= names_nodes(m, written, i);
+    }
+    sim_text places = sim_text_of(forms->at);
+    for (char *at = places.at; (at = strstr(at, " N")); at++)
+        at[1] = isupper((unsigned char)at[2]) ? 'n' : 'N'; /* NODE and NAME are no numbers */
+    if (has_node && !has_any(forms->at, of_nodes))
+        sim_text_put(forms, " (unlike your line, this is not about particular nodes)");
+    else if (has_amount && !has_any(places.at, of_amounts))
+        sim_text_put(forms, " (unlike your line, this has no number)");
+    sim_text_free(&places);
+}

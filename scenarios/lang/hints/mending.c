@@ -296,6 +296,7 @@ static const char *offer_forms(mender *m, const draft *written, const drafts *fo
         if (hint.len > before)
             add_notes(m, written, d, &hint);
     }
+    draft_say_what_is_lost(m, written, &hint);
     draft_explain_forms(&hint);
     return keep_hint(m, "the form is: ", &hint);
 }

@@ -164,6 +164,8 @@ const char *draft_converts(mender *m, const char *written, const char *mended);
 /* Whether the mended line has a place for every word of the written one, and has the same
  * nodes, sites, amounts and direction. */
 bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended);
+/* Appends a note if the forms have no place for the nodes or the number of the written line. */
+void draft_say_what_is_lost(const mender *m, const draft *written, sim_text *forms);
 /* False: even its form would mislead, as that of `crash` does for `stop clock n1`. */
 bool draft_keeps_subject(mender *m, const draft *written, const draft *mended);
 /* A note if the mended line means something else than the written one, or NULL. */

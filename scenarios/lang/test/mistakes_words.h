@@ -373,7 +373,8 @@ static const struct mistake of_words[] = {
           "skew n1 200\n"),
      "2:10+4 no clock drifts by '200%' | at most 50%\n"
      "3:10+1 'x' is no ratio | the drift is a ratio, such as 1%, -0.5% or 1/200\n"
-     "4:9+3 '200' is no duration with a sign | the amount is a duration, such as +200ms or -1s\n"},
+     "4:9+3 '200' is no duration with a sign | the amount is a jump, such as +200ms or -1s; for a "
+     "clock that runs fast or slow, write: drift NODES PERCENT\n"},
     {"bad disks",
      TEXT("cluster 5\n"
           "disk n1 broken\n"
