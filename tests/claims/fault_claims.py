@@ -363,9 +363,14 @@ def has_missed_heartbeat(c):
     )
 
 
-@reason("has held this up", r"<command> \(<at>\) has held this up(?: for <t>)?")
-def held_up(c, text, at, time):
+@reason(
+    "has held this up",
+    r"<command> \(<at>\) (has ended, but its effect )?has held this up(?: for <t>)?",
+)
+def held_up(c, text, at, has_ended, time):
     command_of(c, text, at)
+    if has_ended and not any(f.ended <= c.now for f in faults_of(c)):
+        return False
     if time and not can_have_taken(c, c.command["line"], time):
         return False
     is_about_all = re.search(r"\ball\b|equal|converge", c.run.event(c.failure).get("condition", ""))

@@ -93,7 +93,10 @@ def can_have_taken(c, line, time):
     if MOST * covered(spells) <= time <= covered(spells) * 1.0051:
         return True
     # Faults that delay different voters side by side end with the first one's reply.
-    others = re.findall(rf"(?<!line {line}\)) ha[sd] held this up for ({TIME})", c.paragraph)
+    others = re.findall(
+        rf"\((?!line {line}\))[^()]*\) (?:ha[sd] ended, but its effect )?ha[sd] held this up for ({TIME})",
+        c.paragraph,
+    )
     if time <= covered(spells) and time in map(microseconds, others):
         return True
     # At these times another fault or another voter may take over, or a new call may begin.

@@ -47,6 +47,20 @@ def test_attempts_at_the_same_node_add_nothing_to_the_reason(t):
     assert "The request" not in out
 
 
+def test_a_cut_that_took_no_time_is_not_said_to_have_lasted(t):
+    out = report(
+        t,
+        'cluster 3; option snapshot_every 2; elect n1; isolate n3; propose n1 "add 1"; settle; '
+        'propose n1 "add 0"; settle; hold InstallSnapshot; heal; await n3 state "1" within 120ms',
+    )
+    assert "`isolate n3` (line 4) has ended, but its effect has held this up for 50ms." in out
+
+
+def test_a_split_vote_is_not_blamed_on_late_refusals(t):
+    out = report(t, "cluster 3; disk all slow 400ms; await leader within 3s")
+    assert "the others had voted for themselves" in out and "replies" not in out
+
+
 def test_a_quorum_is_given_once(t):
     out = report(
         t,
@@ -89,7 +103,7 @@ def test_the_request_is_left_out_if_the_reason_has_divided_the_time(t):
         'cluster 3; elect n1; cut n2 n3 -> n1; propose n1 "add 1" as w; advance 50ms; '
         "hold n2 n3 -> n1; heal; await w ok within 50ms",
     )
-    assert "(line 3) has held this up for" in out and "The request" not in out
+    assert "its effect has held this up for" in out and "The request" not in out
 
 
 def test_a_fault_that_failed_an_earlier_request_is_named_once(t):

@@ -175,10 +175,15 @@ static void say_held_up(inquiry *q, const trace_delay *d, const trace_event *com
     const request_record *r =
         q->named_request ? request_record_of(q->model, q->named_request) : NULL;
     const bool is_earlier = r && d->leg.from_us < r->first_attempt->at_us;
+    /* A lost message delays its receiver until the next one, also if the fault ends at once. */
+    const trace_fault *f = &d->leg.fault;
+    const bool outlasts =
+        f->kind == TRACE_FAULT_CUT && !trace_model_fault(q->model, f->kind, f->node, f->peer);
     if (is_earlier && d->leg.to_us <= r->first_attempt->at_us)
         wait_drop_citations(q);
     else
-        wait_say(q, WAIT_SCRIPTED, "%s has held this up%s", wait_command_words(q, command),
+        wait_say(q, WAIT_SCRIPTED, "%s %shas held this up%s", wait_command_words(q, command),
+                 outlasts ? "has ended, but its effect " : "",
                  d->us && !is_earlier ? wait_format(q, " for %s", wait_time(q, d->us)) : "");
 }
 

@@ -303,19 +303,41 @@ const char *wait_undelivered(inquiry *q, trace_call_message leg)
                        c.needs_settle ? "; " TRY_SETTLE : "");
 }
 
+static bool is_slowed_by_fault(const trace_election_sum *sum)
+{
+    bool has_fault = false;
+    for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
+        has_fault |= d->leg.fault.kind != TRACE_FAULT_DOWN;
+    return has_fault;
+}
+
+static bool outlasts_timeouts(const trace_election_sum *sum)
+{
+    return sum->late_replies && sum->late_us / sum->late_replies > sum->failed_us / sum->failed;
+}
+
+/* A refused vote would not have helped in time either.  Its lateness is told only if that shows
+ * an option, or that replies take longer than a campaign. */
+static bool is_late_by_the_way(const inquiry *q, const trace_call *call)
+{
+    if (!call->reply.send || trace_call_objection(q->t, call) == TRACE_OBJECTION_UNKNOWN)
+        return false;
+    trace_election_sum sum;
+    trace_sum_campaigns(q->account, q->running, &sum);
+    return is_slowed_by_fault(&sum) && !outlasts_timeouts(&sum);
+}
+
 /* The options explain the time only if no fault has delayed a message or a write. */
 static const char *late_votes_words(inquiry *q, const trace_election_sum *sum)
 {
     const uint64_t n = sum->late_replies;
-    bool has_fault = false;
-    for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
-        has_fault |= d->leg.fault.kind != TRACE_FAULT_DOWN;
+    const bool has_fault = is_slowed_by_fault(sum);
     const char *timeout = wait_option(q, TRACE_OPTION_election_timeout, q->running);
     const char *network =
         has_fault ? ""
                   : wait_format(q, "%s%s", wait_latency(q, sum->late_from, sum->late_to),
                                 wait_option(q, TRACE_OPTION_disk_latency, q->running));
-    if (!n || sum->late_us / n <= sum->failed_us / sum->failed)
+    if (!outlasts_timeouts(sum))
         return wait_format(q, "replies%s come after their campaigns have ended%s", network,
                            timeout);
     return wait_format(q, "replies take %s%s, but the election timeout fires every %s%s",
@@ -369,6 +391,7 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
         wait_cite(q, trace_last_message(call)->end ? trace_last_message(call)->end
                                                    : trace_last_message(call)->send);
         q->blocked |= f > UNANSWERED;
+        f = f == LATE && is_late_by_the_way(q, call) ? REFUSED : f;
         if (f == LATE) {
             late |= sim_one(id);
             continue;
