@@ -215,7 +215,8 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     if (p->seq && !expected) {
         sim_text text = sim_text_formatted("%s:%u: error: ", path, p->file_line);
         check_put_violated(found->invariant, &text);
-        sim_text_format(&text, " (%s)\n    %s\n    %s\n", found->cite, found->one, found->other);
+        sim_text_format(&text, " (%s)\n    %s\n    %s\n", found->cite, found->one,
+                        found->other);
         for (int i = 0; i < 2; i++)
             if (p->origins[i].len)
                 sim_text_format(&text, "          = recorded at %s\n", p->origins[i].at);

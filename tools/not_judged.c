@@ -166,7 +166,8 @@ void not_judged_put(not_judged_set set, sim_text *out)
     assert(set >> PARTS == 0);
     sim_text missing = {0};
     if (not_judged_put_parts(set, &missing))
-        sim_text_format(out, "not judged:%s. docs/reference/not_judged.md says how to add each.",
+        sim_text_format(out,
+                        "not judged:%s. docs/reference/not_judged.md says how to add each.",
                         missing.at);
     else
         sim_text_put(out, "All optional checks ran. docs/reference/not_judged.md says what is "

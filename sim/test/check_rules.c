@@ -89,7 +89,8 @@ START_TEST(no_two_rules_share_a_cause)
 {
     for (const check_rule_info *a = check_rules; a < check_rules + RULE_COUNT; a++)
         for (const check_rule_info *b = check_rules; b < a; b++)
-            ck_assert_msg(check_promises[a->promise].invariant != check_promises[b->promise].invariant ||
+            ck_assert_msg(check_promises[a->promise].invariant !=
+                                  check_promises[b->promise].invariant ||
                               strcmp(a->cause, b->cause) != 0,
                           "%s and %s", a->id, b->id);
 }

@@ -195,13 +195,13 @@ def forgets(t, damage, *story):
 
 @pytest.mark.slow
 def test_a_server_that_does_not_sync_is_found_out(t):
-    forgets(t, lose_ten_entries, "Invariant \"Committed stays\" violated", "WHO told ",
+    forgets(t, lose_ten_entries, 'Invariant "Committed stays" violated', "WHO told ",
             " that it holds the log up to ", "WHO restarted with a log that ends at ")
 
 
 @pytest.mark.slow
 def test_a_server_that_forgets_its_term_and_vote_is_found_out(t):
-    forgets(t, os.remove, "Invariant \"monotonic term\" violated", "WHO told others of term ",
+    forgets(t, os.remove, 'Invariant "monotonic term" violated', "WHO told others of term ",
             "WHO restarted in term 0")
 
 

@@ -38,7 +38,7 @@ def run(t, steps, answers=True):
 
 
 def assert_broken(t, result, rule, words):
-    result.expect(1, out=["Invariant \"acknowledged\" violated", words])
+    result.expect(1, out=['Invariant "acknowledged" violated', words])
     events = list(map(json.loads, t.lines("out/json/x.trace.jsonl")))
     assert [e["rule"] for e in events if e.get("kind") == "violation"] == [rule]
     return events

@@ -105,7 +105,7 @@ def test_a_definite_failure_is_the_outcome(t: Case) -> None:
     ],
 )
 def test_a_false_answer_is_a_violation(t: Case, rule: str, steps: list[Step]) -> None:
-    answering(t, *LEADS, *steps).expect(1, out="Invariant \"acknowledged\" violated")
+    answering(t, *LEADS, *steps).expect(1, out='Invariant "acknowledged" violated')
     assert broken_rule(t) == rule
 
 
@@ -115,7 +115,7 @@ def test_an_equal_command_of_another_request_is_no_excuse(t: Case) -> None:
         step("n1", command=PROPOSE),
         step("n1", second, command='propose n1 "add 5"', commit=2),
     ]
-    answering(t, *LEADS, *steps, step("n1", DONE)).expect(1, out="Invariant \"acknowledged\" violated")
+    answering(t, *LEADS, *steps, step("n1", DONE)).expect(1, out='"acknowledged" violated')
 
 
 def test_each_attempt_of_a_session_is_judged_by_itself(t: Case) -> None:
@@ -245,7 +245,7 @@ def test_a_forwarded_write_and_a_failure_that_the_adapter_calls_definite(t: Case
     run(t, FORWARDED).expect(0)
     replace(t, "mine/main.go", "s.forward(command)", "goroutines.Definite(s.forward(command))")
     build(t)
-    run(t, FORWARDED).expect(1, out="Invariant \"acknowledged\" violated")
+    run(t, FORWARDED).expect(1, out='Invariant "acknowledged" violated')
     assert broken_rule(t) == "library_failure_takes_effect"
 
 

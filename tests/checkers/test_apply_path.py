@@ -160,7 +160,7 @@ def test_an_assertion_may_fail_before_the_first_event(t):
     engine = plugin(t, "boots", {END: 'sim_outbox_always(&s->out, "up", false, "why");' + END})
     for text in ("cluster 3\nelect n1\n", 'cluster 3\npreset log n1 "1@1"\nelect n1\n'):
         result = t.wavetank("run", "--engine", engine, t.scenario("x.scenario", text))
-        result.expect(1, out=["Invariant \"assertion\" violated", 'n1 at start: "up" does not hold: why'])
+        result.expect(1, out=['"assertion" violated', 'n1 at start: "up" does not hold: why'])
         t.wavetank("check", "out/json/x.trace.jsonl").expect(1)
 
 

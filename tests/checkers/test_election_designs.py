@@ -135,7 +135,7 @@ def test_a_resumed_leader_must_read_what_a_client_was_told(t):
         return play(t, steps, leader_resumes=True, can=["read"])
 
     read_after_restart(1).expect(0, out="1 passed")
-    read_after_restart(2).expect(1, out="Invariant \"linearizable\" violated")
+    read_after_restart(2).expect(1, out='Invariant "linearizable" violated')
 
 
 @pytest.mark.slow

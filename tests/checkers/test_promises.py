@@ -101,7 +101,7 @@ def test_a_learner_does_not_campaign_unless_it_may_have_been_promoted(t: Case) -
         made: Step = step("n2", save(2, "n2"), role="candidate")
         return made
 
-    run(t, campaigns()).expect(1, out="Invariant \"known learners\" violated")
+    run(t, campaigns()).expect(1, out='Invariant "known learners" violated')
     assert broken_rule(t) == "learner_campaigns"
     run(t, step("n1", command="promote n2"), campaigns()).expect(0)
 

@@ -210,7 +210,8 @@ def test_a_restore_that_has_healed_excuses_no_later_failure(t: Case) -> None:
 
 def test_a_library_that_stops_over_lost_entries_is_not_blamed(t: Case) -> None:
     engine = "--engine", built_engine("etcd", "etcd")
-    result = run(t, OLD_BACKUP, *engine).expect(1, out="Invariant \"Committed stays\" violated: tocommit")
+    result = run(t, OLD_BACKUP, *engine).expect(1, out='"Committed stays" violated: ')
+    check("tocommit" in result.out.partition("\n")[0], result.out)
     lines = recovery(result)
     check(lines[0] == "Line 9: restart n3 from monday" and lines[-1] == CLEARED, lines)
     run(t, f'{OLD_BACKUP}; expect violation "Committed stays"', *engine).expect(0)
@@ -264,7 +265,7 @@ def test_a_library_may_discard_entries(t: Case) -> None:
         ("raises", "no such folder"),
         ("invents", "forces the members at 3@1, which is not in the log"),
         ("ignores", "forces other members than it was asked for"),
-        ("skips", "Invariant \"equal state\" violated"),
+        ("skips", 'Invariant "equal state" violated'),
     ],
 )
 def test_a_faulty_recovery_tool_fails(t: Case, style: str, words: str) -> None:

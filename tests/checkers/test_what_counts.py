@@ -140,8 +140,8 @@ def test_a_wrong_snapshot_with_the_empty_state_is_compared(t: Case):
         isolate n3; propose n1 "add 0"; settle; snapshot n1; heal; heartbeat n1
         settle until message n1 -> n3 InstallSnapshot offset 0; deliver n1 -> n3 InstallSnapshot
         drop n3 -> n1 InstallSnapshotReply; propose n1 "add 5"; settle; snapshot n1; converge"""
-    run(t, script).expect(1, out="Invariant \"equal state\" violated")
-    t.wavetank("check", TRACE).expect(1, err="Invariant \"equal state\" violated")
+    run(t, script).expect(1, out='Invariant "equal state" violated')
+    t.wavetank("check", TRACE).expect(1, err='Invariant "equal state" violated')
 
 
 ROUNDS = 3000

@@ -94,7 +94,8 @@ def can_have_taken(c, line, time):
         return True
     # Faults that delay different voters side by side end with the first one's reply.
     others = re.findall(
-        rf"\((?!line {line}\))[^()]*\) (?:ha[sd] ended, but its effect )?ha[sd] held this up for ({TIME})",
+        rf"\((?!line {line}\))[^()]*\) (?:ha[sd] ended, but its effect )?"
+        rf"ha[sd] held this up for ({TIME})",
         c.paragraph,
     )
     if time <= covered(spells) and time in map(microseconds, others):

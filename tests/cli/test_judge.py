@@ -88,9 +88,9 @@ def test_a_recording_is_judged_by_what_it_tells(t):
     recording(t, ('"1@1 noop","2@1 command', '"1@1 noop","2@1 session')).expect(
         1, err=["Log Matching is violated", "b wrote 2@1 with different content"])
     recording(t, ('["1@1 noop","2@1 command \\"add 5\\""]', '["1@1 noop"]')).expect(
-        1, err=["Invariant \"Committed stays\" violated", "entry 2@1 is durable only on a"])
+        1, err=['Invariant "Committed stays" violated', "entry 2@1 is durable only on a"])
     recording(t, ('"at":"2@1"', '"at":"3@1"')).expect(
-        1, err=["Invariant \"acknowledged\" violated", "wavetank replay --step x.trace.jsonl, then f"])
+        1, err=['Invariant "acknowledged" violated', "wavetank replay --step x.trace.jsonl, then f"])
 
 
 def test_what_is_wrong_with_a_recording_is_shown_where_it_happened(t):
@@ -139,12 +139,12 @@ def test_a_recording_says_from_when_on_members_count(t):
         t.write("x.trace.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
         return t.wavetank("check", "x.trace.jsonl")
 
-    checked(begun).expect(1, err=["x.trace.jsonl:9: error: Invariant \"Committed stays\" violated",
+    checked(begun).expect(1, err=['x.trace.jsonl:9: error: Invariant "Committed stays" violated',
                                   "a quorum is 3 of 4"])
     for count in ("durable", "applied"):
         checked(begun, members_count=count).expect(0)
         checked(begun + further, members_count=count).expect(
-            1, err=["x.trace.jsonl:13: error: Invariant \"Committed stays\" violated",
+            1, err=['x.trace.jsonl:13: error: Invariant "Committed stays" violated',
                     "a quorum is 3 of 4"])
     checked(begun, members_count="later").expect(
         2, err=["'members_count' cannot be 'later'", "known are appended durable applied"])

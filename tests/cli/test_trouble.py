@@ -218,7 +218,7 @@ def test_a_command_is_no_read_that_can_be_ready(t):
     t.scenario("a.scenario", 'scenario "a"\ncluster 3\npropose n1 "add 1" as one\ntimeout n1\n'
                              'expect one pending\n')
     t.wavetank("run", "--engine", ENGINE, "a.scenario").expect(
-        1, out=["Invariant \"acknowledged\" violated", "no node was given a read with the ticket 1"])
+        1, out=['Invariant "acknowledged" violated', "no node was given a read with the ticket 1"])
 
 
 @pytest.mark.slow

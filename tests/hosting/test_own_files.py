@@ -42,7 +42,7 @@ def run(t, script, *options, bug=""):
 
 def test_the_report_says_what_the_manual_shows(t):
     r = run(t, RESTARTS, bug="no_sync")
-    r.expect(1, out="Invariant \"Committed stays\" violated")
+    r.expect(1, out='Invariant "Committed stays" violated')
     with open(f"{ROOT}/docs/library/own_files.md", encoding="utf-8") as page:
         shown = page.read().split("```")[1].removeprefix("text")
     assert re.search(".*".join(map(re.escape, words(shown).split("…"))), words(r.out)), r.story()

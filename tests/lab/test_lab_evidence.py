@@ -81,7 +81,7 @@ def test_reports_say_what_a_solution_has_done(t):
         t.wavetank(*command, env={"FAULT": fault}).expect(1 if mark else 0, not_err="warning")
         if mark:
             done = t.wavetank(*command, "--verbose", env={"FAULT": fault})
-            told = listed(done.out) if "Invariant \"assertion\" violated" in done.out else marks(done)
+            told = listed(done.out) if 'Invariant "assertion" violated' in done.out else marks(done)
             check(any(found.startswith(mark) for found in told), done.out)
             steps = done.out.split("How it came to this")[1].split("\nNodes after")[0]
             check("durable" not in steps and "restart {" not in done.out, done.out)

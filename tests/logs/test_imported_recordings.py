@@ -111,7 +111,7 @@ def test_a_recording_is_excused_only_from_what_its_missing_events_would_show(t):
     t.wavetank("check", record(t, commits)).expect(0, out="because `append` is missing")
     appends = [(node, "append", {"entries": ["1@1 noop"]}) for node in "abc"]
     t.wavetank("check", record(t, commits[:2] + appends + commits[2:])).expect(
-        1, err="Invariant \"monotonic commit\" violated")
+        1, err='Invariant "monotonic commit" violated')
     t.wavetank("check", record(t, commits + becomes("b", "leader", 1))).expect(
         1, err="Election Safety is violated")
 

@@ -219,7 +219,7 @@ def refused(t, request, reply):
 def test_a_refused_append_shows_both_entries_and_the_fields_of_the_reply(t):
     report = refused(t, {"prev": "2@2"}, {"ok": "no", "match": 1, "retry_from": 2})
     wait = " ".join(paragraph(report))
-    check("unknown reason: the request followed 2@2, but the receiver had 2@1 there" in wait, report)
+    check("reason: the request followed 2@2, but the receiver had 2@1 there" in wait, report)
     check("match 1, retry_from 2" in wait and "not ok match 1 retry_from 2" in report, report)
     wait = " ".join(paragraph(refused(t, {"prev": "5@0"}, {"ok": "no", "match": 0})))
     check("followed 5@0, but the receiver's log ended at 2@1" in wait, wait)

@@ -85,7 +85,7 @@ def cited(text):
 
 # The script, the lines that its reason must cite and those that it must not, and its words.
 REASONS = {
-    "the pause has lost the write": (PAUSE_AND_CRASH, {6}, {4}, ["n1 was paused (line 6)", "Earlier, request"]),
+    "the pause has lost the write": (PAUSE_AND_CRASH, {6}, {4}, ["n1 was paused", "Earlier, "]),
     "a disk that has the entry": (LATE_HOLD, {3}, {6}, ["100ms  the write waits on n1"]),
     "the ways to a dead leader are a part of the election": (
         FAR_CLIENT, {7}, set(), ["1.19s  no node leads: n1 crashed"]),

@@ -64,7 +64,8 @@ def test_a_split_vote_is_not_blamed_on_late_refusals(t):
 def test_a_quorum_is_given_once(t):
     out = report(
         t,
-        'cluster 4; elect n1; partition n1 n2 | n3 n4; propose n1 "add 1" as w; await w ok within 2s',
+        'cluster 4; elect n1; partition n1 n2 | n3 n4; propose n1 "add 1" as w; '
+        "await w ok within 2s",
     )
     assert "No side has a majority" in out and out.count("a quorum is 3 of 4") == 1
 
@@ -107,7 +108,8 @@ def test_the_request_is_left_out_if_the_reason_has_divided_the_time(t):
 
 
 def test_a_fault_that_failed_an_earlier_request_is_named_once(t):
-    out = report(t, "cluster 3; elect n1; crash n2; transfer n1 -> n2; advance 1s; expect n2 leader")
+    script = "cluster 3; elect n1; crash n2; transfer n1 -> n2; advance 1s; expect n2 leader"
+    out = report(t, script)
     assert "Earlier, request" in out and len(re.findall(r"n2 (?:is|was) down", out)) == 1
 
 

@@ -28,7 +28,8 @@ def test_the_first_change_adds_the_missing_steps(t, script, change):
 
 def test_without_a_change_the_report_offers_the_search(t):
     out = report(t, "cluster 3; elect n1; expect n1 n2 leader", "--seed", "2")
-    assert not changes_in(out) and "find steps         wavetank run --reach x.scenario --seed 2\n" in out
+    assert not changes_in(out)
+    assert "find steps         wavetank run --reach x.scenario --seed 2\n" in out
 
 
 @pytest.mark.parametrize("script", [

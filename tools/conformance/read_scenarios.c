@@ -120,7 +120,8 @@ int conformance_read_scenarios(conformance *c, const char **paths, int paths_n)
     else if (found)
         code = load_find(&catalogue.at, 1, &list);
     else
-        code = cmd_system_failed("the bundled scenarios are not beside the program; give --scenarios");
+        code = cmd_system_failed(
+            "the bundled scenarios are not beside the program; give --scenarios");
     c->scenarios = sim_alloc((list.n + 1) * sizeof *c->scenarios);
     for (size_t i = 0; i < list.n; i++)
         if (paths_n || !sim_starts_with(list.at[i].file.at, "bugs/"))

@@ -55,7 +55,8 @@ SIGNS = [
          "A dashed frame surrounds each side of a partition. A lost message is red and ends in a "
          "cross. Its label gives the reason.", above=20),
     Sign("One-way cut", "one way", "cut ", "healed",
-         "An orange stripe marks both ends of a cut that is no partition, and a sign names the other end. "
+         "An orange stripe marks both ends of a cut that is no partition, and a sign names "
+          "the other end. "
          "Chevrons point the way that still works. Crosses mean that both ways are cut.",
          above=20),
     Sign("Refusal", "refusal", "refused", "refused",

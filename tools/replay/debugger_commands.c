@@ -400,35 +400,36 @@ static const struct command {
     {"next", "[N]", "go to the next command of the scenario", debugger_next, MOVES | REPEATS,
      "n"},
     {"finish", "", "go to the last event of this command", debugger_finish, MOVES, "fin"},
-    {"continue", "[N]", "go to the next breakpoint or watch", debugger_continue, MOVES | REPEATS,
-     "c"},
-    {"until", "POSITION", "go to the next CONDITION, LINE or message such as #7", debugger_until,
-     MOVES | REPEATS | TAKES_CONDITION, "u"},
+    {"continue", "[N]", "go to the next breakpoint or watch", debugger_continue,
+     MOVES | REPEATS, "c"},
+    {"until", "POSITION", "go to the next CONDITION, LINE or message such as #7",
+     debugger_until, MOVES | REPEATS | TAKES_CONDITION, "u"},
     {"reverse-step", "[N]", "go to the previous event", debugger_reverse_step, MOVES | REPEATS,
      "rs rsi reverse-stepi rni reverse-nexti"},
     {"reverse-next", "[N]", "go to the previous command", debugger_reverse_next,
      MOVES | REPEATS, "rn"},
     {"reverse-finish", "", "go to the first event of this command", debugger_reverse_finish,
      MOVES, ""},
-    {"reverse", "[N]", "go to the previous breakpoint or watch", debugger_reverse, MOVES | REPEATS,
-     "rc reverse-continue reverse-cont"},
-    {"back", "POSITION", "as :until, backward", debugger_back, MOVES | REPEATS | TAKES_CONDITION,
-     ""},
+    {"reverse", "[N]", "go to the previous breakpoint or watch", debugger_reverse,
+     MOVES | REPEATS, "rc reverse-continue reverse-cont"},
+    {"back", "POSITION", "as :until, backward", debugger_back,
+     MOVES | REPEATS | TAKES_CONDITION, ""},
     {"up", "[N]", "go to the cause", debugger_up, MOVES | REPEATS, ""},
     {"down", "[N]", "go back from :up, or to the first effect", debugger_down, MOVES | REPEATS,
      ""},
     {"goto", "EVENT", "go to an event, a time, or a message's send", debugger_goto, MOVES,
      "seek"},
-    {"run", "[EVENT]", "go from the start to the first breakpoint or watch", debugger_run, MOVES,
-     "r"},
+    {"run", "[EVENT]", "go from the start to the first breakpoint or watch", debugger_run,
+     MOVES, "r"},
     {"break", "[POSITION]", "stop there, such as: 12 if n3 leader; alone: list", debugger_break,
      TAKES_CONDITION, "b br"},
     {"tbreak", "POSITION", "the same, only once", debugger_break_once, TAKES_CONDITION, ""},
     {"watch", "NODES FIELD", "stop where this value changes, such as: leader term",
      debugger_watch, 0, ""},
-    {"condition", "N [IF]", "change the condition after the `if` of a breakpoint", debugger_condition,
-     TAKES_CONDITION, ""},
-    {"delete", "[N…]", "remove these breakpoints or watches, or all", debugger_delete, 0, "d de"},
+    {"condition", "N [IF]", "change the condition after the `if` of a breakpoint",
+     debugger_condition, TAKES_CONDITION, ""},
+    {"delete", "[N…]", "remove these breakpoints or watches, or all", debugger_delete, 0,
+     "d de"},
     {"clear", "LINE", "remove the breakpoints on a line", debugger_clear, 0, ""},
     {"disable", "[N…]", "pass over these breakpoints or watches, or all", debugger_disable, 0,
      "dis"},
@@ -526,9 +527,10 @@ static void explain_command(const struct command *c, sim_text *out)
         sim_text_format(out, "  Other names: %s\n", c->aliases);
     if (strstr(c->arguments, "POSITION"))
         sim_text_put(
-            out, "  A POSITION is where a condition becomes true (n1 leader), a line begins (12),"
-                 " or something happens to a message (#7, deliver #7). 'if CONDITION' "
-                 "may follow it.\n");
+            out,
+            "  A POSITION is where a condition becomes true (n1 leader), a line begins (12),"
+            " or something happens to a message (#7, deliver #7). 'if CONDITION' "
+            "may follow it.\n");
     if (c->run != debugger_watch && !(c->flags & TAKES_DETAIL))
         return;
     sim_text_put(out, "  Fields:");

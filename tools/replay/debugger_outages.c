@@ -8,7 +8,6 @@
 
 #include <stdlib.h>
 
-
 struct debugger_outages {
     const trace *t;
     trace_model *model; /* for paths, so it never moves */
@@ -127,7 +126,8 @@ bool debugger_put_quorum(const trace_event *e, sim_text *out)
 {
     uint32_t n;
     const uint64_t *quorum = trace_causes(e, &n);
-    const char *what = e->kind == SIM_EVENT_ROLE ? "  votes received at " : "  copies confirmed at ";
+    const char *what =
+        e->kind == SIM_EVENT_ROLE ? "  votes received at " : "  copies confirmed at ";
     for (uint32_t i = 0; i < n; i++)
         sim_text_format(out, "%s" TRACE_PRI_EVENT, i ? sim_list_separator(i, n) : what,
                         quorum[i]);

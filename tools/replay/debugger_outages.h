@@ -13,10 +13,11 @@ typedef struct debugger_outages debugger_outages;
 debugger_outages *debugger_outages_new(const trace *t);
 void debugger_outages_free(debugger_outages *d); /* NULL is fine */
 
-/* Where `c` leads from this event, or 0.  *words: "caused by", or "traced back to" if that event
- * is not the direct cause of this one. */
+/* Where `c` leads from this event, or 0.  *words: "caused by", or "traced back to" if that
+ * event is not the direct cause of this one. */
 uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words);
-/* "  votes received at E51 and E66", for a victory or a commit.  False: it has no such causes. */
+/* "  votes received at E51 and E66", for a victory or a commit.  False: it has no such causes.
+ */
 bool debugger_put_quorum(const trace_event *e, sim_text *out);
 /* Appends a line about the outages that go on at this event, if there are any. */
 void debugger_put_outages(const debugger_outages *d, uint64_t seq, sim_text *out);

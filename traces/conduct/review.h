@@ -188,10 +188,10 @@ typedef struct review {
     bool has_own_clock; /* it asks for wake-ups, so the options need not be its timeouts */
     bool defers_inputs; /* it has been seen to handle an input in a later call */
     bool reports_applies;
-    bool has_other_votes; /* it declares another design of elections */
-    bool changes_members; /* some server has had a membership entry */
-    bool is_hosted;       /* an adapter makes its reports */
-    bool has_passed;      /* see trace_breaches_find_in_passed() */
+    bool has_other_votes;                         /* it declares another design of elections */
+    bool changes_members;                         /* some server has had a membership entry */
+    bool is_hosted;                               /* an adapter makes its reports */
+    bool has_passed;                              /* see trace_breaches_find_in_passed() */
     const char *members_in_deed, *members_in_row; /* of the latest review_members(), or NULL */
 
     /* If the last event is a violation.  Otherwise these are NULL and RULE_COUNT. */

@@ -9,10 +9,12 @@
 #include <inttypes.h>
 
 /* The consistency check of an append (thesis 3.5).  True: it fails. */
-static bool put_previous(const trace_model *model, sim_id node, sim_entry_id prev, sim_text *out)
+static bool put_previous(const trace_model *model, sim_id node, sim_entry_id prev,
+                         sim_text *out)
 {
     const trace_node *receiver = trace_model_node(model, node);
-    const bool has_it = prev.index <= receiver->last.index && trace_has_entry(model, node, prev);
+    const bool has_it =
+        prev.index <= receiver->last.index && trace_has_entry(model, node, prev);
     uint64_t term;
     sim_text_format(out, "the request followed %s, ", trace_entry(prev).text);
     if (prev.index > receiver->last.index)
@@ -42,9 +44,9 @@ bool trace_refusal_compared(const trace *t, const trace_event *delivery, sim_tex
     bool is_justified = false;
     if (!m->term_unknown && !(receiver->unknown & SIM_STATE_TERM) &&
         m->head.term < receiver->term) {
-        sim_text_format(out,
-                        "the request had term %" PRIu64 ", but the receiver was in term %" PRIu64,
-                        m->head.term, receiver->term);
+        sim_text_format(
+            out, "the request had term %" PRIu64 ", but the receiver was in term %" PRIu64,
+            m->head.term, receiver->term);
         is_justified = is_append;
     } else if (is_append && f.has_prev && knows_log) {
         is_justified = put_previous(model, m->head.to, f.prev, out) && !t->foreign;

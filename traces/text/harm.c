@@ -544,7 +544,8 @@ static void describe(const trace *t, const trace_event *violation, sim_text *out
 }
 
 /* The checker compares only hashes, so its words name no state. */
-static bool put_state_fact(const trace *t, const trace_event *violation, int fact, sim_text *out)
+static bool put_state_fact(const trace *t, const trace_event *violation, int fact,
+                           sim_text *out)
 {
     harm x = {
         .violation = violation,
@@ -562,8 +563,9 @@ static bool put_state_fact(const trace *t, const trace_event *violation, int fac
         if (known[fact])
             sim_text_put(out, quoted[fact].at);
         else
-            sim_text_put(out, fact || known[1] ? "a different one, which the trace does not show"
-                                               : "one that the trace does not show");
+            sim_text_put(out, fact || known[1]
+                                  ? "a different one, which the trace does not show"
+                                  : "one that the trace does not show");
         sim_text_format(out, " (event %" PRIu64 ")", x.history.facts[fact]->seq);
     }
     for (int i = 0; i < 2; i++) {

@@ -11,7 +11,8 @@ void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
 {
     if (q->endless || q->later_seq) /* a timer would end no messages, and change no answer */
         return;
-    /* With a leader, more time would only bring heartbeats, and a timeout alone elects no one. */
+    /* With a leader, more time would only bring heartbeats, and a timeout alone elects no one.
+     */
     if (!wait_may_advise_wait(q) ||
         (q->leader && q->leader != id && wait_role_is(q, id, SIM_FOLLOWER) &&
          sim_has(wait_reachable(q, q->leader, q->all, true), id))) {

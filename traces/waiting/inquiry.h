@@ -160,7 +160,7 @@ typedef struct inquiry {
     bool has_delayed_change; /* the same */
     bool advises_wait;
     const trace_waiting *reason; /* that stands above this paragraph, or NULL */
-    bool blocked; /* that cause is more than work in progress */
+    bool blocked;                /* that cause is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;

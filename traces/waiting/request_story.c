@@ -106,8 +106,9 @@ static bool tell(const trace_model *m, const trace_event *request, const trace_e
                  const trace_waiting *reason, trace_waiting *out)
 {
     told_request r = path_of(m, request, until);
-    bool is_told = length_of(&r.path) || (!r.has_ended && r.path.legs_n &&
-                                          r.path.legs[r.path.legs_n - 1].kind != TRACE_LEG_NODE);
+    bool is_told =
+        length_of(&r.path) || (!r.has_ended && r.path.legs_n &&
+                               r.path.legs[r.path.legs_n - 1].kind != TRACE_LEG_NODE);
     *out = (trace_waiting){.is_path = true};
     if (is_told) {
         inquiry *q = wait_open(trace_model_trace(m), r.end->seq);

@@ -94,7 +94,7 @@ void trace_why_outage(const trace *t, const struct trace_outage *outage, trace_w
 /* Tells the path of the request that event seq is about, to its end.  At any other event, it
  * tells the path so far of the oldest request that is open.  False: there is none. */
 bool trace_why_request(const trace *t, uint64_t seq, trace_waiting *out);
-/* Tells the path of `why->request` up to event seq, without the faults that `why` names.  False:
+/* Tells the path of `why->request` up to event seq, without the faults that `why` names. False:
  * time has not flowed for one, or the path adds nothing to `why`. */
 bool trace_why_awaited(const trace *t, uint64_t seq, const trace_waiting *why,
                        trace_waiting *out);

@@ -25,10 +25,11 @@ static bool parse_skew(lang_parser *p, lang_args *out)
         return false;
     const lang_token *t = &p->tokens[p->at - 1];
     if (bare.quoted || !sim_parse_us(bare.text, bare.len, &us))
-        return lang_mistake(p, t,
-                            "the amount is a jump, such as +200ms or -1s; for a clock that runs "
-                            "fast or slow, write: drift NODES PERCENT",
-                            "%s is no duration with a sign", lang_q(p, t));
+        return lang_mistake(
+            p, t,
+            "the amount is a jump, such as +200ms or -1s; for a clock that runs "
+            "fast or slow, write: drift NODES PERCENT",
+            "%s is no duration with a sign", lang_q(p, t));
     if (us > SIM_OPTION_US_MAX)
         return lang_mistake(p, t, "a year is the most: 8760h", "%s is too long", lang_q(p, t));
     out->amount = sign * (int64_t)us;

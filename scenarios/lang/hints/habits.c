@@ -199,7 +199,8 @@ static void use_own_signs(mender *m, draft *d)
         draft_add(d, d->words[1]);
         *d = draft_replace(m, d, 0, 2 + draft_is(d, 2, ","), "");
     }
-    if (draft_is(d, 1, "nobody noone no-one") && draft_is(d, 2 + draft_is(d, 2, "is"), "leader"))
+    if (draft_is(d, 1, "nobody noone no-one") &&
+        draft_is(d, 2 + draft_is(d, 2, "is"), "leader"))
         *d = draft_replace(m, d, 1, 1 + draft_is(d, 2, "is"), "no");
     if (draft_is(d, 0, "kill") && draft_is(d, 1, "-9"))
         *d = draft_replace(m, d, 1, 1, "");
