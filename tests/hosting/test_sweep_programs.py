@@ -77,6 +77,14 @@ def test_state_that_outlives_a_reset_is_a_warning(t, output):
     )
 
 
+def test_no_combination_passes_by_a_reset_that_proves_faulty_later(t):
+    follows = """[ "$((runs += 1))" -lt 2 ] || answer='{"leader":"n1"}'"""
+    text = "cluster 1\nwith wait 1ms 2ms 3ms 4ms 5ms\nadvance $wait\nexpect n1 follows n1\n"
+    run(t, text, "--no-trace", fault=follows).expect(
+        1, out="0 passed, 5 failed", err="but not after a reset"
+    )
+
+
 def test_a_crash_that_needs_an_earlier_combination_fails(t):
     run(t, TWO, "--no-trace", fault=AFTER_RESET + "exit 7").expect(
         1, out="not deterministic", err="in spite of `reset`"

@@ -58,6 +58,10 @@ typedef struct batch {
     rerun_cost finished_cost, reported_cost; /* of the reruns of those scenarios */
     volatile shared_state *shared;           /* or NULL */
     sweep_plays *plays;                      /* of each scenario; or NULL */
+    struct held_result {
+        bool is_held;
+        run_result result;
+    } *held; /* of each scenario; see sweep.h */
     sim_text lost_output; /* of the latest worker that a line library has ended */
 } batch;
 
@@ -289,6 +293,34 @@ static void finish(batch *b, size_t i)
     announce_next(b);
 }
 
+static void release(batch *b, size_t first, size_t end)
+{
+    for (size_t i = first; i < end; i++) {
+        if (!b->held[i].is_held)
+            continue;
+        b->results[i] = b->held[i].result;
+        b->held[i].is_held = false;
+        finish(b, i);
+    }
+}
+
+/* `is_news`: this result has shown that the earlier ones of the slice rest on a faulty `reset`. */
+static void hold(batch *b, sweep_slice *slice, size_t i, bool is_news)
+{
+    for (size_t k = slice->first; is_news && k < i; k++) {
+        run_result_free(&b->held[k].result);
+        b->held[k].is_held = false;
+        if (b->shared)
+            b->shared[k].has_failed = false;
+    }
+    b->held[i] = (struct held_result){true, b->results[i]};
+    b->results[i] = (run_result){0};
+    for (slice->at = slice->first; slice->at < slice->end && b->held[slice->at].is_held;)
+        slice->at++;
+    if (slice->at == slice->end)
+        release(b, slice->first, slice->end);
+}
+
 static void end_task(batch *b, task *t)
 {
     const size_t i = t->scenario;
@@ -297,9 +329,13 @@ static void end_task(batch *b, task *t)
         sweep_retry(&t->sweep);
         return;
     }
+    const bool was_faulty = t->sweep.has_faulty_reset;
     sweep_advance(&t->sweep, b->plays ? &b->plays[i] : &(sweep_plays){0}, &b->list->at[i],
                   &b->results[i]);
-    finish(b, i);
+    if (t->sweep.holds_results)
+        hold(b, &t->sweep, i, t->sweep.has_faulty_reset && !was_faulty);
+    else
+        finish(b, i);
 }
 
 static void receive(void *self, pool_worker *w, pool_message *reply)
@@ -412,6 +448,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
         b.tallies = sim_alloc(list->n * sizeof *b.tallies);
     b.shared = os_shared_memory((list->n + 1) * sizeof *b.shared);
     b.plays = os_shared_memory((list->n + 1) * sizeof *b.plays);
+    b.held = sim_alloc((list->n + 1) * sizeof *b.held);
     unfinished_share();
     pool_run(&(pool_client){.jobs = jobs < JOBS_MAX ? jobs : JOBS_MAX,
                             .self = &b,
@@ -424,6 +461,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
                             .describe = s->progress ? describe : NULL,
                             .logs_progress = s->progress,
                             .interactive = true});
+    release(&b, 0, list->n); /* of a slice that was interrupted */
     /* If no process can be started, the rest runs here.  What never ran is reported, too. */
     for (size_t i = b.reported; i < list->n; finish(&b, i), i = b.reported)
         if (may_begin(&b) && b.tallies)
@@ -436,6 +474,7 @@ void run_all(const run_settings *s, const load_list *list, unsigned jobs, run_re
         munmap((void *)b.shared, (list->n + 1) * sizeof *b.shared);
     if (b.plays)
         munmap(b.plays, (list->n + 1) * sizeof *b.plays);
+    free(b.held);
     free(b.tallies);
     free(b.finished);
     sim_text_free(&b.lost_output);

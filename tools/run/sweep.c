@@ -28,7 +28,7 @@ sweep_slice sweep_slice_at(const run_settings *s, const load_list *list, size_t 
 {
     const sim_engine *engine =
         s->measure ? s->measure->rows[at].engine->engine : sim_engine_used();
-    sweep_slice slice = {.at = at, .end = at + 1};
+    sweep_slice slice = {.at = at, .end = at + 1, .first = at};
     if (s->vary.has_seeds || run_searches(s) || !run_must_repeat(engine))
         return slice;
     if (!outside_resets(engine)) {
@@ -42,6 +42,7 @@ sweep_slice sweep_slice_at(const run_settings *s, const load_list *list, size_t 
            is_same_sweep(s, list, at, slice.end))
         slice.end++;
     slice.step = slice.end - at > 1 ? SWEEP_EARLY : SWEEP_ORDINARY;
+    slice.holds_results = slice.step == SWEEP_EARLY && !repeats_all(s);
     return slice;
 }
 
@@ -127,6 +128,7 @@ void sweep_advance(sweep_slice *slice, const sweep_plays *plays, const load_name
         slice->has_faulty_reset = true;
         blame_reset(plays, name, r);
     }
+    slice->has_faulty_reset |= r->course == RUN_COURSE_NEEDS_NEW_PROCESS;
     slice->has_own_failure |= run_result_has_failed(r);
     slice->skips_repetition = !slice->has_faulty_reset;
     slice->step = slice->has_faulty_reset ? SWEEP_ORDINARY : SWEEP_SHARED;

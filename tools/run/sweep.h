@@ -4,6 +4,8 @@
  * guard against a faulty `reset` is that of each_seed.h: the combinations to repeat run first,
  * from the last one down, in a program of their own.  A combination whose two plays differ gets
  * the ordinary run in a new worker instead, and so does the first one of a slice that fails.
+ * If the others are not repeated, their results wait for that of the last, and are made again
+ * once the `reset` has proved faulty.
  * The slices depend only on the list, so the result is the same with any number of jobs. */
 #ifndef TOOLS_RUN_SWEEP_H
 #define TOOLS_RUN_SWEEP_H
@@ -19,6 +21,8 @@ typedef enum sweep_step {
 /* Plain data.  Any other scenario is a slice of its own. */
 typedef struct sweep_slice {
     size_t at, end; /* positions in the list; it is finished when they are equal */
+    size_t first;
+    bool holds_results; /* until it is finished */
     sweep_step step;
     bool skips_repetition; /* of the current run, if that passes */
     bool has_own_failure; /* an ordinary run has confirmed one, so the next ones are believed */
