@@ -118,6 +118,8 @@ def test_advice_that_a_rerun_refutes_is_not_given(t):
     out = report(t, begin + "expect n1 last 2@1 and n2 last 2@2 and n3 last 2@3")
     assert "try `" not in out and "neither `settle` nor more time was enough" in out
     assert out.count("Why it failed") == 1
+    out = report(t, begin + "expect n2 commit 2")
+    assert "try `settle`" not in out and "with `converge`" in out
     out = report(t, begin + "expect n2 last 2@1")
     assert "try `settle`" in out and out.count("Why it failed") == 1
 

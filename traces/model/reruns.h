@@ -46,8 +46,9 @@ typedef struct trace_reruns { /* plain data */
     uint32_t deciding_lines_n;
     /* The line also failed after `settle`, after `converge`, and with more time. */
     bool waiting_is_useless;
-    bool has_ended_early; /* the budget did not last for all changes */
-    bool is_pending;      /* the search is yet to come, so a NUL ends the report at its place */
+    bool settle_is_useless; /* before the failed line; another wait may still work */
+    bool has_ended_early;   /* the budget did not last for all changes */
+    bool is_pending; /* the search is yet to come, so a NUL ends the report at its place */
 } trace_reruns;
 
 /* How the built-in core fares with the recoveries after which a library has a violation. */

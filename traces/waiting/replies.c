@@ -2,6 +2,7 @@
  * clause. */
 #include "traces/model/hindrances.h"
 #include "traces/model/refusal.h"
+#include "traces/model/reruns.h"
 #include "traces/waiting/inquiry.h"
 #include <assert.h>
 
@@ -288,7 +289,8 @@ static clause undelivered(inquiry *q, const trace_call *call, fate f)
     else if (q->timers_run)
         rest = wait_format(q, " is still in flight%s", latency_of(q, leg->send));
     else
-        needs_settle = !is_useless && !q->later_seq && wait_may_advise_wait(q);
+        needs_settle = !is_useless && !q->later_seq && wait_may_advise_wait(q) &&
+                       !(q->t->reruns && q->t->reruns->settle_is_useless);
     return (clause){wait_format(q, "the %s %s ", m->type, call->reply.send ? "from" : "to"),
                     rest, rest, needs_settle};
 }
