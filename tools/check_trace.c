@@ -197,6 +197,14 @@ static void put_harm(const char *path, const trace *summary, sim_text *out)
     trace_free(t);
 }
 
+static void print_expected(const char *path, const char *invariant)
+{
+    sim_text text = {0};
+    check_put_violated(invariant, &text);
+    printf("%s: %s, as its scenario expects\n", path, text.at);
+    sim_text_free(&text);
+}
+
 static int report(const char *path, const trace *t, const pass *p, bool quiet)
 {
     static const trace_error nothing = {
@@ -232,8 +240,7 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         return CMD_FAILED;
     }
     if (p->seq && !quiet)
-        printf("%s: the invariant \"%s\" is violated, as its scenario expects\n", path,
-               found->invariant);
+        print_expected(path, found->invariant);
     if (p->given_up.len && !quiet)
         printf("%s: the run accepts a loss\n%s", path, p->given_up.at);
     if (t->complete || trace_is_recording(t))

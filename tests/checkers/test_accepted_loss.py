@@ -478,7 +478,7 @@ def test_a_folder_is_restored_and_a_missing_sync_is_still_found(t: Case) -> None
         converge; crash n1 n3; restart n1 n3"""
     assert given_up(run(t, wiped, *engine)) == ["add 5"]
     result = t.wavetank("run", *engine, "x.scenario", env={"STORE_BUG": "no_sync"})
-    result.expect(1, out=["line 11: Committed stays", "Given up at line 6"], not_out=CLEARED)
+    result.expect(1, out=['11: Invariant "Committed', "Given up at line 6"], not_out=CLEARED)
 
 
 # ---- etcd ----

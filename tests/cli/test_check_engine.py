@@ -192,7 +192,7 @@ def test_what_a_node_has_told_binds_it(t):
                                      "answer['do'] = [a for a in todo if a['do'] != 'save']"))
     t.scenario("a.scenario", "cluster 3\nelect n1\ncrash n2\nrestart n2\n")
     r = t.wavetank("run", "--engine", f"{PYTHON} between.py", "a.scenario")
-    r.expect(1, out=["monotonic term is violated", "n2 entered term 1 and has not saved it"])
+    r.expect(1, out=['"monotonic term" violated', "n2 entered term 1 and has not saved it"])
 
 
 @pytest.mark.slow

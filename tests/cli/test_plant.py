@@ -29,7 +29,8 @@ def planted(t, *more, text=VOTES):
 
 
 def next_commands(r):
-    return dict(re.findall(r"^  (show the state|open the debugger|draw it) +wavetank (.*)$", r.out, re.M))
+    pattern = r"^  (show the state|open the debugger|draw it) +wavetank (.*)$"
+    return dict(re.findall(pattern, r.out, re.M))
 
 
 def test_a_bug_is_planted_from_the_command_line(t):

@@ -90,7 +90,10 @@ def test_the_report_shows_the_facts_and_the_events_in_words(t):
         block = report.split("\nNodes after event")[0]
         check(f"\n{v['invariant']} ({v['cite']})\n  It promises: " in block, block)
         check("These two contradict each other:" in block, block)
-        one, other = (block.index(f"\n  {v[fact]}\n") for fact in ("one", "other"))
+        facts = [re.escape(v[fact]) for fact in ("one", "other")]
+        if v["rule"] == "states_differ":  # the report shows the states
+            facts = [rf"after index .* \(event {v[x]}\)" for x in ("one_seq", "other_seq")]
+        one, other = (re.search(rf"\n  {fact}\n", block).start() for fact in facts)
         check(one < other, block)
         check(re.search(rf"^    > E{v['one_seq']} ", block[one:other], re.M), block)
         same = v["one_seq"] == v["other_seq"]

@@ -31,7 +31,7 @@ skew n2 +1ms
 def answers(t, path, *lines):
     """The lines about servers."""
     out = t.wavetank("replay", "--step", path, stdin="\n".join(lines) + "\n").expect(0).out
-    return re.findall(r"(?m)^\w+ (?:election|heart|wake|contact|match|lease|disr|is down).*", out)
+    return re.findall(r"(?m)^\w+ (?:election|heart|wake|contact|heard from|has not heard|match|lease|disr|is down).*", out)
 
 
 def traced(t, text):

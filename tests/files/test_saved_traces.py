@@ -64,7 +64,7 @@ def test_a_file_of_many_pieces_keeps_its_line_numbers(t):
     path = record(t, [("a", "term", {"to": term}) for term in [*range(1, 5000), 1]])
     for name, line in (("CRLF", 5002), ("CR", 5001), ("UTF-16", 5001)):
         t.wavetank("check", t.write("y.jsonl", READABLE[name](t.read(path)))).expect(
-            1, err=f"y.jsonl:{line}: error: monotonic term"
+            1, err=f'y.jsonl:{line}: error: Invariant "monotonic term"'
         )
 
 

@@ -57,7 +57,7 @@ def test_the_list_follows_the_declarations(t: Case) -> None:
 
 
 def test_the_built_in_core_leaves_nothing_out(t: Case) -> None:
-    t.wavetank(*SEARCH, "1..1").expect(0, out="\nnot judged: nothing", not_out="known cause")
+    t.wavetank(*SEARCH, "1..1").expect(0, out="\nAll optional checks", not_out="known cause")
     assert summary(t, *SEARCH, "1..1")["not_judged"] == []
 
 

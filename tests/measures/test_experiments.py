@@ -159,7 +159,7 @@ def test_a_folders_table_has_each_named_load_and_names_a_violation(t, planted_bu
     t.write("table/unsafe.scenario", unsafe)
     t.write("table/wanted.scenario", unsafe + 'expect violation "Election Safety"\n')
     out = t.wavetank("run", "--measure", "--seeds", "1..3", "table").expect(1).out
-    assert re.search(r"^table/unsafe .* 3 of 3 failed .* Election Safety is violated: ", out, re.M)
+    assert re.search(r"^table/unsafe .* 3 of 3 failed .* Election Safety is violated$", out, re.M)
     assert re.search(r"^table/wanted .* passed .* violated, as expected$", out, re.M)
     for load in ("near", "far"):
         figure, unit = re.search(rf"^  load {load} +\S+ +([\d.]+)(m?s) ", out, re.M).groups()

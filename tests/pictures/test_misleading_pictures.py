@@ -123,7 +123,7 @@ def test_the_harm_names_the_write_that_a_recovery_has_lost(t):
     lines = 'isolate n2\nstep_down n1\nelect n3\npropose n3 "add 6"\nconverge\ncrash n2\n'
     run(t, LED + lines + "restart n2 forcing config n2\nadvance 1s\n", "--svg").expect(1)
     harm = " ".join(map(words_of, pictures(t))).split("The harm")[1]
-    assert harm.count('n2 lacks the acknowledged write "add 6"') == 1 and "the leaders" in harm
+    assert harm.count('n2 lacks the acknowledged write "add 6"') == 1 and "n3 and n2" in harm
 
 
 @pytest.mark.slow

@@ -55,7 +55,7 @@ def test_the_next_steps_after_a_failed_run(t):
             run = t.wavetank("run", "-v", *options, "--", f"{name}.scenario",
                              env={"COLUMNS": columns})
             steps = run.expect(1).out.split("What next")[1]
-            pattern = r"^  (?:replay to|step to|draw) it +((?:.*\\\n)*.*)"
+            pattern = r"^  (?:show the state|open the debugger|draw it) +((?:.*\\\n)*.*)"
             for command in suggestions(pattern, steps, 3):
                 done = paste(t, command)
                 check(done.code in (0, 1) and done.out and not done.err, done.story())
