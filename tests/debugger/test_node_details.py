@@ -31,7 +31,8 @@ skew n2 +1ms
 def answers(t, path, *lines):
     """The lines about servers."""
     out = t.wavetank("replay", "--step", path, stdin="\n".join(lines) + "\n").expect(0).out
-    return re.findall(r"(?m)^\w+ (?:election|heart|wake|contact|heard from|has not heard|match|lease|disr|is down).*", out)
+    topics = "election|heart|wake|contact|heard from|has not heard|match|lease|disr|is down"
+    return re.findall(rf"(?m)^\w+ (?:{topics}).*", out)
 
 
 def traced(t, text):
