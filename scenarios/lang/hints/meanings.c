@@ -243,9 +243,9 @@ void draft_say_what_is_lost(const mender *m, const draft *written, sim_text *for
     if (forms->len && forms->at[forms->len - 1] == ')') /* it has a note of its own */
         return;
     bool has_node = false;
-    bool has_amount = false;
+    bool has_amount = false; /* in `elect 4`, the number is meant as a node */
     for (uint32_t i = 1; i < written->n; i++) {
-        has_amount |= is_amount(written, i) && !written->words[i].token.quoted &&
+        has_amount |= i > 1 && is_amount(written, i) && !written->words[i].token.quoted &&
                       !draft_is(written, i - 1, "=");
         has_node |= names_nodes(m, written, i);
     }
