@@ -20,6 +20,12 @@ const hide = (text) => text.replace(/#(\d+);/g, "\u{E000}$1\u{E001}");
 const show = (text) =>
     text.replaceAll("<br/>", "\n").replace(/\u{E000}(\d+)\u{E001}/gu, (_, number) => String.fromCodePoint(number));
 
+// For each text, Mermaid copies its whole configuration to learn that lines are not wrapped.  That
+// would take most of the time.
+await mermaid.parse("sequenceDiagram");
+const empty = await mermaid.mermaidAPI.getDiagramFromText("sequenceDiagram");
+Object.getPrototypeOf(empty.db).autoWrap = () => false;
+
 for (const file of files) {
     const text = readFileSync(file, "utf8");
     try {
