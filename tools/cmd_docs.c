@@ -418,10 +418,12 @@ static void check_pages(docs *d)
     }
     sim_text_free(&path);
     make_shared(d);
+    const size_t to_write = d->outdated;
     remove_old(d);
+    const size_t to_remove = d->outdated - to_write;
     cmd_worsen(&d->code, d->outdated ? CMD_FAILED : CMD_OK);
     if (!d->quiet)
-        printf("%zu of %zu pages missing or stale\n", d->outdated, count_pages(d));
+        printf("%zu of %zu pages missing or stale\n", d->outdated, count_pages(d) + to_remove);
 }
 
 static void make_pages(docs *d)

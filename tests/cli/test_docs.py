@@ -112,6 +112,14 @@ def test_only_what_changed_is_made_again(t):
 
 
 @pytest.mark.slow
+def test_pages_that_are_left_over_count_as_pages(t):
+    write_two(t)
+    pages = make(t).out.split(" of ")[-1].split()[0]
+    os.remove(t.path("scenarios/other.scenario"))
+    make(t, "--check", code=1, out=["stale    other", f" of {pages} pages missing or stale"])
+
+
+@pytest.mark.slow
 def test_stored_traces_become_the_same_pages(t):
     write_two(t)
     make(t)
