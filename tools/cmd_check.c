@@ -165,8 +165,11 @@ static int action(const cmd_args *args)
     if (args->value[FEATURES])
         files_absolute(args->value[FEATURES], &c.features, &error);
     int code = CMD_OK;
-    for (int i = 0; i < args->rest_n; i++)
-        cmd_worsen(&code, check_path(&c, args->rest[i]));
+    for (int i = 0; i < args->rest_n; i++) {
+        sim_text path = load_locate(args->rest[i]);
+        cmd_worsen(&code, check_path(&c, path.at));
+        sim_text_free(&path);
+    }
     if (!c.quiet)
         printf("%" PRIu64 " file%s checked, %" PRIu64 " with mistakes\n", c.files,
                sim_plural(c.files), c.bad);

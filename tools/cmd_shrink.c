@@ -149,9 +149,11 @@ static int action(const cmd_args *args)
                   .jobs = 1};
     cmd_catch_interrupt(); /* an engine may take a while to start */
     int code = campaign_read_subject(&c, "shrink", args, ENGINE, BUG, args->value[AGAINST]);
+    sim_text path = load_locate(args->rest[0]);
     if (code == CMD_OK)
-        code = shrink(&c, args->rest[0]);
+        code = shrink(&c, path.at);
     campaign_free(&c);
+    sim_text_free(&path);
     return cmd_interrupted ? CMD_INTERRUPTED : code;
 }
 

@@ -152,6 +152,9 @@ int load_find(char **paths, int n, load_list *out);
 /* The same, but a `with` line that `over` replaces makes no combinations. */
 int load_find_overridden(char **paths, int n, const scenario_overrides *over, load_list *out);
 void load_list_free(load_list *list);
+/* What a path of the command line means: "scenarios/elections" is the bundled folder, unless
+ * the current one has that path.  Other paths are copied.  The caller frees the result. */
+sim_text load_locate(const char *path);
 /* True, after a message, if a trace is given in place of a scenario. */
 bool load_refuses_trace(const char *path);
 

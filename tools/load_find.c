@@ -125,21 +125,29 @@ static bool is_of_catalogue(const char *path, sim_text *out)
     return found;
 }
 
+sim_text load_locate(const char *path)
+{
+    sim_text file = {0}, located = {0};
+    const char *mark = load_combination_mark(path);
+    load_source_path(path, &file);
+    if (!is_of_catalogue(file.at, &located)) {
+        sim_text_clear(&located);
+        sim_text_put(&located, path);
+    } else if (mark) {
+        located.len = (size_t)(load_ending_of(located.at) - located.at);
+        sim_text_put(&located, mark);
+    }
+    sim_text_free(&file);
+    return located;
+}
+
 int load_find_overridden(char **paths, int n, const scenario_overrides *over, load_list *out)
 {
     int code = CMD_OK;
     for (int i = 0; i < n; i++) {
-        sim_text file = {0}, beside = {0};
-        const char *mark = load_combination_mark(paths[i]);
-        load_source_path(paths[i], &file);
-        const bool is_beside = is_of_catalogue(file.at, &beside);
-        if (is_beside && mark) {
-            beside.len = (size_t)(load_ending_of(beside.at) - beside.at);
-            sim_text_put(&beside, mark);
-        }
-        cmd_worsen(&code, find_under(is_beside ? beside.at : paths[i], over, out));
-        sim_text_free(&file);
-        sim_text_free(&beside);
+        sim_text path = load_locate(paths[i]);
+        cmd_worsen(&code, find_under(path.at, over, out));
+        sim_text_free(&path);
     }
     return code;
 }

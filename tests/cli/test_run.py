@@ -27,6 +27,13 @@ def test_the_catalogue_is_at_hand_in_every_folder(t):
     t.wavetank("run", "scenarios/nothing").expect(4, err="cannot read scenarios/nothing: No such")
 
 
+def test_check_replay_and_shrink_find_the_catalogue_too(t):
+    bundled = "scenarios/partitions/any_leader_is_replaced.scenario"
+    t.wavetank("check", "scenarios/applications").expect(0, out=" 0 with mistakes")
+    t.wavetank("replay", bundled).expect(0, out="the same again")
+    t.wavetank("shrink", bundled).expect(2, err="passes, so there is no failure to shrink")
+
+
 def test_a_passing_scenario_writes_its_trace_and_tables_when_asked(t):
     t.write("scenarios/elections/a.scenario", PASSING)
     r = t.wavetank("run", "scenarios").expect(
