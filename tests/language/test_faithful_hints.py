@@ -258,7 +258,9 @@ def test_a_variable_with_a_hyphen_gets_a_name_that_is_allowed(t: Case) -> None:
 ])  # fmt: skip
 def test_a_latency_to_all_gets_a_warning(t: Case, link: str, warns: bool) -> None:
     t.write("x.scenario", f"{SET_UP}option {link} latency 35ms\n")
-    assert ("write 'others'" in t.wavetank("run", "x.scenario").expect(0).err) == warns
+    told = t.wavetank("run", "x.scenario").expect(0).err
+    assert ("write 'others'" in told) == warns
+    assert (f"the latency within {'east' if 'east' in link else 'west'}\n" in told) == warns
 
 
 @pytest.mark.parametrize(("sites", "pattern", "warning"), [

@@ -171,10 +171,13 @@ static sim_set nodes_of_side(const sim_config *c, lang_nodes side, lang_nodes ot
 static void warn_of_all(lang_parser *p, const lang_distance_line *line, const sim_distance *d)
 {
     const bool is_from_all = line->from.words & LANG_ALL, is_to_all = line->to.words & LANG_ALL;
-    if (is_from_all != is_to_all && sim_count(d->from & d->to) > 1)
-        lang_warn_in_runs(p->diags, line->place, "to leave those links out, write 'others'",
-                          "with 'all', this also sets the latency between the nodes of the "
-                          "other side");
+    if (is_from_all == is_to_all || sim_count(d->from & d->to) < 2)
+        return;
+    sim_text text = sim_text_formatted("with 'all', this also sets the latency within ");
+    sim_sites_put_nodes(&p->s->config.sites, p->names, d->from & d->to, &text);
+    lang_warn_in_runs(p->diags, line->place, "to leave those links out, write 'others'",
+                      text.at);
+    sim_text_free(&text);
 }
 
 /* False if an earlier line has set one of its links. */
