@@ -351,6 +351,13 @@ CASES = {
         {2},
         "n1 has two-way contact with no other voter",
     ),
+    "a write that was committed although it timed out": (
+        'cluster 3; elect n1; propose n1 "add 1"; deliver n1 -> n2; crash n1; restart n1; '
+        "elect n2; isolate n3; await n3 last 9 within 20ms",
+        "native",
+        {8},
+        "The leader n2 has no entry 9",
+    ),
 }
 MARKS = {"native": [], "etcd.so": [pytest.mark.slow], "hashicorp.so": [pytest.mark.slow]}
 
@@ -428,6 +435,12 @@ def test_a_heartbeat_in_flight_is_no_reason_if_replies_are_cut(t):
     )
     told = reason_lines(t, script)
     assert cited_lines(told) == {3, 4} and "in flight" not in told, told
+
+
+def test_a_refused_write_is_no_reason_for_other_members(t):
+    script = 'cluster 3; propose n1 "add 1"; elect n1; await n1 config n1 n2 within 10ms'
+    assert "returned" not in reason_lines(t, script)
+    assert "returned" in reason_lines(t, script.replace('propose n1 "add 1"', "remove n3 at n1"))
 
 
 def test_a_failed_request_is_found_behind_many_later_ones(t):

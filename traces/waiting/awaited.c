@@ -62,13 +62,22 @@ typedef struct goal {
     uint32_t stage;   /* of its row */
 } goal;
 
+/* A write or a transfer that has ended says nothing about the members. */
+static wait_request as_cause_of_members(const inquiry *q, wait_request r)
+{
+    if (wait_has_ended(q, r) &&
+        request_record_of(q->model, r.attempt)->kind != TRACE_REQUEST_CHANGE)
+        return (wait_request){0};
+    return wait_original_request(q, r);
+}
+
 static void explain_membership(inquiry *q, const goal *g)
 {
     const sim_id id = g->id;
     wait_say_delayed_change(q, WAIT_SUBJECT, id, 0);
     const wait_server *leader = &q->servers[q->leader];
-    const wait_request open = wait_original_request(q, wait_find_request(q, NULL));
-    const wait_request last = wait_original_request(q, wait_request_before(q, q->seq + 1));
+    const wait_request open = as_cause_of_members(q, wait_find_request(q, NULL));
+    const wait_request last = as_cause_of_members(q, wait_request_before(q, q->seq + 1));
     if (q->leader && leader->members.outgoing && !open.attempt &&
         leader->config_index <= wait_node(q, q->leader)->commit) {
         wait_cite(q, leader->latest[SIM_EVENT_COMMIT]);
