@@ -135,7 +135,8 @@ def raises_term(c):
 def timer_starts(c):
     """The start of the run, and the times of all faults, repairs and ends of offices."""
     moments = [x for x in c.run.turns if x <= c.now]
-    moments += [e["seq"] for kind in ("heal", "restart", "resume") for e in c.find(kind)]
+    kinds = "partition", "heal", "restart", "resume"
+    moments += [e["seq"] for kind in kinds for e in c.find(kind)]
     moments += [e["seq"] for e in c.find("disk", write=0) + c.find("command", op=LINK_OPS)]
     return {0, *map(c.run.time, moments)}
 
@@ -487,7 +488,7 @@ def stated_reason(c):
     return True
 
 
-OWN_CLAUSES = ("it is no voter any more", "the scenario told it to")
+OWN_CLAUSES = ("it is no voter any more", "the scenario told it to", "its application failed")
 
 
 @reason("leaders stepped down", r"leaders stepped down <k> times, for example <n>")

@@ -137,6 +137,7 @@ def storage_error(c, nodes, lines):
 @reason("stopped thread", r"on <n>, the (.+?) is stopped at (.+?) \(since <at>\)")
 def stopped_thread(c, node, thread, place, at):
     stops = [c.run.event(f.began) for f in c.run.faults("thread", node, "", c.now, c.now)]
+    thread = thread.replace(" that ran ", " that runs ")
     return any(e["thread"] == thread and e["place"] in place and at.has(e) for e in stops)
 
 

@@ -105,7 +105,7 @@ def can_have_taken(c, line, time):
         line not in f.lines and f.began <= c.now for x in c.run.all_faults.values() for f in x
     )
     turns = {c.run.time(x) for x in c.run.turns}
-    turns |= {e["at_us"] for kind in ("timer", "deliver", "disk") for e in c.find(kind)}
+    turns |= {e["at_us"] for kind in ("timer", "deliver", "drop", "disk") for e in c.find(kind)}
     parts = (
         later - earlier
         for a, b in spells[:SPELLS_TRIED]

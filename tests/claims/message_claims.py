@@ -7,7 +7,7 @@ from election_claims import series_of
 from fault_claims import in_period
 from grammar import reason
 from periods import present_verbs
-from run_record import LOG_REQUESTS, VOTE_REQUESTS, is_ahead, point
+from run_record import LOG_REQUESTS, NEVER, VOTE_REQUESTS, is_ahead, point
 
 RECENT = 40  # messages on one link; an older one is no news
 LOG, TERM, VOTE, LEADER = "log", "term", "vote", "leader"
@@ -568,8 +568,15 @@ def campaigns_meant(c):
     return c.rows[1] if c.rows else [x for node in c.running for x in series_of(c, node)]
 
 
+def next_start(c, campaign):
+    """The event with which its node begins the next one."""
+    later = (x.began for x in c.run.campaigns if x.node == campaign.node)
+    return next((seq for seq in later if seq > campaign.began), NEVER)
+
+
 def late_replies(c):
-    """How long each took that has come after its campaign had ended."""
+    """How long each took that has come after its campaign had ended.  A quick refusal may find a
+    candidate that has just given way to a rival, so it is late only in the next campaign."""
     return [
         [
             end["at_us"] - call.request["at_us"]
@@ -578,7 +585,7 @@ def late_replies(c):
             if call.reply
             and call.request in x.requests
             and (end := c.run.end_of(call.reply, c.now)).get("kind") == "deliver"
-            and end["seq"] > x.ended
+            and end["seq"] > (next_start(c, x) if call.reply.get("granted") == "no" else x.ended)
         ]
         for x in campaigns_meant(c)
         if c.rows or not c.callers or x.node in c.callers or "timeout" in c.clause
@@ -606,7 +613,7 @@ def replies_outlast(c, trip, period):
     lengths = [
         c.run.time(x.ended) - c.run.time(x.began)
         for x in campaigns_meant(c)
-        if x.ended <= c.now
+        if next_start(c, x) <= c.now and c.run.time(next_start(c, x)) == c.run.time(x.ended)
     ]
     return (
         trip >= period

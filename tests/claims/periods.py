@@ -39,8 +39,8 @@ def deciding_answers(run, failure, paragraph):
     parts = list(zip(failure.get("subjects", ()), failure.get("about", ()), strict=True))
     if parts and all(subject == "pending" and name for subject, name in parts):
         return [final_answer(run, failure, lambda e, x=name: e["name"] == x) for _, name in parts]
-    # Any other condition may depend on a request, and the reason then begins with that.
-    found = RETURNED.match(paragraph)
+    # Any other condition may depend on a request, which the reason names after the faults.
+    found = RETURNED.search(paragraph)
     if not found:
         return []
     answer = final_answer(

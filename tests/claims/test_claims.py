@@ -88,6 +88,17 @@ def test_the_claims_hold_in_the_runs_of_other_generators(name, count, kind):
     assert sample.kinds[kind], "the sample has become narrow"
 
 
+@pytest.mark.slow
+def test_the_claims_of_rare_runs_hold(t):
+    """For example, in the first a rival ends a campaign after 9ms, which is no election timeout."""
+    seeds = 108161, 108257, 109163, 112384
+    texts = {seed: random_failures.scenario(seed, "native").text() for seed in seeds}
+    texts |= {x: other_runs.GENERATORS["recoveries"](x, "native") for x in (101760, 102225)}
+    traces = random_failures.failures_of(PROGRAM, texts, "native", t.folder)
+    assert len(traces) == len(texts)
+    check_none(checker.problems(built("tests/print_claims"), traces))
+
+
 def test_a_note_on_nodes_is_a_quotation(t):
     text = 'cluster 3\npreset elected n1\nfigure "A write"\nnote n2 "It is near."\nsettle\n'
     t.wavetank("run", t.write("x.scenario", text)).expect(0)

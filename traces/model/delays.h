@@ -58,7 +58,8 @@ typedef struct trace_election_sum {
     sim_us from_us, to_us;    /* the longest such stretch */
     sim_us minority_us;       /* in which no node reaches a majority */
     uint64_t failed;          /* campaigns */
-    sim_us failed_us;
+    uint64_t timeouts;        /* those that lasted until their node began its next one */
+    sim_us timeouts_us;       /* that these took together */
     /* The failed campaigns that have met each objection, and its latest call. */
     uint64_t objections[TRACE_OBJECTION_COUNT];
     const trace_call *example[TRACE_OBJECTION_COUNT];

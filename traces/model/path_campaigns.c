@@ -140,7 +140,11 @@ static void add_campaign(const stretch *s, const trace_campaign *c)
     sum->late += met.has_late_reply;
     sum->failed += has_failed;
     sum->has_open |= !c->ended;
-    sum->failed_us += has_failed ? until->at_us - c->began->at_us : 0;
+    const trace_campaign *next = has_failed ? trace_campaign_after(s->a, c->node, until) : NULL;
+    if (next && next->began->at_us == until->at_us) {
+        sum->timeouts++;
+        sum->timeouts_us += until->at_us - c->began->at_us;
+    }
     if (trace_lacking_quorum(&members, willing, false).voters)
         trace_delays_add(&sum->delays, &delays, false);
 }
@@ -272,7 +276,8 @@ void trace_sum_elections(const trace_elections *a, const trace_event *first,
      * number with all failures of the period, so it must include them. */
     if (out->failed > 1) {
         out->failed += s.beside.failed;
-        out->failed_us += s.beside.failed_us;
+        out->timeouts += s.beside.timeouts;
+        out->timeouts_us += s.beside.timeouts_us;
     }
     trace_delays_keep_major(&out->delays, out->us);
 }

@@ -315,7 +315,8 @@ static bool is_slowed_by_fault(const trace_election_sum *sum)
 
 static bool outlasts_timeouts(const trace_election_sum *sum)
 {
-    return sum->late_replies && sum->late_us / sum->late_replies > sum->failed_us / sum->failed;
+    return sum->late_replies && sum->timeouts &&
+           sum->late_us / sum->late_replies > sum->timeouts_us / sum->timeouts;
 }
 
 /* A refused vote would not have helped in time either.  Its lateness is told only if that shows
@@ -344,7 +345,7 @@ static const char *late_votes_words(inquiry *q, const trace_election_sum *sum)
                            timeout);
     return wait_format(q, "replies take %s%s, but the election timeout fires every %s%s",
                        wait_time(q, sum->late_us / n), network,
-                       wait_time(q, sum->failed_us / sum->failed), timeout);
+                       wait_time(q, sum->timeouts_us / sum->timeouts), timeout);
 }
 
 const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum)
