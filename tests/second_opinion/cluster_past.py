@@ -174,7 +174,9 @@ class Cluster:
             for kept in node.log[end.index + 1:last[0] + 1]:  # only a bug keeps these
                 end = end.followed_by(kept.term, kept.text)
             return end
-        source = self.last_sender.get(node.name, node) if event["kind"] == "snapshot" else node
+        # The entries behind a snapshot are the receiver's own.
+        is_received = event["kind"] == "snapshot" and last[0] <= point_of(event["point"])[0]
+        source = self.last_sender.get(node.name, node) if is_received else node
         if last not in source.has_had:
             raise Unreadable(f"event {event['seq']} names an entry that {source.name} never had")
         return source.has_had[last]

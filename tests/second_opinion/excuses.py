@@ -49,6 +49,13 @@ def is_given_up(index: int, loss: Event) -> bool:
     return bool(index > loss["kept"])
 
 
+def is_uncompared(index: int, regained: int, footer: Event) -> bool:
+    """docs/reference/recovery.md: "Wavetank no longer compares the contents of logs up to index 5,
+    and says so beside the verdict."  A second recovery has brought back the entries up to
+    `regained`.  Every later leader must still have those."""
+    return index <= min(regained, int(footer.get("uncompared_index", 0)))
+
+
 def is_read_of_given_up_history(seen_index: int, answer: Event, loss: Event) -> bool:
     """docs/reference/recovery.md: "as if it had never been committed" also voids a read that has
     seen the entry.  If a loss undoes an earlier one, it is the time between the two that is given

@@ -13,10 +13,10 @@ from stored_trace import Event, Point, Trace, Unreadable, is_release, point_of
 
 
 class Judge:
-    def __init__(self, header: Event) -> None:
+    def __init__(self, header: Event, footer: Event) -> None:
         if "leaders_ordered_by_node" in header:
             raise Unreadable("Figure 3 does not describe an engine with several leaders in a term")
-        self.header = header
+        self.header, self.footer = header, footer
         self.cluster = Cluster(header["nodes"])
         self.leaderships: list[Leadership] = []
         self.in_office: dict[str, Leadership] = {}
@@ -25,6 +25,7 @@ class Judge:
         self.applied: dict[int, Entry] = {}
         self.given_up: dict[int, dict[Entry, int]] = {}  # parts of `committed`, by their loss
         self.releases: list[Release] = []
+        self.regained = 0  # the last index that a second recovery has brought back
         self.seq = 0
         self.breaches: dict[str, str] = {}
         # A message that is still in flight may yet tell another node of such a leadership.
@@ -40,6 +41,9 @@ class Judge:
             self.breaches_if_heard.append((leadership, name, f"event {self.seq}: {evidence}"))
         else:
             self.breach(name, evidence)
+
+    def is_uncompared(self, entry: Entry) -> bool:
+        return excuses.is_uncompared(entry.index, self.regained, self.footer)
 
     # ---- the five properties ----
 
@@ -79,7 +83,7 @@ class Judge:
     def state_machine_safety(self, node: Node, last: Entry) -> None:
         """No two servers apply different entries at an index."""
         for entry in last.backwards():
-            if self.applied.get(entry.index) is entry:
+            if self.applied.get(entry.index) is entry or self.is_uncompared(entry):
                 break
             first = self.applied.setdefault(entry.index, entry)
             if (first.term, first.text) != (entry.term, entry.text):
@@ -137,7 +141,7 @@ class Judge:
         if node.leads:
             self.in_office[node.name].committed_at = self.seq
         for entry in last.backwards():
-            if entry in self.committed:
+            if entry in self.committed or self.is_uncompared(entry):
                 break
             self.committed[entry] = node.term
             for leadership in self.leaderships:
@@ -150,6 +154,7 @@ class Judge:
                 del self.applied[entry.index]
 
     def give_up(self, loss: Event) -> None:
+        self.regained = loss.get("regained", min(self.regained, loss["kept"]))
         self.given_up[self.seq] = {entry: term for entry, term in self.committed.items()
                                    if excuses.is_given_up(entry.index, loss)}
         self.forget([entry for entry in (*self.committed, *self.applied.values())
@@ -162,7 +167,7 @@ class Judge:
 
 def judge_figure_3(trace: Trace) -> dict[str, str]:
     """The broken properties, each with its first evidence.  It may raise Unreadable."""
-    judge = Judge(trace.header)
+    judge = Judge(trace.header, trace.footer)
     for event in trace.events:
         judge.take(event)
     for leadership, name, evidence in judge.breaches_if_heard:

@@ -153,6 +153,27 @@ def test_a_leader_resumes_only_if_its_engine_declares_that():
     assert broken_by(down + leads("a", 1), leader_resumes="yes") == [ELECTION]
 
 
+def test_entries_that_were_brought_back_may_differ_only_if_the_verdict_says_so():
+    def broken(events, index):
+        trace = trace_of(events)
+        trace.footer["uncompared_index"] = index
+        return sorted(judge_figure_3(trace))
+
+    back = SHARED + gives_up(0) + gives_up(0, undoes=len(SHARED) + 1, regained=1)
+    differs = appends("c", Y) + applies("c", 1)
+    later = appends("a", "2@1 noop") + applies("a", 2) + appends("b", "2@2 noop") + applies("b", 2)
+    assert not broken(back + differs + commits("c", 1) + leads("b", 3), 1)
+    assert broken(back + differs, 0) == [MACHINE]
+    assert broken(SHARED + differs, 1) == [MACHINE]
+    assert broken(back + later, 2) == [MACHINE]
+    assert broken(back + leads("c", 2), 1) == [COMPLETENESS]
+
+
+def test_a_node_may_keep_entries_behind_a_snapshot_that_its_sender_lacks():
+    arrives = [("b", "snapshot", {"op": "arrived", "point": "1@1", "state": {"last": "2@1"}})]
+    assert not broken_by(SHARED + appends("b", "2@1 noop") + receives("b", "a") + arrives)
+
+
 def test_what_cannot_be_read_is_not_called_safe():
     for events, header in ((appends("a", "2@1 noop"), {}), (restarts("a", 1, "1@1"), {}),
                            ([], {"leaders_ordered_by_node": "yes"})):
@@ -231,7 +252,7 @@ def test_histories(porcupine):
 def test_every_excuse_quotes_the_manual_and_has_its_cases():
     for name, function in inspect.getmembers(excuses, inspect.isfunction):
         if function.__module__ == "excuses":
-            assert name in (*FIGURE_3_EXCUSES, *EXCUSES, *COUNTER, "is_resumed")
+            assert name in (*FIGURE_3_EXCUSES, *EXCUSES, *COUNTER, "is_resumed", "is_uncompared")
             page, quote = re.match(r'(docs/\S+): "(.*?)"', function.__doc__, re.S).groups()
             manual = Path(ROOT, page).read_text("utf-8")
             assert " ".join(quote.split()) in " ".join(manual.split()), name
