@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 import pytest
 import real_parsers
 from figure_checks import Run, plain_text
-from harness import check_none, needs_bugs
+from harness import ROOT, check_none, needs_bugs
 from label_geometry import read_arrow, rectangle, runs_through
 from svg_checks import SVG, look_at
 from test_every_generator import judge, rules_of
@@ -213,6 +213,23 @@ def test_the_number_of_a_fact_has_words(t):
     scenario = "cluster 3\nbug vote_not_durable\ntimeout n1\ntimeout n2\ndeliver n1 -> n3\n"
     seen = draw(t, scenario + "crash n3\nrestart n3\ndeliver n2 -> n3\n", code=1)
     assert all("② grants its vote to n2" in seen[x] for x in ("plantuml", "mermaid", "text"))
+
+
+def test_the_number_of_a_sent_message_stands_before_that_message(t):
+    needs_bugs(t)
+    t.wavetank("run", "-q", str(Path(ROOT, "scenarios/bugs/snapshot_ack_early.scenario")))
+    (trace,) = Path(t.path("out/json")).rglob("*.trace.jsonl")
+    text = t.wavetank("render", "--text", "--width", "160", str(trace)).expect(0).out
+    assert re.search(r"n3: snapshot 3@1 arrived, ① sends to n1: has \d+ bytes, done", text), text
+
+
+def test_a_fact_without_an_event_is_not_earlier(t):
+    needs_bugs(t)
+    scenario = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
+    t.wavetank("run", "-q", t.write("a.scenario", scenario)).expect(1)
+    trace, removed = re.subn(r'"one_seq":\d+,', "", t.read(TRACE))
+    text = t.wavetank("render", "--text", t.write("b.trace.jsonl", trace)).expect(0).out
+    assert removed and "\n  ① " in text and "(earlier)" not in text, text
 
 
 # ---- the user's words ----

@@ -342,11 +342,10 @@ static const effect *put_appends(builder *b, const effect *first, uint64_t seq)
 
 /* The event in this moment that is a fact of a violation, or NULL.  *words are the violation's
  * for it. */
-static const trace_event *find_fact(excerpt *s, const moment *m, const char **words)
+static const trace_event *find_fact(excerpt *s, const moment *m, int fact, const char **words)
 {
-    const int fact = !(m->marks & 1);
     for (const trace_event *e = m->head.first;
-         m->marks & 3 && e < s->t->events + s->t->events_n; e++) {
+         m->marks >> fact & 1 && e < s->t->events + s->t->events_n; e++) {
         const uint64_t seq = e->kind == SIM_EVENT_VIOLATION ? trace_violation_seq(e, fact) : 0;
         moment *own = seq ? moments_of(&s->index, seq) : NULL;
         if (own && moment_shown_in(own) == m) {
@@ -357,21 +356,47 @@ static const trace_event *find_fact(excerpt *s, const moment *m, const char **wo
     return NULL;
 }
 
-/* A sent message is no effect, so without this its number would stand beside nothing. */
-static void put_fact(builder *b, const moment *m)
+/* "sends to n3: AppendEntries T2 prev 2@2 +3@2 commit 2" */
+static void put_send(builder *b, const moment *m, const trace_event *send)
 {
-    const char *words = NULL;
-    const trace_event *e = find_fact(b->s, m, &words);
-    const trace_envelope *sent = e && e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
-    if (sent && sent->rpc == TRACE_RPC_VOTE && sent->answer == TRACE_YES) {
-        begin_line(b);
-        sim_text_format(&b->text, "grants its vote to %s", b->s->t->names[sent->head.to]);
-    } else if (e && !b->text.len) {
-        sim_text_put(&b->text, words);
+    const trace_envelope *sent = trace_envelope_of(send);
+    const char *receiver = b->s->t->names[sent->head.to];
+    if (sent->rpc == TRACE_RPC_VOTE && sent->answer == TRACE_YES) {
+        sim_text_format(&b->text, "grants its vote to %s", receiver);
+        return;
     }
+    message x = {.send = send};
+    const moment arrival = {.marks = m->marks, .received = &x, .received_last = &x};
+    pieces label = {0};
+    message_words(b->s, &arrival, &label);
+    sim_text_format(&b->text, "sends to %s: ", receiver);
+    put_pieces(b, &label, true, NOTE_COLUMNS);
 }
 
-static void put_effects(builder *b, const moment *m, statement *note)
+static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
+
+/* A sent message is no effect, so without this its number would stand beside nothing, or beside
+ * another deed of the same step.  Returns the marks whose numbers it has written. */
+static uint32_t put_facts(builder *b, const moment *m)
+{
+    uint32_t numbered = 0;
+    for (int fact = 0; fact < 2; fact++) {
+        const char *words = NULL;
+        const trace_event *e = find_fact(b->s, m, fact, &words);
+        if (e && e->kind == SIM_EVENT_SEND) {
+            begin_line(b);
+            sim_text_put(&b->text, fact_signs[1U << fact]);
+            put_send(b, m, e);
+            numbered |= 1U << fact;
+        } else if (e && !b->text.len) {
+            sim_text_put(&b->text, words);
+        }
+    }
+    return numbered;
+}
+
+/* Returns the same as put_facts(). */
+static uint32_t put_effects(builder *b, const moment *m, statement *note)
 {
     excerpt *s = b->s;
     const bool shared = s->columns[m->column].n > 1; /* then all its nodes append the same */
@@ -395,7 +420,7 @@ static void put_effects(builder *b, const moment *m, statement *note)
                        x->e->kind == SIM_EVENT_PROCEED || x->e->kind == SIM_EVENT_LOSS;
     }
     put_appends(b, appends, UINT64_MAX);
-    put_fact(b, m);
+    const uint32_t numbered = put_facts(b, m);
     for (uint32_t i = 0; i < s->focus.losses_n; i++) {
         if (!moment_labels_loss(s, m, i))
             continue;
@@ -406,9 +431,8 @@ static void put_effects(builder *b, const moment *m, statement *note)
         begin_line(b);
         sim_text_put(&b->text, breach_label(s, m));
     }
+    return numbered;
 }
-
-static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
 
 static void add_note(builder *b, const moment *m, size_t row_start)
 {
@@ -416,12 +440,13 @@ static void add_note(builder *b, const moment *m, size_t row_start)
                       .to = m->column,
                       .pale = moment_is_pale(b->s, m),
                       .is_deed = m->kind == MOMENT_NODE};
+    uint32_t numbered = 0;
     if (m->in_flight && !b->s->has_rows_of_text) {
         pieces label = {0};
         message_words(b->s, m, &label);
         put_pieces(b, &label, true, NOTE_COLUMNS);
     } else if (m->kind == MOMENT_NODE) {
-        put_effects(b, m, &note);
+        numbered = put_effects(b, m, &note);
     }
     for (const paragraph *p = m->text; p; p = p->next) {
         sim_text_put(&b->text, p == m->text ? "" : " ");
@@ -431,7 +456,7 @@ static void add_note(builder *b, const moment *m, size_t row_start)
     if (m->marks) {
         const char *words =
             sim_arena_text(&b->s->arena, trace_or_empty(b->text.at), b->text.len);
-        sim_text_set(&b->text, fact_signs[m->marks & 3]);
+        sim_text_set(&b->text, fact_signs[m->marks & 3 & ~numbered]);
         sim_text_put(&b->text, words);
         add_look(&note, LOOK_TROUBLE);
         note.fault = true;

@@ -71,7 +71,7 @@ static const char *with_section(excerpt *s, const char *words, uint64_t seq)
     sim_arena *a = &s->arena;
     const uint32_t section = seq ? s->t->events[seq - 1].section : s->section->section;
     if (section == s->section->section)
-        return words_join(a, words, seq >= s->first ? NULL : "  (earlier)", NULL);
+        return words_join(a, words, !seq || seq >= s->first ? NULL : "  (earlier)", NULL);
     return words_join(a, words, section ? "  (section " : "  (before section ",
                       words_number(a, section ? section : 1), ")", NULL);
 }
