@@ -4,7 +4,7 @@ import os
 import re
 
 import pytest
-from harness import ROOT, check_none, golden
+from harness import ROOT, check_none, golden, needs_bugs
 from text_checks import line_rules, read_diagrams, width_of
 
 TRACE = "out/json/a.trace.jsonl"
@@ -214,3 +214,11 @@ def test_no_gap_stands_for_a_flight(t):
         text = start + "hide n2 n3 -> n1\n" * bool(gaps) + rest
         out = t.wavetank("run", "--text", t.write("a.scenario", text)).expect(0).out
         assert re.findall(r"… (\d+) ms …", out) == gaps, out
+
+
+@pytest.mark.parametrize("fault", ["", "isolate n3", "link n1 -> n3 loss 100%"])
+def test_a_note_and_a_heal_of_nothing_are_no_causes(t, fault):
+    needs_bugs(t)
+    text = text_of(t, FORGOTTEN.replace("cut ", f'{fault}\nheal\nnote n1 "Look"\ncut '))
+    assert "• led to the failure" in text and "   n1: Look" in text, text
+    assert ("• healed all" if fault else "═  healed all") in text, text

@@ -42,6 +42,7 @@ typedef struct line_search {
     bool counts_events; /* a later condition is about events or messages */
     link_state *links;  /* oldest first; the last is in force */
     size_t links_n, capacity;
+    const trace_event *first_link; /* the first command `link`, or NULL */
 } line_search;
 
 /* The model moves forward cheaply, so this notes its links for the backward pass. */
@@ -52,6 +53,8 @@ static void find_links(line_search *s)
     const trace_node *nodes = trace_model_nodes(model, &n);
     for (uint64_t seq = 0; seq <= s->t->events_n; seq++) {
         const trace_event *e = seq ? &s->t->events[seq - 1] : NULL;
+        if (e && !s->first_link && trace_verb(e) == SIM_VERB_LINK)
+            s->first_link = e;
         if (e && e->kind != SIM_EVENT_PARTITION && e->kind != SIM_EVENT_HEAL)
             continue;
         trace_model_seek(model, seq);
@@ -110,9 +113,20 @@ static sim_set servers_of(const line_search *s, const trace_event *command)
     return named && *trace_command_messages(s->t, command) != '#' ? named : s->all;
 }
 
+/* A plain `heal` also resets what `link` has set. */
+static bool heals_nothing(const line_search *s, const trace_event *heal)
+{
+    for (sim_id id = 0; (id = sim_next(s->all, id));)
+        if (s->links[s->links_n - 1].cut_to[id - 1])
+            return false;
+    return !s->first_link || s->first_link > heal;
+}
+
 /* The command's own events end before `end`. */
 static bool is_idle(const line_search *s, const trace_event *command, const trace_event *end)
 {
+    if (trace_verb(command) == SIM_VERB_HEAL)
+        return !s->counts_events && heals_nothing(s, command);
     if (reach_of(command) != REACH_SERVER_ONLY || *trace_command_request(command) ||
         s->counts_events)
         return false;

@@ -76,7 +76,8 @@ void statements_join_arrows(statements *all);
 /* Whether it gets the sign of what led to the failure, in a diagram that has pale parts. */
 static inline bool statement_is_cause(const statement *x)
 {
-    return !x->pale && (x->kind == STATEMENT_ARROW || x->kind == STATEMENT_NOTE ||
+    return !x->pale && (x->kind == STATEMENT_ARROW ||
+                        (x->kind == STATEMENT_NOTE && x->band != MOMENT_NOTE) ||
                         (x->kind == STATEMENT_LINKS && x->band == MOMENT_LINKS));
 }
 
