@@ -14,6 +14,7 @@ import pytest
 from harness import PROGRAM, golden, needs_bugs
 from screen import Screen
 from screens import SIZES, WHEEL_DOWN, WHEEL_UP, click, frames, last_frame, lines_of, raw_frames
+from test_broken_rules import engine  # noqa: F401
 from text_checks import width_of
 
 STUCK = """scenario "A write survives the loss of one node"
@@ -108,6 +109,28 @@ def test_the_facts_of_a_violation_are_marked(t, size):
     frame = shown(t, FORGOTTEN_VOTE, size)
     assert re.search(r"1 E\d+ .*●─+>.*RequestVote", frame), frame
     assert re.search(r"2 E\d+ .*●─+>.*RequestVote", frame), frame
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_the_guilty_step_is_marked_and_stays_in_view(t, size):
+    needs_bugs(t)
+    text = "cluster 3\nbug vote_by_length\nelect n1\ntimeout n2\nsettle only n2 n3\ndrop all\n"
+    frame = shown(t, text + 'propose n1 "add 1"\n' * 2 + "settle\ntimeout n1\nsettle\n", size)
+    assert re.search(r"! E\d+ .*RequestVote T3 last 3@1; n2", frame), frame
+
+
+@pytest.mark.slow
+def test_so_is_that_of_a_failed_wait(t, engine):  # noqa: F811
+    path = t.write("a.scenario", "cluster 2\nawait n1 follows leader within 3s\n")
+    t.wavetank("run", "--engine", engine, path, env={"MISTAKE": "quorum_elects"}).expect(1)
+    frame = last_frame(t, SIZES[0], "", "out/json/a.trace.jsonl")
+    assert re.search(r"\n! E\d+ .* granted T1\b", frame), frame
+
+
+def test_the_loss_that_the_reason_names_is_marked(t):
+    frame = shown(t, "cluster 3\nelect n3\nisolate n3\nelect n1\nheal\nexpect n3 follower\n")
+    assert "The AppendEntries to n3 was lost" in frame, frame
+    assert re.search(r"• E\d+ .* AppendEntries .* lost: cut", frame), frame
 
 
 def test_the_election_after_a_fault_stays_in_view(t):

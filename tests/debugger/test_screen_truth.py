@@ -17,7 +17,7 @@ from text_checks import width_of
 
 FIRST, LAST = map(int, os.environ.get("SCREEN_SEEDS", "1..2").split(".."))
 HEADS = {"deliver": "<>", "drop": "×", "hold": "="}
-ROW = r"[ >•12]{2}E(\d+) +(?:\d+ms|\d+\.\d{3}s)? "
+ROW = r"[ >•12!]{2}E(\d+) +(?:\d+ms|\d+\.\d{3}s)? "
 
 
 class Run:

@@ -121,7 +121,7 @@ static item item_at(view *v, size_t at)
 static bool join(const view *v, item *x, const item *next)
 {
     if (!x->sender || x->sender != next->sender || x->nodes & next->nodes ||
-        (x->marks ^ next->marks) & (FAILURE_FIRST_FACT | FAILURE_OTHER_FACT) ||
+        (x->marks ^ next->marks) & (FAILURE_FIRST_FACT | FAILURE_OTHER_FACT | FAILURE_GUILTY) ||
         first_event(v, x)->kind != first_event(v, next)->kind ||
         strcmp(x->words, next->words) != 0)
         return false;
@@ -365,13 +365,14 @@ static const char *ink_of(const view *v, const item *x)
     return e->kind == SIM_EVENT_HEAL ? INK_GREEN : is_notable ? INK_BOLD : "";
 }
 
-/* The current row has ">", and after it the mark of a fact or a cause. */
+/* The current row has ">", and after it the mark of a fact, the guilty step or a cause. */
 static const char *gutter_of(painter *p, const item *x, bool is_later)
 {
     frame *f = &p->v->f;
     const char *clock = diagram_clock(p->v, first_event(p->v, x));
     const char *mark = x->marks & FAILURE_FIRST_FACT   ? "1"
                        : x->marks & FAILURE_OTHER_FACT ? "2"
+                       : x->marks & FAILURE_GUILTY     ? "!"
                        : x->marks & FAILURE_CAUSE      ? lanes_cause_sign(&p->lanes)
                                                        : " ";
     const char *seq = frame_format(f, TRACE_PRI_EVENT, x->row.first);

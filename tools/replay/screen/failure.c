@@ -55,6 +55,13 @@ static bool is_fault(const trace_event *e)
            e->kind == SIM_EVENT_DUPLICATE;
 }
 
+static void mark_guilty_step(const trace *t, const trace_dependencies *d, failure_view *view)
+{
+    const trace_mark *guilty = trace_guilty_step(d);
+    if (guilty)
+        mark(t, view, guilty->step, FAILURE_GUILTY | FAILURE_PINNED);
+}
+
 static void find_violation(const trace *t, failure_view *view)
 {
     const trace_event *e = &t->events[view->seq - 1];
@@ -69,6 +76,7 @@ static void find_violation(const trace *t, failure_view *view)
     mark(t, view, trace_violation_seq(e, 0), FAILURE_FIRST_FACT | FAILURE_PINNED);
     trace_dependencies d;
     trace_dependencies_of(t, e, &d);
+    mark_guilty_step(t, &d, view);
     for (uint32_t i = 0; i < d.losses_n; i++) {
         mark(t, view, d.losses[i].seq, FAILURE_PINNED);
         cite(view, t->events[d.losses[i].seq - 1].line);
@@ -136,6 +144,10 @@ static void pin_last_election(const trace *t, failure_view *view)
 static void find_reason(const trace *t, const trace_waiting *why, debugger_outages *outages,
                         failure_view *view)
 {
+    trace_dependencies d;
+    trace_dependencies_find(t, &d);
+    mark_guilty_step(t, &d, view);
+    trace_dependencies_free(&d);
     view->heading = trace_waiting_heading(why);
     for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++) {
         sim_text_format(&view->reason, "%s\n", x->text);
@@ -150,6 +162,8 @@ static void find_reason(const trace *t, const trace_waiting *why, debugger_outag
                                   (is_fault(e) || e->kind == SIM_EVENT_COMMAND);
             if (is_cited)
                 mark(t, view, e->seq, FAILURE_CAUSE | FAILURE_PINNED);
+            else if (is_stopped(e))
+                mark(t, view, e->seq, FAILURE_CAUSE);
         }
     }
     /* The way that `c` takes ends at a command. */
