@@ -57,6 +57,8 @@ def message_name(send):
         "AppendEntriesReply": ("refused", "ok"),
         "InstallSnapshotReply": ("has", "has"),
     }
+    if send["type"] == "ReadIndexReply" and "index" in send:
+        return "read refused" if answer == "no" else "read index"
     if send["type"] in names:
         return names[send["type"]][answer == "yes"]
     if send["type"].endswith("Reply"):
@@ -93,6 +95,8 @@ def refusal_claims(run, words, sends):
 def field_claims(words, sends):
     if found := words.take(rf"match ({RANGES})"):
         yield "match", numbers(found[1]), {e["match"] for e in sends}
+    elif message_name(sends[0]) == "read index" and (found := words.take(RANGES)):
+        yield "read index", numbers(found[0]), {e["index"] for e in sends}
     elif "Snapshot" in sends[0]["type"]:
         if found := words.take(rf"({POINTS}) bytes ({RANGES}) of (\d+)"):
             yield "snapshot", set(found[1].split(", ")), {e["last"] for e in sends}

@@ -54,10 +54,12 @@ def structured(rng: random.Random) -> Texts:
 
 
 def with_recoveries(seed: int) -> Texts:
-    """A run of the second opinion, with one check at some place after its first recovery."""
+    """A run of the second opinion, with one check at some place after its first recovery.  A few
+    runs have none, and get the check at their end."""
     rng = random.Random(seed)
     lines = scenario_of(seed, replace(ENGINES["native"], bugs=False)).splitlines()
-    first = next(i for i, line in enumerate(lines) if re.search("wiped| from |forcing", line))
+    recoveries = (i for i, line in enumerate(lines) if re.search("wiped| from |forcing", line))
+    first = next(recoveries, len(lines) - 1)
     at = rng.randint(first + 1, min(first + 6, len(lines)))
     check = rng.choice([
         "expect leader", "expect all applied equal", "expect all up", "await leader within 100ms",

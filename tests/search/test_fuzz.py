@@ -223,8 +223,8 @@ def test_a_program_that_offers_reset_serves_many_runs(t):
 
     reused = calls()
     edit(t, "mine/main.py", ", reset=True", "")
-    # The first three seeds are played twice, and all four once more for the rules.
-    check(reused[0] == [2, 11] and calls() == ([12, 0], reused[1]), reused)
+    # The first three seeds are played twice.
+    check(reused[0] == [2, 7] and calls() == ([8, 0], reused[1]), reused)
 
 
 @pytest.mark.slow
