@@ -84,14 +84,24 @@ typedef struct answers { /* to one failed campaign */
     bool objections[TRACE_OBJECTION_COUNT], has_late_reply;
 } answers;
 
+/* A reply that has waited for a slow disk is often unpaired, and may answer an earlier request.
+ * It does not if it has the term of this request, and the previous one has its own reply. */
+static bool has_known_round_trip(const trace_call *call)
+{
+    const trace_envelope *asked = trace_envelope_of(call->request.send);
+    return !call->is_reply_unpaired ||
+           (asked->rpc == TRACE_RPC_VOTE && !asked->term_unknown &&
+            asked->head.term == trace_envelope_of(call->reply.send)->head.term &&
+            (!call->previous || call->previous->reply.send));
+}
+
 static void count_answer(const stretch *s, const trace_call *call, answers *met)
 {
     trace_election_sum *sum = s->sum;
     const trace_leg_outcome outcome = walk_outcome_of(call);
     if (outcome == TRACE_LEG_LATE && trace_message_arrived(call->reply)) {
         met->has_late_reply = true;
-        if (call->is_reply_unpaired) /* it may answer an earlier request, so its time is unknown
-                                      */
+        if (!has_known_round_trip(call))
             return;
         sum->late_replies++;
         sum->late_from = call->reply.send->node_id;
