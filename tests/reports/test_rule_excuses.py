@@ -57,6 +57,11 @@ ROWS = {
         settle; pause n1; advance 400ms; drop n3 -> n1; resume n1; release n1 -> n3; settle"""
         + "; heartbeat n3; settle" * 8,
     ),
+    "has_won_and_resigned": (
+        None,
+        f"""cluster 1; option persisted_latency 10ms; elect n1; {WRITE}; settle; crash n1
+        restart n1; await n1 leader within 1s; fail app n1; advance 40ms; mend app n1""",
+    ),
     "has_slow_heartbeat": (
         None,
         """cluster 2; option heartbeat 200ms; option election_timeout 150ms..900ms; elect n1

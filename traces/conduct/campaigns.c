@@ -184,6 +184,13 @@ static bool may_count_by_other_members(const server *s)
     return !s->campaign || s->membership > s->campaign;
 }
 
+/* A sole voter can win, commit and resign in its reaction to one timeout, for example if its
+ * application fails.  Test: test_rule_excuses.py. */
+static bool has_won_and_resigned(const server *s)
+{
+    return s->elected && s->elected > s->campaign;
+}
+
 static void judge_count(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
@@ -192,7 +199,8 @@ static void judge_count(review *r, server *s, const trace_node *after)
     const bool counts = reaction_takes(re, TRACE_RPC_VOTE, true)
                             ? sim_has(others, re->message->head.from)
                             : s->campaign == re->input;
-    if (!counts || may_count_by_other_members(s) || !is_quorum(after, votes))
+    if (!counts || may_count_by_other_members(s) || has_won_and_resigned(s) ||
+        !is_quorum(after, votes))
         return;
     if (others)
         review_accuse(r, s, FIGURE_2_quorum_elects, re->input,
