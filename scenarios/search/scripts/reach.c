@@ -280,7 +280,7 @@ static void go_to_start(search *s)
         near ? &near->lines
              : &ways->arrivals[below(s, sim_min(ways->arrivals_seen, ARRIVALS_MAX))];
     reach_attempt_repeat(&s->attempt, lines,
-                         near && !below(s, 3) ? below(s, lines->n + 1) : lines->n);
+                         near && !below(s, 3) ? (size_t)below(s, lines->n + 1) : lines->n);
 }
 
 /* ---- the whole --------------------------------------------------------------------------- */
@@ -298,7 +298,7 @@ static void make_attempt(search *s, uint64_t number)
     sim_text violated = sim_text_of(a->outcome.violated ? a->outcome.violated : "");
     s->engine_failed |= a->state == REACH_BROKEN && !a->outcome.violated;
     s->events += sim_seq(a->cluster);
-    s->furthest_step = sim_max(s->furthest_step, a->step);
+    s->furthest_step = (size_t)sim_max(s->furthest_step, a->step);
     reach_attempt_end(a);
     if (a->state == REACH_PASSED)
         take_success(s, &a->lines);

@@ -172,7 +172,7 @@ static void remove_group(reducer *r, line_test *belongs)
         for (size_t end = count_lines(&r->best, belongs); end && r->job->trials_left;) {
             const size_t from = end > size ? end - size : 0;
             try_without(r, belongs, from, end);
-            end = sim_min(from, count_lines(&r->best, belongs));
+            end = (size_t)sim_min(from, count_lines(&r->best, belongs));
         }
     }
 }
@@ -293,7 +293,7 @@ static void merge_whole_stretches(reducer *r)
     for (size_t from = 0; from < r->best.n && r->job->trials_left; from++) {
         if (is_flow(&r->best.at[from])) {
             merge_stretch(r, from, end_of_stretch(&r->best, from));
-            from = sim_max(from + 1, end_of_stretch(&r->best, from)) - 1;
+            from = (size_t)sim_max(from + 1, end_of_stretch(&r->best, from)) - 1;
         }
     }
 }
