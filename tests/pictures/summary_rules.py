@@ -310,6 +310,13 @@ class Audit:
 
     # ---- order ----
 
+    def start_of(self, e, row):
+        """hashicorp/raft votes for itself only after its disk has stored the campaign's term."""
+        if e["kind"] != "vote":
+            return e["seq"]
+        terms = self.of_kind("term", node=e["node"], to=e["term"])
+        return max([row.seq, *(x["seq"] for x in terms if x["seq"] < e["seq"])])
+
     def read_acts(self):
         ordered = {e["seq"] for e in self.of_kind("request") if e["command"].startswith("snapshot")}
         counts = Counter()
@@ -328,7 +335,7 @@ class Audit:
                 unused.discard((own[-1].number, e["node"]))
                 counts[own[-1].number] += 1
                 if act != "take" or e["cause"] in ordered:  # the others go on beside writes
-                    self.acts[e["node"]].append((e["seq"], own[-1]))
+                    self.acts[e["node"]].append((self.start_of(e, own[-1]), own[-1]))
             self.require("every row has its act", not unused or act == "stand", act, unused)
         for row in self.rows:
             if found := re.fullmatch(r"stale read .* at (n\d): returns \d+", row.text):
