@@ -3,6 +3,7 @@
 tests/long/diagrams provides what they need. $PLANTUML_JARS lists the jars, separated by colons."""
 
 import os
+import shutil
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -22,7 +23,9 @@ def check_pages(t, least):
 def test_no_random_finding_needs_more_than_three_pictures_for_a_section(t):
     for bug in bugs_that_can_be(t):
         t.wavetank("fuzz", "--jobs", "1", "--bug", bug, "--seeds", SEEDS, "--found", f"found/{bug}")
-        if t.exists(f"found/{bug}"):
+        # A remark is no finding.  Its run passes, so no failure ends it.
+        shutil.rmtree(t.path(f"found/{bug}/remarks"), ignore_errors=True)
+        if any(Path(t.path(f"found/{bug}")).glob("*.scenario")):
             t.wavetank("run", "-q", "--svg", "--bug", bug, "--out", f"runs/{bug}", f"found/{bug}")
     Path(t.path("out/svg")).mkdir(parents=True)
     for folder in Path(t.path("runs")).glob("*/svg"):
