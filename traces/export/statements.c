@@ -429,7 +429,10 @@ static uint32_t put_effects(builder *b, const moment *m, statement *note)
     }
     if (m->marks & MARK_BREACH) {
         begin_line(b);
-        sim_text_put(&b->text, breach_label(s, m));
+        /* A row of text begins with the node's name, and "votes n1, n2" would read as a list.
+         */
+        sim_text_put(&b->text, s->has_rows_of_text && !shared ? "breaks a rule here"
+                                                              : breach_label(s, m));
     }
     return numbered;
 }
