@@ -156,6 +156,14 @@ def test_the_report_gives_the_reason(t, name):
     assert "unknown" not in reason
 
 
+@pytest.mark.parametrize("fault", ["timeout n1; drop all", "isolate n1; timeout n1; settle; heal"])
+def test_a_fault_does_not_hold_up_a_campaign_that_would_have_lost(t, fault):
+    behind = "cluster 3; elect n2; isolate n1; propose n2 \"add 1\"; settle; heal; "
+    script = behind + fault + "; timeout n1; settle; expect n1 leader"
+    reason = reason_in(report(t, script, "--no-trace"))
+    assert "logs are ahead" in reason and "held the election up" not in reason
+
+
 @pytest.mark.parametrize("script", [SPLIT, DEPOSED])
 def test_the_debugger_gives_the_same_reason_without_reruns(t, script):
     reason = reason_in(report(t, script))

@@ -187,6 +187,20 @@ static void say_held_up(inquiry *q, const trace_delay *d, const trace_event *com
                  d->us && !is_earlier ? wait_format(q, " for %s", wait_time(q, d->us)) : "");
 }
 
+/* Whether the leg's candidate would have lost anyway, because too many logs were ahead. */
+static bool is_of_hopeless_campaign(const inquiry *q, const trace_path_leg *leg)
+{
+    if (leg->purpose != TRACE_FOR_VOTE)
+        return false;
+    const sim_membership members = trace_members_at(q->model, leg->leader, leg->began);
+    const sim_entry_id own = event_state_at(q->model, leg->leader, LIST_LAST, leg->began)->last;
+    sim_set willing = trace_voters(members);
+    for (sim_id id = 0; (id = sim_next(willing, id));)
+        if (trace_log_is_ahead(event_state_at(q->model, id, LIST_LAST, leg->began)->last, own))
+            willing &= ~sim_one(id);
+    return trace_lacking_quorum(&members, willing, false).voters != 0;
+}
+
 /* For a fault that no other sentence has named. */
 static void say_delay(inquiry *q, const trace_delay *d)
 {
@@ -206,8 +220,9 @@ static void say_delay(inquiry *q, const trace_delay *d)
         say_held_up(q, d, command);
     else if (!is_over)
         wait_say(q, WAIT_OBSTACLE, "%s", wait_delay_words(q, d));
-    else if (fault_of(q, TRACE_FAULT_DISK_HELD, d->leg.voter, 0))
-        wait_drop_citations(q); /* it gives no vote anyway */
+    else if (fault_of(q, TRACE_FAULT_DISK_HELD, d->leg.voter, 0) ||
+             is_of_hopeless_campaign(q, &d->leg))
+        wait_drop_citations(q); /* the vote is not given anyway */
     else
         wait_say(q, WAIT_SCRIPTED, "%s has held the election up",
                  wait_command_words(q, command));
