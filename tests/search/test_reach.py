@@ -119,6 +119,19 @@ def test_a_miss_gives_the_bounds_of_the_search(t):
     assert not t.exists("found")
 
 
+def test_a_miss_says_why_a_later_command_could_not_run(t):
+    text = "cluster 3; elect n1; expect n1 n2 leader; timeout n1; expect n1 candidate"
+    told = ["line 4 could run in none of 100 runs", "is not running, it is leader"]
+    run(t, text, "--seeds", "1..100").expect(3, out=told)
+    text = "cluster 3; expect n1 leader; await n1 term 0 within 1ms"
+    run(t, text, "--seeds", "1..100").expect(3, out="line 3 held in none", not_out="but then")
+
+
+def test_a_refused_command_is_forgotten_once_a_run_gets_further(t):
+    text = "cluster 3; expect n3 term 1; timeout n1; expect n1 term 2 and n1 term 3"
+    run(t, text, "--seeds", "1..200").expect(3, out="line 4 held in none", not_out="but then")
+
+
 def test_the_seeds_number_the_runs(t):
     text = "cluster 3; expect n1 leader; expect n1 follower"
     run(t, text, "--seeds", "5..24").expect(3, out="lines 2 to 3 held together in none of 20 runs")

@@ -134,6 +134,8 @@ static void put_miss(const reach_result *found, sim_text *out)
 {
     if (found->verdict == REACH_NEEDS_LUCK)
         sim_text_put(out, "the expectations held, but with every seed in none of ");
+    else if (found->refusal.len)
+        sim_text_format(out, "line %" PRIu32 " could run in none of ", found->first_line);
     else if (found->first_line == found->last_line)
         sim_text_format(out, "line %" PRIu32 " held in none of ", found->first_line);
     else
@@ -150,6 +152,17 @@ static void report_miss(const run_settings *s, const load_name *name, const reac
     run_result_set(out, RUN_NO_PROGRESS);
     out->is_of_reach = true;
     put_miss(found, &out->why);
+    const char *advice =
+        "Write other steps yourself, such as reads, held disks and changes of members.";
+    if (found->verdict == REACH_NEEDS_LUCK) {
+        advice =
+            "If the seed decides in your own lines, as in `await leader`, name a node there.";
+    } else if (found->refusal.len) {
+        sim_text_format(&out->report,
+                        "  The expectations before that line held, but then: %s.\n",
+                        found->refusal.at);
+        advice = "Ask for the state that this command needs, in the `expect` before it.";
+    }
     sim_text_format(
         &out->report,
         "  Each run made up to %d random moves before an `expect`, often after those of an "
@@ -157,10 +170,7 @@ static void report_miss(const run_settings *s, const load_name *name, const reac
         "  The moves are timeouts, heartbeats, writes, deliveries, lost messages, isolations, "
         "crashes and snapshots.\n"
         "  %s\n",
-        REACH_MOVES_MAX,
-        found->verdict == REACH_NEEDS_LUCK
-            ? "If the seed decides in your own lines, as in `await leader`, name a node there."
-            : "Write other steps yourself, such as reads, held disks and changes of members.");
+        REACH_MOVES_MAX, advice);
     put_next_heading(s, &out->report);
     sim_text longer =
         sim_text_formatted("run --reach --seeds 1..%" PRIu64,

@@ -285,6 +285,18 @@ static void go_to_start(search *s)
 
 /* ---- the whole --------------------------------------------------------------------------- */
 
+static void note_progress(search *s, const reach_attempt *a)
+{
+    if (a->step < s->furthest_step)
+        return;
+    if (a->step > s->furthest_step)
+        sim_text_clear(&s->out->refusal);
+    s->furthest_step = a->step;
+    if (a->outcome.result == SCENARIO_FAILED && !a->outcome.expected &&
+        !a->outcome.engine_failed)
+        sim_text_set(&s->out->refusal, a->outcome.where.text);
+}
+
 static void make_attempt(search *s, uint64_t number)
 {
     reach_attempt *a = &s->attempt;
@@ -298,7 +310,7 @@ static void make_attempt(search *s, uint64_t number)
     sim_text violated = sim_text_of(a->outcome.violated ? a->outcome.violated : "");
     s->engine_failed |= a->state == REACH_BROKEN && !a->outcome.violated;
     s->events += sim_seq(a->cluster);
-    s->furthest_step = (size_t)sim_max(s->furthest_step, a->step);
+    note_progress(s, a);
     reach_attempt_end(a);
     if (a->state == REACH_PASSED)
         take_success(s, &a->lines);
@@ -394,5 +406,6 @@ void reach_result_free(reach_result *result)
 {
     reach_stages_free(&result->stages);
     script_free(&result->lines);
+    sim_text_free(&result->refusal);
     sim_text_free(&result->failure);
 }

@@ -38,6 +38,7 @@ typedef struct reach_result {
     uint64_t runs;
     /* The furthest lines that any run has come to.  They never held together. */
     uint32_t first_line, last_line;
+    sim_text refusal; /* if that is one command: why it could not run in the latest try */
     sim_text failure; /* REACH_FOUND_FAILURE: a flat scenario that fails, with the overrides */
 } reach_result;
 
