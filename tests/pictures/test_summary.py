@@ -456,3 +456,14 @@ def test_a_generated_page_begins_with_it(t):
     }
     assert images["one"] == ["summary", "logs", "svg"]
     assert images["two"] == ["summary", "logs", "svg", "svg"]
+
+
+def test_a_write_is_not_lost_while_the_newest_leader_has_it(t):
+    """n1 wins without the committed 2@2, so it can still commit its own 2@1."""
+    needs_bugs(t)
+    steps = 'elect n1\npropose n1 "add 1"\npropose n1 "add 2"\ndrop all\n'
+    steps += "timeout n2\nsettle until n2 leader\nsettle only n2 n3\ndrop all\n"
+    steps += "timeout n1\nsettle\n"
+    assert '2 writes "add 1", "add 2" (2@1…3@1): lost' in summary(t, "cluster 3\n" + steps)
+    rows = summary(t, "cluster 3\nbug vote_by_length\n" + steps)
+    assert "Violated: Leader Completeness" in rows and not any(x.endswith(": lost") for x in rows)

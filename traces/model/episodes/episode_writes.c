@@ -516,10 +516,15 @@ static bool excludes(const episode_survey *s, sim_id id, const followed_entry *x
                                        x->is.entry.index <= s->writes->committed);
 }
 
+/* A leader that violates Leader Completeness can still commit what another node excludes. */
 static bool can_be_committed(const episode_survey *s, const followed_entry *x)
 {
-    for (sim_id id = 0; (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));)
-        if (excludes(s, id, x))
+    const sim_set all = sim_first_nodes(s->t->header.nodes_n);
+    const sim_id leader = trace_model_leader(s->model, all);
+    const bool leader_has_it = leader && has_in_log(s, leader, x);
+    for (sim_id id = 0; (id = sim_next(all, id));)
+        if (excludes(s, id, x) &&
+            !(leader_has_it && episode_node(s, leader)->term >= episode_node(s, id)->term))
             return false;
     return true;
 }
