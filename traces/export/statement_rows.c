@@ -1,0 +1,345 @@
+/* statement_rows.c - a row of the diagram model becomes its arrows, and then its notes. */
+#include "traces/export/statement_builder.h"
+
+#include "traces/picture/connection_bands.h"
+#include "traces/picture/entries.h"
+#include "traces/text/harm.h"
+
+#include <assert.h>
+
+enum { ARROW_COLUMNS = 44 };
+
+/* NULL in a run in which the clock only jumps. */
+static const char *time_of(excerpt *s, const moment *m)
+{
+    /* A row may join several votes, of which only the last has the effects. */
+    const trace_event *e = m->effects ? m->effects->e : m->head.first;
+    const bool has_time = s->has_flowing_time && s->t->events[s->t->events_n - 1].at_us;
+    return has_time && !s->hides_time ? diagram_time(s, e) : NULL;
+}
+
+/* ---- arrows ---- */
+
+/* A level arrow cannot show that its sender has since changed its role or term, or crashed. */
+static bool is_outdated(const builder *b, const message *x)
+{
+    const int32_t column = message_from_column(b->s, x);
+    if (x->call || x->forged || column < 0 || b->s->columns[column].n > 1)
+        return false;
+    const node_state *now = &b->now[column], *then = x->from ? &x->from->after : NULL;
+    return !then || now->down != then->down || now->term != then->term ||
+           now->role_id != then->role_id;
+}
+
+/* A message that is lost near its sender may have several receivers.  The text has an arrowhead
+ * for each, and the other formats name them in the label. */
+static bool share_arrow(const builder *b, const message *x, const message *y)
+{
+    return message_from_column(b->s, x) == message_from_column(b->s, y) &&
+           (!b->s->has_rows_of_text ||
+            (message_to_column(b->s, x) == message_to_column(b->s, y) &&
+             x->resumes == y->resumes));
+}
+
+/* One arrow for all messages of the moment that go the way of `first`.  If their senders have
+ * no lifeline, a note at the receiver names them instead.  A message that waits is a note at
+ * its sender if its arrowhead follows below. */
+static void add_arrow(builder *b, const moment *m, const message *first)
+{
+    excerpt *s = b->s;
+    const int32_t from = message_from_column(s, first);
+    const bool is_note = from < 0 || (m->in_flight && first->resumes);
+    moment part = *m;
+    bool led = false, outdated = true;
+    part.received = NULL;
+    part.count = 0;
+    part.near &= !s->has_rows_of_text || is_note;
+    for (const message *x = first; x; x = x->next_received) {
+        if (!share_arrow(b, first, x))
+            continue;
+        message *copy = sim_arena_take(&s->arena, sizeof *copy);
+        *copy = *x;
+        copy->next_received = NULL;
+        *(part.received ? &part.received_last->next_received : &part.received) = copy;
+        part.received_last = copy;
+        part.count++;
+        led |= message_led(s, m, x);
+        outdated &= is_outdated(b, x);
+    }
+    assert(part.received);
+    pieces label = {0};
+    message_words(s, &part, &label);
+    if (from < 0 || (excerpt_is_loaded(s) && !part.received->from))
+        message_senders(s, &part, &label);
+    else if (outdated && !m->near)
+        pieces_add(&label, LOOK_DIM, "sent earlier");
+    /* "add 1, first opens a session": without the comma, that would read as one command. */
+    const bool is_call = s->is_figure && part.received->call;
+    builder_put_pieces(b, &label, !is_call, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
+    builder_add(b,
+                (statement){.kind = is_note ? STATEMENT_NOTE : STATEMENT_ARROW,
+                            .look = label.at[0].look,
+                            .pale = excerpt_is_pale(s, led),
+                            .from = from,
+                            .to = is_note && from >= 0 ? from : message_to_column(s, first),
+                            .reply = message_answers(first),
+                            .time = moment_is_tampered(&part) ? time_of(s, m) : NULL,
+                            .waits = m->in_flight,
+                            .lost = m->kind == MOMENT_LOSS && !m->in_flight},
+                ARROW_COLUMNS);
+}
+
+static void add_arrows(builder *b, const moment *m)
+{
+    if (m->in_flight && !b->s->has_rows_of_text)
+        return;
+    for (const message *x = m->received; x; x = x->next_received) {
+        const message *first = m->received;
+        while (!share_arrow(b, first, x))
+            first = first->next_received;
+        if (first == x && message_to_column(b->s, x) >= 0) /* else the trace is damaged */
+            add_arrow(b, m, x);
+    }
+}
+
+/* ---- notes ---- */
+
+/* A note has the color of the most important thing that it says. */
+static int importance(look l)
+{
+    if (l == LOOK_TROUBLE || look_is_box(l))
+        return l == LOOK_TROUBLE ? 4 : 3;
+    return l == LOOK_COMMIT ? 2 : l == LOOK_CLIENT || l == LOOK_SNAPSHOT;
+}
+
+static void add_look(statement *note, look l)
+{
+    note->role |= look_is_box(l);
+    note->look = importance(l) >= importance(note->look) && importance(l) ? l : note->look;
+}
+
+/* Says the appends before event `seq`, and returns the others. */
+static const effect *put_appends(builder *b, const effect *first, uint64_t seq)
+{
+    const effect *end = first;
+    while (end && end->e->seq < seq)
+        end = end->next;
+    if (end != first) {
+        builder_begin_line(b);
+        sim_text_put(&b->text, appends_words(b->s, first, end));
+    }
+    return end;
+}
+
+/* The event in this moment that is a fact of a violation, or NULL.  *words are the violation's
+ * for it. */
+static const trace_event *find_fact(excerpt *s, const moment *m, int fact, const char **words)
+{
+    for (const trace_event *e = m->head.first;
+         m->marks >> fact & 1 && e < s->t->events + s->t->events_n; e++) {
+        const uint64_t seq = e->kind == SIM_EVENT_VIOLATION ? trace_violation_seq(e, fact) : 0;
+        moment *own = seq ? moments_of(&s->index, seq) : NULL;
+        if (own && moment_shown_in(own) == m) {
+            *words = trace_fact_words(s->t, e, fact, &s->arena);
+            return &s->t->events[seq - 1];
+        }
+    }
+    return NULL;
+}
+
+/* "sends to n3: AppendEntries T2 prev 2@2 +3@2 commit 2" */
+static void put_send(builder *b, const moment *m, const trace_event *send)
+{
+    const trace_envelope *sent = trace_envelope_of(send);
+    const char *receiver = b->s->t->names[sent->head.to];
+    if (sent->rpc == TRACE_RPC_VOTE && sent->answer == TRACE_YES) {
+        sim_text_format(&b->text, "grants its vote to %s", receiver);
+        return;
+    }
+    message x = {.send = send};
+    const moment arrival = {.marks = m->marks, .received = &x, .received_last = &x};
+    pieces label = {0};
+    message_words(b->s, &arrival, &label);
+    sim_text_format(&b->text, "sends to %s: ", receiver);
+    builder_put_pieces(b, &label, true, NOTE_COLUMNS);
+}
+
+static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
+
+/* A sent message is no effect, so without this its number would stand beside nothing, or beside
+ * another deed of the same step.  Returns the marks whose numbers it has written. */
+static uint32_t put_facts(builder *b, const moment *m)
+{
+    uint32_t numbered = 0;
+    for (int fact = 0; fact < 2; fact++) {
+        const char *words = NULL;
+        const trace_event *e = find_fact(b->s, m, fact, &words);
+        if (e && e->kind == SIM_EVENT_SEND) {
+            builder_begin_line(b);
+            sim_text_put(&b->text, fact_signs[1U << fact]);
+            put_send(b, m, e);
+            numbered |= 1U << fact;
+        } else if (e && !b->text.len) {
+            sim_text_put(&b->text, words);
+        }
+    }
+    return numbered;
+}
+
+/* Returns the same as put_facts(). */
+static uint32_t put_effects(builder *b, const moment *m, statement *note)
+{
+    excerpt *s = b->s;
+    const bool shared = s->columns[m->column].n > 1; /* then all its nodes append the same */
+    const effect *appends = m->appends;
+    sim_text_put(&b->text, trace_or_empty(moment_subjects(s, m)));
+    for (const effect *x = m->effects, *before = NULL; x; before = x, x = x->next) {
+        pieces p = {0};
+        appends = put_appends(
+            b, appends, shared && x->e->kind == SIM_EVENT_COMMIT ? UINT64_MAX : x->e->seq);
+        effect_words(s, m, x, &p);
+        if (!p.n)
+            continue;
+        if (before && before->e->kind == SIM_EVENT_TERM && x->e->kind == SIM_EVENT_VOTE)
+            sim_text_put(&b->text, ", ");
+        else
+            builder_begin_line(b);
+        builder_put_pieces(b, &p, look_is_box(p.at[0].look), NOTE_COLUMNS);
+        add_look(note, p.at[0].look);
+        note->fault |= (x->e->kind >= SIM_EVENT_CRASH && x->e->kind <= SIM_EVENT_RESUME) ||
+                       x->e->kind == SIM_EVENT_DISK || x->e->kind == SIM_EVENT_PREEMPT ||
+                       x->e->kind == SIM_EVENT_PROCEED || x->e->kind == SIM_EVENT_LOSS;
+    }
+    put_appends(b, appends, UINT64_MAX);
+    const uint32_t numbered = put_facts(b, m);
+    for (uint32_t i = 0; i < s->focus.losses_n; i++) {
+        if (!moment_labels_loss(s, m, i))
+            continue;
+        builder_begin_line(b);
+        sim_text_put(&b->text, loss_words(&s->arena, s->t, &s->focus.losses[i], false));
+    }
+    if (m->marks & MARK_BREACH) {
+        builder_begin_line(b);
+        /* A row of text begins with the node's name, and "votes n1, n2" would read as a list.
+         */
+        sim_text_put(&b->text, s->has_rows_of_text && !shared ? "breaks a rule here"
+                                                              : breach_label(s, m));
+    }
+    return numbered;
+}
+
+static void add_note(builder *b, const moment *m, size_t row_start)
+{
+    statement note = {.kind = STATEMENT_NOTE,
+                      .to = m->column,
+                      .pale = moment_is_pale(b->s, m),
+                      .is_deed = m->kind == MOMENT_NODE};
+    uint32_t numbered = 0;
+    if (m->in_flight && !b->s->has_rows_of_text) {
+        pieces label = {0};
+        message_words(b->s, m, &label);
+        builder_put_pieces(b, &label, true, NOTE_COLUMNS);
+    } else if (m->kind == MOMENT_NODE) {
+        numbered = put_effects(b, m, &note);
+    }
+    for (const paragraph *p = m->text; p; p = p->next) {
+        sim_text_put(&b->text, p == m->text ? "" : " ");
+        sim_text_put(&b->text, p->text);
+        add_look(&note, p->look);
+    }
+    if (m->marks) {
+        const char *words =
+            sim_arena_text(&b->s->arena, trace_or_empty(b->text.at), b->text.len);
+        sim_text_set(&b->text, fact_signs[m->marks & 3 & ~numbered]);
+        sim_text_put(&b->text, words);
+        add_look(&note, LOOK_TROUBLE);
+        note.fault = true;
+    }
+    if (!b->text.len)
+        return;
+    const statement *before = b->out->n > row_start ? &b->out->at[b->out->n - 1] : NULL;
+    const bool stands_again = m->effects && m->effects->again;
+    const bool elects =
+        note.role && (note.look != LOOK_FOLLOWER || b->now[m->column].role_id == SIM_LEADER);
+    note.time = note.fault || elects || stands_again ? time_of(b->s, m) : NULL;
+    note.beside = before && before->kind == STATEMENT_NOTE && before->to < note.to;
+    builder_add(b, note, NOTE_COLUMNS + 8);
+}
+
+/* ---- bands ---- */
+
+void builder_add_band(builder *b, const moment *m)
+{
+    const bool is_list = m->kind == MOMENT_PASSED || m->kind == MOMENT_SETTING;
+    const bool is_timed =
+        m->kind == MOMENT_LINKS || (m->kind == MOMENT_SETTING && m->until_us == m->at_us);
+    size_t used = 0; /* of the line */
+    assert(m->text);
+    for (const paragraph *p = m->text; p; p = p->next) {
+        const size_t columns = sim_text_columns(p->text, strlen(p->text));
+        const bool shares_line =
+            is_list && used && used + 3 + columns <= b->limits.band_columns;
+        const bool goes_on = builder_is_unwrapped(b) && m->kind == MOMENT_FOLD &&
+                             p == m->text->next && p->look == LOOK_DIM;
+        sim_text_put(&b->text, shares_line ? " · " : goes_on ? ", " : p == m->text ? "" : "\n");
+        used = shares_line ? used + 3 + columns : columns;
+        if (p->number && *p->number != '!')
+            sim_text_put(&b->text, fact_signs[*p->number - '0']);
+        sim_text_put(&b->text, p->lines_max && !builder_is_unwrapped(b)
+                                   ? builder_few_lines(b, p)
+                                   : p->text);
+    }
+    builder_add(b,
+                (statement){.kind = m->kind == MOMENT_LINKS ? STATEMENT_LINKS : STATEMENT_BAND,
+                            .look = m->text->look,
+                            .pale = moment_is_pale(b->s, m),
+                            .fault = m->kind == MOMENT_LINKS || connection_band_is_silence(m),
+                            .time = is_timed ? time_of(b->s, m) : NULL,
+                            .band = m->kind},
+                b->limits.band_columns);
+}
+
+/* In Mermaid, a note across lifelines does not grow with its text. */
+static void add_note_at_nodes(builder *b, const moment *m)
+{
+    const int32_t spanned = m->note.last - m->note.first;
+    sim_text_put(&b->text, m->text->text);
+    builder_add(b,
+                (statement){.kind = STATEMENT_NOTE,
+                            .from = m->note.first,
+                            .to = m->note.last,
+                            .columns = m->note.columns,
+                            .wide = spanned > 0,
+                            .band = MOMENT_NOTE},
+                (size_t)length_min((LANE_COLUMNS * length_max(spanned, 1)) + 6,
+                                   (int32_t)b->limits.band_columns));
+}
+
+/* ---- rows ---- */
+
+static void take_state(builder *b, const moment *m)
+{
+    if (m->kind == MOMENT_NODE)
+        b->now[m->column] = m->after;
+}
+
+size_t builder_add_row(builder *b, const moment_list *all, size_t first)
+{
+    const size_t start = b->out->n;
+    size_t end = first;
+    while (end < all->n && all->at[end]->row == all->at[first]->row)
+        add_arrows(b, all->at[end++]);
+    for (int32_t column = 0; column < b->s->columns_n; column++) {
+        for (size_t i = first; i < end; i++) {
+            if (all->at[i]->column != column)
+                continue;
+            add_note(b, all->at[i], start);
+            take_state(b, all->at[i]);
+        }
+    }
+    if (all->at[first]->note.columns)
+        add_note_at_nodes(b, all->at[first]);
+    else if (all->at[first]->column == EVERYWHERE)
+        builder_add_band(b, all->at[first]);
+    return end;
+}
