@@ -272,7 +272,7 @@ struct sim_check {
     struct {
         uint64_t last;    /* the highest index in a forced log */
         bool has_members; /* some restart has forced any */
-        sim_set left_out; /* by the last of these, and down ever since */
+        sim_set left_out; /* by the last of these, and not added again */
     } forcings;
     struct {
         uint64_t seq;       /* of the last loss, or restart that accepts one; 0: there is none */

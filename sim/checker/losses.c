@@ -90,7 +90,10 @@ bool sim_check_has_lost_data(const sim_check *c)
 
 sim_set sim_check_forced_out(const sim_check *c)
 {
-    return c->forcings.left_out;
+    sim_set down = 0;
+    for (sim_id id = 0; (id = sim_next(c->forcings.left_out, id));)
+        down |= c->at[id].crashed ? sim_one(id) : 0;
+    return down;
 }
 
 uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_disk)

@@ -18,7 +18,7 @@ sim_check_holding sim_check_node_holds(const sim_check *c, sim_id node, sim_entr
 sim_check_holding sim_check_backup_holds(const sim_check *c, uint64_t copied);
 /* Whether an operator has damaged or replaced some disk. */
 bool sim_check_has_lost_data(const sim_check *c);
-/* The nodes that forced members have left out, and that have been down ever since. */
+/* The nodes that forced members have left out, and that are down now. */
 sim_set sim_check_forced_out(const sim_check *c);
 /* The committed entries up to this index are on the node's disk, which ends at on_disk. */
 uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_disk);

@@ -140,6 +140,9 @@ bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_en
                                      : c->members_from_events;
     if (!is_one_change(c, node, &now))
         return false;
+    if (n->role == SIM_LEADER && !sim_has(c->forcings.left_out, node)) /* it adds them again */
+        c->forcings.left_out &=
+            ~((now.members.voters | now.members.learners) & ~(before->voters | before->learners));
     check_config *known = find(c, index, now.term);
     if (known)
         now.committed = known->committed;

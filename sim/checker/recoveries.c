@@ -40,13 +40,9 @@ void check_recovery_end(sim_check *c, const sim_event *restart, uint64_t term)
 {
     check_node *n = &c->at[restart->node];
     check_loss_restarts(c, restart, term);
-    c->forcings.left_out &= ~sim_one(restart->node);
     if (restart->as.lifecycle.forced) {
-        c->forcings.left_out = 0;
-        for (sim_id id = 0; (id = sim_next(sim_first_nodes(c->nodes), id));)
-            c->forcings.left_out |= c->at[id].crashed ? sim_one(id) : 0;
-        c->forcings.left_out &=
-            ~(restart->state.config.voters | restart->state.config.learners);
+        c->forcings.left_out = sim_first_nodes(c->nodes) &
+                               ~(restart->state.config.voters | restart->state.config.learners);
         n->forced.members = restart->state.config;
         n->forced.index = n->last;
         n->forced.committed = c->committed;

@@ -150,6 +150,25 @@ def test_a_request_that_is_open_in_two_histories_takes_effect_once(t: Case, mean
     assert "was given up" not in run(t, script).expect(0).out
 
 
+def test_a_session_that_is_the_last_regained_entry_goes_on(t: Case) -> None:
+    script = """cluster 3; elect n1; converge; backup n1 as old; request ann "add 10" to n1 as ten
+        settle until n1 sessions 1; isolate n1; settle; backup n1 as new; crash all; heal
+        restart all from old accepting loss; crash all
+        restart all from new accepting loss; await ten ok within 5s; advance 1s
+        expect all state "10" """
+    run(t, script).expect(0)
+
+
+def test_the_retry_of_the_last_request_in_a_regained_snapshot_is_answered(t: Case) -> None:
+    script = """cluster 3; elect n1; converge; backup n1 as old; request ann "add 2"; converge
+        request ann "add 10" to n1 as ten; hold others -> n1; settle; crash n1; elect n2; converge
+        release n2 n3 -> n1; snapshot n2; backup n2 as new; crash all
+        restart all from old accepting loss; elect n1; converge; crash all
+        restart all from new accepting loss; elect n2; converge; retry ten; advance 1s
+        expect ten ok "12" and all state "12" """
+    run(t, script).expect(0)
+
+
 # ---- traces of 0.11.0 ----
 
 
@@ -183,3 +202,25 @@ def test_the_disk_of_a_node_that_is_forced_out_saves_no_write(t):
         text = f"{start}restart {survivor} forcing config {survivor}\n"
         out = t.wavetank("run", t.write("a.scenario", text)).expect(0).out
         assert ("but 1 acknowledged write is on no disk" in out) == is_lost, out
+
+
+@pytest.mark.parametrize(("ending", "is_lost"), [
+    ("", False),
+    ("crash n1", False),
+    ("crash n1 n2", True),
+    ("shutdown n1 n2", True),
+    ("crash n1 n2; restart n1", False),
+    ("crash n1 n2; restart n1; crash n1", True),
+])  # fmt: skip
+def test_a_node_may_stop_after_it_is_forced_out(t, ending, is_lost):
+    script = f"""cluster 3; elect n1; isolate n3; propose n1 "add 1"; settle; crash n3
+        restart n3 forcing config n3; {ending}"""
+    out = run(t, script).expect(0).out
+    assert ("but 1 acknowledged write is on no disk" in out) == is_lost, out
+
+
+def test_a_node_that_is_added_again_saves_writes(t):
+    script = """cluster 3; elect n1; converge; crash all; restart n3 forcing config n3; elect n3
+        restart n1 wiped as spare; add n1; converge; transfer n3 -> n1; converge; remove n3
+        converge; crash n3; propose n1 "add 1" as w; converge; expect w ok; crash n1"""
+    run(t, script).expect(0, not_out="no disk")
