@@ -19,6 +19,28 @@ def test_a_hint_keeps_the_meaning_or_says_how_it_differs(t, line, hint):
     t.wavetank("run", "x.scenario").expect(2, err=f"write: {hint}")
 
 
+@pytest.mark.parametrize("line", [
+    "expect no n2 n3 leader", "expect no followers leader", "assert ! n2 n3 leader",
+    "expect any of n2 n3 leader", "await one of n2 n3 leader within 1s", "expect n2/n3 leader",
+    "expect n2 n3 never leader", "settle until any of n2 n3 crashed", "expect no east crashed",
+])  # fmt: skip
+def test_no_line_is_offered_that_means_other_nodes_of_a_list(t, line):
+    t.scenario("x.scenario", f"cluster 3\nsite east n2 n3\n{line}\n")
+    t.wavetank("check", "x.scenario").expect(2, err="the form is: ", not_err="= write")
+
+
+@pytest.mark.parametrize(("line", "hint"), [
+    ("expect no n2 leader", "write: expect not n2 leader\n"),
+    ("assert not n2 n3 leader", "write: expect not n2 n3 leader\n"),
+    ("expect n2, n3 are followers", "write: expect n2 n3 follower\n"),
+    ("expect no n2 n3 leader", "a list of nodes means all of them"),
+    ("option election_timeout 1-1.5s", "write: option election_timeout 1s..1.5s\n"),
+    ("option latency 0.5-2.25ms", "write: option latency 0.5ms..2.25ms\n"),
+])  # fmt: skip
+def test_a_list_and_a_range_keep_their_meaning(t, line, hint):
+    t.wavetank("check", t.scenario("x.scenario", f"cluster 3\n{line}\n")).expect(2, err=hint)
+
+
 @pytest.mark.parametrize(("setup", "line", "app"), [
     ("", 'propose n1 "put x 1"', "kv"),
     ("", 'read n1 "get x"', "kv"),

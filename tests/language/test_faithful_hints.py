@@ -242,8 +242,9 @@ def test_later_hints_know_the_cluster_and_the_loads_of_earlier_hints(t: Case) ->
 
 
 def test_curly_quotes_are_named_behind_a_node_too(t: Case) -> None:
-    plain, at_node = hints(t, "cluster 3\nnote “it waits”\nnote n1 “it waits”\n")
-    assert plain == at_node
+    notes = "".join(f"note {place} “it waits”\n" for place in ("", "n1", "west", "n1 west", "ann"))
+    plain, *at_places = hints(t, f'cluster 3\nsite west n3\nrequest ann "add 1"\n{notes}')
+    assert at_places == [plain] * 4
     assert "straight quotes" in plain
 
 

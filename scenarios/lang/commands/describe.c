@@ -183,7 +183,9 @@ static bool parse_note(lang_parser *p, lang_args *out)
             return false;
         take_clients(p, out);
     }
-    while (p->at + 1 < p->n && lang_node_of(p, lang_peek(p))) /* the mistake is in the text */
+    while (p->at + 1 < p->n && /* the mistake is in the text */
+           (lang_node_of(p, lang_peek(p)) || lang_site_of(p, lang_peek(p)) ||
+            is_client(p, lang_peek(p))))
         p->at++;
     if (!lang_parse_text(p, "the text", &out->text, &out->len))
         return false;

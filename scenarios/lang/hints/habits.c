@@ -92,7 +92,7 @@ static void join_units(mender *m, draft *d)
             *d = draft_replace(m, d, i, word[len] ? 1 : 2,
                                lang_format(&m->arena, "%.*s%s", len, word, unit));
         } else if (dash && isdigit((unsigned char)dash[1])) {
-            unit = dash == word + len ? dash + 1 + strspn(dash + 1, digits) : "";
+            unit = dash == word + len ? dash + 1 + strspn(dash + 1, "0123456789.") : "";
             *d = draft_replace(
                 m, d, i, 1,
                 lang_format(&m->arena, "%.*s%s..%s", (int)(dash - word), word, unit, dash + 1));

@@ -1,10 +1,10 @@
 /* meanings.c - whether a mended line means what its author has written.
  *
  * Every node, site and amount of the written line must stand in the mended one, and so must its
- * direction, and it has no other node.  `cut n1 -> others` is no line for `block * -> n1`.  A
- * finer difference gets a note: `expect leader` is the nearest line to `expect exactly one
- * leader`, but it also holds with two leaders.  Several rewritings can lead there, so this
- * compares only the first and last drafts. */
+ * direction and a word such as `any`.  It has no other node.  `cut n1 -> others` is no line for
+ * `block * -> n1`.  A finer difference gets a note: `expect leader` is the nearest line to
+ * `expect exactly one leader`, but it also holds with two leaders.  Several rewritings can lead
+ * there, so this compares only the first and last drafts. */
 #include "scenarios/lang/hints/guesses.h"
 #include "scenarios/lang/hints/mending.h"
 
@@ -50,15 +50,6 @@ static bool has_phrase(const draft *d, const char *words)
             return true;
     }
     return false;
-}
-
-const char *draft_difference(const draft *written, const draft *mended)
-{
-    for (size_t i = 0; i < sizeof differences / sizeof *differences; i++)
-        if (has_phrase(written, differences[i].written) &&
-            draft_has(mended, differences[i].mended))
-            return differences[i].note;
-    return NULL;
 }
 
 const char *draft_converts(mender *m, const char *written, const char *mended)
@@ -188,6 +179,61 @@ static bool keeps_groups(const mender *m, const draft *written, const draft *men
     return true;
 }
 
+/* Where the first list of several nodes begins, or d->n. */
+static uint32_t first_group(const mender *m, const draft *d)
+{
+    uint32_t at = 1;
+    while (at < d->n && !draft_is(d, at, "all others followers") &&
+           !(names_nodes(m, d, at) && names_nodes(m, d, at + 1)) &&
+           !(draft_is_site(m, d, at) && !draft_is(d, at - 1, "leader")))
+        at++;
+    return at;
+}
+
+static uint32_t place_of(const draft *d, const char *word)
+{
+    uint32_t at = 0;
+    while (at < d->n && strcmp(draft_text(d, at), word) != 0)
+        at++;
+    return at;
+}
+
+/* A condition on several nodes is about all of them, and `not` denies only that.  So neither
+ * `any of n2 n3 leader` nor `no n2 n3 leader` has a line with the same list of nodes. */
+static bool keeps_quantifiers(const mender *m, const draft *written, const draft *mended)
+{
+    const uint32_t group = first_group(m, mended);
+    if (group == mended->n || !draft_is(mended, 0, "expect await never settle") ||
+        draft_has(mended, "-> <->")) /* one message on any of these links is enough */
+        return true;
+    for (uint32_t i = 0; i < written->n; i++)
+        if (draft_is(written, i, "any one some either neither no none only a an") &&
+            !draft_has(mended, draft_text(written, i)))
+            return false;
+    const uint32_t written_group = place_of(written, word_at(mended, group));
+    for (uint32_t i = 0; i < group; i++)
+        if (draft_is(mended, i, "not never") &&
+            place_of(written, draft_text(mended, i)) >= written_group)
+            return false;
+    for (uint32_t i = 0; i < m->parser->n; i++) /* `n2/n3` */
+        if (!m->parser->tokens[i].quoted && strchr(m->parser->tokens[i].text, '/'))
+            return false;
+    return true;
+}
+
+const char *draft_difference(const mender *m, const draft *written, const draft *mended)
+{
+    if (!keeps_quantifiers(m, written, mended))
+        return "a list of nodes means all of them, and 'not' denies only that; otherwise give "
+               "each "
+               "node its own condition, with 'and' or 'or' between them";
+    for (size_t i = 0; i < sizeof differences / sizeof *differences; i++)
+        if (has_phrase(written, differences[i].written) &&
+            draft_has(mended, differences[i].mended))
+            return differences[i].note;
+    return NULL;
+}
+
 #define OF_NODES "crash shutdown restart pause resume add remove"
 
 /* `kill link n1 n2` is about the network, although `link` says nothing in most lines. */
@@ -225,7 +271,7 @@ bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended)
                                    mended->note ? mended->note : "");
     return !mended->ignored_n && has_all(m, text, written) && !adds_node(m, written, mended) &&
            keeps_direction(m, written, mended) && keeps_groups(m, written, mended) &&
-           draft_keeps_subject(m, written, mended);
+           keeps_quantifiers(m, written, mended) && draft_keeps_subject(m, written, mended);
 }
 
 static bool has_any(const char *text, const char *const *words)

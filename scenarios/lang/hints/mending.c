@@ -253,7 +253,7 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
 
 static void add_notes(mender *m, const draft *written, const draft *d, sim_text *hint)
 {
-    const char *const notes[] = {d->note, written->note, draft_difference(written, d)};
+    const char *const notes[] = {d->note, written->note, draft_difference(m, written, d)};
     for (size_t i = 0; i < sizeof notes / sizeof *notes; i++)
         if (notes[i] && !strstr(hint->at, notes[i]))
             sim_text_format(hint, " (%s)", notes[i]);

@@ -169,7 +169,7 @@ void draft_say_what_is_lost(const mender *m, const draft *written, sim_text *for
 /* False: even its form would mislead, as that of `crash` does for `stop clock n1`. */
 bool draft_keeps_subject(mender *m, const draft *written, const draft *mended);
 /* A note if the mended line means something else than the written one, or NULL. */
-const char *draft_difference(const draft *written, const draft *mended);
+const char *draft_difference(const mender *m, const draft *written, const draft *mended);
 
 /* examples.c */
 
