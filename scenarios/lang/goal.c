@@ -1,6 +1,7 @@
 /* goal.c - see goal.h. */
 #include "scenarios/lang/goal.h"
 #include "scenarios/lang/conditions/conditions.h"
+#include "sim/message.h"
 
 #include <assert.h>
 #include <string.h>
@@ -59,10 +60,51 @@ sim_set scenario_goal_nodes(const scenario *s, size_t step)
     return nodes;
 }
 
+static bool is_condition(const lang_predicate *p, const char *name)
+{
+    return p->what == lang_condition_named(name, strlen(name));
+}
+
+static bool is_about_snapshots(const sim_engine *engine, const lang_predicate *p)
+{
+    if (!p->match)
+        return p->what->ops->reads == SIM_STATE_SNAPSHOT;
+    const uint32_t type = p->match->message.type;
+    return p->match->kind == SIM_EVENT_SNAPSHOT ||
+           (type && sim_message_kind_of(engine, type - 1).topic == SIM_RPC_SNAPSHOT);
+}
+
 bool scenario_goal_mentions_snapshots(const scenario *s, size_t step)
 {
-    const char *text = condition_of(s, step)->text;
-    return strstr(text, "snapshot") || strstr(text, "Snap") || lang_has_word(text, "first");
+    const lang_condition *c = condition_of(s, step);
+    for (const lang_atom *a = c->atoms; a < c->atoms + c->n; a++)
+        for (const lang_predicate *p = a->predicates; p < a->predicates + a->n; p++)
+            if (is_about_snapshots(s->config.engine, p))
+                return true;
+    return false;
+}
+
+static void add_leaders(const lang_atom *a, scenario_leaders *out)
+{
+    const sim_set nodes = a->of_nodes && !a->nodes.words ? a->nodes.fixed : 0;
+    for (const lang_predicate *p = a->predicates; p < a->predicates + a->n; p++) {
+        const bool is_term = is_condition(p, "term") && !p->at_least && !p->at_most;
+        if (is_condition(p, "leader"))
+            out->nodes |= nodes;
+        for (sim_id id = 0; is_term && (id = sim_next(nodes, id));)
+            out->terms[id] = p->number;
+    }
+}
+
+void scenario_goal_leaders(const scenario *s, size_t step, scenario_leaders *out)
+{
+    const lang_condition *c = condition_of(s, step);
+    for (const lang_atom *a = c->atoms; a < c->atoms + c->n; a++)
+        if (a->after_or)
+            return;
+    for (const lang_atom *a = c->atoms; a < c->atoms + c->n; a++)
+        if (!a->negated)
+            add_leaders(a, out);
 }
 
 const char *scenario_goal_text(const scenario *s, size_t step, uint32_t index, sim_arena *arena)

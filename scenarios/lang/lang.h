@@ -122,6 +122,8 @@ const char *lang_format(sim_arena *a, const char *format, ...)
  * the arena, the list on the heap. */
 void lang_lex(const scenario_file *file, sim_arena *a, scenario_diagnostics *d,
               lang_lines *out);
+/* For a word in which no variables are put: the same with `$` for each escaped dollar. */
+lang_token lang_literal(sim_arena *arena, lang_token t);
 /* The same for a debugger's condition, in which `#7` is a message and no comment. */
 void lang_lex_query(const scenario_file *file, sim_arena *a, scenario_diagnostics *d,
                     lang_lines *out);

@@ -483,3 +483,14 @@ void lang_lex_query(const scenario_file *file, sim_arena *a, scenario_diagnostic
 {
     lex_file((lexer){.file = file, .arena = a, .diags = d, .out = out, .is_query = true});
 }
+
+lang_token lang_literal(sim_arena *arena, lang_token t)
+{
+    if (!t.dollar)
+        return t;
+    sim_text text = {0};
+    for (uint32_t i = 0; i < t.len; i++)
+        sim_text_char(&text, t.text[i] == LANG_DOLLAR ? '$' : t.text[i]);
+    t.text = sim_arena_keep(arena, &text);
+    return t;
+}

@@ -16,8 +16,9 @@ static scenario_line convert_line(const lang_line *from, const char *text_end, s
 {
     scenario_word *words = sim_arena_take(arena, from->n * sizeof *words);
     for (uint32_t i = 0; i < from->n; i++) {
-        const lang_token *t = &from->tokens[i];
-        words[i] = (scenario_word){t->text, t->column, t->width, t->quoted};
+        const bool is_path = i && lang_is_word(from->tokens, "include");
+        const lang_token t = is_path ? lang_literal(arena, from->tokens[i]) : from->tokens[i];
+        words[i] = (scenario_word){t.text, t.column, t.width, t.quoted};
     }
     scenario_line line = {.number = from->number,
                           .last_number = from->number,

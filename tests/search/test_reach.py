@@ -150,8 +150,24 @@ def test_a_violation_on_the_way_is_saved(t):
     told = "fails on the way, in found/x.scenario"
     run(t, IMPOSSIBLE, "--bug", "vote_twice").expect(1, out=[told, "Election Safety"])
     t.wavetank("run", "found/x.scenario").expect(1, out="Election Safety is violated")
-    t.write("fixed.scenario", t.read("found/x.scenario").replace("bug vote_twice\n", "tolerant\n"))
+    t.write("fixed.scenario", t.read("found/x.scenario").replace("bug vote_twice\n", ""))
     t.wavetank("run", "fixed.scenario").expect(0)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("text", [
+    "elect n1",
+    "cut n1 <-> n2; timeout n1; deliver n1 -> n3; crash n3; restart n3; await n3 vote n1 within 1s",
+    "await leader within 2s; never no leader within 10ms",
+])  # fmt: skip
+@pytest.mark.parametrize("bug", ["vote_twice", "vote_by_length"])
+def test_a_saved_violation_passes_once_its_bug_is_gone(t, text, bug):
+    needs_bugs(t)
+    text = f"cluster 3; {text}; expect n1 leader and n1 follower"
+    run(t, text, "--bug", bug, "--seeds", "1..600").expect(1, out="is violated")
+    saved = t.read("found/x.scenario")
+    assert not re.search(r"^ *(await|never|expect)", saved, re.M)
+    t.wavetank("run", t.write("fixed.scenario", saved.replace(f"bug {bug}\n", ""))).expect(0)
 
 
 @pytest.mark.slow
@@ -202,18 +218,41 @@ def test_it_works_on_a_library(t):
     assert added == ["elect n2"]
 
 
+def interrupted(t, text, number, *options):
+    """Interrupts a search that has worked for a while, and returns what it has printed."""
+    t.write("x.scenario", text)
+    command = [PROGRAM, "run", "--reach", "--seeds", "1..999999999", *options, "x.scenario"]
+    with subprocess.Popen(
+        command, cwd=t.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    ) as search:
+        while cpu_ticks_of_children(search.pid) < 30 and search.poll() is None:
+            time.sleep(0.01)
+        search.send_signal(number)
+        out = search.communicate()[0]
+    assert search.returncode == 130, out
+    return out
+
+
+def cpu_ticks_of_children(pid):
+    children = Path(f"/proc/{pid}/task/{pid}/children").read_text("ascii").split()
+    stats = [Path(f"/proc/{each}/stat").read_text("ascii") for each in [pid, *children]]
+    return sum(int(stat.rpartition(")")[2].split()[11]) for stat in stats)
+
+
 @pytest.mark.slow
 def test_an_interrupt_ends_the_search(t):
-    """The first scenario's trace shows that the program has come to its searches."""
-    t.write("a.scenario", "cluster 1\n")
-    t.write("x.scenario", IMPOSSIBLE)
-    command = [PROGRAM, "run", "-j2", "--reach", "--seeds", "1..999999999", "."]
-    with subprocess.Popen(command, cwd=t.folder, stdout=subprocess.PIPE, text=True) as search:
-        while not Path(t.path("out/metadata/a.json")).exists() and search.poll() is None:
-            time.sleep(0.01)
-        search.send_signal(signal.SIGINT)
-        search.communicate()
-    assert search.returncode == 130 and not t.exists("found")
+    assert "1 interrupted" in interrupted(t, IMPOSSIBLE, signal.SIGINT)
+    assert not t.exists("found")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+def test_an_interrupt_keeps_a_violation(t, number):
+    needs_bugs(t)
+    out = interrupted(t, IMPOSSIBLE, number, "--bug", "vote_twice")
+    assert "fails on the way, in found/x.scenario: Election Safety is violated" in out
+    assert "1 failed" in out
+    t.wavetank("run", "found/x.scenario").expect(1, out="Election Safety is violated")
 
 
 def test_a_violation_on_the_way_does_not_hide_that_nothing_was_reached(t):
@@ -229,3 +268,62 @@ def test_a_go_plugin_is_not_blamed_for_its_reset(t):
     for condition in ("n1 leader", "n2 leader"):
         path = t.write("a.scenario", f"cluster 3\nelect n1\nexpect {condition}\n")
         t.wavetank("run", "--reach", "--engine", engine, path).expect(0, not_err="reset")
+
+
+@pytest.mark.parametrize(
+    "measure",
+    ["elections at most 5", "messages at least 1", "outage at most 1s", "write_latency at most 1s"],
+)
+def test_a_scenario_may_expect_a_measure(t, measure):
+    text = 'cluster 3; elect n1; expect n2 leader and n3 crashed; load "add 1" every 50ms; '
+    run(t, f"{text}advance 200ms; expect {measure}").expect(0, out="reached")
+
+
+@pytest.mark.slow
+def test_the_steps_hold_with_seeds_that_the_search_has_not_used(t):
+    reach(t, "cluster 3; await leader within 2s; expect n1 leader")
+    t.wavetank("run", "--seeds", "1..200", COPY).expect(0)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("leaders", ["n1 n2 n3", "n1 n5 n2", "n1 n7 n4 n2"])
+def test_several_leaders_are_reached(t, leaders):
+    names = leaders.split()
+    goal = " and ".join(f"{name} leader term {term}" for term, name in enumerate(names, 1))
+    added = reach(t, f"cluster {2 * len(names) - 1}; elect n1; expect {goal}")
+    assert len(added) <= 2 * (len(names) - 1)
+
+
+def test_stages_that_name_a_leader_need_no_random_run(t):
+    stages = [f'note "{i}"; expect n{i % 3 + 1} leader' for i in range(6)]
+    text = "; ".join(["cluster 3", *stages])
+    run(t, text, "--seeds", "1..1").expect(0, out="6 lines added")
+
+
+@pytest.mark.parametrize(("goal", "is_forbidden"), [
+    ("n1 leader term 2 and n2 leader term 2", True),
+    ("n2 n3 leader; expect n3 n2 term 4", True),
+    ("n1 n2 leader and n1 n2 term at least 2 and n1 follower", False),
+    ("n1 n2 leader term 2 or n3 leader and n3 follower", False),
+    ("n1 leader term 2 and not n2 leader term 2 and n1 follower", False),
+])  # fmt: skip
+def test_two_leaders_of_one_term_are_forbidden(t, goal, is_forbidden):
+    out = run(t, f"cluster 3; elect n1; expect {goal}", "--seeds", "1..5").expect(3).out
+    assert ("Election Safety forbids it" in out) == is_forbidden
+    assert ("may still be possible" in out and "search more" in out) != is_forbidden
+
+
+def test_an_included_path_may_have_a_dollar(t):
+    t.write("lib$1/steps.inc", "define begin\n  elect n1\nend\n")
+    wish = t.write("lib$1/x.scenario", 'include "steps.inc"\ncluster 3\nbegin\nexpect n2 leader\n')
+    t.wavetank("run", "--reach", wish).expect(0, out="reached")
+    again = t.write("y.scenario", 'include "lib\\$1/steps.inc"\ncluster 3\nbegin\nexpect n2 leader\n')
+    t.wavetank("run", "--reach", again).expect(0, out="reached")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "goal", ["n3 first at least 3", "event snapshot n3 op installed", "sent InstallSnapshot"]
+)
+def test_a_goal_about_snapshots_is_reached_in_few_runs(t, goal):
+    run(t, f"cluster 3; elect n1; expect {goal}", "--seeds", "1..25").expect(0, out="snapshot n")

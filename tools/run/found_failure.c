@@ -13,7 +13,10 @@ static void run_found(const run_settings *s, const load_name *found, const char 
     run_settings plain = *s;
     plain.vary.every_order = plain.vary.reaches = false;
     plain.over = (scenario_overrides){0}; /* the file has the seed and the bugs */
-    run_one(&plain, found, run_loaded, out);
+    if (cmd_interrupted)
+        run_result_set(out, RUN_STOPPED);
+    else
+        run_one(&plain, found, run_loaded, out);
     if (out->code == CMD_OK) {
         run_result_set(out, RUN_FAILED);
         sim_text_put(&out->why, "the search failed there, but a plain run of that file passes");

@@ -98,7 +98,10 @@ static void report_copy(const run_settings *s, const load_name *name, const reac
     if (!files_write_finding(usual.at, text.at, NULL, &path, &error)) {
         run_result_write_failed(out, name, &error);
     } else {
-        if (copy_passes(s, name, path.at, out))
+        if (cmd_interrupted)
+            sim_text_format(&out->mistakes, "wavetank: the steps found so far are in %s\n",
+                            path.at);
+        else if (copy_passes(s, name, path.at, out))
             say_reached(s, found, path.at, out);
         files_explain_finding(usual.at, path.at, NULL, &out->mistakes);
     }
@@ -113,7 +116,11 @@ static void report_failure(const run_settings *s, const load_name *name, reach_r
 {
     run_report_found(s, name, &found->failure, "fails on the way, in",
                      "a search for steps fails", out);
-    if (!found->lines.n && out->verdict == RUN_FAILED) {
+    if (out->verdict == RUN_STOPPED) { /* before the saved file had run */
+        run_result_set(out, RUN_FAILED);
+        sim_text_format(&out->why, "%s%s", found->violated.len ? found->violated.at : "",
+                        found->violated.len ? " is violated" : "the engine has failed");
+    } else if (!found->lines.n && out->verdict == RUN_FAILED) {
         sim_text_put(&out->report, "\nNo steps that reach the situation were found in ");
         put_thousands(found->runs, &out->report);
         sim_text_format(&out->report, " run%s.\n", sim_plural(found->runs));
@@ -142,7 +149,25 @@ static void put_miss(const reach_result *found, sim_text *out)
         sim_text_format(out, "lines %" PRIu32 " to %" PRIu32 " held together in none of ",
                         found->first_line, found->last_line);
     put_thousands(found->runs, out);
-    sim_text_format(out, " run%s; it may still be possible", sim_plural(found->runs));
+    sim_text_format(out, " run%s", sim_plural(found->runs));
+}
+
+/* False: no invariant is known to forbid the situation. */
+static bool say_forbidden(const reach_result *found, run_result *out)
+{
+    const sim_set rivals = found->missed ? reach_rivals(found->missed) : 0;
+    if (!rivals)
+        return false;
+    const char *const *names = scenario_config(found->stages.scenario)->names;
+    const sim_id one = sim_next(rivals, 0);
+    sim_text_put(&out->why, "; Election Safety forbids it");
+    sim_text_format(&out->report,
+                    "  %s and %s would both lead term %" PRIu64
+                    ", and a term has at most one leader (thesis 3.4).\n"
+                    "  For an old leader beside a new one, give them different terms.\n",
+                    names[one - 1], names[sim_next(rivals, one) - 1],
+                    found->missed->leaders.terms[one]);
+    return true;
 }
 
 static void report_miss(const run_settings *s, const load_name *name, const reach_result *found,
@@ -152,6 +177,9 @@ static void report_miss(const run_settings *s, const load_name *name, const reac
     run_result_set(out, RUN_NO_PROGRESS);
     out->is_of_reach = true;
     put_miss(found, &out->why);
+    if (say_forbidden(found, out))
+        return;
+    sim_text_put(&out->why, "; it may still be possible");
     const char *advice =
         "Write other steps yourself, such as reads, held disks and changes of members.";
     if (found->verdict == REACH_NEEDS_LUCK) {
@@ -234,6 +262,8 @@ void run_reach(const run_settings *s, load *l, const load_name *name, run_result
         run_result_set(out, RUN_STOPPED);
         sim_text_format(&out->why, "after %" PRIu64 " run%s", found.runs,
                         sim_plural(found.runs));
+        if (found.lines.n)
+            report_copy(s, name, &found, out);
         break;
     }
     reach_result_free(&found);

@@ -1,6 +1,5 @@
 /* attempt.c - see attempt.h. */
 #include "scenarios/search/scripts/attempt.h"
-#include "scenarios/lang/goal.h"
 #include "scenarios/search/moves.h"
 
 #include <string.h>
@@ -63,6 +62,8 @@ static void go_on(reach_attempt *a)
 static void note_delivery(void *self, const sim_event *e)
 {
     reach_attempt *a = self;
+    if (e->kind != SIM_EVENT_DELIVER)
+        return;
     const sim_message *m = e->as.message.message;
     script_add(&a->deliveries, (script_line){.verb = SCRIPT_DELIVER,
                                              .node = m->from,
@@ -81,7 +82,11 @@ bool reach_attempt_begin(reach_attempt *a, const scenario_overrides *over,
         return false;
     a->state = REACH_WAITING;
     a->lines.n = a->deliveries.n = a->step = a->stage = 0;
-    sim_sample(a->cluster, (sim_observer){note_delivery, a}, UINT64_C(1) << SIM_EVENT_DELIVER);
+    const sim_observer observer = {note_delivery, a};
+    if (scenario_asks_measures(a->stages->scenario)) /* these need the only sampler */
+        sim_observe(a->cluster, observer);
+    else
+        sim_sample(a->cluster, observer, UINT64_C(1) << SIM_EVENT_DELIVER);
     a->stepper =
         scenario_stepper_new(a->stages->scenario, a->cluster, stop, false, &a->outcome);
     if (a->stepper)
@@ -207,6 +212,52 @@ void reach_attempt_repeat(reach_attempt *a, const script *lines, size_t n)
 {
     for (size_t i = 0; i < n; i++)
         make_move(a, lines->at[i], 0);
+}
+
+static sim_set leading_nodes(const sim *t)
+{
+    sim_set leaders = 0;
+    for (sim_id id = 1; id <= sim_nodes(t); id++)
+        if (sim_lifecycle_of(t, id) == SIM_UP && sim_view_of(t, id)->role == SIM_LEADER)
+            leaders |= sim_one(id);
+    return leaders;
+}
+
+/* The one with the lowest term, or 0 for no nodes. */
+static sim_id earliest_leader(const scenario_leaders *wanted, sim_set nodes)
+{
+    sim_id earliest = sim_next(nodes, 0);
+    for (sim_id id = earliest; (id = sim_next(nodes, id));)
+        earliest = wanted->terms[id] < wanted->terms[earliest] ? id : earliest;
+    return earliest;
+}
+
+/* A node that must go on leading is isolated, so that it does not hear of the next one. */
+static void elect_wanted_leaders(reach_attempt *a)
+{
+    const uint32_t stage = a->stage;
+    const scenario_leaders *wanted = &a->stages->at[stage].leaders;
+    sim_set ahead = wanted->nodes & leading_nodes(a->cluster);
+    sim_set left = wanted->nodes & ~ahead;
+    while (left && a->state == REACH_WAITING && a->stage == stage) {
+        const sim_id next = earliest_leader(wanted, left);
+        if (ahead)
+            make_move(a, (script_line){.verb = SCRIPT_ISOLATE, .nodes = ahead}, 0);
+        make_move(a, (script_line){.verb = SCRIPT_ELECT, .node = next}, 0);
+        ahead = sim_one(next);
+        left &= ~ahead;
+    }
+}
+
+void reach_attempt_go_straight(reach_attempt *a)
+{
+    for (uint32_t stage = UINT32_MAX; a->state == REACH_WAITING && a->stage != stage;) {
+        const size_t before = a->lines.n;
+        stage = a->stage;
+        elect_wanted_leaders(a);
+        if (a->state == REACH_WAITING && a->lines.n > before)
+            a->watch(a->self, a);
+    }
 }
 
 /* ---- drawing moves ----------------------------------------------------------------------- */
@@ -377,10 +428,7 @@ static void draw_move(const habits *h)
 {
     const sim *t = h->attempt->cluster;
     const sim_id node = draw_node(h);
-    sim_set leaders = 0;
-    for (sim_id id = 0; (id = sim_next(all_nodes(h), id));)
-        if (sim_lifecycle_of(t, id) == SIM_UP && sim_view_of(t, id)->role == SIM_LEADER)
-            leaders |= sim_one(id);
+    const sim_set leaders = leading_nodes(t);
     const move_kind kind = draw_kind(h);
     if (below(h, 4) < h->losses && kind != DRAW_FLOW && kind != DRAW_MESSAGE)
         move(h, SCRIPT_DROP_ALL, 0);

@@ -44,6 +44,8 @@ bool reach_attempt_begin(reach_attempt *a, const scenario_overrides *over,
                          const volatile bool *stop);
 /* Makes the first n moves of an earlier attempt again. */
 void reach_attempt_repeat(reach_attempt *a, const script *lines, size_t n);
+/* Only elects the leaders that the stages name, for as long as that is enough. */
+void reach_attempt_go_straight(reach_attempt *a);
 void reach_attempt_wander(reach_attempt *a, sim_random *random);
 /* A bit for each part of the stage's conditions that holds now. */
 uint64_t reach_attempt_parts(const reach_attempt *a);

@@ -26,7 +26,6 @@ enum {
     CORE_TRIALS = 1500,
     REDUCTIONS_PER_RESULT = 4, /* some give lines that fail with another seed */
     RUNS_AFTER_RESULT = 200,   /* besides as many as it has taken */
-    LINES_ENOUGH = 1,          /* no other result is sought after one as short as this */
 };
 
 typedef struct approach {
@@ -40,6 +39,11 @@ typedef struct stage_ways {
     uint64_t arrivals_seen;
     approach approaches[APPROACHES_MAX];
 } stage_ways;
+
+typedef struct durations {
+    sim_us *at;
+    size_t n, capacity;
+} durations;
 
 typedef struct search {
     const reach_options *options;
@@ -55,7 +59,8 @@ typedef struct search {
     bool has_held;
     bool engine_failed;   /* each further failure may take the engine's whole timeout */
     const char *violated; /* while a failure is reduced: its invariant, or "" */
-    size_t last_step;     /* that the latest trial has run */
+    durations tried;      /* of the steps that the latest trial of a failure has run */
+    durations failed;     /* the same for the lines that have shown it last */
 } search;
 
 static bool is_stopped(const search *s)
@@ -65,8 +70,11 @@ static bool is_stopped(const search *s)
 
 /* ---- trials ------------------------------------------------------------------------------ */
 
+/* An interrupt can end a program that hosts the engine, which is no failure of that engine. */
 static bool meets_goal(search *s, const scenario_outcome *outcome)
 {
+    if (is_stopped(s))
+        return false;
     if (!s->violated)
         return outcome->result == SCENARIO_PASSED;
     return reach_is_broken(outcome) &&
@@ -95,8 +103,14 @@ static bool run_filled(search *s, const scenario *filled, const script *lines, u
     scenario_stepper *r =
         scenario_stepper_new(filled, t, s->options->stop, idle != NULL, &outcome);
     size_t step = 0;
-    while (r && step < scenario_steps_n(filled) && scenario_stepper_run(r, step))
-        step++;
+    s->tried.n = 0;
+    for (bool goes_on = r != NULL; goes_on && step < scenario_steps_n(filled);
+         step += goes_on) {
+        const sim_us began = sim_now(t);
+        goes_on = scenario_stepper_run(r, step);
+        if (s->violated)
+            SIM_LIST_ADD(&s->tried, sim_now(t) - began);
+    }
     bool meets = meets_goal(s, &outcome);
     for (size_t i = 0; i < lines->n; i++) {
         const size_t own = reach_step_of(&s->out->stages, lines, i);
@@ -106,7 +120,11 @@ static bool run_filled(search *s, const scenario *filled, const script *lines, u
         else
             meets &= !is_idle;
     }
-    s->last_step = step;
+    if (meets && s->violated && !idle) {
+        const durations spare = s->failed;
+        s->failed = s->tried;
+        s->tried = spare;
+    }
     s->events += sim_seq(t);
     scenario_outcome_free(&outcome);
     sim_free(t);
@@ -138,24 +156,34 @@ static bool reduce(search *s, script *lines, uint32_t seeds_n)
 
 /* ---- results ----------------------------------------------------------------------------- */
 
-static bool holds_with_other_seeds(search *s, const script *lines)
+static bool holds_with_seeds(search *s, const script *lines, uint32_t first)
 {
     const uint32_t end = SCRIPT_SEEDS + (s->is_core ? CORE_OTHER_SEEDS : SCRIPT_OTHER_SEEDS);
-    for (uint32_t seed = SCRIPT_SEEDS; seed < end; seed++)
+    for (uint32_t seed = first; seed < end; seed++)
         if (!trial(s, lines, seed, NULL))
             return false;
     return true;
 }
 
-static void take_success(search *s, script *lines)
+/* Each stage gets lines only because it does not hold, so one line for each is few enough. */
+static bool is_short_enough(const script *lines)
+{
+    for (size_t i = 1; i < lines->n; i++)
+        if (lines->at[i].stage == lines->at[i - 1].stage)
+            return false;
+    return true;
+}
+
+/* is_plain: a reduction would not make the lines easier to read. */
+static void take_success(search *s, script *lines, bool is_plain)
 {
     reach_result *out = s->out;
     s->has_held = true;
-    if (!reduce(s, lines, SCRIPT_SEEDS))
+    if (!is_plain && !reduce(s, lines, SCRIPT_SEEDS))
         return;
     s->reductions++;
     if (!s->results || script_cost(lines) < script_cost(&out->lines)) {
-        if (!holds_with_other_seeds(s, lines))
+        if (!holds_with_seeds(s, lines, is_plain ? 0 : SCRIPT_SEEDS))
             return;
         script_copy(&out->lines, lines);
     }
@@ -163,20 +191,29 @@ static void take_success(search *s, script *lines)
         s->runs_max = (2 * out->runs) + RUNS_AFTER_RESULT;
 }
 
-/* Without the expectations and all after the failure, it passes once the bug is fixed. */
-static void write_failure(search *s, const script *lines, sim_text *out)
+/* The file must pass once the bug is fixed.  So it is `tolerant`, ends at the failure, and has
+ * no expectations.  With `only_waits`, `advance` also stands for each `await` and `never`. */
+static void write_failure(search *s, const script *lines, bool only_waits, sim_text *out)
 {
     scenario *filled = reach_stages_fill(&s->out->stages, lines);
     const sim_config *config = scenario_config(filled);
     sim_text setup = {0};
-    run_filled(s, filled, lines, 0, NULL);
     scenario_write_setup(filled, &s->options->over, &setup);
+    if (!scenario_find_line(setup.at, SCENARIO_TOLERATES))
+        sim_text_put(&setup, "tolerant\n");
+    sim_text_clear(out);
     script_write_line(&(script_line){.text = setup.at}, config, out);
-    for (size_t i = 0; i <= s->last_step && i < scenario_steps_n(filled); i++) {
+    for (size_t i = 0; i < s->failed.n; i++) {
         const scenario_step step = scenario_step_at(filled, i);
-        if (step.kind == SCENARIO_STEP_OBSERVE)
+        const bool is_wait =
+            only_waits && step.kind == SCENARIO_STEP_FLOW && step.has_condition;
+        const sim_us wait = i + 1 == s->failed.n ? step.amount : s->failed.at[i];
+        if (step.kind == SCENARIO_STEP_OBSERVE || (is_wait && !wait))
             continue;
-        script_write_line(&(script_line){.text = step.text}, config, out);
+        script_write_line(&(script_line){.text = is_wait ? "advance " : step.text}, config,
+                          out);
+        if (is_wait)
+            sim_text_us(out, wait);
         sim_text_char(out, '\n');
     }
     sim_text_free(&setup);
@@ -187,13 +224,20 @@ static void write_failure(search *s, const script *lines, sim_text *out)
  * of the engine.  Such a run only counts as one that has missed its goal. */
 static void take_failure(search *s, script *lines, const char *violated)
 {
+    sim_text *text = &s->out->failure;
     s->violated = violated;
     if (reduce(s, lines, 1)) {
         search_verdict verdict;
-        write_failure(s, lines, &s->out->failure);
-        search_judge(&(search_trial){.text = s->out->failure.at}, &verdict);
+        write_failure(s, lines, true, text);
+        search_judge(&(search_trial){.text = text->at}, &verdict);
+        if (verdict.result ==
+            VERDICT_PASSED) { /* `await` can end between two events of a moment */
+            write_failure(s, lines, false, text);
+            search_judge(&(search_trial){.text = text->at}, &verdict);
+        }
         if (verdict.excuse == EXCUSE_TIMER)
-            sim_text_clear(&s->out->failure);
+            sim_text_clear(text);
+        sim_text_set(&s->out->violated, violated);
     }
     s->violated = NULL;
 }
@@ -297,15 +341,19 @@ static void note_progress(search *s, const reach_attempt *a)
         sim_text_set(&s->out->refusal, a->outcome.where.text);
 }
 
-static void make_attempt(search *s, uint64_t number)
+static void make_attempt(search *s, uint64_t number, bool goes_straight)
 {
     reach_attempt *a = &s->attempt;
     s->random = sim_random_stream(number, 0, 0);
     if (!reach_attempt_begin(a, &s->options->over, s->options->stop))
         return;
-    go_to_start(s);
+    if (!goes_straight)
+        go_to_start(s);
     s->watched_stage = a->state == REACH_WAITING && s->ways[a->stage] ? a->stage : UINT32_MAX;
-    reach_attempt_wander(a, &s->random);
+    if (goes_straight)
+        reach_attempt_go_straight(a);
+    else
+        reach_attempt_wander(a, &s->random);
     reach_attempt_conclude(a);
     sim_text violated = sim_text_of(a->outcome.violated ? a->outcome.violated : "");
     s->engine_failed |= a->state == REACH_BROKEN && !a->outcome.violated;
@@ -313,7 +361,7 @@ static void make_attempt(search *s, uint64_t number)
     note_progress(s, a);
     reach_attempt_end(a);
     if (a->state == REACH_PASSED)
-        take_success(s, &a->lines);
+        take_success(s, &a->lines, goes_straight && is_short_enough(&a->lines));
     else if (a->state == REACH_BROKEN && !s->out->failure.len)
         take_failure(s, &a->lines, violated.at);
     sim_text_free(&violated);
@@ -325,7 +373,7 @@ static bool is_over(const search *s)
     const uint32_t wanted = s->is_core ? CORE_RESULTS : RESULTS;
     return is_stopped(s) || (out->failure.len && s->engine_failed) || s->results >= wanted ||
            s->reductions >= wanted * REDUCTIONS_PER_RESULT ||
-           (s->results && (out->lines.n <= LINES_ENOUGH || out->runs >= s->runs_max)) ||
+           (s->results && (is_short_enough(&out->lines) || out->runs >= s->runs_max)) ||
            (s->options->events_max && s->events >= s->options->events_max);
 }
 
@@ -340,17 +388,19 @@ static void conclude(const search *s)
 {
     reach_result *out = s->out;
     const reach_stages *stages = &out->stages;
-    out->verdict = is_stopped(s)      ? REACH_STOPPED
-                   : out->failure.len ? REACH_FOUND_FAILURE
-                   : s->results       ? REACH_REACHED
-                   : s->has_held      ? REACH_NEEDS_LUCK
-                                      : REACH_NOT_REACHED;
+    out->verdict = out->failure.len ? REACH_FOUND_FAILURE
+                   : is_stopped(s)  ? REACH_STOPPED
+                   : s->results     ? REACH_REACHED
+                   : s->has_held    ? REACH_NEEDS_LUCK
+                                    : REACH_NOT_REACHED;
     if (out->verdict != REACH_NOT_REACHED)
         return;
     out->first_line = out->last_line = line_of_step(stages->scenario, s->furthest_step);
     for (const reach_stage *stage = stages->at; stage < stages->at + stages->n; stage++)
-        if (stage->first == s->furthest_step)
+        if (stage->first == s->furthest_step) {
             out->last_line = line_of_step(stages->scenario, stage->end - 1);
+            out->missed = stage;
+        }
 }
 
 /* False: the scenario alone does not come to a stage that fails. */
@@ -386,11 +436,12 @@ void reach_search(const scenario *subject, const reach_options *options, reach_r
                 .ways = (stage_ways **)sim_alloc((out->stages.n + 1) * sizeof(void *)),
                 .attempt = {.stages = &out->stages, .watch = watch, .self = &s}};
     if (find_first_stage(&s)) {
+        make_attempt(&s, 0, true);
         for (uint64_t number = options->first_run; !is_over(&s); number++) {
             out->runs++;
             if (options->progress)
                 *options->progress = out->runs;
-            make_attempt(&s, number);
+            make_attempt(&s, number, false);
             if (number == options->last_run)
                 break;
         }
@@ -399,6 +450,8 @@ void reach_search(const scenario *subject, const reach_options *options, reach_r
     for (size_t i = 0; i < out->stages.n; i++)
         free_ways(s.ways[i]);
     free((void *)s.ways);
+    free(s.tried.at);
+    free(s.failed.at);
     reach_attempt_free(&s.attempt);
 }
 
@@ -408,4 +461,5 @@ void reach_result_free(reach_result *result)
     script_free(&result->lines);
     sim_text_free(&result->refusal);
     sim_text_free(&result->failure);
+    sim_text_free(&result->violated);
 }

@@ -26,8 +26,9 @@ typedef enum reach_verdict {
     REACH_NOT_SEARCHED, /* the run ends before any stage fails, or has mistakes */
     REACH_REACHED,
     REACH_NOT_REACHED,
-    REACH_NEEDS_LUCK,    /* all that was found fails with some seed */
-    REACH_FOUND_FAILURE, /* other runs may have reached the goal, if there are lines */
+    REACH_NEEDS_LUCK, /* all that was found fails with some seed */
+    /* With these two, some runs have reached the goal if there are lines. */
+    REACH_FOUND_FAILURE, /* also if the search was stopped later */
     REACH_STOPPED,
 } reach_verdict;
 
@@ -38,8 +39,12 @@ typedef struct reach_result {
     uint64_t runs;
     /* The furthest lines that any run has come to.  They never held together. */
     uint32_t first_line, last_line;
-    sim_text refusal; /* if that is one command: why it could not run in the latest try */
-    sim_text failure; /* REACH_FOUND_FAILURE: a flat scenario that fails, with the overrides */
+    const reach_stage *missed; /* if they are a stage; else NULL */
+    sim_text refusal; /* if they are one command: why it could not run in the latest try */
+    /* REACH_FOUND_FAILURE: a flat scenario that fails, with the overrides, and its invariant.
+     */
+    sim_text failure;
+    sim_text violated; /* empty if the engine has failed */
 } reach_result;
 
 /* The scenario must outlive the result. */

@@ -1,6 +1,5 @@
 /* stages.c - see stages.h. */
 #include "scenarios/search/scripts/stages.h"
-#include "scenarios/lang/goal.h"
 #include "scenarios/lang/outline.h"
 #include "sim/base/memory.h"
 #include "sim/engine_modes.h"
@@ -36,10 +35,21 @@ static void add_step(reach_stages *stages, size_t step)
     stage->end = step + 1;
     stage->nodes |= scenario_goal_nodes(s, step);
     stage->mentions_snapshots |= scenario_goal_mentions_snapshots(s, step);
+    scenario_goal_leaders(s, step, &stage->leaders);
     const char *text = NULL;
     for (uint32_t i = 0; (text = scenario_goal_text(s, step, i, &stages->arena)); i++)
         if (all->n < CONDITIONS_MAX || all->at[all->n - CONDITIONS_MAX].stage != index)
             SIM_LIST_ADD(all, (script_condition){index, text});
+}
+
+sim_set reach_rivals(const reach_stage *stage)
+{
+    const scenario_leaders *wanted = &stage->leaders;
+    for (sim_id one = 0; (one = sim_next(wanted->nodes, one));)
+        for (sim_id other = one; (other = sim_next(wanted->nodes, other));)
+            if (wanted->terms[one] && wanted->terms[one] == wanted->terms[other])
+                return sim_one(one) | sim_one(other);
+    return 0;
 }
 
 void reach_stages_find(const scenario *s, reach_stages *out)

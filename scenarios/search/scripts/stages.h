@@ -6,12 +6,14 @@
 #ifndef SCENARIOS_SEARCH_SCRIPTS_STAGES_H
 #define SCENARIOS_SEARCH_SCRIPTS_STAGES_H
 #include "scenarios/lang/editor.h"
+#include "scenarios/lang/goal.h"
 #include "scenarios/search/scripts/reduction.h"
 
 typedef struct reach_stage {
     size_t first, end; /* its steps */
     uint32_t line;     /* of the scenario's own file, before which the lines go */
     sim_set nodes;     /* that its conditions name */
+    scenario_leaders leaders;
     bool mentions_snapshots;
 } reach_stage;
 
@@ -27,6 +29,9 @@ typedef struct reach_stages {
 const char *reach_obstacle(const scenario *s, const scenario_overrides *over);
 /* Whether a search for steps is worth offering when this line has failed. */
 bool reach_applies(const scenario *s, const scenario_overrides *over, uint32_t line);
+
+/* Two nodes that the stage wants to lead the same term, or none. */
+sim_set reach_rivals(const reach_stage *stage);
 
 void reach_stages_find(const scenario *s, reach_stages *out);
 void reach_stages_free(reach_stages *stages);
