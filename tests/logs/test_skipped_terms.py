@@ -1,4 +1,4 @@
-"""A campaign in a much higher term shows that lines are missing."""
+"""A campaign in a much higher term, or a leader that is in one already, shows that lines are missing."""
 
 import json
 
@@ -34,3 +34,23 @@ def test_the_duration_is_an_upper_bound(t, lines):
 @pytest.mark.parametrize("line", ["a1 became follower at term 7", "b2 became candidate at term 4"])
 def test_no_line_is_missing_before_the_next_term_or_one_that_was_heard(t, line):
     imported(t, [line]).expect(0, out="ended after 19min 59s", not_out="lines are missing")
+
+
+@pytest.mark.parametrize(("line", "terms"), [
+    ("a1 [term: 7] ignored a MsgAppResp message with lower term from b2 [term: 3]", "terms 4 to 6"),
+    ("a1 [term: 7] received a MsgVote message with higher term from b2 [term: 8]", "terms 4 to 6"),
+    ("a1 [term: 4] ignored a MsgApp message with lower term from b2 [term: 2]", "term 4,"),
+    ("a1 no leader at term 7; dropping proposal", "terms 4 to 6"),
+])  # fmt: skip
+def test_a_leader_that_is_in_a_higher_term_already_has_ended_earlier(t, line, terms):
+    wanted = ["ended within 19min 59s: a1 was in the higher term", f"lines are missing for {terms}"]
+    imported(t, [line]).expect(0, out=wanted, not_out=["ended after", "saw the higher term"])
+    report = json.loads(imported(t, [line], "--json").out)
+    assert sum(period["duration_us"] for period in report["leader_unknown"]) > 19 * 60 * 10**6
+
+
+def test_a_leader_that_hears_of_a_higher_term_ends_then(t):
+    heard = "a1 [term: 3] received a MsgVote message with higher term from b2 [term: 4]"
+    imported(t, [heard, "a1 became follower at term 4"]).expect(
+        0, out="ended after 19min 59s", not_out="lines are missing"
+    )

@@ -251,7 +251,7 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
                                 t->names[trace_envelope_of(cause)->head.from]);
             break;
         }
-        if (begins_campaign(t, e) ||
+        if (begins_campaign(t, e) || leadership->first_skipped ||
             (leadership->indirect && cause->kind != SIM_EVENT_DELIVER)) {
             sim_text_format(out, "%s was in the higher term %" PRIu64, leader, e->delta->term);
             break;

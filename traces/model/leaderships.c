@@ -296,17 +296,34 @@ static uint64_t term_of_campaign(const trace_event *first, const trace_event *en
     return campaigns ? term : 0;
 }
 
-/* A follower can learn any higher term at once, but a candidate raises its term only by one. */
+/* Whether the line of this new term is about something that its server did afterwards, and no
+ * earlier line has led to that term. */
+static bool only_mentions_term(const trace_event *first, const trace_event *end)
+{
+    const trace_event *e = first + 1;
+    while (e < end && e->kind == SIM_EVENT_ROLE && is_same_line(e, first))
+        e++;
+    return first->kind == SIM_EVENT_TERM && !first->cause && e < end && e->origin &&
+           first->origin && strcmp(e->origin->source, first->origin->source) == 0;
+}
+
+/* A follower can learn any higher term at once, but a candidate raises its term only by one.
+ * A leader that is found in a higher term has entered it in a line that is missing. */
 static void find_skipped_terms(trace_leadership *l, const trace_event *end)
 {
-    const uint64_t term = l->term && l->ended ? term_of_campaign(l->ended, end) : 0;
+    if (!l->term || !l->ended)
+        return;
+    const uint64_t campaign = term_of_campaign(l->ended, end);
+    const bool is_found = !campaign && !l->indirect && l->reason == TRACE_SAW_NEWER_TERM &&
+                          only_mentions_term(l->ended, end);
+    const uint64_t term = is_found ? l->ended->delta->term : campaign;
     uint64_t highest = l->term;
     for (const trace_event *e = l->began; term > highest && e < l->ended; e++)
         if (e->delta->changed & SIM_STATE_TERM && e->delta->term > highest)
             highest = e->delta->term;
-    if (term > highest && term - highest > 1) {
+    if (term > highest && (is_found || term - highest > 1)) {
         l->first_skipped = highest + 1;
-        l->last_skipped = term - 1;
+        l->last_skipped = term > l->first_skipped ? term - 1 : term;
     }
 }
 

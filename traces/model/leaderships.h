@@ -32,8 +32,8 @@ typedef struct trace_leadership {
     const trace_event *stopping; /* its note that it shuts down, before the end; or NULL */
     const trace_event *shown;    /* the latest event that shows it as leader */
     uint64_t final_term; /* if `term` is unknown: the term in which a follower lost it, or 0 */
-    /* The terms before the campaign that ends it which no line shows, or 0.  It may then have
-     * ended at any time after `shown`. */
+    /* The terms before the line that ends it whose beginning no line shows, or 0.  It may then
+     * have ended at any time after `shown`. */
     uint64_t first_skipped, last_skipped;
     bool may_continue; /* after `ended`; only trace_leader_history_of() sets this */
     bool heeded;       /* its successor's own log shows the arrival of `handover` */
