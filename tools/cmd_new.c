@@ -175,7 +175,8 @@ static int write_folder(file_set *files, const char *engines, const char *langua
     if (module)
         go_module_adapt(module, files, 0);
     if (!add_gitignore(files, engines, language, name, &error) ||
-        (layout && !binding_add_files(layout, engines, NULL, module, files, &error)) ||
+        !(layout ? binding_add_files(layout, engines, NULL, module, files, &error)
+                 : binding_add_license(engines, "LICENSE.wavetank", files, &error)) ||
         !file_set_write(files, path, &error))
         return cmd_system_failed(error.text);
     if (module)
