@@ -6,6 +6,7 @@ import sys
 import pytest
 from harness import ROOT, needs_bugs
 from hosted_library import built_engine
+from hosted_library import built_engine
 from test_causes import fuzz, plugin
 
 pytestmark = pytest.mark.slow
@@ -70,6 +71,14 @@ def test_a_remark_on_a_library_opens_its_source(t):
     summary = fuzz(t, "--engine", engine, "--seeds=1..100", "-j1", code=0)[1]
     assert "vote_restarts_timer" in rules(summary)
     assert all(" replay --debug --at " in it["replay"] for it in summary["broken_rules"])
+
+
+def test_a_remark_on_a_go_plugin_has_a_command_that_works(t):
+    engine = built_engine("hashicorp", "hashicorp.so")
+    remarks = fuzz(t, "--engine", engine, "--seeds=83..83", code=0)[1]["broken_rules"]
+    assert remarks
+    for remark in remarks:
+        t.wavetank(*shlex.split(remark["replay"])[1:]).expect(0, out=f"E{remark['event']} ")
 
 
 SAYS_BLOCKED = """import subprocess, sys

@@ -29,12 +29,18 @@ def build(t, name, *changes):
     return plugin(t, name, "-g", **{f"c{i}": change for i, change in enumerate(changes)})
 
 
-@pytest.mark.long
 def test_a_cause_that_is_much_more_frequent_fails_the_gate(t):
     old = "--against", build(t, "old", LATE_VOTE), "--seeds=1..150", GATE
     new = "--engine", build(t, "new", LATE_VOTE, HALF_ELECTS)
     out = t.wavetank("fuzz", *new, *old).expect(1, out="1 more often").out
     assert re.search(r"(?m)^in both .*more often.*\n.*but not with seed \d", out)
+
+
+@pytest.mark.long
+def test_a_more_frequent_cause_shows_with_known_files_and_shards_and_only_then(t):
+    old = "--against", build(t, "old", LATE_VOTE), "--seeds=1..150", GATE
+    new = "--engine", build(t, "new", LATE_VOTE, HALF_ELECTS)
+    t.wavetank("fuzz", *new, *old).expect(1)
     known = "--known=found"  # a rare cause of the new bug is introduced too
     t.wavetank("fuzz", *new, *old, known, "--found=again", "--junit=j.xml").expect(
         1, out="more often"
@@ -62,6 +68,29 @@ def test_runs_that_live_longer_after_a_fix_are_no_evidence_against_it(t):
     search = "--engine", new, "--against", old, "--seeds=1..60", GATE
     for command in ((*search, "--shard=1/1", "--found=s"), ("--merge", "s", GATE)):
         t.wavetank("fuzz", *command).expect(0, out=[" fixed, ", " in both"], not_out="more often")
+
+
+def test_an_old_build_that_fails_later_excuses_nothing(t):
+    """The new build always fails at its second command, and the old one mostly at its third."""
+    before = "    raft_heartbeat(r);\n    return r->last;"
+    always = before, "if (r->last == 3) r->commit = r->last;"
+    seldom = before, "if (r->last == 3 && r->id == 3) r->commit = r->last;"
+    before = "    append(r, r->last + 1, &(raft_entry){r->term, data, bytes}, 1);"
+    third = before, "if (r->last == 3) { save(r, r->term - 1, 0); return 0; }"
+    old, new = build(t, "old", seldom, third), build(t, "new", always, third)
+    # A random run ends where the new build fails, but a starting scenario keeps its later lines.
+    writes = 'propose leader "add 1"\n' * 5
+    start = t.scenario("a.scenario", f"cluster 5\nawait leader within 2s\n{writes}")
+    t.wavetank("fuzz", "--engine", new, "--against", old, "--seeds=1..30", GATE, start).expect(
+        1, out="1 more often"
+    )
+
+
+def test_the_summary_of_a_comparison_says_which_failures_it_counts(t):
+    engines = "--engine", build(t, "new", HALF_ELECTS), "--against", build(t, "old", HALF_ELECTS)
+    out = t.wavetank("fuzz", *engines, "--seeds=1..30").out
+    alike = re.search(r"runs that fail in the same step in both builds: (\d+)", out)[1]
+    assert f", 0 failed in the new build alone or differently, {alike} not judged" in out
 
 
 @pytest.fixture

@@ -241,7 +241,7 @@ static void add_ends(const conformance *c, const conformance_engine *e, junit_su
     if (!conformance_judged_nothing(c, e))
         return;
     sim_text counts = {0};
-    tally_put(&ends, "", &counts);
+    tally_put(&ends, false, "", &counts);
     junit_add(suite, &(junit_case){.group = e->label,
                                    .name = "runs",
                                    .outcome = JUNIT_ERROR,

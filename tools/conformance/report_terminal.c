@@ -173,7 +173,7 @@ void conformance_extent(const conformance *c, const conformance_engine *e, sim_t
         put_lab_omissions(c, e, out);
     sim_text_char(out, '\n');
     const tally ends = conformance_tally(c, e);
-    tally_put(&ends, "", out);
+    tally_put(&ends, false, "", out);
     sim_text_char(out, '\n');
     put_omissions(c, e, out);
     not_judged_put(conformance_not_judged(e), out);

@@ -13,6 +13,7 @@
 #include "tools/load.h"
 #include "tools/mixed_builds.h"
 #include "tools/outside.h"
+#include "tools/replay/source_debuggers.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
 #include "traces/model/node_options.h"
@@ -57,6 +58,10 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
     c->space.bugs = c->bugs;
     c->situations = search_situations_of(used);
     c->lacks_stopping_points = outside_stopping_points(used) && !*outside_stopping_points(used);
+    sim_text why = {0};
+    c->can_debug =
+        used != &sim_engine_native && source_debugger_works(source_debugger_of(used, &why));
+    sim_text_free(&why);
     c->not_judged = not_judged_of(used);
     c->until_success = not_judged_until_success(used);
     c->knows_not_judged = true;

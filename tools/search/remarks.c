@@ -93,16 +93,16 @@ bool remarks_is_file(const char *text)
     return strncmp(text, opening, strlen(opening) - 1) == 0;
 }
 
-/* Only a library has source code to open. */
-static void put_command(const remark *r, const char *subject, sim_text *out)
+static void put_command(const remark *r, const char *subject, bool can_debug, sim_text *out)
 {
     cmd_shell_word(os_program_name(), out);
-    sim_text_format(out, " replay%s --at %" PRIu64 "%s ",
-                    strstr(subject, " --engine ") ? " --debug" : "", r->example.seq, subject);
+    sim_text_format(out, " replay%s --at %" PRIu64 "%s ", can_debug ? " --debug" : "",
+                    r->example.seq, subject);
     cmd_shell_word(r->path.at, out);
 }
 
-void remarks_put(const remark_list *list, uint64_t reviewed, const char *subject, sim_text *out)
+void remarks_put(const remark_list *list, uint64_t reviewed, const char *subject,
+                 bool can_debug, sim_text *out)
 {
     for (size_t i = 0; i < list->n; i++) {
         const remark *r = &list->at[i];
@@ -115,13 +115,13 @@ void remarks_put(const remark_list *list, uint64_t reviewed, const char *subject
         cmd_clean(deed, strlen(deed), false, out);
         if (r->path.len) {
             sim_text_put(out, "\n       ");
-            put_command(r, subject, out);
+            put_command(r, subject, can_debug, out);
         }
         sim_text_char(out, '\n');
     }
 }
 
-json_t *remarks_as_json(const remark_list *list, const char *subject)
+json_t *remarks_as_json(const remark_list *list, const char *subject, bool can_debug)
 {
     json_t *all = json_array();
     for (size_t i = 0; i < list->n; i++) {
@@ -134,7 +134,7 @@ json_t *remarks_as_json(const remark_list *list, const char *subject)
             json_object_set_new(one, "text", json_string(r->text.at));
         } else if (r->path.len) {
             sim_text command = {0};
-            put_command(r, subject, &command);
+            put_command(r, subject, can_debug, &command);
             json_object_set_new(one, "file", json_string(r->path.at));
             json_object_set_new(one, "replay", json_string(command.at));
             sim_text_free(&command);

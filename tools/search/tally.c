@@ -64,11 +64,12 @@ bool tally_judged_none(const tally *t)
     return tally_runs(t) && count_not_judged(t) == tally_runs(t) && !t->of[TALLY_UNRECORDED];
 }
 
-void tally_put(const tally *t, const char *example, sim_text *out)
+void tally_put(const tally *t, bool is_comparison, const char *example, sim_text *out)
 {
-    sim_text_format(
-        out, "runs: %" PRIu64 " judged to the end, %" PRIu64 " failed, %" PRIu64 " not judged",
-        t->of[TALLY_JUDGED], t->of[TALLY_FAILED], count_not_judged(t));
+    sim_text_format(out, "runs: %" PRIu64 " judged to the end, %" PRIu64 " failed%s, ",
+                    t->of[TALLY_JUDGED], t->of[TALLY_FAILED],
+                    is_comparison ? " in the new build alone or differently" : "");
+    sim_text_format(out, "%" PRIu64 " not judged", count_not_judged(t));
     for (int end = FIRST_REASON; end < TALLY_ENDS; end++) {
         if (t->of[end])
             sim_text_format(out, "\n  %s: %" PRIu64, reasons[end].words, t->of[end]);

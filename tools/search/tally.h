@@ -45,7 +45,7 @@ bool tally_judged_none(const tally *t);
 
 /* Appends the counts and a line for each reason, without the last newline.  `example` describes
  * one of the unsupported runs, or is empty. */
-void tally_put(const tally *t, const char *example, sim_text *out);
+void tally_put(const tally *t, bool is_comparison, const char *example, sim_text *out);
 /* Returns a new object: {"judged": 17, "failed": 1, "not_judged": {"unsupported": 2}}. */
 struct json_t *tally_as_json(const tally *t);
 /* The other way round.  A reason of a later release counts as TALLY_UNRECORDED. */
