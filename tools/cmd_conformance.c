@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, KNOWN, BUG, TIMEOUT, DIFFERS };
+enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, KNOWN, BUG, TIMEOUT, DIFFERS, ENGINE };
 enum { SEEDS_USUAL = 500, SEEDS_MAX = 100000, JOBS_MAX = 256 };
 
 static const cmd_option options[] = {
@@ -27,6 +27,7 @@ static const cmd_option options[] = {
                  "seconds to wait for each answer from an engine (default: 10)"},
     [DIFFERS] = {"differs", 0, NULL,
                  "for a student's lab: also show the causes that only differ"},
+    [ENGINE] = {"engine", 0, "WHAT", "the same as the argument ENGINE; repeatable"},
     {0},
 };
 
@@ -50,14 +51,16 @@ static int read_engines(conformance *c, const cmd_args *args)
 {
     bugs_list bugs;
     bool has_native = false;
-    if (!args->rest_n)
+    const char *given[CMD_GIVEN_MAX];
+    const size_t given_n = cmd_values(args, ENGINE, given), n = given_n + (size_t)args->rest_n;
+    if (!n)
         return cmd_mistake(
             "for example: wavetank conformance native ./mine.so \"python3 main.py\"",
             "conformance: name at least one engine");
-    c->engines = sim_alloc((size_t)args->rest_n * sizeof *c->engines);
-    for (int i = 0; i < args->rest_n; i++) {
+    c->engines = sim_alloc(n * sizeof *c->engines);
+    for (size_t i = 0; i < n; i++) {
         conformance_engine *e = &c->engines[c->engines_n++];
-        e->command = args->rest[i];
+        e->command = i < given_n ? given[i] : args->rest[i - given_n];
         sim_text_put(&e->name, e->command);
         sim_text_put(&e->version, "");
         has_native |= conformance_is_native(e);
@@ -251,7 +254,7 @@ const cmd cmd_conformance = {
     .examples =
         "wavetank conformance native --bug vote_twice\tsee how a bug is reported\n"
         "wavetank conformance ./mine.so \"python3 main.py\"\tcompare two implementations\n"
-        "wavetank conformance --junit junit.xml ./mine.so\tfor a CI system\n"
+        "wavetank conformance --junit junit.xml --engine ./mine.so\tfor a CI system\n"
         "wavetank conformance --known accepted ./mine.so\tfail only for new kinds of failure\n",
     .options = options,
     .main_options = "out junit scenarios seeds known bug",

@@ -380,3 +380,12 @@ def test_mistakes_are_refused(t):
     t.wavetank("conformance", "native", *options).expect(4, out="0 causes", err="cannot make")
     needs_bugs(t)
     t.wavetank("conformance", "./x", "--bug", "vote_twice").expect(2, err="needs the engine")
+
+
+def test_an_engine_may_be_given_as_an_option(t):
+    path = t.scenario("a.scenario", "cluster 3\nelect n1\nexpect n1 leader\n")
+    options = "--scenarios", path, "--seeds", "none", "--json"
+    as_option = t.wavetank("conformance", "--engine", "native", *options).expect(0)
+    assert as_option.out == t.wavetank("conformance", "native", *options).out
+    both = t.wavetank("conformance", "--engine", "native", "./missing.so", *options)
+    assert [e["name"] for e in json.loads(both.out)["engines"]] == ["native", "./missing.so"]
