@@ -602,6 +602,7 @@ void wait_drop_citations(inquiry *q);
 /* Cites all that a sentence of another inquiry does, for one that quotes it. */
 void wait_cite_sentence(inquiry *q, const trace_waiting_line *sentence);
 const char *wait_line(inquiry *q, uint32_t line); /* cites it: "line 5" */
+const char *wait_event(inquiry *q, uint64_t seq); /* cites it: "event 173" */
 /* Whether a sentence shows the reader this line of the scenario. */
 bool wait_shows_line(const trace_waiting_line *sentences, uint32_t n, uint64_t line);
 bool wait_has_cited_line(const inquiry *q, uint32_t line);

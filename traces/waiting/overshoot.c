@@ -75,10 +75,9 @@ void wait_say_overshoot(inquiry *q, sim_id id, const char *subject, uint32_t val
                                             over.from + 1, over.to);
     if (over.first)
         wait_say(q, WAIT_DETAIL,
-                 "the %s%s of %s went from %" PRIu64 " to %" PRIu64 " (%sevent %" PRIu64
-                 "); %s",
-                 subject, value == SIM_STATE_TERM ? "" : " index", wait_name(q, id), over.from,
-                 over.to, entries, over.first->seq, hint);
+                 "the %s%s of %s went from %" PRIu64 " to %" PRIu64 " (%s%s); %s", subject,
+                 value == SIM_STATE_TERM ? "" : " index", wait_name(q, id), over.from, over.to,
+                 entries, wait_event(q, over.first->seq), hint);
     else
         wait_say(q, WAIT_DETAIL, "%s has passed %s %" PRIu64 "; %s", wait_name(q, id), subject,
                  wanted, hint);

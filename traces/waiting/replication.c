@@ -119,8 +119,8 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
     wait_say(
         q, WAIT_SYMPTOM,
         "%s lacks the entry and answers, but the %s AppendEntries that %s has sent it since "
-        "event %" PRIu64 " had no entries%s",
-        wait_name(q, peer), wait_number(q, sent), wait_name(q, leader), since,
+        "%s had no entries%s",
+        wait_name(q, peer), wait_number(q, sent), wait_name(q, leader), wait_event(q, since),
         was_lost ? wait_format(q, "; the %s before them%s", trace_envelope_of(last->send)->type,
                                wait_loss(q, last->end))
                  : "");

@@ -134,6 +134,8 @@ static void add_citations(trace_waiting_line *to, const trace_waiting_line *from
     to->first_shown = to->first_shown ? to->first_shown : from->first_shown;
     for (uint32_t i = 0; i < from->shown_n; i++)
         add_number(to->shown, &to->shown_n, from->shown[i]);
+    for (uint32_t i = 0; i < from->numbered_n; i++)
+        add_number(to->numbered, &to->numbered_n, from->numbered[i]);
 }
 
 void wait_cite(inquiry *q, const trace_event *e)
@@ -149,7 +151,7 @@ void wait_cite_sentence(inquiry *q, const trace_waiting_line *sentence)
 
 void wait_drop_citations(inquiry *q)
 {
-    q->draft.events_n = q->draft.shown_n = q->draft.first_shown = 0;
+    q->draft.events_n = q->draft.shown_n = q->draft.first_shown = q->draft.numbered_n = 0;
     q->draft.from_us = q->draft.to_us = q->draft.as_of = 0;
 }
 
@@ -159,6 +161,12 @@ void wait_cover(inquiry *q, sim_us from_us, sim_us to_us)
     q->draft.from_us = from_us;
     q->draft.to_us = to_us;
     q->draft.as_of = q->seq;
+}
+
+const char *wait_event(inquiry *q, uint64_t seq)
+{
+    add_number(q->draft.numbered, &q->draft.numbered_n, seq);
+    return wait_format(q, "event %" PRIu64, seq);
 }
 
 const char *wait_line(inquiry *q, uint32_t line)

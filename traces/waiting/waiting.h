@@ -30,7 +30,9 @@ typedef struct trace_waiting_line {
      * and an option has no event. */
     uint64_t shown[TRACE_WAITING_EVENTS_MAX];
     uint32_t shown_n;
-    uint32_t first_shown; /* the one that its text shows first, or 0 */
+    uint32_t first_shown;                        /* the one that its text shows first, or 0 */
+    uint64_t numbered[TRACE_WAITING_EVENTS_MAX]; /* the events whose numbers its text shows */
+    uint32_t numbered_n;
     bool is_row; /* of a path: its text is indented; a further clause has no duration */
     /* What it claims is about this time, and about no event after `as_of`.  The two ends are
      * equal for a sentence about one moment.  tests/claims/ finds the end of a reason by

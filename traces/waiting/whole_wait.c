@@ -14,7 +14,7 @@ enum {
 static const char *since(inquiry *q)
 {
     wait_cover(q, q->now_us - q->counts->lasted_us, q->now_us);
-    return wait_format(q, "since event %" PRIu64, q->counts->since);
+    return wait_format(q, "since %s", wait_event(q, q->counts->since));
 }
 
 /* The running servers that nothing has kept from acting for long. */
@@ -268,8 +268,7 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
     if (is_part && reply->answer == TRACE_NO && similar.accepted >= OFTEN)
         outcome = wait_format(q, "refused %s of them", wait_number(q, similar.refused));
     wait_cite(q, answer);
-    wait_say(q, WAIT_COUNTED,
-             "%s sent %s to %s %s times %s%s, although %s %s (%s, event %" PRIu64 ")",
+    wait_say(q, WAIT_COUNTED, "%s sent %s to %s %s times %s%s, although %s %s (%s, %s)",
              wait_name(q, m->head.from),
              is_part             ? wait_format(q, "%s with prev %s", m->type,
                                                wait_entry(q, trace_event_fields(send).prev))
@@ -277,7 +276,7 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
                                  : wait_format(q, "%s with the same indexes", m->type),
              wait_name(q, m->head.to), wait_number(q, count), since(q),
              period ? wait_format(q, ", about every %s", wait_time(q, period)) : "",
-             wait_name(q, m->head.to), outcome, reply->type, answer->seq);
+             wait_name(q, m->head.to), outcome, reply->type, wait_event(q, answer->seq));
 }
 
 static bool matters_more(const inquiry *q, const trace_series *a, const trace_series *b)
