@@ -55,7 +55,8 @@ static bool log_agrees(const raft *r, const raft_msg *m)
         prev.index <= raft_log_last_index(&r->log))
         return m->as.append.n == 0 ||
                m->as.append.entries[0].term >= raft_log_term(&r->log, prev.index);
-    return prev.index < r->log.base.index || raft_log_has(&r->log, prev);
+    return prev.index < r->log.base.index || raft_log_has(&r->log, prev) ||
+           (RAFT_BUG(r, HEARTBEAT_UNCHECKED) && m->as.append.n == 0);
 }
 
 /* How many of a message's entries the log holds already, or a snapshot in its place. */
@@ -132,6 +133,31 @@ static bool roll_back(raft *r, const raft_msg *m, bool agrees, uint32_t held)
     return true;
 }
 
+/* Only with a planted bug can the index lie beyond the log. */
+static void raise_commit(raft *r, raft_index commit)
+{
+    if (RAFT_BUG(r, HEARTBEAT_UNCHECKED) && commit > raft_log_last_index(&r->log))
+        commit = raft_log_last_index(&r->log);
+    if (commit > r->commit)
+        raft_set_commit(r, commit);
+}
+
+/* A planted bug: the term is not compared.  The reply has the sender's term, so it counts. */
+bool raft_take_old_append(raft *r, const raft_msg *m)
+{
+    if (r->role == RAFT_LEADER || !log_agrees(r, m))
+        return false;
+    const uint32_t held = count_held(r, m);
+    if (contradicts_commit(r, m, true, held))
+        return false;
+    take_entries(r, m, held);
+    const raft_index verified = m->as.append.prev.index + m->as.append.n;
+    raise_commit(r, m->as.append.commit < verified ? m->as.append.commit : verified);
+    accept_append(r, m, verified);
+    r->fx.at[r->fx.n - 1].as.send.msg.term = m->term;
+    return true;
+}
+
 void raft_on_append(raft *r, const raft_msg *m)
 {
     assert(m->term == r->term && r->role != RAFT_LEADER);
@@ -162,7 +188,7 @@ void raft_on_append(raft *r, const raft_msg *m)
         RAFT_BUG(r, COMMIT_PAST_MATCH) ? raft_log_last_index(&r->log) : verified;
     const raft_index commit = m->as.append.commit < end ? m->as.append.commit : end;
     if (commit > r->commit)
-        raft_set_commit(r, commit);
+        raise_commit(r, commit);
     else if (RAFT_BUG(r, COMMIT_REGRESSES) && commit > r->log.base.index)
         r->commit = commit;
     accept_append(r, m, verified);

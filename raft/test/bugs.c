@@ -454,6 +454,18 @@ static void time_wraps(story *s)
     rig_request_vote(&s->g, 3, 6, 1, 1);
 }
 
+static void old_term_accepted(story *s)
+{
+    start(s, 5, 0, "1 1");
+    rig_append(&s->g, 2, 4, 2, 1, 0, "4");
+}
+
+static void heartbeat_unchecked(story *s)
+{
+    follow(s, "1 1 1", 1);
+    rig_append(&s->g, 2, 5, 3, 4, 3, "");
+}
+
 static void in_sessions(story *s)
 {
     start(s, 0, 0, "");
@@ -524,6 +536,9 @@ static void (*const stories[RAFT_BUG_COUNT])(story *s) = {
     [RAFT_BUG_PRE_VOTE_NEVER_LEARNS] = pre_vote_never_learns,
     [RAFT_BUG_PROBE_STUCK] = probe_stuck,
     [RAFT_BUG_TIME_WRAPS] = time_wraps,
+    [RAFT_BUG_OLD_TERM_ACCEPTED] = old_term_accepted,
+    [RAFT_BUG_NEW_TERM_TRUNCATES] = vote,
+    [RAFT_BUG_HEARTBEAT_UNCHECKED] = heartbeat_unchecked,
 };
 
 static raft_bugs only(int bug)
