@@ -9,5 +9,7 @@
 /* Servers that are created from now on set `*in_core` while the core runs.  Call this before
  * anything runs.  No run depends on it. */
 void sim_native_watch(volatile bool *in_core);
+/* Clears that flag, because the running call of the core, if any, will never return. */
+void sim_native_call_abandoned(void);
 
 #endif

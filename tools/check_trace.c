@@ -27,6 +27,8 @@ typedef struct pass {
     given_up_list losses;
     sim_text given_up; /* the writes of all losses that are accepted */
     uint64_t now_us, last_index;
+    uint64_t violation; /* the event with which the run has stored one, or 0 */
+    bool goes_on;       /* commands follow that */
     struct progress {
         uint64_t commit, commit_us;
         bool campaigns;
@@ -37,6 +39,9 @@ static void follow_progress(pass *p, const sim_event *e)
 {
     struct progress *node = &p->nodes[e->node];
     p->now_us = e->at;
+    p->goes_on |= p->violation && e->kind == SIM_EVENT_COMMAND;
+    if (e->kind == SIM_EVENT_VIOLATION)
+        p->violation = e->seq;
     p->failed |= e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed;
     if (e->kind == SIM_EVENT_ROLE)
         node->campaigns = e->as.role.to == SIM_CANDIDATE || e->as.role.to == SIM_PRE_CANDIDATE;
@@ -197,11 +202,14 @@ static void put_harm(const char *path, const trace *summary, sim_text *out)
     trace_free(t);
 }
 
-static void print_expected(const char *path, const char *invariant)
+static void print_expected(const char *path, const char *invariant, const pass *p)
 {
     sim_text text = {0};
     check_put_violated(invariant, &text);
     printf("%s: %s, as its scenario expects\n", path, text.at);
+    if (p->goes_on)
+        printf("%s: not judged: all that follows the violation, event %" PRIu64 "\n", path,
+               p->violation);
     sim_text_free(&text);
 }
 
@@ -240,7 +248,7 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         return CMD_FAILED;
     }
     if (p->seq && !quiet)
-        print_expected(path, found->invariant);
+        print_expected(path, found->invariant, p);
     if (p->given_up.len && !quiet)
         printf("%s: the run accepts a loss\n%s", path, p->given_up.at);
     if (t->complete || trace_is_recording(t))

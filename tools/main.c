@@ -6,6 +6,7 @@
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
+#include "tools/failed_assertion.h"
 #include "tools/io/files.h"
 #include "tools/io/unfinished.h"
 #include <signal.h>
@@ -85,6 +86,7 @@ int main(int argc, char **argv)
     sim_memory_on_failure(no_memory);
     outside_stop = &cmd_interrupted;
     outside_guard_main_process(end_after_fault);
+    failed_assertion_catch();
     cmd_clean_streams();
     char help[] = "help", version[] = "version";
     if (argc < 2) {

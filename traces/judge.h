@@ -22,6 +22,8 @@ typedef struct trace_judgement {
     /* Of a recording that was imported from logs: */
     bool indirect;          /* a fact of the violation is another server's report */
     uint64_t changed_votes; /* after a restart; no log shows that the first vote arrived */
+    /* Of a run: */
+    bool is_over; /* its own violation has passed, after which nothing is judged */
 } trace_judgement;
 
 /* False: an invariant is violated. */

@@ -151,6 +151,8 @@ static inline bool lang_optional(lang_parser *p, uint32_t first)
 sim_id lang_node_of(const lang_parser *p, const lang_token *t); /* 0: no name of a node */
 bool lang_starts_nodes(const lang_parser *p);           /* the next word is one for nodes */
 bool lang_looks_like_node(const lang_token *t);         /* n7 */
+/* Whether an earlier `request` has this client, and no node or group has its name. */
+bool lang_is_client(const lang_parser *p, const lang_token *t);
 bool lang_no_node(lang_parser *p, const lang_token *t); /* reports it; false */
 bool lang_parse_node_name(lang_parser *p, sim_id *out); /* a name */
 bool lang_parse_node(lang_parser *p, lang_nodes *out);  /* a name, or `leader` */

@@ -244,7 +244,7 @@ typedef struct lang_args { /* which members mean something is each command's own
     lang_node_fn *each; /* is done to each of the nodes, instead of the row's run */
     uint8_t mode;
     bool all, both;
-    bool ends; /* it expects a violation: the run passes when that comes, and ends there */
+    bool ends; /* it expects a violation; if it is the last step, that ends the run */
     bool manual_leave; /* joint consensus is left by hand */
     sim_need needs;    /* of the engine */
     sim_fault fault;

@@ -46,6 +46,7 @@ struct lang_run {
     uint32_t heartbeats;           /* that `converge` has fired */
     sim_set heartbeat_senders;
     bool is_head; /* see scenario_overrides */
+    bool goes_on; /* steps follow `expect violation`, so that violation does not end the run */
     bool fails_after_end; /* all steps were done when a deferred violation was raised */
 
     uint32_t section;              /* that the counters are at, 1-based; 0: before the first */

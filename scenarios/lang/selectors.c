@@ -163,8 +163,35 @@ static const char *message_hint(lang_parser *p)
                      : "; deliver, drop, duplicate, delay and hold take a type of message");
 }
 
+bool lang_is_client(const lang_parser *p, const lang_token *t)
+{
+    if (t->quoted || lang_is_nodes(p, t) || lang_type_of(p, t))
+        return false;
+    for (size_t i = p->s->steps_n; i-- > 0;) {
+        const char *client = p->s->steps[i].args->client;
+        if (client && lang_is_word(t, client))
+            return true;
+    }
+    return false;
+}
+
+/* A client has no links, and its requests and answers do not wait in the network. */
+static bool refuse_client(lang_parser *p, const lang_token *t)
+{
+    sim_id node = 0;
+    for (const lang_token *other = p->tokens; !node && other < p->tokens + p->n; other++)
+        node = lang_node_of(p, other);
+    p->has_final_hint = true;
+    return lang_mistake(p, t,
+                        lang_format(p->arena, "to lose its next answer, write: drop %s -> %s",
+                                    p->names[node ? node : 1], t->text),
+                        "%s is a client, not a node", lang_q(p, t));
+}
+
 bool lang_no_node(lang_parser *p, const lang_token *t)
 {
+    if (p->cluster_set && lang_is_client(p, t))
+        return refuse_client(p, t);
     if (lang_is_word(t, "every") && t + 1 < p->tokens + p->n &&
         lang_has_word("partition cut shape way", t[1].text)) {
         p->has_final_hint = true;

@@ -5,6 +5,7 @@
 #include "sim/checker/invariants.h"
 #include "sim/checker/rules.h"
 #include "sim/folders.h"
+#include "sim/going_on.h"
 #include "sim/measures.h"
 #include "sim/outstanding.h"
 
@@ -98,7 +99,11 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
     if (j.ending == RUN_END_VIOLATION)
         j.violated = bit_of_invariant(outcome->violated);
     if (j.passed) {
-        j.violated_as_expected = bit_of_invariant(outcome->violated);
+        const sim_violation_info *passed = sim_violation_passed(cluster);
+        j.violated_as_expected = bit_of_invariant(passed ? passed->invariant : outcome->violated);
+        j.has_gone_on = passed != NULL;
+        j.violation_line = sim_violation_passed_line(cluster);
+        j.ends_at_violation = outcome->ends_at_violation;
         j.caveats = run_caveats_of(cluster);
         j.lossy_runs = j.caveats.writes_given_up > 0;
         j.lossy_seed = j.seed;
@@ -134,6 +139,9 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
     keep_first_line(&all->caveats.incomplete_bound, part->caveats.incomplete_bound);
     keep_first_line(&all->caveats.spared_bound, part->caveats.spared_bound);
     all->lossy_runs += part->lossy_runs;
+    all->has_gone_on |= part->has_gone_on;
+    all->ends_at_violation |= part->ends_at_violation;
+    keep_first_line(&all->violation_line, part->violation_line);
     if (all->passed)
         run_lines_intersect(&all->skipped, &part->skipped);
     else
@@ -179,11 +187,22 @@ static void put_recovery_caveats(const run_judgment *j, size_t start, sim_text *
                         out->len > start ? ", and " : "", j->caveats.uncompared_index, runs);
 }
 
+void run_put_unchecked(uint32_t violation_line, sim_text *out)
+{
+    sim_text_put(out, "invariants were not checked after the violation");
+    if (violation_line)
+        sim_text_format(out, " in line %" PRIu32, violation_line);
+}
+
 void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
 {
     const size_t start = out->len;
     const uint64_t writes = j->caveats.writes_given_up;
     run_lines_put(&j->skipped, out);
+    if (j->has_gone_on) {
+        sim_text_put(out, out->len > start ? ", and " : "");
+        run_put_unchecked(j->violation_line, out);
+    }
     if (j->caveats.has_doubted && !j->caveats.has_confirmed)
         sim_text_format(out, "%sthe answers were not judged: the library reported no success",
                         out->len > start ? ", and " : "");

@@ -73,6 +73,10 @@ typedef struct run_judgment {
     /* A bit for each invariant: those that have failed some run, and those whose violation a
      * passed run has expected. */
     uint32_t violated, violated_as_expected;
+    /* A passed run has gone on after that violation, which came in this line at the earliest. */
+    bool has_gone_on;
+    uint32_t violation_line;
+    bool ends_at_violation; /* a passed run has, which is then why lines were skipped */
 } run_judgment;
 
 run_ending run_ending_of(const scenario_outcome *outcome);
@@ -85,6 +89,8 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
 void run_judgment_merge(run_judgment *all, const run_judgment *part);
 /* Appends "line 5 never ran, and 1 acknowledged write was given up", or nothing. */
 void run_judgment_put_caveats(const run_judgment *j, sim_text *out);
+/* Appends "invariants were not checked after the violation in line 6". */
+void run_put_unchecked(uint32_t violation_line, sim_text *out);
 /* Appends "Log Matching is violated" for such bits, or "Log Matching and equal state are …". */
 void run_put_violated(uint32_t invariants, sim_text *out);
 

@@ -463,12 +463,14 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     v->caveats = run_caveats_of(t);
     v->had_storage_error = sim_had_storage_error(t);
     v->is_cut = outcome->ending != SCENARIO_PASSED;
-    v->has_expected_violation = violation && outcome->ending == SCENARIO_PASSED;
+    v->has_expected_violation =
+        (violation || outcome->has_gone_on) && outcome->ending == SCENARIO_PASSED;
     const run_ending ending = run_ending_of(outcome);
     v->endless = ending == RUN_END_NO_PROGRESS;
     if (ending == RUN_END_PASSED) {
         v->result = VERDICT_PASSED;
-        v->has_caveats = outcome->skipped || run_caveats_matter(&v->caveats);
+        v->has_caveats =
+            outcome->skipped || outcome->has_gone_on || run_caveats_matter(&v->caveats);
     } else if (ending == RUN_END_NOT_APPLICABLE) {
         v->result = VERDICT_NOT_APPLICABLE;
         search_append_line(v->message, outcome->where.text);

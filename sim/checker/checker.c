@@ -63,7 +63,14 @@ void sim_check_declare(sim_check *c, sim_check_design design)
 void sim_check_leave_out(sim_check *c, size_t invariant)
 {
     assert(invariant < INVARIANT_COUNT);
-    c->left_out |= UINT64_C(1) << invariant;
+    for (check_rule rule = 0; rule < RULE_COUNT; rule++)
+        c->left_out[rule] |= check_invariant_of(rule) == invariant;
+}
+
+void sim_check_leave_out_rule(sim_check *c, check_rule rule)
+{
+    assert(rule < RULE_COUNT);
+    c->left_out[rule] = true;
 }
 
 void sim_check_without(sim_check *c, sim_event_kind kind)

@@ -9,7 +9,8 @@
  * So a run, a stored trace and a recording that somebody else wrote are judged alike.  Which
  * events an invariant needs stands with its name and its promise in invariants.h.
  *
- * The first violation stays; what follows from it proves nothing, and is not judged. */
+ * The first violation stays; what follows from it proves nothing, and is not judged.  Nor is it
+ * recorded, so from then on the checker's answers describe the moment of the violation. */
 #ifndef SIM_CHECKER_CHECKER_H
 #define SIM_CHECKER_CHECKER_H
 #include "sim/checker/rules.h"
@@ -57,6 +58,8 @@ typedef struct sim_check_design { /* see sim_engine */
 void sim_check_declare(sim_check *c, sim_check_design design);
 /* For recordings that lack events: this one of sim_invariants is not judged. */
 void sim_check_leave_out(sim_check *c, size_t invariant);
+/* A breach of this rule is no violation. */
+void sim_check_leave_out_rule(sim_check *c, check_rule rule);
 /* No events of this kind come.  Without `disk` an entry counts as durable when it is in the
  * log, without `config` a node is taken to count by the newest configuration there. */
 void sim_check_without(sim_check *c, sim_event_kind kind);

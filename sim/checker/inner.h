@@ -245,7 +245,7 @@ struct sim_check {
     size_t configs_capacity, configs_n;
     bool configs_forgotten;
     sim_map leaders, sessions, reads; /* check_leader, check_newest_request, check_open_read */
-    uint64_t left_out;    /* invariants that are not judged, as bits */
+    bool left_out[RULE_COUNT];        /* the rules that are not judged */
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool without_disks, without_configs, without_hashes, violated;
     bool judges_only_awaited, has_lost_data;

@@ -9,8 +9,9 @@
 sim_entry_origin sim_check_entry_origin(sim_check *c, sim_id node, uint64_t index,
                                         const sim_entry *entry, uint64_t prev_term)
 {
-    /* Events do not tell the entries of two leaders of one term apart. */
-    if (c->design.leaders_ordered_by_node || c->design.leader_resumes ||
+    /* Events do not tell the entries of two leaders of one term apart, and those after a
+     * violation are not recorded. */
+    if (c->violated || c->design.leaders_ordered_by_node || c->design.leader_resumes ||
         index < c->history_begin)
         return SIM_ORIGIN_WRITTEN;
     const check_entry *known = check_entry_at(c, index, entry->term);

@@ -31,7 +31,8 @@ void sim_check_delivered(sim_check *c, const sim_message *m, sim_claim claim)
     assert(m->from <= c->nodes && m->to <= c->nodes);
     const check_node *leader = &c->at[m->to];
     check_node *sender = &c->at[m->from];
-    if (leader->role != SIM_LEADER || check_term_of_rank(c, leader->term) != m->term)
+    if (c->violated || leader->role != SIM_LEADER ||
+        check_term_of_rank(c, leader->term) != m->term)
         return;
     const uint64_t index = acknowledged_by(sender, claim);
     if (index <= c->committed || index <= leader->base || index > leader->last ||

@@ -287,6 +287,8 @@ static void fold_clients(hasher *h)
         const sim_client *c = &t->clients[i];
         SIM_FOLD(&h->hash, c->session, c->serial, c->asked, c->leader, c->hops, c->again,
                  c->misses, c->waiting.last - c->waiting.first);
+        if (c->loses)
+            SIM_FOLD(&h->hash, c->loses);
         if (c->queued_seq)
             add_planned(h, c->again, c->queued_seq, i);
     }
@@ -298,6 +300,8 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
     hasher h = {.t = t, .scope = *scope};
     SIM_FOLD(&h.hash, t->now, t->requests_n, sim_check_fingerprint(t->check),
              t->streams[0][SIM_CHOOSE_NODE].n);
+    if (t->is_unjudged)
+        SIM_FOLD(&h.hash, t->going_on.line, sim_text_value(t->going_on.violation.invariant));
     if (t->engine->stops_when_removed)
         SIM_FOLD(&h.hash, t->removed);
     if (t->loss.is_open)

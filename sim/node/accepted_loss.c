@@ -64,6 +64,8 @@ static uint64_t held_on_disk(const sim *t, const sim_node *n)
 
 uint64_t sim_writes_on_no_disk(const sim *t)
 {
+    if (t->is_unjudged)
+        return 0; /* what is committed is unknown */
     /* A violation has told of that loss already. */
     const sim_set forced_out = t->violation.invariant ? 0 : sim_check_forced_out(t->check);
     if (!sim_check_has_lost_data(t->check) && !forced_out)
@@ -299,6 +301,10 @@ bool sim_loss_before_restart(sim *t, const sim_node *n, const sim_recovery *how)
     if (!sim_has(t->loss.restarting, n->id))
         return false;
     lose_messages_of_stopped_nodes(t);
+    if (t->is_unjudged) { /* there is no check left to excuse */
+        t->loss.restarting &= ~sim_one(n->id);
+        return false;
+    }
     sim_proposals_release_failures(t);
     sim_check_holding own = {0};
     if (how->backup || how->keeps_disk)

@@ -19,6 +19,7 @@
  * it is taken from the first that applies the entry, and the response waits for that. */
 #include "sim/checker/library.h"
 #include "sim/node/node.h"
+#include "sim/quorum.h"
 
 #include <assert.h>
 #include <string.h>
@@ -190,26 +191,33 @@ static void note_entry_without_author(sim *t, const sim_entry *e, sim_entry_id a
     }
 }
 
-/* The first node that commits an entry has it in its log. */
+static void note_commit(sim *t, const sim_node *n, uint64_t index, uint64_t seq)
+{
+    const sim_entry *e = index <= n->view.commit ? sim_disk_written(&n->disk, index) : NULL;
+    if (!has_command(e))
+        return;
+    const sim_entry_id at = {index, e->term};
+    sim_proposal *p = author_of(t, e);
+    if (!p) {
+        note_entry_without_author(t, e, at);
+        return;
+    }
+    p->committed = p->committed.index ? p->committed : at;
+    p->newest_index = index > p->newest_index ? index : p->newest_index;
+    if (p->state == SIM_PROPOSAL_FAILED)
+        report_failure_with_effect(t, p, seq);
+}
+
+/* The first node that commits an entry has it in its log.  After a violation, two nodes may
+ * commit different entries at one index, so the commits of each are followed. */
 static void follow_commit(sim *t, const sim_node *n, uint64_t seq)
 {
     const uint64_t committed = sim_check_committed(t->check);
-    while (t->proposals.followed < committed && !t->violation.invariant) {
-        const uint64_t index = ++t->proposals.followed;
-        const sim_entry *e = index <= n->view.commit ? sim_disk_written(&n->disk, index) : NULL;
-        if (!has_command(e))
-            continue;
-        const sim_entry_id at = {index, e->term};
-        sim_proposal *p = author_of(t, e);
-        if (!p) {
-            note_entry_without_author(t, e, at);
-            continue;
-        }
-        p->committed = p->committed.index ? p->committed : at;
-        p->newest_index = index;
-        if (p->state == SIM_PROPOSAL_FAILED)
-            report_failure_with_effect(t, p, seq);
-    }
+    while (t->proposals.followed < committed && !t->violation.invariant)
+        note_commit(t, n, ++t->proposals.followed, seq);
+    for (uint64_t index = n->applied + 1;
+         t->is_unjudged && index <= n->view.commit && index <= n->view.last.index; index++)
+        note_commit(t, n, index, seq);
 }
 
 /* The leader may then already count with members that it has not reported. */
@@ -242,6 +250,24 @@ static uint64_t committable_index(const sim *t, const sim_proposal *p)
                  sim_check_committable(t->check, n->id, n->view.last.index) >= i))
                 return i;
         }
+    }
+    return 0;
+}
+
+/* The same without the checker, which knows no log after a violation. */
+static uint64_t index_on_majority(const sim *t, const sim_proposal *p)
+{
+    const sim_node *asked = sim_node_at(t, p->node);
+    for (uint64_t i = asked->view.last.index; i > asked->applied; i--) {
+        sim_set holders = 0;
+        for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+            const sim_entry *e = sim_disk_written(&n->disk, i);
+            const sim_proposal *author = has_command(e) ? author_of(t, e) : NULL;
+            if (has_command(e) && e->checksum == p->checksum && (!author || author == p))
+                holders |= sim_one(n->id);
+        }
+        if (holders && sim_is_quorum(holders, asked->view.voters, asked->view.outgoing, false))
+            return i;
     }
     return 0;
 }
@@ -301,8 +327,9 @@ static void release(sim *t, sim_proposal *p, uint64_t cause)
 {
     assert(p->state == SIM_PROPOSAL_HELD);
     const bool is_pending = sim_request_is_pending(t, request_of(p));
-    if (t->proposals.followed < p->due_index ||
-        (is_true_success(p) && is_pending && !has_result(t, p)))
+    const bool is_early = t->is_unjudged ? p->due_index && !p->committed.index
+                                         : t->proposals.followed < p->due_index;
+    if (is_early || (is_true_success(p) && is_pending && !has_result(t, p)))
         return;
     p->state = SIM_PROPOSAL_OVER;
     t->proposals.held--;
@@ -316,7 +343,9 @@ static void succeed(sim *t, sim_proposal *p, uint64_t index, uint64_t cause)
 {
     t->proposals.has_success = true;
     p->named_index = index;
-    p->due_index = is_true_success(p) ? 0 : committable_index(t, p);
+    p->due_index = is_true_success(p) ? 0
+                   : t->is_unjudged   ? index_on_majority(t, p)
+                                      : committable_index(t, p);
     p->state = SIM_PROPOSAL_HELD;
     t->proposals.held++;
     release(t, p, cause);

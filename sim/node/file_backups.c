@@ -45,7 +45,7 @@ void sim_files_back_up(sim *t, const sim_node *n, sim_disk_backup *backup, uint6
     t->engine->folders->copy(backup->folder, n->files->folder, sim_files_may_be_lost(t));
     backup->history = t->digest;
     sim_files_check(t, n, cause);
-    if (t->violation.invariant)
+    if (t->violation.invariant || t->is_unjudged)
         return;
     /* The library may be in the middle of replacing an entry that is not committed. */
     const uint64_t committed = sim_check_backup_holds(t->check, backup->seq).index;
@@ -64,7 +64,7 @@ void sim_files_replace(const sim *t, sim_node *n, const sim_disk_backup *backup)
 void sim_files_judge_restore(sim *t, const sim_node *n, const sim_disk_backup *backup,
                              uint64_t restart)
 {
-    if (!t->violation.invariant && !n->files->failed_start &&
+    if (!t->violation.invariant && !t->is_unjudged && !n->files->failed_start &&
         n->view.last.index < backup->confirmed &&
         !sim_check_short_restore(t->check, restart, n->id, backup->seq, backup->confirmed))
         sim_violated(t, n->id, restart);

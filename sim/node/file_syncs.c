@@ -111,7 +111,7 @@ bool sim_files_finish_syncs(sim *t, sim_node *n, uint64_t cause)
     bool decides = n->view.commit > sim_check_committed(t->check);
     for (uint32_t i = 0; i < n->files->todo.n; i++)
         decides |= n->files->actions[i].kind == SIM_DO_DONE;
-    if (!decides)
+    if (!decides || t->is_unjudged)
         return true;
     if (last_returned(n)) {
         t->has_hurried_syncs = true;

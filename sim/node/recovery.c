@@ -11,6 +11,7 @@
 #include "sim/checker/library.h"
 #include "sim/checker/losses.h"
 #include "sim/membership.h"
+#include "sim/base/compare.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -107,10 +108,12 @@ static void judge_forcing(sim *t, const sim_node *n, const sim_disk *d, sim_set 
 /* A node may apply entries before they are durable, and its disk then has none or others. */
 static uint64_t applied_index(const sim *t, const sim_node *n, const sim_disk_backup *backup)
 {
+    const uint64_t applied = backup ? backup->disk.applied : n->disk.applied;
+    if (t->is_unjudged)
+        return sim_min(applied, sim_disk_last(backup ? &backup->disk : &n->disk));
     const sim_check_holding held = backup ? sim_check_backup_holds(t->check, backup->seq)
                                           : sim_check_node_holds(t->check, n->id, n->view.last);
     const uint64_t committed = held.discarded ? held.discarded : held.index;
-    const uint64_t applied = backup ? backup->disk.applied : n->disk.applied;
     return applied < committed ? applied : committed;
 }
 
@@ -300,17 +303,16 @@ void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64
     }
     if (t->violation.invariant)
         return;
-    if (failed->n == SIM_FAILED_OTHER_LOG && n->crash_seq &&
+    if (!t->is_unjudged && failed->n == SIM_FAILED_OTHER_LOG && n->crash_seq &&
         !sim_check_other_log(t->check, cause, n->id, n->crash_seq, n->view.last,
                              n->files ? n->files->wrong_index : 0,
                              sim_keep_engine_text(t, failed->text))) {
         sim_violated(t, n->id, cause);
-        return;
-    }
-    if (is_crash(t, failed) && !sim_check_library_stops(t->check, cause, n->id)) {
+    } else if (!t->is_unjudged && is_crash(t, failed) &&
+               !sim_check_library_stops(t->check, cause, n->id)) {
         sim_violated(t, n->id, cause);
         t->violation.last_words = sim_keep_engine_text(t, failed->text);
-        return;
     }
-    sim_node_keep_failure(t, n, failed, cause);
+    if (!t->violation.invariant) /* the library has stopped, even if the run is to go on */
+        sim_node_keep_failure(t, n, failed, cause);
 }

@@ -10,12 +10,15 @@
  * here reads a file, and only the page has a clock. */
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
+#include "sim/going_on.h"
 #include "tools/web/wasm_debugger.h"
 #include "tools/web/wasm_measures.h"
 #include "traces/export/page_parts.h"
 #include "traces/judge.h"
 #include "traces/out.h"
 
+#include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -37,6 +40,58 @@ static trace_sink start_answer(void)
 
 /* Whether the run has used up the time that the page gives it. */
 __attribute__((import_module("page"), import_name("is_late"))) bool page_is_late(void);
+
+/* WebAssembly has no longjmp(), but the page can catch a trap (see sim/going_on.h).  This calls
+ * page_move(), and is false if that has trapped with page_is_excused(). */
+__attribute__((import_module("page"), import_name("attempt"))) bool page_attempt(void);
+
+static struct attempt {
+    void (*move)(void *self);
+    void *self;
+    const bool *is_excused;
+    sim_assertion *failed;
+    bool has_failed;
+} *innermost;
+
+EXPORT(void, page_move, void)
+{
+    innermost->move(innermost->self);
+}
+
+EXPORT(bool, page_is_excused, void)
+{
+    return innermost->has_failed;
+}
+
+/* A trap leaves the stack pointer where it was.  The return from here restores it. */
+static bool catch_assertion(void (*move)(void *self), void *self, const bool *is_excused,
+                            sim_assertion *failed)
+{
+    struct attempt here = {move, self, is_excused, failed, false};
+    struct attempt *const outer = innermost;
+    innermost = &here;
+    const bool has_returned = page_attempt();
+    innermost = outer;
+    return has_returned;
+}
+
+/* In place of the C library's function. */
+void __assert_fail(const char *condition, const char *file, int line, const char *function)
+{
+    if (innermost && *innermost->is_excused) {
+        *innermost->failed = (sim_assertion){condition, file, (unsigned)line};
+        innermost->has_failed = true;
+    } else {
+        (void)fprintf(stderr, "Assertion failed: %s (%s: %s: %d)\n", condition, file, function,
+                      line);
+    }
+    abort();
+}
+
+__attribute__((constructor)) static void catch_assertions(void)
+{
+    sim_catch_assertions_with(catch_assertion);
+}
 
 /* Nobody can press ^C in a page: a run ends after so many events, or when it is late. */
 typedef struct limit {

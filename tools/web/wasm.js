@@ -22,7 +22,18 @@ async function openWavetank(module) {
     };
     let deadline = Infinity;
     let isLate = false;
-    const page = { is_late: () => (isLate ||= performance.now() > deadline) };
+    const page = {
+        is_late: () => (isLate ||= performance.now() > deadline),
+        attempt() {
+            try {
+                c.page_move();
+                return true;
+            } catch (trap) {
+                if (!c.page_is_excused()) throw trap;
+                return false;
+            }
+        },
+    };
     const c = (await WebAssembly.instantiate(module, { wasi_snapshot_preview1: system, page })).exports;
     memory = c.memory;
     c._initialize();

@@ -147,8 +147,11 @@ bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unkn
 {
     if (j->testimony)
         return testimony_hear(j->testimony, e, unknown, origin);
+    if (j->out->is_over)
+        return true;
     if (is_found_in_reports(j, e))
         return false;
+    j->out->is_over = e->kind == SIM_EVENT_VIOLATION && !trace_is_recording(j->t);
     const stored_append append = {j->t, e};
     if (e->kind == SIM_EVENT_APPEND)
         sim_check_read_configs(j->check, e->as.append.members_n ? read_members : NULL, &append);

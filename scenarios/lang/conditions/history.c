@@ -471,14 +471,16 @@ const scenario_command_info lang_history_conditions[] = {
     {.name = "violation",
      .forms = "violation \"INVARIANT\"",
      .summary = "This invariant was violated, as expected of a planted bug or a bad recovery.",
-     .text = "A violation fails a scenario immediately, unless the scenario "
-             "names that invariant in a later `expect violation`. In that case it ends "
-             "and passes as soon as the violation occurs, anywhere before that line. It fails "
-             "if another invariant is violated, or if it reaches the line without a "
-             "violation. The verdict names the invariant, and `run --verbose` tells how it came "
-             "about. The name may have _ instead of spaces.",
-     .example = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
-                "expect violation \"Election Safety\"\n",
+     .text = "A violation fails a scenario immediately, unless the scenario names that "
+             "invariant in a later `expect violation`. It fails if another invariant is "
+             "violated first, or if it reaches the line without a violation. If that line is the "
+             "last, the scenario ends and passes as soon as the violation occurs. If lines "
+             "follow it, every line runs, so that later lines can show and expect the harm. No "
+             "invariant is checked after the violation. If the engine or the simulator cannot "
+             "go on, the scenario fails. The verdict names the invariant, and `run --verbose` "
+             "tells how it came about. The name may have _ instead of spaces.",
+     .example = "cluster 3\nbug vote_twice\ncut n1 <-> n2\ntimeout n1\ntimeout n2\nsettle\n"
+                "expect violation \"Election Safety\"\nexpect n1 n2 leader term 1\n",
      .guesses = LANG_GUESSES(
          {"violated unsafe", "expect *violation* \"Election Safety\"", NULL}),
      .ops = &(const lang_ops){.available = has_violations,

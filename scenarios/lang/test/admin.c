@@ -85,9 +85,9 @@ static const row mistakes[] = {
     {"a violation without a name",
      "cluster 3\nexpect violation\n",
      "2:17+1 the name of an invariant is missing here | write, for instance: expect violation \"Election Safety\"\n"},
-    {"acts after a violation",
-     "cluster 3\nexpect violation \"Log Matching\"\ntimeout n1\nsettle\n",
-     "3:1+10 nothing is carried out after 'expect violation' | an expected violation ends the run: make it the last line\n"},
+    {"a second violation",
+     "cluster 3\nexpect violation \"Log Matching\"\ntimeout n1\nexpect violation application\n",
+     "4:1+28 a scenario can expect only one violation | no invariant is checked after the first violation; state the harm instead, as in: expect n1 n2 leader term 1\n"},
     {"members that are none",
      "cluster 3\nexpect n1 config n1 n9\nexpect n1 config n1 | n9\nexpect n1 learners\n"
      "expect n1 config leader\nexpect n1 snapshot 4\n",

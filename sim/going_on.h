@@ -1,0 +1,40 @@
+/* going_on.h - a run that goes on after its violation, so that the harm can be seen.
+ *
+ *     sim_go_on_after(t, "Election Safety");
+ *     sim_attempt(t, deliver_messages, self);
+ *     if (sim_failure(t) && sim_violation_passed(t))
+ *         puts("cannot go on after the violation");
+ *
+ * The violation gets its event, but sim_violation() stays NULL, and the cluster moves.  Every
+ * rule is left out from then on.  The checker no longer knows what is committed, so an outcome
+ * that only it could prove is unknown.
+ *
+ * The simulator and the built-in Raft assert what the invariants guarantee.  Once one of these
+ * is broken, a failed assertion is no bug.  It ends the run as a failure of the engine does. */
+#ifndef SIM_GOING_ON_H
+#define SIM_GOING_ON_H
+#include "sim/sim.h"
+
+/* A violation of this invariant does not stop the cluster.  Several may be named. */
+void sim_go_on_after(sim *t, const char *invariant);
+/* The violation after which the cluster has gone on, or NULL. */
+const sim_violation_info *sim_violation_passed(const sim *t);
+/* The line of the script at which that was; 0: none, or before the first. */
+uint32_t sim_violation_passed_line(const sim *t);
+
+/* Calls `move`, which may move the cluster.  False: an assertion has failed after the violation,
+ * so `move` has not returned, and the cluster has a sim_failure(). */
+bool sim_attempt(sim *t, void (*move)(void *self), void *self);
+
+typedef struct sim_assertion { /* its texts are static */
+    const char *condition, *file;
+    unsigned line;
+} sim_assertion;
+/* Only a program can take over assert(), so it may provide this function.  It calls `move`.  If
+ * an assertion fails in there while *is_excused, it sets *failed and returns false.  Without such
+ * a function, the process aborts. */
+typedef bool sim_assertion_catcher(void (*move)(void *self), void *self, const bool *is_excused,
+                                   sim_assertion *failed);
+void sim_catch_assertions_with(sim_assertion_catcher *catcher);
+
+#endif
