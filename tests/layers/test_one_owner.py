@@ -7,11 +7,17 @@ import pytest
 from circles import static_libraries, symbols_of, uses
 from harness import ROOT, check_none
 
-# Each pattern, and the only files of traces/ that may have it.
+# Each pattern, and the only files of traces/ and tools/ that may have it.
 OWNERS = {
     r'\btrace_own\([^;]*?"(?:prev|match|entries|last)"': {"traces/model/message_fields.c"},
     r"= \w+->as->command\.options\b": {"traces/model/option_history.c"},
-    r"\bsim_options_set\(": {"traces/model/option_history.c"},
+    # The second file sets the options of a new run, and reads no trace.
+    r"\bsim_options_set\(": {"traces/model/option_history.c", "tools/trials/trial.c"},
+    # A function that tells by an event whether it is a fault, or such a list of kinds.
+    r"\b\w*(?:is_fault|shows_fault|fault_role_of)\(const trace_event \*\w+\)\n"
+    r"|(?:== SIM_EVENT_|KIND\()PAUSE\b[^;]*(?:== SIM_EVENT_|KIND\()PARTITION\b": {
+        "traces/model/fault_events.c"
+    },
 }
 
 
@@ -37,7 +43,7 @@ def test_the_model_calls_no_other_folder_of_traces():
 
 @pytest.mark.parametrize("pattern", OWNERS)
 def test_one_file_reads_it(pattern):
-    paths = Path(ROOT, "traces").rglob("*.[ch]")
+    paths = [path for layer in ("traces", "tools") for path in Path(ROOT, layer).rglob("*.[ch]")]
     readers = {
         path.relative_to(ROOT).as_posix()
         for path in paths

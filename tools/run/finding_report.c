@@ -16,6 +16,7 @@
 #include "tools/search/search_worker.h"
 #include "traces/causes/dependencies.h"
 #include "traces/export/mermaid.h"
+#include "traces/model/fault_events.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/crash_output.h"
 #include "traces/text/library_text.h"
@@ -227,12 +228,6 @@ static void add_evidence(report *r)
                      "and term 2. `wavetank help notation` explains the other signs.\n\n");
 }
 
-static bool is_fault(const trace_event *e)
-{
-    return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_PAUSE ||
-           e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_PREEMPT;
-}
-
 /* Whether the section has a fact of the violation, or a loss, fault or breach that led to it.
  */
 static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t section)
@@ -244,7 +239,7 @@ static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t sect
         if (t->events[d->losses[i].seq - 1].section == section)
             return true;
     for (const trace_event *e = t->events; d->distance && e < t->events + t->events_n; e++)
-        if (e->section == section && is_fault(e) && trace_depends_on(d, e->seq))
+        if (e->section == section && trace_begins_fault(e) && trace_depends_on(d, e->seq))
             return true;
     for (uint32_t i = 0; i < d->marks_n; i++)
         if (d->marks[i].rule && t->events[d->marks[i].step - 1].section == section)
@@ -258,7 +253,7 @@ static bool has_named_fault(const trace *t, const trace_waiting *why, uint32_t s
     for (uint32_t i = 0; i < why->lines_n; i++)
         for (uint32_t k = 0; k < why->lines[i].events_n; k++) {
             const trace_event *e = &t->events[why->lines[i].events[k] - 1];
-            if ((e->kind == SIM_EVENT_DROP || is_fault(e)) && e->section == section)
+            if ((e->kind == SIM_EVENT_DROP || trace_begins_fault(e)) && e->section == section)
                 return true;
         }
     return false;

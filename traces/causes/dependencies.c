@@ -11,6 +11,7 @@
 #include "traces/causes/marks.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
+#include "traces/model/fault_events.h"
 #include "traces/model/request_steps.h"
 #include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
@@ -556,18 +557,6 @@ void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dep
         trace_dependencies_free(out);
 }
 
-static bool shows_fault(const trace_event *e)
-{
-    if (e->kind == SIM_EVENT_DISK)
-        return trace_disk_op(e) != SIM_DISK_OP_SUBMITTED &&
-               trace_disk_op(e) != SIM_DISK_OP_DURABLE &&
-               trace_disk_op(e) != SIM_DISK_OP_BACKUP;
-    return e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_CRASH ||
-           e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_PARTITION ||
-           e->kind == SIM_EVENT_HOLD || e->kind == SIM_EVENT_DROP ||
-           e->kind == SIM_EVENT_PREEMPT;
-}
-
 void trace_dependencies_add_obstacles(const trace *t, const trace_event *failure,
                                       trace_dependencies *d)
 {
@@ -578,7 +567,9 @@ void trace_dependencies_add_obstacles(const trace *t, const trace_event *failure
     for (const trace_waiting_line *line = why.lines; line < why.lines + why.lines_n; line++)
         for (uint32_t i = 0; i < line->events_n; i++) {
             const trace_event *e = &t->events[line->events[i] - 1];
-            if (!shows_fault(e))
+            const trace_fault_role role = trace_fault_role_of(e);
+            if (e->kind != SIM_EVENT_COMMAND && role != TRACE_BEGINS_FAULT &&
+                role != TRACE_SHOWS_FAULT)
                 continue;
             distance_lower(d, d->step[e->seq], 1);
             if (e->kind == SIM_EVENT_COMMAND && e < failure && e[1].cause == e->seq)
