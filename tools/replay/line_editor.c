@@ -58,8 +58,11 @@ static int read_character(EditLine *libedit, wchar_t *out)
         const int key = terminal_key();
         if (key == KEY_ESCAPE || key == KEY_CLOSED)
             return 0;
-        if (key == KEY_RESIZED)
+        if (key == KEY_RESIZED) { /* or it has been stopped, and the line is gone */
             el_resize(libedit);
+            terminal_begin_line();
+            el_set(libedit, EL_REFRESH);
+        }
         if (emacs_keys[key]) {
             *out = emacs_keys[key] & CONTROL;
             return 1;
