@@ -119,18 +119,18 @@ def test_why_an_expectation_failed_is_an_event(t):
              ("n1 n3 follower", "n1  candidate -> leader"),
              ("all log \"1@1\"", "n1  append 2@1"),
              ("leader n2", "n1  candidate -> leader"),
-             ("n2 role_changes 7", "the script")]
+             ("n2 role_changes 7", "no cause was found")]
     cases += [("leader", "n1  crash")]
     for expected, why in cases:
         gone = "  crash n1\n  crash n2\n" if expected == "leader" else ""
         trace = traced(t, SCENARIO + gone + f"  expect {expected}\n")
         r = t.wavetank("replay", "--step", trace, stdin="f\n").expect(0)
-        reason = re.findall(r"^  caused by (.*)", r.out, re.M)[-1]
+        reason = re.findall(r"^  ((?:caused by|no cause).*)", r.out, re.M)[-1]
         check(why in reason, f"{expected}: {reason}")
         report = t.wavetank("run", "--verbose", "scenarios").expect(1).out
         told = report.partition("How it came to this")[2]
         words = why.split("  ")[-1].replace("term 0 -> 1", "in term 1")
-        check(words in told or (not told and why == "the script"), (reason, told))
+        check(words in told or (not told and why == "no cause was found"), (reason, told))
 
 
 def test_the_report_tells_why_what_was_awaited_never_came(t):
@@ -158,7 +158,7 @@ def test_what_failed_is_told_where_it_failed(t):
 def test_a_recorded_message_came_from_its_sender(t):
     recording = os.path.join(ROOT, "docs", "examples", "recording.trace.jsonl")
     r = t.wavetank("replay", "--step", recording, stdin="/deliver\nc\nc\n").expect(
-        0, out=["caused by what was not recorded", "its cause was not recorded"])
+        0, out=["its cause was not recorded", "its cause was not recorded"])
     check(re.search(r"  deliver #(\d+) .*\n  caused by E\d+ .*  send #\1 ", r.out), r.out)
 
 

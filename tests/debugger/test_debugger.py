@@ -389,7 +389,7 @@ def test_a_narrow_screen_wraps_the_event_and_marks_what_it_cuts(t):
         trace = traced(t, f'cluster a b {name}\nelect a\nisolate {name}\npropose a "add 1"\n')
         shown = frame(t, 80, "/drop\r", trace)
         drops = re.findall(rf"drop #\d+ [^#]* {name}: cut", " ".join(shown.split()))
-        assert len(drops) == 1 and ("…" in shown) == (name != "c"), shown
+        assert len(drops) == 1 and bool(re.search(r"(?m)\S…|…\s*$", shown)) == (name != "c"), shown
 
 
 def test_a_narrow_screen_shows_views_of_the_members_that_differ(t):

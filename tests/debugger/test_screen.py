@@ -1,6 +1,7 @@
 """What the debugger's screen shows, and what the mouse and the terminal do to it."""
 
 import fcntl
+import itertools
 import os
 import re
 import shutil
@@ -95,7 +96,7 @@ def test_the_faults_are_marked_in_the_script_and_stay_in_the_diagram(t, size):
         r"• +4 isolate n3",
         r"• +5 crash n2",
         r"> +7 await",
-        r"• E\d+ .*═ cut n3 \| n1 n2",
+        r"• E\d+ .*═ (… )?cut n3 \| n1 n2",
         r"• E\d+ .* n2: crash",
         r"●─+×.* lost: ",
     ):
@@ -107,7 +108,8 @@ def test_the_faults_are_marked_in_the_script_and_stay_in_the_diagram(t, size):
 def test_the_facts_of_a_violation_are_marked(t, size):
     needs_bugs(t)
     frame = shown(t, FORGOTTEN_VOTE, size)
-    assert re.search(r"1 E\d+ .*●─+>.*RequestVote", frame), frame
+    assert re.search(r"1!E\d+ .*●─+>.*RequestVote", frame), frame
+    assert "! n3 grants its vote to n1 in term 1, and its disk" in frame
     assert re.search(r"2 E\d+ .*●─+>.*RequestVote", frame), frame
 
 
@@ -147,7 +149,7 @@ def test_the_crashes_after_a_cited_fault_stay_in_view(t):
 
 def test_a_gap_without_a_band_has_a_sign(t):
     frame = shown(t, SITES)
-    assert re.search(r"cut east ↔ west\n> E\d+ .* … FAILED", frame), frame
+    assert re.search(r"lost.*\n> E\d+ .* … FAILED", frame), frame
 
 
 def test_a_lost_broadcast_is_drawn_whole(t):
@@ -155,6 +157,61 @@ def test_a_lost_broadcast_is_drawn_whole(t):
     for size in SIZES:
         lost = re.findall(r"●.*AppendEntries T1 \+2@1 lost", shown(t, text, size))
         assert lost and all(row.count("×") == 4 for row in lost), lost
+
+
+SNAPSHOT_LOOP = """cluster 3; bug probe_stuck; elect n1; isolate n3; propose n1 "add 1"; settle
+snapshot n1; heal; advance 100ms; propose n1 "add 1"; advance 1s; expect logs equal
+""".replace("; ", "\n")
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_a_message_that_the_reason_cites_is_drawn_with_its_request(t, size):
+    needs_bugs(t)
+    frame = shown(t, SNAPSHOT_LOOP, size)
+    cited = int(re.search(r"InstallSnapshotReply,\s.*?event\s.*?(\d+)", frame, re.S)[1])
+    assert re.search(rf"E{cited - 1} .*●─+>.*InstallSnapshot", frame)
+    assert re.search(r"<╌+● +(… )?has \d+ bytes, done", frame), frame
+    assert event_of(shown(t, SNAPSHOT_LOOP, size, "c")) == cited
+
+
+def test_a_line_of_the_script_has_no_cause(t):
+    path = t.write("a.scenario", STUCK)
+    out = t.wavetank("replay", "--step", path, stdin="f\n" + "c\n" * 8).expect(0).out
+    assert re.search(r"> crash n2\n  another fault that the reason names: .* > isolate n3", out)
+    assert "> isolate n3\n  this is a line of the script\n" in out, out
+
+
+def test_a_failure_without_a_cause_says_so(t):
+    frame = shown(t, "cluster 3\nexpect n1 term 1\n", SIZES[0], "c")
+    assert frame.endswith("no cause was found\n"), frame
+
+
+def test_a_band_has_the_marks_of_its_events(t):
+    path = t.write("a.scenario", OUTAGE)
+    marked = re.findall(r"•.E(\d+) ", last_frame(t, SIZES[2], "", path))
+    at_start = last_frame(t, SIZES[1], "<", path)
+    rows = re.findall(r"([ >•]).E(\d+) ", at_start)
+    for (mark, first), (_, end) in itertools.pairwise(rows):
+        assert mark == "•" or not any(int(first) < int(seq) < int(end) for seq in marked), at_start
+    assert re.search(r"• E\d+ .*~~~", at_start), at_start
+
+
+def test_the_help_begins_with_the_signs_and_eight_keys(t):
+    page = "\n".join(frames(t, SIZES[0], "hx", t.write("a.scenario", STUCK))[1])
+    assert page.startswith("Signs\n")
+    keys = re.search(r"\nKeys\n(.*)\nMore keys", page, re.S)[1]
+    assert [line.split()[0] for line in keys.splitlines()] == list("npjkfc/q")
+
+
+def test_the_strip_names_the_leader_of_the_highest_term(t):
+    frame = shown(t, "cluster 3\nelect n1\nisolate n1\nelect n2\nadvance 300ms\n", (100, 40), ">")
+    assert re.search(r"n1 leads T1.*n2 leads T2", frame), frame
+
+
+def test_a_paused_leader_is_drawn_as_paused(t):
+    path = t.write("a.scenario", "cluster 3\nelect n1\npause n1\nelect n2\n")
+    for text in t.wavetank("run", "--text", path).out, last_frame(t, SIZES[1], ">", path):
+        assert re.search(r"┊ .*n2: candidate", text), text
 
 
 def test_sites_and_clients_have_their_rows(t):
@@ -325,6 +382,19 @@ def test_a_stopped_debugger_leaves_the_mouse_off(t):
     os.waitpid(screen.pid, os.WUNTRACED)
     os.kill(screen.pid, signal.SIGCONT)
     screen.wait_for(MOUSE_ON)
+    screen.press("q", MOUSE_OFF)
+    assert screen.end()[0] == 0
+
+
+def test_a_typed_line_is_drawn_again_after_a_stop(t):
+    screen = Screen(t, 24, 80, "replay", "--step", t.write("a.scenario", STUCK))
+    screen.wait_for("q quit")
+    screen.press(":until n1", "until n1")
+    os.kill(screen.pid, signal.SIGTSTP)
+    os.waitpid(screen.pid, os.WUNTRACED)
+    os.kill(screen.pid, signal.SIGCONT)
+    assert "Why it waits" in screen.wait_for(":until n1")
+    screen.press(" leader\r", "q quit")
     screen.press("q", MOUSE_OFF)
     assert screen.end()[0] == 0
 

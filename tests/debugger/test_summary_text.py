@@ -130,7 +130,7 @@ def test_two_keys_walk_a_long_run_by_its_rows(t):
     events = [seq for seq, _ in rows(printed(t, trace))]
     assert len(events) <= 15 and events[-1] > 3000
     r = step(t, trace, *"j" * (len(events) + 1), *"k" * len(events))
-    r.expect(0, out=["there is no next row", "there is no previous row", ": the network heals"])
+    r.expect(0, out=["the summary ends here", "the summary begins here", ": the network heals"])
     assert places(r) == [1, *events, *reversed(events), events[0]]
     assert places(step(t, trace, f"g {events[2] + 1}", "k"))[-1] == events[2]
 
@@ -148,7 +148,7 @@ def test_the_debugger_lists_the_same_rows_and_marks_the_current_one(t):
 def test_a_small_screen_has_the_row_and_the_logs_of_five_nodes(t):
     shown = " ".join(frame(t, 80, "j" * 7, traced(t, SPLIT)).split())
     assert (shown.count("1@1 2@1 (3@1)"), shown.count("1@1 2@1 3@2 4@2")) == (2, 3)
-    assert re.search(r"row 7 of \d+: the network heals", shown)
+    assert re.search(r"summary 7 of \d+: the network heals", shown)
 
 
 def test_a_golden_summary_ignores_trailing_blanks_and_counts_the_lines_of_its_file(t):

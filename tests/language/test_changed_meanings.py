@@ -22,7 +22,7 @@ def test_a_hint_keeps_the_meaning_or_says_how_it_differs(t, line, hint):
 @pytest.mark.parametrize("line", [
     "expect no n2 n3 leader", "expect no followers leader", "assert ! n2 n3 leader",
     "expect any of n2 n3 leader", "await one of n2 n3 leader within 1s", "expect n2/n3 leader",
-    "expect n2 n3 never leader", "settle until any of n2 n3 crashed", "expect no east crashed",
+    "expect n2 n3 never leader", "settle until any of n2 n3 leader", "expect no east crashed",
 ])  # fmt: skip
 def test_no_line_is_offered_that_means_other_nodes_of_a_list(t, line):
     t.scenario("x.scenario", f"cluster 3\nsite east n2 n3\n{line}\n")

@@ -198,8 +198,8 @@ static const struct key {
 } keys[] = {
     {{'n', ' ', KEY_RIGHT, KEY_DOWN, '\r'}, "n  space  →", "next event", .by = 1},
     {{'p', KEY_LEFT, KEY_UP, 127, 'b'}, "p  ←", "previous event", .by = -1},
-    {{'j', ']'}, "j  ]", "next row of the summary", .act = next_row},
-    {{'k', '['}, "k  [", "previous row of the summary", .act = previous_row},
+    {{'j', ']'}, "j  ]", "next line of the summary", .act = next_row},
+    {{'k', '['}, "k  [", "previous line of the summary", .act = previous_row},
     {{'N'}, "N", "next message or section", .by = 1, .wanted = is_message_or_section},
     {{'P'}, "P", "previous message or section", .by = -1, .wanted = is_message_or_section},
     {{'s'}, "s", "next section", .by = 1, .wanted = is_section},
@@ -260,21 +260,30 @@ static void press(debugger *s, const struct key *k, const char *argument)
         debugger_show_displays(s);
 }
 
+static void list_keys(bool are_main, sim_text *out)
+{
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        if ((strchr("npjkfc/q", keys[i].keys[0]) && keys[i].keys[0] <= '~') != are_main)
+            continue;
+        sim_text_format(out, "  %s", keys[i].shown);
+        sim_text_pad(out, 16);
+        sim_text_format(out, "%s\n", keys[i].what);
+    }
+}
+
 static void show_help(debugger *s, const char *a)
 {
     (void)a;
     sim_text *out = &s->answer;
     s->help = s->only_answers = true;
-    sim_text_put(out, "Keys\n");
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
-        sim_text_format(out, "  %s", keys[i].shown);
-        sim_text_pad(out, 16);
-        sim_text_format(out, "%s\n", keys[i].what);
-    }
+    sim_text_put(out, "Signs\n" SCREEN_LEGEND "Keys\n");
+    list_keys(true, out);
+    sim_text_put(out, "More keys\n");
+    list_keys(false, out);
     sim_text_put(out, "Commands (: opens the command line)\n");
     debugger_list_commands(out);
     sim_text_put(out, "Mouse\n  The wheel moves by a row.  A click goes to a row, a line or a time.\n"
-                      "  Hold Shift to select text.\nSigns\n" SCREEN_LEGEND);
+                      "  Hold Shift to select text.\n");
 }
 
 static void clear_answer(debugger *s)

@@ -439,7 +439,7 @@ static const struct command {
     {"display", "[WHAT]", "the same after each move", command_display,
      TAKES_CONDITION | TAKES_DETAIL, ""},
     {"undisplay", "[N]", "remove one display, or all", command_undisplay, 0, ""},
-    {"summary", "", "list the rows of the summary, and mark the current one",
+    {"summary", "", "list the lines of the summary, and mark the current one",
      debugger_list_rows, 0, ""},
     {"frame", "", "show the current event", command_frame, 0, "f when"},
     {"list", "[LINE]", "show the scenario, with the effect of each line", command_list, 0, "l"},

@@ -68,8 +68,7 @@ const char *debugger_go_to_cause(debugger *d)
     const char *words;
     const uint64_t seq = debugger_cause(d->outages, d->seq, &words);
     if (!seq)
-        return trace_is_recording(d->trace) ? "its cause was not recorded"
-                                            : "its cause is the script itself";
+        return words;
     d->seq = seq;
     return NULL;
 }

@@ -1,7 +1,9 @@
 /* debugger_outages.c - see debugger_outages.h. */
 #include "tools/replay/debugger_outages.h"
+#include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
+#include "traces/model/fault_events.h"
 #include "traces/model/outages.h"
 #include "traces/reason.h"
 #include "traces/text/notation.h"
@@ -15,7 +17,24 @@ struct debugger_outages {
     uint64_t
         start; /* the failure, the answer or the beginning of an outage that was last visited */
     trace_trail trail;
+    bool is_only_cited; /* the trail has events that a reason mentions, and no causes */
 };
+
+/* For a reason without a fault: the events that it shows by number, the latest first.  Without
+ * these, and without a cause of the failure itself, the latest event that it rests on. */
+static trace_trail cited_events(const trace *t, const trace_event *e, const trace_waiting *why)
+{
+    trace_trail trail = {0};
+    uint64_t latest = 0;
+    for (const trace_waiting_line *x = why->lines + why->lines_n; x-- > why->lines;) {
+        for (uint32_t i = x->numbered_n; i-- && trail.n < TRACE_TRAIL_MAX;)
+            if (x->numbered[i] && x->numbered[i] < (trail.n ? trail.at[trail.n - 1] : e->seq))
+                trail.at[trail.n++] = x->numbered[i];
+        for (uint32_t i = 0; i < x->events_n; i++)
+            latest = x->events[i] < e->seq && x->events[i] > latest ? x->events[i] : latest;
+    }
+    return trail.n || !latest || trace_reason(t, e) ? trail : (trace_trail){{latest}, 1};
+}
 
 static void visit(debugger_outages *d, uint64_t seq)
 {
@@ -36,7 +55,11 @@ static void visit(debugger_outages *d, uint64_t seq)
     if (!trail.n || (!has_several && of_request.n && of_request.n <= TRACE_TRAIL_STOPS &&
                      of_request.at[of_request.n - 1] == trail.at[trail.n - 1] && !of_bound.n))
         trail = of_request;
+    const bool is_only_cited = !trail.n && has_reason;
+    if (is_only_cited)
+        trail = cited_events(d->t, e, &why);
     if (trail.n) {
+        d->is_only_cited = is_only_cited;
         d->trail = trail;
         d->start = seq;
     }
@@ -98,6 +121,15 @@ static uint64_t first_of_series(const trace *t, const trace_event *e)
     return first < e ? first->seq : trace_reason(t, e);
 }
 
+static const char *why_no_cause(const trace *t, const trace_event *e)
+{
+    if (trace_is_recording(t))
+        return "its cause was not recorded";
+    const bool is_line = e->kind == SIM_EVENT_SECTION ||
+                         (line_event_opens_step(e) && e->kind != SIM_EVENT_EXPECT);
+    return is_line ? "this is a line of the script" : "no cause was found";
+}
+
 uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
 {
     const trace_event *e = &d->t->events[seq - 1];
@@ -107,6 +139,7 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
     if (outage) {
         trace_waiting why;
         trace_why_outage(d->t, outage, &why);
+        d->is_only_cited = false;
         d->trail = why.trail;
         d->start = seq;
     }
@@ -118,7 +151,18 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
     /* An event on the way to a fault need not be a cause of this one. */
     const bool is_detour = (next != own && !trace_is_failure(e)) ||
                            (e->kind == SIM_EVENT_TIMER && next != e->cause);
-    *words = is_detour ? "traced back to" : "caused by";
+    const bool is_scripted = e->kind == SIM_EVENT_COMMAND && seq != d->start;
+    const bool is_cited =
+        next != own && (is_scripted || d->is_only_cited) && is_on_trail(d, next);
+    const bool is_other_fault = next && next != own && !d->is_only_cited &&
+                                d->t->events[next - 1].kind == SIM_EVENT_COMMAND &&
+                                d->t->events[next - 1].line != e->line &&
+                                (is_scripted || trace_begins_fault(e));
+    *words = !next            ? why_no_cause(d->t, e)
+             : is_other_fault ? "another fault that the reason names:"
+             : is_cited       ? "the reason cites"
+             : is_detour      ? "traced back to"
+                              : "caused by";
     return next;
 }
 

@@ -13,8 +13,8 @@ typedef struct debugger_outages debugger_outages;
 debugger_outages *debugger_outages_new(const trace *t);
 void debugger_outages_free(debugger_outages *d); /* NULL is fine */
 
-/* Where `c` leads from this event, or 0.  *words: "caused by", or "traced back to" if that
- * event is not the direct cause of this one. */
+/* Where `c` leads from this event, or 0.  *words go before that event: "caused by", or
+ * others if it is not the direct cause of this one.  With 0, they say why there is none. */
 uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words);
 /* "  votes received at E51 and E66", for a victory or a commit.  False: it has no such causes.
  */

@@ -45,20 +45,20 @@ static bool go_to_row(debugger *d, size_t row)
 
 const char *debugger_go_to_next_row(debugger *d)
 {
-    return go_to_row(d, current_row(d) + 1) ? NULL : "there is no next row";
+    return go_to_row(d, current_row(d) + 1) ? NULL : "the summary ends here";
 }
 
 const char *debugger_go_to_previous_row(debugger *d)
 {
     const size_t row = current_row(d);
-    return go_to_row(d, row - (seq_of(d, row) == d->seq)) ? NULL : "there is no previous row";
+    return go_to_row(d, row - (seq_of(d, row) == d->seq)) ? NULL : "the summary begins here";
 }
 
 void debugger_put_row(debugger *d, sim_text *out)
 {
     const size_t row = current_row(d);
     if (row)
-        sim_text_format(out, "%srow %zu of %zu:%s %s\n", d->colour ? "\033[2m" : "", row,
+        sim_text_format(out, "%ssummary %zu of %zu:%s %s\n", d->colour ? "\033[2m" : "", row,
                         d->summary.n, d->colour ? "\033[0m" : "", d->summary.at[row - 1].text);
 }
 

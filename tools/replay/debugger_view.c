@@ -157,12 +157,8 @@ static void add_cause(const debugger *s, sim_text *out)
     const char *words;
     const uint64_t seq = debugger_cause(s->outages, s->seq, &words);
     debugger_put_outages(s->outages, s->seq, out);
-    sim_text_format(out, "%s  %s%s ", dim(s), words, plain(s));
-    if (seq == 0)
-        sim_text_format(out, "%s%s%s\n", dim(s),
-                        trace_is_recording(s->trace) ? "what was not recorded" : "the script",
-                        plain(s));
-    else
+    sim_text_format(out, "%s  %s%s%s", dim(s), words, plain(s), seq ? " " : "\n");
+    if (seq)
         add_event(s, seq, out);
     if (debugger_put_quorum(current(s), out))
         sim_text_char(out, '\n');

@@ -15,16 +15,17 @@ enum {
 
 typedef struct failure_view { /* all zero for a run without a failure */
     uint64_t seq;
-    bool has_failed;     /* false for a run that is only stuck, or a recording that ends */
-    const char *heading; /* "Why it waits"; NULL if there is nothing to add to the event */
-    sim_text reason;     /* lines */
-    uint8_t *marks;      /* FAILURE_ bits by seq, or NULL */
+    bool has_failed;      /* false for a run that is only stuck, or a recording that ends */
+    const char *heading;  /* "Why it waits"; NULL if there is nothing to add to the event */
+    sim_text reason;      /* lines */
+    size_t essential_len; /* its lines up to the last one with "!", which are never cut */
+    uint8_t *marks;       /* FAILURE_ bits by seq, or NULL */
     uint64_t pins[FAILURE_PINS_MAX];   /* the most important one first */
     uint32_t lines[FAILURE_LINES_MAX]; /* of the script, which the reason cites */
     uint32_t pins_n, lines_n;
 } failure_view;
 
-void failure_view_find(const trace *t, debugger_outages *outages, failure_view *out);
+void failure_view_find(const trace_model *m, debugger_outages *outages, failure_view *out);
 void failure_view_free(failure_view *view);
 bool failure_view_cites(const failure_view *view, uint32_t line);
 

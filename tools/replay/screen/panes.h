@@ -23,6 +23,9 @@ static inline const trace_event *view_event(const view *v)
 
 /* diagram_pane.c */
 pane diagram_pane(view *v, int width, int lines);
+/* For its names and the current row, and beside a reason also for the evidence and the faults.
+ */
+int diagram_essential_lines(const view *v);
 /* "235ms", "9.551s", or the time of day in a log. */
 const char *diagram_clock(view *v, const trace_event *e);
 
@@ -43,7 +46,8 @@ pane strip_of_nodes(view *v, int width, const sim_id *ids, int n);
 pane strip_of_leaders(view *v, int width);
 
 /* text_panes.c */
-/* The reason of the failure, or else all about the current event. */
+/* The reason of the failure, or else all about the current event.  It takes more lines if the
+ * sentence with "!" needs them. */
 pane story_pane(view *v, int width, int lines);
 /* With one line, it has no heading of its own.  An empty queue has no pane. */
 pane queue_pane(view *v, int width, int lines);

@@ -5,7 +5,8 @@
  *     from 170            a third column has the reason, the queue and the events
  *
  * The diagram gets the lines that the others leave.  If those are few, the strip goes first,
- * and then the script's context. */
+ * and then the script's context.  The evidence of a failure and its faults also take the lines
+ * of the queue, the clients and most nodes. */
 #include "tools/replay/screen/screen.h"
 
 #include "sim/base/memory.h"
@@ -59,7 +60,7 @@ static void read_trace(screen *s)
     debugger *d = s->v.d;
     forget_trace(s);
     s->switches = d->switches;
-    failure_view_find(d->trace, d->outages, &s->failure);
+    failure_view_find(d->model, d->outages, &s->failure);
     run_index_make(&s->index, d->model, &s->failure);
     s->v.teller = row_teller_new(&s->index, d->model, debugger_clients(d));
     debugger_find_rows(d);
@@ -117,22 +118,22 @@ static void add_title(view *v, pane *out)
 
 static void add_footer(view *v, pane *out)
 {
-    enum { FOOTER_COLUMNS = 79 };
+    enum { FOOTER_COLUMNS = 74, WHOLE_FOOTER_COLUMNS = 82 };
     const debugger *d = v->d;
     if (d->message.len)
         pane_add(out, 0, INK_BOLD, d->message.at);
     else if (out->width < FOOTER_COLUMNS)
         pane_add(out, 0, INK_DIM, "h help  q quit");
     else
-        pane_add(
-            out, 0, INK_DIM,
-            frame_format(&v->f,
-                         "n next  p back  j k rows  %s  c cause  / find  : command  h help  "
-                         "q quit%s",
-                         debugger_has_failure(d->trace) ? "f failure" : "e expect",
-                         d->trace->complete || trace_is_recording(d->trace)
-                             ? ""
-                             : "  (the run was cut short)"));
+        pane_add(out, 0, INK_DIM,
+                 frame_format(
+                     &v->f,
+                     "n next  p back  j k summary  %s  c cause  %s: command  h help  q quit%s",
+                     debugger_has_failure(d->trace) ? "f failure" : "e expect",
+                     out->width < WHOLE_FOOTER_COLUMNS ? "" : "/ find  ",
+                     d->trace->complete || trace_is_recording(d->trace)
+                         ? ""
+                         : "  (the run was cut short)"));
 }
 
 /* ---- the layouts; each fills at most so many lines ---- */
@@ -162,29 +163,36 @@ static void lay_out_tiny(view *v, room r, pane *out)
 
 static void lay_out_narrow(view *v, room r, pane *out)
 {
-    enum { SCRIPT_USUAL = 3, SCRIPT_MAX = 5, EVENT_LINES = 4 };
+    enum { SCRIPT_USUAL = 3, SCRIPT_MAX = 5, EVENT_LINES = 4, TABLE_MIN = 4 };
     const int cited = v->shows_reason ? (int)v->failure->lines_n : 0;
     const pane story =
         told(v, r, v->shows_reason ? r.lines / 3 : most(EVENT_LINES, r.lines / 5));
-    pane queue = queue_pane(v, r.width, 1);
-    const pane clients = clients_pane(v, r.width, r.lines / 8);
-    int left = r.lines - story.n - queue.n - clients.n;
+    const int diagram_least = most(DIAGRAM_MIN, diagram_essential_lines(v) + 1);
     const int script_least = least(1 + cited, SCRIPT_USUAL);
-    const int spare = left - DIAGRAM_MIN - script_least;
-    nodes_table table = nodes_pane(v, r.width, most(least(spare, r.lines / 2), 4));
-    if (table.left_out && v->shows_reason) { /* nothing will be delivered any more */
-        table = nodes_pane(v, r.width, most(least(spare + queue.n + 1, r.lines / 2), 4));
-        left += queue.n;
-        queue = pane_new(&v->f, r.width);
+    pane queue = queue_pane(v, r.width, 1);
+    pane clients = clients_pane(v, r.width, r.lines / 8);
+    int spare = r.lines - story.n - diagram_least - script_least;
+    if (diagram_least > DIAGRAM_MIN && spare - clients.n < TABLE_MIN)
+        clients = pane_new(&v->f, r.width);
+    spare -= clients.n;
+    nodes_table table =
+        nodes_pane(v, r.width, most(least(spare - queue.n, r.lines / 2), TABLE_MIN));
+    if (v->shows_reason && (table.left_out || spare - queue.n < TABLE_MIN)) {
+        table = nodes_pane(v, r.width, most(least(spare + 1, r.lines / 2), TABLE_MIN));
+        queue = pane_new(&v->f, r.width); /* nothing will be delivered any more */
     }
-    left -= table.nodes.n;
+    int left = r.lines - story.n - queue.n - clients.n - table.nodes.n;
     const int script_wanted = most(least(1 + cited, SCRIPT_MAX), most(SCRIPT_USUAL, left / 6));
-    const pane script = script_pane(
-        v, r.width,
-        most(least(script_wanted, left - DIAGRAM_MIN), least(script_least, left - 2)), false);
+    const int script_fitting =
+        diagram_least > DIAGRAM_MIN ? left - diagram_least + 1 : left - 2;
+    const pane script = script_pane(v, r.width,
+                                    most(least(script_wanted, left - diagram_least),
+                                         most(least(script_least, script_fitting), 1)),
+                                    false);
     left -= script.n;
-    const pane strip = left - 2 >= DIAGRAM_BESIDE_STRIP ? strip_of_leaders(v, r.width)
-                                                        : pane_new(&v->f, r.width);
+    const pane strip = left - 2 >= most(DIAGRAM_BESIDE_STRIP, diagram_least)
+                           ? strip_of_leaders(v, r.width)
+                           : pane_new(&v->f, r.width);
     pane diagram = diagram_pane(v, r.width, left - strip.n);
     pane_fill(&diagram, left - strip.n);
     const pane order[] = {script, diagram, queue, table.nodes, clients, story, strip};

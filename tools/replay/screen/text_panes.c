@@ -11,6 +11,7 @@
 #include "traces/text/notation.h"
 
 enum { LINE_ROWS = 3, LIBRARY_ROWS = 4 };
+enum { REASON_LINES_MIN = 6 }; /* with fewer, the screen is too small to give it more */
 
 /* What a node has last heard takes a pass over its term.  In a longer run, only :print has it.
  */
@@ -95,7 +96,12 @@ pane story_pane(view *v, int width, int lines)
     if (v->shows_reason && v->failure->heading) {
         sim_text output = {0};
         pane_add_heading(&out, INK_ALARM, v->failure->heading, "");
-        pane_add_wrapped(&out, "", v->failure->reason.at, 0);
+        const char *reason = trace_or_empty(v->failure->reason.at);
+        const size_t len = v->failure->essential_len;
+        pane_add_wrapped(&out, "", sim_arena_text(&v->f.arena, reason, len), 0);
+        if (len && lines >= REASON_LINES_MIN && lines <= out.n)
+            lines = out.n + 1;
+        pane_add_wrapped(&out, "", reason + len, 0);
         trace_library_lines(view_event(v), "  ", LIBRARY_ROWS, &output);
         add_text(&out, "", &output);
         pane_shorten(&out, lines, "; :why shows all");
