@@ -121,6 +121,16 @@ static uint64_t first_of_series(const trace *t, const trace_event *e)
     return first < e ? first->seq : trace_reason(t, e);
 }
 
+/* A command, or the fault or repair that a command is. */
+static bool is_from_script(const trace *t, const trace_event *e)
+{
+    const trace_event *cause = trace_event_numbered(t, e->cause);
+    const trace_fault_role role = trace_fault_role_of(e);
+    return e->kind == SIM_EVENT_COMMAND ||
+           (cause && cause->kind == SIM_EVENT_COMMAND &&
+            (role == TRACE_BEGINS_FAULT || role == TRACE_ENDS_FAULT));
+}
+
 static const char *why_no_cause(const trace *t, const trace_event *e)
 {
     if (trace_is_recording(t))
@@ -151,13 +161,12 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
     /* An event on the way to a fault need not be a cause of this one. */
     const bool is_detour = (next != own && !trace_is_failure(e)) ||
                            (e->kind == SIM_EVENT_TIMER && next != e->cause);
-    const bool is_scripted = e->kind == SIM_EVENT_COMMAND && seq != d->start;
+    const bool is_scripted = seq != d->start && is_from_script(d->t, e);
     const bool is_cited =
         next != own && (is_scripted || d->is_only_cited) && is_on_trail(d, next);
     const bool is_other_fault = next && next != own && !d->is_only_cited &&
                                 d->t->events[next - 1].kind == SIM_EVENT_COMMAND &&
-                                d->t->events[next - 1].line != e->line &&
-                                (is_scripted || trace_begins_fault(e));
+                                d->t->events[next - 1].line != e->line && is_scripted;
     *words = !next            ? why_no_cause(d->t, e)
              : is_other_fault ? "another fault that the reason names:"
              : is_cited       ? "the reason cites"
