@@ -193,7 +193,7 @@ def test_a_command_whose_message_is_lost_leads_to_the_line_that_lost_it(t):
     )
     seq = re.search(r"--at (\d+)", result.out)[1]
     steps = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", "--at", seq, stdin="c\nc\nq\n")
-    assert re.search(r"traced back to E\d+ .* partition n1 \| n2 n3", steps.out), steps.story()
+    assert re.search(r"the reason cites E\d+ .* partition n1 \| n2 n3", steps.out), steps.story()
 
 
 @pytest.mark.slow

@@ -165,6 +165,7 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
     const bool is_cited =
         next != own && (is_scripted || d->is_only_cited) && is_on_trail(d, next);
     const bool is_other_fault = next && next != own && !d->is_only_cited &&
+                                trace_fault_role_of(e) != TRACE_ENDS_FAULT &&
                                 d->t->events[next - 1].kind == SIM_EVENT_COMMAND &&
                                 d->t->events[next - 1].line != e->line && is_scripted;
     *words = !next            ? why_no_cause(d->t, e)
