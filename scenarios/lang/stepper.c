@@ -54,6 +54,14 @@ bool scenario_asks_measures(const scenario *s)
     return s->asks_measures;
 }
 
+bool scenario_goes_on(const scenario *s)
+{
+    for (size_t i = 0; i + 1 < s->steps_n; i++)
+        if (s->steps[i].args->ends)
+            return true;
+    return false;
+}
+
 size_t scenario_steps_n(const scenario *s)
 {
     return s->steps_n;

@@ -45,6 +45,7 @@ bool scenario_names_section(const scenario *s, uint32_t section);
 bool scenario_counts_events(const scenario *s);
 bool scenario_asks_measures(const scenario *s);
 
+bool scenario_goes_on(const scenario *s); /* steps follow its `expect violation` */
 size_t scenario_steps_n(const scenario *s);
 scenario_step scenario_step_at(const scenario *s, size_t index);
 /* Whether a line of the source spells the step as its `text` does. */

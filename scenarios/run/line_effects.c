@@ -4,6 +4,7 @@
  * events are matched with the scenario's steps, which know both. */
 #include "scenarios/run/line_effects.h"
 #include "scenarios/lang/outline.h"
+#include "scenarios/lang/stepper.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
@@ -44,7 +45,7 @@ static bool is_first_event(const scenario_step_cursor *step, const trace_event *
 typedef struct step_match {
     scenario_step_cursor step;
     uint64_t seq; /* the step's first event */
-    bool violated;
+    bool violated; /* and that has ended the run */
 } step_match;
 
 /* Moves to the next step that has run.  False: there is none. */
@@ -54,7 +55,7 @@ static bool match_next_step(const trace *t, const scenario *s, step_match *m)
         return false;
     while (m->seq < t->events_n) {
         const trace_event *e = &t->events[m->seq++];
-        m->violated |= e->kind == SIM_EVENT_VIOLATION;
+        m->violated |= e->kind == SIM_EVENT_VIOLATION && !scenario_goes_on(s);
         if (!line_event_opens_step(e) ||
             trace_verb(e) == SIM_VERB_OPTION) /* set-up is no step */
             continue;

@@ -2,6 +2,7 @@
 #include "scenarios/search/crash_cause.h"
 #include "sim/base/stack_trace.h"
 #include "sim/failure.h"
+#include "sim/going_on.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -124,8 +125,10 @@ void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *
         return;
     }
     verdict->hung = sim_engine_hung(cluster);
-    search_begin_verdict(verdict, VERDICT_CRASH,
-                         verdict->hung ? "engine hang" : "engine failure", "");
+    const char *kind = sim_violation_passed(cluster) ? "cannot go on after the violation"
+                       : verdict->hung               ? "engine hang"
+                                                     : "engine failure";
+    search_begin_verdict(verdict, VERDICT_CRASH, kind, "");
     sim_stack stack;
     sim_stack_read(rest, false, &stack);
     if (!verdict->hung) /* a loop is caught at another place in each run */

@@ -454,6 +454,7 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     const sim_violation_info *violation = sim_violation(t);
     const bool is_hasty = w->trial->is_hasty;
     const search_symptom *stuck = outcome->ending != SCENARIO_FAILED ? NULL
+                                  : outcome->has_gone_on ? NULL /* no stall is judged then */
                                   : is_hasty ? search_probe_likely_symptom(&w->probes, t)
                                              : search_probe_symptom(&w->probes, t);
     v->events = sim_seq(t);

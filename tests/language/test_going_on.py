@@ -162,3 +162,34 @@ def test_a_stored_run_replays_and_is_judged_up_to_its_violation(t):
     run(t, STORY + "heal\nadvance 500ms\n").expect(0)
     t.wavetank("replay", TRACE).expect(0)
     t.wavetank("check", TRACE).expect(0, out=["Election Safety", "not judged: all that follows"])
+
+
+def test_each_line_after_the_violation_is_annotated_with_its_own_effects(t):
+    lines = run(t, STORY, "--annotate").expect(0).out.splitlines()
+    assert "VIOLATION" in lines[5] and "last 2@1" not in lines[5]
+    assert lines[8].endswith("# n2 last 2@1")
+
+
+def test_the_debugger_branches_after_the_line_and_explains_why_not_before(t):
+    run(t, STORY).expect(0)
+    [violation] = [e["seq"] for e in events(t) if e["kind"] == "violation"]
+    cases = (violation + 4, 2, "without its `expect violation`"), (len(events(t)), 0, "resume]")
+    for seq, code, said in cases:
+        commands = f":goto {seq}\n:do crash n3\n:resume\n"
+        t.wavetank("replay", "--step", TRACE, stdin=commands).expect(code, out=said)
+
+
+@pytest.mark.slow
+def test_a_failure_after_the_violation_can_be_shrunk_and_reached(t):
+    t.write("x.scenario", STORY + 'expect n3 state "1"\n')
+    t.wavetank("shrink", "x.scenario").expect(1, out='expected n3 state "1"')
+    assert EXPECT in t.read("found/x-shrunk.scenario")
+    t.wavetank("run", "--reach", "x.scenario").expect(0, out=["reached", UNCHECKED])
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("plugin_crashes")
+def test_searches_survive_a_run_that_cannot_go_on(t):
+    t.write("x.scenario", bundled("leader_drops") + "advance 2s\n")
+    t.wavetank("shrink", "x.scenario").expect(1, out="found  " + CANNOT)
+    t.wavetank("run", "--every-order", "x.scenario").expect(1, out=CANNOT)

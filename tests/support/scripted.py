@@ -40,14 +40,19 @@ def step(node, *actions, voters=None, command=None, **state):
     return command or f"timeout {node}", answer
 
 
-def play(t, steps, *options, **greeting):
-    """Each step is a line of the scenario or a step(). The trace must get the same verdict."""
+def run_script(t, steps, *options, **greeting):
+    """Each step is a line of the scenario or a step()."""
     answers = [s[1] for s in steps if not isinstance(s, str)]
     lines = [s if isinstance(s, str) else s[0] for s in steps]
     script = t.write("script.json", json.dumps({"greeting": greeting, "answers": answers}))
     engine = shlex.join([sys.executable, "-S", f"{ROOT}/tests/engines/scripted_engine.py", script])
     scenario = t.scenario("x.scenario", "\n".join([*lines, ""]))
-    result = t.wavetank("run", "--engine", engine, *options, scenario)
+    return t.wavetank("run", "--engine", engine, *options, scenario)
+
+
+def play(t, steps, *options, **greeting):
+    """The same as run_script(), and the trace must get the same verdict."""
+    result = run_script(t, steps, *options, **greeting)
     if result.code not in (2, 4):
         t.wavetank("check", "out/json/x.trace.jsonl").expect(int(" violated" in result.out))
     return result

@@ -224,7 +224,7 @@ static bool try_part(splitter *s, sim_text *line, uint64_t low, uint64_t high)
         (trial.result.outcome.ending == SCENARIO_PASSED || trial.result.trace->violated);
     if (fits) {
         s->end = end;
-        s->point->violated = trial.result.trace->violated != NULL;
+        s->point->violated = trial.result.trace->violated && !trial.result.outcome.has_gone_on;
         sim_text_set(&s->part, trace_or_empty(line->at));
     } else {
         s->point->awaited = awaited;

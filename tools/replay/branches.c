@@ -5,6 +5,7 @@
 #include "tools/replay/branch_point.h"
 #include "tools/replay/compare.h"
 #include "tools/run/isolated_reruns.h"
+#include "traces/model/violations.h"
 
 #include <stdlib.h>
 
@@ -105,6 +106,13 @@ bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error
 {
     branch_point point = {0};
     bool added = find_point(b, seq, &point, error);
+    const trace_event *passed = trace_passed_violation(branches_trace(b));
+    if (passed && seq >= passed->seq && (!added || point.violated)) {
+        sim_text_clear(error);
+        added = refuse(error, "without its `expect violation`, the run would end before this step\n"
+                              "  = branch before the violation, or after the command that "
+                              "follows that line\n");
+    }
     if (added && point.violated)
         added = refuse(error, "the run ends in this step with a violation\n"
                               "  = go back to an earlier step, then branch\n");
@@ -125,8 +133,8 @@ bool branches_resume(branches *b, uint64_t seq, sim_text *error)
         return refuse(error, "this branch has already run to its end\n");
     /* An `expect violation` in the rest can defer a violation that has ended the branch. */
     const trace *t = branches_trace(b);
-    branch_point point = {.events =
-                              compare_cluster_count(t, t->events_n) - (t->violated != NULL)};
+    const bool has_stopped = t->violated && !trace_passed_violation(t);
+    branch_point point = {.events = compare_cluster_count(t, t->events_n) - has_stopped};
     sim_text_format(&point.head, "%s%s", text_of(&b->top->run), b->top->rest.at);
     if (!scenario_find_line(b->top->rest.at, SCENARIO_EXPECTS_VIOLATION))
         point.awaited = b->top->run.options.awaited;

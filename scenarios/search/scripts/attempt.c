@@ -1,6 +1,7 @@
 /* attempt.c - see attempt.h. */
 #include "scenarios/search/scripts/attempt.h"
 #include "scenarios/search/moves.h"
+#include "sim/going_on.h"
 
 #include <string.h>
 
@@ -194,16 +195,31 @@ static bool carry_out(reach_attempt *a, const script_line *line)
     return false;
 }
 
+typedef struct single_move {
+    reach_attempt *attempt;
+    script_line line;
+    size_t deliveries_max;
+} single_move;
+
+static void move_cluster(void *self)
+{
+    const single_move *m = self;
+    reach_attempt *a = m->attempt;
+    if (m->line.verb == SCRIPT_SETTLE)
+        settle(a, m->line, m->deliveries_max);
+    else if (carry_out(a, &m->line) || sim_violation(a->cluster) || sim_failure(a->cluster))
+        script_add(&a->lines, m->line);
+}
+
 /* deliveries_max: of a `settle`; 0: no limit. */
 static void make_move(reach_attempt *a, script_line line, size_t deliveries_max)
 {
     if (a->state != REACH_WAITING)
         return;
     line.stage = a->stage;
-    if (line.verb == SCRIPT_SETTLE)
-        settle(a, line, deliveries_max);
-    else if (carry_out(a, &line) || sim_violation(a->cluster) || sim_failure(a->cluster))
-        script_add(&a->lines, line);
+    /* After an expected violation, a cluster that cannot go on is only a dead end. */
+    if (!sim_attempt(a->cluster, move_cluster, &(single_move){a, line, deliveries_max}))
+        a->state = REACH_ENDED;
     if (a->state == REACH_WAITING)
         go_on(a);
 }
