@@ -75,9 +75,9 @@ def test_they_show_standing_partitions_leaders_and_expectations(t):
              " ms ...", "hnote over n2 #FFD970 : candidate T2", "n2 -[#7B3FB5]> n3 : RequestVote T2",
              "#8FDBA3 : leader T2", "appends 2@2", "commits 1–2", "#E6F6EA : ✓ n2 leader",
              "\nend\n== ", "healed  all", "crash", "__**2@2**__")
-    in_order(mermaid, "n1<br/>leader T1", "n1: 1@1<br/>n2: (1@1)", "\nrect ", "still cut  n1 | n2 n3",
-             " ms …", "candidate T2", "leader T2", "appends 2@2", "commits 1–2", "✓ n2 leader",
-             "\nend\n", "healed  all", "crash", "n2: 1@1 2@2")
+    in_order(mermaid, "activate n1", "n1 leads T1", "log of n1: 1@1<br/>logs of n2 n3: (1@1)", "\nrect ",
+             "still cut  n1 | n2 n3", "candidate T2", "leader T2", "appends 2@2", "commits 1–2", "✓ n2 leader",
+             "healed  all", "crash", "\nend\n", "log of n2: 1@1 2@2")
     check("●" not in mermaid and "gray" not in plantuml, "a run that passed has causes")
 
 
@@ -98,7 +98,7 @@ def test_a_repetition_is_one_loop(t):
         ("repeat 6\nheartbeat n1\nsettle\nend\n", "loop once, then the same 5 times more, every 50 ms\n"),
     ):
         for text in both_dialects(t, start + script, 0, 2):
-            in_order(text, label, "n2 : heartbeat T1", "n1 : ok match 1", "\nend\n")
+            in_order(text.replace("<br/>", " "), label, "n2 : heartbeat T1", "n1 : ok match 1", "\nend\n")
             check(text.count(": heartbeat T1") == 2, text)
 
 

@@ -68,7 +68,7 @@ def test_the_manual_shows_a_partition_and_an_election(t):
 TOLD = {
     "elections/heartbeat_slower_than_the_timeout_3": ["T4", "elected by", "8 more elections, up to T12: commits 3–12"],
     "bugs/pre_vote_never_learns_1": ["pre-candidate T1", "pre-vote denied", "n1: 42 more × PreVote, refused by n2, no answer from n3"],
-    "partitions/flapping_link_2": ["2 times more, with different answers (3 … 6): commits 4–7"],
+    "partitions/flapping_link_2-2": ["2 times more, with different answers (3 … 6): commits 4–7"],
     "commands/twenty_commands_while_time_flows_2-4": ["client told: 40"],
     "commands/sessions_expire_by_the_log_1": ["client told: 4", "client told ×6: 6 … 11"],
     "partitions/half_cut_with_pre_vote_alone_1": ["n1: 4 heartbeats, no answer from n2 n3"],

@@ -75,7 +75,7 @@ def test_an_arrow_for_what_arrives_and_a_cross_for_what_does_not(t):
                                  "n1 -[#C1121F]>x n3 : <color:#C1121F>heartbeat lost to n3: cut\n",
                                  "n2 -[#0B5CAD]-> n1 : ok match 1\n", "over n2 #FFD7D3 : crash\n"]),
         ("mermaid/cut_2.mmd", ["note over n1, n3 : cut  n3 | n1 n2\n", "n1 ->> n2 : heartbeat T1\n",
-                               "n1 -x n3 : heartbeat lost to n3: cut\n",
+                               "n1 -x n3 : 50 ms later: heartbeat lost\n",
                                "n2 -->> n1 : ok match 1\n", "note over n2 : crash\n"])):
         text = t.read("out/" + name)
         for part in parts:
@@ -87,7 +87,7 @@ def test_a_diagram_begins_where_its_section_does(t):
     t.wavetank("run", "--plantuml", "--mermaid", "a.scenario").expect(0)
     for name in "plantuml/a_1.puml", "mermaid/a_1.mmd":
         text = t.read("out/" + name)
-        check("leader T1" in text and " : crash\n" in text, text)
+        check(("leader T1" in text or "n1 leads T1" in text) and " : crash\n" in text, text)
         check("RequestVote" not in text, f"the preset stands in the section:\n{text}")
 
 

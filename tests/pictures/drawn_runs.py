@@ -34,7 +34,24 @@ STEPS = {
     "crash": ["crash {a}", "restart {a}"],
     "session": ['request ann "add 2"'],
     "members": ["remove {a}", "add {a}"],
+    "pause": ["pause {a}", "resume {a}"],
+    "hold": ["hold {a} -> {b}", "release {a} -> {b}"],
+    "delay": ["heartbeat leader\ndelay leader -> {a} 300ms"],
+    "slow disk": ["disk {a} slow 80ms", "disk {a} ok"],
 }
+PAUSES = [
+    ["pause {a}", "resume {a}"],
+    ["pause {a} {b}", "resume {a} {b}"],
+    ["pause n1", "resume n1"],
+]
+FAULTS = [
+    *(STEPS[x] for x in ("crash", "cut", "hold", "delay", "slow disk", "held disks", "loss")),
+    ["link {a} <-> {b} latency 400ms..500ms", "link {a} <-> {b} ok"],
+    ["link all <-> all latency 10ms..70ms", "heal"],
+    ["cut {a} -> {b}", "heal"],
+    ["crash n1", "restart n1"],
+    ['propose leader "add 1"', 'read leader "get"'],
+]
 
 
 def dense(seed):
@@ -57,6 +74,29 @@ def dense(seed):
     return lines
 
 
+def timed(seed):
+    """Time flows through up to three faults, which may overlap.  A third of the runs have a pause.
+    Some waits are multiples of the heartbeat's interval, so that a fault meets a round in flight."""
+    dice = random.Random(seed)
+    nodes = [f"n{i + 1}" for i in range(dice.choice([3, 3, 4, 5]))]
+    lines = [f"cluster {len(nodes)}", f"seed {seed}", "tolerant"]
+    for form, share in ("guards", 0.3), ("slow disks", 0.15), ("tcp", 0.1):
+        lines += SET_UP[form] * (dice.random() < share)
+    lines += ["elect n1"]
+    lines += [dice.choice(['load web "add 1" every 100ms', 'load "add 1" every 40ms'])] * (
+        dice.random() < 0.2
+    )
+    faults = dice.sample(FAULTS, dice.randint(1, 2)) + [dice.choice(PAUSES)] * (seed % 3 == 0)
+    waiting = [
+        [step.format(a=a, b=b) for step in steps]
+        for steps, (a, b) in ((x, dice.sample(nodes, 2)) for x in faults)
+    ]
+    waits = [3, 20, 50, 100, 120, 200, 203, 400, 700]
+    while waiting := [x for x in waiting if x]:
+        lines += [f"advance {dice.choice(waits)}ms", dice.choice(waiting).pop(0)]
+    return "\n".join([*lines, f"advance {dice.choice(waits)}ms", ""])
+
+
 def plain(generator):
     return lambda seed: (generator(seed), {})
 
@@ -66,6 +106,7 @@ def operator(seed):
 
 
 GENERATORS = {
+    "timed": plain(timed),
     "dense": plain(lambda seed: "\n".join(dense(seed)) + "\n"),
     "dense figures": lambda seed: shaped(seed, dense(seed)),
     "figures": shaped,

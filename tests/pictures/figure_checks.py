@@ -92,12 +92,6 @@ class Section:
     def origin_of(self, x):
         return self.run.moment[x.send["seq"] - 1]
 
-    def band_of(self, x):
-        """The band that has to count it, if it has no arrow."""
-        words = self.bands.get(self.origin_of(x))
-        leaves_in_cycle = words and not re.search(f"{ROUTINE}|more chunk", words)
-        return self.origin_of(x) if leaves_in_cycle else self.moment_of(x)
-
     def ends_in_band(self, x):
         """A band of a load's requests can have the number of a row that is drawn beside it."""
         seq = self.moment_of(x)
@@ -250,7 +244,8 @@ def band_rules(s, words, own, sent):
         causes = {x.send["cause"] for x in requests}  # a reply may cause another in its round
         timers = {x for x in causes if s.run.events[x - 1]["kind"] == "timer"}
         named = sent if timers else requests  # without a timer, a reply begins the next round
-        yield "band: names what is drawn", [x.id for x in named if is_drawn(s, x)], []
+        late = {node for x in named if is_drawn(s, x) for node in x.link} - {found[2]}
+        yield "band: names whose messages end below it", late - named_after("", words), set()
         if found[1]:
             yield "band: only replies", (len(requests), bool(sent)), (0, True)
         else:
@@ -264,8 +259,8 @@ def message_rules(s, hidden):
         if "hidden" in x.send:
             continue
         sent[s.origin_of(x)].append(x)
-        place = "arrow" if is_drawn(s, x) else "band" if s.band_of(x) in s.bands else None
-        (drawn[s.moment_of(x)] if place == "arrow" else counted[s.band_of(x)]).append(x)
+        place = "arrow" if is_drawn(s, x) else "band" if s.moment_of(x) in s.bands else None
+        (drawn[s.moment_of(x)] if place == "arrow" else counted[s.moment_of(x)]).append(x)
         yield f"accounted by {place}", (x.id, place is not None), (x.id, True)
     for seq, words in s.bands.items():
         yield from band_rules(s, words, counted[seq], sent[seq])

@@ -85,6 +85,10 @@ def refusal_claims(run, words, sends):
         waited = run.events[send["cause"] - 1]["kind"] == "disk"  # its request may be unknown
         as_given = waited and send["why"] in words.rest
         reasons[re.escape(send["why"]) if as_given else reason_of(run, send)].add(send["from"])
+    if senders := reasons.pop(re.escape("its log is more up to date"), None):
+        found = words.take(rf"({run.names}) (?:has a newer log|have newer logs)")
+        yield "reason of a refusal", bool(found), True
+        yield "who refused", found and run.servers(found[1]), senders
     for reason, senders in reasons.items():
         found = words.take(rf"(?:({run.names}): )?{reason}")
         yield "reason of a refusal", bool(found), True

@@ -6,6 +6,7 @@ from xml.etree import ElementTree
 from summary_claims import SVG, names, pages_of, rows_of
 
 IS_LOGS = re.compile("all logs|log of")
+LEGEND = r"Legend:|(green bar|(dashed )?arrow|line to ×|●) = "
 # What a page's markup has, and what its legend then has to say.
 SIGNS = {
     r'class="(lead|pl) ': "green:",
@@ -79,7 +80,7 @@ def markup_rows(path):
         text = re.sub(r"<U\+(\w+)>", lambda x: chr(int(x[1], 16)), text)
         order = re.findall(r"(?m)^participant \W?(n\d)", text)
         lines = re.findall(r"(?m)^ *(?:== (.*) ==|(.*?) : (.*))$", text)
-        for heading, head, label in lines[page.suffix == ".mmd" :]:  # without the title
+        for heading, head, label in lines:
             words = re.sub(r"\\n|<br/>", " ", heading or label)
             words = re.sub(r"^[\d.]+m?s · ", "", words)
             if "rnote" in head and re.match(
@@ -88,9 +89,11 @@ def markup_rows(path):
                 ends = [order.index(node) for node in names(head)]
                 rows += [] if head.startswith("$beside") else [[]]
                 rows[-1].append(f"{' '.join(order[min(ends) : max(ends) + 1])}: {words}")
-            elif re.match(r"(n\d ?)+(\(removed\))?: ", words):
-                rows.append(re.split(r"<br/>(?=n\d)", label))
-            elif not re.match(r"Legend:|still cut  |(to|from) n\d", words):
+            elif re.match(r"all logs|logs? of n", words):
+                logs = re.sub(r"(<br/>| \()(index@term|in paren|with \*|≤: a).*", "", label)
+                logs = logs.replace("all logs", " ".join(order))
+                rows.append(re.split(r"<br/>(?=logs? of)", logs))
+            elif not re.match(LEGEND, words) and not re.match(r"still cut  |(to|from) n\d", words):
                 rows.append(words)
     return rows
 

@@ -58,7 +58,8 @@ def test_an_entry_that_is_not_on_disk_looks_different(t):
         t, script, "--logs", "--bug", "leader_counts_unwritten", code=1
     )
     all_say(texts, "not on disk", "The harm n1 counts the no-op 1@1 as committed")
-    check("n1: 1@1* n2: (1@1)\n" in mermaid and "**1@1**__*" in plantuml, mermaid + plantuml)
+    check("log of n1: 1@1* log of n2: (1@1)" in mermaid and "with *: not on disk" in mermaid, mermaid)
+    check("**1@1**__*" in plantuml, plantuml)
     for name in "svg/a_1", "logs/a":
         boxes = re.findall(r'<rect class="e t1( mem)?', t.read(f"out/{name}.svg"))
         check(boxes == [" mem", ""], f"{name}: {boxes}")
@@ -222,10 +223,11 @@ def test_a_heartbeat_reply_without_an_index_claims_none(t):
         check("ok T1" in text and "match 0" not in text, text)
 
 
-def test_mermaid_is_left_to_wrap_the_label_of_a_loop(t):
+def test_the_label_of_a_loop_in_mermaid_is_broken_between_its_clauses(t):
     draw(t, "cluster 3; preset elected n1; isolate n3; advance 2s")
     labels = re.findall(r"^ *loop (.*)", t.read("out/mermaid/a_1.mmd"), re.M)
-    check(max(map(len, labels)) > 70 and "<br/>" not in "".join(labels), labels)
+    lines = [label.split("<br/>") for label in labels]
+    check(any(x[1:] for x in lines) and all(y[-1] in ",;" for x in lines for y in x[:-1]), labels)
 
 
 def test_a_fold_does_not_lift_a_later_line_of_the_script(t):

@@ -13,6 +13,7 @@ import text_checks
 from drawn_runs import GENERATORS
 from harness import check_none
 from leader_checks import leader_rules
+from order_checks import order_rules
 
 FIRST, LAST = map(int, os.environ.get("DRAWN_SEEDS", "1..8").split(".."))
 MORE_DENSE = int(os.environ.get("DRAWN_DENSE", "0"))
@@ -40,6 +41,7 @@ def rules_of(run, text, hides):
     for (s, is_figure), diagram in zip(sections, diagrams[-len(sections) :], strict=True):
         yield from text_checks.message_rules(s, diagram, is_figure)
         yield from leader_rules(s, diagram)
+        yield from order_rules(s, diagram)
     if any(is_figure for _, is_figure in sections):
         yield from figure_checks.rules_of(run, hides, has_slides=False)
 

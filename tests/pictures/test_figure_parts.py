@@ -25,7 +25,7 @@ figure "A write"
   crash n3
 """
 PARTS = {
-    "logs": r"log \(terms\)|underlined|log \(?1@1|committed",
+    "logs": r"log \(terms\)|underlined|log \(?1@1|logs: 1@1|committed",
     "time": r"(?<!every 50)\bms\b",
     "appends": r"appends",
     "commits": r"commits \d",
@@ -338,10 +338,12 @@ def test_the_judges_notice_false_diagrams(t):
     assert broken(text.replace("●────────>│────────>│", "●────────>│         │", 1)) == {
         "arrowheads",
         "all messages",
+        "order in text",
     }
     assert "arrowheads" in broken(text.replace("│<╌╌╌╌╌╌╌╌●         │", "│         │<╌╌╌╌╌╌╌╌●", 1))
     assert broken(text.replace("┃<╌╌╌╌╌╌╌╌●         │", "┃<╌╌╌╌╌╌╌╌●         ┃")) == {
-        "two leaders as text"
+        "two leaders as text",
+        "order in text",
     }
     svg = t.read("out/svg/a_1.svg")
     t.write("out/svg/a_1.svg", re.sub(r'(class="lead"[^>]*V)[\d.]+', r"\g<1>9999", svg))

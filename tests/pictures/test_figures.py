@@ -199,7 +199,7 @@ def test_each_attempt_and_each_answer_is_an_arrow(t):
 def test_clients_have_lifelines_only_in_their_own_figure(t):
     text = LED + 'figure "One"\nrequest ann "add 1"\nsettle\nsection "Two"\nrequest bob "add 1"\n'
     draw(t, text + 'settle\nfigure "Three"\nheartbeat n1\nsettle\n')
-    assert ["actor" in texts(t, i)[2] for i in (1, 2, 3)] == [True, False, False]
+    assert ["\nactor " in texts(t, i)[2] for i in (1, 2, 3)] == [True, False, False]
     assert "client asks: bob" in texts(t, 2)[0]
 
 
@@ -213,7 +213,7 @@ def test_more_than_four_clients_share_a_lifeline(t):
 
 def test_a_request_to_a_crashed_node_is_lost(t):
     _, _, mermaid = draw(t, LED + 'figure "Down"\ncrash n2\nrequest ann "add 1" to n2\n')
-    assert re.findall(r".*client_1 [-:].*", mermaid.split("autonumber")[1])[-1:] == [
+    assert re.findall(r"client_1 [-:].*", mermaid.split("autonumber")[1])[-1:] == [
         "client_1 -x n2 : add 1, node is down"
     ]
     assert len(arrows(mermaid)) == 1

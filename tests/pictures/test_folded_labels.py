@@ -32,7 +32,6 @@ LIFECYCLE = {
     "pause": {"paused": True},
     "resume": {"paused": False},
 }
-FAULTS = (*LIFECYCLE, "partition", "heal")
 
 
 class Run:
@@ -44,6 +43,7 @@ class Run:
         self.sites = dict(site.split("=") for site in header.get("sites", []))
         self.name = "|".join(map(re.escape, sorted(self.nodes, key=len, reverse=True)))
         self.names = rf"(?:{self.name})(?:[ –](?:{self.name}))*"
+        self.holds = {e["id"]: e["seq"] for e in reversed(self.events) if e["kind"] == "hold"}
         self.ends, self.handled = defaultdict(list), defaultdict(set)
         start = {"role": "follower", "term": 0, "last": "0@0", "down": False, "paused": False}
         self.states = {node: [(0, start)] for node in self.nodes}
@@ -137,30 +137,30 @@ class Run:
                 yield e
                 yield from self.descendants(e)
 
-    def is_answered(self, send):
-        """Within its section, which is all that a picture tells."""
+    def is_answered(self, send, end):
+        """Before the seq `end`, since a band speaks only of its own period."""
         return any(
-            answer["section"] == send["section"]
+            answer["seq"] < end
             for delivery in self.deliveries[send["id"]]
             for reply in of_kind(self.descendants(delivery), "send")
             if reply["to"] == send["from"]
             for answer in self.deliveries[reply["id"]]
         )
 
-    def state_at_fault(self, send):
-        """Whether the request or its answer is in flight at the next fault or repair."""
-        fault = next((e["seq"] for e in self.events[send["seq"] :] if e["kind"] in FAULTS), None)
+    def state_at(self, send, end):
+        """Where the request or its answer is before the seq `end`."""
         replies = [
             reply
             for delivery in self.deliveries[send["id"]]
             for reply in of_kind(self.descendants(delivery), "send")
         ]
-        for message in [send, *replies] if fault else []:
-            if message["id"] in self.handled["hold"]:
-                break
-            if self.state(message["to"], message["seq"])["paused"]:
-                break
-            if message["seq"] < fault < min([e["seq"] for e in self.ends[message["id"]]] or [0]):
+        if self.state(send["to"], send["seq"])["paused"]:
+            return "paused"
+        for message in send, *replies:
+            if self.holds.get(message["id"], end) < end:
+                return "held on the link with"
+            ended = min([e["seq"] for e in self.ends[message["id"]]] or [end])
+            if message["seq"] < end <= ended:
                 return "in flight to" if message is send else "in flight from"
         return "no answer from"
 
@@ -185,21 +185,23 @@ def rounds_claims(run, words, events):
     if not timers:
         return
     yield "rounds", int(found[2]), len(timers)
-    unanswered = Counter()
+    unanswered, end = Counter(), events[-1]["seq"] + 1
     for timer in timers:
         sends = of_kind(run.descendants(timer), "send")
-        answered = {e["to"] for e in sends if run.is_answered(e)}
+        answered = {e["to"] for e in sends if run.is_answered(e, end)}
         unanswered.update(
-            {(run.state_at_fault(e), e["to"]) for e in sends if e["to"] not in answered}
+            {(run.state_at(e, end), e["to"]) for e in sends if e["to"] not in answered}
         )
         if not found[4]:
             yield "heartbeats are empty", False, any(e["entries"] for e in sends)
     said = {}
     for count, state, names in re.findall(
-        r", (?:(\d+) of them )?[a-z ]*?(no answer from|in flight to|in flight from) ([^,:;]+)",
+        r", (?:(\d+) of them )?[a-z ]*?(no answer from|in flight to|in flight from|held on the link with) ([^,:;]+)",
         words.replace("immediate ", ""),
     ):
         said |= {(state, name): int(count or found[2]) for name in names.split()}
+    for names in re.findall(rf"({run.names}) (?:is|are) paused", words):
+        said |= {("paused", name): int(found[2]) for name in run.servers(names)}
     if " nodes" not in words:
         yield "in flight" if "in flight" in words else "no answer", said, dict(unanswered)
     if "all acknowledged" in words:

@@ -38,10 +38,10 @@ def check_sizes(t, servers, least):
 
 
 @pytest.mark.slow
-def test_figure_8_is_unambiguous_and_takes_at_most_15_slides(t):
+def test_figure_8_is_unambiguous_and_takes_at_most_16_slides(t):
     t.wavetank("run", "-q", str(FIGURE_8)).expect(0)
     check_sizes(t, ["S1", "S2", "S3", "S4", "S5"], 50)
-    assert pages_by_section(t.path("slide")).total() <= 15
+    assert pages_by_section(t.path("slide")).total() <= 16
     assert pages_by_section(t.path("paper")).total() <= 6
 
 

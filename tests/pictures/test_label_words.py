@@ -23,15 +23,11 @@ def in_all_formats(t, source, code=0):
     ("name", "true", "false"),
     [
         ("prevotes_as_elections", "includes 8 failed pre-votes and 40 heartbeats", "8 elections"),
-        (
-            "prevotes_as_elections",
-            "n1: 1 heartbeat, still in flight to n3",
-            "1 heartbeat, no answer from n3",
-        ),
+        ("prevotes_as_elections", "n1: 2 heartbeats, no answer from n3", "1 heartbeat"),
         ("wants", "stale term", "wants 0@0"),
         ("figure_8", "log ends at 1@1", "wants"),
         ("figure_8", "has 2@1, not 2@2", "wants"),
-        ("denied", "its log is more up to date", "wants"),
+        ("denied", "newer log", "its log is more up to date"),
         ("decisive_append_folded", "T2 prev 1@1 +2@2…3@2", "8 more appends and answers"),
     ],
 )
@@ -87,10 +83,10 @@ def test_every_picture_names_the_planted_bug(t):
 
 def test_a_legend_says_that_it_is_one_and_names_no_entry(t):
     t.wavetank("run", "-q", "--mermaid", "--plantuml", str(EXAMPLES / "denied.scenario")).expect(0)
-    mermaid = t.lines("out/mermaid/denied_2.mmd")[-1]
-    plantuml = t.lines("out/plantuml/denied_2.puml")[-2]
-    for legend in mermaid, plantuml:
-        assert "Legend:" in legend and "not committed" in legend and not re.search(r"\d@", legend)
+    legend = t.lines("out/plantuml/denied_2.puml")[-2]
+    assert "Legend:" in legend and "not committed" in legend and not re.search(r"\d@", legend)
+    mermaid = t.read("out/mermaid/denied_2.mmd")
+    assert "Legend" not in mermaid and mermaid.count("in parentheses: not committed") == 1
 
 
 def diagrams_of_report(t, script):

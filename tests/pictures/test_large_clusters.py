@@ -99,9 +99,10 @@ def label_rules(run, nodes, words):
 def log_rules(run, section, mermaid, columns):
     """The last entry of each shared column, at the end of a section."""
     last = max(e["seq"] for e in run.events if e["section"] == section)
-    logs = re.findall(r"note over .*?: (n\d+(?:…n\d+ ×\d+)?: .*)", mermaid)
-    for name, log in re.findall(r"(n\d+…n\d+) ×\d+: (.*?)(?=<br/>n|$)", logs[-1]) if logs else ():
-        if log != "logs differ":
+    logs = re.findall(r"note over .*? : ((?:all logs|logs? of n).*)", mermaid)[-1:]
+    for owners, log in re.findall(r"(all logs|logs? of .*?): (.*?)(?=<br/>logs? of|$)", "".join(logs)):
+        shared = columns if owners == "all logs" else re.findall(r"n\d+…n\d+", owners)
+        for name in () if log.startswith("logs differ") else shared:
             ends = {run.state(node, last)["last"] for node in columns[name]}
             yield "log of a column", set(re.findall(r"\d+@\d+", log)[-1:] or ["0@0"]), ends
 
@@ -111,7 +112,7 @@ def columns_of(run, pages, mermaid):
     lists = {g.get("data-node") for root in pages for g in root.findall(SVG + "g[@data-node]")}
     found = {f"{x[0]}…{x[-1]}": x for x in map(str.split, lists) if len(x) > 1}
     taken = {
-        *re.findall(r"participant (n\d+) as n\d+<", mermaid),
+        *re.findall(r"participant (n\d+) as n\d+\n", mermaid),
         *(n for x in found.values() for n in x),
     }
     for first, last in re.findall(r"as (n\d+)…(n\d+)", mermaid):  # one without any moment
@@ -228,8 +229,8 @@ def test_a_node_that_hears_nothing_has_its_own_column(t):
     text = 'cluster 10\nprepare "n10 misses it"\nhold n1 -> n10\nelect n1\nsection "A write"\n'
     run, wrong, checked = check(t, text + 'propose n1 "add 1"\nsettle\n')
     assert not wrong and checked["term of a column"] and checked["log of a column"]
-    assert "n2…n9 ×8<br/>follower T1" in run.data["mermaid"]["2"]
-    assert "as n10<br/>follower T0" in run.data["mermaid"]["2"]
+    assert "as n2…n9 ×8\n" in run.data["mermaid"]["2"]
+    assert "n10: follower T0" in run.data["mermaid"]["2"]
 
 
 @pytest.mark.slow

@@ -15,7 +15,7 @@ from load_runs import CLIENTS, CRASH, CUT_OFF, RETURNS
 from random_scenarios import under_load
 from summary_claims import names
 from svg_checks import look_at, pictures, words_of
-from test_folded_labels import FAULTS, Run, fold_claims
+from test_folded_labels import LIFECYCLE, Run, fold_claims
 
 WORDS = {"election": "campaign", "pre-vote": "pre-vote"}
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LOAD_SEEDS", "1..12").split(".."))
@@ -143,7 +143,7 @@ def traffic_claims(run, words, events, rises):
         return sum(map(int, re.findall(rf"(\d+) {pattern}", words)))
 
     yield from campaign_claims(run, words, events)
-    notable = (*FAULTS, "truncate")
+    notable = (*LIFECYCLE, "partition", "heal", "truncate")
     yield "hidden", [e for e in events if e["kind"] in notable or e.get("op") == "installed"], []
     ms = [int(x) for found in REQUESTS.findall(words) for x in found[3:5] if x]
     events = [e for e in events if e["at_us"] // 1000 >= min(ms, default=0)]

@@ -143,8 +143,9 @@ def test_all_formats_have_the_loads_and_their_outages(t):
         assert re.findall(r"(?m)^actor .*?(alice|bob|carol)", text) == ["alice", "bob", "carol"]
         assert re.search(r"load_1 -\S*> n1 : add 1", text) and "times out after 500 ms" in text
         assert re.search(r"n\d -\S*> load_3 : ok", text)
-        assert text.count(" activate load_") + text.count("\nactivate load_") >= 3
         assert text.count("activate load_") == 2 * text.count("deactivate load_")
+    bars = t.read("out/plantuml/a_1.puml").count("deactivate load_")
+    assert bars >= 3 and t.read("out/mermaid/a_1.mmd").count("outage, it is not served") == bars
     slides = draw(t, CLIENTS, "--for", "slide")
     look_at(slides, compact=True)
     assert all({"alice", "bob", "carol"} < set(Page(x).lifelines) for x in slides)
@@ -224,9 +225,9 @@ def test_the_arrows_of_random_runs_are_whole(t):
 
 def test_the_bar_of_an_outage_has_no_gap_beside_another_load(t):
     loads = 'load alice "add 1" every 20ms\nload bob "add 2" every 20ms at n1\n'
-    draw(t, f"{LED}{loads}advance 190ms\ncrash n1\nadvance 1s\n", "--mermaid")
-    diagram = t.read("out/mermaid/a_1.mmd")
-    assert len(re.findall(r"(?m)^activate load_1$", diagram)) == 1
+    draw(t, f"{LED}{loads}advance 190ms\ncrash n1\nadvance 1s\n", "--plantuml")
+    diagram = t.read("out/plantuml/a_1.puml")
+    assert len(re.findall(r"(?m)^ *activate load_1\b", diagram)) == 1
 
 
 def test_a_slow_load_is_counted_in_short_sections_too(t):

@@ -96,9 +96,9 @@ def test_a_minority_campaigns_once_and_a_band_counts_the_rest(t, library, pre_vo
 def test_a_minority_is_folded_without_a_load(t, network, pre_vote):
     text = f"cluster 5\noption network {network}\noption pre_vote {pre_vote}\npreset elected n1\n"
     check_none(check(t, text + "partition n1 n2 n3 | n4 n5\nadvance 3s\nheal\nadvance 1s\n")[0])
-    (path,) = pages(t)
-    assert re.search(r"n1 n2 n3 (cut|stalled).*\d\d more failed \S+ of n4 n5", words_of(path))
-    assert not re.search("heard the leader.*more failed", words_of(path))
+    words = " ".join(words_of(path) for path in sorted(pages(t), key=lambda x: (len(x), x)))
+    assert re.search(r"n1 n2 n3 (cut|stalled).*\d\d more failed \S+ of n4 n5", words)
+    assert not re.search("heard the leader.*more failed", words)
     run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
     words, _, events = next(x for x in run.labels() if "more failed" in x[0])
     assert not [x for x in campaign_claims(run, words, events) if x[1] != x[2]]

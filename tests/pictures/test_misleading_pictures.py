@@ -59,7 +59,7 @@ def test_a_picture_gives_the_reasons_of_the_report(t, command, text):
 
 def test_the_committed_entries_of_a_crashed_node_are_committed(t):
     run(t, "crashed_uncommitted", "--svg", "--logs", "--mermaid")
-    assert "n1: 1@1 2@1 3@1<br/>n2: 1@1 2@1 3@1" in t.read("out/mermaid/a_2.mmd")
+    assert "logs of n1 n2: 1@1 2@1 3@1<br/>" in t.read("out/mermaid/a_2.mmd")
     assert not elements(pictures(t)[-1], "rect", "un")
     logs = [g for g in elements(t.path("out/logs/a.svg"), "g") if g.get("data-node") == "n1"]
     assert logs[-1].find(f".//{SVG}path[@class='act']") is not None
@@ -97,8 +97,8 @@ def test_the_frame_of_a_cut_spans_all_lifelines_in_plantuml(t):
 
 def test_in_mermaid_it_begins_with_a_note_across_all_of_them(t):
     run(t, "plantuml_frame", "--mermaid")
-    first_lines = re.findall(r"0\.07\)\n(?:\s*rect.*\n)?\s*(.*?) :", t.read("out/mermaid/a_2.mmd"))
-    assert len(first_lines) >= 2 and set(first_lines) == {"note over n1, n6"}
+    first_lines = re.findall(r"0\.08\)\n(?:\s*rect.*\n)?\s*(.*?) :", t.read("out/mermaid/a_2.mmd"))
+    assert first_lines == ["note over n1, n6"]
 
 
 def test_the_title_appears_once(t):

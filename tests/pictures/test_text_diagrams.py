@@ -204,16 +204,17 @@ figure "F"
     assert "n2: candidate T2" in figure and "campaign n2" not in figure, figure
 
 
-def test_no_gap_stands_for_a_flight(t):
+def test_an_arrow_says_if_the_gap_above_it_is_its_flight(t):
     start = "cluster 3\noption latency 30ms..30ms\noption heartbeat 140ms\n"
     start += 'preset elected n1\nfigure "F"\n'
     for rest, gaps in (
-        ('propose n1 "add 1" as x\nawait x ok within 1s\n', []),
+        ('propose n1 "add 1" as x\nawait x ok within 1s\n', ["30", "31"]),
         ("crash n1\nadvance 100ms\ncrash n2\n", ["100"]),
     ):
-        text = start + "hide n2 n3 -> n1\n" * bool(gaps) + rest
+        text = start + "hide n2 n3 -> n1\n" * ("crash" in rest) + rest
         out = t.wavetank("run", "--text", t.write("a.scenario", text)).expect(0).out
         assert re.findall(r"… (\d+) ms …", out) == gaps, out
+        assert out.count(", took 30 ms") == 2 * ("30" in gaps), out
 
 
 @pytest.mark.parametrize("fault", ["", "isolate n3", "link n1 -> n3 loss 100%"])

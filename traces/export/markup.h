@@ -20,7 +20,13 @@ void markup_participant(const excerpt *s, int32_t column, sim_text *out);
 /* "n1, n5", or "n1" if the two columns are the same. */
 void markup_participants(const excerpt *s, int32_t from, int32_t to, sim_text *out);
 
-enum { MARKUP_ENTRIES = 1, MARKUP_UNWRITTEN = 2, MARKUP_SNAPSHOT = 4, MARKUP_EVIDENCE = 8 };
+enum {
+    MARKUP_ENTRIES = 1,
+    MARKUP_UNWRITTEN = 2,
+    MARKUP_SNAPSHOT = 4,
+    MARKUP_EVIDENCE = 8,
+    MARKUP_UNCOMMITTED = 16,
+};
 /* "≤3 4@1 (5@1) (6@2)*", with a line break after each `per_line` entries. Returns MARKUP_ bits.
  */
 uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t per_line,

@@ -44,7 +44,7 @@ static const char *const fills[LOOK_COUNT] = {
     [LOOK_PLAIN] = "#F3F6FA",   [LOOK_SNAPSHOT] = "#FBEBD3",      [LOOK_CLIENT] = "#DDF4F5",
     [LOOK_COMMIT] = "#E6F6EA",  [LOOK_TROUBLE] = "#FFD7D3",       [LOOK_FOLLOWER] = "#DDE3EA",
     [LOOK_LEARNER] = "#DDE3EA", [LOOK_PRE_CANDIDATE] = "#FFD970", [LOOK_CANDIDATE] = "#FFD970",
-    [LOOK_LEADER] = "#8FDBA3",
+    [LOOK_LEADER] = "#8FDBA3",  [LOOK_PASSED] = "#E6F6EA",
 };
 
 /* Version 1.2026.10 draws a warning for the old way to set notes side by side. Those up
@@ -213,8 +213,9 @@ static void put_statement(writer *w, const statement *x)
         put_arrow(w, x);
         break;
     case STATEMENT_NOTE:
-        if (x->band == MOMENT_NOTE)
-            begin_note(w, false, "note", x->from, x->to, NOTE_FILL);
+        if (x->band == MOMENT_NOTE || x->band == MOMENT_PASSED)
+            begin_note(w, false, "note", x->from, x->to,
+                       x->look == LOOK_PLAIN ? NOTE_FILL : fills[x->look]);
         else
             begin_note(w, x->beside, x->role && !x->wide ? "hnote" : "rnote",
                        x->wide ? x->from : x->to, x->to,

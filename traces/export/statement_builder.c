@@ -8,7 +8,7 @@
 
 /* ---- text ---- */
 
-const char *builder_wrapped(sim_arena *a, const char *text, size_t columns)
+const char *statements_wrapped(sim_arena *a, const char *text, size_t columns)
 {
     const size_t len = strlen(text);
     char *out = sim_arena_take(a, len + (len / columns) + 2), *at = out, *blank = NULL;
@@ -75,7 +75,7 @@ void builder_put_pieces(builder *b, const pieces *p, bool named, size_t columns)
 static int32_t count_lines(builder *b, const char *text)
 {
     int32_t lines = 1;
-    for (text = builder_wrapped(&b->s->arena, text, b->limits.band_columns); *text; text++)
+    for (text = statements_wrapped(&b->s->arena, text, b->limits.band_columns); *text; text++)
         lines += *text == '\n';
     return lines;
 }
@@ -105,7 +105,7 @@ static sim_set side_of(const builder *b, int32_t column)
     return side;
 }
 
-static lifelines lifelines_now(const builder *b)
+lifelines builder_lifelines(const builder *b)
 {
     lifelines now = {0};
     for (int32_t i = 0; i < b->s->columns_n; i++) {
@@ -127,11 +127,12 @@ void builder_add(builder *b, statement made, size_t columns)
 {
     statements *out = b->out;
     columns = builder_is_unwrapped(b) ? STATEMENT_UNWRAPPED : columns;
-    made.lifelines = lifelines_now(b);
+    made.lifelines = builder_lifelines(b);
+    made.is_disturbed = b->is_disturbed;
     if (!made.columns && (made.kind == STATEMENT_ARROW || made.kind == STATEMENT_NOTE))
         made.columns = sim_one((sim_id)(made.to + 1));
-    made.text = builder_wrapped(&b->s->arena,
-                                builder_filtered(b->s, trace_or_empty(b->text.at)), columns);
+    made.text = statements_wrapped(&b->s->arena,
+                                   builder_filtered(b->s, trace_or_empty(b->text.at)), columns);
     made.frame = b->frame;
     sim_text_clear(&b->text);
     out->has_pale |= made.pale;
@@ -165,8 +166,8 @@ const node_state *builder_copy_logs(builder *b)
 
 const char *builder_frame_of(builder *b, const server_cuts *cuts)
 {
-    return cuts ? builder_wrapped(&b->s->arena,
-                                  trace_cut_sides_words(&b->s->arena, b->s->t, cuts),
-                                  b->limits.band_columns)
+    return cuts ? statements_wrapped(&b->s->arena,
+                                     trace_cut_sides_words(&b->s->arena, b->s->t, cuts),
+                                     b->limits.band_columns)
                 : NULL;
 }

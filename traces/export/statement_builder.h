@@ -23,8 +23,10 @@ typedef struct builder {
     uint64_t unserved;             /* as in a moment */
     const trace_outage *outage;    /* the same */
     const char *frame;
+    bool is_disturbed; /* as in a statement */
     const server_cuts *cuts;
     uint64_t folded_us;     /* the end of the latest fold */
+    uint64_t divided;       /* the seq of the latest band, fault or repair that has a row */
     uint64_t counted_until; /* a seq; earlier pages count the hidden messages before it */
     uint64_t stated_ms;     /* the latest time in a summary */
     sim_text text;          /* of the next statement */
@@ -42,8 +44,6 @@ static inline bool node_leads(const node_state *n)
 
 /* ---- statement_builder.c ---- */
 
-/* Breaks lines at blanks. A word of more than two lines is broken too. */
-const char *builder_wrapped(sim_arena *a, const char *text, size_t columns);
 const char *builder_filtered(excerpt *s, const char *text);
 /* Without lines, a comma parts what a node has done. */
 void builder_begin_line(builder *b);
@@ -54,6 +54,7 @@ void builder_put_pieces(builder *b, const pieces *p, bool named, size_t columns)
 const char *builder_few_lines(builder *b, const paragraph *p);
 /* Gives it the text that was collected. */
 void builder_add(builder *b, statement made, size_t columns);
+lifelines builder_lifelines(const builder *b);
 void builder_add_remark(builder *b, const char *text, bool is_footnote);
 const node_state *builder_copy_logs(builder *b);
 /* The words for the frame around these cuts, or NULL without any. */

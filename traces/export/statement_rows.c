@@ -20,14 +20,19 @@ static const char *time_of(excerpt *s, const moment *m)
 
 /* ---- arrows ---- */
 
-/* A level arrow cannot show that its sender has since changed its role or term, or crashed. */
-static bool is_outdated(const builder *b, const message *x)
+/* A level arrow cannot show that it has left in a band above, that it has waited for its
+ * receiver, or that its sender has since changed its role or term, paused or crashed. */
+static bool is_outdated(const builder *b, const moment *m, const message *x)
 {
     const int32_t column = message_from_column(b->s, x);
-    if (x->call || x->forged || column < 0 || b->s->columns[column].n > 1)
+    if (x->call || x->forged || column < 0)
         return false;
+    const bool has_waited = m->at_us >= x->send->at_us + SILENCE_US &&
+                            x->send->seq < b->divided && !x->held && !x->delayed;
+    if (has_waited || b->s->columns[column].n > 1)
+        return has_waited;
     const node_state *now = &b->now[column], *then = x->from ? &x->from->after : NULL;
-    return !then || now->down != then->down || now->term != then->term ||
+    return !then || now->down || now->paused || now->term != then->term ||
            now->role_id != then->role_id;
 }
 
@@ -39,6 +44,16 @@ static bool share_arrow(const builder *b, const message *x, const message *y)
            (!b->s->has_rows_of_text ||
             (message_to_column(b->s, x) == message_to_column(b->s, y) &&
              x->resumes == y->resumes));
+}
+
+/* A gap above a level arrow would read as if its sender had waited. */
+static void add_flight_time(excerpt *s, const moment *m, const message *x, pieces *label)
+{
+    const uint64_t sent_us = x->call ? x->call->sent_us : x->send->at_us;
+    if (m->at_us >= sent_us + SILENCE_US && !x->held && (sent_us || !x->call))
+        pieces_add(
+            label, LOOK_DIM,
+            words_join(&s->arena, "took ", words_ms(&s->arena, m->at_us - sent_us), NULL));
 }
 
 /* One arrow for all messages of the moment that go the way of `first`.  If their senders have
@@ -64,15 +79,17 @@ static void add_arrow(builder *b, const moment *m, const message *first)
         part.received_last = copy;
         part.count++;
         led |= message_led(s, m, x);
-        outdated &= is_outdated(b, x);
+        outdated &= is_outdated(b, m, x);
     }
     assert(part.received);
     pieces label = {0};
     message_words(s, &part, &label);
     if (from < 0 || (excerpt_is_loaded(s) && !part.received->from))
         message_senders(s, &part, &label);
-    else if (outdated && !m->near)
+    else if (outdated && !(m->near && m->in_flight))
         pieces_add(&label, LOOK_DIM, "sent earlier");
+    else if (m->silence_us && !m->near && !moment_is_tampered(m))
+        add_flight_time(s, m, first, &label);
     /* "add 1, first opens a session": without the comma, that would read as one command. */
     const bool is_call = s->is_figure && part.received->call;
     builder_put_pieces(b, &label, !is_call, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
@@ -303,14 +320,20 @@ void builder_add_band(builder *b, const moment *m)
 static void add_note_at_nodes(builder *b, const moment *m)
 {
     const int32_t spanned = m->note.last - m->note.first;
-    sim_text_put(&b->text, m->text->text);
+    for (const paragraph *p = m->text; p; p = p->next)
+        sim_text_format(&b->text, "%s%s",
+                        p == m->text              ? ""
+                        : builder_is_unwrapped(b) ? " · "
+                                                  : "\n",
+                        p->text);
     builder_add(b,
                 (statement){.kind = STATEMENT_NOTE,
                             .from = m->note.first,
                             .to = m->note.last,
                             .columns = m->note.columns,
                             .wide = spanned > 0,
-                            .band = MOMENT_NOTE},
+                            .look = m->text->look,
+                            .band = m->kind},
                 (size_t)length_min((LANE_COLUMNS * length_max(spanned, 1)) + 6,
                                    (int32_t)b->limits.band_columns));
 }

@@ -22,8 +22,9 @@ const char *statements_title(excerpt *s, size_t columns)
 {
     sim_arena *a = &s->arena;
     const trace_header *h = &s->t->header;
-    const char *section = excerpt_title(s), *library = sheet_library(&s->arena, s->t);
-    const char *title = s->is_figure ? section : h->title;
+    const char *section = author_words(s, excerpt_title(s));
+    const char *library = sheet_library(&s->arena, s->t);
+    const char *title = s->is_figure ? section : author_words(s, h->title);
     sim_text text = sim_text_of(*title ? title : "A run");
     if (s->options.summary && s->moments.n < s->summary.n)
         sim_text_put(&text, words_join(a, "\npage ", words_number(a, s->view), NULL));
@@ -33,13 +34,13 @@ const char *statements_title(excerpt *s, size_t columns)
         sim_text_put(&text, words_join(a, "\n", library, NULL));
     if (h->bugs_n)
         sim_text_put(&text, words_join(a, "\n", sheet_planted_words(a, s->t), NULL));
-    return builder_wrapped(a, builder_filtered(s, sim_arena_keep(a, &text)), columns);
+    return statements_wrapped(a, builder_filtered(s, sim_arena_keep(a, &text)), columns);
 }
 
 const char *statements_latencies(excerpt *s, size_t columns)
 {
     const char *words = sites_latency_words(&s->arena, s->t, LATENCIES_BYTES);
-    return *words ? builder_wrapped(&s->arena, words, columns) : "";
+    return *words ? statements_wrapped(&s->arena, words, columns) : "";
 }
 
 const char *statements_column_name(excerpt *s, int32_t column)
@@ -121,8 +122,7 @@ static bool find_example(const statements *all, size_t round, size_t *first, siz
     const size_t n = all->n - round;
     *end = round;
     while (*end && (all->at[*end - 1].kind == STATEMENT_SILENCE ||
-                    (all->at[*end - 1].kind == STATEMENT_BAND &&
-                     all->at[*end - 1].band == MOMENT_PASSED)))
+                    all->at[*end - 1].band == MOMENT_PASSED))
         --*end;
     if (*end < n)
         return false;
@@ -169,6 +169,7 @@ static bool add_fold(builder *b, moment *fold)
                             .logs_before = out->at[first].logs_before,
                             .seq = out->at[first].seq},
                 b->limits.band_columns);
+    out->at[out->n - 1].lifelines = out->at[first].lifelines;
     for (size_t i = first; i < end; i++)
         out->at[i].logs_before = NULL;
     statements_move_last(out, first);
@@ -179,6 +180,54 @@ static bool add_fold(builder *b, moment *fold)
 }
 
 /* ---- a section ---- */
+
+/* A message stands where it arrives, so a moment that only sends has no statement.  The
+ * silences before and after it are one. */
+static void add_silence(builder *b, uint64_t us)
+{
+    const bool goes_on = b->out->at[b->out->n - 1].kind == STATEMENT_SILENCE;
+    statement x = goes_on ? b->out->at[--b->out->n] : (statement){.kind = STATEMENT_SILENCE};
+    x.us += us;
+    x.wide = b->unserved != 0;
+    sim_text_put(&b->text, diagram_silence(b->s, x.us));
+    builder_add(b, x, NOTE_COLUMNS);
+}
+
+/* Whether links hold or lose messages after this event. */
+static bool is_disturbed(const excerpt *s, uint64_t seq)
+{
+    static const trace_fault_kind kinds[] = {TRACE_FAULT_LINK_HELD, TRACE_FAULT_TYPE_HELD,
+                                             TRACE_FAULT_LOSSY};
+    const sim_set nodes = sim_first_nodes(s->t->header.nodes_n);
+    trace_model_seek(s->cycles_model, seq);
+    for (sim_id from = 0; (from = sim_next(nodes, from));)
+        for (sim_id to = 0; (to = sim_next(nodes & ~sim_one(from), to));)
+            for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+                if (trace_model_fault(s->cycles_model, kinds[i], from, to))
+                    return true;
+    return false;
+}
+
+/* Brings the nodes up to event `seq`.  A band may hide who has won an election or has crashed,
+ * so a note says that before the lifeline changes. */
+static void catch_up(builder *b, uint64_t seq, size_t *cursor)
+{
+    const lifelines before = builder_lifelines(b);
+    excerpt_catch_up(b->s, b->now, seq, cursor);
+    const lifelines now = builder_lifelines(b);
+    const sim_set changed = (before.leaders ^ now.leaders) | (before.paused ^ now.paused) |
+                            (before.down ^ now.down);
+    for (sim_id line = 0; (line = sim_next(changed, line));) {
+        sim_text_format(&b->text, "by now, %s", statements_role(b->s, &b->now[line - 1]));
+        builder_add(b, (statement){.kind = STATEMENT_NOTE, .to = line - 1, .band = MOMENT_FOLD},
+                    NOTE_COLUMNS);
+        const sim_set told = sim_one(line) - 1;
+        lifelines *shown = &b->out->at[b->out->n - 1].lifelines;
+        shown->leaders = (now.leaders & told) | (before.leaders & ~told);
+        shown->paused = (now.paused & told) | (before.paused & ~told);
+        shown->down = (now.down & told) | (before.down & ~told);
+    }
+}
 
 /* Adds the row that begins with moment `first`, and returns the position after it. */
 static size_t add_step(builder *b, size_t first)
@@ -196,11 +245,8 @@ static size_t add_step(builder *b, size_t first)
     } else if (!first && s->cuts && changes_links) { /* their frame would be empty */
         builder_add_remark(b, trace_still_cut_words(&s->arena, s->t, s->cuts), false);
     }
-    if (m->silence) {
-        sim_text_put(&b->text, m->silence);
-        builder_add(b, (statement){.kind = STATEMENT_SILENCE, .wide = b->unserved != 0},
-                    NOTE_COLUMNS);
-    }
+    if (m->silence_us)
+        add_silence(b, m->silence_us);
     add_unnamed_outage(b, m->outage);
     bool is_own = true; /* the statements from `start` on */
     if (m->kind == MOMENT_FOLD)
@@ -218,6 +264,13 @@ static size_t add_step(builder *b, size_t first)
         b->folded_us = m->fold.until_us;
     b->frame = changes_links ? builder_frame_of(b, m->cuts) : b->frame;
     b->cuts = m->cuts;
+    if (s->has_fault_frames && (m->kind == MOMENT_SETTING || changes_links)) {
+        const uint64_t next = end < s->moments.n ? s->moments.at[end]->seq - 1 : s->last;
+        b->is_disturbed = is_disturbed(s, next > m->seq ? next : m->seq);
+    }
+    for (size_t i = start; i < b->out->n; i++)
+        if (b->out->at[i].fault || m->kind == MOMENT_FOLD)
+            b->divided = m->fold.all ? m->fold.all_last->seq + 2 : m->seq;
     return end;
 }
 
@@ -230,8 +283,11 @@ static void add_section(builder *b)
         builder_add_remark(b, s->names_at_start, false);
     add_outages(b, s->unserved_at_start);
     b->frame = builder_frame_of(b, s->cuts);
-    for (size_t i = 0, changes = 0; i < s->moments.n; i = add_step(b, i))
-        excerpt_catch_up(s, b->now, s->moments.at[i]->seq, &changes);
+    b->is_disturbed = s->has_fault_frames && is_disturbed(s, s->first - 1);
+    size_t changes = 0;
+    for (size_t i = 0; i < s->moments.n; i = add_step(b, i))
+        catch_up(b, s->moments.at[i]->seq, &changes);
+    catch_up(b, s->last + 1, &changes);
     b->frame = NULL;
     add_outages(b, 0);
     add_logs(b, s->end);
@@ -255,8 +311,8 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
     statements_join_notes(out, !s->has_rows_of_text);
     for (statement *x = out->at; x < out->at + out->n && !builder_is_unwrapped(b); x++)
         if (x->is_deed && x->wide) /* in Mermaid, it does not grow with its text */
-            x->text = builder_wrapped(&s->arena, x->text,
-                                      (size_t)(LANE_COLUMNS * (x->to - x->from)) + 8);
+            x->text = statements_wrapped(&s->arena, x->text,
+                                         (size_t)(LANE_COLUMNS * (x->to - x->from)) + 8);
     if (s->has_rows_of_text)
         statements_join_arrows(out);
     if (limits.page_px)
@@ -264,6 +320,18 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
     builder_add_count(b, s->last + 1);
     sim_text_free(&b->text);
     free(b);
+}
+
+const char *statement_outage_words(const statement *x)
+{
+    if (x->kind == STATEMENT_BAR)
+        return "outage, it is not served";
+    const statement *after = x;
+    while (after->kind == STATEMENT_BAR_END)
+        after++;
+    const bool is_told =
+        x[-1].kind == STATEMENT_NOTE && sim_has(x[-1].columns, (sim_id)(x->to + 1));
+    return after->kind == STATEMENT_LOGS || is_told ? NULL : "the outage ends";
 }
 
 bool statement_has_entries(const excerpt *s, const statement *logs)

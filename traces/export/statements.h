@@ -41,11 +41,13 @@ typedef struct statement {
     bool reply, lost;       /* of an arrow */
     bool role;              /* a note that tells of a new role */
     bool fault;             /* a crash, a pause, a cut or the like, or a violation's fact */
+    bool is_disturbed;      /* before it, links hold or lose messages */
     bool beside;            /* a note that can stand beside the one before it */
-    moment_kind band;       /* of a band; MOMENT_NOTE also of an author's note at nodes */
+    moment_kind band;       /* of a band; also of a note that stands for one at some nodes */
     const node_state *logs; /* by column */
     const node_state *logs_before; /* NULL: no page can begin with it */
     uint64_t seq;                  /* with `logs_before`: the first event of its row */
+    uint64_t us;                   /* of a silence */
     const char *time;              /* of a fault or an election; else NULL */
 } statement;
 
@@ -77,13 +79,19 @@ void statements_join_arrows(statements *all);
 static inline bool statement_is_cause(const statement *x)
 {
     return !x->pale && (x->kind == STATEMENT_ARROW ||
-                        (x->kind == STATEMENT_NOTE && x->band != MOMENT_NOTE) ||
+                        (x->kind == STATEMENT_NOTE && x->band == MOMENT_NODE) ||
                         (x->kind == STATEMENT_LINKS && x->band == MOMENT_LINKS));
 }
+
+/* For a format that has no bar for an outage: the words of this STATEMENT_BAR or _BAR_END. NULL
+ * where the client's own note says that its outage ends, or the diagram ends. */
+const char *statement_outage_words(const statement *x);
 
 /* Whether a STATEMENT_LOGS shows logs: one of them has an entry or a snapshot. */
 bool statement_has_entries(const excerpt *s, const statement *logs);
 
+/* Breaks lines at blanks. A word of more than two lines is broken too. */
+const char *statements_wrapped(sim_arena *a, const char *text, size_t columns);
 /* The titles of the run and of the section, the library and the planted bugs, a line each. */
 const char *statements_title(excerpt *s, size_t columns);
 /* The distances between the sites, or "". */

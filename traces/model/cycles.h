@@ -16,12 +16,19 @@
  * their terms, so a failed election can be one.
  * - A turn is a stretch of time: a pass through a loop of the script or, while the script is
  *   silent, the time from one election or retry of a client to the next. Turns are compared
- *   without any numbers. An exchange inside a repeated turn belongs to the turn's cycle. */
+ *   without any numbers. An exchange inside a repeated turn belongs to the turn's cycle.
+ *
+ * A cycle ends at the next event that is shown, and says nothing about later ones.  If a paused
+ * node answers ten heartbeats when it goes on, these answers are shown there, or another cycle
+ * counts them there as the ends of earlier rounds. */
 #ifndef TRACES_MODEL_CYCLES_H
 #define TRACES_MODEL_CYCLES_H
 #include "traces/model/campaign_counts.h"
 
-enum { TRACE_CYCLE_TYPES_MAX = 64 };
+enum {
+    TRACE_CYCLE_TYPES_MAX = 64,
+    TRACE_CYCLE_PROMPT_US = 20000, /* a shorter round is shown whole, or counted whole */
+};
 
 typedef struct trace_rhythm { /* when something happened; zero: never */
     const trace_event *first, *last;
@@ -39,6 +46,7 @@ typedef enum trace_cycle_kind {
     TRACE_CYCLE_HEARTBEATS, /* empty appends that change nothing; they need no example */
     TRACE_CYCLE_TIMER,      /* a timer without any effect; it needs none either */
     TRACE_CYCLE_EXCHANGE,
+    TRACE_CYCLE_ENDS,    /* it has no rounds of its own, only the ends of earlier ones */
     TRACE_CYCLE_RETRIES, /* turns that begin with an election or a client's retry */
     TRACE_CYCLE_LOOP,    /* turns of the script */
 } trace_cycle_kind;
@@ -54,15 +62,21 @@ typedef struct trace_cycle {
     sim_set refusers; /* in every round */
     sim_set late;     /* servers that also send it replies outside the round of the request */
     sim_set heard;    /* servers that answer in some round */
+    sim_set paused;   /* servers that it asks while they are paused; no count below has them */
     bool all_answered;
     uint64_t unasked[SIM_NODES_MAX + 1];    /* by id: rounds that sent nothing to this member */
     uint64_t unanswered[SIM_NODES_MAX + 1]; /* by id: rounds that asked it and got no answer */
-    /* Rounds that got no answer either, but whose request or answer was still in flight at the
-     * fault or repair that ends the cycle. They are not in `unanswered`. */
+    /* Rounds that got no answer either, but whose request or answer is still in flight when
+     * the cycle ends. They are not in `unanswered`. */
     uint64_t flying_to[SIM_NODES_MAX + 1], flying_from[SIM_NODES_MAX + 1];
     /* Rounds whose request or answer entered a stalled TCP connection, whatever became of it
      * later. They are in none of the other counts. */
     uint64_t stalled[SIM_NODES_MAX + 1];
+    uint64_t held[SIM_NODES_MAX + 1]; /* the same for a link that holds them */
+    struct { /* the messages of rounds that have begun before the cycle, and end during it */
+        uint64_t rounds, requests, answers, lost;
+        sim_set receivers, answerers; /* of the requests, and of the answers */
+    } earlier;
 
     /* Of turns. */
     trace_campaign_counts campaigns;

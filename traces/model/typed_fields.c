@@ -378,6 +378,30 @@ sim_set trace_condition_nodes(const trace *t, const trace_event *e, sim_id leade
     return named;
 }
 
+sim_set trace_expectation_nodes(const trace *t, const trace_event *e)
+{
+    sim_arena arena = {0};
+    sim_set named = 0;
+    bool has_selector = false;
+    bool is_leading = true;
+    for (words word = split(&arena, e->as->expect.condition); **word; word++) {
+        named |= sim_one((sim_id)(trace_node_of(t, *word) + 1));
+        if (is_leading && is(*word, "all followers no")) {
+            sim_arena_free(&arena);
+            return 0;
+        }
+        has_selector |= is_leading && trace_node_of(t, *word) < 0;
+        is_leading = is(*word, "and or") || (is_leading && is(*word, "not"));
+    }
+    trace_parts parts = {.n = 0};
+    if (has_selector)
+        trace_parts_of(t, e, &arena, &parts);
+    for (uint32_t i = 0; i < parts.n; i++)
+        named |= sim_one((sim_id)(trace_node_of(t, parts.at[i].about) + 1));
+    sim_arena_free(&arena);
+    return named;
+}
+
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters)
 {
     const trace_event *command = request->cause ? &t->events[request->cause - 1] : request;

@@ -123,6 +123,8 @@ void trace_parts_of(const trace *t, const trace_event *e, sim_arena *arena, trac
 /* The nodes with which the condition of an expectation begins, as in `all commit 5` or
  * `n2 n3 commit 5`.  Its parts have only the first that fails. */
 sim_set trace_condition_nodes(const trace *t, const trace_event *e, sim_id leader);
+/* All nodes that it names, also by a selector such as `leader`, but not by `all`. */
+sim_set trace_expectation_nodes(const trace *t, const trace_event *e);
 /* Whether the event is the failure of a `converge`.  Its condition is only that word. */
 bool trace_is_failed_converge(const trace_event *e);
 /* The numbers that follow this phrase in an expectation and in its actual value, which no typed

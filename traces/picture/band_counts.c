@@ -18,7 +18,7 @@ static void count_event(const excerpt *s, const trace_event *e, moment *band)
             count_in(x, band);
     } else if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP) {
         message *x = excerpt_message(s, e);
-        if (x && !(x->band && x->band->fold.kind == FOLD_CYCLE))
+        if (x)
             count_in(x, band);
     }
 }

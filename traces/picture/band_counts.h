@@ -3,9 +3,8 @@
  *     n1: 5 heartbeats, all acknowledged, every 50 ms; stands for 20 messages
  *
  * A message can leave in one row and end in another.  If it has an arrow, even a short one, no
- * band counts it.  A cycle counts the others that leave in it, because its label names what is
- * sent.  The rest count where they end, or where they leave if they do not end in the section.
- * This applies only if excerpt_counts_messages(). */
+ * band counts it.  The others count where they end, or where they leave if they do not end in
+ * the section.  This applies only if excerpt_counts_messages(). */
 #ifndef TRACES_PICTURE_BAND_COUNTS_H
 #define TRACES_PICTURE_BAND_COUNTS_H
 #include "traces/picture/excerpt.h"

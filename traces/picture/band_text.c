@@ -193,5 +193,5 @@ void band_add_text(excerpt *s, moment *m)
         routine_words(s, m);
     else
         moment_add_text(s, m, LOOK_PLAIN, NULL,
-                        m->reason ? m->reason : m->head.first->as->text.text);
+                        author_words(s, m->reason ? m->reason : m->head.first->as->text.text));
 }

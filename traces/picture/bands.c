@@ -37,13 +37,13 @@ static int32_t note_room(const layout *l, const moment *m)
 static void add_note(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
-    piece line = {LOOK_PLAIN, 0, NULL};
+    piece line = {m->text->look, 0, NULL};
     const int32_t size = piece_size(&line, l->small);
     const int32_t room = note_room(l, m);
     const char *text = m->text->text;
     for (int32_t i = 0; *(text += strspn(text, " \n")); i++) {
         const char *from = text;
-        line.text = words_line(a, &text, room, size, false);
+        line.text = words_line(a, &text, room, size, look_is_strong(line.look));
         if (!sim_starts_with(from, line.text)) { /* a long word */
             text = from;
             line.text = words_whole_line(a, &text, room, size);
@@ -84,7 +84,7 @@ static bool is_list(const moment *m)
 static void add_list(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
-    const int32_t room = full_width(l) - BAND_PADDING;
+    const int32_t room = m->note.columns ? note_room(l, m) : full_width(l) - BAND_PADDING;
     piece line = {m->text->look, 0, NULL};
     const int32_t size = piece_size(&line, l->small);
     int32_t lines = 0;
@@ -118,7 +118,7 @@ static occupied box_of(const layout *l, const moment *m)
 {
     const int32_t lines = length_max(count_lines(m), 1);
     int32_t left = l->margin, width = text_width(l, m) + BAND_PADDING;
-    if (is_list(m))
+    if (is_list(m) && !m->note.columns)
         return (occupied){NULL, left, left + length_min(width, full_width(l)), 0,
                           (lines * LINE) + (2 * PX)};
     const int32_t span = l->x[m->note.last] - l->x[m->note.first] + (2 * NOTE_OVERHANG);
@@ -127,7 +127,8 @@ static occupied box_of(const layout *l, const moment *m)
     const int32_t centered = (l->x[m->note.first] + l->x[m->note.last] - width) / 2;
     if (m->note.columns)
         left = length_max(length_min(centered, l->width - EDGE - width), l->margin);
-    return (occupied){NULL, left, left + width, -3 * PX, (lines * LINE) + (5 * PX)};
+    const int32_t padding = is_list(m) ? 0 : 3 * PX;
+    return (occupied){NULL, left, left + width, -padding, (lines * LINE) + (2 * PX) + padding};
 }
 
 int32_t band_place(layout *l, moment *m)
@@ -167,7 +168,8 @@ static void draw_note_at_nodes(page *p, const moment *m, int32_t y)
 {
     const occupied box = box_of(p->l, m);
     const int32_t left = box.left, width = box.right - box.left;
-    draw_box(p, "note", m, y);
+    const look as = m->text->look;
+    draw_box(p, as == LOOK_PASSED ? "pass" : as == LOOK_TROUBLE ? "bad" : "note", m, y);
     for (const label *line = m->labels; line; line = line->next)
         if (line->side)
             svg_pieces(&p->sheet.body, left + (width / 2), y + (line->line * LINE) + 110,

@@ -25,6 +25,12 @@ static inline bool moment_is_pale(const excerpt *s, const moment *m)
     return excerpt_is_pale(s, m->led || m->kind >= MOMENT_FAILURE);
 }
 
+/* The length of a silence: "50 ms". */
+static inline const char *diagram_silence(excerpt *s, uint64_t us)
+{
+    return (s->t->imported ? words_duration : words_ms)(&s->arena, us);
+}
+
 /* The time of an event, written like the other times of the picture: "2030 ms", in a summary
  * "2.03s", and for a log the time of day.  NULL if the log has none. */
 const char *diagram_time(excerpt *s, const trace_event *e);

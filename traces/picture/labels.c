@@ -344,7 +344,7 @@ static int32_t fan_space(const layout *l, const layout_row *r)
 static void find_space(const layout *l, layout_row *r)
 {
     const layout_row *before = r > l->rows ? r - 1 : r;
-    const bool silent = r->moments->silence != NULL;
+    const bool silent = r->moments->silence_us != 0;
     bool crosses = false;
     for (const arrow *a = r->coming; a; a = a->next_coming)
         crosses |= a->m->kind == MOMENT_LOSS;

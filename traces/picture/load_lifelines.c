@@ -143,8 +143,7 @@ static void connect(drawing *d, load_call call, const trace_event *e, moment *fr
     *kept = call;
     kept->load = d->name;
     kept->column = d->column;
-    kept->words =
-        with_name(d, call.is_answer ? call.words : words_quoted(&s->arena, call.words));
+    kept->words = with_name(d, call.is_answer ? call.words : quoted_words(s, call.words));
     *x = (message){.send = e, .view = s->view, .from = from, .to = to, .call = kept};
     if (from) {
         x->next_sent = from->sent;
@@ -173,7 +172,7 @@ static load_call answer_call(excerpt *s, const trace_attempt *a)
         call.look = LOOK_TROUBLE;
         return call;
     }
-    const char *answer = words_quoted(&s->arena, trace_or_empty(as->request.answer));
+    const char *answer = quoted_words(s, trace_or_empty(as->request.answer));
     call.look = as->request.status == SIM_STATUS_OK ? LOOK_CLIENT : LOOK_TROUBLE;
     if (as->request.status == SIM_STATUS_OK) {
         const bool says_more = *answer && !(s->is_figure && strcmp(answer, "ok") == 0);
@@ -430,6 +429,20 @@ void load_lifelines_add_arrows(excerpt *s)
         remove_effects(s, s->moments.at[i]);
     merge_insertions(&d);
     free(d.added);
+}
+
+int32_t load_lifelines_waiting_column(excerpt *s, const trace_event *request)
+{
+    for (size_t i = 0; i < routine_loads_n(s); i++) {
+        const sim_service_client *c = &s->outages.service->clients[i];
+        const sim_turn *latest = NULL;
+        for (const sim_turn *turn = c->turns; turn < c->turns + c->turns_n; turn++)
+            latest = turn->request && turn->request <= request->seq ? turn : latest;
+        if (latest && latest->command == excerpt_load_of(s, request)->seq &&
+            (!latest->answer || latest->answer > s->last))
+            return load_lifelines_column(s, c);
+    }
+    return EVERYWHERE;
 }
 
 /* ---- outages ---- */

@@ -29,4 +29,8 @@ void load_lifelines_add_arrows(excerpt *s);
 /* Sets `unserved` and `outage` in each moment.  They must be in the order of their rows. */
 void load_lifelines_add_outages(excerpt *s);
 
+/* The column of the named load that has made this request and still waits for it at the end of
+ * the section, or EVERYWHERE. */
+int32_t load_lifelines_waiting_column(excerpt *s, const trace_event *request);
+
 #endif

@@ -38,6 +38,15 @@ static int32_t column_named(const excerpt *s, const char *name)
                                : load_lifelines_script_column(s, name);
 }
 
+void notes_add_column(moment *m, int32_t column)
+{
+    if (column < 0)
+        return;
+    m->note.first = m->note.columns ? length_min(m->note.first, column) : column;
+    m->note.last = length_max(m->note.last, column);
+    m->note.columns |= sim_one((sim_id)(column + 1));
+}
+
 moment *notes_place(excerpt *s, moment *m)
 {
     const sim_event_text *note = &m->head.first->as->text;
@@ -51,9 +60,7 @@ moment *notes_place(excerpt *s, moment *m)
                        (column < 0 || strcmp(load_lifelines_name(s, column), name) != 0);
         if (column < 0)
             continue;
-        m->note.first = m->note.columns ? length_min(m->note.first, column) : column;
-        m->note.last = length_max(m->note.last, column);
-        m->note.columns |= sim_one((sim_id)(column + 1));
+        notes_add_column(m, column);
         placed |= s->columns[column].nodes;
     }
     if (needs_names || placed & ~named || (named && !placed))

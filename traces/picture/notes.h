@@ -11,4 +11,7 @@ bool notes_is_script_client(const excerpt *s, const char *name);
  * does not tell them. */
 moment *notes_place(excerpt *s, moment *m);
 
+/* Makes the moment stand at this column too, unless that is EVERYWHERE. */
+void notes_add_column(moment *m, int32_t column);
+
 #endif

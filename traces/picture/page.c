@@ -188,7 +188,7 @@ void page_draw_lifelines(page *p)
         bars[i] = (bar){bar_of(p, &p->now[i]), p->start, 0};
     for (int32_t i = p->from; i < p->to; i++) {
         const layout_row *r = &p->l->rows[i];
-        if (r->moments->silence)
+        if (r->moments->silence_us)
             svg_line(o, "ln dot", p->l->compact ? EDGE : 58 * PX, silence_y(p, i),
                      p->l->width - EDGE, silence_y(p, i));
         for (const moment *m = r->moments; m; m = m->next_in_row) {
@@ -572,9 +572,9 @@ static void draw_time(page *p, sim_text *o, const layout_row *r, int32_t row_at,
     if (!p->l->compact && is_period)
         svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_START,
                  words_join(a, "–", words_number(a, r->moments->until_us / 1000), NULL));
-    if (!r->moments->silence)
+    if (!r->moments->silence_us)
         return;
-    const char *silence = words_join(a, "+", r->moments->silence, NULL);
+    const char *silence = words_join(a, "+", diagram_silence(p->l->s, r->moments->silence_us), NULL);
     const int32_t line = silence_y(p, row_at);
     const int32_t width = words_width(silence, 10, false);
     const int32_t x = p->l->compact ? silence_x(p, line, width) : 8 * PX;

@@ -13,7 +13,7 @@ static int32_t draw_signs(const layout *l, page *p, const server_cuts *cuts, int
 static bool is_change(const layout *l, int32_t row)
 {
     return row < l->rows_n && l->rows[row].moments->kind == MOMENT_LINKS &&
-           !l->rows[row].moments->silence;
+           !l->rows[row].moments->silence_us;
 }
 
 /* A further slide of a section does without the words, if boxes and signs show every cut. */

@@ -45,7 +45,7 @@ static int32_t break_cost(const layout *l, int32_t row)
     for (const arrow *a = r->coming; a; a = a->next_coming)
         cost += a->m->near && moment_shown_in(a->x->from)->broadcasts ? COST_ORPHAN : 0;
     cost += r->moments->kind == MOMENT_PASSED ? COST_ORPHAN : 0;
-    cost += r->moments->silence || r->moments->script ? 0 : COST_RUNNING;
+    cost += r->moments->silence_us || r->moments->script ? 0 : COST_RUNNING;
     if (excerpt_is_loaded(l->s) && r->through && !layout_is_slide(l))
         return cost + COST_PAGE;
     /* A tall page holds many exchanges, so there a good break is never worth another page. */

@@ -57,8 +57,17 @@ static const char *reason_of(excerpt *s, const message *reply)
     return given;
 }
 
-/* The label stands at the receiver, where "its log is more up to date" would seem to mean the
- * receiver's log. So the engine's words follow the names of the servers that gave them. */
+/* "n2 has a newer log", in the place of "its log is more up to date"; else NULL. */
+static const char *newer_log_words(excerpt *s, const char *reason, sim_set servers)
+{
+    if (!servers || strcmp(reason, "its log is more up to date") != 0)
+        return NULL;
+    return words_join(&s->arena, trace_servers_words(&s->arena, s->t, servers),
+                      sim_count(servers) > 1 ? " have newer logs" : " has a newer log", NULL);
+}
+
+/* The label stands at the receiver, where "it has voted for itself" would seem to mean the
+ * receiver. So the engine's words follow the names of the servers that gave them. */
 void refusal_words(excerpt *s, const moment *m, pieces *out)
 {
     enum { REASONS_MAX = 4 };
@@ -86,14 +95,16 @@ void refusal_words(excerpt *s, const moment *m, pieces *out)
                        (n > 1 && message_from(x) != message_from(m->received));
     }
     for (uint32_t i = 0; i < n; i++) {
-        const bool named = needs_names && reasons[i].servers && !s->as_text;
+        const char *newer = newer_log_words(s, reasons[i].words, reasons[i].servers);
+        const bool named = needs_names && reasons[i].servers && !s->as_text && !newer;
         const char *names =
             named ? trace_servers_words(&s->arena, s->t, reasons[i].servers) : "";
         const char *words = *reasons[i].words ? reasons[i].words : "reason unknown";
         const char *end = s->as_text || (i + 1 == n && !has_more) ? "" : ";";
         if (*reasons[i].words || n > 1)
             pieces_add(out, LOOK_DIM,
-                       words_join(&s->arena, names, named ? ": " : "", words, end, NULL));
+                       words_join(&s->arena, names, named ? ": " : "", newer ? newer : words,
+                                  end, NULL));
     }
     if (has_more)
         pieces_add(out, LOOK_DIM, "…");

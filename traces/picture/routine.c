@@ -57,7 +57,7 @@ static void mark_loaded_times(excerpt *s, const sim_service_client *c)
     }
 }
 
-static bool begins_stage(const trace_event *e)
+bool routine_begins_stage(const trace_event *e)
 {
     const sim_verb verb = trace_verb(e);
     if (e->kind == SIM_EVENT_COMMAND)
@@ -110,7 +110,7 @@ static void find_stages(excerpt *s)
     for (uint64_t seq = 1; seq <= s->last; seq++) {
         const trace_event *e = trace_event_numbered(s->t, seq);
         moment *m = moments_of(&s->index, seq);
-        if (seq >= s->first && begins_stage(e)) {
+        if (seq >= s->first && routine_begins_stage(e)) {
             stage++;
             began = seq;
         }
@@ -565,7 +565,7 @@ static bool outlasts_stage(const excerpt *s, const trace_outage *o)
 {
     bool outlasts = !o->gap->is_served || o->began->seq < s->first || o->last->seq > s->last;
     for (const trace_event *e = o->began + 1; !outlasts && e < o->last; e++)
-        outlasts = begins_stage(e);
+        outlasts = routine_begins_stage(e);
     return outlasts;
 }
 
@@ -602,7 +602,7 @@ static void draw_outages(const excerpt *s, const sim_service_client *c)
             continue;
         bool is_new_stage = false;
         for (; seq <= o->began->seq; seq++)
-            is_new_stage |= begins_stage(trace_event_numbered(s->t, seq));
+            is_new_stage |= routine_begins_stage(trace_event_numbered(s->t, seq));
         if (is_new_stage && longest)
             draw_outage(s, longest);
         in_stage = is_new_stage ? 1 : in_stage + 1;

@@ -49,6 +49,8 @@ static inline bool routine_counts_campaign(const moment *m)
     return c && (c->is_counted || m->seq > c->of->ended->seq);
 }
 
+/* Whether the event is a fault, a repair or a new leader. */
+bool routine_begins_stage(const trace_event *e);
 /* Sets `load` in each moment.  Returns false if no moment is routine. */
 bool routine_choose(excerpt *s);
 /* Whether a band only counts this outage, which then has no red bar. */
@@ -56,7 +58,7 @@ bool routine_hides_outage(const excerpt *s, const trace_outage *o);
 /* Replaces the routine moments by bands.  The cycles must have been folded. */
 void routine_fold(excerpt *s);
 /* Whether the band of a routine moment counts it.  A band also hides stray messages from before
- * the period that it names. */
+ * the period that it names, and from before its stage. */
 bool routine_is_counted(const moment *m);
 /* A band need not stand at the place of its moments, so the states follow these one by one. The
  * caller sorts s->silent afterwards. */

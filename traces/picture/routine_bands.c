@@ -102,7 +102,8 @@ static bool deserves_band(const stretch *x)
 }
 
 /* What follows the last band of a stage gets another one if it has requests, unless they are
- * too few to part an arrow for.  A stage with so little gets none at all if another follows. */
+ * too few to part an arrow for.  A stage with a few messages and no request gets none at all if
+ * another follows, unless each message has to be counted. */
 static void add_bands_of_stage(excerpt *s, stretch *first, const stretch *end, bool is_last)
 {
     stretch *best = NULL; /* of those after the last band */
@@ -124,7 +125,8 @@ static void add_bands_of_stage(excerpt *s, stretch *first, const stretch *end, b
         }
     }
     const bool is_worth_it = turns >= MANY_TURNS || (turns && !best->is_crossed);
-    if (best && (is_worth_it || (!has_band && (is_last || weight >= LONG_STRETCH))))
+    const size_t least = excerpt_counts_messages(s) ? 1 : LONG_STRETCH;
+    if (best && (is_worth_it || (!has_band && (is_last || turns || weight >= least))))
         add_band(s, best);
     for (ptrdiff_t i = end - first - 1; i > 0; i--)
         first[i - 1].band = first[i - 1].band ? first[i - 1].band : first[i].band;
@@ -163,10 +165,11 @@ static void limit_turns_by_outages(excerpt *s, const sim_service_client *c)
 static bool may_count(const moment *band, const moment *m)
 {
     const load_turn *x = m->load.turns;
-    return band && (!x || (band->seq >= x->from && band->seq < x->until));
+    return band && (!x || (band->load.stage == m->load.stage && band->seq >= x->from &&
+                           band->seq < x->until));
 }
 
-/* NULL if no band nearby is on the right side of the outages. */
+/* NULL if no band nearby is in its stage and on the right side of the outages. */
 static moment *band_for(const stretch *x, const moment *m)
 {
     return may_count(x->band, m)    ? x->band
@@ -341,27 +344,50 @@ void routine_fold(excerpt *s)
 
 /* ---- writes without an event ---- */
 
+/* For the writes of a series after the first `done`, up to the next stage.  *seq is
+ * an event before them, and becomes the last such.  Returns their number. */
+static uint64_t add_unasked_band(excerpt *s, const sim_turn *series, uint64_t done,
+                                 uint64_t *seq, moment_list *bands)
+{
+    const uint64_t every_us =
+        series->intervals > 1 ? (series->ended - series->due) / (series->intervals - 1) : 0;
+    const uint64_t due_us = series->due + (done * every_us);
+    while (*seq <= s->last && *seq < s->t->events_n && s->t->events[*seq].at_us <= due_us)
+        ++*seq;
+    if (*seq > s->last)
+        return series->intervals - done;
+    uint64_t n = series->intervals - done;
+    for (uint64_t i = *seq; every_us && i < s->t->events_n; i++) {
+        const trace_event *e = &s->t->events[i];
+        if (e->at_us > series->ended)
+            break;
+        if (e->at_us > due_us && (routine_begins_stage(e) || e->kind == SIM_EVENT_SECTION)) {
+            n = (e->at_us - due_us + every_us - 1) / every_us;
+            break;
+        }
+    }
+    if (*seq < s->first)
+        return n;
+    moment *band = moment_new_band(s, MOMENT_FOLD, &s->t->events[*seq - 1]);
+    band->fold.kind = FOLD_ROUTINE;
+    band->at_us = due_us;
+    moment_add_text(s, band, LOOK_TROUBLE, NULL,
+                    words_join(&s->arena, words_count(&s->arena, n, "write"),
+                               routine_period_words(s, due_us, due_us + ((n - 1) * every_us)),
+                               ": no leader", NULL));
+    moments_add(bands, band);
+    return n;
+}
+
 void routine_add_unasked(excerpt *s)
 {
     const sim_service_client *c = sim_service_client_named(s->outages.service, "");
     if (!c)
         return;
     moment_list bands = {0};
-    uint64_t seq = s->first - 1; /* the last event before the series */
-    for (size_t i = 0; i < c->turns_n; i++) {
-        const sim_turn *turn = &c->turns[i];
-        while (seq <= s->last && seq < s->t->events_n && s->t->events[seq].at_us <= turn->due)
-            seq++;
-        if (turn->fate != SIM_TURN_NO_LEADER || seq < s->first || seq > s->last)
-            continue;
-        moment *band = moment_new_band(s, MOMENT_FOLD, &s->t->events[seq - 1]);
-        band->fold.kind = FOLD_ROUTINE;
-        band->at_us = turn->due;
-        moment_add_text(s, band, LOOK_TROUBLE, NULL,
-                        words_join(&s->arena, words_count(&s->arena, turn->intervals, "write"),
-                                   routine_period_words(s, turn->due, turn->ended),
-                                   ": no leader", NULL));
-        moments_add(&bands, band);
-    }
+    uint64_t seq = s->first - 1;
+    for (const sim_turn *turn = c->turns; turn < c->turns + c->turns_n; turn++)
+        for (uint64_t done = 0; turn->fate == SIM_TURN_NO_LEADER && done < turn->intervals;)
+            done += add_unasked_band(s, turn, done, &seq, &bands);
     excerpt_insert_bands(s, &bands);
 }

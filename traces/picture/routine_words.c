@@ -41,7 +41,8 @@ static const char *routine_outcome(excerpt *s, const sim_turn *turn)
 bool routine_is_counted(const moment *m)
 {
     const sim_turn *earliest = m->shown_in->fold.earliest;
-    return !earliest || m->at_us / 1000 >= earliest->due / 1000;
+    return m->load.stage == m->shown_in->load.stage &&
+           (!earliest || m->at_us / 1000 >= earliest->due / 1000);
 }
 
 const char *routine_period_words(excerpt *s, uint64_t from_us, uint64_t to_us)
@@ -268,11 +269,13 @@ void routine_words(excerpt *s, moment *band)
                                                                      : LOOK_TROUBLE,
                 NULL, tally_words(s, &s->outages.service->clients[i], &tallies[i], sum.end_us));
     const bool has_requests = band->text != NULL;
+    const moment *first = band->fold.routine;
+    while (first->next_folded && !routine_is_counted(first))
+        first = first->next_folded;
     if (!has_requests)
-        moment_add_text(
-            s, band, LOOK_DIM, NULL,
-            words_join(a, messages_words(s, band, &sum),
-                       routine_period_words(s, band->fold.routine->at_us, sum.end_us), NULL));
+        moment_add_text(s, band, LOOK_DIM, NULL,
+                        words_join(a, messages_words(s, band, &sum),
+                                   routine_period_words(s, first->at_us, sum.end_us), NULL));
     const char *rest = traffic_words(s, &sum);
     if (*rest && band->fold.earliest && sum.end_us >= sum.last_due_us + LATE_US)
         rest = words_join(a, rest, deadline_words(s, " (by ", sum.end_us, ")"), NULL);

@@ -71,13 +71,20 @@ static bool put_unanswered(const trace *t, const trace_cycle *c, sim_text *out)
         {c->unanswered, ~c->late, "no answer from", "with no answer from"},
         {c->unanswered, c->late, "no immediate answer from", "with no immediate answer from"},
         {c->stalled, all, "stalled on the link with", "stalled on the link with"},
+        {c->held, all, "held on the link with", "held on the link with"},
         {c->flying_to, all, "still in flight to", "still in flight to"},
         {c->flying_from, all, "answer still in flight from",
          "with the answer still in flight from"},
         {c->unasked, c->kind == TRACE_CYCLE_HEARTBEATS ? ~c->heard : 0, "not sent to",
          "not sent to"},
     };
-    bool any = false;
+    bool any = c->paused != 0;
+    if (c->paused) {
+        sim_text_char(out, ',');
+        put_names(t, c->paused, out);
+        sim_text_put(out, sim_count(c->paused) > 1 ? " are paused and give no answer"
+                                                   : " is paused and gives no answer");
+    }
     for (size_t i = 0; i < sizeof clauses / sizeof *clauses; i++)
         any |= put_clause(t, c, &clauses[i], out);
     return !any;
@@ -158,6 +165,38 @@ static void put_included(const trace_cycle *c, sim_text *out)
                 (tally){c->heartbeats, "heartbeat", ""}, "; includes ", "", out);
 }
 
+/* "8 messages of earlier rounds (4 to n3 and 4 answers from n3)", after `opening`. */
+static void put_earlier(const trace *t, const trace_cycle *c, const char *opening,
+                        sim_text *out)
+{
+    const struct {
+        uint64_t count;
+        const char *words;
+        sim_set nodes;
+    } parts[] = {
+        {c->earlier.requests, "to", c->earlier.receivers},
+        {c->earlier.answers, c->earlier.answers > 1 ? "answers from" : "answer from",
+         c->earlier.answerers},
+        {c->earlier.lost, "lost", 0},
+    };
+    const uint64_t all = parts[0].count + parts[1].count + parts[2].count;
+    const size_t n = (size_t)(parts[0].count > 0) + (parts[1].count > 0) + (parts[2].count > 0);
+    if (!all)
+        return;
+    sim_text_format(out, "%s%" PRIu64 " message%s of %s (", opening, all, sim_plural(all),
+                    c->earlier.rounds > 1 ? "earlier rounds" : "an earlier round");
+    for (size_t i = 0, said = 0; i < sizeof parts / sizeof *parts; i++) {
+        if (!parts[i].count)
+            continue;
+        if (n > 1)
+            sim_text_format(out, "%s%" PRIu64 " ", sim_list_separator(said++, n),
+                            parts[i].count);
+        sim_text_put(out, parts[i].words);
+        put_names(t, parts[i].nodes, out);
+    }
+    sim_text_char(out, ')');
+}
+
 void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycle *cycle,
                        trace_time_notation notation, sim_text *out)
 {
@@ -174,6 +213,9 @@ void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycl
     case TRACE_CYCLE_EXCHANGE:
         put_exchange(t, all, cycle, out);
         break;
+    case TRACE_CYCLE_ENDS:
+        put_earlier(t, cycle, "", out);
+        break;
     case TRACE_CYCLE_RETRIES:
         put_retries(cycle, out);
         break;
@@ -181,7 +223,7 @@ void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycl
         put_loop(cycle, out);
         break;
     }
-    if (cycle->term && cycle->kind != TRACE_CYCLE_LOOP)
+    if (cycle->term)
         sim_text_format(out, ", up to T%" PRIu64, cycle->term);
     if (cycle->commit_to)
         sim_text_format(out, ": commits %" PRIu64, cycle->commit_from);
@@ -193,4 +235,6 @@ void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycl
             cycle->rounds.count)
         put_period(&cycle->rounds, notation, out);
     put_included(cycle, out);
+    if (cycle->kind != TRACE_CYCLE_ENDS)
+        put_earlier(t, cycle, "; also ", out);
 }

@@ -9,7 +9,7 @@
 typedef struct row_teller row_teller;
 
 row_teller *row_teller_new(const run_index *index, trace_model *model,
-                           const trace_clients *clients);
+                           const trace_clients *clients, bool ascii);
 void row_teller_free(row_teller *teller); /* NULL is fine */
 /* Frees the texts that it has returned so far. */
 void row_teller_forget(row_teller *teller);

@@ -62,7 +62,7 @@ static void read_trace(screen *s)
     s->switches = d->switches;
     failure_view_find(d->model, d->outages, &s->failure);
     run_index_make(&s->index, d->model, &s->failure);
-    s->v.teller = row_teller_new(&s->index, d->model, debugger_clients(d));
+    s->v.teller = row_teller_new(&s->index, d->model, debugger_clients(d), s->v.f.ascii);
     debugger_find_rows(d);
 }
 

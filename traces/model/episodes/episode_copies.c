@@ -121,6 +121,9 @@ static trace_episode *add_transfer(episode_survey *s, trace_episode_kind kind,
 static void read_copies(episode_survey *s, const trace_event *e)
 {
     const sim_id node = e->node_id;
+    const trace_event *behind = trace_delivery_behind(s->t, e);
+    const bool follows_snapshot =
+        behind && trace_envelope_of(behind)->rpc == TRACE_RPC_SNAPSHOT;
     sim_entry_id untold = {0}; /* the first of the entries that no episode has taken */
     for (uint32_t i = 0; i < e->as->append.n; i++) {
         const sim_entry *entry = &e->as->append.entries[i];
@@ -128,6 +131,8 @@ static void read_copies(episode_survey *s, const trace_event *e)
         const trace_event *delivery = carrier_of(s, e, id);
         if (!delivery && !trace_is_recording(s->t) && !s->before.leader[0])
             continue; /* the node has made or loaded it by itself */
+        if (follows_snapshot && (!delivery || behind->seq == e->cause))
+            continue; /* a snapshot carries no entries, so the node has kept its own */
         const size_t written = episode_note_copy(s, e, i);
         if (can_show(s, written, node, delivery)) {
             episode_at(s, written)->peers |= sim_one(node);

@@ -1,0 +1,376 @@
+"""Reads a sequence diagram from top to bottom, and checks what its reader would conclude.
+
+The reader remembers who is paused, down or leading, which links are cut or held, and each node's
+term.  A fault or its end names one event beyond doubt, so it is an *anchor*: what stands between
+two anchors must have happened between their events.  It knows up to nine nodes."""
+
+import re
+from collections import Counter, defaultdict
+from itertools import pairwise
+
+import diagram_rows
+
+SLACK_US = 20_000  # a round trip; a smaller error of time misleads nobody
+LONG_US = 100_000  # and this much more for each row, may pass without a gap or a band:
+ROW_US = 5_000
+EARLIER = re.compile(r"sent earlier|sent at|was held|delayed|forged")
+ROLE = re.compile(r"(?:^|, |[①②] )(leader|candidate|pre-candidate|follower|learner|removed|down) T(\d+)")
+ROUNDS = re.compile(r"(\w+): (\d+) (heartbeat|more × AppendEntries(?! \+))")
+TURNS = re.compile(r"times more|more (election|attempt|pre-vote|failed pre-votes?(?! of|s of))")
+BAND = re.compile(r"heartbeat|more\b|writes?\b|message|×\d")
+LIFECYCLE = {"paused": "pause", "goes on": "resume", "crash": "crash", "restart": "restart"}
+REQUESTS = {"RequestVote": "granted|denied", "PreVote": "pre-vote", "AppendEntries": "ok|refused"}
+
+
+def links_of(words, nodes):
+    """The directed links that "a b | c", "a -> b c" or "a ↔ b, a → c" names."""
+    links = set()
+    for clause in words.split(";")[0].split(", "):
+        parts = [
+            [x for x in nodes if re.search(rf"\b({x}|all)\b", part)]
+            for part in re.split(r"\||<->|↔|->|→", clause)
+        ]
+        both = bool(re.search(r"\||<->|↔", clause))
+        for i, one in enumerate(parts):
+            others = parts[i + 1 :] + parts[:i] * both
+            links |= {(a, b) for a in one for other in others for b in other}
+    return links
+
+
+def call_of(words):
+    """The type of request that an arrow's label is about, and whether it is the reply."""
+    for kind, replies in REQUESTS.items():
+        if re.match(rf"({replies})\b", words):
+            return kind, True
+        if words.startswith(kind) or (kind, words[:9]) == ("AppendEntries", "heartbeat"):
+            return kind, False
+    return None, False
+
+
+class Facts:
+    """What the trace says about one section."""
+
+    def __init__(self, nodes, events, section):
+        self.nodes, self.all = nodes, events
+        self.events = [e for e in events if e["section"] == section]
+        self.sends = {e["id"]: e for e in events if e["kind"] == "send"}
+        self.sends |= {e["copy"]: self.sends[e["id"]] for e in events if e["kind"] == "duplicate"}
+        self.term, self.leaders, self.stopped = Counter(), set(), {}
+        for e in events[: self.events[0]["seq"] - 1]:
+            self.take(e)
+        self.marks = defaultdict(list)
+        term = self.term.copy()
+        for e in self.events:
+            term[e["node"]] = e.get("state", {}).get("term", term[e["node"]])
+            self.marks[self.key_of(e, term[e["node"]])].append(e)
+        self.rounds = self.find_rounds()
+        self.flows = any(e.get("verb") in ("advance", "await", "never") for e in events)
+        self.has_hidden_requests = any(e.get("verb") == "load" or "hidden" in e for e in events)
+        self.hides_time = self.events[0].get("hides_time") == "yes"
+
+    def take(self, e):
+        node, state = e["node"], e.get("state", {})
+        self.term[node] = state.get("term", self.term[node])
+        if "role" in state or e["kind"] == "crash":
+            self.leaders = self.leaders - {node} | ({node} if state.get("role") == "leader" else set())
+        if e["kind"] in ("pause", "crash"):
+            self.stopped[node] = e["kind"]
+        elif e["kind"] in ("resume", "restart"):
+            self.stopped.pop(node, None)
+
+    def key_of(self, e, term):
+        if e["kind"] in LIFECYCLE.values():
+            return e["kind"], e["node"]
+        if e["kind"] == "role" and e["to"] == "leader":
+            return "leader", e["node"], term
+        if e["kind"] == "command" and e.get("verb") in ("hold", "release", "link"):
+            return (e["text"],)
+        if e["kind"] == "partition":
+            return "cut", frozenset(links_of(e.get("links") or e.get("groups", ""), self.nodes))
+        return ("heal",) if e["kind"] == "heal" and e.get("links") == "all" else None
+
+    def find_rounds(self):
+        """Each timer that sends appends, and by receiver the arrival of its answer, or None."""
+        rounds, waiting, asked = {}, defaultdict(list), {}
+        arrivals = {e["id"]: e for e in self.all if e["kind"] == "deliver"}
+        for e in self.all:
+            step = e["kind"], e.get("type")
+            if step == ("send", "AppendEntries") and e["cause"]:
+                timer = self.all[e["cause"] - 1]
+                if timer["kind"] == "timer":
+                    rounds.setdefault(timer["seq"], (timer, {}))[1][e["to"]] = None
+                    asked[e["id"]] = timer["seq"]
+            elif e["kind"] == "crash":
+                for node in self.nodes:
+                    waiting[node, e["node"]] = []
+            elif step == ("deliver", "AppendEntries") and "ignored" not in e:
+                waiting[e["from"], e["to"]].append(e)
+            elif step == ("send", "AppendEntriesReply") and (queue := waiting[e["to"], e["from"]]):
+                own = next((x for x in queue if x["seq"] == e["cause"]), queue[0])
+                queue.remove(own)
+                if own["id"] in asked:
+                    rounds[asked[own["id"]]][1][e["from"]] = arrivals.get(e["id"])
+        return list(rounds.values())
+
+    def is_paused(self, node, seq):
+        steps = [e for e in self.all[:seq] if e["node"] == node and e["kind"] in LIFECYCLE.values()]
+        return bool(steps) and steps[-1]["kind"] == "pause"
+
+    def deeds(self, first, end):
+        """What arrives, is lost or is done from one seq to another, in the terms of claims_of()."""
+        found = Counter()
+        for e in self.all[first - 1 : end - 1]:
+            if e["kind"] in ("deliver", "drop"):
+                call = e["type"].removesuffix("Reply"), e["type"].endswith("Reply")
+                fate = "arrives" if e["kind"] == "deliver" else "lost"
+                send = self.sends[e["id"]]
+                found[fate, e["from"], e["to"], call] += 1
+                found["term", e["from"], e["to"], call, send["term"]] += 1
+            elif e["kind"] == "commit":
+                found["commits", e["node"], e["to"]] += 1
+            elif e["kind"] == "append":
+                found["appends", e["node"], e["index"] + len(e["entries"]) - 1] += 1
+            elif e["kind"] == "vote":
+                found["votes", e["node"], e["candidate"]] += 1
+            if e["kind"] == "term":
+                found["enters", e["node"], e["to"]] += 1
+        return found
+
+
+def claims_of(row, nodes):
+    call = call_of(row.words)
+    if row.sender in nodes and call[0]:
+        times = re.match(r"[^,:]* ×(\d+)", row.words)
+        term = re.match(r"[^,:]* T(\d+)(?![–\d])", row.words)
+        for b, fate in (x for x in row.heads if x[0] in nodes and x[1] != "waits"):
+            yield from [(fate, row.sender, b, call)] * (int(times[1]) if times else 1)
+            yield from [("term", row.sender, b, call, int(term[1]))] if term else []
+    for node in row.nodes if not re.match("✓|not true|by now", row.words) else ():
+        for verb in "appends", "commits":
+            for index in re.findall(verb + r" (?:\d+(?:@\d+)?[…–])?(\d+)", row.words):
+                yield verb, node, int(index)
+        yield from (("votes", node, x) for x in re.findall(r"votes (n\d+)", row.words))
+        for term in re.findall(r"(?:→|(?<!-)candidate )T(\d+)", row.words):
+            yield "enters", node, int(term)
+
+
+def round_faults(facts, words, first, end, claimed):
+    """Of a band of rounds that stands between two seqs.  `claimed` sums up the bands there."""
+    node, count = ROUNDS.search(words)[1], int(ROUNDS.search(words)[2])
+    rounds = [x for x in facts.rounds if x[0]["node"] == node and first <= x[0]["seq"] < end]
+    claimed[node] += count
+    if count < 2:
+        yield "a band for one round"
+    if claimed[node] > len(rounds):
+        yield f"band counts other times: {node} has sent {len(rounds)}"
+        return
+    for peer in (x for x in facts.nodes if x != node):
+        clauses = re.findall(rf", (?:(\d+) of them )?([^,]*\b{peer}\b[^,]*)", words.split(";")[0])
+        clauses = [(int(n or count), x) for n, x in clauses if "refused by" not in x]
+        asked = [got[peer] for _, got in rounds if peer in got]
+        heard = sum(bool(x and x["seq"] < end) for x in asked)
+        is_paused = facts.is_paused(peer, rounds[0][0]["seq"])
+        if "heartbeat" in words and asked:
+            claimed[node, peer, "heard"] += count - sum(n for n, _ in clauses)
+        claimed[node, peer, "silent"] += sum(n for n, x in clauses if "no answer" in x)
+        if claimed[node, peer, "heard"] > heard + len(rounds) - len(asked):
+            yield f"band borrows answers: {peer} has answered {heard} of {len(asked)}"
+        if claimed[node, peer, "silent"] > len(asked) - heard:
+            yield f"band denies answers: {peer} has answered {heard} of {len(asked)}"
+        if any("paused" in x for _, x in clauses) != is_paused and len(asked) == len(rounds):
+            yield f"band is wrong about the pause of {peer}"
+
+
+def beginning_of(fault):
+    """A node that shuts down first sends what has waited for its disk."""
+    return fault["cause"] if fault.get("how") == "shutdown" else fault["seq"]
+
+
+class Reader:
+    def __init__(self, facts, rows):
+        self.facts, self.rows, self.found = facts, rows, []
+        self.stopped, self.leaders = dict(facts.stopped), set(facts.leaders)
+        self.term, self.cuts, self.holds = facts.term.copy(), set(), set()
+        self.seen, self.counts_anchors = Counter(), True
+        self.asked, self.may_owe = Counter(), facts.events[0]["section"] > 1
+        self.anchors = [(-1, facts.events[0])]
+        for self.at, row in enumerate(rows):
+            self.check_signs(row)
+            if row.kind != "gap":
+                getattr(self, f"read_{row.kind}")(row)
+        self.anchors.append((len(rows), facts.events[-1] | {"seq": facts.events[-1]["seq"] + 1}))
+        self.check_times()
+        self.check_periods()
+        self.check_quorums()
+
+    def say(self, row, why):
+        self.found.append(f"{why}, in {row.words!r}")
+
+    def anchor(self, *key):
+        """After a band of turns, which hides faults, only a new leader is beyond doubt."""
+        marks = self.facts.marks[key]
+        self.seen[key] += 1
+        if self.seen[key] <= len(marks) and (self.counts_anchors or key[0] == "leader"):
+            self.anchors.append((self.at, marks[self.seen[key] - 1]))
+
+    def check_signs(self, row):
+        for node in set(row.signs) & set(self.facts.nodes):
+            state = self.stopped.get(node) or ("leader" if node in self.leaders else "plain")
+            if state not in row.signs[node]:
+                self.say(row, f"lifeline: the rows above make {node} {state}")
+
+    def read_wide(self, row):
+        words, nodes = row.words, self.facts.nodes
+        links = links_of(words, nodes)
+        if words.startswith(("cut ", "still cut")):
+            self.cuts |= links
+            self.anchor("cut", frozenset(links) if words[0] == "c" else None)
+        elif words.startswith("healed"):
+            self.cuts -= links or self.cuts
+            self.anchor("heal" if words == "healed all" else None, *[None] * (words != "healed all"))
+        for setting in words.split(" · ") if re.match("hold|release|link", words) else ():
+            if re.fullmatch(r"hold [\w ]+-> n\d+( n\d+)*", setting):
+                self.holds |= links_of(setting, nodes)
+            elif setting.startswith("release"):
+                self.holds.clear()
+            self.anchor(setting)
+        if TURNS.search(words):
+            self.counts_anchors = False
+            self.cuts, self.holds = set(), set()
+        if BAND.search(words) and not re.search("all acknowledged[^;]*(; stands.*)?$", words):
+            self.may_owe = True
+        for term in re.findall(r"up to T(\d+)", words):  # the band admits to hiding terms
+            self.term |= Counter(dict.fromkeys(nodes, int(term)))
+
+    def read_note(self, row):
+        if re.match(r"✓|not true|(\d+ requests )?unanswered", row.words):
+            return
+        pieces = [x.split(":")[0] for x in re.sub("[①②] ", "", row.words).split(", ")]
+        pieces = ["crash" if x == "shutdown" else x for x in pieces]
+        for node in (x for x in row.nodes if x in self.facts.nodes):
+            if pieces[0] == "by now":
+                self.stopped.pop(node, None)
+                self.stopped |= {node: "crash"} if "down" in row.words else {}
+                self.stopped |= {node: "pause"} if "paused" in pieces else {}
+            else:
+                self.read_deed(row, node, [LIFECYCLE[x] for x in pieces if x in LIFECYCLE])
+            for role, _ in ROLE.findall(row.words):
+                self.leaders = self.leaders - {node} | ({node} if role == "leader" else set())
+            self.leaders -= {node} if self.stopped.get(node) == "crash" else set()
+            self.term[node] = max([self.term[node], *map(int, re.findall(r"\bT(\d+)", row.words))])
+
+    def read_deed(self, row, node, steps):
+        acts = re.search(r"appends|commits|votes|T\d", row.words)
+        if node in self.stopped and acts and not steps:
+            self.say(row, f"stopped node acts: {node}, after its {self.stopped[node]}")
+        for role, term in ROLE.findall(row.words):
+            self.anchor(role, node, int(term))
+        for step in steps:
+            self.anchor(step, node)
+            self.stopped.pop(node, None)
+            self.stopped |= {node: step} if step in ("pause", "crash") else {}
+
+    def read_arrow(self, row):
+        a, words = row.sender, row.words
+        heads = [x for x in row.heads if x[0] in self.facts.nodes and a in self.facts.nodes]
+        if heads and a in self.stopped and not EARLIER.search(words):
+            self.say(row, f"stopped node sends: {a}, after its {self.stopped[a]}")
+        term = re.match(r"(?!Pre|pre)[^,]* T(\d+)", words)
+        if heads and term and int(term[1]) > self.term[a] and "forged" not in words:
+            self.say(row, f"term not reached: {a} was last shown in T{self.term[a]}")
+        for b, fate in heads:
+            self.read_call(row, b, fate)
+            if fate == "arrives" and b in self.stopped:
+                self.say(row, f"stopped node receives: {b}, after its {self.stopped[b]}")
+            if fate == "arrives" and (a, b) in self.cuts | self.holds and "forged" not in words:
+                self.say(row, f"it crosses a cut or a hold: {a} → {b}")
+            if fate == "lost" and "node is down" in words and self.stopped.get(b) != "crash":
+                self.say(row, f"loss without its fault: {b} is not down")
+
+    def read_call(self, row, receiver, fate):
+        """Each reply needs a request above it, unless a band may have that."""
+        kind, is_reply = call_of(row.words)
+        times = re.match(r"[^,:]* ×(\d+)", row.words)
+        count = int(times[1]) if times else 1
+        if not is_reply:
+            self.asked[row.sender, receiver, kind] += count * (fate == "arrives")
+            return
+        call = receiver, row.sender, kind
+        is_excused = self.may_owe or self.facts.has_hidden_requests
+        if not self.asked[call] and not is_excused and not re.search("duplicate|forged", row.words):
+            self.say(row, "reply above its request")
+        self.asked[call] = max(self.asked[call] - count * (fate != "waits"), 0)
+
+    def check_times(self):
+        for (top, begin), (bottom, end) in pairwise(self.anchors[: None if not self.facts.hides_time else 0]):
+            rows, us = self.rows[top + 1 : bottom], end["at_us"] - begin["at_us"]
+            row = self.rows[min(bottom, len(self.rows) - 1)]
+            shown = sum(int(x.words.split()[1]) * 1000 for x in rows if x.kind == "gap")
+            has_band = any(x.kind == "wide" and BAND.search(x.words) for x in rows)
+            is_open = bottom == len(self.rows) or (top < 0 and not shown and not self.facts.flows)
+            if us < -SLACK_US:
+                self.say(row, f"out of order: {-us // 1000} ms before the row above")
+            elif shown > us + SLACK_US:
+                self.say(row, f"gaps too long: {shown // 1000} ms in {us // 1000} ms")
+            elif us - shown > LONG_US + ROW_US * len(rows) and not has_band and not is_open:
+                self.say(row, f"time vanishes: gaps of {shown // 1000} ms for {us // 1000} ms")
+
+    def check_periods(self):
+        """Independent steps may change places with a new leader, but not with a fault."""
+        faults = [(i, e) for i, e in self.anchors if e["kind"] != "role" or i == len(self.rows)]
+        for (top, _), (bottom, _) in pairwise(faults):
+            first = min(beginning_of(e) for i, e in faults if i == top)
+            end = max(e["seq"] for i, e in faults if i == bottom)
+            while end <= len(self.facts.all) and self.facts.all[end - 1]["kind"] == "partition":
+                end += 1
+            deeds, claimed = self.facts.deeds(first, end), Counter()
+            for row in self.rows[top + 1 : bottom]:
+                for claim in claims_of(row, self.facts.nodes):
+                    deeds[claim] -= 1
+                    if deeds[claim] < 0:
+                        self.say(row, f"not in this period: {claim}")
+                if row.kind == "wide" and ROUNDS.search(row.words):
+                    for why in round_faults(self.facts, row.words, first, end, claimed):
+                        self.say(row, why)
+
+    def check_quorums(self):
+        """A win or a commit is wrong if an answer that it names is drawn only below it."""
+        answers = defaultdict(list)
+        for i, row in enumerate(self.rows):
+            found = re.match(r"(granted)[^,]* T(\d+)|ok[^,]* (match) (?:\d+(?:–|, ))*(\d+)", row.words)
+            for b, _ in row.heads if found else ():
+                answers[found[1] or found[3], row.sender, b].append((i, int(found[2] or found[4])))
+        for i, row in enumerate(self.rows):
+            wins = re.findall(r"leader T(\d+), elected by ([n\d ]+)", row.words)
+            commits = re.findall(r"commits (?:\d+–)?(\d+), quorum ([n\d ]+)", row.words)
+            for kind, (number, voters) in [*(("granted", x) for x in wins), *(("match", x) for x in commits)]:
+                for voter in voters.split() if row.nodes else ():
+                    places = [(k, n) for k, n in answers[kind, voter, row.nodes[0]] if n >= int(number)]
+                    is_only = not self.may_owe or kind == "granted"
+                    if places and places[0][0] > i and places[0][1] == int(number) and is_only and not self.facts.has_hidden_requests:
+                        self.say(row, f"effect above its cause: the answer of {voter}")
+
+
+def svg_faults(facts, s):
+    """`s` is a Section of figure_checks.py.  A band ends at the next row of a node."""
+    for seq, words in s.bands.items():
+        if ROUNDS.search(words):
+            end = min([x for x in s.labels if x > seq], default=facts.events[-1]["seq"] + 1)
+            for why in round_faults(facts, " ".join(words.split()), seq, end, Counter()):
+                yield f"{why}, in {words!r}"
+
+
+def readings_of(s, diagram):
+    """The rows of a Section in each format.  `diagram` is its text."""
+    yield "text", diagram_rows.of_text(diagram, s.run.nodes)
+    yield "PlantUML", diagram_rows.of_plantuml(s.files("plantuml", "puml")[0].read_text("utf-8"))
+    mermaid = s.files("mermaid", "mmd")[0].read_text("utf-8")
+    if "left out" not in mermaid:
+        yield "Mermaid", diagram_rows.of_mermaid(mermaid)
+
+
+def order_rules(s, diagram):
+    facts = Facts(s.run.nodes, s.run.events, s.number)
+    for name, rows in readings_of(s, diagram):
+        yield f"order in {name}", Reader(facts, rows).found[:3], []
+    yield "order in SVG", list(svg_faults(facts, s)), []
