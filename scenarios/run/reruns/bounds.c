@@ -84,7 +84,7 @@ bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
         if (misses > misses_allowed(s) || 2 * misses > wanted)
             return false;
     }
-    if (misses && misses >= change->seeds_n)
+    if ((misses && misses >= change->seeds_n) || !rerun_beats_luck(s, change))
         return false;
     change->misses = misses;
     return keep_better(s, change);

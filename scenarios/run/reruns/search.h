@@ -4,6 +4,8 @@
 #define SCENARIOS_RUN_RERUNS_SEARCH_H
 #include "scenarios/run/reruns/candidates.h"
 
+enum { RERUN_LUCK_SEEDS = 400 };
+
 typedef struct rerun_search {
     rerun_subject subject;
     rerun_result *out;
@@ -12,6 +14,11 @@ typedef struct rerun_search {
     uint32_t seeds_n;                            /* that were begun, also in vain */
     uint64_t failing_seeds[RERUN_SEEDS_MAX];     /* others with which the same line fails */
     uint32_t failing_seeds_n;
+    struct {
+        rerun_end ends[RERUN_LUCK_SEEDS]; /* of the unchanged scenario, with the first seeds */
+        uint32_t seeds_n;
+        rerun_cost cost;
+    } luck;
     bool await_holds; /* the failed `expect`, as an `await` */
     uint64_t reserved_runs;
     rerun_candidates list;
@@ -62,6 +69,12 @@ void rerun_try_removals(rerun_search *s, bool suggests);
 void rerun_try_near_waits(rerun_search *s, bool suggests);
 /* Stops at the first change of the list that works.  Returns whether there is one. */
 bool rerun_try_list(rerun_search *s, rerun_lister *lister);
+
+/* ---- luck.c ------------------------------------------------------------------------------ */
+
+/* False: the scenario is flaky, and the edit leaves more than a quarter of its failures.  Sets
+ * `may_be_luck` unless it is shown to remove them. */
+bool rerun_beats_luck(rerun_search *s, rerun_change *change);
 
 /* ---- bounds.c ---------------------------------------------------------------------------- */
 
