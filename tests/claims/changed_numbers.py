@@ -9,7 +9,7 @@ import random
 import re
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +18,7 @@ import random_failures
 from run_record import Run
 
 Paragraph = dict[str, Any]
+Change = Callable[[Run, list[Paragraph], random.Random], tuple[Paragraph, str]]
 NUMBER = re.compile(r"(?<![A-Za-z\d.])\d+(?:,\d{3})*(?:\.\d+)?")  # not the 1 of n1
 CHANGES_PER_RUN = 2
 
@@ -30,26 +31,39 @@ def changed(number: str, factor: float) -> str:
     return f"{rounded / scale:g}" if scale > 1 else str(rounded)
 
 
-def with_change(paragraphs: list[Paragraph], dice: random.Random) -> tuple[Paragraph, str]:
-    """One of the paragraphs with another number, and that change in words."""
+def with_replacement(
+    paragraphs: list[Paragraph],
+    pattern: re.Pattern[str],
+    replace: Callable[[str], str],
+    dice: random.Random,
+) -> tuple[Paragraph, str]:
+    """One of the paragraphs with one match replaced, and that change in words."""
     places = [
         (paragraph, line, found)
         for paragraph in paragraphs
         for line in paragraph["lines"]
-        for found in NUMBER.finditer(line["text"])
+        for found in pattern.finditer(line["text"])
     ]
     paragraph, line, found = dice.choice(places)
-    new = changed(found[0], dice.choice([2 / 3, 4 / 3]))
+    new = replace(found[0])
     before, after = line["text"][: found.start()], line["text"][found.end() :]
     lines = [x | {"text": before + new + after} if x is line else x for x in paragraph["lines"]]
     return paragraph | {"lines": lines}, f"{before}[{found[0]} → {new}]{after}".strip()
+
+
+def with_change(_: Run, paragraphs: list[Paragraph], dice: random.Random) -> tuple[Paragraph, str]:
+    return with_replacement(
+        paragraphs, NUMBER, lambda x: changed(x, dice.choice([2 / 3, 4 / 3])), dice
+    )
 
 
 def is_true(run: Run, paragraphs: list[Paragraph]) -> bool:
     return all(claim.holds for _, _, claim in checker.claims_in(run, paragraphs))
 
 
-def trials(program: Path, printer: Path, first_seed: int) -> Iterator[tuple[str, bool]]:
+def trials(
+    program: Path, printer: Path, first_seed: int, pattern: re.Pattern[str], change: Change
+) -> Iterator[tuple[str, bool]]:
     """Each change, and whether the checker has noticed it."""
     dice = random.Random(first_seed)
     for first in range(first_seed, sys.maxsize, 40):
@@ -61,15 +75,22 @@ def trials(program: Path, printer: Path, first_seed: int) -> Iterator[tuple[str,
                     x
                     for x in paragraphs
                     if x["heading"] not in ("Summary", "What is unmet")
-                    and any(NUMBER.search(line["text"]) for line in x["lines"])
+                    and any(pattern.search(line["text"]) for line in x["lines"])
                 ]
                 for _ in range(CHANGES_PER_RUN if reasons and is_true(run, reasons) else 0):
-                    paragraph, words = with_change(reasons, dice)
+                    paragraph, words = change(run, reasons, dice)
                     yield f"seed {path.name.split('.')[0]}: {words}", not is_true(run, [paragraph])
 
 
-def missed(program: Path, printer: Path, first_seed: int, count: int) -> list[str]:
-    sample = zip(range(count), trials(program, printer, first_seed), strict=False)
+def missed(
+    program: Path,
+    printer: Path,
+    first_seed: int,
+    count: int,
+    pattern: re.Pattern[str] = NUMBER,
+    change: Change = with_change,
+) -> list[str]:
+    sample = zip(range(count), trials(program, printer, first_seed, pattern, change), strict=False)
     return [words for _, (words, is_noticed) in sample if not is_noticed]
 
 

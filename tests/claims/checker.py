@@ -15,6 +15,7 @@ from pathlib import Path
 
 import count_claims
 import distance_claims
+import effect_claims
 import election_claims
 import entry_claims
 import fault_claims
@@ -31,6 +32,7 @@ from run_record import Run, microseconds
 CHECKS = (
     count_claims,
     distance_claims,
+    effect_claims,
     election_claims,
     entry_claims,
     fault_claims,

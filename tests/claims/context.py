@@ -22,6 +22,7 @@ class Context:
         self.node_pattern = r"n\d+" if self.has_plain_names else f"(?:{names})"
         # These last for the whole paragraph.
         self.attempt = None  # "it", "the request"
+        self.is_aside = False  # that request is only an earlier one
         self.entry = None  # "it", "the entry"
         self.lagging = None  # the node that lacks that entry, or its commit
         self.awaits_news = False  # it has the entry
@@ -53,6 +54,7 @@ class Context:
         self.callers = None  # whose requests the clauses are about
         self.silence = None  # (speakers, listeners), if the clauses say why these heard nothing
         self.too_few = self.campaign = self.step_down = self.message = self.rows = None
+        self.refusers = None  # the nodes whose answer the next clause explains
         self.is_brief = False  # "for a while"
 
     def look_at(self, first, last):
@@ -65,6 +67,11 @@ class Context:
 
     def listed(self, text):
         return placeholders(self.node_pattern, self.run.header["nodes"])["row"][1](text)
+
+    def is_about(self, node):
+        """False if the failed line names nodes, and this is none of them."""
+        named = set(self.run.event(self.failure).get("about", ())) & self.run.nodes
+        return not named or node in named
 
     def state(self, node):
         return self.run.state(node, self.now)

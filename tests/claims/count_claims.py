@@ -104,7 +104,7 @@ def enough_for_quorum(c, node, count, kind, since, role):
     "repeats a call",
     r"<n> sent (the same )?<type>(?: with prev <e>| with the same indexes)? to <n> <k> "
     rf"times {SINCE}"
-    r"(?:, about every <t>)?, although \S+ (accepted it|answered it|refused it|refused)(?: with "
+    r", although \S+ (accepted it|answered it|refused it|refused)(?: with "
     r"match <k>| <k> of them)?"
     r" \(<type>, event <k>\)",
 )
@@ -117,7 +117,6 @@ def repeats_call(
     peer,
     count,
     since,
-    period,
     verb,
     match,
     refused,
@@ -139,7 +138,6 @@ def repeats_call(
         )
         and (match is None or has_fields(reply, f"match {match}"))
         and (refused or 0) <= len(c.find("send", peer, since, to=node, ok="no"))
-        and (not period or period * (count - 1) * 0.5 <= c.run.time(c.now) - c.run.time(since))
     )
 
 

@@ -6,8 +6,6 @@ from fault_claims import command_of
 from grammar import is_shortened, reason
 from run_record import CAMPAIGNING, LOG_REQUESTS, VOTE_REQUESTS, is_ahead
 
-LINK_OPS = ("link", "hold", "release")
-
 # ---- who leads ----
 
 
@@ -132,22 +130,20 @@ def raises_term(c):
     )
 
 
-def timer_starts(c):
-    """The start of the run, and the times of all faults, repairs and ends of offices."""
-    moments = [x for x in c.run.turns if x <= c.now]
-    kinds = "partition", "heal", "restart", "resume"
-    moments += [e["seq"] for kind in kinds for e in c.find(kind)]
-    moments += [e["seq"] for e in c.find("disk", write=0) + c.find("command", op=LINK_OPS)]
-    return {0, *map(c.run.time, moments)}
-
-
-@reason("has not started", r"<ns> ha(?:s|ve) not started (an|a new) election(?: within <t>)?")
-def has_not_started(c, nodes, which, time):
+@reason(
+    "has not started",
+    r"<ns> ha(?:s|ve) not started (an|a new) election"
+    r"(?: within <t> of (?:the start|<lines>|event <k>))?",
+)
+def has_not_started(c, nodes, which, time, lines, seq):
+    start = c.find("command", line=lines[0])[-1]["seq"] if lines else seq or 0
+    # A line that fires a timer by hand moves the clock.
+    starts = [start, *(x for x in c.run.turns if lines and c.run.event(x)["line"] == lines[0])]
     since_us = c.run.time(c.now) - (time or 0) * 0.994
     own = [x for x in c.run.campaigns if x.node in nodes and x.began <= c.now]
     return (
         bool(own) == (which == "a new")
-        and (not time or any(time.is_about(c.run.time(c.now) - us) for us in timer_starts(c)))
+        and (not time or any(time.is_about(c.run.time(c.now) - c.run.time(x)) for x in starts))
         and not any(c.run.time(x.began) > since_us for x in own)
         and not any(c.state(x).role in CAMPAIGNING and series_of(c, x) for x in nodes)
     )
@@ -241,7 +237,7 @@ def had_last_heard(c, time, verb, leader):
 def without_hearing(c, leader):
     c.first = c.run.find("role", leader, until=c.campaign.began, to="leader")[-1]["seq"]
     lives = c.run.find("restart", c.campaign.node, until=c.campaign.began)
-    return not any(
+    return leader != c.campaign.node and not any(
         e["seq"] > max([c.first, *(x["seq"] for x in lives)])
         for e in contacts(c, c.campaign.node, leader, c.campaign.began)
     )
@@ -266,7 +262,7 @@ def stopped_leading(c, node):
 def no_longer_counted(c, leader, at):
     nodes = c.silence[1] if c.campaign else c.silence[0]
     return (not at or any(at.has(e) for e in c.find("request"))) and c.ever(
-        leader, lambda s: nodes - s.config.voters - s.config.learners
+        leader, lambda s: s.role == "leader" and nodes - s.config.voters - s.config.learners
     )
 
 
@@ -350,8 +346,11 @@ def quorum_by_itself(c, node, has_not):
 
 @reason("cannot win", r"<n> cannot win these votes until a leader has updated its log")
 def cannot_win(c, node):
+    refusers = {
+        x for x in c.run.nodes - {node} if any(call.is_refused for call in c.run.calls(node, x)[-1:])
+    }
     side = c.run.side(node, c.now)
-    able = {x for x in side if not c.run.faults("disk held", x, "", c.now, c.now)}
+    able = refusers | {x for x in side if not c.run.faults("disk held", x, "", c.now, c.now)}
     willing = {x for x in able if not is_ahead(c.state(x).last, c.state(node).last)}
     return c.run.is_quorum(node, able, c.now) and not c.run.is_quorum(node, willing, c.now)
 
@@ -724,24 +723,13 @@ def campaigns_fail(c, count, is_limited):
     c.rows = (count, failed)
 
     def is_leaderless(x):
-        return not any(
-            works(c, seq) for seq in [x.began, *(t for t in c.run.turns if x.began < t <= x.ended)]
-        )
+        moments = [x.began, *(t for t in c.run.turns if x.began < t <= x.ended)]
+        return not any(map(c.run.has_working_leader, moments))
 
     return (
         sum(x.began > first and x.ended < last and is_leaderless(x) for x in failed)
         <= count
         <= len(failed)
-    )
-
-
-def works(c, seq):
-    """Whether the latest leader runs, and reaches a quorum."""
-    won = c.run.find("role", until=seq, to="leader")
-    return (
-        bool(won)
-        and won[-1]["node"] in c.run.leaders(seq)
-        and c.run.reaches_quorum(won[-1]["node"], seq)
     )
 
 

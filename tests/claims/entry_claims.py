@@ -5,16 +5,18 @@ import re
 from grammar import is_shortened, reason
 from run_record import is_ahead, point
 
+SERIES = 3  # appends, before "in each" is more than chance
+
 # ---- what an entry waits for ----
 
 
 @reason(
     "is durable on",
-    r"(?:among the voters, )?entry <e> is (durable|stored|in the log) (?:(only )?on "
-    r"<ns>|on no node)"
+    r"(?:among the voters, )?entry <e>(?: \(([a-z' -]+)\))? is (durable|stored|in the log) "
+    r"(?:(only )?on <ns>|on no node)"
     r"(?:, but <n> has not committed it)?",
 )
-def is_durable_on(c, entry, how, is_all, nodes, leader):
+def is_durable_on(c, entry, what, how, is_all, nodes, leader):
     c.entry, c.too_few = entry, nodes
     c.needs_replies = leader or next(
         x
@@ -35,7 +37,20 @@ def is_durable_on(c, entry, how, is_all, nodes, leader):
         and own.role == "leader"
         and own.commit < entry[0]
         and c.run.is_quorum(c.needs_replies, holders, c.now) == bool(leader)
+        and is_what_it_seems(c, entry, what)
     )
+
+
+def is_what_it_seems(c, entry, what):
+    """After a sentence about a write, an entry without further words is that write's."""
+    _, text = c.run.entry(c.needs_replies, entry[0], c.now)
+    kind = text.split()[1] if text else ""
+    if what:
+        return kind in {"no-op": ("noop",), "session": ("session",)}.get(
+            what.split()[-1], ("command", "request", "config", "session")
+        )
+    is_write = c.attempt and c.run.verb_of(c.attempt) in ("propose", "request", "load")
+    return not is_write or c.is_aside or kind not in ("noop", "session")
 
 
 @reason(
@@ -101,13 +116,39 @@ def had_it_before(c, how, at, damage):
     ) and (not damage or any(damage.line in f.lines for f in c.run.faults("damage", node)))
 
 
-@reason("has not learned", r"<n> has not learned( again)? that <n> committed entry <e>")
-def has_not_learned(c, node, _, leader, entry):
+def lacks_commit(c, node, leader, entry):
     c.lagging, c.awaits_news = node, True
     c.entry = next((x for x in c.run.commits if x[0] == entry[0] and entry[1] in (0, x[1])), entry)
-    return c.state(node).commit < entry[0] <= c.state(leader).commit and c.run.has(
-        leader, entry, c.now
+    return (
+        leader == c.leader
+        and c.state(node).commit < entry[0] <= c.state(leader).commit
+        and c.run.has(leader, entry, c.now)
     )
+
+
+def is_news_unused(c, node, leader, entry):
+    """Whether the commit index has reached the node, which has not answered and still writes."""
+    restarts = [e["seq"] for e in c.find("restart", node)]
+    return c.run.is_writing(node, c.now) and any(
+        max(restarts, default=0) < x.delivery["seq"] <= c.now
+        and x.request.get("commit", 0) >= entry[0]
+        and point(x.request.get("prev", 0))[0] + len(x.request.get("entries", ())) >= entry[0]
+        and not x.is_refused
+        for x in c.run.calls(leader, node)
+    )
+
+
+@reason("has not learned", r"<n> has not learned( again)? that <n> committed entry <e>")
+def has_not_learned(c, node, _, leader, entry):
+    return lacks_commit(c, node, leader, entry) and not is_news_unused(c, node, leader, entry)
+
+
+@reason(
+    "has the news",
+    r"<n> has received the news that <n> committed entry <e>, but is still writing to its disk",
+)
+def has_the_news(c, node, leader, entry):
+    return lacks_commit(c, node, leader, entry) and is_news_unused(c, node, leader, entry)
 
 
 @reason("had committed more", r"<n> had committed more before")
@@ -143,19 +184,14 @@ def catching_up(c, node, entry, time):
 
 @reason(
     "small batches",
-    r"<n> is still catching up, with (?:one entry|<k> entries) in each (round trip|message): <k> "
-    r"entries in <t>",
+    r"<n> is still catching up, with (?:one entry|<k> entries) in each (round trip|message)",
 )
-def small_batches(c, node, size, unit, count, time):
-    size = size or 1
-    appends = c.find("append", node)[-(count // size) :]
+def small_batches(c, node, size, unit):
+    appends = c.find("append", node, c.run.before(c.from_us))[-SERIES:]
     sends = [c.run.sends[c.run.input_of(e)["id"]] for e in appends]
     is_serial = all(e["seq"] < send["seq"] for e, send in zip(appends, sends[1:], strict=False))
-    return (
-        [len(e["entries"]) for e in appends] * size == [size] * count
-        and is_serial == (unit == "round trip")
-        and time.is_about(c.run.time(c.now) - sends[0]["at_us"])
-    )
+    sizes = [len(e["entries"]) for e in appends]
+    return sizes == [size or 1] * SERIES and (is_serial or unit == "message")
 
 
 @reason(
@@ -180,7 +216,7 @@ def call_before(c, kind):
 
 @reason(
     "snapshots replace each other",
-    r"<n> has been sent <k> snapshots in a row, and a newer one replaces each before "
+    r"<n> has begun to receive <k> snapshots in a row, and a newer one replaces each before "
     r"(it has caught up|it is stored|it has arrived in full)",
 )
 def snapshots_replace(c, node, count, end):
@@ -202,11 +238,11 @@ def snapshots_replace(c, node, count, end):
         events = c.run.find("snapshot", node, since, until, op=("chunk", "arrived", "installed"))
         ops = {e["op"] for e in events}
         reached = "caught up" if "installed" in ops else "stored" if "arrived" in ops else "in full"
-        return count <= len(sent | {e["point"] for e in events}) and end.endswith(reached)
+        return count == len(sent | {e["point"] for e in events}) and end.endswith(reached)
 
-    return any(
-        map(series, [c.last, *(e["seq"] for e in c.run.find("snapshot", node, c.first, c.last))])
-    )
+    within = c.run.find("snapshot", node, c.first, c.last)
+    within += c.run.find("deliver", node, c.first, c.last, type="InstallSnapshot")
+    return any(map(series, [c.last, *(e["seq"] for e in within)]))
 
 
 # ---- acknowledgments ----
@@ -310,7 +346,8 @@ def installed_snapshot(c, node, at, entry):
     "has a snapshot", r"<n> has (?:the entries up to <e> as|neither taken nor received) a snapshot"
 )
 def has_snapshot(c, node, entry):
-    return c.state(node).snapshot == entry if entry else not c.state(node).snapshot[0]
+    own = c.state(node).snapshot
+    return c.is_about(node) and (own == entry if entry else not own[0])
 
 
 @reason(
@@ -343,6 +380,7 @@ def got_entry(c, node, entry, at, sender, sent):
         c.run.has(node, entry, c.now)
         and at.has(delivery)
         and send["from"] == sender
+        and entry in map(point, send["entries"])
         and sent.has(send)
     )
 
@@ -356,7 +394,9 @@ def kinds_of_entries(c, after_snapshot, last, node, listing):
         _, text = c.run.entry(node, index, c.now)
         kind = text.split()[1].replace("request", "command")
         is_prepared = any(text in e["entries"] for e in c.find("append", cause=0))
-        return "prepared" if kind == "noop" and is_prepared else kind, point(text)
+        if kind == "noop" and (is_prepared or not c.run.origins(point(text), c.now)):
+            kind = "prepared" if is_prepared else "made up"
+        return kind, point(text)
 
     first = c.state(node).snapshot[0] + 1
     found = [kind_of(index) for index in range(first, last + 1)]
@@ -366,10 +406,11 @@ def kinds_of_entries(c, after_snapshot, last, node, listing):
         "membership": "config",
         "session": "session",
         "prepared": "prepared",
+        "no leader": "made up",
     }
     told = 0
     for count, noun, listed in re.findall(
-        r"(\d[\d,]*|a|the) ([a-z' -]+?)(?: \(([^)]*)\))?(?:, | and |$)", listing
+        r"(\d[\d,]*|an?|the) ([a-z' -]+?)(?: \(([^)]*)\))?(?:, | and |$)", listing
     ):
         kind = next(kind for word, kind in words.items() if word in noun)
         entries = [entry for other, entry in found if other == kind]
@@ -378,7 +419,7 @@ def kinds_of_entries(c, after_snapshot, last, node, listing):
             listed and entries != [*map(point, re.findall(r"\d+@\d+", listed))]
         ):
             return False
-    return told == len(found) and bool(after_snapshot) == (first > 1)
+    return c.is_about(node) and told == len(found) and bool(after_snapshot) == (first > 1)
 
 
 @reason("committed with copies", r"<n> committed entry <k> \(<at>\), counting the copies on <ns>")
@@ -402,7 +443,12 @@ def applied_commands(c, node, snapshot, count):
         c.run.entry(node, i, c.now)[1]
         for i in range((snapshot or 0) + 1, c.state(node).applied + 1)
     ]
-    return count == sum(x.split()[1] in ("command", "request") for x in texts)
+    answers = [e for e in [c.run.event(c.now)] if e["kind"] == "response"]
+    return (
+        c.is_about(node)
+        and all(e["node"] == node for e in answers)
+        and count == sum(x.split()[1] in ("command", "request") for x in texts)
+    )
 
 
 @reason(

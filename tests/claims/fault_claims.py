@@ -2,12 +2,13 @@
 
 import re
 
-from grammar import is_shortened, reason
-from held_up import can_have_taken, covered
+from grammar import TIME, Time, is_shortened, reason
 from run_record import LOG_REQUESTS, NEVER, VOTE_REQUESTS, microseconds
 
 WAITS_FOR_WRITE = ("disk held", "reports held", "disk slow", "disk full", "disk fail", "errors")
 ASKING = ("add", "promote", "reconfigure", "transfer", "load", "elect")
+WHEN = re.compile(rf" (?:from ({TIME}) (?:on|to ({TIME}))|until ({TIME}))")
+WHOLE = 0.85  # of a row.  Its ends may include the way of a request, or the step that ends a fault.
 NODE_FAULTS = {
     "down": r"(?:is|are|was|were) down",
     "paused": r"(?:is|are|was|were) paused",
@@ -49,6 +50,11 @@ def is_needed(c, f):
     a node that does not vote only if the condition, a request or a load is about it."""
     if f.kind == "disk slow" and not writes_meet(c, f):
         return False
+    if c.refusers and f.peer:  # a node that knows no leader needs only the leader's calls
+        leaders = {c.run.leader(x) for x in c.moments()}
+        ends, leads = {f.node, f.peer}, any(c.refusers & {*c.run.leaders(x)} for x in c.moments())
+        if not leads and not (ends & leaders and ends & c.refusers):
+            return False
     voters = {
         x for node in c.run.nodes for s in c.run.states(node, 0, c.now) for x in s.config.voters
     }
@@ -66,6 +72,42 @@ def is_needed(c, f):
     }
 
 
+def covered(spans):
+    total = reached = 0
+    for begin, end in sorted(spans):
+        total += max(0, end - max(begin, reached))
+        reached = max(reached, end)
+    return total
+
+
+def read_when(c):
+    """The two times of a following "from 1s to 2s" or the like, of which one may be None."""
+    found = WHEN.match(c.rest)
+    if not found:
+        return None
+    c.rest = c.rest[found.end() :]
+    return [x and Time(microseconds(x)) for x in (found[1], found[2] or found[3])]
+
+
+def is_true_of_row(c, faults):
+    """A clause under a row is about the whole row, unless it says when it was."""
+    if when := read_when(c):
+        begin, end = when
+        return any(
+            (not begin or begin.is_about(c.run.time(f.began)))
+            and (not end or (f.ended < NEVER and end.is_about(c.run.time(f.ended))))
+            for f in faults
+        )
+    spans = [
+        (
+            max(c.run.time(f.began), c.from_us),
+            c.to_us if end_of_effect(c.run, f) > c.last else c.run.time(end_of_effect(c.run, f)),
+        )
+        for f in faults
+    ]
+    return c.is_brief or bool(c.refusers) or covered(spans) >= c.row_us * WHOLE
+
+
 def explains(c, faults):
     """Whether faults that are given as a reason are where and when they can be one."""
     if c.silence:
@@ -74,18 +116,7 @@ def explains(c, faults):
             f.node in speakers | listeners and (not f.peer or f.peer in speakers | listeners)
             for f in faults
         )
-    if not all(is_needed(c, f) for f in faults):
-        return False
-    if not c.row_us or c.is_brief or not c.node:
-        return True
-    spans = sorted(
-        (
-            max(c.run.time(f.began), c.from_us),
-            c.to_us if end_of_effect(c.run, f) > c.last else c.run.time(end_of_effect(c.run, f)),
-        )
-        for f in faults
-    )
-    return covered(spans) * 3 >= c.row_us
+    return (not c.row_us or is_true_of_row(c, faults)) and all(is_needed(c, f) for f in faults)
 
 
 def all_have(c, kinds, places, lines):
@@ -273,7 +304,7 @@ def retransmits(c, senders, time, or_later, peers):
 
     found = [attempts(a, b) for a in senders for b in peers or [None]]
     is_in_time = any(time.is_about(us) for x in found for us in x)
-    return is_in_time and time >= c.message["at_us"] * 0.99 and (all(found) or not or_later)
+    return is_in_time and time >= c.message["at_us"] * 0.99 and (all(found) or not (or_later or peers))
 
 
 # ---- lines of the scenario ----
@@ -298,36 +329,6 @@ def end_of_command(c):
     return min(c.now, max((f.ended for f in faults_of(c)), default=c.now))
 
 
-def has_met(c, types=None):
-    """Whether a fault of the command's line has met a message, a write or a node's work."""
-    run, line = c.run, c.command["line"]
-    if any(e["line"] == line for kind in ("drop", "hold") for e in c.find(kind)):
-        return True
-    for f in run.faults_of_line(line, c.now):
-        if not f.peer and f.kind not in WAITS_FOR_WRITE:
-            return True
-        if not f.peer and any(writes_meet(c, f)):
-            return True
-        for a, b in [(f.node, f.peer), (f.peer, f.node)] if f.peer else []:
-            if any(
-                run.ends.get(e["id"], {"seq": NEVER})["seq"] > f.began
-                and (not types or e["type"].startswith(types))
-                for e in run.find("send", a, until=min(f.ended, c.now), to=b)
-            ):
-                return True
-        stalls = run.find("connection", None, f.began, c.now, op="stalled", why="cut")
-        if f.kind == "cut" and any(  # a connection can stay down after its cut has ended
-            (e["from"], e["to"]) == (f.node, f.peer)
-            and all(x.began <= f.began for x in run.faults("cut", f.node, f.peer, 0, e["seq"]))
-            and (not types or run.sends[e["message"]]["type"].startswith(types))
-            for e in stalls
-        ):
-            return True
-        if f.peer and c.find("client", after=f.began):
-            return True
-    return False
-
-
 def writes_meet(c, f):
     """The writes of its node that are under way at some time while it is in force."""
     done = {
@@ -344,62 +345,10 @@ def writes_meet(c, f):
     ]
 
 
-def has_missed_heartbeat(c):
-    """News of a commit travels with the next call.  If none has left between the append and the
-    commit, then a sooner commit would have been told by the same one."""
-    commit = c.run.commits[c.entry]
-    leader = commit["node"]
-    append, _ = c.run.entry(leader, c.entry[0], commit["seq"])
-    is_on_the_way = any(
-        (f.node, f.peer) in ((c.lagging, ""), (leader, c.lagging))
-        or ((f.kind, f.node) == ("paused", leader) and f.began > commit["seq"])
-        for f in faults_of(c)
-    ) or not faults_of(c)
-    calls = c.find("send", leader, append["seq"], to=c.lagging, type=LOG_REQUESTS)
-    is_prompt = any(append["at_us"] < e["at_us"] <= commit["at_us"] for e in calls)
-    return (
-        is_prompt
-        or (is_on_the_way and any(e["seq"] > commit["seq"] for e in calls))
-        or (is_on_the_way and "next heartbeat" not in c.paragraph)
-    )
-
-
-@reason(
-    "has held this up",
-    r"<command> \(<at>\) (has ended, but its effect )?has held this up(?: for <t>)?",
-)
-def held_up(c, text, at, has_ended, time):
-    command_of(c, text, at)
-    if has_ended and not any(f.ended <= c.now for f in faults_of(c)):
-        return False
-    if time and not can_have_taken(c, c.command["line"], time):
-        return False
-    is_about_all = re.search(r"\ball\b|equal|converge", c.run.event(c.failure).get("condition", ""))
-    is_about_news = c.awaits_news and not (
-        is_about_all and any(f.kind in ("down", "paused", "cut", "held") for f in faults_of(c))
-    )
-    return has_met(c) and (not is_about_news or has_missed_heartbeat(c))
-
-
-@reason("has held the election up", r"<command> \(<at>\) has held the election up")
-def held_election_up(c, text, at):
-    command = command_of(c, text, at)
-    if command["verb"] == "corrupt" and "->" in command.get("on", ""):
-        # The message is dropped only when it arrives.  A voter with a held disk gives no vote.
-        return any(
-            (e["from"], e["to"]) in c.run.links(command["on"])
-            and not c.run.faults("disk held", e["to"], "", c.now, c.now)
-            for e in c.find("drop", after=command["seq"], reason="corrupt")
-        )
-    return has_met(c, VOTE_REQUESTS + LOG_REQUESTS)
-
-
-@reason("scripted fault", r"<command> \(<at>\) (?:lasted|(has been in force for)) <t>")
-def lasted(c, text, at, goes_on, time):
+@reason("scripted fault", r"<command> \(<at>\) lasted <t>")
+def lasted(c, text, at, time):
     command = command_of(c, text, at)
     ends = {f.ended for f in faults_of(c)}
-    if goes_on:
-        return min(ends) > c.now and time.is_about(c.run.time(c.now) - command["at_us"])
     later = c.find("command", after=command["seq"]) + c.find("disk", after=command["seq"])
     # A later line may also have replaced it.
     return any(
@@ -427,7 +376,7 @@ def lasted_until(c, text, at, end):
     )
 
 
-@reason("no election meanwhile", "no election began in that time")
+@reason("no election meanwhile", "no election began in that time", "no election has begun since")
 def no_election_meanwhile(c):
     return not any(c.command["seq"] < x.began < end_of_command(c) for x in c.run.campaigns)
 
@@ -437,7 +386,7 @@ def no_time_meanwhile(c):
     return c.run.time(end_of_command(c)) == c.command["at_us"]
 
 
-@reason("stalled connections", "stalled TCP connections")
+@reason("stalled connections", "(?:has )?stalled TCP connections")
 def stalled_connections(c):
     links = {frozenset((f.node, f.peer)) for f in faults_of(c)}
     return any(
@@ -547,10 +496,13 @@ def option_is_off(c, name, node):
 @reason(
     "time stands still",
     r"no timer fires while time stands still"
-    r"(?:; try (?:`(?:timeout|heartbeat) <n>` or )?`advance`)?",
+    r"(?:; try (?:`(timeout|heartbeat) <n>` or )?`advance`)?",
 )
-def time_stands_still(c, node):
-    return not c.run.time_flows(c.now) and (not node or node in c.running)
+def time_stands_still(c, timer, node):
+    return not c.run.time_flows(c.now) and (
+        not node
+        or (node in c.running and (c.state(node).role == "leader") == (timer == "heartbeat"))
+    )
 
 
 @reason("no time has passed", r"<command> \(<at>\) has let no time pass")

@@ -20,6 +20,15 @@ VARIABLE_DIGIT = re.compile(r"(?<!step )[1-9]")  # "step 2 of" and "0@0" are par
 # After its words, each clause must end or go on with one of these.
 JOINT = re.compile(r"(?P<stop>\.(?: |$))|; |: |, (?:as|after|but|and) |(?=,? )|$")
 
+NODES = ("n", "ns")
+# These kinds of clauses have no node on both sides.
+BETWEEN_NODES = {
+    *("does not hear", "cut off", "cannot reach", "slow link", "lossy link", "link was faulty"),
+    *("votes are slow or lost", "late heartbeats", "messages were lost", "messages are held"),
+    *("reaches only", "exchanges messages", "redirects", "deposed", "still hears"),
+    *("has sent nothing", "no further heartbeat", "has not asked", "sent no TimeoutNow"),
+}
+
 # A pattern in the present tense also reads the past.  The keys are pieces of patterns.
 PAST = {
     "is": "was",
@@ -200,8 +209,8 @@ class Grammar:
             )
             c.clause, c.rest = m[0], text[m.end() :]
             try:
-                holds = bool(check(c, *values))
-            except (LookupError, StopIteration, ValueError):  # what it speaks of does not exist
+                holds = bool(check(c, *values)) and not repeats_name(kind, names, m.groups())
+            except (LookupError, StopIteration, ValueError, RuntimeError):  # it does not exist
                 holds = False
             yield c.claim(kind, m[0], values, holds)
             joint = JOINT.match(c.rest)
@@ -209,6 +218,15 @@ class Grammar:
             if joint and joint["stop"]:
                 c.begin_sentence()
                 text = lowered(c, text)
+
+
+def repeats_name(kind, names, texts):
+    """No list has a node twice, and no node hears itself."""
+    lists = [
+        re.split(", | and ", x) for name, x in zip(names, texts, strict=True) if name in NODES and x
+    ]
+    lists += [[x for own in lists for x in own]] * (kind in BETWEEN_NODES)
+    return any(len(set(x)) < len(x) for x in lists)
 
 
 def in_present(words):

@@ -1,8 +1,8 @@
 """Claims about quorums, and about what each node takes for the members."""
 
-from fault_claims import command_of
+from fault_claims import WHOLE, command_of, read_when
 from grammar import is_shortened, reason
-from run_record import is_ahead, members
+from run_record import CAMPAIGNING, is_ahead, members
 
 
 def configs(c):
@@ -75,8 +75,12 @@ def no_majority(c, nodes):
 @reason("no side has a majority", r"no side has a majority \(([^)]*)\)")
 def no_side(c, text):
     sides = [set(x.replace(",", " ").split()) & c.run.nodes for x in text.split(" | ")]
+    listed = [x for x in text.replace(",", " ").split() if x in c.run.nodes]
+    if len(set(listed)) < len(listed) or not set(listed) <= c.running:
+        return False
     return all(
         not c.run.reaches_quorum(x, c.now)
+        and side <= c.run.side(x, c.now)
         and ("more" in text or c.run.side(x, c.now) & set().union(*sides) <= side)
         for side in sides
         for x in side
@@ -87,10 +91,17 @@ def no_side(c, text):
     "the connected nodes are no majority", "the nodes that can reach each other are no majority"
 )
 def connected_are_no_majority(c):
-    us = c.run.time_with(
-        lambda seq: not any(c.run.reaches_quorum(x, seq) for x in c.run.nodes), c.from_us, c.to_us
-    )
-    return us > 0 and (c.is_brief or us * 2 >= (c.row_us or 0))
+    def is_so(seq):
+        return not any(c.run.reaches_quorum(x, seq) for x in c.run.nodes)
+
+    us = c.run.time_with(is_so, c.from_us, c.to_us)
+    if when := read_when(c):
+        return abs((when[1] or c.to_us) - (when[0] or c.from_us) - us) <= (
+            (c.to_us - c.from_us) * (1 - WHOLE) + c.to_us * 0.01
+        ) and all(
+            any(time.is_about(c.run.time(x)) for x in c.run.turns) for time in filter(None, when)
+        )
+    return us > 0 and (c.is_brief or us >= (c.row_us or 0) * WHOLE)
 
 
 def is_removal(c, node, text, at):
@@ -109,13 +120,35 @@ SINCE = r"(?:, since <command> \(<at>\))?"
 
 @reason(
     "is no voter",
-    rf"<n> is (a learner, not a voter|only a learner|not a voter|no member|not a member){SINCE}",
+    r"<n> (campaigns, although it )?is "
+    rf"(a learner, not a voter|only a learner|not a voter|no member|not a member){SINCE}",
 )
-def is_no_voter(c, node, what, text, at):
+def is_no_voter(c, node, campaigns, what, text, at):
+    """Without those words, a reader takes it that such a node does not campaign."""
+    if "member" not in what and not any(
+        (s.role in CAMPAIGNING and not s.paused) == bool(campaigns)
+        for s in c.run.states(node, c.first, c.last)
+    ):
+        return False
     return is_removal(c, node, text, at) and any(
         node not in x.voters
         and (node in x.learners if "learner" in what else "voter" in what or node not in x.learners)
         for x in configs(c)
+    )
+
+
+@reason(
+    "campaigns without a vote",
+    r"<n> campaigns, because it does not know that its (demotion|removal) is committed, but it "
+    rf"does not count itself{SINCE}",
+)
+def campaigns_without_vote(c, node, change, text, at):
+    return is_removal(c, node, text, at) and any(
+        (s := c.run.state(node, seq)).role in CAMPAIGNING
+        and node not in s.config.voters
+        and (node in s.config.learners) == (change == "demotion")
+        and c.run.find("config", node, until=seq)[-1].get("index", 0) > s.commit
+        for seq in c.moments()
     )
 
 
@@ -250,7 +283,9 @@ def not_among(c, added, what, nodes):
     r", (?:because|although) (?:<n> has|it has|they have) (not )?(?:learned that (?:its|the) \w+ "
     r"is committed|(received|applied|stored) the entry of (?:its|the) \w+)",
 )
-def why_view_is_behind(c, _, has_not, verb):
+def why_view_is_behind(c, subject, has_not, verb):
+    if subject and {subject} != c.outdated:
+        return False
     changes = {
         (e["index"] + i, text)
         for e in c.run.find("append", until=c.last)

@@ -1,13 +1,12 @@
 """Claims about messages: where one is, how it was lost, and why it was refused."""
 
 import re
-from statistics import mean
 
 from election_claims import series_of
 from fault_claims import in_period
 from grammar import reason
 from periods import present_verbs
-from run_record import LOG_REQUESTS, NEVER, VOTE_REQUESTS, is_ahead, point
+from run_record import LOG_REQUESTS, NEVER, VOTE_REQUESTS, is_ahead, point, seq_of
 
 RECENT = 40  # messages on one link; an older one is no news
 LOG, TERM, VOTE, LEADER = "log", "term", "vote", "leader"
@@ -29,6 +28,8 @@ def select(c, groups):
 
 
 def peers_of(c, peers):
+    if peers and len(c.callers or ()) == 1 and c.callers <= peers:
+        raise ValueError("no node asks itself")
     if peers:
         return [
             (caller, peer) for caller in c.callers or [None] for peer in peers if peer != caller
@@ -560,7 +561,7 @@ def receives_chunks(c, peers, size):
 @reason("asks", r"when <n> asks,(?= )")
 def asks(c, node):
     c.callers, c.rest = {node}, ": " + c.rest.lstrip()
-    return any(x.node == node for x in c.rows[1])
+    return any(x.node == node for x in (c.rows[1] if c.rows else series_of(c, node)))
 
 
 def campaigns_meant(c):
@@ -588,7 +589,7 @@ def late_replies(c):
             and end["seq"] > (next_start(c, x) if call.reply.get("granted") == "no" else x.ended)
         ]
         for x in campaigns_meant(c)
-        if c.rows or not c.callers or x.node in c.callers or "timeout" in c.clause
+        if c.rows or not c.callers or x.node in c.callers
     ]
 
 
@@ -605,23 +606,6 @@ def replies_are_late(c):
     return 2 * sum(map(bool, late_replies(c))) >= (c.rows[0] if c.rows else 1)
 
 
-@reason(
-    "replies outlast the timeout", r"replies take <t>, but the election timeout fires every <t>"
-)
-def replies_outlast(c, trip, period):
-    trips = [us for x in late_replies(c) for us in x]
-    lengths = [
-        c.run.time(x.ended) - c.run.time(x.began)
-        for x in campaigns_meant(c)
-        if next_start(c, x) <= c.now and c.run.time(next_start(c, x)) == c.run.time(x.ended)
-    ]
-    return (
-        trip >= period
-        and abs(trip - mean(trips)) <= trip * 0.2
-        and abs(period - mean(lengths)) <= period * 0.2
-    )
-
-
 # ---- what has not been sent ----
 
 
@@ -632,6 +616,8 @@ def replies_outlast(c, trip, period):
 def sent_nothing(c, node, what, peers, since):
     since = c.find("commit", node)[-1]["seq"] if since is None else since
     sends = c.find("send", node, since, to=peers)
+    if c.state(node).role != "leader" or (c.awaits_news and peers != {c.lagging}):
+        return False
     return (
         all("forged" in e for e in sends)
         if what == "nothing"
@@ -641,11 +627,19 @@ def sent_nothing(c, node, what, peers, since):
 
 @reason("waits for a heartbeat", r"<ns> waits? for the next heartbeat of <n>")
 def waits_for_heartbeat(c, peers, leader):
-    commit = c.find("commit", leader)[-1]
+    """It is not overdue, and no call has left since the commit, or has reached the node."""
+    calls = c.find("send", leader, to=peers, type=LOG_REQUESTS)
+    if c.awaits_news:
+        since = max(c.find("commit", leader) + c.find("crash", c.lagging), key=seq_of)
+        is_next = peers == {c.lagging} and not any(e["seq"] > since["seq"] for e in calls)
+    else:
+        since = calls[-1]
+        is_next = all(c.state(x).leader != leader for x in peers)
     return (
         leader == c.leader
-        and not c.find("send", leader, commit["seq"], to=peers, type=LOG_REQUESTS)
-        and c.run.time(c.now) - commit["at_us"] <= c.run.longest("heartbeat", leader, c.now)
+        and leader not in peers
+        and is_next
+        and c.run.time(c.now) - since["at_us"] <= c.run.longest("heartbeat", leader, c.now)
     )
 
 

@@ -2,11 +2,10 @@
 
 from itertools import pairwise
 
-from election_claims import works
 from fault_claims import command_of, in_period, is_shortened, one_way
 from grammar import reason
 from request_claims import answer_of, attempts_named, choose, no_node_leads, response_of
-from run_record import LOG_REQUESTS, point
+from run_record import LOG_REQUESTS, VOTE_REQUESTS, point
 
 LOAD = r"(write|read)s?(?: of ([\w-]+))?"
 CLIENT = r"(the load|the client|[\w-]+)"
@@ -197,7 +196,9 @@ def load_is_on(c, text, at):
 
 
 def time_without_working_leader(c):
-    return c.run.time_with(lambda seq: not works(c, seq), c.line["from_us"], c.line["to_us"])
+    return c.run.time_with(
+        lambda seq: not c.run.has_working_leader(seq), c.line["from_us"], c.line["to_us"]
+    )
 
 
 @reason("no leader works", r"for <t>, no leader can commit, and no other node takes over")
@@ -256,9 +257,10 @@ def waits_on_node(c, node, does_not_lead):
     c.node = node
     is_asked = any(x.request["node"] == node for x in attempts_of_story(c))
     is_forwarded = any(
-        not e["type"].startswith(LOG_REQUESTS) for e in c.run.find("deliver", node, until=c.last)
+        not e["type"].startswith(LOG_REQUESTS + VOTE_REQUESTS)
+        for e in c.run.find("deliver", node, until=c.last)
     )
-    is_stopped = c.ever(node, lambda s: s.paused or s.down)
+    is_stopped = c.load is not None and c.ever(node, lambda s: s.paused or s.down)
     return (
         is_asked or is_stopped or (is_forwarded and c.ever(node, lambda s: s.role == "leader"))
     ) and (
@@ -311,7 +313,7 @@ def redirects(c, nodes, leader, is_again):
 
 @reason("answers", r"<ns> answers? <quoted>")
 def answers(c, nodes, answer):
-    c.node = None
+    c.node, c.refusers = None, nodes
     return all(
         any(is_shortened(answer, answer_of(e)) for e in responses_of_story(c, x)) for x in nodes
     )
@@ -376,6 +378,17 @@ def clients_way(c, client, site):
     return is_client(c, client) and (site is None or load_command(c)["site"] == site)
 
 
+def nodes_on_the_way(c):
+    """Those that the story's client asks.  Its last request may not have arrived yet."""
+    since = c.run.before(c.whole[0])
+    own = [x for x in c.run.attempts if x.load and x.load.get("load", "") == c.load]
+    own = [x for x in own if x.response.get("seq", c.now) >= since and x.request["seq"] <= c.now]
+    found = {x.request["node"] for x in own} | {x.response.get("leader") for x in own}
+    found |= {e["to"] for e in c.run.find("client", None, since, c.now, name=c.load)}
+    is_open = c.line["to_us"] >= c.run.time(c.now) and c.run.event(c.now)["kind"] != "client"
+    return c.run.nodes if is_open else found
+
+
 @reason(
     "client's link",
     r"(?:it )?(exchanges messages with|cannot reach|cannot hear|has a slow link with) <ns>(?: "
@@ -383,10 +396,9 @@ def clients_way(c, client, site):
 )
 def clients_link(c, verb, nodes, lines):
     if verb.startswith("exchanges"):
-        asked = {x.request["node"] for x in c.run.attempts if x.load} | {
-            e["to"] for e in c.run.find("client")
-        }
-        return nodes <= asked | {x.request["node"] for x in c.run.attempts} or c.last == c.now
+        return nodes <= nodes_on_the_way(c)
+    if c.site in nodes:
+        return False
     c.first = min([c.first, *(e["seq"] - 1 for e in c.cited if e["kind"] == "client")])
     out, back = one_way([c.site], nodes), one_way(nodes, [c.site])
     places = (
@@ -518,7 +530,7 @@ def writes_to_disk(c, nodes):
 
 @reason("exchanges messages", r"<n> exchanges messages with <ns>")
 def exchanges_messages(c, node, peers):
-    return all(
+    return c.node in (None, node) and all(
         any(
             c.run.ends.get(e["id"], {"seq": c.now})["seq"] >= c.first
             for a, b in ((node, x), (x, node))

@@ -1,11 +1,13 @@
 """Which time a reason is about, and in which tense it must therefore stand.
 
 A reason ends at the failed line.  If the answer to a request has decided that line, the reason
-ends with the step that gives the answer, and nothing that happens later is a cause."""
+ends with the step that gives the answer, and nothing that happens later is a cause.  It begins with
+the wait, and a fault whose effects were over by then is no cause either."""
 
 import re
 
 from grammar import is_shortened
+from run_record import LOG_REQUESTS
 
 MEASURES = re.compile(r"outage|elections|unserved|latency")
 RETURNED = re.compile(r"Request (?:'(.*?)'|(\d+)) to (\S+) returned ")
@@ -80,3 +82,35 @@ def end_of_reason(run, failure, paragraph):
     if failure["at_us"] == answer["at_us"] and all(e["kind"] == "expect" for e in between):
         return failure["seq"], False
     return end, True
+
+
+def last_held(c, node):
+    """The crash before which the node last had the entry, or knew it to be committed; or 0."""
+
+    def has_it(seq):
+        s = c.run.state(node, seq)
+        return (s.commit if c.awaits_news else s.last[0]) >= c.entry[0]
+
+    return max((e["seq"] for e in c.find("crash", node) if has_it(e["seq"] - 1)), default=0)
+
+
+def last_contact(c):
+    """Of the nodes in the failed condition, with the leader."""
+    failure = c.run.event(c.failure)
+    nodes = {*failure.get("about", ()), *failure.get("wanted", ())} & c.run.nodes - {c.leader}
+    heard = [c.find("deliver", x, sender=c.leader, type=LOG_REQUESTS)[-1:] for x in nodes]
+    return min((x[0]["seq"] if x else 0 for x in heard), default=0)
+
+
+def start_of_wait(c):
+    """The moment at which the request was made, or at which the awaited state last held."""
+    if c.attempt and not c.is_aside:
+        return c.run.attempts_by_id[c.attempt.request["id"]][0].request["seq"]
+    if c.entry:
+        appends = [e["seq"] for e, _, _ in c.run.origins(c.entry, c.now)[-1:]]
+        return max([0, *appends, last_held(c, c.lagging) if c.lagging else 0])
+    if not c.run.has_working_leader(c.now):
+        return max((x for x in c.run.turns if x <= c.now and c.run.has_working_leader(x)), default=0)
+    subjects = set(c.run.event(c.failure).get("subjects", ()))
+    is_about_contact = subjects <= {"follows", "follower", "sees"} and " started " not in c.paragraph
+    return last_contact(c) if is_about_contact and "transferring" not in c.paragraph else 0

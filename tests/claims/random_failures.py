@@ -20,7 +20,7 @@ import other_runs
 import random_scenarios
 import templates
 from grammar import reason, summary
-from random_scenarios import ALL_STEPS, Dice
+from random_scenarios import ALL_STEPS, SAFE_FAULTS, Dice, Fault
 
 BATCH = 200  # scenarios in one command
 
@@ -61,6 +61,17 @@ REQUESTS = [
     "add {spare} learner",
     "remove {b}",
 ]
+LATER_WAITS = [
+    "crash {a}; restart {a}; await {a} follows leader",
+    "crash {a}; restart {a}; await {a} commit at least 1",
+    "crash {a}; restart {a}; await all applied equal",
+    "await n1 sees {a} match 9",
+    'propose leader "add 1" as it; await it ok',
+    'propose leader "add 1"; await {a} applied at least 4',
+    'read {a} "get" index as it; await it ok',
+    "transfer n1 -> {a} as it; await {a} leader",
+    "crash leader; await leader",
+]
 BOUNDS = ["outage at most 30ms"] * 4 + [
     "elections at most 0",
     "write_latency at most 1ms",
@@ -84,12 +95,14 @@ def with_goal(seed, engine):
             f'propose leader "add 1"; {dice.choice(["settle", "advance 3ms"])}'
             * (dice.random() < 0.5)
         )
-        run.add(
-            f"{begin}; "
-            f"{dice.choice(['', '', 'settle', 'advance 20ms', 'advance 200ms', 'advance 400ms'])}"
-        )
-        ends += [end] * bool(end)
-        run.add(ends.pop(0) if ends and dice.random() < 0.3 else "")
+        lines = run.add(begin)
+        run.add(dice.choice(["", "", "settle", "advance 20ms", "advance 200ms", "advance 400ms"]))
+        if end:
+            ends.append((len(run.faults), end))
+            run.faults.append(Fault(lines))
+        if ends and dice.random() < 0.3:
+            i, end = ends.pop(0)
+            run.faults[i] = Fault(run.faults[i].begin, run.add(end))
     words, limit = dice.words(), dice.choice([5, 60, 400, 800])
     goal = dice.choice(GOALS).format(**words)
     if ending == "request":
@@ -108,11 +121,46 @@ def with_goal(seed, engine):
     return run
 
 
+def after_calm(seed, engine):
+    """A fault, its repair, a calm period, and then a short wait that has nothing to do with it."""
+    dice = Dice(seed, engine)
+    run = dice.set_up()
+    begin, end = dice.step(SAFE_FAULTS)
+    run.add("preset elected n1")
+    lines = run.add(begin)
+    run.add('propose leader "add 1"' * (dice.random() < 0.5))
+    run.add(f"advance {dice.choice([60, 120, 300])}ms")
+    run.faults = [Fault(lines, run.add(end))]
+    run.add("advance 1500ms")
+    words = dice.words()
+    node = dice.choice([x for x in dice.nodes[1:] if x in begin.split()] or dice.nodes[1:])
+    run.add(f"{dice.choice(LATER_WAITS).format(**words | {'a': node})} within 2ms")
+    return run
+
+
+def with_late_votes(seed, engine):
+    """n1 wins term 1 after n4 has won term 2.  Then a client asks a node that has restarted."""
+    dice = Dice(seed, engine)
+    node = dice.choice(["n2", "n3", "n5"])
+    run = random_scenarios.Scenario()
+    run.add(f"cluster 5; seed {seed}; tolerant; hold n2 n3 -> n1; cut n1 <-> n4 n5; timeout n1")
+    run.add("settle; cut n1 -> n2 n3; timeout n4; settle; timeout n4; settle")
+    run.add("release n2 n3 -> n1; settle; isolate n1")
+    faults = [f"link n4 -> {node} latency 100ms", f"hold n4 -> {node}", "crash n4", "pause n4"]
+    run.faults = [Fault(run.add(dice.choice(faults)))]
+    run.add(f"crash {node}; restart {node}")
+    load = f'load alice "add 1" every 20ms to {node}; advance 400ms; expect outage at most 20ms'
+    run.add(dice.choice([load, load, 'request ann "add 1" as it; await it ok within 60ms']))
+    return run
+
+
 def scenario(seed, engine):
     """The shapes with long runs are rare, because they take most of the time."""
     shape = seed // 2 % 40  # odd seeds use TCP
     if shape < 2:
         return [random_scenarios.with_outage, random_scenarios.with_failover][shape](seed, engine)
+    if shape >= 34:
+        return (after_calm if shape < 39 else with_late_votes)(seed, engine)
     if shape < 6:
         return random_scenarios.delayed(seed, engine)
     return (

@@ -3,7 +3,7 @@
 import re
 
 from grammar import is_shortened, reason
-from run_record import LOG_REQUESTS, is_ahead, point
+from run_record import LOG_REQUESTS, is_ahead, microseconds, point
 
 
 def attempts_named(c, name):
@@ -60,7 +60,7 @@ def returned(c, name, node, at, verb, answer, is_retried):
             and is_shortened(answer, answer_of(response_of(c, x)))
         ],
     )
-    response = response_of(c, x)
+    response, c.is_aside = response_of(c, x), bool(at)
     return (bool(is_retried) == c.run.is_retried(x, response) or (at and verb == "returned")) and (
         verb == "returned" or response["status"] != "ok"
     )
@@ -69,6 +69,31 @@ def returned(c, name, node, at, verb, answer, is_retried):
 @reason("is queued", r"<request> is queued behind another of its client")
 def is_queued(c, name):
     return c.find("command", request=name, verb="request") and not attempts_named(c, name)
+
+
+@reason(
+    "its answer was lost",
+    r"(in an earlier attempt, )?the answer of <n> to (\w+) was lost \(drop, <at>\)",
+)
+def answer_lost(c, is_earlier, node, client, at):
+    request = c.attempt.request
+    losses = c.find("note", node, lost_answer=request["id"])
+    return any(
+        e["text"] == f"its answer to {client} is lost"
+        and (c.row_us is not None or bool(is_earlier) == (e["seq"] < request["seq"]))
+        and at.has(drop)
+        and drop["seq"] < e["seq"]
+        and drop["text"].endswith(f"-> {client}")
+        and node in drop["on"].split()
+        for e in losses
+        for drop in c.find("command", verb="drop")
+    )
+
+
+@reason("not sent again", "the request has not been sent again since")
+def not_sent_again(c):
+    number = c.attempt.request["id"]
+    return not c.find("request", None, c.find("note", lost_answer=number)[-1]["seq"], id=number)
 
 
 @reason("the obstacle then", r", because(?= )", r"while it was open(?=, )")
@@ -432,42 +457,55 @@ def members_then(c, node, voters, learners):
     return node == c.node and (own.voters, own.learners) == (voters, learners or set())
 
 
-def answered_rounds(c, since_us):
-    """The voters that have answered a call that the node has begun after this time."""
-    term = at_refusal(c).term
+def lease_ends(c):
+    """The end of each lease that the node has had in its term.  A lease counts from the start of a
+    round of heartbeats, and needs the answers of a quorum before it is over (thesis 6.4.1)."""
+    term, run = at_refusal(c).term, c.run
+    drift = float(run.option("clock_drift", c.node, c.last).rstrip("%") or 0) / 100
+    shortest = microseconds(run.option("election_timeout", c.node, c.last).split("..")[0])
+    length = shortest * (1 - drift) / (1 + drift)
 
-    def round_began(send):
+    def round_of(send):
         """The built-in core numbers its rounds, and an append between two begins none."""
-        if c.run.header["engine"] != "native":
-            return send["at_us"]
-        same = c.run.find("send", c.node, type=LOG_REQUESTS, term=term, round=send.get("round"))
-        return same[0]["at_us"]
+        return send.get("round", 0) if run.header["engine"] == "native" else send["seq"]
 
-    return {
-        x
-        for x in c.run.nodes - {c.node}
-        for call in c.run.calls(c.node, x)
-        if call.request["type"] == "AppendEntries"
+    starts = {}
+    for e in run.find("send", c.node, until=c.last, type=LOG_REQUESTS, term=term):
+        starts.setdefault(round_of(e), e["at_us"])
+    answers = [
+        (x, starts[round_of(call.request)], end)
+        for x in run.nodes - {c.node}
+        for call in run.calls(c.node, x)
+        if call.request["type"] in LOG_REQUESTS
         and call.request["term"] == term
-        and round_began(call.request) > since_us
         and call.reply
-        and c.run.end_of(call.reply, c.last).get("kind") == "deliver"
-    } | {c.node}
+        and (end := run.end_of(call.reply, c.last)).get("kind") == "deliver"
+    ]
+    return [
+        us + length
+        for number, us in starts.items()
+        if number  # the appends before the first round have the number 0
+        and run.is_quorum(
+            c.node,
+            {c.node} | {x for x, began, e in answers if began >= us and e["at_us"] < us + length},
+            c.last,
+        )
+    ]
 
 
-@reason("never had a lease", r"no quorum had answered a round of heartbeats of <n> in its term")
+@reason(
+    "never had a lease", r"no quorum had answered a round of heartbeats of <n> in time for a lease"
+)
 def never_had_lease(c, node):
-    at_refusal(c)
-    won = c.run.find("role", node, until=c.last, to="leader")[-1]
-    return not c.run.is_quorum(node, answered_rounds(c, won["at_us"]), c.last)
+    return node == c.node and not lease_ends(c)
 
 
 @reason(
     "lease had ended",
     r"the lease of <n> had ended (?:with the transfer \(<at>\)"
-    r"|at <t>; no quorum had answered a round of heartbeats that began after <t>)",
+    r"|at <t>; no quorum had answered a later round of heartbeats in time to renew it)",
 )
-def lease_had_ended(c, node, at, end, begin):
+def lease_had_ended(c, node, at, end):
     at_refusal(c)
     if at:
         return any(
@@ -475,10 +513,8 @@ def lease_had_ended(c, node, at, end, begin):
             for e in c.run.events[: c.last]
             if e.get("state", {}).get("transferring") or e.get("type") == "TimeoutNow"
         )
-    later_us = begin * 1.006 + c.run.longest("heartbeat", node, c.last)
-    return begin < end <= c.run.time(c.last + 1) * 1.006 and not c.run.is_quorum(
-        node, answered_rounds(c, later_us), c.last
-    )
+    last = max(lease_ends(c))
+    return node == c.node and end.is_about(last) and last <= c.run.time(c.last + 1) + 1
 
 
 @reason("lease is unclear", "the messages do not show that the lease had ended")

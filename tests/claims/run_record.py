@@ -730,6 +730,15 @@ class Run:
         }
         return self.is_quorum(node, side, seq)
 
+    def has_working_leader(self, seq):
+        """Whether the leader of the highest term runs, and reaches a quorum.  A node that wins an
+        older term by late votes does not take the place of one that still leads."""
+        won = self.find("role", until=seq, to="leader")[-1:]
+        states = {x: self.state(x, e["seq"]) for e in won for x in self.nodes}
+        leaders = [x for x, s in states.items() if s.role == "leader"]
+        leader = max(sorted(leaders), key=lambda x: states[x].term, default=None)
+        return leader in self.leaders(seq) and self.reaches_quorum(leader, seq)
+
     @cached_property
     def turns(self):
         """The moments at which a role, a membership or a fault changes."""

@@ -8,7 +8,9 @@ import checker
 import other_runs
 import pytest
 import random_failures
+import swapped_names
 import templates
+import unnamed_faults
 from build_folder import PROGRAM, built
 from harness import check_none
 from hosted_library import built_engine
@@ -110,6 +112,22 @@ def test_a_note_on_nodes_is_a_quotation(t):
 @pytest.mark.slow
 def test_a_changed_number_is_noticed():
     assert len(changed_numbers.missed(PROGRAM, built("tests/print_claims"), 1, 50)) <= 1
+
+
+@pytest.mark.slow
+def test_a_swapped_name_is_noticed():
+    """Some swaps leave a sentence true."""
+    assert len(swapped_names.missed(PROGRAM, built("tests/print_claims"), 1, 50)) <= 5
+
+
+def test_a_fault_is_listed_if_the_line_holds_without_it_and_no_reason_names_it():
+    assert unnamed_faults.unnamed_lines("(cut, line 3), lines 5 and 17", [3, 4, 7, 17]) == [4, 7]
+
+
+@pytest.mark.slow
+def test_few_deciding_faults_are_not_named():
+    sample = unnamed_faults.search(PROGRAM, built("tests/print_claims"), range(1, 161))
+    assert sample.deciding > 20 and len(sample.unnamed) * 8 <= sample.deciding, sample.unnamed
 
 
 @pytest.mark.slow

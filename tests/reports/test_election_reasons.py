@@ -161,7 +161,7 @@ def test_a_fault_does_not_hold_up_a_campaign_that_would_have_lost(t, fault):
     behind = "cluster 3; elect n2; isolate n1; propose n2 \"add 1\"; settle; heal; "
     script = behind + fault + "; timeout n1; settle; expect n1 leader"
     reason = reason_in(report(t, script, "--no-trace"))
-    assert "logs are ahead" in reason and "held the election up" not in reason
+    assert "logs are ahead" in reason and not re.search(r"` \(line \d+\) (made|kept)", reason)
 
 
 @pytest.mark.parametrize("script", [SPLIT, DEPOSED])

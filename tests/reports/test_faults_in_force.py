@@ -69,7 +69,7 @@ def test_a_restart_ends_a_failing_application(t):
 def test_a_skipped_command_sets_no_fault(t):
     script = "cluster 3; tolerant; elect n1; hold n1 -> n2; hold n1 -> n2 n3; crash n2; {}"
     waits, _ = why(t, script.format('propose n1 "add 1"; settle; expect n3 last 3'))
-    assert "held" not in waits
+    assert "line 5" not in waits and "n3 does not hear" not in waits
 
 
 def test_a_command_that_fails_halfway_is_annotated_with_what_it_did(t):

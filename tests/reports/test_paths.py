@@ -374,7 +374,7 @@ def test_a_reason_begins_with_the_node_that_is_furthest_behind(t, goal):
     )
     fault, first = reason(t, script).splitlines()[:2]
     assert fault == "  n3 has a slow disk (line 8)."
-    assert re.match("  n3 has been sent .* a newer one replaces each before it is stored", first)
+    assert re.match("  n3 has begun to receive .* a newer one replaces each before it is stored", first)
 
 
 def test_a_report_accounts_for_a_voter_that_would_not_complete_the_quorum(t):
@@ -391,7 +391,7 @@ def test_the_debugger_lists_the_legs_that_a_reason_has_summed_up(t):
         "advance 300ms; crash n2 n3; resume n1; await w ok within 500ms"
     )
     out = t.wavetank("run", write(t, script)).expect(1).out
-    assert "The request" not in out and "(line 4) has held this up for 300ms" in out
+    assert "The request" not in out and "(line 4) kept n1 from acting" in out
     legs = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=":goto 48\n:why\n").out
     assert re.search(r"The request\n.* 800ms.*\n +300ms .*line 4\)\n +500ms .*line 7\)\n", legs)
 

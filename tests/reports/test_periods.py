@@ -64,7 +64,7 @@ REASONS = {
     "a message that arrives after the answer": (
         SLOW_NEWCOMER,
         ["The AppendEntries to n4 was still in flight (link latency, line 6)."],
-        ["held this up", "refuse"],
+        ["slowed", "refuse"],
     ),
     "a fault that has ended since the answer": (
         'cluster 3; crash n2 n3; propose n1 "add 1" as is; restart all; await is ok within 1s',
@@ -85,7 +85,7 @@ REASONS = {
         "cluster 5; option pre_vote on; preset elected n1; shutdown n1; advance 800ms; "
         'restart n1; advance 200ms; read n1 "get" index as it; await it ok within 2ms',
         ["Request 'it' waits on n1"],
-        ["held this up"],
+        ["shutdown"],
     ),
     "a removal that is known by now": (REMOVED_UNAWARE, ["n4 still took itself"], ["takes"]),
     "a term that is over": (FAR_APART, ["the others were already in term 7"], []),
@@ -131,7 +131,8 @@ def test_a_reason_is_about_its_period(t, name):
         (
             SLOW_NEWCOMER,
             "6).",
-            "6). `link n1 <-> n4 latency 400ms..450ms` (line 6) had held this up for 1.06s.",
+            "6). `link n1 <-> n4 latency 400ms..450ms` (line 6) had slowed the messages from n4 "
+            "to n1.",
         ),
         (
             SLOW_NEWCOMER,
@@ -140,8 +141,7 @@ def test_a_reason_is_about_its_period(t, name):
         ),
         (REMOVED_UNAWARE, "took", "takes"),
         (FAR_APART, "were already", "are already"),
-        (SLOW_LINK, "for 80ms", "for 53ms"),
-        (SLOW_LINK, "for 80ms", "for 140ms"),
+        (SLOW_LINK, "from n1 to n3", "from n3 to n1"),
     ],
 )
 def test_the_checker_takes_the_period_from_the_trace(t, script, old, new):

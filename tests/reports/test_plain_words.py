@@ -53,7 +53,7 @@ def test_a_cut_that_took_no_time_is_not_said_to_have_lasted(t):
         'cluster 3; option snapshot_every 2; elect n1; isolate n3; propose n1 "add 1"; settle; '
         'propose n1 "add 0"; settle; hold InstallSnapshot; heal; await n3 state "1" within 120ms',
     )
-    assert "`isolate n3` (line 4) has ended, but its effect has held this up for 50ms." in out
+    assert "`isolate n3` (line 4) made n3 miss an AppendEntries from n1." in out
 
 
 def test_a_split_vote_is_not_blamed_on_late_refusals(t):
@@ -98,13 +98,13 @@ def test_an_entry_on_learners_is_not_said_to_be_only_on_the_leader(t):
     assert "among the voters, entry 2@1 is durable only on n1;" in out
 
 
-def test_the_request_is_left_out_if_the_reason_has_divided_the_time(t):
+def test_the_request_is_left_out_if_the_reason_has_named_its_faults(t):
     out = report(
         t,
         'cluster 3; elect n1; cut n2 n3 -> n1; propose n1 "add 1" as w; advance 50ms; '
         "hold n2 n3 -> n1; heal; await w ok within 50ms",
     )
-    assert "its effect has held this up for" in out and "The request" not in out
+    assert "(line 3) made n1 miss" in out and "The request" not in out
 
 
 def test_a_fault_that_failed_an_earlier_request_is_named_once(t):

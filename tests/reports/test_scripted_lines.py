@@ -17,7 +17,7 @@ ACCUSATIONS = ["answered none", "heartbeat timer never", "although", "engine's r
 
 # A script, the line that its reason must cite, and words of that reason.
 ON_EVERY_ENGINE = {
-    "latency of all links": (FAR_APART, 2, "replies take"),
+    "latency of all links": (FAR_APART, 2, "after their campaigns have ended"),
     "slow majority": ("cluster 3; option election_timeout 1s..2s; elect n1; "
                       f"link n1 <-> n2 n3 latency 80ms; {WRITE}; await w ok within 100ms", 4, ""),
     "slow follower": ("cluster 3; elect n1; link n3 <-> n2 n1 latency 400ms; advance 1s; "
@@ -41,7 +41,7 @@ ON_THE_CORE = {
                   3, "lasted until line 4, and no message was lost to it"),
     "healed after the answer": (f'cluster 3; elect n1; isolate n3; {WRITE}; converge; '
                                 'read n3 "get" stale as r; heal; expect r ok "1"', 3,
-                                "was in force at the time of the answer"),
+                                "made n3 miss an AppendEntries from n1"),
     "total loss": (f"cluster 3; elect n1; link n1 -> n2 n3 loss 100%; {WRITE}; "
                    "await w ok within 100ms", 3, "was lost (lossy link"),
     "mended disk": ("cluster 3; elect n1; disk n3 full; disk n3 ok; expect n3 crashed", 3,

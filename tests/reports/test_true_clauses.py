@@ -46,7 +46,7 @@ STORIES = {
     "the candidate's own write is no part of a reply's time": (
         "cluster 3; option disk_latency 400ms; await leader within 3s",
         ["replies (option disk_latency, line 2) come after their campaigns have ended"],
-        ["replies take"],
+        [],
     ),
     "a session's client also retries a refusal": (
         'cluster 3; elect n1; crash n2; transfer n1 -> n2; request ann "add 1" as w; expect w ok',
@@ -83,7 +83,7 @@ STORIES = {
     "late pre-votes are no quorum": (
         "cluster 3; option pre_vote on; elect n1; crash n1; link n2 <-> n3 latency 200ms..250ms; "
         "await leader within 2s",
-        ["replies take 451ms, but the election timeout fires every"],
+        ["replies come after their campaigns have ended"],
         ["enough for a quorum"],
     ),
     "a call whose reply cannot come changes nothing": (
@@ -158,7 +158,7 @@ STORIES = {
         "cluster 3; option latency 2ms; option election_timeout 1s..2s; elect n1; "
         "link n2 n3 -> n1 latency 60ms; "
         f"{WRITE}; await n2 commit 2 within 80ms",
-        ["(line 5) has held this up"],
+        ["(line 5) slowed the messages from n3 to n1"],
         [],
     ),
     "an outage that the run ends has no success": (

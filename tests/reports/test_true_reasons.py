@@ -87,7 +87,7 @@ def test_a_deaf_candidate_keeps_the_others_from_campaigning(t, goal):
 def test_the_alternatives_of_an_or_share_their_sentences(t):
     goal = "expect n1 leader or n2 leader or n3 leader"
     assert why(t, f"cluster 3; advance 10ms; {goal}") == (
-        "n1, n2 and n3 have not started an election within 10ms.")
+        "n1, n2 and n3 have not started an election within 10ms of the start.")
     assert why(t, f"cluster 3; {goal}").count("try `timeout") == 1
 
 

@@ -112,7 +112,7 @@ def test_check_explains_a_recording_that_ends_stuck(t):
         f"elect n1; cut n2 n3 -> n1; {write}": "from n2 and n3 never arrived",
         f"option pre_vote on; elect n1; cut n1 -> n3; {write}": "n3 lacks entry 2@1",
         f"elect n1; remove n3; settle; crash n2; {write}": "a quorum is 2 of the voters n1 and n2",
-        "option latency 400ms; advance 5s": "replies take 80",
+        "option latency 400ms; advance 5s": "replies come after their campaigns have ended",
         "elect n1; advance 70s; crash n1 n2; advance 3s": "n1 and n2 are silent",
     }.items():
         check_recorded(t, "cluster 3; " + script).expect(0, out="Why it waits").expect(

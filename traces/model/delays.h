@@ -57,9 +57,10 @@ typedef struct trace_election_sum {
     sim_us first_us, last_us; /* the whole time that is summed up */
     sim_us from_us, to_us;    /* the longest such stretch */
     sim_us minority_us;       /* in which no node reaches a majority */
-    uint64_t failed;          /* campaigns */
-    uint64_t timeouts;        /* those that lasted until their node began its next one */
-    sim_us timeouts_us;       /* that these took together */
+    sim_us minority_from_us, minority_to_us; /* the first and the last such moment */
+    uint64_t failed;                         /* campaigns */
+    uint64_t timeouts;  /* those that lasted until their node began its next one */
+    sim_us timeouts_us; /* that these took together */
     /* The failed campaigns that have met each objection, and its latest call. */
     uint64_t objections[TRACE_OBJECTION_COUNT];
     const trace_call *example[TRACE_OBJECTION_COUNT];
@@ -76,7 +77,11 @@ void trace_sum_elections(const trace_elections *a, const trace_event *first,
 /* The same for the time of a path.  It is empty if no new leader would have helped its load. */
 void trace_sum_elections_of(const trace_elections *a, const trace_path *path,
                             trace_election_sum *out);
-/* Of the campaigns of these nodes since they last had a leader, whether or not one works. */
-void trace_sum_campaigns(const trace_elections *a, sim_set nodes, trace_election_sum *out);
+/* Of the campaigns of these nodes since they last had a leader, whether or not one works.  What
+ * comes before the event `since` is left out, unless that is NULL. */
+void trace_sum_campaigns(const trace_elections *a, sim_set nodes, const trace_event *since,
+                         trace_election_sum *out);
+/* The event since which no leader has worked up to `last`.  It is `last` if one still does. */
+const trace_event *trace_leader_lost_at(const trace_model *m, const trace_event *last);
 
 #endif

@@ -58,7 +58,16 @@ static uint64_t mark_of_quorum(const term_walk *w)
     return highest;
 }
 
-static void renew(term_walk *w)
+/* The followers' clocks may run fast, and the leader's slow. */
+static uint64_t duration_us(const sim_options *o)
+{
+    assert(o->clock_drift < PPM);
+    const uint64_t fast = PPM + o->clock_drift;
+    const uint64_t slow = PPM - o->clock_drift;
+    return o->election_timeout.low / fast * slow + o->election_timeout.low % fast * slow / fast;
+}
+
+static void renew(term_walk *w, const trace_event *e)
 {
     const uint64_t mark = mark_of_quorum(w);
     if (!mark)
@@ -70,6 +79,8 @@ static void renew(term_walk *w)
         return;
     const trace_event *sent =
         w->by_rounds ? w->round_began[mark % ROUNDS_KEPT] : &w->t->events[mark - 1];
+    if (sent && sent->at_us + duration_us(trace_model_options(w->model, w->leader)) <= e->at_us)
+        return; /* the lease of that round is over before it could begin */
     w->lease.kind = sent ? TRACE_LEASE_TIMED : TRACE_LEASE_UNKNOWN;
     w->lease.from_us = sent ? sent->at_us : 0;
 }
@@ -90,7 +101,7 @@ static void read_send(term_walk *w, const trace_event *e)
     w->round = round;
     w->round_began[round % ROUNDS_KEPT] = w->was_alone ? NULL : e;
     w->was_alone = is_quorum(w, 0);
-    renew(w); /* after a change of members, earlier answers may now be a quorum */
+    renew(w, e); /* after a change of members, earlier answers may now be a quorum */
 }
 
 static void read_delivery(term_walk *w, const trace_event *e)
@@ -116,7 +127,7 @@ static void read_delivery(term_walk *w, const trace_event *e)
         return;
     w->answered[m->head.from] = mark;
     w->unclear &= ~sim_one(m->head.from);
-    renew(w);
+    renew(w, e);
 }
 
 static void read_members(term_walk *w, const sim_membership *members)
@@ -191,15 +202,6 @@ static bool has_committed_own_entry(const term_walk *w, const trace_node *n)
     if (n->commit != n->snapshot.index)
         trace_model_entry(w->model, w->leader - 1U, n->commit, &term, NULL);
     return term == n->term;
-}
-
-/* The followers' clocks may run fast, and the leader's slow. */
-static uint64_t duration_us(const sim_options *o)
-{
-    assert(o->clock_drift < PPM);
-    const uint64_t fast = PPM + o->clock_drift;
-    const uint64_t slow = PPM - o->clock_drift;
-    return o->election_timeout.low / fast * slow + o->election_timeout.low % fast * slow / fast;
 }
 
 bool trace_model_guards(const trace_model *m, sim_id node)

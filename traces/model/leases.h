@@ -13,12 +13,12 @@
 #include "traces/trace.h"
 
 typedef enum trace_lease_kind {
-    TRACE_LEASE_OFF,     /* the options ask for none */
-    TRACE_LEASE_UNKNOWN, /* the messages do not show it */
-    TRACE_LEASE_NONE,    /* no quorum has answered the leader; a follower has heard no leader */
-    TRACE_LEASE_ALONE,   /* unknown: the leader is a quorum by itself, and needs no replies */
-    TRACE_LEASE_TIMED,   /* see from_us and until_us; it may have ended */
-    TRACE_LEASE_TRANSFER,    /* none, because of `transfer` */
+    TRACE_LEASE_OFF,      /* the options ask for none */
+    TRACE_LEASE_UNKNOWN,  /* the messages do not show it */
+    TRACE_LEASE_NONE,     /* no quorum has answered in time; a follower has heard no leader */
+    TRACE_LEASE_ALONE,    /* unknown: the leader is a quorum by itself, and needs no replies */
+    TRACE_LEASE_TIMED,    /* see from_us and until_us; it may have ended */
+    TRACE_LEASE_TRANSFER, /* none, because of `transfer` */
     TRACE_LEASE_UNCOMMITTED, /* none until the leader commits an entry of its term */
 } trace_lease_kind;
 

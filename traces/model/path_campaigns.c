@@ -253,11 +253,38 @@ static const trace_event *next_turn(const path_walk *w, const trace_event *until
     return until;
 }
 
-/* The node that was last elected up to this event, or 0. */
+/* It may have lost its office since.  0: no node has led yet. */
 static sim_id latest_leader(const trace_model *m, const trace_event *e)
 {
-    const trace_event *victory = event_up_to(events_of(m, 0, LIST_VICTORIES), e);
+    const trace_event *victory = trace_victory_before(m, e);
     return victory ? victory->node_id : 0;
+}
+
+static bool has_working_leader(const path_walk *w)
+{
+    const sim_id leader = latest_leader(w->m, w->at);
+    return leader && walk_office(w, leader, w->at) &&
+           reaches_quorum(w, leader, w->t->header.commits_with_half);
+}
+
+const trace_event *trace_leader_lost_at(const trace_model *m, const trace_event *last)
+{
+    const trace *t = trace_model_trace(m);
+    const trace_event *victory = trace_victory_before(m, last);
+    path_walk w = {.m = m, t, .at = victory ? victory : t->events};
+    const trace_event *lost = w.at;
+    for (; w.at < last; w.at = next_turn(&w, last))
+        lost = has_working_leader(&w) ? next_turn(&w, last) : lost;
+    return lost;
+}
+
+/* No node reaches a majority between these times. */
+static void add_minority(trace_election_sum *sum, sim_us from_us, sim_us to_us)
+{
+    if (!sum->minority_us)
+        sum->minority_from_us = from_us;
+    sum->minority_to_us = to_us;
+    sum->minority_us += to_us - from_us;
 }
 
 void trace_sum_elections(const trace_elections *a, const trace_event *first,
@@ -266,14 +293,13 @@ void trace_sum_elections(const trace_elections *a, const trace_event *first,
     *out = (trace_election_sum){.first_us = first->at_us, .last_us = last->at_us};
     stretch s = {a, .sum = out};
     for (path_walk w = walk_from(&s, first, NULL); w.at < last;) {
-        const sim_id leader = latest_leader(w.m, w.at);
-        const bool works = leader && walk_office(&w, leader, w.at) &&
-                           reaches_quorum(&w, leader, a->t->header.commits_with_half);
+        const bool works = has_working_leader(&w);
         const trace_event *next = next_turn(&w, last);
         if (!works) {
             s.first = s.first ? s.first : w.at;
             s.last = next;
-            out->minority_us += has_majority(&w) ? 0 : next->at_us - w.at->at_us;
+            if (next->at_us > w.at->at_us && !has_majority(&w))
+                add_minority(out, w.at->at_us, next->at_us);
         }
         if (s.first && (works || next == last)) {
             add_stretch(&s, latest_leader(w.m, s.first));
@@ -328,15 +354,16 @@ void trace_sum_elections_of(const trace_elections *a, const trace_path *path,
     trace_delays_keep_major(&out->delays, whole_us / 2);
 }
 
-void trace_sum_campaigns(const trace_elections *a, sim_set nodes, trace_election_sum *out)
+void trace_sum_campaigns(const trace_elections *a, sim_set nodes, const trace_event *since,
+                         trace_election_sum *out)
 {
     *out = (trace_election_sum){.us = 0};
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
         const trace_campaign *c = a->electors[id].campaign;
-        if (!c || c->won)
+        if (!c || c->won || (since && c->ended && c->ended < since))
             continue;
-        const stretch s = {a, c->first->began, &a->t->events[trace_model_seq(a->model) - 1],
-                           .sum = out};
+        const stretch s = {a, since && since > c->first->began ? since : c->first->began,
+                           &a->t->events[trace_model_seq(a->model) - 1], .sum = out};
         const sim_us us = walk_earlier(c->ended, s.last)->at_us - s.first->at_us;
         add_campaigns_of(&s, id);
         out->us = us > out->us ? us : out->us;

@@ -84,7 +84,7 @@ static void walk_until_due(path_walk *w, trace_path_leg retry, bool needs_leader
     w->context = (trace_path_leg){0};
     do {
         next = walk_earlier(event_after(events_of(w->m, 0, LIST_STATUS), w->at), until);
-        const bool elects = needs_leader && !walk_leader(w, w->at);
+        const bool elects = needs_leader && !trace_leader_at(w->m, w->at);
         walk_add_until_time(w, elects ? (trace_path_leg){.kind = TRACE_LEG_ELECTION} : retry,
                             next, next == until ? until_us : next->at_us);
         retry = elects ? (trace_path_leg){.kind = TRACE_LEG_RETRY} : retry;
@@ -95,9 +95,9 @@ static void walk_retry(path_walk *w, const trace_event *answer, bool has_choice,
                        const trace_event *until, sim_us until_us)
 {
     trace_path_leg retry = retry_after(w, answer);
-    const sim_id leader = walk_leader(w, w->at);
+    const sim_id leader = trace_leader_at(w->m, w->at);
     const bool needs_leader = has_choice || retry.outcome != TRACE_LEG_DOWN;
-    if (needs_leader && !walk_leader(w, retry.evidence))
+    if (needs_leader && !trace_leader_at(w->m, retry.evidence))
         retry = (trace_path_leg){.kind = TRACE_LEG_RETRY};
     else if (retry.outcome == TRACE_LEG_REFUSED && leader && leader != retry.node &&
              retry.evidence->kind == SIM_EVENT_RESPONSE && !retry.evidence->as->request.leader)
@@ -112,6 +112,19 @@ static bool has_choice(const trace *t, const sim_turn *turn)
 
 /* ---- a client with a session ---- */
 
+static void walk_to_client(path_walk *w, const trace_event *attempt, const trace_event *until)
+{
+    const trace_event *loss = request_lost_answer(w->m, attempt, until->seq);
+    walk_attempt(w, attempt, walk_earlier(loss, until));
+    if (!loss)
+        return;
+    w->context = (trace_path_leg){.request = attempt};
+    walk_add(
+        w,
+        (trace_path_leg){TRACE_LEG_TO_CLIENT, TRACE_LEG_LOST, loss->node_id, .evidence = loss},
+        until);
+}
+
 void trace_path_of_request(const trace_model *m, const trace_event *request, uint64_t seq,
                            trace_path *out)
 {
@@ -124,7 +137,7 @@ void trace_path_of_request(const trace_model *m, const trace_event *request, uin
         next = event_sequel(m, e);
         const trace_event *end = walk_earlier(next, until);
         if (e->kind == SIM_EVENT_REQUEST && e->node_id)
-            walk_attempt(&w, e, end);
+            walk_to_client(&w, e, end);
         else if (e->kind == SIM_EVENT_RESPONSE && (next || request_is_retried(m, e)))
             walk_retry(&w, e, true, end, end->at_us);
         if (e->kind == SIM_EVENT_REQUEST && (!next || next > until))
@@ -173,10 +186,13 @@ static void walk_travel(path_walk *w, const journey *trip, sim_id server,
                                .fault = out.set ? out : back,
                                .slow_end = !out.set && back.set ? trip->answered : 0};
     }
-    leg.has_leader = walk_leader(w, walk_earlier(event_at_time(w->t, w->at_us), until)) != 0;
+    leg.has_leader =
+        trace_leader_at(w->m, walk_earlier(event_at_time(w->t, w->at_us), until)) != 0;
     const bool may_elect = trip->waits_for_leader && !trip->lost.node && leg.fault.set;
     while (may_elect && w->at < until)
-        walk_add(w, walk_leader(w, w->at) ? leg : (trace_path_leg){.kind = TRACE_LEG_ELECTION},
+        walk_add(w,
+                 trace_leader_at(w->m, w->at) ? leg
+                                              : (trace_path_leg){.kind = TRACE_LEG_ELECTION},
                  walk_earlier(event_after(events_of(w->m, 0, LIST_STATUS), w->at), until));
     walk_add(w, leg, until);
 }
@@ -245,7 +261,7 @@ static const trace_event *request_of_turn(const path_walk *w, const sim_turn *tu
     const trace_event *first = trace_event_numbered(w->t, turn->request);
     if (!first || sim_count(trace_command_nodes(w->t, &w->t->events[turn->command - 1])) < 2)
         return first;
-    const sim_id leader = walk_leader(w, first);
+    const sim_id leader = trace_leader_at(w->m, first);
     const trace_event *end = w->t->events + w->t->events_n;
     for (const trace_event *e = first; e < end && e->at_us == first->at_us; e++)
         if (e->kind == SIM_EVENT_REQUEST && e->cause == turn->command && e->node_id == leader)

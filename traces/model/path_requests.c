@@ -182,7 +182,7 @@ static void walk_following(path_walk *w, const attempt *a, const trace_event *un
     const sim_id node = a->request->node_id;
     const trace_event *known = a->index ? commit_of(w, node, a->index, until) : until;
     while (w->at < known) {
-        const sim_id leader = walk_leader(w, w->at);
+        const sim_id leader = trace_leader_at(w->m, w->at);
         const trace_event *next = next_app_change(w, node, next_status(w, 0, known));
         if (leader && trace_model_fault_at(w->m, TRACE_FAULT_APP_FAILS, node, 0, w->at).set &&
             !walk_leg_towards(w, leader, node, next).fault.set)

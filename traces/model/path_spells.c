@@ -8,11 +8,13 @@ static bool waits_before_sending(const trace_path_leg *leg)
            leg->fault.set && (leg->kind == TRACE_LEG_DISK || leg->kind == TRACE_LEG_STOPPED);
 }
 
-/* While the decisive call takes its ordinary course, no other voter would be much faster. */
-static bool needs_other_voters(const trace_path_leg *leg)
+/* While the decisive call takes its ordinary course, only a voter that is nearer would be much
+ * faster, if it had no fault. */
+static bool would_shorten(const trace_path_leg *leg, const trace_path_leg *other)
 {
     return leg->purpose == TRACE_FOR_QUORUM &&
-           (leg->kind == TRACE_LEG_QUORUM || leg->fault.set || leg->is_detour);
+           (leg->kind == TRACE_LEG_QUORUM || leg->fault.set || leg->is_detour ||
+            (leg->is_far && !other->is_far && other->fault.set));
 }
 
 /* One line can give several nodes a fault, each with its own event. */
@@ -57,6 +59,7 @@ static void drop_own_disk(trace_spell *s)
     uint32_t others = 0;
     for (uint32_t i = 0; own < s->obstacles_n && i < s->obstacles_n; i++)
         others += i != own && trace_leg_is_hindered(s->obstacles[i]) &&
+                  (!s->obstacles[i]->is_far || s->obstacles[i]->fault.set) &&
                   !have_same_origin(&s->obstacles[i]->fault, &s->obstacles[own]->fault);
     if (!s->leg->spare_voters || others <= s->leg->spare_voters)
         return;
@@ -87,8 +90,9 @@ static void find_obstacles(trace_spell *s, const trace_event *began)
     s->obstacles_n = 0;
     if (s->leg->kind != TRACE_LEG_QUORUM)
         s->obstacles[s->obstacles_n++] = s->leg;
-    for (sim_id id = 1; needs_other_voters(s->leg) && id <= SIM_NODES_MAX; id++)
-        if (s->of_voter[id] && s->of_voter[id]->ended > began)
+    for (sim_id id = 1; id <= SIM_NODES_MAX; id++)
+        if (s->of_voter[id] && s->of_voter[id]->ended > began &&
+            would_shorten(s->leg, s->of_voter[id]))
             s->obstacles[s->obstacles_n++] = s->of_voter[id];
     keep_higher_terms(s);
     drop_own_disk(s);

@@ -20,8 +20,8 @@ typedef struct path_walk {
     trace_path *path;
     const trace_event *at;
     sim_us at_us; /* it is later than `at` if the walk has stopped between two events */
-    /* Each leg takes `request`, `purpose`, `leader`, `voter`, `is_detour`, `behind` and
-     * `spare_voters` from this one. */
+    /* Each leg takes `request`, `purpose`, `leader`, `voter`, `is_detour`, `is_far`, `behind`
+     * and `spare_voters` from this one. */
     trace_path_leg context;
     const sim_turn *turn;
 } path_walk;
@@ -51,8 +51,6 @@ const trace_event *walk_open_write(const path_walk *w, sim_id node, const trace_
 trace_fault walk_stop_of(const path_walk *w, sim_id node, const trace_event *e);
 /* The event with which the node has begun to lead, if it leads after event e; else NULL. */
 const trace_event *walk_office(const path_walk *w, sim_id node, const trace_event *e);
-/* Of those that lead after event e, the one that was elected last; or 0. */
-sim_id walk_leader(const path_walk *w, const trace_event *e);
 
 /* ---- path_quorums.c ---- */
 

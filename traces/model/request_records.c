@@ -1,5 +1,6 @@
 /* request_records.c - see request_records.h. */
 #include "traces/model/request_records.h"
+#include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
 #include "traces/model/outages.h"
 #include "traces/model/typed_fields.h"
@@ -349,6 +350,23 @@ const request_entry *request_entry_of(const trace_model *m, const trace_event *a
     while (x && (x->attempt > attempt || x->append->seq > seq))
         x = x->earlier;
     return x && x->attempt == attempt ? x : NULL;
+}
+
+const trace_event *request_lost_answer(const trace_model *m, const trace_event *attempt,
+                                       uint64_t seq)
+{
+    const trace *t = trace_model_trace(m);
+    const trace_event *next = event_sequel(m, attempt);
+    const trace_event *end = next && next->seq <= seq ? next : t->events + seq;
+    const request_entry *entry = request_entry_of(m, attempt, seq);
+    for (const trace_event *e = attempt; e < end; e++)
+        if (e->kind == SIM_EVENT_NOTE && e->as->text.lost_answer &&
+            e->as->text.lost_answer == attempt->as->request.id &&
+            e->node_id == attempt->node_id &&
+            (!entry || /* else it is the answer to an earlier attempt */
+             event_state_at(m, e->node_id, LIST_COMMITS, e)->commit >= entry->id.index))
+            return e;
+    return NULL;
 }
 
 const request_entry *request_entries_in(const trace_model *m, const trace_event *append)

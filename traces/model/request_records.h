@@ -54,6 +54,9 @@ bool request_is_retried(const trace_model *m, const trace_event *response);
 /* The entry that some leader has appended for this attempt up to event seq, or NULL. */
 const request_entry *request_entry_of(const trace_model *m, const trace_event *attempt,
                                       uint64_t seq);
+/* The note with which `drop` has lost the answer to this attempt up to event seq, or NULL. */
+const trace_event *request_lost_answer(const trace_model *m, const trace_event *attempt,
+                                       uint64_t seq);
 /* The attempt for which a leader has appended this entry, or NULL. */
 const trace_event *request_attempt_for(const trace_model *m, sim_entry_id id);
 /* The first entry of this append that serves a request, or NULL. */

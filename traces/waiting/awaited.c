@@ -62,13 +62,24 @@ typedef struct goal {
     uint32_t stage;   /* of its row */
 } goal;
 
-/* A write or a transfer that has ended says nothing about the members. */
-static wait_request as_cause_of_members(const inquiry *q, wait_request r)
+/* A write or a transfer says nothing about the members. */
+static wait_request latest_change(const inquiry *q)
 {
-    if (wait_has_ended(q, r) &&
-        request_record_of(q->model, r.attempt)->kind != TRACE_REQUEST_CHANGE)
-        return (wait_request){0};
+    wait_request r = wait_request_before(q, q->seq + 1);
+    while (r.attempt && request_record_of(q->model, r.attempt)->kind != TRACE_REQUEST_CHANGE)
+        r = wait_request_before(q, r.attempt->seq);
     return wait_original_request(q, r);
+}
+
+/* The change that is still under way, or else an open request that may hold one up. */
+static wait_request open_change(const inquiry *q, wait_request change)
+{
+    const wait_request r = wait_find_request(q, NULL);
+    if (change.attempt && change.status != SIM_STATUS_OK && change.status != SIM_STATUS_FAILED)
+        return change;
+    if (!r.attempt || request_record_of(q->model, r.attempt)->kind == TRACE_REQUEST_CHANGE)
+        return wait_original_request(q, r);
+    return wait_has_ended(q, r) || change.has_failed ? (wait_request){0} : r;
 }
 
 static void explain_membership(inquiry *q, const goal *g)
@@ -76,8 +87,8 @@ static void explain_membership(inquiry *q, const goal *g)
     const sim_id id = g->id;
     wait_say_delayed_change(q, WAIT_SUBJECT, id, 0);
     const wait_server *leader = &q->servers[q->leader];
-    const wait_request open = as_cause_of_members(q, wait_find_request(q, NULL));
-    const wait_request last = as_cause_of_members(q, wait_request_before(q, q->seq + 1));
+    const wait_request last = latest_change(q);
+    const wait_request open = open_change(q, last);
     if (q->leader && leader->members.outgoing && !open.attempt &&
         leader->config_index <= wait_node(q, q->leader)->commit) {
         wait_cite(q, leader->latest[SIM_EVENT_COMMIT]);
@@ -256,8 +267,10 @@ static void explain_match(inquiry *q, const goal *g)
     if (has_findings(q))
         return;
     wait_for_entry(q, g->named, SIM_STATE_LAST, 0);
-    if (!has_findings(q))
-        wait_for_calls(q, g->id, sim_one(g->named));
+    if (has_findings(q))
+        return;
+    wait_begin_with_contact(q, g->named);
+    wait_for_calls(q, g->id, sim_one(g->named));
 }
 
 /* Whether a sentence shows the line, or will when the obstacles are said. */
@@ -465,6 +478,7 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits,
         }
         if (has_findings(q))
             continue;
+        q->began = NULL;
         q->ended_request = NULL;
         explain_part(q, &parts.at[i],
                      e->kind == SIM_EVENT_EXPECT ? trace_condition_nodes(q->t, e, q->leader)
@@ -486,16 +500,29 @@ static bool explain_condition(inquiry *q, const trace_event *e, bool *waits,
     return false;
 }
 
+/* A failed transfer or change of members can decide a role, but a write or a read cannot.  That
+ * of a load is the last resort, as it shows what has ended the last leader's work. */
+static wait_request failure_behind_role(const inquiry *q)
+{
+    const wait_request transfer = wait_failed_operation(q, TRACE_REQUEST_TRANSFER, 0);
+    const wait_request change = wait_failed_operation(q, TRACE_REQUEST_CHANGE, 0);
+    const wait_request any = wait_failed_request(q);
+    if (q->awaited && wait_request_of(q, q->awaited).has_failed)
+        return wait_request_of(q, q->awaited);
+    if (transfer.attempt || change.attempt)
+        return wait_seq(transfer.attempt) > wait_seq(change.attempt) ? transfer : change;
+    return any.attempt && trace_load_of(q->t, any.attempt) ? any : (wait_request){0};
+}
+
 static void say_failed_request(inquiry *q)
 {
-    const wait_request r = wait_failed_request(q);
+    const wait_request r = q->is_about_election && !q->named_request ? failure_behind_role(q)
+                                                                     : wait_failed_request(q);
     if (!r.attempt || wait_is_committed(q, r) || !wait_has_ended(q, r))
         return;
-    /* A failed transfer or change of members can decide a role, but a write or a read cannot.
-     * That of a load stays, as it shows what has ended the last leader's work. */
-    const trace_request_kind kind = request_record_of(q->model, r.attempt)->kind;
-    if (q->is_about_election && (kind == TRACE_REQUEST_WRITE || kind == TRACE_REQUEST_READ) &&
-        trace_verb(wait_command_of(q, r.attempt)) != SIM_VERB_LOAD)
+    /* A lost write changes what the logs hold, but does not hold a later request up. */
+    if (q->awaited && r.response->seq < wait_seq(q->began) &&
+        request_record_of(q->model, r.attempt)->kind <= TRACE_REQUEST_READ)
         return;
     wait_cite(q, r.response);
     wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.*s'%s",

@@ -11,15 +11,12 @@ static uint64_t earlier(uint64_t seq, const trace_event *e)
     return e && e->seq < seq ? e->seq : seq;
 }
 
-/* The oldest of: the waiting command, an open request, and the leader's uncommitted entries.
- * What happened before the last fault or repair may have had another cause. */
+/* Counts cover the inquiry's period, and the whole of the waiting command.  But what happened
+ * before the last fault or repair may have had another cause. */
 static uint64_t first_event_of_wait(const inquiry *q)
 {
-    uint64_t seq = earlier(q->seq, q->command);
-    const trace_event *open = wait_find_request(q, NULL).attempt;
-    seq = earlier(seq, open ? request_record_of(q->model, open)->first_attempt : NULL);
-    if (q->leader && wait_node(q, q->leader)->commit < wait_node(q, q->leader)->last.index)
-        seq = earlier(seq, q->servers[q->leader].backlog);
+    const bool is_heading = q->began && q->began->kind == SIM_EVENT_SECTION;
+    const uint64_t seq = earlier(earlier(q->seq, q->command), is_heading ? NULL : q->began);
     return seq > q->changed ? seq : q->changed;
 }
 

@@ -46,37 +46,57 @@ static void say_snapshot(inquiry *q, sim_id id)
         wait_say(q, WAIT_DETAIL, "%s has neither taken nor received a snapshot", n->name);
 }
 
+/* A broken follower can make up an entry. */
+static bool is_from_leader(const inquiry *q, sim_entry_id entry)
+{
+    for (const trace_office *o = trace_latest_office(q->account); o; o = o->previous) {
+        const event_list *appends = events_of(q->model, o->leader, LIST_APPENDS);
+        for (size_t i = events_up_to(appends, o->began - 1);
+             o->term == entry.term && i < events_up_to(appends, o->ended ? o->ended : q->now);
+             i++)
+            if (entry.index - appends->at[i]->as->append.index < appends->at[i]->as->append.n)
+                return true;
+    }
+    return false;
+}
+
 static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
 {
     enum {
-        PREPARED = SIM_ENTRY_REQUEST
-    }; /* that place is free, as requests count as commands */
+        PREPARED = SIM_ENTRY_REQUEST, /* that place is free, as requests count as commands */
+        MADE_UP = SIM_ENTRY_KIND_COUNT,
+        KINDS
+    };
     static const struct {
         const char *singular, *plural;
-    } words[SIM_ENTRY_KIND_COUNT] = {
+    } words[KINDS] = {
+        [MADE_UP] = {"an entry that no leader has appended",
+                     "entries that no leader has appended"},
         [PREPARED] = {"a prepared entry", "prepared entries"},
         [SIM_ENTRY_NOOP] = {"a new leader's no-op", "no-ops of new leaders"},
         [SIM_ENTRY_COMMAND] = {"1 command", "commands"},
         [SIM_ENTRY_CONFIG] = {"a membership", "memberships"},
         [SIM_ENTRY_SESSION] = {"the start of a client's session", "starts of sessions"},
     };
-    uint64_t counts[SIM_ENTRY_KIND_COUNT] = {0};
-    const char *ids[SIM_ENTRY_KIND_COUNT][LISTED_MAX] = {{NULL}};
+    uint64_t counts[KINDS] = {0};
+    const char *ids[KINDS][LISTED_MAX] = {{NULL}};
     const uint64_t first = wait_node(q, id)->snapshot.index + 1;
     for (uint64_t index = first; index <= up_to; index++) {
-        sim_entry_kind kind = trace_kind_at(q->model, id, index);
+        const sim_entry_id entry = trace_entry_at(q->model, id, index);
+        uint32_t kind = trace_kind_at(q->model, id, index);
         if (kind == SIM_ENTRY_KIND_COUNT)
             return;
         kind = kind == SIM_ENTRY_REQUEST ? SIM_ENTRY_COMMAND : kind;
-        if (kind == SIM_ENTRY_NOOP &&
-            history_is_prepared(q->t, trace_entry_at(q->model, id, index)))
-            kind = (sim_entry_kind)PREPARED;
+        if (kind == SIM_ENTRY_NOOP && history_is_prepared(q->t, entry))
+            kind = PREPARED;
+        else if (kind == SIM_ENTRY_NOOP && !is_from_leader(q, entry))
+            kind = MADE_UP;
         if (counts[kind]++ < LISTED_MAX)
-            ids[kind][counts[kind] - 1] = wait_entry(q, trace_entry_at(q->model, id, index));
+            ids[kind][counts[kind] - 1] = wait_entry(q, entry);
     }
-    const char *items[SIM_ENTRY_KIND_COUNT];
+    const char *items[KINDS];
     uint32_t n = 0;
-    for (sim_entry_kind kind = 0; kind < SIM_ENTRY_KIND_COUNT; kind++) {
+    for (uint32_t kind = 0; kind < KINDS; kind++) {
         if (!counts[kind])
             continue;
         items[n++] = wait_format(
@@ -117,7 +137,11 @@ static const trace_event *arrival_of(const inquiry *q, sim_id id, sim_entry_id e
                                           entry.index - e->as->append.index < e->as->append.n
                                       ? trace_delivery_behind(q->t, e)
                                       : NULL;
-    return delivery && !trace_envelope_of(delivery)->reply ? delivery : NULL;
+    if (!delivery || trace_envelope_of(delivery)->reply)
+        return NULL;
+    /* A node may append more than the message has brought, such as entries of its own. */
+    const trace_fields f = trace_event_fields(trace_send_of(q->t, delivery));
+    return f.has_range && f.prev.index < entry.index && entry.index <= f.end ? delivery : NULL;
 }
 
 /* A leader sends a snapshot only in place of entries that it no longer has (thesis 5.1).
@@ -390,6 +414,8 @@ static void explain_node(inquiry *q, sim_id id, const trace_part *part)
             !say_needless_snapshot(q, id))
             say_kinds(q, id, n->last.index);
     } else if (subject == TRACE_SUBJECT_SEES) {
+        if (wait_id(q, part->wanted))
+            wait_begin_with_contact(q, wait_id(q, part->wanted));
         say_kinds(q, id, n->last.index);
     } else if (stage == SIM_STATE_CONFIG) {
         say_membership(q, id);
@@ -399,7 +425,7 @@ static void explain_node(inquiry *q, sim_id id, const trace_part *part)
 /* id: a node that is down, or 0 for `no leader`. */
 static void explain_missing_role(inquiry *q, sim_id id)
 {
-    const trace_office *office = trace_latest_office(q->account);
+    const trace_office *office = wait_latest_office(q);
     q->is_about_election = true;
     if (id)
         wait_blame(q, sim_one(id), WAIT_STOPS);

@@ -391,7 +391,9 @@ void wait_say_instability(inquiry *q)
     if (o->end == TRACE_OFFICE_HIGHER_TERM)
         say_campaign(q, WAIT_DETAIL, o->rival, OFFICES_MAX);
     trace_election_sum sum;
-    trace_sum_elections(q->account, &q->t->events[q->changed], q->now, &sum);
+    const trace_event *calm = &q->t->events[q->changed];
+    trace_sum_elections(q->account, wait_seq(q->began) > calm->seq ? q->began : calm, q->now,
+                        &sum);
     trace_delays_add(&q->delays, &sum.delays, true);
     wait_blame(q, wait_voters(q, o->leader) & q->running, WAIT_FAULT(APP_FAILS));
 }
@@ -427,7 +429,7 @@ static void say_lost_campaign(inquiry *q, const trace_campaign *c)
 void wait_say_past_attempts(inquiry *q, sim_id id)
 {
     const trace_elector *s = wait_elector(q, id);
-    const trace_office *latest = trace_latest_office(q->account);
+    const trace_office *latest = wait_latest_office(q);
     if (s->office && s->office->ended && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
         wait_say_office_end(q, s->office);
     const trace_campaign *c = s->campaign;
@@ -499,6 +501,48 @@ void wait_say_objections(inquiry *q, sim_id id)
             trace_term_origin(q->account, term->voter.term, term->reply.send->node_id));
     else if (rival && rival->node == vote->voter.vote && wait_elector(q, id)->campaigns)
         wait_say_campaign(q, WAIT_DETAIL, rival);
+}
+
+/* The voter's latest refusal in the node's present series of campaigns, if that was for a log
+ * that is still ahead; or NULL. */
+static const trace_call *standing_refusal(const inquiry *q, sim_id id, sim_id voter)
+{
+    const trace_campaign *c =
+        wait_elector(q, id)->campaigns ? wait_elector(q, id)->campaign : NULL;
+    const trace_call *call = wait_latest_call(q, id, voter, TRACE_CALL_VOTE);
+    while (call && !call->reply.send)
+        call = call->previous;
+    return c && call && call->campaign && call->campaign->first == c->first &&
+                   trace_envelope_of(call->reply.send)->answer == TRACE_NO &&
+                   trace_log_is_ahead(call->voter.last, wait_node(q, id)->last) &&
+                   trace_log_is_ahead(wait_node(q, voter)->last, wait_node(q, id)->last)
+               ? call
+               : NULL;
+}
+
+static bool is_told(const inquiry *q, const trace_call *call)
+{
+    const uint64_t seq = wait_seq(call->reply.end ? call->reply.end : call->reply.send);
+    for (const trace_waiting_line *x = q->sentences; x < q->sentences + q->sentences_n; x++)
+        for (uint32_t i = 0; i < x->events_n; i++)
+            if (x->events[i] == seq)
+                return true;
+    return false;
+}
+
+void wait_say_earlier_refusal(inquiry *q, sim_id id)
+{
+    const trace_call *call = NULL;
+    for (sim_id voter = 0;
+         !call && !q->t->foreign && (voter = sim_next(wait_voters(q, id), voter));)
+        call = standing_refusal(q, id, voter);
+    if (!call)
+        return;
+    if (!is_told(q, call)) {
+        wait_cite(q, call->reply.send);
+        wait_say(q, WAIT_DETAIL, "%s", wait_refusal_words(q, call));
+    }
+    say_missed_entry(q, id, call);
 }
 
 void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)

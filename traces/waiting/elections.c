@@ -27,7 +27,25 @@ void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
 
 /* ---- candidates ---- */
 
-/* The voters that it reaches, and those whose vote has left them before they were cut off. */
+/* The request of the node's latest campaign, if the voter has turned it down while the two
+ * could reach each other; else NULL.  A later fault of that voter changes nothing. */
+static const trace_call *refused_request(const inquiry *q, sim_id id, sim_id voter)
+{
+    const trace_call *call = wait_latest_call(q, id, voter, TRACE_CALL_VOTE);
+    if (!call || call->campaign != wait_elector(q, id)->campaign ||
+        !wait_elector(q, id)->campaigns || !trace_message_arrived(call->request) ||
+        q->t->foreign)
+        return NULL;
+    const trace_event *answer = call->reply.send ? call->reply.send : call->request.end;
+    const bool is_no = call->reply.send ? trace_envelope_of(answer)->answer == TRACE_NO
+                                        : trace_call_reason(call) != NULL;
+    return is_no && !trace_model_fault_at(q->model, TRACE_FAULT_CUT, voter, id, answer).set &&
+                   !trace_model_fault_at(q->model, TRACE_FAULT_LINK_HELD, voter, id, answer).set
+               ? call
+               : NULL;
+}
+
+/* The voters that it reaches, and those that have answered before they were cut off. */
 static sim_set possible_votes(const inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
@@ -43,6 +61,8 @@ static sim_set possible_votes(const inquiry *q, sim_id id)
                         : sim_has(c->votes, voter) || (is_under_way && c->count == 1))
             votes |= sim_one(voter);
     }
+    for (sim_id voter = 0; (voter = sim_next(wait_voters(q, id), voter));)
+        votes |= refused_request(q, id, voter) ? sim_one(voter) : 0;
     return votes;
 }
 
@@ -168,6 +188,10 @@ sim_id wait_best_informed(const inquiry *q)
 static bool is_too_far_behind(inquiry *q, sim_id id)
 {
     sim_set willing = wait_reachable(q, id, q->all, true);
+    for (sim_id peer = 0; (peer = sim_next(q->all, peer));) {
+        const trace_call *refused = refused_request(q, id, peer);
+        willing |= refused && refused->reply.send ? sim_one(peer) : 0;
+    }
     if (wait_lacking_quorum(q, id, willing, false))
         return false;
     for (sim_id peer = 0; (peer = sim_next(willing, peer));)
@@ -241,10 +265,14 @@ static bool explain_too_few(inquiry *q, sim_id informed)
 /* Names what has delayed the timers and the campaigns since a leader last worked. */
 static void name_elections(inquiry *q, sim_set started)
 {
-    const trace_office *office = trace_latest_office(q->account);
+    const trace_office *office = wait_latest_office(q);
     trace_election_sum sum = {.us = 0};
-    if (q->timers_run && q->seq && (!q->leader || !wait_reaches_quorum(q, q->leader)))
-        trace_sum_elections(q->account, office ? office->began : q->t->events, q->now, &sum);
+    if (q->timers_run && q->seq && (!q->leader || !wait_reaches_quorum(q, q->leader))) {
+        const trace_event *lost = trace_leader_lost_at(q->model, q->now);
+        wait_begin(q, lost);
+        trace_sum_elections(q->account, wait_seq(q->began) > lost->seq ? q->began : lost,
+                            q->now, &sum);
+    }
     trace_delays_add(&q->delays, &sum.delays, true);
     q->has_path |= sum.us > 0;
     wait_name_campaigns(q, started);

@@ -212,6 +212,14 @@ void wait_close(inquiry *q)
     free(q);
 }
 
+const trace_office *wait_latest_office(const inquiry *q)
+{
+    const trace_office *latest = trace_latest_office(q->account);
+    const sim_id leader =
+        latest && !q->t->foreign ? trace_leader_at(q->model, latest->began) : 0;
+    return leader && wait_elector(q, leader)->office ? wait_elector(q, leader)->office : latest;
+}
+
 /* ---- steps ---- */
 
 bool wait_is_other_step(const trace_event *e, const trace_event *other)

@@ -103,7 +103,12 @@ static const char *patience_words(inquiry *q, uint64_t since)
                            wait_place(q, q->command));
     if (!q->timers_run || !waited)
         return "";
-    return wait_format(q, " within %s%s", wait_time(q, waited),
+    const trace_event *start = trace_event_numbered(q->t, since);
+    const bool is_of_line = start && !trace_lets_time_flow(wait_command_at(q->t, start));
+    return wait_format(q, " within %s of %s%s", wait_time(q, waited),
+                       !start                      ? "the start"
+                       : is_of_line && start->line ? wait_format(q, "line %u", start->line)
+                                                   : wait_event(q, since),
                        wait_option(q, TRACE_OPTION_election_timeout, q->idle));
 }
 

@@ -3,6 +3,7 @@
  * Every wait in Raft is a wait for replies: one server calls, and enough others must agree.
  *
  *     evidence.c    reads the events once, together with the account of elections
+ *     period.c      decides where the wait begins
  *     awaited.c     finds out what the failed condition waits for
  *     needed_replies.c    knows who calls whom for a role, an entry or a request
  *     elections.c   says why no candidate wins
@@ -119,7 +120,10 @@ typedef struct inquiry {
     /* Not 0: the inquiry is at a request's answer, and the run has gone on to this event.  Its
      * sentences then stand in the past tense, and give no advice. */
     uint64_t later_seq;
-    const trace_event *now;   /* the event seq, or NULL */
+    const trace_event *now; /* the event seq, or NULL */
+    /* The wait lasts from this event to `now`.  A fault whose effects were over by then is no
+     * reason.  NULL: no start is known.  See wait_begin(). */
+    const trace_event *began;
     trace_elections *account; /* up to seq */
     const trace_model *model; /* at seq */
     trace_model *past;        /* at any moment, for questions about earlier events */
@@ -264,6 +268,19 @@ wait_request wait_request_before(const inquiry *q, uint64_t seq);
 /* The latest request of that name. NULL: the latest one that has no final answer. */
 wait_request wait_find_request(const inquiry *q, const char *name);
 
+/* The office of the node that was the leader last, or NULL.  See trace_leader_at(). */
+const trace_office *wait_latest_office(const inquiry *q);
+
+/* ---- period.c: the first of these calls decides, as it is about the condition itself ---- */
+
+/* e: the first attempt of a request, the first event of a row of an outage, or the event since
+ * which no leader has worked. */
+void wait_begin(inquiry *q, const trace_event *e);
+/* With the node's last contact with a leader. */
+void wait_begin_with_contact(inquiry *q, sim_id id);
+/* With the leader's append, or with the crash in which the node has lost what it had. */
+void wait_begin_with_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index);
+
 /* ---- awaited.c ---- */
 
 /* "; while it was open, " and the first fault that kept the request waiting, which need not be
@@ -311,6 +328,8 @@ void wait_say_instability(inquiry *q);
 void wait_say_past_attempts(inquiry *q, sim_id id);
 /* Where the newer log, the higher term or the rival comes from for which it was refused. */
 void wait_say_objections(inquiry *q, sim_id id);
+/* For a candidate that reaches no quorum: a voter that had refused its log before. */
+void wait_say_earlier_refusal(inquiry *q, sim_id id);
 /* The campaign has a term that the server lacks: what has become of the request to it. */
 void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c);
 /* Says nothing unless a restart has lowered the server's term. */
@@ -337,6 +356,8 @@ const char *wait_no_vote_since(inquiry *q, sim_id id);
 /* The voters of this server, new or old, of which the set is no quorum; 0: it is one of both.
  */
 sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit);
+/* For a node that the configuration does not count.  what: "only a learner" or the like. */
+void wait_say_no_voter(inquiry *q, wait_rank rank, sim_id id, const char *what);
 /* After wait_quorum(): names the running nodes that do not count toward that quorum, and the
  * change of members by which an absent one does. */
 void wait_say_non_voters(inquiry *q);
@@ -400,6 +421,9 @@ const char *wait_replies(inquiry *q, sim_id caller, sim_set peers, trace_call_to
 /* What at least half of the failed campaigns have met, apart from faults; or "". */
 const char *wait_vote_outcome(inquiry *q, const trace_election_sum *sum);
 
+/* "when n1 asked, n2 refused, because …", for a request for a vote. */
+const char *wait_refusal_words(inquiry *q, const trace_call *call);
+
 /* "the ReadIndex to n1 is in flight" or the like, of a message that was not delivered. */
 const char *wait_undelivered(inquiry *q, trace_call_message leg);
 
@@ -441,7 +465,7 @@ const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index);
 
 /* ---- snapshot_series.c ---- */
 
-/* "n3 has been sent 10 snapshots in a row, and …", as of this time.  "": it has not. */
+/* "n3 has begun to receive 10 snapshots in a row, and …", as of this time; or "". */
 const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us);
 
 /* Names the voters on this path whose replies have come too late again and again. */
@@ -488,6 +512,9 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
 wait_request wait_original_request(const inquiry *q, wait_request r);
 /* Says nothing unless the entry of this failed request is committed. */
 void wait_say_hidden_commit(inquiry *q, wait_request r);
+/* The latest one of this kind that has failed.  If that was refused at once while another was
+ * open, it is that other one.  targets: those of a transfer, or 0 for any. */
+wait_request wait_failed_operation(const inquiry *q, trace_request_kind kind, sim_set targets);
 /* The latest one that is older than the request that the text is about. */
 wait_request wait_failed_request(const inquiry *q);
 /* Whether it has an answer, and its client makes no further attempt. */
@@ -514,8 +541,16 @@ typedef struct wait_read {
 bool wait_follow_read(inquiry *q, wait_request r, wait_read *out);
 /* False: no message of the request itself, such as a forwarded read, was lost. */
 bool wait_say_lost_message(inquiry *q, wait_request r);
+/* "the answer of n1 to c1 was lost (drop, line 4)".  loss: see request_lost_answer(). */
+const char *wait_lost_answer_words(inquiry *q, const trace_event *attempt,
+                                   const trace_event *loss);
+/* Names the latest answer to this request that `drop` has lost.  True: it was that to this very
+ * attempt, so the client waits for nothing else. */
+bool wait_say_lost_answer(inquiry *q, wait_request r);
 /* begun: the request for the transfer, which may have ended. */
 void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target);
+/* False: the leader has sent no TimeoutNow since that request, or the latest has arrived. */
+bool wait_say_missing_order(inquiry *q, const trace_event *begun, sim_id target);
 /* For a pending request at a leader. */
 void wait_say_progress(inquiry *q, wait_request r);
 
@@ -567,6 +602,9 @@ struct wait_clause;
 const char *wait_clause_words(inquiry *q, const struct wait_clause *clause);
 /* For a delay of the elections. */
 const char *wait_delay_words(inquiry *q, const trace_delay *d);
+/* What the fault of this leg has done to it: "made n3 miss an AppendEntries from n1".  nodes:
+ * all that it has stopped, or whose writes it has delayed. */
+const char *wait_effect_words(inquiry *q, const trace_path_leg *leg, sim_set nodes);
 /* For a leg with the fault `behind`, as of this time. */
 const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us until_us);
 /* "n2 and n3 are down (line 4)" */

@@ -97,8 +97,7 @@ static const char *link_fault(inquiry *q, const wait_clause *c)
         return wait_format(q, "%s has %s %s (%s)", e.own,
                            is_one ? "a slow link with" : "slow links with", e.others,
                            place_of(q, f));
-    if (f->ended &&
-        (leg->transit == TRACE_TRANSIT_LOST || leg->transit == TRACE_TRANSIT_STALLED))
+    if (wait_leg_is_after_fault(leg))
         return after_fault(q, c, e);
     if (f->kind == TRACE_FAULT_CUT)
         return cut_words(q, c, e);
@@ -124,6 +123,40 @@ const char *wait_catch_up_words(inquiry *q, const trace_path_leg *leg, sim_us un
     return wait_format(q, "%s has to catch up on what it has missed (%s)%s%s",
                        wait_name(q, leg->voter), tag_of(q, &leg->behind),
                        *snapshots ? WAIT_AND : "", snapshots);
+}
+
+/* ---- what a fault has done ---- */
+
+static const char *link_effect(inquiry *q, const trace_path_leg *leg)
+{
+    const trace_fault *f = &leg->fault;
+    const trace_envelope *m = leg->send ? trace_envelope_of(leg->send) : NULL;
+    const char *from = wait_name(q, m ? m->head.from : f->node);
+    const char *to = wait_name(q, m ? m->head.to : f->peer);
+    const char *message =
+        m ? wait_format(q, "%s %s", strchr("AEIOU", *m->type) ? "an" : "a", m->type)
+          : "a message";
+    if (leg->transit == TRACE_TRANSIT_STALLED)
+        return wait_format(q, "stalled the TCP connection between %s and %s", from, to);
+    if (f->kind == TRACE_FAULT_OWN_LATENCY)
+        return wait_format(q, "slowed the messages from %s to %s", from, to);
+    if (leg->transit == TRACE_TRANSIT_LOST || f->kind == TRACE_FAULT_CUT)
+        return wait_format(q, "made %s miss %s from %s", to, message, from);
+    return wait_format(q, "held back %s from %s to %s", message, from, to);
+}
+
+const char *wait_effect_words(inquiry *q, const trace_path_leg *leg, sim_set nodes)
+{
+    const trace_fault *f = &leg->fault;
+    if (f->peer || (leg->send && leg->transit == TRACE_TRANSIT_LOST))
+        return link_effect(q, leg);
+    if (trace_fault_kinds[f->kind].is_of_disk)
+        return wait_phrase(
+            q, "delayed a write to the disk of %|delayed a write to the disks of %", nodes);
+    return wait_format(q, "kept %s from %s", wait_names(q, nodes),
+                       f->kind == TRACE_FAULT_APP_FAILS      ? "applying entries"
+                       : f->kind == TRACE_FAULT_CLOCK_DRIFTS ? "timing out"
+                                                             : "acting");
 }
 
 /* ---- without a fault ---- */
@@ -174,10 +207,9 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
 
 const char *wait_clause_words(inquiry *q, const wait_clause *clause)
 {
-    enum { AFTER_SHARE = 4 }; /* from which on "n2 is down" would misstate the time */
     wait_clause told = *clause;
     const wait_clause *c = &told;
-    told.leg = c->after && c->after_us * AFTER_SHARE >= c->us ? c->after : c->leg;
+    told.leg = wait_clause_leg(clause);
     const trace_path_leg *leg = c->leg;
     const trace_fault *f = &leg->fault;
     wait_cite(q, leg->evidence ? leg->evidence : leg->send);

@@ -11,7 +11,7 @@
 /* ". n3 won term 2 at 1.39s", or "" if that says nothing new. */
 static const char *leader_words(inquiry *q, const trace_outage *o)
 {
-    const trace_office *office = trace_latest_office(q->account);
+    const trace_office *office = wait_latest_office(q);
     if (office && office->began > o->began && office->began->at_us >= o->gap->began) {
         wait_cite(q, office->began);
         return wait_format(q, ". %s won term %" PRIu64 " at %s", wait_name(q, office->leader),

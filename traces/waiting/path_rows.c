@@ -68,6 +68,8 @@ bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
     if (a->kind == TRACE_LEG_RETRY &&
         (a->outcome != b->outcome || !have_same_answer(a->evidence, b->evidence, true)))
         return false;
+    if (wait_leg_has_lost_answer(a) || wait_leg_has_lost_answer(b))
+        return a->evidence == b->evidence;
     if (!a->fault.set && (a->has_higher_term || b->has_higher_term))
         return a->has_higher_term == b->has_higher_term;
     if (!a->fault.set && a->is_detour && b->is_detour)
@@ -84,6 +86,12 @@ bool wait_fault_is_back(const trace_path_leg *leg)
 {
     const sim_id own = leg->leader ? leg->leader : leg->node;
     return leg->fault.peer ? leg->fault.peer == own : leg->kind == TRACE_LEG_REPLY;
+}
+
+const trace_path_leg *wait_clause_leg(const wait_clause *c)
+{
+    enum { AFTER_SHARE = 4 }; /* from which on the time after the fault is the news */
+    return c->after && c->after_us * AFTER_SHARE >= c->us ? c->after : c->leg;
 }
 
 static wait_clause *clause_like(wait_row *row, const trace_path_leg *leg)

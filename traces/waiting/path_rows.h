@@ -75,6 +75,20 @@ bool wait_row_is_sum(const wait_rows *rows, const wait_row *row);
 void wait_row_of_obstacle(const trace_path *path, const trace_event *before, wait_row *out);
 /* Whether the two have the same cause, so that one clause can name both. */
 bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b);
+/* The leg whose words the clause takes. */
+const trace_path_leg *wait_clause_leg(const wait_clause *c);
+/* Whether it waits for a message that a fault has lost or stalled, and that fault has ended. */
+static inline bool wait_leg_is_after_fault(const trace_path_leg *leg)
+{
+    return leg->fault.ended &&
+           (leg->transit == TRACE_TRANSIT_LOST || leg->transit == TRACE_TRANSIT_STALLED);
+}
+/* Whether `drop` has lost the answer to the client. */
+static inline bool wait_leg_has_lost_answer(const trace_path_leg *leg)
+{
+    return leg->kind == TRACE_LEG_TO_CLIENT && leg->evidence &&
+           leg->evidence->kind == SIM_EVENT_NOTE;
+}
 /* Whether its delay is on the way back to the node that waits. */
 bool wait_fault_is_back(const trace_path_leg *leg);
 

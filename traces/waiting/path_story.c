@@ -64,11 +64,22 @@ static bool is_node_told(const teller *s, const trace_event *e)
 
 /* ---- other moments ---- */
 
-static inquiry *inquiry_at(const teller *s, sim_us us)
+/* An inquiry at this event, about the part of the outage that begins at `from_us`. */
+static inquiry *inquiry_at(const teller *s, uint64_t seq, sim_us from_us)
 {
-    inquiry *then = wait_open(s->q->t, trace_events_until(s->q->t, us));
-    then->now_us = us;
+    const trace *t = s->q->t;
+    const uint64_t first = from_us ? trace_events_until(t, from_us - 1) : 0;
+    inquiry *then = wait_open(t, seq);
     then->is_in_outage = true;
+    wait_begin(then, trace_event_numbered(t, first < seq ? first : seq));
+    return then;
+}
+
+static inquiry *inquiry_amid(const teller *s, sim_us from_us, sim_us to_us)
+{
+    const sim_us us = from_us + ((to_us - from_us) / 2);
+    inquiry *then = inquiry_at(s, trace_events_until(s->q->t, us), from_us);
+    then->now_us = us;
     return then;
 }
 
@@ -147,7 +158,7 @@ static const char *election_words(teller *s, const wait_row *row)
 static const char *electorate_words(const teller *s)
 {
     const trace_election_sum *sum = &s->elections;
-    inquiry *then = inquiry_at(s, sum->from_us + ((sum->to_us - sum->from_us) / 2));
+    inquiry *then = inquiry_amid(s, sum->from_us, sum->to_us);
     then->is_about_election = true;
     then->short_of_voters = wait_best_informed(then);
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
@@ -171,35 +182,106 @@ static bool is_delay_told(const teller *s, const trace_delay *d)
     return sim_count(d->nodes) == 1 && is_node_told(s, trace_fault_origin(f));
 }
 
-/* For how much of this time the node has a fault of this kind from the same line. */
-static sim_us overlap_us(const inquiry *q, const trace_fault *f, sim_id id, sim_us from_us,
-                         sim_us to_us)
+/* ---- a clause that is not true of its whole row ---- */
+
+typedef struct period {
+    sim_us from_us, to_us;
+} period;
+
+static bool is_nearly_all(sim_us us, sim_us whole_us)
+{
+    return us >= whole_us - (whole_us * 2 / WAIT_SMALL_SHARE);
+}
+
+/* " until 2.5s" or the like.  "": the part is the whole, or nearly so. */
+static const char *when_words(inquiry *q, period part, period whole)
+{
+    const sim_us slack_us = (whole.to_us - whole.from_us) / WAIT_SMALL_SHARE;
+    const bool ends_early = part.to_us < whole.to_us - slack_us;
+    if (part.from_us <= whole.from_us + slack_us)
+        return ends_early ? wait_format(q, " until %s", wait_instant(q, part.to_us)) : "";
+    return wait_format(q, " from %s %s", wait_instant(q, part.from_us),
+                       ends_early ? wait_format(q, "to %s", wait_instant(q, part.to_us))
+                                  : "on");
+}
+
+/* For how much of this time the node has a fault of this kind from the same line.  *all: from
+ * the first such fault to the end of the last. */
+static sim_us overlap_us(const inquiry *q, const trace_fault *f, sim_id id, period whole,
+                         period *all)
 {
     sim_us us = 0;
     const trace_fault *x;
+    *all = (period){0};
     for (const trace_event *e = q->now;
-         e && (x = trace_model_fault_before(q->model, f->kind, id, 0, e));
+         e && (x = trace_model_fault_before(q->model, f->kind, id, f->peer, e));
          e = trace_event_numbered(q->t, x->set->seq - 1)) {
-        const sim_us first = x->set->at_us > from_us ? x->set->at_us : from_us;
-        const sim_us last = x->ended && x->ended->at_us < to_us ? x->ended->at_us : to_us;
-        us += x->set->line == f->set->line && last > first ? last - first : 0;
+        const sim_us first = x->set->at_us > whole.from_us ? x->set->at_us : whole.from_us;
+        const sim_us last =
+            x->ended && x->ended->at_us < whole.to_us ? x->ended->at_us : whole.to_us;
+        /* A link that gets another latency stays slow. */
+        if (last <= first ||
+            (x->set->line != f->set->line && x->kind != TRACE_FAULT_OWN_LATENCY))
+            continue;
+        *all = (period){first, us ? all->to_us : last};
+        us += last - first;
     }
     return us;
 }
 
-static const char *delay_during(inquiry *q, const trace_delay *d, sim_us from_us, sim_us to_us)
+/* Adds to the words about this fault of these nodes when it was in force.  is_brief: it has
+ * delayed only a part of the row. */
+static const char *with_time(inquiry *q, const char *words, const trace_fault *f, sim_set nodes,
+                             period whole, bool is_brief)
+{
+    const char *when = NULL;
+    bool is_regular = f->kind < TRACE_FAULT_TYPE_HELD && !trace_fault_slows_writes(f->kind);
+    for (sim_id id = 0;
+         is_regular && (id = sim_next(f->peer ? sim_one(f->node) : nodes, id));) {
+        period all;
+        const sim_us us = overlap_us(q, f, id, whole, &all);
+        const char *own = us ? when_words(q, all, whole) : "";
+        is_regular = us && us == all.to_us - all.from_us && (!when || sim_equals(when, own));
+        is_brief |= !is_regular;
+        when = own;
+    }
+    if (is_regular && when && *when)
+        return wait_format(q, "%s%s", words, when);
+    return wait_join(q, is_brief ? "for a while" : "", ", ", words);
+}
+
+static const char *delay_during(inquiry *q, const trace_delay *d, period whole)
 {
     const trace_fault *f = &d->leg.fault;
+    const char *words = wait_delay_words(q, d);
+    period all;
     bool is_brief = false;
+    if (f->peer && (d->leg.purpose == TRACE_FOR_TIMER || wait_leg_is_after_fault(&d->leg)))
+        return words; /* they are about single messages */
     for (sim_id id = 0; !f->peer && (id = sim_next(d->nodes, id));)
-        is_brief |= overlap_us(q, f, id, from_us, to_us) * 3 < (to_us - from_us) * 2;
-    return wait_join(q, is_brief ? "for a while" : "", ", ", wait_delay_words(q, d));
+        is_brief |=
+            !is_nearly_all(overlap_us(q, f, id, whole, &all), whole.to_us - whole.from_us);
+    return with_time(q, words, f, d->nodes, whole, is_brief);
 }
+
+/* ---- why no node was elected sooner ---- */
 
 /* "n3 is down" is false after its restart, even if a vote request was lost to the crash. */
 static bool has_ended_by(const trace_fault *f, sim_us us)
 {
     return !f->peer && !trace_fault_slows_writes(f->kind) && f->ended && f->ended->at_us <= us;
+}
+
+static const char *minority_words(inquiry *q, const trace_election_sum *sum)
+{
+    const char *words = "the nodes that can reach each other are no majority";
+    const period part = {sum->minority_from_us, sum->minority_to_us};
+    if (is_nearly_all(sum->minority_us, sum->us))
+        return words;
+    if (sum->minority_us < part.to_us - part.from_us)
+        return wait_format(q, "for a while, %s", words);
+    return wait_format(q, "%s%s", words,
+                       when_words(q, part, (period){sum->first_us, sum->last_us}));
 }
 
 /* Why no node has been elected sooner.  An ordinary election needs no explanation. */
@@ -209,10 +291,7 @@ static const char *campaign_words(const teller *s)
     const trace_election_sum *sum = &s->elections;
     const bool lacks_majority = sum->minority_us * TRACE_MINOR_SHARE > s->rows.us;
     const bool is_mostly = sum->minority_us * 3 >= sum->us * 2;
-    const char *text = lacks_majority
-                           ? wait_join(q, is_mostly ? "" : "for a while", ", ",
-                                       "the nodes that can reach each other are no majority")
-                           : "";
+    const char *text = lacks_majority ? minority_words(q, sum) : "";
     const char *failures =
         wait_format(q, "%s%s campaigns fail", sum->has_open ? "at least " : "",
                     wait_number(q, sum->failed));
@@ -222,7 +301,8 @@ static const char *campaign_words(const teller *s)
                       wait_join(q, failures, ": ", is_mostly ? "" : wait_vote_outcome(q, sum)));
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
         if (!is_delay_told(s, d) && !has_ended_by(&d->leg.fault, sum->first_us))
-            text = wait_join(q, text, WAIT_AND, delay_during(q, d, sum->from_us, sum->to_us));
+            text = wait_join(q, text, WAIT_AND,
+                             delay_during(q, d, (period){sum->first_us, sum->last_us}));
     if (*text || sum->us > 2 * election_timeout(q))
         text = wait_join(q, text, WAIT_AND, electorate_words(s));
     return text;
@@ -285,8 +365,7 @@ static const char *members_words(const teller *s, const wait_row *row, sim_set l
     inquiry *q = s->q;
     if (!lacking || !events_of(q->model, row->node, LIST_MEMBERS)->n)
         return "";
-    inquiry *then =
-        inquiry_at(s, row->longest_from_us + ((row->longest_to_us - row->longest_from_us) / 2));
+    inquiry *then = inquiry_amid(s, row->longest_from_us, row->longest_to_us);
     then->short_of_voters = row->node;
     then->lacking = lacking;
     return news_of(s, then);
@@ -309,6 +388,8 @@ static const char *hidden_words(const teller *s, const wait_row *row)
 {
     trace_delays found = {.n = 0};
     inquiry *q = s->q;
+    const period whole = {row->from_us, row->to_us};
+    period all;
     for (trace_spell spell = {0}; trace_path_next_spell(s->path, &spell);) {
         for (uint32_t i = 0; spell.from_us >= row->from_us && spell.to_us <= row->to_us &&
                              i < spell.obstacles_n;
@@ -317,8 +398,7 @@ static const char *hidden_words(const teller *s, const wait_row *row)
             const trace_event *origin = trace_fault_origin(f);
             if (!f->set || trace_leg_us(spell.obstacles[i]) * WAIT_SMALL_SHARE < row->us ||
                 spell.to_us == spell.from_us ||
-                overlap_us(q, f, f->node, row->from_us, row->to_us) * 4 < row->us ||
-                is_node_told(s, origin))
+                overlap_us(q, f, f->node, whole, &all) * 4 < row->us || is_node_told(s, origin))
                 continue;
             wait_cite(q, origin);
             trace_delays_add(&found,
@@ -328,8 +408,23 @@ static const char *hidden_words(const teller *s, const wait_row *row)
     }
     const char *text = "";
     for (const trace_delay *d = found.at; d < found.at + found.n; d++)
-        text = wait_join(q, text, WAIT_AND, delay_during(q, d, row->from_us, row->to_us));
+        text = wait_join(q, text, WAIT_AND, delay_during(q, d, whole));
     return text;
+}
+
+static const char *clause_during(inquiry *q, const wait_clause *c, const wait_row *row)
+{
+    const trace_path_leg *leg = wait_clause_leg(c);
+    const char *words = wait_clause_words(q, c);
+    if (!leg->fault.set)
+        return words;
+    const bool is_brief = c->us * 3 < row->us * 2;
+    if (wait_leg_is_after_fault(leg))
+        return wait_join(q, is_brief ? "for a while" : "", ", ", words);
+    return with_time(q, words, &leg->fault, c->faulty | sim_one(leg->fault.node),
+                     (period){row->from_us, row->to_us},
+                     is_brief || (trace_fault_slows_writes(leg->fault.kind) &&
+                                  !is_nearly_all(c->us, row->us)));
 }
 
 static const char *clauses_of(const teller *s, const wait_row *row)
@@ -349,13 +444,10 @@ static const char *clauses_of(const teller *s, const wait_row *row)
              wait_reason_shows(q, trace_fault_origin(&c->leg->fault)->line)) ||
             (row->is_again && is_told_before(s, row, c)))
             continue;
-        const bool is_brief = c->leg->fault.set && c->us * 3 < row->us * 2;
         wait_clause told = *c;
         for (uint32_t k = 0; k < row->clauses_n; k++)
             told.is_beside_fault |= row->clauses[k].leg->fault.set != NULL;
-        text = wait_join(q, text, WAIT_AND,
-                         wait_format(q, "%s%s", is_brief ? "for a while, " : "",
-                                     wait_clause_words(q, &told)));
+        text = wait_join(q, text, WAIT_AND, clause_during(q, &told, row));
     }
     if (behind)
         text = wait_join(q, text, WAIT_AND, wait_catch_up_words(q, behind, row->to_us));
@@ -482,11 +574,18 @@ static const char *way_words(teller *s, const wait_row *row)
     inquiry *q = s->q;
     const sim_id site = s->subject->load ? s->subject->load->as->command.site : 0;
     const char *text = "";
+    bool is_lost = false;
     for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++) {
         const trace_fault *f = &c->leg->fault;
         const char *names = wait_names(q, c->nodes);
         if (!is_worth_telling(row, c))
             continue;
+        if (wait_leg_has_lost_answer(c->leg)) {
+            text = wait_join(q, text, WAIT_AND,
+                             wait_lost_answer_words(q, c->leg->request, c->leg->evidence));
+            is_lost = true;
+            continue;
+        }
         wait_cite(q, c->leg->evidence);
         const char *clause =
             !c->nodes ? "has no answer yet"
@@ -498,6 +597,8 @@ static const char *way_words(teller *s, const wait_row *row)
         text = wait_join(q, text, ", and ", clause);
     }
     s->turn = row->last_turn;
+    if (is_lost)
+        return text;
     text = wait_format(q, "%s%s %s", s->subject->client, client_place(s), text);
     return wait_format(q, "%s%s", wait_join(q, text, WAIT_AND, hidden_words(s, row)),
                        timeout_words(s, row));
@@ -545,13 +646,13 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
                : "";
 }
 
-static const char *refusal_words(teller *s, const wait_clause *c)
+static const char *refusal_words(teller *s, const wait_row *row)
 {
     inquiry *q = s->q;
+    const wait_clause *c = row->clauses;
     const trace_event *response = c->leg->evidence;
     const sim_id hint = response->as->request.leader;
-    inquiry *then = wait_open(q->t, response->seq);
-    then->is_in_outage = true;
+    inquiry *then = inquiry_at(s, response->seq, row->from_us);
     const char *text =
         wait_format(q, "%s '%.*s'", wait_phrase(q, "% answers|% answer", c->nodes),
                     SIM_SHORTENED(trace_answer_words(response), 60));
@@ -587,7 +688,7 @@ static const char *retry_words(teller *s, const wait_row *row)
                            wait_place(q, trace_fault_origin(down)));
     else if (answer && answer->kind == SIM_EVENT_RESPONSE &&
              answer->as->request.status != SIM_STATUS_OK)
-        text = refusal_words(s, c);
+        text = refusal_words(s, row);
     else
         return wait_format(q, "%s waits until its next %s is due", s->subject->client,
                            s->subject->noun);

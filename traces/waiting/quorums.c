@@ -144,6 +144,25 @@ static void say_new_voters(inquiry *q, sim_id informed, sim_set voters)
 
 /* ---- nodes that do not count ---- */
 
+/* A node campaigns until the change that takes its vote is committed (thesis 4.2.2). */
+void wait_say_no_voter(inquiry *q, wait_rank rank, sim_id id, const char *what)
+{
+    const char *name = wait_name(q, id);
+    const char *since = wait_no_vote_since(q, id);
+    const bool is_uncommitted = !sim_has(wait_voters(q, id), id) &&
+                                q->servers[id].config_index > wait_node(q, id)->commit;
+    if (!wait_campaigns(q, id) || !sim_has(q->running, id))
+        wait_say(q, rank, "%s is %s%s", name, what, since);
+    else if (is_uncommitted)
+        wait_say(q, rank,
+                 "%s campaigns, because it does not know that its %s is committed, but it does "
+                 "not count itself%s",
+                 name, sim_has(q->servers[id].members.learners, id) ? "demotion" : "removal",
+                 since);
+    else
+        wait_say(q, rank, "%s campaigns, although it is %s%s", name, what, since);
+}
+
 void wait_say_non_voters(inquiry *q)
 {
     const sim_id informed = q->short_of_voters;
@@ -159,10 +178,8 @@ void wait_say_non_voters(inquiry *q)
         wait_say_delayed_change(q, WAIT_DETAIL, informed, q->running);
     for (sim_id id = 0; (id = sim_next(q->running & ~wait_voters(q, informed), id));) {
         const bool learns = sim_has(q->servers[informed].members.learners, id);
-        const char *since = wait_no_vote_since(q, id);
-        if (learns || *since)
-            wait_say(q, WAIT_SCRIPTED, "%s is %s%s", wait_name(q, id),
-                     learns ? "only a learner" : "not a voter", since);
+        if (learns || trace_removal_of(q->model, q->seq, id))
+            wait_say_no_voter(q, WAIT_SCRIPTED, id, learns ? "only a learner" : "not a voter");
         else
             others |= sim_one(id);
     }

@@ -131,7 +131,8 @@ static const char *state_lease(const refusal *r)
         return "the option lease_reads was off";
     if (lease.kind == TRACE_LEASE_NONE)
         return wait_format(
-            r->q, "no quorum had answered a round of heartbeats of %s in its term", name);
+            r->q, "no quorum had answered a round of heartbeats of %s in time for a lease",
+            name);
     if (lease.kind == TRACE_LEASE_UNCOMMITTED)
         return wait_format(r->q, "%s had committed no entry of its term", name);
     if (lease.kind == TRACE_LEASE_TRANSFER)
@@ -140,9 +141,9 @@ static const char *state_lease(const refusal *r)
     if (lease.kind == TRACE_LEASE_TIMED && lease.until_us <= r->then->now_us)
         return wait_format(
             r->q,
-            "the lease of %s had ended at %s; no quorum had answered a round of heartbeats "
-            "that began after %s",
-            name, wait_time(r->q, lease.until_us), wait_time(r->q, lease.from_us));
+            "the lease of %s had ended at %s; no quorum had answered a later round "
+            "of heartbeats in time to renew it",
+            name, wait_time(r->q, lease.until_us));
     return "the messages do not show that the lease had ended";
 }
 

@@ -129,7 +129,7 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer)
 
 /* The appends with which a follower has been catching up since the last fault or repair. */
 typedef struct batches {
-    uint64_t n, entries;
+    uint64_t n;
     const trace_event *first_send;
     bool are_serial; /* each was sent only after the one before it had been appended */
 } batches;
@@ -145,7 +145,6 @@ static batches full_batches(const inquiry *q, sim_id leader, sim_id peer, uint64
             break;
         found.are_serial &= !found.first_send || found.first_send > e;
         found.first_send = trace_send_of(q->t, delivery);
-        found.entries += size;
         found.n++;
     }
     return found;
@@ -165,14 +164,12 @@ bool wait_say_small_batches(inquiry *q, sim_id leader, sim_id peer)
         return false;
     wait_cite(q, latest);
     wait_cover(q, b.first_send->at_us, q->now_us);
-    wait_say(q, WAIT_DETAIL,
-             "%s is still catching up, with %s in each %s%s%s: %s entries in %s",
+    wait_say(q, WAIT_DETAIL, "%s is still catching up, with %s in each %s%s%s",
              wait_name(q, peer),
              size == 1 ? "one entry" : wait_format(q, "%s entries", wait_number(q, size)),
              b.are_serial ? "round trip" : "message",
              wait_option(q, TRACE_OPTION_batch_max, sim_one(leader)),
-             wait_option(q, TRACE_OPTION_pipeline_max, sim_one(leader)),
-             wait_number(q, b.entries), wait_time(q, us));
+             wait_option(q, TRACE_OPTION_pipeline_max, sim_one(leader)));
     uint32_t kept = 0; /* a fault that is over counts only if it has taken more of the time */
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
         if (d->us > us || d->leg.to_us > b.first_send->at_us)

@@ -52,6 +52,24 @@ wait_request wait_original_request(const inquiry *q, wait_request r)
     return r;
 }
 
+wait_request wait_failed_operation(const inquiry *q, trace_request_kind kind, sim_set targets)
+{
+    wait_request refused = {0};
+    for (wait_request r = wait_request_before(q, q->seq + 1); r.attempt;
+         r = wait_request_before(q, r.attempt->seq)) {
+        if (request_record_of(q->model, r.attempt)->kind != kind || !r.has_failed ||
+            (targets && trace_request_targets(q->t, r.attempt, 0) != targets))
+            continue;
+        /* Only the one that was open then can be the reason for that refusal. */
+        if (refused.attempt && r.response < refused.attempt)
+            break;
+        if (!wait_is_answered_at_once(r))
+            return r;
+        refused = refused.attempt ? refused : r;
+    }
+    return refused;
+}
+
 wait_request wait_failed_request(const inquiry *q)
 {
     wait_request r =

@@ -42,6 +42,56 @@ bool wait_say_lost_message(inquiry *q, wait_request r)
     return false;
 }
 
+/* ---- answers that `drop` has lost ---- */
+
+/* The `drop NODE -> CLIENT` behind this loss, or NULL.  No field of a trace names the client of
+ * a session, but its requests begin with that name, and such a line ends with it. */
+static const trace_event *find_drop(const inquiry *q, const trace_event *loss,
+                                    const char *client)
+{
+    for (const trace_event *e = loss - 1; e > q->t->events; e--) {
+        const char *last =
+            trace_verb(e) == SIM_VERB_DROP ? strrchr(e->as->text.text, ' ') : NULL;
+        if (last && sim_equals(last + 1, client) &&
+            sim_has(trace_command_nodes(q->t, e), loss->node_id))
+            return e;
+    }
+    return NULL;
+}
+
+const char *wait_lost_answer_words(inquiry *q, const trace_event *attempt,
+                                   const trace_event *loss)
+{
+    const char *command = trace_or_empty(attempt->as->request.command);
+    const char *client = wait_format(q, "%.*s", (int)strcspn(command, ":"), command);
+    const trace_event *drop = find_drop(q, loss, client);
+    wait_cite(q, loss);
+    return wait_format(q, "the answer of %s to %s was lost (drop, %s)", loss->node, client,
+                       wait_place(q, drop ? drop : loss));
+}
+
+bool wait_say_lost_answer(inquiry *q, wait_request r)
+{
+    const trace_event *attempt = NULL, *loss = NULL;
+    for (const trace_event *e = request_record_of(q->model, r.attempt)->first_attempt;
+         e && e <= r.attempt; e = event_sequel(q->model, e)) {
+        const trace_event *own =
+            e->kind == SIM_EVENT_REQUEST ? request_lost_answer(q->model, e, q->seq) : NULL;
+        attempt = own ? e : attempt;
+        loss = own ? own : loss;
+    }
+    if (!loss)
+        return false;
+    const bool is_latest = attempt == r.attempt;
+    wait_say(q, is_latest ? WAIT_DETAIL : WAIT_CONTEXT, "%s%s",
+             is_latest ? "" : "in an earlier attempt, ",
+             wait_lost_answer_words(q, attempt, loss));
+    if (is_latest)
+        wait_say(q, WAIT_DETAIL, "the request has not been sent again since");
+    q->explained |= is_latest;
+    return is_latest;
+}
+
 /* ---- reads (thesis 6.4) ---- */
 
 /* A library that has confirmed the read has done its part, unless that index never comes. */
@@ -184,17 +234,43 @@ static void say_no_order(inquiry *q, const inquiry *then, sim_id id, sim_id targ
              wait_name(q, id), is_over ? "" : "has ", wait_name(q, target), state);
 }
 
-void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target)
+/* The latest TimeoutNow since the request, or NULL.  *others: the leader has sent the target
+ * further types, and the engine may have its own name for it. */
+static const trace_event *find_order(const inquiry *q, const trace_event *begun, sim_id target,
+                                     bool *others)
 {
     const trace_event *order = NULL;
+    *others = false;
     for (const trace_event *e = begun; e < q->t->events + q->seq; e++) {
         if (!sends_own_type(e, begun->node_id, false) ||
             trace_envelope_of(e)->head.to != target)
             continue;
-        if (!sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_TIMEOUT_NOW))
-            return; /* the engine may have its own name for it */
-        order = e;
+        if (sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_TIMEOUT_NOW))
+            order = e;
+        else
+            *others = true;
     }
+    return order;
+}
+
+bool wait_say_missing_order(inquiry *q, const trace_event *begun, sim_id target)
+{
+    bool others;
+    const trace_event *order = find_order(q, begun, target, &others);
+    if (!order || others || trace_message_arrived(wait_message_of(q, order)))
+        return false;
+    /* That its link is cut does not tell whether the order is lost, or still to come. */
+    if (explain_undelivered(q, wait_message_of(q, order)))
+        wait_say(q, WAIT_DETAIL, "%s", wait_undelivered(q, wait_message_of(q, order)));
+    return true;
+}
+
+void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id target)
+{
+    bool others;
+    const trace_event *order = find_order(q, begun, target, &others);
+    if (others || wait_say_missing_order(q, begun, target))
+        return;
     if (!order) {
         const trace_event *end = wait_request_of(q, begun).response;
         inquiry *then = end ? wait_open(q->t, end->seq) : q;
@@ -205,9 +281,7 @@ void wait_say_transfer_progress(inquiry *q, const trace_event *begun, sim_id tar
     }
     const trace_call_message leg = wait_message_of(q, order);
     const trace_campaign *latest = wait_elector(q, target)->campaign;
-    if (!trace_message_arrived(leg)) {
-        explain_undelivered(q, leg);
-    } else if (!latest || latest->stood < leg.end) {
+    if (!latest || latest->stood < leg.end) {
         wait_cite(q, leg.end);
         wait_say(q, WAIT_OMISSION, "%s received the TimeoutNow, but has started no election",
                  wait_name(q, target));

@@ -70,8 +70,7 @@ static const char *duration_words(inquiry *q, const trace_fault_span *f)
     if (has_ended_in_part(q, f))
         return "is still in force in part";
     if (!f->ended)
-        return us ? wait_format(q, "has been in force for %s", wait_time(q, us))
-                  : "is in force";
+        return "is in force";
     return us ? wait_format(q, "lasted %s", wait_time(q, us))
               : wait_format(q, "lasted until %s", wait_place(q, f->ended));
 }
@@ -105,13 +104,43 @@ static const char *clock_words(inquiry *q, const trace_fault_span *f)
                            : (amount > 0 ? "run fast" : "run slow"));
 }
 
+/* What the fault has done to the latest message or write of the wait that it has met, or NULL.
+ */
+static const char *delay_words(inquiry *q, const trace_fault_span *f)
+{
+    for (const trace_event *e = q->now - 1; e > f->command; e--) {
+        trace_path_leg leg = {0};
+        const trace_event *end = NULL;
+        if (e->kind == SIM_EVENT_SEND) {
+            const trace_transit why = trace_model_transit(q->model, e, e->seq + 1);
+            leg = (trace_path_leg){.send = e, .fault = why.fault, .transit = why.state};
+            end = trace_model_transit(q->model, e, q->seq).because;
+            end = end && end->kind == SIM_EVENT_DELIVER ? end : NULL;
+        } else if (trace_disk_op(e) == SIM_DISK_OP_SUBMITTED &&
+                   (trace_fault_slows_writes(f->kind) || f->kind == TRACE_FAULT_DISK_HELD)) {
+            leg.fault = trace_model_fault_at(q->model, f->kind, e->node_id, 0, e);
+            end = event_sequel(q->model, e);
+        }
+        if (!leg.fault.set || leg.fault.set->line != f->command->line ||
+            (end && (end->at_us == e->at_us || end->seq < wait_seq(q->began))))
+            continue;
+        wait_cite(q, e);
+        return wait_effect_words(q, &leg, sim_one(leg.fault.node));
+    }
+    return NULL;
+}
+
+/* NULL: the fault is over, and the trace shows nothing to say about it. */
 static const char *effect_words(inquiry *q, const trace_fault_span *f)
 {
     assert(f->nodes);
     if (f->kind == TRACE_FAULT_CLOCK_SKEWED || f->kind == TRACE_FAULT_CLOCK_DRIFTS)
         return clock_words(q, f);
-    if (!f->ended && (q->later_seq || q->now->kind == SIM_EVENT_RESPONSE))
-        return "was in force at the time of the answer";
+    const bool loses = f->kind == TRACE_FAULT_CUT || f->kind == TRACE_FAULT_LOSSY;
+    if (!f->ended && (q->later_seq || q->now->kind == SIM_EVENT_RESPONSE)) {
+        const char *delay = delay_words(q, f);
+        return delay ? delay : "was in force at the time of the answer";
+    }
     const effects seen = effects_of(q, f);
     const char *dormant = dormant_words(q, f, seen);
     if (dormant)
@@ -120,12 +149,17 @@ static const char *effect_words(inquiry *q, const trace_fault_span *f)
     const bool took_time = (f->ended ? f->ended->at_us : q->now_us) > f->command->at_us;
     if (q->is_about_election && !seen.has_campaign)
         return wait_format(q, "%s, and no %s", duration,
-                           took_time ? "election began in that time" : "time passed meanwhile");
+                           !took_time ? "time passed meanwhile"
+                           : f->ended ? "election began in that time"
+                                      : "election has begun since");
     if (seen.has_stall)
-        return wait_format(q, "%s, and stalled TCP connections", duration);
-    if (!seen.lost && (trace_model_options(q->model, 1)->network == SIM_NETWORK_TCP ||
-                       (f->kind != TRACE_FAULT_CUT && f->kind != TRACE_FAULT_LOSSY)))
-        return duration;
+        return wait_format(q, "%s, and %sstalled TCP connections", duration,
+                           f->ended ? "" : "has ");
+    if (!seen.lost &&
+        (!loses || trace_model_options(q->model, 1)->network == SIM_NETWORK_TCP)) {
+        const char *delay = f->ended ? NULL : delay_words(q, f);
+        return delay ? delay : f->ended ? NULL : duration;
+    }
     return wait_format(q, "%s, and %s %s lost to it", duration,
                        seen.lost ? wait_number(q, seen.lost) : "no",
                        seen.lost > 1 ? "messages were" : "message was");
@@ -161,6 +195,8 @@ static bool would_be_on_leg(trace_fault_kind kind)
 static bool is_worth_naming(inquiry *q, const trace_fault_span *f, bool expects_effect,
                             bool has_fault)
 {
+    if (f->ended && f->ended->seq < wait_seq(q->began))
+        return false;
     if (f->kind == TRACE_FAULT_DOWN && has_ended_in_part(q, f))
         return false; /* obstacles.c names those of its nodes that are still in the way */
     if (q->has_path && !(f->nodes & q->counted) && would_be_on_leg(f->kind))
@@ -198,10 +234,12 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
     }
     for (size_t i = n, named = 0; i && n - i < EXAMINED_MAX && named < NAMED_MAX;) {
         const trace_fault_span *f = &latest[--i % EXAMINED_MAX];
-        if (!is_cited(q, f) && is_worth_naming(q, f, expects_effect, has_fault)) {
-            const char *command = wait_command_words(q, f->command);
-            wait_say(q, WAIT_SCRIPTED, "%s %s", command, effect_words(q, f));
-            named++;
-        }
+        const char *effect = !is_cited(q, f) && is_worth_naming(q, f, expects_effect, has_fault)
+                                 ? effect_words(q, f)
+                                 : NULL;
+        if (effect)
+            wait_say(q, WAIT_SCRIPTED, "%s %s", wait_command_words(q, f->command), effect);
+        wait_drop_citations(q);
+        named += effect != NULL;
     }
 }

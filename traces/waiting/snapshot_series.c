@@ -39,7 +39,9 @@ const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us)
         return "";
     wait_cite(q, s.last);
     return wait_format(
-        q, "%s has been sent %s snapshots in a row, and a newer one replaces each before %s",
+        q,
+        "%s has begun to receive %s snapshots in a row, and a newer one replaces each before "
+        "%s",
         wait_name(q, id), wait_number(q, s.begun),
         s.installed ? "it has caught up"
         : s.arrived ? "it is stored"

@@ -258,7 +258,6 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
     const append_counts similar = count_with_same_prev(q, send);
     const bool is_part = similar.sent > series->rhythm.count;
     const uint64_t count = is_part ? similar.sent : series->rhythm.count;
-    const uint64_t period = is_part ? 0 : trace_rhythm_period_us(&series->rhythm);
     /* A short streak among many other requests is not what the cluster waits for. */
     if (count * OFTEN < q->counts->of[m->head.to].from[m->head.from][m->rpc].requests)
         return;
@@ -268,14 +267,13 @@ static void say_series(inquiry *q, const trace_series *series, const trace_event
     if (is_part && reply->answer == TRACE_NO && similar.accepted >= OFTEN)
         outcome = wait_format(q, "refused %s of them", wait_number(q, similar.refused));
     wait_cite(q, answer);
-    wait_say(q, WAIT_COUNTED, "%s sent %s to %s %s times %s%s, although %s %s (%s, %s)",
+    wait_say(q, WAIT_COUNTED, "%s sent %s to %s %s times %s, although %s %s (%s, %s)",
              wait_name(q, m->head.from),
              is_part             ? wait_format(q, "%s with prev %s", m->type,
                                                wait_entry(q, trace_event_fields(send).prev))
              : series->identical ? wait_format(q, "the same %s", m->type)
                                  : wait_format(q, "%s with the same indexes", m->type),
              wait_name(q, m->head.to), wait_number(q, count), since(q),
-             period ? wait_format(q, ", about every %s", wait_time(q, period)) : "",
              wait_name(q, m->head.to), outcome, reply->type, wait_event(q, answer->seq));
 }
 

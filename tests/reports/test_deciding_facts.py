@@ -1,0 +1,243 @@
+"""A reason names what has decided the failure, within one period and for one leader."""
+
+import checker
+import pytest
+from build_folder import built
+from harness import check_none
+from hosted_library import built_engine
+
+WRITE = 'propose n1 "add 1"'
+RESTART = "crash n3; restart n3; await n3 follows n1 within 2ms"
+OLD_FAULTS = {
+    "link n1 -> n3 latency 90ms": "link n1 -> n3 ok",
+    "cut n1 -> n3": "heal",
+    "pause n3": "resume n3",
+    "hold n1 -> n3": "release n1 -> n3",
+}
+LATE_VOTES = (
+    "cluster 5; hold n2 n3 -> n1; cut n1 <-> n4 n5; timeout n1; settle; cut n1 -> n2 n3; "
+    "timeout n4; settle; timeout n4; settle; release n2 n3 -> n1; settle until n1 leader; "
+    "expect n1 leader term 1 and n4 leader term 2; isolate n1; link n4 -> n5 latency 100ms; "
+    'crash n5; restart n5; load alice "add 1" every 20ms to n5; advance 400ms; '
+    "expect outage at most 20ms"
+)
+REFUSED_VOTE = (
+    'cluster 3; elect n3; isolate n1; propose n3 "add 1"; settle; heal; isolate n3; timeout n1; '
+    "settle; {}; expect n1 leader"
+)
+FAILED_TRANSFER = (
+    f"cluster 3; elect n1; cut n3 -> n1; {WRITE}; settle; transfer n1 -> n3; {{}}; advance 500ms; "
+    "expect n3 leader"
+)
+FAR_QUORUM = (
+    "cluster 3; option n1 <-> n3 latency 30ms..35ms; elect n1; {}; "
+    'load bob "add 1" every 100ms; advance 1s; expect write_latency at most 20ms'
+)
+LATE_ANSWERS = (
+    "cluster 3; option lease_reads on; elect n1; advance 200ms; "
+    'link n2 n3 -> n1 latency 170ms..180ms; advance {}; read n1 "get" lease as r; expect r ok'
+)
+HEALED_MINORITY = (
+    'cluster 5; elect n1; load alice "add 1" every 30ms; advance 300ms; '
+    "partition n1 n2 | n3 n4 n5; advance 1s; crash leader; advance 1s; heal; advance 1s; "
+    "expect outage at most 600ms"
+)
+SNAPSHOTS = (
+    "cluster 3; option snapshot_every 5; option snapshot_chunk 16; elect n1; crash n3; "
+    'load "add 1" every 10ms; advance 500ms; restart n3; link n1 -> n3 latency 60ms..80ms; '
+    "await n3 applied at least 50 within 1s"
+)
+LOST_ANSWER = 'cluster 3; elect n1; request c1 "add 1" to n1 as w; drop n1 -> c1; '
+ITS_LOSS = "answer of n1 to c1 was lost (drop, line 4)"
+
+# The scenario, what its reasons say, and what they do not.
+REASONS = {
+    **{
+        f"an old `{fault}` and a new contact": (
+            f"cluster 3; elect n1; {fault}; advance 120ms; {end}; advance 200ms; {RESTART}",
+            ["n3 waits for the next heartbeat of n1"],
+            ["line 3", "unknown"],
+        )
+        for fault, end in OLD_FAULTS.items()
+    },
+    "an old cut and a match index": (
+        "cluster 3; elect n1; cut n1 -> n3; advance 120ms; heal; advance 200ms; "
+        "await n1 sees n3 match 9 within 2ms",
+        ["Up to index 1"],
+        ["line 3"],
+    ),
+    "a leader of an older term is elected last": (
+        LATE_VOTES,
+        ["n4 was the leader", "n4 has a slow link with n5 (line 15)"],
+        ["cut"],
+    ),
+    **{
+        f"a refused vote, and then `{fault}`": (
+            REFUSED_VOTE.format(fault),
+            ["n2 refuse", "its log", "(cut, line 3; healed, line 6)"],
+            [],
+        )
+        for fault in ("pause n2", "crash n2", "isolate n2")
+    },
+    **{
+        f"a failed transfer, and `{line}`": (
+            FAILED_TRANSFER.format(line),
+            ["n1 sent no TimeoutNow to n3", "was lost (cut, line 3)"],
+            [],
+        )
+        for line in ("settle", 'propose n1 "add 2" as w', 'load "add 2" every 50ms')
+    },
+    "a cut destroys a held TimeoutNow": (
+        "cluster 3; preset elected n1; hold TimeoutNow; transfer n1 -> n2; advance 400ms; "
+        "isolate n1; release TimeoutNow; settle; expect n2 leader",
+        ["The TimeoutNow to n2 was lost (cut, line 6)"],
+        [],
+    ),
+    **{
+        f"`{fault}` forces the far quorum": (
+            FAR_QUORUM.format(fault),
+            ["30ms..35ms away (line 2)", f"n2 {state} (line 4)"],
+            [],
+        )
+        for fault, state in (
+            ("crash n2", "is down"),
+            ("pause n2", "is paused"),
+            ("disk n2 slow 200ms", "waits for its slow disk"),
+        )
+    },
+    "a far voter's fault does not matter": (
+        FAR_QUORUM.format("crash n3").replace("20ms", "1ms"),
+        [],
+        ["line 4"],
+    ),
+    **{
+        f"the end of a lease, read after {time}": (
+            LATE_ANSWERS.format(time),
+            ["the lease of n1 had ended at 535ms"],
+            [],
+        )
+        for time in ("600ms", "900ms")
+    },
+    "snapshots are counted where they arrive": (
+        SNAPSHOTS,
+        ["n3 has begun to receive 19 snapshots"],
+        [],
+    ),
+    "a heal ends the minority": (HEALED_MINORITY, ["no majority from 1.54s to 2.54s"], []),
+    "a write's own entry": (
+        'cluster 3; elect n1; disk n2 full; disk n3 slow 400ms; request bob "add 2" as w; '
+        "await w ok within 500ms",
+        ["Entry 4@1 is durable only on n1"],
+        [],
+    ),
+    "a learner campaigns": (
+        "cluster 3; learner n4; elect n1; crash n2; demote n3 as d; advance 300ms; crash n1; "
+        "await leader within 2s",
+        ["n3 campaigns, because it does not know that its demotion is committed"],
+        ["n3 is only a learner"],
+    ),
+    "no message has carried the entry": (
+        'cluster 3; bug conflict_keeps_tail; preset log n1 "1@1 2@2 3@2"; preset log n2 n3 "1@1"; '
+        "elect n2; expect n1 last 2",
+        ["an entry that no leader has appended (3@3)"],
+        ["in a message"],
+    ),
+    "a lost answer": (LOST_ANSWER + "settle; expect w ok", [ITS_LOSS, "not been sent again"], []),
+    "a lost answer, and then a crash": (
+        LOST_ANSWER + "settle; crash n1; expect w ok",
+        [ITS_LOSS],
+        ["is down"],
+    ),
+    "a lost answer, and another client's": (
+        LOST_ANSWER + 'request c2 "add 1" as v; drop leader -> c2; await w ok within 50ms',
+        [ITS_LOSS],
+        ["c2"],
+    ),
+    "a lost answer keeps the next request queued": (
+        LOST_ANSWER + 'request c1 "add 2" as v; settle; expect v ok',
+        [ITS_LOSS],
+        [],
+    ),
+    "the answer to the retry is lost too": (
+        LOST_ANSWER + "settle; retry w; drop n1 -> c1; settle; expect w ok",
+        ["was lost (drop, line 7)"],
+        [],
+    ),
+    "a lost answer, and a retry that waits": (
+        LOST_ANSWER + "settle; crash n2 n3; await w ok within 500ms",
+        ["n2 and n3 are down", f"In an earlier attempt, the {ITS_LOSS}", f"300ms  the {ITS_LOSS}"],
+        ["not been sent again"],
+    ),
+    "an answer that is not lost yet": (
+        LOST_ANSWER + "crash n2 n3; settle; expect w ok",
+        ["n2 and n3 are down"],
+        ["drop"],
+    ),
+}
+
+
+def reasons_of(t, script, *options):
+    """The paragraphs of reasons, after the checker of claims has found them true."""
+    name = t.write("x.scenario", script.replace("; ", "\n") + "\n")
+    report = t.wavetank("run", *options, name).expect(1).out
+    check_none(checker.problems(built("tests/print_claims"), [t.path("out/json/x.trace.jsonl")]))
+    return "\n".join(x for x in report.split("\n\n") if x.startswith(("Why it", "The request")))
+
+
+def false_kinds(t, old, new):
+    """Of the claims of the last run's first reason, with other words."""
+    trace = t.path("out/json/x.trace.jsonl")
+    ((reason, *_),) = checker.paragraphs_of(built("tests/print_claims"), [trace])
+    line = [x for x in reason["lines"] if old in x["text"]][-1]
+    line["text"] = line["text"].replace(old, new)
+    return {x.kind for _, _, x in checker.claims_of(trace, [reason]) if not x.holds}
+
+
+@pytest.mark.parametrize("name", REASONS)
+def test_a_reason_names_what_has_decided(t, request, name):
+    script, said, unsaid = REASONS[name]
+    if "; bug " in script:
+        request.getfixturevalue("planted_bugs")
+    reason = reasons_of(t, script)
+    assert reason and all(x in reason for x in said), reason
+    assert not any(x in reason for x in unsaid), reason
+
+
+@pytest.mark.slow
+def test_a_node_that_has_the_commit_waits_for_its_disk(t):
+    script = (
+        f'cluster 3; elect n1; crash n3; {WRITE}; propose n1 "add 2"; advance 200ms; snapshot n1; '
+        'restart n3; disk n3 slow 700ms; await n3 state "3" within 500ms'
+    )
+    reason = reasons_of(t, script, "--engine", built_engine("hashicorp", "hashicorp.so"))
+    assert "but is still writing to its disk" in reason and "has not learned" not in reason
+
+
+OLD_LATENCY = REASONS["an old `link n1 -> n3 latency 90ms` and a new contact"][0]
+OLD_CUT = REASONS["an old `cut n1 -> n3` and a new contact"][0]
+NEXT = "n3 waits for the next heartbeat of n1"
+
+
+@pytest.mark.parametrize(
+    ("script", "old", "new"),
+    [
+        (
+            OLD_LATENCY,
+            NEXT,
+            "`link n1 -> n3 latency 90ms` (line 3) slowed the messages from n1 to n3",
+        ),
+        (OLD_CUT, NEXT, "`cut n1 -> n3` (line 3) made n3 miss an AppendEntries from n1"),
+        (LATE_VOTES, "n4 has a slow link with n5 (line 15)", "n1 cannot reach n5 (cut, line 3)"),
+        (LATE_ANSWERS.format("600ms"), "at 535ms", "at 985ms"),
+        (SNAPSHOTS, "receive 19", "receive 21"),
+        (HEALED_MINORITY, " from 1.54s to 2.54s", ""),
+        ("cluster 2; isolate n1; await leader within 1s", "(n1 | n2)", "(n1 | n1)"),
+        ("cluster 3; elect n1; isolate n1; await no leader within 1s", "n2 and", "n1 and"),
+        (LOST_ANSWER + "settle; expect w ok", "answer of n1", "answer of n2"),
+        (LOST_ANSWER + "settle; expect w ok", "line 4", "line 5"),
+    ],
+)
+def test_the_checker_refutes(t, script, old, new):
+    reasons_of(t, script)
+    kinds = false_kinds(t, old, new)
+    assert kinds and "unknown" not in kinds
