@@ -120,7 +120,7 @@ SINCE = r"(?:, since <command> \(<at>\))?"
 
 @reason(
     "is no voter",
-    r"<n> (campaigns, although it )?is "
+    r"<n> (campaigns, although it |campaigns, and does not know that it )?is "
     rf"(a learner, not a voter|only a learner|not a voter|no member|not a member){SINCE}",
 )
 def is_no_voter(c, node, campaigns, what, text, at):
@@ -129,6 +129,8 @@ def is_no_voter(c, node, campaigns, what, text, at):
         (s.role in CAMPAIGNING and not s.paused) == bool(campaigns)
         for s in c.run.states(node, c.first, c.last)
     ):
+        return False
+    if campaigns and not c.ever(node, lambda s: (node in s.config.voters) == ("know" in campaigns)):
         return False
     return is_removal(c, node, text, at) and any(
         node not in x.voters

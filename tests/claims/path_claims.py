@@ -138,11 +138,15 @@ def no_request_failed(c):
 
 @reason(
     "still under way",
-    r"<k> (?:write|read)s? (?:was|were) still under way at the failed line, which counts "
+    r"<k> (?:write|read)s?(?: of (the unnamed load|\w+))? (?:was|were) still under way at the "
+    r"failed line, which counts "
     r"as unserved\. "
     "To wait for the answers, write `load off` and a short `advance` before it",
 )
-def still_under_way(c, count):
+def still_under_way(c, count, load):
+    names = {e.get("load", "the unnamed load") for e in c.run.find("command", verb="load")}
+    if load and load not in names:
+        return False
     return 0 < count <= sum(
         bool(x.load) and x.response.get("seq", c.failure + 1) > c.failure for x in c.run.attempts
     ) + len({e["load"] for e in c.run.find("command", verb="load") if "load" in e})

@@ -90,6 +90,14 @@ def answer_lost(c, is_earlier, node, client, at):
     )
 
 
+@reason("was not made", r"<request> was not made, because <at> was skipped")
+def was_not_made(c, name, at):
+    return not attempts_named(c, name) and any(
+        at.has(e) and c.run.event(e["seq"] + 1).get("skipped")
+        for e in c.find("command", request=name)
+    )
+
+
 @reason("not sent again", "the request has not been sent again since")
 def not_sent_again(c):
     number = c.attempt.request["id"]

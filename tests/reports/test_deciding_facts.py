@@ -142,6 +142,73 @@ REASONS = {
         ["an entry that no leader has appended (3@3)"],
         ["in a message"],
     ),
+    "a request that was skipped": (
+        'cluster 3; tolerant; elect n1; hold RequestVote; crash n1; read n1 "get" as r; expect r ok',
+        ["n1 is down (line 5)", "Request 'r' was not made, because line 6 was skipped"],
+        ["hold"],
+    ),
+    "a leader steps down before the last fault": (
+        "cluster 3; elect n1; isolate n3; timeout n3; heal; heartbeat n1; settle; crash n3; "
+        f"{WRITE} as w; expect w ok",
+        ["n1 stepped down", "n3 had a higher term"],
+        [],
+    ),
+    "a leader has restarted": (
+        "cluster 3; elect n1; crash n1; restart n1; settle; expect leader",
+        ["(line 3)"],
+        [],
+    ),
+    "a change was skipped for want of a leader": (
+        "cluster 3; spare n4; tolerant; elect n1; crash n1; add n4 as a; expect a ok",
+        ["n1 is down (line 5)", "line 6 was skipped"],
+        [],
+    ),
+    "a stale read needs no leader": (
+        'cluster 3; crash n1; load carol read "get" stale every 130ms; advance 900ms; '
+        "expect outage at most 30ms",
+        ["the read finds n1 down (line 2)"],
+        ["no node leads"],
+    ),
+    "the news of a commit needs no disk": (
+        f"cluster 3; elect n1; hold disk n3; {WRITE}; settle; link n1 -> n3 loss 100%; "
+        "await n3 commit 2 within 100ms",
+        ["was lost (lossy link, line 6)"],
+        ["disk"],
+    ),
+    "no fault matters to a lease that is off": (
+        'cluster 3; elect n1; isolate n1; load carol read "get" lease every 20ms to n1; '
+        "advance 100ms; expect outage at most 30ms",
+        ["the option lease_reads is off"],
+        ["cut"],
+    ),
+    "the leader's entries are nothing to a refused request": (
+        f'cluster 3; elect n1; isolate n1; {WRITE}; crash n2; restart n2; advance 5ms; '
+        'propose n2 "add 2" as w; await w ok within 5ms',
+        ["returned 'no_leader_yet'"],
+        ["durable"],
+    ),
+    "a redirect has its reason": (
+        'cluster 3; elect n1; disk n3 slow 9ms; propose n2 "add 1" as w; await w ok within 5ms',
+        ["n1 was the leader then"],
+        ["disk"],
+    ),
+    "a node that is no member": (
+        "cluster 3; spare n4; elect n1; hold n1 -> n2; await n4 commit 1 within 5ms",
+        ["n4 is not a member"],
+        ["hold"],
+    ),
+    "a node has missed its removal": (
+        "cluster 3; elect n1; link n3 <-> others latency 700ms; isolate n1; remove n2 at n1 as r; "
+        "await r ok within 1s",
+        ["n2 campaigns, and does not know that it is not a voter"],
+        [],
+    ),
+    "each of two loads has a write under way": (
+        'cluster 3; elect n1; load ann "add 1" every 50ms; load bob "add 2" every 50ms; '
+        "advance 501ms; expect unserved_writes at most 0%",
+        ["1 write of bob was still under way"],
+        [],
+    ),
     "a lost answer": (LOST_ANSWER + "settle; expect w ok", [ITS_LOSS, "not been sent again"], []),
     "a lost answer, and then a crash": (
         LOST_ANSWER + "settle; crash n1; expect w ok",

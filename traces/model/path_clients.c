@@ -91,12 +91,12 @@ static void walk_until_due(path_walk *w, trace_path_leg retry, bool needs_leader
     } while (next < until);
 }
 
-static void walk_retry(path_walk *w, const trace_event *answer, bool has_choice,
+static void walk_retry(path_walk *w, const trace_event *answer, bool seeks_leader,
                        const trace_event *until, sim_us until_us)
 {
     trace_path_leg retry = retry_after(w, answer);
     const sim_id leader = trace_leader_at(w->m, w->at);
-    const bool needs_leader = has_choice || retry.outcome != TRACE_LEG_DOWN;
+    const bool needs_leader = seeks_leader || retry.outcome != TRACE_LEG_DOWN;
     if (needs_leader && !trace_leader_at(w->m, retry.evidence))
         retry = (trace_path_leg){.kind = TRACE_LEG_RETRY};
     else if (retry.outcome == TRACE_LEG_REFUSED && leader && leader != retry.node &&
@@ -108,6 +108,22 @@ static void walk_retry(path_walk *w, const trace_event *answer, bool has_choice,
 static bool has_choice(const trace *t, const sim_turn *turn)
 {
     return sim_count(trace_command_nodes(t, &t->events[turn->command - 1])) != 1;
+}
+
+/* Any node answers a stale read.  Only the requests of a load show its kind of read. */
+static bool reads_stale(const trace *t, const sim_service_client *client)
+{
+    for (const sim_turn *turn = client->turns; turn < client->turns + client->turns_n; turn++)
+        if (turn->request)
+            return t->events[turn->command - 1].as->command.reads &&
+                   !t->events[turn->request - 1].as->request.linearizable;
+    return false;
+}
+
+/* Whether a leader would help a load whose request has found its node down. */
+static bool seeks_leader(const trace *t, const sim_service_client *client, const sim_turn *turn)
+{
+    return has_choice(t, turn) && !reads_stale(t, client);
 }
 
 /* ---- a client with a session ---- */
@@ -226,7 +242,8 @@ static void walk_named_turn(path_walk *w, const sim_service_client *client,
     const trace_event *answer = trace_event_numbered(w->t, turn->answer);
     const trace_event *response = NULL;
     journey trip = {.load = &w->t->events[turn->command - 1]};
-    trip.waits_for_leader = w->turn && turn->fate == SIM_TURN_FAILED && has_choice(w->t, turn);
+    trip.waits_for_leader =
+        w->turn && turn->fate == SIM_TURN_FAILED && seeks_leader(w->t, client, turn);
     until = walk_earlier(answer, until);
     w->context = (trace_path_leg){0};
     for (const trace_event *e = event_before_time(w->t, turn->due); e <= until; e++) {
@@ -340,8 +357,8 @@ static void walk_turn(path_walk *w, const sim_service_client *client, const sim_
             walk_prolong(w, stop.us);
     }
     if (answer && answer <= w->at && (w->at < next.event || w->at_us < next.us))
-        walk_retry(w, answer, has_choice(w->t, turn), next.event > w->at ? next.event : w->at,
-                   next.us);
+        walk_retry(w, answer, seeks_leader(w->t, client, turn),
+                   next.event > w->at ? next.event : w->at, next.us);
 }
 
 /* The request that has got the answer, of those that the turn has made. */

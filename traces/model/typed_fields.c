@@ -776,3 +776,16 @@ const char *trace_times_in_ms(const trace *t, sim_arena *arena, const char *sent
     }
     return sim_arena_keep(arena, &text);
 }
+
+const trace_event *trace_drop_of_answer(const trace *t, const trace_event *loss,
+                                        const char *client)
+{
+    for (const trace_event *e = loss - 1; e > t->events; e--) {
+        const char *last =
+            trace_verb(e) == SIM_VERB_DROP ? strrchr(e->as->text.text, ' ') : NULL;
+        if (last && sim_equals(last + 1, client) &&
+            sim_has(trace_command_nodes(t, e), loss->node_id))
+            return e;
+    }
+    return NULL;
+}

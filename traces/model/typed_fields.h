@@ -182,6 +182,9 @@ const char *trace_read_query(const char *command, size_t *bytes);
 const char *trace_failure_at_line(const trace *t, uint32_t line);
 /* The note with which the engine's failure ended the run, or NULL. */
 const trace_event *trace_engine_failure(const trace *t);
+/* The `drop NODE -> CLIENT` behind this note about a lost answer, or NULL. */
+const trace_event *trace_drop_of_answer(const trace *t, const trace_event *loss,
+                                        const char *client);
 /* Whether an entry's `kind_and_text` is that of a client's command. */
 bool trace_entry_is_command(const char *kind_and_text);
 /* SIM_ENTRY_KIND_COUNT if the text is NULL or names no kind. */

@@ -444,6 +444,32 @@ static inquiry *return_to_answer(inquiry *q, wait_request r)
     return then ? then : q;
 }
 
+/* False: `tolerant` has skipped no line that would have made this request. */
+static bool say_skipped_request(inquiry *q, const char *name)
+{
+    for (const trace_event *e = q->now - 1; e > q->t->events; e--) {
+        const trace_event *command = e - 1;
+        if (e->kind != SIM_EVENT_NOTE || !e->as->text.skipped ||
+            command->kind != SIM_EVENT_COMMAND ||
+            !sim_equals(trace_or_empty(command->as->command.request), name))
+            continue;
+        wait_say(q, WAIT_DETAIL, "request '%s' was not made, because %s was skipped", name,
+                 wait_place(q, command));
+        const trace_event *victory = trace_victory_before(q->model, command);
+        sim_set needed = trace_command_nodes(q->t, command);
+        if (victory && !trace_leader_at(q->model, command))
+            needed |= sim_one(victory->node_id);
+        for (sim_id id = 0; (id = sim_next(needed, id));) {
+            const trace_event *down = trace_model_fault(q->model, TRACE_FAULT_DOWN, id, 0);
+            if (down && down < command)
+                wait_blame(q, sim_one(id), WAIT_FAULT(DOWN));
+        }
+        wait_say_obstacles(q);
+        return true;
+    }
+    return false;
+}
+
 /* It may replace the inquiry by one at the moment of the answer. */
 static inquiry *explain_request(inquiry *q, const trace_part *part)
 {
@@ -482,8 +508,12 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
     trace_parts_of(t, e, &arena, &parts);
     const trace_part *part = parts.n ? parts.at : NULL;
     const sim_id id = part ? wait_id(q, part->about) : 0;
-    if (part &&
-        (part->subject == TRACE_SUBJECT_PENDING || part->subject == TRACE_SUBJECT_COMMITTED))
+    const bool is_of_request = part && (part->subject == TRACE_SUBJECT_PENDING ||
+                                        part->subject == TRACE_SUBJECT_COMMITTED);
+    const bool is_skipped = is_of_request && *part->about &&
+                            !wait_find_request(q, part->about).attempt &&
+                            say_skipped_request(q, part->about);
+    if (is_of_request)
         q = *part->about ? explain_request(q, part) : q;
     else if (part &&
              (part->subject == TRACE_SUBJECT_QUEUE || part->subject == TRACE_SUBJECT_MESSAGE))
@@ -499,7 +529,8 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
         explain_missing_role(q, id);
     q->is_about_election |= part && wait_is_about_election(part->subject);
     q->is_settled = id && q->sentences_n;
-    wait_say_scripted_faults(q, true);
+    if (!is_skipped)
+        wait_say_scripted_faults(q, true);
     wait_pack(q, NULL, out);
     out->differs = true;
     wait_close(q);

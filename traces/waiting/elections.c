@@ -223,8 +223,14 @@ static void explain_idle_voters(inquiry *q, sim_set idle, bool are_all)
     idle &= ~wait_say_quiet_timers(q, idle, since);
     if (!q->leader)
         idle &= ~wait_say_faulty_timers(q, idle);
+    const trace_office *last = are_all ? wait_latest_office(q) : NULL;
+    /* `step_downs` counts only those since the last fault or repair, and no crash.  A leader
+     * that is still down is named as an obstacle. */
     if (idle && is_stable && q->step_downs && !q->leader)
         wait_say_office_end(q, q->step_down);
+    else if (idle && is_stable && !q->leader && last && last->ended && !q->t->foreign &&
+             sim_has(q->running, last->leader))
+        wait_say_office_end(q, last);
     if (!idle || !are_all || !is_stable || (q->leader && !q->is_about_election))
         return;
     for (sim_id id = 0; (id = sim_next(idle, id));) { /* one that has lost is told elsewhere */

@@ -159,6 +159,7 @@ typedef struct inquiry {
     sim_set late;            /* the voters whose late replies have been counted */
     sim_set counted;         /* the subjects of WAIT_COUNTED sentences */
     bool explained;          /* a cause was found */
+    bool is_complete;        /* that cause suffices, whatever other faults are in force */
     bool named;              /* an omission was found */
     bool has_stopped_thread; /* one has been named */
     bool has_delayed_change; /* the same */

@@ -662,14 +662,14 @@ static const char *refusal_words(teller *s, const wait_row *row)
     /* A leader refuses during a transfer, after a storage error, or because it gets nothing
      * done. */
     const sim_id id = response->node_id;
-    if (!wait_role_is(then, id, SIM_LEADER))
+    if (strcmp(trace_answer_words(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
+        !trace_model_options(then->model, id)->lease_reads)
+        text = wait_join(q, text, ": ", "the option lease_reads is off");
+    else if (!wait_role_is(then, id, SIM_LEADER))
         text = wait_join(q, text, ": ", stranger_words(s, c, then));
     else if (then->servers[id].transfer ||
              (!wait_say_failed_write(then, response) && !wait_reaches_quorum(then, id)))
         wait_for_step_down(then, id);
-    if (strcmp(trace_answer_words(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
-        !trace_model_options(then->model, response->node_id)->lease_reads)
-        text = wait_join(q, text, ": ", "the option lease_reads is off");
     return wait_join(q, text, ": ", news_of(s, then));
 }
 

@@ -160,7 +160,9 @@ void wait_say_no_voter(inquiry *q, wait_rank rank, sim_id id, const char *what)
                  name, sim_has(q->servers[id].members.learners, id) ? "demotion" : "removal",
                  since);
     else
-        wait_say(q, rank, "%s campaigns, although it is %s%s", name, what, since);
+        wait_say(q, rank, "%s campaigns, %s it is %s%s", name,
+                 sim_has(wait_voters(q, id), id) ? "and does not know that" : "although", what,
+                 since);
 }
 
 void wait_say_non_voters(inquiry *q)

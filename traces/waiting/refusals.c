@@ -269,6 +269,7 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
                                : NULL;
     if (evidence) {
         wait_say(q, WAIT_DETAIL, "%s", evidence);
+        q->is_complete = given->doubt == doubt_not_leader;
         return true;
     }
     if (given->doubt == doubt_log_full)

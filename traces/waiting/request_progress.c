@@ -1,4 +1,5 @@
 /* request_progress.c - tells how far a request without an answer has got. */
+#include "traces/model/clients.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -44,27 +45,13 @@ bool wait_say_lost_message(inquiry *q, wait_request r)
 
 /* ---- answers that `drop` has lost ---- */
 
-/* The `drop NODE -> CLIENT` behind this loss, or NULL.  No field of a trace names the client of
- * a session, but its requests begin with that name, and such a line ends with it. */
-static const trace_event *find_drop(const inquiry *q, const trace_event *loss,
-                                    const char *client)
-{
-    for (const trace_event *e = loss - 1; e > q->t->events; e--) {
-        const char *last =
-            trace_verb(e) == SIM_VERB_DROP ? strrchr(e->as->text.text, ' ') : NULL;
-        if (last && sim_equals(last + 1, client) &&
-            sim_has(trace_command_nodes(q->t, e), loss->node_id))
-            return e;
-    }
-    return NULL;
-}
-
 const char *wait_lost_answer_words(inquiry *q, const trace_event *attempt,
                                    const trace_event *loss)
 {
-    const char *command = trace_or_empty(attempt->as->request.command);
-    const char *client = wait_format(q, "%.*s", (int)strcspn(command, ":"), command);
-    const trace_event *drop = find_drop(q, loss, client);
+    const trace_event *first = request_record_of(q->model, attempt)->first_attempt;
+    const char *client = wait_format(q, "%.*s", (int)trace_session_name_bytes(q->t, first),
+                                     trace_or_empty(first->as->request.command));
+    const trace_event *drop = trace_drop_of_answer(q->t, loss, client);
     wait_cite(q, loss);
     return wait_format(q, "the answer of %s to %s was lost (drop, %s)", loss->node, client,
                        wait_place(q, drop ? drop : loss));
@@ -88,7 +75,7 @@ bool wait_say_lost_answer(inquiry *q, wait_request r)
              wait_lost_answer_words(q, attempt, loss));
     if (is_latest)
         wait_say(q, WAIT_DETAIL, "the request has not been sent again since");
-    q->explained |= is_latest;
+    q->is_complete |= is_latest;
     return is_latest;
 }
 

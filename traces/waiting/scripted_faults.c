@@ -203,7 +203,7 @@ static bool is_worth_naming(inquiry *q, const trace_fault_span *f, bool expects_
         return false;
     /* A count must not accuse a node of what its fault may explain. */
     if (!f->ended && !q->is_settled && f->kind != TRACE_FAULT_DOWN &&
-        (!has_fault || f->nodes & q->counted))
+        ((!has_fault && !q->is_complete) || f->nodes & q->counted))
         return true;
     return expects_effect &&
            (has_fault ? dormant_words(q, f, effects_of(q, f)) != NULL : falls_short(q, f));
