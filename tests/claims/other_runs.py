@@ -13,6 +13,7 @@ sys.path += [
 
 import operator_runs
 import random_scenarios
+import random_stories
 from site_checks import random_story
 from test_figure_truth import shaped
 
@@ -62,4 +63,9 @@ def passing(seed, engine):
     return generator(seed, engine).text()
 
 
-GENERATORS = {"recoveries": recovery, "figures": figure, "passing": passing}
+def story(seed, _engine):
+    """Runs that go on after a violation, and lost answers."""
+    return random_stories.after_violation(seed) if seed % 4 else random_stories.lost_answers(seed)
+
+
+GENERATORS = {"recoveries": recovery, "figures": figure, "passing": passing, "stories": story}

@@ -54,19 +54,23 @@ def failed_expectation(c, condition, actual):
 
 @summary(
     "row: leads",
-    r"<n> leads(?: term <k>)?(?:, elected by <row>| (again, without an election))?(?:; <row> "
+    r"<n> leads(?: term <k>)?(?:, elected by <row>| (again, without an election))?"
+    r"(?:, counting (an old vote|old votes|a pre-vote|pre-votes) of <row>)?(?:; <row> "
     r"steps? down)?",
 )
-def leads(c, node, term, voters, resumes, deposed):
-    e, term = own(c), term or 0
-    granted = {
-        x["from"]
-        for x in c.run.find("deliver", node, until=e["seq"], type="RequestVoteReply")
-        if (c.run.sends[x["id"]]["granted"], c.run.sends[x["id"]]["term"]) == ("yes", term)
-    }
+def leads(c, node, term, voters, resumes, mistaken, miscounted, deposed):
+    e, term, miscounted = own(c), term or 0, miscounted or set()
+
+    def granting(kind, fits):
+        sends = (c.run.sends[x["id"]] for x in c.run.find("deliver", node, until=e["seq"], type=kind))
+        return {x["from"] for x in sends if x["granted"] == "yes" and fits(x["term"])}
+
+    granted = granting("RequestVoteReply", lambda its: its == term)
+    kind = "PreVoteReply" if "pre-vote" in (mistaken or "") else "RequestVoteReply"
     return (
         (e["node"], e["to"], c.run.state(node, e["seq"]).term) == (node, "leader", term)
-        and (voters or set()) <= granted | {node}
+        and miscounted <= granting(kind, lambda its: its < term or kind == "PreVoteReply") - granted
+        and (voters or set()) <= granted | miscounted | {node}
         and bool(resumes) == ("resumed" in e)
         and all(
             any(term - 1 >= s.term and s.role == "leader" for s in c.run.states(x, 0, c.now))

@@ -81,7 +81,12 @@ def test_the_claims_of_random_failures_hold():
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "count", "kind"),
-    [("recoveries", 110, "row: recovery"), ("figures", 12, "section"), ("passing", 28, "row: ok")],
+    [
+        ("recoveries", 110, "row: recovery"),
+        ("figures", 12, "section"),
+        ("passing", 28, "row: ok"),
+        ("stories", 28, "row: leads"),
+    ],
 )
 def test_the_claims_hold_in_the_runs_of_other_generators(name, count, kind):
     generator, seeds = other_runs.GENERATORS[name], range(1, count + 1)

@@ -10,7 +10,9 @@ IS_WIDE = re.compile(
     r"cut |still cut|healed|hold |release |link |disk n|outage: |once, |the same |hidden m"
     r"|no (other )?message|replies to |\d+ (?!requests)|\w+: \d|✓|.*\blogs?( of [^:]*)?: "
     r"|\S+ leads T|[\w ]+: (down|follower|candidate|pre-|learner|removed|outage)|Violated|The harm"
-    r"|Why it|Expectation|The scenario|Client op|Not drawn|one-way latency|= led to|option |skew |drift |\w+ is cut off"
+    r"|Why it|Expectation|The scenario|Client op|Not drawn|one-way latency"
+    r"|= led to|option |skew |drift |\w+ is cut off"
+    r"|.*planted: "
 )
 
 

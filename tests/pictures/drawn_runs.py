@@ -7,6 +7,7 @@ import random
 import operator_runs
 import random_failures
 import random_scenarios
+import random_stories
 import site_checks
 import summary_claims
 import test_distances
@@ -122,4 +123,6 @@ GENERATORS = {
     "stories at sites": plain(lambda seed: site_checks.random_story(seed).text()),
     "loads": plain(test_random_loads.random_scenario),
     "summaries": plain(summary_claims.random_scenario),
+    "after violations": plain(random_stories.after_violation),
+    "lost answers": plain(random_stories.lost_answers),
 }

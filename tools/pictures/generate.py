@@ -65,7 +65,17 @@ advance 4s
 heal
 advance 1s
 """
-FIGURES = "election", "split_vote", "write", "repair", "figure_8", "stale_read", "joint_change"
+FIGURES = (
+    "election",
+    "split_vote",
+    "write",
+    "repair",
+    "figure_8",
+    "stale_read",
+    "joint_change",
+    "split_brain",
+    "lost_answer",
+)
 DEBUGGER_SIZE, EDITOR_SIZE = (112, 30), (88, 19)
 
 
@@ -88,10 +98,10 @@ def drawn(shop: Workshop, scenario: str, output: str, *options: str) -> str:
     return shop.read("out/" + output)
 
 
-def figure(name: str, shop: Workshop) -> str:
-    """The only picture of a scenario of the gallery."""
-    gallery = (ROOT / "docs/writing/gallery.md").read_text("utf-8")
-    scenario = gallery.split(f"`{name}.scenario`:\n\n```scenario\n")[1].split("```")[0]
+def figure(name: str, shop: Workshop, page: str = "writing/gallery") -> str:
+    """The only picture of a scenario of the gallery, or of another page."""
+    text = (ROOT / f"docs/{page}.md").read_text("utf-8")
+    scenario = text.split(f"`{name}.scenario`:\n\n```scenario\n")[1].split("```")[0]
     return drawn(shop, scenario, f"svg/x_{scenario.count('prepare') + 1}.svg", "--svg")
 
 
@@ -257,6 +267,7 @@ class Image:
 IMAGES = [
     Image("partition.svg", partial(figure, "minority")),
     *(Image(f"pictures/{name}.svg", partial(figure, name)) for name in FIGURES),
+    Image("pictures/rollback.svg", partial(figure, "rollback", page="teaching/bug_stories")),
     Image(
         "pictures/readme_sequence.svg",
         lambda shop: drawn(shop, readme_scenario(), "svg/x_2.svg", "--svg"),

@@ -15,6 +15,7 @@
 #include "traces/model/request_steps.h"
 #include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 #include "traces/reason.h"
 
 #include <assert.h>
@@ -513,7 +514,10 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
     const trace_event *violation = NULL;
     uint32_t expectations = 0;
     bool any = false;
-    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+    /* What fails after a violation has that for its cause. */
+    const trace_event *passed = trace_passed_violation(t);
+    const uint64_t last = passed ? passed->seq : t->events_n;
+    for (const trace_event *e = t->events; e < t->events + last; e++) {
         if (!trace_is_failure(e))
             continue;
         distance_lower(out, e->seq, DISTANCE_FAR);
@@ -540,6 +544,7 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
         add_undelivered(t, out);
     idle_lines_find(t, out);
     add_effects_of_lines(t, out);
+    memset(out->distance + last + 1, TRACE_UNRELATED, (size_t)(t->events_n - last));
 }
 
 void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dependencies *out)

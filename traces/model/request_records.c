@@ -330,7 +330,8 @@ size_t request_records_n(const trace_model *m)
 
 const request_record *request_record_of(const trace_model *m, const trace_event *e)
 {
-    const table_row *r = find_id(table_of(m), e->as->request.id);
+    const table_row *r = find_id(
+        table_of(m), e->kind == SIM_EVENT_NOTE ? e->as->text.lost_answer : e->as->request.id);
     return r ? &r->record : NULL;
 }
 

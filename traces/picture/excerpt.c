@@ -8,6 +8,7 @@
 #include "traces/model/majorities.h"
 #include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 #include "traces/model/written.h"
 #include "traces/picture/figure.h"
 #include "traces/picture/hidden.h"
@@ -389,6 +390,7 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
     const sim_membership *members = &trace_model_node(s->model, e->node_id)->members;
     x->lacks_quorum = trace_lacking_quorum(members, trace_quorum(s->t, e), false).voters != 0;
+    x->miscount = trace_miscount_of(s->t, e, trace_model_node(s->model, e->node_id));
     if (e->kind == SIM_EVENT_CRASH) {
         crash_states *states = sim_arena_take(&s->arena, sizeof *states);
         *states = (crash_states){*before, &m->after};
@@ -627,6 +629,7 @@ static void begin_view(excerpt *s, uint64_t first)
     const bool is_shaped = s->section->kind == SIM_EVENT_SECTION && !s->options.ignores_figures;
     const bool was_figure = s->is_figure;
     s->is_figure = is_shaped && s->section->as->section.figure;
+    s->shows_clients = s->is_figure || (!s->options.ignores_figures && figure_loses_answer(s));
     s->hides_logs = is_shaped && !s->options.all && s->section->as->section.hides_logs;
     s->hides_time = is_shaped && !s->options.all && s->section->as->section.hides_time;
     const bool reorders = s->has_partitions && (was_figure || s->is_figure);
@@ -733,7 +736,8 @@ static void say_failure(excerpt *s)
     if (!*why || s->last < s->t->events_n)
         return;
     for (size_t i = 0; i < s->moments.n; i++) {
-        if (s->moments.at[i]->kind == MOMENT_FAILURE)
+        const moment *m = s->moments.at[i];
+        if (m->kind == MOMENT_FAILURE && m->head.first != s->passed_violation)
             return;
     }
     new_moment(s, MOMENT_FAILURE, EVERYWHERE, &s->t->events[s->last - 1])->reason = why;
@@ -817,6 +821,7 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
         trace_dependencies_find(t, &s->focus);
     entry_variants_find(t, &s->variants);
     s->engine_failure = trace_engine_failure(t);
+    s->passed_violation = trace_passed_violation(t);
     hidden_find_evidence(s);
     excerpt_find_columns(s);
     excerpt_arrange_columns(s);

@@ -12,9 +12,29 @@
 
 /* ---- clients ---- */
 
+static bool is_lost_answer(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_NOTE && e->as->text.lost_answer;
+}
+
+static bool is_in_view(const excerpt *s, uint64_t seq)
+{
+    return seq <= s->t->events_n && s->t->events[seq - 1].section == s->section->section &&
+           (!s->options.last || seq <= s->options.last);
+}
+
+bool figure_loses_answer(const excerpt *s)
+{
+    for (uint64_t seq = s->first; is_in_view(s, seq); seq++)
+        if (is_lost_answer(&s->t->events[seq - 1]))
+            return true;
+    return false;
+}
+
 const char *figure_client_of(excerpt *s, const trace_event *e)
 {
-    if (!s->is_figure || (e->kind != SIM_EVENT_REQUEST && e->kind != SIM_EVENT_RESPONSE))
+    if (!s->shows_clients ||
+        (e->kind != SIM_EVENT_REQUEST && e->kind != SIM_EVENT_RESPONSE && !is_lost_answer(e)))
         return NULL;
     const request_record *r = request_record_of(s->model, e);
     if (!r || excerpt_load_of(s, e))
@@ -58,10 +78,8 @@ static void add_name(name_list *list, const char *name)
 void figure_add_columns(excerpt *s)
 {
     name_list list = {0};
-    for (uint64_t seq = s->first; s->is_figure && seq <= s->t->events_n; seq++) {
+    for (uint64_t seq = s->first; s->shows_clients && is_in_view(s, seq); seq++) {
         const trace_event *e = &s->t->events[seq - 1];
-        if (e->section != s->section->section || (s->options.last && seq > s->options.last))
-            break;
         const char *name = figure_client_of(s, e);
         if (name)
             add_name(&list, name);

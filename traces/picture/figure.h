@@ -7,6 +7,8 @@
 /* Whose request or response this is: "alice", or "client" if it has no session.  NULL for any
  * other event, for those of a load, and outside a figure. */
 const char *figure_client_of(excerpt *s, const trace_event *e);
+/* Whether an answer to a client is lost in this view, which needs that client's lifeline. */
+bool figure_loses_answer(const excerpt *s);
 /* Whether the event is a request that such a client sends.  A node that has opened a session
  * has another `request` event for the same attempt. */
 bool figure_is_attempt(excerpt *s, const trace_event *e);

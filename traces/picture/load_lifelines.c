@@ -163,6 +163,13 @@ static const char *request_words(const drawing *d, const trace_attempt *a)
     return request ? request->as->request.command : d->client->reads ? "read" : "write";
 }
 
+static const char *success_words(excerpt *s, const char *answer)
+{
+    answer = quoted_words(s, trace_or_empty(answer));
+    const bool says_more = *answer && !(s->is_figure && strcmp(answer, "ok") == 0);
+    return words_join(&s->arena, "ok", says_more ? ": " : NULL, answer, NULL);
+}
+
 static load_call answer_call(excerpt *s, const trace_attempt *a)
 {
     const sim_event_data *as = a->response->as;
@@ -175,8 +182,7 @@ static load_call answer_call(excerpt *s, const trace_attempt *a)
     const char *answer = quoted_words(s, trace_or_empty(as->request.answer));
     call.look = as->request.status == SIM_STATUS_OK ? LOOK_CLIENT : LOOK_TROUBLE;
     if (as->request.status == SIM_STATUS_OK) {
-        const bool says_more = *answer && !(s->is_figure && strcmp(answer, "ok") == 0);
-        call.words = words_join(&s->arena, "ok", says_more ? ": " : NULL, answer, NULL);
+        call.words = success_words(s, as->request.answer);
     } else if (as->request.status == SIM_STATUS_REDIRECT && as->request.leader) {
         call.words =
             words_join(&s->arena, "redirect to ", s->t->names[as->request.leader], NULL);
@@ -333,7 +339,7 @@ static moment *find_redirect(const drawing *d, const trace_event *request)
 {
     for (size_t i = d->added_n; i-- > 0 && d->added[i].m->at_us == request->at_us;) {
         const message *x = d->added[i].m->received;
-        if (x && x->send->seq == request->cause &&
+        if (x && x->send->kind != SIM_EVENT_NOTE && x->send->seq == request->cause &&
             x->send->as->request.id == request->as->request.id)
             return d->added[i].m;
     }
@@ -372,11 +378,26 @@ static void draw_answer(drawing *d, moment *m, const trace_event *response)
     connect(d, call, response, m, to);
 }
 
+static void draw_lost_answer(drawing *d, moment *m, const trace_event *note)
+{
+    moment *to = insert(d, MOMENT_LOAD, m, (2 * note->seq) + 1);
+    to->at_us = note->at_us;
+    to->head.first = note;
+    make_loss(to, d->column, "lost");
+    connect(d,
+            (load_call){.node = note->node_id,
+                        .is_answer = true,
+                        .words = success_words(d->s, note->as->text.answer),
+                        .look = LOOK_CLIENT,
+                        .sent_us = note->at_us},
+            note, m, to);
+}
+
 /* Folding has kept all their moments. */
 static void draw_figure_clients(drawing *d)
 {
     excerpt *s = d->s;
-    for (size_t i = 0; s->is_figure && i < s->moments.n; i++) {
+    for (size_t i = 0; s->shows_clients && i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         for (const effect *x = m->effects; x; x = x->next) {
             d->name = figure_client_of(s, x->e);
@@ -385,6 +406,8 @@ static void draw_figure_clients(drawing *d)
             d->column = load_lifelines_script_column(s, d->name);
             if (x->e->kind == SIM_EVENT_REQUEST)
                 draw_attempt(d, m, x->e);
+            else if (x->e->kind == SIM_EVENT_NOTE)
+                draw_lost_answer(d, m, x->e);
             else if (m->kind == MOMENT_NODE) /* else the request has not arrived */
                 draw_answer(d, m, x->e);
         }

@@ -50,7 +50,8 @@ static void read_election(episode_survey *s, const trace_event *e)
     /* A recording may omit some votes. */
     const sim_set votes = campaign && !s->t->foreign ? campaign->votes : 0;
     trace_episode *x = add_election(s, e, e->node_id, known_term(n), campaign);
-    x->peers = quorum ? quorum : votes;
+    x->miscount = trace_miscount_of(s->t, e, n);
+    x->peers = (quorum ? quorum : votes) | x->miscount.old_votes | x->miscount.pre_votes;
     episode_involve(s, s->out->n, x->peers);
     s->electors[e->node_id].term = known_term(n);
 }

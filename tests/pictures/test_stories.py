@@ -1,0 +1,52 @@
+"""Diagrams of runs that go on after a violation, and of answers that are lost."""
+
+import re
+from pathlib import Path
+
+import pytest
+from harness import ROOT
+
+pytestmark = pytest.mark.usefixtures("planted_bugs")
+
+SPLIT_BRAIN = """cluster 3
+bug vote_twice
+cut n1 <-> n2
+timeout n1
+timeout n2
+settle
+expect violation "Election Safety"
+propose n1 "add 1"
+propose n2 "add 100"
+settle
+"""
+
+
+def drawn(t, text, *options):
+    out = t.wavetank("run", "--text", *options, t.write("x.scenario", text)).expect(0).out
+    return re.sub(r"\n[ │┃░]+ {3}", " ", out)  # joins the rows of a wrapped label
+
+
+def test_one_line_marks_the_violation_and_its_boxes_follow_the_harm(t):
+    out = drawn(t, SPLIT_BRAIN, "--mermaid")
+    for text in out.partition("\n")[2], t.read("out/mermaid/x_1.mmd"):
+        line, box = (found.start() for found in re.finditer("Violated: Election", text))
+        assert line < text.index("add 100") < box
+        assert "led to the failure" not in text
+
+
+@pytest.mark.parametrize("kind", ["section", "figure"])
+def test_a_lost_answer_is_a_lost_arrow(t, kind):
+    text = f'cluster 3\nelect n1\n{kind} "x"\nrequest c1 "add 1" to n1\ndrop n1 -> c1\nsettle\n'
+    assert re.search(r"×╌+●.*ok: 1,? lost", drawn(t, text, "--mermaid"))
+    assert re.search(r"n1 --x client_1 : ok: 1", t.read("out/mermaid/x_2.mmd"))
+
+
+@pytest.mark.parametrize(
+    ("bug", "words"), [("vote_from_old_term", "an old vote"), ("pre_vote_is_vote", "a pre-vote")]
+)
+def test_a_leader_that_has_miscounted_is_not_elected_by_itself_alone(t, bug, words):
+    text = Path(ROOT, f"scenarios/bugs/{bug}.scenario").read_text("utf-8")
+    text = re.sub(r"^ *(expect (?!violation)|uses |tests ).*\n", "", text, flags=re.M)
+    for options in [], ["--summary"]:
+        out = " ".join(drawn(t, text + "advance 1ms\n", *options).split())
+        assert re.search(rf"elected by n\d n\d[^:]*, counting {words} of n\d", out), out
