@@ -224,7 +224,7 @@ def editor_hints(shop: Workshop) -> str:
     )
     manual = (ROOT / "docs/writing/editors.md").read_text("utf-8")
     shop.write("init.lua", manual.split("```lua\n")[1].split("```")[0])
-    lines = example("split").replace("expect n2 leader term 2", "expect n2 term 3")
+    lines = example("split").replace("expect n2 leader", "expect n2 term 3")
     shop.write("split.scenario", lines)
     looks = "set termguicolors background=dark number laststatus=0 noruler shortmess+=F"
     command = [nvim, "-n", "-u", "init.lua", "--cmd", looks, "+hi! link LspInlayHint Comment"]
