@@ -1,6 +1,7 @@
 /* shrink_trials.c - see shrink_trials.h. */
 #include "scenarios/search/shrink_trials.h"
 #include "scenarios/search/flat_text.h"
+#include "scenarios/search/random_run.h"
 #include "scenarios/search/scripts/reduction.h"
 #include "scenarios/search/story.h"
 #include "scenarios/search/text_cost.h"
@@ -257,13 +258,37 @@ static uint64_t cost_of_candidate(shrinker *s, search_outline *outline, search_v
            (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
 }
 
+static bool has_row(const char *text, size_t len, scenario_span row)
+{
+    for (const char *at = text; at + row.len <= text + len; at += strcspn(at, "\n") + 1)
+        if (memcmp(at, row.at, row.len) == 0)
+            return true;
+    return false;
+}
+
+/* The options of a starting scenario are a team's settings, so its findings have them too. */
+static bool drops_option_of_start(const shrinker *s)
+{
+    for (size_t i = 0; s->job->starts_n && i < s->best.setup_n; i++) {
+        const scenario_parsed_line *line = line_at(s, i);
+        if (line->head.role != SCENARIO_ROLE_OPTION ||
+            has_row(s->candidate.at, s->candidate.len, line->row))
+            continue;
+        for (uint32_t k = 0; k < s->job->starts_n; k++)
+            if (has_row(s->job->starts[k].text.at, s->job->starts[k].setup_end, line->row))
+                return true;
+    }
+    return false;
+}
+
 bool shrink_adopt_below(shrinker *s, uint64_t limit)
 {
     if (!s->refusals)
         s->refusals = sim_alloc(REFUSALS * sizeof *s->refusals);
     const uint64_t hash = sim_hash_final(sim_hash_bytes(0, s->candidate.at, s->candidate.len));
     shrink_refusal *refusal = &s->refusals[hash % REFUSALS];
-    if ((refusal->hash == hash && refusal->cost >= limit) || drops_needed_limit(s))
+    if ((refusal->hash == hash && refusal->cost >= limit) || drops_needed_limit(s) ||
+        drops_option_of_start(s))
         return false;
     search_verdict verdict;
     search_outline outline;

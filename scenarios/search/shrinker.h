@@ -26,6 +26,9 @@ typedef struct search_shrink_job {
     /* A violation or a failed `never` that needs its seed gets explicit steps, if possible.
      * These run in the caller's process once.  The cause of a `never` may change by that. */
     bool removes_luck;
+    /* Starting scenarios.  An `option` line of their set-up is never removed or changed. */
+    const struct search_start *starts;
+    uint32_t starts_n;
     bool keeps_grade;     /* of a missed goal */
     uint64_t keeps_rules; /* a guilty step must break one of these; 0: none need do so */
     /* The cost of a result that the caller has already, or 0.  A text that costs at least as

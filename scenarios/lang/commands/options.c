@@ -1,5 +1,6 @@
 /* options.c - reads options: of the cluster, of some nodes, and after `restart NODES with`. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/library_fields.h"
 
 #include <assert.h>
 #include <string.h>
@@ -15,6 +16,21 @@ static bool means_build(const lang_token *t)
     return lang_is_in(words, sizeof words / sizeof *words, t->text);
 }
 
+/* NULL unless the word is a field of a library, and no option. */
+static const char *explain_field(lang_parser *p, const lang_token *t,
+                                 const char *const *options)
+{
+    for (; *options; options++)
+        if (lang_is_word(t, *options))
+            return NULL;
+    const sim_engine *engine = p->s->config.engine ? p->s->config.engine : sim_engine_used();
+    sim_text text = {0};
+    const char *hint =
+        sim_explain_field(engine, t->text, &text) ? lang_format(p->arena, "%s", text.at) : NULL;
+    sim_text_free(&text);
+    return hint;
+}
+
 static bool parse_setting(lang_parser *p, setting *out)
 {
     const char *names[LANG_OPTIONS_MAX + 1] = {0};
@@ -26,6 +42,11 @@ static bool parse_setting(lang_parser *p, setting *out)
     if (out->name && means_build(out->name))
         return lang_mistake(p, out->name, "write 'build old' or 'build new'",
                             "there is no option %s", lang_q(p, out->name));
+    const char *field = out->name ? explain_field(p, out->name, names) : NULL;
+    if (field) {
+        p->has_final_hint = true;
+        return lang_mistake(p, out->name, field, "there is no option %s", lang_q(p, out->name));
+    }
     if (!out->name ||
         !lang_choose(p, out->name, names, &out->row, "the options are", "there is no option"))
         return false;
