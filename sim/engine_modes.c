@@ -1,5 +1,6 @@
 /* engine_modes.c - see engine_modes.h. */
 #include "sim/engine_modes.h"
+#include "sim/built_in.h"
 
 #include <assert.h>
 #include <string.h>
@@ -117,7 +118,7 @@ const char *sim_modes_of_own_timers(const sim_engine *e)
 void sim_modes_resolve(const sim_engine *e, char list[SIM_MODES_BYTES])
 {
     const char *meant = sim_modes_of_own_timers(e);
-    if (meant == own_timers || (!meant && e != &sim_engine_native))
+    if (meant == own_timers || (!meant && !sim_engine_is_built_in(e)))
         return;
     sim_text words = sim_text_of("");
     const char *at = list;

@@ -504,10 +504,14 @@ def compares_rightly(c, call, voter, words):
 @reason(
     "refuses",
     rf"{PEERS} (refuse|ignore)[sd]? <type>(?: with the reason <text>|( for an unknown reason)|"
+    r"(, because in this engine a node gives no vote while it knows a leader)|"
     rf", because <n> is being removed|(?=: the request))(?:: ({COMPARISON}))?{REPLY_FIELDS}",
 )
-def refuses(c, peers, verb, kind, stated, is_unknown, removed, compared, fields):
+def refuses(c, peers, verb, kind, stated, is_unknown, guards, removed, compared, fields):
     def is_its_reason(call, voter):
+        if guards:
+            declares = c.run.header.get("always_guards_leader") and kind.endswith("Vote")
+            return bool(declares and not call.stated and "known leader" in compared)
         if removed:
             own = voter.config
             return (

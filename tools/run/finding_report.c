@@ -129,14 +129,13 @@ static void add_heading(report *r, const char *title, const char *const *bugs, u
     }
 }
 
-/* The scenario as a search would judge it, with what the command line has set. */
-static void put_flat_text(const report *r, sim_text *out)
+void finding_put_flat_text(const scenario *s, const scenario_overrides *over, sim_text *out)
 {
     search_lines lines = {0};
     sim_text flat = sim_text_of("");
-    scenario_flatten(r->scenario, &flat);
+    scenario_flatten(s, &flat);
     search_lines_split(&lines, flat.at);
-    scenario_write_setup(r->scenario, &r->settings->over, out);
+    scenario_write_setup(s, over, out);
     for (size_t i = 0; i < lines.n; i++)
         if (!search_line_is_setup(lines.at[i]))
             search_lines_copy(&lines, i, i + 1, out);
@@ -152,7 +151,7 @@ static void add_class(report *r)
         return;
     sim_text text = {0};
     mixed_check check;
-    put_flat_text(r, &text);
+    finding_put_flat_text(r->scenario, &r->settings->over, &text);
     search_judge_fn *judge = outside_is_process(engine) ? search_judge : worker_judge_isolated;
     if (mixed_check_run(&(mixed_check_job){.text = text.at, .judge = judge}, &check)) {
         sim_text_format(&r->piece, "%s (", cause_class_words(mixed_class_of_check(&check)));

@@ -16,5 +16,7 @@ bool finding_report_write(const run_settings *s, const scenario *parsed, const l
 bool finding_report_write_lost(const run_settings *s, const scenario *parsed,
                                const load_name *name, const char *why, const sim_text *output,
                                files_list *written, sim_text *warnings, files_error *error);
+/* Appends the scenario as a search would judge it, with what the command line has set. */
+void finding_put_flat_text(const scenario *s, const scenario_overrides *over, sim_text *out);
 
 #endif

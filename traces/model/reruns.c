@@ -15,8 +15,18 @@ void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
     assert(reruns->changes_n <= TRACE_REMEDIES_MAX);
     sim_text_format(out, "\n%sWhat would make it hold%s\n", colour ? "\033[1m" : "",
                     colour ? "\033[0m" : "");
-    for (uint32_t i = 0; i < reruns->changes_n; i++)
+    bool engines_differ = false;
+    for (uint32_t i = 0; i < reruns->changes_n; i++) {
         sim_text_format(out, "  %s\n", reruns->changes[i].text);
+        engines_differ |= reruns->changes[i].kind == TRACE_REMEDY_ENGINE;
+    }
+    if (*reruns->refuted_edit)
+        sim_text_format(out,
+                        "\nThis engine still fails %s, although the built-in Raft then passes "
+                        "with that difference too. So the two also differ in another way.\n",
+                        reruns->refuted_edit);
+    if (engines_differ)
+        sim_text_put(out, "\nSee \"Correct libraries differ\" in docs/writing/mistakes.md.\n");
     if (reruns->has_ended_early)
         sim_text_format(out, "\n%s Other changes may work too.\n", early);
 }

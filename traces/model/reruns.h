@@ -48,6 +48,9 @@ typedef struct trace_reruns { /* plain data */
     bool waiting_is_useless;
     bool settle_is_useless; /* before the failed line; another wait may still work */
     bool has_ended_early;   /* the budget did not last for all changes */
+    /* An edit with which the built-in Raft passes even with the library's guard of its leader,
+     * while the library still fails: "with `elect n2` in place of line 4".  Or empty. */
+    char refuted_edit[TRACE_REMEDY_TEXT_BYTES];
     bool is_pending; /* the search is yet to come, so a NUL ends the report at its place */
 } trace_reruns;
 

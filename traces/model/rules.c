@@ -55,6 +55,8 @@ const sim_event_value trace_header_rows[] = {
     FIELD(stores_leader_as_vote, YESNO, "a follower stores its leader as its vote",
           IF(stores_leader_as_vote)),
     FIELD(leader_resumes, YESNO, "a leader may resume its term after a restart", IF(leader_resumes)),
+    FIELD(always_guards_leader, YESNO, "a node refuses votes while it knows a leader",
+          IF(always_guards_leader)),
     FIELD(reports_applied, YESNO, "the engine reports what its library's state machine gets",
           IF(reports_applied)),
     FIELD(mirrors_memory, YESNO, "disk events show the library's memory; what it has saved is unknown",

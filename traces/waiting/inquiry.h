@@ -347,6 +347,7 @@ void wait_say_member_views(inquiry *q);
 uint64_t wait_delayed_change(const inquiry *q, sim_id id);
 /* The node's voters that the request behind this entry of its log removes. */
 sim_set wait_removed_by(const inquiry *q, sim_id id, uint64_t index);
+sim_set wait_made_voters_by(const inquiry *q, sim_id id, uint64_t index);
 /* Says that of the first node, together with the others that have the same entry. */
 void wait_say_delayed_change(inquiry *q, wait_rank rank, sim_id id, sim_set others);
 /* ", since `remove n3` (line 3)" for a node that is no voter, or "". */

@@ -100,14 +100,24 @@ uint64_t wait_delayed_change(const inquiry *q, sim_id id)
     return index > q->servers[id].config_index ? index : 0;
 }
 
-sim_set wait_removed_by(const inquiry *q, sim_id id, uint64_t index)
+/* The node's members once that change counts.  If its request is unknown, they stay. */
+static sim_membership members_after(const inquiry *q, sim_id id, uint64_t index)
 {
     const trace_event *request =
         request_attempt_for(q->model, trace_entry_at(q->model, id, index));
     sim_membership members = q->servers[id].members;
-    return request && trace_request_change(q->t, request, &members)
-               ? wait_voters(q, id) & ~trace_all_members(members)
-               : 0;
+    return request && trace_request_change(q->t, request, &members) ? members
+                                                                    : q->servers[id].members;
+}
+
+sim_set wait_removed_by(const inquiry *q, sim_id id, uint64_t index)
+{
+    return wait_voters(q, id) & ~trace_all_members(members_after(q, id, index));
+}
+
+sim_set wait_made_voters_by(const inquiry *q, sim_id id, uint64_t index)
+{
+    return members_after(q, id, index).voters & ~wait_voters(q, id);
 }
 
 void wait_say_delayed_change(inquiry *q, wait_rank rank, sim_id id, sim_set others)

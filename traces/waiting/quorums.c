@@ -178,6 +178,8 @@ void wait_say_non_voters(inquiry *q)
     const uint64_t change = q->has_delayed_change ? 0 : wait_delayed_change(q, informed);
     if (change && wait_removed_by(q, informed, change) & absent)
         wait_say_delayed_change(q, WAIT_DETAIL, informed, q->running);
+    else if (change && wait_made_voters_by(q, informed, change) & q->running & ~absent)
+        wait_say_delayed_change(q, WAIT_SCRIPTED, informed, q->running);
     for (sim_id id = 0; (id = sim_next(q->running & ~wait_voters(q, informed), id));) {
         const bool learns = sim_has(q->servers[informed].members.learners, id);
         if (learns || trace_removal_of(q->model, q->seq, id))
