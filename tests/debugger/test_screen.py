@@ -463,3 +463,14 @@ def test_in_tmux_with_real_keys(t):
         wait_for(r"Events .*\n(.*\n)+.*> E12 ")
     finally:
         tmux("kill-server")
+
+
+def test_the_lifelines_are_straight_beside_a_thai_note(t):
+    thai = "ผู้นำได้รับเลือกแล้ว"  # 14 cells
+
+    def screen(note):
+        text = f'cluster 3\nfigure "An election"\nelect n1\nnote n1 "{note}"\n'
+        t.wavetank("run", "-q", t.write("a.scenario", text)).expect(0)
+        return last_frame(t, (130, 35), "G", "out/json/a.trace.jsonl")
+
+    assert thai in screen(thai) and screen(thai).replace(thai, "z" * 14) == screen("z" * 14)

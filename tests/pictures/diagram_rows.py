@@ -9,10 +9,9 @@ FATES = {"deliver": "arrives", "drop": "lost", "waits": "waits"}
 IS_WIDE = re.compile(
     r"cut |still cut|healed|hold |release |link |disk n|outage: |once, |the same |hidden m"
     r"|no (other )?message|replies to |\d+ (?!requests)|\w+: \d|✓|.*\blogs?( of [^:]*)?: "
-    r"|\S+ leads T|[\w ]+: (down|follower|candidate|pre-|learner|removed|outage)|Violated|The harm"
-    r"|Why it|Expectation|The scenario|Client op|Not drawn|one-way latency"
-    r"|= led to|option |skew |drift |\w+ is cut off"
-    r"|.*planted: "
+    r"|n\d: |\S+ leads T|[\w ]+: (down|follower|candidate|pre-|learner|removed|outage)|Violated"
+    r"|The harm|Why it|Expectation|The scenario|Client op|Not drawn|one-way latency"
+    r"|= led to|The risk|option |skew |drift |\w+ is cut off|.*planted: "
 )
 
 
@@ -47,9 +46,10 @@ def of_text(diagram, nodes):
 
 
 def note_row(words, ends, order):
-    if IS_WIDE.match(words) and ends[0] != ends[1]:
-        return Row("wide", words)
     first, last = sorted(map(order.index, ends))
+    is_placed = words.startswith("✓") and last - first < len(order) - 1
+    if IS_WIDE.match(words) and (first != last or len(order) == 1) and not is_placed:
+        return Row("wide", words)
     return Row("note", words, nodes=order[first : last + 1])
 
 
@@ -103,7 +103,9 @@ def of_mermaid(text):
             lines.append(f"... {found[1]} ...")
             plain = plain.replace(found[0], "")
         lines.append(plain)
-    return markup_rows(lines, re.findall(r"(?m)^(?:participant|actor) (\w+)", text), "loop|rect|box")
+    return markup_rows(
+        lines, re.findall(r"(?m)^(?:participant|actor) (\w+)", text), "loop|rect|box"
+    )
 
 
 def of_plantuml(text):

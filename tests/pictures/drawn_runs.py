@@ -77,7 +77,7 @@ def dense(seed):
 
 def timed(seed):
     """Time flows through up to three faults, which may overlap.  A third of the runs have a pause.
-    Some waits are multiples of the heartbeat's interval, so that a fault meets a round in flight."""
+    Some waits are multiples of the heartbeat's interval, so a fault meets a round in flight."""
     dice = random.Random(seed)
     nodes = [f"n{i + 1}" for i in range(dice.choice([3, 3, 4, 5]))]
     lines = [f"cluster {len(nodes)}", f"seed {seed}", "tolerant"]

@@ -14,7 +14,9 @@ SLACK_US = 20_000  # a round trip; a smaller error of time misleads nobody
 LONG_US = 100_000  # and this much more for each row, may pass without a gap or a band:
 ROW_US = 5_000
 EARLIER = re.compile(r"sent earlier|sent at|was held|delayed|forged")
-ROLE = re.compile(r"(?:^|, |[①②] )(leader|candidate|pre-candidate|follower|learner|removed|down) T(\d+)")
+ROLE = re.compile(
+    r"(?:^|, |[①②] )(leader|candidate|pre-candidate|follower|learner|removed|down) T(\d+)"
+)
 ROUNDS = re.compile(r"(\w+): (\d+) (heartbeat|more × AppendEntries(?! \+))")
 TURNS = re.compile(r"times more|more (election|attempt|pre-vote|failed pre-votes?(?! of|s of))")
 BAND = re.compile(r"heartbeat|more\b|writes?\b|message|×\d")
@@ -22,12 +24,21 @@ LIFECYCLE = {"paused": "pause", "goes on": "resume", "crash": "crash", "restart"
 REQUESTS = {"RequestVote": "granted|denied", "PreVote": "pre-vote", "AppendEntries": "ok|refused"}
 
 
+def names_in(words):
+    """The nodes of "n1 n3–n7"."""
+    ranges = re.findall(r"\bn(\d+)–n(\d+)", words)
+    return {
+        *re.findall(r"\w+", words),
+        *(f"n{i}" for a, b in ranges for i in range(int(a), int(b))),
+    }
+
+
 def links_of(words, nodes):
     """The directed links that "a b | c", "a -> b c" or "a ↔ b, a → c" names."""
     links = set()
     for clause in words.split(";")[0].split(", "):
         parts = [
-            [x for x in nodes if re.search(rf"\b({x}|all)\b", part)]
+            [x for x in nodes if x in names_in(part) or "all" in part.split()]
             for part in re.split(r"\||<->|↔|->|→", clause)
         ]
         both = bool(re.search(r"\||<->|↔", clause))
@@ -66,13 +77,17 @@ class Facts:
         self.rounds = self.find_rounds()
         self.flows = any(e.get("verb") in ("advance", "await", "never") for e in events)
         self.has_hidden_requests = any(e.get("verb") == "load" or "hidden" in e for e in events)
+        reached = [{timer["node"], *answers} for timer, answers in self.rounds]
+        self.steady_members = [x for x in nodes if all(x in y for y in reached)]
         self.hides_time = self.events[0].get("hides_time") == "yes"
 
     def take(self, e):
         node, state = e["node"], e.get("state", {})
         self.term[node] = state.get("term", self.term[node])
         if "role" in state or e["kind"] == "crash":
-            self.leaders = self.leaders - {node} | ({node} if state.get("role") == "leader" else set())
+            self.leaders = self.leaders - {node} | (
+                {node} if state.get("role") == "leader" else set()
+            )
         if e["kind"] in ("pause", "crash"):
             self.stopped[node] = e["kind"]
         elif e["kind"] in ("resume", "restart"):
@@ -132,8 +147,10 @@ class Facts:
                 found["appends", e["node"], e["index"] + len(e["entries"]) - 1] += 1
             elif e["kind"] == "vote":
                 found["votes", e["node"], e["candidate"]] += 1
-            if e["kind"] == "term":
-                found["enters", e["node"], e["to"]] += 1
+            elif e["kind"] in ("request", "response", "disk"):
+                found[e["kind"], e["node"], e.get("op") if e["kind"] == "disk" else None] += 1
+            if "term" in e.get("state", {}):
+                found["enters", e["node"], e["state"]["term"]] += 1
         return found
 
 
@@ -145,13 +162,32 @@ def claims_of(row, nodes):
         for b, fate in (x for x in row.heads if x[0] in nodes and x[1] != "waits"):
             yield from [(fate, row.sender, b, call)] * (int(times[1]) if times else 1)
             yield from [("term", row.sender, b, call, int(term[1]))] if term else []
+    is_answer = row.words.startswith("ok: ") and not EARLIER.search(row.words)
+    if row.sender in nodes and is_answer and row.heads[0][1] == "arrives":
+        yield "response", row.sender, None
     for node in row.nodes if not re.match("✓|not true|by now", row.words) else ():
         for verb in "appends", "commits":
-            for index in re.findall(verb + r" (?:\d+(?:@\d+)?[…–])?(\d+)", row.words):
+            for index in re.findall(verb + r" (?:\d+(?:@\w+)?[…–])?(\d+)", row.words):
                 yield verb, node, int(index)
+        yield from [("request", node, None)] * row.words.count("client asks")
+        yield from (("disk", node, x) for x in re.findall(r"^disk (held|released)", row.words))
         yield from (("votes", node, x) for x in re.findall(r"votes (n\d+)", row.words))
         for term in re.findall(r"(?:→|(?<!-)candidate )T(\d+)", row.words):
             yield "enters", node, int(term)
+
+
+def acknowledged(words, nodes):
+    """A band of rounds says that the nodes that it does not name have answered each."""
+    found = ROUNDS.match(words)
+    for peer in (x for x in nodes if found and x not in re.split(";|, plus", words)[0]):
+        yield from [("arrives", found[1], peer, ("AppendEntries", False))] * int(found[2])
+        yield from [("arrives", peer, found[1], ("AppendEntries", True))] * int(found[2])
+
+
+def is_silent_about(band, sender, receiver):
+    """Whether a band counts no messages between the two, beyond those of acknowledged()."""
+    found = re.match(r"\w+: \d+ heartbeats", band)
+    return found and not {sender, receiver} & set(re.findall(r"n\d", band[found.end() :]))
 
 
 def round_faults(facts, words, first, end, claimed):
@@ -165,7 +201,9 @@ def round_faults(facts, words, first, end, claimed):
         yield f"band counts other times: {node} has sent {len(rounds)}"
         return
     for peer in (x for x in facts.nodes if x != node):
-        clauses = re.findall(rf", (?:(\d+) of them )?([^,]*\b{peer}\b[^,]*)", words.split(";")[0])
+        clauses = re.findall(
+            rf", (?:(\d+) of them )?([^,]*\b{peer}\b[^,]*)", re.split(";|, plus", words)[0]
+        )
         clauses = [(int(n or count), x) for n, x in clauses if "refused by" not in x]
         asked = [got[peer] for _, got in rounds if peer in got]
         heard = sum(bool(x and x["seq"] < end) for x in asked)
@@ -175,8 +213,13 @@ def round_faults(facts, words, first, end, claimed):
         claimed[node, peer, "silent"] += sum(n for n, x in clauses if "no answer" in x)
         if claimed[node, peer, "heard"] > heard + len(rounds) - len(asked):
             yield f"band borrows answers: {peer} has answered {heard} of {len(asked)}"
-        if claimed[node, peer, "silent"] > len(asked) - heard:
-            yield f"band denies answers: {peer} has answered {heard} of {len(asked)}"
+        at_once = sum(  # a later answer may come after the band, but in the same period
+            got[peer]["seq"] < end and got[peer]["at_us"] < timer["at_us"] + SLACK_US
+            for timer, got in rounds
+            if got.get(peer)
+        )
+        if claimed[node, peer, "silent"] > len(asked) - at_once:
+            yield f"band denies answers: {peer} has answered {at_once} of {len(asked)}"
         if any("paused" in x for _, x in clauses) != is_paused and len(asked) == len(rounds):
             yield f"band is wrong about the pause of {peer}"
 
@@ -192,7 +235,10 @@ class Reader:
         self.stopped, self.leaders = dict(facts.stopped), set(facts.leaders)
         self.term, self.cuts, self.holds = facts.term.copy(), set(), set()
         self.seen, self.counts_anchors = Counter(), True
-        self.asked, self.may_owe = Counter(), facts.events[0]["section"] > 1
+        self.asked = Counter()
+        # Those that may answer, or get an answer to, a request that has no arrow.
+        self.may_owe = set(facts.nodes if facts.events[0]["section"] > 1 else ())
+        self.hides_campaigns = bool(self.may_owe) or any("hidden" in e for e in facts.all)
         self.anchors = [(-1, facts.events[0])]
         for self.at, row in enumerate(rows):
             self.check_signs(row)
@@ -202,6 +248,7 @@ class Reader:
         self.check_times()
         self.check_periods()
         self.check_quorums()
+        self.check_appends()
 
     def say(self, row, why):
         self.found.append(f"{why}, in {row.words!r}")
@@ -227,7 +274,9 @@ class Reader:
             self.anchor("cut", frozenset(links) if words[0] == "c" else None)
         elif words.startswith("healed"):
             self.cuts -= links or self.cuts
-            self.anchor("heal" if words == "healed all" else None, *[None] * (words != "healed all"))
+            self.anchor(
+                "heal" if words == "healed all" else None, *[None] * (words != "healed all")
+            )
         for setting in words.split(" · ") if re.match("hold|release|link", words) else ():
             if re.fullmatch(r"hold [\w ]+-> n\d+( n\d+)*", setting):
                 self.holds |= links_of(setting, nodes)
@@ -237,14 +286,22 @@ class Reader:
         if TURNS.search(words):
             self.counts_anchors = False
             self.cuts, self.holds = set(), set()
-        if BAND.search(words) and not re.search("all acknowledged[^;]*(; stands.*)?$", words):
-            self.may_owe = True
+        self.hides_campaigns |= bool(
+            re.search("Vote|vote|campaign|election|times more|late m|earlier", words)
+        )
+        if rounds := ROUNDS.search(words):
+            self.may_owe |= set(re.findall(r"n\d", words[rounds.end() :]))
+        elif BAND.search(words):
+            self.may_owe = set(nodes)
         for term in re.findall(r"up to T(\d+)", words):  # the band admits to hiding terms
             self.term |= Counter(dict.fromkeys(nodes, int(term)))
 
     def read_note(self, row):
         if re.match(r"✓|not true|(\d+ requests )?unanswered", row.words):
             return
+        for names in re.findall(r"→ ([n\d ]+), waits: node is paused", row.words):
+            if any(self.stopped.get(x) != "pause" for x in names.split()):
+                self.say(row, f"wait without its fault: {names} is not paused")
         pieces = [x.split(":")[0] for x in re.sub("[①②] ", "", row.words).split(", ")]
         pieces = ["crash" if x == "shutdown" else x for x in pieces]
         for node in (x for x in row.nodes if x in self.facts.nodes):
@@ -273,7 +330,8 @@ class Reader:
     def read_arrow(self, row):
         a, words = row.sender, row.words
         heads = [x for x in row.heads if x[0] in self.facts.nodes and a in self.facts.nodes]
-        if heads and a in self.stopped and not EARLIER.search(words):
+        is_sent = heads or words.startswith(("ok", "redirect"))  # to a node, or to a client
+        if is_sent and a in self.stopped and not EARLIER.search(words):
             self.say(row, f"stopped node sends: {a}, after its {self.stopped[a]}")
         term = re.match(r"(?!Pre|pre)[^,]* T(\d+)", words)
         if heads and term and int(term[1]) > self.term[a] and "forged" not in words:
@@ -284,6 +342,8 @@ class Reader:
                 self.say(row, f"stopped node receives: {b}, after its {self.stopped[b]}")
             if fate == "arrives" and (a, b) in self.cuts | self.holds and "forged" not in words:
                 self.say(row, f"it crosses a cut or a hold: {a} → {b}")
+            if "node is paused" in words and self.stopped.get(b) != "pause":
+                self.say(row, f"wait without its fault: {b} is not paused")
             if fate == "lost" and "node is down" in words and self.stopped.get(b) != "crash":
                 self.say(row, f"loss without its fault: {b} is not down")
 
@@ -296,21 +356,24 @@ class Reader:
             self.asked[row.sender, receiver, kind] += count * (fate == "arrives")
             return
         call = receiver, row.sender, kind
-        is_excused = self.may_owe or self.facts.has_hidden_requests
+        is_excused = row.sender in self.may_owe or self.facts.has_hidden_requests
+        is_excused &= kind == "AppendEntries" or self.hides_campaigns
         if not self.asked[call] and not is_excused and not re.search("duplicate|forged", row.words):
             self.say(row, "reply above its request")
         self.asked[call] = max(self.asked[call] - count * (fate != "waits"), 0)
 
     def check_times(self):
-        for (top, begin), (bottom, end) in pairwise(self.anchors[: None if not self.facts.hides_time else 0]):
+        for (top, begin), (bottom, end) in pairwise(
+            self.anchors[: None if not self.facts.hides_time else 0]
+        ):
             rows, us = self.rows[top + 1 : bottom], end["at_us"] - begin["at_us"]
             row = self.rows[min(bottom, len(self.rows) - 1)]
             shown = sum(int(x.words.split()[1]) * 1000 for x in rows if x.kind == "gap")
             has_band = any(x.kind == "wide" and BAND.search(x.words) for x in rows)
             is_open = bottom == len(self.rows) or (top < 0 and not shown and not self.facts.flows)
-            if us < -SLACK_US:
+            if us < (-SLACK_US if "role" in (begin["kind"], end["kind"]) else 0):
                 self.say(row, f"out of order: {-us // 1000} ms before the row above")
-            elif shown > us + SLACK_US:
+            elif shown > us + SLACK_US and not (bottom == len(self.rows) and has_band):
                 self.say(row, f"gaps too long: {shown // 1000} ms in {us // 1000} ms")
             elif us - shown > LONG_US + ROW_US * len(rows) and not has_band and not is_open:
                 self.say(row, f"time vanishes: gaps of {shown // 1000} ms for {us // 1000} ms")
@@ -324,30 +387,74 @@ class Reader:
             while end <= len(self.facts.all) and self.facts.all[end - 1]["kind"] == "partition":
                 end += 1
             deeds, claimed = self.facts.deeds(first, end), Counter()
+            examples = deeds.copy()  # a loop shows again what its band counts
             for row in self.rows[top + 1 : bottom]:
                 for claim in claims_of(row, self.facts.nodes):
-                    deeds[claim] -= 1
-                    if deeds[claim] < 0:
+                    left = examples if row.in_loop else deeds
+                    left[claim] -= 1
+                    if left[claim] < 0:
                         self.say(row, f"not in this period: {claim}")
                 if row.kind == "wide" and ROUNDS.search(row.words):
+                    for claim in acknowledged(row.words, self.facts.steady_members):
+                        deeds[claim] -= 1
+                        if deeds[claim] < 0:
+                            self.say(row, f"more than this period has: {claim}")
                     for why in round_faults(self.facts, row.words, first, end, claimed):
                         self.say(row, why)
+            self.check_missing(self.rows[top + 1 : bottom], deeds)
+
+    def check_missing(self, rows, deeds):
+        """Where nothing is hidden or counted, each message that arrives has an arrow."""
+        counts = [x for x in rows if x.kind == "wide" and BAND.search(x.words)]
+        if self.facts.has_hidden_requests or not self.counts_anchors or not rows:
+            return
+        if counts and self.facts.steady_members != self.facts.nodes:
+            return
+        for claim in (x for x in +deeds if x[0] == "arrives" and x[3][0] in REQUESTS):
+            if all(is_silent_about(x.words, *claim[1:3]) for x in counts):
+                self.say(rows[-1], f"missing from this period: {claim}")
+
+    def check_appends(self):
+        """A node cannot acknowledge an entry above the note in which it first appends it."""
+        events = self.facts.all
+        truncated = {e["node"] for e in events if e["kind"] in ("truncate", "crash", "snapshot")}
+        highest = Counter()
+        for row in (x for x in self.rows if not x.in_loop):
+            if found := re.match(r"ok[^,]* match (\d+)", row.words):
+                highest[row.sender] = max(highest[row.sender], int(found[1]))
+            found = re.search(r"appends (\d+)@", row.words)
+            for node in set(row.nodes) - truncated if found else ():
+                if int(found[1]) <= highest[node]:
+                    self.say(row, f"effect above its cause: {node} has acknowledged it")
 
     def check_quorums(self):
         """A win or a commit is wrong if an answer that it names is drawn only below it."""
         answers = defaultdict(list)
         for i, row in enumerate(self.rows):
-            found = re.match(r"(granted)[^,]* T(\d+)|ok[^,]* (match) (?:\d+(?:–|, ))*(\d+)", row.words)
+            found = re.match(
+                r"(granted)[^,]* T(\d+)|ok[^,]* (match) (?:\d+(?:–|, ))*(\d+)", row.words
+            )
             for b, _ in row.heads if found else ():
                 answers[found[1] or found[3], row.sender, b].append((i, int(found[2] or found[4])))
         for i, row in enumerate(self.rows):
             wins = re.findall(r"leader T(\d+), elected by ([n\d ]+)", row.words)
             commits = re.findall(r"commits (?:\d+–)?(\d+), quorum ([n\d ]+)", row.words)
-            for kind, (number, voters) in [*(("granted", x) for x in wins), *(("match", x) for x in commits)]:
+            for kind, (number, voters) in [
+                *(("granted", x) for x in wins),
+                *(("match", x) for x in commits),
+            ]:
                 for voter in voters.split() if row.nodes else ():
-                    places = [(k, n) for k, n in answers[kind, voter, row.nodes[0]] if n >= int(number)]
-                    is_only = not self.may_owe or kind == "granted"
-                    if places and places[0][0] > i and places[0][1] == int(number) and is_only and not self.facts.has_hidden_requests:
+                    places = [
+                        (k, n) for k, n in answers[kind, voter, row.nodes[0]] if n >= int(number)
+                    ]
+                    is_only = voter not in self.may_owe or kind == "granted"
+                    if (
+                        places
+                        and places[0][0] > i
+                        and places[0][1] == int(number)
+                        and is_only
+                        and not self.facts.has_hidden_requests
+                    ):
                         self.say(row, f"effect above its cause: the answer of {voter}")
 
 

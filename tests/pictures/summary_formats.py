@@ -90,7 +90,9 @@ def markup_rows(path):
                 rows += [] if head.startswith("$beside") else [[]]
                 rows[-1].append(f"{' '.join(order[min(ends) : max(ends) + 1])}: {words}")
             elif re.match(r"all logs|logs? of n", words):
-                logs = re.sub(r"(<br/>| \()(index@term|in paren|with \*|≤: a).*", "", label)
+                logs = re.sub(
+                    r"(<br/>| \()(index@term|entries: i|in paren|with \*|≤: a).*", "", label
+                )
                 logs = logs.replace("all logs", " ".join(order))
                 rows.append(re.split(r"<br/>(?=logs? of)", logs))
             elif not re.match(LEGEND, words) and not re.match(r"still cut  |(to|from) n\d", words):

@@ -58,7 +58,9 @@ def test_an_entry_that_is_not_on_disk_looks_different(t):
         t, script, "--logs", "--bug", "leader_counts_unwritten", code=1
     )
     all_say(texts, "not on disk", "The harm n1 counts the no-op 1@1 as committed")
-    check("log of n1: 1@1* log of n2: (1@1)" in mermaid and "with *: not on disk" in mermaid, mermaid)
+    check(
+        "log of n1: 1@1* log of n2: (1@1)" in mermaid and "with *: not on disk" in mermaid, mermaid
+    )
     check("**1@1**__*" in plantuml, plantuml)
     for name in "svg/a_1", "logs/a":
         boxes = re.findall(r'<rect class="e t1( mem)?', t.read(f"out/{name}.svg"))

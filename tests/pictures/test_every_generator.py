@@ -23,10 +23,10 @@ def seeds_of(name):
     return range(FIRST, LAST + 1 + MORE_DENSE * (name == "dense"))
 
 
-def draw(t, text, out):
+def draw(t, text, out, *options):
     """Returns the run and its text diagrams, or None if the generator has written a mistake."""
     path = t.write("a.scenario", text)
-    ran = t.wavetank("run", "-q", "--out", out, path)
+    ran = t.wavetank("run", "-q", "--out", out, *options, path)
     if ran.code == 2:
         return None
     formats = "--text", "--svg", "--prepare", "--plantuml", "--mermaid"

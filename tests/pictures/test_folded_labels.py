@@ -196,7 +196,8 @@ def rounds_claims(run, words, events):
             yield "heartbeats are empty", False, any(e["entries"] for e in sends)
     said = {}
     for count, state, names in re.findall(
-        r", (?:(\d+) of them )?[a-z ]*?(no answer from|in flight to|in flight from|held on the link with) ([^,:;]+)",
+        r", (?:(\d+) of them )?[a-z ]*?"
+        r"(no answer from|in flight to|in flight from|held on the link with) ([^,:;]+)",
         words.replace("immediate ", ""),
     ):
         said |= {(state, name): int(count or found[2]) for name in names.split()}

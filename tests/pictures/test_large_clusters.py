@@ -100,7 +100,9 @@ def log_rules(run, section, mermaid, columns):
     """The last entry of each shared column, at the end of a section."""
     last = max(e["seq"] for e in run.events if e["section"] == section)
     logs = re.findall(r"note over .*? : ((?:all logs|logs? of n).*)", mermaid)[-1:]
-    for owners, log in re.findall(r"(all logs|logs? of .*?): (.*?)(?=<br/>logs? of|$)", "".join(logs)):
+    for owners, log in re.findall(
+        r"(all logs|logs? of .*?): (.*?)(?=<br/>logs? of|$)", "".join(logs)
+    ):
         shared = columns if owners == "all logs" else re.findall(r"n\d+…n\d+", owners)
         for name in () if log.startswith("logs differ") else shared:
             ends = {run.state(node, last)["last"] for node in columns[name]}
@@ -135,6 +137,12 @@ def writes_of(run):
     ]
 
 
+def has_waited(run, request, answer):
+    between = run.events[request["seq"] : answer["seq"]]
+    is_repaired = any(e["kind"] in ("heal", "resume", "restart") for e in between)
+    return is_repaired or answer["at_us"] - request["at_us"] >= PROMPT_US
+
+
 def band_rules(run):
     writes = writes_of(run)
     for words, _, events in run.labels():
@@ -142,11 +150,7 @@ def band_rules(run):
         own = [(e, answer) for e, answer in writes if band and e in events]
         if own:
             end_us = max(e["at_us"] for e, _ in own)
-            slow = [
-                e
-                for e, x in own
-                if x and x["at_us"] > end_us and x["at_us"] - e["at_us"] >= PROMPT_US
-            ]
+            slow = [e for e, x in own if x and x["at_us"] > end_us and has_waited(run, e, x)]
             said = re.search(r"(?:(\d+) )?waited", band[3])
             count = int(words.split(" more write")[0].split()[-1])
             yield "waited", int(said[1] or count) if said else 0, len(slow)

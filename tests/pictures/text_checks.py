@@ -70,7 +70,7 @@ def read_rows(diagram, lines):
         lanes, words = line[:end].ljust(end), line[end + 1 + has_dots :]
         assert SIGNS.issuperset(lanes), line
         indent = len(words) - len(words.lstrip())
-        is_plain = not set(lanes) & set("●*~═")
+        is_plain = not set(lanes) & set("●*~═") and not re.fullmatch(r" *… \d+ ms …", words)
         last = diagram.rows[-1] if diagram.rows else None
         if last and last.lanes[0] == "~" and last.words.endswith(":") and indent and not is_plain:
             loop = last.words.startswith("once, then")

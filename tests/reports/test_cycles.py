@@ -32,7 +32,9 @@ def count(events, **fields):
 def test_one_lost_heartbeat_is_not_all_of_them(t):
     (words,), _ = draw(t, 'cluster 3; elect n1; section "a"; advance 500ms; isolate n1')
     above, below = words.split("isolate n1")
-    check("n1: 8 heartbeats, all acknowledged, every 50 ms" in above and "heartbeat" in below, words)
+    check(
+        "n1: 8 heartbeats, all acknowledged, every 50 ms" in above and "heartbeat" in below, words
+    )
 
 
 def test_a_heartbeat_whose_reply_is_lost_is_not_acknowledged(t):

@@ -346,7 +346,7 @@ static void write_section(excerpt *s, sim_text *out)
     const int32_t lines =
         length_max(count_lines(title) + count_lines(latencies) - TITLE_LINES, 0);
     const int32_t page_px = length_max(PAGE_PX - (lines * TITLE_LINE_PX), PAGE_PX / 4);
-    statements_make(s, (statement_limits){columns, page_px}, &w.all);
+    statements_make(s, (statement_limits){.band_columns = columns, .page_px = page_px}, &w.all);
     sim_text_put(out,
                  "@startuml\nhide footbox\nskinparam Shadowing false\n"
                  "skinparam NoteBorderColor #AAB6C3\nskinparam ParticipantBorderColor #59636E\n"

@@ -25,13 +25,15 @@ static const char *time_of(excerpt *s, const moment *m)
 static bool is_outdated(const builder *b, const moment *m, const message *x)
 {
     const int32_t column = message_from_column(b->s, x);
-    if (x->call || x->forged || column < 0)
+    if (x->forged || column < 0)
         return false;
+    const node_state *now = &b->now[column], *then = x->from ? &x->from->after : NULL;
+    if (x->call) /* a crash itself may tell the client that its outcome is unknown */
+        return x->call->is_answer && (now->paused || now->down) && !(then && then->down);
     const bool has_waited = m->at_us >= x->send->at_us + SILENCE_US &&
                             x->send->seq < b->divided && !x->held && !x->delayed;
     if (has_waited || b->s->columns[column].n > 1)
         return has_waited;
-    const node_state *now = &b->now[column], *then = x->from ? &x->from->after : NULL;
     return !then || now->down || now->paused || now->term != then->term ||
            now->role_id != then->role_id;
 }
@@ -221,7 +223,8 @@ static uint32_t put_effects(builder *b, const moment *m, statement *note)
             sim_text_put(&b->text, ", ");
         else
             builder_begin_line(b);
-        builder_put_pieces(b, &p, look_is_box(p.at[0].look), NOTE_COLUMNS);
+        builder_put_pieces(b, &p, look_is_box(p.at[0].look),
+                           b->limits.deed_columns ? b->limits.deed_columns : NOTE_COLUMNS);
         add_look(note, p.at[0].look);
         note->fault |= (x->e->kind >= SIM_EVENT_CRASH && x->e->kind <= SIM_EVENT_RESUME) ||
                        x->e->kind == SIM_EVENT_DISK || x->e->kind == SIM_EVENT_PREEMPT ||

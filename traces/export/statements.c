@@ -107,7 +107,19 @@ static void add_unnamed_outage(builder *b, const trace_outage *o)
     b->outage = o;
 }
 
-/* ---- loops ---- */
+/* ---- silences and loops ---- */
+
+/* A message stands where it arrives, so a moment that only sends has no statement.  The
+ * silences before and after it are one. */
+static void add_silence(builder *b, uint64_t us)
+{
+    const bool goes_on = b->out->at[b->out->n - 1].kind == STATEMENT_SILENCE;
+    statement x = goes_on ? b->out->at[--b->out->n] : (statement){.kind = STATEMENT_SILENCE};
+    x.us += us;
+    x.wide = b->unserved != 0;
+    sim_text_put(&b->text, diagram_silence(b->s, x.us));
+    builder_add(b, x, NOTE_COLUMNS);
+}
 
 static bool is_same(const statement *a, const statement *b)
 {
@@ -134,16 +146,31 @@ static bool find_example(const statements *all, size_t round, size_t *first, siz
     return true;
 }
 
+/* Stops when it has too many statements.  Only a long silence is worth a row in a loop. */
+static void add_round(builder *b, moment *fold)
+{
+    statements *out = b->out;
+    const size_t first = out->n;
+    moment_list round = diagram_round(b->s, fold);
+    for (size_t i = 0; i < round.n && out->n - first <= ROUND_MAX;) {
+        const uint64_t at_us = round.at[i]->at_us;
+        if (out->n > first && !b->s->hides_time &&
+            at_us >= round.at[i - 1]->at_us + LONG_GAP_US)
+            add_silence(b, at_us - round.at[i - 1]->at_us);
+        i = builder_add_row(b, &round, i);
+    }
+    out->n -= out->n > first && out->at[out->n - 1].kind == STATEMENT_SILENCE;
+    free(round.at);
+}
+
 /* A loop holds the first of the rounds that it counts. If the round before says the same, the
  * loop goes around that one, so that it is drawn once; only then the result is false. */
 static bool add_fold(builder *b, moment *fold)
 {
     statements *out = b->out;
     size_t first = out->n, example, example_end;
-    moment_list round = fold->fold.rounds > 1 ? diagram_round(b->s, fold) : (moment_list){0};
-    for (size_t i = 0; i < round.n && out->n - first <= ROUND_MAX;)
-        i = builder_add_row(b, &round, i);
-    free(round.at);
+    if (fold->fold.rounds > 1)
+        add_round(b, fold);
     if (out->n == first || out->n - first > ROUND_MAX) {
         out->n = first;
         builder_add_band(b, fold);
@@ -180,18 +207,6 @@ static bool add_fold(builder *b, moment *fold)
 }
 
 /* ---- a section ---- */
-
-/* A message stands where it arrives, so a moment that only sends has no statement.  The
- * silences before and after it are one. */
-static void add_silence(builder *b, uint64_t us)
-{
-    const bool goes_on = b->out->at[b->out->n - 1].kind == STATEMENT_SILENCE;
-    statement x = goes_on ? b->out->at[--b->out->n] : (statement){.kind = STATEMENT_SILENCE};
-    x.us += us;
-    x.wide = b->unserved != 0;
-    sim_text_put(&b->text, diagram_silence(b->s, x.us));
-    builder_add(b, x, NOTE_COLUMNS);
-}
 
 /* Whether links hold or lose messages after this event. */
 static bool is_disturbed(const excerpt *s, uint64_t seq)

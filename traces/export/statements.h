@@ -52,11 +52,13 @@ typedef struct statement {
 } statement;
 
 enum {
-    STATEMENT_UNWRAPPED = 1 << 20
-}; /* as a number of columns: the writer breaks the lines */
+    STATEMENT_UNWRAPPED = 1 << 20, /* as a number of columns: the writer breaks the lines */
+    LONG_GAP_US = 100000, /* a shorter one is left out in a loop, and at the top in Mermaid */
+};
 
 typedef struct statement_limits {
     size_t band_columns; /* characters in a line of a band */
+    size_t deed_columns; /* the same for what a node does; 0: the usual */
     int32_t page_px;     /* the height of a page, as PlantUML draws it; 0: there are no pages */
 } statement_limits;
 

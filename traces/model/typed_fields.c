@@ -378,28 +378,44 @@ sim_set trace_condition_nodes(const trace *t, const trace_event *e, sim_id leade
     return named;
 }
 
+/* The nodes that selectors such as `leader` or `old` stand for.  A part names only the first of
+ * them, but each clause of the actual value begins with them all. */
+static sim_set selected_nodes(const trace *t, const trace_event *e, sim_arena *arena)
+{
+    trace_parts parts;
+    trace_parts_of(t, e, arena, &parts);
+    sim_set nodes = 0;
+    for (uint32_t i = 0; i < parts.n; i++)
+        if (parts.at[i].wish != TRACE_WANTS_EQUAL)
+            nodes |= sim_one((sim_id)(trace_node_of(t, parts.at[i].about) + 1));
+    bool is_leading = true;
+    for (words word = split(arena, e->as->expect.actual); nodes && **word; word++) {
+        const sim_set node = sim_one((sim_id)(trace_node_of(t, *word) + 1));
+        nodes |= is_leading ? node : 0;
+        is_leading = (is_leading && node) || is(*word, "and or");
+    }
+    return nodes;
+}
+
 sim_set trace_expectation_nodes(const trace *t, const trace_event *e)
 {
     sim_arena arena = {0};
     sim_set named = 0;
     bool has_selector = false;
+    bool is_about_all = false;
     bool is_leading = true;
+    bool is_excluded = false; /* after `other than` */
     for (words word = split(&arena, e->as->expect.condition); **word; word++) {
-        named |= sim_one((sim_id)(trace_node_of(t, *word) + 1));
-        if (is_leading && is(*word, "all followers no")) {
-            sim_arena_free(&arena);
-            return 0;
-        }
-        has_selector |= is_leading && trace_node_of(t, *word) < 0;
+        const sim_set node = sim_one((sim_id)(trace_node_of(t, *word) + 1));
+        named |= is_excluded ? 0 : node;
+        is_about_all |= is_leading && is(*word, "all no");
+        has_selector |= is_leading && !node;
+        is_excluded = is(*word, "than") || (is_excluded && node);
         is_leading = is(*word, "and or") || (is_leading && is(*word, "not"));
     }
-    trace_parts parts = {.n = 0};
-    if (has_selector)
-        trace_parts_of(t, e, &arena, &parts);
-    for (uint32_t i = 0; i < parts.n; i++)
-        named |= sim_one((sim_id)(trace_node_of(t, parts.at[i].about) + 1));
+    named |= has_selector ? selected_nodes(t, e, &arena) : 0;
     sim_arena_free(&arena);
-    return named;
+    return is_about_all ? 0 : named;
 }
 
 sim_set trace_request_targets(const trace *t, const trace_event *request, sim_set voters)

@@ -1,12 +1,14 @@
 /* routine_words.c - counts what a band of routine stands for; see routine.h.
  *
  * A request counts for the band in which it begins, with the outcome that it has in the end.
- * A success is plain "ok" only if it comes within the band's period, or promptly after it. */
+ * A success is plain "ok" only if it comes within the band's period, or promptly after it and
+ * before the next repair. */
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 
 #include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
+#include "traces/model/fault_events.h"
 #include "traces/model/service.h"
 #include "traces/picture/band_counts.h"
 
@@ -85,6 +87,18 @@ typedef struct tally {
     uint64_t counts[OUTCOMES_NAMED + 1];
 } tally;
 
+/* A write that a paused leader gets just before it goes on is quick, but not "ok" in the pause.
+ */
+static bool has_waited(const excerpt *s, const sim_turn *turn)
+{
+    if (turn->ended - turn->due >= LATE_US)
+        return true;
+    for (uint64_t seq = turn->request; seq && seq < turn->answer; seq++)
+        if (trace_fault_role_of(&s->t->events[seq - 1]) == TRACE_ENDS_FAULT)
+            return true;
+    return false;
+}
+
 static void count_turn(excerpt *s, tally *to, const load_turn *x, uint64_t end_us)
 {
     const sim_turn *turn = x->turn;
@@ -93,7 +107,7 @@ static void count_turn(excerpt *s, tally *to, const load_turn *x, uint64_t end_u
     to->first = to->n++ ? to->first : turn;
     to->last = turn;
     if (turn->fate == SIM_TURN_SERVED && turn->answer && turn->ended > to->last_due_us &&
-        turn->ended - turn->due >= LATE_US) {
+        has_waited(s, turn)) {
         to->waited++;
         to->waited_until_us =
             turn->ended > to->waited_until_us ? turn->ended : to->waited_until_us;

@@ -1,7 +1,7 @@
 /* cell_widths.c - the cells that a terminal gives to each character; see cells.h.
  *
  * The tables follow Unicode 14, as glibc's wcwidth() does.  A range may include code points
- * that have no character.  tests/pictures/test_cell_widths.py compares them with Python's data.
+ * that have no character.
  */
 #include "traces/text/cells.h"
 

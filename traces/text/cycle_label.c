@@ -236,5 +236,5 @@ void trace_cycle_label(const trace *t, const trace_cycles *all, const trace_cycl
         put_period(&cycle->rounds, notation, out);
     put_included(cycle, out);
     if (cycle->kind != TRACE_CYCLE_ENDS)
-        put_earlier(t, cycle, "; also ", out);
+        put_earlier(t, cycle, ", plus ", out);
 }

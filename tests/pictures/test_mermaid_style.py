@@ -1,0 +1,70 @@
+"""How a Mermaid diagram shows titles, leaders, logs, time and faults."""
+
+import re
+
+import pytest
+from real_parsers import missing_mermaid, read_by_mermaid
+
+FILE = "out/mermaid/a_1.mmd"
+
+
+def statements(t, script, title="A story"):
+    """The lines after the participants and the style."""
+    text = f'cluster 3\npreset elected n1\nfigure "{title}"\n' + script.replace("; ", "\n") + "\n"
+    t.wavetank("run", "-q", "--mermaid", t.write("a.scenario", text)).expect(0)
+    return t.read(FILE).partition("autonumber\n")[2].splitlines()
+
+
+def test_a_write_has_a_title_a_bar_labelled_logs_and_no_legend(t):
+    lines = statements(t, 'propose n1 "add 5"; settle; heartbeat n1; settle')
+    assert lines[:3] == [
+        "title A story",
+        "activate n1",
+        "note over n1, n3 : n1 leads T1 (green bar)<br/>all logs: 1@1 (index@term)",
+    ]
+    assert "note over n1 : commits 2<br/>quorum n1 n2" in lines
+    assert re.findall(r".*ms later.*", "\n".join(lines)) == [
+        "n1 ->> n2 : 50 ms later:<br/>heartbeat T1"
+    ]
+    assert lines[-2:] == ["note over n1, n3 : all logs: 1@1 2@1", "deactivate n1"]
+    assert "participant n1 as n1\n" in t.read(FILE) and "rect" not in t.read(FILE)
+
+
+def test_two_leaders_have_two_bars(t):
+    lines = statements(t, "isolate n1; elect n2; heal; heartbeat n2; settle")
+    bars = [x.strip() for x in lines if "activate" in x]
+    assert bars == ["activate n1", "activate n2", "deactivate n1", "deactivate n2"]
+
+
+@pytest.mark.parametrize(
+    ("begin", "end", "first", "last"),
+    [
+        ("isolate n3", "heal", "cut", "healed"),
+        ("crash n3", "restart n3", "crash", "restart"),
+        ("pause n3", "resume n3", "paused", "goes on"),
+        ("hold n1 -> n3", "release n1 -> n3", "hold", "release"),
+        ("crash n3; isolate n2; restart n3", "heal", "crash", "healed"),
+    ],
+)
+def test_a_fault_has_one_frame_from_its_note_to_that_of_its_end(t, begin, end, first, last):
+    lines = statements(t, f"{begin}; heartbeat n1; settle; {end}; heartbeat n1; settle")
+    (top,) = (i for i, x in enumerate(lines) if "rect" in x)
+    assert f" : {first}" in lines[top + 1] and f" : {last}" in lines[lines.index("end") - 1]
+    assert not any(": cut" in x for x in lines if " -x " in x)
+
+
+def test_a_long_title_is_a_note(t):
+    lines = statements(t, "heartbeat n1", "word " * 20 + "END")
+    assert lines[0].startswith("note over n1, n3 : word") and lines[0].endswith("END")
+
+
+@pytest.mark.slow
+def test_a_title_is_plain_text(t):
+    if missing_mermaid():
+        pytest.skip(missing_mermaid())
+    titles = ["<b>x</b> &amp; #65; a;b", "$$x^2$$ %%{init: {}}%%", "wrap: a %% c", ": x", "end"]
+    paths = []
+    for i, title in enumerate(titles):
+        statements(t, "heartbeat n1", title)
+        paths.append(t.path(t.write(f"{i}.mmd", t.read(FILE))))
+    assert [x["texts"][0] for x in read_by_mermaid(paths).values()] == titles
