@@ -45,13 +45,20 @@ def in_period(c, kind, node, peer, lines):
     ]
 
 
+def is_deposed(c, seq):
+    """Whether a higher term than the leader's has had a leader."""
+    leader = c.run.leader(seq)
+    won = [c.run.state(e["node"], e["seq"]).term for e in c.run.find("role", until=seq, to="leader")]
+    return bool(leader) and max(won) > c.run.state(leader, seq).term
+
+
 def is_needed(c, f):
     """Whether the wait can depend on this fault.  A slow disk matters only for a write, and
     a node that does not vote only if the condition, a request or a load is about it."""
     if f.kind == "disk slow" and not writes_meet(c, f):
         return False
     if c.refusers and f.peer:  # a node that knows no leader needs only the leader's calls
-        leaders = {c.run.leader(x) for x in c.moments()}
+        leaders = {c.run.leader(x) for x in c.moments() if not is_deposed(c, x)}
         ends, leads = {f.node, f.peer}, any(c.refusers & {*c.run.leaders(x)} for x in c.moments())
         if not leads and not (ends & leaders and ends & c.refusers):
             return False

@@ -3,7 +3,7 @@
 import re
 
 from election_claims import series_of
-from fault_claims import in_period
+from fault_claims import WHEN, in_period, is_true_of_row
 from grammar import reason
 from periods import present_verbs
 from run_record import LOG_REQUESTS, NEVER, VOTE_REQUESTS, is_ahead, point, seq_of
@@ -315,7 +315,8 @@ def messages_held(c, senders, receivers, node, peers, at):
             )
         )
 
-    return each_has(c, holds)
+    faults = c.run.faults_of_line(at.line, c.now)
+    return (not WHEN.match(c.rest) or is_true_of_row(c, faults)) and each_has(c, holds)
 
 
 # ---- refusals ----

@@ -3,6 +3,7 @@
 import re
 from pathlib import Path
 
+from test_deciding_facts import REASONS as DECIDED
 from test_differences import ORIGINS
 from test_election_reasons import REASONS
 from test_scripted_lines import ON_THE_CORE
@@ -20,7 +21,7 @@ def stored_stories():
     )
     scripts += (TESTS / "claims/stories.txt").read_text("utf-8").splitlines()
     scripts += [HELD_THEN_CUT, *(script for script, _, _ in STORIES.values())]
-    scripts += [script for script, *_ in (*REASONS.values(), *ON_THE_CORE.values())]
+    scripts += [script for script, *_ in (*REASONS.values(), *DECIDED.values(), *ON_THE_CORE.values())]
     scripts += [f"cluster 3; {script}" for script in ORIGINS]
     return named(scripts + cases_on("native"))
 

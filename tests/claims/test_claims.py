@@ -98,7 +98,8 @@ def test_the_claims_hold_in_the_runs_of_other_generators(name, count, kind):
 @pytest.mark.slow
 def test_the_claims_of_rare_runs_hold(t):
     """For example, in the first a rival ends a campaign after 9ms, which is no election timeout."""
-    seeds = 108161, 108257, 109163, 112384, 121374
+    seeds = 101002, 102080, 103407, 105253, 107840, 108243, 111328
+    seeds += 108161, 108257, 109163, 112384, 121374
     texts = {seed: random_failures.scenario(seed, "native").text() for seed in seeds}
     texts |= {x: other_runs.GENERATORS["recoveries"](x, "native") for x in (101760, 102225)}
     traces = random_failures.failures_of(PROGRAM, texts, "native", t.folder)

@@ -71,6 +71,16 @@ REASONS = {
         ["n4 was the leader", "n4 has a slow link with n5 (line 15)"],
         ["cut"],
     ),
+    "only a deposed leader is left": (
+        LATE_VOTES.replace("link n4 -> n5 latency 100ms", "crash n4"),
+        ["n4 crashed (line 15)"],
+        ["n1 cannot reach"],
+    ),
+    "no fault matters to a change that changes nothing": (
+        "cluster 3; elect n1; link n1 -> n2 loss 30%; advance 400ms; add n2 as a; expect a ok",
+        ["returned 'already_member'"],
+        ["line 3"],
+    ),
     **{
         f"a refused vote, and then `{fault}`": (
             REFUSED_VOTE.format(fault),

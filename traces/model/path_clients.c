@@ -33,9 +33,13 @@ static void set_last_outcome(const path_walk *w, trace_leg_outcome outcome)
 static void blame_silence(const path_walk *w, sim_id leader, trace_path_leg *retry)
 {
     const trace_path_leg call = walk_leg_towards(w, leader, retry->node, w->at);
-    if (call.node != leader || !call.fault.set)
+    if (call.node != leader || !call.fault.set ||
+        trace_victory_before(w->m, w->at)->node_id != leader) /* it is deposed, unawares */
         return;
     retry->peer = leader;
+    retry->fault = walk_stop_of(w, leader, w->at);
+    if (retry->fault.set) /* it sends nothing that a link could lose */
+        return;
     retry->fault = call.fault;
     retry->transit = call.transit;
     retry->until_us = call.until_us;

@@ -83,9 +83,20 @@ static inquiry *inquiry_amid(const teller *s, sim_us from_us, sim_us to_us)
     return then;
 }
 
+/* Whether the sentence, which is about the start of the row, names a fault that ends in it. */
+static bool ends_within(const inquiry *then, const trace_waiting_line *x, const wait_row *row)
+{
+    const sim_us end_us = row->to_us - ((row->to_us - row->from_us) / WAIT_SMALL_SHARE);
+    for (const trace_fault_span *f = NULL;
+         (f = trace_model_fault_during(then->model, then->seq, then->seq, f));)
+        if (f->ended && f->ended->at_us < end_us && wait_shows_line(x, 1, f->command->line))
+            return true;
+    return false;
+}
+
 /* The sentences of another inquiry that show a new line, or a further node with the fault of an
- * old one, as clauses.  Closes that inquiry. */
-static const char *news_of(const teller *s, inquiry *then)
+ * old one, as clauses.  Closes that inquiry.  row: the one under which they stand, or NULL. */
+static const char *news_of(const teller *s, inquiry *then, const wait_row *row)
 {
     inquiry *q = s->q;
     wait_say_non_voters(then);
@@ -105,7 +116,8 @@ static const char *news_of(const teller *s, inquiry *then)
         if (!is_news)
             continue;
         wait_cite_sentence(q, x);
-        text = wait_join(q, text, WAIT_AND, wait_as_clause(q, x));
+        const char *when = row && ends_within(then, x, row) ? "for a while" : "";
+        text = wait_join(q, text, WAIT_AND, wait_join(q, when, ", ", wait_as_clause(q, x)));
     }
     wait_close(then);
     return text;
@@ -166,7 +178,7 @@ static const char *electorate_words(const teller *s)
     wait_say_member_views(then);
     if (then->leader && !sum->failed)
         wait_say_quiet_timers(then, then->running & ~sim_one(then->leader), then->changed);
-    return news_of(s, then);
+    return news_of(s, then, NULL);
 }
 
 static bool is_delay_told(const teller *s, const trace_delay *d)
@@ -368,7 +380,7 @@ static const char *members_words(const teller *s, const wait_row *row, sim_set l
     inquiry *then = inquiry_amid(s, row->longest_from_us, row->longest_to_us);
     then->short_of_voters = row->node;
     then->lacking = lacking;
-    return news_of(s, then);
+    return news_of(s, then, NULL);
 }
 
 /* ---- requests at a node ---- */
@@ -636,6 +648,9 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
         return office_end_words(s, own);
     if (!leader || leader == id || c->leg->evidence->as->request.leader)
         return "";
+    const trace_office *latest = wait_latest_office(then);
+    if (latest->leader != leader) /* only a deposed leader is left */
+        return office_end_words(s, latest);
     const trace_elector *elector = trace_elector_of(then->account, id);
     if (elector->campaign && !elector->campaign->ended)
         return wait_format(q, "%s campaigns, although %s still leads", wait_name(q, id),
@@ -670,7 +685,7 @@ static const char *refusal_words(teller *s, const wait_row *row)
     else if (then->servers[id].transfer ||
              (!wait_say_failed_write(then, response) && !wait_reaches_quorum(then, id)))
         wait_for_step_down(then, id);
-    return wait_join(q, text, ": ", news_of(s, then));
+    return wait_join(q, text, ": ", news_of(s, then, row));
 }
 
 static const char *retry_words(teller *s, const wait_row *row)

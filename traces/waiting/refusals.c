@@ -248,6 +248,7 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
     const uint64_t before = r.response->seq - 1;
     if (given->state) {
         wait_say(q, WAIT_SUBJECT, "when it answered, %s", ask_at(q, r, before, given->state));
+        q->is_complete = given->is_final;
         return given->is_final;
     }
     if ((given->doubt == doubt_no_leader || given->doubt == doubt_not_leader) &&

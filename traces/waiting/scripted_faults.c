@@ -108,14 +108,25 @@ static const char *clock_words(inquiry *q, const trace_fault_span *f)
  */
 static const char *delay_words(inquiry *q, const trace_fault_span *f)
 {
+    sim_set reached[SIM_NODES_MAX + 1] = {0}; /* by each sender, later but before the wait */
     for (const trace_event *e = q->now - 1; e > f->command; e--) {
         trace_path_leg leg = {0};
         const trace_event *end = NULL;
-        if (e->kind == SIM_EVENT_SEND) {
+        if (e->kind == SIM_EVENT_DELIVER && e->seq < wait_seq(q->began)) {
+            reached[trace_envelope_of(e)->head.from] |= sim_one(e->node_id);
+        } else if (e->kind == SIM_EVENT_SEND) {
             const trace_transit why = trace_model_transit(q->model, e, e->seq + 1);
             leg = (trace_path_leg){.send = e, .fault = why.fault, .transit = why.state};
             end = trace_model_transit(q->model, e, q->seq).because;
-            end = end && end->kind == SIM_EVENT_DELIVER ? end : NULL;
+            end = end && (end->kind == SIM_EVENT_DELIVER || end->kind == SIM_EVENT_DROP) ? end
+                                                                                         : NULL;
+            if (why.state == TRACE_TRANSIT_STALLED && why.because < f->command)
+                continue; /* an earlier fault has done that */
+            /* A lost message is missed until another one arrives. */
+            if (why.state == TRACE_TRANSIT_LOST &&
+                sim_has(reached[e->node_id], trace_envelope_of(e)->head.to))
+                continue;
+            end = why.state == TRACE_TRANSIT_LOST ? NULL : end;
         } else if (trace_disk_op(e) == SIM_DISK_OP_SUBMITTED &&
                    (trace_fault_slows_writes(f->kind) || f->kind == TRACE_FAULT_DISK_HELD)) {
             leg.fault = trace_model_fault_at(q->model, f->kind, e->node_id, 0, e);
@@ -130,16 +141,18 @@ static const char *delay_words(inquiry *q, const trace_fault_span *f)
     return NULL;
 }
 
-/* NULL: the fault is over, and the trace shows nothing to say about it. */
+/* NULL: the trace shows nothing to say about it. */
 static const char *effect_words(inquiry *q, const trace_fault_span *f)
 {
     assert(f->nodes);
     if (f->kind == TRACE_FAULT_CLOCK_SKEWED || f->kind == TRACE_FAULT_CLOCK_DRIFTS)
         return clock_words(q, f);
+    /* That a fault is in force is news only next to a count about its nodes. */
+    const bool is_counted = f->nodes & q->counted;
     const bool loses = f->kind == TRACE_FAULT_CUT || f->kind == TRACE_FAULT_LOSSY;
     if (!f->ended && (q->later_seq || q->now->kind == SIM_EVENT_RESPONSE)) {
         const char *delay = delay_words(q, f);
-        return delay ? delay : "was in force at the time of the answer";
+        return delay || !is_counted ? delay : "was in force at the time of the answer";
     }
     const effects seen = effects_of(q, f);
     const char *dormant = dormant_words(q, f, seen);
@@ -158,7 +171,7 @@ static const char *effect_words(inquiry *q, const trace_fault_span *f)
     if (!seen.lost &&
         (!loses || trace_model_options(q->model, 1)->network == SIM_NETWORK_TCP)) {
         const char *delay = f->ended ? NULL : delay_words(q, f);
-        return delay ? delay : f->ended ? NULL : duration;
+        return delay || f->ended || !is_counted ? delay : duration;
     }
     return wait_format(q, "%s, and %s %s lost to it", duration,
                        seen.lost ? wait_number(q, seen.lost) : "no",
