@@ -112,6 +112,11 @@ def test_the_guard_is_named_first_and_an_edit_passes_on_both(t, name, text, edit
     assert re.search(f"{re.escape(edit)}.*{BOTH}", out), out
 
 
+def test_an_edit_is_found_if_only_the_leader_itself_refuses(t):
+    text = "cluster 2; elect n1; timeout n2; settle; expect n2 leader"
+    run(t, engine("craft"), text).expect(1, out="with `elect n2` in place of line 3: " + BOTH)
+
+
 def test_the_reason_names_the_declaration_also_in_a_stored_trace(t):
     words = "in this engine a node gives no vote while it knows a leader"
     run(t, guarding(), REFUSED).expect(1, out=words)
@@ -149,6 +154,15 @@ def test_a_line_that_names_the_engine_does_not_hide_the_difference(t):
 )
 def test_no_other_failure_is_called_legal(t, variant, text):
     run(t, guarding(variant), text).expect(1, not_out=[LEGAL, BOTH])
+
+
+@pytest.mark.parametrize("variant", ["plain", "never_votes_again"])
+def test_a_report_costs_at_most_five_more_runs_of_the_library(t, variant):
+    text = REFUSED.replace("elect n1", "elect n1; await n1 leader within 1s")
+    documented = "name=hashicorp", "version=1.7.3"
+    run(t, guarding(variant, *documented, f"count={t.path('with')}"), text).expect(1, out=LEGAL)
+    run(t, guarding(variant, "undeclared", f"count={t.path('without')}"), text).expect(1)
+    assert 0 < len(t.read("with")) - len(t.read("without")) <= 5
 
 
 def test_an_edit_that_only_the_library_fails_is_not_offered(t):

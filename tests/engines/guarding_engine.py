@@ -1,6 +1,7 @@
 """The Python example, whose nodes refuse every vote while they know a leader.
 
-Each argument is `name=…`, `version=…`, `modes=A,B` or one of these:
+Each argument is `name=…`, `version=…`, `modes=A,B`, `count=FILE` or one of these.  That file
+gets a byte for each run.
 
 undeclared         it does not declare `always_guards_leader`
 never_votes_again  it refuses every vote after term 1
@@ -24,6 +25,12 @@ VALUES = dict(word.split("=") for word in VARIANTS if "=" in word)
 
 
 class Library(raft.Raft):
+    def __init__(self, name, *state):
+        super().__init__(name, *state)
+        if name == "n1" and not self.term and "count" in VALUES:
+            with open(VALUES["count"], "a", encoding="utf-8") as file:
+                file.write(".")
+
     def receive(self, m):
         is_over = "never_votes_again" in VARIANTS and m.term > 1
         if m.type == "RequestVote" and (is_over or self.leader not in ("", m.sender)):

@@ -18,10 +18,10 @@ enum {
 
 /* ---- one whole run ----------------------------------------------------------------------- */
 
-/* A line that makes a node stand for election while others follow another leader. */
+/* A line that makes a node stand for election while others know another leader. */
 typedef struct election {
     scenario_place line;
-    sim_set loyal;
+    sim_set loyal; /* those of them that are followers */
 } election;
 
 typedef struct trial {
@@ -64,14 +64,17 @@ static void count_event(void *self, const sim_event *e)
 static void note_election(const scenario *s, size_t step, const sim *t, trial *r)
 {
     const sim_id node = scenario_step_node(s, step, 1);
+    sim_set guards = 0;
     sim_set loyal = 0;
     for (sim_id id = 0; node && (id = sim_next(sim_first_nodes(sim_nodes(t)), id));) {
         const sim_view *v = sim_view_of(t, id);
-        if (id != node && sim_lifecycle_of(t, id) == SIM_UP && v->role == SIM_FOLLOWER &&
-            v->leader && v->leader != node && sim_reachable(t, node, id))
-            loyal |= sim_one(id);
+        if (id != node && sim_lifecycle_of(t, id) == SIM_UP && v->leader && v->leader != node &&
+            sim_reachable(t, node, id)) {
+            guards |= sim_one(id);
+            loyal |= v->role == SIM_FOLLOWER ? sim_one(id) : 0;
+        }
     }
-    if (!loyal)
+    if (!guards)
         return;
     if (r->elections_n == ELECTIONS_MAX)
         memmove(r->elections, r->elections + 1, --r->elections_n * sizeof *r->elections);
@@ -314,13 +317,16 @@ static bool restart_voters(rerun_subject *x, rerun_change *change)
 {
     for (;;) {
         const trial r = try_on_twin(x, change);
-        const scenario_parsed_line *line = r.has_failed_line && r.elections_n
-                                               ? original_line(x, r.elections->line, change)
-                                               : NULL;
+        const election *first = r.elections;
+        const election *end = r.elections + r.elections_n;
+        while (first < end && !first->loyal)
+            first++;
+        const scenario_parsed_line *line =
+            r.has_failed_line && first < end ? original_line(x, first->line, change) : NULL;
         if (!line || is_edited(change, line->place))
             return r.has_passed;
-        if (!insert_for(x, "crash", r.elections->loyal, line->place, change) ||
-            !insert_for(x, "restart", r.elections->loyal, line->place, change))
+        if (!insert_for(x, "crash", first->loyal, line->place, change) ||
+            !insert_for(x, "restart", first->loyal, line->place, change))
             return false;
     }
 }
