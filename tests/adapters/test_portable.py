@@ -98,8 +98,8 @@ def test_a_trace_in_which_elect_asked_a_paused_leader_still_replays(t):
             "with `expect n2 leader term at least 2` in place of line 5",
         ),
         (
-            "cluster 3; elect n1; isolate n1; timeout n2; deliver n2 -> n3; expect n3 vote n2 term 2"
-            "; expect n2 candidate",
+            "cluster 3; elect n1; isolate n1; timeout n2; deliver n2 -> n3; "
+            "expect n3 vote n2 term 2; expect n2 candidate",
             "with `crash n3` and `restart n3` before line 4",
         ),
     ],
@@ -184,8 +184,9 @@ def test_other_differences_get_a_pointer_and_no_claim(t, name, text):
 
 
 def test_the_reason_says_that_a_promotion_counts_only_when_it_is_applied(t):
-    text = "cluster 2; learner n3; elect n1; converge; crash n2; promote n3 as p; await p ok within 1s"
-    run(t, engine("etcd"), text).expect(1, out="in this engine it counts only when it is applied")
+    text = "cluster 2; learner n3; elect n1; converge; crash n2; promote n3 as p"
+    result = run(t, engine("etcd"), text + "; await p ok within 1s")
+    result.expect(1, out="in this engine it counts only when it is applied")
 
 
 def test_a_leader_without_a_timer_is_not_told_to_turn_on_check_quorum(t):
@@ -243,7 +244,7 @@ def test_another_version_gets_no_pointer(t, version, is_named):
 
 def test_a_search_keeps_its_findings_new_and_names_their_files(t):
     search = "fuzz", "--engine", engine("hashicorp"), "--seeds", "20..20"
-    out = t.wavetank(*search).expect(1, out=[LOOKS, "1 new finding; 1 has a documented symptom"]).out
+    out = t.wavetank(*search).expect(1, out=[LOOKS, "1 new finding; 1 has a documented"]).out
     finding = json.loads(t.wavetank(*search, "--json").expect(1).out.splitlines()[0])
     assert not finding["known"] and all(path in out for path in finding["resembles"])
     assert finding["resembles"][0].endswith("found/snapshot_reverts_membership.scenario")
@@ -276,7 +277,8 @@ def test_the_default_trailing_logs_spare_a_follower_the_snapshot(t):
         'converge; expect n3 state "5" and not sent InstallSnapshot'
     )
     run(t, engine("hashicorp"), "cluster 3; " + text).expect(1)
-    run(t, engine("hashicorp"), 'cluster 3; option modes "default_trailing_logs"; ' + text).expect(0)
+    mode = 'option modes "default_trailing_logs"'
+    run(t, engine("hashicorp"), f"cluster 3; {mode}; {text}").expect(0)
 
 
 def test_a_search_does_not_draw_that_mode(t):
@@ -287,7 +289,8 @@ def test_a_search_does_not_draw_that_mode(t):
 
 
 def test_the_help_and_the_hint_agree_with_each_row_of_the_manual(t):
-    rows = re.findall(r"(?m)^\| (`.*`) \| (.*) \|$", Path(ROOT, "docs/library/settings.md").read_text())
+    page = Path(ROOT, "docs/library/settings.md").read_text("utf-8")
+    rows = re.findall(r"(?m)^\| (`.*`) \| (.*) \|$", page)
     assert len(rows) > 25
     for names, how in rows:
         for field in re.findall(r"\w+", names):

@@ -36,7 +36,8 @@ class Library(raft.Raft):
         if m.type == "RequestVote" and (is_over or self.leader not in ("", m.sender)):
             assert "stops" not in VARIANTS
             return self._send(m.sender, "RequestVoteReply", yes=False)
-        if "any_previous_term" in VARIANTS and m.type == "AppendEntries" and m.index <= self._last():
+        has_previous = m.type == "AppendEntries" and m.index <= self._last()
+        if "any_previous_term" in VARIANTS and has_previous:
             m = dataclasses.replace(m, index_term=self.log[m.index].term)
         return super().receive(m)
 
