@@ -178,6 +178,22 @@ def test_a_run_that_expects_its_violation_is_not_simply_passed(t):
     check(shown == ["violation reproduced", "warn"], shown)
 
 
+@pytest.mark.slow
+def test_the_playground_goes_on_after_a_violation_or_says_that_it_cannot(t):
+    needs_bugs(t)
+    story = "cluster 3\nbug vote_twice\ncut n1 <-> n2\ntimeout n1\ntimeout n2\nsettle\n"
+    story += 'expect violation "Election Safety"\n'
+    why = "$('why').textContent"
+    assert "not checked" not in playground(t, story).value(why)
+    b = playground(t, story + 'propose n2 "add 1"\nexpect n1 n2 leader\n')
+    assert b.value(RESULT) == "violation reproduced" and not b.problems
+    assert "invariants were not checked after the violation in line 7" in b.value(why)
+    with open(os.path.join(ROOT, "scenarios/bugs/leader_drops.scenario"), encoding="utf-8") as f:
+        broken = re.sub(r"(?m)^ *expect (?!violation).*\n", "", f.read())
+    b = playground(t, broken + "advance 2s\n")
+    assert b.value(RESULT) == "failed" and "cannot go on after the violation" in b.value(why)
+
+
 def test_mistakes_are_told_and_no_page_is_written(t):
     t.scenario("bad.scenario", "cluster 3\ntimeout n7\n")
     t.write("bad.trace.jsonl", "{}\n")
