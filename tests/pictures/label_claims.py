@@ -98,7 +98,7 @@ def refusal_claims(run, words, sends):
 
 def field_claims(words, sends):
     if found := words.take(rf"match ({RANGES})"):
-        yield "match", numbers(found[1]), {e["match"] for e in sends}
+        yield "match", numbers(found[1]), {e["match"] for e in sends} - {0}
     elif message_name(sends[0]) == "read index" and (found := words.take(RANGES)):
         yield "read index", numbers(found[0]), {e["index"] for e in sends}
     elif "Snapshot" in sends[0]["type"]:

@@ -75,6 +75,10 @@ class Facts:
             term[e["node"]] = e.get("state", {}).get("term", term[e["node"]])
             self.marks[self.key_of(e, term[e["node"]])].append(e)
         self.rounds = self.find_rounds()
+        self.repeats_appends = any(  # as etcd raft does when a heartbeat is answered
+            e.get("type") == "AppendEntriesReply" and e.get("ok") == "yes" and not e["match"]
+            for e in self.sends.values()
+        )
         self.flows = any(e.get("verb") in ("advance", "await", "never") for e in events)
         self.has_hidden_requests = any(e.get("verb") == "load" or "hidden" in e for e in events)
         reached = [{timer["node"], *answers} for timer, answers in self.rounds]
@@ -291,6 +295,8 @@ class Reader:
         )
         if rounds := ROUNDS.search(words):
             self.may_owe |= set(re.findall(r"n\d", words[rounds.end() :]))
+            if self.facts.repeats_appends and "all acknowledged" not in words:
+                self.may_owe = set(nodes)
         elif BAND.search(words):
             self.may_owe = set(nodes)
         for term in re.findall(r"up to T(\d+)", words):  # the band admits to hiding terms

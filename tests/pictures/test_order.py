@@ -147,6 +147,19 @@ def test_labels_name_the_node_that_they_mean(t):
     assert "its log is more up to date" in t.read("out/json/a.trace.jsonl")
 
 
+def test_an_answer_keeps_its_index_beside_one_that_has_none(t):
+    """etcd raft answers a heartbeat without an index."""
+    script = 'cluster 4\nseed 1343\nelect n1\nadvance 50ms\npropose n1 "add 1"\nadvance 100ms\n'
+    text = draw(t, script, "out", "--engine", built_engine("etcd", "etcd.so"))[1]
+    assert "ok ×2 match 2" in text.partition("n1: commits 2")[0], text
+
+
+def test_the_late_messages_of_failed_campaigns_are_counted_where_they_arrive(t):
+    start = "cluster 4; seed 726; elect n1; advance 3ms; pause n1 n3; advance 700ms; isolate n1; "
+    for words in as_text(t, start + "advance 400ms; resume n1 n3; advance 203ms"):
+        assert re.search(r"cut n1.*5 more messages.*goes on", words), words
+
+
 def test_a_summary_does_not_take_kept_entries_for_a_repair(t):
     script = LED + 'isolate n1; repeat 6; propose n1 "add 100"; end; '
     script += 'await leader other than n1 within 3s; propose leader "add 1"; advance 200ms; '

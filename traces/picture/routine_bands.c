@@ -102,8 +102,8 @@ static bool deserves_band(const stretch *x)
 }
 
 /* What follows the last band of a stage gets another one if it has requests, unless they are
- * too few to part an arrow for.  A stage with a few messages and no request gets none at all if
- * another follows, unless each message has to be counted. */
+ * too few to part an arrow for.  Under load, a stage with a few messages and no request gets
+ * none at all if another follows, unless each message has to be counted. */
 static void add_bands_of_stage(excerpt *s, stretch *first, const stretch *end, bool is_last)
 {
     stretch *best = NULL; /* of those after the last band */
@@ -125,7 +125,7 @@ static void add_bands_of_stage(excerpt *s, stretch *first, const stretch *end, b
         }
     }
     const bool is_worth_it = turns >= MANY_TURNS || (turns && !best->is_crossed);
-    const size_t least = excerpt_counts_messages(s) ? 1 : LONG_STRETCH;
+    const size_t least = excerpt_is_loaded(s) && !excerpt_counts_messages(s) ? LONG_STRETCH : 1;
     if (best && (is_worth_it || (!has_band && (is_last || turns || weight >= least))))
         add_band(s, best);
     for (ptrdiff_t i = end - first - 1; i > 0; i--)
