@@ -50,3 +50,9 @@ def test_a_leader_that_has_miscounted_is_not_elected_by_itself_alone(t, bug, wor
     for options in [], ["--summary"]:
         out = " ".join(drawn(t, text + "advance 1ms\n", *options).split())
         assert re.search(rf"elected by n\d n\d[^:]*, counting {words} of n\d", out), out
+
+
+def test_a_leader_whose_term_is_not_saved_is_not_said_to_commit_alone(t):
+    text = "cluster 3\nbug term_not_durable\ntimeout n1\nsettle\ncrash n3\nrestart n3\n"
+    out = drawn(t, text + 'expect violation "monotonic term"\npropose n1 "add 1"\nsettle\n')
+    assert "commits 2" in out and "supported by" not in out
