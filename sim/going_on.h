@@ -9,6 +9,8 @@
  * rule is left out from then on.  The checker no longer knows what is committed, so an outcome
  * that only it could prove is unknown.
  *
+ * The option `waive` leaves single rules out from the start, and all others are still judged.
+ *
  * The simulator and the built-in Raft assert what the invariants guarantee.  Once one of these
  * is broken, a failed assertion is no bug.  It ends the run as a failure of the engine does. */
 #ifndef SIM_GOING_ON_H
@@ -22,8 +24,14 @@ const sim_violation_info *sim_violation_passed(const sim *t);
 /* The line of the script at which that was; 0: none, or before the first. */
 uint32_t sim_violation_passed_line(const sim *t);
 
-/* Calls `move`, which may move the cluster.  False: an assertion has failed after the violation,
- * so `move` has not returned, and the cluster has a sim_failure(). */
+/* Of the option `waive`, the rules that were broken (checker/waivers.h). */
+uint64_t sim_broken_waivers(const sim *t);
+/* Whether its sim_failure() is a failed assertion after such a breach. */
+bool sim_fails_after_waiver(const sim *t);
+#define SIM_CANNOT_GO_ON_AFTER_WAIVER "cannot go on after a waived rule"
+
+/* Calls `move`, which may move the cluster.  False: an assertion has failed after the violation
+ * or a waived breach, so `move` has not returned, and the cluster has a sim_failure(). */
 bool sim_attempt(sim *t, void (*move)(void *self), void *self);
 
 typedef struct sim_assertion { /* its texts are static */
@@ -31,8 +39,8 @@ typedef struct sim_assertion { /* its texts are static */
     unsigned line;
 } sim_assertion;
 /* Only a program can take over assert(), so it may provide this function.  It calls `move`.  If
- * an assertion fails in there while *is_excused, it sets *failed and returns false.  Without such
- * a function, the process aborts. */
+ * an assertion fails in there while *is_excused, it sets *failed and returns false.  Without
+ * such a function, the process aborts. */
 typedef bool sim_assertion_catcher(void (*move)(void *self), void *self, const bool *is_excused,
                                    sim_assertion *failed);
 void sim_catch_assertions_with(sim_assertion_catcher *catcher);

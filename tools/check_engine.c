@@ -369,12 +369,16 @@ static void tell_stopping_points(const sim_engine *e)
     sim_text_free(&text);
 }
 
-static int check_here(const sim_engine *e, const char *command, bool quiet)
+static int check_here(const sim_engine *e, const char *command, bool quiet, uint64_t waived)
 {
-    session s = {.engine = e, .command = command, .quiet = quiet};
+    session s = {.engine = e, .command = command, .quiet = quiet, .waivers.waived = waived};
     const bool is_complete = play_all(&s);
     sim_text omissions = {0};
     not_judged_put(not_judged_of(e), &omissions);
+    const size_t waivers_at = omissions.len + 1;
+    tally_put_waivers(&s.waivers, &omissions);
+    if (quiet && waived)
+        puts(omissions.at + waivers_at);
     if (!quiet)
         tell_stopping_points(e);
     if (!quiet)
@@ -405,14 +409,15 @@ static int await_trials(pid_t child, const volatile bool *is_complete)
 
 /* Only another process can tell a plug-in's _exit(0) from a success.  So a child makes the
  * trials, and both processes return from here. */
-int check_engine(const sim_engine *e, const char *command, bool quiet)
+int check_engine(const sim_engine *e, const char *command, bool quiet, uint64_t waived)
 {
     bool *is_complete = is_plugin(e) && !os_is_debugged() ? os_shared_memory(1) : NULL;
     if (!is_complete)
-        return check_here(e, command, quiet);
+        return check_here(e, command, quiet, waived);
     (void)fflush(NULL);
     const pid_t child = os_fork();
-    const int code = child > 0 ? await_trials(child, is_complete) : check_here(e, command, quiet);
+    const int code = child > 0 ? await_trials(child, is_complete)
+                               : check_here(e, command, quiet, waived);
     *is_complete = true;
     munmap(is_complete, 1);
     return code;

@@ -7,6 +7,7 @@
 #include "tools/load.h"
 #include "traces/judge.h"
 #include "traces/model/server_logs/origin.h"
+#include "traces/model/violations.h"
 #include "traces/text/given_up.h"
 #include "traces/text/harm.h"
 #include "traces/waiting/waiting.h"
@@ -194,7 +195,7 @@ static void put_harm(const char *path, const trace *summary, sim_text *out)
         if (t->events[i].kind != SIM_EVENT_VIOLATION)
             continue;
         sim_text sentences = {0};
-        trace_harm(t, &t->events[i], &sentences);
+        trace_harm_or_risk(t, &t->events[i], false, &sentences);
         sim_text_lines(out, trace_or_empty(sentences.at), "          = ");
         sim_text_free(&sentences);
         break;
@@ -211,6 +212,14 @@ static void print_expected(const char *path, const char *invariant, const pass *
         printf("%s: not judged: all that follows the violation, event %" PRIu64 "\n", path,
                p->violation);
     sim_text_free(&text);
+}
+
+static void print_waivers(const char *path, const trace *t)
+{
+    sim_text ids = {0};
+    check_waivers_put(trace_waivers(t), ", ", &ids);
+    printf("%s: not judged, because the run has waived it: %s\n", path, ids.at);
+    sim_text_free(&ids);
 }
 
 static int report(const char *path, const trace *t, const pass *p, bool quiet)
@@ -249,6 +258,8 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     }
     if (p->seq && !quiet)
         print_expected(path, found->invariant, p);
+    if (trace_waivers(t) && !quiet)
+        print_waivers(path, t);
     if (p->given_up.len && !quiet)
         printf("%s: the run accepts a loss\n%s", path, p->given_up.at);
     if (t->complete || trace_is_recording(t))

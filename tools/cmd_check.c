@@ -5,16 +5,18 @@
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/outside.h"
+#include "tools/waivers.h"
 #include <inttypes.h>
 #include <string.h>
 
-enum { FEATURES, QUIET, ENGINE };
+enum { FEATURES, QUIET, WAIVE, ENGINE };
 enum { CHECK_FEATURE_BYTES_MAX = 1 << 20 };
 
 static const cmd_option options[] = {
     [FEATURES] = {"features", 0, "DIR",
                   "the folder of features (default: located automatically)"},
     [QUIET] = {"quiet", 'q', NULL, "print only mistakes"},
+    [WAIVE] = WAIVE_OPTION,
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
@@ -150,10 +152,17 @@ static int action(const cmd_args *args)
     if (args->rest_n == 0 && !args->value[ENGINE])
         return cmd_mistake("for example: wavetank check scenarios features",
                            "check: name files or folders");
+    if (args->value[WAIVE] && args->rest_n)
+        return cmd_mistake("a trace has the waivers of its run, and a scenario has 'option waive'",
+                           "check: --waive needs --engine, and no path");
+    check_waivers waived;
+    if (!waivers_given("check", args, WAIVE, &waived))
+        return CMD_USAGE;
     const int given = outside_given("check", args, ENGINE);
     if (given != CMD_OK || args->rest_n == 0)
         return given ? given
-                     : check_engine(sim_engine_used(), args->value[ENGINE], args->value[QUIET]);
+                     : check_engine(sim_engine_used(), args->value[ENGINE], args->value[QUIET],
+                                    waived);
     files_error error;
     checks c = {.registry = load_registry_on_demand(args->value[FEATURES], NULL, &error),
                 .quiet = args->value[QUIET] != NULL};

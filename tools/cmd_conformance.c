@@ -6,11 +6,26 @@
 #include "tools/bugs.h"
 #include "tools/conformance/conformance.h"
 #include "tools/search/time_budget.h"
+#include "tools/waivers.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { OUT, HTML, JUNIT, JSON, JOBS, PATHS, SEEDS, KNOWN, BUG, TIMEOUT, DIFFERS, ENGINE };
+enum {
+    OUT,
+    HTML,
+    JUNIT,
+    JSON,
+    JOBS,
+    PATHS,
+    SEEDS,
+    KNOWN,
+    WAIVE,
+    BUG,
+    TIMEOUT,
+    DIFFERS,
+    ENGINE
+};
 enum { SEEDS_USUAL = 500, SEEDS_MAX = 100000, JOBS_MAX = 256 };
 
 static const cmd_option options[] = {
@@ -22,6 +37,7 @@ static const cmd_option options[] = {
     [PATHS] = {"scenarios", 0, "PATH", "run these instead of the bundled ones; repeatable"},
     [SEEDS] = {"seeds", 0, "A..B", "the random runs, or 'none' (default: 1..500)"},
     [KNOWN] = {"known", 0, "DIR", "accept the failures that the scenarios in DIR show"},
+    [WAIVE] = WAIVE_OPTION,
     [BUG] = {"bug", 0, "NAME", "put this planted bug into 'native'; repeatable"},
     [TIMEOUT] = {"engine-timeout", 0, "N",
                  "seconds to wait for each answer from an engine (default: 10)"},
@@ -79,7 +95,8 @@ static int read_options(conformance *c, const cmd_args *args)
     const char *jobs = args->value[JOBS], *timeout = args->value[TIMEOUT];
     if ((jobs && !cmd_number("jobs", jobs, 1, JOBS_MAX, &c->jobs)) ||
         (timeout && !cmd_number("engine-timeout", timeout, 1, 1000000, &c->timeout_s)) ||
-        read_seeds(c, args->value[SEEDS]) != CMD_OK)
+        read_seeds(c, args->value[SEEDS]) != CMD_OK ||
+        !waivers_given("conformance", args, WAIVE, &c->waived))
         return CMD_USAGE;
     return read_engines(c, args);
 }

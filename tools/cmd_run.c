@@ -11,6 +11,7 @@
 #include "tools/run/order_files.h"
 #include "tools/run/printing.h"
 #include "tools/run/watch.h"
+#include "tools/waivers.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +33,7 @@ enum {
     FOUND,
     BUG,
     OPTION,
+    WAIVE,
     KEEP_GOING,
     ANNOTATE,
     REPORT,
@@ -73,6 +75,7 @@ static const cmd_option options[] = {
              "plant this bug in addition to the scenarios' own; may be given several times"},
     [OPTION] = {"option", 0, "NAME=VALUE",
                 "override this option of the scenarios; may be given several times"},
+    [WAIVE] = WAIVE_OPTION,
     [KEEP_GOING] = {"keep-going", 'k', NULL,
                     "continue after a failed expectation, and report all of them"},
     [ANNOTATE] = {"annotate", 0, NULL, "print the scenario with the effect of each line"},
@@ -103,7 +106,8 @@ static const cmd_option options[] = {
 
 static const cmd_group groups[] = {
     {"Write and run scenarios",
-     {"annotate", "reach", "watch", "keep-going", "filter", "seed", "seeds", "option", "bug"}},
+     {"annotate", "reach", "watch", "keep-going", "filter", "seed", "seeds", "option", "bug",
+      "waive"}},
     {"Read and replay a failure", {"verbose", "html", "report"}},
     {"Draw a run",
      {"svg", "png", "summary", "text", "ascii", "timeline", "logs", "mermaid", "plantuml", "plantuml-svg",
@@ -357,7 +361,7 @@ static int watch_paths(const cmd_args *args, const run_settings *settings, unsig
     return CMD_INTERRUPTED;
 }
 
-static int read_and_run(const cmd_args *args, measure_plan *measure)
+static int read_and_run(const cmd_args *args, measure_plan *measure, sim_text *waiver)
 {
     uint64_t seed = 0, jobs = 1;
     bugs_list bugs;
@@ -380,16 +384,22 @@ static int read_and_run(const cmd_args *args, measure_plan *measure)
                         : mixed_builds_use("run", args->value[AGAINST]);
     if (given != CMD_OK)
         return given;
-    if (!bugs_given("run", args, BUG, &bugs))
+    check_waivers waived;
+    if (!bugs_given("run", args, BUG, &bugs) || !waivers_given("run", args, WAIVE, &waived))
         return CMD_USAGE;
     const char *overridden[CMD_GIVEN_MAX];
+    uint32_t overridden_n = cmd_values(args, OPTION, overridden);
+    if (waived) { /* its flag has taken one of the places */
+        waivers_put_override(waived, waiver);
+        overridden[overridden_n++] = waiver->at;
+    }
     const scenario_overrides over = {.seed = args->value[SEED]    ? &seed
                                              : variations.has_seeds ? &variations.first_seed
                                                                   : NULL,
                                      .bugs = bugs.names,
                                      .bugs_n = bugs.n,
                                      .options = overridden,
-                                     .options_n = cmd_values(args, OPTION, overridden),
+                                     .options_n = overridden_n,
                                      .keep_going = args->value[KEEP_GOING] != NULL,
                                      .measures = measure != NULL};
     if (check_overrides(&over) != CMD_OK)
@@ -436,7 +446,9 @@ static int action(const cmd_args *args)
 {
     measure_plan plan = {.wants_png = is_given(args, "png"),
                          .is_verbose = args->value[VERBOSE] != NULL};
-    const int code = read_and_run(args, args->value[MEASURE] ? &plan : NULL);
+    sim_text waiver = {0};
+    const int code = read_and_run(args, args->value[MEASURE] ? &plan : NULL, &waiver);
+    sim_text_free(&waiver);
     outside_greeted_end();
     sim_arena_free(&plan.arena);
     return code;

@@ -9,11 +9,12 @@
 #include "tools/search/cause_record.h"
 #include "tools/search/process_judges.h"
 #include "tools/search/service.h"
+#include "tools/waivers.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-enum { SEED, FOUND, JSON, BUG, AGAINST, ENGINE };
+enum { SEED, FOUND, JSON, BUG, WAIVE, AGAINST, ENGINE };
 
 static const cmd_option options[] = {
     [SEED] = {"seed", 's', "N", "use this seed instead of the scenario's own"},
@@ -21,6 +22,7 @@ static const cmd_option options[] = {
     [JSON] = {"json", 0, NULL, "print the result as a line of JSON"},
     [BUG] = {"bug", 0, "NAME",
              "plant this bug in addition to the scenario's own; may be given several times"},
+    [WAIVE] = WAIVE_OPTION,
     [AGAINST] = MIXED_BUILDS_OPTION,
     OUTSIDE_OPTIONS(ENGINE),
     {0},
@@ -147,6 +149,8 @@ static int action(const cmd_args *args)
                   .seed = args->value[SEED] ? &seed : NULL,
                   .json = args->value[JSON] != NULL,
                   .jobs = 1};
+    if (!waivers_given("shrink", args, WAIVE, &c.space.waived))
+        return CMD_USAGE;
     cmd_catch_interrupt(); /* an engine may take a while to start */
     int code = campaign_read_subject(&c, "shrink", args, ENGINE, BUG, args->value[AGAINST]);
     sim_text path = load_locate(args->rest[0]);

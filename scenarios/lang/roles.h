@@ -45,6 +45,7 @@ enum {
     SCENARIO_SETS_MODES = 1 << 18,  /* the option that belongs to one library */
     SCENARIO_LIMITS_SETTLE = 1 << 19,
     SCENARIO_ONLY_DRAWS = 1 << 20, /* it changes only diagrams, and has no event at all */
+    SCENARIO_WAIVES = 1 << 21,
 };
 
 /* What a line's own words tell, without the scenario around it. */

@@ -2,6 +2,7 @@
 #include "scenarios/lang/stepper.h"
 #include "scenarios/lang/commands/commands.h"
 #include "sim/base/fold.h"
+#include "sim/checker/waivers.h"
 #include "sim/fingerprint.h"
 
 #include <inttypes.h>
@@ -123,8 +124,13 @@ void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim
     for (const sim_option_info *option = sim_option_table; option->name; option++) {
         const char *value = lang_overridden(over, option->name, strlen(option->name));
         const char *quote = strcmp(option->kind, "words") == 0 ? "\"" : "";
-        if (value)
+        if (value && strcmp(option->name, "waive") == 0) {
+            sim_options all = s->config.options;
+            scenario_override_options(over, &all, &(sim_error){0});
+            check_waivers_put_line(all.waive, out);
+        } else if (value) {
             sim_text_format(out, "option %s %s%s%s\n", option->name, quote, value, quote);
+        }
     }
     if (over->seed)
         sim_text_format(out, "seed %" PRIu64 "\n", *over->seed);

@@ -3,7 +3,7 @@
 #include "sim/accepted_loss.h"
 #include "sim/base/compare.h"
 #include "sim/checker/invariants.h"
-#include "sim/checker/rules.h"
+#include "sim/checker/waivers.h"
 #include "sim/folders.h"
 #include "sim/going_on.h"
 #include "sim/measures.h"
@@ -38,6 +38,8 @@ const char *run_ending_name(run_ending ending)
 run_caveats run_caveats_of(const sim *cluster)
 {
     run_caveats caveats = {
+        .waived = sim_options_of(cluster)->waive,
+        .broken = sim_broken_waivers(cluster),
         .has_confirmed = sim_library_has_confirmed(cluster),
         .has_directory_syncs = sim_has_directory_syncs(cluster),
         .has_doubted = sim_library_only_doubts(cluster),
@@ -60,7 +62,7 @@ bool run_caveats_matter(const run_caveats *caveats)
     return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
            caveats->missed_error || caveats->unmeasured_bound || caveats->incomplete_bound ||
            caveats->spared_bound || caveats->writes_on_no_disk || caveats->uncompared_index ||
-           *caveats->unrestored;
+           *caveats->unrestored || caveats->waived;
 }
 
 static uint32_t bit_of_invariant(const char *name)
@@ -100,7 +102,8 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
         j.violated = bit_of_invariant(outcome->violated);
     if (j.passed) {
         const sim_violation_info *passed = sim_violation_passed(cluster);
-        j.violated_as_expected = bit_of_invariant(passed ? passed->invariant : outcome->violated);
+        j.violated_as_expected =
+            bit_of_invariant(passed ? passed->invariant : outcome->violated);
         j.has_gone_on = passed != NULL;
         j.violation_line = sim_violation_passed_line(cluster);
         j.ends_at_violation = outcome->ends_at_violation;
@@ -122,6 +125,8 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
 {
     all->caveats.has_confirmed |= part->caveats.has_confirmed;
     all->caveats.has_directory_syncs |= part->caveats.has_directory_syncs;
+    all->caveats.waived |= part->caveats.waived;
+    all->caveats.broken |= part->caveats.broken;
     all->caveats.has_doubted |= part->caveats.has_doubted;
     if (part->caveats.writes_given_up > all->caveats.writes_given_up)
         all->caveats.writes_given_up = part->caveats.writes_given_up;
@@ -187,6 +192,25 @@ static void put_recovery_caveats(const run_judgment *j, size_t start, sim_text *
                         out->len > start ? ", and " : "", j->caveats.uncompared_index, runs);
 }
 
+static void put_waivers(const run_judgment *j, size_t start, sim_text *out)
+{
+    const check_waivers broken = j->caveats.broken, kept = j->caveats.waived & ~broken;
+    const bool are_many[2] = {sim_count(broken) > 1, sim_count(kept) > 1};
+    if (broken) {
+        sim_text_format(out, "%sthe waived rule%s ", out->len > start ? ", and " : "",
+                        are_many[0] ? "s" : "");
+        check_waivers_put(broken, ", ", out);
+        sim_text_format(out, " %s broken%s", are_many[0] ? "were" : "was",
+                        j->passed > 1 ? " in at least one run" : "");
+    }
+    if (kept) {
+        sim_text_format(out, "%sthe rule%s ", out->len > start ? ", and " : "",
+                        are_many[1] ? "s" : "");
+        check_waivers_put(kept, ", ", out);
+        sim_text_put(out, are_many[1] ? " were waived" : " was waived");
+    }
+}
+
 void run_put_unchecked(uint32_t violation_line, sim_text *out)
 {
     sim_text_put(out, "invariants were not checked after the violation");
@@ -215,6 +239,7 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
     if (writes && j->spread == RUN_OVER_SEEDS)
         sim_text_format(out, " with %" PRIu64 " seed%s (first with --seed %" PRIu64 ")",
                         j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
+    put_waivers(j, start, out);
     put_recovery_caveats(j, start, out);
     if (*j->caveats.unrestored)
         sim_text_format(out,

@@ -55,6 +55,7 @@ typedef struct run_caveats {
     uint64_t writes_on_no_disk; /* acknowledged ones, at the end */
     uint64_t uncompared_index;  /* see sim_uncompared_index() */
     char unrestored[48];        /* the name of sim_library_lacks_snapshot(), or "" */
+    uint64_t waived, broken; /* the option `waive`, and those of its rules that were broken */
 } run_caveats;
 
 typedef struct run_judgment {
@@ -73,7 +74,8 @@ typedef struct run_judgment {
     /* A bit for each invariant: those that have failed some run, and those whose violation a
      * passed run has expected. */
     uint32_t violated, violated_as_expected;
-    /* A passed run has gone on after that violation, which came in this line at the earliest. */
+    /* A passed run has gone on after that violation, which came in this line at the earliest.
+     */
     bool has_gone_on;
     uint32_t violation_line;
     bool ends_at_violation; /* a passed run has, which is then why lines were skipped */

@@ -1,6 +1,7 @@
 /* cause_text.c - builds the texts of a verdict, which have a fixed size (see verdict.h). */
 #include "scenarios/search/verdict.h"
 #include "sim/builds.h"
+#include "sim/checker/rules.h"
 #include "sim/engine_settings.h"
 
 #include <ctype.h>
@@ -105,4 +106,20 @@ search_verdict search_verdict_of_course(run_course course, const char *title)
     search_append_line(v.cause, title);
     search_append_line(v.message, run_course_reason(course));
     return v;
+}
+
+const char *search_evidence_of(const char *cause)
+{
+    const char *words = strstr(cause, ": ");
+    check_rule found = RULE_COUNT;
+    for (check_rule rule = 0; words && rule < RULE_COUNT; rule++) {
+        const char *own = check_rules[rule].cause; /* it can be the beginning of another's */
+        if (sim_starts_with(cause, sim_invariants[check_invariant_of(rule)].name) &&
+            sim_starts_with(words + strlen(": "), own) &&
+            (found == RULE_COUNT || strlen(own) > strlen(check_rules[found].cause)))
+            found = rule;
+    }
+    if (found == RULE_COUNT || check_rules[found].class_id == CHECK_OWN)
+        return NULL;
+    return check_is_risk(found) ? "rule" : "fact";
 }

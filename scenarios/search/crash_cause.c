@@ -125,10 +125,13 @@ void search_describe_crash(const sim *cluster, uint64_t inputs, search_verdict *
         return;
     }
     verdict->hung = sim_engine_hung(cluster);
-    const char *kind = sim_violation_passed(cluster) ? "cannot go on after the violation"
-                       : verdict->hung               ? "engine hang"
-                                                     : "engine failure";
+    const char *kind = sim_violation_passed(cluster)     ? "cannot go on after the violation"
+                       : sim_fails_after_waiver(cluster) ? SIM_CANNOT_GO_ON_AFTER_WAIVER
+                       : verdict->hung                   ? "engine hang"
+                                                         : "engine failure";
     search_begin_verdict(verdict, VERDICT_CRASH, kind, "");
+    if (sim_fails_after_waiver(cluster))
+        verdict->excuse = EXCUSE_WAIVER;
     sim_stack stack;
     sim_stack_read(rest, false, &stack);
     if (!verdict->hung) /* a loop is caught at another place in each run */

@@ -2,6 +2,7 @@
 #include "scenarios/search/flat_text.h"
 #include "scenarios/lang/stepper.h"
 #include "sim/base/memory.h"
+#include "sim/checker/waivers.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -184,4 +185,19 @@ bool search_uses_builds(const char *flat)
     const bool uses_them = scenario_uses_builds(e.parsed);
     scenario_editor_free(&e);
     return uses_them;
+}
+
+void search_add_waivers(sim_text *text, uint64_t waived)
+{
+    if (!waived || !text->len)
+        return;
+    scenario_editor e = {0};
+    scenario_editor_read(&e, text->at);
+    sim_text_clear(text);
+    for (size_t i = 0; i < e.setup_n; i++)
+        if (!(e.lines[i].head.classes & SCENARIO_WAIVES))
+            scenario_copy_rows(&e, i, i + 1, text);
+    check_waivers_put_line(waived | scenario_config(e.parsed)->options.waive, text);
+    scenario_copy_rows(&e, e.setup_n, e.n, text);
+    scenario_editor_free(&e);
 }

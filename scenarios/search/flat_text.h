@@ -31,6 +31,8 @@ uint32_t search_duration_rank(sim_us duration);
 sim_us search_round_duration(uint32_t rank);
 /* Appends the text with the option `settle_limit`.  False: it has that already. */
 bool search_add_settle_limit(const char *text, unsigned deliveries, sim_text *out);
+/* Adds these rules to the option `waive` (sim/checker/waivers.h). */
+void search_add_waivers(sim_text *text, uint64_t waived);
 bool search_sets_seed(const scenario_parsed_line *line);
 /* Appends the text with a `seed` line at the end of its set-up, in the place of any other. */
 void search_write_with_seed(const char *text, uint64_t seed, sim_text *out);

@@ -271,7 +271,7 @@ static bool drops_option_of_start(const shrinker *s)
 {
     for (size_t i = 0; s->job->starts_n && i < s->best.setup_n; i++) {
         const scenario_parsed_line *line = line_at(s, i);
-        if (line->head.role != SCENARIO_ROLE_OPTION ||
+        if (line->head.role != SCENARIO_ROLE_OPTION || line->head.classes & SCENARIO_WAIVES ||
             has_row(s->candidate.at, s->candidate.len, line->row))
             continue;
         for (uint32_t k = 0; k < s->job->starts_n; k++)

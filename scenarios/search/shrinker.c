@@ -170,11 +170,11 @@ static void reduce_rounds(shrinker *s, size_t at)
     }
 }
 
-/* Removes one of several modes.  Another pass removes the whole line. */
+/* Removes one of several modes or waived rules.  Another pass removes the whole line. */
 static bool try_fewer_modes(shrinker *s, size_t at)
 {
     const scenario_part *value = scenario_find_part(line_at(s, at), SCENARIO_PART_VALUE);
-    if (!has_class(s, at, SCENARIO_SETS_MODES) || !value)
+    if (!has_class(s, at, SCENARIO_SETS_MODES | SCENARIO_WAIVES) || !value)
         return false;
     const scenario_span modes = scenario_words(line_at(s, at), value->first, value->end);
     if (!memchr(modes.at, ' ', modes.len))
@@ -202,13 +202,15 @@ static bool try_without_a_mode(shrinker *s, size_t at)
     return false;
 }
 
-/* A report names the modes that are left as needed, so they are tried beyond the budget. */
+/* A report names the modes and the waivers that are left as needed, so they are tried beyond
+ * the budget. */
 static void remove_needless_modes(shrinker *s)
 {
     const uint64_t effort = s->effort;
     s->effort = UINT64_MAX;
     for (size_t i = s->best.setup_n; i--;)
-        while (has_class(s, i, SCENARIO_SETS_MODES) && try_without_a_mode(s, i))
+        while (has_class(s, i, SCENARIO_SETS_MODES | SCENARIO_WAIVES) &&
+               try_without_a_mode(s, i))
             continue;
     s->effort = effort;
 }

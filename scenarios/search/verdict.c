@@ -14,6 +14,7 @@
 #include "sim/base/memory.h"
 #include "sim/checker/rules.h"
 #include "sim/folders.h"
+#include "sim/going_on.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -504,6 +505,35 @@ static void describe(run_state *w, const scenario_outcome *outcome)
     }
 }
 
+typedef struct ended_run {
+    run_state *state;
+    const scenario_outcome *outcome;
+    const search_wait *missed;
+} ended_run;
+
+/* Naming a cause may move the cluster on, and after a waived rule it can break down there. */
+static void conclude_run(void (*name_cause)(void *run), ended_run run)
+{
+    run_state *w = run.state;
+    if (sim_attempt(w->cluster, name_cause, &run))
+        return;
+    *w->verdict =
+        (search_verdict){.events = sim_seq(w->cluster), .caveats = run_caveats_of(w->cluster)};
+    search_describe_crash(w->cluster, w->inputs, w->verdict);
+}
+
+static void describe_ended(void *run)
+{
+    const ended_run *ended = run;
+    describe(ended->state, ended->outcome);
+}
+
+static void grade_ended(void *run)
+{
+    const ended_run *ended = run;
+    ended->state->verdict->grade = search_grade_miss(ended->state->cluster, ended->missed);
+}
+
 /* ---- witnesses --------------------------------------------------------------------------- */
 
 struct search_witness {
@@ -577,6 +607,8 @@ void search_witness_end(search_witness *witness, const search_wait *missed)
     run_state *w = &witness->state;
     search_verdict *v = &witness->verdict;
     const sim *t = w->cluster;
+    if (sim_broken_waivers(t) && !sim_violation(t))
+        return; /* search_judge() can survive a breakdown while it waits on */
     if (!witness->follows_timers && sim_violation(t) && !sim_failure(t) &&
         is_about_leases(w, sim_violation(t))) {
         witness->follows_timers = true;
@@ -641,7 +673,7 @@ static void judge_once(const search_trial *trial, search_verdict *out)
             search_outline_begin(&outliner, w.cluster, trial->outline);
         scenario_run_with(s, w.cluster, &(scenario_overrides){.keep_going = trial->keep_going},
                           &w.stop, &outcome);
-        describe(&w, &outcome);
+        conclude_run(describe_ended, (ended_run){&w, &outcome, NULL});
         if (trial->outline) {
             search_outline_end(&outliner, out);
             trial->outline->counts_events = scenario_counts_events(s);
@@ -649,7 +681,7 @@ static void judge_once(const search_trial *trial, search_verdict *out)
         w.is_over = true;
         if (trial->grades && !trial->is_hasty && search_is_probe(w.missed.probe.verb) &&
             (!trial->graded_cause || trial->graded_cause == sim_hash_string(out->cause)))
-            out->grade = search_grade_miss(w.cluster, &w.missed);
+            conclude_run(grade_ended, (ended_run){&w, NULL, &w.missed});
         scenario_outcome_free(&outcome);
         sim_free(w.cluster);
     } else if (mistakes.n) {

@@ -56,6 +56,7 @@ typedef enum search_excuse {
     EXCUSE_NONE,
     EXCUSE_DISK,       /* durable data was wiped, corrupted, torn, restored or forced */
     EXCUSE_FORGERY,    /* a message that no correct node would send */
+    EXCUSE_WAIVER,     /* the run cannot go on after a waived rule (sim/going_on.h) */
     EXCUSE_CLOCK,      /* skew or drift */
     EXCUSE_CAMPAIGN,   /* `campaign anyway` */
     EXCUSE_TIMER,      /* a command moved the clock past a timer of the answering leader */
@@ -213,6 +214,8 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
 /* Sets the result and the title, and begins the cause with that title. */
 void search_begin_verdict(search_verdict *v, search_result result, const char *name,
                           const char *detail);
+/* "rule" or "fact" for the cause of a violation (sim/checker/rules.h); else NULL. */
+const char *search_evidence_of(const char *cause);
 #define SEARCH_NOT_REPEATABLE "not repeatable" /* a title; with one build, the cause too */
 /* The finding about an engine whose run does not repeat.  Its title is also its cause. */
 search_verdict search_verdict_of_course(run_course course, const char *title);

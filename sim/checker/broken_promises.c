@@ -37,7 +37,7 @@ bool sim_check_snapshot_members(sim_check *c, uint64_t seq, sim_id node, uint64_
                     check_name(c, node), wrong.at);
     sim_text_free(&right);
     sim_text_free(&wrong);
-    return check_violated(c, RULE_snapshot_has_other_members);
+    return check_violated_by(c, node, RULE_snapshot_has_other_members);
 }
 
 bool sim_check_learner_campaigns(sim_check *c, uint64_t seq, sim_id node)
@@ -45,7 +45,7 @@ bool sim_check_learner_campaigns(sim_check *c, uint64_t seq, sim_id node)
     check_say_one(c, 0, 0, 0, "%s is a learner, and nobody has asked to make it a voter",
                   check_name(c, node));
     check_say_other(c, seq, 0, "%s campaigned", check_name(c, node));
-    return check_violated(c, RULE_learner_campaigns);
+    return check_violated_by(c, node, RULE_learner_campaigns);
 }
 
 void sim_check_leads_without_majority(sim_check *c, uint64_t seq, sim_id node, sim_id to,

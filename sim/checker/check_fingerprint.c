@@ -69,6 +69,8 @@ static void fold_node(uint64_t *hash, const check_node *n)
              n->previous_members.voters, n->previous_members.outgoing, n->term_is_unsaved);
     SIM_FOLD(hash, n->reported_term, n->reported_vote_term, n->reported_vote, n->reported_last,
              n->truncate_term, n->forged_term, n->forged_up_to, n->commit, n->applied);
+    if (n->fallen_commit.index > n->commit)
+        SIM_FOLD(hash, n->fallen_commit.index);
     if (n->recovery_seq)
         SIM_FOLD(hash, n->forced.members.voters, n->forced.index, n->forced.committed,
                  n->unrecovered_last, n->sent_seq > n->recovery_seq);
@@ -100,6 +102,8 @@ uint64_t sim_check_fingerprint(const sim_check *c)
     if (c->loss.seq)
         SIM_FOLD(&hash, c->loss.forgotten, c->loss.regained.index, c->loss.regained.term,
                  c->forcings.has_members, c->loss.committed_then);
+    for (size_t i = 0; i < c->early_answers_n; i++)
+        SIM_FOLD(&hash, c->early_answers[i].entry.index, c->early_answers[i].entry.term);
     if (c->decided.index > c->committed)
         SIM_FOLD(&hash, c->decided.index, c->decided.term);
     for (uint64_t i = c->history_begin; i < check_history_end(c); i++)

@@ -73,6 +73,15 @@ void sim_check_leave_out_rule(sim_check *c, check_rule rule)
     c->left_out[rule] = true;
 }
 
+void sim_check_waive(sim_check *c, check_waivers rules, sim_breach_fn *tell, void *self)
+{
+    for (uint32_t bit = 0; rules >> bit; bit++)
+        if (rules >> bit & 1)
+            sim_check_leave_out_rule(c, check_waived_rule(bit));
+    c->on_breach = tell;
+    c->on_breach_self = self;
+}
+
 void sim_check_without(sim_check *c, sim_event_kind kind)
 {
     c->without_disks |= kind == SIM_EVENT_DISK;
@@ -176,4 +185,9 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
     default:
         return true;
     }
+}
+
+void sim_check_claim_overwrites(sim_check *c)
+{
+    c->claims_overwrites = true;
 }

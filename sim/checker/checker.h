@@ -13,7 +13,7 @@
  * recorded, so from then on the checker's answers describe the moment of the violation. */
 #ifndef SIM_CHECKER_CHECKER_H
 #define SIM_CHECKER_CHECKER_H
-#include "sim/checker/rules.h"
+#include "sim/checker/waivers.h"
 #include "sim/event/event.h"
 
 typedef struct sim_check sim_check;
@@ -60,6 +60,10 @@ void sim_check_declare(sim_check *c, sim_check_design design);
 void sim_check_leave_out(sim_check *c, size_t invariant);
 /* A breach of this rule is no violation. */
 void sim_check_leave_out_rule(sim_check *c, check_rule rule);
+/* Leaves these rules out.  `tell` may be NULL; it hears of each breach of any rule that is left
+ * out, while the event that shows it is judged. */
+typedef void sim_breach_fn(void *self, sim_id node, check_rule rule);
+void sim_check_waive(sim_check *c, check_waivers rules, sim_breach_fn *tell, void *self);
 /* No events of this kind come.  Without `disk` an entry counts as durable when it is in the
  * log, without `config` a node is taken to count by the newest configuration there. */
 void sim_check_without(sim_check *c, sim_event_kind kind);
@@ -67,6 +71,8 @@ void sim_check_without(sim_check *c, sim_event_kind kind);
 void sim_check_without_hashes(sim_check *c);
 /* Leaves out every invariant but the one of sim_check_await(). */
 void sim_check_only_awaited(sim_check *c);
+/* See SIM_OLD_CLAIMS_OVERWRITES. */
+void sim_check_claim_overwrites(sim_check *c);
 
 /* Four checks are early: they report a false acknowledgment, an older term's entry that is
  * committed by counting, a message in an unsaved term, and the second use of a term that its

@@ -5,6 +5,7 @@
 #include "sim/checker/losses.h"
 
 #include <inttypes.h>
+#include <string.h>
 #include <stdio.h>
 
 void sim_check_name_requests(sim_check *c, sim_request_namer *namer, const void *self)
@@ -149,6 +150,17 @@ bool sim_check_log_has(const sim_check *c, sim_id node, sim_entry_id entry, sim_
 
 /* ---- answers ----------------------------------------------------------------------------- */
 
+/* The harm of such an answer shows only when its index is committed. */
+static void keep_early_answer(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
+{
+    c->early_answers = sim_pool_grow(c->pool, c->early_answers, &c->early_answers_capacity,
+                                     c->early_answers_n + 1, sizeof *c->early_answers);
+    check_early_answer *a = &c->early_answers[c->early_answers_n++];
+    *a = (check_early_answer){.entry = p, .node = node, .seq = seq};
+    memcpy(a->fact, c->finding.one, sizeof a->fact);
+    c->unusual = true;
+}
+
 /* Nothing that is committed stands where the answer says. */
 SIM_COLD static bool not_committed(sim_check *c, sim_id node, uint64_t request, sim_entry_id p,
                                    uint64_t seq)
@@ -166,8 +178,35 @@ SIM_COLD static bool not_committed(sim_check *c, sim_id node, uint64_t request, 
     else
         check_say_other(c, check_seq_of(source), c->committed,
                         "no node has committed more than index %" PRIu64, c->committed);
-    return check_violated(c, there && source ? RULE_reply_for_other_entry
-                                             : RULE_reply_before_commit);
+    if (there && source)
+        return check_violated(c, RULE_reply_for_other_entry);
+    if (!check_violated_by(c, node, RULE_reply_before_commit))
+        return false;
+    if (!there && !c->left_out[RULE_reply_for_other_entry] && !c->design.leaders_ordered_by_node)
+        keep_early_answer(c, node, p, seq);
+    return true;
+}
+
+bool check_early_answers_hold(sim_check *c, uint64_t seq, sim_id node, uint64_t to)
+{
+    const check_node *n = &c->at[node];
+    size_t kept = 0;
+    for (size_t i = 0; i < c->early_answers_n; i++) {
+        const check_early_answer *a = &c->early_answers[i];
+        const uint64_t index = a->entry.index;
+        if (index > to || index > n->last) {
+            c->early_answers[kept++] = *a;
+        } else if (index > c->committed && check_term_at(n, index) != a->entry.term) {
+            check_say_one(c, 0, a->node, index, "%s", a->fact);
+            c->finding.one_seq = a->seq;
+            check_say_other(c, seq, index, "%s committed %s there", check_name(c, node),
+                            check_entry_name(c, index, check_term_at(n, index)));
+            if (!check_violated(c, RULE_reply_for_other_entry))
+                return false;
+        }
+    }
+    c->early_answers_n = kept;
+    return true;
 }
 
 /* Thesis 6.3: a session's request is done when it has taken effect, once, and not because an
@@ -214,7 +253,7 @@ bool sim_check_success_is_false(sim_check *c, const sim_check_answer *success,
     check_say_other(c, check_seq_of(commit_source(c, c->committed)), c->committed,
                     "the log is committed up to index %" PRIu64 ", without its command",
                     c->committed);
-    return check_violated(c, RULE_library_confirms_uncommitted);
+    return check_violated_by(c, success->node, RULE_library_confirms_uncommitted);
 }
 
 bool sim_check_failure_took_effect(sim_check *c, const sim_check_answer *failure,

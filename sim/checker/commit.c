@@ -6,11 +6,13 @@
 
 SIM_COLD static bool commit_falls(sim_check *c, sim_id node, uint64_t to, uint64_t seq)
 {
-    const check_node *n = &c->at[node];
+    check_node *n = &c->at[node];
+    if (n->commit > n->fallen_commit.index)
+        n->fallen_commit = (check_commit){n->commit, n->commit_source};
     check_say_one(c, check_seq_of(n->commit_source), node, n->commit,
                   "%s had committed up to index %" PRIu64, check_name(c, node), n->commit);
     check_say_other(c, seq, to, "%s shows commit index %" PRIu64, check_name(c, node), to);
-    return check_violated(c, RULE_commit_falls);
+    return check_violated_by(c, node, RULE_commit_falls);
 }
 
 SIM_COLD static bool beyond_end(sim_check *c, sim_id node, uint64_t to, uint64_t seq)
@@ -49,14 +51,14 @@ SIM_COLD static bool too_few_disks(sim_check *c, sim_id node, uint64_t index, si
     check_say_committed(c, index);
     check_say_holders(c, holders, index, seq, 0);
     if (!check_is_quorum(c, holders | differing))
-        return check_violated(c, RULE_commit_without_quorum);
+        return check_violated_by(c, node, RULE_commit_without_quorum);
     const sim_id differs = sim_next(differing, 0);
     check_say_other(c, c->at[differs].log_seq, index,
                     "%s, without which %s has no majority%s, has another entry there, %s",
                     check_name(c, differs), check_name(c, node),
                     check_is_quorum(c, holders | agreeing) ? " of durable copies" : "",
                     check_entry_name(c, index, check_term_at(&c->at[differs], index)));
-    return check_violated(c, RULE_commit_counts_other_entry);
+    return check_violated_by(c, node, RULE_commit_counts_other_entry);
 }
 
 static void store(sim_check *c, sim_id node, uint64_t to, uint64_t seq)
@@ -227,9 +229,11 @@ SIM_COLD static bool older_entry_is_safe(sim_check *c, sim_id node, uint64_t ind
     const bool ranked = c->design.leaders_ordered_by_node;
     check_say_one(
         c, n->role_seq, 0, index,
-        "a later leader can still overwrite %s: %s does not store it, and no majority "
+        "%s%s%s: %s does not store it, and no majority "
         "stores an entry of %s %" PRIu64 ", which %s leads",
-        check_entry_name(c, index, term), check_name(c, sim_next(lacking, 0)),
+        c->claims_overwrites ? "a later leader can still overwrite " : "",
+        check_entry_name(c, index, term), c->claims_overwrites ? "" : " is an older entry",
+        check_name(c, sim_next(lacking, 0)),
         ranked ? "the present leader of term" : "term", check_term_of_rank(c, n->term),
         check_name(c, node));
     check_say_other(
@@ -245,8 +249,10 @@ bool sim_check_commit(sim_check *c, uint64_t seq, sim_id node, uint64_t to)
     const uint64_t both = to < c->committed ? to : c->committed;
     if (c->unusual && (c->violated || check_has_discarded(n, to)))
         return c->violated || check_serves_discarded(c, seq, node, "committed them");
-    if (to < n->commit)
-        return commit_falls(c, node, to, seq);
+    if (c->unusual && c->early_answers_n && !check_early_answers_hold(c, seq, node, to))
+        return false;
+    if (to < n->commit && !commit_falls(c, node, to, seq))
+        return false;
     if (to > n->last)
         return beyond_end(c, node, to, seq);
     if (both && !check_agrees(c, n, both))

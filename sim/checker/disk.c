@@ -122,7 +122,7 @@ static bool still_held(sim_check *c, sim_id node, uint64_t index, uint64_t seq)
         return true;
     check_say_committed(c, index);
     check_say_holders(c, holders, index, seq, node);
-    return check_violated(c, RULE_quorum_discards_entry);
+    return check_violated_by(c, node, RULE_quorum_discards_entry);
 }
 
 bool check_lower_synced(sim_check *c, sim_id node, uint64_t synced, uint64_t seq)

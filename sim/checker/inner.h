@@ -153,6 +153,19 @@ typedef struct check_release {
     uint64_t seq, term;
 } check_release;
 
+typedef struct check_commit {
+    uint64_t index;
+    check_source source;
+} check_commit;
+
+/* An answer that has come before its entry was committed, under a waiver. */
+typedef struct check_early_answer {
+    sim_entry_id entry;
+    sim_id node;
+    uint64_t seq;
+    char fact[sizeof((sim_check_finding *)NULL)->one];
+} check_early_answer;
+
 typedef struct check_node {
     /* Its log: runs[0] begins at base, the snapshot's last index; up to there it is the
      * committed log.  base <= last. */
@@ -211,6 +224,7 @@ typedef struct check_node {
     /* The last index on its disk before an operator last recovered it, and that restart. */
     uint64_t unrecovered_last, recovery_seq;
     check_discarded discarded;
+    check_commit fallen_commit; /* the highest from which a waiver has let its commit fall */
 } check_node;
 
 typedef struct check_past_membership { /* of the leader of a term */
@@ -248,9 +262,10 @@ struct sim_check {
     bool left_out[RULE_COUNT];        /* the rules that are not judged */
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool without_disks, without_configs, without_hashes, violated;
-    bool judges_only_awaited, has_lost_data;
+    bool judges_only_awaited, has_lost_data, claims_overwrites;
     bool commits_with_half;
-    bool unusual; /* violated, a loss, or another design: the frequent events test only this */
+    bool unusual; /* violated, a loss, an early answer, or another design: the frequent events test
+                   * only this */
     sim_check_design design;
     sim_config_reader *config_reader; /* or NULL */
     const void *config_reader_self;
@@ -290,12 +305,18 @@ struct sim_check {
     /* The commit up to this index was decided by other members than the committer's own. */
     uint64_t deciders_index;
     sim_membership deciders;
+    sim_breach_fn *on_breach; /* or NULL */
+    void *on_breach_self;
+    check_early_answer *early_answers; /* whose index is not committed yet */
+    size_t early_answers_capacity, early_answers_n;
 };
 
 /* ---- violation.c ------------------------------------------------------------------------- */
 
 /* Remembers the violation; both facts were said before.  True when it is left out. */
 SIM_COLD bool check_violated(sim_check *c, check_rule rule);
+/* The same for a rule that can be waived, whose breach is noted at that node. */
+SIM_COLD bool check_violated_by(sim_check *c, sim_id node, check_rule rule);
 /* The same for a broken rule that has done no damage yet.  Also true when it is deferred. */
 SIM_COLD bool check_violated_early(sim_check *c, sim_id node, check_rule rule);
 /* Keeps the finding for sim_check_raise_deferred().  Returns true. */
@@ -534,6 +555,8 @@ typedef enum check_snapshot_use {
 /* Reports a snapshot up to p. */
 bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, check_snapshot_use use,
                              uint64_t seq);
+/* False: the commit of this node replaces an entry that an early answer has named. */
+SIM_COLD bool check_early_answers_hold(sim_check *c, uint64_t seq, sim_id node, uint64_t to);
 bool check_session(sim_check *c, const sim_event *n);
 bool check_application(sim_check *c, uint64_t seq, sim_id node, const char *wrong);
 void check_request(sim_check *c, const sim_event *n);

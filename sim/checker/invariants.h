@@ -108,14 +108,17 @@ typedef enum check_invariant { INVARIANTS(SIM_NAME) INVARIANT_COUNT } check_inva
       "a leader lacks a committed entry") \
     X(COUNTS_OWN_TERM, LEADER_COMPLETENESS, \
       "a leader commits no entry of an older term by counting its copies (thesis 3.6.2)", \
-      "a later leader can overwrite a committed entry") \
+      "a leader commits an older term's entry by counting") \
+    X(COUNTS_SAME_ENTRY, STATE_MACHINE_SAFETY, \
+      "the majority that commits an entry has that entry, and not another one at its index", \
+      "a commit needs a node that has another entry") \
     X(SAME_COMMITTED, STATE_MACHINE_SAFETY, \
       "all nodes commit and apply the same entry at an index", \
       "nodes disagree about a committed entry") \
     X(SNAPSHOT_IS_COMMITTED, STATE_MACHINE_SAFETY, "a snapshot ends at a committed entry", \
       "a snapshot does not end at a committed entry") \
     X(MAJORITY_STORES, COMMITTED_STAYS, "a committed entry is on the disks of a majority", \
-      "a committed entry is not durable") \
+      "too few disks have a committed entry") \
     X(ACKS_OWN_LOG, COMMITTED_STAYS, "a node acknowledges only entries that it has", \
       "a node acknowledges an entry that it does not have") \
     X(KEEPS_COMMITTED, COMMITTED_STAYS, \

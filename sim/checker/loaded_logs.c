@@ -53,5 +53,5 @@ bool sim_check_short_restore(sim_check *c, uint64_t seq, sim_id node, uint64_t c
                   confirmed);
     check_say_other(c, seq, n->last, "%s restarted from it with a log that ends at %s",
                     check_name(c, node), check_entry_name(c, n->last, check_last_term(n)));
-    return check_violated(c, RULE_restart_loses_acknowledged);
+    return check_violated_by(c, node, RULE_restart_loses_acknowledged);
 }

@@ -1,4 +1,5 @@
 /* log.c - what nodes write to their logs and take back: Log Matching and Leader Append-Only. */
+#include "sim/base/compare.h"
 #include "sim/checker/inner.h"
 
 #include <inttypes.h>
@@ -179,14 +180,16 @@ bool check_log_end(sim_check *c, const sim_event *event)
 static bool truncates_committed(sim_check *c, sim_id node, uint64_t from, uint64_t seq)
 {
     const check_node *n = &c->at[node];
+    const check_commit had =
+        from <= n->commit ? (check_commit){n->commit, n->commit_source} : n->fallen_commit;
     check_say_one(
-        c, check_seq_of(n->commit_source), node, n->commit, "%s had committed up to %s",
+        c, check_seq_of(had.source), node, had.index, "%s had committed up to %s",
         check_name(c, node),
-        check_entry_name(c, n->commit,
-                         check_term_at(n, n->commit > n->base ? n->commit : n->base)));
+        check_entry_name(c, had.index,
+                         check_term_at(n, had.index > n->base ? had.index : n->base)));
     check_say_other(c, seq, from, "%s truncated its log from index %" PRIu64 " on",
                     check_name(c, node), from);
-    return check_violated(c, RULE_truncates_committed);
+    return check_violated_by(c, node, RULE_truncates_committed);
 }
 
 static bool leader_truncates(sim_check *c, sim_id node, uint64_t from, uint64_t seq)
@@ -196,7 +199,7 @@ static bool leader_truncates(sim_check *c, sim_id node, uint64_t from, uint64_t 
                   check_term_of_rank(c, n->term));
     check_say_other(c, seq, from, "%s truncated its own log from index %" PRIu64 " on",
                     check_name(c, node), from);
-    return check_violated(c, RULE_leader_truncates);
+    return check_violated_by(c, node, RULE_leader_truncates);
 }
 
 bool check_truncate(sim_check *c, uint64_t seq, sim_id node, uint64_t from)
@@ -206,7 +209,8 @@ bool check_truncate(sim_check *c, uint64_t seq, sim_id node, uint64_t from)
         return true;
     if (from <= n->discarded.first && from > n->commit)
         n->discarded = (check_discarded){0};
-    if (from <= n->commit && !truncates_committed(c, node, from, seq))
+    if (from <= sim_max(n->commit, n->fallen_commit.index) &&
+        !truncates_committed(c, node, from, seq))
         return false;
     if (n->role == SIM_LEADER && n->role_term == n->term &&
         !leader_truncates(c, node, from, seq))

@@ -119,8 +119,8 @@ static bool is_one_change(sim_check *c, sim_id node, const check_config *now)
     check_say_other(c, now->seq, now->index,
                     "%s, leading term %" PRIu64 ", began another change at index %" PRIu64,
                     check_name(c, node), check_term_of_rank(c, n->term), now->index);
-    return check_violated(c, before->index > c->committed ? RULE_change_before_commit
-                                                          : RULE_change_after_stale_change);
+    return check_violated_by(c, node, before->index > c->committed ? RULE_change_before_commit
+                                                                   : RULE_change_after_stale_change);
 }
 
 bool check_config_append(sim_check *c, sim_id node, uint64_t index, const sim_entry *e,
@@ -247,7 +247,7 @@ bool check_uses_log_config(sim_check *c, sim_id node, uint64_t seq)
     sim_text_free(&text[0]);
     sim_text_free(&text[1]);
     if (same_voters)
-        return check_violated(c, RULE_other_learners);
-    return check_violated(c, n->config.index ? RULE_ignores_logged_members
-                                             : RULE_ignores_first_members);
+        return check_violated_by(c, node, RULE_other_learners);
+    return check_violated_by(c, node, n->config.index ? RULE_ignores_logged_members
+                                                      : RULE_ignores_first_members);
 }

@@ -66,7 +66,7 @@ static bool holds_still(sim_check *c, const sim_event *restart)
                     check_name(c, node),
                     restart->as.lifecycle.loaded_last.index ? "has other entries after" : "ends at",
                     check_entry_name(c, n->last, check_last_term(n)));
-    return check_violated(c, RULE_restart_loses_acknowledged);
+    return check_violated_by(c, node, RULE_restart_loses_acknowledged);
 }
 
 static bool knows_its_term(sim_check *c, sim_id node, uint64_t term, uint64_t seq)
@@ -84,13 +84,13 @@ static bool knows_its_term(sim_check *c, sim_id node, uint64_t term, uint64_t se
         check_say_other(c, seq, 0, "%s restarted in that term with %s%s", check_name(c, node),
                         vote ? "its vote for the lower node " : "no vote",
                         vote ? check_name(c, vote) : "");
-        return check_violated(c, RULE_restart_lowers_vote);
+        return check_violated_by(c, node, RULE_restart_lowers_vote);
     }
     check_say_one(c, check_seq_of(n->reported_term_source), node, 0,
                   "%s told others of term %" PRIu64, check_name(c, node), told);
     check_say_other(c, seq, 0, "%s restarted in term %" PRIu64, check_name(c, node),
                     check_term_of_rank(c, term));
-    return check_violated(c, RULE_restart_loses_term);
+    return check_violated_by(c, node, RULE_restart_loses_term);
 }
 
 static bool starts_on_snapshot(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
@@ -120,6 +120,7 @@ static void start(check_node *n, const sim_state *s, uint64_t seq, sim_id node)
     n->term_is_unsaved = false;
     n->term_source = n->commit_source = n->applied_source = check_source_of(seq, node);
     n->commit = s->commit;
+    n->fallen_commit.index = 0;
     n->applied = s->applied;
     n->voted = n->reported_vote_term == s->term ? n->reported_vote : 0;
     n->voted_source = n->reported_vote_source;

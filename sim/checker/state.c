@@ -21,8 +21,8 @@ SIM_COLD static bool applied_wrongly(sim_check *c, sim_id node, uint64_t index, 
                       "%s had applied up to index %" PRIu64, name, n->applied);
     check_say_other(c, seq, index, "%s applied %s index %" PRIu64, name,
                     index > n->commit ? "up to" : "its next entries from", index);
-    return check_violated(c, index > n->commit ? RULE_applies_uncommitted
-                                               : RULE_applies_out_of_order);
+    return check_violated_by(c, node, index > n->commit ? RULE_applies_uncommitted
+                                                        : RULE_applies_out_of_order);
 }
 
 SIM_COLD static bool states_differ(sim_check *c, sim_id node, uint64_t index,
@@ -191,7 +191,7 @@ static bool still_leads(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
     check_say_other(c, seq, p.index,
                     "%s installed a snapshot up to %s, of a later term, and still leads",
                     check_name(c, node), check_entry_name(c, p.index, p.term));
-    return check_violated(c, RULE_leads_after_later_snapshot);
+    return check_violated_by(c, node, RULE_leads_after_later_snapshot);
 }
 
 /* A library whose own state machine lags may install a snapshot below its commit index.  It

@@ -300,6 +300,8 @@ uint64_t sim_fingerprint(const sim *t, const sim_fingerprint_scope *scope)
     hasher h = {.t = t, .scope = *scope};
     SIM_FOLD(&h.hash, t->now, t->requests_n, sim_check_fingerprint(t->check),
              t->streams[0][SIM_CHOOSE_NODE].n);
+    if (t->going_on.broken_waivers)
+        SIM_FOLD(&h.hash, t->going_on.broken_waivers);
     if (t->is_unjudged)
         SIM_FOLD(&h.hash, t->going_on.line, sim_text_value(t->going_on.violation.invariant));
     if (t->engine->stops_when_removed)

@@ -22,6 +22,11 @@ uint32_t sim_violation_passed_line(const sim *t)
     return t->going_on.line;
 }
 
+uint64_t sim_broken_waivers(const sim *t)
+{
+    return t->going_on.broken_waivers;
+}
+
 /* ---- a run that cannot go on ------------------------------------------------------------- */
 
 static sim_assertion_catcher *catch_assertion;
@@ -31,15 +36,21 @@ void sim_catch_assertions_with(sim_assertion_catcher *catcher)
     catch_assertion = catcher;
 }
 
+bool sim_fails_after_waiver(const sim *t)
+{
+    return t->going_on.has_failed_assertion && t->failure && !t->is_unjudged;
+}
+
 bool sim_attempt(sim *t, void (*move)(void *self), void *self)
 {
     sim_assertion failed;
-    if (!t->going_on.after || !catch_assertion) {
+    if (!(t->going_on.after | t->options.waive) || !catch_assertion) {
         move(self);
         return true;
     }
-    if (catch_assertion(move, self, &t->is_unjudged, &failed))
+    if (catch_assertion(move, self, &t->going_on.excuses_assertions, &failed))
         return true;
+    t->going_on.has_failed_assertion |= !t->violation.invariant;
     sim_native_call_abandoned();
     while (sim_starts_with(failed.file, "../"))
         failed.file += strlen("../");

@@ -3,6 +3,7 @@
  * Only observers see these fields. The digest and the checkers do not, so a run without
  * observers pays nothing for them. Quorums follow from the claims of delivered messages, or
  * from their standard names. Where neither tells what a message says, no quorum is named. */
+#include "sim/base/compare.h"
 #include "sim/event/emit.h"
 #include "sim/membership.h"
 #include "sim/message.h"
@@ -44,6 +45,14 @@ static sim_annotations *annotations_of(sim *t, sim_node *node)
         a->members.pool = t->pool;
     }
     return node->annotations;
+}
+
+/* A library may lead a term that it has not saved, and then the events have an earlier one. */
+static uint64_t term_of(const sim_node *node)
+{
+    return node->view.role == SIM_LEADER && node->view.term > node->reported_term
+               ? node->view.term
+               : node->reported_term;
 }
 
 /* A duplicate or a late message does not replace the one that brought the news. */
@@ -101,9 +110,10 @@ static void remember_unclaimed(const sim *t, const sim_node *node, const sim_eve
             remember(&a->acks[m->from], (support){event->seq, m->term, reply.match});
     } else {
         if (!is_ack)
-            a->possible_votes[m->from] = (support){event->seq, node->reported_term, 0};
+            a->possible_votes[m->from] =
+                (support){event->seq, sim_max(node->view.term, node->reported_term), 0};
         if (!is_vote)
-            a->possible_acks[m->from] = (support){event->seq, node->reported_term, a->last};
+            a->possible_acks[m->from] = (support){event->seq, term_of(node), a->last};
     }
 }
 
@@ -129,7 +139,7 @@ static sim_set supporters(const sim *t, const sim_node *node, const support *fro
     const sim_set voters = node->reported_config.voters | node->reported_config.outgoing;
     sim_set found = 0;
     for (sim_id id = 0; (id = sim_next(voters & sim_first_nodes(t->nodes), id));)
-        if (from[id].seq && from[id].term == node->reported_term && from[id].index >= index)
+        if (from[id].seq && from[id].term == term_of(node) && from[id].index >= index)
             found |= sim_one(id);
     return found;
 }
@@ -154,6 +164,24 @@ static uint32_t list_causes(const sim *t, const sim_node *node, const support *f
         causes[at] = from[id].seq;
     }
     return n;
+}
+
+static void add_election(const sim *t, const sim_node *node, sim_event *event)
+{
+    sim_annotations *a = node->annotations;
+    const sim_membership *members = &node->reported_config;
+    a->elected_term = a->led_term = term_of(node);
+    /* An engine may count its own vote without saving it. */
+    a->possible_votes[node->id] = (support){event->seq, term_of(node), 0};
+    event->as.role.causes = a->causes;
+    event->as.role.causes_n = list_causes(t, node, a->votes, a->possible_votes, 0);
+    /* Every new leader gets this reason, whatever it has counted. */
+    const sim_set most =
+        supporters(t, node, a->votes, 0) | supporters(t, node, a->possible_votes, 0);
+    if (sim_equals(event->as.role.why, "elected by a majority") &&
+        !sim_is_quorum(most, members->voters, members->outgoing, false) &&
+        !sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES))
+        event->as.role.why = "elected";
 }
 
 /* A transfer and a catch-up have no event, so a change goes with the server's next event. */
@@ -254,14 +282,10 @@ void sim_annotate(sim *t, sim_event *event)
     } else if (event->kind == SIM_EVENT_RESTART && t->engine->leader_resumes) {
         a->acks[node->id] = (support){event->seq, event->state.term, event->state.durable};
     } else if (event->kind == SIM_EVENT_DISK && event->state.changed & SIM_STATE_DURABLE) {
-        a->acks[node->id] = (support){event->seq, node->reported_term, event->state.durable};
+        a->acks[node->id] = (support){event->seq, term_of(node), event->state.durable};
     } else if (event->kind == SIM_EVENT_ROLE && event->as.role.to == SIM_LEADER) {
-        a->elected_term = a->led_term = node->reported_term;
-        /* An engine may count its own vote without saving it. */
-        a->possible_votes[node->id] = (support){event->seq, node->reported_term, 0};
-        event->as.role.causes = a->causes;
-        event->as.role.causes_n = list_causes(t, node, a->votes, a->possible_votes, 0);
-    } else if (event->kind == SIM_EVENT_COMMIT && a->led_term == node->reported_term) {
+        add_election(t, node, event);
+    } else if (event->kind == SIM_EVENT_COMMIT && a->led_term == term_of(node)) {
         event->as.range.causes = a->causes;
         event->as.range.causes_n =
             list_causes(t, node, a->acks, a->possible_acks, event->as.range.to);

@@ -303,6 +303,9 @@ static void report_false_success(sim *t, const sim_proposal *p, uint64_t cause)
         r->point = p->committed.index ? p->committed : p->placed;
         sim_request_acknowledge(t, id, &(sim_text){0}, cause);
         success.seq = t->seq;
+        if (!p->committed.index && p->placed.index &&
+            t->options.waive & check_waiver_of(RULE_reply_before_commit))
+            return; /* it is one breach */
     }
     if (!t->violation.invariant &&
         !sim_check_success_is_false(t->check, &success, p->named_index, p->committed))

@@ -82,6 +82,12 @@ ROWS = {
     "lines_that_never_ran": Row(
         files={"x.scenario": "cluster 3\ntolerant\nrestart n1\n"}, only="x",
         results=[("x", "passed")], output=("line 3 never ran",)),
+    "waivers": Row(
+        files={"x.scenario": 'cluster 3\noption waive "commit_falls"\n'},
+        variables={"WAVETANK_WAIVE": "two_votes term_led_twice"},
+        results=[("x", "passed"), ("search", "passed")],
+        output=("the rule commit_falls was waived", "waived: two_votes, broken in 0 runs",
+                "waived: term_led_twice")),
     "a_new_finding_is_saved": Row(
         variables=FAULT, results=[("search", "failed")], saved=("found/BUG.scenario",),
         output=("nobody leads", "found/BUG.scenario", "is a test from now on")),

@@ -9,6 +9,7 @@ from harness import ROOT
 WHOLE = {
     "ID": "term_leaps",
     "promise": "TERM_RISES",
+    "class": "RULE",
     "cause": '"was in term; leaps to term"',
     "title": '"%n skips terms"',
     "harm": '"%n deposes a leader."',

@@ -85,7 +85,7 @@ def test_they_mark_the_causes_of_a_failure(t):
     plantuml, mermaid = both_dialects(t, "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\n"
                                       "deliver n2 -> n3\nsettle\n", 1, 1)
     for text in plantuml, mermaid:
-        check(text.count("①") == text.count("②") == 2 and "The harm" in text, text)
+        check(text.count("①") == text.count("②") == 2 and "The risk" in text, text)
     pale = ["#AAB6C3" in line for line in plantuml.splitlines() if " -[#" in line]
     marked = ["●" in line for line in mermaid.splitlines() if re.search(" --?(>>|x) ", line)]
     check(any(pale) and any(marked) and pale == [not x for x in marked], plantuml + mermaid)

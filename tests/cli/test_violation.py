@@ -88,8 +88,10 @@ def test_the_report_shows_the_facts_and_the_events_in_words(t):
     for name, report in reports(t).items():
         v = violation_of(t, name)
         block = report.split("\nNodes after event")[0]
-        check(f"\n{v['invariant']} ({v['cite']})\n  It promises: " in block, block)
-        check("These two contradict each other:" in block, block)
+        is_risk = "\nThe risk\n" in block
+        opening = "The rule" if is_risk else "It promises"
+        check(f"\n{v['invariant']} ({v['cite']})\n  {opening}: " in block, block)
+        check(("These two contradict each other:" in block) != is_risk, block)
         facts = [re.escape(v[fact]) for fact in ("one", "other")]
         if v["rule"] == "states_differ":  # the report shows the states
             facts = [rf"after index .* \(event {v[x]}\)" for x in ("one_seq", "other_seq")]
@@ -113,8 +115,8 @@ def test_every_command_of_the_report_works_as_printed(t):
                                    re.M))
         check(len(commands) == 3, report)
         shown = t.wavetank(*shlex.split(commands["show the state"])).expect(
-            0, out=[f"Nodes after event {seq} ", "These two contradict each other:"]).out
-        block = report[report.index("  It promises:"):report.index("\nNodes after event")]
+            0, out=[f"Nodes after event {seq} "]).out
+        block = report[re.search("  It promises:|  The rule:", report).start():report.index("\nNodes after event")]
         check(block in shown, shown)
         t.wavetank(*shlex.split(commands["open the debugger"])).expect(0, out=f"event {seq} of")
 

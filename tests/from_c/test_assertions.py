@@ -119,7 +119,7 @@ def test_a_trace_replaces_no_file_of_the_user(t: Case) -> None:
 @pytest.mark.usefixtures("plugin_crashes")
 def test_each_failure_by_hand_has_a_report_and_its_own_trace(t: Case, fork: str) -> None:
     reports = run(t, "steps", CK_FORK=fork).split("help notation")[:-1]
-    wanted = ["term == 1", "actual    n2 follower", "These two contradict", "died in timer()"]
+    wanted = ["term == 1", "actual    n2 follower", "The risk", "died in timer()"]
     names = ["steps", "steps.2", "steps.3", "steps.4"]
     for report, words, name in zip(reports, wanted, names, strict=True):
         trace = f"out/json/{name}.trace.jsonl"

@@ -67,7 +67,13 @@ JSON_FLOORS = {"traces", "tools", "sim/engines/outside"}
 SYSTEM_FLOORS = {"tools", "sim/os", "sim/engines/outside"}
 
 
+# The checker's tables are plain data, which the option `waive` names.
+TABLES = ("sim/checker/invariants.", "sim/checker/rules.", "sim/checker/waivers.")
+
+
 def floor_of(path):
+    if path.startswith(TABLES):
+        return "sim"
     best = None
     for floor in BELOW:
         inside = path.startswith(floor if floor.endswith(".") else floor + "/")

@@ -57,7 +57,7 @@ def test_an_entry_that_is_not_on_disk_looks_different(t):
     _, plantuml, mermaid = texts = draw(
         t, script, "--logs", "--bug", "leader_counts_unwritten", code=1
     )
-    all_say(texts, "not on disk", "The harm n1 counts the no-op 1@1 as committed")
+    all_say(texts, "not on disk", "The risk If a node without the no-op 1@1 can win")
     check(
         "log of n1: 1@1* log of n2: (1@1)" in mermaid and "with *: not on disk" in mermaid, mermaid
     )

@@ -115,14 +115,14 @@ def test_the_harm_tells_a_loss_once_in_three_lines(t, medium):
     run(t, "crashed_uncommitted", "--svg", *medium)
     bands = [g for path in pictures(t) for g in elements(path, "g") if g.get("data-seq")]
     texts = [["".join(x.itertext()) for x in g.iter(SVG + "text")] for g in bands]
-    (harm,) = [lines[1:] for lines in texts if lines[:1] == ["The harm"]]
+    (harm,) = [lines[1:] for lines in texts if lines[:1] in (["The harm"], ["The risk"])]
     assert len(harm) <= 3 and " ".join(harm).count('"add 5"') == 1
 
 
 def test_the_harm_names_the_write_that_a_recovery_has_lost(t):
     lines = 'isolate n2\nstep_down n1\nelect n3\npropose n3 "add 6"\nconverge\ncrash n2\n'
     run(t, LED + lines + "restart n2 forcing config n2\nadvance 1s\n", "--svg").expect(1)
-    harm = " ".join(map(words_of, pictures(t))).split("The harm")[1]
+    harm = re.split("The harm|The risk", " ".join(map(words_of, pictures(t))))[1]
     assert harm.count('n2 lacks the acknowledged write "add 6"') == 1 and "n3 and n2" in harm
 
 
@@ -131,7 +131,7 @@ def test_no_harm_of_the_catalogue_has_more_lines(t):
     needs_bugs(t)
     t.wavetank("run", "-q", "--mermaid", "--plantuml", f"{ROOT}/scenarios/bugs").expect(0)
     texts = [path.read_text("utf-8") for path in Path(t.path("out")).glob("[mp]*/bugs/*.[mp]*")]
-    harms = [harm for text in texts for harm in re.findall("The harm(.*)", text)]
+    harms = [harm for text in texts for harm in re.findall("The (?:harm|risk)(.*)", text)]
     assert len(harms) > 80 and max(len(re.findall(r"<br/>|\\n", harm)) for harm in harms) <= 3
 
 

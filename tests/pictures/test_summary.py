@@ -227,8 +227,8 @@ def test_rows_that_follow_each_other(t, name):
 def test_the_evidence_of_a_violation_stands_where_it_happened(t):
     needs_bugs(t)
     said = summary(t, Path(ROOT, "scenarios/bugs/vote_twice.scenario").read_text("utf-8"))
-    marked = [s.split(":")[0][:8] for s in said if s.startswith(("①", "②", "Violated", "The harm"))]
-    assert marked == ["① n3 vot", "② n3 vot", "Violated", "The harm"]
+    marked = [s.split(":")[0][:8] for s in said if s.startswith(("①", "②", "Violated", "The risk"))]
+    assert marked == ["① n3 vot", "② n3 vot", "Violated", "The risk"]
 
 
 @pytest.mark.slow

@@ -56,7 +56,7 @@ def report_of(t, scenario, *options, code=1, env=None):
 
 
 def harm_of(text):
-    return re.search(r"^\*\*Harm:\*\* (.*)$", text, re.M)[1]
+    return re.search(r"^\*\*(?:Harm|Risk):\*\* (.*)$", text, re.M)[1]
 
 
 def harm(t, script, *options, code=1):
@@ -88,7 +88,7 @@ def hosted(t, *arguments):
 def test_it_has_all_that_a_maintainer_needs(t):
     text, script = hosted(t)
     check("**Library:** forgetful 2.5 with Memory=short\n" in text, text)
-    check(re.search(r"^\*\*Harm:\*\* [^.\n]*two leaders[^.\n]*\.$", text, re.M | re.I), text)
+    check(re.search(r"^\*\*Risk:\*\* If [^.\n]*two leaders[^.\n]*\.$", text, re.M | re.I), text)
     check("sequenceDiagram" in blocks(text, "mermaid")[0], text)
     check("…/engine.py:7 got ``` " in blocks(text, "text")[-1], text)
     repeat_as_stranger(t, text, script).expect(1, out=" violated")

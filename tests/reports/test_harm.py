@@ -16,7 +16,7 @@ DEPOSED = Path(ROOT, "scenarios/bugs/deposed_appends.scenario").read_text("utf-8
 
 
 def harm(report):
-    found = re.search(r"^The harm\n((?:  .*\n)+)", report, re.MULTILINE)
+    found = re.search(r"^The (?:harm|risk)\n((?:  .*\n)+)", report, re.MULTILINE)
     check(found, report)
     return [line.strip() for line in found[1].splitlines()]
 

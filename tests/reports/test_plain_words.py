@@ -134,7 +134,7 @@ def test_a_refusal_is_a_sentence_that_names_the_removed_node(t):
     [
         (
             "reply_before_durable",
-            'Invariant "Committed stays" violated: a committed entry is not durable',
+            'Invariant "Committed stays" violated: too few disks have a committed entry',
             "a committed entry is on the disks of a majority",
         ),
         (
@@ -152,7 +152,7 @@ def test_a_refusal_is_a_sentence_that_names_the_removed_node(t):
 def test_a_violation_states_only_the_broken_promise(t, bug, verdict, promise):
     out = planted(t, bug)
     assert re.search(rf"^x\.scenario:\d+:\d+: error: {verdict}$", out, re.M)
-    assert f"  It promises: {promise}.\n" in out
+    assert f"  {'It promises' if 'The harm' in out else 'The rule'}: {promise}.\n" in out
 
 
 @pytest.mark.parametrize(

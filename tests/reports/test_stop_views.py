@@ -62,7 +62,7 @@ def test_the_picture_has_both_events_as_plain_text(race):
     text = "".join(html.unescape(re.sub(r"<[^>]*>", " ", svg)).split())
     for part in (f"a thread stops at {WHERE} thread of receive <b>&", f"goes on from {WHERE}"):
         assert "".join(part.split()) in text
-    assert text.index("".join(MEANWHILE.split())) < text.index("majorityofvotes")
+    assert text.index("".join(MEANWHILE.split())) < text.rindex("elected")
     assert "<b>" not in svg
 
 

@@ -39,14 +39,24 @@ static void preload_sanitizer(void)
 static _Noreturn void become_search(const char *plugin, const char *seeds, int output)
 {
     sim_text range = sim_text_formatted("1..%s", seeds);
-    const char *known = files_is_folder("found") ? "--known" : NULL;
+    const char *waived = getenv("WAVETANK_WAIVE");
+    const char *more[4] = {NULL};
+    size_t n = 0;
+    if (files_is_folder("found")) {
+        more[n++] = "--known";
+        more[n++] = "found";
+    }
+    if (waived && *waived) {
+        more[n++] = "--waive";
+        more[n] = waived;
+    }
     setpgid(0, 0);
     dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
     dup2(output, STDOUT_FILENO);
     dup2(output, STDERR_FILENO);
     preload_sanitizer();
     execlp(c_test_program(), c_test_program(), "fuzz", "--engine", plugin, "--seeds", range.at,
-           "--found", "found", known, "found", (char *)NULL);
+           "--found", "found", more[0], more[1], more[2], more[3], (char *)NULL);
     _exit(NOT_STARTED);
 }
 

@@ -92,7 +92,7 @@ typedef struct wavetank_case {
 wavetank_case *wavetank_test_cases(int *n);
 /* Runs `wavetank fuzz` on the plug-in at this path, with the seeds from 1 to $WAVETANK_SEEDS,
  * by default 1000.  It saves new findings in found/, and fails only for these.  The program is
- * $WAVETANK, or else wavetank on the PATH. */
+ * $WAVETANK, or else wavetank on the PATH.  It waives the rules in $WAVETANK_WAIVE. */
 wavetank_result wavetank_test_search(const char *plugin);
 
 #ifdef __cplusplus

@@ -314,6 +314,8 @@ static tally_end end_of(const conformance_run *run)
         return TALLY_UNSUPPORTED;
     if (search_is_finding(v->result))
         return TALLY_FAILED;
+    if (v->excuse == EXCUSE_WAIVER)
+        return TALLY_AFTER_WAIVER;
     if (v->excuse)
         return v->excuse == EXCUSE_DOCUMENTED ? TALLY_DOCUMENTED : TALLY_OUTSIDE_MODEL;
     if (v->has_skipped)
@@ -323,9 +325,12 @@ static tally_end end_of(const conformance_run *run)
 
 tally conformance_tally(const conformance *c, const conformance_engine *e)
 {
-    tally ends = {0};
-    for (size_t i = 0; i < e->counted; i++)
+    tally ends = {.waived = c->waived};
+    for (size_t i = 0; i < e->counted; i++) {
         ends.of[end_of(&e->runs[i])]++;
+        if (c->waived)
+            tally_count_waivers(&ends, &e->runs[i].result.caveats);
+    }
     if (e->runs)
         ends.of[e->is_interrupted ? TALLY_UNFINISHED : TALLY_GIVEN_UP] +=
             c->runs_n - e->counted;

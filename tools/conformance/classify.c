@@ -4,6 +4,7 @@
  * failure is grouped by the subject of the first deviation, because later ones follow from it.
  */
 #include "sim/base/word_matching.h"
+#include "sim/going_on.h"
 #include "tools/conformance/conformance.h"
 
 #include <string.h>
@@ -18,6 +19,7 @@ const char *const conformance_class_names[VERDICT_COUNT] = {
 static const char *const excuses[] = {
     [EXCUSE_DISK] = "outside Raft's model, a disk loses durable data",
     [EXCUSE_FORGERY] = "outside Raft's model, a message is forged",
+    [EXCUSE_WAIVER] = SIM_CANNOT_GO_ON_AFTER_WAIVER,
     [EXCUSE_CLOCK] = "outside Raft's model, a clock drifts or jumps under a lease",
     [EXCUSE_CAMPAIGN] = "outside Raft's model, an election is forced under a lease",
     [EXCUSE_TIMER] = "outside Raft's model, a clock jumps past a leader's timer under a lease",

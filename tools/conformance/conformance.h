@@ -90,6 +90,7 @@ typedef struct conformance {
     files_list known_files;
     uint64_t first_seed, jobs, timeout_s;
     const char *bugs[CMD_GIVEN_MAX + 1]; /* for `native`, NULL-terminated */
+    check_waivers waived;
     const char *out;
     bool shows_differences; /* of lab engines too */
 } conformance;

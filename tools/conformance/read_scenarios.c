@@ -85,6 +85,7 @@ static void add_trap(conformance *c, const char *path)
             if (scenario_line_classes(lines.at[i]) & SCENARIO_NAMES_NODES)
                 sim_text_put(&trap, "tolerant\n");
         }
+        search_add_waivers(&trap, c->waived);
         files_list_add(&c->traps, trap.at);
     }
     free(lines.at);

@@ -6,6 +6,7 @@
 #include "tools/io/terminal.h"
 #include "tools/search/library_line.h"
 #include "tools/search/time_budget.h"
+#include "tools/waivers.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -64,6 +65,10 @@ void conformance_replay_command(const conformance *c, const conformance_engine *
         if (c->timeout_s != OUTSIDE_TIMEOUT_S)
             sim_text_format(out, " --engine-timeout %" PRIu64, c->timeout_s);
     }
+    waivers_put_flags(!file                  ? c->waived
+                      : cause->saved == file ? 0
+                                             : cause->result.caveats.waived,
+                      out);
     if (file) {
         sim_text_char(out, ' ');
         cmd_shell_word(file, out);

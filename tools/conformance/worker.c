@@ -12,6 +12,7 @@
 #include "tools/search/failed_seed.h"
 #include "tools/search/search_worker.h"
 #include "tools/search/time_budget.h"
+#include "tools/waivers.h"
 #include "traces/picture/picture.h"
 #include "traces/text/race_sentence.h"
 
@@ -202,10 +203,16 @@ static void examine_scenario(task_state *x, const char *path)
         sim_text flat = {0};
         search_verdict verdict;
         scenario_flatten(file.scenario, &flat);
+        search_space own = x->space;
+        if (scenario_find_line(flat.at,
+                               SCENARIO_EXPECTS_VIOLATION)) /* it may await that rule */
+            own.waived = 0;
+        search_add_waivers(&flat, own.waived);
         const search_trial trial = {
             .text = flat.at, .bugs = x->space.bugs, .keep_going = true, .grades = true};
         judge(&trial, &verdict);
         x->result = conformance_classify(&verdict);
+        own.waived = verdict.caveats.broken; /* the summary names the others */
         const bool has_ended =
             verdict.result == VERDICT_PASSED || verdict.result == VERDICT_UNMET;
         const repeated_run again = {
@@ -220,7 +227,7 @@ static void examine_scenario(task_state *x, const char *path)
         } else if (search_is_finding(x->result.result)) {
             sim_text_put(&x->extra, flat.at);
         } else if ((verdict.result == VERDICT_NOT_APPLICABLE || verdict.has_caveats) &&
-                   worker_judge_file(path, x->space.bugs, is_plugin(), &x->result) ==
+                   worker_judge_file(path, &own, is_plugin(), &x->result) ==
                        RUN_COURSE_DIFFERS) {
             report_course(x, RUN_COURSE_DIFFERS);
             x->details.is_extra = true;
@@ -270,6 +277,7 @@ static void examine_seed(task_state *x, uint64_t seed)
     const repeated_run again = {.seed = seed, .repetition.digest = x->played->digest};
     x->result.caveats.has_confirmed = x->played->caveats.has_confirmed;
     x->result.caveats.has_directory_syncs = x->played->caveats.has_directory_syncs;
+    x->result.caveats.broken = x->played->caveats.broken;
     if (played == VERDICT_NOT_APPLICABLE)
         x->result.result = played;
     if (played == VERDICT_PASSED && seed - x->c->first_seed < CONFORMANCE_REPEATED_SEEDS &&
@@ -347,6 +355,10 @@ static void replay(task_state *x, const char *path)
 {
     run_options options = {.over = search_planting(x->space.bugs), .record = TRACE_TYPED};
     options.over.keep_going = conformance_keeps_going(&x->result);
+    sim_text waiver = {0};
+    waivers_put_override(x->result.caveats.waived, &waiver);
+    options.over.options = (const char *const[]){waiver.at};
+    options.over.options_n = x->result.caveats.waived != 0;
     load file;
     run ran;
     bool confirmed = false;
@@ -363,6 +375,7 @@ static void replay(task_state *x, const char *path)
     }
     if (!confirmed)
         x->result.result = VERDICT_PASSED;
+    sim_text_free(&waiver);
     load_free(&file);
 }
 
@@ -444,6 +457,7 @@ static bool start_engine(task_state *x, const char *command)
     if (!x->played)
         exit(CMD_SYSTEM);
     x->space.bugs = engine == &sim_engine_native ? x->c->bugs : NULL;
+    x->space.waived = x->c->waived;
     outside_reuse(true);
     second_look_use(&x->look);
     return true;

@@ -184,7 +184,7 @@ static void add_current(const debugger *s, sim_text *out)
             trace_put_fact(s->trace, e, fact, out);
             sim_text_char(out, '\n');
         }
-        trace_harm(s->trace, e, out);
+        trace_harm_or_risk(s->trace, e, false, out);
     }
     trace_library_lines(e, "  ", TRACE_ALL_LINES, out);
     add_cause(s, out);

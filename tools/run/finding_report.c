@@ -19,6 +19,7 @@
 #include "traces/model/fault_events.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/crash_output.h"
+#include "traces/text/harm.h"
 #include "traces/text/library_text.h"
 #include "traces/waiting/waiting.h"
 
@@ -172,7 +173,9 @@ static void add_summary(report *r)
                                 .is_from_search =
                                     checksum_of(scenario_files(r->scenario, &files_n)) != NULL};
     finding_harm_put(&failed, &r->piece);
-    add_line(r, "**Harm:** ");
+    const bool is_risk =
+        r->failure && r->failure->kind == SIM_EVENT_VIOLATION && trace_is_risk(r->failure);
+    add_line(r, is_risk ? "**Risk:** " : "**Harm:** ");
 }
 
 /* The panic and its stack come first.  The protocol's lines concern only the adapter. */

@@ -1,5 +1,6 @@
 /* settings.c - spells the settings of a run as the options that repeat it (see jobs.h). */
 #include "tools/run/jobs.h"
+#include "tools/waivers.h"
 
 #include <inttypes.h>
 
@@ -13,6 +14,12 @@ void run_put_settings(const run_settings *s, sim_text *out)
         cmd_shell_word(over->bugs[i], out);
     }
     for (uint32_t i = 0; i < over->options_n; i++) {
+        check_waivers waived = 0;
+        if (sim_starts_with(over->options[i], "waive=") &&
+            check_waivers_add(over->options[i] + strlen("waive="), &waived, NULL)) {
+            waivers_put_flags(waived, out);
+            continue;
+        }
         sim_text_put(out, " --option ");
         cmd_shell_word(over->options[i], out);
     }

@@ -173,6 +173,7 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
         sim_text_free(&flat);
         flat = seeded;
     }
+    search_add_waivers(&flat, c->space.waived);
     search_fold_repeats(flat.at, text);
     sim_text_free(&flat);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
@@ -180,7 +181,7 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
         code = judge_without_long_circles(c, path, text, verdict);
     if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED || c->seed)
         return code;
-    if (worker_judge_file(path, c->bugs, true, verdict) == RUN_COURSE_DIFFERS)
+    if (worker_judge_file(path, &c->space, true, verdict) == RUN_COURSE_DIFFERS)
         *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, SEARCH_NOT_REPEATABLE);
     return cmd_interrupted ? campaign_report_interrupt(path) : CMD_OK;
 }
@@ -305,6 +306,7 @@ int campaign_read_starts(campaign *c, char **paths, int n)
         const char *path = list.at[i].path.at;
         sim_text flat = {0};
         code = read_flat(path, list.n > 1, false, &flat);
+        search_add_waivers(&flat, space->waived);
         if (flat.len && space->steers_no_thread)
             remove_shuffling(&flat);
         const uint32_t fails_on_purpose = SCENARIO_PLANTS_BUG | SCENARIO_EXPECTS_VIOLATION;

@@ -1,5 +1,6 @@
 /* tally.c - see tally.h. */
 #include "tools/search/tally.h"
+#include "sim/going_on.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -23,6 +24,7 @@ static const struct {
     [TALLY_NOT_COMPARED] = {"not_compared", "runs that were not compared to their end, because "
                                             "a build cannot play them"},
     [TALLY_OUTSIDE_MODEL] = {"outside_model", "failed after a fault outside Raft's model"},
+    [TALLY_AFTER_WAIVER] = {"after_waiver", SIM_CANNOT_GO_ON_AFTER_WAIVER},
     [TALLY_DIVERGED] = {"diverged", "ended early, at a command that was impossible"},
     [TALLY_SKIPPED_LINES] = {"skipped_lines", "passed without some of their lines"},
     [TALLY_OVER_BUDGET] = {"over_budget", "did not end in their time"},
@@ -36,8 +38,21 @@ tally_end tally_end_of(const search_verdict *verdict)
 {
     return verdict->result == VERDICT_UNMET && verdict->endless ? TALLY_CUT_SHORT
            : verdict->excuse == EXCUSE_TIMER                    ? TALLY_EXCUSED
+           : verdict->excuse == EXCUSE_WAIVER                   ? TALLY_AFTER_WAIVER
            : verdict->excuse == EXCUSE_DOCUMENTED               ? TALLY_DOCUMENTED
                                                                 : TALLY_FAILED;
+}
+
+void tally_count_waivers(tally *t, const run_caveats *run)
+{
+    t->waived |= run->waived;
+    for (uint32_t bit = 0; run->broken >> bit; bit++)
+        t->broken[bit] += run->broken >> bit & 1;
+}
+
+static const char *id_of(uint32_t bit)
+{
+    return check_rules[check_waived_rule(bit)].id;
 }
 
 uint64_t tally_runs(const tally *t)
@@ -57,11 +72,24 @@ void tally_add(tally *sum, const tally *part)
 {
     for (int end = 0; end < TALLY_ENDS; end++)
         sum->of[end] += part->of[end];
+    sum->waived |= part->waived;
+    for (uint32_t bit = 0; part->waived >> bit; bit++)
+        sum->broken[bit] += part->broken[bit];
 }
 
 bool tally_judged_none(const tally *t)
 {
     return tally_runs(t) && count_not_judged(t) == tally_runs(t) && !t->of[TALLY_UNRECORDED];
+}
+
+void tally_put_waivers(const tally *t, sim_text *out)
+{
+    for (uint32_t bit = 0; t->waived >> bit; bit++)
+        if (t->waived >> bit & 1)
+            sim_text_format(out,
+                            "\nwaived: %s, broken in %" PRIu64
+                            " run%s. That does not show that it is safe.",
+                            id_of(bit), t->broken[bit], sim_plural(t->broken[bit]));
 }
 
 void tally_put(const tally *t, bool is_comparison, const char *example, sim_text *out)
@@ -76,6 +104,7 @@ void tally_put(const tally *t, bool is_comparison, const char *example, sim_text
         if (t->of[end] && end == TALLY_UNSUPPORTED && *example)
             sim_text_format(out, "\n    %s", example);
     }
+    tally_put_waivers(t, out);
 }
 
 json_t *tally_as_json(const tally *t)
@@ -85,8 +114,13 @@ json_t *tally_as_json(const tally *t)
         if (t->of[end])
             json_object_set_new(not_judged, reasons[end].name,
                                 json_integer((json_int_t)t->of[end]));
-    return json_pack("{s:I, s:I, s:o}", "judged", (json_int_t)t->of[TALLY_JUDGED], "failed",
-                     (json_int_t)t->of[TALLY_FAILED], "not_judged", not_judged);
+    json_t *waived = t->waived ? json_object() : NULL;
+    for (uint32_t bit = 0; t->waived >> bit; bit++)
+        if (t->waived >> bit & 1)
+            json_object_set_new(waived, id_of(bit), json_integer((json_int_t)t->broken[bit]));
+    return json_pack("{s:I, s:I, s:o, s:o*}", "judged", (json_int_t)t->of[TALLY_JUDGED],
+                     "failed", (json_int_t)t->of[TALLY_FAILED], "not_judged", not_judged,
+                     "waived", waived);
 }
 
 tally tally_from_json(json_t *object)
@@ -102,6 +136,11 @@ tally tally_from_json(json_t *object)
             end++;
         t.of[end] += (uint64_t)json_integer_value(json_object_iter_value(at));
     }
+    for (uint32_t bit = 0; check_waived_rule(bit) != RULE_COUNT; bit++) {
+        const json_t *runs = json_object_get(json_object_get(object, "waived"), id_of(bit));
+        t.waived |= (check_waivers)(runs != NULL) << bit;
+        t.broken[bit] = (uint64_t)json_integer_value(runs);
+    }
     return t;
 }
 
@@ -114,4 +153,7 @@ void tally_add_to_junit(const tally *t, junit_suite *suite)
     for (int end = FIRST_REASON; end < TALLY_ENDS; end++)
         if (t->of[end])
             junit_add_count(suite, "not_judged.", reasons[end].name, t->of[end]);
+    for (uint32_t bit = 0; t->waived >> bit; bit++)
+        if (t->waived >> bit & 1)
+            junit_add_count(suite, "waived.", id_of(bit), t->broken[bit]);
 }

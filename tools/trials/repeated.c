@@ -37,7 +37,7 @@ typedef struct history {
 } history;
 
 /* Three members, as in the other trials, because a new adapter may support no more yet. */
-static search_start start_with(bool options)
+static search_start start_with(bool options, check_waivers waived)
 {
     static const struct {
         sim_need need;
@@ -54,6 +54,7 @@ static search_start start_with(bool options)
     sim_text_put(&start.text, "scenario \"repeatable\"\n");
     sim_text_put(&start.text, engine->change ? "cluster 4\nspare n4\n" : "cluster 3\n");
     sim_text_put(&start.text, "option settle_limit 2000\noption advance_limit 5000\n");
+    check_waivers_put_line(waived, &start.text);
     for (size_t i = 0; options && i < sizeof offered / sizeof *offered; i++)
         if (!sim_engine_cannot(engine, offered[i].need))
             sim_text_put(&start.text, offered[i].lines);
@@ -136,8 +137,8 @@ static void use_new_process(void)
 bool try_random_runs(trial *a)
 {
     history *h = a->session->random_runs = sim_alloc(sizeof *h);
-    h->starts[0] = start_with(false);
-    h->starts[1] = start_with(true);
+    h->starts[0] = start_with(false, a->session->waivers.waived);
+    h->starts[1] = start_with(true, a->session->waivers.waived);
     h->space =
         (search_space){.starts = h->starts, .starts_n = sizeof h->starts / sizeof *h->starts};
     const sim_observer observer = {.event = record_event, .self = h};
@@ -148,6 +149,7 @@ bool try_random_runs(trial *a)
         outside_audit_begin(sim_engine_used());
         const search_result result = search_run_seed(&h->space, ++made, &observer, &h->run);
         outside_audit_end(search_is_finding(result), &a->contradiction);
+        tally_count_waivers(&a->session->waivers, &h->run.caveats);
         unsupported += result == VERDICT_NOT_APPLICABLE;
         if (result == VERDICT_CRASH)
             describe_crash(h, &a->wrong);

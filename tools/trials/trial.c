@@ -1,6 +1,7 @@
 /* trial.c - the steps that trials are made of (see trial.h). */
 #include "tools/trials/trial.h"
 #include "sim/engines/outside/audit.h"
+#include "sim/going_on.h"
 #include "sim/message_kind.h"
 
 #include <inttypes.h>
@@ -64,6 +65,9 @@ void trial_end_run(trial *a, bool has_failed)
         sim_text_clear(&a->remark);
         sim_text_format(&a->remark, "not judged: %s", sim_unsupported(a->t));
     }
+    if (a->t)
+        tally_count_waivers(&a->session->waivers,
+                            &(run_caveats){.broken = sim_broken_waivers(a->t)});
     a->script_fails |= a->t && sim_violation(a->t);
     a->has_hung |= a->t && sim_engine_hung(a->t);
     sim_free(a->t);
@@ -83,6 +87,7 @@ bool trial_boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *op
     enum { SETTLE_LIMIT = 1000, ADVANCE_LIMIT = 20000 };
     options.settle_limit = SETTLE_LIMIT;
     options.advance_limit = ADVANCE_LIMIT;
+    options.waive = a->session->waivers.waived;
     if (option)
         sim_options_set(&options, option, "on", NULL);
     if (a->mode)
@@ -98,6 +103,7 @@ bool trial_boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *op
         sim_text_format(&a->script, "option %s on\n", option);
     if (a->mode)
         sim_text_format(&a->script, "option modes \"%s\"\n", a->mode);
+    check_waivers_put_line(options.waive, &a->script);
     outside_audit_begin(a->engine);
     a->t = sim_new(&(sim_config){.nodes = nodes,
                                  .seed = 1,

@@ -9,6 +9,7 @@
 #define TOOLS_TRIALS_TRIAL_H
 #include "sim/engines/outside/contradictions.h"
 #include "sim/sim.h"
+#include "tools/search/tally.h"
 
 /* What the trials of one engine share. */
 typedef struct session {
@@ -21,6 +22,7 @@ typedef struct session {
     size_t right, wrong, left_out;
     bool has_tried_correction;
     sim_text contradiction;
+    tally waivers; /* only its waived rules, and the runs that broke them */
 } session;
 
 typedef struct trial {

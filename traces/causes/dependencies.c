@@ -424,6 +424,20 @@ static void begin(const trace *t, trace_dependencies *d)
 }
 
 /* has_cause: some event explains the failure.  Returns whether one does now. */
+/* Without the waiver, the run would have ended there.  So these steps are always shown. */
+static void add_waived_breaches(const trace *t, trace_dependencies *d)
+{
+    for (uint64_t seq = trace_waivers(t) ? d->failure : 0; seq; seq--) {
+        if (!trace_is_waived_breach(&t->events[seq - 1]))
+            continue;
+        distance_lower(d, seq, 0);
+        distance_lower(d, d->step[seq], 0);
+        d->waived[d->waived_n] = d->step[seq];
+        if (++d->waived_n == CHECK_WAIVERS_MAX)
+            return;
+    }
+}
+
 static bool finish(const trace *t, const trace_event *failure, const trace_waiting *why,
                    bool has_cause, trace_dependencies *d)
 {
@@ -468,6 +482,7 @@ static bool finish(const trace *t, const trace_event *failure, const trace_waiti
     trace_model_free(w.model);
     blamed_faults_add(t, d);
     marks_add_symptoms(t, d);
+    add_waived_breaches(t, d);
     d->blames = is_violation || crash || circles || trace_guilty_step(d);
     if (!d->blames && failure && trace_is_failure(failure))
         losses_set_aside(t, &t->events[failure->seq - 1], d);
@@ -592,7 +607,7 @@ void trace_dependencies_free(trace_dependencies *d)
     d->step = d->next = NULL;
     d->idle = NULL;
     d->blames = false;
-    d->lines_n = d->losses_n = d->other_losses_n = d->handling_n = d->marks_n = 0;
+    d->lines_n = d->losses_n = d->other_losses_n = d->handling_n = d->marks_n = d->waived_n = 0;
 }
 
 /* ---- the nearest steps ---- */
@@ -601,7 +616,7 @@ void trace_dependencies_free(trace_dependencies *d)
 static uint32_t rank_of(const trace *t, const trace_dependencies *d, uint64_t seq)
 {
     const trace_event *e = &t->events[seq - 1];
-    if (trace_mark_of(d, seq))
+    if (trace_mark_of(d, seq) || trace_breaks_waived_rule(d, seq))
         return 0;
     if (d->step[seq] != seq || d->distance[seq] >= DISTANCE_FAR || trace_is_failure(e) ||
         (e->kind == SIM_EVENT_COMMAND && seq < t->events_n && e[1].cause == seq))

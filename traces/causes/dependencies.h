@@ -13,6 +13,7 @@
  * A step is what one server did for one input. It is named by the seq of its first event. */
 #ifndef TRACES_CAUSES_DEPENDENCIES_H
 #define TRACES_CAUSES_DEPENDENCIES_H
+#include "sim/checker/waivers.h"
 #include "traces/conduct/breaches.h"
 #include "traces/waiting/waiting.h"
 
@@ -89,6 +90,8 @@ typedef struct trace_dependencies {
     uint32_t handling_n;
     trace_mark marks[TRACE_MARKS_MAX]; /* oldest first */
     uint32_t marks_n;
+    uint64_t waived[CHECK_WAIVERS_MAX]; /* the step that first breaks each waived rule */
+    uint32_t waived_n;
     /* An invariant is violated, the engine has failed, messages circle, or a step is guilty.
      * Otherwise the scenario may only expect the wrong thing, so no step is marked or pale. */
     bool blames;
@@ -139,6 +142,13 @@ static inline bool trace_handles_request(const trace_dependencies *d, uint64_t s
 {
     for (uint32_t i = 0; i < d->handling_n; i++)
         if (d->handling[i] == step)
+            return true;
+    return false;
+}
+static inline bool trace_breaks_waived_rule(const trace_dependencies *d, uint64_t step)
+{
+    for (uint32_t i = 0; i < d->waived_n; i++)
+        if (d->waived[i] == step)
             return true;
     return false;
 }

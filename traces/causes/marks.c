@@ -4,7 +4,9 @@
 #include "traces/causes/circle.h"
 #include "traces/causes/relevance.h"
 #include "traces/conduct/figure_2.h"
+#include "traces/conduct/waived_rules.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -38,15 +40,17 @@ static void mark_guilty(trace_dependencies *d, const trace_breaches *all,
             distance_lower(d, same->seq, DISTANCE_FAR);
 }
 
-static void list_bystanders(trace_dependencies *d, const trace_breaches *all,
+/* A waived rule is among the steps instead. */
+static void list_bystanders(const trace *t, trace_dependencies *d, const trace_breaches *all,
                             const trace_breach *guilty)
 {
+    const check_waivers waived = trace_waivers(t);
     bool is_told[CONDUCT_RULE_COUNT] = {0};
     if (guilty)
         is_told[guilty->rule - trace_rules] = true;
     d->bystanders_n = d->bystanders_left_out = 0;
     for (const trace_breach *b = all->at; b < all->at + all->n; b++) {
-        if (is_told[b->rule - trace_rules] ||
+        if (is_told[b->rule - trace_rules] || trace_rule_is_waived(b->rule, waived) ||
             (guilty && d->step[b->seq] == d->step[guilty->seq]))
             continue;
         is_told[b->rule - trace_rules] = true;
@@ -65,7 +69,7 @@ void marks_add_breaches(const trace *t, trace_dependencies *d)
         const trace_breach *guilty = relevance_find_guilty(t, d, &all);
         if (guilty)
             mark_guilty(d, &all, guilty);
-        list_bystanders(d, &all, guilty);
+        list_bystanders(t, d, &all, guilty);
     }
     trace_breaches_free(&all);
 }

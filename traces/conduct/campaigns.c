@@ -97,8 +97,11 @@ static void on_event(review *r, server *s, const trace_event *e)
         count_vote(s, e);
     if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_PRE_VOTE && m->reply && !is_yes(e))
         s->pre_vote_refusals |= sim_one(m->head.from);
-    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && !m->reply)
+    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && !m->reply) {
         s->sent_term = m->head.term;
+        if (!s->first_request || trace_envelope_of(s->first_request)->head.term < m->head.term)
+            s->first_request = e;
+    }
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_APPEND && !m->reply)
         judge_sender(r, s, e);
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply) {
@@ -111,8 +114,10 @@ static void on_event(review *r, server *s, const trace_event *e)
         s->transfer = e;
     if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == s->id)
         s->campaign = s->reaction.is_alone ? s->reaction.input : NULL;
-    if (e->kind == SIM_EVENT_RESTART)
+    if (e->kind == SIM_EVENT_RESTART) {
         s->sent_term = s->votes_term = s->votes_min = s->votes_max = 0;
+        s->first_request = NULL;
+    }
     if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
         judge_election(r, s, e);
 }
@@ -154,8 +159,8 @@ static void judge_requests(review *r, server *s, const trace_node *after,
     }
 }
 
-/* A candidate may repeat its requests, also after a restart (habit goes_on), but not because
- * its election timer has expired.  Test: test_rule_excuses.py. */
+/* A candidate may send its requests late, also after a restart (habit goes_on).  Test:
+ * test_rule_excuses.py. */
 static bool continues_campaign(const server *s)
 {
     const reaction *re = &s->reaction;
@@ -164,10 +169,38 @@ static bool continues_campaign(const server *s)
     return re->before.role_id == SIM_CANDIDATE && !is_timer(re->input, SIM_TIMER_ELECTION);
 }
 
+/* Whether the server has asked for that term before, and has not become a candidate anew. */
+static bool repeats_request(const server *s, const trace_event *request)
+{
+    const trace_event *role = reaction_effect(&s->reaction, SIM_EVENT_ROLE);
+    return request && s->first_request && s->first_request < s->reaction.input &&
+           trace_envelope_of(request)->head.term <=
+               trace_envelope_of(s->first_request)->head.term &&
+           !(role && role->as->role.to == SIM_CANDIDATE);
+}
+
+/* A voter that has refused will refuse again, so repeating cannot end a split vote. */
+static void judge_repetition(review *r, server *s, const trace_node *after)
+{
+    const reaction *re = &s->reaction;
+    const sim_us us = re->input->at_us - s->first_request->at_us;
+    if (is_timer(re->input, SIM_TIMER_ELECTION) && after->role_id == SIM_CANDIDATE &&
+        after->term == trace_envelope_of(s->first_request)->head.term && !s->has_wrong_clock &&
+        !r->has_own_clock && us > 3 * review_patience(r, s))
+        review_accuse(r, s, FIGURE_2_campaign_is_repeated, re->input,
+                      "still repeats its RequestVote of term %" PRIu64
+                      " after %s, and does not raise its term",
+                      after->term, review_duration(r, us));
+}
+
 static void judge_campaign(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     const trace_event *request = reaction_sent(re, TRACE_RPC_VOTE, false, 0);
+    if (repeats_request(s, request)) {
+        judge_repetition(r, s, after);
+        return;
+    }
     const bool stands = !continues_campaign(s);
     if (request && stands && trace_envelope_of(request)->head.term <= re->before.term)
         review_accuse(r, s, FIGURE_2_campaign_raises_term, re->input,

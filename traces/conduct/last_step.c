@@ -5,6 +5,7 @@
 #include "sim/checker/rules.h"
 #include "traces/conduct/review.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 
 /* An entry that differs from the snapshot's last one should have been replaced (thesis 5.1). */
 static trace_breach *judge_commit(review *r, server *s, const trace_event *e)
@@ -125,6 +126,14 @@ static void on_event(review *r, server *s, const trace_event *e)
         return;
     const uint64_t index = trace_violation_index(r->violation, 1);
     judge_by_thesis(r, s, e, trace_violation_index(r->violation, 0), index);
+    const trace_event *request = trace_disowning_request(r->t, r->violation);
+    if (request) { /* the entry was gone before the node led */
+        review_accuse(r, s, FIGURE_2_candidate_names_its_log, request,
+                      "names %s, although the log that it has reported has entry %" PRIu64,
+                      trace_entry(trace_fields_of(trace_envelope_of(request)).last).text, index)
+            ->topic = TRACE_TOPIC_VIOLATION;
+        return;
+    }
     trace_breach *b = judge(r, s, e, r->verdict, index);
     if (b)
         breach_set_entries(b, s->id, index, index);

@@ -128,6 +128,7 @@ typedef struct server {
     /* Its elections. */
     const trace_event *campaign;
     uint64_t sent_term, votes_term;
+    const trace_event *first_request;  /* for votes, of the highest term since its start */
     sim_set votes_min, votes_max;      /* that it has certainly and possibly counted */
     const trace_event *pre_vote_round; /* the input that began its latest one */
     const trace_event *pre_vote_requests[SIM_NODES_MAX + 1]; /* the latest to each server */

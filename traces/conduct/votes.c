@@ -115,7 +115,10 @@ static void judge_refusal(review *r, server *s, const trace_event *reply)
     const sim_message *m = &re->message->head;
     const trace_fields f = trace_fields_of(re->message);
     /* A vote that it has carried into the term is another rule's matter. */
-    const sim_id vote = vote_of(r, review_node(r, s->id));
+    const trace_node *after = review_node(r, s->id);
+    /* A candidate has voted for itself, whether or not it has saved that. */
+    const bool is_rival = after->role_id == SIM_CANDIDATE || after->role_id == SIM_LEADER;
+    const sim_id vote = is_rival ? s->id : vote_of(r, after);
     trace_breach *b = NULL;
     if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND))
         b = review_accuse(r, s, FIGURE_2_request_is_answered, re->input,

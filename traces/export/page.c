@@ -529,6 +529,8 @@ static void put_harm(trace_out *o, const trace *t)
         trace_harm(t, &t->events[i], &sentences);
     if (sentences.len)
         page_put_text(o, "harm", sentences.at);
+    if (sentences.len && trace_is_risk(&t->events[i]))
+        page_put_text(o, "evidence", "rule");
     sim_text_free(&sentences);
 }
 

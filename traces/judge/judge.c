@@ -8,6 +8,7 @@
 #include "sim/sim.h"
 #include "traces/judge/testimony.h"
 #include "traces/model/data.h"
+#include "traces/model/violations.h"
 
 #include <stdio.h>
 
@@ -40,6 +41,7 @@ trace_judging trace_judge_begin(const trace *t, trace_judgement *out)
                              t->header.leader_resumes, t->header.mirrors_memory});
     if (t->violated || trace_is_recording(t)) /* a run may have passed an early finding */
         sim_check_await(c, t->violated);
+    sim_check_waive(c, trace_waivers(t), NULL, NULL);
     sim_check_begin_after(c, t->older_entries);
     if (trace_is_recording(t))
         sim_check_without_hashes(c);

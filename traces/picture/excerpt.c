@@ -303,7 +303,7 @@ static void say_harm(excerpt *s, const trace_event *violation)
     sim_text harm = {0};
     trace_harm_briefly(s->t, violation, &harm);
     if (harm.len) {
-        moment *band = say_reason(s, NULL, violation, "The harm",
+        moment *band = say_reason(s, NULL, violation, trace_harm_heading(violation),
                                   sim_arena_text(&s->arena, harm.at, harm.len - 1));
         band->text_last->lines_max = HARM_LINES_MAX;
     }

@@ -125,7 +125,8 @@ void trace_few_steps_print(const trace *t, const trace_dependencies *d, bool col
     selection s = {
         .d = d, .model = trace_model_new(t), .is_shown = sim_alloc((size_t)d->failure + 1)};
     for (uint64_t seq = 1; seq <= d->failure; seq++)
-        s.is_shown[seq] = d->step[seq] == seq && trace_mark_of(d, seq);
+        s.is_shown[seq] =
+            d->step[seq] == seq && (trace_mark_of(d, seq) || trace_breaks_waived_rule(d, seq));
     show_storage_error(t, &s);
     if (d->compaction)
         s.is_shown[d->step[d->compaction]] = true;

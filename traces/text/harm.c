@@ -4,6 +4,7 @@
 #include "traces/model/phrases.h"
 #include "traces/model/request_records.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 #include "traces/text/entry_words.h"
 #include "traces/text/recovery.h"
 
@@ -396,14 +397,32 @@ static void describe_other_snapshot(harm *x)
                               "result of the committed commands.");
 }
 
+static void describe_discarding(harm *x)
+{
+    const trace_event *request = trace_disowning_request(x->history.t, x->violation);
+    if (!request) {
+        put_text(x, "%n discards %d while it leads.");
+        return;
+    }
+    sim_text text = sim_text_formatted(
+        "The RequestVote of %%n (event %" PRIu64
+        ") already named a log without %%d, so its log "
+        "in memory was shorter than the reported one.\nIf the library dropped that entry as a "
+        "follower, its adapter must report the truncation in that step "
+        "(docs/library/engines.md#truncations).",
+        request->seq);
+    put_text(x, text.at);
+    sim_text_free(&text);
+}
+
 /* The placeholders that can begin a harm (see rules.h), and write whole sentences. */
 static const struct {
     char letter;
     void (*describe)(harm *x);
 } comparisons[] = {
-    {'V', compare_values},          {'E', compare_entries}, {'P', compare_previous_entries},
-    {'F', compare_with_leader},     {'S', compare_states},  {'A', compare_answers},
-    {'T', describe_other_snapshot},
+    {'V', compare_values},          {'E', compare_entries},     {'P', compare_previous_entries},
+    {'F', compare_with_leader},     {'S', compare_states},      {'A', compare_answers},
+    {'T', describe_other_snapshot}, {'D', describe_discarding},
 };
 
 static void put_entry(const harm *x, history_entry entry)
@@ -600,9 +619,30 @@ void trace_harm_briefly(const trace *t, const trace_event *violation, sim_text *
     describe(t, violation, out, NULL, NULL);
 }
 
+bool trace_is_risk(const trace_event *violation)
+{
+    return check_is_risk(rule_of(violation));
+}
+
+const char *trace_harm_heading(const trace_event *violation)
+{
+    return trace_is_risk(violation) ? "The risk" : "The harm";
+}
+
+void trace_harm_or_risk(const trace *t, const trace_event *violation, bool is_brief,
+                        sim_text *out)
+{
+    sim_text sentences = {0};
+    (is_brief ? trace_harm_briefly : trace_harm)(t, violation, &sentences);
+    if (sentences.len)
+        sim_text_format(out, "%s%s", trace_is_risk(violation) ? "The risk: " : "",
+                        sentences.at);
+    sim_text_free(&sentences);
+}
+
 void trace_harm_report(const trace *t, const trace_event *violation, bool colour, sim_text *out)
 {
-    static const char *const headings[] = {"The harm", "The recovery", "To go on"};
+    const char *const headings[] = {trace_harm_heading(violation), "The recovery", "To go on"};
     sim_text sentences[3] = {{0}, {0}, {0}};
     describe(t, violation, &sentences[0], &sentences[1], &sentences[2]);
     for (int i = 0; i < 3; i++) {

@@ -17,11 +17,19 @@ void trace_put_fact(const trace *t, const trace_event *violation, int fact, sim_
 const char *trace_fact_words(const trace *t, const trace_event *violation, int fact,
                              sim_arena *arena);
 
+/* Whether it breaks a rule that is only sufficient for safety (sim/checker/rules.h). */
+bool trace_is_risk(const trace_event *violation);
+/* "The risk" then, and else "The harm". */
+const char *trace_harm_heading(const trace_event *violation);
+
 /* Appends one sentence per line, and then what an operator's recoveries have cost.  A violation
  * without a known rule may have none. */
 void trace_harm(const trace *t, const trace_event *violation, sim_text *out);
 /* The same for a picture, which draws the recoveries themselves.  It names each loss once. */
 void trace_harm_briefly(const trace *t, const trace_event *violation, sim_text *out);
+/* Either of the two, for a place without headings.  A risk begins with "The risk: ". */
+void trace_harm_or_risk(const trace *t, const trace_event *violation, bool is_brief,
+                        sim_text *out);
 /* Appends these sentences as paragraphs of a report, with their headings. */
 void trace_harm_report(const trace *t, const trace_event *violation, bool colour,
                        sim_text *out);

@@ -31,7 +31,8 @@ const (
 // Each *.scenario in the package's folder, and below its folders scenarios and found, is a subtest
 // named by its path without the suffix. It is skipped if it needs what the engine cannot do. The
 // subtest "search" runs the seeds from 1 to $WAVETANK_SEEDS, by default 300. It saves new findings
-// in found, and fails only for these: a stored finding is a subtest of its own.
+// in found, and fails only for these: a stored finding is a subtest of its own. It waives the
+// rules in $WAVETANK_WAIVE.
 //
 // The simulator is $WAVETANK, or else wavetank on the PATH. It starts this test binary as its
 // engine, so -race, -cover and -coverpkg apply to the library.
@@ -97,6 +98,9 @@ func searchArguments() []string {
 	args := []string{"--seeds", "1.." + seedCount(), "--found", foundFolder}
 	if info, err := os.Stat(foundFolder); err == nil && info.IsDir() {
 		args = append(args, "--known", foundFolder)
+	}
+	if waived := os.Getenv("WAVETANK_WAIVE"); waived != "" {
+		args = append(args, "--waive", waived)
 	}
 	return args
 }
@@ -218,6 +222,9 @@ func runScenario(t *testing.T, engine, file string) {
 		if one.Remark != "" {
 			t.Logf("%s: %s", file, one.Remark)
 		}
+		if strings.Contains(one.Remark, " waived") && !testing.Verbose() {
+			fmt.Printf("%s: %s\n", file, one.Remark)
+		}
 	}
 	for _, one := range all.Cases { // a scenario with `with` lines has several
 		if one.Skipped == nil {
@@ -234,7 +241,9 @@ func search(t *testing.T, engine string) {
 	}
 	switch report, code := simulate(t, "fuzz", engine, searchArguments()...); code {
 	case 0:
-		if strings.Contains("\n"+report, "\nremark ") && !testing.Verbose() {
+		mustBeSeen := strings.Contains("\n"+report, "\nremark ") ||
+			strings.Contains(report, "\nwaived: ")
+		if mustBeSeen && !testing.Verbose() {
 			fmt.Print(report) // the log of a test that passes is not shown
 		}
 		t.Logf("\n%s", report)

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -38,7 +39,7 @@ def scenario_tests(test_file: str | os.PathLike[str], *arguments: str,
     name is the relative path without its suffix. The engine is this Python with `arguments`,
     started in that folder. The search runs the seeds from 1 to $WAVETANK_SEEDS, or else to `seeds`,
     and saves each new finding in found/. It fails only for these: a stored finding is a case of
-    its own.
+    its own. It waives the rules in $WAVETANK_WAIVE.
     """
     folder = Path(test_file).resolve().parent
     files = _scenario_files(folder)
@@ -48,11 +49,13 @@ def scenario_tests(test_file: str | os.PathLike[str], *arguments: str,
         engine = shlex.join([sys.executable, *_coverage_arguments(), *arguments])
         if name == _SEARCH:
             report = _search(folder, engine, os.environ.get("WAVETANK_SEEDS") or str(seeds))
-            # pytest hides the output of a test that passes, but a broken rule must be seen.
-            with capsys.disabled() if "\nremark " in f"\n{report}" else contextlib.nullcontext():
-                print(f"\n{report}")
         else:
-            _run_scenario(folder, engine, files[name], tmp_path)
+            report = _run_scenario(folder, engine, files[name], tmp_path)
+        # pytest hides the output of a test that passes, but a broken or waived rule must be seen.
+        must_be_seen = re.search(r"(?m)^remark |\bwaived\b", report)
+        with capsys.disabled() if must_be_seen else contextlib.nullcontext():
+            if report:
+                print(f"\n{report}")
 
     return test
 
@@ -130,28 +133,31 @@ def _wavetank(folder: Path, words: Sequence[str]) -> subprocess.CompletedProcess
     return subprocess.CompletedProcess(process.args, process.returncode, output)
 
 
-def _run_scenario(folder: Path, engine: str, file: str, out: Path) -> None:
+def _run_scenario(folder: Path, engine: str, file: str, out: Path) -> str:
+    """Returns the caveats of its pass, such as the lines that never ran."""
     results = out / "results.xml"
     done = _wavetank(
         folder, ["run", "--engine", engine, "--out", str(out), "--junit", str(results), "--", file])
     if done.returncode:
         pytest.fail(done.stdout or f"wavetank ended with code {done.returncode}", pytrace=False)
-    for remark in ElementTree.parse(results).iter("system-out"):  # the lines that never ran
-        print(f"{file}: {remark.text}")
     # A scenario with `with` lines has several cases.
     skips = [case.find("skipped") for case in ElementTree.parse(results).iter("testcase")]
     reasons = [skip.get("message", "") for skip in skips if skip is not None]
     if reasons and len(reasons) == len(skips):
         pytest.skip(reasons[0])
+    remarks = ElementTree.parse(results).iter("system-out")
+    return "\n".join(f"{file}: {remark.text}" for remark in remarks)
 
 
 def _search(folder: Path, engine: str, seeds: str) -> str:
     if not (seeds.isascii() and seeds.isdigit() and int(seeds) > 0):
         pytest.fail(f"WAVETANK_SEEDS is '{seeds}', but must be a number of seeds, such as 10000",
                     pytrace=False)
-    known = ["--known", "found"] if (folder / "found").is_dir() else []
+    more = ["--known", "found"] if (folder / "found").is_dir() else []
+    if waived := os.environ.get("WAVETANK_WAIVE"):
+        more += ["--waive", waived]
     done = _wavetank(
-        folder, ["fuzz", "--engine", engine, "--seeds", f"1..{seeds}", "--found", "found", *known])
+        folder, ["fuzz", "--engine", engine, "--seeds", f"1..{seeds}", "--found", "found", *more])
     report = done.stdout or f"wavetank ended with code {done.returncode}"
     if done.returncode == 1:
         report += "Each new finding in found/ is a test from now on."

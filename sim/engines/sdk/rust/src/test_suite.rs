@@ -169,6 +169,10 @@ impl Suite<'_> {
         if self.folder.join("found").is_dir() {
             arguments.extend(["--known", "found"].map(OsStr::new));
         }
+        let waived = std::env::var_os("WAVETANK_WAIVE").unwrap_or_default();
+        if !waived.is_empty() {
+            arguments.extend([OsStr::new("--waive"), &waived]);
+        }
         let (status, output) = self.wavetank("fuzz", &arguments)?;
         Ok(match status.code() {
             Some(0) => Outcome::Passed(output),

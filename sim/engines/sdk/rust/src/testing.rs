@@ -9,6 +9,7 @@
 //! |---|---|
 //! | `WAVETANK` | The `wavetank` program. Without it, that is searched on the `PATH`. |
 //! | `WAVETANK_SEEDS` | The search runs the seeds from 1 to this number; 200 without it. |
+//! | `WAVETANK_WAIVE` | The search waives the rules with these IDs. |
 //!
 //! Options and output follow Rust's own test harness.
 use super::test_options::{Options, USAGE};
@@ -129,7 +130,7 @@ fn run_in_threads<'a>(
 /// A search that passes may still have seen a broken rule of Raft.
 fn print_remarks(passed: &[(&str, String)]) {
     for (_, output) in passed {
-        if output.lines().any(|line| line.starts_with("remark ")) {
+        if output.lines().any(|line| line.starts_with("remark ") || line.contains("waived")) {
             println!("\n{output}");
         }
     }

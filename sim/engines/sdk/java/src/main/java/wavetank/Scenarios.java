@@ -72,7 +72,7 @@ public final class Scenarios {
 
   /**
    * Runs one test of {@link #names}. The search saves each new finding in found/, and fails only
-   * for these: a stored finding is a test of its own.
+   * for these: a stored finding is a test of its own. It waives the rules in $WAVETANK_WAIVE.
    *
    * @return the reason if the scenario is not applicable to the engine
    * @throws AssertionError with Wavetank's report, if the test fails
@@ -109,6 +109,10 @@ public final class Scenarios {
         "--seeds", "1.." + last, "--found", "found"));
     if (Files.isDirectory(folder.resolve("found"))) {
       command.addAll(List.of("--known", "found"));
+    }
+    String waived = System.getenv().getOrDefault("WAVETANK_WAIVE", "");
+    if (!waived.isEmpty()) {
+      command.addAll(List.of("--waive", waived));
     }
     Result result = execute(command);
     if (result.code() == 1) {
