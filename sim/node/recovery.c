@@ -8,10 +8,10 @@
  *     restart (forced), truncate, commit, apply, snapshot taken, disk, snapshot restored
  *
  * So the checkers, the conditions and the reports follow it like any other commit. */
+#include "sim/base/compare.h"
 #include "sim/checker/library.h"
 #include "sim/checker/losses.h"
 #include "sim/membership.h"
-#include "sim/base/compare.h"
 #include "sim/node/node.h"
 
 #include <assert.h>

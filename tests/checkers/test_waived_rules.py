@@ -149,7 +149,11 @@ CASES = {
         [*COMMITTED, step("n2", append(1))], COMMITS_OTHER, "commit_of_other_entry"
     ),
     "truncates_committed": Case(
-        [*COMMITTED, stores("n3", 1, 1, noop(1), commit=1), step("n3", append(1), append(1, noop(1)))],
+        [
+            *COMMITTED,
+            stores("n3", 1, 1, noop(1), commit=1),
+            step("n3", append(1), append(1, noop(1))),
+        ],
         [step("n3", commit=2)],
         "commit_beyond_log",
     ),
@@ -294,7 +298,9 @@ def test_the_checker_goes_on(t, rule):
 def test_the_checker_goes_on_after_an_early_apply(t):
     """The host applies for a program, so only the built-in Raft can break this rule."""
     needs_bugs(t)
-    breaks = 'cluster 3\nbug applies_ahead\noption waive "applies_uncommitted reply_before_commit"\n'
+    breaks = (
+        'cluster 3\nbug applies_ahead\noption waive "applies_uncommitted reply_before_commit"\n'
+    )
     breaks += 'preset elected n1\nisolate n1\npropose n1 "add 1"\n'
     t.wavetank("run", t.scenario("x.scenario", breaks)).expect(0, out="were broken")
     t.wavetank("run", t.scenario("x.scenario", breaks + "elect n2\nconverge\n")).expect(1)

@@ -14,8 +14,17 @@ from harness import check_none
 from screens import SIZES, last_frame
 
 FIRST, LAST = map(int, os.environ.get("EVIDENCE_SEEDS", "1..16").split(".."))
-BUGS = """vote_twice vote_not_durable vote_by_length half_is_quorum reply_before_durable
-    commit_past_match prev_term_ignored stale_append_truncates read_unconfirmed""".split()
+BUGS = [
+    "vote_twice",
+    "vote_not_durable",
+    "vote_by_length",
+    "half_is_quorum",
+    "reply_before_durable",
+    "commit_past_match",
+    "prev_term_ignored",
+    "stale_append_truncates",
+    "read_unconfirmed",
+]
 BEGINNINGS, ENDS = {"crash", "pause", "partition"}, {"restart", "resume", "heal"}
 TRACE = "out/json/a.trace.jsonl"
 
@@ -81,7 +90,9 @@ def test_the_first_screen_has_the_evidence(t):
                 had[kind, size] += is_shown
                 if not is_shown and (kind != "all faults" or size == SIZES[1]):
                     missing.append(f"seed {seed}: {kind}\n{frame}")
-    print(f"# {failures} failures", *(f"# {x}: {had[x]} of {n}" for x, n in wanted.items()), sep="\n")
+    print(
+        f"# {failures} failures", *(f"# {x}: {had[x]} of {n}" for x, n in wanted.items()), sep="\n"
+    )
     check_none(missing[:3])
     assert len(wanted) == 6, "each kind has occurred at both sizes"
     assert had["all faults", SIZES[0]] >= 0.8 * wanted["all faults", SIZES[0]]

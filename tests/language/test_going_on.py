@@ -87,7 +87,9 @@ def test_a_deferred_finding_is_raised_at_the_line_and_judged_again_by_check(t):
     t.wavetank("check", TRACE).expect(0, out='"Committed stays" violated, as its scenario expects')
 
 
-@pytest.mark.parametrize("line", ["expect n1 follower", "await n3 crashed within 10ms", "restart n1"])
+@pytest.mark.parametrize(
+    "line", ["expect n1 follower", "await n3 crashed within 10ms", "restart n1"]
+)
 def test_the_report_of_a_later_failure_names_the_violation_first(t, line):
     out = run(t, STORY + line + "\n").expect(1, out=UNCHECKED, not_out="possibly unrelated").out
     assert 0 < out.index("Election Safety is violated") < out.index("x.scenario:12:1: error")
@@ -107,7 +109,9 @@ def test_a_run_that_cannot_go_on_says_so(t, bug):
 def test_the_scenarios_after_one_that_cannot_go_on_still_run(t):
     t.write("a.scenario", bundled("leader_drops") + "advance 2s\n")
     t.write("b.scenario", STORY)
-    t.wavetank("run", "-j1", "a.scenario", "b.scenario").expect(1, out=[CANNOT, "1 passed, 1 failed"])
+    t.wavetank("run", "-j1", "a.scenario", "b.scenario").expect(
+        1, out=[CANNOT, "1 passed, 1 failed"]
+    )
 
 
 @pytest.mark.slow
@@ -123,7 +127,10 @@ def test_every_bundled_violation_goes_on_or_says_that_it_cannot(t):
 
 
 def test_a_settle_without_end_recommends_advance(t):
-    text = STORY.replace("cut", "option settle_limit 20\ncut") + "repeat 15\nheartbeat n1\nend\nsettle\n"
+    text = (
+        STORY.replace("cut", "option settle_limit 20\ncut")
+        + "repeat 15\nheartbeat n1\nend\nsettle\n"
+    )
     run(t, text).expect(1, out=[CANNOT, "advance 100ms"])
 
 

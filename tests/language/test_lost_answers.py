@@ -28,7 +28,12 @@ def test_it_catches_a_library_without_deduplication(t):
 def test_the_trace_has_the_lost_answer_and_replays(t):
     run(t, LOST).expect(0)
     [note] = [e for e in map(json.loads, t.lines(TRACE)) if "lost_answer" in e]
-    assert (note["kind"], note["node"], note["lost_answer"], note["answer"]) == ("note", "n1", 1, "1")
+    assert (note["kind"], note["node"], note["lost_answer"], note["answer"]) == (
+        "note",
+        "n1",
+        1,
+        "1",
+    )
     t.wavetank("replay", TRACE).expect(0)
     t.wavetank("check", TRACE).expect(0)
 

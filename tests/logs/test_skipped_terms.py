@@ -1,4 +1,4 @@
-"""A campaign in a much higher term, or a leader that is in one already, shows that lines are missing."""
+"""A campaign in a much higher term, or a leader that is in one, shows that lines are missing."""
 
 import json
 

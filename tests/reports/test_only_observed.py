@@ -24,9 +24,10 @@ def run(t, edits, text, *options):
 
 
 def test_a_leader_in_an_unsaved_term_is_not_elected_by_earlier_voters(t):
+    saves = "self._save(self.term, self.vote)\n        "
     edits = UNSAVED_CAMPAIGN | {
-        "        if m.success:\n": "        self._save(self.term, self.vote)\n        if m.success:\n",
-        "        match = prev + len": "        self._save(self.term, self.vote)\n        match = prev + len",
+        "if m.success:": saves + "if m.success:",
+        "match = prev + len": saves + "match = prev + len",
         "self._save(m.term, None)": "self.term, self.vote = m.term, None",
     }
     text = "cluster 3\ntimeout n1\nsettle only n1 n2\ndrop all\ncrash n2\n"

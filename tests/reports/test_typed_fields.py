@@ -108,7 +108,8 @@ def test_a_trace_without_them_has_the_same_pictures(t):
         """As text, and without the harm, which is unknown without the rule."""
         t.wavetank("render", "--mermaid", "--out", folder, TRACE).expect(0)
         paths = sorted(Path(t.path(folder)).rglob("*.mmd"))
-        return [re.sub(r"rect .*\n.*: The (harm|risk).*\nend\n", "", p.read_text("utf-8")) for p in paths]
+        harm = r"rect .*\n.*: The (harm|risk).*\nend\n"
+        return [re.sub(harm, "", p.read_text("utf-8")) for p in paths]
 
     for bug in ("no_dedupe", "vote_by_length", "transfer_never_ends", "probe_stuck"):
         run(t, Path(ROOT, f"scenarios/bugs/{bug}.scenario").read_text("utf-8").replace(";", ","))

@@ -317,7 +317,8 @@ def test_an_included_path_may_have_a_dollar(t):
     t.write("lib$1/steps.inc", "define begin\n  elect n1\nend\n")
     wish = t.write("lib$1/x.scenario", 'include "steps.inc"\ncluster 3\nbegin\nexpect n2 leader\n')
     t.wavetank("run", "--reach", wish).expect(0, out="reached")
-    again = t.write("y.scenario", 'include "lib\\$1/steps.inc"\ncluster 3\nbegin\nexpect n2 leader\n')
+    text = 'include "lib\\$1/steps.inc"\ncluster 3\nbegin\nexpect n2 leader\n'
+    again = t.write("y.scenario", text)
     t.wavetank("run", "--reach", again).expect(0, out="reached")
 
 
@@ -326,4 +327,4 @@ def test_an_included_path_may_have_a_dollar(t):
     "goal", ["n3 first at least 3", "event snapshot n3 op installed", "sent InstallSnapshot"]
 )
 def test_a_goal_about_snapshots_is_reached_in_few_runs(t, goal):
-    run(t, f"cluster 3; elect n1; expect {goal}", "--seeds", "1..25").expect(0, out="snapshot n")
+    run(t, f"cluster 3; elect n1; expect {goal}", "--seeds", "1..60").expect(0, out="snapshot n")

@@ -6,7 +6,6 @@ import sys
 import pytest
 from harness import ROOT, needs_bugs
 from hosted_library import built_engine
-from hosted_library import built_engine
 from test_causes import fuzz, plugin
 
 pytestmark = pytest.mark.slow

@@ -70,7 +70,9 @@ def test_a_pass_names_its_waivers(t, options):
 
 def test_the_trace_has_the_waivers_and_the_first_breach(t):
     again = "timeout n1\ntimeout n2\ndrop n3 -> n1\ndrop n3 -> n2\ndeliver n1 -> n3\n"
-    run(t, with_option(SECOND_VOTE + again + "deliver n2 -> n3\n", "commit_falls"), *WAIVE).expect(0)
+    run(t, with_option(SECOND_VOTE + again + "deliver n2 -> n3\n", "commit_falls"), *WAIVE).expect(
+        0
+    )
     header, *events = map(json.loads, t.lines(TRACE))
     assert header["options"]["waive"] == "two_votes commit_falls"
     assert [(e["node"], e["waived"]) for e in events if "waived" in e] == [("n3", "two_votes")]
@@ -196,7 +198,9 @@ def test_a_run_that_cannot_go_on_says_so(t):
 
 
 def test_help_explains_each_rule_that_can_be_waived(t):
-    listed = t.wavetank("help", "language").out.split("Rules that can be waived")[1].split("\n\n")[0]
+    listed = (
+        t.wavetank("help", "language").out.split("Rules that can be waived")[1].split("\n\n")[0]
+    )
     rules = re.findall(r"\n  (\w+) ", listed)
     assert len(rules) == 29
     for rule in rules:

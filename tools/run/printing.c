@@ -36,8 +36,8 @@ static void print_verdict(const run_printer *t, size_t i, const run_result *r)
     sim_text_char(&line, '\n');
     if (r->verdict == RUN_PASSED && r->lines_cut_off && t->list->n == 1) {
         const char *lines = r->lines_cut_off > 1 ? "them" : "it";
-        sim_text_format(&line, "%-11s  to run %s, put `expect violation` before %s\n", "", lines,
-                        lines);
+        sim_text_format(&line, "%-11s  to run %s, put `expect violation` before %s\n", "",
+                        lines, lines);
     }
     fit_print(line.at, t->annotate ? stderr : stdout);
     sim_text_free(&line);

@@ -233,7 +233,7 @@ void reach_attempt_repeat(reach_attempt *a, const script *lines, size_t n)
 static sim_set leading_nodes(const sim *t)
 {
     sim_set leaders = 0;
-    for (sim_id id = 1; id <= sim_nodes(t); id++)
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(sim_nodes(t)), id));)
         if (sim_lifecycle_of(t, id) == SIM_UP && sim_view_of(t, id)->role == SIM_LEADER)
             leaders |= sim_one(id);
     return leaders;
