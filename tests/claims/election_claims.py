@@ -347,7 +347,7 @@ def quorum_by_itself(c, node, has_not):
 @reason("cannot win", r"<n> cannot win these votes until a leader has updated its log")
 def cannot_win(c, node):
     refusers = {
-        x for x in c.run.nodes - {node} if any(call.is_refused for call in c.run.calls(node, x)[-1:])
+        x for x in c.run.nodes - {node} if any(y.is_refused for y in c.run.calls(node, x)[-1:])
     }
     side = c.run.side(node, c.now)
     able = refusers | {x for x in side if not c.run.faults("disk held", x, "", c.now, c.now)}

@@ -48,7 +48,8 @@ def in_period(c, kind, node, peer, lines):
 def is_deposed(c, seq):
     """Whether a higher term than the leader's has had a leader."""
     leader = c.run.leader(seq)
-    won = [c.run.state(e["node"], e["seq"]).term for e in c.run.find("role", until=seq, to="leader")]
+    victories = c.run.find("role", until=seq, to="leader")
+    won = [c.run.state(e["node"], e["seq"]).term for e in victories]
     return bool(leader) and max(won) > c.run.state(leader, seq).term
 
 
@@ -311,7 +312,8 @@ def retransmits(c, senders, time, or_later, peers):
 
     found = [attempts(a, b) for a in senders for b in peers or [None]]
     is_in_time = any(time.is_about(us) for x in found for us in x)
-    return is_in_time and time >= c.message["at_us"] * 0.99 and (all(found) or not (or_later or peers))
+    is_of_all = all(found) or not (or_later or peers)
+    return is_in_time and time >= c.message["at_us"] * 0.99 and is_of_all
 
 
 # ---- lines of the scenario ----

@@ -110,7 +110,9 @@ def start_of_wait(c):
         appends = [e["seq"] for e, _, _ in c.run.origins(c.entry, c.now)[-1:]]
         return max([0, *appends, last_held(c, c.lagging) if c.lagging else 0])
     if not c.run.has_working_leader(c.now):
-        return max((x for x in c.run.turns if x <= c.now and c.run.has_working_leader(x)), default=0)
+        led = [x for x in c.run.turns if x <= c.now and c.run.has_working_leader(x)]
+        return max(led, default=0)
     subjects = set(c.run.event(c.failure).get("subjects", ()))
-    is_about_contact = subjects <= {"follows", "follower", "sees"} and " started " not in c.paragraph
-    return last_contact(c) if is_about_contact and "transferring" not in c.paragraph else 0
+    is_about_more = " started " in c.paragraph or "transferring" in c.paragraph
+    is_about_contact = subjects <= {"follows", "follower", "sees"} and not is_about_more
+    return last_contact(c) if is_about_contact else 0

@@ -62,7 +62,8 @@ def leads(c, node, term, voters, resumes, mistaken, miscounted, deposed):
     e, term, miscounted = own(c), term or 0, miscounted or set()
 
     def granting(kind, fits):
-        sends = (c.run.sends[x["id"]] for x in c.run.find("deliver", node, until=e["seq"], type=kind))
+        arrivals = c.run.find("deliver", node, until=e["seq"], type=kind)
+        sends = (c.run.sends[x["id"]] for x in arrivals)
         return {x["from"] for x in sends if x["granted"] == "yes" and fits(x["term"])}
 
     granted = granting("RequestVoteReply", lambda its: its == term)

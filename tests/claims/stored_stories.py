@@ -21,7 +21,7 @@ def stored_stories():
     )
     scripts += (TESTS / "claims/stories.txt").read_text("utf-8").splitlines()
     scripts += [HELD_THEN_CUT, *(script for script, _, _ in STORIES.values())]
-    scripts += [script for script, *_ in (*REASONS.values(), *DECIDED.values(), *ON_THE_CORE.values())]
+    scripts += [script for x in (REASONS, DECIDED, ON_THE_CORE) for script, *_ in x.values()]
     scripts += [f"cluster 3; {script}" for script in ORIGINS]
     return named(scripts + cases_on("native"))
 

@@ -71,6 +71,12 @@ REASONS = {
         ["n4 was the leader", "n4 has a slow link with n5 (line 15)"],
         ["cut"],
     ),
+    "a node is in a higher term than the leader": (
+        "cluster 3; elect n1; cut n2 n3 -> n1; crash n3; restart n3; hold RequestVoteReply; "
+        'timeout n2; settle; propose n3 "add 1" as w; expect w ok',
+        ["n2 campaigned in term 2 because of `timeout n2` (line 7)"],
+        ["line 3"],
+    ),
     "only a deposed leader is left": (
         LATE_VOTES.replace("link n4 -> n5 latency 100ms", "crash n4"),
         ["n4 crashed (line 15)"],
@@ -153,7 +159,8 @@ REASONS = {
         ["in a message"],
     ),
     "a request that was skipped": (
-        'cluster 3; tolerant; elect n1; hold RequestVote; crash n1; read n1 "get" as r; expect r ok',
+        'cluster 3; tolerant; elect n1; hold RequestVote; crash n1; read n1 "get" as r; '
+        "expect r ok",
         ["n1 is down (line 5)", "Request 'r' was not made, because line 6 was skipped"],
         ["hold"],
     ),

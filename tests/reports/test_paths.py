@@ -374,7 +374,7 @@ def test_a_reason_begins_with_the_node_that_is_furthest_behind(t, goal):
     )
     fault, first = reason(t, script).splitlines()[:2]
     assert fault == "  n3 has a slow disk (line 8)."
-    assert re.match("  n3 has begun to receive .* a newer one replaces each before it is stored", first)
+    assert re.match("  n3 has begun to receive .* replaces each before it is stored", first)
 
 
 def test_a_report_accounts_for_a_voter_that_would_not_complete_the_quorum(t):

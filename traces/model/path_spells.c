@@ -90,7 +90,7 @@ static void find_obstacles(trace_spell *s, const trace_event *began)
     s->obstacles_n = 0;
     if (s->leg->kind != TRACE_LEG_QUORUM)
         s->obstacles[s->obstacles_n++] = s->leg;
-    for (sim_id id = 1; id <= SIM_NODES_MAX; id++)
+    for (uint32_t id = 1; id <= SIM_NODES_MAX; id++)
         if (s->of_voter[id] && s->of_voter[id]->ended > began &&
             would_shorten(s->leg, s->of_voter[id]))
             s->obstacles[s->obstacles_n++] = s->of_voter[id];
