@@ -366,11 +366,7 @@ def lasted(c, text, at, time):
     )
 
 
-@reason(
-    "fault in force",
-    r"<command> \(<at>\) (is in force|was in force at the time of the answer|is still in "
-    r"force in part)",
-)
+@reason("fault in force", r"<command> \(<at>\) (is in force|is still in force in part)")
 def in_force(c, text, at, words):
     command_of(c, text, at)
     lasts = {f.ended > c.now for f in faults_of(c)}

@@ -150,10 +150,8 @@ static const char *effect_words(inquiry *q, const trace_fault_span *f)
     /* That a fault is in force is news only next to a count about its nodes. */
     const bool is_counted = f->nodes & q->counted;
     const bool loses = f->kind == TRACE_FAULT_CUT || f->kind == TRACE_FAULT_LOSSY;
-    if (!f->ended && (q->later_seq || q->now->kind == SIM_EVENT_RESPONSE)) {
-        const char *delay = delay_words(q, f);
-        return delay || !is_counted ? delay : "was in force at the time of the answer";
-    }
+    if (!f->ended && (q->later_seq || q->now->kind == SIM_EVENT_RESPONSE))
+        return delay_words(q, f);
     const effects seen = effects_of(q, f);
     const char *dormant = dormant_words(q, f, seen);
     if (dormant)
