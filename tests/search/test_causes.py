@@ -350,3 +350,9 @@ def test_a_stale_durable_index_shows_when_the_repaired_server_leads(t):
     options = ("--engine", "mine/engine", "--seeds", "81..140", "--known", "known", "-j1")
     findings, _ = fuzz(t, *options, code=0)
     check([finding["cause"] for finding in findings] == [cause], findings)
+
+
+def test_a_refused_step_down_after_a_jump_of_the_clock_leaves_the_run_repeatable(t):
+    needs_bugs(t)
+    result = t.wavetank("fuzz", "--bug", "half_is_quorum", "--seeds", "5062..5062")
+    assert "not repeatable" not in result.out
