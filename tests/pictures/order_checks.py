@@ -58,11 +58,21 @@ def call_of(words):
     return None, False
 
 
+def end_of(e):
+    """A delivery or a loss, in the terms of claims_of()."""
+    call = e["type"].removesuffix("Reply"), e["type"].endswith("Reply")
+    return "arrives" if e["kind"] == "deliver" else "lost", e["from"], e["to"], call
+
+
 class Facts:
     """What the trace says about one section."""
 
-    def __init__(self, nodes, events, section):
+    def __init__(self, s):
+        """`s` is a Section of figure_checks.py, whose SVG tells which events the bands count."""
+        nodes, events, section = s.run.nodes, s.run.events, s.number
         self.nodes, self.all = nodes, events
+        counted = set(s.bands) - set(s.labels)
+        self.drawn = {e["seq"] for e, x in zip(events, s.run.moment, strict=True) if x not in counted}
         self.events = [e for e in events if e["section"] == section]
         self.sends = {e["id"]: e for e in events if e["kind"] == "send"}
         self.sends |= {e["copy"]: self.sends[e["id"]] for e in events if e["kind"] == "duplicate"}
@@ -135,20 +145,21 @@ class Facts:
         steps = [e for e in self.all[:seq] if e["node"] == node and e["kind"] in LIFECYCLE.values()]
         return bool(steps) and steps[-1]["kind"] == "pause"
 
-    def deeds(self, first, end):
+    def deeds(self, first, end, only_drawn=False):
         """What arrives, is lost or is done from one seq to another, in the terms of claims_of()."""
         found = Counter()
         for e in self.all[first - 1 : end - 1]:
+            if only_drawn and e["seq"] not in self.drawn and e["kind"] != "response":
+                continue
             if e["kind"] in ("deliver", "drop"):
-                call = e["type"].removesuffix("Reply"), e["type"].endswith("Reply")
-                fate = "arrives" if e["kind"] == "deliver" else "lost"
-                send = self.sends[e["id"]]
-                found[fate, e["from"], e["to"], call] += 1
-                found["term", e["from"], e["to"], call, send["term"]] += 1
+                found[end_of(e)] += 1
+                found["term", *end_of(e)[1:], self.sends[e["id"]]["term"]] += 1
             elif e["kind"] == "commit":
                 found["commits", e["node"], e["to"]] += 1
             elif e["kind"] == "append":
                 found["appends", e["node"], e["index"] + len(e["entries"]) - 1] += 1
+            elif e["kind"] == "role":
+                found["becomes", e["node"], e["to"].replace("_", "-")] += 1
             elif e["kind"] == "vote":
                 found["votes", e["node"], e["candidate"]] += 1
             elif e["kind"] in ("request", "response", "disk"):
@@ -175,6 +186,7 @@ def claims_of(row, nodes):
                 yield verb, node, int(index)
         yield from [("request", node, None)] * row.words.count("client asks")
         yield from (("disk", node, x) for x in re.findall(r"^disk (held|released)", row.words))
+        yield from [("becomes", node, "pre-candidate")] * row.words.startswith("pre-candidate")
         yield from (("votes", node, x) for x in re.findall(r"votes (n\d+)", row.words))
         for term in re.findall(r"(?:→|(?<!-)candidate )T(\d+)", row.words):
             yield "enters", node, int(term)
@@ -253,6 +265,7 @@ class Reader:
         self.check_periods()
         self.check_quorums()
         self.check_appends()
+        self.check_replies()
 
     def say(self, row, why):
         self.found.append(f"{why}, in {row.words!r}")
@@ -393,12 +406,14 @@ class Reader:
             while end <= len(self.facts.all) and self.facts.all[end - 1]["kind"] == "partition":
                 end += 1
             deeds, claimed = self.facts.deeds(first, end), Counter()
+            drawn = self.facts.deeds(first, end, only_drawn=True)
             examples = deeds.copy()  # a loop shows again what its band counts
             for row in self.rows[top + 1 : bottom]:
                 for claim in claims_of(row, self.facts.nodes):
                     left = examples if row.in_loop else deeds
                     left[claim] -= 1
-                    if left[claim] < 0:
+                    drawn[claim] -= not row.in_loop
+                    if min(left[claim], drawn[claim]) < 0:
                         self.say(row, f"not in this period: {claim}")
                 if row.kind == "wide" and ROUNDS.search(row.words):
                     for claim in acknowledged(row.words, self.facts.steady_members):
@@ -414,11 +429,30 @@ class Reader:
         counts = [x for x in rows if x.kind == "wide" and BAND.search(x.words)]
         if self.facts.has_hidden_requests or not self.counts_anchors or not rows:
             return
-        if counts and self.facts.steady_members != self.facts.nodes:
+        if counts and (self.facts.steady_members != self.facts.nodes or self.facts.repeats_appends):
             return
         for claim in (x for x in +deeds if x[0] == "arrives" and x[3][0] in REQUESTS):
             if all(is_silent_about(x.words, *claim[1:3]) for x in counts):
                 self.say(rows[-1], f"missing from this period: {claim}")
+
+    def check_replies(self):
+        """Where a link has an arrow for each message that no band counts, each is known."""
+        arrows, ends, places = defaultdict(list), defaultdict(list), {}
+        for i, row in enumerate(self.rows):
+            for claim in claims_of(row, self.facts.nodes) if not row.in_loop else ():
+                arrows[claim].append(i)
+        for e in self.facts.events:
+            if e["kind"] in ("deliver", "drop") and e["seq"] in self.facts.drawn:
+                ends[end_of(e)].append(e["seq"])
+        for claim, seqs in ends.items():
+            if len(seqs) == len(arrows[claim]):
+                places |= zip(seqs, arrows[claim], strict=True)
+        for seq, place in places.items():
+            cause = self.facts.sends[self.facts.all[seq - 1]["id"]]
+            while cause["kind"] in ("send", "disk") and cause["cause"]:
+                cause = self.facts.all[cause["cause"] - 1]
+            if cause["kind"] == "deliver" and places.get(cause["seq"], place) > place:
+                self.say(self.rows[place], "message above the one that has caused it")
 
     def check_appends(self):
         """A node cannot acknowledge an entry above the note in which it first appends it."""
@@ -483,7 +517,7 @@ def readings_of(s, diagram):
 
 
 def order_rules(s, diagram):
-    facts = Facts(s.run.nodes, s.run.events, s.number)
+    facts = Facts(s)
     for name, rows in readings_of(s, diagram):
         yield f"order in {name}", Reader(facts, rows).found[:3], []
     yield "order in SVG", list(svg_faults(facts, s)), []

@@ -154,7 +154,7 @@ def test_all_formats_have_the_loads_and_their_outages(t):
 
 def test_a_load_that_is_named_like_a_node_or_a_keyword_keeps_its_own_lifeline(t):
     draw(t, LED + 'load end "add 1" every 1s\nadvance 50ms\n', "--mermaid")
-    assert "actor load_1 as end<br/>client" in t.read("out/mermaid/a_1.mmd")
+    assert "actor load_1 as end (client)" in t.read("out/mermaid/a_1.mmd")
 
 
 def test_a_request_to_a_node_that_is_not_shown_has_no_arrow(t):

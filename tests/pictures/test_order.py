@@ -66,6 +66,10 @@ def as_text(t, script):
             "n1: 4 heartbeats, still in flight to n3",
         ),
         (
+            LED + 'hold disk n3; propose n1 "add 1"; advance 320ms; release disk n3; advance 9ms',
+            "no immediate answer from n3",
+        ),
+        (
             LED + "hold n3 -> n1; advance 220ms; release n3 -> n1; advance 60ms",
             "n1: 3 more × AppendEntries, held on the link with n3",
         ),
@@ -73,7 +77,7 @@ def as_text(t, script):
 )
 def test_a_band_does_not_borrow_later_answers(t, script, band):
     for name, words in read(t, script).items():
-        assert re.search("of earlier rounds|was held", words.partition(band)[2]), f"{name}: {words}"
+        assert re.search("of earlier rounds|was held|is on disk", words.partition(band)[2]), f"{name}: {words}"
 
 
 @pytest.mark.parametrize(
@@ -160,6 +164,10 @@ def test_the_late_messages_of_failed_campaigns_are_counted_where_they_arrive(t):
         assert re.search(r"cut n1.*5 more messages.*goes on", words), words
 
 
+def test_no_message_waits_above_the_pause_of_its_receiver(t):
+    check_none(faults_of(*last_section(t, timed(21000), "out")))
+
+
 def test_a_summary_does_not_take_kept_entries_for_a_repair(t):
     script = LED + 'isolate n1; repeat 6; propose n1 "add 100"; end; '
     script += 'await leader other than n1 within 3s; propose leader "add 1"; advance 200ms; '
@@ -220,7 +228,7 @@ def test_the_judge_notices_a_row_that_is_moved(t):
         dice = random.Random(seed)
         section, diagram = last_section(t, timed(seed), f"out{seed}")
         name, rows = dice.choice(list(readings_of(section, diagram)))
-        facts = Facts(section.run.nodes, section.run.events, section.number)
+        facts = Facts(section)
         moves = [*(moves_above_request(rows) if " " in across else moves_across(rows, across))]
         if moves and not Reader(facts, rows).found:
             origin, target = dice.choice(moves)

@@ -28,6 +28,7 @@ typedef struct round_state {
     uint32_t cycle;      /* as in trace_cycles.of */
     uint32_t counted_in; /* the latest cycle that counts its end as that of an earlier round */
     uint32_t answers;
+    sim_set owing; /* they have the request, and have sent no answer */
     sim_set heard, refusers, held, flying_to, flying_from;
 } round_state;
 
@@ -88,6 +89,9 @@ static void read_in_round(const finder *f, round_state *round, sim_id node,
         return;
     const trace_envelope *m = trace_envelope_of(e);
     const trace_event *fate = note_of(f, e)->fate;
+    if (e->node_id != node)
+        round->owing = e->kind == SIM_EVENT_DELIVER ? round->owing | sim_one(e->node_id)
+                                                    : round->owing & ~sim_one(e->node_id);
     if (e->kind == SIM_EVENT_SEND && (!fate || fate->seq >= end)) {
         round->flying_to |= m->head.from == node ? sim_one(m->head.to) : 0;
         round->flying_from |= m->head.to == node ? sim_one(m->head.from) : 0;
@@ -169,6 +173,7 @@ static void end_cycles(reading *r, uint64_t end)
             continue;
         trace_cycle *c = &out->at[round->cycle - 1];
         count_round(c, &f->exchanges[index - 1], round);
+        c->late |= round->owing & f->late[c->node];
         if (c->kind != TRACE_CYCLE_TIMER && c->rounds.count < ROUNDS_MIN)
             show(r, round);
     }
