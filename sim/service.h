@@ -6,8 +6,8 @@
  *     const sim_gap longest = sim_service_longest_gap(&service.clients[0]);
  *
  * This is the only owner of that rule.  It reads nothing but events, so a running cluster
- * (sim/measures.h) and a stored trace (traces/model/service.h) get the same account.  An
- * interval without a leader has no event, and neither has one that a hand-fired timer skips.
+ * (sim/measures.h) and a stored trace (traces/model/requests/service.h) get the same account.
+ * An interval without a leader has no event, and neither has one that a hand-fired timer skips.
  * Both follow from the load's command and the clock.  All memory is in the pool. */
 #ifndef SIM_SERVICE_H
 #define SIM_SERVICE_H

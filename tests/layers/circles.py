@@ -1,7 +1,8 @@
 """circles.py - the files of a folder use each other in one direction only.
 
 Reads from each library which file defines what, and which file uses it, and says which files use
-each other in a circle.  The folders of traces/ are checked in the same way.
+each other in a circle.  The folders of traces/ and of its model are
+checked in the same way.
 """
 import re
 import shutil
@@ -93,3 +94,15 @@ def test_a_circle_of_folders_is_found_although_their_files_have_none():
     symbols = [("text", "T", "print"), ("text", "U", "why"), ("text", "T", "quote"),
                ("waiting", "T", "why"), ("waiting", "U", "quote"), ("picture", "U", "print")]
     assert circles(uses(symbols)) == ["text", "waiting"]
+
+
+def test_no_circle_among_the_folders_of_the_model():
+    # Meson names the object of model/paths/path_legs.c "model_paths_path_legs.c.o".
+    folder_of = {
+        "_".join(path.relative_to(Path(ROOT, "traces")).parts): path.parent.name
+        for path in Path(ROOT, "traces/model").rglob("*.c")
+    }
+    symbols = symbols_of(static_libraries()["trace_data"])
+    graph = uses((folder_of[file], *rest) for file, *rest in symbols if file in folder_of)
+    assert "elections" in graph["paths"] and not graph["model"]
+    check_no_circle(graph)

@@ -4,7 +4,7 @@
 #include "tools/pages/pages.h"
 #include "tools/pages/rst.h"
 #include "traces/measures/measurement.h"
-#include "traces/model/service.h"
+#include "traces/model/requests/service.h"
 #include "traces/model/typed_fields.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_events.h"
-#include "traces/model/outages.h"
+#include "traces/model/requests/outages.h"
 #include "traces/reason.h"
 #include "traces/text/notation.h"
 

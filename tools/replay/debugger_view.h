@@ -6,7 +6,7 @@
 #include "tools/replay/debugger_stops.h"
 #include "tools/replay/sampled_state.h"
 #include "traces/export/summary_text.h"
-#include "traces/model/clients.h"
+#include "traces/model/requests/clients.h"
 
 enum { DEBUGGER_CLIMBS_MAX = 64, DEBUGGER_DISPLAYS_MAX = 16 };
 

@@ -2,7 +2,7 @@
 #include "tools/replay/node_details.h"
 #include "tools/cmd.h"
 #include "traces/faults.h"
-#include "traces/model/contacts.h"
+#include "traces/model/elections/contacts.h"
 #include "traces/model/members.h"
 #include "traces/model/node_options.h"
 #include "traces/model/phrases.h"

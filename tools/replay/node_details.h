@@ -6,8 +6,8 @@
  *     n2 match: n1 1, n3 1
  *     n2 lease: until 481.577ms, 29.052ms left; a quorum answered what it sent at 331.577ms
  *
- * The facts come from traces/model/contacts.h.  A trace has no deadlines, and not the engine's
- * own match indexes, so these two come from a rerun where one is possible. */
+ * The facts come from traces/model/elections/contacts.h.  A trace has no deadlines, and not the
+ * engine's own match indexes, so these two come from a rerun where one is possible. */
 #ifndef TOOLS_REPLAY_NODE_DETAILS_H
 #define TOOLS_REPLAY_NODE_DETAILS_H
 #include "tools/replay/debugger_view.h"

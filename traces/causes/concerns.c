@@ -7,7 +7,7 @@
 #include "sim/sim.h"
 #include "traces/causes/circle.h"
 #include "traces/faults.h"
-#include "traces/model/contacts.h"
+#include "traces/model/elections/contacts.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/node_states.h"

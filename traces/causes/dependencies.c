@@ -12,7 +12,7 @@
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_events.h"
-#include "traces/model/request_steps.h"
+#include "traces/model/requests/request_steps.h"
 #include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/violations.h"

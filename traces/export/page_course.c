@@ -10,7 +10,7 @@
  * draw again.  The bars of a lane are in the order of their beginnings. */
 #include "sim/base/memory.h"
 #include "traces/export/page_parts.h"
-#include "traces/model/elections.h"
+#include "traces/model/elections/elections.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/server_logs/leader_history.h"
 #include "traces/model/typed_fields.h"

@@ -8,7 +8,7 @@
  * Each page_put function writes members of an object, each with a comma after it. */
 #ifndef TRACES_EXPORT_PAGE_PARTS_H
 #define TRACES_EXPORT_PAGE_PARTS_H
-#include "traces/model/outages.h"
+#include "traces/model/requests/outages.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
 

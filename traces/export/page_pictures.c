@@ -1,6 +1,6 @@
 /* page_pictures.c - pictures and diagrams as members of a page's JSON (see page_parts.h). */
 #include "traces/export/page_parts.h"
-#include "traces/model/service.h"
+#include "traces/model/requests/service.h"
 #include "traces/picture/load_lifelines.h"
 
 enum {

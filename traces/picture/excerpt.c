@@ -3,7 +3,7 @@
  * Of sections that are not drawn, only what outlasts them is read. */
 #include "traces/picture/excerpt.h"
 #include "sim/base/memory.h"
-#include "traces/model/attempts.h"
+#include "traces/model/requests/attempts.h"
 #include "traces/model/event_times.h"
 #include "traces/model/majorities.h"
 #include "traces/model/phrases.h"

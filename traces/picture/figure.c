@@ -2,8 +2,8 @@
 #include "traces/picture/figure.h"
 
 #include "sim/base/memory.h"
-#include "traces/model/clients.h"
 #include "traces/model/event_times.h"
+#include "traces/model/requests/clients.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/notes.h"

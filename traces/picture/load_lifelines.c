@@ -3,8 +3,8 @@
 
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
-#include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
+#include "traces/model/requests/attempts.h"
 #include "traces/picture/diagram.h"
 #include "traces/picture/figure.h"
 #include "traces/picture/routine.h"

@@ -1,10 +1,10 @@
 /* routine.c - chooses the moments of a run under load that are drawn; see routine.h. */
 #include "traces/picture/routine.h"
 
-#include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
 #include "traces/model/paths.h"
 #include "traces/model/replies.h"
+#include "traces/model/requests/attempts.h"
 
 enum {
     FOLDED_FROM = 5,      /* requests of a run; fewer are all drawn */

@@ -20,7 +20,7 @@
  *     routine_bands.c  puts the others into bands
  *     routine_words.c  counts what a band stands for
  *
- * What became of a request is known only to the model (traces/model/outages.h). */
+ * What became of a request is known only to the model (traces/model/requests/outages.h). */
 #ifndef TRACES_PICTURE_ROUTINE_H
 #define TRACES_PICTURE_ROUTINE_H
 #include "traces/picture/excerpt.h"

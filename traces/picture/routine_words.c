@@ -6,10 +6,10 @@
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 
-#include "traces/model/attempts.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_events.h"
-#include "traces/model/service.h"
+#include "traces/model/requests/attempts.h"
+#include "traces/model/requests/service.h"
 #include "traces/picture/band_counts.h"
 
 #include <assert.h>

@@ -2,7 +2,7 @@
 #include "traces/picture/timeline_loads.h"
 
 #include "traces/model/fault_history.h"
-#include "traces/model/service.h"
+#include "traces/model/requests/service.h"
 #include "traces/waiting/outage_words.h"
 
 enum {

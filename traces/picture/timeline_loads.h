@@ -8,7 +8,7 @@
  * Requests and outages are merged by pixel, so their number does not affect the size. */
 #ifndef TRACES_PICTURE_TIMELINE_LOADS_H
 #define TRACES_PICTURE_TIMELINE_LOADS_H
-#include "traces/model/outages.h"
+#include "traces/model/requests/outages.h"
 #include "traces/picture/sheet.h"
 
 enum {

@@ -2,7 +2,7 @@
  */
 #ifndef TRACES_TEXT_CYCLE_LABEL_H
 #define TRACES_TEXT_CYCLE_LABEL_H
-#include "traces/model/cycles.h"
+#include "traces/model/repeats/cycles.h"
 
 typedef enum trace_time_notation {
     TRACE_AS_SCENARIO, /* "220ms", "1.5s" */

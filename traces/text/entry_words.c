@@ -1,6 +1,6 @@
 /* entry_words.c - see entry_words.h. */
 #include "traces/text/entry_words.h"
-#include "traces/model/entry_members.h"
+#include "traces/model/requests/entry_members.h"
 
 #include <inttypes.h>
 

@@ -1,7 +1,7 @@
 /* entry_words.h - names entries and requests by their commands, for the sentences of harm.c. */
 #ifndef TRACES_TEXT_ENTRY_WORDS_H
 #define TRACES_TEXT_ENTRY_WORDS_H
-#include "traces/model/entry_history.h"
+#include "traces/model/requests/entry_history.h"
 
 /* Appends bytes in quotes, as printable text.  A long text is cut, and its size is added. */
 void entry_words_quote(const void *data, size_t bytes, sim_text *out);

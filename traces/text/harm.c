@@ -2,7 +2,7 @@
 #include "traces/text/harm.h"
 #include "sim/checker/rules.h"
 #include "traces/model/phrases.h"
-#include "traces/model/request_records.h"
+#include "traces/model/requests/request_records.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/violations.h"
 #include "traces/text/entry_words.h"

@@ -10,7 +10,7 @@
  * never stops. */
 #ifndef TRACES_TEXT_RECOVERY_H
 #define TRACES_TEXT_RECOVERY_H
-#include "traces/model/entry_history.h"
+#include "traces/model/requests/entry_history.h"
 
 /* Appends one sentence per line; none if no node was recovered before the violation. */
 void recovery_sentences(entry_history *h, const trace_event *violation, sim_text *out);

@@ -7,7 +7,7 @@
  * Such a line often expects the wrong value, and then no rerun makes it hold.  The trace does
  * not show what its author had in mind, so these sentences only list what has happened. */
 #include "traces/causes/dependencies.h"
-#include "traces/model/entry_history.h"
+#include "traces/model/requests/entry_history.h"
 #include "traces/reason.h"
 #include "traces/waiting/inquiry.h"
 

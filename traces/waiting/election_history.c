@@ -1,4 +1,4 @@
-/* election_history.c - words the account of elections (traces/model/elections.h).
+/* election_history.c - words the account of elections (traces/model/elections/elections.h).
  *
  *     n1 stepped down (at 541ms): n2 had a higher term, which n3 had begun.
  *     n3 campaigned in term 2 (at 469ms), 234ms after it had last heard n1: the link from n1 to

@@ -9,7 +9,7 @@
  *
  * The path of such a voter to a quorum is free, so following only its own calls finds no fault.
  */
-#include "traces/model/quiet_timers.h"
+#include "traces/model/elections/quiet_timers.h"
 #include "traces/waiting/inquiry.h"
 
 /* The servers whose timers are quiet for one reason. */

@@ -37,8 +37,7 @@
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
-#include "traces/model/delays.h"
-#include "traces/model/elections.h"
+#include "traces/model/elections/elections.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
@@ -47,9 +46,10 @@
 #include "traces/model/node_options.h"
 #include "traces/model/node_states.h"
 #include "traces/model/paths.h"
+#include "traces/model/paths/delays.h"
 #include "traces/model/phrases.h"
 #include "traces/model/replies.h"
-#include "traces/model/request_records.h"
+#include "traces/model/requests/request_records.h"
 #include "traces/waiting/outage_words.h"
 #include "traces/waiting/waiting.h"
 

@@ -1,10 +1,10 @@
 /* outage_words.c - see outage_words.h. */
 #include "traces/waiting/outage_words.h"
-#include "traces/model/attempts.h"
-#include "traces/model/delays.h"
 #include "traces/model/event_times.h"
 #include "traces/model/members.h"
+#include "traces/model/paths/delays.h"
 #include "traces/model/phrases.h"
+#include "traces/model/requests/attempts.h"
 
 #include <inttypes.h>
 

@@ -4,8 +4,8 @@
  *     n1 refused 18 writes with 'transferring'; 2 writes found no leader */
 #ifndef TRACES_WAITING_OUTAGE_WORDS_H
 #define TRACES_WAITING_OUTAGE_WORDS_H
-#include "traces/model/elections.h"
-#include "traces/model/outages.h"
+#include "traces/model/elections/elections.h"
+#include "traces/model/requests/outages.h"
 
 static inline const char *trace_request_noun(const sim_service_client *client)
 {

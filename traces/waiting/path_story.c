@@ -4,7 +4,8 @@
  *     150ms no node leads: n1 crashed (line 12)
  *
  * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
- * ought to be replaced, the row goes on with the sum of the campaigns (traces/model/delays.h).
+ * ought to be replaced, the row goes on with the sum of the campaigns
+ * (traces/model/paths/delays.h).
  */
 #include "traces/model/sites.h"
 #include "traces/waiting/inquiry.h"

@@ -1,7 +1,7 @@
 /* refusals.c - compares the reason that an engine gave for a refusal with the trace.
  *
  * The reason is only a word that the engine or its adapter chose, so it is no evidence. */
-#include "traces/model/leases.h"
+#include "traces/model/elections/leases.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

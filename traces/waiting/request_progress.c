@@ -1,5 +1,5 @@
 /* request_progress.c - tells how far a request without an answer has got. */
-#include "traces/model/clients.h"
+#include "traces/model/requests/clients.h"
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>

@@ -1,5 +1,5 @@
 /* request_story.c - tells the path of one request, for a report and for the debugger. */
-#include "traces/model/service.h"
+#include "traces/model/requests/service.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/request_path.h"
 

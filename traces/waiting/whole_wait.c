@@ -2,7 +2,7 @@
  *
  * The last moment of a stuck run shows only its newest retry.  An engine's bug shows in the
  * counts of the whole wait.  Each sentence here names the event since which it counts. */
-#include "traces/model/cycles.h"
+#include "traces/model/repeats/cycles.h"
 #include "traces/waiting/inquiry.h"
 
 enum {

@@ -5,8 +5,8 @@
  * names the votes of each winner, and the step that has set each timer. */
 #include "scenarios/run/test/random_runs.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/elections/quiet_timers.h"
 #include "traces/model/majorities.h"
-#include "traces/model/quiet_timers.h"
 
 enum { RUNS = 1000, COMMANDS = 16 };
 

@@ -4,7 +4,7 @@
  * answers `no_lease`, the model must show none.  Where it serves the read, the model must show
  * a lease, or say that it does not know. */
 #include "scenarios/run/test/random_runs.h"
-#include "traces/model/leases.h"
+#include "traces/model/elections/leases.h"
 
 enum { RUNS = 1000, COMMANDS = 30, KINDS = TRACE_LEASE_UNCOMMITTED + 1 };
 

@@ -2,7 +2,7 @@
  * account of elections from which its report is written. */
 #include "scenarios/run/test/random_runs.h"
 #include "scenarios/search/missing_step.h"
-#include "traces/model/elections.h"
+#include "traces/model/elections/elections.h"
 
 enum { RUNS = 200, COMMANDS = 10, STEP_DOWNS_MAX = 64 };
 

@@ -10,7 +10,7 @@
 #include "tools/replay/screen/panes.h"
 #include "traces/faults.h"
 #include "traces/model/builds.h"
-#include "traces/model/clients.h"
+#include "traces/model/requests/clients.h"
 
 #include <inttypes.h>
 

@@ -4,7 +4,7 @@
 #ifndef TOOLS_REPLAY_SCREEN_ROW_WORDS_H
 #define TOOLS_REPLAY_SCREEN_ROW_WORDS_H
 #include "tools/replay/screen/run_index.h"
-#include "traces/model/clients.h"
+#include "traces/model/requests/clients.h"
 
 typedef struct row_teller row_teller;
 

@@ -6,9 +6,9 @@
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
-#include "traces/model/entry_members.h"
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/requests/entry_members.h"
 
 #include <assert.h>
 #include <stdlib.h>

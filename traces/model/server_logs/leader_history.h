@@ -7,7 +7,7 @@
  *     trace_leader_history_free(&history); */
 #ifndef TRACES_MODEL_LEADER_HISTORY_H
 #define TRACES_MODEL_LEADER_HISTORY_H
-#include "traces/model/leaderships.h"
+#include "traces/model/elections/leaderships.h"
 
 typedef struct trace_period {
     const trace_event *from, *until; /* each is the last event of its line */

@@ -4,7 +4,7 @@
  * other voters. It is an observation: nothing here claims that it caused anything. */
 #ifndef TRACES_MODEL_LOGGED_OBSTACLES_H
 #define TRACES_MODEL_LOGGED_OBSTACLES_H
-#include "traces/model/leaderships.h"
+#include "traces/model/elections/leaderships.h"
 
 enum {
     TRACE_OBSTACLES_MAX = 5,

@@ -1,0 +1,119 @@
+/* cycle_finder.h - what the two files behind cycles.h share.  cycles.c finds the turns and the
+ * exchanges, and cycle_bands.c makes cycles of the exchanges. */
+#ifndef TRACES_MODEL_REPEATS_CYCLE_FINDER_H
+#define TRACES_MODEL_REPEATS_CYCLE_FINDER_H
+#include "sim/base/memory.h"
+#include "traces/model/repeats/cycles.h"
+#include "traces/model/typed_fields.h"
+
+#include <assert.h>
+
+typedef struct form {
+    uint64_t hash;   /* 0: the slot is free */
+    uint32_t series; /* 1 + its index; 0: none yet */
+    uint32_t epoch;  /* in which it was last seen; 0: never */
+} form;
+
+typedef struct forms { /* open addressing, at most half full */
+    form *slots;
+    size_t slots_n, used;
+} forms;
+
+typedef struct event_note {
+    const trace_event *parent; /* an earlier event whose exchange it continues, or NULL */
+    uint64_t message_form;     /* of a send */
+    const trace_event *fate;   /* of a send: its first delivery, drop or hold; or NULL */
+    uint32_t exchange;         /* 1 + its index; 0: none */
+} event_note;
+
+/* A heartbeat that waits at a paused node, or on a slow link, may arrive after a new term has
+ * begun.  That arrival and what follows from it are a *tail*: an exchange of its own, so that
+ * it does not decide what the round is. */
+typedef struct exchange {
+    const trace_event *first;
+    uint32_t head; /* of a tail: 1 + the index of the exchange that it continues; else 0 */
+    uint64_t types;
+    sim_set members, asked, stalled, paused;
+    sim_set late; /* as in trace_cycle */
+    uint32_t events, requests;
+    bool is_new;         /* it shows something for the first time */
+    bool is_kept;        /* it must be shown in any case */
+    bool beyond_beating; /* it has more than empty appends and their acceptance */
+} exchange;
+
+typedef struct finder {
+    const trace *t;
+    const trace_cycle_range *range;
+    trace_cycles *out;
+    size_t cycles_capacity, series_capacity;
+    forms seen;
+    event_note *notes; /* by seq - first */
+    exchange *exchanges;
+    size_t exchanges_n, exchanges_capacity;
+    uint32_t epoch;        /* after a fault or a repair, an exchange needs a new example */
+    uint64_t unrepeatable; /* the seq of the latest event that is never a repeat */
+    sim_set has_example;
+    sim_set late[SIM_NODES_MAX + 1];
+    const trace_event *latest[SIM_NODES_MAX + 1];
+} finder;
+
+static inline const trace_event *event_at(const finder *f, uint64_t seq)
+{
+    return seq >= f->range->first && seq <= f->range->last ? &f->t->events[seq - 1] : NULL;
+}
+
+static inline event_note *note_of(const finder *f, const trace_event *e)
+{
+    assert(e->seq >= f->range->first);
+    return &f->notes[e->seq - f->range->first];
+}
+
+/* Returns 1 + its index. */
+static inline uint32_t add_cycle(finder *f, const trace_cycle *cycle)
+{
+    trace_cycles *out = f->out;
+    SIM_APPEND(out->at, out->n, f->cycles_capacity, *cycle);
+    return (uint32_t)out->n;
+}
+
+static inline trace_cycle_kind kind_of(const exchange *x)
+{
+    if (x->events == 1 && x->first->kind == SIM_EVENT_TIMER)
+        return TRACE_CYCLE_TIMER;
+    return x->beyond_beating ? TRACE_CYCLE_EXCHANGE : TRACE_CYCLE_HEARTBEATS;
+}
+
+static inline bool is_repeat(const exchange *x)
+{
+    return !x->is_kept && (!x->is_new || kind_of(x) != TRACE_CYCLE_EXCHANGE);
+}
+
+static inline bool is_prompt(const exchange *x, const trace_event *e)
+{
+    return e->at_us - x->first->at_us < TRACE_CYCLE_PROMPT_US;
+}
+
+/* Such a command has no row, so a round may go on across it. */
+static inline bool only_waits(const trace_event *e)
+{
+    const sim_verb verb = trace_verb(e);
+    return e->kind == SIM_EVENT_COMMAND &&
+           (verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER ||
+            verb == SIM_VERB_SETTLE);
+}
+
+static inline void trace_rhythm_add(trace_rhythm *r, const trace_event *e)
+{
+    assert(!r->count || r->last);
+    const uint64_t gap_us = r->count ? e->at_us - r->last->at_us : 0;
+    r->shortest_us = r->count == 1 || gap_us < r->shortest_us ? gap_us : r->shortest_us;
+    r->longest_us = gap_us > r->longest_us ? gap_us : r->longest_us;
+    r->second = r->count == 1 ? e : r->second;
+    r->first = r->count++ ? r->first : e;
+    r->last = e;
+}
+
+/* After the turns and the exchanges are known: adds the other cycles, and sets `out->of`. */
+void cycle_bands_find(finder *f);
+
+#endif

@@ -1,0 +1,258 @@
+/* clients.c - see clients.h. */
+#include "traces/model/requests/clients.h"
+
+#include "sim/base/lower_bound.h"
+#include "sim/base/memory.h"
+#include "traces/model/event_times.h"
+#include "traces/model/requests/attempts.h"
+#include "traces/model/requests/outages.h"
+#include "traces/model/typed_fields.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+typedef struct trace_client_request {
+    uint64_t id;
+    uint64_t first, latest; /* its REQUEST events */
+    size_t below;           /* 1 + the request that was shown when it began, or 0 */
+    uint8_t client;
+    bool is_open;
+} request;
+
+/* Its cause is no command if it had to wait for the answer to an earlier one. */
+size_t trace_session_name_bytes(const trace *t, const trace_event *first_attempt)
+{
+    const trace_event *cause = trace_event_numbered(t, first_attempt->cause);
+    const char *command = trace_or_empty(first_attempt->as->request.command);
+    const size_t bytes = strcspn(command, ": ");
+    const bool has_session =
+        cause && (cause->kind != SIM_EVENT_COMMAND || trace_verb(cause) == SIM_VERB_REQUEST);
+    return has_session && sim_starts_with(command + bytes, ": ") ? bytes : 0;
+}
+
+/* ---- one pass over the trace ---- */
+
+static request *request_of(const trace_clients *all, const trace_event *e)
+{
+    size_t at = 0;
+    if (e->kind != SIM_EVENT_REQUEST && e->kind != SIM_EVENT_RESPONSE)
+        return NULL;
+    SIM_LOWER_BOUND(at, all->requests_n, all->requests[at].id < e->as->request.id);
+    return at < all->requests_n && all->requests[at].id == e->as->request.id
+               ? &all->requests[at]
+               : NULL;
+}
+
+static trace_client *client_of_load(const trace_clients *all, const char *name)
+{
+    for (trace_client *c = all->at; c < all->at + all->n && c->load; c++)
+        if (strcmp(c->load->name, trace_or_empty(name)) == 0)
+            return c;
+    return NULL;
+}
+
+static size_t owner_of(trace_clients *all, const trace_event *first_attempt)
+{
+    const trace_event *load = trace_load_of(all->t, first_attempt);
+    const trace_client *own = load ? client_of_load(all, load->as->command.load) : NULL;
+    if (own)
+        return (size_t)(own - all->at);
+    size_t bytes =
+        all->n < TRACE_CLIENTS_MAX ? trace_session_name_bytes(all->t, first_attempt) : 0;
+    const char *name = bytes ? first_attempt->as->request.command : TRACE_SCRIPT_CLIENT;
+    bytes = bytes ? bytes : strlen(name);
+    for (size_t i = 0; i < all->n; i++)
+        if (!all->at[i].load && strncmp(all->at[i].name, name, bytes) == 0 &&
+            !all->at[i].name[bytes])
+            return i;
+    SIM_LIST_ADD(all, (trace_client){.name = sim_arena_text(&all->arena, name, bytes)});
+    return all->n - 1;
+}
+
+/* The open requests of a client are a stack, from whose top the answered ones are taken. */
+static void take_request_event(trace_clients *all, const trace_event *e)
+{
+    const uint64_t id = e->as->request.id;
+    if (e->kind == SIM_EVENT_REQUEST &&
+        (!all->requests_n || all->requests[all->requests_n - 1].id < id))
+        SIM_APPEND(all->requests, all->requests_n, all->requests_capacity,
+                   (request){.id = id, .first = e->seq, .client = (uint8_t)owner_of(all, e)});
+    request *r = request_of(all, e);
+    if (!r)
+        return;
+    trace_client *c = &all->at[r->client];
+    const trace_client_step before = c->n ? c->at[c->n - 1] : (trace_client_step){0};
+    const request *top =
+        before.open ? request_of(all, &all->t->events[before.shown - 1]) : NULL;
+    const bool is_open = e->kind == SIM_EVENT_REQUEST;
+    const uint64_t open = before.open + is_open - r->is_open;
+    r->is_open = is_open;
+    r->latest = is_open ? e->seq : r->latest;
+    if (is_open && (!top || top < r)) {
+        r->below = top ? (size_t)(top - all->requests) + 1 : 0;
+        top = r;
+    }
+    while (top && !top->is_open)
+        top = top->below ? &all->requests[top->below - 1] : NULL;
+    SIM_LIST_ADD(c, (trace_client_step){e->seq, top ? top->latest : e->seq, top ? open : 0});
+}
+
+void trace_clients_find(const trace *t, const sim_service *service, trace_clients *out)
+{
+    *out = (trace_clients){.t = t};
+    for (size_t i = 0; service && i < service->clients_n; i++) {
+        const sim_service_client *load = &service->clients[i];
+        SIM_LIST_ADD(out,
+                     (trace_client){.name = *load->name ? load->name : "load", .load = load});
+    }
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        trace_client *c =
+            e->kind == SIM_EVENT_CLIENT ? client_of_load(out, e->as->client.name) : NULL;
+        if (c)
+            SIM_LIST_ADD(c, (trace_client_step){e->seq, e->seq, 0});
+        else if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
+            take_request_event(out, e);
+    }
+}
+
+void trace_clients_free(trace_clients *all)
+{
+    for (size_t i = 0; i < all->n; i++)
+        free(all->at[i].at);
+    free(all->at);
+    free(all->requests);
+    sim_arena_free(&all->arena);
+    *all = (trace_clients){0};
+}
+
+const trace_client *trace_client_named(const trace_clients *all, const char *name)
+{
+    for (size_t i = 0; i < all->n; i++)
+        if (strcmp(all->at[i].name, name) == 0)
+            return &all->at[i];
+    return NULL;
+}
+
+const trace_client *trace_client_behind(const trace_clients *all, const trace_event *e)
+{
+    const request *r = request_of(all, e);
+    return r ? &all->at[r->client] : NULL;
+}
+
+/* ---- words ---- */
+
+static const char *command_of(const trace_clients *all, const trace_event *e)
+{
+    const trace_event *first = &all->t->events[request_of(all, e)->first - 1];
+    const size_t bytes = trace_session_name_bytes(all->t, first);
+    return trace_or_empty(first->as->request.command) + (bytes ? bytes + strlen(": ") : 0);
+}
+
+/* Microseconds would only make the line longer. */
+static void put_time(const char *words, sim_us at, sim_text *out)
+{
+    sim_text_put(out, words);
+    sim_text_us(out, at - (at % 1000));
+}
+
+/* "asked add 1; n2 answered at 1.2s: ok, 7" */
+static void put_answer(const trace_clients *all, const trace_event *e, sim_us at, sim_text *out)
+{
+    sim_text_format(out, "asked%s%s; %s", request_of(all, e) ? " " : "",
+                    request_of(all, e) ? command_of(all, e) : "", e->node);
+    put_time(" answered at ", at, out);
+    sim_text_format(out, ": %s", sim_status_name(e->as->request.status));
+    if (e->as->request.status == SIM_STATUS_REDIRECT && e->as->request.leader)
+        sim_text_format(out, " to %s", all->t->names[e->as->request.leader]);
+    else if (*trace_or_empty(e->as->request.answer))
+        sim_text_format(out, ", %s", e->as->request.answer);
+}
+
+static void put_end_of_turn(const trace_clients *all, const sim_turn *turn, sim_text *out)
+{
+    const trace_event *end = &all->t->events[turn->answer - 1];
+    const trace_event *response = trace_turn_response(all->t, turn);
+    const char *server = all->t->names[trace_turn_server(all->t, turn)];
+    if (response && response->kind == SIM_EVENT_RESPONSE) {
+        put_answer(all, response, end->at_us, out);
+        return;
+    }
+    put_time("gave up at ", end->at_us, out);
+    if (trace_turn_timeout(all->t, turn))
+        sim_text_format(out, ": no answer from %s", server);
+    else if (end->kind == SIM_EVENT_CLIENT && end->as->client.outcome == SIM_CLIENT_DOWN)
+        sim_text_format(out, ": %s is down", server);
+    else
+        sim_text_format(out, ": %s does not know the outcome", server);
+}
+
+static bool is_cut_in(const trace_event *e, const sim_turn *turn)
+{
+    return e && e->kind == SIM_EVENT_CLIENT &&
+           e->as->client.outcome >= SIM_CLIENT_REQUEST_CUT &&
+           e->as->client.began_us >= turn->due;
+}
+
+/* `latest` is the client's newest event, or NULL. */
+static void put_open_turn(const trace_clients *all, const sim_turn *turn,
+                          const trace_event *latest, sim_text *out)
+{
+    put_time("waits since ", turn->due, out);
+    if (!latest || latest->at_us < turn->due)
+        return;
+    if (latest->kind == SIM_EVENT_REQUEST)
+        sim_text_format(out, ": %s at %s", command_of(all, latest), latest->node);
+    else if (is_cut_in(latest, turn))
+        sim_text_format(out, ": %s %s is lost at a cut",
+                        latest->as->client.outcome == SIM_CLIENT_REQUEST_CUT
+                            ? "its request to"
+                            : "the answer from",
+                        all->t->names[latest->as->client.server]);
+}
+
+/* A turn that is due in the instant of the event may begin after it. */
+static uint64_t load_state(const trace_clients *all, const sim_service_client *load,
+                           const trace_event *now, const trace_event *latest, sim_text *out)
+{
+    size_t n = 0;
+    SIM_LOWER_BOUND(n, load->turns_n, load->turns[n].due <= now->at_us);
+    for (; n; n--) {
+        const sim_turn *turn = &load->turns[n - 1];
+        const bool has_begun =
+            turn->due < now->at_us || (turn->request && turn->request <= now->seq) ||
+            (turn->answer && turn->answer <= now->seq) || is_cut_in(latest, turn);
+        if (!has_begun || turn->fate >= SIM_TURN_SKIPPED)
+            continue;
+        if (turn->fate == SIM_TURN_NO_LEADER)
+            put_time("found no leader at ", turn->due, out);
+        else if (turn->answer && turn->answer <= now->seq)
+            put_end_of_turn(all, turn, out);
+        else
+            put_open_turn(all, turn, latest, out);
+        return latest ? latest->seq : turn->command;
+    }
+    return 0;
+}
+
+uint64_t trace_client_state(const trace_clients *all, const trace_client *client, uint64_t seq,
+                            sim_text *out)
+{
+    size_t n = 0;
+    SIM_LOWER_BOUND(n, client->n, client->at[n].seq <= seq);
+    const trace_event *e = n ? &all->t->events[client->at[n - 1].shown - 1] : NULL;
+    if (client->load)
+        return load_state(all, client->load, &all->t->events[seq - 1],
+                          n ? &all->t->events[client->at[n - 1].seq - 1] : NULL, out);
+    if (!e)
+        return 0;
+    if (e->kind == SIM_EVENT_RESPONSE) {
+        put_answer(all, e, e->at_us, out);
+        return e->seq;
+    }
+    put_time("waits since ", all->t->events[request_of(all, e)->first - 1].at_us, out);
+    sim_text_format(out, ": %s at %s", command_of(all, e), e->node);
+    if (client->at[n - 1].open > 1)
+        sim_text_format(out, ", and %" PRIu64 " more", client->at[n - 1].open - 1);
+    return e->seq;
+}
