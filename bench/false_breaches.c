@@ -6,7 +6,7 @@
  * A correct engine should have none, so each one is printed, with the scenario of the first,
  * and makes the exit code 1.  ENGINE is a program, or a plug-in whose name ends in ".so". */
 #include "scenarios/run/run.h"
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "sim/engines/outside/outside.h"
 #include "traces/conduct/breaches.h"
 #include "traces/faults.h"

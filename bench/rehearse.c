@@ -1,7 +1,7 @@
 /* rehearse.c - runs some of what clusters do, alone and under the eyes of an observer, so that
  * the compiler can count which way each branch goes, and then build raft/ and sim/ for it. */
 #include "bench/bench.h"
-#include "scenarios/search/generator.h"
+#include "scenarios/search/generate/generator.h"
 
 static void look(void *self, const sim_field *field)
 {

@@ -1,6 +1,6 @@
 /* drill.c - see drill.h. */
 #include "scenarios/lang/drill_lines.h"
-#include "scenarios/search/generator.h"
+#include "scenarios/search/generate/generator.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/disk_kind.h"
 

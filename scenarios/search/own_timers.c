@@ -1,6 +1,6 @@
 /* own_timers.c - see own_timers.h. */
 #include "scenarios/search/own_timers.h"
-#include "scenarios/search/steps.h"
+#include "scenarios/search/generate/steps.h"
 #include "sim/engine_modes.h"
 
 uint32_t search_own_timers_bit(const sim_engine *engine)

@@ -11,7 +11,7 @@
  * office. */
 #ifndef SCENARIOS_SEARCH_OWN_TIMERS_H
 #define SCENARIOS_SEARCH_OWN_TIMERS_H
-#include "scenarios/search/generator.h"
+#include "scenarios/search/generate/generator.h"
 
 #define SEARCH_OWN_TIMERS_MODE "own_timers"
 /* A library's fixed timeouts may be short, so these runs have a fast network. */

@@ -4,7 +4,7 @@
  * static variables and its damage to memory cannot reach the next one. */
 #include "scenarios/search/activity.h"
 #include "scenarios/search/flat_text.h"
-#include "scenarios/search/shrinker.h"
+#include "scenarios/search/shrink/shrinker.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/conformance/conformance.h"
 #include "tools/load.h"

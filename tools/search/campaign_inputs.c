@@ -1,7 +1,7 @@
 /* campaign_inputs.c - reads the engine, the bugs, starting scenarios and known findings. */
 #include "scenarios/lang/editor.h"
 #include "scenarios/search/flat_text.h"
-#include "scenarios/search/race_tactics.h"
+#include "scenarios/search/generate/race_tactics.h"
 #include "scenarios/search/situations.h"
 #include "scenarios/search/story.h"
 #include "sim/base/memory.h"

@@ -7,7 +7,7 @@
 #ifndef TOOLS_SEARCH_CROSS_CHECK_H
 #define TOOLS_SEARCH_CROSS_CHECK_H
 #include "scenarios/lang/editor.h"
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "sim/base/random.h"
 #include "tools/search/builds.h"
 #include "tools/search/known.h"

@@ -3,7 +3,7 @@
  * Each play gets a second look (second_look.h). */
 #ifndef TOOLS_SEARCH_FAILED_SEED_H
 #define TOOLS_SEARCH_FAILED_SEED_H
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "tools/search/known.h"
 #include "tools/search/second_look.h"
 

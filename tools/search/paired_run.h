@@ -4,7 +4,7 @@
  * depends on nothing but the run.  These functions are for workers. */
 #ifndef TOOLS_SEARCH_PAIRED_RUN_H
 #define TOOLS_SEARCH_PAIRED_RUN_H
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "tools/search/difference.h"
 
 typedef struct judged_run { /* on one build; zero if there was no need to judge it */

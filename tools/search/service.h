@@ -9,7 +9,7 @@
  * is examined as if there were no other, so the result depends on the drill's seed alone. */
 #ifndef TOOLS_SEARCH_SERVICE_H
 #define TOOLS_SEARCH_SERVICE_H
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "tools/search/findings.h"
 
 typedef struct service_change {

@@ -77,7 +77,7 @@ PARTS = [
         "conformance/test_conformance.py",
     ),
     Part(
-        "scenarios/search/shrinker.c",
+        "scenarios/search/shrink/shrinker.c",
         "shrinker",
         "search shrinker",
         "shrinking/test_shrink.py,shrinking/test_shrink_reason.py,shrinking/test_stories.py,"

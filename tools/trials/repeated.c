@@ -3,7 +3,7 @@
  * An engine may crash or be nondeterministic only in a rare situation, such as two reads that
  * become ready together.  The runs of `wavetank fuzz` reach far more of these than a fixed
  * script. */
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "sim/base/fold.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/audit.h"

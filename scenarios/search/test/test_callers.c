@@ -1,5 +1,5 @@
 /* test_callers.c - random runs give every kind of request to nodes in every role. */
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "tests/suite.h"
 
 #include <string.h>

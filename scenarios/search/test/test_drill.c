@@ -1,5 +1,5 @@
 /* test_drill.c - what drills draw, and the states that they reach. */
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "tests/suite.h"
 
 enum { DRILLS = 300, DRILL_ONE_IN = 7, LONG_TAIL = 8 };

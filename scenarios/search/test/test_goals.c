@@ -1,8 +1,8 @@
 /* test_goals.c - each goal of the search, on the built-in core behind an adapter with one
  * fault. The search must find the fault, with a short scenario that passes without it. */
 #include "scenarios/search/flat_text.h"
-#include "scenarios/search/random_run.h"
-#include "scenarios/search/shrinker.h"
+#include "scenarios/search/generate/random_run.h"
+#include "scenarios/search/shrink/shrinker.h"
 #include "tests/suite.h"
 
 #include <string.h>

@@ -14,8 +14,8 @@ static bool owes_answer_at_first(const sim *t);
     ((void)(t), (sim_disk_kind){.has_files = true, .reports_syncs = true})
 #define sim_answer_is_owed owes_answer_at_first
 /* NOLINTBEGIN(bugprone-suspicious-include) */
-#include "scenarios/search/plan.c"
-#include "scenarios/search/random_run.c"
+#include "scenarios/search/generate/plan.c"
+#include "scenarios/search/generate/random_run.c"
 /* NOLINTEND(bugprone-suspicious-include) */
 #include "tests/suite.h"
 

@@ -1,7 +1,7 @@
 /* test_recording.c - a run that is recorded as it is generated breaks the same rules as its
  * text. */
 #include "scenarios/run/run.h"
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "scenarios/search/recording.h"
 #include "tests/suite.h"
 #include "traces/conduct/breaches.h"

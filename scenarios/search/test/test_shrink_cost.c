@@ -1,6 +1,6 @@
 /* test_shrink_cost.c - which trials the shrinker spares.  A log keeps each trial of a judge. */
 #include "scenarios/search/outline.h"
-#include "scenarios/search/shrinker.h"
+#include "scenarios/search/shrink/shrinker.h"
 #include "tests/suite.h"
 
 #include <stdio.h>

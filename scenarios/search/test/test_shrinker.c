@@ -1,5 +1,5 @@
 /* test_shrinker.c - which edits the shrinker keeps.  Each test has its own judge. */
-#include "scenarios/search/shrinker.h"
+#include "scenarios/search/shrink/shrinker.h"
 #include "tests/suite.h"
 
 #include <stdio.h>

@@ -2,7 +2,7 @@
  * changes a verdict. */
 #include "scenarios/lang/scenario.h"
 #include "scenarios/search/flat_text.h"
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "scenarios/search/verdict.h"
 #include "sim/base/random.h"
 #include "tests/suite.h"

@@ -1,5 +1,5 @@
 /* test_stopped_servers.c - random runs do not add a server that stopped at its removal. */
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "tests/suite.h"
 
 typedef struct memberships {

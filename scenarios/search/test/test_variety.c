@@ -1,5 +1,5 @@
 /* test_variety.c - what random runs draw, and how often they reach states that bugs need. */
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "tests/suite.h"
 
 #include <string.h>

@@ -1,6 +1,6 @@
 /* test_verdicts.c - the excuses and causes of failures.  Each excuse has a case that it covers,
  * and the nearest case that it must not cover. */
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "scenarios/search/verdict.h"
 #include "tests/suite.h"
 

@@ -1,8 +1,8 @@
 /* goals.c - the end of a random run: it heals the cluster, and demands what Raft promises.
  *
  * A probe that is not fair in the current state is not played (fairness.c). */
-#include "scenarios/search/steps.h"
-#include "scenarios/search/upgrades.h"
+#include "scenarios/search/generate/steps.h"
+#include "scenarios/search/generate/upgrades.h"
 
 static void restore_timeout(search_generator *g, sim_id id)
 {

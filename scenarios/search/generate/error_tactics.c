@@ -7,8 +7,8 @@
  *
  * The harm often shows much later, when the node leads or restarts with what the error has left
  * behind.  So the run goes on with its usual tactics. */
-#include "scenarios/search/error_tactics.h"
-#include "scenarios/search/steps.h"
+#include "scenarios/search/generate/error_tactics.h"
+#include "scenarios/search/generate/steps.h"
 #include "sim/disk_kind.h"
 
 #include <string.h>

@@ -3,10 +3,10 @@
  * Independent random moves rarely elect several leaders in a row or leave logs that diverge.  A
  * tactic is a short random sequence that aims at such a state.  Each seed chooses a subset of
  * the tactics, and mixes random moves into them. */
-#include "scenarios/search/tactics.h"
-#include "scenarios/search/plan.h"
-#include "scenarios/search/snapshot_tactics.h"
-#include "scenarios/search/steps.h"
+#include "scenarios/search/generate/tactics.h"
+#include "scenarios/search/generate/plan.h"
+#include "scenarios/search/generate/snapshot_tactics.h"
+#include "scenarios/search/generate/steps.h"
 #include "sim/disk_kind.h"
 
 /* ---- elections and replication ----------------------------------------------------------- */

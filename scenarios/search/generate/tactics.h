@@ -1,7 +1,7 @@
 /* tactics.h - the tactics that the plan of a random run (plan.c) calls for. */
-#ifndef SCENARIOS_SEARCH_TACTICS_H
-#define SCENARIOS_SEARCH_TACTICS_H
-#include "scenarios/search/generator.h"
+#ifndef SCENARIOS_SEARCH_GENERATE_TACTICS_H
+#define SCENARIOS_SEARCH_GENERATE_TACTICS_H
+#include "scenarios/search/generate/generator.h"
 
 typedef void search_tactic(search_generator *g);
 

@@ -1,7 +1,7 @@
 /* race_tactics.h - the part of a random run that looks for races between a node's threads. */
-#ifndef SCENARIOS_SEARCH_RACE_TACTICS_H
-#define SCENARIOS_SEARCH_RACE_TACTICS_H
-#include "scenarios/search/generator.h"
+#ifndef SCENARIOS_SEARCH_GENERATE_RACE_TACTICS_H
+#define SCENARIOS_SEARCH_GENERATE_RACE_TACTICS_H
+#include "scenarios/search/generate/generator.h"
 
 /* The mode in which an engine with threads draws their order from its seed. */
 #define SEARCH_SHUFFLE_MODE "shuffle"

@@ -1,6 +1,6 @@
 /* upgrades.c - see upgrades.h. */
-#include "scenarios/search/upgrades.h"
-#include "scenarios/search/steps.h"
+#include "scenarios/search/generate/upgrades.h"
+#include "scenarios/search/generate/steps.h"
 
 static void change_build(search_generator *g, sim_id id)
 {

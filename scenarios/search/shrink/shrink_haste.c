@@ -8,7 +8,7 @@
  * A prediction is never reported.  From time to time, and at the end, the best text gets a
  * whole trial.  If that has another result, the shrinker goes back to the last text that has
  * stood one, and goes on with three times the patience. */
-#include "scenarios/search/shrink_trials.h"
+#include "scenarios/search/shrink/shrink_trials.h"
 
 #include <string.h>
 

@@ -7,9 +7,9 @@
  * The generator goes by the builds that it has asked for, and not by those that the nodes have.
  * So a seed has the same restarts when sim_builds_restrict() keeps all nodes on one build.
  * Without `mixing`, these functions draw no random number. */
-#ifndef SCENARIOS_SEARCH_UPGRADES_H
-#define SCENARIOS_SEARCH_UPGRADES_H
-#include "scenarios/search/generator.h"
+#ifndef SCENARIOS_SEARCH_GENERATE_UPGRADES_H
+#define SCENARIOS_SEARCH_GENERATE_UPGRADES_H
+#include "scenarios/search/generate/generator.h"
 
 void search_upgrade_at_start(search_generator *g);
 void search_upgrade_between_tactics(search_generator *g);

@@ -1,6 +1,6 @@
 /* sync_tactics.c - see sync_tactics.h. */
-#include "scenarios/search/sync_tactics.h"
-#include "scenarios/search/steps.h"
+#include "scenarios/search/generate/sync_tactics.h"
+#include "scenarios/search/generate/steps.h"
 #include "sim/outstanding.h"
 
 /* A library may read past a torn record and leave it in its file.  That does harm only when it

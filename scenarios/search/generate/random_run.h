@@ -6,8 +6,8 @@
  *         search_run_write(&space, &run, &text); // for search_judge() and search_shrink()
  *
  * A run depends only on the space, the seed and the engine of sim_engine_used(). */
-#ifndef SCENARIOS_SEARCH_RANDOM_RUN_H
-#define SCENARIOS_SEARCH_RANDOM_RUN_H
+#ifndef SCENARIOS_SEARCH_GENERATE_RANDOM_RUN_H
+#define SCENARIOS_SEARCH_GENERATE_RANDOM_RUN_H
 #include "scenarios/search/drill.h"
 #include "scenarios/search/moves.h"
 #include "scenarios/search/verdict.h"

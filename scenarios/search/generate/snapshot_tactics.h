@@ -1,7 +1,7 @@
 /* snapshot_tactics.h - the tactics of tactics.c that aim at mistakes with snapshots. */
-#ifndef SCENARIOS_SEARCH_SNAPSHOT_TACTICS_H
-#define SCENARIOS_SEARCH_SNAPSHOT_TACTICS_H
-#include "scenarios/search/generator.h"
+#ifndef SCENARIOS_SEARCH_GENERATE_SNAPSHOT_TACTICS_H
+#define SCENARIOS_SEARCH_GENERATE_SNAPSHOT_TACTICS_H
+#include "scenarios/search/generate/generator.h"
 
 void search_snapshot_over_tail(search_generator *g);
 void search_snapshot_while_writing(search_generator *g);

@@ -2,10 +2,10 @@
  *
  * Draw at most one random number per expression: C leaves the order of arguments and
  * initializers open, and a seed must give the same run with every compiler. */
-#ifndef SCENARIOS_SEARCH_GENERATOR_H
-#define SCENARIOS_SEARCH_GENERATOR_H
+#ifndef SCENARIOS_SEARCH_GENERATE_GENERATOR_H
+#define SCENARIOS_SEARCH_GENERATE_GENERATOR_H
+#include "scenarios/search/generate/random_run.h"
 #include "scenarios/search/probes.h"
-#include "scenarios/search/random_run.h"
 #include "sim/base/random.h"
 
 typedef struct search_generator {

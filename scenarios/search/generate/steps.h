@@ -1,9 +1,9 @@
 /* steps.h - the short sequences of moves that tactics and goals are written in.
  *
  * Only the files that write a run's plot include this, so the names have no prefix. */
-#ifndef SCENARIOS_SEARCH_STEPS_H
-#define SCENARIOS_SEARCH_STEPS_H
-#include "scenarios/search/generator.h"
+#ifndef SCENARIOS_SEARCH_GENERATE_STEPS_H
+#define SCENARIOS_SEARCH_GENERATE_STEPS_H
+#include "scenarios/search/generate/generator.h"
 
 #include <assert.h>
 

@@ -5,9 +5,9 @@
  *
  * One table has the share and the requirement of each phase.  Any two phases are played in some
  * run, unless the table excludes that and says why. */
-#ifndef SCENARIOS_SEARCH_PLAN_H
-#define SCENARIOS_SEARCH_PLAN_H
-#include "scenarios/search/generator.h"
+#ifndef SCENARIOS_SEARCH_GENERATE_PLAN_H
+#define SCENARIOS_SEARCH_GENERATE_PLAN_H
+#include "scenarios/search/generate/generator.h"
 
 typedef enum search_phase {
     /* These decide the cluster's set-up. */

@@ -8,9 +8,9 @@
  * So a run chooses a standing, such as "learner", brings a node there if none is, and gives it
  * requests of many kinds.  Mostly it is the run's last tactic.  The node then has a history,
  * and what the earlier tactics find does not depend on this one. */
-#include "scenarios/search/caller_tactics.h"
-#include "scenarios/search/race_tactics.h"
-#include "scenarios/search/steps.h"
+#include "scenarios/search/generate/caller_tactics.h"
+#include "scenarios/search/generate/race_tactics.h"
+#include "scenarios/search/generate/steps.h"
 #include "sim/base/hash.h"
 
 #include <string.h>

@@ -2,12 +2,12 @@
  *
  * An edit need not be valid: the parser rejects those that are not.  The scenario is `tolerant`
  * meanwhile, so removing a command does not invalidate the commands that depend on it. */
-#include "scenarios/search/shrinker.h"
+#include "scenarios/search/shrink/shrinker.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/moves.h"
-#include "scenarios/search/shrink_trials.h"
+#include "scenarios/search/shrink/shrink_trials.h"
+#include "scenarios/search/shrink/text_cost.h"
 #include "scenarios/search/story.h"
-#include "scenarios/search/text_cost.h"
 
 #include <assert.h>
 #include <ctype.h>

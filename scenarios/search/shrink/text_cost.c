@@ -1,5 +1,5 @@
 /* text_cost.c - see text_cost.h. */
-#include "scenarios/search/text_cost.h"
+#include "scenarios/search/shrink/text_cost.h"
 #include "scenarios/lang/editor.h"
 
 #include <string.h>

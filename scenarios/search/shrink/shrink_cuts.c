@@ -1,6 +1,6 @@
 /* shrink_cuts.c - the shrinker's large cuts, each of which removes many lines in one trial. */
 #include "scenarios/search/flat_text.h"
-#include "scenarios/search/shrink_trials.h"
+#include "scenarios/search/shrink/shrink_trials.h"
 
 #include <stdio.h>
 

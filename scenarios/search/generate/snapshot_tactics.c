@@ -1,6 +1,6 @@
 /* snapshot_tactics.c - see snapshot_tactics.h. */
-#include "scenarios/search/snapshot_tactics.h"
-#include "scenarios/search/steps.h"
+#include "scenarios/search/generate/snapshot_tactics.h"
+#include "scenarios/search/generate/steps.h"
 
 /* The follower's snapshot comes, perhaps while its disk stalls.  Then its reply to the next
  * entries is lost, or it times out or restarts. */

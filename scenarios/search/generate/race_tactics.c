@@ -16,8 +16,8 @@
  * The search knows no places.  It asks for a pick, which stands for a random share of them, and
  * the first of these that a thread reaches is the stop.  With a large share that is soon after
  * the request, and with a small one it is anywhere in the work. */
-#include "scenarios/search/race_tactics.h"
-#include "scenarios/search/steps.h"
+#include "scenarios/search/generate/race_tactics.h"
+#include "scenarios/search/generate/steps.h"
 
 #include <string.h>
 

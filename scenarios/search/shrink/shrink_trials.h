@@ -1,11 +1,11 @@
 /* shrink_trials.h - what the passes of shrinker.c share: the best text so far, candidates that
  * are made from it, and their trials within the budget. */
-#ifndef SCENARIOS_SEARCH_SHRINK_TRIALS_H
-#define SCENARIOS_SEARCH_SHRINK_TRIALS_H
+#ifndef SCENARIOS_SEARCH_SHRINK_SHRINK_TRIALS_H
+#define SCENARIOS_SEARCH_SHRINK_SHRINK_TRIALS_H
 #include "scenarios/lang/editor.h"
 #include "scenarios/search/outline.h"
 #include "scenarios/search/reason.h"
-#include "scenarios/search/shrinker.h"
+#include "scenarios/search/shrink/shrinker.h"
 
 #include <assert.h>
 

@@ -1,10 +1,10 @@
 /* shrink_trials.c - see shrink_trials.h. */
-#include "scenarios/search/shrink_trials.h"
+#include "scenarios/search/shrink/shrink_trials.h"
 #include "scenarios/search/flat_text.h"
-#include "scenarios/search/random_run.h"
+#include "scenarios/search/generate/random_run.h"
 #include "scenarios/search/scripts/reduction.h"
+#include "scenarios/search/shrink/text_cost.h"
 #include "scenarios/search/story.h"
-#include "scenarios/search/text_cost.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 

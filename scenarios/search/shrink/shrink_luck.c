@@ -6,7 +6,7 @@
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/scripts/spelling.h"
 #include "scenarios/search/scripts/stages.h"
-#include "scenarios/search/shrink_trials.h"
+#include "scenarios/search/shrink/shrink_trials.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>

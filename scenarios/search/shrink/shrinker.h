@@ -2,8 +2,8 @@
  *
  * It also cuts each `advance` to the time that it needs, or replaces it with a few commands.
  * Unless the job is late, the result depends only on the input and the engine. */
-#ifndef SCENARIOS_SEARCH_SHRINKER_H
-#define SCENARIOS_SEARCH_SHRINKER_H
+#ifndef SCENARIOS_SEARCH_SHRINK_SHRINKER_H
+#define SCENARIOS_SEARCH_SHRINK_SHRINKER_H
 #include "scenarios/search/verdict.h"
 
 typedef struct search_shrink_job {
