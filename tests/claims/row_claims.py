@@ -55,10 +55,10 @@ def failed_expectation(c, condition, actual):
 @summary(
     "row: leads",
     r"<n> leads(?: term <k>)?(?:, elected by <row>| (again, without an election))?"
-    r"(?:, counting (an old vote|old votes|a pre-vote|pre-votes) of <row>)?(?:; <row> "
-    r"steps? down)?",
+    r"(?:, counting (?:the votes? of <row> and )?(an old vote|old votes|a pre-vote|pre-votes) "
+    r"of <row>)?(?:; <row> steps? down)?",
 )
-def leads(c, node, term, voters, resumes, mistaken, miscounted, deposed):
+def leads(c, node, term, voters, resumes, counted, mistaken, miscounted, deposed):
     e, term, miscounted = own(c), term or 0, miscounted or set()
 
     def granting(kind, fits):
@@ -71,7 +71,7 @@ def leads(c, node, term, voters, resumes, mistaken, miscounted, deposed):
     return (
         (e["node"], e["to"], c.run.state(node, e["seq"]).term) == (node, "leader", term)
         and miscounted <= granting(kind, lambda its: its < term or kind == "PreVoteReply") - granted
-        and (voters or set()) <= granted | miscounted | {node}
+        and (voters or counted or set()) <= granted | {node}
         and bool(resumes) == ("resumed" in e)
         and all(
             any(term - 1 >= s.term and s.role == "leader" for s in c.run.states(x, 0, c.now))

@@ -49,7 +49,7 @@ def test_a_leader_that_has_miscounted_is_not_elected_by_itself_alone(t, bug, wor
     text = re.sub(r"^ *(expect (?!violation)|uses |tests ).*\n", "", text, flags=re.M)
     for options in [], ["--summary"]:
         out = " ".join(drawn(t, text + "advance 1ms\n", *options).split())
-        assert re.search(rf"elected by n\d n\d[^:]*, counting {words} of n\d", out), out
+        assert re.search(rf"(T|term )\d, counting the vote of n\d and {words} of n\d", out), out
 
 
 def test_a_leader_whose_term_is_not_saved_is_not_said_to_commit_alone(t):
