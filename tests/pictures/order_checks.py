@@ -72,7 +72,7 @@ class Facts:
         nodes, events, section = s.run.nodes, s.run.events, s.number
         self.nodes, self.all = nodes, events
         counted = set(s.bands) - set(s.labels)
-        self.drawn = {e["seq"] for e, x in zip(events, s.run.moment, strict=True) if x not in counted}
+        self.drawn = {seq for seq, x in enumerate(s.run.moment, 1) if x not in counted}
         self.events = [e for e in events if e["section"] == section]
         self.sends = {e["id"]: e for e in events if e["kind"] == "send"}
         self.sends |= {e["copy"]: self.sends[e["id"]] for e in events if e["kind"] == "duplicate"}
@@ -152,8 +152,9 @@ class Facts:
             if only_drawn and e["seq"] not in self.drawn and e["kind"] != "response":
                 continue
             if e["kind"] in ("deliver", "drop"):
-                found[end_of(e)] += 1
-                found["term", *end_of(e)[1:], self.sends[e["id"]]["term"]] += 1
+                _, sender, receiver, call = claim = end_of(e)
+                found[claim] += 1
+                found["term", sender, receiver, call, self.sends[e["id"]]["term"]] += 1
             elif e["kind"] == "commit":
                 found["commits", e["node"], e["to"]] += 1
             elif e["kind"] == "append":
@@ -185,7 +186,7 @@ def claims_of(row, nodes):
             for index in re.findall(verb + r" (?:\d+(?:@\w+)?[…–])?(\d+)", row.words):
                 yield verb, node, int(index)
         yield from [("request", node, None)] * row.words.count("client asks")
-        yield from (("disk", node, x) for x in re.findall(r"^disk (held|released)", row.words))
+        yield from (("disk", node, x) for x in re.findall(r"^disk (held|slow)", row.words))
         yield from [("becomes", node, "pre-candidate")] * row.words.startswith("pre-candidate")
         yield from (("votes", node, x) for x in re.findall(r"votes (n\d+)", row.words))
         for term in re.findall(r"(?:→|(?<!-)candidate )T(\d+)", row.words):
@@ -361,6 +362,7 @@ class Reader:
                 self.say(row, f"stopped node receives: {b}, after its {self.stopped[b]}")
             if fate == "arrives" and (a, b) in self.cuts | self.holds and "forged" not in words:
                 self.say(row, f"it crosses a cut or a hold: {a} → {b}")
+        for b, fate in (x for x in row.heads if x[0] in self.facts.nodes):  # from a client too
             if "node is paused" in words and self.stopped.get(b) != "pause":
                 self.say(row, f"wait without its fault: {b} is not paused")
             if fate == "lost" and "node is down" in words and self.stopped.get(b) != "crash":
@@ -400,6 +402,11 @@ class Reader:
     def check_periods(self):
         """Independent steps may change places with a new leader, but not with a fault."""
         faults = [(i, e) for i, e in self.anchors if e["kind"] != "role" or i == len(self.rows)]
+        for k in range(2, len(faults) - 1):  # `resume n1 n2` is one step, also in two notes
+            (i, e), (place, before) = faults[k], faults[k - 1]
+            is_same = e["kind"] == before["kind"] == "resume" and e["cause"] == before["cause"]
+            if is_same and all(x.kind == "note" for x in self.rows[place:i]):
+                faults[k] = place, e
         for (top, _), (bottom, _) in pairwise(faults):
             first = min(beginning_of(e) for i, e in faults if i == top)
             end = max(e["seq"] for i, e in faults if i == bottom)

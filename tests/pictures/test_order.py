@@ -77,7 +77,8 @@ def as_text(t, script):
 )
 def test_a_band_does_not_borrow_later_answers(t, script, band):
     for name, words in read(t, script).items():
-        assert re.search("of earlier rounds|was held|is on disk", words.partition(band)[2]), f"{name}: {words}"
+        below = words.partition(band)[2]
+        assert re.search("of earlier rounds|was held|is on disk", below), f"{name}: {words}"
 
 
 @pytest.mark.parametrize(
@@ -116,6 +117,16 @@ def test_the_answer_of_a_crashed_node_to_a_client_has_left_earlier(t):
     script = 'load ann read "get" stale every 1s to n2 at n1; advance 15ms; crash n2; advance 50ms'
     for words in as_text(t, start + script):
         assert re.search(r"n2 crash \| ok: 0,? sent earlier", words), words
+
+
+@pytest.mark.parametrize(
+    ("begin", "end"),
+    [("hold disk n2 n3", "release disk n2 n3"), ("disk n2 n3 slow 80ms", "disk n2 n3 ok")],
+)
+def test_the_end_of_a_fault_of_a_disk_is_drawn(t, begin, end):
+    script = f'figure "A write"; {begin}; propose n1 "add 1"; advance 9ms; {end}; advance 99ms'
+    for name, words in read(t, LED + script).items():
+        assert re.search(f"{end}.*commits 2", words), f"{name}: {words}"
 
 
 def test_a_single_heartbeat_is_an_arrow(t):
@@ -166,6 +177,10 @@ def test_the_late_messages_of_failed_campaigns_are_counted_where_they_arrive(t):
 
 def test_no_message_waits_above_the_pause_of_its_receiver(t):
     check_none(faults_of(*last_section(t, timed(21000), "out")))
+
+
+def test_the_judge_takes_the_resume_of_two_nodes_for_one_step(t):
+    read(t, LED + 'pause n1 n2; propose n1 "add 1"; isolate n1; advance 99ms; resume n1 n2')
 
 
 def test_a_summary_does_not_take_kept_entries_for_a_repair(t):
