@@ -56,3 +56,9 @@ def test_a_leader_whose_term_is_not_saved_is_not_said_to_commit_alone(t):
     text = "cluster 3\nbug term_not_durable\ntimeout n1\nsettle\ncrash n3\nrestart n3\n"
     out = drawn(t, text + 'expect violation "monotonic term"\npropose n1 "add 1"\nsettle\n')
     assert "commits 2" in out and "supported by" not in out
+
+
+def test_a_node_that_cuts_its_own_log_is_repaired_by_nobody(t):
+    text = 'cluster 3\nbug new_term_truncates\nelect n1\npropose n1 "add 1"\nsettle\ntimeout n3\n'
+    out = drawn(t, text + 'settle\nexpect violation "Committed stays"\n', "--summary")
+    assert "n3 cuts its log: 2@1" in out and "n2 cuts its log: 2@1" in out and "repairs" not in out

@@ -171,11 +171,23 @@ static void read_append(episode_survey *s, const trace_event *e)
     }
 }
 
+/* Whether a node may drop this entry because of the delivery.  A faulty one also drops entries
+ * for a timer or a vote, long after the message that has brought these very entries. */
+static bool may_displace(const trace_event *delivery, const trace_event *e, sim_entry_id entry)
+{
+    const trace_envelope *m = trace_envelope_of(delivery);
+    if (m->rpc != TRACE_RPC_APPEND || m->reply)
+        return m->rpc == TRACE_RPC_SNAPSHOT || m->rpc == TRACE_RPC_OTHER;
+    return delivery->seq == e->cause || !entry.term || !trace_fields_of(m).has_range ||
+           !may_carry(delivery, entry);
+}
+
 static void read_removal(episode_survey *s, const trace_event *e, sim_entry_id first)
 {
     if (!s->copies->logs_shown || s->copies->last_written > s->copies->logs_shown)
         show_logs(s, e, e->seq - 1);
     const trace_event *delivery = carrier_of(s, e, (sim_entry_id){first.index, 0});
+    delivery = delivery && may_displace(delivery, e, first) ? delivery : NULL;
     trace_episode *x = open_repair(s, e->node_id, delivery);
     if (!x || x->log.added.first.index) {
         x = add_transfer(s, TRACE_EPISODE_REPAIR, e, delivery);
