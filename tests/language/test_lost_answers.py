@@ -73,3 +73,13 @@ def test_every_order_loses_it(t):
 @pytest.mark.parametrize("command", ["request", "retry"])
 def test_the_help_shows_how_to_lose_an_answer(t, command):
     assert "drop NODE -> CLIENT" in " ".join(t.wavetank("help", command).expect(0).out.split())
+
+
+def test_a_second_line_for_the_same_answer_is_refused_and_its_hint_works(t):
+    run(t, ASKED + "drop n1 -> c1\n" * 2).expect(1, out=["lost already", "after the 'retry'"])
+    run(t, LOST + "retry w\ndrop n1 -> c1\nsettle\nexpect w pending\n").expect(0)
+
+
+def test_a_load_cannot_lose_a_single_answer(t):
+    text = 'cluster 3\nelect n1\nload alice "add 1" every 50ms\ndrop n1 -> alice\n'
+    run(t, text).expect(2, err=["'alice' is a load", "only a client of 'request'"])
