@@ -250,6 +250,12 @@ def test_a_search_keeps_its_findings_new_and_names_their_files(t):
     assert finding["resembles"][0].endswith("found/snapshot_reverts_membership.scenario")
 
 
+def test_the_command_that_accepts_a_finding_keeps_the_settings(t):
+    own = "--waive", "two_votes", t.write("ours.scenario", "cluster 5\n")
+    result = t.wavetank("fuzz", "--engine", engine("hashicorp"), "--seeds", "6..6", *own)
+    assert re.search(rf"To accept \w+:\n.* --known \S+ {' '.join(own)}\n", result.expect(1).out)
+
+
 # ---- a team's own settings
 
 

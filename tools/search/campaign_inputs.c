@@ -300,6 +300,10 @@ int campaign_read_starts(campaign *c, char **paths, int n)
 {
     load_list list = {0};
     int code = load_find(paths, n, &list);
+    for (int i = 0; i < n; i++) {
+        sim_text_char(&c->starts, ' ');
+        cmd_shell_word(paths[i], &c->starts);
+    }
     search_space *space = &c->space;
     space->starts = sim_alloc((list.n + 1) * sizeof *space->starts);
     for (size_t i = 0; i < list.n && code == CMD_OK; i++) {
