@@ -93,6 +93,8 @@ def test_a_deferred_finding_is_raised_at_the_line_and_judged_again_by_check(t):
 def test_the_report_of_a_later_failure_names_the_violation_first(t, line):
     out = run(t, STORY + line + "\n").expect(1, out=UNCHECKED, not_out="possibly unrelated").out
     assert 0 < out.index("Election Safety is violated") < out.index("x.scenario:12:1: error")
+    assert re.search(r"show the state .* --at (\d+)", out)[1] == str(events(t)[-1]["seq"])
+    assert "--waive" not in out
 
 
 @pytest.mark.parametrize("bug", ["chunk_twice", "leader_drops"])
@@ -200,3 +202,15 @@ def test_searches_survive_a_run_that_cannot_go_on(t):
     t.write("x.scenario", bundled("leader_drops") + "advance 2s\n")
     t.wavetank("shrink", "x.scenario").expect(1, out="found  " + CANNOT)
     t.wavetank("run", "--every-order", "x.scenario").expect(1, out=CANNOT)
+
+
+@pytest.mark.parametrize(
+    ("text", "field"),
+    [
+        (STORY, ":Invariants: not checked after the violation"),
+        ('cluster 3\noption waive "two_votes"\nelect n1\n', ":Waived rules: two_votes"),
+    ],
+)
+def test_a_generated_page_says_what_was_not_checked(t, text, field):
+    t.wavetank("docs", t.write("x.scenario", text)).expect(0)
+    assert field in t.lines("out/rst/x.rst")

@@ -6,6 +6,7 @@
 #include "traces/measures/measurement.h"
 #include "traces/model/requests/service.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -41,6 +42,13 @@ void results_put_verdict(const trace *t, sim_text *out)
     if (!trace_is_recording(t))
         sim_text_format(out, ", with seed %" PRIu64, t->header.seed);
     sim_text_char(out, '\n');
+    if (trace_passed_violation(t))
+        sim_text_put(out, ":Invariants: not checked after the violation\n");
+    if (trace_waivers(t)) {
+        sim_text_put(out, ":Waived rules: ");
+        check_waivers_put(trace_waivers(t), ", ", out);
+        sim_text_char(out, '\n');
+    }
     put_engine(t, out);
     for (uint32_t i = 0; i < t->header.bugs_n; i++) {
         sim_text_put(out, i ? ", " : ":Planted bugs: ");
