@@ -113,7 +113,8 @@ class Facts:
         if e["kind"] == "role" and e["to"] == "leader":
             return "leader", e["node"], term
         if e["kind"] == "command" and e.get("verb") in ("hold", "release", "link"):
-            return (e["text"],)
+            is_idle = " disk " in e["text"] and self.all[e["seq"]]["kind"] != "disk"  # not drawn
+            return None if is_idle else (e["text"],)
         if e["kind"] == "partition":
             return "cut", frozenset(links_of(e.get("links") or e.get("groups", ""), self.nodes))
         return ("heal",) if e["kind"] == "heal" and e.get("links") == "all" else None
