@@ -90,9 +90,11 @@ def lacks_entry(c, node, entry, leader):
     )
 
 
-@reason("lacks a voter's entry", r"<n> (lacks|lacked) entry <e>(?=: )")
+@reason("lacks a voter's entry", r"<n> (lacks|lacked) entry <e>(?=: |; it had)")
 def missed_entry(c, node, verb, entry):
     c.callers = None
+    if c.rest.startswith(";"):
+        c.entry, c.lagging = entry, node
     return (
         any(is_ahead(entry, s.last) for s in c.run.states(node, c.now * (verb == "lacks"), c.now))
         and any(c.run.find("append", until=c.now))

@@ -15,6 +15,7 @@ QUOTED = re.compile(r"""`[^`]*`|(?<= )(['"]).*?\1(?=[ ;:,.)]|$)|\((?:[^()]|\([^(
 TIMELESS = re.compile(
     r"That is the engine's reason|An applied command is|whatever the application answers"
     r"|a snapshot makes room|some engines restart|The cause is unknown"
+    r"|gives no vote while it knows a leader"
 )
 PRESENT = re.compile(
     r"(?<!\bnot )(?<!\bto )(?<!\bcould )(?<!\bthe )(?<!\ba )(?<!\bits )(?<![\w-])"

@@ -96,6 +96,40 @@ REASONS = {
         for fault in ("pause n2", "crash n2", "isolate n2")
     },
     **{
+        f"a voter has refused, and then `{line}`": (
+            "cluster 3; option check_quorum off; elect n1; isolate n2; "
+            f"{WRITE}; settle; heal; isolate n1; timeout n2; deliver n2 -> n3; {line}; "
+            "expect n3 vote n2",
+            ["n3 refuses, because its log", "(cut, line 4; healed, line 7)"],
+            ["line 8", "in flight", "try `settle`"],
+        )
+        for line in ("expect n2 candidate", "settle", "hold n3 -> n2", "cut n3 -> n2")
+    },
+    "a write to a candidate that was refused": (
+        f"cluster 3; elect n1; isolate n2; {WRITE}; settle; heal; isolate n1; timeout n2; settle; "
+        'propose n2 "add 2" as w; expect w ok',
+        ["returned 'no_leader_yet'", "n3 refuses, because its log"],
+        [],
+    ),
+    **{
+        f"`{goal}` after a lost entry, and then `{fault}`": (
+            f"cluster 3; elect n1; isolate n3; {WRITE} as w; settle; heal; {fault}; expect {goal}",
+            ["n3 lacks entry 2@1", "was lost (cut, line 3; healed, line 6)", "(line 7)"],
+            [],
+        )
+        for fault in ("crash n1", "pause n1")
+        for goal in ("n3 has w", 'n3 state "1"')
+    },
+    **{
+        f"a wiped entry, and then `{fault}`": (
+            f"cluster 3; elect n1; {WRITE} as w; settle; crash n3; restart n3 wiped; {fault}; "
+            "expect n3 has w",
+            ["n3 lacks entry 2@1; it had that index before its restart (wiped, line 6)"],
+            [],
+        )
+        for fault in ("crash n1", "pause n1", "pause n1; advance 20ms")
+    },
+    **{
         f"a failed transfer, and `{line}`": (
             FAILED_TRANSFER.format(line),
             ["n1 sent no TimeoutNow to n3", "was lost (cut, line 3)"],
@@ -295,6 +329,22 @@ def test_a_node_that_has_the_commit_waits_for_its_disk(t):
     )
     reason = reasons_of(t, script, "--engine", built_engine("hashicorp", "hashicorp.so"))
     assert "but is still writing to its disk" in reason and "has not learned" not in reason
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "end",
+    [
+        "deliver n2 -> n3; expect n3 vote n2",
+        "settle; expect n3 vote n2",
+        'settle; propose n2 "add 1" as w; settle; expect w ok',
+    ],
+)
+def test_a_vote_is_refused_by_a_declared_behavior(t, end):
+    script = f"cluster 3; elect n1; isolate n1; timeout n2; {end}"
+    reason = reasons_of(t, script, "--engine", built_engine("hashicorp", "hashicorp.so"))
+    assert "in this engine a node gives no vote while it knows a leader" in reason
+    assert "line 3" not in reason
 
 
 OLD_LATENCY = REASONS["an old `link n1 -> n3 latency 90ms` and a new contact"][0]

@@ -459,20 +459,18 @@ static const trace_call *refused_call(const inquiry *q, sim_id id, trace_objecti
     return NULL;
 }
 
-/* refused: for the voter's newer log. */
-static void say_missed_entry(inquiry *q, sim_id id, const trace_call *refused)
+void wait_say_missed_entry(inquiry *q, sim_id id, sim_entry_id entry, const trace_event *until)
 {
-    const sim_entry_id entry = refused->voter.last;
     const trace_office *o = trace_latest_office(q->account);
     while (o && o->term != entry.term)
         o = o->previous;
     const trace_call *call = o ? wait_latest_call(q, o->leader, id, TRACE_CALL_LOG) : NULL;
-    while (call && call->request.send > refused->request.send)
+    while (call && call->request.send > until)
         call = call->previous;
     /* The first call that could have brought the entry counts.  A later one may have met
      * another fault. */
     const trace_event *appended =
-        call ? event_append_of(q->model, o->leader, entry.index, refused->request.send) : NULL;
+        call ? event_append_of(q->model, o->leader, entry.index, until) : NULL;
     const trace_call *missed = NULL;
     for (; call && call->request.send > (missed && appended ? appended : o->began) &&
            !trace_message_arrived(call->request);
@@ -494,7 +492,7 @@ void wait_say_objections(inquiry *q, sim_id id)
     const trace_campaign *rival =
         vote ? trace_term_origin(q->account, vote->voter.term, vote->voter.vote) : NULL;
     if (log)
-        say_missed_entry(q, id, log);
+        wait_say_missed_entry(q, id, log->voter.last, log->request.send);
     else if (term)
         wait_say_campaign(
             q, WAIT_DETAIL,
@@ -542,13 +540,34 @@ void wait_say_earlier_refusal(inquiry *q, sim_id id)
         wait_cite(q, call->reply.send);
         wait_say(q, WAIT_DETAIL, "%s", wait_refusal_words(q, call));
     }
-    say_missed_entry(q, id, call);
+    wait_say_missed_entry(q, id, call->voter.last, call->request.send);
+}
+
+bool wait_say_refused_vote(inquiry *q, const trace_campaign *c, sim_set voters)
+{
+    for (sim_id id = 0; !q->t->foreign && (id = sim_next(voters, id));) {
+        const trace_call *call = wait_latest_call(q, c->node, id, TRACE_CALL_VOTE);
+        if (!call || call->campaign != c ||
+            !(call->reply.send
+                  ? trace_envelope_of(call->reply.send)->answer == TRACE_NO
+                  : trace_message_arrived(call->request) && trace_call_reason(call)))
+            continue;
+        wait_cite(q, call->reply.send ? call->reply.send : call->request.end);
+        wait_say(q, WAIT_DETAIL, "%s", wait_refusal_words(q, call));
+        if (trace_call_objection(q->t, call) == TRACE_OBJECTION_LOG)
+            wait_say_missed_entry(q, c->node, call->voter.last, call->request.send);
+        q->is_complete = q->blocked = true;
+        return true;
+    }
+    return false;
 }
 
 void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)
 {
     sim_set unasked;
     wait_say_campaign(q, WAIT_SUBJECT, c);
+    if (wait_say_refused_vote(q, c, sim_one(id)))
+        return;
     const trace_need need = {TRACE_NEEDS_VOTE, c->node, c->began->seq, .campaign = c};
     const trace_path_leg leg = trace_last_leg(q->model, need, id, q->seq, NULL);
     const sim_set reachable = wait_name_leg(q, &leg) && leg.send ? 0 : sim_one(id);

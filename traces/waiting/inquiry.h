@@ -331,6 +331,11 @@ void wait_say_past_attempts(inquiry *q, sim_id id);
 void wait_say_objections(inquiry *q, sim_id id);
 /* For a candidate that reaches no quorum: a voter that had refused its log before. */
 void wait_say_earlier_refusal(inquiry *q, sim_id id);
+/* Names the first of these voters that has refused the campaign, whatever has become of its
+ * reply.  False: none has. */
+bool wait_say_refused_vote(inquiry *q, const trace_campaign *c, sim_set voters);
+/* Says nothing unless the calls of the entry's leader up to `until` have missed the node. */
+void wait_say_missed_entry(inquiry *q, sim_id id, sim_entry_id entry, const trace_event *until);
 /* The campaign has a term that the server lacks: what has become of the request to it. */
 void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c);
 /* Says nothing unless a restart has lowered the server's term. */

@@ -14,6 +14,7 @@ static const struct verb {
 } verbs[] = {
     {"is the engine's reason", NULL},
     {"is `ok`, whatever the application answers", NULL},
+    {"gives no vote while it knows a leader", NULL},
     {"is", "was"},
     {"are", "were"},
     {"has", "had"},
