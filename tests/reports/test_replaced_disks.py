@@ -100,7 +100,7 @@ def test_no_view_keeps_the_snapshot_of_a_wiped_node(t):
     rows = re.findall(r"(?m)^  n\d .* up$", shown)
     assert len(rows) == 3 and not any("2@1" in x for x in rows), shown
     diagrams = "".join(map(t.read, t.wavetank("render", "--mermaid", TRACE).expect(0).out.split()))
-    before, after = diagrams.split("restart, accepting loss", 1)
+    before, after = diagrams.split("accepting loss", 1)
     assert "snapshot" in before and not re.search("snapshot|≤|2@1", after), after
 
 
