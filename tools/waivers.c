@@ -14,7 +14,8 @@ bool waivers_given(const char *command, const cmd_args *args, int option, check_
             sim_text_put(&why, "the ID of a rule is missing");
     const bool are_valid = !why.len;
     if (!are_valid)
-        (void)cmd_mistake("'wavetank help language' lists the rules that can be waived",
+        (void)cmd_mistake("a report names the ID under \"What next\", and "
+                          "'wavetank help language' lists the rules that can be waived",
                           "%s: --waive: %s", command, why.at);
     sim_text_free(&why);
     return are_valid;

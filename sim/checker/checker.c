@@ -187,7 +187,7 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
     }
 }
 
-void sim_check_claim_overwrites(sim_check *c)
+void sim_check_word_facts_loosely(sim_check *c)
 {
-    c->claims_overwrites = true;
+    c->words_facts_loosely = true;
 }

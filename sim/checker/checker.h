@@ -71,8 +71,8 @@ void sim_check_without(sim_check *c, sim_event_kind kind);
 void sim_check_without_hashes(sim_check *c);
 /* Leaves out every invariant but the one of sim_check_await(). */
 void sim_check_only_awaited(sim_check *c);
-/* See SIM_OLD_CLAIMS_OVERWRITES. */
-void sim_check_claim_overwrites(sim_check *c);
+/* See SIM_OLD_WORDS_FACTS_LOOSELY. */
+void sim_check_word_facts_loosely(sim_check *c);
 
 /* Four checks are early: they report a false acknowledgment, an older term's entry that is
  * committed by counting, a message in an unsaved term, and the second use of a term that its

@@ -132,26 +132,42 @@ static void remember_message(const sim *t, const sim_node *node, const sim_event
         remember_unclaimed(t, node, event);
 }
 
-/* The voters whose support is of this term and reaches the index. */
-static sim_set supporters(const sim *t, const sim_node *node, const support *from,
-                          uint64_t index)
+/* The nodes whose support is of this term and reaches the index. */
+static sim_set all_supporters(const sim *t, const sim_node *node, const support *from,
+                              uint64_t index)
 {
-    const sim_set voters = node->reported_config.voters | node->reported_config.outgoing;
     sim_set found = 0;
-    for (sim_id id = 0; (id = sim_next(voters & sim_first_nodes(t->nodes), id));)
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes), id));)
         if (from[id].seq && from[id].term == term_of(node) && from[id].index >= index)
             found |= sim_one(id);
     return found;
 }
 
+/* The voters among them. */
+static sim_set supporters(const sim *t, const sim_node *node, const support *from,
+                          uint64_t index)
+{
+    return all_supporters(t, node, from, index) &
+           (node->reported_config.voters | node->reported_config.outgoing);
+}
+
+/* A library may commit by other members than those that it reports in the same call. */
+static bool may_count_others(const sim *t, const sim_node *node, const support *from,
+                             uint64_t index, sim_set known)
+{
+    return t->hosted && index && !sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES) &&
+           all_supporters(t, node, from, index) & ~known & ~sim_one(node->id);
+}
+
 /* Lists the support for an election (index 0) or a commit, oldest first. Too few supporters
- * are listed only if no other voter can have been one: then they show a real fault. */
+ * are listed only if no other node can have been one: then they show a real fault. */
 static uint32_t list_causes(const sim *t, const sim_node *node, const support *from,
                             const support *possible, uint64_t index)
 {
     const sim_membership *members = &node->reported_config;
     const sim_set known = supporters(t, node, from, index);
-    if (supporters(t, node, possible, index) & ~known &&
+    if ((supporters(t, node, possible, index) & ~known ||
+         may_count_others(t, node, from, index, known)) &&
         !sim_is_quorum(known, members->voters, members->outgoing,
                        index && t->engine->commits_with_half))
         return 0;

@@ -5,12 +5,13 @@ from pathlib import Path
 
 import pytest
 import threaded
-from scripted import play, save, step
+from scripted import append, config, play, run_script, save, step
 
 MESSAGES = {
     "RequestVote": {},
     "RequestVoteReply": {"granted": "yesno"},
     "AppendEntries": {"prev": "entry"},
+    "AppendEntriesReply": {"ok": "yesno", "match": "number"},
     "InstallSnapshot": {"last": "entry"},
     "Ballot": {},
 }
@@ -76,7 +77,7 @@ def test_any_other_leader_is_a_violation(t, name):
 
 
 def test_half_of_the_votes_are_too_few(t):
-    run(t, WINS, nodes=4).expect(1, out="n1 has got a vote only from n2")
+    run(t, WINS, nodes=4).expect(1, out="n1 has got a vote only from n2 since it entered")
 
 
 def test_a_run_in_which_the_mistake_does_harm_reports_the_harm(t):
@@ -123,3 +124,19 @@ def test_a_search_finds_it_and_knows_it_by_the_former_assertion(t):
     kept = [line for line in t.lines(file) if not line.startswith("# Cause for --known")]
     path.write_text("\n".join([*kept, f"# Cause for --known: {FORMER_CAUSE}", ""]), "utf-8")
     t.wavetank(*search, "--known", "found", "--found", "again").expect(0, not_err="--known:")
+
+
+def test_a_commit_by_members_that_have_just_ended_names_no_supporters(t):
+    removal = append(1, config(1))
+    steps = [
+        *WINS,
+        step("n1", removal),
+        step("n2", removal, send("AppendEntriesReply", "n1", 1, ok=True, match=1)),
+        "deliver n2 -> n1",
+        step("n1", voters="n1 n3"),
+        step("n1", commit=1),
+    ]
+    run(t, steps).expect(1, out="] commit 1\n")
+    run_script(t, ["cluster 3", *steps], "--verbose", messages=MESSAGES).expect(
+        1, out="config n1 n3 at 1\n"
+    )

@@ -110,6 +110,14 @@ def test_long_commands_are_shown_where_they_differ(t):
     check(len(line) < 200, line)
 
 
+def test_a_harm_is_true_if_both_facts_are_of_one_node(t):
+    needs_bugs(t)
+    text = 'cluster 1\nelect n1\npause n1\nrequest c "add 1"\nsnapshot n1\nresume n1\n'
+    path = t.write("x.scenario", text + "shutdown n1\nrestart n1\ntimeout n1\n")
+    result = t.wavetank("run", "--bug", "sessions_not_in_snapshot", path)
+    result.expect(1, out="took effect on n1 before, but has none on n1 now")
+
+
 def test_a_recording_has_no_invented_answer(t):
     events = [
         append("a", '1@1 command "set x"'),

@@ -61,7 +61,7 @@ def test_a_rule_that_cannot_be_waived_has_no_offer(t):
     result.expect(1, out="\nThe risk\n", not_out="--waive")
 
 
-@pytest.mark.parametrize("options", [[], ["--seeds", "1..3"], ["--every-order"], ["--tap"]])
+@pytest.mark.parametrize("options", [[], ["--seeds", "1..3"], ["--every-order"], ["--tap"], ["-q"]])
 def test_a_pass_names_its_waivers(t, options):
     result = run(t, with_option(SECOND_VOTE, "commit_falls"), *WAIVE, *options)
     words = ["the waived rule two_votes was broken", "the rule commit_falls was waived"]

@@ -87,6 +87,7 @@ typedef struct run_result {
     sim_text trace;               /* the path of its trace; empty when none was written */
     char missing_place[256];      /* that of scenario_outcome, perhaps cut; or empty */
     bool lacks_seeds;             /* some have failed, and an interrupt has left others out */
+    bool has_waivers;             /* so even --quiet prints its pass */
     uint32_t lines_cut_off;       /* by the violation that the last line expects */
     char omissions[1024];         /* the caveats of a result that has passed; or empty */
     sim_text printed;             /* by a plug-in; the worker adds it to one of the above */

@@ -16,8 +16,8 @@ static const char *verdict_word(const run_result *r)
 
 static void print_verdict(const run_printer *t, size_t i, const run_result *r)
 {
-    if (t->quiet && (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN ||
-                     r->verdict == RUN_NOT_APPLICABLE))
+    if (t->quiet && ((r->verdict == RUN_PASSED && !r->has_waivers) ||
+                     r->verdict == RUN_NOT_RUN || r->verdict == RUN_NOT_APPLICABLE))
         return;
     const bool has_remark = *r->omissions || (r->violated_as_expected && t->list->n == 1);
     if (t->line && !r->why.len && !r->report.len && !has_remark &&

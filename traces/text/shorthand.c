@@ -1,4 +1,5 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
+#include "traces/model/event_times.h"
 #include "traces/shorthand.h"
 #include "traces/faults.h"
 #include "traces/model/data.h"
@@ -229,6 +230,18 @@ static bool is_unknown(const trace_event *e, size_t field)
             (e->kind == SIM_EVENT_VOTE && field == AS(vote.term)));
 }
 
+/* An adapter has one reason for all changes of its members, also in a step without an append. */
+static bool has_false_reason(const trace *t, const trace_event *e)
+{
+    if (!sim_equals(e->as->config.why, "appended") || !e->cause)
+        return false;
+    for (const trace_event *x = trace_event_numbered(t, e->cause);
+         x && x < t->events + t->events_n && (x->seq <= e->seq || x->cause == e->cause); x++)
+        if (x->kind == SIM_EVENT_APPEND && x->node_id == e->node_id)
+            return false;
+    return true;
+}
+
 static void put_field(filler *f, size_t field)
 {
     const trace_event *e = f->e;
@@ -276,6 +289,8 @@ static void put_field(filler *f, size_t field)
     else if (e->kind == SIM_EVENT_ROLE && field == AS(role.why) &&
              trace_role_reason(f->t, e) != as->role.why && as->role.why)
         sim_text_put(f->out, trace_role_reason(f->t, e));
+    else if (e->kind == SIM_EVENT_CONFIG && field == AS(config.why) && has_false_reason(f->t, e))
+        return;
     else if (is_unknown(e, field))
         sim_text_put(f->out, "unknown");
     else
