@@ -89,6 +89,7 @@ class Facts:
             e.get("type") == "AppendEntriesReply" and e.get("ok") == "yes" and not e["match"]
             for e in self.sends.values()
         )
+        self.has_tcp = any(e["kind"] == "connection" for e in events)
         self.flows = any(e.get("verb") in ("advance", "await", "never") for e in events)
         self.has_hidden_requests = any(e.get("verb") == "load" or "hidden" in e for e in events)
         reached = [{timer["node"], *answers} for timer, answers in self.rounds]
@@ -150,6 +151,8 @@ class Facts:
         """What arrives, is lost or is done from one seq to another, in the terms of claims_of()."""
         found = Counter()
         for e in self.all[first - 1 : end - 1]:
+            if e["kind"] == "client" and e["outcome"] == "served" and e["cause"] < first:
+                found["response", e["to"], None] += 1  # which was on its way
             if only_drawn and e["seq"] not in self.drawn and e["kind"] != "response":
                 continue
             if e["kind"] in ("deliver", "drop"):
@@ -225,7 +228,7 @@ def round_faults(facts, words, first, end, claimed):
         clauses = [(int(n or count), x) for n, x in clauses if "refused by" not in x]
         asked = [got[peer] for _, got in rounds if peer in got]
         heard = sum(bool(x and x["seq"] < end) for x in asked)
-        is_paused = facts.is_paused(peer, rounds[0][0]["seq"])
+        pauses = {facts.is_paused(peer, timer["seq"]) for timer, _ in rounds}
         if "heartbeat" in words and asked:
             claimed[node, peer, "heard"] += count - sum(n for n, _ in clauses)
         claimed[node, peer, "silent"] += sum(n for n, x in clauses if "no answer" in x)
@@ -238,7 +241,7 @@ def round_faults(facts, words, first, end, claimed):
         )
         if claimed[node, peer, "silent"] > len(asked) - at_once:
             yield f"band denies answers: {peer} has answered {at_once} of {len(asked)}"
-        if any("paused" in x for _, x in clauses) != is_paused and len(asked) == len(rounds):
+        if any("paused" in x for _, x in clauses) not in pauses and len(asked) == len(rounds):
             yield f"band is wrong about the pause of {peer}"
 
 
@@ -252,6 +255,7 @@ class Reader:
         self.facts, self.rows, self.found = facts, rows, []
         self.stopped, self.leaders = dict(facts.stopped), set(facts.leaders)
         self.term, self.cuts, self.holds = facts.term.copy(), set(), set()
+        self.parked = set()  # cut links whose messages may wait at a paused receiver
         self.seen, self.counts_anchors = Counter(), True
         self.asked = Counter()
         # Those that may answer, or get an answer to, a request that has no arrow.
@@ -290,6 +294,7 @@ class Reader:
         links = links_of(words, nodes)
         if words.startswith(("cut ", "still cut")):
             self.cuts |= links
+            self.parked |= {(a, b) for a, b in links if self.stopped.get(b) == "pause"}
             self.anchor("cut", frozenset(links) if words[0] == "c" else None)
         elif words.startswith("healed"):
             self.cuts -= links or self.cuts
@@ -361,7 +366,9 @@ class Reader:
             self.read_call(row, b, fate)
             if fate == "arrives" and b in self.stopped:
                 self.say(row, f"stopped node receives: {b}, after its {self.stopped[b]}")
-            if fate == "arrives" and (a, b) in self.cuts | self.holds and "forged" not in words:
+            has_crossed = (a, b) in self.parked and EARLIER.search(words) and self.facts.has_tcp
+            is_closed = (a, b) in self.cuts | self.holds and not has_crossed
+            if fate == "arrives" and is_closed and "forged" not in words:
                 self.say(row, f"it crosses a cut or a hold: {a} → {b}")
         for b, fate in (x for x in row.heads if x[0] in self.facts.nodes):  # from a client too
             if "node is paused" in words and self.stopped.get(b) != "pause":

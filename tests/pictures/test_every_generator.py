@@ -82,6 +82,22 @@ def test_the_diagrams_of_random_runs_are_true_and_can_be_read(t):
         pytest.skip(f"the other judges agree, but: {'; '.join(missing)}")
 
 
+@pytest.mark.parametrize(
+    ("name", "seed"),
+    [
+        pytest.param("writes", 1030, id="a loss stands below a crash on a failed write"),
+        pytest.param("writes", 1011, id="a delivery stands below a crash on a full disk"),
+        pytest.param("writes", 1015, id="TCP has delivered to a paused node before a cut"),
+        pytest.param("writes", 1018, id="a pause follows a band of turns"),
+        pytest.param("figures", 1018, id="a band ends at a campaign whose messages are hidden"),
+        pytest.param("failing figures", 1025, id="a figure cites no skipped line"),
+        pytest.param("stories at sites", 1024, id="a cut begins while an answer travels"),
+    ],
+)
+def test_a_rare_order_is_drawn_truly(t, name, seed):
+    check_none(judge(t, *GENERATORS[name](seed), "out")[0])
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "seed"), [("under load", 8020), ("outages", 8005)])
 def test_an_arrow_may_have_the_number_of_a_band(t, name, seed):

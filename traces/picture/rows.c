@@ -144,6 +144,15 @@ static bool is_retry(const excerpt *s, const moment *m)
     return cause && cause->kind == SIM_EVENT_RESPONSE;
 }
 
+/* No line of the script separates what happens before such a crash from what follows it. */
+static bool crashes_by_itself(const excerpt *s, const moment *m)
+{
+    for (const effect *x = m->effects; x; x = x->next)
+        if (x->e->kind == SIM_EVENT_CRASH && x->e->cause)
+            return s->t->events[x->e->cause - 1].kind != SIM_EVENT_COMMAND;
+    return false;
+}
+
 /* Without its arrow, only the order shows what has led to a moment.  The receivers of one
  * broadcast still share a row. */
 static bool follows_hidden(const moment *m, const moment *before)
@@ -287,13 +296,14 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
     for (size_t i = 0; i < list->n; i++) {
         moment *m = list->at[i];
         find_side(s, m);
-        if (m->script || m->column < 0 || m->at_us / 1000 != ms || is_retry(s, m) ||
+        const bool divides = m->column < 0 || crashes_by_itself(s, m);
+        if (m->script || divides || m->at_us / 1000 != ms || is_retry(s, m) ||
             follows_hidden(m, kept ? list->at[kept - 1] : NULL) ||
             (m->kind == MOMENT_LOAD && m->sent && !m->received))
             top = bottom + 1;
         ms = m->at_us / 1000;
         int32_t row = below_causes(
-            m, m->column < 0 ? top : shared_row(s, m, lowest[m->column], fence, top));
+            m, divides ? top : shared_row(s, m, lowest[m->column], fence, top));
         row = below_roles(&roles, m, row, top);
         moment **lane = m->column < 0 ? NULL : &last[m->column][lane_of(s, m)];
         moment *before = lane ? *lane : NULL;
@@ -313,10 +323,10 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
             *lane = lowest[m->column] = m;
         else
             band_row = m->row;
-        fence = m->script || !lane ? m->row : fence;
+        fence = m->script || divides ? m->row : fence;
         list->at[kept++] = m;
         bottom = m->row > bottom ? m->row : bottom;
-        top = m->column < 0 ? m->row + 1 : top;
+        top = divides ? m->row + 1 : top;
     }
     list->n = kept;
     sort_by_row(s, list, bottom + 1);
