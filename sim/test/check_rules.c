@@ -105,7 +105,7 @@ static void assert_placeholders(const char *id, const char *text, const char *le
 START_TEST(every_placeholder_is_one_that_its_reader_knows)
 {
     const check_rule_info *rule = &check_rules[_i];
-    const bool compares = rule->harm[0] == '%' && strchr("VEPFSAT", rule->harm[1]);
+    const bool compares = rule->harm[0] == '%' && strchr("VEPFSATD", rule->harm[1]);
     assert_placeholders(rule->id, rule->title, "noija");
     assert_placeholders(rule->id, rule->harm + (compares ? 2 : 0), "noija12cCrdsmlLO");
     ck_assert_msg(_i == RULE_assertion_fails ||

@@ -13,7 +13,7 @@ import pytest
 from harness import ROOT, Case, Result
 
 Json = dict[str, Any]
-LINE = re.compile(r"^runs: (\d+) judged to the end, (\d+) failed, (\d+) not judged$", re.MULTILINE)
+LINE = re.compile(r"(?m)^runs: (\d+) judged to the end, (\d+) failed[ a-z]*, (\d+) not judged$")
 LOSS = """cluster 3
 elect n1
 converge

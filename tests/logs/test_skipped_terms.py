@@ -52,5 +52,5 @@ def test_a_leader_that_is_in_a_higher_term_already_has_ended_earlier(t, line, te
 def test_a_leader_that_hears_of_a_higher_term_ends_then(t):
     heard = "a1 [term: 3] received a MsgVote message with higher term from b2 [term: 4]"
     imported(t, [heard, "a1 became follower at term 4"]).expect(
-        0, out="ended after 19min 59s", not_out="lines are missing"
+        0, out="ended after 20min 0s", not_out="lines are missing"
     )

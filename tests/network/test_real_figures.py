@@ -87,7 +87,7 @@ def test_an_example_predicts_its_real_servers(t, system, fault):
     meets_documented_bug = system == "hashicorp"
     said = table(t, Path(ROOT, f"docs/examples/real_{system}.scenario").read_text("utf-8"),
                  "--seeds=1..7", "--engine", engine, code=int(meets_documented_bug))
-    assert ("mixes the log of a later leader" in said) == meets_documented_bug
+    assert ("no leader of term 1 can have the entry" in said) == meets_documented_bug
     rows = [row.split(",") for row in t.lines("out/measures/x.csv")]
     for measure in compare.MEASURES:
         real = compare.medians(compare.HERE / "real.csv")[system, fault, measure]

@@ -245,7 +245,7 @@ def test_no_recorded_cause_is_reworded():
     string = r'((?:"[^"]*"[\s\\]*)+),'
     causes = set()
     for file, before in (
-        ("sim/checker/rules.h", r"\bX\(\w+, [A-Z_]+,[\s\\]*"),
+        ("sim/checker/rules.h", r"\bX\(\w+, [A-Z_]+, [A-Z]+,[\s\\]*"),
         ("scenarios/search/probes.c", r'search_symptom \w+ = \{"[^"]*",\s*'),
     ):
         found = re.findall(before + string, Path(ROOT, file).read_text("utf-8"))

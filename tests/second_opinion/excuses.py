@@ -50,9 +50,9 @@ def is_given_up(index: int, loss: Event) -> bool:
 
 
 def is_uncompared(index: int, regained: int, footer: Event) -> bool:
-    """docs/reference/recovery.md: "Wavetank no longer compares the contents of logs up to index 5,
-    and says so beside the verdict."  A second recovery has brought back the entries up to
-    `regained`.  Every later leader must still have those."""
+    """docs/reference/recovery.md: "Wavetank no longer compares the contents of logs up to there."
+    A second recovery has brought back the entries up to `regained`.  Every later leader must still
+    have those."""
     return index <= min(regained, int(footer.get("uncompared_index", 0)))
 
 
