@@ -122,7 +122,7 @@ def test_so_they_do_in_the_term_that_etcd_leads_twice(t):
     texts = texts_of(t, "a_3")
     check(re.fullmatch(r"etcd [\d.]+", library), library)
     all_say(texts, library, '2@1a is command "add 1"', '2@1 is "add 2" on n1 and "add 1" on n5')
-    check("n1: 1@1 2@1b n5: 1@1 2@1a" in texts[2], texts[2])
+    check("n1: 1@1 2@1b log of n5: 1@1 2@1a" in texts[2], texts[2])
 
 
 def test_a_panic_is_one_band_with_its_message(t):

@@ -255,3 +255,9 @@ def test_the_judge_notices_a_row_that_is_moved(t):
                 print(f"# seed {seed}, {name}: {rows[target].words!r} across {across}")
     print(f"# noticed {dict(noticed)} of {dict(tried)}")
     assert noticed.total() >= 0.95 * wanted
+
+
+def test_rounds_that_overlap_without_end_are_counted(t):
+    script = "cluster 5; option heartbeat 10ms; option latency 4ms..9ms; elect n1; advance 2s"
+    for words in as_text(t, script):
+        assert words.count(" | ") < 150

@@ -86,18 +86,22 @@ static int32_t next_page(layout *l, int32_t from)
     return best;
 }
 
-/* On a screen, the pages of a failing run grow up to twice their height if three then suffice.
- * So does a page under load if one then suffices, so that an outage is seen as a whole. */
+/* On a screen, the pages of a run that fails or repeats itself grow up to twice their height if
+ * three then suffice.  So does a page under load if one then suffices, so that an outage is seen as
+ * a whole. */
 static void stretch_pages(layout *l)
 {
     int64_t height = 0;
-    for (int32_t i = 0; i < l->rows_n; i++)
+    bool repeats = false;
+    for (int32_t i = 0; i < l->rows_n; i++) {
         height += l->rows[i].above + l->rows[i].height;
+        repeats |= l->rows[i].moments && l->rows[i].moments->kind == MOMENT_FOLD;
+    }
     const int64_t whole = l->rows_n ? height + l->rows->lead : 0;
     const bool is_one = l->s->has_routine && whole <= (int64_t)2 * PAGE_HEIGHT_MAX;
     /* Otherwise a third, and some freedom for the breaks. */
     const int64_t room = is_one ? whole : height * 2 / 5;
-    if (l->compact || l->s->options.summary || !(is_one || l->s->focus.end) ||
+    if (l->compact || l->s->options.summary || !(is_one || l->s->focus.end || (repeats && !l->s->has_routine)) ||
         room <= heading_leaves(l, 0) || room > 2 * PAGE_HEIGHT_MAX)
         return;
     for (int32_t i = 0; i < l->rows_n; i++)

@@ -12,7 +12,7 @@ enum {
     EARLIER_ROUNDS_MIN = 3, /* for a cycle of nothing but their ends */
     /* Where rounds overlap, each one that is shown whole interrupts the next.  After so many
      * readings, a label says what is still in flight instead. */
-    READINGS_FOR_WHOLE_ROUNDS = 4,
+    READINGS_FOR_WHOLE_ROUNDS = 3,
 };
 
 typedef enum showing {
@@ -25,7 +25,9 @@ typedef enum showing {
 typedef struct round_state {
     showing shows;
     /* Of the present reading. */
-    uint32_t cycle;      /* as in trace_cycles.of */
+    showing
+        will_show;  /* not at once, or overlapping rounds would interrupt each other for ever */
+    uint32_t cycle; /* as in trace_cycles.of */
     uint32_t counted_in; /* the latest cycle that counts its end as that of an earlier round */
     uint32_t answers;
     sim_set owing; /* they have the request, and have sent no answer */
@@ -46,7 +48,7 @@ typedef struct reading {
 static void show(reading *r, round_state *round)
 {
     r->has_changed |= round->shows < r->of_single;
-    round->shows = round->shows < r->of_single ? r->of_single : round->shows;
+    round->will_show = r->of_single;
 }
 
 /* ---- the rounds of a cycle ---- */
@@ -271,7 +273,9 @@ void cycle_bands_find(finder *f)
                       .open_since = f->out->first};
         f->out->n = turns_n;
         for (size_t k = 0; k < f->exchanges_n; k++)
-            rounds[k] = (round_state){.shows = rounds[k].shows};
+            rounds[k] = (round_state){.shows = rounds[k].will_show > rounds[k].shows
+                                                   ? rounds[k].will_show
+                                                   : rounds[k].shows};
         read_events(&r);
     }
     free(rounds);
