@@ -44,7 +44,7 @@ static bool is_first_event(const scenario_step_cursor *step, const trace_event *
 /* Zero-initialized, it stands before the first step. */
 typedef struct step_match {
     scenario_step_cursor step;
-    uint64_t seq; /* the step's first event */
+    uint64_t seq;  /* the step's first event */
     bool violated; /* and that has ended the run */
 } step_match;
 

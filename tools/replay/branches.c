@@ -109,9 +109,10 @@ bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error
     const trace_event *passed = trace_passed_violation(branches_trace(b));
     if (passed && seq >= passed->seq && (!added || point.violated)) {
         sim_text_clear(error);
-        added = refuse(error, "without its `expect violation`, the run would end before this step\n"
-                              "  = branch before the violation, or after the command that "
-                              "follows that line\n");
+        added =
+            refuse(error, "without its `expect violation`, the run would end before this step\n"
+                          "  = branch before the violation, or after the command that "
+                          "follows that line\n");
     }
     if (added && point.violated)
         added = refuse(error, "the run ends in this step with a violation\n"
