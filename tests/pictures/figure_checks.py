@@ -106,7 +106,7 @@ class Run:
     def __init__(self, out):
         self.out = out
         trace = Path(out, "json/a.trace.jsonl").read_bytes()
-        header, *self.events, _ = map(json.loads, trace.splitlines())
+        header, *self.events, self.footer = map(json.loads, trace.splitlines())
         self.nodes, self.by_id = header["nodes"], {}
         for e in self.events:
             if e["kind"] == "send":

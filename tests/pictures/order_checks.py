@@ -64,6 +64,15 @@ def end_of(e):
     return "arrives" if e["kind"] == "deliver" else "lost", e["from"], e["to"], call
 
 
+def end_of_run(events, footer):
+    """A last `advance` may end long after the last event."""
+    command = [e for e in events if e["kind"] == "command"][-1]
+    wait = re.fullmatch(r"advance ([\d.]+)(m?s)", command["text"])
+    us = round(float(wait[1]) * (1e3 if wait[2] == "ms" else 1e6)) if wait else 0
+    waited = command["at_us"] + us if footer["result"] == "passed" else 0
+    return max(waited, footer["at_us"], footer.get("end_us", 0))
+
+
 class Facts:
     """What the trace says about one section."""
 
@@ -74,6 +83,8 @@ class Facts:
         counted = set(s.bands) - set(s.labels)
         self.drawn = {seq for seq, x in enumerate(s.run.moment, 1) if x not in counted}
         self.events = [e for e in events if e["section"] == section]
+        later = [e for e in events if e["section"] > section]
+        self.end_us = later[0]["at_us"] if later else end_of_run(events, s.run.footer)
         self.sends = {e["id"]: e for e in events if e["kind"] == "send"}
         self.sends |= {e["copy"]: self.sends[e["id"]] for e in events if e["kind"] == "duplicate"}
         self.term, self.leaders, self.stopped = Counter(), set(), {}
@@ -266,7 +277,8 @@ class Reader:
             self.check_signs(row)
             if row.kind != "gap":
                 getattr(self, f"read_{row.kind}")(row)
-        self.anchors.append((len(rows), facts.events[-1] | {"seq": facts.events[-1]["seq"] + 1}))
+        end = {"seq": facts.events[-1]["seq"] + 1, "at_us": facts.end_us}
+        self.anchors.append((len(rows), facts.events[-1] | end))
         self.check_times()
         self.check_periods()
         self.check_quorums()
@@ -399,7 +411,7 @@ class Reader:
             row = self.rows[min(bottom, len(self.rows) - 1)]
             shown = sum(int(x.words.split()[1]) * 1000 for x in rows if x.kind == "gap")
             has_band = any(x.kind == "wide" and BAND.search(x.words) for x in rows)
-            is_open = bottom == len(self.rows) or (top < 0 and not shown and not self.facts.flows)
+            is_open = top < 0 and not shown and not self.facts.flows
             if us < (-SLACK_US if "role" in (begin["kind"], end["kind"]) else 0):
                 self.say(row, f"out of order: {-us // 1000} ms before the row above")
             elif shown > us + SLACK_US and not (bottom == len(self.rows) and has_band):

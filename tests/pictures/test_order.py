@@ -175,6 +175,16 @@ def test_the_late_messages_of_failed_campaigns_are_counted_where_they_arrive(t):
         assert re.search(r"cut n1.*5 more messages.*goes on", words), words
 
 
+@pytest.mark.parametrize("rest", ["", '; section "next"; resume n1'])
+def test_a_wait_at_the_end_of_a_section_has_its_gap(t, rest):
+    script = 'cluster 3; preset elected n1; pause all; propose n1 "add 1"; advance 5s' + rest
+    path = t.write("x.scenario", script.replace("; ", "\n") + "\n")
+    out = t.wavetank("run", "--text", "--mermaid", "--svg", path).expect(0).out
+    assert re.search(r"… 5000 ms …\n.*the wait ends\n.*unanswered: add 1", out), out
+    assert "5000 ms later: the wait ends" in t.read("out/mermaid/x_1.mmd")
+    assert "+5000 ms" in words_of(t.path("out/svg/x_1.svg"))
+
+
 def test_no_message_waits_above_the_pause_of_its_receiver(t):
     check_none(faults_of(*last_section(t, timed(21000), "out")))
 

@@ -135,6 +135,8 @@ static void mark_open_requests(excerpt *s, moment_list *out)
                              words_whole(a, count, *count ? " " : "", "unanswered: ", first,
                                          strcmp(first, last) ? between : NULL, last, NULL));
         notes_add_column(m, i);
+        if (out->n && out->at[out->n - 1]->at_us > m->at_us) /* a last wait has ended */
+            m->at_us = out->at[out->n - 1]->at_us;
         moments_add(out, m);
     }
 }
