@@ -95,6 +95,9 @@ def missed_entry(c, node, verb, entry):
     c.callers = None
     if c.rest.startswith(";"):
         c.entry, c.lagging = entry, node
+    if not entry[1]:  # every log that has the entry has it in its snapshot
+        lasts = [c.run.state(x, c.now).last[0] for x in c.run.nodes]
+        return c.run.state(node, c.now).last[0] < entry[0] <= max(lasts)
     return (
         any(is_ahead(entry, s.last) for s in c.run.states(node, c.now * (verb == "lacks"), c.now))
         and any(c.run.find("append", until=c.now))

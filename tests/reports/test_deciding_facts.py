@@ -105,6 +105,18 @@ REASONS = {
         )
         for line in ("expect n2 candidate", "settle", "hold n3 -> n2", "cut n3 -> n2")
     },
+    "a voter has refused before its disk was wiped": (
+        "cluster 3; timeout n2; timeout n1; deliver n2 -> n3; deliver n1 -> n3; drop all; "
+        "crash all; restart n1 n2; restart n3 wiped; expect n3 term 1",
+        ["n3 had term 1, but restarted without it"],
+        ["When n1 asks"],
+    ),
+    "a wiped entry that the others have in a snapshot": (
+        f"cluster 3; elect n1; {WRITE}; converge; snapshot all; crash n3; restart n3 wiped; "
+        "crash n1; expect n3 last 1",
+        ["n3 lacks entry 1; it had that index before its restart"],
+        [],
+    ),
     "a write to a candidate that was refused": (
         f"cluster 3; elect n1; isolate n2; {WRITE}; settle; heal; isolate n1; timeout n2; settle; "
         'propose n2 "add 2" as w; expect w ok',

@@ -543,11 +543,20 @@ void wait_say_earlier_refusal(inquiry *q, sim_id id)
     wait_say_missed_entry(q, id, call->voter.last, call->request.send);
 }
 
+/* A vote that was refused in an earlier life tells nothing about this one. */
+static bool has_stopped_since(const inquiry *q, sim_id id, const trace_campaign *c)
+{
+    const trace_event *e = event_after(events_of(q->model, id, LIST_LIFECYCLE), c->began);
+    return e && e->seq <= q->seq;
+}
+
 bool wait_say_refused_vote(inquiry *q, const trace_campaign *c, sim_set voters)
 {
+    if (has_stopped_since(q, c->node, c))
+        return false;
     for (sim_id id = 0; !q->t->foreign && (id = sim_next(voters, id));) {
         const trace_call *call = wait_latest_call(q, c->node, id, TRACE_CALL_VOTE);
-        if (!call || call->campaign != c ||
+        if (!call || call->campaign != c || has_stopped_since(q, id, c) ||
             !(call->reply.send
                   ? trace_envelope_of(call->reply.send)->answer == TRACE_NO
                   : trace_message_arrived(call->request) && trace_call_reason(call)))
