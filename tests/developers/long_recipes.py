@@ -72,10 +72,10 @@ def test_the_export_and_the_subcommand(t):
     t.wavetank("help").expect(0, out="count the events")
 
 
-def test_run_reports_the_invariant_with_its_harm(t):
-    wanted = ["own vote", "n2 voted for n1", "n2 became a candidate in the same", "The harm"]
+def test_run_reports_the_invariant_with_its_risk(t):
+    wanted = ["own vote", "n2 voted for n1", "n2 became a candidate in the same", "The risk"]
     t.wavetank("run", t.scenario("x.scenario", WRONG_VOTE)).expect(
-        1, out=[*wanted, "n2 has given its vote twice"]
+        1, out=[*wanted, "If n2 and its rival both win"]
     )
 
 
