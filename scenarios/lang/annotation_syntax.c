@@ -99,7 +99,7 @@ static void compare_name(void *self, const char *kind, const char *name)
 {
     name_search *search = self;
     search->found |=
-        !lang_has_word("definition backup", kind) && strcmp(name, search->word) == 0;
+        !lang_has_word("definition backup client", kind) && strcmp(name, search->word) == 0;
 }
 
 static bool is_name(const reader *r)

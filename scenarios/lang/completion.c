@@ -5,6 +5,18 @@
 #include <stdio.h>
 #include <string.h>
 
+static void name_clients(const scenario *s, scenario_name_fn *fn, void *self)
+{
+    for (size_t i = 0; i < s->steps_n; i++) {
+        const char *client = s->steps[i].args->client;
+        size_t earlier = client ? i : 0;
+        while (earlier && !sim_equals(s->steps[earlier - 1].args->client, client))
+            earlier--;
+        if (client && !earlier)
+            fn(self, "client", client);
+    }
+}
+
 void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self)
 {
     for (uint32_t i = 0; i < s->config.nodes; i++)
@@ -20,6 +32,7 @@ void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self)
         fn(self, "backup", backup->name);
     for (const lang_load *load = s->loads; load; load = load->next)
         fn(self, "load", load->name);
+    name_clients(s, fn, self);
     for (const lang_lines *file = s->lines; file < s->lines + s->files_n; file++)
         for (size_t i = 0; i < file->n; i++)
             if (lang_is_word(&file->at[i].tokens[0], "define") && file->at[i].n > 1)
@@ -152,6 +165,7 @@ static const char *kind_of(const char *placeholder, const char *keyword)
         {"RANGE", NULL, "number"},    {"PERCENT", NULL, "number"},
         {"NAME", "from", "backup"},   {"NAME", "load", "load"},
         {"NAME", "of", "load"},       {"VARIABLE", NULL, "variable"},
+        {"CLIENT", "->", "client"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
         if (strcmp(placeholder, rows[i].placeholder) == 0 &&

@@ -88,7 +88,8 @@ uint32_t scenario_elected_line(const scenario *s);
 /* ---- completion.c ------------------------------------------------------------------------ */
 
 /* Reports the names that the scenario gives, as far as its mistakes allow.  The kinds are
- * "node", which includes the names of `let`, "request", "backup", "load" and "definition". */
+ * "node", which includes the names of `let`, "request", "backup", "load", "client" and
+ * "definition". */
 void scenario_own_names(const scenario *s, scenario_name_fn *fn, void *self);
 
 /* What may stand at a place.  The texts are valid only during the call that reports it. */

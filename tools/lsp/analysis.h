@@ -3,7 +3,7 @@
  *     {"diagnostics": [Diagnostic], "hints": [InlayHint], "includes": {path: line},
  *      "on_disk": {path: fingerprint},
  *      "names": {"node": [name], "request": [name], "backup": [name], "load": [name],
- *                "definition": [name]}}
+ *                "client": [name], "definition": [name]}}
  *
  * The run uses the built-in core, because no other engine is ever registered in the server. */
 #ifndef TOOLS_LSP_ANALYSIS_H
