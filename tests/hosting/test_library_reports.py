@@ -75,7 +75,7 @@ FORBIDDEN = [
     (
         "library_applies_uncommitted",
         [on("n1", *ALL, commit=3)],
-        ["no node has committed more than index 3", "n1 applies index 4 before it is committed"],
+        ["no node has committed more than index 3", "n1 applies index 4 before it shows that"],
     ),
     (
         "library_applies_twice",
@@ -186,7 +186,8 @@ def test_what_a_library_may_do_passes(t):
 @pytest.mark.long
 def test_each_mistake_has_its_rule_and_its_report(t):
     for rule, steps, texts in FORBIDDEN:
-        play(t, STORED + steps, can=CAN).expect(1, out=[*texts, "The harm", "How it came to this"])
+        result = play(t, STORED + steps, can=CAN).expect(1, out=[*texts, "How it came to this"])
+        assert ("\nThe harm\n" in result.out) != ("\nThe risk\n" in result.out)
         violation = events(t)[-2]
         check(violation["rule"] == rule, (rule, violation))
         guilty = events(t)[violation["other_seq"] - 1]

@@ -73,7 +73,7 @@ def test_a_commit_without_a_majority_is_shown(t):
         ("own", [NO_CLAIMS, *OWN_NAMES], ""),
     ):
         text = report(t, build(t, COMMITS_ALONE, *edits, name=name), WRITE, 1)
-        check(re.search(rf"commits 1, supported by n1{mark}$", text, re.M), text)
+        check(re.search(rf"commits 1(, |<br/>)supported by n1{mark}$", text, re.M), text)
 
 
 @pytest.mark.slow

@@ -68,7 +68,7 @@ WORDS = {
     "NODES | NODES | NODES": "n1 | n2 | n3", "NODES | NODES": "n1 | n2 n3", "#ID": "#11",
     "not CONDITION": "not n1 paused", "than NODES": "than n5", "as NAME": "as fresh",
     "NODE -> NODE": "n1 -> n2", "cluster NAME": "cluster n1 n2 n3", "SHAPE": "L-a",
-    "VARIABLE VALUE": "length 20ms", "VARIABLE": "shape",
+    "VARIABLE VALUE": "length 20ms", "VARIABLE": "shape", "NODE -> CLIENT": "n1 -> alice",
 }  # fmt: skip
 
 

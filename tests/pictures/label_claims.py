@@ -7,6 +7,7 @@ import re
 from collections import Counter, defaultdict
 from xml.etree import ElementTree
 
+from order_checks import end_of_run
 from svg_checks import SVG
 
 RANGES = r"\d+(?:–\d+)?(?:, \d+(?:–\d+)?)*"
@@ -346,7 +347,7 @@ def page_claims(run):
         root = ElementTree.fromstring(picture)
         if run.is_plain:
             yield from ((claim, "the heading") for claim in heading_claims(run, root))
-        period, silence, section = None, None, None
+        period, silence, section, end = None, None, None, {}
         for x in root:
             if x.tag == SVG + "text" and x.get("x") == "42" and x.text != "ms":
                 period = (period[0], int(x.text[1:])) if x.text[0] == "–" else (int(x.text),) * 2
@@ -362,6 +363,11 @@ def page_claims(run):
                 for e in of_kind(run.events, "command"):
                     commands[e["line"]] += [e["text"]] * (e["section"] == first["section"])
             section = first["section"]
+            if "the wait ends" in words_in(x.iter(SVG + "text")):  # later than its last event
+                later = run.events[first["seq"] :]
+                us = later[0]["at_us"] if later else end_of_run(run.events, run.footer)
+                end = {first["seq"]: first | {"at_us": us, "seq": first["seq"] + 1}}
+            first = end.get(first["seq"], first)
             text = words_in(x.findall(SVG + "text[@class='k tick']"))
             claims = [("time", period[0], first["at_us"] // 1000)]
             if text and run.is_plain:

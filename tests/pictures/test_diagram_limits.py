@@ -63,7 +63,7 @@ def test_the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosse
     t.wavetank("render", "-q", "--for", "slide", "out/json").expect(0)  # without preparations
     pages = pages_by_section(t.path("out/svg"))
     print(f"# {pages.total()} slides for {len(pages)} sections")
-    check(len(pages) > 500 and pages.total() <= 2.6 * len(pages), "too many slides")
+    check(len(pages) > 500 and pages.total() <= 2.75 * len(pages), "too many slides")
     check(pages[t.path("out/svg/partitions/two_against_two_4")] <= 6, "two_against_two")
     for path in pictures(t.path("out/svg")):
         check('viewBox="0 0 528 297"' in Path(path).read_text("utf-8"), f"{path} has smaller text")

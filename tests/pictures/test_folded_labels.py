@@ -38,7 +38,7 @@ class Run:
     COLUMNS = 9  # more servers share columns
 
     def __init__(self, trace, page, is_plain):
-        header, *self.events, _ = map(json.loads, trace.read_text("utf-8").splitlines())
+        header, *self.events, self.footer = map(json.loads, trace.read_text("utf-8").splitlines())
         self.is_plain, self.nodes = is_plain, header["nodes"]
         self.sites = dict(site.split("=") for site in header.get("sites", []))
         self.name = "|".join(map(re.escape, sorted(self.nodes, key=len, reverse=True)))
