@@ -65,6 +65,15 @@ def test_a_wiped_sole_voter_may_lead_a_term_of_which_no_client_has_heard(t, requ
     run(t, script).expect(code)
 
 
+def test_a_late_vote_of_an_older_term_tells_nobody_of_the_new_one(t: Case):
+    """Its reply waits for the disk, and leaves after the sole voter has elected itself."""
+    script = """cluster 2; preset elected n2; demote n2; settle; crash n2; restart n2; timeout n2
+        hold disk n1; settle; timeout n1; expect n1 leader term 3; disk n1 full; release disk n1
+        settle; expect n2 leader term 2; disk n1 ok; restart n1; timeout n1
+        expect n1 leader term 3"""
+    run(t, script).expect(0)
+
+
 def test_a_snapshot_of_an_older_term_tells_no_client_of_the_new_one(t: Case):
     script = """cluster 1; elect n1; step_down n1; hold disk n1; timeout n1; snapshot n1
         crash n1; restart n1; release disk n1; elect n1; expect n1 leader term 2"""
