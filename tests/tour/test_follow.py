@@ -29,6 +29,7 @@ NEEDS = {
     "docs/operating/measures.md": "slow",
     "docs/reference/core.md": "slow cc",
     "docs/findings.md": "build/engines/etcd",
+    "docs/library/settings.md": "build/engines/etcd build/engines/hashicorp",
     "docs/library/engines.md": "slow go",
     "docs/library/conformance.md": "slow",
     "docs/library/fuzzing.md": "long cc gcov go make",
