@@ -1,13 +1,15 @@
 """`run --reach` adds the steps with which a scenario's expectations hold."""
 
 import re
+import shlex
 import signal
 import subprocess
+import sys
 import time
 from pathlib import Path
 
 import pytest
-from harness import PROGRAM, needs_bugs
+from harness import PROGRAM, ROOT, needs_bugs
 from hosted_library import built_engine
 
 THREE_LOGS = """cluster 5
@@ -253,6 +255,30 @@ def test_an_interrupt_keeps_a_violation(t, number):
     assert "fails on the way, in found/x.scenario: Election Safety is violated" in out
     assert "1 failed" in out
     t.wavetank("run", "found/x.scenario").expect(1, out="Election Safety is violated")
+
+
+@pytest.mark.slow
+def test_an_interrupt_keeps_the_steps_found_so_far(t):
+    engine = shlex.join([sys.executable, "-S", f"{ROOT}/tests/engines/interrupting_engine.py"])
+    options = "--engine", engine, "--seeds", "1..40"
+    text = "cluster 3; elect n1; expect n1 leader term 1 and n2 leader term 2"
+    run(t, text, *options, "--found", "whole").expect(0, out="reached")
+    late_run = len(t.read("runs")) - 5
+    t.write("runs", "")
+    with subprocess.Popen(
+        [PROGRAM, "run", "--reach", *options, "x.scenario"],
+        cwd=t.folder,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        start_new_session=True,
+    ) as search:
+        t.write("interrupt", f"{late_run} {search.pid}")
+        out = search.communicate()[0]
+    assert search.returncode == 130, out
+    assert f"the steps found so far are in {COPY}" in out
+    assert "1 interrupted" in out
+    t.wavetank("run", COPY).expect(0)
 
 
 def test_a_violation_on_the_way_does_not_hide_that_nothing_was_reached(t):
