@@ -3,7 +3,6 @@
 
 It fails if the checker misses more than one change in fifty."""
 
-import argparse
 import math
 import random
 import re
@@ -95,11 +94,8 @@ def missed(
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("wavetank", type=Path)
-    parser.add_argument("print_claims", type=Path)
+    parser = random_failures.command_line(__doc__)
     parser.add_argument("--changes", type=int, default=200)
-    parser.add_argument("--first-seed", type=int, default=1)
     args = parser.parse_args()
     found = missed(args.wavetank.resolve(), args.print_claims, args.first_seed, args.changes)
     noticed = args.changes - len(found)

@@ -250,10 +250,17 @@ def check_other(program, print_claims, generator, seeds, engine="native", sample
     return sample
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
+def command_line(description):
+    """The arguments of every script that judges reasons on random seeds."""
+    parser = argparse.ArgumentParser(description=description)
     parser.add_argument("wavetank", type=Path)
     parser.add_argument("print_claims", type=Path)
+    parser.add_argument("--first-seed", type=int, default=1)
+    return parser
+
+
+def main():
+    parser = command_line(__doc__)
     parser.add_argument(
         "samples",
         nargs="+",
@@ -261,7 +268,6 @@ def main():
         help="such as native=300, mine.so=50 or recoveries:native=100; the generators are "
         + ", ".join(other_runs.GENERATORS),
     )
-    parser.add_argument("--first-seed", type=int, default=1)
     parser.add_argument(
         "--show", type=int, metavar="SEED", help="print this scenario of the first engine instead"
     )

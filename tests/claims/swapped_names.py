@@ -4,13 +4,13 @@
 Some swaps leave the sentence true, as when both nodes are down.  So it prints those that the
 checker accepts, for a reader to judge.  It fails if they are more than one in ten."""
 
-import argparse
 import random
 import re
 import sys
 from pathlib import Path
 
 import changed_numbers
+import random_failures
 from changed_numbers import Paragraph
 from run_record import Run
 
@@ -29,11 +29,8 @@ def missed(program: Path, printer: Path, first_seed: int, count: int) -> list[st
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("wavetank", type=Path)
-    parser.add_argument("print_claims", type=Path)
+    parser = random_failures.command_line(__doc__)
     parser.add_argument("--swaps", type=int, default=150)
-    parser.add_argument("--first-seed", type=int, default=1)
     args = parser.parse_args()
     found = missed(args.wavetank.resolve(), args.print_claims, args.first_seed, args.swaps)
     noticed = args.swaps - len(found)

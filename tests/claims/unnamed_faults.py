@@ -4,7 +4,6 @@
 Not all of these are omissions: removing a line also shifts the random numbers, and a fault may
 only have decided which node leads.  So it prints the cases for a reader to judge."""
 
-import argparse
 import re
 import sys
 import tempfile
@@ -63,11 +62,8 @@ def search(program: Path, printer: Path, seeds: range, engine: str = "native") -
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("wavetank", type=Path)
-    parser.add_argument("print_claims", type=Path)
+    parser = random_failures.command_line(__doc__)
     parser.add_argument("--seeds", type=int, default=400)
-    parser.add_argument("--first-seed", type=int, default=1)
     args = parser.parse_args()
     seeds = range(args.first_seed, args.first_seed + args.seeds)
     sample = search(args.wavetank.resolve(), args.print_claims, seeds)
