@@ -172,7 +172,7 @@ const cmd cmd_shrink = {
         "The short scenario has the same failure signature and severity. A failed expectation "
         "keeps its expected and its actual value, and its reason: what makes the original "
         "line hold must still make it hold. If nothing is known to, shrink keeps the reasons "
-        "of 'Why it waits', and says that the reason could not be verified. The result "
+        "that the report gives, and says that the reason could not be verified. The result "
         "records its failure signature, for --known. Shrinking has a limit of events, and "
         "takes at most a minute, or six times --engine-timeout if that is more. It says when "
         "it reaches a limit.\n\n"

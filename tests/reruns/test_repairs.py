@@ -209,4 +209,5 @@ def test_an_impossible_command_keeps_its_reason_or_says_so(t: Case) -> None:
     _, report = shrunk(t, LED + 'propose n1 "add 1"\nconverge\npropose n1 "add 1"\nheartbeat n2\n')
     assert "with `heartbeat leader` in place of" in report
     t.write("x.scenario", LED + "restart n2\n")
-    t.wavetank("shrink", "x.scenario").expect(1, out="The reason could not be verified")
+    done = t.wavetank("shrink", "x.scenario")
+    done.expect(1, out="The reason could not be verified", not_out="Why it waits")
