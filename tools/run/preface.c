@@ -47,10 +47,10 @@ static void put_legal_difference(const run_settings *s, const scenario *failed,
         sim_text_put(&words, "this failure");
     sim_text_format(
         &words,
-        ": in %s, a node refuses every vote until its own election timer fires. So "
-        "one `timeout` may elect nobody, and `elect` may fire the voters' timers too, "
-        "which costs terms. The built-in Raft fails here in the same way if it does "
-        "that too.",
+        ": in %s, a node refuses every vote until its own election timer fires. So a "
+        "candidate can lose after `timeout`, and win in a later term after `elect`, which "
+        "then fires the voters' timers too. With this habit, the built-in Raft fails here "
+        "in the same way.",
         scenario_config(failed)->engine->name);
     sim_text_format(out, "%s\n\n", words.at);
     sim_text_free(&words);

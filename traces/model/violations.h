@@ -4,8 +4,9 @@
 #include "sim/checker/waivers.h"
 #include "traces/trace.h"
 
-/* The violation, if a command or a step of a node follows it; else NULL.  It is NULL for a
- * recording too, which nobody could stop.  This reads all events after the violation. */
+/* The violation, if a command or a step of a node follows it; else NULL.  A recording always
+ * gives NULL: it is checked afterwards, so it has not chosen to go on.  This reads all events
+ * after the violation. */
 const trace_event *trace_passed_violation(const trace *t);
 
 /* If a leader is accused of a truncation, and its own campaign for that term has named a log
