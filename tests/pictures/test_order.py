@@ -185,6 +185,21 @@ def test_a_wait_at_the_end_of_a_section_has_its_gap(t, rest):
     assert "+5000 ms" in words_of(t.path("out/svg/x_1.svg"))
 
 
+@pytest.mark.parametrize(
+    ("line", "words"),
+    [
+        ("duplicate n1 -> n2", "1 message is duplicated here"),
+        ("duplicate all", "2 messages are duplicated here"),
+        ("delay n1 -> n2 10ms", "nothing moves here"),
+    ],
+)
+def test_a_section_without_a_row_says_what_happens_in_it(t, line, words):
+    path = t.write("x.scenario", f'cluster 3\ntimeout n1\nsection "x"\n{line}\n')
+    out = t.wavetank("run", "--text", "--svg", "--mermaid", path).expect(0).out
+    for text in out, t.read("out/svg/x_2.svg"), t.read("out/mermaid/x_2.mmd"):
+        assert words in text
+
+
 def test_no_message_waits_above_the_pause_of_its_receiver(t):
     check_none(faults_of(*last_section(t, timed(21000), "out")))
 
