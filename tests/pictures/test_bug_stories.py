@@ -37,8 +37,15 @@ def test_one_line_marks_the_violation_and_its_boxes_follow_the_harm(t):
 @pytest.mark.parametrize("kind", ["section", "figure"])
 def test_a_lost_answer_is_a_lost_arrow(t, kind):
     text = f'cluster 3\nelect n1\n{kind} "x"\nrequest c1 "add 1" to n1\ndrop n1 -> c1\nsettle\n'
-    assert re.search(r"×╌+●.*ok: 1,? lost", drawn(t, text, "--mermaid"))
+    assert re.search(r"×╌+●.*ok: 1, lost", drawn(t, text, "--mermaid"))
     assert re.search(r"n1 --x client_1 : ok: 1", t.read("out/mermaid/x_2.mmd"))
+
+
+@pytest.mark.parametrize("kind", ["section", "figure"])
+def test_a_remark_on_a_clients_arrow_is_no_part_of_its_command(t, kind):
+    text = f'cluster 3\napp kv\nelect n1\n{kind} "x"\nrequest c1 "put a 1" to n1\n'
+    out = drawn(t, text + "drop n1 -> c1\nsettle\n")
+    assert "put a 1, first opens a session" in out and "  ok, lost" in out
 
 
 @pytest.mark.parametrize(

@@ -93,7 +93,7 @@ static void add_arrow(builder *b, const moment *m, const message *first)
     else if (m->silence_us && !m->near && !moment_is_tampered(m))
         add_flight_time(s, m, first, &label);
     /* "add 1, first opens a session": without the comma, that would read as one command. */
-    const bool is_call = s->is_figure && part.received->call;
+    const bool is_call = s->shows_clients && part.received->call;
     builder_put_pieces(b, &label, !is_call, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
     builder_add(b,
                 (statement){.kind = is_note ? STATEMENT_NOTE : STATEMENT_ARROW,

@@ -1,11 +1,12 @@
 /* figure.h - what only a figure has: a lifeline for each client of the script, and texts
- * without numbers of events and lines.  load_lifelines.h draws the clients' arrows. */
+ * without numbers of events and lines.  A section in which an answer is lost has those
+ * lifelines too.  load_lifelines.h draws the clients' arrows. */
 #ifndef TRACES_PICTURE_FIGURE_H
 #define TRACES_PICTURE_FIGURE_H
 #include "traces/picture/excerpt.h"
 
 /* Whose request or response this is: "alice", or "client" if it has no session.  NULL for any
- * other event, for those of a load, and outside a figure. */
+ * other event, for those of a load, and if the view shows no such clients. */
 const char *figure_client_of(excerpt *s, const trace_event *e);
 /* Whether an answer to a client is lost in this view, which needs that client's lifeline. */
 bool figure_loses_answer(const excerpt *s);

@@ -166,7 +166,7 @@ static const char *request_words(const drawing *d, const trace_attempt *a)
 static const char *success_words(excerpt *s, const char *answer)
 {
     answer = quoted_words(s, trace_or_empty(answer));
-    const bool says_more = *answer && !(s->is_figure && strcmp(answer, "ok") == 0);
+    const bool says_more = *answer && !(s->shows_clients && strcmp(answer, "ok") == 0);
     return words_join(&s->arena, "ok", says_more ? ": " : NULL, answer, NULL);
 }
 
