@@ -62,7 +62,13 @@ def test_a_leader_that_has_miscounted_is_not_elected_by_itself_alone(t, bug, wor
 def test_a_leader_whose_term_is_not_saved_is_not_said_to_commit_alone(t):
     text = "cluster 3\nbug term_not_durable\ntimeout n1\nsettle\ncrash n3\nrestart n3\n"
     out = drawn(t, text + 'expect violation "monotonic term"\npropose n1 "add 1"\nsettle\n')
-    assert "commits 2" in out and "supported by" not in out
+    assert "commits 2, quorum n1 n2" in out and "supported by" not in out
+
+
+def test_a_minority_is_named_also_if_the_term_is_not_saved(t):
+    text = "cluster 4\nbug term_not_durable\nbug half_is_quorum\ntimeout n1\nsettle\ncrash n3\n"
+    text += 'restart n3\nexpect violation "monotonic term"\ncut n1 <-> n3 n4\n'
+    assert "commits 2, supported by n1 n2" in drawn(t, text + 'propose n1 "add 1"\nsettle\n')
 
 
 def test_a_node_that_cuts_its_own_log_is_repaired_by_nobody(t):

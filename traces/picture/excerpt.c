@@ -390,6 +390,7 @@ static void add_effect(moment *m, const trace_event *e, const node_state *before
     *x = (effect){.e = e, .last = e, .count = 1, .term = after->term, .log = before->log};
     const sim_membership *members = &trace_model_node(s->model, e->node_id)->members;
     x->lacks_quorum = trace_lacking_quorum(members, trace_quorum(s->t, e), false).voters != 0;
+    x->leads = after->role_id == SIM_LEADER;
     x->miscount = trace_miscount_of(s->t, e, trace_model_node(s->model, e->node_id));
     if (e->kind == SIM_EVENT_CRASH) {
         crash_states *states = sim_arena_take(&s->arena, sizeof *states);
