@@ -24,7 +24,7 @@ typedef struct sim_annotations {
     uint64_t last; /* index of its log, as in the events so far */
     uint64_t *causes;
     uint64_t elected_term; /* the last one in which it was elected */
-    uint64_t led_term;     /* the same; 0 after a higher node of that term has displaced it */
+    bool has_led;          /* that term, and no higher node of the same has displaced it */
     sim_id transferring;   /* as last reported */
     sim_catch_up catch_up;
     sim_arena members; /* of its latest append */
@@ -132,7 +132,8 @@ static void remember_message(const sim *t, const sim_node *node, const sim_event
         remember_unclaimed(t, node, event);
 }
 
-/* The nodes whose support is of this term and reaches the index. */
+/* The nodes whose support is of this term and reaches the index.  Once another node supports a
+ * commit, the leader's own copy counts in whichever term it was written. */
 static sim_set all_supporters(const sim *t, const sim_node *node, const support *from,
                               uint64_t index)
 {
@@ -140,6 +141,9 @@ static sim_set all_supporters(const sim *t, const sim_node *node, const support 
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes), id));)
         if (from[id].seq && from[id].term == term_of(node) && from[id].index >= index)
             found |= sim_one(id);
+    if (found && index && from[node->id].index >= index &&
+        !sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES))
+        found |= sim_one(node->id);
     return found;
 }
 
@@ -186,7 +190,8 @@ static void add_election(const sim *t, const sim_node *node, sim_event *event)
 {
     sim_annotations *a = node->annotations;
     const sim_membership *members = &node->reported_config;
-    a->elected_term = a->led_term = term_of(node);
+    a->elected_term = term_of(node);
+    a->has_led = true;
     /* An engine may count its own vote without saving it. */
     a->possible_votes[node->id] = (support){event->seq, term_of(node), 0};
     event->as.role.causes = a->causes;
@@ -270,6 +275,23 @@ static bool is_stored_leader(const sim *t, const sim_event *vote)
     return leader && leader->elected_term && leader->elected_term == vote->as.vote.term;
 }
 
+/* The role does not tell: a leader can commit and step down in one step. */
+static bool has_led_its_term(const sim *t, const sim_node *node)
+{
+    const sim_annotations *a = node->annotations;
+    if (a->has_led)
+        return a->elected_term == term_of(node);
+    return !term_of(node) && sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES);
+}
+
+/* A restart, a truncation or a preset also changes how much of the log is on the disk. */
+static void follow_own_copy(const sim *t, const sim_node *node, const sim_event *event)
+{
+    support *own = &node->annotations->acks[node->id];
+    if (event->state.durable != own->index && !sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES))
+        *own = (support){event->seq, own->term, event->state.durable};
+}
+
 void sim_annotate(sim *t, sim_event *event)
 {
     if (!event->node) {
@@ -294,20 +316,22 @@ void sim_annotate(sim *t, sim_event *event)
     } else if (event->kind == SIM_EVENT_VOTE && event->as.vote.candidate == node->id) {
         a->votes[node->id] = (support){event->seq, event->as.vote.term, 0};
     } else if (event->kind == SIM_EVENT_VOTE && t->engine->leaders_ordered_by_node) {
-        a->led_term = 0;
+        a->has_led = false;
     } else if (event->kind == SIM_EVENT_RESTART && t->engine->leader_resumes) {
         a->acks[node->id] = (support){event->seq, event->state.term, event->state.durable};
     } else if (event->kind == SIM_EVENT_DISK && event->state.changed & SIM_STATE_DURABLE) {
         a->acks[node->id] = (support){event->seq, term_of(node), event->state.durable};
     } else if (event->kind == SIM_EVENT_ROLE && event->as.role.to == SIM_LEADER) {
         add_election(t, node, event);
-    } else if (event->kind == SIM_EVENT_COMMIT && a->led_term == term_of(node)) {
+    } else if (event->kind == SIM_EVENT_COMMIT && has_led_its_term(t, node)) {
         event->as.range.causes = a->causes;
         event->as.range.causes_n =
             list_causes(t, node, a->acks, a->possible_acks, event->as.range.to);
     } else if (event->kind == SIM_EVENT_CRASH) { /* a wiped server can reuse a term */
         memset(a->votes, 0, sizeof *a->votes * SUPPORT_LISTS * (t->nodes + 1));
     }
+    if (event->state.changed & SIM_STATE_DURABLE && event->kind != SIM_EVENT_CRASH)
+        follow_own_copy(t, node, event);
     if (event->state.changed & SIM_STATE_LAST)
         a->last = event->state.last.index;
     add_waits(t, node, event);

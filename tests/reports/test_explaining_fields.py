@@ -4,7 +4,7 @@ import json
 from pathlib import Path
 
 import pytest
-from harness import ROOT, check
+from harness import ROOT, check, needs_bugs
 
 
 def events_of(t, *lines):
@@ -29,6 +29,31 @@ def test_an_election_and_a_commit_name_their_quorum(t):
     peers = [("deliver", "n3"), ("deliver", "n4")]
     check(got == [[("vote", "n1"), *peers], [("disk", "n1"), *peers],
                   [*peers, ("deliver", "n5")]], got)
+
+
+OLDER_ENTRY = [
+    "cluster 3", "bug commit_old_term", "option batch_max 1", "option pipeline_max 1", "elect n1",
+    "isolate n3", "hold AppendEntries", 'propose n1 "add 1"', "settle", "drop all",
+]
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+def test_a_leaders_copy_of_an_earlier_term_supports_its_commit(t, restarts):
+    needs_bugs(t)
+    steps_down = ["crash n1", "restart n1"] if restarts else ["timeout n2", "settle"]
+    campaigns = ["hold RequestVoteReply", "timeout n1", "settle"]
+    wins = ["hold disk n1", "release RequestVoteReply", "release AppendEntries", "advance 60ms"]
+    lines = [*OLDER_ENTRY, *steps_down, *campaigns, *wins]
+    done = t.wavetank("run", t.write("x.scenario", "\n".join(lines) + "\n"))
+    done.expect(1, out="2 (supported by n1 n2)")
+
+
+def test_a_followers_commit_has_no_supporters_even_in_term_0(t):
+    needs_bugs(t)
+    events = events_of(t, "cluster 3", "bug term_not_durable", 'option waive "tells_unsaved_term"',
+                       "timeout n1", "settle", "advance 60ms")
+    commits = {e["node"]: "causes" in e for e in events if e["kind"] == "commit"}
+    assert commits == {"n1": True, "n2": False, "n3": False}
 
 
 def test_every_election_of_the_catalogue_names_a_majority(t):
