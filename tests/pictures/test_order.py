@@ -204,6 +204,18 @@ def test_no_message_waits_above_the_pause_of_its_receiver(t):
     check_none(faults_of(*last_section(t, timed(21000), "out")))
 
 
+@pytest.mark.parametrize(
+    ("lines", "words"),
+    [
+        ('pause n2; propose n1 "add 1"; advance 9ms; hold n1 -> n2', "waits: node is paused"),
+        ('pause n2; hold n1 -> n2; propose n1 "add 1"; advance 9ms', "held"),
+    ],
+)
+def test_a_message_to_a_paused_node_is_not_held_before_its_hold(t, lines, words):
+    path = t.write("x.scenario", f"cluster 3; elect n1; {lines}\n".replace("; ", "\n"))
+    t.wavetank("run", "--text", path).expect(0, out=f"AppendEntries {words}\n")
+
+
 def test_the_judge_takes_the_resume_of_two_nodes_for_one_step(t):
     read(t, LED + 'pause n1 n2; propose n1 "add 1"; isolate n1; advance 99ms; resume n1 n2')
 

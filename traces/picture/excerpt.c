@@ -199,6 +199,7 @@ static void hold_message(const excerpt *s, const trace_event *e)
         return;
     m->delayed |= e->as->message.due != 0;
     m->held |= e->as->message.due == 0;
+    m->held_at_once |= m->held && e->seq == m->send->seq + 1;
 }
 
 static void arrive(excerpt *s, message *x, moment *m)
