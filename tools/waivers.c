@@ -1,8 +1,20 @@
 /* waivers.c - see waivers.h. */
 #include "tools/waivers.h"
 #include "sim/sim.h"
+#include "traces/conduct/waived_rules.h"
 
 #include <string.h>
+
+static void add_given(const char *ids, check_waivers *set, sim_text *why)
+{
+    const check_waivers of_remark = trace_rule_waivers(trace_rule_named(ids));
+    if (of_remark) {
+        sim_text_format(why, "'%s' names a remark; its waiver is", ids);
+        waivers_put_flags(of_remark, why);
+    } else if (check_waivers_add(ids, set, why) && !ids[strspn(ids, " ")]) {
+        sim_text_put(why, "the ID of a rule is missing");
+    }
+}
 
 bool waivers_given(const char *command, const cmd_args *args, int option, check_waivers *out)
 {
@@ -10,8 +22,7 @@ bool waivers_given(const char *command, const cmd_args *args, int option, check_
     sim_text why = {0};
     *out = 0;
     for (uint32_t i = 0, n = cmd_values(args, option, values); i < n && !why.len; i++)
-        if (check_waivers_add(values[i], out, &why) && !values[i][strspn(values[i], " ")])
-            sim_text_put(&why, "the ID of a rule is missing");
+        add_given(values[i], out, &why);
     const bool are_valid = !why.len;
     if (!are_valid)
         (void)cmd_mistake("a report names the ID under \"What next\", and "

@@ -55,6 +55,19 @@ def test_a_fact_has_a_harm_and_no_offer(t):
     assert "possibly unrelated" not in steps
 
 
+def test_a_rule_that_a_wiped_disk_breaks_has_no_offer(t):
+    text = "cluster 3\nelect n1\nconverge\ncrash all\nrestart n1 n2 wiped\nelect n1\n"
+    run(t, text).expect(1, out="a term is won twice", not_out="--waive")
+
+
+def test_the_name_of_a_remark_leads_to_the_id_of_its_waiver(t):
+    x = t.scenario("x.scenario", "cluster 1\n")
+    words = "'commit_needs_current_term' names a remark; its waiver is --waive commit_of_older_term"
+    t.wavetank("run", x, "--waive", "commit_needs_current_term").expect(2, err=words)
+    both = "--waive commit_counts_other_entry --waive commit_without_quorum"
+    t.wavetank("fuzz", "--waive", "commit_needs_quorum").expect(2, err=both)
+
+
 def test_a_rule_that_cannot_be_waived_has_no_offer(t):
     text = Path(ROOT, "scenarios/bugs/snapshot_of_commit.scenario").read_text("utf-8")
     result = run(t, re.sub(r"(?m)^ *expect violation .*\n", "", text))

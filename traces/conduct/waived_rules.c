@@ -33,10 +33,16 @@ static const struct {
     {RULE_sends_later_entry, FIGURE_2_request_shows_the_log},
 };
 
+check_waivers trace_rule_waivers(const trace_rule *rule)
+{
+    check_waivers waivers = 0;
+    for (size_t i = 0; i < sizeof pairs / sizeof *pairs; i++)
+        if (rule == &trace_rules[pairs[i].same])
+            waivers |= check_waiver_of(pairs[i].waived);
+    return waivers;
+}
+
 bool trace_rule_is_waived(const trace_rule *rule, check_waivers waived)
 {
-    for (size_t i = 0; waived && i < sizeof pairs / sizeof *pairs; i++)
-        if (rule == &trace_rules[pairs[i].same] && waived & check_waiver_of(pairs[i].waived))
-            return true;
-    return false;
+    return waived && waived & trace_rule_waivers(rule);
 }

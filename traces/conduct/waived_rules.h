@@ -5,6 +5,8 @@
 #include "sim/checker/waivers.h"
 #include "traces/conduct/breaches.h"
 
+/* Each of these waives it.  NULL has none. */
+check_waivers trace_rule_waivers(const trace_rule *rule);
 bool trace_rule_is_waived(const trace_rule *rule, check_waivers waived);
 
 #endif
