@@ -3,12 +3,10 @@
 import base64
 import json
 import re
-import shutil
 import zlib
 
 import pytest
-from build_folder import sanitizers
-from harness import PROGRAM
+from callgrind import instructions, needs_valgrind
 
 INCLUDED = ("define production\n  cluster 3\n  option heartbeat 20ms\n"
             "  option n1 pre_vote on\nend\n")
@@ -101,14 +99,13 @@ def test_the_hint_for_a_comma_in_a_number_works(t, written, meant):
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.skipif(not shutil.which("valgrind") or bool(sanitizers()), reason="no valgrind here")
+@needs_valgrind
 def test_each_combination_reads_a_line_of_values_in_linear_time(t):
     counts = []
     for n in 50, 200:
         values = " ".join(f"{value}ms" for value in range(1, n + 1))
         t.write("x.scenario", f"cluster 3\nwith length {values}\nadvance $length\n")
-        done = t.wavetank("--tool=callgrind", PROGRAM, "check", "x.scenario", program="valgrind")
-        counts.append(max(map(int, re.findall(r"Collected : (\d+)", done.expect(0).err))) / n)
+        counts.append(instructions(t, "check", "x.scenario") / n)
     assert counts[1] <= 4 * counts[0]
 
 

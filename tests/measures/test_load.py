@@ -2,11 +2,9 @@
 
 import json
 import re
-import shutil
 
 import pytest
-from build_folder import sanitizers
-from harness import PROGRAM
+from callgrind import instructions, needs_valgrind
 from one_line import LOAD, events_of, run
 
 CUT = f'cluster 3; prepare "a"; elect n1; section "b"; {LOAD}; isolate n1; advance 600ms'
@@ -161,13 +159,11 @@ def test_the_only_run_that_passed_is_not_the_worst(t):
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.skipif(not shutil.which("valgrind") or bool(sanitizers()), reason="no valgrind here")
+@needs_valgrind
 def test_waiting_for_equal_logs_takes_linear_time(t):
     counts = []
     for span in "3s", "30s":
         script = f"cluster 3\nelect n1\n{LOAD}\nisolate n3\nadvance 20ms\n"
         t.write("x.scenario", f"{script}never logs equal within {span}\n")
-        command = "--tool=callgrind", PROGRAM, "run", "--no-trace", "x.scenario"
-        result = t.wavetank(*command, program=shutil.which("valgrind")).expect(0)
-        counts.append(max(map(int, re.findall(r"Collected : (\d+)", result.err))))
+        counts.append(instructions(t, "run", "--no-trace", "x.scenario"))
     assert counts[1] <= 12 * counts[0]
