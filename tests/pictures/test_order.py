@@ -186,6 +186,16 @@ def test_a_wait_at_the_end_of_a_section_has_its_gap(t, rest):
 
 
 @pytest.mark.parametrize(
+    "wait", ["hide n1 <-> others; advance 5s", "pause all; advance 5s; expect n1 leader"]
+)
+def test_a_last_wait_has_its_gap_also_if_its_events_are_not_drawn(t, wait):
+    script = f'cluster 3; elect n1; converge; figure "x"; note n1 "Now."; {wait}\n'
+    path = t.write("x.scenario", script.replace("; ", "\n"))
+    out = t.wavetank("run", "--text", path).expect(0).out
+    assert re.search(r"… 5000 ms …\n.*the wait ends", out), out
+
+
+@pytest.mark.parametrize(
     ("line", "words"),
     [
         ("duplicate n1 -> n2", "1 message is duplicated here"),
