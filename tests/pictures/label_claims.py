@@ -311,6 +311,16 @@ def check_claims(run, text, first, period):
     )
 
 
+def dated_by_bands(run):
+    """The events within the period that their band names.  Rows and gaps can lie in it too."""
+    found = set()
+    for words, _, events in run.labels():
+        if period := re.search(r"more messages, (\d+) ms to (\d+) ms", words):
+            first, last = map(int, period.groups())
+            found |= {e["seq"] for e in events if first <= e["at_us"] // 1000 <= last}
+    return found
+
+
 def silence_claims(run, text, after):
     count, unit = text[1:].split()
     ms, slack = (int(count), 1) if unit == "ms" else (int(count) * 1000, 1000)
@@ -323,7 +333,7 @@ def silence_claims(run, text, after):
         if e["kind"] in ("send", "deliver", "role", "commit")
         and start + (WRITE_MS + 1) * 1000 < e["at_us"] < after["at_us"] - 1000
     ]
-    yield "silence", noise, []
+    yield "silence", noise and sorted(set(noise) - dated_by_bands(run)), []
 
 
 def heading_claims(run, root):

@@ -139,7 +139,8 @@ def writes_of(run):
 
 def has_waited(run, request, answer):
     between = run.events[request["seq"] : answer["seq"]]
-    is_repaired = any(e["kind"] in ("heal", "resume", "restart") for e in between)
+    repairs = "heal", "resume", "restart"
+    is_repaired = any(e["kind"] in repairs or e.get("verb") == "release" for e in between)
     return is_repaired or answer["at_us"] - request["at_us"] >= PROMPT_US
 
 

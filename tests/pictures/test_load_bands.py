@@ -146,7 +146,9 @@ def traffic_claims(run, words, events, rises):
     notable = (*LIFECYCLE, "partition", "heal", "truncate")
     yield "hidden", [e for e in events if e["kind"] in notable or e.get("op") == "installed"], []
     ms = [int(x) for found in REQUESTS.findall(words) for x in found[3:5] if x]
-    events = [e for e in events if e["at_us"] // 1000 >= min(ms, default=0)]
+    begins = ms or map(int, re.findall(r"more messages?, (\d+) ms", words))
+    first_ms = min(begins, default=0)
+    events = [e for e in events if e["at_us"] // 1000 >= first_ms]
     drops = of_kind(events, "drop")
     if ms and drops:
         by = re.search(r"\(by (\d+) ms", words)
@@ -216,7 +218,8 @@ def claims_of(run):
 @pytest.mark.slow
 def test_the_bands_of_random_runs_are_true(t):
     checked, wrong = Counter(), []
-    seeds = [*range(FIRST_SEED, LAST_SEED + 1), 237]  # that one ends during a repeated pre-vote
+    # 90 has stray messages before a band's period, and 237 ends during a repeated pre-vote.
+    seeds = [*range(FIRST_SEED, LAST_SEED + 1), 90, 237]
     texts = {seed: under_load(seed).text() for seed in seeds}
     for seed, text in {**texts, "without a leader": CRASH}.items():
         path = t.write("a.scenario", text)
