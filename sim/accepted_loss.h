@@ -6,7 +6,17 @@
  *     sim_accept_loss(t, sim_one(n1));
  *     sim_recover(t, n1, "nightly", sim_one(n1), &error);
  *     sim_accept_loss(t, 0);
- */
+ *
+ * The manual has the general rules.  These cases are rarer:
+ *
+ * - Only a sole voter may lead a term again that its disk has lost, and only if nobody has
+ *   heard of that term: none of its messages has arrived, and no client has got `ok` since its
+ *   first commit.
+ * - A leader that was gone before an entry was written need not have that entry, even if a
+ *   wiped cluster commits it in a lower term.
+ * - A second recovery can restore entries that the first has given up.  Other entries may have
+ *   had their indexes and terms meanwhile, so the contents of logs are no longer compared up to
+ *   there.  The clients' later requests are still judged in full. */
 #ifndef SIM_ACCEPTED_LOSS_H
 #define SIM_ACCEPTED_LOSS_H
 #include "sim/sim.h"
@@ -18,7 +28,9 @@ void sim_expect_loss(sim *t);
  * that.
  */
 void sim_accept_loss(sim *t, sim_set nodes);
-/* The run is over.  Gives up the writes that still survive only as uncommitted copies. */
+/* The run is over.  Gives up the writes that still survive only as uncommitted copies, such as
+ * the first attempt of a retried request in a restored backup.  Until now, the election of that
+ * node could have saved the write. */
 void sim_conclude_losses(sim *t);
 
 /* An event of the kind SIM_EVENT_LOSS.  It lives as long as the cluster. */
@@ -32,7 +44,9 @@ typedef struct sim_loss {
 const sim_loss *sim_losses(const sim *t);
 /* How many acknowledged writes they have given up, without those that have come back. */
 uint64_t sim_writes_given_up(const sim *t);
-/* How many acknowledged writes no node has on its disk, although no loss has given them up. */
+/* How many acknowledged writes no node has on its disk, although no loss has given them up.
+ * That violates no invariant until some node leads.  A backup is no disk here.  Neither is that
+ * of a node which `forcing config` has left out, if it is down and was not added again. */
 uint64_t sim_writes_on_no_disk(const sim *t);
 /* A second recovery has brought entries back, and the logs are not compared up to here; or 0.
  */

@@ -6,7 +6,10 @@
  * Or the sync has returned at once, and the library has gone on as if it were done.  Then all
  * that others could see must wait for it.  Messages do so in the node's outbox, and the next
  * sync begins only when this one ends.  A commit cannot wait, because clients are answered by
- * it, so it ends those syncs at once.  That is a legal run too: the disk was faster. */
+ * it, so it ends those syncs at once.  That is a legal run too: the disk was faster.
+ *
+ * Syncs that come faster than the disk completes them queue up, and each keeps its own copy of
+ * the changed files in memory. */
 #include "sim/base/ring.h"
 #include "sim/folders.h"
 #include "sim/node/node.h"

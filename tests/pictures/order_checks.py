@@ -2,7 +2,8 @@
 
 The reader remembers who is paused, down or leading, which links are cut or held, and each node's
 term.  A fault or its end names one event beyond doubt, so it is an *anchor*: what stands between
-two anchors must have happened between their events.  It knows up to nine nodes."""
+two anchors must have happened between their events.  It knows up to nine nodes.  Of an SVG
+picture, only the gray rows are read in this way."""
 
 import re
 from collections import Counter, defaultdict

@@ -1,13 +1,13 @@
-"""All that the two judges forgive.  Each function quotes the manual, and has a legal and an illegal
-case in test_judges.py or test_recoveries.py.  An excuse that the manual does not state must not be
-added here."""
+"""All that the two judges forgive.  Each function quotes the manual or sim/accepted_loss.h, and has
+a legal and an illegal case in test_judges.py or test_recoveries.py.  An excuse that neither states
+must not be added here."""
 
 from cluster_past import Entry, Leadership, Release
 from stored_trace import Event
 
 
 def is_unheard_leadership(leadership: Leadership) -> bool:
-    """docs/reference/recovery.md: "Only a sole voter may lead a term again that its disk has
+    """sim/accepted_loss.h: "Only a sole voter may lead a term again that its disk has
     lost, and only if nobody has heard of that term: none of its messages has arrived, and no
     client has got `ok` since its first commit." """
     return leadership.stay.is_lost and not leadership.stay.heard_at
@@ -22,16 +22,16 @@ def is_unheard_entry(entry: Entry, restart: Event) -> bool:
 
 def is_released_leadership(leadership: Leadership, releases: list[Release]) -> bool:
     """docs/reference/recovery.md: "release the terms above that of the restarted node. They release
-    only what happened in those terms before their line. A second leader in such a term remains a
-    violation while the first is active: if the first still leads, or has committed an entry or
-    been heard as a leader after that line." """
+    only what happened in those terms before their line. A released term must still not have two
+    active leaders. The first leader is active if it still leads. It is also active if, after the
+    recovery, it has committed an entry or was heard as a leader." """
     latest = max(leadership.began_at, leadership.committed_at, leadership.heard_at)
     return bool(leadership.ended_at) and any(
         latest < release.seq and leadership.term > release.term for release in releases)
 
 
 def was_gone_before(leadership: Leadership, entry: Entry) -> bool:
-    """docs/reference/recovery.md: "A leader that was gone before an entry was written need not have
+    """sim/accepted_loss.h: "A leader that was gone before an entry was written need not have
     that entry"."""
     return 0 < leadership.ended_at < entry.written_at
 
@@ -50,7 +50,7 @@ def is_given_up(index: int, loss: Event) -> bool:
 
 
 def is_uncompared(index: int, regained: int, footer: Event) -> bool:
-    """docs/reference/recovery.md: "Wavetank no longer compares the contents of logs up to there."
+    """sim/accepted_loss.h: "the contents of logs are no longer compared up to there."
     A second recovery has brought back the entries up to `regained`.  Every later leader must still
     have those."""
     return index <= min(regained, int(footer.get("uncompared_index", 0)))

@@ -253,8 +253,8 @@ def test_every_excuse_quotes_the_manual_and_has_its_cases():
     for name, function in inspect.getmembers(excuses, inspect.isfunction):
         if function.__module__ == "excuses":
             assert name in (*FIGURE_3_EXCUSES, *EXCUSES, *COUNTER, "is_resumed", "is_uncompared")
-            page, quote = re.match(r'(docs/\S+): "(.*?)"', function.__doc__, re.S).groups()
-            manual = Path(ROOT, page).read_text("utf-8")
+            page, quote = re.match(r'(\S+): "(.*?)"', function.__doc__, re.S).groups()
+            manual = Path(ROOT, page).read_text("utf-8").replace("\n *", "\n")  # of a C comment
             assert " ".join(quote.split()) in " ".join(manual.split()), name
 
 

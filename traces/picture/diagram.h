@@ -7,7 +7,10 @@
  *
  * The model decides what a diagram says: its moments and their labels, what is folded, which
  * links are cut, the logs, and what is pale. A writer decides only where that stands and how it
- * looks. It does not read the trace's events. */
+ * looks. It does not read the trace's events.
+ *
+ * A band (the manual's gray row) speaks only of the time up to the next drawn row.  Only one
+ * that names its period, as in "9 more messages, 2964 ms to 3518 ms", can overlap other rows. */
 #ifndef TRACES_PICTURE_DIAGRAM_H
 #define TRACES_PICTURE_DIAGRAM_H
 #include "traces/picture/excerpt.h"

@@ -20,6 +20,9 @@
  *     routine_bands.c  puts the others into bands
  *     routine_words.c  counts what a band stands for
  *
+ * A band never crosses the beginning or the end of an outage's bar.  It gives the final
+ * outcomes of its requests, even those that came after its period.
+ *
  * What became of a request is known only to the model (traces/model/requests/outages.h). */
 #ifndef TRACES_PICTURE_ROUTINE_H
 #define TRACES_PICTURE_ROUTINE_H

@@ -3,7 +3,13 @@
  *     cut n1 -> n3; advance 1s; heal; advance 1s; crash n3; restart n3; await n3 follows n1
  *
  * The leader's calls to n3 have met the cut, but n3 has followed n1 since.  So this wait begins
- * with their last contact, and every path is cut to the time after that. */
+ * with their last contact, and every path is cut to the time after that.
+ *
+ *     the line waits for                 the wait begins with
+ *     a request                          its first attempt
+ *     a node's contact with the leader   their last contact
+ *     an entry or a commit on a node     the leader's append, or the crash that lost it there
+ *     a leader                           the moment since which no leader could commit */
 #include "traces/waiting/inquiry.h"
 
 void wait_begin(inquiry *q, const trace_event *e)

@@ -5,7 +5,11 @@
  *         trace_waiting_print(&why, false, &report);
  *
  * It reads only the events, so it works for every engine and for recordings.  It never depends
- * on reruns, so a replay gives the same reason as the report. */
+ * on reruns, so a replay gives the same reason as the report.
+ *
+ * The reader must be able to check each time and count against the trace.  So a number belongs
+ * to one event, lies between two events that the reason identifies, or counts what its verb
+ * names.  If several nodes lead, "the leader" is the one with the highest term. */
 #ifndef TRACES_WAITING_WAITING_H
 #define TRACES_WAITING_WAITING_H
 #include "traces/trace.h"
