@@ -382,8 +382,10 @@ static sim_set draw_own_messages(const excerpt *s, const trace_event *request, s
 {
     const moment *m = moments_of(&s->index, request->seq);
     for (const message *x = m ? m->sent : NULL; x; x = x->next_sent) {
-        const trace_transit why = trace_model_transit(s->model, x->send, until->seq);
-        if (!sim_has(voters, message_to(x)) || why.state == TRACE_TRANSIT_ARRIVED)
+        /* A broken leader may answer the request before it sends anything. */
+        if (!sim_has(voters, message_to(x)) || x->send > until)
+            continue;
+        if (trace_model_transit(s->model, x->send, until->seq).state == TRACE_TRANSIT_ARRIVED)
             continue;
         draw_leg(s, &(trace_path_leg){.send = x->send, .ended = until}, part);
         voters &= ~sim_one(message_to(x));
