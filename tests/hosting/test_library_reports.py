@@ -154,7 +154,7 @@ FORBIDDEN = [
     (
         "library_restored_digest_differs",
         [on("n1", applied(2, FIRST, digest="a"), commit=2), on("n2", restored(2, digest="b"))],
-        ["after restoring a snapshot up to index 2", "loses or changes data"],
+        ["after restoring a snapshot up to index 2", "can lose or change data"],
     ),
     (
         "assertion_fails",
@@ -201,7 +201,7 @@ def test_an_older_snapshot_takes_entries_only_if_the_log_is_not_kept(t):
         install["members"] = {"voters": ["n1", "n2"]}
         steps = [on("n1", commit=2), "snapshot n1", on("n1", commit=4), on("n2", commit=4)]
         ran = play(t, [*STORED, *steps, on("n2", install)], can=["snapshot"])
-        out = ran.expect(1, out="n2 goes back to a state without").out
+        out = ran.expect(1, out="n2 installs a state without").out
         check(("only its log keeps the later entries" in out) == keeps_log, out)
         check(("n2 loses" in out) == ("log now ends at 2@1" in out) == (not keeps_log), out)
 

@@ -163,7 +163,7 @@ def test_different_states_of_etcd_are_named_by_their_commands(t):
     wanted = [
         '2@1 is "add 2" on n1 and "add 1" on n5.',
         "On n5, the acknowledged write \"add 2\" (2@1, request 'two') is lost.",
-        "A client's answer then depends on the node that it asks.",
+        "A client's answer can then depend on the node that it asks.",
     ]
     check(all(x in report for x in ('n1\'s state is "2"', 'n5\'s state is "1"')), report)
     check(harm(report) == wanted and not re.search("[0-9a-f]{16}", report), report)

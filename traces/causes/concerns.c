@@ -8,6 +8,7 @@
 #include "traces/causes/circle.h"
 #include "traces/faults.h"
 #include "traces/model/elections/contacts.h"
+#include "traces/model/elections/elections.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/node_states.h"
@@ -74,6 +75,34 @@ static void ask_request(finder *f, uint64_t seq, uint32_t topics)
     add(f, (concern){topics, f->all, .since = step, .until = step + 1});
 }
 
+/* The nodes that have voted twice: the one of both facts, or those that have elected both
+ * leaders of the term.  A candidate counts as its own voter. */
+static sim_set double_voters(const finder *f, sim_set nodes_of_facts, uint64_t term)
+{
+    if (sim_count(nodes_of_facts) == 1)
+        return nodes_of_facts;
+    trace_elections *elections = trace_elections_until(f->t, f->failure->seq);
+    sim_set once = 0, twice = 0;
+    for (const trace_office *o = trace_latest_office(elections); o; o = o->previous) {
+        if (o->term != term || !o->campaign)
+            continue;
+        twice |= once & o->campaign->votes;
+        once |= o->campaign->votes;
+    }
+    trace_elections_free(elections);
+    return twice;
+}
+
+/* A vote that is not saved does harm only if its node votes again.  Of two votes, only the
+ * first can have been forgotten. */
+static void ask_votes(finder *f, const concern *term)
+{
+    const sim_set voters = double_voters(f, term->whose, term->terms.max);
+    add(f, (concern){TOPIC(VOTE), voters, .terms = term->terms});
+    add(f, (concern){TOPIC(UNSAVED), voters, .terms = term->terms,
+                     .until = f->d->step[f->d->facts[1]]});
+}
+
 static void ask_violation(finder *f)
 {
     check_invariant invariant = 0; /* an older trace has only its name */
@@ -102,10 +131,8 @@ static void ask_violation(finder *f)
         ask_request(f, f->d->facts[1], TOPIC(ENTRY));
     if (invariant == LOG_MATCHING) /* a wrong previous entry has the topic NO_COPY */
         ask_request(f, f->d->facts[1], TOPIC(ENTRY) | TOPIC(NO_COPY));
-    /* Of two votes, only the first can have been forgotten. */
     if (invariant == ELECTION_SAFETY && !entry.indexes.max)
-        add(f, (concern){TOPIC(UNSAVED), term.whose, .terms = term.terms,
-                         .until = f->d->step[f->d->facts[1]]});
+        ask_votes(f, &term);
 }
 
 /* ---- waits ---- */

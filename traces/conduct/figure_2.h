@@ -64,7 +64,7 @@
       "Granting a vote restarts a follower's election timer.") \
     X(timeout_starts_election, "Followers", NO_CAMPAIGN, \
       "A voter that hears no leader for an election timeout starts an election.") \
-    X(candidate_votes_for_itself, "Candidates", VOTE, \
+    X(candidate_votes_for_itself, "Candidates", UNSAVED, \
       "A candidate votes for itself, and saves that vote.") \
     X(candidate_asks_all, "Candidates", NO_BALLOT, \
       "A candidate sends RequestVote to all other voters.") \

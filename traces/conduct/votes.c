@@ -86,6 +86,13 @@ static bool is_behind(sim_entry_id log, sim_entry_id other)
     return log.term < other.term || (log.term == other.term && log.index < other.index);
 }
 
+/* A node that truncates its log in this step may have compared the shorter one. */
+static bool is_behind_voter(const review *r, const server *s, sim_entry_id log)
+{
+    return is_behind(log, s->reaction.before.last) &&
+           is_behind(log, review_node(r, s->id)->last);
+}
+
 static void judge_grant(review *r, server *s, sim_id earlier_vote)
 {
     const reaction *re = &s->reaction;
@@ -102,7 +109,7 @@ static void judge_grant(review *r, server *s, sim_id earlier_vote)
         review_accuse(r, s, FIGURE_2_second_candidate_is_refused, re->input,
                       "has voted for %s in term %" PRIu64 ", and grants its vote to %s, too",
                       re->before.vote, m->term, candidate);
-    else if (!earlier_vote && f.has_last && is_behind(f.last, re->before.last))
+    else if (!earlier_vote && f.has_last && is_behind_voter(r, s, f.last))
         review_accuse(r, s, FIGURE_2_outdated_log_is_refused, re->input,
                       "votes for %s, whose log ends at %s, although its own ends at %s",
                       candidate, trace_entry(f.last).text, trace_entry(re->before.last).text)

@@ -113,7 +113,18 @@ static bool put_lacking(harm *x, sim_id node, uint64_t last)
 
 /* ---- two entries at one index ------------------------------------------------------------ */
 
-static void put_conflict(const harm *x, const history_entry entries[2], const sim_id nodes[2])
+/* Whether the node's log has another entry in this one's place, or none, at the violation. */
+static bool is_gone(harm *x, sim_id node, sim_entry_id entry)
+{
+    if (!node || !entry.term)
+        return false;
+    const history_entry now =
+        history_entry_of(&x->history, node, entry.index, x->violation->seq);
+    return entry.index > trace_model_node(x->history.model, node)->snapshot.index &&
+           now.id.term != entry.term;
+}
+
+static void put_conflict(harm *x, const history_entry entries[2], const sim_id nodes[2])
 {
     sim_text values[2] = {{0}, {0}};
     entry_words_values(&x->history, entries, values);
@@ -130,6 +141,9 @@ static void put_conflict(const harm *x, const history_entry entries[2], const si
     if (nodes[0] == nodes[1])
         sim_text_format(x->out, " was %s on %s, and is %s there now.\n", values[0].at,
                         name_of(x, nodes[0]), values[1].at);
+    else if (is_gone(x, nodes[0], id))
+        sim_text_format(x->out, " was %s on %s, and is %s on %s.\n", values[0].at,
+                        name_of(x, nodes[0]), values[1].at, name_of(x, nodes[1]));
     else
         sim_text_format(x->out, " is %s on %s and %s on %s.\n", values[0].at,
                         name_of(x, nodes[0]), values[1].at, name_of(x, nodes[1]));
@@ -246,7 +260,7 @@ static bool rebuild_state(const harm *x, int fact, sim_text *out)
     return is_known;
 }
 
-static bool put_first_applied_difference(const harm *x)
+static bool put_first_applied_difference(harm *x)
 {
     const history_list *applied = x->history.applied;
     for (size_t i = 0; i < applied[0].n && applied[0].at[i].id.index <= x->index[0]; i++) {
