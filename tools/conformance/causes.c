@@ -221,6 +221,8 @@ void conformance_group(const conformance *c, conformance_engine *e)
         if (i >= c->scenarios_n && i < c->seeds_from && !run->script.len) /* it was killed */
             sim_text_put(&run->script, c->traps.at[i - c->scenarios_n]);
         conformance_cause *cause = conformance_cause_of(e, &run->result, i);
+        run->has_cause = true;
+        run->finding = cause->finding;
         if (i < c->scenarios_n)
             cause->scenarios_n++;
         else if (i >= c->seeds_from)
@@ -240,6 +242,11 @@ void conformance_group(const conformance *c, conformance_engine *e)
         if (e->causes[i].known && !e->causes[i].shortest)
             e->causes[i].shortest = e->causes[i].path = e->causes[i].known;
     SIM_SORT(e->causes, e->causes_n, compare_urgency);
+}
+
+bool conformance_run_has(const conformance_run *run, const conformance_cause *cause)
+{
+    return run->has_cause && run->finding == cause->finding;
 }
 
 /* "OUT/conformance/etcd-1a2b3c".  The hash separates engines of the same name. */

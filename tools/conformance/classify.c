@@ -56,11 +56,6 @@ static const char *subject_title(const search_verdict *verdict)
     return subjects[i].title;
 }
 
-bool conformance_same_cause(const search_verdict *a, const search_verdict *b)
-{
-    return a->result == b->result && strcmp(a->cause, b->cause) == 0;
-}
-
 bool conformance_is_slow(const search_verdict *result)
 {
     enum { MANY_EVENTS = 100000 };

@@ -31,6 +31,8 @@ typedef struct conformance_run {
     bool is_extra;       /* as in conformance_details */
     bool is_over_budget; /* it did not end in its time, so its result is VERDICT_INVALID */
     sim_text source;     /* without a script: the flat text of a scenario with a finding */
+    bool has_cause;      /* conformance_group() has counted it for one */
+    size_t finding;      /* of that cause */
 } conformance_run;
 
 typedef struct conformance_cause {
@@ -149,8 +151,6 @@ void conformance_work(const conformance *c, const conformance_task *task, const 
 #define CONFORMANCE_NO_START          "the engine does not start"
 #define CONFORMANCE_NOT_DETERMINISTIC "the engine is not deterministic"
 
-/* Whether two results have one cause. */
-bool conformance_same_cause(const search_verdict *a, const search_verdict *b);
 /* Whether the run has used up a timeout, or a high limit of events. */
 bool conformance_is_slow(const search_verdict *result);
 /* Whether a replay must go past failed expectations to reach this result. */
@@ -185,6 +185,9 @@ conformance_cause *conformance_cause_of(conformance_engine *e, const search_verd
                                         size_t run);
 /* Groups the counted runs into causes, and sorts these. */
 void conformance_group(const conformance *c, conformance_engine *e);
+/* Whether the run was counted for this cause.  Comparing their results would not tell, because
+ * a known cause and a new one can have the same words (known.h). */
+bool conformance_run_has(const conformance_run *run, const conformance_cause *cause);
 /* Writes the cause's script, which has this result, below c->out.  Returns an exit code. */
 int conformance_save(const conformance *c, conformance_engine *e, conformance_cause *cause,
                      const search_verdict *result);

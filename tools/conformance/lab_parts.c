@@ -75,7 +75,7 @@ static void attribute(const conformance_engine *e, unsigned started, conformance
     cause->part = lab_part_needed(started, &cause->result);
     for (size_t i = 0; i < e->counted; i++) {
         const lab_part part = lab_part_needed(started, &e->runs[i].result);
-        if (part < cause->part && conformance_same_cause(&cause->result, &e->runs[i].result))
+        if (part < cause->part && conformance_run_has(&e->runs[i], cause))
             cause->part = part;
     }
 }
@@ -106,7 +106,7 @@ static bool may_hide(const conformance_engine *e, const conformance_cause *cause
         return cause->part == LAB_PARTS;
     for (size_t i = 0; i < e->counted; i++)
         if (parts_needed(1U << part, &e->runs[i].result) &&
-            conformance_same_cause(&cause->result, &e->runs[i].result))
+            conformance_run_has(&e->runs[i], cause))
             return true;
     return false;
 }

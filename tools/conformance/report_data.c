@@ -40,7 +40,7 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
     if (cause->shortest)
         json_array_append_new(scenarios, json_text(cause->shortest));
     for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++)
-        if (conformance_same_cause(&cause->result, &e->runs[i].result) &&
+        if (conformance_run_has(&e->runs[i], cause) &&
             c->scenarios[i].name.at != cause->shortest)
             json_array_append_new(scenarios, json_text(c->scenarios[i].name.at));
     if (cause->saved && cause->saved != cause->shortest)
@@ -145,7 +145,7 @@ void conformance_print_json(const conformance *c)
 /* ---- JUnit ------------------------------------------------------------------------------- */
 
 /* With --known, the failed cases go first.  Each case is offered twice, and added once.
- * `cause` is NULL for a scenario. */
+ * `cause` is NULL if the result has none that is shown. */
 static void add_case(const conformance *c, const conformance_engine *e, const char *name,
                      const search_verdict *result, const conformance_cause *cause,
                      bool goes_first, junit_suite *suite)
@@ -158,25 +158,19 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
                        .message = result->message,
                        .details = conformance_omissions(result)};
     sim_text message = {0}, details = {0};
-    for (size_t i = 0; i < conformance_causes_shown(c, e); i++) {
-        const bool is_known = e->causes[i].known != NULL;
-        const known_excess excess = e->findings.at[e->causes[i].finding].excess;
-        const known_excess own = known_excess_of(&e->known, result);
-        if (!conformance_same_cause(result, &e->causes[i].result) ||
-            (cause ? cause != &e->causes[i] : own.above != excess.above || excess.rule))
-            continue;
-        sim_text_format(&message, "%s%s: %s", is_known ? "known finding: " : "", result->title,
-                        result->message);
+    if (cause) {
+        sim_text_format(&message, "%s%s: %s", cause->known ? "known finding: " : "",
+                        result->title, result->message);
         if (result->grade)
             sim_text_format(&message, "; grade: %s", search_grades[result->grade].name);
         if (result->result > VERDICT_UNMET)
-            test.outcome = is_known ? JUNIT_SKIPPED : JUNIT_FAILURE;
+            test.outcome = cause->known ? JUNIT_SKIPPED : JUNIT_FAILURE;
         else
             sim_text_format(&details, "%s: %s\n", test.type, message.at);
-        sim_text_put(&details, trace_or_empty(e->causes[i].race.at));
-        conformance_circumstances(e, &e->causes[i], &details);
+        sim_text_put(&details, trace_or_empty(cause->race.at));
+        conformance_circumstances(e, cause, &details);
         sim_text_put(&details, "To replay this cause: ");
-        conformance_replay_command(c, e, &e->causes[i], &details);
+        conformance_replay_command(c, e, cause, &details);
         test.message = message.at;
         test.details = details.at;
     }
@@ -186,14 +180,25 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
     sim_text_free(&details);
 }
 
+static const conformance_cause *
+shown_cause_of(const conformance *c, const conformance_engine *e, const conformance_run *run)
+{
+    const size_t shown = conformance_causes_shown(c, e);
+    for (size_t i = 0; i < shown; i++)
+        if (conformance_run_has(run, &e->causes[i]))
+            return &e->causes[i];
+    return NULL;
+}
+
 static void add_cases(const conformance *c, const conformance_engine *e, bool goes_first,
                       junit_suite *suite)
 {
-    static const search_verdict not_run = {.message = "not run"};
+    static const conformance_run not_run = {.result.message = "not run"};
     for (size_t i = 0; i < c->scenarios_n; i++) {
-        const conformance_run *run = i < e->counted ? &e->runs[i] : NULL;
-        const bool was_run = run && (run->result.result || run->is_over_budget);
-        add_case(c, e, c->scenarios[i].name.at, was_run ? &run->result : &not_run, NULL,
+        const bool was_run =
+            i < e->counted && (e->runs[i].result.result || e->runs[i].is_over_budget);
+        const conformance_run *run = was_run ? &e->runs[i] : &not_run;
+        add_case(c, e, c->scenarios[i].name.at, &run->result, shown_cause_of(c, e, run),
                  goes_first, suite);
     }
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++)

@@ -162,13 +162,15 @@ static void put_parts(const conformance_engine *e, sim_text *out)
 
 /* ---- engines ----------------------------------------------------------------------------- */
 
-/* Lists the scenarios whose result has the class and the key of `like`, if there are any. */
+/* Lists the scenarios of a cause, or without one, those that are not applicable. */
 static void put_scenarios(const conformance *c, const conformance_engine *e,
-                          const search_verdict *like, const char *heading, sim_text *out)
+                          const conformance_cause *cause, const char *heading, sim_text *out)
 {
     size_t listed = 0;
     for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++) {
-        if (!conformance_same_cause(like, &e->runs[i].result))
+        const bool is_listed = cause ? conformance_run_has(&e->runs[i], cause)
+                                     : e->runs[i].result.result == VERDICT_NOT_APPLICABLE;
+        if (!is_listed)
             continue;
         if (!listed++)
             put(out, "<details><summary>", heading, "</summary><ul>\n");
@@ -213,7 +215,7 @@ static void put_cause(const conformance *c, const conformance_engine *e,
     if (cause->report.len)
         put(out, "<details><summary>Its report</summary><pre>", cause->report.at,
             "</pre><p><code>wavetank help notation</code> explains the signs.</p></details>\n");
-    put_scenarios(c, e, &cause->result, "All scenarios with this cause", out);
+    put_scenarios(c, e, cause, "All scenarios with this cause", out);
     if (cause->pictures.len)
         sim_text_format(out, "<figure>%s</figure>\n", cause->pictures.at);
     sim_text_put(out, "</details>\n");
@@ -225,7 +227,6 @@ static void put_cause(const conformance *c, const conformance_engine *e,
 
 static void put_engine(const conformance *c, const conformance_engine *e, sim_text *out)
 {
-    static const search_verdict not_applicable = {.result = VERDICT_NOT_APPLICABLE};
     sim_text extent = {0};
     conformance_extent(c, e, &extent);
     sim_text_format(out, "<section id=\"engine-%td\">", e - c->engines + 1);
@@ -238,7 +239,7 @@ static void put_engine(const conformance *c, const conformance_engine *e, sim_te
         put_parts(e, out);
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++)
         put_cause(c, e, &e->causes[i], out);
-    put_scenarios(c, e, &not_applicable, "Scenarios that are not applicable", out);
+    put_scenarios(c, e, NULL, "Scenarios that are not applicable", out);
     sim_text_put(out, "</section>\n");
     sim_text_free(&extent);
 }
