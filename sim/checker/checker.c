@@ -191,3 +191,8 @@ void sim_check_word_facts_loosely(sim_check *c)
 {
     c->words_facts_loosely = true;
 }
+
+void sim_check_judge_losses_late(sim_check *c)
+{
+    c->judges_losses_late = true;
+}

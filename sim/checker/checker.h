@@ -73,6 +73,8 @@ void sim_check_without_hashes(sim_check *c);
 void sim_check_only_awaited(sim_check *c);
 /* See SIM_OLD_WORDS_FACTS_LOOSELY. */
 void sim_check_word_facts_loosely(sim_check *c);
+/* See SIM_OLD_JUDGES_LOSSES_LATE. */
+void sim_check_judge_losses_late(sim_check *c);
 
 /* Four checks are early: they report a false acknowledgment, an older term's entry that is
  * committed by counting, a message in an unsaved term, and the second use of a term that its

@@ -150,15 +150,57 @@ bool sim_check_log_has(const sim_check *c, sim_id node, sim_entry_id entry, sim_
 
 /* ---- answers ----------------------------------------------------------------------------- */
 
-/* The harm of such an answer shows only when its index is committed. */
-static void keep_early_answer(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
+/* Whether an acknowledged entry can never be committed, now that `committed` is, whose index is
+ * not higher.  For example, 1@2 rules out 2@1.  Every log with that entry has the same entries
+ * before it (thesis 3.5), and none of these has a later term. */
+static bool rules_out(const sim_check *c, sim_entry_id committed, sim_entry_id acknowledged)
 {
+    assert(committed.index <= acknowledged.index);
+    /* The ranks within a term may be unknown (ranks.c), so only terms are compared. */
+    const uint64_t term = check_term_of_rank(c, committed.term);
+    sim_entry_id at = acknowledged;
+    while (at.index > committed.index && check_term_of_rank(c, at.term) > term) {
+        const check_entry *entry = check_entry_at(c, at.index, at.term);
+        if (!entry)
+            return false;
+        at = (sim_entry_id){at.index - 1, entry->prev_term};
+    }
+    return term != check_term_of_rank(c, at.term);
+}
+
+/* Both facts get the index of `committed`, because that is where the two logs part. */
+static bool answer_is_lost(sim_check *c, const check_early_answer *answer,
+                           sim_entry_id committed, check_source source)
+{
+    const char *where = committed.index == answer->entry.index
+                            ? " there"
+                            : ", which that entry can never follow";
+    check_say_one(c, 0, answer->node, committed.index, "%s", answer->fact);
+    c->finding.one_seq = answer->seq;
+    check_say_other(c, check_seq_of(source), committed.index, "%s committed %s%s",
+                    check_name(c, check_node_of(source)),
+                    check_entry_name(c, committed.index, committed.term), where);
+    return check_violated(c, RULE_reply_for_other_entry);
+}
+
+/* A waiver has let this answer pass, whose fact was just said.  Its harm shows when a commit rules
+ * its entry out.  That may have happened already, if the node is a deposed leader. */
+static bool watch_early_answer(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
+{
+    if (c->judges_losses_late && c->design.leaders_ordered_by_node)
+        return true;
     c->early_answers = sim_pool_grow(c->pool, c->early_answers, &c->early_answers_capacity,
                                      c->early_answers_n + 1, sizeof *c->early_answers);
     check_early_answer *a = &c->early_answers[c->early_answers_n++];
     *a = (check_early_answer){.entry = p, .node = node, .seq = seq};
     memcpy(a->fact, c->finding.one, sizeof a->fact);
     c->unusual = true;
+
+    const check_index *newest = check_index_at(c, c->committed);
+    if (c->judges_losses_late || !newest || !newest->committed)
+        return true;
+    const sim_entry_id committed = {c->committed, newest->entry.term};
+    return !rules_out(c, committed, p) || answer_is_lost(c, a, committed, newest->committed);
 }
 
 /* Nothing that is committed stands where the answer says. */
@@ -182,9 +224,9 @@ SIM_COLD static bool not_committed(sim_check *c, sim_id node, uint64_t request, 
         return check_violated(c, RULE_reply_for_other_entry);
     if (!check_violated_by(c, node, RULE_reply_before_commit))
         return false;
-    if (!there && !c->left_out[RULE_reply_for_other_entry] && !c->design.leaders_ordered_by_node)
-        keep_early_answer(c, node, p, seq);
-    return true;
+    if (there || c->left_out[RULE_reply_for_other_entry])
+        return true;
+    return watch_early_answer(c, node, p, seq);
 }
 
 bool check_early_answers_hold(sim_check *c, uint64_t seq, sim_id node, uint64_t to)
@@ -193,17 +235,16 @@ bool check_early_answers_hold(sim_check *c, uint64_t seq, sim_id node, uint64_t 
     size_t kept = 0;
     for (size_t i = 0; i < c->early_answers_n; i++) {
         const check_early_answer *a = &c->early_answers[i];
-        const uint64_t index = a->entry.index;
-        if (index > to || index > n->last) {
-            c->early_answers[kept++] = *a;
-        } else if (index > c->committed && check_term_at(n, index) != a->entry.term) {
-            check_say_one(c, 0, a->node, index, "%s", a->fact);
-            c->finding.one_seq = a->seq;
-            check_say_other(c, seq, index, "%s committed %s there", check_name(c, node),
-                            check_entry_name(c, index, check_term_at(n, index)));
-            if (!check_violated(c, RULE_reply_for_other_entry))
+        const uint64_t index = sim_min(a->entry.index, sim_min(to, n->last));
+        const bool is_decided = index == a->entry.index;
+        if (index > c->committed && (is_decided || !c->judges_losses_late)) {
+            const sim_entry_id committed = {index, check_term_at(n, index)};
+            if (rules_out(c, committed, a->entry) &&
+                !answer_is_lost(c, a, committed, check_source_of(seq, node)))
                 return false;
         }
+        if (!is_decided)
+            c->early_answers[kept++] = *a;
     }
     c->early_answers_n = kept;
     return true;

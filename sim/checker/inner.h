@@ -262,7 +262,7 @@ struct sim_check {
     bool left_out[RULE_COUNT];        /* the rules that are not judged */
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool without_disks, without_configs, without_hashes, violated;
-    bool judges_only_awaited, has_lost_data, words_facts_loosely;
+    bool judges_only_awaited, has_lost_data, words_facts_loosely, judges_losses_late;
     bool commits_with_half;
     bool unusual; /* violated, a loss, an early answer, or another design: the frequent events test
                    * only this */
@@ -555,7 +555,7 @@ typedef enum check_snapshot_use {
 /* Reports a snapshot up to p. */
 bool check_snapshot_is_wrong(sim_check *c, sim_id node, sim_entry_id p, check_snapshot_use use,
                              uint64_t seq);
-/* False: the commit of this node replaces an entry that an early answer has named. */
+/* False: the commit of this node rules out an entry that an early answer has named. */
 SIM_COLD bool check_early_answers_hold(sim_check *c, uint64_t seq, sim_id node, uint64_t to);
 bool check_session(sim_check *c, const sim_event *n);
 bool check_application(sim_check *c, uint64_t seq, sim_id node, const char *wrong);

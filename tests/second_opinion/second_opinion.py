@@ -24,6 +24,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from client_history import build_porcupine, history_of, judge_histories
+from early_answers import judge_early_answers
 from figure_3 import judge_figure_3
 from operator_runs import ENGINES, Abilities, scenario_of
 from recoveries import review_recoveries
@@ -83,6 +84,7 @@ class Comparison:
                 review = review_recoveries(trace)
                 trace = review.trace
                 opinion.refutations = review.breaches | judge_figure_3(trace)
+                opinion.refutations |= judge_early_answers(trace)
             except Unreadable as reason:
                 opinion.doubts.append(f"Figure 3 is not judged: {reason}")
             try:
