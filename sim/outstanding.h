@@ -34,6 +34,8 @@ bool sim_client_is_waiting(const sim *t);
 bool sim_asked_to_leave_by_hand(const sim *t);
 /* The line of the first `disk n1 error` of which no error has arrived, or 0. */
 uint32_t sim_missed_error_line(const sim *t);
+/* The line of the first `drop n1 -> c1` that has lost no answer, or 0. */
+uint32_t sim_missed_drop_line(const sim *t);
 /* A running node whose library's state machine lacks a command that only its snapshot has, or
  * 0. */
 sim_id sim_library_lacks_snapshot(const sim *t);

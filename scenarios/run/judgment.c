@@ -47,6 +47,7 @@ run_caveats run_caveats_of(const sim *cluster)
         .writes_on_no_disk = sim_writes_on_no_disk(cluster),
         .uncompared_index = sim_uncompared_index(cluster),
         .missed_error = sim_missed_error_line(cluster),
+        .missed_drop = sim_missed_drop_line(cluster),
         .unmeasured_bound = sim_doubted_bound_line(cluster, SIM_BOUND_UNMEASURED),
         .incomplete_bound = sim_doubted_bound_line(cluster, SIM_BOUND_INCOMPLETE),
         .spared_bound = sim_doubted_bound_line(cluster, SIM_BOUND_SPARED)};
@@ -62,7 +63,7 @@ bool run_caveats_matter(const run_caveats *caveats)
     return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
            caveats->missed_error || caveats->unmeasured_bound || caveats->incomplete_bound ||
            caveats->spared_bound || caveats->writes_on_no_disk || caveats->uncompared_index ||
-           *caveats->unrestored || caveats->waived;
+           *caveats->unrestored || caveats->waived || caveats->missed_drop;
 }
 
 static uint32_t bit_of_invariant(const char *name)
@@ -140,6 +141,7 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
         memcpy(all->caveats.unrestored, part->caveats.unrestored,
                sizeof all->caveats.unrestored);
     keep_first_line(&all->caveats.missed_error, part->caveats.missed_error);
+    keep_first_line(&all->caveats.missed_drop, part->caveats.missed_drop);
     keep_first_line(&all->caveats.unmeasured_bound, part->caveats.unmeasured_bound);
     keep_first_line(&all->caveats.incomplete_bound, part->caveats.incomplete_bound);
     keep_first_line(&all->caveats.spared_bound, part->caveats.spared_bound);
@@ -251,6 +253,7 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
         const char *before, *after;
     } lines[] = {
         {j->caveats.missed_error, "the storage error of line", " never arrived"},
+        {j->caveats.missed_drop, "the drop of line", " lost no answer"},
         {j->caveats.unmeasured_bound, "nothing was measured for the bound of line", ""},
         {j->caveats.incomplete_bound, "the bound of line", " saw an outage that had not ended"},
         {j->caveats.spared_bound, "the client of the bound of line",

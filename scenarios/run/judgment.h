@@ -56,6 +56,7 @@ typedef struct run_caveats {
     uint64_t uncompared_index;  /* see sim_uncompared_index() */
     char unrestored[48];        /* the name of sim_library_lacks_snapshot(), or "" */
     uint64_t waived, broken; /* the option `waive`, and those of its rules that were broken */
+    uint32_t missed_drop;    /* the first line whose `drop n1 -> c1` has lost no answer, or 0 */
 } run_caveats;
 
 typedef struct run_judgment {

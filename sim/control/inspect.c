@@ -388,6 +388,18 @@ uint32_t sim_missed_error_line(const sim *t)
     return order ? order->line : 0;
 }
 
+uint32_t sim_missed_drop_line(const sim *t)
+{
+    uint32_t first = 0;
+    for (size_t i = 0; i < t->clients_n; i++) {
+        const sim_client *c = &t->clients[i];
+        for (sim_id node = 0; (node = sim_next(c->loses, node));)
+            if (!first || c->drop_lines[node] < first)
+                first = c->drop_lines[node];
+    }
+    return first;
+}
+
 sim_id sim_library_lacks_snapshot(const sim *t)
 {
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {

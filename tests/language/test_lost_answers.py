@@ -83,3 +83,26 @@ def test_a_second_line_for_the_same_answer_is_refused_and_its_hint_works(t):
 def test_a_load_cannot_lose_a_single_answer(t):
     text = 'cluster 3\nelect n1\nload alice "add 1" every 50ms\ndrop n1 -> alice\n'
     run(t, text).expect(2, err=["'alice' is a load", "only a client of 'request'"])
+
+
+MISSED = ASKED + "drop n2 -> c1\nsettle\nexpect w ok\n"
+CAVEAT = "the drop of line 4 lost no answer"
+
+
+@pytest.mark.parametrize("options", [[], ["--seeds", "1..3"], ["--every-order"], ["--tap"]])
+def test_a_drop_that_loses_nothing_passes_with_a_caveat(t, options):
+    run(t, MISSED, *options).expect(0, out=CAVEAT)
+    run(t, LOST, *options).expect(0, not_out="lost no answer")
+
+
+def test_the_caveat_names_the_first_line_that_has_lost_nothing(t):
+    text = ASKED + "drop n1 -> c1\ndrop n3 -> c1\ndrop n2 -> c1\nsettle\n"
+    run(t, text).expect(0, out="the drop of line 5 lost no answer")
+
+
+def test_the_caveat_is_also_in_junit_replay_and_conformance(t):
+    run(t, MISSED, "--junit", "j.xml").expect(0)
+    assert CAVEAT in t.read("j.xml")
+    t.wavetank("replay", TRACE).expect(0, out=CAVEAT)
+    options = ["--scenarios", "x.scenario", "--seeds", "none"]
+    t.wavetank("conformance", "native", *options).expect(0, out=CAVEAT)
