@@ -355,6 +355,16 @@ const char *scenario_combination(const scenario *s)
     return s->combination;
 }
 
+/* A caller's waivers add to those of the line.  Any other value of the caller replaces it. */
+static bool is_replaced(const lang_axis *axis, const scenario_overrides *over)
+{
+    if (!over || strcmp(axis->name, "waive") == 0)
+        return false;
+    if (strcmp(axis->name, "seed") == 0)
+        return over->seed != NULL;
+    return lang_overridden(over, axis->name, strlen(axis->name)) != NULL;
+}
+
 void scenario_combination_name(const scenario *s, uint32_t index,
                                const scenario_overrides *over, sim_text *out)
 {
@@ -363,8 +373,7 @@ void scenario_combination_name(const scenario *s, uint32_t index,
     sim_text_put(out, "");
     for (size_t i = 0; i < s->axes_n; i++) {
         const lang_axis *axis = &s->axes[i];
-        if (over && (lang_overridden(over, axis->name, strlen(axis->name)) ||
-                     (over->seed && strcmp(axis->name, "seed") == 0)))
+        if (is_replaced(axis, over))
             continue;
         if (axis->labels) /* else the line has a mistake */
             sim_text_format(

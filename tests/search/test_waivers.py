@@ -40,7 +40,8 @@ def test_a_broken_rule_has_a_risk_and_an_offer(t):
     shown = [p.read_text("utf-8") for p in Path(t.folder, "out").glob("*/x*")]
     shown = [text for text in shown if '"format":' not in text[:20]]
     shown += [t.wavetank("check", TRACE).err, t.wavetank("render", "--text", TRACE).out]
-    shown += [t.wavetank("replay", "--at", "1000", TRACE).out or result.out]
+    last_event = re.search(r"wavetank replay \S+ --at (\d+)", result.out)[1]
+    shown += [t.wavetank("replay", "--at", last_event, TRACE).expect(0).out]
     assert len(shown) >= 6
     for text in [result.out, *shown]:
         assert re.search(r"The risk|\*\*Risk:", text), text
@@ -228,3 +229,55 @@ def test_a_finding_does_not_keep_a_needless_waiver_of_its_starting_scenario(t):
     found, summary = json_lines(t.wavetank(*FUZZ, "--json", x).expect(1))[-2:]
     assert summary["outcomes"]["waived"] == {"commit_falls": 0}
     assert not any("waive" in line for line in t.lines(found["file"]))
+
+
+@pytest.mark.parametrize("flag", ["--waive=term_led_twice", "--option=waive=term_led_twice"])
+def test_the_flag_adds_to_each_combination_of_with_waive(t, flag):
+    text = SECOND_VOTE.replace("\n", "\nwith waive two_votes commit_falls\n", 1)
+    result = run(t, text, flag).expect(1, out="1 passed, 1 failed")
+    assert re.search(r"passed +x@waive=two_votes .*term_led_twice was waived", result.out)
+    assert re.search(r"failed +x@waive=commit_falls ", result.out)
+
+
+@pytest.mark.parametrize(
+    ("text", "line"),
+    [
+        (SECOND_VOTE, 'option waive "two_votes"'),
+        (with_option(SECOND_VOTE, "two_votes"), 'option waive "two_votes"'),
+        (
+            SECOND_VOTE.replace("\n", "\noption waive commit_falls  # mine\n", 1),
+            'option waive "two_votes commit_falls"  # mine',
+        ),
+        (
+            SECOND_VOTE.replace("cluster 3", 'include "parts.scenario"\nthree'),
+            'option waive "two_votes commit_falls"',
+        ),
+    ],
+    ids=["none", "the same", "another", "included"],
+)
+def test_the_copy_of_reach_needs_no_flag(t, text, line):
+    t.write("parts.scenario", "define three\n  cluster 3\n  option waive commit_falls\nend\n")
+    run(t, text + "expect n1 leader\n", "--reach", *WAIVE).expect(0, out="reached")
+    copy = "found/x-reached.scenario"
+    assert [row for row in t.lines(copy) if "waive" in row] == [line]
+    t.wavetank("run", copy).expect(0, out="two_votes was broken")
+
+
+KNOWN_SEARCHES = [["fuzz"], ["conformance", "native", "--scenarios", "x.scenario"]]
+
+
+@pytest.mark.parametrize("search", KNOWN_SEARCHES, ids=lambda words: words[0])
+def test_the_files_of_known_run_with_the_waivers(t, search):
+    t.scenario("x.scenario", "cluster 1\n")
+    fixed = "# Cause for --known: Log Matching: wrote to its log; wrote with different content\n"
+    t.write("known/fixed.scenario", SECOND_VOTE.replace("bug vote_twice\n", "") + fixed)
+    command = [*search, "--bug", "vote_twice", "--seeds", "1..1", "--known", "known"]
+    t.wavetank(*command).expect(1, out="voted for")
+    t.wavetank(*command, *WAIVE).expect(0, not_out="voted for")
+
+
+def test_the_command_that_reproduces_a_known_finding_has_the_waiver(t):
+    found, _ = json_lines(t.wavetank(*FUZZ, *WAIVE, "--json").expect(1))[-2:]
+    t.write("known/x.scenario", re.sub(r"option waive .*\n", "", t.read(found["file"])))
+    known, _ = json_lines(t.wavetank(*FUZZ, *WAIVE, "--json", "--known", "known").expect(0))
+    t.wavetank(*known["reproduce"].split()[1:]).expect(1, out="a term has two leaders")

@@ -422,7 +422,7 @@ static void carry_out(task_state *x, const conformance_task *task, const char *t
         x->details.not_judged = not_judged_of(engine);
         x->details.until_success = not_judged_until_success(engine);
     } else if (task->kind == TASK_KNOWN) {
-        known_run_file(text, x->space.bugs, judge, &x->text, &x->result);
+        known_run_file(text, &x->space, judge, &x->text, &x->result);
     } else if (task->kind == TASK_SHRINK) {
         shrink_script(x, text, task->new_rule);
     } else if (task->kind == TASK_REPLAY) {

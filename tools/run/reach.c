@@ -73,7 +73,7 @@ static void say_reached(const run_settings *s, const reach_result *found, const 
     sim_text_plain(&out->report, path, strlen(path));
     out->report.len -= out->report.at[out->report.len - 1] == '\n';
     sim_text_put(&out->report, ":\n");
-    reached_copy_show(found, s->colour, &out->report);
+    reached_copy_show(found, &s->over, s->colour, &out->report);
     if (shown.len)
         sim_text_format(&out->report, "\n%s", shown.at);
     sim_text_format(&out->report,
@@ -94,7 +94,7 @@ static void report_copy(const run_settings *s, const load_name *name, const reac
     files_error error;
     files_join(&usual, s->vary.found, name->short_name.at);
     sim_text_put(&usual, "-reached.scenario");
-    reached_copy_write(found, usual.at, &text);
+    reached_copy_write(found, &s->over, usual.at, &text);
     if (!files_write_finding(usual.at, text.at, NULL, &path, &error)) {
         run_result_write_failed(out, name, &error);
     } else {

@@ -3,6 +3,7 @@
 #include "scenarios/lang/outline.h"
 #include "scenarios/search/flat_text.h"
 #include "sim/base/memory.h"
+#include "sim/checker/waivers.h"
 #include "tools/load.h"
 
 #include <stdlib.h>
@@ -11,6 +12,7 @@
 typedef struct row {
     sim_text text;   /* without its newline */
     uint32_t number; /* in the original; 0: it is added */
+    bool is_step;    /* it is one of the lines that the search has found */
     bool is_shown;
 } row;
 
@@ -35,7 +37,57 @@ static uint32_t line_with_comments(const scenario_outline *outline, const search
     return line;
 }
 
-static rows make_rows(const reach_result *found, const scenario_outline *outline)
+/* The first line outside all blocks that begins with this word, or these two; or NULL. */
+static const scenario_line *find_line(const scenario_outline *outline, const char *first,
+                                      const char *second)
+{
+    for (size_t i = 0; i < outline->lines_n; i++) {
+        const scenario_line *line = &outline->lines[i];
+        if (line->top != line->number || line->words_n < 2)
+            continue;
+        if (strcmp(line->words[0].text, first) == 0 &&
+            (!second || strcmp(line->words[1].text, second) == 0))
+            return line;
+    }
+    return NULL;
+}
+
+/* Gives the copy the waivers of the command line, so that it passes without them.  An option
+ * can be set only once, so the new line takes the place of the scenario's own. */
+static void add_waivers(const reach_result *found, const scenario_overrides *over,
+                        const scenario_outline *outline, rows *all)
+{
+    const sim_options *own = &scenario_config(found->stages.scenario)->options;
+    sim_options options = *own;
+    scenario_override_options(over, &options, &(sim_error){0});
+    if (options.waive == own->waive)
+        return;
+    const scenario_line *replaced = find_line(outline, "option", "waive");
+    const scenario_line *anchor = replaced ? replaced : find_line(outline, "cluster", NULL);
+    row added = {.is_shown = true};
+    check_waivers_put_line(options.waive, &added.text);
+    added.text.at[--added.text.len] = '\0';
+    if (replaced && replaced->comment < replaced->end)
+        sim_text_add(&added.text, replaced->words_end,
+                     (size_t)(replaced->end - replaced->words_end));
+
+    rows changed = {0};
+    if (!anchor) /* an included file makes the cluster */
+        SIM_LIST_ADD(&changed, added);
+    for (row *r = all->at; r < all->at + all->n; r++) {
+        if (replaced && replaced->number <= r->number && r->number <= replaced->last_number)
+            sim_text_free(&r->text);
+        else
+            SIM_LIST_ADD(&changed, *r);
+        if (anchor && r->number == anchor->last_number)
+            SIM_LIST_ADD(&changed, added);
+    }
+    free(all->at);
+    *all = changed;
+}
+
+static rows make_rows(const reach_result *found, const scenario_overrides *over,
+                      const scenario_outline *outline)
 {
     const script *added = &found->lines;
     sim_text whole = sim_text_of(own_file(found)->text);
@@ -49,7 +101,7 @@ static rows make_rows(const reach_result *found, const scenario_outline *outline
             const uint32_t line = found->stages.at[added->at[next].stage].line;
             if (line_with_comments(outline, &text, line) != i + 1)
                 break;
-            row own = {.is_shown = true};
+            row own = {.is_step = true, .is_shown = true};
             sim_text_add(&own.text, text.at[line - 1], strspn(text.at[line - 1], " \t"));
             script_write_line(&added->at[next], scenario_config(found->stages.scenario),
                               &own.text);
@@ -61,6 +113,7 @@ static rows make_rows(const reach_result *found, const scenario_outline *outline
     }
     free((void *)text.at);
     sim_text_free(&whole);
+    add_waivers(found, over, outline, &all);
     return all;
 }
 
@@ -105,12 +158,13 @@ static void put_include(const char *original, const scenario_line *line, const c
     sim_text_free(&relative);
 }
 
-void reached_copy_write(const reach_result *found, const char *path, sim_text *out)
+void reached_copy_write(const reach_result *found, const scenario_overrides *over,
+                        const char *path, sim_text *out)
 {
     const scenario_file *file = own_file(found);
     scenario_outline outline;
     scenario_outline_read(file->text, file->len, &outline);
-    rows all = make_rows(found, &outline);
+    rows all = make_rows(found, over, &outline);
     for (const row *r = all.at; r < all.at + all.n; r++) {
         const scenario_line *line = r->number ? scenario_line_at(&outline, r->number) : NULL;
         const char *included = line ? scenario_line_include(line) : NULL;
@@ -129,7 +183,7 @@ static void mark_neighbours(const reach_result *found, const scenario_outline *o
                             rows *all)
 {
     for (size_t i = 0, added = 0; i < all->n; i++) {
-        if (all->at[i].number)
+        if (!all->at[i].is_step)
             continue;
         const reach_stage *stage = &found->stages.at[found->lines.at[added++].stage];
         for (size_t k = i; k-- && all->at[k].number;) {
@@ -145,12 +199,13 @@ static void mark_neighbours(const reach_result *found, const scenario_outline *o
     }
 }
 
-void reached_copy_show(const reach_result *found, bool colour, sim_text *out)
+void reached_copy_show(const reach_result *found, const scenario_overrides *over, bool colour,
+                       sim_text *out)
 {
     const scenario_file *file = own_file(found);
     scenario_outline outline;
     scenario_outline_read(file->text, file->len, &outline);
-    rows all = make_rows(found, &outline);
+    rows all = make_rows(found, over, &outline);
     mark_neighbours(found, &outline, &all);
     for (size_t i = 0, next = 0; i < all.n; i++) {
         const row *r = &all.at[i];

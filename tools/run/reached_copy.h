@@ -4,9 +4,11 @@
 #include "scenarios/search/scripts/reach.h"
 
 /* Appends the text for a file at `path`, from which its includes still lead to the same files.
- */
-void reached_copy_write(const reach_result *found, const char *path, sim_text *out);
+ * It gets the waivers of `over`. */
+void reached_copy_write(const reach_result *found, const scenario_overrides *over,
+                        const char *path, sim_text *out);
 /* Appends the added lines between their neighbours, with the numbers that they have there. */
-void reached_copy_show(const reach_result *found, bool colour, sim_text *out);
+void reached_copy_show(const reach_result *found, const scenario_overrides *over, bool colour,
+                       sim_text *out);
 
 #endif

@@ -7,6 +7,7 @@
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "sim/builds.h"
+#include "sim/checker/waivers.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/search/remarks.h"
@@ -69,7 +70,8 @@ static bool records_own_failure(const char *source, const search_verdict *failur
 
 /* Leaves `out` empty if the scenario does not parse.  If it only asks for something that the
  * engine cannot do, `verdict` says so. */
-static void read_flat(const char *path, sim_text *out, search_verdict *verdict)
+static void read_flat(const char *path, check_waivers waived, sim_text *out,
+                      search_verdict *verdict)
 {
     load file;
     sim_text flat = {0};
@@ -78,6 +80,7 @@ static void read_flat(const char *path, sim_text *out, search_verdict *verdict)
         scenario_flatten(file.scenario, &flat);
         while (scenario_remove_line(&flat, SCENARIO_EXPECTS_VIOLATION, NULL))
             continue;
+        search_add_waivers(&flat, waived);
         search_fold_repeats(flat.at, out);
     } else if (file.diags.n && load_suits_core(path, NULL, (scenario_features){0})) {
         verdict->result = VERDICT_NOT_APPLICABLE;
@@ -177,15 +180,16 @@ static void look_again(const char *path, const char *const *bugs, search_judge_f
     sim_text_free(&source);
 }
 
-void known_run_file(const char *path, const char *const *bugs, search_judge_fn *judge,
+void known_run_file(const char *path, const search_space *space, search_judge_fn *judge,
                     sim_text *text, search_verdict *verdict)
 {
+    const char *const *bugs = space->bugs;
     files_list combinations = {0};
     load_combinations(path, NULL, &combinations);
     *verdict = (search_verdict){.result = VERDICT_NOT_APPLICABLE};
     for (size_t i = 0; i < combinations.n && !cmd_interrupted; i++) {
         search_verdict result = {.result = VERDICT_INVALID};
-        read_flat(combinations.at[i], text, &result);
+        read_flat(combinations.at[i], space->waived, text, &result);
         if (text->len && !cmd_interrupted)
             judge(
                 &(search_trial){

@@ -30,6 +30,7 @@
  * workers.  The list owns all its texts until known_free(). */
 #ifndef TOOLS_SEARCH_KNOWN_H
 #define TOOLS_SEARCH_KNOWN_H
+#include "scenarios/search/generate/random_run.h"
 #include "tools/io/files.h"
 #include "tools/search/cause_record.h"
 #include "tools/search/mixed_check.h"
@@ -75,11 +76,12 @@ typedef struct known_list {
 /* Appends the scenario files below the folders.  Returns an exit code, and has reported any
  * problem. */
 int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out);
-/* Runs a file on the engine of sim_engine_used(), without its `expect violation`.  Of several
- * combinations, the first that does not pass gives the verdict, and `text` is its flat text.
+/* Runs a file on the engine of sim_engine_used(), with the bugs and the waivers of `space`, and
+ * without its `expect violation`.  Of several combinations, the first that does not pass gives
+ * the verdict, and `text` is its flat text.
  * If one does not parse, `text` is empty, and the verdict is VERDICT_INVALID, or
  * VERDICT_NOT_APPLICABLE if the engine lacks something. */
-void known_run_file(const char *path, const char *const *bugs, search_judge_fn *judge,
+void known_run_file(const char *path, const search_space *space, search_judge_fn *judge,
                     sim_text *text, search_verdict *verdict);
 /* Whether this is a failure of the file that none of its records names, although it has some.
  */
