@@ -460,9 +460,10 @@ static void hash_program(docs *d)
 static void hash_engine(docs *d, const char *what)
 {
     sim_text word = {0}, bytes = {0};
-    const bool is_library = files_ends_in(what, ".so") && files_exists(what);
+    const bool is_path = files_exists(what); /* it may have blanks */
+    const bool is_library = is_path && files_ends_in(what, ".so");
     d->has_command |= !is_library && !sim_engine_find(what);
-    for (size_t len; (len = is_library ? strlen(what) : strcspn(what, " \"'")) || *what;
+    for (size_t len; (len = is_path ? strlen(what) : strcspn(what, " \"'")) || *what;
          what += len ? len : 1) {
         sim_text_clear(&word);
         sim_text_clear(&bytes);
@@ -481,7 +482,7 @@ static void take_engines(docs *d, const cmd_args *args)
     const char *given[CMD_GIVEN_MAX];
     const uint32_t n = cmd_values(args, ENGINE, given);
     for (uint32_t i = 0; i < n; i++)
-        hash_engine(d, given[i]);
+        hash_engine(d, outside_resolved(given[i]));
     d->program = hash_text(d->program, trace_or_empty(sim_engine_used()->version));
     outside_put_given(args, ENGINE, &d->engines);
 }

@@ -5,6 +5,7 @@
 #include "sim/engines/outside/folder_place.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
+#include "tools/io/program_path.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -150,21 +151,6 @@ static const struct {
 
 /* ---- choosing ---- */
 
-/* Searches as execvp() does. */
-static bool find_program(const char *name, sim_text *path)
-{
-    const char *folders = strchr(name, '/') ? "" : getenv("PATH");
-    while (folders) {
-        const int len = (int)strcspn(folders, ":");
-        sim_text_clear(path);
-        sim_text_format(path, "%.*s%s%s", len, folders, len ? "/" : "", name);
-        if (access(path->at, X_OK) == 0)
-            return true;
-        folders = folders[len] ? folders + len + 1 : NULL;
-    }
-    return false;
-}
-
 static source_debugger refuse(const char *what, const char *hint, sim_text *why)
 {
     sim_text_format(why, "%s\n  = %s\n", what, hint);
@@ -175,7 +161,7 @@ static source_debugger check_file(source_debugger kind, const char *file, sim_te
 {
     sim_text path = {0};
     const bool has_info = !debuggers[kind].program ||
-                          os_may_have_debug_info(find_program(file, &path) ? path.at : file);
+                          os_may_have_debug_info(files_find_program(file, &path) ? path.at : file);
     sim_text_free(&path);
     if (has_info)
         return kind;
@@ -246,7 +232,7 @@ bool source_debugger_prepare(source_debugger kind, sim_text *why)
     prepared.kind = kind;
     if (!name)
         return true;
-    if (!find_program(name, &prepared.program)) {
+    if (!files_find_program(name, &prepared.program)) {
         sim_text_format(why,
                         "this engine needs the debugger %s%s, which is not on the PATH\n  = "
                         "install it, for example with: %s\n",
@@ -291,7 +277,7 @@ void source_debugger_run(char *const *argv)
     } else if (prepared.kind == SOURCE_OWN) {
         setenv("WAVETANK_DEBUG_STREAMS", "1", 1);
         execvp(argv[0], argv);
-    } else if (find_program(argv[0], &file)) {
+    } else if (files_find_program(argv[0], &file)) {
         if (!isatty(STDOUT_FILENO)) /* Delve would color a pipe too */
             setenv("TERM", "dumb", 1);
         execute((const char *[]){program, "exec", "--allow-non-terminal-interactive",

@@ -97,7 +97,8 @@ int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const
     const char *given[CMD_GIVEN_MAX];
     const uint32_t n = cmd_values(args, engine, given);
     c->has_same_builds =
-        !*c->bugs && builds_are_same_bytes(n ? given[n - 1] : "native", command);
+        !*c->bugs && builds_are_same_bytes(outside_resolved(n ? given[n - 1] : "native"),
+                                           outside_resolved(command));
     c->space.steers_no_thread = true;
     c->lacks_stopping_points = false;
     c->began = cmd_wall_us();

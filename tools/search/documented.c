@@ -2,6 +2,7 @@
 #include "tools/search/documented.h"
 #include "scenarios/lang/editor.h"
 #include "sim/base/word_matching.h"
+#include "tools/bundled_libraries.h"
 #include "tools/cmd.h"
 #include "tools/load.h"
 #include "tools/search/cause_record.h"
@@ -10,33 +11,13 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The releases in which the bugs were found. */
-static const struct library {
-    const char *name, *version;
-} libraries[] = {
-    {"craft", "0.15.0"},  {"etcd", "3.7.0"}, {"hashicorp", "1.7.3"},
-    {"microraft", "0.9"}, {"tikv", "0.7.0"}, {"openraft", "0.10.0-alpha.37"},
-};
-enum { LIBRARIES = sizeof libraries / sizeof *libraries };
-
-static const struct library *library_named(const char *description)
-{
-    for (const struct library *l = libraries; l < libraries + LIBRARIES; l++) {
-        const char *at = description;
-        if (sim_skip(&at, l->name) && sim_skip(&at, " ") && sim_skip(&at, l->version) &&
-            (!*at || *at == ' '))
-            return l;
-    }
-    return NULL;
-}
-
 bool documented_has_library(const char *library)
 {
-    return library_named(library) != NULL;
+    return bundled_library_described(library) != NULL;
 }
 
 /* Below the working folder, the path is relative. */
-static bool find_folder(const struct library *l, sim_text *out)
+static bool find_folder(const bundled_library *l, sim_text *out)
 {
     sim_text built = sim_text_formatted("sim/engines/%s/found", l->name);
     sim_text installed = sim_text_formatted("share/wavetank/engines/%s/found", l->name);
@@ -90,7 +71,7 @@ documented_bugs documented_find(const char *library, const char *cause, const ch
 {
     documented_bugs like = {0};
     files_list all = {0};
-    const struct library *l = library_named(library);
+    const bundled_library *l = bundled_library_described(library);
     if (l && *cause && find_folder(l, &like.folder) &&
         files_walk(like.folder.at, ".scenario", &all, &(files_error){0})) {
         like.name = l->name;
