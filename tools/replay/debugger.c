@@ -9,6 +9,7 @@
 #include "tools/io/terminal.h"
 #include "tools/replay/debugger_commands.h"
 #include "tools/replay/debugger_moves.h"
+#include "tools/replay/debugger_search.h"
 #include "tools/replay/debugger_summary.h"
 #include "tools/replay/line_editor.h"
 #include "tools/replay/screen/screen.h"
@@ -138,22 +139,17 @@ static void search(debugger *s, const char *argument)
     }
     if (s->wanted.len == 0)
         return;
-    sim_text line = {0};
-    for (uint64_t n = 1; n <= s->trace->events_n; n++) {
-        uint64_t i = (s->seq - 1 + n) % s->trace->events_n + 1;
-        sim_text_clear(&line);
-        trace_event_line(s->trace, event_at(s, i), false, &line);
-        if (!strcasestr(line.at, s->wanted.at))
-            continue;
-        if (i <= s->seq)
-            say(s, "searched on from the start");
-        s->seq = i;
-        sim_text_free(&line);
+    if (!s->screen) /* a piped session needs it only for this */
+        s->screen = screen_new(s, false);
+    const uint64_t found = debugger_search(s, s->screen, s->wanted.at);
+    if (!found) {
+        sim_text_clear(&s->message);
+        sim_text_format(&s->message, "'%s' is nowhere", s->wanted.at);
         return;
     }
-    sim_text_free(&line);
-    sim_text_clear(&s->message);
-    sim_text_format(&s->message, "'%s' is nowhere", s->wanted.at);
+    if (found <= s->seq)
+        say(s, "searched on from the start");
+    s->seq = found;
 }
 
 static void remember_jump(debugger *s, uint64_t from)
@@ -486,7 +482,7 @@ static screen *open_screen(debugger *s, uint64_t seq)
 
 static int walk_screen(debugger *s, uint64_t seq)
 {
-    screen *shown = open_screen(s, seq);
+    screen *shown = s->screen = open_screen(s, seq);
     sim_text out = {0};
     line_editor editor = {.words = debugger_complete, .self = s};
     int code = CMD_OK;
@@ -502,7 +498,6 @@ static int walk_screen(debugger *s, uint64_t seq)
         do_key(s, shown, &editor, key);
     }
     line_editor_free(&editor);
-    screen_free(shown);
     sim_text_free(&out);
     return code;
 }
@@ -525,6 +520,8 @@ int debugger_walk(const trace *t, const char *path, uint64_t seq, bool hide_bug)
         s.open_source = open_source_from_lines;
         code = walk_lines(&s);
     }
+    if (s.screen)
+        screen_free(s.screen);
     debugger_free(&s);
     return code;
 }

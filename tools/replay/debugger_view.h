@@ -51,6 +51,7 @@ typedef struct debugger {
     trace_summary summary; /* of the trace; made when it is first needed */
     size_t row;            /* that a key has gone to, from 1; or 0 */
     debugger_outages *outages; /* of the trace */
+    struct screen *screen; /* NULL until it is drawn or searched; debugger.c owns it */
     bool (*open_source)(struct debugger *s); /* for :debug, which needs the terminal */
 } debugger;
 

@@ -386,6 +386,40 @@ uint64_t screen_event_at(const screen *s, int row, int column)
     return 0;
 }
 
+uint64_t screen_event_shown_with(const screen *s, const char *text)
+{
+    for (int row = 0; row < s->whole.n; row++) {
+        sim_text line = sim_text_of("");
+        put_line(s->whole.lines[row], /*colour=*/false, &line);
+        char *found = strcasestr(line.at, text);
+        uint64_t seq = 0;
+        if (found) {
+            *found = '\0'; /* what remains is as wide as the text's column */
+            seq = screen_event_at(s, row, frame_width(line.at));
+        }
+        sim_text_free(&line);
+        if (seq)
+            return seq;
+    }
+    return 0;
+}
+
+uint64_t screen_row_with(screen *s, uint64_t last, const char *text)
+{
+    const debugger *d = s->v.d;
+    if (s->switches != d->switches)
+        read_trace(s);
+    const run_row *row = &s->index.rows[run_index_find(&s->index, last)];
+    if (row->last != last)
+        return 0;
+    frame own = {.ascii = s->v.f.ascii, .hidden_bugs = d->hide_bug ? &d->trace->header : NULL};
+    const char *words = frame_clean(&own, row_words(s->v.teller, row, last));
+    const bool has_text = strcasestr(words, text) != NULL;
+    sim_arena_free(&own.arena);
+    row_teller_forget(s->v.teller);
+    return has_text ? row->first : 0;
+}
+
 uint64_t screen_next_row(const screen *s, bool forward)
 {
     const run_row here = run_index_row_of(&s->index, s->v.d->seq);
