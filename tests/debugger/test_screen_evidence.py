@@ -10,7 +10,7 @@ from collections import Counter
 
 import pytest
 import random_failures
-from harness import check_none
+from harness import check_none, needs_bugs
 from screens import SIZES, last_frame
 
 FIRST, LAST = map(int, os.environ.get("EVIDENCE_SEEDS", "1..16").split(".."))
@@ -96,3 +96,58 @@ def test_the_first_screen_has_the_evidence(t):
     check_none(missing[:3])
     assert len(wanted) == 6, "each kind has occurred at both sizes"
     assert had["all faults", SIZES[0]] >= 0.8 * wanted["all faults", SIZES[0]]
+
+
+FLAPPING = """
+cluster 3
+elect n1
+repeat 10
+  cut n1 <-> n3
+  advance 400ms
+  heal
+  advance 200ms
+end
+"""
+
+
+def failure_frame(t, text, size):
+    t.wavetank("run", t.scenario("a.scenario", text)).expect(1)
+    return [json.loads(line) for line in t.lines(TRACE)[1:-1]], last_frame(t, size, "", TRACE)
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_each_election_that_a_bound_counts_is_shown(t, size):
+    events, frame = failure_frame(t, FLAPPING + "expect elections at most 1", size)
+    terms = max(e["to"] for e in events if e["kind"] == "term")
+    assert terms > 3
+    assert set(re.findall(r"candidate T(\d+)", frame)) == {str(i + 1) for i in range(terms)}
+
+
+def test_faults_that_changed_nothing_leave_their_lines_to_the_leaders(t):
+    events, frame = failure_frame(t, FLAPPING + "expect n1 leader", (120, 35))
+    leaders = [e for e in events if e["kind"] == "role" and e["to"] == "leader"]
+    assert len(re.findall(r"leader T\d+, appends", frame)) == len(leaders) > 3
+    assert frame.count("cut n1 ↔ n3") < 10
+
+
+def test_a_fault_that_changed_nothing_still_comes_before_heartbeats(t):
+    text = "cluster 3\nelect n1\npause n3\nadvance 20ms\nresume n3\nadvance 2s\nexpect n1 term 2"
+    assert "n3: paused" in failure_frame(t, text, (80, 24))[1]
+
+
+@pytest.mark.parametrize(
+    ("end", "named"),
+    [
+        ("bug vote_twice\ncrash n2\npause n3\ntimeout n1\ntimeout n5\ntimeout n7\n"
+         "deliver n5 -> n6\ndeliver n7 -> n6", {"n5", "n6"}),
+        ("elect n7\nisolate n4\nheartbeat n7\ncrash n2\nexpect n4 term 2 and n7 term 2",
+         {"n4", "n7"}),
+    ],
+    ids=["violation", "expectation"],
+)
+def test_a_small_table_has_the_nodes_that_the_failure_names(t, end, named):
+    if end.startswith("bug"):
+        needs_bugs(t)
+    frame = failure_frame(t, f"cluster 7\n{end}", (50, 12))[1]
+    assert "more nodes" in frame
+    assert named <= set(re.findall(r"(?m)^(n\d)  ", frame)), frame

@@ -52,6 +52,12 @@ typedef struct trace_trail {
     uint32_t n;
 } trace_trail;
 
+/* The seq with which each term that `elections` counts has begun, as far as there is room. */
+typedef struct trace_counted_terms {
+    uint64_t at[TRACE_WAITING_EVENTS_MAX];
+    uint32_t n;
+} trace_counted_terms;
+
 typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     trace_waiting_line lines[TRACE_OUTAGE_LINES_MAX];
     uint32_t lines_n;
@@ -68,6 +74,7 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     sim_set counted;        /* the servers of which a line counts messages or timers */
     uint64_t counted_since; /* the seq from which it counts */
     trace_trail trail;      /* empty unless it is about an outage or a bound */
+    trace_counted_terms terms; /* empty unless it is about a bound on elections */
     bool advises_wait;      /* it suggests `settle`, a timer or more time */
     bool awaits_reruns;     /* they may refute that, so a NUL ends the report before it */
     bool is_path;           /* of one request, which need not have failed */

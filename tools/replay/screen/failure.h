@@ -22,7 +22,8 @@ typedef struct failure_view { /* all zero for a run without a failure */
     uint8_t *marks;       /* FAILURE_ bits by seq, or NULL */
     uint64_t pins[FAILURE_PINS_MAX];   /* the most important one first */
     uint32_t lines[FAILURE_LINES_MAX]; /* of the script, which the reason cites */
-    uint32_t pins_n, lines_n;
+    sim_id nodes[SIM_NODES_MAX];       /* that the failed line names, and then the reason */
+    uint32_t pins_n, lines_n, nodes_n;
 } failure_view;
 
 void failure_view_find(const trace_model *m, debugger_outages *outages, failure_view *out);

@@ -228,19 +228,46 @@ static void share_lines(table *t)
     t->n = kept;
 }
 
-/* Keeps the lines around the node of the current event, and returns the nodes of the others. */
+/* The line that has the node, or the first one if the event is of no node. */
+static int line_of(const table *t, sim_id node)
+{
+    for (int i = 0; i < t->n; i++)
+        if (sim_has(t->lines[i].nodes, node))
+            return i;
+    return 0;
+}
+
+/* Beside the reason of a failure, the lines of the nodes that it names come first.  Then come
+ * those around the node of the current event.  Returns the nodes of the other lines. */
 static sim_set keep_lines(table *t, int most)
 {
-    int here = 0;
-    while (here < t->n && !sim_has(t->lines[here].nodes, view_event(t->v)->node_id))
-        here++;
-    int first = here == t->n || here < most ? 0 : here - (most / 2);
-    first = first + most > t->n ? t->n - most : first;
+    bool is_kept[SIM_NODES_MAX] = {0};
+    int kept = 0;
+    const failure_view *failure = t->v->failure;
+    const uint32_t named = t->v->shows_reason ? failure->nodes_n : 0;
+    for (uint32_t i = 0; i < named && kept < most; i++) {
+        const int at = line_of(t, failure->nodes[i]);
+        kept += !is_kept[at];
+        is_kept[at] = true;
+    }
+    const int here = line_of(t, view_event(t->v)->node_id);
+    int first = here < most ? 0 : here - (most / 2);
+    if (first + most > t->n)
+        first = t->n - most;
+    for (int at = first; kept < most; at++) {
+        kept += !is_kept[at];
+        is_kept[at] = true;
+    }
+
     sim_set left_out = 0;
-    for (int i = 0; i < t->n; i++)
-        left_out |= i < first || i >= first + most ? t->lines[i].nodes : 0;
-    memmove(t->lines, t->lines + first, (size_t)most * sizeof *t->lines);
-    t->n = most;
+    const int all = t->n;
+    t->n = 0;
+    for (int at = 0; at < all; at++) {
+        if (is_kept[at])
+            t->lines[t->n++] = t->lines[at];
+        else
+            left_out |= t->lines[at].nodes;
+    }
     return left_out;
 }
 
