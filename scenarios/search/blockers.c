@@ -81,6 +81,9 @@ static const search_blocker_info deaf_leader = {
 const search_blocker_info search_state_machine_lags = {
     "the library s state machine never gets a committed command",
     "the library's state machine never gets a committed command"};
+const search_blocker_info search_no_voter = {
+    "no voter is left",
+    "no voter is left"};
 /* clang-format on */
 
 static bool is_candidate(const sim *t, sim_id id)

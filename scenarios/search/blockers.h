@@ -48,6 +48,8 @@ typedef struct search_blocker_info {
 extern const search_blocker_info search_leaders_keep_changing;
 /* All members have caught up, except for a library's own state machine. */
 extern const search_blocker_info search_state_machine_lags;
+/* It replaces every symptom and blocker: see search_has_no_voter(). */
+extern const search_blocker_info search_no_voter;
 
 void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e);
 bool search_has_recent_election(const search_traffic *traffic, const sim *cluster,

@@ -34,6 +34,8 @@ bool search_checks_quorum(const sim *t, sim_id id);
 /* Whether one of these nodes is a voter by its own view, and has a log that a quorum of them
  * accepts. */
 bool search_can_elect(const sim *t, sim_set present);
+/* Whether the membership in the most up-to-date log has no voter. */
+bool search_has_no_voter(const sim *t);
 /* The options of all nodes, or NULL if they differ. */
 const sim_options *search_common_options(const sim *t);
 /* The node itself, and the running nodes to which its links are intact in both directions. */

@@ -371,6 +371,19 @@ static bool recovers_later(run_state *w)
     return recovers;
 }
 
+/* Without a voter nothing can progress, so the probe and its blocker do not matter.  Up to
+ * 0.13.0 they made the cause, which users' files for --known still have. */
+static void describe_no_voter(search_verdict *v)
+{
+    memcpy(v->former_cause, v->cause, sizeof v->former_cause);
+    search_begin_verdict(v, VERDICT_STUCK, "no progress", "");
+    search_append_line(v->cause, " ");
+    search_append_line(v->cause, search_no_voter.cause);
+    *v->message = '\0';
+    search_append_line(v->message, search_no_voter.text);
+    v->may_wait_longer = false;
+}
+
 static void describe_stuck(run_state *w, const search_symptom *symptom, bool waits_on,
                            search_verdict *v)
 {
@@ -425,6 +438,8 @@ static void describe_stuck(run_state *w, const search_symptom *symptom, bool wai
     search_append_line(v->message, text.at);
     sim_text_free(&step);
     sim_text_free(&text);
+    if (search_has_no_voter(t))
+        describe_no_voter(v);
 }
 
 static void describe_violation(run_state *w, const sim_violation_info *violation)

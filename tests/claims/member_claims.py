@@ -320,3 +320,16 @@ def does_not_stand(c, node, text, at):
         and c.run.find("config", node, until=seq)[-1].get("index", 0) > s.commit
         for seq in c.moments()
     )
+
+
+@reason("no voter is left", r"(?:<command> \(<at>\)|a change of members) has left no voter")
+def no_voter_is_left(c, text, at):
+    """Some node has an empty membership since that request, and had a voter before."""
+    requests = c.find("request") if text else []
+    asked = [e for e in requests if at.has(e) and is_shortened(text, e["command"])]
+    if text and not asked:
+        return False
+    since = asked[0]["seq"] - 1 if asked else 1
+    return any(
+        c.run.state(x, since).config.voters and not c.state(x).config.voters for x in c.run.nodes
+    )

@@ -41,6 +41,7 @@ STORED = {
     "unaware_voter": "a new voter has the newest log but does not know that it votes",
     "deaf_leader": "a leader that hears no quorum stays in office",
     "search_state_machine_lags": "the library s state machine never gets a committed command",
+    "search_no_voter": "no voter is left",
 }
 # A variable of the type, or an array of it, however it is initialized.
 DEFINITION = re.compile(r"search_blocker_info\s+(?:const\s+)?(\w+)[^;(=]*=\s*\{(.*?)\};", re.DOTALL)

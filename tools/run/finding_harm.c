@@ -68,6 +68,10 @@ static bool put_failed_probe(const finding_run *f, const second_run *again, sim_
     const search_symptom *symptom = search_probe_symptom(&again->probes, again->cluster);
     if (!symptom)
         return false;
+    if (search_has_no_voter(again->cluster)) {
+        sim_text_format(out, "%s, so the cluster can commit nothing", search_no_voter.text);
+        return true;
+    }
     const search_wait *wait = &again->probes.wait;
     const search_blocker_info *blocker = search_blocker(&again->traffic, again->cluster, wait);
     sim_request request;

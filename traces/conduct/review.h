@@ -120,6 +120,8 @@ typedef struct server {
     sim_entry_id offered;    /* the newest entry of any request */
     event_list requests;     /* the deliveries of AppendEntries with entries */
     sim_set unreadable;      /* senders of messages that may mean anything */
+    /* By sender: the last entry that such a message can have acknowledged. */
+    uint64_t unreadable_up_to[SIM_NODES_MAX + 1];
     uint64_t asked_in[SIM_NODES_MAX + 1]; /* by candidate: the highest term */
     calls calls[SIM_NODES_MAX + 1];       /* by peer */
     const trace_event *contact;           /* the latest message that may be a leader's */

@@ -1,4 +1,5 @@
 /* terms.c - the rules about terms, which hold for every role and every message. */
+#include "sim/base/compare.h"
 #include "sim/checker/rules.h"
 #include "traces/conduct/review.h"
 
@@ -9,12 +10,23 @@ static bool has_real_term(const trace_envelope *m)
            m->rpc == TRACE_RPC_SNAPSHOT;
 }
 
+/* Even an unreadable message cannot acknowledge an entry that does not exist yet.  Either node
+ * may show its log late, so the longer one counts. */
+static void note_unreadable(const review *r, server *s, sim_id sender)
+{
+    const uint64_t last =
+        sim_max(review_node(r, s->id)->last.index, review_node(r, sender)->last.index);
+    s->unreadable |= sim_one(sender);
+    s->unreadable_up_to[sender] = sim_max(s->unreadable_up_to[sender], last);
+}
+
 static void on_event(review *r, server *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_DELIVER) {
         const trace_envelope *m = trace_envelope_of(e);
         s->heard_term = m->head.term > s->heard_term ? m->head.term : s->heard_term;
-        s->unreadable |= m->kind.rpc == SIM_RPC_OTHER ? sim_one(m->head.from) : 0;
+        if (m->kind.rpc == SIM_RPC_OTHER && m->head.from)
+            note_unreadable(r, s, m->head.from);
     }
     if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER)
         s->led_term = s->reaction.before.term;

@@ -25,8 +25,10 @@ void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
                         "\nThis engine still fails %s, although the built-in Raft then passes "
                         "with that difference too. So the two also differ in another way.\n",
                         reruns->refuted_edit);
-    if (engines_differ)
+    if (engines_differ && reruns->engine_advice == TRACE_ENGINE_MAY_DIFFER)
         sim_text_put(out, "\nSee \"Correct libraries differ\" in docs/writing/mistakes.md.\n");
+    if (engines_differ && reruns->engine_advice == TRACE_ENGINE_IS_SUSPECT)
+        sim_text_put(out, "\nSo suspect the library or its adapter.\n");
     if (reruns->has_ended_early)
         sim_text_format(out, "\n%s Other changes may work too.\n", early);
 }

@@ -32,6 +32,8 @@ static void explain_laggard(inquiry *q, uint32_t stage)
         wait_for_election(q, q->all);
         return;
     }
+    if (wait_say_no_voter_left(q, q->leader))
+        return;
     const sim_set members = members_of_leader(q);
     for (sim_set left = members & q->running; left && !has_findings(q);) {
         const sim_id id = furthest_behind(q, left, stage);

@@ -293,6 +293,8 @@ static void name_elections(inquiry *q, sim_set started)
 void wait_for_election(inquiry *q, sim_set candidates)
 {
     const sim_id informed = wait_best_informed(q);
+    if (wait_say_no_voter_left(q, informed))
+        return;
     sim_set able = 0;
     sim_set started = 0;
     for (sim_id id = 0; (id = sim_next(candidates, id));)

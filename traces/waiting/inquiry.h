@@ -163,6 +163,7 @@ typedef struct inquiry {
     bool named;              /* an omission was found */
     bool has_stopped_thread; /* one has been named */
     bool has_delayed_change; /* the same */
+    bool has_no_voter;       /* a sentence says so */
     bool advises_wait;
     const trace_waiting *reason; /* that stands above this paragraph, or NULL */
     bool blocked;                /* that cause is more than work in progress */
@@ -357,6 +358,10 @@ sim_set wait_made_voters_by(const inquiry *q, sim_id id, uint64_t index);
 void wait_say_delayed_change(inquiry *q, wait_rank rank, sim_id id, sim_set others);
 /* ", since `remove n3` (line 3)" for a node that is no voter, or "". */
 const char *wait_no_vote_since(inquiry *q, sim_id id);
+/* "`remove n1` (line 3) has left no voter" if this node's members are so.  Else NULL. */
+const char *wait_no_voter_left(inquiry *q, sim_id id);
+/* Says that, and then nothing else matters.  False: the node knows a voter. */
+bool wait_say_no_voter_left(inquiry *q, sim_id id);
 
 /* ---- quorums.c ---- */
 

@@ -15,6 +15,32 @@ const char *wait_no_vote_since(inquiry *q, sim_id id)
                    : "";
 }
 
+const char *wait_no_voter_left(inquiry *q, sim_id id)
+{
+    /* A spare node knows no voter either, but it has no entry that says so. */
+    const uint64_t index = q->servers[id].config_index;
+    if (wait_voters(q, id) || !index || q->t->foreign)
+        return NULL;
+    const trace_event *request =
+        request_attempt_for(q->model, trace_entry_at(q->model, id, index));
+    if (!request)
+        return "a change of members has left no voter";
+    return wait_format(q, "`%.*s` (%s) has left no voter",
+                       SIM_SHORTENED(request->as->request.command, 60), wait_place(q, request));
+}
+
+bool wait_say_no_voter_left(inquiry *q, sim_id id)
+{
+    if (q->has_no_voter) /* it has been said */
+        return true;
+    const char *words = wait_no_voter_left(q, id);
+    if (!words)
+        return false;
+    wait_say(q, WAIT_DETAIL, "%s", words);
+    q->has_no_voter = q->is_complete = q->blocked = true;
+    return true;
+}
+
 /* nodes: 0 for the subject of the sentence. */
 static const char *lag_words(inquiry *q, trace_view view, sim_set nodes, const char *change)
 {

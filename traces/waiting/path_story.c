@@ -302,6 +302,9 @@ static const char *campaign_words(const teller *s)
 {
     inquiry *q = s->q;
     const trace_election_sum *sum = &s->elections;
+    const char *no_voter = wait_no_voter_left(q, wait_best_informed(q));
+    if (no_voter)
+        return no_voter;
     const bool lacks_majority = sum->minority_us * TRACE_MINOR_SHARE > s->rows.us;
     const bool is_mostly = sum->minority_us * 3 >= sum->us * 2;
     const char *text = lacks_majority ? minority_words(q, sum) : "";
