@@ -128,11 +128,10 @@ static void add_source(docs *d, const char *place, uint64_t key, const load_name
                                "docs: there are two runs of %s", place));
         return;
     }
-    sim_text page = {0};
-    outputs_path(d->pages.out, pages_rst.kind, place, pages_rst.ending, &page);
     d->sources = sim_grow(d->sources, &d->capacity, d->n + 1, sizeof *d->sources);
     const bool is_left_out = was_made(d, place, ~key);
-    const bool is_known = is_left_out || (was_made(d, place, key) && files_exists(page.at));
+    const bool is_known =
+        is_left_out || (was_made(d, place, key) && pages_is_whole(&d->pages, place));
     d->sources[d->n++] = (source){.place = strdup(place),
                                   .key = key,
                                   .scenario = name,
@@ -140,7 +139,6 @@ static void add_source(docs *d, const char *place, uint64_t key, const load_name
                                   .fresh = is_known && (d->check || !name || !d->has_command),
                                   .is_left_out = is_left_out};
     files_list_add(&d->places, place);
-    sim_text_free(&page);
 }
 
 /* ---- what there is -------------------------------------------------------------------- */

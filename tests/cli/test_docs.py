@@ -211,3 +211,27 @@ def test_tables_are_closed_and_narrow_but_a_failure_is_not_hidden(t):
     folded = "".join(part.split("</details>")[0] for part in page.split("<details>")[1:])
     assert page.count(":class: condensed") == folded.count(":class: condensed") == 1 and '"nodes","role"' in folded
     assert ".. error::" in page and ".. error::" not in folded
+
+
+@pytest.mark.parametrize("gone", ["svg/a b_1.svg", "logs/a b.svg", "metadata/a b.json"])
+def test_a_page_that_lacks_a_picture_is_stale_and_is_renewed(t, gone):
+    t.scenario("scenarios/sub/a b.scenario", "cluster 3\nelect n1\n")
+    path = "o/" + gone.replace("/", "/sub/")
+    make(t)
+    make(t, "--check", out="0 of ")
+    os.remove(t.path(path))
+    make(t, "--check", code=1, out="stale    sub/a b")
+    make(t)
+    check(t.exists(path), "it has not come back")
+    make(t, "--check", out="0 of ")
+
+
+@pytest.mark.slow
+def test_blanks_before_a_heading_are_left_out(t):
+    text = 'scenario " A title"\ncluster 3\nsection "  - A section"\n  elect n1\n'
+    t.scenario("scenarios/a.scenario", text)
+    t.scenario("scenarios/ b/c.scenario", 'scenario " "\ncluster 1\n')
+    make(t)
+    check("\nA title\n=======\n" in t.read("o/rst/a.rst"), t.read("o/rst/a.rst"))
+    check("\nUntitled\n========\n" in t.read("o/rst/ b/c.rst"), t.read("o/rst/ b/c.rst"))
+    sphinx(t, "o/rst", "site", "dummy")

@@ -27,6 +27,8 @@ typedef struct pages {
 /* OUT/rst/NAME.rst.  What it needs besides the trace is what pages_use() was given. */
 extern const outputs_export pages_rst;
 void pages_use(const pages *p);
+/* Whether the page of a run is there, with its metadata and every picture that it shows. */
+bool pages_is_whole(const pages *p, const char *place);
 
 /* ---- shared pages (shared.c) ------------------------------------------------------------ */
 

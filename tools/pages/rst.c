@@ -50,8 +50,17 @@ void rst_text(sim_text *out, const char *s)
     }
 }
 
+/* Control characters count, because they are written as blanks. */
+static const char *after_blanks(const char *s)
+{
+    while (*s && (*s == ' ' || iscntrl((unsigned char)*s)))
+        s++;
+    return s;
+}
+
 void rst_line(sim_text *out, const char *s)
 {
+    s = after_blanks(s); /* they would indent the line, which is markup */
     put_escaped(out, s, strlen(s), true);
 }
 
@@ -69,7 +78,7 @@ void rst_option_value(sim_text *out, const char *s)
 void rst_heading(sim_text *out, const char *s, char underline)
 {
     const size_t before = out->len;
-    rst_line(out, *s ? s : "Untitled");
+    rst_line(out, *after_blanks(s) ? s : "Untitled");
     size_t wide = out->len - before; /* in bytes: enough for letters of any width */
     sim_text_char(out, '\n');
     while (wide--)
