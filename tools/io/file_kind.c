@@ -58,7 +58,7 @@ static file_head first_line(file_head head)
 static bool ends_with_checksum(file_head head, const char *before, const char *after)
 {
     enum { CHECKSUM_DIGITS = 16 };
-    char line[sizeof FILE_CHECKSUM_COMMENT + CHECKSUM_DIGITS + sizeof " -->"];
+    char line[sizeof FILE_CHECKSUM_COMMENT + CHECKSUM_DIGITS + sizeof " -->" FILE_SVG_END];
     const size_t line_len = strlen(before) + CHECKSUM_DIGITS + strlen(after);
     assert(line_len < sizeof line);
     if (!head.is_whole || head.len < line_len)
@@ -157,6 +157,19 @@ static bool is_early_picture(file_head head)
            contains(head, "#3C4650");
 }
 
+/* Up to release 0.13.0, a picture has no checksum. */
+static bool is_unchanged_picture(file_head head)
+{
+    if (!head.is_whole)
+        return false;
+    if (contains(head, FILE_CHECKSUM_COMMENT))
+        return ends_with_checksum(head, FILE_CHECKSUM_COMMENT, " -->\n" FILE_SVG_END);
+    return matches("<svg xmlns=\"http://www.w3.org/2000/svg\" " ANY
+                   " role=\"img\" xml:space=\"preserve\"" ANY "</title><style>text{font:",
+                   head) ||
+           is_early_picture(head);
+}
+
 static bool is_docs_keys(file_head head)
 {
     enum { KEY_DIGITS = 16 };
@@ -198,11 +211,7 @@ static const struct {
                      .patterns = {"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[\n"
                                   "{\"ph\":\"M\",\"pid\":1,\"tid\":" DIGITS
                                   ",\"ts\":0,\"name\":\"process_name\""}},
-    [FILE_SVG] = {"picture",
-                  .patterns = {"<svg xmlns=\"http://www.w3.org/2000/svg\" " ANY
-                               " role=\"img\" xml:space=\"preserve\"" ANY
-                               "</title><style>text{font:"},
-                  .recognize = is_early_picture},
+    [FILE_SVG] = {"picture", .recognize = is_unchanged_picture},
     [FILE_PNG] = {"PNG picture", .recognize = is_png},
     [FILE_PLANTUML] = {"PlantUML diagram",
                        .patterns = {PLANTUML

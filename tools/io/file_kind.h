@@ -20,7 +20,7 @@ typedef enum file_kind {
     FILE_MEASURES,
     FILE_SHIVIZ,
     FILE_CHROME,
-    FILE_SVG,
+    FILE_SVG, /* if it has a checksum, recognized only while that holds */
     FILE_PNG,
     FILE_PLANTUML,
     FILE_PLANTUML_SVG,
@@ -50,6 +50,8 @@ typedef enum file_kind {
 /* The last line of a report: this text, 16 hex digits, " -->" and a newline. */
 #define FILE_CHECKSUM_COMMENT                                                                  \
     "<!-- Once you edit this file, wavetank will not replace it. Checksum: "
+/* A picture has the same comment on the line before this one, which is its last. */
+#define FILE_SVG_END "</svg>\n"
 
 typedef struct file_head {
     const char *at; /* the first bytes of a file, followed by a NUL */

@@ -132,7 +132,7 @@ static bool refuse(const char *path, file_kind kind, files_error *error)
 {
     *error = (files_error){.refused = true};
     (void)snprintf(error->text, sizeof error->text,
-                   kind == FILE_SCENARIO
+                   kind == FILE_SCENARIO || kind == FILE_SVG
                        ? "the %s would overwrite %.900s, which was edited or not written by "
                          "wavetank"
                        : "the %s would overwrite %.900s, which is not wavetank's own output of "
@@ -285,7 +285,7 @@ static bool open_unchecked(files_stream *s, const char *path)
 
 bool files_stream_open(files_stream *s, const char *path, file_kind kind)
 {
-    *s = (files_stream){.keep_if_cut = kind == FILE_TRACE};
+    *s = (files_stream){.keep_if_cut = kind == FILE_TRACE, .is_picture = kind == FILE_SVG};
     s->failed = !files_may_write(path, kind, &s->error);
     return !s->failed && open_unchecked(s, path);
 }
@@ -293,7 +293,27 @@ bool files_stream_open(files_stream *s, const char *path, file_kind kind)
 static bool stream_write(void *self, const char *bytes, size_t len)
 {
     files_stream *s = self;
+    if (s->is_picture) {
+        sim_text_add(&s->picture, bytes, len);
+        return !s->failed;
+    }
     return !s->failed && (!len || fwrite(bytes, 1, len, s->file) == len || stream_fail(s));
+}
+
+/* A copy of another picture has a checksum already, which gives way to its own. */
+static void add_checksum(sim_text *picture)
+{
+    if (!picture->len || !files_ends_in(picture->at, FILE_SVG_END))
+        return;
+    picture->len -= strlen(FILE_SVG_END);
+    const char *earlier = strstr(picture->at, FILE_CHECKSUM_COMMENT);
+    const char *end = earlier ? strchr(earlier, '\n') : NULL;
+    if (end && end + 1 == picture->at + picture->len)
+        picture->len = (size_t)(earlier - picture->at);
+    const uint64_t checksum = sim_hash_bytes(0, picture->at, picture->len);
+    sim_text_put(picture, FILE_CHECKSUM_COMMENT);
+    sim_text_hex16(picture, checksum);
+    sim_text_put(picture, " -->\n" FILE_SVG_END);
 }
 
 trace_sink files_stream_sink(files_stream *s)
@@ -321,6 +341,12 @@ typedef enum ending { DISCARD, REPLACE, REPLACE_QUICKLY } ending;
 
 static bool finish(files_stream *s, ending how)
 {
+    if (s->is_picture && how != DISCARD) {
+        s->is_picture = false;
+        add_checksum(&s->picture);
+        stream_write(s, s->picture.at, s->picture.len);
+    }
+    sim_text_free(&s->picture);
     if (s->file && fclose(s->file) != 0)
         stream_fail(s);
     s->file = NULL;
@@ -351,22 +377,28 @@ void files_stream_discard(files_stream *s)
 
 /* ---- whole files ------------------------------------------------------------------------- */
 
+static bool write_whole(files_stream *s, const char *path, const char *bytes, size_t len,
+                        files_error *error)
+{
+    if (open_unchecked(s, path)) {
+        stream_write(s, bytes, len);
+        finish(s, REPLACE);
+    }
+    if (s->failed)
+        *error = s->error;
+    return !s->failed;
+}
+
 bool files_overwrite(const char *path, const char *bytes, size_t len, files_error *error)
 {
-    files_stream s = {0};
-    if (open_unchecked(&s, path)) {
-        stream_write(&s, bytes, len);
-        finish(&s, REPLACE);
-    }
-    if (s.failed)
-        *error = s.error;
-    return !s.failed;
+    return write_whole(&(files_stream){0}, path, bytes, len, error);
 }
 
 bool files_write(const char *path, file_kind kind, const char *bytes, size_t len,
                  files_error *error)
 {
-    return files_may_write(path, kind, error) && files_overwrite(path, bytes, len, error);
+    files_stream s = {.is_picture = kind == FILE_SVG};
+    return files_may_write(path, kind, error) && write_whole(&s, path, bytes, len, error);
 }
 
 /* ---- new folders ------------------------------------------------------------------------- */

@@ -5,6 +5,7 @@
  * - The bytes go to a hidden temporary file in the same folder, which is then renamed.  Readers
  *   see the old file or the new one, and of concurrent writers the last one wins.
  * - The permissions of the old file stay.  A symbolic link stays, and its target is replaced.
+ * - A picture in SVG gets a checksum, so that it is not replaced after an edit.
  * - Devices, pipes and /dev/stdout are written through.  Missing folders are made.
  *
  *     if (!files_write(path, FILE_JUNIT, xml.at, xml.len, &error))
@@ -39,6 +40,8 @@ typedef struct files_stream {
     sim_text temporary; /* empty: the target is written through */
     bool replaces;      /* the target was a regular file */
     bool keep_if_cut;   /* a part is of use */
+    bool is_picture;    /* its bytes wait in `picture` for their checksum */
+    sim_text picture;
     bool failed;
     files_error error; /* why, when failed */
 } files_stream;

@@ -27,6 +27,8 @@ from workshop import ROOT, Missing, Workshop, require  # noqa: E402
 sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT / "tests/support")]  # browser, build_folder
 sys.path.append(str(ROOT))  # bench
 
+CHECKSUM = re.compile(r"<!-- Once you edit this file.*\n")  # it means nothing outside --out
+
 ONE_WAY = """scenario "A leader that can send but not receive"
 cluster 3
 preset elected n1
@@ -261,7 +263,9 @@ class Image:
     def content(self, program: Path) -> bytes:
         with tempfile.TemporaryDirectory(prefix="wavetank-pictures-") as folder:
             made = self.make(Workshop(program, Path(folder)))
-        return made.encode() if isinstance(made, str) else made
+        if isinstance(made, bytes):
+            return made
+        return CHECKSUM.sub("", made).encode()
 
 
 IMAGES = [
