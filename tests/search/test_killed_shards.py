@@ -119,3 +119,15 @@ def test_the_ci_recipe_survives_a_cancellation(t):
         check(merged.returncode == 1 and seen and seen <= names(t, "found"), (seen, merged))
         for folder in ("shards", "found"):
             shutil.rmtree(t.path(folder))
+
+
+@pytest.mark.parametrize("longer", ["a", "b"])
+def test_of_two_interrupted_attempts_only_the_longer_counts(t, longer):
+    for folder in "ab":
+        seeds = "1..40" if folder == longer else "1..20"
+        t.wavetank("fuzz", "--seeds", seeds, "--shard", "1/2", "--found", f"shards/{folder}")
+        path = f"shards/{folder}/shard-1-of-2.json"
+        record = json.loads(t.read(path).replace(seeds, "1..1000"))
+        t.write(path, json.dumps(record | {"complete": False}))
+    _, summary = merge(t)
+    assert (summary["runs"], summary["missing_shards"]) == (20, [1, 2])
