@@ -52,3 +52,10 @@ def test_a_disk_with_a_replaced_and_compacted_entry_is_no_violation(t):
     for entries in (1, 60, 61, 62, 70):  # the checkers keep the first 64 indexes for good
         t.scenario(f"all/{entries}.scenario", OLD_DISK.format(entries=entries, total=entries + 1))
     t.wavetank("run", "all").expect(0, out="5 passed")
+
+
+def test_a_wait_that_fails_again_has_repeated_although_it_shows_no_missed_goal(t, planted_bugs):
+    """In this run, the first node that fails the wait is a stale leader, which is excused."""
+    shown = t.wavetank("fuzz", "--bug", "old_term_accepted", "--seeds", "405..407")
+    assert "not repeatable" not in shown.out + shown.err
+    assert "missed a goal that Raft is not known to promise there: 1" in shown.out

@@ -2,14 +2,14 @@
 #include "tools/search/failed_seed.h"
 #include "tools/search/tally.h"
 
-/* A failed line is not always a missed goal: the run may be endless, or be a drill without a
- * promise. */
-static bool refutes(search_result seen, bool is_drill, const search_verdict *verdict)
+/* A line that fails again has repeated, even if the judge sees no missed goal in it.  The run
+ * may be endless, or be a drill without a promise.  And of a wait for several nodes, the judge
+ * sees only the first that fails it, which may be excused. */
+static bool refutes(search_result seen, const search_verdict *verdict)
 {
     if (seen != VERDICT_STUCK)
         return verdict->result != seen;
-    return !search_is_finding(verdict->result) &&
-           !(verdict->result == VERDICT_UNMET && (verdict->endless || is_drill));
+    return !search_is_finding(verdict->result) && verdict->result != VERDICT_UNMET;
 }
 
 bool failed_seed_is_examined(const failed_seed *seed, const search_verdict *failure)
@@ -40,7 +40,7 @@ uint64_t failed_seed_examine(const failed_seed *seed, search_verdict *out)
     second_look_begin(seed->side, &seed->trial);
     seed->judge(&seed->trial, out);
     second_look_end();
-    if (search_is_finding(seed->seen) && refutes(seed->seen, seed->run->drill.purpose, out))
+    if (search_is_finding(seed->seen) && refutes(seed->seen, out))
         second_look_note(seed->side, seed->trial.text, seed->seen);
     return !second_look_has_note() && failed_seed_is_examined(seed, out)
                ? failed_seed_find_rules(seed, out)

@@ -18,8 +18,8 @@ static const struct {
                                   "which is a clock fault"},
     [TALLY_DOCUMENTED] = {"documented",
                           "stale lease reads, which the library documents as possible"},
-    [TALLY_NO_PROMISE] =
-        {"no_promise", "availability runs that missed a goal which Raft did not promise there"},
+    [TALLY_NO_PROMISE] = {"no_promise",
+                          "missed a goal that Raft is not known to promise there"},
     [TALLY_FAILED_ALIKE] = {"failed_alike", "runs that fail in the same step in both builds"},
     [TALLY_NOT_COMPARED] = {"not_compared", "runs that were not compared to their end, because "
                                             "a build cannot play them"},
