@@ -230,6 +230,15 @@ def test_its_log_has_no_silence_that_is_longer_than_the_run(t):
     t.wavetank("import", "logs").expect(0, not_out="was unreachable")
 
 
+def test_its_log_of_a_transfer_has_no_pointers(t):
+    t.scenario("x.scenario", "cluster 3\nelect n1\ntransfer n1 -> n2\nadvance 1s\n")
+    for out in "ab":
+        t.wavetank("run", "--engine", engine(), "--out", out, "x.scenario").expect(0)
+    trace = t.read("a/json/x.trace.jsonl")
+    check("starting leadership transfer" in trace and "=0x" not in trace, trace)
+    check(trace == t.read("b/json/x.trace.jsonl"), "the traces differ")
+
+
 def test_the_report_has_the_librarys_log(t):
     t.scenario("wrong.scenario", "cluster 3\nelect n1\nexpect n1 follower\n")
     shown = t.wavetank("run", "--verbose", "--engine", engine(), "wrong.scenario")

@@ -18,10 +18,14 @@ var logEpoch = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 // logFiles stay open, so a restarted server appends and a new process starts with empty files.
 var logFiles = map[string]*os.File{}
 
-// A serverLog omits how long a peer has been silent, which the library measures on its own clock.
+// A serverLog omits what differs between two equal runs: how long a peer has been silent, which
+// the library measures on its own clock, and the pointers that it logs for a transfer's target.
 type serverLog struct{ io.Writer }
 
-var silentFor = regexp.MustCompile(`(failed to contact: .*) time=\S+`)
+var (
+	silentFor = regexp.MustCompile(`(failed to contact: .*) time=\S+`)
+	pointer   = regexp.MustCompile(` (id|address)=0x[0-9a-f]+\b`)
+)
 
 // newLogger returns a logger like the library's default one, but with the simulator's time. It
 // writes to standard error if the run keeps that, and to NODE.log in $WAVETANK_ENGINE_LOGS.
@@ -49,7 +53,8 @@ func newLogger(n *goroutines.Node) hclog.Logger {
 }
 
 func (l serverLog) Write(line []byte) (int, error) {
-	_, err := l.Writer.Write(silentFor.ReplaceAll(line, []byte("$1")))
+	kept := pointer.ReplaceAll(silentFor.ReplaceAll(line, []byte("$1")), []byte(" $1=POINTER"))
+	_, err := l.Writer.Write(kept)
 	must(err)
 	return len(line), nil
 }
