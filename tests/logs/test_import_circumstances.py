@@ -224,3 +224,18 @@ def test_a_controller_without_voters_is_named_until_it_finds_a_leader(t):
     assert "voters" in report["answer"][2] and "cause is unknown" not in str(report)
     text += KAFKA.format(2, "INFO", "Completed transition to FollowerState(epoch=3, leader=1, x=1)")
     assert "no voters" not in str(imported(t, t.write("x.log", text))["answer"])
+
+
+@pytest.mark.parametrize("separator", ["  ", "\t", " | "])
+def test_a_masked_host_column_tells_the_servers_apart(t, separator):
+    line = "2025-03-01T10:00:0{0}.000Z [INFO]  raft: entering candidate state: term={0}{1}<box-{0}>"
+    t.write("all.log", "".join(line.format(i, separator) + "\n" for i in (1, 2, 3)))
+    masked = t.wavetank("import", "all.log").expect(0, out=["box-1", "box-2", "box-3"]).out
+    t.write("all.log", t.read("all.log").replace("<", "").replace(">", ""))
+    assert t.wavetank("import", "all.log").out == masked
+
+
+def test_a_last_word_in_brackets_is_no_host_unless_it_is_a_column(t):
+    line = "2025-03-01T10:00:0{0}.000Z [INFO]  raft: entering candidate state: term={0} x=<box-{0}>"
+    t.write("all.log", "".join(line.format(i) + "\n" for i in (1, 2, 3)))
+    t.wavetank("import", "all.log").expect(0, not_out="box-2")

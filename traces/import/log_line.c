@@ -109,15 +109,24 @@ static void remove_prefixes(log_line *line)
 }
 
 /* A host column is one word after a tab, a bar or several blanks. It follows a sentence or
- * JSON, which distinguishes it from the last field of a tabular log. */
+ * JSON, which distinguishes it from the last field of a tabular log. People who publish a log
+ * often mask that word, as in "<host-1>". */
 static void remove_host_column(log_line *line)
 {
     const char *s = line->text.at;
-    size_t start = line->text.len;
+    const size_t len = line->text.len;
+    const bool is_masked = len && s[len - 1] == '>';
+    const size_t end = is_masked ? len - 1 : len;
+    size_t start = end;
     bool only_digits = true;
     for (; start && (isalnum((uint8_t)s[start - 1]) || strchr("._-", s[start - 1])); start--)
         only_digits &= isdigit((uint8_t)s[start - 1]) != 0;
-    if (only_digits || start < 3 || line->text.len - start > HOST_BYTES_MAX)
+    const log_span host = {s + start, end - start};
+    if (is_masked && (!start || s[start - 1] != '<'))
+        return;
+    if (is_masked)
+        start--;
+    if (only_digits || start < 3 || host.len > HOST_BYTES_MAX)
         return;
     const bool has_bar = memcmp(s + start - 3, " | ", 3) == 0 && !memchr(s, '|', start - 3);
     const bool follows_json = *s == '{' && memcmp(s + start - 2, "} ", 2) == 0;
@@ -131,7 +140,7 @@ static void remove_host_column(log_line *line)
     const char last = s[rest.len - 1];
     const bool only_aligned = s[start - 1] == ' ' && (last == ':' || isupper((uint8_t)last));
     if ((blanks >= 3 && !only_aligned) || last == '}') {
-        line->host = after(line->text, s + start);
+        line->host = host;
         line->text = rest;
     }
 }
