@@ -6,6 +6,7 @@ can be matched with its events without any of the program's code."""
 import json
 import random
 import re
+from itertools import groupby
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -210,6 +211,30 @@ def write_claims(run, seq, text, told):
                 yield "refusal", answer["status"] in statuses, True
 
 
+def flapping_claims(run, seq, until, found, told):
+    """Before the next row, the stated links are cut and healed so often, and no other link is."""
+    before, stated = run.cuts_after(seq - 1)[0], stated_cuts(run, found[2])
+    changes = [e for e in run.cuts_after(until - 1)[1] if e["seq"] >= seq]
+    ends = [list(group)[-1] for _, group in groupby(changes, lambda e: (e["kind"], e["at_us"]))]
+    told["links"] |= {e["seq"] for e in changes}
+    yield (
+        "flapping",
+        [run.cuts_after(e["seq"])[0] for e in ends],
+        [before | stated, before] * int(found[1]),
+    )
+    asked = {
+        (e["node"], e["at_us"])
+        for e in run.events[seq : changes[-1]["seq"]]
+        if e["kind"] == "send" and e["type"] == "PreVote"
+    }
+    pre_votes = re.fullmatch(r"(?:\((\d+) pre-votes? of (.*) fails?\))?", found[3])
+    yield (
+        "pre-votes while flapping",
+        (len(asked), {node for node, _ in asked}),
+        (int(pre_votes[1] or 0), names(pre_votes[2] or "")),
+    )
+
+
 def row_claims(run, seq, until, text, told):
     """Yields (name, what the trace shows, what the row says).  `until`: the next row's event."""
     e, text = run.events[seq - 1], text.removeprefix("meanwhile, ")
@@ -255,6 +280,8 @@ def row_claims(run, seq, until, text, told):
         )
     elif re.fullmatch(rf"{NAMES} wants? to stand: .*", text):
         yield "pre-vote", run.state(e["node"], "role", seq), "pre_candidate"
+    elif found := re.fullmatch(r"links are cut and healed (\d+) times: ([^(]*)(.*)", text):
+        yield from flapping_claims(run, seq, until, found, told)
     elif e["kind"] in ("partition", "heal") and "write" not in text:
         last = seq
         for x in run.events[seq : until - 1]:
