@@ -467,3 +467,11 @@ def test_a_write_is_not_lost_while_the_newest_leader_has_it(t):
     assert '2 writes "add 1", "add 2" (2@1…3@1): lost' in summary(t, "cluster 3\n" + steps)
     rows = summary(t, "cluster 3\nbug vote_by_length\n" + steps)
     assert "Violated: Leader Completeness" in rows and not any(x.endswith(": lost") for x in rows)
+
+
+def test_no_sign_says_that_a_node_has_discarded_what_its_log_still_has(t):
+    text = 'cluster 3\nelect n1\nisolate n1\npropose n1 "add 1"\ncrash n1\nelect n2\nconverge\n'
+    text += 'expect n1 log "1@1 2@1"'
+    t.wavetank("run", "--summary", t.scenario("a.scenario", text)).expect(0)
+    picture = t.read("out/summary/a.svg")
+    assert "red rim: lost" in picture and "discarded" not in picture

@@ -10,7 +10,8 @@
  * looks. It does not read the trace's events.
  *
  * A band (the manual's gray row) speaks only of the time up to the next drawn row.  Only one
- * that names its period, as in "9 more messages, 2964 ms to 3518 ms", can overlap other rows. */
+ * that names its period, as in "9 more messages, 2964 ms to 3518 ms", can overlap other rows.
+ */
 #ifndef TRACES_PICTURE_DIAGRAM_H
 #define TRACES_PICTURE_DIAGRAM_H
 #include "traces/picture/excerpt.h"
