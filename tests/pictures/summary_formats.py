@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 from summary_claims import SVG, names, pages_of, rows_of
 
 IS_LOGS = re.compile("all logs|log of")
-LEGEND = r"Legend:|(green bar|(dashed )?arrow|line to ×|●) = "
+LEGEND = r"Legend:|((green )?bar|(dashed )?arrow|line to ×|●) = "
 # What a page's markup has, and what its legend then has to say.
 SIGNS = {
     r'class="(lead|pl) ': "green:",

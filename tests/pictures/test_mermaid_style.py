@@ -20,7 +20,7 @@ def test_a_write_has_a_title_a_bar_labelled_logs_and_no_legend(t):
     assert lines[:3] == [
         "title A story",
         "activate n1",
-        "note over n1, n3 : n1 leads T1 (green bar)<br/>all logs: 1@1 (index@term)",
+        "note over n1, n3 : n1 leads T1 (the bar)<br/>all logs: 1@1 (index@term)",
     ]
     assert "note over n1 : commits 2<br/>quorum n1 n2" in lines
     assert re.findall(r".*ms later.*", "\n".join(lines)) == [
@@ -68,3 +68,42 @@ def test_a_title_is_plain_text(t):
         statements(t, "heartbeat n1", title)
         paths.append(t.path(t.write(f"{i}.mmd", t.read(FILE))))
     assert [x["texts"][0] for x in read_by_mermaid(paths).values()] == titles
+
+
+@pytest.mark.parametrize("options", [(), ("--summary",)], ids=["section", "summary"])
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        ("isolate n1; elect n2; heal", "isolate n2; elect n3; heal"),
+        ("crash n1; elect n2; restart n1", "crash n2; elect n3; restart n2"),
+    ],
+    ids=["cuts", "crashes"],
+)
+def test_the_time_between_two_faults_is_in_no_frame(t, options, first, second):
+    text = f"cluster 3; preset elected n1; {first}; advance 10ms; {second}".replace("; ", "\n")
+    t.wavetank("run", "-q", "--mermaid", *options, t.scenario("a.scenario", text)).expect(0)
+    diagram = t.read("out/summary/a.mmd" if options else FILE)
+    assert diagram.count("\nrect rgba(193, 18, 31, 0.1)\n") == 2
+
+
+def test_cuts_that_follow_each_other_share_a_frame(t):
+    lines = statements(t, "cut n1 -> n2; heartbeat n1; cut n2 -> n3; advance 1ms; cut n3 -> n2")
+    assert sum("0.1)" in x for x in lines) == 1
+
+
+def test_no_label_names_the_color_of_a_bar(t):
+    """The default theme of Mermaid 12 colors each bar by its column."""
+    statements(t, "heartbeat n1; settle")
+    t.wavetank("run", "-q", "--summary", "--mermaid", "a.scenario").expect(0)
+    assert "green" not in t.read(FILE) + t.read("out/summary/a.mmd")
+
+
+@pytest.mark.parametrize(
+    ("note", "letters"),
+    [("领导者" * 12, 16), ("Replicator.handleAppendEntriesResponse()", 32), ("W" * 29, 17)],
+    ids=["chinese", "identifier", "capitals"],
+)
+def test_each_line_of_a_note_across_two_lifelines_fits_its_box(t, note, letters):
+    (line,) = (x for x in statements(t, f'note n1 n2 "{note}"') if "note over n1, n2" in x)
+    lines = line.partition(" : ")[2].split("<br/>")
+    assert "".join(lines) == note and max(map(len, lines)) <= letters

@@ -128,6 +128,7 @@ void builder_add(builder *b, statement made, size_t columns)
     statements *out = b->out;
     columns = builder_is_unwrapped(b) ? STATEMENT_UNWRAPPED : columns;
     made.lifelines = builder_lifelines(b);
+    made.is_cut = b->cuts != NULL;
     made.is_disturbed = b->is_disturbed;
     if (!made.columns && (made.kind == STATEMENT_ARROW || made.kind == STATEMENT_NOTE))
         made.columns = sim_one((sim_id)(made.to + 1));

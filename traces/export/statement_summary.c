@@ -116,6 +116,7 @@ void builder_add_summary(builder *b)
         builder_copy_logs(b); /* a page begins without them, as in the SVG */
     builder_add(b, (statement){.kind = STATEMENT_LOGS, .logs = no_logs}, 1);
     add_leaders(b, s->summary_start);
+    b->cuts = s->cuts;
     b->frame = builder_frame_of(b, s->cuts);
     for (size_t i = 0; i < s->moments.n; i++) {
         const moment *m = s->moments.at[i];
@@ -133,6 +134,7 @@ void builder_add_summary(builder *b)
             add_summary_note(b, row);
         b->out->at[start].logs_before = no_logs;
         b->frame = row->kind == ROW_LINKS ? builder_frame_of(b, m->cuts) : b->frame;
+        b->cuts = m->cuts;
         add_leaders(b, row->after);
     }
     b->frame = NULL;

@@ -41,6 +41,7 @@ typedef struct statement {
     bool reply, lost;       /* of an arrow */
     bool role;              /* a note that tells of a new role */
     bool fault;             /* a crash, a pause, a cut or the like, or a violation's fact */
+    bool is_cut;            /* before it, some link is cut */
     bool is_disturbed;      /* before it, links hold or lose messages */
     bool beside;            /* a note that can stand beside the one before it */
     moment_kind band;       /* of a band; also of a note that stands for one at some nodes */
