@@ -78,7 +78,7 @@ static const struct mistake of_words[] = {
      TEXT("cluster 5\n"
           "partition n1 n2 | n2 n3\n"
           "partition all | n1\n"),
-     "2:19+2 a node stands on both sides\n"
+     "2:19+2 a node stands on both sides | to let it reach both, cut the links between the others: cut n1 <-> n3\n"
      "3:11+3 'all' leaves nobody on the other side | write the groups apart: partition NODES | NODES\n"},
     {"a node to itself",
      TEXT("cluster 5\n"
