@@ -13,7 +13,8 @@
 enum { RECOVERY_MS = 500, OPERATION_MS = 400, BURST_MS = 60, DRAIN_MS = 100 };
 static const uint32_t fault_ms[DRILL_LENGTHS] = {700, 800, 570};
 static const uint32_t brief_fault_ms[DRILL_LENGTHS] = {110, 125, 90};
-/* A library may fix its timeouts at a second or two, and then needs longer runs to fail over. */
+/* A library may fix its timeouts at a second or two, and then needs longer runs to fail over.
+ */
 enum { SLOW_MOTION_FACTOR = 6 };
 enum { DENSE_MS = 3 }; /* between writes, so that one meets each step of an operation */
 

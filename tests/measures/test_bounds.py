@@ -108,6 +108,7 @@ FAR = 'prepare "p"; link all <-> all latency 30ms; elect n1; section "s"; isolat
     (f"app kv; {LOAD}", "'kv' does not understand this load"),
     ('app queue; load bob read "get t" every 1s', "'queue' does not understand this load"),
     (f"{LOAD}; settle; {LOAD}", "replaces the load of line 2"),
+    (f'{LOAD}; load bob "add 1" every 1s; load bob off; {LOAD}', "replaces the load of line 2"),
     (f"{FAR}; heal", ["latencies that were prepared from line 3", "cut off: heal n3"]),
 ])
 def test_warnings(t, lines, warning):
@@ -116,6 +117,8 @@ def test_warnings(t, lines, warning):
 
 @pytest.mark.parametrize("lines", [
     f'{LOAD}; load bob "add 1" every 1s; advance 1ms; {LOAD}',
+    'load bob "add 1" every 1s; load bob off; load bob "add 2" every 1s',
+    'load bob "add 1" every 1s; load off; load bob "add 2" every 1s',
     f"{FAR}; heal n3; {LOAD}; advance 200ms; expect outage at least 60ms",
 ])
 def test_what_the_warnings_suggest_has_none(t, lines):

@@ -188,13 +188,20 @@ void lang_warn_of_replaced_loads(lang_parser *p)
     for (size_t i = 0; (s->has_writer || s->has_reader) && i < s->steps_n; i++) {
         const lang_step *step = &s->steps[i];
         const bool is_load = step->what == lang_load_commands;
-        if (step->args->step == SCENARIO_STEP_FLOW || (is_load && !step->args->us))
+        const bool is_off = is_load && !step->args->us;
+        const bool ends_all = is_off && !*name_of(step);
+        if (step->args->step == SCENARIO_STEP_FLOW || ends_all)
             n = 0;
-        if (!is_load || !step->args->us)
+        if (!is_load)
             continue;
         size_t at = 0;
         while (at < n && strcmp(name_of(fresh[at]), name_of(step)) != 0)
             at++;
+        if (is_off) {
+            if (at < n)
+                fresh[at] = fresh[--n];
+            continue;
+        }
         if (at < n)
             lang_warn_in_runs(
                 p->diags, lang_place_of(step->line, step->frame),
