@@ -278,3 +278,8 @@ def test_features_check_finds_holes_and_errors(t):
     check(r.out.startswith(t.wavetank("features", "--matrix", env=env).out), "the matrix is not there")
     t.write("scenarios/two.scenario", 'scenario "Two"\ncluster 3\ntimeout n1\n')
     t.wavetank("features", "--check", env=env).expect(2, out=["error: two: ", "1 error"])
+
+
+def test_an_option_without_effect_is_never_suggested(t):
+    result = t.wavetank("render", "--no-heartbeats", "x.trace.jsonl")
+    result.expect(2, err="see: wavetank render --help", not_err="did you mean")
