@@ -45,7 +45,7 @@ const char *outside_name_wrong(const char *name)
     static const char *const taken[] = {
         "do",   "to",  "type", "term", "raw",   "after", "call",    "node", "now",   "forged",
         "from", "seq", "id",   "kind", "at_us", "cause", "section", "line", "state", NULL};
-    return taken[outside_word(name, taken)]        ? "that name has a meaning of its own"
+    return taken[outside_word(name, taken)]        ? "that name has a meaning of its own, so rename the field"
            : !*name || name[strspn(name, letters)] ? "a name has letters, digits and _ alone"
                                                    : NULL;
 }
