@@ -160,8 +160,9 @@ static source_debugger refuse(const char *what, const char *hint, sim_text *why)
 static source_debugger check_file(source_debugger kind, const char *file, sim_text *why)
 {
     sim_text path = {0};
-    const bool has_info = !debuggers[kind].program ||
-                          os_may_have_debug_info(files_find_program(file, &path) ? path.at : file);
+    const bool has_info =
+        !debuggers[kind].program ||
+        os_may_have_debug_info(files_find_program(file, &path) ? path.at : file);
     sim_text_free(&path);
     if (has_info)
         return kind;

@@ -34,7 +34,8 @@ void screen_draw(screen *s, int rows, int columns, sim_text *out);
 uint64_t screen_event_at(const screen *s, int row, int column);
 /* The same for the first part of that frame that shows this text, in any case of letters. */
 uint64_t screen_event_shown_with(const screen *s, const char *text);
-/* If a row of the diagram ends with event `last` and shows this text, its first event; else 0. */
+/* If a row of the diagram ends with event `last` and shows this text, its first event; else 0.
+ */
 uint64_t screen_row_with(screen *s, uint64_t last, const char *text);
 /* The last event of the next or of the previous row of the diagram, or 0 if there is none. */
 uint64_t screen_next_row(const screen *s, bool forward);
