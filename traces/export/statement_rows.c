@@ -314,6 +314,7 @@ void builder_add_band(builder *b, const moment *m)
                             .look = m->text->look,
                             .pale = moment_is_pale(b->s, m),
                             .fault = m->kind == MOMENT_LINKS || connection_band_is_silence(m),
+                            .stays_in_place = moment_explains_passed_violation(b->s, m),
                             .time = is_timed ? time_of(b->s, m) : NULL,
                             .band = m->kind},
                 b->limits.band_columns);

@@ -36,6 +36,7 @@ typedef struct statement {
     bool waits;             /* an arrow that has not arrived; only the text has such */
     bool is_deed;           /* a note that says what a node has done */
     bool is_footnote;       /* a band that is about the whole diagram */
+    bool stays_in_place;    /* a band about a violation after which the run goes on */
     bool hides_logs;        /* a STATEMENT_LOGS that only gives the roles */
     bool wide;              /* a note from `from` to `to`, or a silence during an outage */
     bool reply, lost;       /* of an arrow */

@@ -1,6 +1,8 @@
 /* band_text.c - see band_text.h. */
 #include "traces/picture/band_text.h"
 
+#include "sim/checker/rules.h"
+#include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 #include "traces/picture/site_words.h"
@@ -65,12 +67,13 @@ static void add_operations(excerpt *s, moment *m)
 
 /* ---- failures ---- */
 
-/* Adds the section of the event, if that is another one. */
+/* Adds the section of the event, if that is another one.  A figure is read without the other
+ * sections, so their numbers would mean nothing there. */
 static const char *with_section(excerpt *s, const char *words, uint64_t seq)
 {
     sim_arena *a = &s->arena;
     const uint32_t section = seq ? s->t->events[seq - 1].section : s->section->section;
-    if (section == s->section->section)
+    if (section == s->section->section || s->is_figure)
         return words_join(a, words, !seq || seq >= s->first ? NULL : "  (earlier)", NULL);
     return words_join(a, words, section ? "  (section " : "  (before section ",
                       words_number(a, section ? section : 1), ")", NULL);
@@ -90,19 +93,61 @@ static const char *loss_sentence(excerpt *s, const trace_loss *loss)
     return with_section(s, sim_arena_keep(&s->arena, &text), loss->seq);
 }
 
-static void add_breaches(excerpt *s, moment *m)
+/* For each seq, the first event of its step. */
+static const uint64_t *find_steps(excerpt *s)
 {
+    const size_t bytes = ((size_t)s->t->events_n + 1) * sizeof(uint64_t);
+    uint64_t *steps = sim_arena_take(&s->arena, bytes);
+    steps_find(s->t, steps, sim_arena_take(&s->arena, bytes));
+    return steps;
+}
+
+/* Whether a fact or a guilty step tells of this loss already. */
+static bool is_loss_told(const excerpt *s, const trace_loss *loss, const uint64_t *steps)
+{
+    for (uint32_t i = 0; i < s->focus.marks_n; i++)
+        if (s->focus.marks[i].rule && s->focus.marks[i].step == steps[loss->seq])
+            return true;
+    return loss->cause == TRACE_LOSS_TRUNCATION && loss->seq == s->focus.facts[1];
+}
+
+/* Whether the two facts say all that a guilty step could: "n3 voted for n1", "n3 voted for n2".
+ * Other facts name only a result, such as a commit, and the step says how it came about. */
+static bool facts_tell_deed(const trace_event *failure)
+{
+    if (failure->kind != SIM_EVENT_VIOLATION)
+        return false;
+    const check_rule rule = check_rule_named(failure->as->violation.rule);
+    return rule == RULE_two_votes || rule == RULE_commit_falls ||
+           rule == RULE_applies_uncommitted || rule == RULE_leader_truncates ||
+           rule == RULE_change_before_commit || rule == RULE_ignores_logged_members ||
+           rule == RULE_snapshot_mislabeled;
+}
+
+static void add_losses(excerpt *s, moment *m, const uint64_t *steps)
+{
+    for (uint32_t i = 0; i < s->focus.losses_n; i++)
+        if (!is_loss_told(s, &s->focus.losses[i], steps))
+            moment_add_text(s, m, LOOK_PLAIN, "!", loss_sentence(s, &s->focus.losses[i]));
+}
+
+static void add_breaches(excerpt *s, moment *m, const uint64_t *steps)
+{
+    const uint64_t told_step = facts_tell_deed(m->head.first) ? steps[s->focus.facts[1]] : 0;
     const trace_rule *stated = NULL;
     for (const trace_mark *mark = s->focus.marks; mark < s->focus.marks + s->focus.marks_n;
          mark++) {
-        if (!mark->rule)
+        const bool is_told = mark->step == told_step;
+        if (!mark->rule || (is_told && mark->rule == stated))
             continue;
-        sim_text text =
-            sim_text_formatted("%s ", trace_times_in_ms(s->t, &s->arena, mark->deed));
+        sim_text text = {0};
+        if (!is_told)
+            sim_text_format(&text, "%s ", trace_times_in_ms(s->t, &s->arena, mark->deed));
         if (mark->rule == stated)
             sim_text_put(&text, "That breaks the same rule.");
         else
-            trace_rule_sentence(stated = mark->rule, &text);
+            trace_rule_sentence(mark->rule, &text);
+        stated = mark->rule;
         moment_add_text(s, m, LOOK_PLAIN, "!",
                         with_section(s, sim_arena_keep(&s->arena, &text), mark->step));
     }
@@ -145,10 +190,12 @@ static void add_failure(excerpt *s, moment *m)
         moment_add_text(s, m, LOOK_PLAIN, "1", fact_words(s, e, 0));
         moment_add_text(s, m, LOOK_PLAIN, "2", fact_words(s, e, 1));
     }
-    for (uint32_t i = 0; m->seq == s->focus.failure && i < s->focus.losses_n; i++)
-        moment_add_text(s, m, LOOK_PLAIN, "!", loss_sentence(s, &s->focus.losses[i]));
-    if (m->seq == s->focus.failure || (e->kind == SIM_EVENT_NOTE && !s->t->first_failure))
-        add_breaches(s, m);
+    if (m->seq != s->focus.failure && (e->kind != SIM_EVENT_NOTE || s->t->first_failure))
+        return;
+    const uint64_t *steps = find_steps(s);
+    if (m->seq == s->focus.failure)
+        add_losses(s, m, steps);
+    add_breaches(s, m, steps);
 }
 
 /* ---- links ---- */

@@ -4,6 +4,8 @@
 enum {
     NOTE_WIDTH = 140 * PX,
     NOTE_OVERHANG = 20 * PX, /* beyond its outer lifelines */
+    SPARED = 45,             /* percent of the width, which a box leaves to passing arrows */
+    SPARED_IF_COMPACT = 25,  /* the same on a slide or paper, whose rows are scarce */
 };
 
 static int32_t count_lines(const moment *m)
@@ -52,15 +54,37 @@ static void add_note(layout *l, moment *m)
     }
 }
 
+/* The left and right edges of a box of paragraphs.  If arrows pass it, it leaves a part of the
+ * width to them, on the side on which they run. */
+static occupied paragraph_span(const layout *l, const moment *m)
+{
+    occupied span = {.left = l->margin, .right = l->margin + full_width(l)};
+    const crossing *passing = l->rows[m->row].crossings;
+    if (!passing || !band_is_remark(l, m))
+        return span;
+    int32_t pull = 0; /* positive if the arrows run more to the right */
+    for (const crossing *c = passing; c; c = c->next)
+        pull += c->a->x0 + c->a->x1 - span.left - span.right;
+    const int32_t spared = full_width(l) * (l->compact ? SPARED_IF_COMPACT : SPARED) / 100;
+    if (pull >= 0)
+        span.right -= spared;
+    else
+        span.left += spared;
+    return span;
+}
+
 static void add_paragraph(layout *l, moment *m, const paragraph *from)
 {
     sim_arena *a = &l->s->arena;
     const look as = from->look;
     const char *number = from->number, *text = from->text;
-    const int32_t room = full_width(l) - 2 * BAND_PADDING - (number ? 14 * PX : 0);
+    const occupied span = paragraph_span(l, m);
+    const int32_t width = span.right - span.left;
+    const int32_t room = width - 2 * BAND_PADDING - (number ? 14 * PX : 0);
     const int32_t size = piece_size(&(piece){.look = as}, l->small);
     const int32_t usual = m->kind == MOMENT_REASONS || m->kind == MOMENT_FAILURE ? 14 : 5;
-    const int32_t lines_max = from->lines_max ? from->lines_max : usual;
+    /* A narrower box gets more lines, so that it can say as much. */
+    const int32_t lines_max = from->lines_max ? from->lines_max * full_width(l) / width : usual;
     if (from->lines_max)
         text = words_sentences(a, text, lines_max, room, size);
     for (int32_t i = 1; i <= lines_max && *(text += strspn(text, " \n")); i++) {
@@ -113,10 +137,14 @@ static int32_t text_width(const layout *l, const moment *m)
     return widest;
 }
 
-/* The box of a note, or of the settings in a figure, within its row. */
+/* The box of a band that is no fold, within its row. */
 static occupied box_of(const layout *l, const moment *m)
 {
     const int32_t lines = length_max(count_lines(m), 1);
+    if (m->kind == MOMENT_FAILURE || m->kind == MOMENT_REASONS) {
+        const occupied span = paragraph_span(l, m);
+        return (occupied){NULL, span.left, span.right, -3 * PX, (lines * LINE) + (5 * PX)};
+    }
     int32_t left = l->margin, width = text_width(l, m) + BAND_PADDING;
     if (is_list(m) && !m->note.columns)
         return (occupied){NULL, left, left + length_min(width, full_width(l)), 0,
@@ -189,12 +217,13 @@ static void draw_text(page *p, const moment *m, int32_t y)
     } else if (note || is_list(m)) {
         draw_box(p, note ? "note" : m->kind == MOMENT_PASSED ? "pass" : "bg ln", m, y);
     } else {
-        draw_ground(p, "bad", l->margin, y - 3 * PX, full_width(l), height + 8 * PX, 4 * PX);
+        draw_box(p, "bad", m, y);
     }
+    const int32_t left = fold ? l->margin : box_of(l, m).left;
     for (const label *line = m->labels; line; line = line->next)
         if (line->side)
             svg_pieces(
-                o, fold ? middle : l->margin + (is_list(m) ? BAND_PADDING / 2 : BAND_PADDING),
+                o, fold ? middle : left + (is_list(m) ? BAND_PADDING / 2 : BAND_PADDING),
                 y + line->line * LINE + (fold ? 105 : 110), fold ? SVG_MIDDLE : SVG_START,
                 line->at, line->n);
 }

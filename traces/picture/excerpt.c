@@ -323,7 +323,9 @@ static moment *read_failure(excerpt *s, const trace_event *e)
     s->has_harm |= e->kind == SIM_EVENT_VIOLATION;
     if (e->seq == s->focus.end)
         say_waiting(s, e);
-    if (s->focus.facts[1] && trace_violation_seq(e, 1) == s->focus.facts[1] &&
+    /* The client's arrows in a figure show the read, and the write too unless that is older. */
+    const bool has_arrows = s->is_figure && s->focus.facts[0] >= s->first;
+    if (s->focus.facts[1] && trace_violation_seq(e, 1) == s->focus.facts[1] && !has_arrows &&
         strcmp(e->as->violation.invariant, "linearizable") == 0)
         new_moment(s, MOMENT_CLIENTS, EVERYWHERE, e);
     return m;

@@ -53,11 +53,30 @@ bool figure_is_attempt(excerpt *s, const trace_event *e)
            cause->kind == SIM_EVENT_COMMAND || cause->kind == SIM_EVENT_RESPONSE;
 }
 
-const char *figure_command_of(const excerpt *s, const trace_event *request)
+const char *figure_command_of(const excerpt *s, const trace_event *e)
 {
-    const request_record *r = request_record_of(s->model, request);
+    const request_record *r = request_record_of(s->model, e);
     const size_t bytes = trace_session_name_bytes(s->t, r->first_attempt);
     return r->first_attempt->as->request.command + (bytes ? bytes + strlen(": ") : 0);
+}
+
+bool figure_answer_is_in_doubt(excerpt *s, const trace_event *answer)
+{
+    const request_record *own = request_record_of(s->model, answer);
+    const char *client = figure_client_of(s, answer);
+    bool is_drawn = false;
+    for (const trace_event *e = s->t->events; e < answer; e++) {
+        const request_record *r =
+            e->kind == SIM_EVENT_REQUEST ? request_record_of(s->model, e) : NULL;
+        if (!r)
+            continue;
+        const bool is_open = !r->outcome || r->outcome > answer;
+        if (r == own)
+            is_drawn |= e->seq >= s->first && figure_is_attempt(s, e);
+        else if (is_open && sim_equals(figure_client_of(s, e), client))
+            return true;
+    }
+    return !is_drawn;
 }
 
 /* ---- their columns ---- */

@@ -13,8 +13,11 @@ bool figure_loses_answer(const excerpt *s);
 /* Whether the event is a request that such a client sends.  A node that has opened a session
  * has another `request` event for the same attempt. */
 bool figure_is_attempt(excerpt *s, const trace_event *e);
-/* The command of a request, without its client's name. */
-const char *figure_command_of(const excerpt *s, const trace_event *request);
+/* The command of a request, or of the request that is answered, without its client's name. */
+const char *figure_command_of(const excerpt *s, const trace_event *e);
+/* Whether the view has no arrow for the request of this answer, or its client also waits for
+ * another request. */
+bool figure_answer_is_in_doubt(excerpt *s, const trace_event *answer);
 
 /* Appends a column for each client of the section.  More than four share one. */
 void figure_add_columns(excerpt *s);

@@ -97,7 +97,8 @@ static inline const server_cuts *layout_cuts_before(const layout *l, int32_t row
 /* Such a band only remarks on the messages that pass it, so it must not cover their arrows. */
 static inline bool band_is_remark(const layout *l, const moment *m)
 {
-    return m->kind == MOMENT_NOTE || (m->kind == MOMENT_SETTING && l->s->is_figure);
+    return m->kind == MOMENT_NOTE || (m->kind == MOMENT_SETTING && l->s->is_figure) ||
+           moment_explains_passed_violation(l->s, m);
 }
 
 /* Whether its arrow begins at a ring on its sender's lifeline; see load_arrows.h. */

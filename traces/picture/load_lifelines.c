@@ -200,6 +200,11 @@ static load_call answer_call(excerpt *s, const trace_attempt *a)
     return call;
 }
 
+static const char *for_request_words(excerpt *s, const char *command)
+{
+    return words_join(&s->arena, "for ", quoted_words(s, command), NULL);
+}
+
 /* The moment of the client's event becomes the place at which a call is lost. */
 static void make_loss(moment *m, int32_t column, const char *reason)
 {
@@ -255,7 +260,10 @@ static moment *draw_response(drawing *d, const trace_attempt *a)
     } else if (!arrives) {
         make_loss(to, d->column, "lost at a cut");
     }
-    connect(d, answer_call(s, a), a->response, from, to);
+    load_call call = answer_call(s, a);
+    if (s->is_figure && a->request && a->request->seq < s->first)
+        call.request = for_request_words(s, request_words(d, a));
+    connect(d, call, a->response, from, to);
     return to->kind == MOMENT_LOAD ? to : NULL;
 }
 
@@ -363,6 +371,14 @@ static void draw_attempt(drawing *d, moment *m, const trace_event *request)
             request, from, m);
 }
 
+/* "for add 1" if the reader cannot tell which request gets this answer, and else NULL. */
+static const char *doubtful_request_words(excerpt *s, const trace_event *answer)
+{
+    if (!figure_answer_is_in_doubt(s, answer))
+        return NULL;
+    return for_request_words(s, figure_command_of(s, answer));
+}
+
 static void draw_answer(drawing *d, moment *m, const trace_event *response)
 {
     excerpt *s = d->s;
@@ -370,6 +386,7 @@ static void draw_answer(drawing *d, moment *m, const trace_event *response)
     to->at_us = response->at_us;
     to->head.first = response;
     load_call call = answer_call(s, &(trace_attempt){response->node_id, .response = response});
+    call.request = doubtful_request_words(s, response);
     /* The gaps leave out the short waits, so they do not add up to this. */
     const uint64_t us =
         response->at_us - request_record_of(s->model, response)->first_attempt->at_us;
@@ -388,6 +405,7 @@ static void draw_lost_answer(drawing *d, moment *m, const trace_event *note)
             (load_call){.node = note->node_id,
                         .is_answer = true,
                         .words = success_words(d->s, note->as->text.answer),
+                        .request = doubtful_request_words(d->s, note),
                         .look = LOOK_CLIENT,
                         .sent_us = note->at_us},
             note, m, to);

@@ -38,48 +38,6 @@ static void mark_failure(excerpt *s, moment *failure, moment_list *out)
         moments_add(out, m);
 }
 
-/* ---- a violation after which the run goes on ---- */
-
-static bool explains_violation(const excerpt *s, const moment *m)
-{
-    return m->kind >= MOMENT_FAILURE && m->kind != MOMENT_NOTE &&
-           m->head.first == s->passed_violation;
-}
-
-/* Its boxes would cover the arrows that pass them.  So one line takes their place, and they
- * follow the last row that is no failure. */
-static void postpone_violation(excerpt *s)
-{
-    moment **all = s->moments.at;
-    size_t first = 0, end = s->moments.n;
-    while (first < end && !explains_violation(s, all[first]))
-        first++;
-    while (end > first && all[end - 1]->kind >= MOMENT_FAILURE &&
-           all[end - 1]->kind != MOMENT_NOTE)
-        end--;
-    if (first == end)
-        return;
-    const trace_event *e = s->passed_violation;
-    moment *line =
-        new_mark(s, e, words_whole(&s->arena, "Violated: ", e->as->violation.invariant, NULL));
-    notes_add_column(line, s->column_of[e->node_id]);
-    line->script = all[first]->script;
-    all[first]->script = NULL;
-    moment_list out = {0};
-    for (size_t i = 0; i < end; i++)
-        if (i == first || !explains_violation(s, all[i]))
-            moments_add(&out, i == first ? line : all[i]);
-    for (size_t i = first; i < s->moments.n; i++) {
-        if (i < end && !explains_violation(s, all[i]))
-            continue;
-        if (i < end)
-            all[i]->at_us = s->t->events[s->last - 1].at_us;
-        moments_add(&out, all[i]);
-    }
-    free((void *)all);
-    s->moments = out;
-}
-
 /* ---- requests without an answer ---- */
 
 typedef struct open_requests { /* of one column */
@@ -143,7 +101,6 @@ static void mark_open_requests(excerpt *s, moment_list *out)
 
 void marks_add(excerpt *s)
 {
-    postpone_violation(s);
     size_t end = s->moments.n; /* a failure that ends the diagram stays its last row */
     while (end && s->moments.at[end - 1]->kind >= MOMENT_FAILURE &&
            s->moments.at[end - 1]->kind != MOMENT_NOTE &&

@@ -10,8 +10,7 @@
 
 /* Makes the moment stand at the nodes that this expectation names, if it names any. */
 void marks_place_expectation(excerpt *s, moment *m, const trace_event *expectation);
-/* Adds those of failed expectations and of unanswered requests to the folded moments.  If the
- * run goes on after a violation, that gets a mark too, and its boxes move to the end. */
+/* Adds those of failed expectations and of unanswered requests to the folded moments. */
 void marks_add(excerpt *s);
 
 #endif
