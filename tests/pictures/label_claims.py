@@ -373,7 +373,7 @@ def page_claims(run):
                 for e in of_kind(run.events, "command"):
                     commands[e["line"]] += [e["text"]] * (e["section"] == first["section"])
             section = first["section"]
-            if "the wait ends" in words_in(x.iter(SVG + "text")):  # later than its last event
+            if "the section ends" in words_in(x.iter(SVG + "text")):  # later than its last event
                 later = run.events[first["seq"] :]
                 us = later[0]["at_us"] if later else end_of_run(run.events, run.footer)
                 end = {first["seq"]: first | {"at_us": us, "seq": first["seq"] + 1}}

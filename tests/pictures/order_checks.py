@@ -88,6 +88,10 @@ class Facts:
         self.end_us = later[0]["at_us"] if later else end_of_run(events, s.run.footer)
         self.sends = {e["id"]: e for e in events if e["kind"] == "send"}
         self.sends |= {e["copy"]: self.sends[e["id"]] for e in events if e["kind"] == "duplicate"}
+        self.flights_ms = defaultdict(set)
+        for e in (x for x in self.events if x["kind"] in ("deliver", "drop")):
+            us = e["at_us"] - self.sends[e["id"]]["at_us"]
+            self.flights_ms[e["from"], e["to"]].add(us // 1000)
         self.term, self.leaders, self.stopped = Counter(), set(), {}
         for e in events[: self.events[0]["seq"] - 1]:
             self.take(e)
@@ -377,6 +381,7 @@ class Reader:
             self.say(row, f"term not reached: {a} was last shown in T{self.term[a]}")
         for b, fate in heads:
             self.read_call(row, b, fate)
+            self.check_flight(row, b)
             if fate == "arrives" and b in self.stopped:
                 self.say(row, f"stopped node receives: {b}, after its {self.stopped[b]}")
             has_crossed = (a, b) in self.parked and EARLIER.search(words) and self.facts.has_tcp
@@ -388,6 +393,11 @@ class Reader:
                 self.say(row, f"wait without its fault: {b} is not paused")
             if fate == "lost" and "node is down" in words and self.stopped.get(b) != "crash":
                 self.say(row, f"loss without its fault: {b} is not down")
+
+    def check_flight(self, row, receiver):
+        took = re.search(r"took (\d+) ms", row.words)
+        if took and int(took[1]) not in self.facts.flights_ms[row.sender, receiver]:
+            self.say(row, f"no message to {receiver} took that long")
 
     def read_call(self, row, receiver, fate):
         """Each reply needs a request above it, unless a band may have that."""

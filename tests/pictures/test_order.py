@@ -180,8 +180,8 @@ def test_a_wait_at_the_end_of_a_section_has_its_gap(t, rest):
     script = 'cluster 3; preset elected n1; pause all; propose n1 "add 1"; advance 5s' + rest
     path = t.write("x.scenario", script.replace("; ", "\n") + "\n")
     out = t.wavetank("run", "--text", "--mermaid", "--svg", path).expect(0).out
-    assert re.search(r"… 5000 ms …\n.*the wait ends\n.*unanswered: add 1", out), out
-    assert "5000 ms later: the wait ends" in t.read("out/mermaid/x_1.mmd")
+    assert re.search(r"… 5000 ms …\n.*the section ends\n.*unanswered: add 1", out), out
+    assert "5000 ms later: the section ends" in t.read("out/mermaid/x_1.mmd")
     assert "+5000 ms" in words_of(t.path("out/svg/x_1.svg"))
 
 
@@ -192,7 +192,7 @@ def test_a_last_wait_has_its_gap_also_if_its_events_are_not_drawn(t, wait):
     script = f'cluster 3; elect n1; converge; figure "x"; note n1 "Now."; {wait}\n'
     path = t.write("x.scenario", script.replace("; ", "\n"))
     out = t.wavetank("run", "--text", path).expect(0).out
-    assert re.search(r"… 5000 ms …\n.*the wait ends", out), out
+    assert re.search(r"… 5000 ms …\n.*the section ends", out), out
 
 
 @pytest.mark.parametrize(

@@ -25,6 +25,8 @@ typedef struct builder {
     const char *frame;
     bool is_disturbed; /* as in a statement */
     const server_cuts *cuts;
+    uint64_t drawn_us;      /* the end of the latest row that has a statement */
+    bool follows_gap;       /* the row that is being added does */
     uint64_t folded_us;     /* the end of the latest fold */
     uint64_t divided;       /* the seq of the latest band, fault or repair that has a row */
     uint64_t counted_until; /* a seq; earlier pages count the hidden messages before it */

@@ -48,14 +48,20 @@ static bool share_arrow(const builder *b, const message *x, const message *y)
              x->resumes == y->resumes));
 }
 
-/* A gap above a level arrow would read as if its sender had waited. */
-static void add_flight_time(excerpt *s, const moment *m, const message *x, pieces *label)
+/* A level arrow makes a slow link look fast, and a gap above it would read as if its sender had
+ * waited.  Where the clock only jumps, a flight has no meaning, so only such a gap needs it. */
+static void add_flight_time(const builder *b, const moment *m, const message *x, pieces *label)
 {
+    excerpt *s = b->s;
+    if (s->hides_time || !(s->has_flowing_time || b->follows_gap))
+        return;
     const uint64_t sent_us = x->call ? x->call->sent_us : x->send->at_us;
-    if (m->at_us >= sent_us + SILENCE_US && !x->held && (sent_us || !x->call))
+    /* The row may have joined it to an earlier arrival. */
+    const uint64_t arrived_us = x->to ? x->to->at_us : m->at_us;
+    if (arrived_us >= sent_us + SILENCE_US && !x->held && (sent_us || !x->call))
         pieces_add(
             label, LOOK_DIM,
-            words_join(&s->arena, "took ", words_ms(&s->arena, m->at_us - sent_us), NULL));
+            words_join(&s->arena, "took ", words_ms(&s->arena, arrived_us - sent_us), NULL));
 }
 
 /* One arrow for all messages of the moment that go the way of `first`.  If their senders have
@@ -90,8 +96,8 @@ static void add_arrow(builder *b, const moment *m, const message *first)
         message_senders(s, &part, &label);
     else if (outdated && !(m->near && m->in_flight))
         pieces_add(&label, LOOK_DIM, "sent earlier");
-    else if (m->silence_us && !m->near && !moment_is_tampered(m))
-        add_flight_time(s, m, first, &label);
+    else if (!m->near && !moment_is_tampered(m))
+        add_flight_time(b, m, first, &label);
     /* "add 1, first opens a session": without the comma, that would read as one command. */
     const bool is_call = s->shows_clients && part.received->call;
     builder_put_pieces(b, &label, !is_call, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);

@@ -1,6 +1,7 @@
 /* statements.c - see statements.h. */
 #include "traces/export/statement_builder.h"
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/hidden.h"
@@ -109,16 +110,30 @@ static void add_unnamed_outage(builder *b, const trace_outage *o)
 
 /* ---- silences and loops ---- */
 
-/* A message stands where it arrives, so a moment that only sends has no statement.  The
- * silences before and after it are one. */
-static void add_silence(builder *b, uint64_t us)
+/* Adds the gap between the latest row that has a statement and this moment, if it is at least
+ * `least_us` long.  A moment's own silence would not do: a message stands where it arrives, so a
+ * moment that only sends has no statement, and must not divide a gap. */
+static void begin_row(builder *b, const moment *m, uint64_t least_us)
 {
-    const bool goes_on = b->out->at[b->out->n - 1].kind == STATEMENT_SILENCE;
-    statement x = goes_on ? b->out->at[--b->out->n] : (statement){.kind = STATEMENT_SILENCE};
-    x.us += us;
-    x.wide = b->unserved != 0;
-    sim_text_put(&b->text, diagram_silence(b->s, x.us));
-    builder_add(b, x, NOTE_COLUMNS);
+    b->follows_gap = !b->s->hides_time && m->at_us >= b->drawn_us + least_us;
+    if (!b->follows_gap)
+        return;
+    const uint64_t us = m->at_us - b->drawn_us;
+    sim_text_put(&b->text, diagram_silence(b->s, us));
+    builder_add(b, (statement){.kind = STATEMENT_SILENCE, .us = us, .wide = b->unserved != 0},
+                NOTE_COLUMNS);
+}
+
+/* `row` has its n moments.  If they have added no statement to the `before` that were there,
+ * their gap is taken back, and the next row measures it anew. */
+static void end_row(builder *b, moment *const *row, size_t n, size_t before)
+{
+    if (b->out->n == before + b->follows_gap) {
+        b->out->n = before;
+        return;
+    }
+    for (size_t i = 0; i < n; i++)
+        b->drawn_us = sim_max(b->drawn_us, moment_end_us(row[i]));
 }
 
 static bool is_same(const statement *a, const statement *b)
@@ -146,20 +161,24 @@ static bool find_example(const statements *all, size_t round, size_t *first, siz
     return true;
 }
 
-/* Stops when it has too many statements.  Only a long silence is worth a row in a loop. */
+/* Stops when it has too many statements.  Only a long silence is worth a row in a loop, but its
+ * arrows say how long they took. */
 static void add_round(builder *b, moment *fold)
 {
     statements *out = b->out;
     const size_t first = out->n;
     moment_list round = diagram_round(b->s, fold);
+    const uint64_t outside_us = b->drawn_us;
     for (size_t i = 0; i < round.n && out->n - first <= ROUND_MAX;) {
-        const uint64_t at_us = round.at[i]->at_us;
-        if (out->n > first && !b->s->hides_time &&
-            at_us >= round.at[i - 1]->at_us + LONG_GAP_US)
-            add_silence(b, at_us - round.at[i - 1]->at_us);
-        i = builder_add_row(b, &round, i);
+        const size_t before = out->n;
+        if (before == first) /* a round does not begin with a gap */
+            b->drawn_us = round.at[i]->at_us;
+        begin_row(b, round.at[i], LONG_GAP_US);
+        const size_t end = builder_add_row(b, &round, i);
+        end_row(b, round.at + i, end - i, before);
+        i = end;
     }
-    out->n -= out->n > first && out->at[out->n - 1].kind == STATEMENT_SILENCE;
+    b->drawn_us = outside_us;
     free(round.at);
 }
 
@@ -260,14 +279,17 @@ static size_t add_step(builder *b, size_t first)
     } else if (!first && s->cuts && changes_links) { /* their frame would be empty */
         builder_add_remark(b, trace_still_cut_words(&s->arena, s->t, s->cuts), false);
     }
-    if (m->silence_us)
-        add_silence(b, m->silence_us);
+    const size_t before_gap = b->out->n;
+    begin_row(b, m, SILENCE_US);
     add_unnamed_outage(b, m->outage);
     bool is_own = true; /* the statements from `start` on */
-    if (m->kind == MOMENT_FOLD)
+    if (m->kind == MOMENT_FOLD) {
         is_own = add_fold(b, m);
-    else
+        b->drawn_us = sim_max(b->drawn_us, moment_end_us(m));
+    } else {
         end = builder_add_row(b, &s->moments, first);
+        end_row(b, s->moments.at + first, end - first, before_gap);
+    }
     add_outages(b, s->moments.at[end - 1]->unserved);
     if (is_own && start < b->out->n) {
         b->out->at[start].logs_before = logs;
@@ -293,6 +315,7 @@ static void add_section(builder *b)
 {
     excerpt *s = b->s;
     b->cuts = s->cuts;
+    b->drawn_us = s->t->events[s->first - 1].at_us;
     add_logs(b, s->start);
     if (s->names_at_start)
         builder_add_remark(b, s->names_at_start, false);

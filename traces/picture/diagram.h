@@ -24,6 +24,9 @@ bool diagram_next(excerpt *s);
 /* The round that stands for a folded cycle, in the order of its rows. The caller frees `at`. */
 moment_list diagram_round(excerpt *s, moment *fold);
 
+/* The end of what it stands for.  A band of routine also counts stray messages from elsewhere. */
+uint64_t moment_end_us(const moment *m);
+
 static inline bool moment_is_pale(const excerpt *s, const moment *m)
 {
     return excerpt_is_pale(s, m->led || m->kind >= MOMENT_FAILURE);

@@ -375,19 +375,28 @@ static sim_set draw_voters(const excerpt *s, const trace_path *path, sim_set vot
     return voters;
 }
 
-/* The messages with which a request leaves its node, if they have not arrived by event `until`.
- * Returns the other voters. */
+/* Whether the message has left by event `until`, and has not arrived.  A broken leader may
+ * answer a request before it sends anything. */
+static bool is_missing(const excerpt *s, const message *x, const trace_event *until)
+{
+    return x && x->send <= until &&
+           trace_model_transit(s->model, x->send, until->seq).state != TRACE_TRANSIT_ARRIVED;
+}
+
+/* The messages with which a request leaves its node, if they or their answers have not arrived
+ * by event `until`.  Returns the other voters. */
 static sim_set draw_own_messages(const excerpt *s, const trace_event *request, sim_set voters,
                                  const trace_event *until, load_part part)
 {
     const moment *m = moments_of(&s->index, request->seq);
     for (const message *x = m ? m->sent : NULL; x; x = x->next_sent) {
-        /* A broken leader may answer the request before it sends anything. */
-        if (!sim_has(voters, message_to(x)) || x->send > until)
+        if (!sim_has(voters, message_to(x)))
             continue;
-        if (trace_model_transit(s->model, x->send, until->seq).state == TRACE_TRANSIT_ARRIVED)
+        const message *answer = x->to ? x->to->load.answer : NULL;
+        const message *awaited = is_missing(s, x, until) ? x : answer;
+        if (!is_missing(s, awaited, until))
             continue;
-        draw_leg(s, &(trace_path_leg){.send = x->send, .ended = until}, part);
+        draw_leg(s, &(trace_path_leg){.send = awaited->send, .ended = until}, part);
         voters &= ~sim_one(message_to(x));
     }
     return voters;

@@ -177,6 +177,11 @@ static sim_set peer_on_link(sim_id leader, sim_id from, sim_id to)
     return from == leader ? sim_one(to) : to == leader ? sim_one(from) : 0;
 }
 
+static sim_set nodes_hit_by(const trace_fault *f, sim_id leader)
+{
+    return f->peer ? peer_on_link(leader, f->node, f->peer) : sim_one(f->node);
+}
+
 /* The nodes that a fault has kept from working with the leader at some time of the gap.  The
  * leader's next heartbeat repairs a small loss or delay, so those count only in a longer gap.
  */
@@ -192,7 +197,7 @@ static sim_set hindered_nodes(const survey *s, const trace_outage *o, sim_id lea
             continue;
         for (const trace_fault *p = f->parts; p < f->parts + f->parts_n; p++)
             if (!p->ended || p->ended > o->began)
-                hindered |= p->peer ? peer_on_link(leader, p->node, p->peer) : sim_one(p->node);
+                hindered |= nodes_hit_by(p, leader);
     }
     for (const trace_event *e = o->began; is_long && e < o->last; e++)
         if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD)
@@ -206,17 +211,33 @@ static sim_set hindered_nodes(const survey *s, const trace_outage *o, sim_id lea
     return hindered;
 }
 
+/* The nodes that a fault has kept from the leader from the beginning to the end of the gap. */
+static sim_set blocked_throughout(const survey *s, const trace_outage *o, sim_id leader)
+{
+    sim_set blocked = 0;
+    for (const trace_fault_span *f = s->faults; f < s->faults + s->faults_n; f++) {
+        if (!trace_fault_kinds[f->kind].blocks)
+            continue;
+        for (const trace_fault *p = f->parts; p < f->parts + f->parts_n; p++)
+            if (p->set <= o->began && (!p->ended || p->ended > o->last))
+                blocked |= nodes_hit_by(p, leader);
+    }
+    return blocked;
+}
+
 static bool waits_on_fault(survey *s, const trace_outage *o)
 {
     read_successes(s, o);
     if (sim_gap_length(o->gap) <= UNUSUAL_FACTOR * s->usual)
         return false;
     sim_set asked = 0;
+    bool changes_members = false;
     for (const trace_event *e = o->began; e <= o->last; e++) {
         if ((e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER) ||
             trace_is_cut_of(e, o->client))
             return true;
         asked |= trace_is_request_of(s->t, e, o->client) ? sim_one(e->node_id) : 0;
+        changes_members |= e->kind == SIM_EVENT_CONFIG;
     }
     read_faults(s, o);
     read_stalls(s, o);
@@ -225,7 +246,12 @@ static bool waits_on_fault(survey *s, const trace_outage *o)
         trace_model_leader(s->model, trace_model_leader(s->model, asked) ? asked : s->all);
     if (!asked || !leader)
         return asked && !o->gap->is_served;
-    const sim_set sound = s->all & ~hindered_nodes(s, o, leader);
+    const sim_set hindered = hindered_nodes(s, o, leader);
+    /* A request that succeeds while all these nodes are still blocked has not waited for them.
+     * It may need no quorum, like a read with a lease, or its leader may be broken. */
+    if (o->gap->is_served && !changes_members && hindered == blocked_throughout(s, o, leader))
+        return false;
+    const sim_set sound = s->all & ~hindered;
     return !(asked & sound) || !can_commit(s, leader, sound);
 }
 
