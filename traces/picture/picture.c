@@ -14,6 +14,8 @@ enum {
     COST_ORPHAN = 70,   /* expectations or a loss apart from what they are about */
     COST_RUNNING = 8,   /* no silence and no line of the script comes after the break */
     COST_EMPTY = 24,    /* of an empty page; it makes pages equally full */
+    COST_NEARLY_EMPTY = 150, /* of a page that is less than a third full */
+    COST_BARE = 2000, /* of a page without a whole message or a fault; it outweighs the rest */
 };
 
 static bool ends_exchange(const layout_row *r)
@@ -52,11 +54,44 @@ static int32_t break_cost(const layout *l, int32_t row)
     return layout_is_slide(l) ? cost : cost / 4;
 }
 
+static bool is_fault(const moment *m)
+{
+    const trace_event *e = m->head.first;
+    if (m->kind == MOMENT_NODE)
+        return e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME;
+    return m->kind == MOMENT_LINKS;
+}
+
+/* Whether the row gives the page that begins with row `first` a fault or a whole message. */
+static bool gives_substance(const layout_row *r, int32_t first)
+{
+    if (r->moments->summary)
+        return true; /* each of its rows is a whole statement */
+    for (const moment *m = r->moments; m; m = m->next_in_row)
+        if (is_fault(m))
+            return true;
+    for (const arrow *a = r->coming; a; a = a->next_coming)
+        if (a->from >= first && !a->m->in_flight)
+            return true;
+    return false;
+}
+
 static int32_t room_from(layout *l, int32_t row)
 {
     if (!l->rows[row].room)
         l->rows[row].room = length_max(heading_leaves(l, row), 1);
     return l->rows[row].room;
+}
+
+static int32_t page_cost(int32_t room, int32_t height, bool is_bare)
+{
+    const int64_t spare = length_max(room - height, 0);
+    int32_t cost = COST_PAGE + (int32_t)(COST_EMPTY * spare * spare / room / room);
+    if (height < room / 3)
+        cost += COST_NEARLY_EMPTY;
+    if (is_bare)
+        cost += COST_BARE;
+    return cost;
 }
 
 /* The row after the page that begins with `from`: the first of the breaks that together cost
@@ -69,14 +104,16 @@ static int32_t next_page(layout *l, int32_t from)
     for (int32_t first = end - 1; first >= from; first--) {
         const int32_t room = room_from(l, first);
         int32_t height = l->rows[first].lead - l->rows[first].above;
+        bool is_bare = true;
         costs[first - from] = INT32_MAX;
         for (int32_t to = first + 1; to <= end; to++) {
             height += l->rows[to - 1].above + l->rows[to - 1].height;
             if (height > room && to > first + 1)
                 break;
-            const int64_t spare = length_max(room - height, 0);
-            const int32_t cost = COST_PAGE + break_cost(l, to) + costs[to - from] +
-                                 (int32_t)(COST_EMPTY * spare * spare / room / room);
+            if (gives_substance(&l->rows[to - 1], first))
+                is_bare = false;
+            const int32_t cost =
+                page_cost(room, height, is_bare) + break_cost(l, to) + costs[to - from];
             if (cost <= costs[first - from]) {
                 costs[first - from] = cost;
                 best = to;
@@ -87,8 +124,8 @@ static int32_t next_page(layout *l, int32_t from)
 }
 
 /* On a screen, the pages of a run that fails or repeats itself grow up to twice their height if
- * three then suffice.  So does a page under load if one then suffices, so that an outage is seen as
- * a whole. */
+ * three then suffice.  So does a figure or a page under load if one then suffices, so that a
+ * story or an outage is seen as a whole. */
 static void stretch_pages(layout *l)
 {
     int64_t height = 0;
@@ -98,7 +135,8 @@ static void stretch_pages(layout *l)
         repeats |= l->rows[i].moments && l->rows[i].moments->kind == MOMENT_FOLD;
     }
     const int64_t whole = l->rows_n ? height + l->rows->lead : 0;
-    const bool is_one = l->s->has_routine && whole <= (int64_t)2 * PAGE_HEIGHT_MAX;
+    const bool is_one =
+        (l->s->has_routine || l->s->is_figure) && whole <= (int64_t)2 * PAGE_HEIGHT_MAX;
     /* Otherwise a third, and some freedom for the breaks. */
     const int64_t room = is_one ? whole : height * 2 / 5;
     if (l->compact || l->s->options.summary || !(is_one || l->s->focus.end || (repeats && !l->s->has_routine)) ||
