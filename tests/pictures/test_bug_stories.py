@@ -83,6 +83,7 @@ def test_arrows_pass_beside_the_box_of_a_violation(t, nodes):
         ("commit_regresses", "commit index 1|from 2 to 1", 1),
         ("stale_append_truncates", "remove[sd]|loses|deletes entry", 2),
         ("rolls_back_committed", "remove[sd]|loses|truncate", 2),
+        ("read_unconfirmed", "with its state after", 1),
         # Nothing else says these.
         ("snapshot_drops_tail", "loses 4@1", 1),
         ("vote_not_durable", "unsaved vote", 1),

@@ -130,7 +130,7 @@ def test_a_deaf_leader_campaigns_once_and_no_reply_comes_from_nowhere(t):
     draw(t, text + "advance 100ms\n", "--plantuml")
     during = t.read("out/plantuml/a_1.puml").split("== ", 1)[1]
     assert during.count("more failed pre-votes of n1") == 1  # some denials wait for a disk
-    assert during.index("heartbeat T1") < during.index("ok lost")
+    assert during.index("AppendEntries T1") < during.index("ok lost")
 
 
 @pytest.mark.slow

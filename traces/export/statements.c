@@ -128,7 +128,9 @@ static void begin_row(builder *b, const moment *m, uint64_t least_us)
  * their gap is taken back, and the next row measures it anew. */
 static void end_row(builder *b, moment *const *row, size_t n, size_t before)
 {
-    if (b->out->n == before + b->follows_gap) {
+    const bool has_only_gap = b->out->n == before + b->follows_gap;
+    /* A loop can go around earlier statements, so their number says nothing about a fold. */
+    if (has_only_gap && row[0]->kind != MOMENT_FOLD) {
         b->out->n = before;
         return;
     }
@@ -283,14 +285,12 @@ static size_t add_step(builder *b, size_t first)
     begin_row(b, m, SILENCE_US);
     add_unnamed_outage(b, m->outage);
     bool is_own = true; /* the statements from `start` on */
-    if (m->kind == MOMENT_FOLD) {
+    if (m->kind == MOMENT_FOLD)
         is_own = add_fold(b, m);
-        b->drawn_us = sim_max(b->drawn_us, moment_end_us(m));
-    } else {
+    else
         end = builder_add_row(b, &s->moments, first);
-        end_row(b, s->moments.at + first, end - first, before_gap);
-    }
     add_outages(b, s->moments.at[end - 1]->unserved);
+    end_row(b, s->moments.at + first, end - first, before_gap);
     if (is_own && start < b->out->n) {
         b->out->at[start].logs_before = logs;
         b->out->at[start].seq = m->seq;
