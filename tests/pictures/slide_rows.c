@@ -1,5 +1,5 @@
-/* slide_rows.c - reads a trace from standard input, and prints the rows of its slides before any
- * break is chosen, so that a test can look for better breaks.  A line has:
+/* slide_rows.c - reads a trace from standard input, and prints the rows of its slides before
+ * any break is chosen, so that a test can look for better breaks.  A line has:
  *
  *     the section; the room of a slide that begins with this row; its height there, and below
  *     another row; the lowest row from which a message reaches it, or -1; its first event */
@@ -22,8 +22,9 @@ static void print_rows(excerpt *s)
         for (const arrow *a = r->coming; a; a = a->next_coming)
             if (!a->m->in_flight)
                 sender = length_max(sender, a->from);
-        printf("%" PRIu32 " %d %d %d %d %" PRIu64 "\n", excerpt_section(s), heading_leaves(&l, i),
-               r->lead + r->height, r->above + r->height, sender, r->moments->seq);
+        printf("%" PRIu32 " %d %d %d %d %" PRIu64 "\n", excerpt_section(s),
+               heading_leaves(&l, i), r->lead + r->height, r->above + r->height, sender,
+               r->moments->seq);
     }
 }
 

@@ -99,8 +99,8 @@ def test_a_cut_gets_no_slide_of_its_own(t):
 
 @pytest.mark.parametrize(("kind", "pages"), [("figure", 1), ("section", 2)])
 def test_a_long_figure_stays_on_one_page_of_a_screen(t, kind, pages):
-    writes = "".join(f'propose n1 "add {i}"\nsettle\ntimeout n{2 + i % 2}\nsettle\n' for i in range(3))
-    path = t.write("x.scenario", f'cluster 3\npreset elected n1\n{kind} "x"\n{writes}')
+    elections = "".join(f"elect n{1 + i % 3}\n" for i in range(6))
+    path = t.write("x.scenario", f'cluster 3\n{kind} "x"\n{elections}')
     t.wavetank("run", "-q", "--svg", path).expect(0)
     assert len(list(Path(t.folder, "out/svg").iterdir())) == pages
 

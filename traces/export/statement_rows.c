@@ -205,8 +205,10 @@ static uint32_t put_facts(builder *b, const moment *m)
             put_send(b, m, e);
             numbered |= 1U << fact;
         } else if (e && !b->text.len) {
-            /* An answer has its own arrow, and the box of the violation has the fact's words. */
-            sim_text_put(&b->text, e->kind == SIM_EVENT_RESPONSE ? "answers the client" : words);
+            /* An answer has its own arrow, and the box of the violation has the fact's words.
+             */
+            sim_text_put(&b->text,
+                         e->kind == SIM_EVENT_RESPONSE ? "answers the client" : words);
         }
     }
     return numbered;

@@ -111,8 +111,8 @@ static void add_unnamed_outage(builder *b, const trace_outage *o)
 /* ---- silences and loops ---- */
 
 /* Adds the gap between the latest row that has a statement and this moment, if it is at least
- * `least_us` long.  A moment's own silence would not do: a message stands where it arrives, so a
- * moment that only sends has no statement, and must not divide a gap. */
+ * `least_us` long.  A moment's own silence would not do: a message stands where it arrives, so
+ * a moment that only sends has no statement, and must not divide a gap. */
 static void begin_row(builder *b, const moment *m, uint64_t least_us)
 {
     b->follows_gap = !b->s->hides_time && m->at_us >= b->drawn_us + least_us;

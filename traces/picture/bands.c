@@ -222,10 +222,9 @@ static void draw_text(page *p, const moment *m, int32_t y)
     const int32_t left = fold ? l->margin : box_of(l, m).left;
     for (const label *line = m->labels; line; line = line->next)
         if (line->side)
-            svg_pieces(
-                o, fold ? middle : left + (is_list(m) ? BAND_PADDING / 2 : BAND_PADDING),
-                y + line->line * LINE + (fold ? 105 : 110), fold ? SVG_MIDDLE : SVG_START,
-                line->at, line->n);
+            svg_pieces(o, fold ? middle : left + (is_list(m) ? BAND_PADDING / 2 : BAND_PADDING),
+                       y + line->line * LINE + (fold ? 105 : 110),
+                       fold ? SVG_MIDDLE : SVG_START, line->at, line->n);
 }
 
 void band_draw(page *p, const moment *m, int32_t y)

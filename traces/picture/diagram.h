@@ -24,7 +24,7 @@ bool diagram_next(excerpt *s);
 /* The round that stands for a folded cycle, in the order of its rows. The caller frees `at`. */
 moment_list diagram_round(excerpt *s, moment *fold);
 
-/* The end of what it stands for.  A band of routine also counts stray messages from elsewhere. */
+/* When the last thing that it stands for happens, apart from stray messages in a band. */
 uint64_t moment_end_us(const moment *m);
 
 static inline bool moment_is_pale(const excerpt *s, const moment *m)
