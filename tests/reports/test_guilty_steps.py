@@ -70,9 +70,13 @@ def outputs(t, text, *options):
     return {kind: re.sub(r"(\s|\\n|<br/?>)+", " ", words) for kind, words in found.items()}
 
 
-def all_say(t, text, sentence, *options):
+def all_say(t, text, sentence, *options, deed=None):
+    """If a guilty step makes the loss, the sequence diagrams have its `deed` instead."""
     found = outputs(t, text, *options)
     for kind, words in found.items():
+        if deed and kind in ("svg", "plantuml", "mermaid"):
+            check(deed in words, f"{kind} lacks {deed!r}: {words[-3000:]}")
+            continue
         place = " here" if kind in ("logs", "html") else r" at event \d+"
         pattern = re.escape(sentence).replace(re.escape(" here"), place)
         check(re.search(pattern, words), f"{kind} lacks {sentence!r}: {words[-3000:]}")
@@ -87,7 +91,8 @@ def pale_lines(t):
 @pytest.mark.slow
 def test_a_snapshot_that_takes_the_entry_is_named(t):
     needs_bugs(t)
-    all_say(t, SNAPSHOT_REPLACES_TAIL, "n1 loses 4@1 here: it installs a snapshot up to 3@1")
+    loss = "n1 loses 4@1 here: it installs a snapshot up to 3@1"
+    all_say(t, SNAPSHOT_REPLACES_TAIL, loss, deed="n1 discards its log up to 4@1 for a snapshot")
     t.wavetank("render", "out/json").expect(0)
     groups = list(explanations.drawn_groups(Path(t.folder), "a"))
     words = [("".join(g.itertext()), g.get("class"), g.get("data-node")) for g in groups]
@@ -111,6 +116,10 @@ def test_faults_of_a_disk_are_named_with_their_line(t):
 @pytest.mark.long
 def test_planted_bugs_lose_entries_votes_and_terms(t):
     needs_bugs(t)
+    deeds = {
+        "stale_append_truncates": "n2 deletes entry 3",
+        "vote_cleared_on_step_down": "n1 forgets its vote for n1 in term 1.",
+    }
     for name, sentence in (
         ("stale_append_truncates", "n2 loses 3@1 here: it truncates its log from index 3"),
         ("snapshot_ack_early", "loses n3's unsynced entry 3@1"),
@@ -118,7 +127,7 @@ def test_planted_bugs_lose_entries_votes_and_terms(t):
         ("vote_cleared_on_step_down", "n1 forgets its vote for n1 in term 1 here"),
         ("config_survives_truncation", "n1 loses 2@1 here: it truncates its log from index 2"),
     ):
-        all_say(t, planted(name), sentence)
+        all_say(t, planted(name), sentence, deed=deeds.get(name))
     # A run that awaits another violation goes on past the first message in the unsaved term.
     past_the_message = planted("term_not_durable") + 'expect violation "Log Matching"\n'
     all_say(t, past_the_message, "loses n2's unsaved term 1 and its vote for n1")

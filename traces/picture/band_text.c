@@ -105,9 +105,12 @@ static const uint64_t *find_steps(excerpt *s)
 /* Whether a fact or a guilty step tells of this loss already. */
 static bool is_loss_told(const excerpt *s, const trace_loss *loss, const uint64_t *steps)
 {
-    for (uint32_t i = 0; i < s->focus.marks_n; i++)
-        if (s->focus.marks[i].rule && s->focus.marks[i].step == steps[loss->seq])
+    const trace_topic topic = loss->first.index ? TRACE_TOPIC_ENTRY : TRACE_TOPIC_VOTE;
+    for (uint32_t i = 0; i < s->focus.marks_n; i++) {
+        const trace_mark *mark = &s->focus.marks[i];
+        if (mark->rule && mark->rule->topic == topic && mark->step == steps[loss->seq])
             return true;
+    }
     return loss->cause == TRACE_LOSS_TRUNCATION && loss->seq == s->focus.facts[1];
 }
 
