@@ -111,7 +111,10 @@ static bool is_loss_told(const excerpt *s, const trace_loss *loss, const uint64_
         if (mark->rule && mark->rule->topic == topic && mark->step == steps[loss->seq])
             return true;
     }
-    return loss->cause == TRACE_LOSS_TRUNCATION && loss->seq == s->focus.facts[1];
+    /* A fact says that a node has discarded an entry, but not which fault has taken one. */
+    const bool is_own_deed =
+        loss->cause == TRACE_LOSS_TRUNCATION || loss->cause == TRACE_LOSS_SNAPSHOT;
+    return is_own_deed && loss->seq == s->focus.facts[1];
 }
 
 /* Whether the two facts say all that a guilty step could: "n3 voted for n1", "n3 voted for n2".
