@@ -89,12 +89,12 @@ def test_both_slides_of_the_simplest_election_show_a_message(t):
     assert counts_of(t, path) == [("x_1", 0, 0)]
 
 
+@pytest.mark.usefixtures("planted_bugs")
 def test_a_cut_gets_no_slide_of_its_own(t):
-    text = 'cluster 3\npreset elected n1\nsection "x"\ncut n1 <-> n2\ntimeout n2\n'
-    path = t.write("x.scenario", text + "settle until n2 leader\n")
-    t.wavetank("run", "-q", "--for", "slide", path).expect(0)
+    text = Path(ROOT, "scenarios/bugs/old_term_accepted.scenario").read_text("utf-8")
+    t.wavetank("run", "-q", "--for", "slide", t.write("x.scenario", text)).expect(0)
     first = t.read("out/svg/x_1.svg")
-    assert "(1/" in first and "candidate" in first
+    assert "(1/" in first and "cut" in first and "candidate" in first
 
 
 @pytest.mark.parametrize(("kind", "pages"), [("figure", 1), ("section", 2)])
