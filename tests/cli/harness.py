@@ -154,7 +154,7 @@ def golden(name, text):
         return
     with open(path, encoding="utf-8") as f:
         wanted = f.read()
-    check(text == wanted, f"differs from tests/golden/{name} (BLESS=1 rewrites it):\n"
+    check(text == wanted, f"differs from tests/golden/{name} (`tools/regenerate golden` rewrites it):\n"
           f"--- golden\n{wanted}\n--- now\n{text}")
 
 

@@ -170,4 +170,4 @@ def test_the_schemas_and_the_reference_follow_from_the_tables():
         if os.environ.get("BLESS"):
             (REFERENCE / name).write_text(content, "utf-8")
         check((REFERENCE / name).read_text("utf-8") == content,
-              f"{name} is out of date: BLESS=1 pytest tests/schema")
+              f"{name} is out of date: tools/regenerate schemas")

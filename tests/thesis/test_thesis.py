@@ -203,7 +203,7 @@ OPENING = """\
 
 *This page is made from the sources: comments of the core, cites of scenarios and features, and
 the list of planted bugs. A test fails when it is out of date, and when a rule has no code, no
-scenario or no bug. `BLESS=1 pytest tests/thesis` writes it again.*
+scenario or no bug. `tools/regenerate thesis` writes it again.*
 
 The Raft that the simulator ships follows Diego Ongaro's thesis, "Consensus: Bridging Theory and
 Practice" (2014). For each section: the rule in our words; the functions whose comments cite it;
@@ -313,7 +313,7 @@ def page_is_fresh(facts):
     before = sources.read(PAGE) if os.path.exists(path) else ""
     if before != now:
         yield f"{PAGE} is not what the sources say; write it again, and read the diff:"
-        yield "BLESS=1 pytest tests/thesis"
+        yield "tools/regenerate thesis"
         lines = difflib.unified_diff(before.splitlines(), now.splitlines(), "old", "new", "", "", 0)
         yield from list(lines)[:10]
 
