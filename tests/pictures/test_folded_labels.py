@@ -158,7 +158,7 @@ class Run:
             return "paused"
         for message in send, *replies:
             if self.holds.get(message["id"], end) < end:
-                return "held on the link with"
+                return "held on the link " + ("to" if message is send else "from")
             ended = min([e["seq"] for e in self.ends[message["id"]]] or [end])
             if message["seq"] < end <= ended:
                 return "in flight to" if message is send else "in flight from"
@@ -197,7 +197,7 @@ def rounds_claims(run, words, events):
     said = {}
     for count, state, names in re.findall(
         r", (?:(\d+) of them )?[a-z ]*?"
-        r"(no answer from|in flight to|in flight from|held on the link with) ([^,:;]+)",
+        r"(no answer from|in flight to|in flight from|held on the link (?:to|from)) ([^,:;]+)",
         words.replace("immediate ", ""),
     ):
         said |= {(state, name): int(count or found[2]) for name in names.split()}

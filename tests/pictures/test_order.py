@@ -71,7 +71,11 @@ def as_text(t, script):
         ),
         (
             LED + "hold n3 -> n1; advance 220ms; release n3 -> n1; advance 60ms",
-            "n1: 3 more × AppendEntries, held on the link with n3",
+            "n1: 3 more × AppendEntries, answer held on the link from n3",
+        ),
+        (
+            LED + "hold n1 -> n3; advance 220ms; release n1 -> n3; advance 60ms",
+            "n1: 3 more × AppendEntries, held on the link to n3",
         ),
     ],
 )

@@ -31,7 +31,7 @@ typedef struct round_state {
     uint32_t counted_in; /* the latest cycle that counts its end as that of an earlier round */
     uint32_t answers;
     sim_set owing; /* they have the request, and have sent no answer */
-    sim_set heard, refusers, held, flying_to, flying_from;
+    sim_set heard, refusers, held_to, held_from, flying_to, flying_from;
 } round_state;
 
 typedef struct reading {
@@ -98,7 +98,10 @@ static void read_in_round(const finder *f, round_state *round, sim_id node,
         round->flying_to |= m->head.from == node ? sim_one(m->head.to) : 0;
         round->flying_from |= m->head.to == node ? sim_one(m->head.from) : 0;
     } else if (e->kind == SIM_EVENT_SEND && fate->kind == SIM_EVENT_HOLD) {
-        round->held |= sim_one(m->head.from == node ? m->head.to : m->head.from);
+        if (m->head.from == node)
+            round->held_to |= sim_one(m->head.to);
+        else
+            round->held_from |= sim_one(m->head.from);
     } else if (e->kind == SIM_EVENT_DELIVER && m->head.to == node) {
         round->heard |= sim_one(m->head.from);
         round->answers++;
@@ -120,7 +123,8 @@ static void count_round(trace_cycle *c, const exchange *x, const round_state *ro
         c->stalled[id]++;
     const sim_set silent = x->asked & ~round->heard & ~x->stalled & ~x->paused;
     for (sim_id id = 0; (id = sim_next(silent, id));) {
-        uint64_t *rounds = sim_has(round->held, id)          ? c->held
+        uint64_t *rounds = sim_has(round->held_to, id)       ? c->held_to
+                           : sim_has(round->held_from, id)   ? c->held_from
                            : sim_has(round->flying_to, id)   ? c->flying_to
                            : sim_has(round->flying_from, id) ? c->flying_from
                                                              : c->unanswered;

@@ -72,7 +72,8 @@ typedef struct trace_cycle {
     /* Rounds whose request or answer entered a stalled TCP connection, whatever became of it
      * later. They are in none of the other counts. */
     uint64_t stalled[SIM_NODES_MAX + 1];
-    uint64_t held[SIM_NODES_MAX + 1]; /* the same for a link that holds them */
+    /* The same for a link that holds the request, and for one that holds the answer. */
+    uint64_t held_to[SIM_NODES_MAX + 1], held_from[SIM_NODES_MAX + 1];
     struct { /* the messages of rounds that have begun before the cycle, and end during it */
         uint64_t rounds, requests, answers, lost;
         sim_set receivers, answerers; /* of the requests, and of the answers */
