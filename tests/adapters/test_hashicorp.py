@@ -235,7 +235,7 @@ def test_its_log_of_a_transfer_has_no_pointers(t):
     for out in "ab":
         t.wavetank("run", "--engine", engine(), "--out", out, "x.scenario").expect(0)
     trace = t.read("a/json/x.trace.jsonl")
-    check("starting leadership transfer" in trace and "=0x" not in trace, trace)
+    check("starting leadership transfer: id=0x0 address=0x0\\n" in trace, trace)
     check(trace == t.read("b/json/x.trace.jsonl"), "the traces differ")
 
 

@@ -19,7 +19,7 @@ var logEpoch = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 var logFiles = map[string]*os.File{}
 
 // A serverLog omits what differs between two equal runs: how long a peer has been silent, which
-// the library measures on its own clock, and the pointers that it logs for a transfer's target.
+// the library measures on its own clock, and the values of the pointers that it logs for a transfer.
 type serverLog struct{ io.Writer }
 
 var (
@@ -53,7 +53,7 @@ func newLogger(n *goroutines.Node) hclog.Logger {
 }
 
 func (l serverLog) Write(line []byte) (int, error) {
-	kept := pointer.ReplaceAll(silentFor.ReplaceAll(line, []byte("$1")), []byte(" $1=POINTER"))
+	kept := pointer.ReplaceAll(silentFor.ReplaceAll(line, []byte("$1")), []byte(" $1=0x0"))
 	_, err := l.Writer.Write(kept)
 	must(err)
 	return len(line), nil
