@@ -80,10 +80,10 @@ void files_finding_path(const char *usual, unsigned number, sim_text *out)
     }
 }
 
-static bool is_kept(const files_list *kept, const char *path)
+bool files_list_has_same(const files_list *list, const char *path)
 {
-    for (size_t i = 0; kept && i < kept->n; i++)
-        if (files_are_same(kept->at[i], path))
+    for (size_t i = 0; list && i < list->n; i++)
+        if (files_are_same(list->at[i], path))
             return true;
     return false;
 }
@@ -98,7 +98,7 @@ bool files_write_finding(const char *usual, const char *text, const files_list *
         do {
             sim_text_clear(&path);
             files_finding_path(usual, ++number, &path);
-        } while (is_kept(kept, path.at) && !has_scenario(path.at, text));
+        } while (files_list_has_same(kept, path.at) && !has_scenario(path.at, text));
         good = files_write_scenario(path.at, text, false, error);
     } while (!good && error->refused && number < COPIES_MAX);
     if (!good) {
@@ -107,7 +107,8 @@ bool files_write_finding(const char *usual, const char *text, const files_list *
     }
     /* A finding that is not yet shrunk goes beside a file of an earlier release.  Once it is
      * shrunk it may equal that file, and the copy beside it is needless. */
-    if (written->len && strcmp(written->at, path.at) != 0 && !is_kept(kept, written->at))
+    if (written->len && strcmp(written->at, path.at) != 0 &&
+        !files_list_has_same(kept, written->at))
         files_remove(written->at, FILE_SCENARIO);
     sim_text_free(written);
     *written = path;
@@ -120,5 +121,6 @@ void files_explain_finding(const char *usual, const char *written, const files_l
     if (strcmp(usual, written) != 0)
         sim_text_format(
             out, "wavetank: kept %s, which %s; the new scenario is beside it: %s\n", usual,
-            is_kept(kept, usual) ? "is a file of --known" : "may have been edited", written);
+            files_list_has_same(kept, usual) ? "is a file of --known" : "may have been edited",
+            written);
 }

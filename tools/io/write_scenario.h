@@ -25,6 +25,8 @@ void files_finding_path(const char *usual, unsigned number, sim_text *out);
 void files_explain_finding(const char *usual, const char *written, const files_list *kept,
                            sim_text *out);
 
+/* Whether the list, which may be NULL, has this file under any name. */
+bool files_list_has_same(const files_list *list, const char *path);
 /* Whether a regular file has exactly these bytes. */
 bool files_has_text(const char *path, const char *text, size_t len);
 

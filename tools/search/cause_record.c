@@ -131,6 +131,12 @@ static const char *next_comment(const char *text, const char *words)
     return NULL;
 }
 
+uint64_t cause_record_read_guilty_rule(const char *text)
+{
+    const char *name = next_comment(text, guilty_opening);
+    return name ? cause_record_parse_rules(name) : 0;
+}
+
 uint64_t cause_record_read_rules(const char *text)
 {
     const char *guilty = next_comment(text, guilty_opening);

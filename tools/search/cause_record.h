@@ -35,6 +35,8 @@ uint64_t cause_record_parse_rules(const char *names);
 void cause_record_write_rules(uint64_t rules, sim_text *out);
 /* Appends the comment for the rule of the file's own guilty step, unless the name is empty. */
 void cause_record_write_guilty_rule(const char *name, sim_text *out);
+/* Returns the bit of that rule in a file's decoded text, or 0. */
+uint64_t cause_record_read_guilty_rule(const char *text);
 /* Returns the rules of all such comments in a file's decoded text.  A file without a guilty
  * rule has all rules of the thesis, because releases up to 0.10.0 did not list those of their
  * bug. */
