@@ -17,6 +17,9 @@ BOTH = "the scenario then passes on both engines"
 LINK = 'See "Correct libraries differ" in docs/writing/mistakes.md'
 REFUSED = "cluster 3; elect n1; isolate n1; timeout n2; settle; expect n2 leader"
 PAUSED = "cluster 3; elect n1; pause n1; elect n2; expect n2 leader"
+LATER_TERMS = "cluster 3; elect n1; isolate n1; " + "; ".join(
+    f"timeout {node}; settle" for node in ("n2", "n3", "n2")
+)
 TRACE = "out/json/x.trace.jsonl"
 FILES = {
     "etcd": "etcd.so", "hashicorp": "hashicorp.so", "tikv": "tikv.so", "openraft": "openraft.so",
@@ -148,9 +151,10 @@ def test_a_line_that_names_the_engine_does_not_hide_the_difference(t):
         ("plain", REFUSED + "; expect n2 follower"),
         ("never_votes_again", "cluster 3; elect n1; crash n1; elect n2; expect n2 leader"),
         ("never_votes_again", "cluster 3; elect n1; crash n1; await leader within 5s"),
+        ("never_votes_again", LATER_TERMS + "; expect n2 leader term 4"),
         ("stops", REFUSED),
     ],
-    ids=["undeclared", "fails_on_the_core", "bug_at_elect", "bug_in_time", "crash"],
+    ids=["undeclared", "fails_on_the_core", "bug_at_elect", "bug_in_time", "other_value", "crash"],
 )
 def test_no_other_failure_is_called_legal(t, variant, text):
     run(t, guarding(variant), text).expect(1, not_out=[LEGAL, BOTH])

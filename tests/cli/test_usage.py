@@ -283,3 +283,9 @@ def test_features_check_finds_holes_and_errors(t):
 def test_an_option_without_effect_is_never_suggested(t):
     result = t.wavetank("render", "--no-heartbeats", "x.trace.jsonl")
     result.expect(2, err="see: wavetank render --help", not_err="did you mean")
+
+
+def test_a_word_that_is_a_librarys_field_and_a_message_has_the_help_of_both(t):
+    field, message = "is set by 'option pre_vote'", "Messages and their fields"
+    t.wavetank("help", "PreVote").expect(0, out=[field, message])
+    t.wavetank("help", "CheckQuorum").expect(0, out="check_quorum", not_out=message)

@@ -167,6 +167,14 @@ def test_every_order_goes_on_too(t):
     run(t, text + "expect n3 follows n1\n", "--every-order").expect(1, out="found n3 follows n2")
 
 
+def test_an_order_that_cannot_go_on_fails_also_if_a_delivery_ends_it(t):
+    text = """cluster 3; option snapshot_chunk 15; bug chunk_twice; preset elected n1; isolate n3
+        propose n1 "add 1"; settle; snapshot n1; heal; heartbeat n1
+        settle until message n1 -> n3 InstallSnapshot offset 0; duplicate n1 -> n3 InstallSnapshot
+        settle; expect violation "application"; propose n1 "add 1"; settle"""
+    run(t, text.replace("; ", "\n"), "--every-order").expect(1, out=CANNOT)
+
+
 def test_a_stored_run_replays_and_is_judged_up_to_its_violation(t):
     run(t, STORY + "heal\nadvance 500ms\n").expect(0)
     t.wavetank("replay", TRACE).expect(0)
