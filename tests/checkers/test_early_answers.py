@@ -29,7 +29,7 @@ LOST = {
         UNCOMMITTED_NOOP + 'propose n1 "add 2" as w; settle; crash n1; restart n1; elect n2'
     ),
     "a deposed leader answers after that commit": (
-        UNCOMMITTED_NOOP + 'elect n2; advance 1h; snapshot n2 n3; crash n3; restart n3; '
+        UNCOMMITTED_NOOP + 'elect n2; advance 1min; snapshot n2 n3; crash n3; restart n3; '
         'propose n1 "add 2" as w'
     ),
 }
@@ -57,7 +57,7 @@ def second_opinion(t, path=TRACE):
 
 @pytest.mark.parametrize("name", LOST)
 def test_a_write_that_can_never_be_committed_fails_the_run(t, name):
-    words = ["n2 committed 1@2, which that entry can never follow", "request 'w'", "is lost"]
+    words = ["n2 committed 1@2, which that entry can never follow", "The acknowledged request 'w'"]
     run(t, LOST[name]).expect(1, out=words)
     assert rules_in(t) == ["reply_for_other_entry"]
     assert second_opinion(t)
