@@ -99,6 +99,18 @@ static void try_other_seeds(campaign *c, bool may_crash)
     c->other_seeds_failing = count.failing;
 }
 
+/* Only the author knows what a title means, so shrinking keeps it even if it is false now. */
+static void warn_of_titles(const finding *f)
+{
+    scenario_editor result = {0};
+    scenario_editor_read(&result, finding_best_example(f)->text.at);
+    if (scenario_has_role(&result, SCENARIO_ROLE_TITLE) ||
+        scenario_has_role(&result, SCENARIO_ROLE_SECTION))
+        cmd_message("the titles in %s are the original's, and may describe lines that are gone",
+                    f->path.at);
+    scenario_editor_free(&result);
+}
+
 static int shrink(campaign *c, const char *path)
 {
     if (load_refuses_trace(path))
@@ -126,6 +138,8 @@ static int shrink(campaign *c, const char *path)
         code = campaign_run(c);
         if (code == CMD_OK && !verdict.took_another_course && !verdict.hung && !cmd_interrupted)
             try_other_seeds(c, verdict.result == VERDICT_CRASH);
+        if (code == CMD_OK)
+            warn_of_titles(c->findings.at);
         if (code == CMD_OK && c->findings.at->examples->out_of_time)
             cmd_message("shrinking reached its limit of %" PRIu64 " s, so a shorter scenario "
                         "may exist; shrink the result to go on",

@@ -115,6 +115,15 @@ def test_the_guard_is_named_first_and_an_edit_passes_on_both(t, name, text, edit
     assert re.search(f"{re.escape(edit)}.*{BOTH}", out), out
 
 
+@pytest.mark.parametrize(
+    ("ending", "is_legal"), [("settle; expect n2 leader", True), ("expect n2 term 2", False)]
+)
+def test_the_guard_is_named_beside_a_constant_pre_vote_but_not_for_it(t, ending, is_legal):
+    library = python("tests/engines/pre_voting_template.py")
+    out = run(t, library, f"cluster 3; elect n1; crash n1; timeout n2; {ending}").expect(1).out
+    assert (LEGAL in out, f"with `elect n2` in place of line 4: {BOTH}" in out) == (is_legal,) * 2
+
+
 def test_an_edit_is_found_if_only_the_leader_itself_refuses(t):
     text = "cluster 2; elect n1; timeout n2; settle; expect n2 leader"
     run(t, engine("craft"), text).expect(1, out="with `elect n2` in place of line 3: " + BOTH)

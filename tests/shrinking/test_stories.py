@@ -177,6 +177,18 @@ def test_a_users_title_and_sections_stay(t):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("title_line", "warns"),
+    [('scenario "Mine"', True), ('scenario "Election Safety"', False), ("", False)],
+)
+def test_shrink_says_that_kept_titles_are_the_originals(t, title_line, warns):
+    needs_bugs(t)
+    path = t.write("x.scenario", f"{title_line}\n{LOST_VOTE}")
+    result = t.wavetank("shrink", "--bug", "vote_not_durable", path).expect(1)
+    assert ("titles in found/x-shrunk.scenario are the original's" in result.err) == warns
+
+
+@pytest.mark.slow
 def test_a_finding_gets_new_titles_when_it_is_shrunk_again(t):
     needs_bugs(t)
     bug = "--bug", "vote_not_durable"

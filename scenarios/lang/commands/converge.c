@@ -129,13 +129,32 @@ static bool parse_converge(lang_parser *p, lang_args *out)
     return lang_parse_done(p);
 }
 
+/* Waiting for a leader before the line would not help, because there was one. */
+static void hint_at_step_down(lang_run *r, sim_id former)
+{
+    enum { TIMEOUTS = 10 };
+    sim_text hint = sim_text_formatted(
+        "%s stepped down during it, and it starts no election; before it, write 'advance ",
+        lang_name(r, former));
+    sim_text_us(&hint, TIMEOUTS * sim_node_options_of(r->t, former)->election_timeout.high);
+    (void)snprintf(r->error.hint, sizeof r->error.hint, "%s'", hint.at);
+    sim_text_free(&hint);
+}
+
 static bool run_converge(lang_run *r, const lang_args *a)
 {
     (void)a;
-    sim_id leader = 0;
-    while (sim_settle(r->t, 0, NULL, NULL, &r->error) && lang_converge_next(r, &leader))
+    const sim_id first = newest_leader(r->t, sim_first_nodes(sim_nodes(r->t)));
+    while (sim_settle(r->t, 0, NULL, NULL, &r->error)) {
+        sim_id leader = 0;
+        if (!lang_converge_next(r, &leader)) {
+            if (first && !lang_leader(r) && sim_lifecycle_of(r->t, first) == SIM_UP)
+                hint_at_step_down(r, first);
+            return false;
+        }
         if (!leader)
             return true;
+    }
     return false;
 }
 

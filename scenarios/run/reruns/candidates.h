@@ -69,6 +69,8 @@ rerun_lister rerun_list_client_timeouts;
 rerun_lister rerun_list_other_values;
 rerun_lister rerun_list_fewer_options;
 rerun_lister rerun_list_more_options;
+/* `check_quorum`, where pre-vote is on without it. */
+rerun_lister rerun_list_quorum_checks;
 /* Of the election timeout. */
 rerun_lister rerun_list_shorter_timeouts;
 rerun_lister rerun_list_longer_timeouts;

@@ -3,9 +3,11 @@
 #include "scenarios/run/reruns/search.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
+#include "sim/base/memory.h"
 #include "sim/builds.h"
 #include "sim/built_in.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -27,7 +29,8 @@ typedef struct election {
 typedef struct trial {
     const sim_engine *engine;
     uint64_t seed, events_max;
-    bool plays_on; /* for one more second, if it has passed */
+    bool adds_pre_vote; /* to the built-in Raft, as the library always uses it */
+    bool plays_on;      /* for one more second, if it has passed */
     /* The rest is its result. */
     uint64_t events;
     volatile bool stop;
@@ -131,9 +134,13 @@ static void play(const scenario *original, const scenario_editor *text,
                  const scenario_overrides *own, const rerun_change *change, trial *r)
 {
     const sim_observer observer = {count_event, r};
+    const char **options = (const char **)sim_alloc((own->options_n + 1) * sizeof *options);
+    for (uint32_t i = 0; i < own->options_n; i++)
+        options[i] = own->options[i];
+    options[own->options_n] = "pre_vote=on";
     const scenario_overrides over = {.seed = &r->seed,
-                                     .options = own->options,
-                                     .options_n = own->options_n,
+                                     .options = options,
+                                     .options_n = own->options_n + r->adds_pre_vote,
                                      .observers = &observer,
                                      .observers_n = 1};
     scenario *s = edited_for(original, text, change, r->engine);
@@ -147,6 +154,7 @@ static void play(const scenario *original, const scenario_editor *text,
     }
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
+    free((void *)options);
 }
 
 /* ---- the proof --------------------------------------------------------------------------- */
@@ -169,10 +177,13 @@ bool rerun_guard_explains(const scenario *s, const scenario_overrides *over,
     if (!rerun_guard_may_explain(s, failure))
         return false;
     const uint64_t seed = over->seed ? *over->seed : scenario_config(s)->seed;
-    trial twin = {
-        .engine = &sim_engine_guarding, .seed = seed, .events_max = CORE_RUN_EVENTS_MAX};
-    trial core = {
-        .engine = &sim_engine_native, .seed = seed, .events_max = CORE_RUN_EVENTS_MAX};
+    /* The two differ only in the guard, so that pre-vote alone is not taken for it. */
+    trial core = {.engine = &sim_engine_native,
+                  .seed = seed,
+                  .events_max = CORE_RUN_EVENTS_MAX,
+                  .adds_pre_vote = scenario_config(s)->engine->always_pre_vote};
+    trial twin = core;
+    twin.engine = &sim_engine_guarding;
     scenario_editor text = {0};
     scenario_editor_open(&text, s);
     play(s, &text, over, &none, &twin);
@@ -192,6 +203,8 @@ static trial try_on(rerun_subject *x, const rerun_change *change, const sim_engi
     const uint64_t cost = is_library ? RERUN_LIBRARY_EVENT_COST : 1;
     trial r = {.engine = engine,
                .seed = seed_index ? rerun_other_seed(x, seed_index - 1) : x->seed,
+               .adds_pre_vote = engine == &sim_engine_guarding &&
+                                scenario_config(x->s)->engine->always_pre_vote,
                .plays_on = is_library && !seed_index};
     if (!rerun_has_budget(x)) {
         x->was_denied = true;

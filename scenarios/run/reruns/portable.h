@@ -4,7 +4,7 @@
  * The difference is `always_guards_leader`.  The twin is the built-in Raft with that deviation
  * (sim/built_in.h).  A failure is legal only if the library declares it, the built-in Raft
  * passes the scenario, and the twin fails at the same line with the same actual value.  That
- * says nothing about the rest of the library.
+ * says nothing about the rest of the library.  If that always uses pre-vote, so does the twin.
  *
  * Edits are searched on the twin, so they cannot be fitted to a bug of the library. */
 #ifndef SCENARIOS_RUN_RERUNS_PORTABLE_H
