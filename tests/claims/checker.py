@@ -24,6 +24,7 @@ import message_claims
 import path_claims
 import request_claims
 import row_claims
+import violation_claims
 from context import Context
 from grammar import TIME, reason, summary
 from periods import present_verbs
@@ -41,6 +42,7 @@ CHECKS = (
     path_claims,
     request_claims,
     row_claims,
+    violation_claims,
 )
 OPTION = re.compile(
     r" (\((?:option \w+|from \S+ to \S+ takes \S+|"

@@ -176,6 +176,16 @@ def campaigned(c, node, count, term, at):
     return not count or count == len(series)
 
 
+@reason("needless pre-vote", r"<n> granted the pre-vote, although it had heard <n> <t> before")
+def needless_pre_vote(c, voter, leader, silence):
+    for grant in c.find("send", voter, type="PreVoteReply", granted="yes"):
+        heard = c.run.find("deliver", voter, until=grant["seq"], sender=leader, type=LOG_REQUESTS)
+        leads = c.run.leader(grant["seq"]) == leader
+        if heard and leads and silence.is_about(grant["at_us"] - heard[-1]["at_us"]):
+            return True
+    return False
+
+
 def trigger_of(c):
     return c.run.input_of(c.run.event(c.campaign.began))
 

@@ -480,11 +480,11 @@ def applied_command(c, command, entry, at, answer, is_skipped, skipped, bare):
 
 @reason(
     "had applied less",
-    r"it had applied its log up to <k>, and the leader <n> had committed up to <k>",
+    r"(?:it|<n>) had applied its log up to <k>, and the leader <n> had committed up to <k>",
 )
-def applied_less(c, applied, leader, commit):
+def applied_less(c, node, applied, leader, commit):
     return (
-        c.state(c.node).applied == applied
+        c.state(node or c.node).applied == applied
         and leader == c.leader
         and c.state(leader).commit == commit
     )

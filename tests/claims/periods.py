@@ -6,8 +6,8 @@ the wait, and a fault whose effects were over by then is no cause either."""
 
 import re
 
-from grammar import is_shortened
-from run_record import LOG_REQUESTS
+from grammar import TIME, is_shortened
+from run_record import LOG_REQUESTS, microseconds
 
 MEASURES = re.compile(r"outage|elections|unserved|latency")
 RETURNED = re.compile(r"Request (?:'(.*?)'|(\d+)) to (\S+) returned ")
@@ -103,10 +103,25 @@ def last_contact(c):
     return min((x[0]["seq"] if x else 0 for x in heard), default=0)
 
 
+def start_of_refusal(c):
+    """A refusal can rest on what happened before the request: on the heartbeats since the lease
+    began, or on the entries since the first that a node has not applied.  Else now."""
+    leader = c.attempt.request["node"]
+    if ended := re.search(rf"lease of \S+ had ended at ({TIME})", c.paragraph):
+        longest_lease_us = c.run.longest("election_timeout", leader, c.now)
+        return c.run.before(microseconds(ended[1]) * 0.995 - longest_lease_us)
+    applied = re.findall(r"had applied its log up to (\d+)", c.paragraph)
+    if applied and "'not_caught_up'" in c.paragraph:
+        index = min(map(int, applied)) + 1
+        return next(x for x in range(c.now + 1) if c.run.state(leader, x).last[0] >= index)
+    return c.now
+
+
 def start_of_wait(c):
     """The moment at which the request was made, or at which the awaited state last held."""
     if c.attempt and not c.is_aside:
-        return c.run.attempts_by_id[c.attempt.request["id"]][0].request["seq"]
+        made = c.run.attempts_by_id[c.attempt.request["id"]][0].request["seq"]
+        return min(made, start_of_refusal(c))
     if c.entry:
         appends = [e["seq"] for e, _, _ in c.run.origins(c.entry, c.now)[-1:]]
         return max([0, *appends, last_held(c, c.lagging) if c.lagging else 0])

@@ -6,6 +6,7 @@
  * that it is about, and the events that it rests on.  These are the lines that a report prints.
  */
 #include "traces/export/summary_text.h"
+#include "traces/model/violations.h"
 #include "traces/waiting/unmet.h"
 #include "traces/waiting/waiting.h"
 
@@ -83,6 +84,12 @@ static void print_claims(const trace *t)
         why.lines_n = 0; /* the debugger tells the whole path */
         if (failure && trace_why_awaited(t, failure->seq, &why, &path))
             add_reason(paragraphs, &path);
+    }
+    const trace_event *last = t->events_n ? &t->events[t->events_n - 1] : NULL;
+    if (last && trace_passed_violation(t) && last->kind == SIM_EVENT_EXPECT &&
+        trace_is_failure(last)) {
+        trace_faults_after_violation(t, last->seq, &why);
+        add_reason(paragraphs, &why);
     }
     if (failure && failure->kind == SIM_EVENT_EXPECT)
         add_unmet(paragraphs, t, failure);

@@ -168,6 +168,7 @@ trace_part trace_part_of(sim_condition_part part)
         [TRACE_SUBJECT_COMMITTED] = "committed",
         [TRACE_SUBJECT_QUEUE] = "queue",
         [TRACE_SUBJECT_MESSAGE] = "message",
+        [TRACE_SUBJECT_VIOLATION] = "violation",
         [TRACE_SUBJECT_OUTAGE] = "outage",
         [TRACE_SUBJECT_ELECTIONS] = "elections",
         [TRACE_SUBJECT_READ_LATENCY] = "read_latency",

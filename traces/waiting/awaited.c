@@ -353,6 +353,13 @@ static void explain_request(inquiry *q, const goal *g)
         q->ended_request = NULL; /* its entry goes on waiting */
 }
 
+/* No fault keeps an invariant from being broken, so nothing waits.  See differences.c. */
+static void explain_violation(inquiry *q, const goal *g)
+{
+    (void)g;
+    q->is_settled = true;
+}
+
 /* Each function says nothing if its server has reached or passed the goal. */
 static const struct explanation {
     void (*explain)(inquiry *q, const goal *g);
@@ -393,6 +400,7 @@ static const struct explanation {
     [TRACE_SUBJECT_TRANSFERRING] = {.explain = explain_transfer},
     [TRACE_SUBJECT_HAS] = {.explain = explain_has},
     [TRACE_SUBJECT_SEES] = {.explain = explain_match},
+    [TRACE_SUBJECT_VIOLATION] = {.explain = explain_violation, .needs_no_node = true},
     [TRACE_SUBJECT_UP] = {.needs_to_run = true},
     [TRACE_SUBJECT_PENDING] = {.explain = explain_request, .needs_no_node = true},
     [TRACE_SUBJECT_COMMITTED] = {.explain = explain_request, .needs_no_node = true},

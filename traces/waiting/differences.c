@@ -7,7 +7,9 @@
  * Such a line often expects the wrong value, and then no rerun makes it hold.  The trace does
  * not show what its author had in mind, so these sentences only list what has happened. */
 #include "traces/causes/dependencies.h"
+#include "traces/conduct/breaches.h"
 #include "traces/model/requests/entry_history.h"
+#include "traces/model/violations.h"
 #include "traces/reason.h"
 #include "traces/waiting/inquiry.h"
 
@@ -242,12 +244,8 @@ static void say_answer(inquiry *q, wait_request r)
 {
     const sim_id id = r.response->node_id;
     say_commands(q, id, "had then");
-    if (q->leader && wait_node(q, q->leader)->commit > wait_node(q, id)->applied)
-        wait_say(q, WAIT_DETAIL,
-                 "it had applied its log up to %" PRIu64 ", and the leader %s had committed up "
-                 "to %" PRIu64,
-                 wait_node(q, id)->applied, wait_name(q, q->leader),
-                 wait_node(q, q->leader)->commit);
+    wait_say_lag(q, id, "it");
+    wait_say_effects(q);
 }
 
 static void say_success(inquiry *q, wait_request r, const trace_part *part)
@@ -361,6 +359,34 @@ static void say_queue(inquiry *q)
     if (n)
         wait_say(q, WAIT_DETAIL, "%s in flight: %s", n > listed ? "the oldest" : "still",
                  join(q, items, listed));
+}
+
+/* ---- a violation that has not come ---- */
+
+/* Whether a step has broken a rule tells if a planted bug has acted at all. */
+static void say_no_violation(inquiry *q)
+{
+    const trace_event *first = q->t->events;
+    while (first < q->now && !trace_is_waived_breach(first) &&
+           first->kind != SIM_EVENT_VIOLATION)
+        first++;
+    if (first->kind == SIM_EVENT_VIOLATION) /* another one, which the line has expected */
+        return;
+    if (first < q->now) {
+        wait_say(q, WAIT_DETAIL, "no invariant was broken, but a step broke a waived rule (%s)",
+                 wait_event(q, first->seq));
+        return;
+    }
+    trace_breaches breaches;
+    trace_breaches_find(q->t, q->seq, &breaches);
+    if (breaches.n)
+        wait_say(q, WAIT_DETAIL,
+                 "no invariant was broken, but a step of %s broke a rule of Raft (%s)",
+                 wait_name(q, breaches.at->node), wait_event(q, breaches.at->seq));
+    else
+        wait_say(q, WAIT_DETAIL,
+                 "no invariant was broken, and no step broke a rule that Wavetank checks");
+    trace_breaches_free(&breaches);
 }
 
 /* ---- conditions ---- */
@@ -513,7 +539,11 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
     const bool is_skipped = is_of_request && *part->about &&
                             !wait_find_request(q, part->about).attempt &&
                             say_skipped_request(q, part->about);
-    if (is_of_request)
+    const bool lacks_violation =
+        part && part->subject == TRACE_SUBJECT_VIOLATION && part->found != TRACE_FOUND_HOLDS;
+    if (lacks_violation)
+        say_no_violation(q);
+    else if (is_of_request)
         q = *part->about ? explain_request(q, part) : q;
     else if (part &&
              (part->subject == TRACE_SUBJECT_QUEUE || part->subject == TRACE_SUBJECT_MESSAGE))
@@ -529,7 +559,7 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
         explain_missing_role(q, id);
     q->is_about_election |= part && wait_is_about_election(part->subject);
     q->is_settled = id && q->sentences_n;
-    if (!is_skipped)
+    if (!is_skipped && !lacks_violation)
         wait_say_scripted_faults(q, true);
     wait_pack(q, NULL, out);
     out->differs = true;

@@ -225,6 +225,30 @@ static const char *unaware_words(inquiry *q, const trace_campaign *c)
                        wait_command_words(q, wait_command_at(q->t, removal)));
 }
 
+/* A voter that has just heard its leader should refuse a pre-vote (thesis 9.6).  Some libraries
+ * do so only with check-quorum, and then one cut link deposes the leader. */
+static void say_needless_pre_vote(inquiry *q, wait_rank rank, const trace_campaign *c)
+{
+    for (const trace_call *call = c->calls; call; call = call->of_campaign) {
+        const trace_event *reply = call->reply.send;
+        const sim_id leader = call->voter.leader;
+        if (!reply || trace_envelope_of(reply)->rpc != TRACE_RPC_PRE_VOTE ||
+            trace_envelope_of(reply)->answer != TRACE_YES || !leader || leader == c->node)
+            continue;
+        trace_model_seek(q->past, call->request.end->seq);
+        const trace_event *heard = trace_model_heard(q->past, reply->node_id, leader,
+                                                     TRACE_REQUESTS(TRACE_RPC_APPEND));
+        const sim_us heartbeat = trace_model_options(q->past, leader)->heartbeat;
+        if (!heard || reply->at_us - heard->at_us > 2 * heartbeat ||
+            trace_leader_at(q->model, reply) != leader)
+            continue;
+        wait_cite(q, reply);
+        wait_say(q, rank, "%s granted the pre-vote, although it had heard %s %s before",
+                 reply->node, wait_name(q, leader), wait_time(q, reply->at_us - heard->at_us));
+        return;
+    }
+}
+
 static void say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c, int depth)
 {
     if (!c || q->t->foreign) /* a recording omits the causes */
@@ -232,6 +256,8 @@ static void say_campaign(inquiry *q, wait_rank rank, const trace_campaign *c, in
     const char *attempt = attempt_words(q, c);
     const char *motive = motive_words(q, c);
     wait_say(q, rank, "%s%s%s", attempt, motive, unaware_words(q, c));
+    if (c->term && c->motive == TRACE_MOTIVE_TIMER)
+        say_needless_pre_vote(q, rank, c);
     if (c->silence.cause == TRACE_SILENCE_NO_OFFICE && depth < OFFICES_MAX)
         say_office_end(q, rank, c->missed, depth);
     else if (c->silence.rival)

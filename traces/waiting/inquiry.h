@@ -29,6 +29,7 @@
  *     request_story.c     does the same for one request
  *     path_story.c  lists the legs of a path, which path_rows.c sums up and leg_words.c words
  *     message_words.c     says why one message has not arrived
+ *     after_violation.c   only lists the faults, because no reason can be trusted then
  *     logged.c      replaces all of these for a recording that was imported from logs
  *     sentences.c   formats the findings and packs them into four lines
  *     past_tense.c        rewords them for what has ended
@@ -392,6 +393,9 @@ sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writ
 bool wait_name_leg(inquiry *q, const trace_path_leg *leg);
 /* The same for what has delayed a whole path, which this frees. */
 void wait_name_path(inquiry *q, trace_path *path);
+/* The same for the first fault on the way to each peer.  A fault that has ended can still have
+ * decided an answer, if the peer had not made up for it by then. */
+void wait_name_past_faults(inquiry *q, trace_need need, sim_set peers);
 /* The same for the campaigns of these nodes. */
 void wait_name_campaigns(inquiry *q, sim_set nodes);
 /* The same for the node's own writes.  False: no fault holds them up. */
@@ -406,12 +410,16 @@ sim_set wait_blame_paths(inquiry *q, sim_id caller, sim_set peers, bool writes);
 bool wait_blame(inquiry *q, sim_set servers, uint32_t kinds);
 /* Names the blamed faults, and those of the legs. */
 void wait_say_obstacles(inquiry *q);
+/* Says only what the faults of the legs have done, which stays true when they have ended. */
+void wait_say_effects(inquiry *q);
 
 /* ---- scripted_faults.c: this comes after all other sentences ---- */
 
 /* expects_effect: the author may have counted on a fault, so one without an effect is named
  * too. */
 void wait_say_scripted_faults(inquiry *q, bool expects_effect);
+/* "is in force" or "is still in force in part", for a fault that has not ended. */
+const char *wait_force_words(const inquiry *q, const trace_fault_span *f);
 
 /* ---- scenario_settings.c ---- */
 
@@ -465,6 +473,9 @@ bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
 
 /* For a peer that lacks an entry.  False: the size of the batches is not what it waits for. */
 bool wait_say_small_batches(inquiry *q, sim_id leader, sim_id peer);
+/* How far the node is behind the leader's commit, and which fault has put it there.  subject:
+ * its name, or "it".  Says nothing unless it is behind. */
+void wait_say_lag(inquiry *q, sim_id id, const char *subject);
 
 /* The latest restart with which this value of the node has fallen below `had`, or NULL. */
 const trace_event *wait_lowering_restart(const inquiry *q, sim_id id, uint32_t value,

@@ -126,7 +126,7 @@ static const char *news_of(const teller *s, inquiry *then, const wait_row *row)
 
 static sim_us election_timeout(const inquiry *q)
 {
-    return trace_model_options(q->model, 1)->election_timeout.high;
+    return trace_shortest_timeout(q->model).high;
 }
 
 /* ---- elections ---- */
@@ -162,7 +162,7 @@ static const char *election_words(teller *s, const wait_row *row)
     /* If no fault has held the election up, the timers have taken the time. */
     const bool is_timed = !s->elections.delays.n && !s->elections.minority_us &&
                           !s->elections.late && row->us * 2 > s->rows.us &&
-                          row->us * 2 > trace_model_options(q->model, 1)->election_timeout.low;
+                          row->us * 2 > trace_shortest_timeout(q->model).low;
     const char *option = wait_option(q, TRACE_OPTION_election_timeout, is_timed ? q->all : 0);
     return wait_join(q, wait_format(q, "no node leads%s", option), ": ", text);
 }

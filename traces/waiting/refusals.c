@@ -239,6 +239,28 @@ static bool say_missing_acknowledgments(inquiry *q, wait_request r)
     return said;
 }
 
+/* A lease lasts as long as a quorum answers the leader's heartbeats. */
+static void name_faults_of_lease(inquiry *q, sim_id id)
+{
+    if (!wait_role_is(q, id, SIM_LEADER))
+        return;
+    const trace_lease lease = trace_model_lease(q->model, id);
+    if (lease.kind != TRACE_LEASE_TIMED || lease.until_us > q->now_us)
+        return;
+    const trace_need renewal = {TRACE_NEEDS_REPLY, id,
+                                .since = trace_events_until(q->t, lease.from_us)};
+    wait_name_past_faults(q, renewal, wait_voters(q, id) & ~sim_one(id));
+}
+
+static void say_lag_of_targets(inquiry *q, wait_request r)
+{
+    const sim_set targets =
+        trace_request_targets(q->t, r.attempt, wait_voters(q, r.attempt->node_id));
+    for (sim_id id = 0; (id = sim_next(targets, id));)
+        if (!wait_node(q, id)->crashed) /* then it has no applied index */
+            wait_say_lag(q, id, wait_name(q, id));
+}
+
 bool wait_explain_refusal(inquiry *q, wait_request r)
 {
     assert(r.response);
@@ -248,6 +270,8 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
     const uint64_t before = r.response->seq - 1;
     if (given->state) {
         wait_say(q, WAIT_SUBJECT, "when it answered, %s", ask_at(q, r, before, given->state));
+        if (given->state == state_lease)
+            name_faults_of_lease(q, r.attempt->node_id);
         q->is_complete = given->is_final;
         return given->is_final;
     }
@@ -273,6 +297,8 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
         q->is_complete = given->doubt == doubt_not_leader;
         return true;
     }
+    if (given->doubt == doubt_lag)
+        say_lag_of_targets(q, r);
     if (given->doubt == doubt_log_full)
         wait_say(q, WAIT_DETAIL, "the log of %s is full%s; a snapshot makes room",
                  r.attempt->node,

@@ -2,6 +2,7 @@
  *
  * replies.c reports the usual fate of the recent calls.  If an engine does not repeat a lost
  * append or acknowledgment, these are accepted heartbeats, and the loss lies far back. */
+#include "sim/base/compare.h"
 #include "traces/causes/dependencies.h"
 #include "traces/waiting/inquiry.h"
 
@@ -216,4 +217,32 @@ const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index)
     return restart ? wait_format(q, "; its restart (%s) reset its commit index",
                                  wait_place(q, restart))
                    : "";
+}
+
+/* What the node still needs to apply the leader's commit: entries, or only the news of it. */
+static trace_need need_of_laggard(const inquiry *q, sim_id id)
+{
+    const sim_id leader = q->leader;
+    const uint64_t commit = wait_node(q, leader)->commit;
+    if (trace_has_entry(q->model, id, trace_entry_at(q->model, leader, commit)))
+        return (trace_need){TRACE_NEEDS_NEWS, leader,
+                            .since = wait_seq(q->servers[leader].latest[SIM_EVENT_COMMIT])};
+    const uint64_t first = sim_min(wait_node(q, id)->last.index + 1, commit);
+    const trace_event *append = event_append_of(q->model, leader, first, q->now);
+    const uint64_t since =
+        sim_max(append ? append->seq - 1 : 0, wait_seq(wait_elected(q, leader)));
+    return (trace_need){TRACE_NEEDS_ENTRY, leader, since, .index = commit};
+}
+
+void wait_say_lag(inquiry *q, sim_id id, const char *subject)
+{
+    const uint64_t applied = wait_node(q, id)->applied;
+    if (!q->leader || wait_node(q, q->leader)->commit <= applied)
+        return;
+    wait_say(q, WAIT_DETAIL,
+             "%s had applied its log up to %" PRIu64 ", and the leader %s had committed up to "
+             "%" PRIu64,
+             subject, applied, wait_name(q, q->leader), wait_node(q, q->leader)->commit);
+    if (id != q->leader)
+        wait_name_past_faults(q, need_of_laggard(q, id), sim_one(id));
 }

@@ -108,8 +108,20 @@ static bool have_same_ticket(const trace_event *a, const trace_event *b)
     return ticket_of(a) && ticket_of(b) && ticket_of(a)->number == ticket_of(b)->number;
 }
 
-/* The latest message that forwards the read, or NULL.  *others: the server has sent some that
- * are not known to do so. */
+/* Whether the leader already has the read from the earlier message, so that nothing waits for
+ * the later one, which is merely in flight. */
+static bool is_needless_repeat(const inquiry *q, const trace_event *earlier,
+                               const trace_event *later)
+{
+    const sim_id to = trace_envelope_of(later)->head.to;
+    const trace_call_message first = wait_message_of(q, earlier);
+    return trace_envelope_of(earlier)->head.to == to && trace_message_arrived(first) &&
+           to == q->leader && first.end->seq > wait_seq(wait_elected(q, to)) &&
+           trace_model_transit(q->model, later, q->seq).state == TRACE_TRANSIT_FLYING;
+}
+
+/* The latest message that forwards the read and matters, or NULL.  *others: the server has sent
+ * some that are not known to do so. */
 static const trace_event *find_forward(const inquiry *q, const trace_event *read, bool *others)
 {
     const trace_event *forward = NULL;
@@ -117,10 +129,10 @@ static const trace_event *find_forward(const inquiry *q, const trace_event *read
     for (const trace_event *e = read; e < q->t->events + q->seq; e++) {
         if (!sends_own_type(e, read->node_id, false))
             continue;
-        if (forward ? have_same_ticket(forward, e) : e->cause == read->seq)
-            forward = e;
-        else
+        if (!(forward ? have_same_ticket(forward, e) : e->cause == read->seq))
             *others = true;
+        else if (!forward || !is_needless_repeat(q, forward, e))
+            forward = e;
     }
     return forward;
 }

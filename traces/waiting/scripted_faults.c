@@ -64,13 +64,19 @@ static effects effects_of(const inquiry *q, const trace_fault_span *f)
     return seen;
 }
 
+const char *wait_force_words(const inquiry *q, const trace_fault_span *f)
+{
+    for (size_t i = 0; i < f->parts_n; i++)
+        if (trace_fault_as_of(&f->parts[i], q->now).ended)
+            return "is still in force in part";
+    return "is in force";
+}
+
 static const char *duration_words(inquiry *q, const trace_fault_span *f)
 {
-    const uint64_t us = (f->ended ? f->ended->at_us : q->now_us) - f->command->at_us;
-    if (has_ended_in_part(q, f))
-        return "is still in force in part";
     if (!f->ended)
-        return "is in force";
+        return wait_force_words(q, f);
+    const uint64_t us = f->ended->at_us - f->command->at_us;
     return us ? wait_format(q, "lasted %s", wait_time(q, us))
               : wait_format(q, "lasted until %s", wait_place(q, f->ended));
 }

@@ -459,6 +459,8 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
 
 const char *trace_waiting_heading(const trace_waiting *why)
 {
+    if (why->is_after_violation)
+        return "Faults in force";
     if (why->is_path)
         return "The request";
     if (why->trail.n && !why->has_failed)

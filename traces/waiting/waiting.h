@@ -78,6 +78,8 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     bool advises_wait;         /* it suggests `settle`, a timer or more time */
     bool awaits_reruns;        /* they may refute that, so a NUL ends the report before it */
     bool is_path;              /* of one request, which need not have failed */
+    /* The lines only list the faults in force. */
+    bool is_after_violation;
 } trace_waiting;
 
 /* Explains the moment after event seq, in time linear in seq. False: nothing waits there.
@@ -131,6 +133,8 @@ struct trace_leader_history;
  * history of all its events, or NULL. */
 trace_log_end trace_why_logs_end(const trace *t, const struct trace_leader_history *known,
                                  trace_waiting *out);
+/* For a line that fails at event seq, after the run has gone on from a violation. */
+void trace_faults_after_violation(const trace *t, uint64_t seq, trace_waiting *out);
 /* Removes the line that says that the cause is unknown, for a caller that knows it. */
 static inline void trace_waiting_drop_doubt(trace_waiting *why)
 {
@@ -138,7 +142,8 @@ static inline void trace_waiting_drop_doubt(trace_waiting *why)
         why->lines_n--;
     why->unknown = why->has_doubt = false;
 }
-/* "Why it waits", "Why it failed", "Why it differs", "The outage" or "The request". */
+/* "Why it waits", "Why it failed", "Why it differs", "The outage", "The request" or
+ * "Faults in force". */
 const char *trace_waiting_heading(const trace_waiting *why);
 /* Appends an empty line, the heading and the indented lines, if there are any. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);

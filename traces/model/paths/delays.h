@@ -81,6 +81,8 @@ void trace_sum_elections_of(const trace_elections *a, const trace_path *path,
  * comes before the event `since` is left out, unless that is NULL. */
 void trace_sum_campaigns(const trace_elections *a, sim_set nodes, const trace_event *since,
                          trace_election_sum *out);
+/* Of the election timeouts of all nodes.  The timer that expires first begins an election. */
+sim_range trace_shortest_timeout(const trace_model *m);
 /* The event since which no leader has worked up to `last`.  It is `last` if one still does. */
 const trace_event *trace_leader_lost_at(const trace_model *m, const trace_event *last);
 

@@ -1,4 +1,5 @@
 /* path_campaigns.c - sums the legs of the timers and the campaigns (see delays.h). */
+#include "sim/base/compare.h"
 #include "traces/model/elections/election_reader.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
@@ -22,6 +23,17 @@ typedef struct stretch {
 static path_walk walk_from(const stretch *s, const trace_event *e, trace_path *path)
 {
     return (path_walk){.m = s->a->model, s->a->t, path, e, e->at_us};
+}
+
+sim_range trace_shortest_timeout(const trace_model *m)
+{
+    sim_range shortest = {SIM_US_MAX, SIM_US_MAX};
+    for (sim_id id = 1; id <= trace_model_trace(m)->header.nodes_n; id++) {
+        const sim_range own = trace_model_options(m, id)->election_timeout;
+        shortest.low = sim_min(shortest.low, own.low);
+        shortest.high = sim_min(shortest.high, own.high);
+    }
+    return shortest;
 }
 
 static sim_us timeout_of(const stretch *s, sim_id node)
@@ -204,7 +216,8 @@ static void add_stretch(stretch *s, sim_id lost_leader)
     const trace_campaign *prompt = NULL; /* it has won at the first attempt */
     trace_delays delays = {.n = 0};
     sim_set ready = 0;
-    s->may_split = us <= 2 * timeout_of(s, 1) && s->last->kind == SIM_EVENT_ROLE;
+    s->may_split =
+        us <= 2 * trace_shortest_timeout(s->a->model).high && s->last->kind == SIM_EVENT_ROLE;
     for (sim_id id = 0; (id = sim_next(trace_voters(members), id));) {
         const trace_campaign *c = trace_campaign_after(s->a, id, s->first);
         trace_path path = {0};
