@@ -33,6 +33,12 @@ def test_failed_pre_votes_are_added_up(t):
     assert row.startswith("links are cut and healed 5 times") and "pre-votes of n3 fail" in row
 
 
+def test_a_much_longer_cut_keeps_its_rows(t):
+    script = rounds("isolate n3", n=3) + rounds("isolate n3", n=1, lasts="5s")
+    rows = summary(t, script, GUARDED)
+    assert rows[:2] == ["links are cut and healed 3 times: n1 n2 ↔ n3", "n3 is cut off"]
+
+
 def test_a_single_round_keeps_its_two_rows(t):
     assert summary(t, rounds("isolate n3", n=1)) == ["n3 is cut off", "the network heals"]
 

@@ -4,7 +4,8 @@
  *
  * A *round* is a cut and the end of exactly that cut.  It is joined only if it has changed no
  * node, so nothing but failed pre-votes may stand between its two episodes.  Their number
- * differs from round to round, because timeouts are random.  So they are added up. */
+ * differs from round to round, because timeouts are random, so they are added up.  Each cut
+ * must last from half to twice as long as the first. */
 #include "traces/model/connections.h"
 #include "traces/model/episodes/episode_survey.h"
 
@@ -37,9 +38,11 @@ static size_t add_pre_votes(const trace_episodes *all, size_t at, trace_episode 
     return at;
 }
 
-/* If a round with the links of `flapping` begins at position `first`, this adds it and returns
- * the position after it.  Otherwise it returns `first`. */
-static size_t add_round(const episode_survey *s, size_t first, trace_episode *flapping)
+/* If a round like those of `flapping` begins at position `first`, this adds it and returns the
+ * position after it.  Otherwise it returns `first`.  The first round sets *usual_us to the
+ * length of its cut. */
+static size_t add_round(const episode_survey *s, size_t first, trace_episode *flapping,
+                        sim_us *usual_us)
 {
     const trace_episodes *all = s->out;
     trace_episode sum = *flapping;
@@ -50,6 +53,11 @@ static size_t add_round(const episode_survey *s, size_t first, trace_episode *fl
     const size_t heal = add_pre_votes(all, cut + 1, &sum);
     if (heal == all->n || !is_cut_or_heal(&all->at[heal]) || !all->at[heal].fault.ends ||
         !has_links(s, &all->at[heal], sum.fault.links))
+        return first;
+    const sim_us cut_us = all->at[heal].first->at_us - all->at[cut].first->at_us;
+    if (!sum.count)
+        *usual_us = cut_us;
+    if (cut_us > 2 * *usual_us || *usual_us > 2 * cut_us)
         return first;
     sum.count++;
     *flapping = sum;
@@ -68,7 +76,8 @@ static trace_episode rounds_from(const episode_survey *s, size_t first, size_t *
                               .is_meanwhile = cut->is_meanwhile,
                               .fault = {.kind = TRACE_FAULT_CUT, .links = cut->fault.links}};
     *end = first;
-    for (size_t next; (next = add_round(s, *end, &flapping)) > *end;)
+    sim_us usual_us = 0;
+    for (size_t next; (next = add_round(s, *end, &flapping, &usual_us)) > *end;)
         *end = next;
     return flapping;
 }
