@@ -123,6 +123,14 @@ def test_each_election_that_a_bound_counts_is_shown(t, size):
     assert set(re.findall(r"candidate T(\d+)", frame)) == {str(i + 1) for i in range(terms)}
 
 
+def test_many_counted_elections_come_before_all_later_faults(t):
+    text = FLAPPING.replace("cluster 3", "cluster 5").replace("cut n1 <-> n3", "isolate n4")
+    events, frame = failure_frame(t, text + "expect elections at most 1", (120, 45))
+    terms = max(e["to"] for e in events if e["kind"] == "term")
+    assert terms > 16
+    assert set(re.findall(r"candidate T(\d+)", frame)) == {str(i + 1) for i in range(terms)}
+
+
 def test_faults_that_changed_nothing_leave_their_lines_to_the_leaders(t):
     events, frame = failure_frame(t, FLAPPING + "expect n1 leader", (120, 35))
     leaders = [e for e in events if e["kind"] == "role" and e["to"] == "leader"]

@@ -6,10 +6,10 @@
 enum {
     FAILURE_FIRST_FACT = 1, /* of a violation */
     FAILURE_OTHER_FACT = 2,
-    FAILURE_CAUSE = 4,   /* the event led to the failure */
-    FAILURE_PINNED = 8,  /* its row stays in view while the reason is shown */
-    FAILURE_GUILTY = 16, /* it begins the step that the report marks with "!" */
-    FAILURE_PINS_MAX = 16,
+    FAILURE_CAUSE = 4,     /* the event led to the failure */
+    FAILURE_PINNED = 8,    /* its row stays in view while the reason is shown */
+    FAILURE_GUILTY = 16,   /* it begins the step that the report marks with "!" */
+    FAILURE_PINS_MAX = 48, /* about as many rows as a large window shows */
     FAILURE_LINES_MAX = 16,
 };
 
