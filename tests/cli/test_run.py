@@ -51,8 +51,9 @@ def test_a_passing_scenario_writes_its_trace_and_tables_when_asked(t):
     t.wavetank("render", "--csv", "--out", "later", "out/json").expect(0, out="later/csv/")
     check(t.read("later/csv/elections/a.csv") == t.read("out/csv/elections/a.csv"),
           "a table made later differs")
-    t.wavetank("run", "scenarios").expect(0)
+    t.wavetank("run", "--seed", "99", "scenarios").expect(0)
     check(not t.exists("out/csv/elections/a.csv"), "a table of an earlier run")
+    t.wavetank("run", "scenarios").expect(0)
     header = json.loads(t.lines("out/json/elections/a.trace.jsonl")[0])
     check(header["scenario"] == "elections/a.scenario", header["scenario"])
     check(header["format"] == "wavetank-trace/1", header["format"])

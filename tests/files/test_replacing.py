@@ -362,7 +362,7 @@ def test_only_its_own_outdated_files_are_removed(t):
     users = ["out/html/x.html", "out/svg/x_8.svg", "out/timeline/x.page2.svg", "out/png/x_9.png"]
     for name in users:
         t.write(name, "mine")
-    attempt(t, Output("png", "run --png x.scenario")).expect(0)
+    attempt(t, Output("png", "run --png --seed 99 x.scenario")).expect(0)
     check(not any(map(t.exists, own)), "an outdated file stays")
     check(all(t.exists(name) for name in users), "a user's file is lost")
 

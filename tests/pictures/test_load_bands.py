@@ -394,7 +394,7 @@ def test_a_run_removes_every_earlier_picture_but_no_editable_text(t):
     t.write("out/svg/a_7.svg", "<svg>my own</svg>")
     for path in "out/mermaid/a_1.mmd", "out/plantuml/a_1.puml":
         t.write(path, t.read(path).replace("leader", "primary"))
-    t.wavetank("run", "a.scenario").expect(0)
+    t.wavetank("run", "--seed", "99", "a.scenario").expect(0)
     left = {Path(path).name for path in pictures(t.path("out"))}
     assert left == {"a.trace.jsonl", "a.json", "a_7.svg", "a_1.mmd", "a_1.puml"}
 

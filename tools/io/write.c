@@ -337,6 +337,30 @@ static bool put_in_place(const files_stream *s, bool quickly)
     return rename(s->temporary.at, s->target.at) == 0;
 }
 
+static bool streams_are_equal(FILE *one, FILE *other)
+{
+    char pieces[2][HEAD_BYTES];
+    size_t n;
+    do {
+        n = fread(pieces[0], 1, HEAD_BYTES, one);
+        if (fread(pieces[1], 1, HEAD_BYTES, other) != n || memcmp(pieces[0], pieces[1], n) != 0)
+            return false;
+    } while (n);
+    return !ferror(one) && !ferror(other);
+}
+
+static bool have_same_bytes(const char *path, const char *other_path)
+{
+    FILE *one = fopen(path, "rb");
+    FILE *other = fopen(other_path, "rb");
+    const bool are_equal = one && other && streams_are_equal(one, other);
+    if (one)
+        (void)fclose(one);
+    if (other)
+        (void)fclose(other);
+    return are_equal;
+}
+
 typedef enum ending { DISCARD, REPLACE, REPLACE_QUICKLY } ending;
 
 static bool finish(files_stream *s, ending how)
@@ -351,6 +375,8 @@ static bool finish(files_stream *s, ending how)
         stream_fail(s);
     s->file = NULL;
     if (s->temporary.len) {
+        if (how != DISCARD && s->keep_if_cut && s->replaces)
+            s->is_unchanged = have_same_bytes(s->temporary.at, s->target.at);
         sigset_t before;
         unfinished_block_signals(&before);
         const bool keep = how != DISCARD && (!s->failed || (s->keep_if_cut && !s->replaces));

@@ -42,6 +42,7 @@ typedef struct files_stream {
     bool keep_if_cut;   /* a part is of use */
     bool is_picture;    /* its bytes wait in `picture` for their checksum */
     sim_text picture;
+    bool is_unchanged; /* after its close: a trace has replaced one with the same bytes */
     bool failed;
     files_error error; /* why, when failed */
 } files_stream;

@@ -100,6 +100,7 @@ typedef struct run_result {
     sim_text plain, plain_full;
     rerun_cost rerun_cost;
     bool is_trace_cut;               /* at the size that can be read */
+    bool has_same_trace;             /* as the earlier run, whose pictures therefore stay */
     bool wants_reruns, lacks_reruns; /* it has a failed line; the budget was spent before it */
     bool is_violation;
     bool is_of_reach; /* RUN_PASSED then means "reached", and RUN_NO_PROGRESS "not reached" */

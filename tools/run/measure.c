@@ -211,7 +211,8 @@ static int draw_timeline(const run_settings *s, const measure_series *series, co
     int code = CMD_OK;
     files_error error = {0};
     trace *t = load_typed_trace(series->trace_path, &code);
-    if (t && !outputs_write_with(s->out, name, t, as, &s->outputs->picture, drawn, &error) &&
+    if (t &&
+        !outputs_write_with(s->out, name, t, as, &s->outputs->picture, drawn, NULL, &error) &&
         !cmd_interrupted)
         code = cmd_write_failed(&error);
     trace_free(t);
