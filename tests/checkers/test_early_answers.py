@@ -61,7 +61,7 @@ def test_a_write_that_can_never_be_committed_fails_the_run(t, name):
     run(t, LOST[name]).expect(1, out=words)
     assert rules_in(t) == ["reply_for_other_entry"]
     assert second_opinion(t)
-    t.wavetank("check", TRACE).expect(1, err="can never follow")
+    t.wavetank("check", TRACE).expect(1, err=["can never follow", "because the no-op 1@2 is"])
 
 
 def test_it_fails_after_a_long_run_a_snapshot_and_a_restart(t):
@@ -144,3 +144,9 @@ def test_the_second_opinion_agrees_on_random_runs(t):
     check_none(f"unconfirmed: {path}" for path in late - refuted)
     assert len(late) >= 5
     assert sum(not rules_in(t, path) for path in traces) >= 5
+
+
+def test_the_title_of_its_finding_names_the_node_that_has_answered(t):
+    run(t, LOST["its node has restarted"]).expect(1)
+    found = json.loads(t.wavetank("shrink", "--json", "x.scenario").expect(1).out)
+    assert f"{found['message'].split()[0]} acknowledges a request" in t.read(found["file"])
