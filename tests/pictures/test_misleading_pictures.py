@@ -98,7 +98,7 @@ def test_the_frame_of_a_cut_spans_all_lifelines_in_plantuml(t):
 def test_in_mermaid_it_begins_with_a_note_across_all_of_them(t):
     run(t, "plantuml_frame", "--mermaid")
     first_lines = re.findall(r"0\.1\)\n(?:\s*rect.*\n)?\s*(.*?) :", t.read("out/mermaid/a_2.mmd"))
-    assert first_lines == ["note over n1, n6"]
+    assert first_lines == ["note over n1, n6"] * 2
 
 
 def test_the_title_appears_once(t):
