@@ -35,28 +35,25 @@ SIM_COLD static bool commits_differ(sim_check *c, sim_id node, uint64_t index, u
     return check_violated(c, RULE_commit_of_other_entry);
 }
 
-/* The entry that was committed just now is on too few disks.  Where it would be enough if those
- * counted whose log has another entry at this place, the leader took theirs for its own: two
- * nodes will apply different entries. */
+/* The entry that was committed just now is on too few disks.  If the logs with another entry in
+ * its place would complete a quorum, the leader may have taken theirs for its own.  The checker
+ * does not know whom it has counted, so the facts do not say that. */
 SIM_COLD static bool too_few_disks(sim_check *c, sim_id node, uint64_t index, sim_set holders,
                                    uint64_t seq)
 {
-    sim_set differing = 0, agreeing = 0;
+    sim_set differing = 0;
     for (sim_id id = 0;
-         (id = sim_next(c->members.voters | c->members.outgoing, id)) && id <= c->nodes;) {
-        const check_node *n = &c->at[id];
-        if (n->last >= index)
-            *(check_agrees(c, n, index) ? &agreeing : &differing) |= sim_one(id);
-    }
+         (id = sim_next(c->members.voters | c->members.outgoing, id)) && id <= c->nodes;)
+        if (c->at[id].last >= index && !check_agrees(c, &c->at[id], index))
+            differing |= sim_one(id);
     check_say_committed(c, index);
     check_say_holders(c, holders, index, seq, 0);
     if (!check_is_quorum(c, holders | differing))
         return check_violated_by(c, node, RULE_commit_without_quorum);
     const sim_id differs = sim_next(differing, 0);
     check_say_other(c, c->at[differs].log_seq, index,
-                    "%s, without which %s has no majority%s, has another entry there, %s",
-                    check_name(c, differs), check_name(c, node),
-                    check_is_quorum(c, holders | agreeing) ? " of durable copies" : "",
+                    "too few disks have it, and %s has another entry there, %s",
+                    check_name(c, differs),
                     check_entry_name(c, index, check_term_at(&c->at[differs], index)));
     return check_violated_by(c, node, RULE_commit_counts_other_entry);
 }

@@ -111,7 +111,7 @@ typedef enum check_invariant { INVARIANTS(SIM_NAME) INVARIANT_COUNT } check_inva
       "a leader commits an older term's entry by counting") \
     X(COUNTS_SAME_ENTRY, STATE_MACHINE_SAFETY, \
       "the majority that commits an entry has that entry, and not another one at its index", \
-      "a commit needs a node that has another entry") \
+      "too few disks have a committed entry, and a node has another") \
     X(SAME_COMMITTED, STATE_MACHINE_SAFETY, \
       "all nodes commit and apply the same entry at an index", \
       "nodes disagree about a committed entry") \

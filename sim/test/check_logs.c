@@ -144,7 +144,7 @@ START_TEST(another_entry_is_committed)
 }
 END_TEST
 
-START_TEST(a_majority_that_is_not_durable_is_called_so)
+START_TEST(a_majority_that_is_not_durable_is_too_few)
 {
     world w = world_new(3);
     lead_with_entries(&w, sim_one(1), 2);
@@ -153,7 +153,7 @@ START_TEST(a_majority_that_is_not_durable_is_called_so)
     sync(&w, 2);
     put(&w, 3, 2, "x");
     commit(&w, 3, 1);
-    ck_assert(says(w.found.other, "n1, without which n3 has no majority of durable copies"));
+    ck_assert(says(w.found.other, "too few disks have it, and n1 has another entry"));
     world_free(&w);
 }
 END_TEST
@@ -169,7 +169,7 @@ START_TEST(conflicting_log_is_counted)
     sync(&w, 2);
     commit(&w, 1, 1);
     ck_assert(violates(&w, "State Machine Safety"));
-    ck_assert(says(w.found.other, "n2, without which n1 has no majority, "));
+    ck_assert(says(w.found.other, "too few disks have it, and n2 has another entry"));
     world_free(&w);
 }
 END_TEST
@@ -567,7 +567,7 @@ static Suite *suite(void)
     suite_add_tcase(s, t);
     tcase_add_test(t, another_entry_is_committed);
     tcase_add_test(t, conflicting_log_is_counted);
-    tcase_add_test(t, a_majority_that_is_not_durable_is_called_so);
+    tcase_add_test(t, a_majority_that_is_not_durable_is_too_few);
     tcase_add_test(t, commit_past_the_end);
     tcase_add_test(t, commit_falls);
     tcase_add_test(t, commit_starts_over_after_a_crash);

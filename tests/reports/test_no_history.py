@@ -4,7 +4,7 @@ import re
 
 import pytest
 from harness import needs_bugs
-from test_harm import append, checked_harm, harm, run
+from test_harm import TRACE, append, checked_harm, harm, run
 
 ACKNOWLEDGES_WHAT_IT_NEVER_GOT = """cluster 3
 bug heartbeat_unchecked
@@ -93,3 +93,34 @@ def test_a_vote_is_not_compared_with_entries_that_were_discarded_before(t):
     report = run(t, TRUNCATES_BEFORE_ITS_VOTE)
     assert "it truncates its log from index 1" in report
     assert "although its own ends at" not in report
+
+
+HAS_A_BYSTANDER = """cluster 5
+bug reply_before_durable
+preset elected n2
+partition n1 n2 | n3 n4 n5
+propose n2 "add 1"
+settle
+timeout n4
+settle until n4 leader
+hold disk n3 n5
+settle
+"""
+
+
+def test_a_node_beyond_the_partition_is_not_said_to_be_needed(t):
+    needs_bugs(t)
+    report = run(t, HAS_A_BYSTANDER)
+    assert "too few disks have it, and n1 has another entry there" in report
+    assert "without which" not in report and "needs a node" not in report
+
+
+def test_a_released_note_of_that_waived_rule_still_replays(t):
+    needs_bugs(t)
+    t.write("x.scenario", HAS_A_BYSTANDER)
+    t.wavetank("run", "--option", "waive=commit_counts_other_entry", "x.scenario").expect(0)
+    today = "too few disks have a committed entry, and a node has another"
+    stored = re.sub(r'"program":"[^"]*"', '"program":"0.13.0"', t.read(TRACE))
+    assert today in stored
+    t.write(TRACE, stored.replace(today, "a commit needs a node that has another entry"))
+    t.wavetank("replay", TRACE).expect(0)
