@@ -123,7 +123,7 @@ typedef enum check_invariant { INVARIANTS(SIM_NAME) INVARIANT_COUNT } check_inva
       "a node acknowledges an entry that it does not have") \
     X(KEEPS_COMMITTED, COMMITTED_STAYS, \
       "a node keeps each committed entry that it has stored or acknowledged", \
-      "a node loses a committed entry") \
+      "a node lacks a committed entry that it has stored or acknowledged") \
     X(TERM_RISES, MONOTONIC_TERM, "a node's term never falls", "a node's term falls") \
     X(TERM_IS_SAVED, MONOTONIC_TERM, \
       "no crash takes a node below a term that others have heard from it", \

@@ -54,8 +54,9 @@ def marks(report):
 
 def test_a_node_lacks_an_entry_that_it_never_had(t):
     needs_bugs(t)
-    lines = harm(run(t, ACKNOWLEDGES_WHAT_IT_NEVER_GOT))
-    assert lines[0].startswith('n1 lacks the acknowledged write "add 4"')
+    report = run(t, ACKNOWLEDGES_WHAT_IT_NEVER_GOT)
+    assert harm(report)[0].startswith('n1 lacks the acknowledged write "add 4"')
+    assert "loses" not in report.splitlines()[0]
 
 
 def test_two_no_ops_are_not_called_commands(t):
