@@ -68,6 +68,16 @@ def test_the_deciding_fault_is_named(t, name):
     assert all(words in reason for words in wanted), reason
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("begin", "end"), [("crash n3", "restart n3"), ("isolate n3; advance 60ms; heal", "heal")]
+)
+def test_a_fault_that_leaves_a_quorum_has_not_ended_the_lease(t, begin, end):
+    script = f"{LEASE}; {begin}; pause n2; advance 140ms; resume n2; {end}; {LEASE_READ}"
+    reason = report(t, script).partition("Why it failed")[2].partition("What would")[0]
+    assert "`pause n2`" in reason and "n3" not in reason
+
+
 def test_a_fault_that_the_node_has_made_up_for_is_not_named(t):
     script = 'cluster 3; preset elected n2; isolate n1; propose n2 "add 3"; settle; heal; '
     script += f'converge; propose n2 "add 4"; settle; {STALE_READ}'

@@ -249,7 +249,7 @@ static void name_faults_of_lease(inquiry *q, sim_id id)
         return;
     const trace_need renewal = {TRACE_NEEDS_REPLY, id,
                                 .since = trace_events_until(q->t, lease.from_us)};
-    wait_name_past_faults(q, renewal, wait_voters(q, id) & ~sim_one(id));
+    wait_name_past_faults_of_quorum(q, renewal);
 }
 
 static void say_lag_of_targets(inquiry *q, wait_request r)

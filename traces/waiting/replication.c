@@ -244,5 +244,5 @@ void wait_say_lag(inquiry *q, sim_id id, const char *subject)
              "%" PRIu64,
              subject, applied, wait_name(q, q->leader), wait_node(q, q->leader)->commit);
     if (id != q->leader)
-        wait_name_past_faults(q, need_of_laggard(q, id), sim_one(id));
+        wait_name_past_fault(q, need_of_laggard(q, id), id);
 }
