@@ -60,6 +60,7 @@ typedef struct docs {
     size_t written, outdated; /* outdated: missing or stale */
     bool lacks_feature;       /* a trace names an unknown feature, and the hint has been printed */
     int code;
+    files_list removed; /* the pages that it has removed, and not yet named */
 } docs;
 
 /* ---- keys ---------------------------------------------------------------------------- */
@@ -220,6 +221,12 @@ static void print_verdict(const char *name, const run_result *r)
                   : "");
 }
 
+static void remove_page(docs *d, const char *path)
+{
+    if (files_remove(path, FILE_RST))
+        files_list_add(&d->removed, path);
+}
+
 static void add_run(void *self, size_t i, const run_result *r)
 {
     docs *d = self;
@@ -232,7 +239,7 @@ static void add_run(void *self, size_t i, const run_result *r)
         r->verdict == RUN_PASSED || r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
     const bool is_inapplicable = r->verdict == RUN_NOT_APPLICABLE;
     if (is_inapplicable || (has_ended && !r->files.len))
-        files_remove(page.at, FILE_RST); /* it may show the run of another engine */
+        remove_page(d, page.at); /* it may show the run of another engine */
     s->is_left_out = !files_exists(page.at);
     s->made = is_inapplicable || (has_ended && !s->is_left_out);
     d->written += s->made && !s->is_left_out;
@@ -354,7 +361,7 @@ static void remove_old(docs *d)
             if (d->check && files_exists(path.at))
                 report_outdated(d, path.at, place.at);
             else if (!d->check)
-                files_remove(path.at, FILE_RST);
+                remove_page(d, path.at);
         }
         s += len + (s[len] == '\n');
     }
@@ -436,6 +443,7 @@ static void make_pages(docs *d)
         make_shared(d);
     if (!cmd_interrupted)
         remove_old(d);
+    outputs_print_removed(&d->removed);
     write_keys(d);
     if (!d->quiet)
         printf("%zu of %zu pages written below %s/%s\n", d->written, count_pages(d),

@@ -226,6 +226,12 @@ def test_a_page_that_lacks_a_picture_is_stale_and_is_renewed(t, gone):
     make(t, "--check", out="0 of ")
 
 
+def test_a_page_that_is_removed_is_named(t):
+    a, b = (t.scenario(f"{name}.scenario", "cluster 1\nelect n1\n") for name in "ab")
+    t.wavetank("docs", a, b).expect(0, not_err="removed")
+    t.wavetank("docs", a).expect(0, err="removed what an earlier run has left: out/rst/b.rst\n")
+
+
 @pytest.mark.slow
 def test_blanks_before_a_heading_are_left_out(t):
     text = 'scenario " A title"\ncluster 3\nsection "  - A section"\n  elect n1\n'
