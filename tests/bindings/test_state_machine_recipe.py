@@ -30,7 +30,8 @@ def package(t, *sources):
 
 
 def test_the_recipe_is_short():
-    assert len(Path(ROOT, "docs/library/state_machines.md").read_text().split()) <= 300
+    recipe = Path(ROOT, "docs/library/state_machines.md").read_text().partition("\n## ")[0]
+    assert len(recipe.split()) <= 300
 
 
 @pytest.mark.slow

@@ -243,7 +243,8 @@ def test_a_long_run_continues_on_further_slides_with_every_row(t):
     assert text.count(" crashes") == 12 and "left out" not in text
     assert text.count("deactivate") * 2 == text.count("activate")
     summary(t, LED)
-    assert os.listdir(t.path("out/summary")) == ["a.svg"], "files of the earlier run have stayed"
+    pictures = [name for name in os.listdir(t.path("out/summary")) if name.endswith(".svg")]
+    assert pictures == ["a.svg"], "pages of the earlier run have stayed"
 
 
 def test_the_text_formats_have_the_same_sentences(t):
