@@ -14,14 +14,16 @@
 enum { NEIGHBORS_MAX = 64, CAUSE_LATE_US_MAX = 1000 };
 
 typedef struct causes {
-    log_facts all, histories[LOG_SERVER_SLOTS];
-    uint32_t n; /* the highest server */
-    key_table
-        firsts; /* by kind, server, peer and term: 1 + the position of the first such fact */
+    log_facts all;
+    log_facts histories[LOG_SERVER_SLOTS]; /* the merge takes facts off their fronts */
+    uint32_t n;                            /* the highest server */
+    key_table firsts;                      /* see first_of() */
 } causes;
 
 /* ---- causes that a term identifies ---- */
 
+/* The first such fact. Here, as in a fact's `after`, a fact is 1 + its position, and 0 is none.
+ */
 static uint32_t *first_of(causes *c, uint8_t kind, uint32_t server, uint32_t peer,
                           uint64_t term)
 {
@@ -30,7 +32,7 @@ static uint32_t *first_of(causes *c, uint8_t kind, uint32_t server, uint32_t pee
 
 static void index_causes(causes *c)
 {
-    for (uint32_t i = (uint32_t)c->all.n; i; i--) {
+    for (uint32_t i = (uint32_t)c->all.n; i; i--) { /* backwards, so that the first one stays */
         const log_fact *fact = &c->all.at[i - 1];
         const uint8_t kind = fact->kind;
         if (fact->has_term && !fact->pre &&
@@ -95,7 +97,8 @@ static int by_term(const void *a, const void *b)
 }
 
 /* Two majorities share a voter, so a term is won after the previous winner began its campaign.
- * That winner may still learn of its victory later. */
+ * That winner may still learn of its victory later. So the cause of a win is the previous
+ * campaign if that took long, and otherwise the previous win. */
 static void chain_elections(causes *c)
 {
     election *won = sim_alloc(c->all.n * sizeof *won);
@@ -121,9 +124,17 @@ static void chain_elections(causes *c)
 
 /* ---- causes that only the time identifies ---- */
 
+/* Whether the peer's fact can be the cause, of this kind, of the fact. */
+static bool fits_as_cause(const log_fact *cause, uint8_t kind, const log_fact *fact)
+{
+    return cause->kind == kind && cause->pre == fact->pre &&
+           (kind == FACT_LEADER || cause->peer == fact->server) &&
+           (!cause->has_term || !fact->has_term || cause->term == fact->term);
+}
+
 /* Pre-votes repeat within a term, and some lines have no term. Their cause is the nearest
  * fitting fact of the peer, and of equally near ones the first that has caused nothing yet. */
-static uint32_t probable_cause(causes *c, const log_fact *fact)
+static uint32_t claim_probable_cause(causes *c, const log_fact *fact)
 {
     const uint8_t kind = kind_of_cause(fact);
     const log_facts peer = c->histories[fact->peer];
@@ -132,24 +143,25 @@ static uint32_t probable_cause(causes *c, const log_fact *fact)
     size_t low = 0;
     SIM_LOWER_BOUND(low, peer.n, peer.at[low].at_us < fact->at_us);
     log_fact *best = NULL;
-    int64_t best_distance = fact->stamp.whole_seconds ? 2 * LOG_SECOND : 2 * JITTER_US;
+    int64_t best_us = fact->stamp.whole_seconds ? LOG_SECOND : JITTER_US; /* must be nearer */
     for (size_t i = low > NEIGHBORS_MAX ? low - NEIGHBORS_MAX : 0;
          i < peer.n && i < low + NEIGHBORS_MAX; i++) {
         log_fact *other = &peer.at[i];
-        const int64_t distance = 2 * llabs(other->at_us - fact->at_us) + other->has_caused;
         /* The clocks are corrected by now, so a much later line is a repeat, not the cause. */
         if (!fact->stamp.whole_seconds && other->at_us > fact->at_us + CAUSE_LATE_US_MAX)
             break;
-        if (other->kind == kind && other->pre == fact->pre && distance < best_distance &&
-            (kind == FACT_LEADER || other->peer == fact->server) &&
-            (!other->has_term || !fact->has_term || other->term == fact->term)) {
+        if (!fits_as_cause(other, kind, fact))
+            continue;
+        const int64_t distance_us = llabs(other->at_us - fact->at_us);
+        const bool wins_tie = best && best->has_caused && !other->has_caused;
+        if (distance_us < best_us || (distance_us == best_us && wins_tie)) {
             best = other;
-            best_distance = distance;
+            best_us = distance_us;
         }
     }
     if (!best)
         return 0;
-    best->has_caused = kind != FACT_LEADER;
+    best->has_caused = kind != FACT_LEADER; /* one win causes any number of reports */
     return (uint32_t)(best - c->all.at) + 1;
 }
 
@@ -164,38 +176,47 @@ static bool precedes(const log_fact *a, const log_fact *b)
     return a->order < b->order;
 }
 
-static bool lacks_cause(const causes *c, const log_fact *fact)
+/* The fact's cause if that is not merged yet, so that it is still in its history; or NULL. */
+static const log_fact *unmerged_cause(const causes *c, const log_fact *fact)
 {
     const log_fact *cause = fact->after ? &c->all.at[fact->after - 1] : NULL;
-    return cause && cause >= c->histories[cause->server].at;
+    return cause && cause >= c->histories[cause->server].at ? cause : NULL;
 }
 
-/* Causes that only the time identifies can be wrong, and then wait for each other while the
- * other logs run ahead. So a fact does not wait for such a cause if that is held up itself. */
+/* Whether the fact must let its cause go first. */
 static bool waits(const causes *c, const log_fact *fact)
 {
-    if (!lacks_cause(c, fact))
+    const log_fact *cause = unmerged_cause(c, fact);
+    if (!cause)
         return false;
-    const bool is_certain = (fact->has_term && !fact->pre) || fact->stamp.whole_seconds;
-    return is_certain || !lacks_cause(c, c->histories[c->all.at[fact->after - 1].server].at);
+    if (fact->has_term && !fact->pre)
+        return true; /* the term identifies the cause */
+    if (fact->stamp.whole_seconds)
+        return true; /* within a second, the causes are all that orders the logs */
+    /* Causes that only the time identifies can be wrong, and then wait for each other while the
+     * other logs run ahead. So the fact does not wait for a log that is held up itself. */
+    return !unmerged_cause(c, c->histories[cause->server].at);
 }
 
 /* The earliest history whose next fact does not wait for its cause. Causes in contradictory
- * logs can form a cycle, and then time alone decides. */
+ * logs can form a cycle, and then time alone decides. NULL: all facts are merged. */
 static log_facts *next_history(causes *c)
 {
+    if (c->histories[0].n)
+        return &c->histories[0]; /* the cluster's title, which has no server */
     log_facts *best = NULL;
     bool best_waits = true;
-    for (log_facts *history = c->histories; history <= c->histories + c->n; history++) {
+    for (log_facts *history = c->histories + 1; history <= c->histories + c->n; history++) {
         if (!history->n)
             continue;
         const bool it_waits = waits(c, history->at);
-        if (!best || (it_waits == best_waits ? precedes(history->at, best->at) : best_waits)) {
+        if (!best || (best_waits && !it_waits) ||
+            (it_waits == best_waits && precedes(history->at, best->at))) {
             best = history;
             best_waits = it_waits;
         }
     }
-    return c->histories[0].n ? c->histories : best; /* the cluster's title */
+    return best;
 }
 
 void log_order_cluster(log_import *import, log_facts cluster)
@@ -203,18 +224,24 @@ void log_order_cluster(log_import *import, log_facts cluster)
     causes *c = sim_alloc(sizeof *c);
     log_fact *const end = cluster.at + cluster.n;
     c->all = cluster;
-    for (log_facts history = {0}; log_next_server(cluster, &history);)
-        c->histories[c->n = history.at->server] = history;
+    for (log_facts history = {0}; log_next_server(cluster, &history);) {
+        c->n = history.at->server;
+        c->histories[c->n] = history;
+    }
     index_causes(c);
     for (log_fact *fact = cluster.at; fact < end; fact++)
         fact->after = certain_cause(c, fact);
     chain_elections(c);
     log_shift_clocks(import, cluster);
     for (log_fact *fact = cluster.at; fact < end; fact++)
-        fact->after = fact->after ? fact->after : probable_cause(c, fact);
+        if (!fact->after)
+            fact->after = claim_probable_cause(c, fact);
     uint64_t order = 0;
-    for (log_facts *history; (history = next_history(c)); history->n--)
-        history->at++->order = order++;
+    for (log_facts *history; (history = next_history(c));) {
+        history->at->order = order++;
+        history->at++;
+        history->n--;
+    }
     log_sort(&cluster, log_by_order);
     key_table_free(&c->firsts);
     free(c);

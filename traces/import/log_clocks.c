@@ -1,7 +1,11 @@
 /* log_clocks.c - estimates how much each server's clock differs from the others.
  *
  * A cause and its effect in two logs bound the difference of their clocks. A clock is shifted
- * by the least amount that satisfies its bounds, unless there is evidence for more. */
+ * by the least amount that satisfies its bounds, unless there is evidence for more.
+ *
+ * For example, n1 asks for a vote at 10:00:05 by its clock, and n2 grants it at 10:00:02 by its
+ * own. So n2's clock must be shifted by at least three seconds more than n1's. The servers are
+ * placed one by one: each gets its shift from its bounds to those that are placed already. */
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
@@ -38,7 +42,7 @@ static void collect_bounds(clocks *c)
         if (!cause || !shows_clock(cause) || !shows_clock(fact))
             continue;
         int64_t early = cause->stamp.us - fact->stamp.us;
-        if (fact->stamp.whole_seconds)
+        if (fact->stamp.whole_seconds) /* the effect may be anywhere in its second */
             early -= cause->stamp.us % LOG_SECOND;
         if (early > c->least[cause->server][fact->server])
             c->least[cause->server][fact->server] = early;
@@ -50,21 +54,28 @@ static void chain_bounds(clocks *c)
 {
     for (uint32_t via = 1; via <= c->n; via++) {
         for (uint32_t a = 1; a <= c->n; a++) {
-            for (uint32_t b = 1; b <= c->n && c->least[a][via] != UNBOUNDED; b++) {
+            if (c->least[a][via] == UNBOUNDED)
+                continue;
+            for (uint32_t b = 1; b <= c->n; b++) {
+                if (a == b || c->least[via][b] == UNBOUNDED)
+                    continue;
                 const int64_t sum = c->least[a][via] + c->least[via][b];
-                if (a != b && c->least[via][b] != UNBOUNDED && sum > c->least[a][b] &&
-                    sum + c->least[b][a] <= 0 && sum < -UNBOUNDED / LOG_SERVER_SLOTS)
+                const bool contradicts = sum + c->least[b][a] > 0;
+                const bool may_overflow = sum >= -UNBOUNDED / LOG_SERVER_SLOTS;
+                if (sum > c->least[a][b] && !contradicts && !may_overflow)
                     c->least[a][b] = sum;
             }
         }
     }
 }
 
-/* With drift, the bounds cross. Any value between them is then equally good. */
+/* The number between two bounds that is nearest to `value`. With drift, the bounds cross. Any
+ * value between them is then equally good. */
 static int64_t between(int64_t value, int64_t one, int64_t other)
 {
     const int64_t low = one < other ? one : other, high = one < other ? other : one;
-    value = value < low ? low : value;
+    if (value < low)
+        return low;
     return value > high ? high : value;
 }
 
@@ -74,27 +85,40 @@ static int64_t nearest_zone(int64_t shift)
            ZONE_STEP_US;
 }
 
-/* A report of a new leader without a term may belong to any election of that leader. Each
- * pairing suggests a shift for the one of the two servers that is not placed yet. */
-static void add_guesses(clocks *c, sim_id witness, sim_id leader, sim_id placed)
+/* Pairs one report with each win of its leader, as if they happened at the same moment. Wins
+ * within a second count once. */
+static void pair_with_wins(clocks *c, const log_fact *report, sim_id leader, sim_id placed)
 {
-    const log_facts reports = c->histories[witness], wins = c->histories[leader];
-    uint32_t known = 0, n = 0;
-    for (const log_fact *report = reports.at;
-         report < reports.at + reports.n && n < REPORTS_MAX; report++) {
-        if (report->kind != FACT_SEES_LEADER || report->has_term || report->peer == known)
+    const log_facts history = c->histories[leader];
+    int64_t previous_us = UNBOUNDED;
+    for (const log_fact *win = history.at; win < history.at + history.n; win++) {
+        if (c->guesses_n == GUESSES_MAX)
+            return;
+        if (win->kind != FACT_LEADER || win->at_us - previous_us <= LOG_SECOND)
             continue;
-        known = report->peer;
-        n += known == leader;
-        int64_t previous_us = UNBOUNDED;
-        for (const log_fact *win = wins.at;
-             known == leader && win < wins.at + wins.n && c->guesses_n < GUESSES_MAX; win++) {
-            if (win->kind != FACT_LEADER || win->at_us - previous_us <= LOG_SECOND)
-                continue;
-            previous_us = win->at_us;
-            const int64_t early = win->at_us - report->at_us;
-            c->guesses[c->guesses_n++] = c->shift[placed] + (placed == leader ? early : -early);
-        }
+        previous_us = win->at_us;
+        const int64_t early = win->at_us - report->at_us;
+        c->guesses[c->guesses_n++] = c->shift[placed] + (placed == leader ? early : -early);
+    }
+}
+
+/* A report of a new leader without a term may belong to any election of that leader. Each
+ * pairing suggests a shift for the one of the two servers that is not `placed`. */
+static void add_guesses(clocks *c, sim_id reporter, sim_id leader, sim_id placed)
+{
+    const log_facts history = c->histories[reporter];
+    uint32_t previous_leader = 0, reports = 0;
+    for (const log_fact *report = history.at; report < history.at + history.n; report++) {
+        if (report->kind != FACT_SEES_LEADER || report->has_term ||
+            report->peer == previous_leader)
+            continue;
+        previous_leader = report->peer;
+        if (report->peer != leader)
+            continue;
+        pair_with_wins(c, report, leader, placed);
+        reports++;
+        if (reports == REPORTS_MAX)
+            return;
     }
 }
 
@@ -103,23 +127,29 @@ static int by_value(const void *a, const void *b)
     return SIM_COMPARE(*(const int64_t *)a, *(const int64_t *)b);
 }
 
-/* Returns the shift on which most guesses agree. Clocks that do not contradict each other are
- * shifted only by a whole time zone. */
+/* Returns the shift from `low` to `high` on which most guesses agree to within a second, and of
+ * equally good ones the smallest. Without such guesses, it is the smallest that the bounds
+ * allow. */
 static int64_t best_guess(clocks *c, int64_t low, int64_t high, bool zone_is_known)
 {
-    const int64_t least = between(0, low, high);
-    int64_t best = least;
-    size_t most = 1;
+    int64_t best = between(0, low, high);
+    const bool must_shift = best != 0;
+    size_t best_votes = 1;
     qsort(c->guesses, c->guesses_n, sizeof *c->guesses, by_value);
     for (size_t i = 0, end = 0; i < c->guesses_n; i++) {
         while (end < c->guesses_n && c->guesses[end] - c->guesses[i] <= LOG_SECOND)
             end++;
+        const size_t votes = end - i;
         const int64_t guess = c->guesses[(i + end) / 2];
         const bool is_zone = llabs(guess - nearest_zone(guess)) <= LOG_SECOND;
         const int64_t shift = between(is_zone ? nearest_zone(guess) : guess, low, high);
-        if (llabs(shift - guess) <= LOG_SECOND && (least || (is_zone && !zone_is_known)) &&
-            (end - i > most || (end - i == most && llabs(shift) < llabs(best)))) {
-            most = end - i;
+        if (llabs(shift - guess) > LOG_SECOND)
+            continue; /* the bounds exclude it */
+        /* Clocks that do not contradict each other are shifted only by a whole time zone. */
+        if (!must_shift && (!is_zone || zone_is_known))
+            continue;
+        if (votes > best_votes || (votes == best_votes && llabs(shift) < llabs(best))) {
+            best_votes = votes;
             best = shift;
         }
     }
@@ -144,26 +174,39 @@ static int64_t shift_of(clocks *c, sim_id server, sim_set placed)
     }
     const int64_t shift = best_guess(c, low, high, zone_is_known);
     const int64_t rounded = nearest_zone(shift);
-    return rounded >= low && rounded <= high && llabs(rounded - shift) <= LOG_MINUTE ? rounded
-                                                                                     : shift;
+    const bool is_probably_zone =
+        rounded >= low && rounded <= high && llabs(rounded - shift) <= LOG_MINUTE;
+    return is_probably_zone ? rounded : shift;
+}
+
+/* Two points for each clock that this one contradicts, and one for stamps without a zone. */
+static uint32_t distrust_of(const clocks *c, sim_id server)
+{
+    uint32_t distrust = c->histories[server].at->stamp.has_zone ? 0 : 1;
+    for (uint32_t other = 1; other <= c->n; other++)
+        if (c->least[server][other] > 0 || c->least[other][server] > 0)
+            distrust += 2;
+    return distrust;
+}
+
+/* The most trusted server with a log that is not placed yet, or 0. */
+static sim_id next_to_place(const clocks *c, sim_set placed)
+{
+    sim_id best = 0;
+    for (sim_id server = 1; server <= c->n; server++)
+        if (!sim_has(placed, server) && c->histories[server].n &&
+            (!best || distrust_of(c, server) < distrust_of(c, best)))
+            best = server;
+    return best;
 }
 
 /* The clocks with the fewest contradictions are placed first, so they stay as they are. */
 static void choose_shifts(clocks *c)
 {
     sim_set placed = 0;
-    for (uint32_t allowed = 0; allowed < 2U * c->n; allowed++) {
-        for (sim_id server = 1; server <= c->n; server++) {
-            if (placed & sim_one(server) || !c->histories[server].n)
-                continue;
-            uint32_t distrust = !c->histories[server].at->stamp.has_zone;
-            for (uint32_t other = 1; other <= c->n; other++)
-                distrust += c->least[server][other] > 0 || c->least[other][server] > 0 ? 2 : 0;
-            if (distrust == allowed) {
-                c->shift[server] = shift_of(c, server, placed);
-                placed |= sim_one(server);
-            }
-        }
+    for (sim_id server; (server = next_to_place(c, placed));) {
+        c->shift[server] = shift_of(c, server, placed);
+        placed |= sim_one(server);
     }
 }
 
@@ -171,8 +214,10 @@ void log_shift_clocks(log_import *import, log_facts cluster)
 {
     clocks *c = sim_alloc(sizeof *c);
     c->all = cluster;
-    for (log_facts history = {0}; log_next_server(cluster, &history);)
-        c->histories[c->n = (sim_id)history.at->server] = history;
+    for (log_facts history = {0}; log_next_server(cluster, &history);) {
+        c->n = (sim_id)history.at->server;
+        c->histories[c->n] = history;
+    }
     collect_bounds(c);
     chain_bounds(c);
     choose_shifts(c);
@@ -198,18 +243,21 @@ static bool shows_term_of_peer(const log_fact *fact)
  * log would leave the same lines. */
 void log_doubt_clocks(log_import *import, log_facts cluster)
 {
-    const log_fact *shown[LOG_SERVER_SLOTS] = {
-        0}; /* each server's highest term in other logs */
+    /* For each server, the fact of another log that shows its highest term so far. */
+    const log_fact *shown[LOG_SERVER_SLOTS] = {0};
     for (const log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
         const log_fact *early = shown[fact->server], *known = shown[fact->peer];
         if (fact->kind == FACT_START)
             shown[fact->server] = NULL;
         else if (fact->peer && (!known || fact->term > known->term) && shows_term_of_peer(fact))
             shown[fact->peer] = fact;
-        if (!early || fact->kind > FACT_TERM || !fact->has_term || fact->term >= early->term ||
-            !shows_clock(fact) || !shows_clock(early) ||
-            fact->at_us - early->at_us <= 2 * LOG_SECOND || log_is_in_test(import, fact))
+        const bool has_lower_term = early && log_states_term(fact) &&
+                                    fact->kind != FACT_START && fact->term < early->term;
+        if (!has_lower_term || log_is_in_test(import, fact))
             continue;
+        if (!shows_clock(fact) || !shows_clock(early) ||
+            fact->at_us - early->at_us <= 2 * LOG_SECOND)
+            continue; /* the times do not clearly contradict the terms */
         const char *name = import->result.servers[fact->server].name;
         log_warn(
             import,

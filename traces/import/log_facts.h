@@ -1,7 +1,15 @@
 /* log_facts.h - the state of an import, and its stages in the order in which they run.
  *
  * Reading leaves an array of facts. Each later stage completes, reorders or removes facts. A
- * stage that has to guess marks the fact, so that no violation can rest on the guess. */
+ * stage that has to guess marks the fact, so that no violation can rest on the guess.
+ *
+ *   fact     one thing that a line states about its writer: "is the leader in term 5"
+ *   label    a word for a server: an ID, a name or an address
+ *   stream   the lines of one file that have the same host and program in their prefix
+ *   part     the lines of a stream that come from one process (see log_part)
+ *   history  the facts of one server, in the order in which it wrote them
+ *   cluster  the facts that are judged together, because their terms belong together
+ *   run      similar lines that the report may quote, kept apart from the facts */
 #ifndef TRACES_IMPORT_LOG_FACTS_H
 #define TRACES_IMPORT_LOG_FACTS_H
 #include "traces/import/key_table.h"
@@ -26,14 +34,17 @@ typedef struct log_fact {
     const char *quote;
     const char *text;      /* why, text, type, id or address; equal texts are one pointer */
     uint32_t server, peer; /* labels; node IDs after log_identify(); 0: none */
-    uint32_t part, piece, cluster;
+    uint32_t part, cluster;
+    uint32_t piece;      /* for log_history.c */
+    uint32_t subcluster; /* for log_clusters.c */
     uint32_t group; /* in `groups`; after log_select_groups(), 1 + its place in the result */
     uint32_t after; /* 1 + the position of its cause in another server's log, or 0 */
     uint8_t kind, format;
     bool has_term, pre, lasts, already, asks_all;
     bool guessed_server; /* its line does not name it, and its stream may hold several */
-    bool has_caused;
-    bool is_only_vote; /* of a campaign that times out; from log_identify() */
+    bool is_repeat;      /* of an earlier fact of its part; from log_fact_store.c */
+    bool has_caused;     /* log_causes.c has paired it with an effect by their times */
+    bool is_only_vote;   /* of a campaign that times out; from log_identify() */
     uint8_t sharer; /* of a problem: the member with the peer's address; from log_identify() */
     bool is_alone;  /* in its line; set just before its events are written */
     bool server_begins_line, term_ends_line, label_ends_line; /* so a cut may have damaged it */
@@ -69,8 +80,8 @@ typedef struct log_file {
     bool has_json; /* some of its facts come from JSON records */
 } log_file;
 
-/* A stream is the lines of one file that have the same prefix. A part of it comes from one
- * process: it ends where the process ID changes, the server stops, or the time jumps back. */
+/* The lines of a stream that come from one process. A part ends where the process ID changes,
+ * the server starts after a stop, or the time jumps back. */
 typedef struct log_part {
     uint32_t file, stream;
     const char *host, *program, *process; /* "" if unknown */
@@ -99,14 +110,36 @@ struct log_import {
     key_table labels; /* the value has a bit for each sort that a line has declared */
     key_table texts, streams, links, groups;
     sim_set distinct[LOG_SERVER_SLOTS]; /* the servers that are certainly not this one */
-    sim_set logged;
-    uint8_t stamp_form; /* the most complete one */
+    sim_set logged;                     /* the servers with lines of their own */
+    uint8_t stamp_form;                 /* the most complete one */
 };
 
 static inline log_file *log_file_of(const log_import *import, const log_fact *fact)
 {
     return &import->files[import->parts[fact->part].file];
 }
+/* Whether the server takes a role. A campaign makes it a candidate. */
+static inline bool log_is_role(const log_fact *fact)
+{
+    return fact->kind == FACT_FOLLOWER || fact->kind == FACT_PRE_CANDIDATE ||
+           fact->kind == FACT_CANDIDATE || fact->kind == FACT_LEADER ||
+           fact->kind == FACT_CAMPAIGN;
+}
+static inline bool log_is_role_or_term(const log_fact *fact)
+{
+    return log_is_role(fact) || fact->kind == FACT_TERM;
+}
+/* Whether the server takes part in the protocol: a role, a term, a leader, a timeout or a
+ * message. LOG_FACTS lists these kinds before FACT_START. */
+static inline bool log_is_protocol_step(const log_fact *fact)
+{
+    return fact->kind < FACT_START;
+}
+static inline bool log_is_same_line(const log_fact *a, const log_fact *b)
+{
+    return a->part == b->part && a->line == b->line;
+}
+
 /* Whether the fact gives the term that its server is in at that moment. */
 static inline bool log_states_term(const log_fact *fact)
 {
@@ -149,10 +182,11 @@ int log_by_server(const void *a, const void *b);
 bool log_next_cluster(log_facts all, log_facts *range);
 bool log_next_server(log_facts all, log_facts *range);
 
-/* log_match.c: from lines to facts. */
+/* log_match.c: from lines to facts, in every format. */
 struct log_matcher *log_matcher_new(const log_options *options);
 void log_matcher_free(struct log_matcher *matcher);
 bool log_match_line(log_import *import, log_span line);
+/* log_format_choice.c: keeps the facts of the format that fits best. */
 bool log_choose_format(log_import *import);
 /* log_repair.c: cut lines, incomplete stamps, reversed files. */
 void log_repair(log_import *import);

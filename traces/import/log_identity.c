@@ -1,4 +1,9 @@
-/* log_identity.c - makes a node of each server, and finds the nodes that may be one server. */
+/* log_identity.c - makes a node of the recording for each server, and puts node IDs in place of
+ * the labels in all facts.
+ *
+ * log_labels.c has joined the labels that lines link. One server may still appear twice, say as
+ * "n1" in its own log and as "10.0.0.1:8300" in the others. Two nodes that nothing tells apart
+ * are possible twins. Three rules join twins by what they do; the others get a warning. */
 #include "traces/import/log_labels.h"
 #include "traces/import/log_names.h"
 
@@ -8,7 +13,7 @@
 enum { AMBIGUITIES_SHOWN = 3, UUID_BYTES = 36 };
 
 typedef struct node {
-    uint32_t root;
+    uint32_t root;            /* of its labels */
     const log_stream *stream; /* the largest with its own lines, or NULL */
     int64_t first_us, last_us;
     sim_set peers;    /* that it talks to, so they are other servers */
@@ -21,8 +26,8 @@ typedef struct census {
     log_labels labels;
     node nodes[LOG_SERVER_SLOTS];
     sim_id n;
-    sim_set members;
-    bool only_runs; /* no fact shows a node */
+    sim_set members; /* that some list of voters has */
+    bool only_runs;  /* no fact shows a node */
 } census;
 
 static sim_id node_of(const census *c, uint32_t label)
@@ -63,27 +68,48 @@ static void add_nodes_of_runs(census *c)
     }
 }
 
-/* Clients and other programs also stop, or miss a leader. They get no node. */
-static bool add_nodes(census *c)
+/* Each of the next three returns false if there is no room for a node. */
+static bool add_writers_of_raft_facts(census *c)
 {
-    log_import *import = c->labels.import;
-    const log_fact *const end = import->facts.at + import->facts.n;
+    const log_facts all = c->labels.import->facts;
     bool fits = true;
-    for (; c->n; c->n--)
-        c->labels.at[c->nodes[c->n].root].node = 0;
-    for (int clients = 0; clients < 2 && !c->n; clients++)
-        for (const log_fact *fact = import->facts.at; fact < end; fact++)
-            if (log_is_about_raft(fact) && (clients || fact->kind != FACT_LOST_LEADER))
-                fits &= add_node(c, fact->server);
-    if (!c->n)
-        add_nodes_of_runs(c);
-    for (const log_fact *fact = import->facts.at; fact < end; fact++)
+    /* Clients also miss a leader, so that alone gives no node while there is any other. */
+    for (const log_fact *fact = all.at; fact < all.at + all.n; fact++)
+        if (log_is_about_raft(fact) && fact->kind != FACT_LOST_LEADER)
+            fits &= add_node(c, fact->server);
+    if (c->n)
+        return fits;
+    for (const log_fact *fact = all.at; fact < all.at + all.n; fact++)
+        if (fact->kind == FACT_LOST_LEADER)
+            fits &= add_node(c, fact->server);
+    return fits;
+}
+
+static bool add_peers(census *c)
+{
+    const log_facts all = c->labels.import->facts;
+    bool fits = true;
+    for (const log_fact *fact = all.at; fact < all.at + all.n; fact++)
         if (node_of(c, fact->server) && fact->kind != FACT_NONVOTER)
             fits &= add_node(c, fact->peer);
-    return fits || log_refuse(import,
-                              "import one cluster at a time, or join a server's addresses with "
-                              "--server NAME=A,B",
-                              "the logs name more than the limit of %d servers", SIM_NODES_MAX);
+    return fits;
+}
+
+/* Makes all nodes anew, or refuses the import. */
+static bool add_nodes(census *c)
+{
+    for (; c->n; c->n--)
+        c->labels.at[c->nodes[c->n].root].node = 0;
+    const bool writers_fit = add_writers_of_raft_facts(c);
+    if (!c->n)
+        add_nodes_of_runs(c);
+    const bool peers_fit = add_peers(c);
+    if (writers_fit && peers_fit)
+        return true;
+    return log_refuse(c->labels.import,
+                      "import one cluster at a time, or join a server's addresses with "
+                      "--server NAME=A,B",
+                      "the logs name more than the limit of %d servers", SIM_NODES_MAX);
 }
 
 static bool talks_to_peer(const log_fact *fact)
@@ -111,45 +137,57 @@ static void describe_nodes(census *c)
         own->several_places |= own->stream && own->stream->place != stream->place;
         if (!own->stream || stream->facts_n > own->stream->facts_n)
             own->stream = stream;
-        own->has_role |= fact->kind <= FACT_CAMPAIGN;
-        if (fact->kind <= FACT_CAMPAIGN && fact->kind != FACT_TERM)
+        own->has_role |= log_is_role_or_term(fact);
+        if (log_is_role(fact))
             own->is_follower = fact->kind == FACT_FOLLOWER;
-        if (peer && own->is_follower && fact->kind == FACT_SEES_LEADER)
+        if (own->is_follower && fact->kind == FACT_SEES_LEADER)
             own->followed |= sim_one(peer);
-        own->peers |= peer && talks_to_peer(fact) ? sim_one(peer) : 0;
-        c->members |= peer && fact->kind == FACT_MEMBER ? sim_one(peer) : 0;
+        if (talks_to_peer(fact))
+            own->peers |= sim_one(peer);
+        if (fact->kind == FACT_MEMBER)
+            c->members |= sim_one(peer);
     }
-    for (size_t i = 0; c->only_runs && i < import->runs_n; i++) {
+    if (!c->only_runs)
+        return;
+    for (size_t i = 0; i < import->runs_n; i++) {
         node *own = &c->nodes[node_of(c, label_of_run(c, &import->runs[i]))];
-        own->stream =
-            own->stream ? own->stream : log_stream_of(&c->labels, &import->runs[i].first);
+        if (!own->stream)
+            own->stream = log_stream_of(&c->labels, &import->runs[i].first);
     }
 }
 
-/* Separate logs are taken to be from separate servers. With `proven`, they must overlap in
- * time. */
-static sim_set possible_twins(const census *c, sim_id id, bool proven)
+/* ---- nodes that may be one server ---- */
+
+/* Which logs in different places are taken to be from different servers. */
+typedef enum separation { ALL_SEPARATE_LOGS, OVERLAPPING_LOGS } separation;
+
+/* The nodes that may be the same server as this one. Separate logs tell two nodes apart. So
+ * does a contact between them, or two labels of the same sort, such as two IDs. */
+static sim_set possible_twins(const census *c, sim_id id, separation rule)
 {
     const node *a = &c->nodes[id];
     sim_set twins = 0;
     for (sim_id other = 1; other <= c->n; other++) {
         const node *b = &c->nodes[other];
-        const bool separate_logs =
-            a->stream && b->stream && a->stream->place != b->stream->place &&
-            (!proven || (a->first_us < b->last_us && b->first_us < a->last_us));
-        if (other != id && !separate_logs && !(a->peers & sim_one(other)) &&
-            !(b->peers & sim_one(id)) &&
-            !(c->labels.at[a->root].sorts & c->labels.at[b->root].sorts))
+        const bool overlap = a->first_us < b->last_us && b->first_us < a->last_us;
+        const bool separate_logs = a->stream && b->stream &&
+                                   a->stream->place != b->stream->place &&
+                                   (rule == ALL_SEPARATE_LOGS || overlap);
+        const bool have_contact = sim_has(a->peers, other) || sim_has(b->peers, id);
+        const bool share_sort = c->labels.at[a->root].sorts & c->labels.at[b->root].sorts;
+        if (other != id && !separate_logs && !have_contact && !share_sort)
             twins |= sim_one(other);
     }
     return twins;
 }
 
-/* A server that does not log its ID is the only voter that it can be. */
+/* Each of the next three rules joins at most one pair of nodes, and returns whether it did.
+ *
+ * A server that does not log its ID is the only voter that it can be. */
 static bool identify_by_elimination(census *c)
 {
     for (sim_id id = 1; id <= c->n; id++) {
-        const sim_set left = possible_twins(c, id, true) & c->members;
+        const sim_set left = possible_twins(c, id, OVERLAPPING_LOGS) & c->members;
         if (c->nodes[id].has_role && !(c->members & sim_one(id)) && sim_count(left) == 1) {
             log_labels_join(&c->labels, c->nodes[sim_next(left, 0)].root, c->nodes[id].root);
             return true;
@@ -165,17 +203,21 @@ static bool identify_by_announcement(census *c)
     const log_facts all = c->labels.import->facts;
     const log_fact *roles[LOG_SERVER_SLOTS] = {0};
     for (const log_fact *fact = all.at; fact < all.at + all.n; fact++) {
-        if (fact->kind <= FACT_CAMPAIGN)
+        if (log_is_role_or_term(fact))
             roles[node_of(c, fact->server)] = fact;
         if (fact->kind != FACT_SEES_LEADER || fact->has_term ||
             log_stream_of(&c->labels, fact)->author.second)
             continue;
         const sim_id own = node_of(c, fact->server), named = node_of(c, fact->peer);
         const log_fact *role = roles[own];
-        if (own && named && role && role->kind == FACT_LEADER && role->part == fact->part &&
-            fact->stamp.form && llabs(fact->at_us - role->at_us) <= LOG_SECOND &&
-            c->labels.at[c->nodes[named].root].sorts == 1U << LABEL_NAME &&
-            sim_has(possible_twins(c, own, false), named)) {
+        if (!own || !named || !role)
+            continue;
+        const bool has_just_won = role->kind == FACT_LEADER && role->part == fact->part &&
+                                  fact->stamp.form &&
+                                  llabs(fact->at_us - role->at_us) <= LOG_SECOND;
+        const bool is_only_name = c->labels.at[c->nodes[named].root].sorts == 1U << LABEL_NAME;
+        if (has_just_won && is_only_name &&
+            sim_has(possible_twins(c, own, ALL_SEPARATE_LOGS), named)) {
             log_labels_join(&c->labels, c->nodes[own].root, c->nodes[named].root);
             return node_of(c, fact->server) == node_of(c, fact->peer);
         }
@@ -194,13 +236,13 @@ static bool identify_by_only_vote(census *c)
         log_fact *vote = only[own];
         if (fact->kind == FACT_GRANTED_BY)
             only[own] = fact->number == 1 ? fact : NULL;
-        else if (fact->kind <= FACT_CAMPAIGN || fact->kind == FACT_START)
+        else if (log_is_role_or_term(fact) || fact->kind == FACT_START)
             only[own] = NULL;
         if (fact->kind != FACT_TIMEOUT || !own || !vote || vote->part != fact->part)
             continue;
         const sim_id voter = node_of(c, vote->peer);
         vote->is_only_vote = true;
-        if (voter && sim_has(possible_twins(c, own, false), voter)) {
+        if (voter && sim_has(possible_twins(c, own, ALL_SEPARATE_LOGS), voter)) {
             log_labels_join(&c->labels, c->nodes[own].root, c->nodes[voter].root);
             return node_of(c, vote->server) == node_of(c, vote->peer);
         }
@@ -208,9 +250,14 @@ static bool identify_by_only_vote(census *c)
     return false;
 }
 
+/* ---- names and warnings ---- */
+
 static void name_nodes(census *c)
 {
-    static const int choice_of_sort[] = {NAME_ID, NAME_DECLARED, NAME_ADDRESS, NAME_ADDRESS};
+    static const int choice_of_sort[] = {[LABEL_ID] = NAME_ID,
+                                         [LABEL_NAME] = NAME_DECLARED,
+                                         [LABEL_IP] = NAME_ADDRESS,
+                                         [LABEL_HOST] = NAME_ADDRESS};
     log_import *import = c->labels.import;
     const char *choices[LOG_SERVER_SLOTS][NAME_CHOICES] = {{0}};
     for (uint32_t label = 1; label <= import->labels.n; label++) {
@@ -229,7 +276,7 @@ static void name_nodes(census *c)
         const log_stream *stream = c->nodes[id].stream;
         const char *uuid = choices[id][NAME_ID], *address = choices[id][NAME_ADDRESS];
         if (uuid && address && strlen(uuid) >= UUID_BYTES && strlen(address) < UUID_BYTES)
-            choices[id][NAME_ID] = address;
+            choices[id][NAME_ID] = address; /* it is shorter */
         if (!stream)
             continue;
         const log_part *part = &import->parts[stream->part];
@@ -255,8 +302,8 @@ static void sort_nodes(census *c)
     for (sim_id id = 1; id <= c->n; id++) {
         sim_id first = id;
         for (sim_id other = id; other <= c->n; other++)
-            first =
-                log_name_compare(servers[other].name, servers[first].name) < 0 ? other : first;
+            if (log_name_compare(servers[other].name, servers[first].name) < 0)
+                first = other;
         const log_server server = servers[first];
         const uint32_t root = c->nodes[first].root;
         servers[first] = servers[id];
@@ -288,6 +335,7 @@ static sim_set likely_twins(const census *c, sim_id id, sim_set twins)
     return likely ? likely : twins;
 }
 
+/* Sets the import's `distinct`, and warns of the first few nodes with possible twins. */
 static void report_twins(const census *c)
 {
     log_import *import = c->labels.import;
@@ -295,15 +343,15 @@ static void report_twins(const census *c)
     sim_set mentioned = 0;
     sim_text names = {0};
     for (sim_id id = 1, shown = 0; id <= c->n; id++) {
-        const sim_set twins = possible_twins(c, id, false);
+        const sim_set twins = possible_twins(c, id, ALL_SEPARATE_LOGS);
         import->distinct[id] = ~(twins | sim_one(id));
         /* One word that may be any of several servers gets one warning, not one for each. */
         const bool is_one_of_several =
             sim_count(twins) == 1 &&
-            sim_count(possible_twins(c, sim_next(twins, 0), false)) > 1;
-        if (!twins || is_one_of_several || mentioned & sim_one(id) ||
-            shown++ >= AMBIGUITIES_SHOWN)
+            sim_count(possible_twins(c, sim_next(twins, 0), ALL_SEPARATE_LOGS)) > 1;
+        if (!twins || is_one_of_several || sim_has(mentioned, id) || shown == AMBIGUITIES_SHOWN)
             continue;
+        shown++;
         mentioned |= twins;
         const sim_set likely = likely_twins(c, id, twins);
         sim_text_clear(&names);
@@ -319,7 +367,11 @@ static void report_twins(const census *c)
     sim_text_free(&names);
 }
 
-/* A list may continue on the next lines, which can also name servers that are no voters. */
+/* ---- from labels to node IDs ---- */
+
+/* Whether a member belongs to the list. `previous` is the list itself unless another fact
+ * of the server has ended it.
+ * A list may continue on the next lines, which can also name servers that are no voters. */
 static bool continues_list(const log_fact *member, const log_fact *list,
                            const log_fact *previous)
 {
@@ -330,67 +382,88 @@ static bool continues_list(const log_fact *member, const log_fact *list,
             member->line - list->line <= SIM_NODES_MAX);
 }
 
-/* Returns another member that the server's present list has at this member's address, or 0. */
-static sim_id sharer_of(key_table *addresses, const log_fact *member, const log_fact *list)
+/* Notes the member's address. Returns another member that the list has at that address, or 0.
+ */
+static sim_id enter_address(key_table *addresses, const log_fact *member, const log_fact *list)
 {
     assert(member->kind == FACT_MEMBER || member->kind == FACT_NONVOTER);
     if (!*member->text || !member->peer)
         return 0;
-    /* The value identifies the latest list with that address, and its member there. */
-    uint32_t *entry = key_value(addresses, member->server, (uintptr_t)member->text, 0);
-    const uint32_t serial = (uint32_t)list->order % (UINT32_MAX / LOG_SERVER_SLOTS);
-    const uint32_t other = *entry / LOG_SERVER_SLOTS == serial ? *entry % LOG_SERVER_SLOTS : 0;
-    *entry = serial * LOG_SERVER_SLOTS + member->peer;
-    return other == member->peer ? 0 : (sim_id)other;
+    uint32_t *owner = key_value(addresses, list->order, (uintptr_t)member->text, 0);
+    const uint32_t previous = *owner;
+    *owner = member->peer;
+    return previous == member->peer ? 0 : (sim_id)previous;
 }
 
-/* Also folds the members of a list into its first fact. */
+/* Replaces the labels by node IDs, and removes the facts that no node needs. */
 static void rewrite_facts(const census *c)
 {
     log_import *import = c->labels.import;
-    log_fact *lists[LOG_SERVER_SLOTS] = {0};
-    const log_fact *kept[LOG_SERVER_SLOTS] = {0}; /* each server's latest remaining fact */
-    key_table addresses = {0};
     const log_fact *foreign = NULL; /* the latest line of a program that is no node */
     for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
-        const sim_id server = node_of(c, fact->server), peer = node_of(c, fact->peer);
-        log_fact *list = lists[server];
-        if (!server && fact->server && fact->kind != FACT_SELF &&
-            (!foreign || foreign->line != fact->line || foreign->part != fact->part)) {
+        const sim_id server = node_of(c, fact->server);
+        const bool is_foreign = !server && fact->server && fact->kind != FACT_SELF;
+        if (is_foreign && !(foreign && log_is_same_line(foreign, fact))) {
             log_discount_lines(import, 1);
             foreign = fact;
         }
         fact->server = server;
-        fact->peer = peer;
-        const bool is_listed = (fact->kind == FACT_MEMBER || fact->kind == FACT_NONVOTER) &&
-                               server && continues_list(fact, list, kept[server]);
-        fact->sharer = is_listed ? sharer_of(&addresses, fact, list) : 0;
-        if (fact->sharer) {
-            list->voters |= fact->kind == FACT_MEMBER ? sim_one(peer) : 0;
-            fact->kind = FACT_PROBLEM;
-            continue;
-        }
-        fact->text = fact->kind == FACT_MEMBER || fact->kind == FACT_NONVOTER ? "" : fact->text;
-        if (fact->kind == FACT_SELF || (fact->kind == FACT_NONVOTER && peer != server) ||
-            (!server && fact->kind != FACT_NEW_CLUSTER)) {
+        fact->peer = node_of(c, fact->peer);
+        if (fact->kind == FACT_SELF || (!server && fact->kind != FACT_NEW_CLUSTER))
             fact->kind = FACT_REMOVED;
-        } else if (fact->kind == FACT_MEMBER && is_listed) {
-            list->voters |= peer ? sim_one(peer) : 0;
+        import->logged |= sim_one(server);
+    }
+}
+
+/* Turns a FACT_MEMBER or FACT_NONVOTER into what it means beside the server's latest list,
+ * which may be NULL. */
+static void fold_member(log_fact *fact, log_fact *list, const log_fact *previous,
+                        key_table *addresses)
+{
+    const bool is_listed = continues_list(fact, list, previous);
+    const sim_set voter = fact->kind == FACT_MEMBER ? sim_one((sim_id)fact->peer) : 0;
+    if (is_listed) {
+        list->voters |= voter;
+        fact->sharer = enter_address(addresses, fact, list);
+    }
+    if (fact->sharer) {
+        fact->kind = FACT_PROBLEM; /* its text stays the shared address */
+        return;
+    }
+    fact->text = "";
+    if (fact->kind == FACT_NONVOTER) {
+        if (fact->peer != fact->server) /* it is told only if a server lists itself so */
             fact->kind = FACT_REMOVED;
-        } else if (fact->kind == FACT_MEMBER) {
-            fact->voters = (list && list->cluster == fact->cluster ? list->voters : 0) |
-                           (peer ? sim_one(peer) : 0);
-            fact->kind = FACT_MEMBERS;
-        }
-        kept[server] =
-            fact->kind == FACT_REMOVED || fact->kind == FACT_NONVOTER ? kept[server] : fact;
-        lists[server] = fact->kind == FACT_MEMBERS ? fact : list;
-        import->logged |= server ? sim_one(server) : 0;
+    } else if (is_listed) {
+        fact->kind = FACT_REMOVED;
+    } else { /* a voter on its own makes a new list: the previous one, and this voter */
+        const bool extends = list && list->cluster == fact->cluster;
+        fact->voters = extends ? list->voters | voter : voter;
+        fact->kind = FACT_MEMBERS;
+    }
+}
+
+/* Leaves one FACT_MEMBERS with all voters for each list of members. */
+static void fold_lists(log_facts all)
+{
+    log_fact *lists[LOG_SERVER_SLOTS] = {0}; /* each server's latest list */
+    const log_fact *previous[LOG_SERVER_SLOTS] = {
+        0};                    /* its latest fact that is a list or ends one */
+    key_table addresses = {0}; /* by list and address: the member */
+    for (log_fact *fact = all.at; fact < all.at + all.n; fact++) {
+        if (fact->kind == FACT_MEMBER || fact->kind == FACT_NONVOTER)
+            fold_member(fact, lists[fact->server], previous[fact->server], &addresses);
+        if (fact->kind == FACT_MEMBERS)
+            lists[fact->server] = fact;
+        if (fact->kind != FACT_REMOVED && fact->kind != FACT_NONVOTER && !fact->sharer)
+            previous[fact->server] = fact;
     }
     key_table_free(&addresses);
 }
 
-/* Another program on the same host may also panic, or find its disk full. */
+/* Replaces the labels of the runs by node IDs. Another program on the same host may also panic,
+ * or find its disk full, so a run of a writer that is no node stays only if it is about Raft.
+ */
 static void rewrite_runs(const census *c)
 {
     log_import *import = c->labels.import;
@@ -398,7 +471,7 @@ static void rewrite_runs(const census *c)
     for (size_t i = 0; i < import->runs_n; i++) {
         log_run run = import->runs[i];
         const sim_id server = node_of(c, run.first.server);
-        if (c->only_runs && node_of(c, label_of_run(c, &run)))
+        if (c->only_runs)
             import->logged |= sim_one(node_of(c, label_of_run(c, &run)));
         if (!server && run.first.server && !run.is_about_raft)
             continue;
@@ -409,23 +482,33 @@ static void rewrite_runs(const census *c)
     import->runs_n = kept;
 }
 
+/* Each join changes the possible twins, so the nodes are made again after it. False: refused.
+ */
+static bool find_nodes(census *c)
+{
+    for (;;) {
+        if (!add_nodes(c))
+            return false;
+        describe_nodes(c);
+        const bool joined = identify_by_elimination(c) || identify_by_announcement(c) ||
+                            identify_by_only_vote(c);
+        if (!joined)
+            return true;
+    }
+}
+
 bool log_identify(log_import *import)
 {
     census c = {0};
-    bool known = log_labels_resolve(&c.labels, import);
-    for (bool joined = known; joined;) {
-        known = add_nodes(&c);
-        describe_nodes(&c);
-        joined = known && (identify_by_elimination(&c) || identify_by_announcement(&c) ||
-                           identify_by_only_vote(&c));
-    }
-    if (known) {
+    const bool accepted = log_labels_resolve(&c.labels, import) && find_nodes(&c);
+    if (accepted) {
         name_nodes(&c);
         sort_nodes(&c);
         report_twins(&c);
         rewrite_facts(&c);
+        fold_lists(import->facts);
         rewrite_runs(&c);
     }
     log_labels_free(&c.labels);
-    return known;
+    return accepted;
 }

@@ -4,56 +4,75 @@
 
 #define STEP_US LOG_SECOND /* between the lines about one message or timeout */
 
-static bool is_role(const log_fact *fact)
-{
-    return fact->kind <= FACT_LEADER || fact->kind == FACT_CAMPAIGN;
-}
-
+/* `earlier` may be NULL. */
 static bool is_same_step(const log_fact *earlier, const log_fact *later)
 {
     return earlier && later->at_us - earlier->at_us <= STEP_US;
 }
 
-/* A timeout that names the lost leader precedes the campaign for the next term. */
-static bool take_term_from_campaign(log_fact *loss, const log_fact *end)
+/* Whether the loss of a leader comes from a line about a timeout, which is the next fact. */
+static bool is_lost_by_timeout(const log_fact *loss, const log_fact *end)
 {
-    if (end - loss < 2 || loss[1].kind != FACT_TIMEOUT || loss[1].line != loss->line)
-        return false;
-    const log_fact *campaign = loss + 1;
-    while (campaign + 1 < end && (campaign == loss + 1 || campaign->kind == FACT_CLUSTER))
+    return loss + 1 < end && loss[1].kind == FACT_TIMEOUT && loss[1].line == loss->line;
+}
+
+/* A timeout that names the lost leader precedes the campaign for the next term. */
+static void take_term_from_campaign(log_fact *loss, const log_fact *end)
+{
+    const log_fact *campaign = loss + 2; /* after the timeout */
+    while (campaign < end && campaign->kind == FACT_CLUSTER)
         campaign++;
-    if ((campaign->kind == FACT_CAMPAIGN || campaign->kind == FACT_CANDIDATE) &&
+    if (campaign < end &&
+        (campaign->kind == FACT_CAMPAIGN || campaign->kind == FACT_CANDIDATE) &&
         campaign->term > 1 && is_same_step(loss, campaign)) {
         loss->term = campaign->term - 1;
         loss->has_term = true;
     }
-    return true;
 }
+
+typedef struct role_change {
+    log_fact *role;
+    log_fact *old_term; /* a FACT_TERM of the same step, before the role; or NULL */
+} role_change;
 
 /* A server that logs the loss after its change of role had that leader in the term before the
  * change. If it names itself, it was the leader until then. */
+static void take_term_from_change(log_fact *loss, role_change change)
+{
+    if (loss->peer == loss->server && change.role->kind == FACT_FOLLOWER) {
+        log_fact *first = change.old_term ? change.old_term : change.role;
+        first->was_leading = true;
+    }
+    /* The target of a transfer campaigns without first stating its term. */
+    const bool campaigns = change.role->kind == FACT_CANDIDATE && change.role->term > 1;
+    loss->has_term = change.old_term || campaigns;
+    if (change.old_term)
+        loss->term = change.old_term->term;
+    else
+        loss->term = campaigns ? change.role->term - 1 : 0;
+}
+
+/* A line about a lost leader has no term. Gives it the term in which that leader led. */
 static void date_lost_leaders(log_facts history)
 {
     log_fact *const end = history.at + history.n;
-    log_fact *stated = NULL, *role = NULL, *before_role = NULL;
+    log_fact *stated = NULL;  /* the latest FACT_TERM since the latest role */
+    role_change change = {0}; /* the latest, while a loss may still belong to it */
     for (log_fact *fact = history.at; fact < end; fact++) {
         if (fact->kind == FACT_TERM) {
             stated = fact;
-        } else if (is_role(fact)) {
-            role = fact;
-            before_role = is_same_step(stated, fact) ? stated : NULL;
+        } else if (log_is_role(fact)) {
+            change = (role_change){fact, is_same_step(stated, fact) ? stated : NULL};
             stated = NULL;
-        } else if (fact->kind == FACT_START || (fact->kind == FACT_SEES_LEADER && role)) {
-            role = NULL;
-        } else if (fact->kind == FACT_LOST_LEADER && fact->peer &&
-                   !take_term_from_campaign(fact, end) && is_same_step(role, fact)) {
-            if (fact->peer == fact->server && role->kind == FACT_FOLLOWER)
-                (before_role ? before_role : role)->was_leading = true;
-            /* The target of a transfer campaigns without first stating its term. */
-            const bool campaigns = role->kind == FACT_CANDIDATE && role->term > 1;
-            fact->term = before_role ? before_role->term : campaigns ? role->term - 1 : 0;
-            fact->has_term = before_role || campaigns;
-            role = NULL;
+        } else if (fact->kind == FACT_START || fact->kind == FACT_SEES_LEADER) {
+            change = (role_change){0};
+        } else if (fact->kind == FACT_LOST_LEADER && fact->peer) {
+            if (is_lost_by_timeout(fact, end)) {
+                take_term_from_campaign(fact, end);
+            } else if (is_same_step(change.role, fact)) {
+                take_term_from_change(fact, change);
+                change = (role_change){0};
+            }
         }
     }
 }
@@ -62,8 +81,9 @@ static void date_lost_leaders(log_facts history)
  * and the first campaign is known to last only to its own last request. */
 static void find_growth(log_facts history)
 {
-    log_fact *request = NULL;
-    bool returned = false;
+    log_fact *request =
+        NULL; /* the latest with a last index, unless a leader has shown up since */
+    bool returned = false; /* to the role of a follower, since that request */
     for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
         if (fact->kind == FACT_LEADER || fact->kind == FACT_SEES_LEADER)
             request = NULL;
@@ -84,18 +104,18 @@ static void count_requests(log_facts history)
 {
     log_fact *last = NULL;
     sim_set asked = 0;
-    bool from_start = false;
+    bool follows_role = false;
     for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
-        if (fact->kind >= FACT_START || fact->peer == fact->server)
+        if (!log_is_protocol_step(fact) || fact->peer == fact->server)
             continue;
-        if (fact->kind == FACT_ASKS && fact->asks_all && from_start) {
+        if (fact->kind == FACT_ASKS && fact->asks_all && follows_role) {
             asked |= sim_one((sim_id)fact->peer);
             last = fact;
             continue;
         }
-        if (last)
+        if (last) /* a majority of those that it asked and itself */
             last->quorum = (uint8_t)((sim_count(asked) + 1) / 2 + 1);
-        from_start = fact->kind == FACT_CANDIDATE || fact->kind == FACT_PRE_CANDIDATE;
+        follows_role = fact->kind == FACT_CANDIDATE || fact->kind == FACT_PRE_CANDIDATE;
         asked = 0;
         last = NULL;
     }
@@ -108,14 +128,17 @@ static void confirm_step_downs(log_facts history)
     log_fact *const end = history.at + history.n;
     const log_fact *last = NULL, *next = history.at;
     for (log_fact *fact = history.at; fact < end; fact++) {
-        last = is_role(fact) ? fact : last;
+        if (log_is_role(fact))
+            last = fact;
         if (fact->kind != FACT_STEPS_DOWN || !fact->already)
             continue;
-        while (next < end && (next < fact || !is_role(next)))
+        while (next < end && (next < fact || !log_is_role(next)))
             next++;
-        if ((last && last->kind == FACT_LEADER) ||
-            (next < end && next->kind == FACT_FOLLOWER && is_same_step(fact, next)))
-            fact->already = false;
+        const bool still_led = last && last->kind == FACT_LEADER;
+        const bool follows_at_once =
+            next < end && next->kind == FACT_FOLLOWER && is_same_step(fact, next);
+        if (still_led || follows_at_once)
+            fact->already = false; /* it is the step-down itself, and keeps its reason */
         else
             fact->text = "was no longer the leader";
     }

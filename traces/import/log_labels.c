@@ -1,4 +1,14 @@
-/* log_labels.c - see log_labels.h. */
+/* log_labels.c - finds out which words mean the same server, and which server wrote each line.
+ *
+ * Suppose that s1.log has these three lines:
+ *
+ *     local member 8e, address 10.0.0.1:2380
+ *     8e became leader at term 2
+ *     failed to send a heartbeat
+ *
+ * The first links the labels "8e" and "10.0.0.1:2380". No line of the file calls its own server
+ * anything else, so that is the file's author, and the third line is taken to be from it too.
+ * log_labels_resolve() at the end lists the steps. */
 #include "traces/import/log_labels.h"
 
 #include "sim/base/memory.h"
@@ -6,17 +16,22 @@
 
 #include <stdlib.h>
 
+enum { ALL_SORTS = UINT8_MAX };
 enum { PARTNER_DISTANCE_MAX = 64 }; /* facts between two lines about the same event */
 
 uint32_t log_label_root(const log_labels *labels, uint32_t label)
 {
-    for (uint32_t parent; (parent = labels->at[label].parent); label = parent)
-        if (labels->at[parent].parent)
+    while (labels->at[label].parent) {
+        const uint32_t parent = labels->at[label].parent;
+        if (labels->at[parent].parent) /* shortens the path for the next search */
             labels->at[label].parent = labels->at[parent].parent;
+        label = parent;
+    }
     return label;
 }
 
-/* `exclusive` has the sorts of which a server has only one label. */
+/* Makes two servers one, unless both have a label of the same `exclusive` sort (a bit for
+ * each). */
 static void join(log_labels *labels, uint32_t one, uint32_t other, unsigned exclusive)
 {
     one = log_label_root(labels, one);
@@ -35,13 +50,26 @@ void log_labels_join(log_labels *labels, uint32_t one, uint32_t other)
 /* A word without a port can be both an ID and an address. It then counts as an ID. */
 static uint8_t sort_of(const key_entry *label)
 {
-    const char *port = strrchr(label->text, ':');
-    if ((label->value & 1U << LABEL_IP && !(label->value & 1U << LABEL_ID)) ||
-        (port && port[1] && !port[1 + strspn(port + 1, "0123456789")]))
-        return *label->text == '[' || !label->text[strspn(label->text, "0123456789.:")]
-                   ? LABEL_IP
-                   : LABEL_HOST;
-    return label->value == 1U << LABEL_NAME ? LABEL_NAME : LABEL_ID;
+    const unsigned declared = label->value;
+    const char *colon = strrchr(label->text, ':');
+    const bool has_port = colon && colon[1] && !colon[1 + strspn(colon + 1, "0123456789")];
+    if (has_port || (declared & 1U << LABEL_IP && !(declared & 1U << LABEL_ID))) {
+        const bool is_numeric =
+            *label->text == '[' || !label->text[strspn(label->text, "0123456789.:")];
+        return is_numeric ? LABEL_IP : LABEL_HOST;
+    }
+    return declared == 1U << LABEL_NAME ? LABEL_NAME : LABEL_ID;
+}
+
+/* ---- streams ---- */
+
+enum { SEVERAL_PROGRAMS = INT32_MAX };
+
+/* By host and process ID: a part of the program that runs Raft there, 0, or SEVERAL_PROGRAMS.
+ */
+static uint32_t *raft_part_of(key_table *processes, const log_part *part)
+{
+    return key_value(processes, (uintptr_t)part->host, (uintptr_t)part->process, 0);
 }
 
 /* A start script passes on a server's last words under its own name, with the server's host and
@@ -49,34 +77,39 @@ static uint8_t sort_of(const key_entry *label)
  * because Docker gives its own to all containers. */
 static void join_wrappers(log_import *import)
 {
-    enum { SEVERAL = INT32_MAX };
-    key_table processes = {0}; /* by host and process: a part of the one program with Raft */
+    key_table processes = {0};
     bool *runs_raft = sim_alloc((import->streams.n + 1) * sizeof *runs_raft);
     for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
          fact++)
-        runs_raft[import->parts[fact->part].stream] |=
-            log_is_about_raft(fact) && fact->kind != FACT_PROBLEM;
-    for (int joins = 0; joins < 2; joins++) {
-        for (uint32_t i = 1; i <= import->parts_n; i++) {
-            log_part *part = &import->parts[i];
-            if (!*part->host || !*part->process || runs_raft[part->stream] == joins)
-                continue;
-            uint32_t *known =
-                key_value(&processes, (uintptr_t)part->host, (uintptr_t)part->process, 0);
-            const log_part *server =
-                *known && *known != SEVERAL ? &import->parts[*known] : NULL;
-            if (!joins && *known != SEVERAL) {
-                *known = server && server->program != part->program ? SEVERAL : i;
-            } else if (server) {
-                part->program = server->program;
-                part->stream = part->file == server->file ? server->stream : part->stream;
-            }
-        }
+        if (log_is_about_raft(fact) && fact->kind != FACT_PROBLEM)
+            runs_raft[import->parts[fact->part].stream] = true;
+    for (uint32_t i = 1; i <= import->parts_n; i++) {
+        const log_part *part = &import->parts[i];
+        if (!*part->host || !*part->process || !runs_raft[part->stream])
+            continue;
+        uint32_t *known = raft_part_of(&processes, part);
+        if (*known == SEVERAL_PROGRAMS)
+            continue;
+        const bool is_other_program = *known && import->parts[*known].program != part->program;
+        *known = is_other_program ? SEVERAL_PROGRAMS : i;
+    }
+    for (uint32_t i = 1; i <= import->parts_n; i++) {
+        log_part *wrapper = &import->parts[i];
+        if (!*wrapper->host || !*wrapper->process || runs_raft[wrapper->stream])
+            continue;
+        const uint32_t known = *raft_part_of(&processes, wrapper);
+        if (!known || known == SEVERAL_PROGRAMS)
+            continue;
+        const log_part *server = &import->parts[known];
+        wrapper->program = server->program;
+        if (wrapper->file == server->file)
+            wrapper->stream = server->stream;
     }
     key_table_free(&processes);
     free(runs_raft);
 }
 
+/* Returns the fact's stream, and gives it its stem, place and title if it has none yet. */
 static log_stream *open_stream(log_labels *labels, const log_fact *fact)
 {
     log_import *import = labels->import;
@@ -84,14 +117,15 @@ static log_stream *open_stream(log_labels *labels, const log_fact *fact)
     log_stream *stream = log_stream_of(labels, fact);
     if (stream->stem)
         return stream;
-    const bool is_host =
-        *part->host && !strstr(part->host, ".log") && !strstr(part->host, ".txt");
     stream->part = fact->part;
-    stream->stem =
-        is_host
-            ? part->host
-            : log_path_stem(import, *part->host ? part->host : log_file_of(import, fact)->name);
+    if (!*part->host)
+        stream->stem = log_path_stem(import, log_file_of(import, fact)->name);
+    else if (strstr(part->host, ".log") || strstr(part->host, ".txt"))
+        stream->stem = log_path_stem(import, part->host); /* a file, as grep and tail name it */
+    else
+        stream->stem = part->host;
     const char *title = log_path_component(import, stream->stem, 0);
+    /* No word of a line has a newline, so this is no logged label. */
     sim_text place = sim_text_formatted("\n%s\n%s", stream->stem, part->program);
     stream->place = key_number(&import->labels, place.at, place.len);
     stream->title = key_number(&import->labels, title, strlen(title));
@@ -108,7 +142,8 @@ static void find_streams(log_labels *labels)
         log_stream *stream = open_stream(labels, fact);
         stream->facts_n++;
         if (log_is_about_raft(fact)) {
-            first_place = first_place ? first_place : stream->place;
+            if (!first_place)
+                first_place = stream->place;
             labels->split |= stream->place != first_place;
         }
     }
@@ -118,6 +153,7 @@ static void find_streams(log_labels *labels)
 
 /* ---- --server NAME=WORD,WORD ---- */
 
+/* `word` comes from log_text(), so equal texts are equal pointers. */
 static bool names_stream(log_import *import, const char *word, const log_stream *stream)
 {
     if (!stream->stem)
@@ -143,6 +179,7 @@ static const char *first_word(const log_labels *labels, const char *list)
     return log_text(import, list, shortest);
 }
 
+/* Gives the name to the label or the streams that the word stands for. False: refused. */
 static bool give_name(log_labels *labels, uint32_t name, const char *word)
 {
     log_import *import = labels->import;
@@ -163,13 +200,14 @@ static bool give_name(log_labels *labels, uint32_t name, const char *word)
             found = true;
         }
     }
-    return found ||
-           log_refuse(import,
+    if (found)
+        return true;
+    return log_refuse(import,
                       "write an ID, name, address, host or file exactly as the report shows it",
                       "--server names '%s', which no Raft line has", word);
 }
 
-static uint32_t given_label(log_import *import, const char *option)
+static uint32_t add_given_label(log_import *import, const char *option)
 {
     return key_number(&import->labels, option, strcspn(option, "="));
 }
@@ -179,10 +217,12 @@ static bool give_names(log_labels *labels)
     log_import *import = labels->import;
     for (uint32_t i = 0; i < import->options.servers_n; i++) {
         const char *s = import->options.servers[i];
-        const uint32_t name = given_label(import, s);
+        const uint32_t name = add_given_label(import, s);
         import->labels.at[name].value |= 1U << LABEL_GIVEN;
         labels->at[log_label_root(labels, name)].sorts |= 1U << LABEL_GIVEN;
-        for (s += strcspn(s, "="); *s++;) {
+        s += strcspn(s, "=");
+        while (*s) {
+            s++; /* the "=" or "," before a word */
             const char *word = first_word(labels, s);
             if (!give_name(labels, name, word))
                 return false;
@@ -194,6 +234,20 @@ static bool give_names(log_labels *labels)
 
 /* ---- what the logs link ---- */
 
+/* A name from --server for a whole file also holds for the names and addresses that its lines
+ * give their own server. IDs are not joined here. */
+static void name_own_labels(log_labels *labels)
+{
+    const log_facts all = labels->import->facts;
+    for (const log_fact *fact = all.at; fact < all.at + all.n; fact++) {
+        const uint32_t given = log_stream_of(labels, fact)->author.labels[LABEL_GIVEN];
+        if (given && fact->server && labels->at[fact->server].sort != LABEL_ID)
+            log_labels_join(labels, given, fact->server);
+    }
+}
+
+/* Notes what the fact calls its own server. Another label of the same sort is a second server,
+ * except for a new address after a restart, if the input has several streams. */
 static void hear_author(const log_labels *labels, log_author *author, const log_fact *fact)
 {
     author->restarted |= fact->kind == FACT_START;
@@ -207,10 +261,12 @@ static void hear_author(const log_labels *labels, log_author *author, const log_
     else if (!author->second && log_label_root(labels, author->labels[sort]) !=
                                     log_label_root(labels, fact->server))
         author->second = fact;
-    author->restarted &= !is_address;
+    if (is_address)
+        author->restarted = false;
 }
 
-/* NULL if lines of several servers are mixed there. */
+/* The author of the fact's stream, or of its part if the stream has several servers one after
+ * the other. NULL if their lines are interleaved. */
 static const log_author *author_of(const log_labels *labels, const log_fact *fact)
 {
     const log_stream *stream = log_stream_of(labels, fact);
@@ -219,6 +275,7 @@ static const log_author *author_of(const log_labels *labels, const log_fact *fac
     return stream->interleaved ? NULL : &labels->parts[fact->part];
 }
 
+/* Links all labels by which one author calls its own server. */
 static void link_authors(log_labels *labels)
 {
     log_import *import = labels->import;
@@ -232,7 +289,9 @@ static void link_authors(log_labels *labels)
     }
     for (const log_fact *fact = import->facts.at; fact < end; fact++) {
         const log_author *author = fact->server ? author_of(labels, fact) : NULL;
-        for (int sort = 0; author && sort < LABEL_SORTS; sort++)
+        if (!author)
+            continue;
+        for (int sort = 0; sort < LABEL_SORTS; sort++)
             if (author->labels[sort] && author->labels[sort] != fact->server)
                 key_number(&import->links,
                            &(log_link){import->format, author->labels[sort], fact->server},
@@ -245,8 +304,9 @@ static void note_owner(log_labels *labels, uint32_t owner, uint32_t owned)
 {
     log_label *label = &labels->at[owned];
     const uint8_t sort = labels->at[owner].sort;
-    if (sort > LABEL_NAME || label->sort <= sort ||
-        labels->at[log_label_root(labels, owned)].sorts & 1U << LABEL_GIVEN)
+    const bool can_own = (sort == LABEL_ID || sort == LABEL_NAME) && sort < label->sort;
+    const bool is_given = labels->at[log_label_root(labels, owned)].sorts & 1U << LABEL_GIVEN;
+    if (!can_own || is_given)
         return;
     owner = log_label_root(labels, owner);
     if (label->linked[sort] && label->linked[sort] != owner) {
@@ -256,30 +316,41 @@ static void note_owner(log_labels *labels, uint32_t owner, uint32_t owned)
     label->linked[sort] = owner;
 }
 
+/* The links are the keys of their table. */
+static log_link link_at(const log_import *import, uint32_t number)
+{
+    log_link link;
+    memcpy(&link, import->links.at[number].text, sizeof link);
+    return link;
+}
+
+/* Joins linked labels. All contested ones must be known first, because they join nothing. */
 static void join_links(log_labels *labels)
 {
-    const key_table *links = &labels->import->links;
-    for (int joins = 0; joins < 2; joins++) {
-        for (uint32_t i = 1; i <= links->n; i++) {
-            log_link link;
-            memcpy(&link, links->at[i].text, sizeof link);
-            if (link.format != labels->import->format)
-                continue;
-            if (!joins) {
-                note_owner(labels, link.one, link.other);
-                note_owner(labels, link.other, link.one);
-            } else if (!labels->at[link.one].contested && !labels->at[link.other].contested) {
-                log_labels_join(labels, link.one, link.other);
-            }
-        }
+    const log_import *import = labels->import;
+    for (uint32_t i = 1; i <= import->links.n; i++) {
+        const log_link link = link_at(import, i);
+        if (link.format != import->format)
+            continue;
+        note_owner(labels, link.one, link.other);
+        note_owner(labels, link.other, link.one);
+    }
+    for (uint32_t i = 1; i <= import->links.n; i++) {
+        const log_link link = link_at(import, i);
+        if (link.format == import->format && !labels->at[link.one].contested &&
+            !labels->at[link.other].contested)
+            log_labels_join(labels, link.one, link.other);
     }
 }
 
 /* ---- lines that do not name their server ---- */
 
+/* The author's first label that is not contested, or 0. `author` may be NULL. */
 static uint32_t label_of_author(const log_labels *labels, const log_author *author)
 {
-    for (int sort = 0; author && sort < LABEL_SORTS; sort++)
+    if (!author)
+        return 0;
+    for (int sort = 0; sort < LABEL_SORTS; sort++)
         if (author->labels[sort] && !labels->at[author->labels[sort]].contested)
             return author->labels[sort];
     return 0;
@@ -292,26 +363,27 @@ static void join_places(log_labels *labels)
     for (const log_stream *stream = labels->streams; stream < end; stream++) {
         const uint32_t writer =
             stream->author.second
-                ? UINT32_MAX
+                ? LOG_SEVERAL_WRITERS
                 : log_label_root(labels, label_of_author(labels, &stream->author));
         uint32_t *known = &labels->at[stream->place].writer;
         if (writer)
-            *known = *known && *known != writer ? UINT32_MAX : writer;
+            *known = *known && *known != writer ? LOG_SEVERAL_WRITERS : writer;
     }
     for (const log_stream *stream = labels->streams; stream < end; stream++) {
         const uint32_t writer = labels->at[stream->place].writer;
-        if (!stream->stem || writer == UINT32_MAX)
+        if (!stream->stem || writer == LOG_SEVERAL_WRITERS)
             continue;
         if (writer)
-            join(labels, writer, stream->place, 0);
+            join(labels, writer, stream->place, /*exclusive=*/0);
         if (stream->title <= labels->logged_n && !labels->at[stream->title].contested)
-            join(labels, stream->title, stream->place, UINT8_MAX);
+            join(labels, stream->title, stream->place, /*exclusive=*/ALL_SORTS);
     }
 }
 
 /* A start precedes its server's line about being a follower, and a won election precedes its
- * server's line about leading. Returns the server of that second line, or 0. */
-static uint32_t partner_of(const log_labels *labels, log_fact *fact, bool *claimed)
+ * server's line about leading. Returns the server of that second line, or 0. Each such line
+ * serves once: `claimed` has a flag for each fact. */
+static uint32_t claim_partner(const log_labels *labels, log_fact *fact, bool *claimed)
 {
     const log_facts all = labels->import->facts;
     const size_t from = (size_t)(fact - all.at);
@@ -328,49 +400,76 @@ static uint32_t partner_of(const log_labels *labels, log_fact *fact, bool *claim
     return 0;
 }
 
-static uint32_t server_of(const log_labels *labels, log_fact *fact, bool *claimed)
+/* Returns the label of the server that wrote the fact, or 0, and marks the fact if that is a
+ * guess. The first case that applies wins. `claimed` is for claim_partner(), or NULL if no
+ * partner is to be looked for. */
+static uint32_t choose_server(const log_labels *labels, log_fact *fact, bool *claimed)
 {
     const log_stream *stream = log_stream_of(labels, fact);
     const uint32_t author = label_of_author(labels, author_of(labels, fact));
+    /* The line names its server, by a word that no other uses. */
     if (fact->server && !labels->at[fact->server].contested)
         return fact->server;
+    /* The user has said whose stream this is. */
     if (stream->author.labels[LABEL_GIVEN])
         return stream->author.labels[LABEL_GIVEN];
-    if (!stream->author.second && (author || labels->at[stream->place].writer != UINT32_MAX)) {
+    /* Nothing shows a second server in the stream. That is a guess if it is the only stream,
+     * which may be a merger of all logs. */
+    const bool is_place_shared = labels->at[stream->place].writer == LOG_SEVERAL_WRITERS;
+    if (!stream->author.second && (author || !is_place_shared)) {
         fact->guessed_server = !labels->split;
         return author ? author : stream->place;
     }
+    /* The stream has several servers, but a process ID tells them apart. */
     if (author && *labels->import->parts[fact->part].process)
         return author;
-    const uint32_t partner = fact->kind == FACT_START || fact->kind == FACT_LEADER
-                                 ? partner_of(labels, fact, claimed)
-                                 : 0;
-    fact->guessed_server = !partner;
-    if (partner)
-        return partner;
+    /* Another line about the same event names the server. */
+    if (claimed && (fact->kind == FACT_START || fact->kind == FACT_LEADER)) {
+        const uint32_t partner = claim_partner(labels, fact, claimed);
+        if (partner) {
+            fact->guessed_server = false;
+            return partner;
+        }
+    }
+    /* What remains is the author of the part, a contested word, or nothing. */
+    fact->guessed_server = true;
     return author ? author : fact->server;
+}
+
+/* The lines about Raft whose server stays unknown. */
+typedef struct orphans {
+    const log_fact *first, *last;
+    size_t lines;
+    bool matter; /* some are about more than connections or problems */
+} orphans;
+
+static void count_orphan(orphans *left_out, const log_fact *fact)
+{
+    if (!left_out->last || !log_is_same_line(left_out->last, fact))
+        left_out->lines++;
+    if (!left_out->first)
+        left_out->first = fact;
+    left_out->last = fact;
+    if (fact->kind == FACT_START || (log_is_protocol_step(fact) && fact->kind != FACT_LEADING))
+        left_out->matter = true;
 }
 
 static void assign_servers(log_labels *labels)
 {
     log_import *import = labels->import;
     bool *claimed = sim_alloc(import->facts.n + 1);
-    const log_fact *first = NULL, *last = NULL;
-    size_t lines = 0;
-    bool matters = false;
+    orphans left_out = {0};
     for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
-        fact->server = fact->kind == FACT_NEW_CLUSTER
-                           ? 0
-                           : log_label_root(labels, server_of(labels, fact, claimed));
+        const uint32_t label =
+            fact->kind == FACT_NEW_CLUSTER ? 0 : choose_server(labels, fact, claimed);
+        fact->server = log_label_root(labels, label);
         fact->peer = log_label_root(labels, fact->peer);
-        if (fact->server || !log_is_about_raft(fact))
-            continue;
-        lines += !last || last->line != fact->line || last->part != fact->part;
-        first = first ? first : fact;
-        last = fact;
-        matters |= fact->kind <= FACT_START && fact->kind != FACT_LEADING;
+        if (!fact->server && log_is_about_raft(fact))
+            count_orphan(&left_out, fact);
     }
-    if (first && !matters)
+    const log_fact *first = left_out.first;
+    const size_t lines = left_out.lines;
+    if (first && !left_out.matter)
         log_warn(import,
                  "Left out: %zu line%s about connections or problems, such as %s. In a file of "
                  "several servers, a line must name its own.",
@@ -396,9 +495,9 @@ static void assign_writers(const log_labels *labels)
         log_fact *first = &run->first;
         const log_stream *stream = log_stream_of(labels, first);
         const uint32_t named = first->server;
-        first->kind = first->kind == FACT_START || first->kind == FACT_LEADER ? FACT_REMOVED
-                                                                              : first->kind;
-        first->server = stream->is_mixture ? named : server_of(labels, first, NULL);
+        /* A run is not among the facts, so it has no neighbors that could be its partner. */
+        if (!stream->is_mixture)
+            first->server = choose_server(labels, first, /*claimed=*/NULL);
         if (!named && stream->author.second && first->guessed_server)
             first->server = 0;
         if (first->server)
@@ -407,6 +506,24 @@ static void assign_writers(const log_labels *labels)
                               : import->labels.at[first->server].text;
         first->server = log_label_root(labels, first->server);
         first->peer = log_label_root(labels, first->peer);
+    }
+}
+
+/* Makes each label a server of its own. No label may be added after this. */
+static void init_labels(log_labels *labels)
+{
+    const key_table *table = &labels->import->labels;
+    labels->at = sim_alloc((table->n + 1) * sizeof *labels->at);
+    for (uint32_t i = 1; i <= table->n; i++) {
+        log_label *label = &labels->at[i];
+        if (i > labels->logged_n) {
+            label->sort = LABEL_UNLOGGED;
+            continue;
+        }
+        label->sort = sort_of(&table->at[i]);
+        label->sorts = (uint8_t)(1U << label->sort);
+        if (label->sort == LABEL_ID && table->at[i].value & 1U << LABEL_IP)
+            label->sorts |= 1U << LABEL_HOST; /* the ID is also its address */
     }
 }
 
@@ -419,23 +536,11 @@ bool log_labels_resolve(log_labels *labels, log_import *import)
     join_wrappers(import);
     find_streams(labels);
     for (uint32_t i = 0; i < import->options.servers_n; i++)
-        given_label(import, import->options.servers[i]);
-    labels->at = sim_alloc((import->labels.n + 1) * sizeof *labels->at);
-    for (uint32_t i = 1; i <= import->labels.n; i++) {
-        labels->at[i].sort =
-            i <= labels->logged_n ? sort_of(&import->labels.at[i]) : LABEL_SORTS;
-        labels->at[i].sorts = (uint8_t)(i <= labels->logged_n ? 1U << labels->at[i].sort : 0);
-        if (labels->at[i].sort == LABEL_ID && import->labels.at[i].value & 1U << LABEL_IP)
-            labels->at[i].sorts |= 1U << LABEL_HOST;
-    }
+        add_given_label(import, import->options.servers[i]);
+    init_labels(labels);
     if (!give_names(labels))
         return false;
-    for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
-         fact++)
-        if (fact->server && log_stream_of(labels, fact)->author.labels[LABEL_GIVEN] &&
-            labels->at[fact->server].sort != LABEL_ID)
-            log_labels_join(labels, log_stream_of(labels, fact)->author.labels[LABEL_GIVEN],
-                            fact->server);
+    name_own_labels(labels);
     link_authors(labels);
     join_links(labels);
     join_places(labels);

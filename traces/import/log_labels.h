@@ -1,16 +1,23 @@
-/* log_labels.h - decides which IDs, names, addresses and streams belong together. */
+/* log_labels.h - decides which IDs, names, addresses and streams belong together.
+ *
+ * The labels of one server form a tree, whose root stands for the server. A stream also gets a
+ * label, its place, which stands for its writer if no line names that. */
 #ifndef TRACES_IMPORT_LOG_LABELS_H
 #define TRACES_IMPORT_LOG_LABELS_H
 #include "traces/import/log_facts.h"
 
+#define LOG_SEVERAL_WRITERS UINT32_MAX
+/* The sort of a label that no line has: a place, a title, or a name from --server. */
+enum { LABEL_UNLOGGED = LABEL_SORTS };
+
 typedef struct log_label {
     uint32_t parent; /* towards the root, which stands for the server; 0 at the root */
     uint32_t linked[LABEL_IP]; /* an ID and a name that it occurs with */
-    uint32_t writer; /* of a place: the server that writes there; UINT32_MAX: several */
-    uint8_t sort;    /* LABEL_SORTS: a place, which is a host or a rotated file */
-    uint8_t sorts;   /* of a root: a bit for the sort of each of its labels */
-    bool contested;  /* several servers use it, so it identifies none */
-    sim_id node;     /* of a root; the caller's */
+    uint32_t writer; /* of a place: the server that writes there, 0, or LOG_SEVERAL_WRITERS */
+    uint8_t sort;
+    uint8_t sorts;  /* of a root: a bit for the sort of each of its labels */
+    bool contested; /* several servers use it, so it identifies none */
+    sim_id node;    /* of a root; the caller's */
 } log_label;
 
 typedef struct log_author { /* what the lines of a stream or part call their own server */

@@ -1,4 +1,10 @@
-/* log_line.c - see log_line.h. */
+/* log_line.c - separates a server's own line from what collectors and terminals added to it:
+ * colors, prefixes, a last column with the host, and JSON around it. For example,
+ *
+ *     Mar  1 10:00:01 db1 etcd[42]: raft: 8e became leader at term 2
+ *
+ * has the host "db1", the program "etcd", the process "42" and the collector's time. Patterns
+ * see only the text from "raft:" on. */
 #include "traces/import/log_line.h"
 
 #include "sim/base/input.h"
@@ -8,6 +14,7 @@
 #include <string.h>
 
 #define ISO_TIME "\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,}+(?:Z|[-+][\\d:]++)"
+/* What follows looks like a server's line: it begins with a date or with JSON. */
 #define OWN_LINE "(?=[ \\t]*+(?:(?:raft)?\\[?\\d{4}[-/.]\\d\\d[-/.]|\\{\"))"
 #define NO_LEVEL "(?!(?i:trace|debug|info|notice|warn|warning|error|fatal)\\b)"
 
@@ -75,7 +82,7 @@ static log_span cleaned(log_span text, sim_text *copy)
     sim_text_clear(copy);
     sim_text_add(copy, text.at, text.len);
     for (size_t i = 0; i < text.len; i++)
-        unusual |= (int8_t)text.at[i] < ' ';
+        unusual |= (int8_t)text.at[i] < ' '; /* a control character, or not ASCII */
     char *s = copy->at;
     if (!unusual)
         return trimmed((log_span){s, text.len});
@@ -95,10 +102,12 @@ static void set_if_present(log_span *to, log_span value)
         *to = value;
 }
 
+/* A line may have passed through several collectors. The innermost value of each field wins. */
 static void remove_prefixes(log_line *line)
 {
-    for (int i = 0;
-         i < PREFIXES_MAX && log_pattern_match(line->prefix, line->text, 0) == LOG_MATCH; i++) {
+    for (int i = 0; i < PREFIXES_MAX; i++) {
+        if (log_pattern_match(line->prefix, line->text, 0) != LOG_MATCH)
+            break;
         set_if_present(&line->host, log_pattern_group(line->prefix, "host"));
         set_if_present(&line->program, log_pattern_group(line->prefix, "program"));
         set_if_present(&line->process, log_pattern_group(line->prefix, "process"));
@@ -108,9 +117,23 @@ static void remove_prefixes(log_line *line)
     }
 }
 
+/* A heuristic: a sentence has at least four words since the last tab. */
+static bool ends_with_sentence(log_span text)
+{
+    size_t gaps = 0;
+    for (size_t i = text.len; i > 1 && text.at[i - 1] != '\t'; i--)
+        if (text.at[i - 1] == ' ' && text.at[i - 2] != ' ')
+            gaps++;
+    return gaps >= 3;
+}
+
 /* A host column is one word after a tab, a bar or several blanks. It follows a sentence or
  * JSON, which distinguishes it from the last field of a tabular log. People who publish a log
- * often mask that word, as in "<host-1>". */
+ * often mask that word, as in "<host-1>".
+ *
+ *     8e became leader at term 2 | db1      has the host db1
+ *     {"msg":"elected"} db1                 has the host db1
+ *     the state of this node is:   Leader   has none: the blanks only align a value */
 static void remove_host_column(log_line *line)
 {
     const char *s = line->text.at;
@@ -134,12 +157,10 @@ static void remove_host_column(log_line *line)
         memcmp(s + start - 2, "  ", 2) != 0)
         return;
     const log_span rest = trimmed((log_span){s, has_bar ? start - 3 : start});
-    size_t blanks = 0;
-    for (size_t i = rest.len; i > 1 && s[i - 1] != '\t'; i--)
-        blanks += s[i - 1] == ' ' && s[i - 2] != ' ';
     const char last = s[rest.len - 1];
-    const bool only_aligned = s[start - 1] == ' ' && (last == ':' || isupper((uint8_t)last));
-    if ((blanks >= 3 && !only_aligned) || last == '}') {
+    const bool is_aligned_value =
+        s[start - 1] == ' ' && (last == ':' || isupper((uint8_t)last));
+    if ((ends_with_sentence(rest) && !is_aligned_value) || last == '}') {
         line->host = host;
         line->text = rest;
     }
@@ -171,7 +192,9 @@ static bool flatten(log_line *line, json_log *record)
     return true;
 }
 
-/* Pasted JSON records may have lost the newlines between them. */
+/* Pasted JSON records may have lost the newlines between them. Returns the length up to the
+ * second record, or else the whole length. A second one begins after `}` with `{"`, or with
+ * ` {"` if the line also begins with a record. */
 static size_t first_record(log_span raw)
 {
     for (const char *at = raw.at; (at = memchr(at, '}', after(raw, at).len));) {
@@ -184,14 +207,21 @@ static size_t first_record(log_span raw)
     return raw.len;
 }
 
+/* Moves the first line of `more` to `text`. */
+static void take_message_line(log_line *line)
+{
+    const char *end = memchr(line->more.at, '\n', line->more.len);
+    const size_t len = end ? (size_t)(end - line->more.at) : line->more.len;
+    line->text = trimmed((log_span){line->more.at, len});
+    line->more = after(line->more, end ? end + 1 : line->more.at + len);
+}
+
 bool log_line_continue(log_line *line)
 {
     if (!line->more.len)
         return false;
-    const char *end = memchr(line->more.at, '\n', line->more.len);
-    const size_t len = end ? (size_t)(end - line->more.at) : line->more.len;
-    line->text = line->whole = trimmed((log_span){line->more.at, len});
-    line->more = after(line->more, line->more.at + len + (end != NULL));
+    take_message_line(line);
+    line->whole = line->text;
     return true;
 }
 
@@ -203,6 +233,7 @@ size_t log_line_read(log_line *line, log_span raw)
     line->outer_time = line->json_time = line->host;
     line->text = line->whole = cleaned(raw, &line->layers[0]);
     remove_host_column(line);
+    /* An envelope is a collector's JSON record, whose message is the next layer. */
     json_log record = {.is_envelope = true};
     for (size_t layer = 1; layer < LOG_LINE_LAYERS_MAX && record.is_envelope; layer++) {
         remove_prefixes(line);
@@ -214,9 +245,8 @@ size_t log_line_read(log_line *line, log_span raw)
     line->json_level =
         record.has_message ? (log_span){record.level, strlen(record.level)} : (log_span){"", 0};
     line->more = (log_span){line->text.at, record.has_lines ? line->text.len : 0};
-    const log_span whole = line->whole;
-    log_line_continue(line);
-    line->whole = whole;
+    if (line->more.len)
+        take_message_line(line);
     return raw.len;
 }
 
@@ -230,18 +260,22 @@ static log_stamp stamp_in_field(log_line *line, log_span field)
 /* The server's own stamp is closer to the event, so the collector's must say more to win. */
 static log_stamp better(log_stamp own, log_stamp outer)
 {
-    return 2 * outer.form + outer.has_zone > 2 * own.form + own.has_zone ? outer : own;
+    if (outer.form != own.form)
+        return outer.form > own.form ? outer : own;
+    return outer.has_zone && !own.has_zone ? outer : own;
 }
 
-/* A quick test that saves most searches for a second stamp. */
+/* Whether something like "10:00:01" is near the start. This quick test saves most searches for
+ * a second stamp. */
 static bool has_early_clock(log_span text)
 {
-    for (size_t i = 0; i + 3 < text.len && i / 2 < STAMP_COLUMN_MAX; i++)
+    for (size_t i = 0; i + 3 < text.len && i < (size_t)2 * STAMP_COLUMN_MAX; i++)
         if (text.at[i] == ':' && text.at[i + 3] == ':')
             return true;
     return false;
 }
 
+/* The time that the pattern has captured as `ms` or `time`, or else that of the JSON record. */
 static log_stamp stamp_in_groups(log_line *line, const log_pattern *match)
 {
     if (!match)
@@ -249,7 +283,8 @@ static log_stamp stamp_in_groups(log_line *line, const log_pattern *match)
     const log_span ms = log_pattern_group(match, "ms");
     const log_span time = ms.len ? ms : log_pattern_group(match, "time");
     const log_stamp stamp = stamp_in_field(line, time.len ? time : line->json_time);
-    return stamp.form ? stamp : log_stamp_of_count(time, ms.len ? 3 : 6);
+    return stamp.form ? stamp
+                      : log_stamp_of_count(time, ms.len ? LOG_COUNT_MS : LOG_COUNT_SECONDS);
 }
 
 log_level log_line_level(const log_line *line)
@@ -270,18 +305,24 @@ log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *mes
     const log_stamp field = stamp_in_groups(line, match);
     log_stamp best = better(field, stamp_in_field(line, line->outer_time));
     *message = line->text;
-    for (int i = 0; i < 2 && !field.form; i++) { /* an unknown collector may add a stamp */
+    if (field.form)
+        return best;
+    /* The text may begin with two stamps: that of an unknown collector, and the server's own.
+     * Once a time is known, a stamp far inside the text does not count. */
+    for (int i = 0; i < 2; i++) {
         log_span where;
         if (best.form && !has_early_clock(*message))
             break;
         const log_stamp own = log_stamp_find(line->stamp, *message, &where);
-        const bool leads = where.at - message->at <= STAMP_COLUMN_MAX;
-        if (!own.form || (best.form && !leads))
+        const bool is_leading = where.at - message->at <= STAMP_COLUMN_MAX;
+        if (!own.form || (best.form && !is_leading))
             break;
         best = better(own, best);
         const log_span rest = after(*message, where.at + where.len);
-        if (leads && rest.len)
-            *message = trimmed(after(rest, rest.at + (strchr("]\"", *rest.at) != NULL)));
+        if (is_leading && rest.len) {
+            const bool is_enclosed = strchr("]\"", *rest.at) != NULL;
+            *message = trimmed(is_enclosed ? after(rest, rest.at + 1) : rest);
+        }
     }
     return best;
 }

@@ -1,5 +1,8 @@
-/* log_matcher.h - the state while lines are read. log_match.c makes facts of the current line,
- * and log_reading.c makes remarks of it. */
+/* log_matcher.h - the state while lines are read, and the way of one line.
+ *
+ * log_match.c finds the rules of each format that match the line. log_steps.c fills in the
+ * facts that these rules state, and log_fact_store.c keeps them. log_reading.c then decides
+ * whether the report may have to quote the line. */
 #ifndef TRACES_IMPORT_LOG_MATCHER_H
 #define TRACES_IMPORT_LOG_MATCHER_H
 #include "traces/import/keyword_filter.h"
@@ -9,11 +12,13 @@
 enum { QUOTE_BYTES_MAX = 300 };
 
 typedef struct format_state {
-    uint64_t keyword_in; /* the latest line with one of its keywords */
+    uint64_t keyword_in; /* the serial of the latest line with one of its keywords */
     uint64_t raft_facts;
-    uint64_t fit;       /* grows with each line that it recognizes, until any has a Raft fact */
-    bool has_raft_line; /* among those lines */
-    uint64_t shapes[LOG_SAMPLES_MAX];
+    /* A score for the lines that it recognizes. It chooses the format if none finds a Raft
+     * fact, so it stops growing, once above 0, when any has found one. */
+    uint64_t fit;
+    bool has_raft_line;               /* among the scored lines */
+    uint64_t shapes[LOG_SAMPLES_MAX]; /* hashes of the tally's samples */
     log_tally tally;
 } format_state;
 
@@ -21,14 +26,17 @@ typedef struct reading {    /* what one format makes of the current line */
     const log_rule *rule;   /* the latest that matched, or NULL */
     const log_rule *source; /* of `telling` */
     log_subject subject;
-    bool has_fact, is_raft_line;
+    bool has_fact;     /* so the matcher's `telling` is set */
+    bool is_raft_line; /* by a `raft-line` pattern, or because the format has none */
 } reading;
 
 typedef struct log_matcher {
     keyword_filter keywords, literals;
     format_state formats[LOG_FORMATS_MAX];
-    bool examines_all, has_raft_facts;
-    uint64_t serial, order;
+    bool examines_all;     /* some format has no keywords */
+    bool has_raft_facts;   /* in any format */
+    uint64_t serial;       /* of the current line, through all files */
+    uint64_t order;        /* of the latest fact */
     uint64_t raft_word_in; /* the latest line with that word */
     uint32_t file, cluster;
     const char *heading; /* the file that `tail` named last */
@@ -43,11 +51,13 @@ typedef struct log_matcher {
     log_span message;
     uint64_t shape; /* of the message; 0: not known yet */
     bool has_level, has_stamp;
-    const log_pattern *match, *each;
-    sim_text value;
+    const log_pattern *match, *each; /* whose groups fill the fields; `each` may be NULL */
+    sim_text value;                  /* of the field that was filled last */
     bool value_begins_line, value_ends_line;
     bool value_runs_into_date; /* "term 52025-03-01": the line had no newline */
-    key_table parts, repeats;
+    key_table parts;           /* by stream and process: the number of the current part */
+    key_table repeats;         /* 1 + the position of the latest fact that says the same */
+    /* For the limit on the patterns' time. The bytes count from the reading of the clock. */
     int64_t clock_us, excess_us, scanned_bytes, examined_bytes;
 } log_matcher;
 
@@ -58,8 +68,13 @@ static inline const log_file *log_current_file(const log_import *import)
 
 /* Returns the import's copy of the text, cut to the length of a quotation. */
 const char *log_shortened(log_import *import, log_span text);
-/* A line without a stamp never ends a part, unless it starts a server. */
-uint32_t log_part_of_line(log_import *import, log_stamp stamp, bool starts);
+/* Returns the number of the current line's part, which may be a new one. `starts`: the line
+ * says that a server starts. */
+uint32_t log_enter_part(log_import *import, log_stamp stamp, bool starts);
+/* Completes a fact of the current line with its time and place, and stores it. */
+void log_keep_fact(log_import *import, log_fact fact);
+/* Runs the steps up to the next `each`. Returns whether a fact or an identity was kept. */
+bool log_run_steps(log_import *import, const log_step *step, uint8_t format);
 /* Also sets the matcher's `message`. `match` may be NULL. */
 log_stamp log_stamp_of_line(log_import *import, uint8_t format, const log_pattern *match);
 

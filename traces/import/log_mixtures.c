@@ -30,49 +30,59 @@ typedef struct contradiction {
     const log_fact *one, *other;
 } contradiction;
 
+/* `earlier` may be NULL. */
 static bool is_near(const log_fact *earlier, const log_fact *later, int64_t us)
 {
     return earlier && earlier->stamp.form && later->stamp.form &&
            llabs(later->at_us - earlier->at_us) < us;
 }
 
-static bool is_same_line(const log_fact *a, const log_fact *b)
+static bool ends_leadership(const log_fact *fact)
 {
-    return a->part == b->part && a->line == b->line;
+    return fact->kind == FACT_STEPS_DOWN || fact->kind == FACT_HAS_LED ||
+           fact->kind == FACT_LOST_QUORUM;
 }
 
 /* Returns the fact of this kind in the same line, or NULL. */
 static const log_fact *beside(const log_labels *labels, const log_fact *fact, uint8_t kind)
 {
     const log_facts all = labels->import->facts;
-    while (fact > all.at && is_same_line(fact - 1, fact))
+    while (fact > all.at && log_is_same_line(fact - 1, fact))
         fact--;
-    for (const log_fact *other = fact; other < all.at + all.n && is_same_line(other, fact);
+    for (const log_fact *other = fact; other < all.at + all.n && log_is_same_line(other, fact);
          other++)
         if (other->kind == kind)
             return other;
     return NULL;
 }
 
-/* A leader has no election timeout. To get one, it must step down and then wait for it. */
+/* A leader has no election timeout. To get one, it must step down and then wait for it. But the
+ * step-down may be missing from the log, or a leader's line may be late. So one line of a
+ * leader and one timeout are not enough. The windows of time are heuristics. */
 static contradiction check_role(const log_labels *labels, conduct *c, const log_fact *fact)
 {
     static const char what[] = "lead and time out at once";
     const log_fact *led = c->led, *timed_out = c->timed_out;
     if (fact->kind == FACT_TIMEOUT) {
-        const log_fact *lost = beside(labels, fact, FACT_LOST_LEADER);
         c->timed_out = fact;
-        if (is_near(led, fact, TIMEOUT_US) &&
-            (is_near(timed_out, fact, RELATED_US) ||
-             (lost && lost->peer && beside(labels, led, FACT_UNREACHABLE))))
+        if (!is_near(led, fact, TIMEOUT_US))
+            return (contradiction){0}; /* it may have stepped down and waited */
+        const log_fact *lost = beside(labels, fact, FACT_LOST_LEADER);
+        const bool times_out_again = is_near(timed_out, fact, RELATED_US);
+        /* As a leader it has just missed a follower, and now it misses a leader of its own. */
+        const bool is_on_both_sides =
+            lost && lost->peer && beside(labels, led, FACT_UNREACHABLE);
+        if (times_out_again || is_on_both_sides)
             return (contradiction){what, led, fact};
     } else if (fact->kind == FACT_LEADING && !c->leaves_office) {
         c->led = fact;
+        /* It leads, times out, and still leads. A log that shows the win would also show a
+         * step-down, so the timeout may then be later. */
+        const int64_t window_us = led && led->kind == FACT_LEADER ? LOG_MINUTE : TIMEOUT_US;
         if (led && is_near(timed_out, fact, RELATED_US) && timed_out->at_us >= led->at_us &&
-            is_near(led, timed_out, led->kind == FACT_LEADER ? LOG_MINUTE : TIMEOUT_US))
+            is_near(led, timed_out, window_us))
             return (contradiction){what, fact, timed_out};
-    } else if ((fact->kind <= FACT_CAMPAIGN && fact->kind != FACT_TERM) ||
-               (fact->kind >= FACT_STEPS_DOWN && fact->kind <= FACT_LOST_QUORUM)) {
+    } else if (log_is_role(fact) || ends_leadership(fact)) {
         c->led = fact->kind == FACT_LEADER ? fact : NULL;
         c->leaves_office = fact->kind != FACT_LEADER;
         c->timed_out = NULL;
@@ -80,7 +90,10 @@ static contradiction check_role(const log_labels *labels, conduct *c, const log_
     return (contradiction){0};
 }
 
-/* With a wrong address, a candidate does receive its own request. But it then has no leader. */
+/* Examines a line that does not name its writer, and whose peer is the stream's own server. It
+ * seems to be another server's line if it grants that peer a vote, fails to reach it, or times
+ * out on it as its leader. With a wrong address, a candidate does receive its own request. But
+ * it then has no leader. */
 static contradiction check_peer(const log_labels *labels, const conduct *c,
                                 const log_fact *fact)
 {
@@ -100,6 +113,7 @@ static contradiction check_peer(const log_labels *labels, const conduct *c,
     return (contradiction){0};
 }
 
+/* The candidate that the fact supports; 0 for the server itself. */
 static uint32_t choice_of(const log_labels *labels, const log_fact *vote)
 {
     return vote->kind == FACT_GRANTS ? log_label_root(labels, vote->peer) : 0;
@@ -112,9 +126,11 @@ static contradiction check_terms(const log_labels *labels, conduct *c, const log
     const bool votes = fact->has_term && !fact->pre &&
                        (fact->kind == FACT_GRANTS || fact->kind == FACT_CANDIDATE ||
                         fact->kind == FACT_LEADER);
-    const bool states = log_states_term(fact) && fact->kind <= FACT_LEADER;
-    c->stated = states ? fact : stated;
-    c->voted = votes ? fact : voted;
+    const bool states = log_states_term(fact) && log_is_role(fact);
+    if (states)
+        c->stated = fact;
+    if (votes)
+        c->voted = fact;
     if (labels->split)
         return (contradiction){0};
     if (states && is_near(stated, fact, RELATED_US) && !(fact->server && stated->server) &&
@@ -126,6 +142,8 @@ static contradiction check_terms(const log_labels *labels, conduct *c, const log
     return (contradiction){0};
 }
 
+/* Adds the fact to the conduct, and returns the first contradiction. Two lines that both name
+ * their server do not count, because they are not attributed by their stream. */
 static contradiction check(const log_labels *labels, conduct *c, const log_fact *fact)
 {
     if (fact->kind == FACT_START || fact->kind == FACT_STOP) {
@@ -134,7 +152,8 @@ static contradiction check(const log_labels *labels, conduct *c, const log_fact 
     }
     const contradiction found[] = {check_role(labels, c, fact), check_peer(labels, c, fact),
                                    check_terms(labels, c, fact)};
-    c->named = fact->server ? fact : c->named;
+    if (fact->server)
+        c->named = fact;
     for (size_t i = 0; i < sizeof found / sizeof *found; i++)
         if (found[i].what && !(found[i].one->server && found[i].other->server))
             return found[i];
@@ -162,13 +181,14 @@ static void report(log_labels *labels, log_stream *stream, contradiction found)
 }
 
 /* NULL if the fact's stream is not taken for one server, or if the user has said that it is. */
-static log_stream *suspect_of(const log_labels *labels, const log_fact *fact)
+static log_stream *stream_to_check(const log_labels *labels, const log_fact *fact)
 {
     log_stream *stream = log_stream_of(labels, fact);
-    return stream->author.second || stream->author.labels[LABEL_GIVEN] || stream->is_mixture ||
-                   fact->group || fact->cluster
-               ? NULL
-               : stream;
+    if (stream->author.second || stream->author.labels[LABEL_GIVEN] || stream->is_mixture)
+        return NULL;
+    if (fact->group || fact->cluster) /* its stream may hold other groups or clusters */
+        return NULL;
+    return stream;
 }
 
 static int by_time(const void *a, const void *b)
@@ -187,11 +207,11 @@ static void check_in_time(log_labels *labels)
     conduct *conducts = sim_alloc((import->streams.n + 1) * sizeof *conducts);
     size_t n = 0;
     for (size_t i = 0; i < import->facts.n; i++)
-        if (suspect_of(labels, &import->facts.at[i]))
+        if (stream_to_check(labels, &import->facts.at[i]))
             sorted[n++] = &import->facts.at[i];
     qsort((void *)sorted, n, sizeof(const log_fact *), by_time);
     for (size_t i = 0; i < n; i++) {
-        log_stream *stream = suspect_of(labels, sorted[i]);
+        log_stream *stream = stream_to_check(labels, sorted[i]);
         conduct *c = &conducts[import->parts[sorted[i]->part].stream];
         c->stated = c->voted = NULL;
         const contradiction found = stream ? check(labels, c, sorted[i]) : (contradiction){0};
@@ -208,25 +228,34 @@ static void remove_mixtures(const log_labels *labels)
     for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
         if (!log_stream_of(labels, fact)->is_mixture)
             continue;
-        if (fact == import->facts.at || !is_same_line(fact - 1, fact))
+        if (fact == import->facts.at || !log_is_same_line(fact - 1, fact))
             log_discount_lines(import, 1U + fact->replaced);
         fact->kind = FACT_REMOVED;
     }
     log_sort(&import->facts, log_by_order);
 }
 
+/* Whether any fact that the checks may use lacks its server. */
+static bool has_unnamed_lines(log_facts all)
+{
+    for (const log_fact *fact = all.at; fact < all.at + all.n; fact++)
+        if (!fact->server && (log_is_protocol_step(fact) || fact->kind == FACT_START ||
+                              fact->kind == FACT_STOP || fact->kind == FACT_UNREACHABLE))
+            return true;
+    return false;
+}
+
 void log_remove_mixtures(log_labels *labels)
 {
     log_import *import = labels->import;
+    if (!has_unnamed_lines(import->facts))
+        return;
     conduct *conducts = sim_alloc((import->parts_n + 1) * sizeof *conducts);
-    bool has_unnamed = false, returns = false;
+    bool returns = false; /* the time goes back within a stream */
     const log_fact *previous = NULL;
-    for (size_t i = 0; i < import->facts.n; i++)
-        has_unnamed |=
-            !import->facts.at[i].server && import->facts.at[i].kind <= FACT_UNREACHABLE;
-    for (size_t i = 0; has_unnamed && i < import->facts.n; i++) {
+    for (size_t i = 0; i < import->facts.n; i++) {
         const log_fact *fact = &import->facts.at[i];
-        log_stream *stream = suspect_of(labels, fact);
+        log_stream *stream = stream_to_check(labels, fact);
         if (!stream)
             continue;
         const contradiction found = check(labels, &conducts[fact->part], fact);

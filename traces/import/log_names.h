@@ -8,15 +8,15 @@ const char *log_path_stem(log_import *import, const char *path);
 /* The last component of a path, or the one so many levels above it; "" if there is none. */
 const char *log_path_component(log_import *import, const char *path, int levels);
 
-enum {
-    NAME_GIVEN,
-    NAME_DECLARED,
-    NAME_PLACE,
-    NAME_FOLDER,
-    NAME_ID,
-    NAME_ADDRESS,
-    NAME_LAST_RESORT,
-    NAME_CHOICES
+enum {                /* the choices for a server's name, the best first */
+       NAME_GIVEN,    /* with --server */
+       NAME_DECLARED, /* a line gives it as a name */
+       NAME_PLACE,    /* its host, or the stem of its file */
+       NAME_FOLDER,   /* of its file */
+       NAME_ID,
+       NAME_ADDRESS,
+       NAME_LAST_RESORT, /* its host or file, even if that is shared */
+       NAME_CHOICES
 };
 /* Gives each server its first choice that no other server shares. A choice may be NULL. */
 void log_name_servers(log_import *import, const char *choices[][NAME_CHOICES]);

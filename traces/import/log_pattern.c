@@ -1,4 +1,5 @@
-/* log_pattern.c - see log_pattern.h. */
+/* log_pattern.c - wraps PCRE2 for the patterns of log formats: a limit on steps, compilation on
+ * demand, named groups, and the literal text by which most lines can skip a pattern. */
 #include "traces/import/log_pattern.h"
 
 #include "sim/base/memory.h"
@@ -81,7 +82,8 @@ log_outcome log_pattern_match(log_pattern *pattern, log_span text, size_t from)
 {
     if (!pattern->code)
         compile(pattern, pattern->source, NULL);
-    if (++pattern->uses == USES_BEFORE_JIT) /* if this fails, PCRE2 keeps interpreting */
+    pattern->uses++;
+    if (pattern->uses == USES_BEFORE_JIT) /* if this fails, PCRE2 keeps interpreting */
         pcre2_jit_compile(pattern->code, PCRE2_JIT_COMPLETE);
     pattern->subject = text.at;
     assert(text.at && from <= text.len);
@@ -110,6 +112,7 @@ log_span log_pattern_matched(const log_pattern *pattern)
     return numbered_group(pattern, 0);
 }
 
+/* The rows of PCRE2's name table for this name, from the pattern's cache if they are there. */
 static const known_name *look_up(const log_pattern *pattern, const char *name)
 {
     uint64_t letters = 0;
@@ -118,7 +121,8 @@ static const known_name *look_up(const log_pattern *pattern, const char *name)
         letters = letters << 8 | (uint8_t)name[len];
     known_name *known =
         &pattern->names[letters * UINT64_C(0x9FB21C651E98DF25) >> (64 - NAME_HASH_BITS)];
-    letters = len <= sizeof letters ? letters : 0;
+    if (len > sizeof letters)
+        letters = 0; /* too long to be recognized again */
     if (!letters || known->letters != letters) {
         known->letters = letters;
         known->step = pcre2_substring_nametable_scan(pattern->code, (PCRE2_SPTR)name,
@@ -130,8 +134,10 @@ static const known_name *look_up(const log_pattern *pattern, const char *name)
 log_span log_pattern_group(const log_pattern *pattern, const char *name)
 {
     const known_name *known = look_up(pattern, name);
-    for (PCRE2_SPTR row = known->first; known->step > 0 && row <= known->last;
-         row += known->step) {
+    if (known->step <= 0)
+        return (log_span){"", 0};
+    for (PCRE2_SPTR row = known->first; row <= known->last; row += known->step) {
+        /* A row begins with the group's number, in two bytes. */
         const log_span group = numbered_group(pattern, (size_t)row[0] << 8 | row[1]);
         if (group.len)
             return group;
@@ -141,12 +147,12 @@ log_span log_pattern_group(const log_pattern *pattern, const char *name)
 
 bool log_pattern_has_group(const log_pattern *pattern, const char *name)
 {
-    if (!pattern->code) {
+    if (!pattern->code) { /* looks for "(?<name>", so that the pattern stays deferred */
         const size_t len = strlen(name);
-        const char *s = pattern->source;
-        while ((s = strstr(s, "(?<")) && (strncmp(s + 3, name, len) != 0 || s[3 + len] != '>'))
-            s++;
-        return s != NULL;
+        for (const char *s = strstr(pattern->source, "(?<"); s; s = strstr(s + 1, "(?<"))
+            if (strncmp(s + 3, name, len) == 0 && s[3 + len] == '>')
+                return true;
+        return false;
     }
     return pcre2_substring_number_from_name(pattern->code, (PCRE2_SPTR)name) !=
            PCRE2_ERROR_NOSUBSTRING;
@@ -155,47 +161,76 @@ bool log_pattern_has_group(const log_pattern *pattern, const char *name)
 /* Returns the closing bracket of the character class that opens at s. */
 static const char *class_end(const char *s)
 {
-    for (s += s[1] == '^' ? 2 : 1, s += *s == ']'; *s != ']'; s++)
-        s += *s == '\\';
+    s++;
+    if (*s == '^')
+        s++;
+    if (*s == ']') /* as in []a], where the first bracket is a member */
+        s++;
+    for (; *s != ']'; s++)
+        if (*s == '\\')
+            s++;
     return s;
 }
 
-/* Whether the pattern has syntax that changes how the rest of it is read. */
+/* Whether the pattern may have syntax that changes how the rest of it is read: the flag x as in
+ * (?ix), a comment (?#…), a callout (?C…), quoting with \Q…\E, a control character \cX, a verb
+ * (*…), or a POSIX class [:alpha:]. */
 static bool is_unusual(const char *source)
 {
-    for (const char *s = source; (s = strstr(s, "(?")); s++)
-        if (strchr("x#C", s[2 + strspn(s + 2, "imnsJU^-")]))
+    for (const char *s = strstr(source, "(?"); s; s = strstr(s + 1, "(?")) {
+        const char *flags = s + strlen("(?");
+        const char after_other_flags = flags[strspn(flags, "imnsJU^-")];
+        if (strchr("x#C", after_other_flags))
             return true;
+    }
     return strstr(source, "\\Q") || strstr(source, "\\E") || strstr(source, "\\c") ||
            strstr(source, "(*") || (strstr(source, "[:") && strstr(source, ":]"));
 }
 
+/* Whether a backslash and this letter are a complete escape, such as \d or \b. Others may take
+ * the following characters as their argument, as \x41 does. */
+static bool is_short_escape(char letter)
+{
+    return strchr("bBdDsSwWAzZhKt", letter) != NULL;
+}
+
+/* Takes the longest series of plain characters outside all parentheses. For the pattern
+ * `(?<id>\w+) became leaders? at \d+` that is " became leader". */
 void log_pattern_literal(const char *source, sim_text *out)
 {
-    sim_text run = {0};
+    sim_text series = {0};
     int depth = 0;
     sim_text_clear(out);
-    for (const char *s = is_unusual(source) ? "" : source; *s; s++) {
+    if (is_unusual(source))
+        return;
+    for (const char *s = source; *s; s++) {
         const bool escaped = *s == '\\';
-        s += escaped;
+        if (escaped)
+            s++;
         const bool special = escaped ? isalnum((uint8_t)*s) : strchr("()[{|.^$?*+", *s) != NULL;
-        if (special && !depth && (escaped ? !strchr("bBdDsSwWAzZhKt", *s) : *s == '|')) {
-            sim_text_clear(out);
+        const bool is_alternative = !escaped && *s == '|';
+        const bool is_unknown_escape = escaped && special && !is_short_escape(*s);
+        if (!depth && (is_alternative || is_unknown_escape)) {
+            sim_text_clear(out); /* no text is certain to be in every match */
             break;
         }
-        if (special || depth || (s[1] && strchr("?*{", s[1])))
-            sim_text_clear(&run);
+        const bool may_be_absent = s[1] && strchr("?*{", s[1]);
+        if (special || depth || may_be_absent)
+            sim_text_clear(&series);
         else
-            sim_text_char(&run, *s);
-        if (run.len > out->len)
-            sim_text_set(out, run.at);
+            sim_text_char(&series, *s);
+        if (series.len > out->len)
+            sim_text_set(out, series.at);
         if (escaped)
             continue;
-        depth += (*s == '(') - (*s == ')');
-        if (*s == '[')
+        if (*s == '(')
+            depth++;
+        else if (*s == ')')
+            depth--;
+        else if (*s == '[')
             s = class_end(s);
         else if (*s == '{')
             s += strspn(s + 1, "0123456789, }");
     }
-    sim_text_free(&run);
+    sim_text_free(&series);
 }

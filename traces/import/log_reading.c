@@ -1,4 +1,11 @@
-/* log_reading.c - decides what a line is about, and whether it becomes a remark. */
+/* log_reading.c - decides what a line is about, and whether it becomes a remark: a line that
+ * the report may quote, whether or not a pattern understands it.
+ *
+ *     [WARN] raft: failed to contact n2       a remark about a connection
+ *     [ERROR] raft: some unknown complaint    a remark with an unknown subject
+ *     [WARN] http: request too large          no remark, because it is not about Raft
+ *
+ * log_remarks.c collects similar remarks into runs. */
 #include "sim/base/hash.h"
 #include "traces/import/log_matcher.h"
 #include "traces/import/log_remarks.h"
@@ -22,15 +29,15 @@ static log_subject subject_of(const log_fact *fact)
     case FACT_HARMLESS:
         return LOG_ABOUT_NO_TROUBLE;
     default:
-        return fact->kind < FACT_START || fact->kind == FACT_QUORUM ? LOG_ABOUT_ELECTION
-                                                                    : LOG_ABOUT_ROUTINE;
+        return log_is_protocol_step(fact) || fact->kind == FACT_QUORUM ? LOG_ABOUT_ELECTION
+                                                                       : LOG_ABOUT_ROUTINE;
     }
 }
 
 void log_consider_fact(log_matcher *m, const log_fact *fact)
 {
     const log_subject subject = subject_of(fact);
-    if (subject <= m->reading.subject)
+    if (subject <= m->reading.subject) /* log_subject is a scale: the later, the more telling */
         return;
     m->reading.subject = subject;
     m->reading.source = m->reading.rule;
@@ -52,68 +59,113 @@ static log_span group_name_of_line(log_matcher *m, const log_format *format)
                : (log_span){"", 0};
 }
 
-/* `match` may name the server of a line without a fact. */
+/* The line's most telling fact, or else one of the kind FACT_REMOVED that only says where the
+ * line is. `match` may name the server of such a line. */
 static log_fact fact_of_line(log_import *import, uint8_t format, const log_pattern *match)
 {
     log_matcher *m = import->matcher;
     log_fact fact = {.kind = FACT_REMOVED, .format = format, .text = ""};
-    const log_span server =
-        match && !m->reading.has_fact ? log_pattern_group(match, "server") : (log_span){"", 0};
-    if (m->reading.has_fact)
+    if (m->reading.has_fact) {
         fact = m->telling;
-    else if (server.len && server.len <= QUOTE_BYTES_MAX)
-        fact.server = key_number(&import->labels, server.at, server.len);
+    } else if (match) {
+        const log_span server = log_pattern_group(match, "server");
+        if (server.len && server.len <= QUOTE_BYTES_MAX)
+            fact.server = key_number(&import->labels, server.at, server.len);
+    }
     fact.line = log_current_file(import)->lines;
     fact.order = m->order;
     return fact;
 }
 
+/* Whether the subject comes from a fact that says more than "a pattern knows this line". */
+static bool has_topic(log_subject subject)
+{
+    return subject != LOG_ABOUT_UNKNOWN && subject != LOG_ABOUT_ROUTINE;
+}
+
+/* Lines with the same shape are quoted once, and counted. */
+static uint64_t shape_of_remark(log_matcher *m, const log_counted_line *line, log_span group)
+{
+    const log_span text = {line->fact->text, strlen(line->fact->text)};
+    /* Different changes of members must stay apart, so the exact text and group count. */
+    if (line->subject == LOG_ABOUT_MEMBERS)
+        return hash_of(hash_of(0, text), group);
+    /* The lines from keep_placeholder() all count as the same. */
+    if (line->level <= LOG_LEVEL_INFO)
+        return 0;
+    /* A known complaint is identified by its rule and the words of its fact. */
+    if (has_topic(line->subject))
+        return log_shape_of(text) + m->reading.source->line;
+    /* Any other has only its own words, which are the same in every format. */
+    if (!m->shape)
+        m->shape = log_shape_of(m->message);
+    return m->shape;
+}
+
 static void keep_remark(log_import *import, uint8_t format, const log_pattern *match,
-                        log_counted_line counted)
+                        log_level level, log_subject subject)
 {
     log_matcher *m = import->matcher;
     const char *wanted = import->options.group;
-    const log_span group = wanted || counted.subject == LOG_ABOUT_MEMBERS
-                               ? group_name_of_line(m, import->options.formats[format])
-                               : (log_span){"", 0};
+    log_span group = {"", 0};
+    if (wanted || subject == LOG_ABOUT_MEMBERS)
+        group = group_name_of_line(m, import->options.formats[format]);
     if (wanted && group.len && !log_group_is_wanted(group, wanted))
         return;
     log_fact fact = fact_of_line(import, format, match);
     fact.stamp = log_stamp_of_line(import, format, match);
-    const log_span message = m->message;
-    const log_span text = {fact.text, strlen(fact.text)};
-    if (counted.subject == LOG_ABOUT_MEMBERS)
-        counted.shape = hash_of(hash_of(0, text), group);
-    else if (counted.level > LOG_LEVEL_INFO && counted.subject > LOG_ABOUT_ROUTINE)
-        counted.shape = log_shape_of(text) + m->reading.source->line;
-    else if (counted.level > LOG_LEVEL_INFO)
-        counted.shape = m->shape = m->shape ? m->shape : log_shape_of(message);
-    counted.fact = &fact;
+    log_counted_line counted = {.fact = &fact, .level = level, .subject = subject};
+    counted.shape = shape_of_remark(m, &counted, group);
     counted.stream = hash_of(
         hash_of(sim_hash_mix(m->file, (uintptr_t)m->heading), m->line.host), m->line.program);
     counted.process = hash_of(0, m->line.process);
     log_run *run = log_count_line(import, &counted);
     if (!run)
         return;
-    run->first.quote = log_shortened(import, message);
-    run->first.part =
-        m->common.part ? m->common.part : log_part_of_line(import, (log_stamp){0}, false);
+    run->first.quote = log_shortened(import, m->message);
+    run->first.part = m->common.part; /* set if the line has a stored fact */
+    if (!run->first.part)
+        run->first.part = log_enter_part(import, (log_stamp){0}, /*starts=*/false);
     run->group = group.len ? log_shortened(import, group) : NULL;
     run->is_about_raft = m->reading.is_raft_line || log_mentions_raft(m->line.whole);
 }
 
-/* An obstacle is a warning also if a collector has removed its level. */
+/* The level that decides whether the line is a remark. It may differ from the written one. */
 static log_level level_of_line(log_matcher *m)
 {
     const log_subject subject = m->reading.subject;
     if (subject == LOG_ABOUT_MEMBERS || subject == LOG_ABOUT_NO_TROUBLE)
         return LOG_LEVEL_INFO;
-    m->level = m->has_level ? m->level : log_line_level(&m->line);
+    if (!m->has_level)
+        m->level = log_line_level(&m->line);
     m->has_level = true;
-    if (subject >= LOG_ABOUT_CONNECTION &&
-        (!m->level || (m->level == LOG_LEVEL_INFO && m->telling.kind == FACT_TROUBLE)))
+    const bool is_obstacle = subject == LOG_ABOUT_CONNECTION || subject == LOG_ABOUT_ITS_SEAT ||
+                             subject == LOG_ABOUT_PROBLEM;
+    if (is_obstacle && !m->level) /* a collector may have removed the level */
+        return LOG_LEVEL_WARNING;
+    if (is_obstacle && m->level == LOG_LEVEL_INFO && m->telling.kind == FACT_TROUBLE)
         return LOG_LEVEL_WARNING;
     return m->level;
+}
+
+/* Logs may have no Raft fact at all. The format is then chosen by its `fit`, to which a rule
+ * adds more than a `raft-line` pattern does. The weights are a heuristic. */
+static void score_format(format_state *state, const reading *line)
+{
+    enum { FIT_OF_RULE = 2, FIT_OF_RAFT_LINE = 1 };
+    if (line->rule)
+        state->fit += FIT_OF_RULE;
+    if (line->is_raft_line) {
+        state->fit += FIT_OF_RAFT_LINE;
+        state->has_raft_line = true;
+    }
+}
+
+/* Logs without a Raft fact still need servers and one event for their recording. So the first
+ * lines that a format knows are kept too, as remarks that are about no trouble. */
+static void keep_placeholder(log_import *import, uint8_t format, const log_pattern *match)
+{
+    keep_remark(import, format, match, LOG_LEVEL_INFO, LOG_ABOUT_NO_TROUBLE);
 }
 
 void log_remark_on_line(log_import *import, uint8_t format, const log_pattern *match,
@@ -121,21 +173,19 @@ void log_remark_on_line(log_import *import, uint8_t format, const log_pattern *m
 {
     log_matcher *m = import->matcher;
     format_state *state = &m->formats[format];
-    const reading *r = &m->reading;
-    const bool is_known = r->rule || r->is_raft_line;
-    const bool is_title = r->has_fact && m->telling.kind == FACT_NEW_CLUSTER;
-    if (is_known && !is_title && (is_early || !state->fit)) {
-        state->fit += 2U * (r->rule != NULL) + r->is_raft_line;
-        state->has_raft_line |= r->is_raft_line;
-        keep_remark(
-            import, format, match,
-            (log_counted_line){.level = LOG_LEVEL_INFO, .subject = LOG_ABOUT_NO_TROUBLE});
+    const reading *line = &m->reading;
+    const bool is_known = line->rule || line->is_raft_line;
+    /* The line that begins a cluster, such as the name of a test, is by no server. */
+    const bool is_cluster_title = line->has_fact && m->telling.kind == FACT_NEW_CLUSTER;
+    if (is_known && !is_cluster_title && (is_early || !state->fit)) {
+        score_format(state, line);
+        keep_placeholder(import, format, match);
     }
     if (!state->fit && !is_known && m->has_raft_facts)
         return; /* the logs are in another format */
     const log_level level = level_of_line(m);
-    if (r->subject == LOG_ABOUT_MEMBERS || level == LOG_LEVEL_FATAL ||
-        (level >= LOG_LEVEL_WARNING && (is_known || log_mentions_raft(m->line.whole))))
-        keep_remark(import, format, match,
-                    (log_counted_line){.level = level, .subject = r->subject});
+    const bool is_raft_warning =
+        level >= LOG_LEVEL_WARNING && (is_known || log_mentions_raft(m->line.whole));
+    if (line->subject == LOG_ABOUT_MEMBERS || level == LOG_LEVEL_FATAL || is_raft_warning)
+        keep_remark(import, format, match, level, line->subject);
 }

@@ -1,20 +1,25 @@
-/* log_recording.c - chooses the period and the first voters, and writes all clusters. */
+/* log_recording.c - the last stage of an import. It turns --since and --until into times, finds
+ * the voters for the header, and has log_events.c write the events of each cluster. */
 #include "traces/import/log_events.h"
 #include "traces/import/log_remarks.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
-/* A bound without a date is the first such time in the logs, or else the nearest. */
+/* The time in UTC that --since or --until means, for logs from first_us to last_us. What the
+ * bound lacks of its date is chosen to bring it nearest to the middle of the logs. A mere time
+ * of day in longer logs uses the middle of their first 24 hours, and so is the first such time.
+ */
 static int64_t bound_us(const log_import *import, log_stamp bound, int64_t first_us,
                         int64_t last_us)
 {
     const int64_t zone_us =
         LOG_MINUTE * (bound.has_zone ? bound.zone_minutes : import->options.zone_minutes);
-    const int64_t span_us =
-        last_us - first_us < LOG_DAY || bound.form != STAMP_TIME ? last_us - first_us : LOG_DAY;
-    return log_stamp_near(log_stamp_reduce(bound, import->stamp_form),
-                          first_us + span_us / 2 + zone_us) -
+    int64_t span_us = last_us - first_us;
+    if (bound.form == STAMP_TIME && span_us > LOG_DAY)
+        span_us = LOG_DAY;
+    const int64_t local_middle_us = first_us + span_us / 2 + zone_us;
+    return log_stamp_near(log_stamp_reduce(bound, import->stamp_form), local_middle_us) -
            zone_us;
 }
 
@@ -41,18 +46,27 @@ static void choose_period(log_setting *setting, log_import *import)
     import->result.logs_continue = last_fact_us > setting->until_us;
 }
 
-/* A list of voters would mislead if one of them may also appear as another node. */
-static sim_set first_voters(const log_import *import, int64_t since_us)
+/* A server with a log may have a possible twin without one (see log_identity.c). A list of
+ * voters with that twin would mislead, because one voter would then appear as two nodes. */
+static void remove_ambiguous_lists(log_import *import)
 {
-    sim_set voters = 0, ambiguous = 0;
-    for (sim_id id = 0; (id = sim_next(import->logged, id));)
-        ambiguous |= ~import->distinct[id] & ~import->logged;
-    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
+    sim_set ambiguous = 0;
+    for (sim_id id = 0; (id = sim_next(import->logged, id));) {
+        const sim_set itself_and_twins = ~import->distinct[id];
+        ambiguous |= itself_and_twins & ~import->logged;
+    }
+    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++)
         if (fact->voters & ambiguous)
             fact->kind = FACT_REMOVED;
+}
+
+/* The last list before the period, or else the first one; 0 if there is none. */
+static sim_set first_voters(log_facts all, int64_t since_us)
+{
+    sim_set voters = 0;
+    for (const log_fact *fact = all.at; fact < all.at + all.n; fact++)
         if (fact->kind == FACT_MEMBERS && (!voters || fact->at_us < since_us))
             voters = fact->voters;
-    }
     return voters;
 }
 
@@ -63,9 +77,12 @@ static void tell_first_remark(event_writer *w)
     const log_remark *first = NULL;
     for (size_t i = 0; i < import->result.remarks_n; i++) {
         const log_remark *r = &import->result.remarks[i];
-        first = !first || r->first.wall_us < first->first.wall_us ? r : first;
+        if (!first || r->first.wall_us < first->first.wall_us)
+            first = r;
     }
-    for (size_t i = 0; first && i < import->runs_n && !w->seq; i++) {
+    if (!first)
+        return;
+    for (size_t i = 0; i < import->runs_n; i++) {
         if (import->runs[i].first.quote != first->quote)
             continue;
         w->fact = &import->runs[i].first;
@@ -73,6 +90,7 @@ static void tell_first_remark(event_writer *w)
         w->cause = 0;
         event_begin(w, "note", w->fact->server);
         event_text(w, "text", "writes a line about Raft");
+        return;
     }
 }
 
@@ -89,8 +107,9 @@ static uint64_t write_clusters(log_import *import)
     choose_period(&setting, import);
     if (setting.since_us > setting.until_us)
         return 0;
-    const sim_set voters = first_voters(import, setting.since_us);
-    setting.voters = setting.has_sections ? 0 : voters;
+    remove_ambiguous_lists(import);
+    if (!setting.has_sections) /* otherwise each cluster has its own */
+        setting.voters = first_voters(all, setting.since_us);
     event_writer writer = event_writer_open(import, setting.voters);
     writer.earliest_us = setting.since_us;
     for (log_facts cluster = {0}; log_next_cluster(all, &cluster);)
@@ -108,7 +127,8 @@ bool log_write_recording(log_import *import)
     if (has_period && !import->stamp_form)
         return log_refuse(import, "omit --since and --until",
                           "the Raft lines have no time stamps");
-    if (import->result.servers_n && write_clusters(import))
+    const uint64_t events_n = import->result.servers_n ? write_clusters(import) : 0;
+    if (events_n)
         return true;
     if (has_period)
         return log_refuse(
@@ -132,6 +152,7 @@ void log_import_record_answer(log_import *import, const char *lines)
     trace_out_char(json, ']');
     trace_out_flush(json);
     trace_out_free(json);
+    /* Makes room, and inserts the field before the header's closing brace. */
     sim_text_add(recording, field.at, field.len);
     memmove(recording->at + place + field.len, recording->at + place, rest);
     memcpy(recording->at + place, field.at, field.len);

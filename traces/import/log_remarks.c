@@ -1,4 +1,14 @@
-/* log_remarks.c - see log_remarks.h. */
+/* log_remarks.c - counts similar warnings and errors, so that the report quotes each once.
+ *
+ * The shape of a line is a hash of its words without numbers. Lines are of one kind if they
+ * have the same shape, level, subject, server, peer and origin. A run is the lines of one kind
+ * up to a pause of more than a minute:
+ *
+ *     10:00:01 dial 10.0.0.2 failed     begins a run
+ *     10:00:02 dial 10.0.0.2 failed     is counted in it
+ *     10:05:00 dial 10.0.0.2 failed     begins another run of the same kind
+ *
+ * When servers and clocks are known, each run becomes a log_remark of the result. */
 #include "traces/import/log_remarks.h"
 
 #include "sim/base/compare.h"
@@ -26,6 +36,7 @@ uint64_t log_shape_of(log_span text)
 {
     const size_t len = text.len;
     uint64_t shape = 0;
+    /* A word is a series of bytes from 'A' on, which leaves out digits and most punctuation. */
     for (size_t i = 0, words = 0; i < len && words < SHAPE_WORDS_MAX; i++) {
         if ((uint8_t)text.at[i] < 'A')
             continue;
@@ -35,31 +46,45 @@ uint64_t log_shape_of(log_span text)
             word = 33 * word + (uint8_t)text.at[i];
         const bool touches_digit = (start && log_is_digit(text.at[start - 1])) ||
                                    (i < len && log_is_digit(text.at[i]));
-        if (!touches_digit && ++words <= SHAPE_WORDS_MAX)
+        if (!touches_digit) {
             shape = sim_hash_mix(shape, word);
+            words++;
+        }
     }
     return shape;
 }
 
 bool log_mentions_raft(log_span text)
 {
-    for (size_t i = 0; i + 4 <= text.len; i++)
-        if ((text.at[i] | 0x20) == 'r' && strncasecmp(text.at + i, "raft", 4) == 0 &&
-            (!i || text.at[i] == 'R' || !strchr("cdgCDG", text.at[i - 1])))
+    for (size_t i = 0; i + 4 <= text.len; i++) {
+        if ((text.at[i] | 0x20) != 'r' || strncasecmp(text.at + i, "raft", 4) != 0)
+            continue;
+        /* "craft", "draft" and "graft" are other words, but "etcdRaft" is not. */
+        const bool is_other_word = i && text.at[i] == 'r' && strchr("cdgCDG", text.at[i - 1]);
+        if (!is_other_word)
             return true;
+    }
     return false;
 }
 
-/* The zone and the date of a bound are known only after all lines have been read. But whatever
+/* Whether --since or --until may lie between two lines, which then belong to separate runs.
+ * The zone and the date of a bound are known only after all lines have been read. But whatever
  * they are, the bound lies at one of the times that differ from it by whole steps. */
-static bool may_cross(log_stamp bound, int64_t offset_us, int64_t one_us, int64_t other_us)
+static bool may_cross(int64_t bound_us, int64_t one_us, int64_t other_us)
 {
-    const int64_t origin_us = (bound.us + offset_us) % ZONE_STEP_US - ZONE_STEP_US;
-    return bound.form &&
-           (one_us - origin_us) / ZONE_STEP_US != (other_us - origin_us) / ZONE_STEP_US;
+    const int64_t origin_us = bound_us % ZONE_STEP_US - ZONE_STEP_US;
+    return (one_us - origin_us) / ZONE_STEP_US != (other_us - origin_us) / ZONE_STEP_US;
 }
 
-/* False: the line begins another run. Files may have the newest line first. */
+static bool may_cross_period(const log_options *options, int64_t one_us, int64_t other_us)
+{
+    const int64_t after_period_us = options->until.us + 1; /* --until is inclusive */
+    return (options->since.form && may_cross(options->since.us, one_us, other_us)) ||
+           (options->until.form && may_cross(after_period_us, one_us, other_us));
+}
+
+/* Counts the line in the run. False: it must begin another one instead. Files may have the
+ * newest line first, so a run may go back in time. */
 static bool continue_run(const log_import *import, log_run *run, const log_fact *line)
 {
     const int64_t us = line->stamp.us, first_us = run->first.stamp.us, last_us = run->last.us;
@@ -70,8 +95,7 @@ static bool continue_run(const log_import *import, log_run *run, const log_fact 
                                                 : us <= first_us && us >= last_us + LOG_SECOND;
         const bool has_room = run->earlier_n < RUNS_OF_KIND_MAX && import->runs_n < RUNS_MAX;
         if (((pauses || returns) && has_room) ||
-            may_cross(import->options.since, 0, last_us, us) ||
-            may_cross(import->options.until, 1, last_us, us))
+            may_cross_period(&import->options, last_us, us))
             return false;
         run->has_pauses |= pauses;
         run->last = line->stamp;
@@ -86,25 +110,32 @@ log_run *log_count_line(log_import *import, const log_counted_line *line)
     const log_fact *fact = line->fact;
     assert(line->level && fact->format < LOG_FORMATS_MAX);
     uint32_t *kinds_n = &import->kinds_n[fact->format][line->level];
-    const uint64_t class = (uint64_t)line->level << 8 | fact->format;
+    const uint64_t level_and_format = (uint64_t)line->level << 8 | fact->format;
     const uint64_t servers = (uint64_t)fact->server << 32 | fact->peer;
-    const uint64_t shape = sim_hash_mix(sim_hash_mix(line->shape, class), line->subject);
+    const uint64_t shape =
+        sim_hash_mix(sim_hash_mix(line->shape, level_and_format), line->subject);
     const uint64_t process = *kinds_n < PROCESSES_MAX ? line->process : 0;
-    uint64_t key[] = {shape, servers, line->stream ^ process};
+    const uint64_t kind[] = {shape, servers, line->stream ^ process};
+    /* Beyond the limit, all new kinds of this level and format are counted as one. */
     const bool is_surplus =
-        *kinds_n >= KINDS_MAX && !key_is_known(&import->kinds, key, sizeof key);
-    uint32_t *latest = is_surplus ? key_value(&import->kinds, class, 0, 0)
-                                  : key_value(&import->kinds, key[0], key[1], key[2]);
-    if (*latest && continue_run(import, &import->runs[*latest - 1], fact))
-        return NULL;
-    *kinds_n += !*latest;
-    const uint32_t earlier_n = *latest ? import->runs[*latest - 1].earlier_n + 1 : 0;
+        *kinds_n >= KINDS_MAX && !key_is_known(&import->kinds, kind, sizeof kind);
+    uint32_t *latest = is_surplus ? key_value(&import->kinds, level_and_format, 0, 0)
+                                  : key_value(&import->kinds, kind[0], kind[1], kind[2]);
+    uint32_t earlier_n = 0;
+    if (*latest) {
+        log_run *run = &import->runs[*latest - 1];
+        if (continue_run(import, run, fact))
+            return NULL;
+        earlier_n = run->earlier_n + 1;
+    } else {
+        (*kinds_n)++;
+    }
     SIM_APPEND(import->runs, import->runs_n, import->runs_capacity,
                (log_run){.first = *fact,
                          .last = fact->stamp,
                          .last_line = fact->line,
                          .count = 1,
-                         .shape = is_surplus ? class : shape,
+                         .shape = is_surplus ? level_and_format : shape,
                          .earlier_n = earlier_n,
                          .level = line->level,
                          .subject = is_surplus ? LOG_ABOUT_ANYTHING : line->subject});
@@ -148,6 +179,7 @@ static bool matches(log_pattern *pattern, const char *text)
     return log_pattern_match(pattern, (log_span){text, strlen(text)}, 0) == LOG_MATCH;
 }
 
+/* Sets what the remark suggests, and makes it a problem if its error is an unusual one. */
 static void classify(const classifier *c, const log_fact *first, log_remark *r)
 {
     const bool is_obstacle =
@@ -155,7 +187,8 @@ static void classify(const classifier *c, const log_fact *first, log_remark *r)
     const log_rule *topic =
         is_obstacle ? log_format_topic(c->import->result.format, r->text, r->quote) : NULL;
     r->sign = topic ? topic->suggests : SIM_SIGN_NOTHING;
-    r->sign = first->kind == FACT_SLOW_DISK ? SIM_SIGN_STALL : r->sign;
+    if (first->kind == FACT_SLOW_DISK)
+        r->sign = SIM_SIGN_STALL;
     if (r->subject == LOG_ABOUT_CONNECTION && !matches(c->ordinary, r->text))
         r->subject = LOG_ABOUT_PROBLEM;
     if (r->subject == LOG_ABOUT_ELECTION &&
@@ -222,16 +255,19 @@ static int by_kind_and_time(const void *a, const void *b)
                                           : SIM_COMPARE(x->first.line, y->first.line);
 }
 
-/* Runs of one server that overlap in time come from overlapping files. False: they do not. */
+/* Alike runs of one server that overlap in time come from overlapping files. Merges `next` into
+ * `kept` if they do, and returns whether it did. */
 static bool absorb_copy(log_remark *kept, const log_remark *next)
 {
     const bool is_inside = next->last.wall_us <= kept->last.wall_us;
     if (!log_remarks_are_alike(kept, next) || !kept->writer || !kept->first.wall_us ||
         (!is_inside && next->first.wall_us >= kept->last.wall_us))
         return false;
-    kept->count = next->count > kept->count ? next->count : kept->count;
-    kept->may_be_more |= !is_inside;
-    kept->last = is_inside ? kept->last : next->last;
+    kept->count = sim_max(kept->count, next->count);
+    if (!is_inside) {
+        kept->may_be_more = true;
+        kept->last = next->last;
+    }
     return true;
 }
 
@@ -253,9 +289,11 @@ void log_list_remarks(log_import *import, int64_t since_us, int64_t until_us)
             list[n++] = r;
     }
     qsort(list, n, sizeof *list, by_kind_and_time);
-    for (size_t i = 0; i < n; i++)
-        if (!i || !absorb_copy(&list[result->remarks_n - 1], &list[i]))
+    for (size_t i = 0; i < n; i++) {
+        const bool was_absorbed = i > 0 && absorb_copy(&list[result->remarks_n - 1], &list[i]);
+        if (!was_absorbed)
             list[result->remarks_n++] = list[i];
+    }
     log_pattern_free(c.ordinary);
     log_pattern_free(c.refusal);
     log_pattern_free(c.disk);

@@ -1,5 +1,7 @@
-/* log_repair.c - undoes what happened to a file: incomplete stamps, cut lines, reversed order.
- */
+/* log_repair.c - undoes what happened to a file. It completes stamps that lack a year, a date
+ * or a zone, removes lines that were cut when somebody made an excerpt, and reverses a file
+ * that has its newest line first. */
+#include "sim/base/compare.h"
 #include "traces/import/log_facts.h"
 
 enum { CUTS_MAX = 100 };     /* in one file */
@@ -22,30 +24,35 @@ static int64_t choose_calendar(log_import *import)
     log_stamp best = {0};
     for (size_t i = 0; i < import->facts.n; i++) {
         const log_stamp stamp = import->facts.at[i].stamp;
-        best = stamp.form > best.form ? stamp : best;
-        import->result.whole_seconds |=
-            stamp.whole_seconds && import->facts.at[i].kind <= FACT_CAMPAIGN;
+        if (stamp.form > best.form)
+            best = stamp;
+        if (stamp.whole_seconds && log_is_role_or_term(&import->facts.at[i]))
+            import->result.whole_seconds = true;
         adopt_zone(options, stamp);
     }
-    for (size_t i = 0; !import->facts.n && i < import->runs_n; i++) {
-        const log_stamp stamp = import->runs[i].first.stamp;
-        best = stamp.form > best.form ? stamp : best;
-        adopt_zone(options, stamp);
+    if (!import->facts.n) {
+        for (size_t i = 0; i < import->runs_n; i++) {
+            const log_stamp stamp = import->runs[i].first.stamp;
+            if (stamp.form > best.form)
+                best = stamp;
+            adopt_zone(options, stamp);
+        }
     }
     import->stamp_form = best.form;
-    if (best.form == STAMP_NO_YEAR && options->year) {
+    if (best.form == STAMP_TIME)
+        return best.us + ANY_DAY * LOG_DAY;
+    if (best.form != STAMP_NO_YEAR)
+        return best.us;
+    if (options->year) {
         import->stamp_form = STAMP_FULL;
         return log_stamp_in_year(best, options->year);
     }
     /* The year is not shown. It is a leap year only if a line needs that. */
-
-    for (size_t i = 0; best.form == STAMP_NO_YEAR && i < import->facts.n; i++)
+    for (size_t i = 0; i < import->facts.n; i++)
         if (log_stamp_is_leap_day(import->facts.at[i].stamp))
             return log_stamp_near(best,
                                   log_stamp_in_year(import->facts.at[i].stamp, LEAP_YEAR));
-    if (best.form == STAMP_TIME)
-        return best.us + ANY_DAY * LOG_DAY;
-    return best.form == STAMP_NO_YEAR ? log_stamp_in_year(best, COMMON_YEAR) : best.us;
+    return log_stamp_in_year(best, COMMON_YEAR);
 }
 
 /* A line without a stamp takes the time of the line before it. */
@@ -56,7 +63,8 @@ static void complete_stamps(const log_import *import, log_facts file, int64_t lo
         latest = file.at[i].stamp;
     log_file_of(import, file.at)->has_stamps = latest.form != STAMP_NONE;
     for (log_fact *fact = file.at; fact < file.at + file.n; fact++) {
-        latest = fact->stamp.form ? fact->stamp : latest;
+        if (fact->stamp.form)
+            latest = fact->stamp;
         local_us = log_stamp_near(latest, local_us);
         fact->at_us = fact->stamp.us =
             local_us -
@@ -71,7 +79,8 @@ static int64_t utc_near(const log_import *import, log_stamp stamp, int64_t near_
     return log_stamp_near(stamp, near_us + zone_us) - zone_us;
 }
 
-/* A run takes its missing date or time from the fact before it, or else from the first one. */
+/* A run takes its missing date or time from the fact before it. If its file has none, it takes
+ * the fact after it, if any. */
 static void complete_runs(log_import *import, int64_t local_us)
 {
     const log_facts all = import->facts;
@@ -80,10 +89,10 @@ static void complete_runs(log_import *import, int64_t local_us)
         log_run *run = &import->runs[i];
         while (next < all.n && all.at[next].order <= run->first.order)
             next++;
-        const log_fact *near = all.n ? &all.at[next ? next - 1 : 0] : NULL;
-        if (near && next < all.n &&
-            log_file_of(import, near) != log_file_of(import, &run->first))
-            near = &all.at[next];
+        const log_fact *before = next ? &all.at[next - 1] : NULL;
+        const bool is_same_file =
+            before && log_file_of(import, before) == log_file_of(import, &run->first);
+        const log_fact *near = is_same_file || next == all.n ? before : &all.at[next];
         const int64_t near_us =
             near ? near->at_us : local_us - LOG_MINUTE * import->options.zone_minutes;
         run->first.at_us = run->first.stamp.us = utc_near(import, run->first.stamp, near_us);
@@ -91,6 +100,7 @@ static void complete_runs(log_import *import, int64_t local_us)
     }
 }
 
+/* Whether the text is a shorter beginning or end of `whole`. */
 static bool is_fragment(const char *text, const char *whole)
 {
     const size_t len = strlen(text), all = strlen(whole);
@@ -101,15 +111,19 @@ static bool is_fragment(const char *text, const char *whole)
 /* Whether a label occurs only in this line, and is a fragment of another label. */
 static bool is_cut_label(const log_import *import, const log_fact *fact, uint32_t label)
 {
+    if (!label)
+        return false;
     bool fragment = false;
-    for (uint32_t i = 1; label && i <= import->labels.n; i++)
+    for (uint32_t i = 1; i <= import->labels.n; i++)
         fragment |= is_fragment(import->labels.at[label].text, import->labels.at[i].text);
-    for (size_t i = 0; fragment && i < import->facts.n; i++) {
+    if (!fragment)
+        return false;
+    for (size_t i = 0; i < import->facts.n; i++) {
         const log_fact *other = &import->facts.at[i];
-        fragment = (other->server != label && other->peer != label) ||
-                   (other->part == fact->part && other->line == fact->line);
+        if ((other->server == label || other->peer == label) && !log_is_same_line(other, fact))
+            return false;
     }
-    return fragment;
+    return true;
 }
 
 /* The same for the host in the line's prefix or last column. */
@@ -125,13 +139,24 @@ static bool is_cut_host(const log_import *import, log_facts file, const log_fact
     return fragment;
 }
 
-/* "term 1" may be the rest of "term 12". */
+/* Whether `term` is what remains of a number from `low` to `high` without its last digits. */
+static bool is_beginning_of_any(uint64_t term, uint64_t low, uint64_t high)
+{
+    for (low /= 10, high /= 10; high; low /= 10, high /= 10)
+        if (term >= low && term <= high)
+            return true;
+    return false;
+}
+
+/* "term 1" may be the rest of "term 12". The expected term is the server's own previous one, or
+ * else the highest of all. A file without a last newline was probably cut, so it needs less
+ * evidence. */
 static bool is_cut_term(const log_import *import, const log_fact *fact)
 {
     uint64_t own = 0, highest = 0;
     for (const log_fact *other = import->facts.at; other < import->facts.at + import->facts.n;
          other++) {
-        highest = other->term > highest ? other->term : highest;
+        highest = sim_max(highest, other->term);
         if (other->has_term && !other->pre && other->part == fact->part &&
             other->line < fact->line &&
             (other->server == fact->server || !other->server || !fact->server))
@@ -141,15 +166,15 @@ static bool is_cut_term(const log_import *import, const log_fact *fact)
         return true;
     const uint64_t expected = own ? own : highest;
     const uint64_t step = log_file_of(import, fact)->unterminated ? TERM_STEP_MAX : 1;
-    for (uint64_t low = expected / 10, high = (expected + step) / 10; high;
-         low /= 10, high /= 10)
-        if (fact->term < expected && fact->term >= low && fact->term <= high)
-            return true;
-    return false;
+    return fact->term < expected && is_beginning_of_any(fact->term, expected, expected + step);
 }
 
+/* Whether the fact's line seems to have lost its beginning or, as a file's last line, its end.
+ * Only facts about Raft, a stop, and the beginning of a list of members are examined. */
 static bool is_cut(const log_import *import, log_facts file, const log_fact *fact)
 {
+    if (!log_is_about_raft(fact) && fact->kind != FACT_STOP && fact->kind != FACT_MEMBERS)
+        return false;
     if (!fact->server && is_cut_host(import, file, fact))
         return true;
     if (fact->server_begins_line && is_cut_label(import, fact, fact->server))
@@ -164,17 +189,20 @@ static void remove_line_if_cut(log_import *import, log_facts file, uint64_t line
 {
     const log_fact *cut = NULL;
     for (const log_fact *fact = file.at; fact < file.at + file.n && !cut; fact++)
-        if (fact->line == line && fact->kind < FACT_MEMBER && is_cut(import, file, fact))
+        if (fact->line == line && is_cut(import, file, fact))
             cut = fact;
     if (!cut)
         return;
     log_warn(import, "%s seems to be cut, and is left out.", log_place(import, cut));
     import->result.tally.used--;
     for (log_fact *fact = file.at; fact < file.at + file.n; fact++)
-        fact->kind = fact->line == line ? FACT_REMOVED : fact->kind;
+        if (fact->line == line)
+            fact->kind = FACT_REMOVED;
 }
 
-/* Log viewers and `journalctl -r` put the newest line first. */
+/* Log viewers and `journalctl -r` put the newest line first. This heuristic compares each fact
+ * with the previous one of its stream and server: most steps must go back. One or two steps
+ * back could also be joined files or a clock, so then the file must end before it begins. */
 static bool is_newest_first(const log_import *import, log_facts file)
 {
     key_table latest = {0};
@@ -201,7 +229,8 @@ static void reverse_lines(log_facts file)
 {
     uint64_t order = file.at[0].order;
     for (size_t end = file.n, start; end; end = start) {
-        for (start = end; start && file.at[start - 1].line == file.at[end - 1].line;)
+        start = end;
+        while (start && file.at[start - 1].line == file.at[end - 1].line)
             start--;
         for (size_t i = start; i < end; i++)
             file.at[i].order = order++;
@@ -264,7 +293,7 @@ void log_repair(log_import *import)
             }
         }
         if (file->reversed)
-            reverse_lines(facts);
+            reverse_lines(facts); /* sets only `order`; the facts are sorted below */
         if (!file->reversed || file->unterminated)
             remove_line_if_cut(import, facts, file->lines);
     }

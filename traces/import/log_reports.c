@@ -19,8 +19,8 @@ typedef struct reports {
     log_import *import;
     log_facts cluster;
     key_table terms; /* by server and term: the bits above */
-    key_table
-        denials; /* by server and term: 1 + the position of the fact that excludes its win */
+    /* By server and term: 1 + the position of a fact that shows that it did not win. */
+    key_table denials;
     bool warned;
 } reports;
 
@@ -29,7 +29,8 @@ static bool is_report(const log_fact *fact)
     return fact->kind == FACT_SEES_LEADER && fact->has_term && fact->peer != fact->server;
 }
 
-/* The latest message, unless the server has logged since that it has no leader. */
+/* The server's latest received message after this fact, given the one before it. A line that
+ * says that the server has no leader resets it to NULL. */
 static const log_fact *latest_message(const log_fact *fact, const log_fact *message)
 {
     if (fact->kind == FACT_LOST_LEADER && fact->lasts)
@@ -66,31 +67,47 @@ static bool index_reports(reports *r, log_facts history)
             continue;
         uint32_t *known = key_value(&r->terms, fact->peer, fact->term, 0);
         lacks_win |= !(*known & WON);
-        *known |= follows_reply(fact, message) ? 0 : REPORTED;
+        if (!follows_reply(fact, message))
+            *known |= REPORTED;
     }
     return lacks_win;
 }
 
-/* The term that the server cannot have won, given a fact and the one that stated its term
- * before. 0: there is none. An excerpt may omit a win, so the two must show an unbroken
- * history. A restart does not, because a killed server's last lines can be lost. */
-static uint64_t term_not_won(const log_fact *before, const log_fact *fact, bool has_requests)
+/* A server's history since it last stated its term. */
+typedef struct since_term {
+    const log_fact *stated; /* that fact; NULL if there is none, or the server has led since */
+    sim_set asked, granted; /* its real requests for votes, and the votes that it got */
+} since_term;
+
+/* The term that this fact shows the server not to have won, or 0. An excerpt may omit a win, so
+ * the facts must show an unbroken history. A restart does not, because a killed server's last
+ * lines can be lost. */
+static uint64_t term_not_won(const since_term *since, const log_fact *fact)
 {
-    assert(log_states_term(before));
-    if (before->part != fact->part || before->guessed_server != fact->guessed_server)
+    const log_fact *before = since->stated;
+    if (!before || before->part != fact->part || before->guessed_server != fact->guessed_server)
         return 0;
-    const bool takes_role = fact->kind <= FACT_CANDIDATE && fact->has_term;
-    const bool ends_campaign = fact->kind == FACT_STOP ||
-                               (takes_role && fact->term == before->term) ||
-                               (takes_role && fact->term == before->term + 1 && has_requests);
-    if (before->kind == FACT_CANDIDATE)
-        return ends_campaign ? before->term : 0;
-    const bool enters_as_follower = fact->kind == FACT_FOLLOWER && fact->has_term &&
-                                    fact->term > before->term &&
-                                    fact->at_us - before->at_us <= STEP_US;
-    return enters_as_follower ? fact->term : 0;
+    assert(log_states_term(before));
+    if (before->kind != FACT_CANDIDATE) {
+        /* It enters a new term as a follower, in one step. */
+        const bool enters_as_follower = fact->kind == FACT_FOLLOWER && fact->has_term &&
+                                        fact->term > before->term &&
+                                        fact->at_us - before->at_us <= STEP_US;
+        return enters_as_follower ? fact->term : 0;
+    }
+    if (since->granted && 2 * sim_count(since->granted) >= sim_count(since->asked))
+        return 0; /* with enough votes, it is only the line about the win that is missing */
+    const bool takes_other_role =
+        fact->has_term && (fact->kind == FACT_FOLLOWER || fact->kind == FACT_PRE_CANDIDATE ||
+                           fact->kind == FACT_CANDIDATE);
+    /* A role in the next term could also follow a leadership. That counts only if the log has
+     * the campaign's requests, and so seems detailed enough to have a win too. */
+    const bool is_unbroken =
+        fact->term == before->term || (fact->term == before->term + 1 && since->asked);
+    return fact->kind == FACT_STOP || (takes_other_role && is_unbroken) ? before->term : 0;
 }
 
+/* Notes the fact as the proof that its server did not win the term. Term 0 is ignored. */
 static void deny(reports *r, const log_fact *fact, uint64_t term)
 {
     uint32_t *denial = term ? key_value(&r->denials, fact->server, term, 0) : NULL;
@@ -100,33 +117,33 @@ static void deny(reports *r, const log_fact *fact, uint64_t term)
 
 static void index_denials(reports *r, log_facts history)
 {
-    const log_fact *before = NULL;
-    sim_set asked = 0, granted = 0; /* in the campaign of `before` */
+    since_term since = {0};
     for (const log_fact *fact = history.at; fact < history.at + history.n; fact++) {
-        const bool campaigns = before && before->kind == FACT_CANDIDATE;
-        const sim_set other = fact->peer && fact->peer != fact->server && !fact->pre
-                                  ? sim_one((sim_id)fact->peer)
-                                  : 0;
-        asked |= fact->kind == FACT_ASKS ? other : 0;
-        granted |= fact->kind == FACT_GRANTED_BY ? other : 0;
-        /* With enough votes, it is only the line about the win that is missing. */
-        const bool has_votes =
-            campaigns && granted && 2 * sim_count(granted) >= sim_count(asked);
+        /* The other server of a real request or vote, if any. */
+        const sim_set other =
+            fact->peer != fact->server && !fact->pre ? sim_one((sim_id)fact->peer) : 0;
+        if (fact->kind == FACT_ASKS)
+            since.asked |= other;
+        if (fact->kind == FACT_GRANTED_BY)
+            since.granted |= other;
         if (fact->kind == FACT_GRANTS && fact->has_term && other)
-            deny(r, fact, fact->term);
-        else if (before && !has_votes)
-            deny(r, fact, term_not_won(before, fact, asked != 0));
-        const bool goes_on = campaigns && fact->kind == FACT_TERM && fact->term == before->term;
-        if (log_states_term(fact) && !goes_on) {
-            before = fact;
-            asked = granted = 0;
-        } else if (fact->kind == FACT_LEADER || fact->kind == FACT_LEADING) {
-            before = NULL;
-        }
+            deny(r, fact, fact->term); /* it has voted for another server */
+        else
+            deny(r, fact, term_not_won(&since, fact));
+        const bool continues_campaign = since.stated && since.stated->kind == FACT_CANDIDATE &&
+                                        fact->kind == FACT_TERM &&
+                                        fact->term == since.stated->term;
+        if (log_states_term(fact) && !continues_campaign)
+            since = (since_term){.stated = fact};
+        else if (fact->kind == FACT_LEADER || fact->kind == FACT_LEADING)
+            since.stated = NULL;
     }
 }
 
-static bool is_false(reports *r, const log_fact *report, const log_fact *message)
+/* Returns whether the report is false, and warns of the first that no reply explains. A report
+ * is true if the leader's own log has the win. It is also true if some report does not follow a
+ * reply, and the leader's log does not deny it. */
+static bool refute_report(reports *r, const log_fact *report, const log_fact *message)
 {
     const uint32_t known = *key_value(&r->terms, report->peer, report->term, 0);
     const uint32_t denial = *key_value(&r->denials, report->peer, report->term, 0);
@@ -157,7 +174,7 @@ static void remove_from(reports *r, log_facts history)
             fact->peer = 0;
             fact->term = 0;
             fact->has_term = false;
-        } else if (is_report(fact) && is_false(r, fact, message)) {
+        } else if (is_report(fact) && refute_report(r, fact, message)) {
             believed = fact->peer;
             term = fact->term;
             fact->kind = FACT_REMOVED;
@@ -170,14 +187,16 @@ static void remove_from(reports *r, log_facts history)
 void log_remove_false_reports(log_import *import, log_facts cluster)
 {
     reports r = {.import = import, .cluster = cluster};
-    bool lacks_win = false;
+    bool lacks_win = false; /* otherwise every report is true */
     index_wins(&r);
     for (log_facts history = {0}; log_next_server(cluster, &history);)
         lacks_win |= index_reports(&r, history);
-    for (log_facts history = {0}; lacks_win && log_next_server(cluster, &history);)
-        index_denials(&r, history);
-    for (log_facts history = {0}; lacks_win && log_next_server(cluster, &history);)
-        remove_from(&r, history);
+    if (lacks_win) {
+        for (log_facts history = {0}; log_next_server(cluster, &history);)
+            index_denials(&r, history);
+        for (log_facts history = {0}; log_next_server(cluster, &history);)
+            remove_from(&r, history);
+    }
     key_table_free(&r.terms);
     key_table_free(&r.denials);
 }

@@ -1,4 +1,8 @@
-/* log_scan.c - splits a log into lines of UTF-8, in a buffer of fixed size. */
+/* log_scan.c - splits a log into lines of UTF-8, in a buffer of fixed size, and passes each to
+ * log_match_line(). It also notices input that is no plain text.
+ *
+ * Each take_ function returns false if reading must stop: the import is refused, or the rest of
+ * an optional file is left out. */
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
@@ -11,9 +15,9 @@ enum { CHUNK_BYTES = 128 << 10 };
 typedef struct scanner {
     log_import *import;
     log_file *file;
-    sim_text begun;     /* a line that continues in the next chunk */
-    size_t begun_bytes; /* including those that were too many to keep */
-    char line_end;
+    sim_text begun;       /* a line that continues in the next chunk */
+    size_t begun_bytes;   /* including those that were too many to keep */
+    char line_end;        /* '\n' or '\r'; 0 until the first chunk has shown which */
     bool optional;        /* see log_source */
     bool may_be_binary;   /* a chunk with some of the current line has bytes that text lacks */
     bool binary_reported; /* one warning is enough for a file */
@@ -25,6 +29,7 @@ typedef struct scanner {
  * has a fixed length so that the compiler vectorizes it. */
 static bool has_binary_bytes(const char *at, size_t len)
 {
+    /* Adding SHIFT turns 0xFD into 0, so that one comparison tests the whole range. */
     enum { BLOCK_BYTES = 1024, SHIFT = 3 };
     uint8_t least = UINT8_MAX;
     for (; len >= BLOCK_BYTES; at += BLOCK_BYTES, len -= BLOCK_BYTES) {
@@ -40,7 +45,8 @@ static bool has_binary_bytes(const char *at, size_t len)
 }
 
 /* Reading cannot go on after compressed data: its end is unknown, and some formats keep pieces
- * of lines readable, which would become false facts. Always returns false. */
+ * of lines readable, which would become false facts. `line` is 0 if no line has been read.
+ * Always returns false. */
 static bool abandon(scanner *s, uint64_t line, const sim_decode_error *cause)
 {
     sim_text place = sim_text_of(s->file->name);
@@ -66,16 +72,21 @@ static const char *binary_content(log_span line)
     if (memmem(line.at, line.len, "\0ustar", 6))
         return "the header of a tar archive";
     bool control = false, broken = false;
-    size_t halves = 0;
-    for (size_t i = 0, len; i < line.len; i += len) {
-        len = sim_text_point(line.at + i, line.len - i);
-        broken |= !len && line.at[i];
+    size_t utf16_in_a_row = 0;
+    for (size_t i = 0; i < line.len;) {
+        const size_t utf8_bytes = sim_text_point(line.at + i, line.len - i); /* 0: invalid */
+        broken |= !utf8_bytes && line.at[i];
         control |= line.at[i] > 0 && line.at[i] < '\t';
-        const bool is_half = line.at[i] && i + 1 < line.len && !line.at[i + 1];
-        halves = is_half ? halves + 1 : 0;
-        if (halves == UTF16_CHARACTERS_MIN)
+        /* In UTF-16, every second byte of ASCII text is zero. */
+        if (line.at[i] && i + 1 < line.len && !line.at[i + 1]) {
+            utf16_in_a_row++;
+            i += 2;
+        } else {
+            utf16_in_a_row = 0;
+            i += utf8_bytes ? utf8_bytes : 1;
+        }
+        if (utf16_in_a_row == UTF16_CHARACTERS_MIN)
             return "text in UTF-16";
-        len = is_half ? 2 : len + !len;
     }
     return control && broken ? "binary data" : NULL;
 }
@@ -105,7 +116,8 @@ static bool take_line(scanner *s, log_span line)
         return false;
     if (line.len <= LOG_LINE_BYTES_MAX)
         return log_match_line(s->import, line);
-    if (!s->import->result.too_long++)
+    s->import->result.too_long++;
+    if (s->import->result.too_long == 1)
         log_warn(s->import,
                  "Lines longer than the limit of %d KiB are skipped. The first is %s:%" PRIu64
                  ".",
@@ -136,20 +148,24 @@ static bool take_text(scanner *s, const char *at, size_t len)
         s->may_be_binary = has_binary;
         at = end + 1;
     }
-    return s->begun_bytes < LOG_ENDLESS_LINE_BYTES ||
-           log_refuse(s->import, "a log is text with one record in each line",
+    if (s->begun_bytes < LOG_ENDLESS_LINE_BYTES)
+        return true;
+    return log_refuse(s->import, "a log is text with one record in each line",
                       "%s:%" PRIu64 ": this line is longer than the limit of 1 GiB",
                       s->file->name, s->file->lines + 1);
 }
 
-/* A last character that belongs with the next one stays in the chunk; *len counts its bytes. */
+/* Decodes the chunk. An odd byte stays in it for the next call, and so does a last character
+ * that belongs with the following one. *len becomes the number of bytes that stay. */
 static bool take_utf16(scanner *s, char *chunk, size_t *len, bool big_endian)
 {
-    size_t whole = *len & ~(size_t)1;
+    size_t whole = *len - *len % 2;
     if (whole) {
-        const unsigned last = (unsigned)(uint8_t)chunk[whole - 1 - big_endian] << 8 |
-                              (uint8_t)chunk[whole - 2 + big_endian];
-        whole -= last == '\r' || (last & 0xFC00) == 0xD800 ? 2 : 0;
+        const unsigned first = (uint8_t)chunk[whole - 2], second = (uint8_t)chunk[whole - 1];
+        const unsigned last = big_endian ? first << 8 | second : second << 8 | first;
+        const bool is_high_surrogate = (last & 0xFC00) == 0xD800;
+        if (last == '\r' || is_high_surrogate)
+            whole -= 2;
     }
     sim_decode_error error;
     sim_text text = sim_text_of(big_endian ? "\xFE\xFF" : "\xFF\xFE");
@@ -164,6 +180,28 @@ static bool take_utf16(scanner *s, char *chunk, size_t *len, bool big_endian)
     return taken;
 }
 
+/* Each of these two reads a part to its end. The chunk has its first `len` bytes. */
+static bool take_utf8_part(scanner *s, log_source source, char *chunk, size_t len)
+{
+    for (; len; len = source.read(source.self, chunk, CHUNK_BYTES))
+        if (!take_text(s, chunk, len))
+            return false;
+    return true;
+}
+
+static bool take_utf16_part(scanner *s, log_source source, char *chunk, size_t len)
+{
+    /* By the byte order mark FE FF, or by the zero that begins an ASCII character. */
+    const bool big_endian = *chunk == '\xFE' || !*chunk;
+    for (size_t more = len; more; len += more) {
+        if (!take_utf16(s, chunk, &len, big_endian))
+            return false;
+        more = source.read(source.self, chunk + len, CHUNK_BYTES - len);
+    }
+    return true;
+}
+
+/* Reads one of the joined files of a source (see log_source), in its own encoding. */
 static bool take_part(scanner *s, log_source source, char *chunk)
 {
     const uint64_t first_line = s->file->lines ? s->file->lines + 1 : 0;
@@ -180,18 +218,20 @@ static bool take_part(scanner *s, log_source source, char *chunk)
             len = source.read(source.self, chunk, CHUNK_BYTES);
         return true;
     }
-    const bool utf16 = sim_text_is_foreign(chunk, len, &error);
-    if (utf16 && !strstr(error.text, "UTF-16"))
+    /* UTF-16 is the one foreign content that can be read. Only the error's text tells which it
+     * is. */
+    const bool is_foreign = sim_text_is_foreign(chunk, len, &error);
+    const bool is_utf16 = is_foreign && strstr(error.text, "UTF-16");
+    if (is_foreign && !is_utf16)
         return abandon(s, first_line, &error);
-    const bool big_endian = utf16 && (*chunk == '\xFE' || !*chunk);
-    for (size_t more = len; more; len += more) {
-        if (!(utf16 ? take_utf16(s, chunk, &len, big_endian) : take_text(s, chunk, len)))
-            return false;
-        len = utf16 ? len : 0;
-        more = source.read(source.self, chunk + len, CHUNK_BYTES - len);
-    }
+    const bool taken = is_utf16 ? take_utf16_part(s, source, chunk, len)
+                                : take_utf8_part(s, source, chunk, len);
+    if (!taken)
+        return false;
     s->file->unterminated = s->begun_bytes > 0;
-    return !s->begun_bytes || take_line(s, (log_span){s->begun.at, s->begun_bytes});
+    if (!s->file->unterminated)
+        return true;
+    return take_line(s, (log_span){s->begun.at, s->begun_bytes});
 }
 
 bool log_import_read(log_import *import, const char *name, log_source source)

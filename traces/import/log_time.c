@@ -1,4 +1,5 @@
-/* log_time.c - see log_time.h. */
+/* log_time.c - reads the time stamps and durations of logs as microseconds. A stamp may lack
+ * its year or its whole date, which is then chosen to fit a time nearby. */
 #include "traces/import/log_time.h"
 
 #include <ctype.h>
@@ -29,9 +30,11 @@ static int64_t leading_digits(log_span text, size_t digits)
 {
     int64_t value = 0;
     for (size_t i = 0; digits; digits--) {
-        i += i < text.len && text.at[i] == '.';
-        value = 10 * value +
-                (i < text.len && isdigit((uint8_t)text.at[i]) ? text.at[i++] - '0' : 0);
+        if (i < text.len && text.at[i] == '.')
+            i++;
+        value *= 10;
+        if (i < text.len && isdigit((uint8_t)text.at[i]))
+            value += text.at[i++] - '0';
     }
     return value;
 }
@@ -42,12 +45,17 @@ static int number_in(const log_pattern *pattern, const char *group)
     return (int)leading_digits(text, text.len);
 }
 
-/* Counts years from March, so that a leap day is the last day of its year. */
+/* The date's midnight, since 1970. Counts years from March, so that a leap day is the last day
+ * of its year. From March on, every five months have 153 days. */
 static int64_t date_us(int year, int month, int day)
 {
-    year -= month <= 2;
-    const int day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    return (365 * year + year / 4 - year / 100 + year / 400 + day_of_year - 719468) * LOG_DAY;
+    enum { DAYS_BEFORE_1970 = 719468 }; /* from March 1 of the year 0 */
+    if (month <= 2)
+        year--;
+    const int months_since_march = (month + 9) % 12;
+    const int day_of_year = (153 * months_since_march + 2) / 5 + day - 1;
+    const int leap_days = year / 4 - year / 100 + year / 400;
+    return (365 * year + leap_days + day_of_year - DAYS_BEFORE_1970) * LOG_DAY;
 }
 
 bool log_zone_read(log_span text, int16_t *minutes)
@@ -57,9 +65,11 @@ bool log_zone_read(log_span text, int16_t *minutes)
     if (text.len < 3 || (*s != '+' && *s != '-'))
         return (text.len == 1 && *s == 'Z') ||
                (text.len == 3 && (memcmp(s, "UTC", 3) == 0 || memcmp(s, "GMT", 3) == 0));
-    for (size_t i = 1; i < text.len; i++)
-        if (i == 3 && text.len == 6 ? s[i] != ':' : !isdigit((uint8_t)s[i]))
+    for (size_t i = 1; i < text.len; i++) {
+        const bool needs_colon = i == 3 && text.len == strlen("+02:00");
+        if (needs_colon ? s[i] != ':' : !isdigit((uint8_t)s[i]))
             return false;
+    }
     const int64_t hours = leading_digits((log_span){s + 1, 2}, 2);
     const int64_t rest = text.len > 3 ? leading_digits((log_span){s + text.len - 2, 2}, 2) : 0;
     *minutes = (int16_t)((*s == '-' ? -1 : 1) * (60 * hours + rest));
@@ -74,20 +84,28 @@ static size_t whole_digits(log_span number)
     return whole;
 }
 
-log_stamp log_stamp_of_count(log_span number, size_t digits)
+log_stamp log_stamp_of_count(log_span number, size_t unit_decimals)
 {
     const size_t whole = whole_digits(number);
     if (!whole || whole > 9 || (whole < number.len && number.at[whole] != '.'))
         return (log_stamp){0};
-    return (log_stamp){leading_digits(number, whole + digits) % LOG_DAY, .form = STAMP_TIME};
+    return (log_stamp){.us = leading_digits(number, whole + unit_decimals) % LOG_DAY,
+                       .form = STAMP_TIME};
 }
 
+/* Since 2001, the seconds have ten digits, and each finer unit has three more. So whatever the
+ * unit is, the first 16 digits are the microseconds. That also holds for "1.7408e+09". */
 log_stamp log_stamp_of_epoch(log_span number)
 {
+    enum { SECONDS_DIGITS = 10, US_DIGITS = 16 };
     const size_t whole = whole_digits(number);
-    if (whole % 3 != 1 || (whole < 10 && !memmem(number.at, number.len, "e+09", 4)))
+    const bool fits_a_unit = whole % 3 == SECONDS_DIGITS % 3;
+    if (!fits_a_unit || (whole < SECONDS_DIGITS && !memmem(number.at, number.len, "e+09", 4)))
         return (log_stamp){0};
-    return (log_stamp){leading_digits(number, 16), 0, STAMP_FULL, true, number.len == 10};
+    return (log_stamp){.us = leading_digits(number, US_DIGITS),
+                       .form = STAMP_FULL,
+                       .has_zone = true,
+                       .whole_seconds = number.len == SECONDS_DIGITS};
 }
 
 /* Returns the microseconds of the unit that begins the text, and sets its length. 0: none. */
@@ -111,19 +129,18 @@ uint64_t log_duration_us(log_span text)
     /* For a peer that has never answered, Go gives its longest duration: 2562047h47m16.85s. */
     enum { DIGITS_MAX = 6, PARTS_MAX = 4, FRACTION_DIGITS = 6 };
     uint64_t sum_us = 0;
-    for (size_t parts = 0, len; text.len; text = (log_span){text.at + len, text.len - len}) {
+    for (size_t parts = 0; text.len; parts++) { /* such as "2m" and "3.5s" */
         const size_t whole = whole_digits(text);
-        size_t end = whole;
+        size_t end = whole, unit_len;
         if (end < text.len && text.at[end] == '.')
-            for (end++; end < text.len && isdigit((uint8_t)text.at[end]);)
-                end++;
-        const uint64_t us = unit_us((log_span){text.at + end, text.len - end}, &len);
-        if (!us || !whole || whole > DIGITS_MAX || ++parts > PARTS_MAX)
+            end += 1 + whole_digits((log_span){text.at + end + 1, text.len - end - 1});
+        const uint64_t us = unit_us((log_span){text.at + end, text.len - end}, &unit_len);
+        if (!us || !whole || whole > DIGITS_MAX || parts == PARTS_MAX)
             return 0;
         const log_span fraction = {text.at + whole, end - whole};
         sum_us += us * (uint64_t)leading_digits(text, whole) +
                   us * (uint64_t)leading_digits(fraction, FRACTION_DIGITS) / 1000000;
-        len += end;
+        text = (log_span){text.at + end + unit_len, text.len - end - unit_len};
     }
     return sum_us;
 }
@@ -144,7 +161,7 @@ log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where)
     const int written_year = number_in(pattern, "year"), day = number_in(pattern, "day");
     const int year = written_year && written_year < 100 ? 2000 + written_year : written_year;
     int month = number_in(pattern, "month"), hour = number_in(pattern, "hour");
-    if (name.len)
+    if (name.len) /* each name takes four bytes of MONTHS */
         month = 1 + (int)((const char *)memmem(months, sizeof months, name.at, 3) - months) / 4;
     if (half.len)
         hour = hour % 12 + (*half.at == 'P' ? 12 : 0);
@@ -166,6 +183,7 @@ log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where)
 
 int64_t log_stamp_in_year(log_stamp stamp, int year)
 {
+    /* Days are counted from January 1 or from March 1, so that no leap day lies in between. */
     const int month = stamp.us < date_us(LEAP_YEAR, 3, 1) ? 1 : 3;
     return stamp.us - date_us(LEAP_YEAR, month, 1) + date_us(year, month, 1);
 }
@@ -177,11 +195,14 @@ bool log_stamp_is_leap_day(log_stamp stamp)
 
 int64_t log_stamp_near(log_stamp stamp, int64_t near_us)
 {
-    if (stamp.form == STAMP_NONE || stamp.form == STAMP_FULL)
-        return stamp.form == STAMP_FULL ? stamp.us : near_us;
+    if (stamp.form == STAMP_NONE)
+        return near_us;
+    if (stamp.form == STAMP_FULL)
+        return stamp.us;
     if (stamp.form == STAMP_TIME)
         return stamp.us + (near_us - stamp.us + LOG_DAY / 2) / LOG_DAY * LOG_DAY;
-    const int about = 1970 + (int)(near_us / LOG_DAY * 4 / 1461);
+    const int about =
+        1970 + (int)(near_us / LOG_DAY * 4 / 1461); /* four years have 1461 days */
     int64_t best = log_stamp_in_year(stamp, about);
     for (int year = about - 1; year <= about + 1; year += 2)
         if (year >= 1970 && year < 2200 &&
@@ -190,22 +211,31 @@ int64_t log_stamp_near(log_stamp stamp, int64_t near_us)
     return best;
 }
 
-bool log_stamp_read(const char *text, bool last, log_stamp *out)
+/* Inserts what is missing up to the seconds. "10:30+02:00" becomes "10:30:00+02:00", and with
+ * `last`, "2025-03-01" becomes "2025-03-01 23:59:59". */
+static sim_text with_seconds(const char *text, bool last)
 {
     const char *colon = strchr(text, ':');
-    const size_t cut = colon ? (size_t)(colon - text) + strnlen(colon, 3) : strlen(text);
+    const size_t minutes_end =
+        colon ? (size_t)(colon - text) + strnlen(colon, 3) : strlen(text);
     sim_text whole = {0};
-    log_span where;
-    sim_text_add(&whole, text, cut);
+    sim_text_add(&whole, text, minutes_end);
     if (!colon)
         sim_text_put(&whole, last ? " 23:59" : " 00:00");
-    if (text[cut] != ':')
+    if (text[minutes_end] != ':')
         sim_text_put(&whole, last ? ":59" : ":00");
-    sim_text_put(&whole, text + cut);
+    sim_text_put(&whole, text + minutes_end);
+    return whole;
+}
+
+bool log_stamp_read(const char *text, bool last, log_stamp *out)
+{
+    sim_text whole = with_seconds(text, last);
+    log_span where;
     log_pattern *pattern = log_stamp_pattern();
     *out = log_stamp_find(pattern, (log_span){whole.at, whole.len}, &where);
     if (last && out->form) {
-        int64_t unit = LOG_SECOND;
+        int64_t unit = LOG_SECOND; /* of the last digit */
         for (size_t n = log_pattern_group(pattern, "fraction").len; n && unit > 1; n--)
             unit /= 10;
         out->us += unit - 1;
@@ -225,7 +255,8 @@ log_stamp log_stamp_reduce(log_stamp stamp, uint8_t form)
         year++;
     const int month = stamp.us < date_us(year, 3, 1) ? 1 : 3;
     stamp.us += date_us(LEAP_YEAR, month, 1) - date_us(year, month, 1);
-    stamp.us = form == STAMP_NO_YEAR ? stamp.us : stamp.us % LOG_DAY;
+    if (form != STAMP_NO_YEAR)
+        stamp.us %= LOG_DAY;
     stamp.form = form;
     return stamp;
 }

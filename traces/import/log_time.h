@@ -7,6 +7,8 @@
 #define LOG_MINUTE (60 * LOG_SECOND)
 #define LOG_DAY    (1440 * LOG_MINUTE)
 
+/* How much a stamp says, as a scale: nothing, a time of day, also month and day, also the year.
+ */
 enum { STAMP_NONE, STAMP_TIME, STAMP_NO_YEAR, STAMP_FULL };
 
 typedef struct log_stamp {
@@ -22,8 +24,10 @@ log_pattern *log_stamp_pattern(void);
 log_stamp log_stamp_find(log_pattern *pattern, log_span text, log_span *where);
 /* Reads seconds, milliseconds, microseconds or nanoseconds since 1970. */
 log_stamp log_stamp_of_epoch(log_span number);
-/* Reads a time since the start, whose unit is 10^digits microseconds. */
-log_stamp log_stamp_of_count(log_span number, size_t digits);
+/* The units of a count, as the number of decimals that lead down to a microsecond. */
+enum { LOG_COUNT_MS = 3, LOG_COUNT_SECONDS = 6 };
+/* Reads a time since the start, such as "12.5", as a time of day. */
+log_stamp log_stamp_of_count(log_span number, size_t unit_decimals);
 /* Reads a duration as Go writes it, such as "1h2m3.5s" or "500ms". 0: it is none. */
 uint64_t log_duration_us(log_span text);
 /* The stamp's time, with the missing parts chosen so that it is nearest to `near_us`. */
