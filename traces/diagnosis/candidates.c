@@ -11,6 +11,7 @@ enum {
     REFUSED_ELECTIONS_MIN = 4,
 };
 
+/* Whether another rule has named a cause for this server since the first election. */
 static bool is_explained(const investigation *in, sim_id id, const trace_event *first)
 {
     for (size_t i = in->found->n; i--;) {
@@ -42,33 +43,33 @@ static void count_election(investigation *in, sim_id id, const trace_event *e)
     vain_elections *v = &in->servers[id].vain;
     if (v->latest && e->at_us - v->latest->at_us > RELATED_US)
         end_series(in, id);
-    v->first = v->first ? v->first : e;
+    if (!v->first)
+        v->first = e;
     v->latest = e;
     v->elections++;
 }
 
 /* The candidate to whom this event denies a vote, or 0. */
-static sim_id refused_by(const trace_event *e)
+static sim_id refused_candidate(const trace_event *e)
 {
     if (trace_observes(e, SIM_OBSERVED_REFUSED))
         return e->as->text.peer;
     const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
-    return m && m->reply && m->answer == TRACE_NO &&
-                   (m->rpc == TRACE_RPC_VOTE || m->rpc == TRACE_RPC_PRE_VOTE)
-               ? m->head.to
-               : 0;
+    if (!m || !m->reply || m->answer != TRACE_NO)
+        return 0;
+    return m->rpc == TRACE_RPC_VOTE || m->rpc == TRACE_RPC_PRE_VOTE ? m->head.to : 0;
 }
 
 /* Without the candidate's log, the refusals that are apart in time stand for its elections. */
 static void read_refusal(investigation *in, sim_id id, const trace_event *e)
 {
     vain_elections *v = &in->servers[id].vain;
-    if (!sim_has(in->logged, id) &&
-        (!v->latest || diagnosis_is_after(e, v->latest, TRACE_PROMPT_US)))
+    if (!sim_has(in->logged, id) && (!v->latest || diagnosis_is_well_after(e, v->latest)))
         count_election(in, id, e);
     if (!v->latest)
         return;
-    v->refused += !v->refusal || v->refusal < v->latest;
+    if (!v->refusal || v->refusal < v->latest) /* the first refusal in this election */
+        v->refused++;
     v->refusal = e;
 }
 
@@ -79,7 +80,8 @@ static bool shows_leader(const investigation *in, const trace_event *e)
             (trace_observes(e, SIM_OBSERVED_LEADER) && e->as->text.peer == in->led->leader));
 }
 
-/* Without a leader, it would have timed out too.  That only suggests that there is one. */
+/* Whether this is a refusal by a server that still follows. Without a leader, it would have
+ * timed out too.  That only suggests that there is one. */
 static bool is_from_content_follower(const investigation *in, const trace_event *e)
 {
     const watched_server *s = &in->servers[e->node_id];
@@ -87,6 +89,8 @@ static bool is_from_content_follower(const investigation *in, const trace_event 
            !s->moved_on && !sim_has(in->never_followed, e->node_id);
 }
 
+/* The event shows that the leader is still in office. So all refusals until now were under it.
+ */
 static void confirm_leader(investigation *in, const trace_event *e)
 {
     for (sim_id id = 0; (id = sim_next(in->voters.named & ~sim_one(in->led->leader), id));) {
@@ -108,19 +112,29 @@ static bool has_found_leader(const investigation *in, const trace_event *e)
             (trace_observes(e, SIM_OBSERVED_LEADER) && !sim_has(in->campaigning, e->node_id)));
 }
 
-void diagnosis_read_candidates(investigation *in, const trace_event *e)
+/* A series belongs to one leadership, so all end when a leadership begins or ends. But the logs
+ * may first name a leader during the very election that it makes fail. After a time without a
+ * known leader, a series of a single election therefore goes on. */
+static void follow_leadership(investigation *in)
 {
     const trace_leadership *led = in->in_office ? in->led : NULL;
-    for (sim_id id = 0; led != in->candidates_led && (id = sim_next(in->voters.named, id));)
+    if (led == in->candidates_led)
+        return;
+    for (sim_id id = 0; (id = sim_next(in->voters.named, id));)
         if (in->candidates_led || in->servers[id].vain.elections > 1)
-            end_series(in, id); /* the election in which the logs first name a leader counts */
+            end_series(in, id);
     in->candidates_led = led;
+}
+
+void diagnosis_read_candidates(investigation *in, const trace_event *e)
+{
+    follow_leadership(in);
     if (has_found_leader(in, e))
         end_series(in, e->node_id);
     if (diagnosis_begins_election(e))
         count_election(in, e->node_id, e);
-    if (refused_by(e))
-        read_refusal(in, refused_by(e), e);
+    if (refused_candidate(e))
+        read_refusal(in, refused_candidate(e), e);
     if (shows_leader(in, e) || is_from_content_follower(in, e))
         confirm_leader(in, e);
 }

@@ -1,4 +1,6 @@
-/* diagnoses.c - passes the events of each cluster to the rules (see investigation.h). */
+/* diagnoses.c - finds out why the cluster of an imported recording changed its leader, or had
+ * none. This file reads each cluster's events once, in order. It tracks the present leadership
+ * and each server's own log, and passes every event to the rules (see investigation.h). */
 #include "sim/base/memory.h"
 #include "traces/diagnosis/investigation.h"
 
@@ -7,23 +9,33 @@
 
 /* ---- leaderships ---- */
 
+static void explain_end(investigation *in, const trace_event *at)
+{
+    const trace_diagnosis d = diagnosis_of_change(in, at);
+    /* A forced server elects itself, whatever has become of the leader. */
+    const size_t forced = d.proven ? 0 : diagnosis_of_forced_successor(in);
+    if (forced)
+        in->change = forced;
+    else
+        in->change = diagnosis_add(in, d);
+    in->found->at[in->change - 1].ended = in->led;
+    /* The former leader's next elections may still prove why it lost its quorum. */
+    watched_server *leader = &in->servers[in->led->leader];
+    const bool lost_quorum =
+        leader->last && trace_observes(leader->last, SIM_OBSERVED_NO_QUORUM);
+    leader->elections.lost_quorum = lost_quorum && !d.proven && !forced ? in->change : 0;
+}
+
+/* Closes the present leadership, once. If it lasts as long as the logs, there is no end to
+ * explain, but a follower may still be cut off from it. */
 static void judge_end(investigation *in, const trace_event *at)
 {
-    const trace_leadership *l = in->led;
     if (!in->in_office)
         return;
-    assert(l);
+    assert(in->led);
     in->in_office = false;
-    if (l->ended && l->reason != TRACE_CLUSTER_ENDED) {
-        const trace_diagnosis d = diagnosis_of_change(in, at);
-        /* A forced server elects itself, whatever has become of the leader. */
-        const size_t forced = d.proven ? 0 : diagnosis_of_forced_successor(in);
-        in->change = forced ? forced : diagnosis_add(in, d);
-        in->found->at[in->change - 1].ended = l;
-        const trace_event *last = in->servers[l->leader].last;
-        const bool lost_quorum = last && trace_observes(last, SIM_OBSERVED_NO_QUORUM);
-        in->servers[l->leader].elections.lost_quorum =
-            lost_quorum && !d.proven && !forced ? in->change : 0;
+    if (in->led->ended && in->led->reason != TRACE_CLUSTER_ENDED) {
+        explain_end(in, at);
         return;
     }
     for (sim_id id = 0; (id = sim_next(in->logged, id));) {
@@ -33,8 +45,18 @@ static void judge_end(investigation *in, const trace_event *at)
     }
 }
 
-/* A leader that fails together with its majority is one incident. A leader that was shut down
- * before the others failed is two. */
+/* Whether the end of the leadership is a part of the gap: its cause is unknown, or the leader
+ * only seems to have stopped, and is among the missing servers. */
+static bool is_part_of_gap(const trace_diagnosis *change, const trace_diagnosis *gap)
+{
+    if (change->proven)
+        return false;
+    return !change->cause ||
+           (change->cause == TRACE_CAUSE_STOP && sim_has(gap->servers, change->server));
+}
+
+/* Reports why no leader followed the last one. A leader that fails together with its majority
+ * is one incident. A leader that was shut down before the others failed is two. */
 static void add_gap(investigation *in)
 {
     const trace_diagnosis *change = in->change ? &in->found->at[in->change - 1] : NULL;
@@ -42,19 +64,21 @@ static void add_gap(investigation *in)
     in->gap = (trace_diagnosis){0};
     if (!gap.cause)
         return;
-    const bool is_same = change && (change->cause == TRACE_CAUSE_CUT_OFF ||
-                                    change->cause == TRACE_CAUSE_MAJORITY_DOWN);
-    const bool is_part = change && !change->proven &&
-                         (!change->cause || (change->cause == TRACE_CAUSE_STOP &&
-                                             sim_has(gap.servers, change->server)));
-    if (is_part ||
-        (is_same && gap.cause == TRACE_CAUSE_MAJORITY_DOWN && gap.proven >= change->proven))
+    if (change && is_part_of_gap(change, &gap)) {
         diagnosis_replace(in, in->change, gap);
-    else if (!is_same)
+    } else if (change && (change->cause == TRACE_CAUSE_CUT_OFF ||
+                          change->cause == TRACE_CAUSE_MAJORITY_DOWN)) {
+        /* Both say that a majority is missing. The gap wins only if it names servers that are
+         * down, and loses no proof. */
+        if (gap.cause == TRACE_CAUSE_MAJORITY_DOWN && (gap.proven || !change->proven))
+            diagnosis_replace(in, in->change, gap);
+    } else {
         diagnosis_add(in, gap);
+    }
 }
 
-/* An excerpt can name an older leader after a newer one. */
+/* The first leadership of this cluster from `l` on, or NULL. An excerpt can name an older
+ * leader after a newer one. Such a leadership ends where it begins, and is skipped. */
 static const trace_leadership *next_in_office(const investigation *in,
                                               const trace_leadership *l)
 {
@@ -62,6 +86,19 @@ static const trace_leadership *next_in_office(const investigation *in,
     while (l < end && l->ended == l->began && l->reason == TRACE_REPLACED)
         l++;
     return l < end && l->began < in->end ? l : NULL;
+}
+
+/* Whether the leader seems to be a quorum by itself. Without a list of voters, that is so if
+ * its win directly follows its own campaign, with no vote in between. */
+static bool won_alone(const investigation *in)
+{
+    const trace_event *won = in->led->began;
+    if (in->voters.quorum == 1)
+        return true;
+    if (in->voters.list_read || won <= in->first)
+        return false;
+    const trace_event *before = won - 1;
+    return before->node_id == in->led->leader && trace_campaigns(before);
 }
 
 static void begin_leadership(investigation *in, const trace_event *at)
@@ -72,10 +109,7 @@ static void begin_leadership(investigation *in, const trace_event *at)
     in->successor = next_in_office(in, in->led + 1);
     in->in_office = true;
     in->change = 0;
-    const trace_event *won = in->led->began;
-    in->is_alone = in->voters.quorum == 1 ||
-                   (!in->voters.list_read && won > in->first &&
-                    won[-1].node_id == in->led->leader && trace_campaigns(won - 1));
+    in->is_alone = won_alone(in);
     in->never_followed = in->campaigning | in->leading;
     in->refused_connection = in->timeout_now = NULL;
     for (sim_id id = 0; (id = sim_next(in->voters.named, id));) {
@@ -86,24 +120,35 @@ static void begin_leadership(investigation *in, const trace_event *at)
 
 /* ---- events ---- */
 
+/* For a role, a stop or a start. */
+static void read_new_state(investigation *in, const trace_event *e)
+{
+    const sim_set own = sim_one(e->node_id);
+    in->campaigning &= ~own;
+    in->leading &= ~own;
+    in->stopped &= ~own;
+    if (trace_campaigns(e))
+        in->campaigning |= own;
+    else if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+        in->leading |= own;
+    else if (e->kind == SIM_EVENT_CRASH)
+        in->stopped |= own;
+    in->never_followed &= in->campaigning | in->leading;
+}
+
+/* Updates what the server's own log has shown. The rules see the state before the event. */
 static void read_own_event(investigation *in, const trace_event *e)
 {
     watched_server *s = &in->servers[e->node_id];
-    const sim_set own = sim_one(e->node_id);
     s->last = e;
     s->next = diagnosis_next_own(in, e);
-    if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_CRASH ||
-        e->kind == SIM_EVENT_RESTART) {
-        in->campaigning = trace_campaigns(e) ? in->campaigning | own : in->campaigning & ~own;
-        const bool leads = e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER;
-        in->leading = leads ? in->leading | own : in->leading & ~own;
-        in->never_followed &= in->campaigning | in->leading;
-        in->stopped = e->kind == SIM_EVENT_CRASH ? in->stopped | own : in->stopped & ~own;
-    }
+    if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART)
+        read_new_state(in, e);
     if (e->kind == SIM_EVENT_TIMER)
         s->timeout = e;
     if (e->delta->changed & SIM_STATE_TERM) {
-        s->raised = e->delta->term == s->term ? s->raised : NULL;
+        if (e->delta->term != s->term)
+            s->raised = NULL;
         s->term = e->delta->term;
     }
     if (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_PRE_CANDIDATE)
@@ -135,16 +180,21 @@ static void survey_cluster(investigation *in)
     }
 }
 
+/* The event at which the next leadership takes over, or NULL. */
+static const trace_event *next_takeover(const investigation *in)
+{
+    return in->successor ? trace_leadership_place(in->t, in->successor) : NULL;
+}
+
 static void read_cluster(investigation *in)
 {
-    const trace_event *place =
-        in->successor ? trace_leadership_place(in->t, in->successor) : NULL;
+    const trace_event *takeover = next_takeover(in);
     in->voters = voters_begin(in->t, in->first, in->end);
     survey_cluster(in);
     for (const trace_event *e = in->first; e < in->end; e++) {
-        while (place && place <= e) {
+        while (takeover && takeover <= e) {
             begin_leadership(in, e);
-            place = in->successor ? trace_leadership_place(in->t, in->successor) : NULL;
+            takeover = next_takeover(in);
         }
         if (in->led && e == in->led->resigned)
             judge_end(in, e);
@@ -195,7 +245,8 @@ trace_diagnoses trace_diagnose(const trace *t, uint64_t seq,
         sim_alloc((t->header.nodes_n + 1) * sizeof *silences);
     size_t passed = 0; /* leaderships */
     for (uint64_t first = 0, end; first < seq; first = end) {
-        for (end = first + 1; end < seq && t->events[end].kind != SIM_EVENT_SECTION;)
+        end = first + 1; /* each cluster is one section of the recording */
+        while (end < seq && t->events[end].kind != SIM_EVENT_SECTION)
             end++;
         *in = (investigation){
             t, history, &found, next_own, .first = t->events + first, .end = t->events + end};

@@ -1,9 +1,14 @@
 /* investigation.h - what the rules of trace_diagnose() know at one event of a cluster's logs.
  *
  * diagnoses.c reads the events once, in order. absences.c keeps what the followers have done
- * under the present leader, and leader_changes.c names the cause when that leadership is over.
- * majorities.c, configuration.c and members.c follow what does not depend on a leadership, and
- * candidates.c the elections that change nothing. */
+ * under the present leader, and when that leadership is over, change_evidence.c and
+ * leader_changes.c name the cause. majorities.c, configuration.c and members.c follow what does
+ * not depend on a leadership, and candidates.c the elections that change nothing.
+ *
+ * An event is a server's own if it comes from that server's log, and a note is an event that
+ * only reports something. A follower has left the leader once it campaigns. It has moved on
+ * once it is in a higher term. The place of a diagnosis is 1 + its position in `found`; 0 is
+ * none. */
 #ifndef TRACES_DIAGNOSIS_INVESTIGATION_H
 #define TRACES_DIAGNOSIS_INVESTIGATION_H
 #include "traces/diagnosis/diagnoses.h"
@@ -15,28 +20,32 @@ enum {
     RELATED_US = 60 * 1000 * 1000, /* an older line is about another incident */
 };
 
+typedef struct request_arrivals { /* of one server's requests for votes; NULL: there is none */
+    const trace_event *first;     /* of its first campaign */
+    const trace_event *later;     /* of a later campaign */
+} request_arrivals;
+
 /* The campaigns of a server since it last followed the present leader. */
 typedef struct absence {
-    const trace_event *first,
-        *latest;                  /* campaigns; without its log, arrivals of its requests */
+    /* Its first and latest campaign. Without its log, arrivals of its requests stand for them.
+     */
+    const trace_event *first, *latest;
     const trace_event *complaint; /* its first report of an obstacle in this time */
     uint32_t campaigns;
-    uint32_t before_others; /* the campaigns while others were running, and none had left */
-    bool timed_out;         /* a timeout caused the first one */
-    bool raises_term;       /* not all of them were pre-votes */
-    bool was_new;           /* it had just started, or had never followed this leader */
-    bool reached_others;    /* one of its requests arrived promptly at another follower */
-    bool answered;          /* the leader's answer to the first one reached it */
-    bool is_stranger;       /* it was no member by then, so the leader had nothing to send it */
-    /* The arrivals of its first and of a later request, at the leader and at a follower that
-     * had not left, and has received both. `follower_campaign` counts which one that later
-     * request was. */
-    const trace_event *at_leader[2], *at_follower[2];
-    sim_set
-        first_receivers; /* the followers that had not left, and received its first request */
-    uint32_t follower_campaign;
-    bool follower_confirms; /* its log shows that its leader was this one, and not an older one
-                             */
+    uint32_t
+        before_others;   /* how many of the first ones it ran alone; see is_only_one_away() */
+    bool timed_out;      /* a timeout caused the first one */
+    bool raises_term;    /* not all of them were pre-votes */
+    bool was_new;        /* it had just started, or had never followed this leader */
+    bool reached_others; /* one of its requests arrived promptly at another follower */
+    bool answered;       /* the leader's answer to the first one reached it */
+    bool was_no_member;  /* when it asked, so the leader had nothing to send it */
+    request_arrivals at_leader;
+    /* At followers that had not left. `later` is the latest at one of the first_receivers. */
+    request_arrivals at_follower;
+    sim_set first_receivers;    /* those followers that received its first request */
+    uint32_t follower_campaign; /* the number of the campaign of at_follower.later, from 1 */
+    bool follower_confirms;     /* that follower had this leader then, and not an older one */
 } absence;
 
 /* The elections of a server since it last had any leader. */
@@ -138,6 +147,18 @@ static inline bool diagnosis_is_after(const trace_event *later, const trace_even
     const bool whole_seconds = later->origin->wall_us % 1000000 == 0;
     return later->origin->wall_us &&
            later->at_us > earlier->at_us + us + (whole_seconds ? 1000000 : 0);
+}
+
+/* Whether `later` follows `earlier` by more than a prompt reaction takes. */
+static inline bool diagnosis_is_well_after(const trace_event *later, const trace_event *earlier)
+{
+    return diagnosis_is_after(later, earlier, TRACE_PROMPT_US);
+}
+
+/* Whether the next line of the server's log is a start, so that it may be down already. */
+static inline bool diagnosis_starts_next(const watched_server *s)
+{
+    return s->next && s->next->kind == SIM_EVENT_RESTART;
 }
 
 static inline bool diagnosis_is_vote_request(const trace_event *e)

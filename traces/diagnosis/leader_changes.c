@@ -1,218 +1,72 @@
-/* leader_changes.c - names the cause of the end of one leadership.
+/* leader_changes.c - the rules that name the cause of the end of one leadership.
  *
- * The leader's own lines and the followers' absences are collected first. Then the rules are
- * tried in the order of the table at the end, which has the proofs before the suggestions. Each
- * rule names the causes that its evidence has to exclude. */
-#include "traces/diagnosis/investigation.h"
+ * change_evidence.c first collects the leader's own lines and the followers' absences. Each
+ * rule then returns a proven cause, a suggested one, or none. The first proof in the table at
+ * the end wins, and without any, the first suggestion.
+ *
+ * For example, n2 and n3 time out, and n2 asks n1 for its vote. The leader n1 logs nothing for
+ * five seconds, and then reads that request. A server that was cut off would have lost the
+ * request, so late_reading() finds a stall. */
+#include "traces/diagnosis/change_evidence.h"
 
 enum {
     HANDOVER_US = 2000000, /* an older transfer did not end the leadership */
-    WAKING_US = 1000000,   /* a server logs its stall this near to its step-down */
     OVERDUE_US = 3000000,  /* a running leader notices sooner that it has been replaced */
-    SIGN_US = 10000000,    /* an older complaint does not suggest a stall */
-    BURST_US = 20000,      /* a server that wakes up reads its queue within this time */
-    MOMENT_US = 1000,
-    LOOK_AHEAD_MAX = 64,  /* events of one server */
-    LOOK_BACK_MAX = 2000, /* events of all servers */
-    STALE_MESSAGES_MIN =
-        4, /* a leader that has just reconnected sends fewer before it learns */
+    LOOK_BACK_MAX = 2000,  /* events of all servers */
+    /* A leader that has just reconnected sends fewer before it learns of the new term. */
+    STALE_MESSAGES_MIN = 4,
 };
-
-typedef struct change {
-    const investigation *in;
-    const trace_leadership *led;
-    const trace_event *at;
-    sim_id leader;
-    sim_set absent;          /* by their own logs, they campaign */
-    sim_set loyal;           /* by their own logs, they followed the leader until `at` */
-    sim_id first;            /* of the absent ones, or 0 */
-    const trace_event *left; /* the first sign that a follower has left, or NULL */
-    /* The rest is from the leader's own log. */
-    const trace_event *resigned;
-    const trace_event *deposed_by; /* the message with a higher term */
-    const trace_event *no_quorum, *transfer, *sign;
-    const trace_event *active;  /* its first line after `left` */
-    const trace_event *request; /* the first for a vote that it read after `left` */
-    const trace_event *burst; /* one that it read together with the candidate's previous one */
-    bool has_read_several;    /* requests within one moment */
-    sim_set missed;           /* it failed to reach them well before it resigned */
-    const trace_event *missing; /* the latest such report */
-} change;
-
-static const absence *first_absence(const change *c)
-{
-    return &c->in->servers[c->first].away;
-}
-
-/* Pre-votes repeat within a term, so only a real request is identified by its term. */
-static bool has_exact_term(const trace_event *request)
-{
-    return trace_envelope_of(request)->rpc == TRACE_RPC_VOTE &&
-           !trace_envelope_of(request)->term_unknown;
-}
-
-/* ---- collecting ---- */
-
-/* A follower that has long been cut off is a bystander when the leader fails later. */
-static sim_set bystanders(const change *c)
-{
-    const investigation *in = c->in;
-    sim_set early = 0, later = 0;
-    const bool has_failed = !c->resigned || c->resigned->kind == SIM_EVENT_RESTART ||
-                            diagnosis_is_after(c->resigned, c->at, TRACE_PROMPT_US);
-    for (sim_id id = 0; (id = sim_next(in->logged & ~sim_one(c->leader), id));) {
-        const absence *a = &in->servers[id].away;
-        if (a->first)
-            *(a->campaigns > 2 && !a->reached_others && !a->at_leader[0] ? &early : &later) |=
-                sim_one(id);
-    }
-    return has_failed && later && sim_has(in->logged, c->leader) ? early : 0;
-}
-
-static void read_followers(change *c)
-{
-    const investigation *in = c->in;
-    const sim_set followers = in->logged & ~sim_one(c->leader) & ~bystanders(c);
-    for (sim_id id = 0; (id = sim_next(followers, id));) {
-        const watched_server *s = &in->servers[id];
-        const trace_event *left = s->away.first ? s->away.first : s->moved_on;
-        if (left && (!c->left || left < c->left))
-            c->left = left;
-        c->absent |= s->away.first ? sim_one(id) : 0;
-        if (s->away.first && (!c->first || s->away.first < first_absence(c)->first))
-            c->first = id;
-    }
-    const trace_event *since = c->left ? c->left : c->at;
-    for (sim_id id = 0; (id = sim_next(followers & ~c->absent, id));) {
-        const watched_server *s = &in->servers[id];
-        const bool runs = s->last && !sim_has(in->stopped, id) &&
-                          (s->next ? s->next->kind != SIM_EVENT_RESTART
-                                   : !diagnosis_is_after(c->at, s->last, TRACE_PROMPT_US));
-        const bool stayed =
-            (!s->unsettled || s->unsettled < since) && !sim_has(in->never_followed, id) &&
-            (!s->moved_on || !diagnosis_is_after(c->at, s->moved_on, ARRIVAL_US));
-        c->loyal |= runs && stayed ? sim_one(id) : 0;
-    }
-}
-
-static bool is_sign_of_stall(const trace_event *e)
-{
-    return trace_observes(e, SIM_OBSERVED_SLOW_DISK) ||
-           (trace_observes(e, SIM_OBSERVED_PROBLEM) &&
-            (e->as->text.suggests == SIM_SIGN_STALL || e->as->text.suggests == SIM_SIGN_DISK));
-}
-
-static void read_leader_note(change *c, const trace_event *e)
-{
-    const bool leads = !c->resigned || e < c->resigned;
-    /* A slow write is logged when it is over, which may be long after the step-down. */
-    const bool is_in_time = leads || trace_observes(e, SIM_OBSERVED_SLOW_DISK) ||
-                            e->at_us - c->resigned->at_us <= WAKING_US;
-    if (is_sign_of_stall(e) && is_in_time &&
-        !(c->sign && c->sign > c->resigned &&
-          !leads)) /* a line about the disk says more than a late heartbeat */
-        c->sign = c->sign && e->as->text.suggests == SIM_SIGN_STALL &&
-                          c->sign->as->text.suggests != SIM_SIGN_STALL &&
-                          e->at_us - c->sign->at_us <= WAKING_US
-                      ? c->sign
-                      : e;
-    if (leads && trace_observes(e, SIM_OBSERVED_NO_QUORUM))
-        c->no_quorum = e;
-    if (leads && trace_observes(e, SIM_OBSERVED_TRANSFER))
-        c->transfer = e;
-    if (!c->resigned || !e->as->text.peer || !leads)
-        return;
-    if (trace_observes(e, SIM_OBSERVED_REACHABLE)) {
-        c->missed &= ~sim_one(e->as->text.peer);
-    } else if (trace_observes(e, SIM_OBSERVED_UNREACHABLE) &&
-               diagnosis_is_after(c->resigned, e, ARRIVAL_US) &&
-               c->resigned->at_us - e->at_us <= SIGN_US) {
-        c->missed |= sim_one(e->as->text.peer);
-        c->missing = e;
-    }
-}
-
-static void read_leader(change *c)
-{
-    const trace_event *requests[SIM_NODES_MAX + 1][2] = {{0}}; /* by sender and by pre-vote */
-    const trace_event *end = c->resigned ? c->resigned : c->at;
-    const trace_event *e = c->led->began;
-    int later = 0;
-    if (e->node_id != c->leader) /* another server's line shows the leadership first */
-        e = c->in->servers[c->leader].last ? c->in->servers[c->leader].last : c->resigned;
-    for (; e && (e <= end || e->at_us - end->at_us <= SIGN_US);
-         e = diagnosis_next_own(c->in, e)) {
-        if (e > end &&
-            (e->kind == SIM_EVENT_RESTART || trace_campaigns(e) || ++later > LOOK_AHEAD_MAX))
-            break;
-        if (!trace_is_own(e) || e < c->led->began)
-            continue;
-        if (c->left && e > c->left && !c->active)
-            c->active = e;
-        if (e->kind == SIM_EVENT_NOTE)
-            read_leader_note(c, e);
-        if (e->kind != SIM_EVENT_DELIVER || !diagnosis_is_vote_request(e) ||
-            (c->left && e < c->left) || diagnosis_is_after(e, end, BURST_US))
-            continue;
-        const trace_envelope *m = trace_envelope_of(e);
-        const trace_event **previous = &requests[m->head.from][m->rpc == TRACE_RPC_PRE_VOTE];
-        c->has_read_several |= c->request && e->at_us - c->request->at_us <= MOMENT_US;
-        if (!c->request || (!has_exact_term(c->request) && has_exact_term(e) &&
-                            e->at_us - c->request->at_us <= BURST_US))
-            c->request = e;
-        if (*previous && e->origin->wall_us % 1000000 &&
-            e->at_us - (*previous)->at_us <= BURST_US &&
-            m->term_unknown == trace_envelope_of(*previous)->term_unknown &&
-            (m->term_unknown || m->head.term != trace_envelope_of(*previous)->head.term))
-            c->burst = e;
-        *previous = e;
-    }
-    const trace_event *cause =
-        c->resigned && c->resigned->cause ? &c->in->t->events[c->resigned->cause - 1] : NULL;
-    c->deposed_by =
-        cause && cause->kind == SIM_EVENT_DELIVER && trace_sender(cause) ? cause : NULL;
-    if (c->deposed_by && diagnosis_is_vote_request(cause) &&
-        trace_envelope_of(cause)->term_unknown)
-        c->deposed_by = NULL; /* it may merely have come in the same moment */
-}
 
 /* Whether the leader went on for a while after its successor's election. */
 static bool outlived_its_term(const change *c)
 {
-    return c->resigned && diagnosis_is_after(c->resigned, c->at, TRACE_PROMPT_US);
+    return c->resigned && diagnosis_is_well_after(c->resigned, c->at);
 }
 
 /* Whether it logged nothing between the first follower's leaving and this line. */
 static bool was_silent_until(const change *c, const trace_event *e)
 {
-    return c->left && c->active && diagnosis_is_after(e, c->left, TRACE_PROMPT_US) &&
-           !diagnosis_is_after(e, c->active, TRACE_PROMPT_US);
+    return c->left && c->active && diagnosis_is_well_after(e, c->left) &&
+           !diagnosis_is_well_after(e, c->active);
 }
 
 /* ---- the leader is stopped, or hands over ---- */
 
+/* The target of a transfer: the receiver of its TimeoutNow, the server that its note names, or
+ * else the first that campaigns. 0: unknown. */
+static sim_id heir_of(const change *c, const trace_event *order)
+{
+    if (order)
+        return trace_envelope_of(order)->head.to;
+    return c->transfer->as->text.peer ? c->transfer->as->text.peer : c->first_absent;
+}
+
+/* A recent transfer explains the end, unless it has failed: the leader lost its quorum or was
+ * killed, or the heir had to time out. It is proven if it has a visible effect, or is part of a
+ * shutdown. */
 static trace_diagnosis handover(const change *c)
 {
     const investigation *in = c->in;
     const trace_event *order = in->timeout_now ? in->timeout_now : c->led->handover;
+    if (!order && !c->transfer)
+        return (trace_diagnosis){0};
     const trace_event *begun = c->transfer ? c->transfer : order;
-    const sim_id heir = order                           ? trace_envelope_of(order)->head.to
-                        : begun && begun->as->text.peer ? begun->as->text.peer
-                                                        : c->first;
+    const trace_event *latest_step = order ? order : c->transfer;
+    const sim_id heir = heir_of(c, order);
     const absence *a = &in->servers[heir].away;
-    if (!begun || c->no_quorum || c->at->at_us - (order ? order : begun)->at_us > HANDOVER_US ||
+    if (c->no_quorum || c->at->at_us - latest_step->at_us > HANDOVER_US ||
         (a->timed_out && a->first > begun) ||
         (c->resigned && c->resigned->kind == SIM_EVENT_RESTART))
         return (trace_diagnosis){0};
     const bool obeyed = a->first && !a->timed_out;
     const bool took_over = heir && (trace_sender(c->deposed_by) == heir ||
                                     (in->successor && in->successor->leader == heir));
-    const bool gave_up = c->resigned && !c->deposed_by && !c->first;
+    const bool gave_up = c->resigned && !c->deposed_by && !c->first_absent;
     return (trace_diagnosis){
         c->led->stopping ? TRACE_CAUSE_STOP : TRACE_CAUSE_HANDOVER,
-        c->led->stopping || obeyed || took_over || gave_up,
-        c->leader,
-        heir,
+        .proven = c->led->stopping || obeyed || took_over || gave_up,
+        .server = c->leader,
+        .peer = heir,
         .reasoning = c->led->stopping
                          ? "{server} handed over its leadership while it shut down"
                          : "the leadership ended just after {server} began a transfer",
@@ -225,7 +79,7 @@ static trace_diagnosis logged_stop(const change *c)
     const trace_event *stop = c->led->reason == TRACE_STOPPED ? c->led->ended : NULL;
     if (!stop && !c->led->stopping)
         return (trace_diagnosis){0};
-    return (trace_diagnosis){TRACE_CAUSE_STOP, true, c->leader,
+    return (trace_diagnosis){TRACE_CAUSE_STOP, .proven = true, .server = c->leader,
                              .reasoning = "{server} logged its stop while it was the leader",
                              .evidence = {c->led->stopping, stop}};
 }
@@ -263,14 +117,14 @@ static trace_diagnosis unlogged_handover(const change *c)
 {
     const absence *a = first_absence(c);
     const investigation *in = c->in;
-    if (!c->first || a->timed_out || a->was_new || a->campaigns > 1 || c->no_quorum ||
+    if (!c->first_absent || a->timed_out || a->was_new || a->campaigns > 1 || c->no_quorum ||
         !in->t->has[SIM_EVENT_TIMER] || !trace_was_elected(c->led) || outlived_its_term(c) ||
-        diagnosis_is_after(c->at, a->first, TRACE_PROMPT_US) || sim_count(c->absent) > 1)
+        diagnosis_is_well_after(c->at, a->first) || sim_count(c->absent) > 1)
         return (trace_diagnosis){0};
     return (trace_diagnosis){TRACE_CAUSE_HANDOVER,
-                             false,
-                             c->leader,
-                             c->first,
+                             .proven = false,
+                             .server = c->leader,
+                             .peer = c->first_absent,
                              .reasoning = "{peer} began its election without a timeout",
                              .evidence = {a->first, c->resigned}};
 }
@@ -280,25 +134,31 @@ static trace_diagnosis unlogged_handover(const change *c)
 static trace_cause cause_of_stall(const change *c)
 {
     const bool is_near =
-        c->sign && c->resigned && c->sign->at_us + WAKING_US >= c->resigned->at_us;
-    return is_near && c->sign->as->text.suggests != SIM_SIGN_STALL ? TRACE_CAUSE_DISK
-                                                                   : TRACE_CAUSE_STALL;
+        c->stall_note && c->resigned && c->stall_note->at_us + WAKING_US >= c->resigned->at_us;
+    return is_near && c->stall_note->as->text.suggests != SIM_SIGN_STALL ? TRACE_CAUSE_DISK
+                                                                         : TRACE_CAUSE_STALL;
 }
 
-/* An event by which the request had been sent, or NULL. *is_exact: its term shows that. */
-static const trace_event *sent_by(const change *c, const trace_event *request, bool *is_exact)
+/* An event by which the request had been sent, found by its term; or NULL. */
+static const trace_event *sent_by_term(const change *c, const trace_event *request)
 {
     const investigation *in = c->in;
-    const trace_envelope *m = trace_envelope_of(request);
+    if (!has_exact_term(request))
+        return NULL;
     const trace_event *send = trace_send_of(in->t, request);
-    *is_exact = has_exact_term(request);
-    if (*is_exact && trace_is_own(send))
+    if (trace_is_own(send))
         return send;
-    if (*is_exact && in->successor && in->successor->term >= m->head.term)
+    if (in->successor && in->successor->term >= trace_envelope_of(request)->head.term)
         return in->successor->began;
-    *is_exact = false;
-    for (const trace_event *e = request; e > c->left && request - e < LOOK_BACK_MAX;)
-        if ((--e)->node_id == m->head.from && trace_campaigns(e) && trace_is_own(e))
+    return NULL;
+}
+
+/* The sender's latest campaign before the request arrived, since `left`; or NULL. */
+static const trace_event *campaign_before(const change *c, const trace_event *request)
+{
+    for (const trace_event *e = request - 1; e >= c->left && request - e <= LOOK_BACK_MAX; e--)
+        if (e->node_id == trace_envelope_of(request)->head.from && trace_campaigns(e) &&
+            trace_is_own(e))
             return e;
     return NULL;
 }
@@ -308,8 +168,7 @@ static bool is_heard_between(const change *c, const trace_event *from, const tra
 {
     for (const trace_event *e = until; e > from && until - e < LOOK_BACK_MAX; e--)
         if (e->kind == SIM_EVENT_DELIVER && trace_is_own(e) && trace_sender(e) == c->leader &&
-            diagnosis_is_after(until, e, TRACE_PROMPT_US) &&
-            diagnosis_is_after(e, from, TRACE_PROMPT_US))
+            diagnosis_is_well_after(until, e) && diagnosis_is_well_after(e, from))
             return true;
     return false;
 }
@@ -321,9 +180,15 @@ static bool is_heard_between(const change *c, const trace_event *from, const tra
 static trace_diagnosis late_reading(const change *c)
 {
     const investigation *in = c->in;
+    const trace_event *sent = NULL;
     bool is_exact = false;
-    const trace_event *sent = c->request && c->left ? sent_by(c, c->request, &is_exact) : NULL;
-    const bool is_late = sent && diagnosis_is_after(c->request, sent, TRACE_PROMPT_US);
+    if (c->request && c->left) {
+        sent = sent_by_term(c, c->request);
+        is_exact = sent != NULL;
+        if (!sent)
+            sent = campaign_before(c, c->request);
+    }
+    const bool is_late = sent && diagnosis_is_well_after(c->request, sent);
     const trace_event *read = is_late ? c->request : c->burst;
     if (!read ||
         (c->left && (!was_silent_until(c, read) || is_heard_between(c, c->left, read))))
@@ -333,49 +198,56 @@ static trace_diagnosis late_reading(const change *c)
         in->servers[candidate].away.reached_others ||
         (outlived_its_term(c) && in->successor && in->successor->leader == candidate);
     if (!is_prompt_elsewhere && sim_count(c->absent) < 2 && c->loyal)
-        return (trace_diagnosis){0};
+        return (trace_diagnosis){0}; /* it may be the candidate's own slow link */
     const bool has_one_clock = is_exact && sim_has(in->compared_clocks, c->leader);
     const bool is_confirmed = sim_count(c->absent) > 1 || c->has_read_several;
     return (trace_diagnosis){
         cause_of_stall(c),
-        c->first && is_prompt_elsewhere && (c->burst || (has_one_clock && is_confirmed)),
-        c->leader,
-        candidate,
+        .proven = c->first_absent && is_prompt_elsewhere &&
+                  (c->burst || (has_one_clock && is_confirmed)),
+        .server = c->leader,
+        .peer = candidate,
         .reasoning =
             is_late ? "{server} logged nothing while its followers timed out, and read the "
                       "request of {peer} only later"
                     : "{server} read the requests of several elections at once",
         .evidence = {c->left, is_late ? sent : c->request, read, c->burst,
-                     c->sign && c->left && c->sign > c->left ? c->sign : NULL}};
+                     c->stall_note && c->left && c->stall_note > c->left ? c->stall_note
+                                                                         : NULL}};
 }
 
+/* The leader reports a delay around its step-down. That is a proof if it was silent until then.
+ */
 static trace_diagnosis logged_stall(const change *c)
 {
-    if (!c->sign || !c->resigned || c->sign->at_us + WAKING_US < c->resigned->at_us)
+    if (!c->stall_note || !c->resigned || c->stall_note->at_us + WAKING_US < c->resigned->at_us)
         return (trace_diagnosis){0};
-    const bool proven = c->first && was_silent_until(c, c->sign);
+    const bool proven = c->first_absent && was_silent_until(c, c->stall_note);
     return (trace_diagnosis){
-        cause_of_stall(c), proven, c->leader,
+        cause_of_stall(c), .proven = proven, .server = c->leader,
         .reasoning = proven ? "{server} logged nothing while its followers timed out, and then "
                               "reported the delay itself"
                             : "{server} reported a problem of its own around its step-down",
-        .evidence = {c->left, c->sign, c->resigned}};
+        .evidence = {c->left, c->stall_note, c->resigned}};
 }
 
+/* A weaker form of logged_stall(): the report may be up to SIGN_US older than the change. */
 static trace_diagnosis earlier_stall(const change *c)
 {
     const trace_event *end = c->left ? c->left : c->at;
-    if (!c->sign || c->sign->at_us + SIGN_US < end->at_us)
+    if (!c->stall_note || c->stall_note->at_us + SIGN_US < end->at_us)
         return (trace_diagnosis){0};
     return (trace_diagnosis){
-        c->sign->as->text.suggests == SIM_SIGN_STALL ? TRACE_CAUSE_STALL : TRACE_CAUSE_DISK,
-        false, c->leader,
+        c->stall_note->as->text.suggests == SIM_SIGN_STALL ? TRACE_CAUSE_STALL
+                                                           : TRACE_CAUSE_DISK,
+        .proven = false, .server = c->leader,
         .reasoning = "{server} reported a problem of its own near the end of its leadership",
-        .evidence = {c->sign, end}};
+        .evidence = {c->stall_note, end}};
 }
 
 /* ---- one link is broken ---- */
 
+/* A follower has kept timing out, although its requests arrived (see absences.c). */
 static trace_diagnosis repeated_timeouts(const change *c)
 {
     const investigation *in = c->in;
@@ -386,9 +258,13 @@ static trace_diagnosis repeated_timeouts(const change *c)
         /* Unless it raises its term, a single follower ends no leadership. */
         const bool matters = a->raises_term || trace_sender(c->deposed_by) == id ||
                              sim_count(c->absent) > 1 || c->led->may_continue;
-        if (d.cause && matters && c->at->at_us - a->latest->at_us <= RELATED_US &&
-            (d.proven || a->at_leader[1] || !(c->absent & ~sim_one(id))) &&
-            d.proven >= best.proven)
+        if (!d.cause || !matters || c->at->at_us - a->latest->at_us > RELATED_US)
+            continue;
+        /* If others have left too, a mere suggestion needs the leader's own log. */
+        const bool others_left = (c->absent & ~sim_one(id)) != 0;
+        if (!d.proven && others_left && !a->at_leader.later)
+            continue;
+        if (d.proven || !best.proven)
             best = d;
     }
     if (best.cause)
@@ -396,28 +272,29 @@ static trace_diagnosis repeated_timeouts(const change *c)
     return best;
 }
 
-/* The voter goes on receiving messages of the old term, without a pause after its vote. Returns
- * how many, and the last one. */
-static uint32_t stale_messages(const change *c, const trace_event *vote,
-                               const trace_event **last)
+/* Whether the voter goes on receiving the old leader's entries, without a pause after its vote.
+ * Returns the last of these messages if there are enough, or NULL. */
+static const trace_event *last_stale_message(const change *c, const trace_event *vote)
 {
-    uint32_t n = 0;
+    uint32_t n = 0;                        /* messages that arrive together count once */
     uint64_t first_us = 0, longest_us = 0; /* before the first one, and between the others */
-    const trace_event *e = vote;
-    *last = vote;
+    const trace_event *e = vote, *last = vote;
     for (int i = 0; i < LOOK_AHEAD_MAX && (e = diagnosis_next_own(c->in, e)); i++) {
         if (e->kind != SIM_EVENT_DELIVER || trace_sender(e) != c->leader ||
             !sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_APPEND))
             continue;
-        const uint64_t us = e->at_us - (*last)->at_us;
+        const uint64_t us = e->at_us - last->at_us;
         if (us > RELATED_US || (c->resigned && e > c->resigned))
             break;
-        first_us = n ? first_us : us;
-        longest_us = n && us > longest_us ? us : longest_us;
-        n += !n || diagnosis_is_after(e, *last, BURST_US);
-        *last = e;
+        if (!n)
+            first_us = us;
+        else if (us > longest_us)
+            longest_us = us;
+        if (!n || diagnosis_is_after(e, last, BURST_US))
+            n++;
+        last = e;
     }
-    return first_us <= longest_us + ARRIVAL_US ? n : 0;
+    return n >= STALE_MESSAGES_MIN && first_us <= longest_us + ARRIVAL_US ? last : NULL;
 }
 
 /* Without a guard against disruption, the first campaign succeeds through a third server. The
@@ -425,28 +302,30 @@ static uint32_t stale_messages(const change *c, const trace_event *vote,
 static trace_diagnosis third_server(const change *c)
 {
     const absence *a = first_absence(c);
-    const trace_event *vote = c->first ? a->at_follower[0] : NULL, *stale;
-    if (!vote || !a->timed_out || a->is_stranger ||
-        (trace_sender(c->request) == c->first && c->request < c->resigned))
+    const trace_event *vote = c->first_absent ? a->at_follower.first : NULL;
+    if (!vote || !a->timed_out || a->was_no_member ||
+        (trace_sender(c->request) == c->first_absent && c->request < c->resigned))
         return (trace_diagnosis){0};
-    const uint32_t n = stale_messages(c, vote, &stale);
+    /* Any of three signs will do. The voter keeps hearing the old leader. */
+    const trace_event *stale = last_stale_message(c, vote);
+    /* Or a server that did not campaign passes the new term on to the leader at once. */
     const bool is_relayed = c->deposed_by && trace_envelope_of(c->deposed_by)->reply &&
                             !sim_has(c->absent, trace_sender(c->deposed_by)) &&
-                            a->campaigns == 1 &&
-                            !diagnosis_is_after(c->deposed_by, vote, TRACE_PROMPT_US);
-    const bool has_returned = trace_sender(c->deposed_by) == c->first &&
+                            a->campaigns == 1 && !diagnosis_is_well_after(c->deposed_by, vote);
+    /* Or the candidate's own later reply does, after its request reached a loyal follower but
+     * not the leader. */
+    const bool has_returned = trace_sender(c->deposed_by) == c->first_absent &&
                               trace_envelope_of(c->deposed_by)->reply &&
-                              a->first_receivers & c->loyal && !a->at_leader[0];
-    const bool is_stale = n >= STALE_MESSAGES_MIN;
-    if (!is_relayed && !is_stale && !has_returned)
+                              a->first_receivers & c->loyal && !a->at_leader.first;
+    if (!is_relayed && !stale && !has_returned)
         return (trace_diagnosis){0};
     return (trace_diagnosis){
         TRACE_CAUSE_BROKEN_LINK,
-        is_stale && outlived_its_term(c),
-        c->first,
-        c->leader,
+        .proven = stale && outlived_its_term(c),
+        .server = c->first_absent,
+        .peer = c->leader,
         .reasoning = "{server} and {peer} both reached a third server, but not each other",
-        .evidence = {a->first, vote, is_stale ? stale : c->deposed_by, c->resigned}};
+        .evidence = {a->first, vote, stale ? stale : c->deposed_by, c->resigned}};
 }
 
 /* The answer may arrive after the leader has stepped down. */
@@ -455,7 +334,7 @@ static bool got_answer(const change *c)
     const trace_event *first = first_absence(c)->first, *e = first;
     for (int i = 0; i < LOOK_AHEAD_MAX && (e = diagnosis_next_own(c->in, e)); i++)
         if (e->kind == SIM_EVENT_DELIVER && trace_sender(e) == c->leader)
-            return !diagnosis_is_after(e, first, TRACE_PROMPT_US);
+            return !diagnosis_is_well_after(e, first);
     return false;
 }
 
@@ -464,22 +343,24 @@ static bool got_answer(const change *c)
 static trace_diagnosis one_direction(const change *c)
 {
     const absence *a = first_absence(c);
-    if (!c->first || !a->timed_out || !a->at_leader[0] || !trace_is_own(a->at_leader[0]) ||
-        !a->first->origin->wall_us || a->at_leader[0]->at_us - a->first->at_us > ARRIVAL_US)
+    if (!c->first_absent || !a->timed_out || !a->at_leader.first ||
+        !trace_is_own(a->at_leader.first) || !a->first->origin->wall_us ||
+        a->at_leader.first->at_us - a->first->at_us > ARRIVAL_US)
         return (trace_diagnosis){0};
-    const bool returned = a->answered || got_answer(c) || a->was_new || a->is_stranger;
-    if (returned && (sim_count(c->absent) > 1 || c->no_quorum))
+    /* A newcomer or a server that is no member times out also over a working link. */
+    const bool link_may_work = a->answered || got_answer(c) || a->was_new || a->was_no_member;
+    if (link_may_work && (sim_count(c->absent) > 1 || c->no_quorum))
         return (trace_diagnosis){0};
     return (trace_diagnosis){
-        returned ? TRACE_CAUSE_DISRUPTION : TRACE_CAUSE_BROKEN_LINK,
-        false,
-        c->first,
-        c->leader,
-        .reasoning = returned
+        link_may_work ? TRACE_CAUSE_DISRUPTION : TRACE_CAUSE_BROKEN_LINK,
+        .proven = false,
+        .server = c->first_absent,
+        .peer = c->leader,
+        .reasoning = link_may_work
                          ? "{server} timed out, although {peer} was running and in its reach"
                          : "{server} timed out and logged no answer of {peer}, which "
                            "received its request at once",
-        .evidence = {a->first, a->at_leader[0], c->resigned}};
+        .evidence = {a->first, a->at_leader.first, c->resigned}};
 }
 
 /* ---- a follower returns with a higher term ---- */
@@ -492,14 +373,13 @@ static sim_id returning_follower(const change *c)
     const sim_id deposer = trace_sender(c->deposed_by);
     if (deposer && !sim_has(c->absent, deposer) && !in->servers[deposer].moved_on)
         return 0;
-    const sim_id id = deposer && sim_has(c->absent, deposer) ? deposer : c->first;
+    const sim_id id = deposer && sim_has(c->absent, deposer) ? deposer : c->first_absent;
     const absence *a = &in->servers[id].away;
-    const bool was_received =
-        a->at_leader[0] || a->at_follower[1] || a->first_receivers & (c->loyal | ~in->logged);
-    return id && a->raises_term && !was_received &&
-                   diagnosis_is_after(c->at, a->first, ARRIVAL_US)
-               ? id
-               : 0;
+    const bool was_received = a->at_leader.first || a->at_follower.later ||
+                              a->first_receivers & (c->loyal | ~in->logged);
+    if (!id || !a->raises_term || was_received)
+        return 0;
+    return diagnosis_is_after(c->at, a->first, ARRIVAL_US) ? id : 0;
 }
 
 static bool has_lost_majority(const change *c)
@@ -521,6 +401,8 @@ static trace_diagnosis disruption(const change *c)
         return (trace_diagnosis){0};
     const bool proven =
         stepped_down && voters_have_majority(&in->voters, c->loyal | sim_one(c->leader));
+    /* Two weaker signs. Without the leader's log, other followers stayed through several of its
+     * campaigns. With it, the leader stepped down although it had not lost its majority. */
     const bool others_waited =
         a->before_others > 1 && !a->first_receivers && !sim_has(in->logged, c->leader);
     const bool is_alone =
@@ -529,9 +411,9 @@ static trace_diagnosis disruption(const change *c)
         return (trace_diagnosis){0};
     return (trace_diagnosis){
         TRACE_CAUSE_DISRUPTION,
-        proven,
-        id,
-        c->leader,
+        .proven = proven,
+        .server = id,
+        .peer = c->leader,
         .reasoning = proven ? "{server} was cut off when it timed out, while a majority stayed "
                               "with {peer}"
                             : "{server} timed out, and these logs show nobody who received its "
@@ -545,11 +427,11 @@ static trace_diagnosis disruption(const change *c)
 static trace_diagnosis higher_term_of_peer(const change *c)
 {
     const trace_envelope *m = c->deposed_by ? trace_envelope_of(c->deposed_by) : NULL;
-    if (!m || c->no_quorum || outlived_its_term(c) || (c->left && c->first != m->head.from) ||
-        has_lost_majority(c) || (!m->reply && !diagnosis_is_vote_request(c->deposed_by)))
+    if (!m || c->no_quorum || outlived_its_term(c) ||
+        (c->left && c->first_absent != m->head.from) || has_lost_majority(c) ||
+        (!m->reply && !diagnosis_is_vote_request(c->deposed_by)))
         return (trace_diagnosis){0};
-    if (trace_was_elected(c->led) &&
-        !diagnosis_is_after(c->resigned, c->led->began, TRACE_PROMPT_US))
+    if (trace_was_elected(c->led) && !diagnosis_is_well_after(c->resigned, c->led->began))
         return (trace_diagnosis){0}; /* any voter can be ahead just after contested elections */
     const watched_server *s = &c->in->servers[m->head.from];
     if (s->last && !s->away.first && !(s->unsettled && s->unsettled > c->led->began))
@@ -558,9 +440,9 @@ static trace_diagnosis higher_term_of_peer(const change *c)
         return (trace_diagnosis){0};
     return (trace_diagnosis){
         TRACE_CAUSE_DISRUPTION,
-        false,
-        m->head.from,
-        c->leader,
+        .proven = false,
+        .server = m->head.from,
+        .peer = c->leader,
         .reasoning =
             "{server} had the higher term, and these logs show no other leader in between",
         .evidence = {c->left, c->deposed_by, c->resigned}};
@@ -577,14 +459,14 @@ static trace_diagnosis earlier_campaign(const change *c)
         return (trace_diagnosis){0};
     const watched_server *s = &c->in->servers[m->head.from];
     if (!s->raised || (!m->term_unknown && s->term != m->head.term) ||
-        !diagnosis_is_after(c->deposed_by, s->raised, TRACE_PROMPT_US) ||
+        !diagnosis_is_well_after(c->deposed_by, s->raised) ||
         (trace_was_elected(c->led) && s->raised < c->led->began))
         return (trace_diagnosis){0};
     return (trace_diagnosis){
         TRACE_CAUSE_DISRUPTION,
-        false,
-        m->head.from,
-        c->leader,
+        .proven = false,
+        .server = m->head.from,
+        .peer = c->leader,
         .reasoning = "{server} had campaigned without winning, and {peer} learned of that term "
                      "only from its later answer",
         .evidence = {s->raised, c->deposed_by, c->resigned}};
@@ -607,8 +489,8 @@ static trace_diagnosis lost_quorum(const change *c)
                         !diagnosis_is_majority(in, in->voters.named & ~missed);
     trace_diagnosis d = {
         TRACE_CAUSE_CUT_OFF,
-        proven,
-        c->leader,
+        .proven = proven,
+        .server = c->leader,
         .servers = proven ? missed : 0,
         .reasoning = proven
                          ? "{server} was running, failed to reach {servers}, and stepped down"
@@ -621,6 +503,7 @@ static trace_diagnosis lost_quorum(const change *c)
     const sim_id example = sim_next(down & unheard, 0);
     if (!example || diagnosis_is_majority(in, in->voters.named & ~unheard))
         return d;
+    /* At least one of the servers that it lacked is down, which is the more exact cause. */
     d.evidence[2] = sim_has(in->stopped, example) ? in->servers[example].last
                                                   : in->servers[example].missing;
     d.cause = TRACE_CAUSE_MAJORITY_DOWN;
@@ -638,12 +521,12 @@ static trace_diagnosis lost_quorum(const change *c)
  */
 static trace_diagnosis missed_election(const change *c)
 {
-    if (!c->first || c->request || !outlived_its_term(c) ||
+    if (!c->first_absent || c->request || !outlived_its_term(c) ||
         c->resigned->kind == SIM_EVENT_RESTART || c->resigned->kind == SIM_EVENT_CRASH)
         return (trace_diagnosis){0};
     const bool stalled = c->in->reports_losses && was_silent_until(c, c->resigned);
     return (trace_diagnosis){
-        stalled ? TRACE_CAUSE_STALL : TRACE_CAUSE_CUT_OFF, false, c->leader,
+        stalled ? TRACE_CAUSE_STALL : TRACE_CAUSE_CUT_OFF, .proven = false, .server = c->leader,
         .reasoning = stalled
                          ? "{server} logged nothing, not even a lost connection, while its "
                            "followers elected another leader"
@@ -654,9 +537,9 @@ static trace_diagnosis missed_election(const change *c)
 
 static trace_diagnosis unknown_cause(const change *c)
 {
-    if (c->first)
+    if (c->first_absent)
         return (trace_diagnosis){
-            .server = c->first,
+            .server = c->first_absent,
             .peer = c->leader,
             .reasoning = "{server} was the first in these logs to stop following {peer}",
             .evidence = {first_absence(c)->first}};
@@ -675,17 +558,14 @@ static trace_diagnosis (*const rules[])(const change *) = {
 
 trace_diagnosis diagnosis_of_change(const investigation *in, const trace_event *at)
 {
-    const trace_leadership *l = in->led;
-    change c = {in, l, at, l->leader,
-                .resigned = l->resigned && trace_is_own(l->resigned) ? l->resigned : NULL};
-    read_followers(&c);
-    read_leader(&c);
+    const change c = diagnosis_collect_change(in, at);
     trace_diagnosis suggested = {0};
     for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
         const trace_diagnosis d = rules[i](&c);
         if (d.proven)
             return d;
-        suggested = suggested.cause ? suggested : d;
+        if (!suggested.cause)
+            suggested = d;
     }
     return suggested.cause ? suggested : unknown_cause(&c);
 }

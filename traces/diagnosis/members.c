@@ -20,6 +20,7 @@ static const trace_diagnosis *diagnosis_at(const investigation *in, size_t place
     return place ? &in->found->at[place - 1] : NULL;
 }
 
+/* Replaces the diagnosis at *place, or adds it and sets *place if that is 0. */
 static void put_at(investigation *in, size_t *place, trace_diagnosis d)
 {
     if (*place)
@@ -48,24 +49,28 @@ static void read_complaint(investigation *in, const trace_event *e)
     const bool started_empty =
         old && old->cause == TRACE_CAUSE_LOST_LOG && trace_last_evidence(old) >= m->start;
     const bool is_empty = started_empty || e->as->text.suggests == SIM_SIGN_LOST_LOG;
-    report_loss(
-        in, (trace_diagnosis){is_empty ? TRACE_CAUSE_LOST_LOG : TRACE_CAUSE_LOST_ENTRIES, true,
-                              e->node_id, .reasoning = "{server} logged the loss itself",
-                              .evidence = {m->start, e}});
+    report_loss(in,
+                (trace_diagnosis){is_empty ? TRACE_CAUSE_LOST_LOG : TRACE_CAUSE_LOST_ENTRIES,
+                                  .proven = true, .server = e->node_id,
+                                  .reasoning = "{server} logged the loss itself",
+                                  .evidence = {m->start, e}});
 }
 
-/* `e` gives the server's first term since its start. */
+/* `e` is a start with a term, or gives the server's first term after a start. */
 static void compare_terms(investigation *in, const trace_event *e)
 {
     member_record *m = &in->servers[e->node_id].member;
     const uint64_t term = e->delta->term;
+    /* A lower term is a loss only if the higher one was durable. Term 0 means that all data is
+     * gone, so any earlier term counts. */
     const trace_event *higher = term ? m->kept : m->entered;
     assert(m->start);
     if (!higher || higher->delta->term <= term || higher->delta->term <= FIRST_TERM)
         return;
+    /* Only two starts prove it, because each has read its term from the disk. */
     const bool proven = e == m->start && higher->kind == SIM_EVENT_RESTART;
     report_loss(in, (trace_diagnosis){term ? TRACE_CAUSE_LOST_ENTRIES : TRACE_CAUSE_LOST_LOG,
-                                      proven, e->node_id,
+                                      .proven = proven, .server = e->node_id,
                                       .reasoning =
                                           "{server} started in a lower term than it had before",
                                       .evidence = {higher, m->start, e}});
@@ -74,27 +79,40 @@ static void compare_terms(investigation *in, const trace_event *e)
 
 /* A server may log a term just before it writes it to disk, and then be killed. The term is
  * durable if the server has started in it, has won it, or has gone on running for long. */
+static void keep_durable_term(member_record *m, const trace_event *e)
+{
+    const bool wins = e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER;
+    const bool is_higher = !m->kept || m->kept->delta->term < m->entered->delta->term;
+    if (is_higher && (wins || diagnosis_is_after(e, m->entered, RELATED_US)))
+        m->kept = m->entered;
+}
+
+/* Follows a server's terms, and compares the first one after each start with those before. */
 static void read_term(investigation *in, const trace_event *e)
 {
     member_record *m = &in->servers[e->node_id].member;
-    const bool starts = e->kind == SIM_EVENT_RESTART;
-    const bool is_running = !starts && m->entered && m->entered > m->start;
-    if (is_running && (!m->kept || m->kept->delta->term < m->entered->delta->term) &&
-        ((e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER) ||
-         diagnosis_is_after(e, m->entered, RELATED_US)))
-        m->kept = m->entered;
-    m->start = starts ? e : m->start;
-    if (e->kind != SIM_EVENT_TERM && !(starts && e->delta->changed & SIM_STATE_TERM))
+    if (e->kind == SIM_EVENT_RESTART) {
+        m->start = e;
+        if (e->delta->changed & SIM_STATE_TERM) {
+            compare_terms(in, e);
+            m->entered = m->kept = e;
+        }
         return;
-    if (m->start && !is_running)
+    }
+    const bool has_term_since_start = m->entered && (!m->start || m->entered > m->start);
+    if (has_term_since_start)
+        keep_durable_term(m, e);
+    if (e->kind != SIM_EVENT_TERM)
+        return;
+    if (m->start && !has_term_since_start)
         compare_terms(in, e);
     m->entered = e;
-    m->kept = starts ? e : m->kept;
 }
 
 /* ---- a forced membership ---- */
 
-/* The server logs it before its start, and maybe more than once. */
+/* The server logs it before its start, and maybe more than once. So the first note makes the
+ * diagnosis, and the start that follows it is added as the second piece of evidence. */
 static void read_forcing(investigation *in, const trace_event *e)
 {
     member_record *m = &in->servers[e->node_id].member;
@@ -106,9 +124,9 @@ static void read_forcing(investigation *in, const trace_event *e)
         d.evidence[1] = e;
         diagnosis_replace(in, m->forced, d);
     } else if (e->kind == SIM_EVENT_NOTE && !is_same) {
-        m->forced = diagnosis_add(in, (trace_diagnosis){TRACE_CAUSE_FORCED, true, e->node_id,
-                                                        .reasoning = "{server} logged it",
-                                                        .evidence = {e}});
+        m->forced = diagnosis_add(
+            in, (trace_diagnosis){TRACE_CAUSE_FORCED, .proven = true, .server = e->node_id,
+                                  .reasoning = "{server} logged it", .evidence = {e}});
     }
 }
 
@@ -124,6 +142,9 @@ size_t diagnosis_of_forced_successor(const investigation *in)
 
 /* ---- a shared address ---- */
 
+/* The note is about two members, its node and its peer, and every list with both repeats it.
+ * The peer's record holds the diagnosis, which cites the first and the latest note about that
+ * pair. */
 static void read_shared_address(investigation *in, const trace_event *e)
 {
     const sim_id peer = e->as->text.peer;
@@ -131,16 +152,20 @@ static void read_shared_address(investigation *in, const trace_event *e)
         return;
     size_t *place = &in->servers[peer].member.shared;
     const trace_diagnosis *old = diagnosis_at(in, *place);
-    *place = old && old->server == e->node_id ? *place : 0;
+    const bool is_same_pair = old && old->server == e->node_id;
+    if (!is_same_pair)
+        *place = 0; /* another pair gets a diagnosis of its own */
     put_at(in, place,
-           (trace_diagnosis){TRACE_CAUSE_SHARED_ADDRESS, true, e->node_id, peer,
-                             sim_one(e->node_id) | sim_one(peer),
+           (trace_diagnosis){TRACE_CAUSE_SHARED_ADDRESS, .proven = true, .server = e->node_id,
+                             .peer = peer, .servers = sim_one(e->node_id) | sim_one(peer),
                              .reasoning = "one list of members has both IDs with that address",
-                             .evidence = {*place ? old->evidence[0] : NULL, e}});
+                             .evidence = {is_same_pair ? old->evidence[0] : NULL, e}});
 }
 
 /* ---- a member that cannot be reached ---- */
 
+/* How long the peer has been missed: from the first report to the latest, or longer if a report
+ * gives the time without contact. */
 static uint64_t silence_us(const silence *s)
 {
     const uint64_t seen_us = s->latest->at_us - s->first->at_us;
@@ -171,16 +196,21 @@ static void read_unreachable(investigation *in, const trace_event *e)
                        .longest_pause_us =
                            pause_us > s->longest_pause_us ? pause_us : s->longest_pause_us};
     s->latest = e;
-    s->timed = e->as->text.for_us ? e : s->timed;
+    if (e->as->text.for_us)
+        s->timed = e;
 }
 
-static void forget_silences(investigation *in, sim_id id, bool also_of_others)
+static void forget_reports_by(investigation *in, sim_id id)
 {
-    for (sim_id other = 0; (other = sim_next(in->voters.named, other));) {
+    for (sim_id other = 0; (other = sim_next(in->voters.named, other));)
         in->silences[id][other] = (silence){0};
-        if (also_of_others)
-            in->silences[other][id] = (silence){0};
-    }
+}
+
+static void forget_reports_by_and_about(investigation *in, sim_id id)
+{
+    forget_reports_by(in, id);
+    for (sim_id other = 0; (other = sim_next(in->voters.named, other));)
+        in->silences[other][id] = (silence){0};
 }
 
 /* A server that the list lacks has been removed, or else it is a nonvoter whose absence further
@@ -191,7 +221,7 @@ static void read_voters(investigation *in, const trace_event *e)
     in->removed = (in->removed | in->last_list) & ~voters;
     in->last_list = voters;
     for (sim_id id = 0; (id = sim_next(in->voters.named & ~voters, id));)
-        forget_silences(in, id, true);
+        forget_reports_by_and_about(in, id);
 }
 
 static bool is_last_leader(const investigation *in, sim_id id)
@@ -209,8 +239,11 @@ static sim_set missed_at_the_end(const investigation *in, sim_id reporter)
     sim_set missed = 0;
     for (sim_id id = 0; (id = sim_next(in->voters.named & ~in->removed, id));) {
         const silence *s = &in->silences[reporter][id];
-        if (s->first && (silence_us(s) >= ABSENT_US || is_sparse(s)) &&
-            end->at_us <= s->latest->at_us + (is_sparse(s) ? s->longest_pause_us : RELATED_US))
+        if (!s->first || (silence_us(s) < ABSENT_US && !is_sparse(s)))
+            continue;
+        const uint64_t next_report_due_us =
+            s->latest->at_us + (is_sparse(s) ? s->longest_pause_us : RELATED_US);
+        if (end->at_us <= next_report_due_us)
             missed |= sim_one(id);
     }
     /* A nonvoter does not campaign when it is cut off. */
@@ -236,20 +269,22 @@ void diagnosis_end_members(investigation *in)
         const silence *s = best[id];
         if (s && is_sparse(s))
             diagnosis_add(
-                in, (trace_diagnosis){TRACE_CAUSE_UNREACHABLE, false, id, s->first->node_id,
+                in, (trace_diagnosis){TRACE_CAUSE_UNREACHABLE, .proven = false, .server = id,
+                                      .peer = s->first->node_id,
                                       .reasoning = "{peer} failed to reach {server} again and "
                                                    "again, and logged no contact in between",
                                       .evidence = {s->earliest, s->latest},
                                       .lasted_us = s->latest->at_us - s->earliest->at_us});
         else if (s)
             diagnosis_add(
-                in, (trace_diagnosis){TRACE_CAUSE_UNREACHABLE, true, id, s->first->node_id,
+                in, (trace_diagnosis){TRACE_CAUSE_UNREACHABLE, .proven = true, .server = id,
+                                      .peer = s->first->node_id,
                                       .reasoning = "{peer} kept failing to reach {server}",
                                       .evidence = {s->first, s->timed, s->latest},
                                       .lasted_us = silence_us(s)});
     }
     for (sim_id id = 0; (id = sim_next(in->voters.named, id));)
-        forget_silences(in, id, false); /* the next cluster uses the same table */
+        forget_reports_by(in, id); /* the next cluster uses the same table */
 }
 
 /* ---- events ---- */
@@ -280,10 +315,10 @@ void diagnosis_read_members(investigation *in, const trace_event *e)
     } else if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters) {
         read_voters(in, e);
     } else if (e->kind == SIM_EVENT_RESTART) {
-        forget_silences(in, e->node_id, true);
+        forget_reports_by_and_about(in, e->node_id);
         read_forcing(in, e);
     } else if (trace_campaigns(e)) {
-        forget_silences(in, e->node_id, false);
+        forget_reports_by(in, e->node_id);
     }
     if (trace_is_own(e))
         read_term(in, e);
