@@ -41,25 +41,34 @@ const char *trace_quote(trace_reader *p, const char *s)
     return quoted;
 }
 
+/* Whether two members of the object have the same name. Each name sets one of 64 bits, by its
+ * first two bytes. Only a name whose bit is set already is compared with the earlier ones. */
+static bool has_duplicate_key(const sim_json *object)
+{
+    uint64_t seen = 0;
+    for (const sim_json *v = object->first; v; v = v->next) {
+        const uint64_t bit = UINT64_C(1) << (*v->name ? (v->name[0] * 7 + v->name[1]) & 63 : 0);
+        if (seen & bit) {
+            for (const sim_json *earlier = object->first; earlier != v; earlier = earlier->next)
+                if (*earlier->name == *v->name && strcmp(earlier->name, v->name) == 0)
+                    return true;
+        }
+        seen |= bit;
+    }
+    return false;
+}
+
 /* No duplicate keys, no deep nesting, and only small whole numbers. */
 static bool is_ordinary(const sim_json *parent, int depth)
 {
-    uint64_t initials = 0;
-    if (depth == TRACE_LINE_DEPTH_MAX - 1 ||
-        (parent->kind == SIM_JSON_OBJECT && parent->n > ORDINARY_KEYS))
+    if (depth == TRACE_LINE_DEPTH_MAX - 1)
         return false;
-    for (const sim_json *v = parent->first; v; v = v->next) {
+    if (parent->kind == SIM_JSON_OBJECT &&
+        (parent->n > ORDINARY_KEYS || has_duplicate_key(parent)))
+        return false;
+    for (const sim_json *v = parent->first; v; v = v->next)
         if (v->kind == SIM_JSON_OTHER || (v->first && !is_ordinary(v, depth + 1)))
             return false;
-        if (parent->kind != SIM_JSON_OBJECT)
-            continue;
-        const uint64_t bit = UINT64_C(1) << (*v->name ? (v->name[0] * 7 + v->name[1]) & 63 : 0);
-        for (const sim_json *other = parent->first; initials & bit && other != v;
-             other = other->next)
-            if (*other->name == *v->name && strcmp(other->name, v->name) == 0)
-                return false;
-        initials |= bit;
-    }
     return true;
 }
 
@@ -71,6 +80,24 @@ static bool parse_unusual(trace_reader *p, const char *s, size_t len, sim_json *
     return strspn(s, " \r") >= len || trace_refuse(p, "", "the line has unusual JSON");
 }
 #else
+/* Only a whole number that is not negative is a SIM_JSON_NUMBER. 1.0 is 1, as far as a double
+ * is exact. */
+static void convert_number(const json_t *from, sim_json *to)
+{
+    bool is_whole;
+    if (json_is_integer(from)) {
+        to->number = (uint64_t)json_integer_value(from);
+        is_whole = json_integer_value(from) >= 0;
+    } else {
+        const double real = json_real_value(from);
+        is_whole = real >= 0 && real < 0x1p53 && real == (double)(uint64_t)real;
+        to->number = is_whole ? (uint64_t)real : 0;
+    }
+    if (!is_whole)
+        to->kind = SIM_JSON_OTHER;
+}
+
+/* Copies jansson's tree into the arena, as the tree that the scanner would have made. */
 static sim_json *convert(json_t *from, sim_arena *arena)
 {
     static const sim_json_kind kinds[] = {
@@ -80,28 +107,33 @@ static sim_json *convert(json_t *from, sim_arena *arena)
         [JSON_FALSE] = SIM_JSON_NO,      [JSON_NULL] = SIM_JSON_NULL};
     sim_json *to = sim_arena_take(arena, sizeof *to);
     to->kind = kinds[json_typeof(from)];
-    to->n = (uint32_t)json_string_length(from);
-    to->text = sim_arena_text(arena, json_string_value(from), to->n);
-    const double real = json_real_value(from); /* 1.0 is 1, as far as a double is exact */
-    const bool whole = real >= 0 && real < 0x1p53 && real == (double)(uint64_t)real;
-    to->number = whole ? (uint64_t)real + (uint64_t)json_integer_value(from) : 0;
-    if (!whole || to->number > INT64_MAX)
-        to->kind = SIM_JSON_OTHER;
-    void *member = json_object_iter(from);
-    for (const sim_json **end = &to->first; member || to->n < json_array_size(from); to->n++) {
-        sim_json *child = convert(
-            member ? json_object_iter_value(member) : json_array_get(from, to->n), arena);
-        const char *key = json_object_iter_key(member);
-        child->name = key ? sim_arena_string(arena, key) : NULL;
-        *end = child;
-        end = &child->next;
-        member = json_object_iter_next(from, member);
+    to->text = "";
+    const sim_json **end = &to->first;
+    if (json_is_string(from)) {
+        to->n = (uint32_t)json_string_length(from);
+        to->text = sim_arena_text(arena, json_string_value(from), to->n);
+    } else if (json_is_number(from)) {
+        convert_number(from, to);
+    } else if (json_is_array(from)) {
+        for (; to->n < json_array_size(from); to->n++) {
+            sim_json *item = convert(json_array_get(from, to->n), arena);
+            *end = item;
+            end = &item->next;
+        }
+    } else if (json_is_object(from)) {
+        for (void *at = json_object_iter(from); at; at = json_object_iter_next(from, at)) {
+            sim_json *member = convert(json_object_iter_value(at), arena);
+            member->name = sim_arena_string(arena, json_object_iter_key(at));
+            *end = member;
+            end = &member->next;
+            to->n++;
+        }
     }
     return to;
 }
 
 /* Blanks out unusual spaces between the values, and checks the limits before jansson allocates.
- */
+ * *closed: the line ends outside all strings and brackets. */
 static bool prepare(trace_reader *p, char *s, size_t len, bool *closed)
 {
     int values = 0, depth = 0;
@@ -109,7 +141,8 @@ static bool prepare(trace_reader *p, char *s, size_t len, bool *closed)
     for (size_t i = 0; i < len; i++) {
         if (quoted) {
             quoted = s[i] != '"';
-            i += s[i] == '\\';
+            if (s[i] == '\\')
+                i++;
             continue;
         }
         memset(s + i, ' ', sim_space_at(s + i, len - i).bytes);
@@ -166,8 +199,9 @@ static bool parse_unusual(trace_reader *p, const char *s, size_t len, sim_json *
     }
     *object = json_is_object(tree) ? convert(tree, &p->scratch) : NULL;
     json_decref(tree);
-    return *object ||
-           trace_refuse(p, "one object a line, not a JSON array", "the line is no JSON object");
+    if (*object)
+        return true;
+    return trace_refuse(p, "one object a line, not a JSON array", "the line is no JSON object");
 }
 #endif
 
@@ -198,10 +232,13 @@ sim_json *trace_take(sim_json *object, const char *name)
     return NULL;
 }
 
+/* Many JSON programs round numbers above 2^53, so such a number may be written as a text. A
+ * smaller one may not. */
 bool trace_json_u64(const sim_json *v, uint64_t *out)
 {
     *out = v->number;
-    return v->kind == SIM_JSON_NUMBER ||
-           (trace_parse_u64(v->text, out) == v->text + strlen(v->text) && *out > UINT64_C(1)
-                                                                                     << 53);
+    if (v->kind == SIM_JSON_NUMBER)
+        return true;
+    const char *end = trace_parse_u64(v->text, out);
+    return end == v->text + strlen(v->text) && *out > (UINT64_C(1) << 53);
 }

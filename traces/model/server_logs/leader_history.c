@@ -1,4 +1,10 @@
-/* leader_history.c - see traces/model/server_logs/leader_history.h.
+/* leader_history.c - finds the times in which an imported cluster had no leader, or in which
+ * its logs do not show one.
+ *
+ * The events are read once. After each line, the cluster is in one of three states: a leader is
+ * known, a majority provably follows none, or neither is known. Each unbroken time in one of
+ * the last two states becomes a period. For example, if the leader n1 stops and n2 campaigns,
+ * two of three voters follow no leader, and a proven period lasts from then until n2 wins.
  *
  * A server's state is known only between two of its own lines. After its last line it may do
  * anything, unless that line is a recent stop. Within its log, it follows no leader while
@@ -47,18 +53,24 @@ typedef struct sweep {
     voter_evidence voters;
     uint64_t longest_campaign_us;
     server_state servers[SIM_NODES_MAX + 1];
+    /* Sets of servers. First, how far their own logs reach. */
     sim_set logged;     /* have an own line in this cluster */
     sim_set covered;    /* are between two of their lines */
     sim_set restarting; /* their next line is a start, so they may be down already */
     sim_set silent;     /* their next line is too far from their last */
-    sim_set leading, following, campaigning, down; /* an unknown role is in none of these */
-    sim_set exact_term;
-    sim_set awaiting; /* have no leader until their log names one */
-    sim_set refused;  /* in their latest campaign */
-    sim_set unsure;   /* their campaign may have ended before the line that says so */
-    sim_set deserted; /* do not show that the current leader still leads */
-    sim_set outdated; /* have not given up the current leader since its election */
-    sim_set without;  /* of the state after the previous line */
+    /* Their roles. Each server is in at most one of these, and in none if its role is unknown.
+     */
+    sim_set leading, following, campaigning, down;
+    /* What else their logs show. `refused` and `unsure` matter only while they campaign. */
+    sim_set exact_term; /* their `term` is current, and not only a lower bound */
+    sim_set awaiting;   /* have no leader until their log names one */
+    sim_set refused;    /* got a refusal in their latest campaign */
+    sim_set unsure;     /* their campaign may have ended before the line that says so */
+    /* Their relation to the current leader. Both sets start anew with each leadership. */
+    sim_set deserted; /* do not show that it still leads */
+    sim_set
+        outdated;    /* have not given it up since its election, so they may follow it unseen */
+    sim_set without; /* of the state after the previous line */
 } sweep;
 
 static void put_in(sim_set *set, sim_set servers, bool inside)
@@ -95,6 +107,7 @@ static bool starts_campaign(const sweep *s, const trace_event *timer)
     return e && trace_campaigns(e) && e->at_us - timer->at_us <= TRACE_PROMPT_US;
 }
 
+/* `role` is one of the four sets of roles, or NULL for an unknown role. */
 static void set_role(sweep *s, sim_set server, sim_set *role)
 {
     s->leading &= ~server;
@@ -115,6 +128,7 @@ static const trace_leadership *next_election(const sweep *s)
     return l->began < s->end && trace_was_elected(l) && is_newer ? l : NULL;
 }
 
+/* Whether the next event, which must exist, comes from another line. */
 static bool ends_line(const trace_event *e)
 {
     return e[1].at_us != e->at_us || !e->origin || !e[1].origin ||
@@ -165,7 +179,8 @@ static void read_role(sweep *s, const trace_event *e)
         s->awaiting &= ~own;
     } else {
         /* Only a refusal or the leader ends a campaign within the leader's term. */
-        if (s->current && own & s->campaigning & s->exact_term & ~s->refused &&
+        const sim_set unrefused_candidates = s->campaigning & ~s->refused;
+        if (s->current && sim_has(unrefused_candidates & s->exact_term, e->node_id) &&
             s->servers[e->node_id].term == s->current->term)
             s->deserted &= ~own;
         set_role(s, own, &s->following);
@@ -177,14 +192,19 @@ static void read_note(sweep *s, const trace_event *e)
     const sim_set own = sim_one(e->node_id);
     const trace_leader_history *h = s->history;
     if (trace_observes(e, SIM_OBSERVED_NO_LEADER)) {
-        s->awaiting |= e->as->text.lasts ? own & ~s->leading : 0;
-        s->deserted |= e->as->text.lasts || e->as->text.peer ? own & ~s->leading : 0;
+        if (own & s->leading)
+            return;
+        if (e->as->text.lasts)
+            s->awaiting |= own;
+        if (e->as->text.lasts || e->as->text.peer)
+            s->deserted |= own;
     } else if (e->delta->changed & SIM_STATE_LEADER && e->delta->leader) {
         s->awaiting &= ~own;
         if (own & s->campaigning)
             set_role(s, own, &s->following);
         put_in(&s->deserted, own, !s->current || s->current->leader != e->delta->leader);
     } else if (trace_observes(e, SIM_OBSERVED_LOG_GREW) && h->periods_n > s->first_period + 1) {
+        /* The log may have grown in an unknown time just before the latest period. */
         trace_period *before = &h->periods[h->periods_n - 2];
         if (before->until == before[1].from && !before->proven && !before->without)
             before->growth = e;
@@ -205,9 +225,11 @@ static void expire_stops(sweep *s, const trace_event *e)
 {
     const trace_leader_history *h = s->history;
     const bool is_proven = s->in_period && h->periods[h->periods_n - 1].proven;
-    for (sim_id id = 0; !is_proven && (id = sim_next(s->down & ~s->covered, id));)
-        if (e->at_us - s->servers[id].down_us > SILENCE_US_MAX)
-            set_role(s, sim_one(id), NULL);
+    if (!is_proven) {
+        for (sim_id id = 0; (id = sim_next(s->down & ~s->covered, id));)
+            if (e->at_us - s->servers[id].down_us > SILENCE_US_MAX)
+                set_role(s, sim_one(id), NULL);
+    }
     if (e->kind == SIM_EVENT_CRASH)
         s->servers[e->node_id].down_us = e->at_us;
     else if (trace_observes(e, SIM_OBSERVED_UNREACHABLE))
@@ -282,35 +304,48 @@ static bool has_leadership(const sweep *s, const trace_event *now)
                           s->current->reason == TRACE_CLUSTER_ENDED);
 }
 
-/* The servers whose own logs show that they follow no leader. */
+/* The servers whose own logs show that they follow no leader. Here and below, `covered` are the
+ * servers whose state counts as known: the sweep's own set, or another at the end of the logs.
+ */
 static sim_set following_none(const sweep *s, const trace_event *now, sim_set covered)
 {
+    const sim_set may_have_returned = s->campaigning & s->unsure;
+    sim_set none = (s->campaigning | s->awaiting) & ~may_have_returned;
+    /* A follower in the term of the next winner has no leader while that one still campaigns.
+     */
     const trace_leadership *next = next_election(s);
-    sim_set none = (s->campaigning | s->awaiting) & ~(s->campaigning & s->unsure);
     if (next && next->term && sim_has(s->campaigning, next->leader))
         for (sim_id id = 0; (id = sim_next(s->following & s->exact_term & covered, id));)
-            none |= s->servers[id].term == next->term ? sim_one(id) : 0;
-    none &= has_leadership(s, now) ? ~s->outdated : none;
+            if (s->servers[id].term == next->term)
+                none |= sim_one(id);
+    if (has_leadership(s, now))
+        none &= ~s->outdated;
     return (none & covered & ~s->silent) | s->down;
 }
 
-/* With the logs of all servers that could lead, a follower may have none left to follow. */
+/* With the logs of all servers that could lead, a follower may have none left to follow. That
+ * is so if nobody leads, or if it is in a higher term than all who do. */
 static bool leaders_lack_followers(const sweep *s, const trace_event *now, sim_set covered,
                                    sim_set none)
 {
-    const sim_set possible = voters_all_candidates(&s->voters);
-    const sim_set shown = s->down | (covered & (s->leading | s->following | s->campaigning));
-    if (!possible || (possible | s->leading) & ~shown || s->leading & ~s->exact_term)
-        return false;
-    uint64_t term = 0;
+    const sim_set could_lead = voters_all_candidates(&s->voters);
+    const sim_set with_known_role =
+        s->down | (covered & (s->leading | s->following | s->campaigning));
+    if (!could_lead || (could_lead | s->leading) & ~with_known_role)
+        return false; /* a leader may exist that no log shows */
+    if (s->leading & ~s->exact_term)
+        return false; /* a leader's term may be higher than it seems */
+    uint64_t highest_led_term = 0;
     for (sim_id id = 0; (id = sim_next(s->leading, id));)
-        term = s->servers[id].term > term ? s->servers[id].term : term;
-    for (sim_id id = 0; (id = sim_next(possible & ~s->leading & ~s->down, id));) {
+        if (s->servers[id].term > highest_led_term)
+            highest_led_term = s->servers[id].term;
+    for (sim_id id = 0; (id = sim_next(could_lead & ~s->leading & ~s->down, id));) {
         const server_state *server = &s->servers[id];
         if (server->next && !sim_has(s->restarting, id) &&
             server->next->at_us - now->at_us > SILENCE_US_MAX)
-            return false;
-        none |= server->term > term ? sim_one(id) : 0;
+            return false; /* without a leader, it would log a timeout sooner */
+        if (server->term > highest_led_term)
+            none |= sim_one(id);
     }
     return !s->leading || voters_have_majority(&s->voters, none);
 }
@@ -341,7 +376,18 @@ static bool is_leader_of_later_line(const sweep *s, const trace_event *now)
            !sim_has(with_role, l->leader) && l->began->at_us - now->at_us <= SILENCE_US_MAX;
 }
 
-/* Some server must still be there that would have logged the leader's loss. */
+/* Whether the server's log has not begun yet, but will begin under the current leader. */
+static bool begins_under_leader(const sweep *s, sim_id id)
+{
+    const trace_event *first = s->servers[id].next;
+    if (s->servers[id].last || !first)
+        return false;
+    if (first->kind == SIM_EVENT_NOTE)
+        return first->as->text.peer == s->current->leader && !trace_observes_obstacle(first);
+    return first->kind == SIM_EVENT_TERM && first->delta->term == s->current->term;
+}
+
+/* Whether the logs show a leader after this line. The first case that applies wins. */
 static bool leader_is_known(const sweep *s, const trace_event *now, sim_set covered,
                             sim_set none)
 {
@@ -357,15 +403,13 @@ static bool leader_is_known(const sweep *s, const trace_event *now, sim_set cove
     if (now >= l->shown && l->ended &&
         (l->first_skipped || trace_observes(l->ended, SIM_OBSERVED_HAD_LEADER)))
         return false; /* its successor took over at an unknown time */
-    sim_set witnesses = covered & ~s->restarting & ~s->deserted & ~s->campaigning & ~s->down;
-    for (sim_id id = 0; !witnesses && (id = sim_next(s->logged, id));) {
-        const trace_event *first = s->servers[id].last ? NULL : s->servers[id].next;
-        if (first && (first->kind == SIM_EVENT_NOTE
-                          ? first->as->text.peer == l->leader && !trace_observes_obstacle(first)
-                          : first->kind == SIM_EVENT_TERM && first->delta->term == l->term))
-            witnesses = sim_one(id); /* its log begins later, but under the same leader */
-    }
-    return witnesses != 0;
+    /* Some server must still be there that would have logged the leader's loss. */
+    if (covered & ~s->restarting & ~s->deserted & ~s->campaigning & ~s->down)
+        return true;
+    for (sim_id id = 0; (id = sim_next(s->logged, id));)
+        if (begins_under_leader(s, id))
+            return true;
+    return false;
 }
 
 /* The state after a line, as a period that begins there. `from` is NULL for a known leader. */
@@ -378,22 +422,33 @@ static trace_period state_after(const sweep *s, const trace_event *now, sim_set 
                             : assumed_voters_follow_none(s, none);
     if (!proven && leader_is_known(s, now, covered, none))
         return (trace_period){0};
-    return (trace_period){now, now, proven, .without = proven ? 0 : none & ~s->down};
+    return (trace_period){
+        .from = now, .until = now, .proven = proven, .without = proven ? 0 : none & ~s->down};
 }
 
 /* ---- periods ---- */
 
+static bool is_known_leader(const trace_period *state)
+{
+    return !state->from;
+}
+
+/* Whether the period goes on in this state. */
 static bool continues(const sweep *s, const trace_period *p, const trace_period *state)
 {
+    if (is_known_leader(state) || p->proven != state->proven)
+        return false;
     /* A line that names the present leader interrupts an unknown time, if only for a moment. */
     const trace_event *named = s->current ? s->current->began : NULL;
     if (!p->proven && named && named > p->from && trace_period_us(p) &&
         !trace_observes(named, SIM_OBSERVED_HAD_LEADER))
         return false;
-    return state->from && p->proven == state->proven &&
-           (p->without & state->without || p->without == state->without);
+    /* A period names the servers that lack a leader throughout. So one of them must remain,
+     * unless there is none before and after. */
+    return (p->without & state->without) || (!p->without && !state->without);
 }
 
+/* Whether the period begins exactly where the previous one of its cluster ends. */
 static bool follows_period(const sweep *s, const trace_period *p)
 {
     return p > s->history->periods + s->first_period && p[-1].until == p->from;
@@ -405,9 +460,11 @@ static bool is_negligible(const sweep *s, const trace_period *p, const trace_per
 {
     if (trace_period_us(p))
         return false;
-    if (next->from)
-        return true;
-    return follows_period(s, p) ? !p->proven || p[-1].proven : !p->without && !p->proven;
+    if (!is_known_leader(next))
+        return true; /* the next period takes its place */
+    if (follows_period(s, p))
+        return !p->proven || p[-1].proven; /* it stays only if it adds a proof */
+    return !p->proven && !p->without;      /* it stays if it shows anybody without a leader */
 }
 
 /* Records who has followed no leader since the previous line. */
@@ -417,6 +474,7 @@ static void pass_time(trace_period *p, sim_set without)
     p->sometimes_without |= without;
 }
 
+/* Extends the latest period up to `now`. If the state differs, ends it and begins another. */
 static void enter_state(sweep *s, const trace_event *now, trace_period state)
 {
     trace_leader_history *h = s->history;
@@ -430,11 +488,14 @@ static void enter_state(sweep *s, const trace_event *now, trace_period state)
             p->without &= state.without;
             return;
         }
-        const bool dropped = is_negligible(s, p, &state);
-        s->in_period = dropped && follows_period(s, p);
-        h->periods_n -= dropped;
+        if (is_negligible(s, p, &state)) {
+            s->in_period = follows_period(s, p); /* then the one before may continue instead */
+            h->periods_n--;
+        } else {
+            s->in_period = false;
+        }
     }
-    if (!state.from)
+    if (is_known_leader(&state))
         return;
     SIM_APPEND(h->periods, h->periods_n, s->capacity, state);
     s->in_period = true;
@@ -446,26 +507,36 @@ static bool lasts_to_the_end(const sweep *s, const trace_period *p, const trace_
 {
     sim_set covered = 0;
     for (sim_id id = 0; (id = sim_next(s->logged, id));)
-        covered |= s->servers[id].last->at_us >= p->until->at_us ? sim_one(id) : 0;
+        if (s->servers[id].last->at_us >= p->until->at_us)
+            covered |= sim_one(id);
     return last->at_us - p->until->at_us <= 2 * s->longest_campaign_us &&
            state_after(s, last, covered).proven;
 }
 
+/* Marks as open the period in which the logs end. As the logs end one by one, a proven period
+ * turns into unknown ones. That proven period is then open too, if it lasts to the end. */
 static void end_periods(sweep *s, const trace_event *last)
 {
     trace_leader_history *h = s->history;
     if (!s->in_period)
         return;
-    trace_period *final = &h->periods[h->periods_n - 1], *proof = final;
-    final->proven &= trace_period_us(final) > 0;
-    while (!proof->proven && follows_period(s, proof))
-        proof--;
-    proof->open = proof->proven && lasts_to_the_end(s, proof, last);
+    trace_period *final = &h->periods[h->periods_n - 1];
+    const bool is_instant = trace_period_us(final) == 0;
+    if (is_instant) /* lines with equal stamps may be in the wrong order */
+        final->proven = false;
+    trace_period *stuck = final;
+    while (!stuck->proven && follows_period(s, stuck))
+        stuck--;
+    stuck->open = stuck->proven && lasts_to_the_end(s, stuck, last);
     final->open = true;
-    if (!trace_period_us(final) && follows_period(s, final) &&
-        (final[-1].open || (!final[-1].proven && !final->without))) {
-        final[-1].until = last;
-        final[-1].open = true;
+    if (!is_instant || !follows_period(s, final))
+        return;
+    /* A last instant joins the period before it, if that is stuck, or if that is unknown too
+     * and the instant shows nobody without a leader. */
+    trace_period *previous = final - 1;
+    if (previous->open || (!previous->proven && !final->without)) {
+        previous->until = last;
+        previous->open = true;
         h->periods_n--;
     }
 }
@@ -480,7 +551,8 @@ static void describe_end(const sweep *s)
     h->down = s->down;
     h->ended_logs = 0;
     for (sim_id id = 0; (id = sim_next(possible & s->logged & ~s->down, id));)
-        h->ended_logs |= s->servers[id].last->at_us < s->end[-1].at_us ? sim_one(id) : 0;
+        if (s->servers[id].last->at_us < s->end[-1].at_us)
+            h->ended_logs |= sim_one(id);
     for (size_t i = s->first_period; i < h->periods_n; i++)
         h->voters_assumed |= h->periods[i].proven && !voters_are_known(&s->voters);
 }
@@ -492,7 +564,8 @@ static void read_cluster(sweep *s, const trace *t, const trace_event *first)
     s->voters = voters_begin(t, first, s->end);
     for (sim_id id = 0; (id = sim_next(s->voters.named & t->logged, id));) {
         s->servers[id].next = next_own(s, first, id);
-        s->logged |= s->servers[id].next ? sim_one(id) : 0;
+        if (s->servers[id].next)
+            s->logged |= sim_one(id);
     }
     const trace_event *last = s->end - 1;
     for (const trace_event *e = first; e <= last; e++) {
@@ -503,9 +576,12 @@ static void read_cluster(sweep *s, const trace *t, const trace_event *first)
         if (e < last && e->node_id && ends_line(e))
             enter_state(s, e, state_after(s, e, s->covered));
     }
+    /* No log has a next line now. The state is known only of those that write at the last
+     * instant. */
     sim_set final_writers = 0;
     for (sim_id id = 0; (id = sim_next(s->logged, id));)
-        final_writers |= s->servers[id].last->at_us == last->at_us ? sim_one(id) : 0;
+        if (s->servers[id].last->at_us == last->at_us)
+            final_writers |= sim_one(id);
     if (s->logged)
         enter_state(s, last, state_after(s, last, final_writers));
     end_periods(s, last);
@@ -551,9 +627,14 @@ trace_leader_history trace_leader_history_of(const trace *t, uint64_t seq)
     h.leaderships = trace_leaderships_until(t, seq, &h.leaderships_n);
     sweep s = {0};
     for (uint64_t first = 0, end; first < seq; first = end) {
-        for (end = first + 1; end < seq && t->events[end].kind != SIM_EVENT_SECTION;)
+        end = first + 1; /* each cluster is one section of the recording */
+        while (end < seq && t->events[end].kind != SIM_EVENT_SECTION)
             end++;
-        s = (sweep){&h, s.capacity, h.periods_n, .end = t->events + end, .begun = s.begun};
+        s = (sweep){.history = &h,
+                    .capacity = s.capacity,
+                    .first_period = h.periods_n,
+                    .end = t->events + end,
+                    .begun = s.begun};
         read_cluster(&s, t, t->events + first);
     }
     judge_endings(&h);
