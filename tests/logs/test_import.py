@@ -227,6 +227,23 @@ def test_mistakes_in_a_format_have_a_position_and_a_hint(t):
     t.wavetank("import", "--format", "bad.format", "-").expect(2, err=[text for _, text in rows])
 
 
+@pytest.mark.parametrize(
+    "logs, warning",
+    [
+        (["2025-03-01T10:00:00Z a leads in 3\n", "a leads in 2\n"], "has no time stamps"),
+        (["a leads in 1\nb leads in 2\nleads in 3\n"], "is ambiguous"),
+        (["a leads in 12\na leads in 1"], "seems to be cut"),
+    ],
+)
+def test_a_line_that_is_left_out_never_makes_the_count_negative(t, logs, warning):
+    """A line that only an `also` matches has facts, but was never counted as used."""
+    t.write("own.format", "also (?:(?<server>\\w+) )?leads in (?<term>\\d+)\n  leader")
+    files = [t.write(f"s{i}.log", text) for i, text in enumerate(logs)]
+    report = imported(t, "--format", "own.format", *files)
+    check(any(warning in x for x in report["warnings"]), report["warnings"])
+    check(report["lines"]["used"] == 0, report["lines"])
+
+
 def test_a_keyword_is_found_at_every_position(t):
     t.write("own.format", "keywords raft leads\nmatch (?i)raft|leads\n  leader term=3")
     lines = [

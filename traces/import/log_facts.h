@@ -155,13 +155,20 @@ static inline bool log_is_in_test(const log_import *import, const log_fact *fact
 {
     return fact->cluster && !import->result.group_sections;
 }
+/* These lines had facts, but no longer count as used. A line that only an `also` pattern
+ * matches may never have counted as used. Returns by how much the count fell. */
+static inline uint64_t log_leave_out_lines(log_import *import, uint64_t lines)
+{
+    log_tally *tally = &import->result.tally;
+    const uint64_t counted = lines < tally->used ? lines : tally->used;
+    tally->used -= counted;
+    return counted;
+}
 /* These lines were understood, but have no effect. */
 static inline void log_discount_lines(log_import *import, uint64_t lines)
 {
-    log_tally *tally = &import->result.tally;
-    lines = lines < tally->used ? lines : tally->used;
-    tally->used -= lines;
-    tally->without_event += lines;
+    const uint64_t counted = log_leave_out_lines(import, lines);
+    import->result.tally.without_event += counted;
 }
 
 /* Returns the import's only copy of this text. */

@@ -82,7 +82,7 @@ static void remove_undated_files(log_import *import)
                      "a log with stamps. Import it separately.",
                      file->name);
         if (is_first || fact->line != removed->line)
-            import->result.tally.used--;
+            log_leave_out_lines(import, 1);
         fact->kind = FACT_REMOVED;
         removed = fact;
     }

@@ -482,7 +482,7 @@ static void assign_servers(log_labels *labels)
                  "%s",
                  lines, sim_plural(lines), log_place(import, first),
                  log_server_option(import, log_file_of(import, first)->name, NULL));
-    import->result.tally.used -= lines;
+    log_leave_out_lines(import, lines);
     free(claimed);
 }
 

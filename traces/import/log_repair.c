@@ -194,7 +194,7 @@ static void remove_line_if_cut(log_import *import, log_facts file, uint64_t line
     if (!cut)
         return;
     log_warn(import, "%s seems to be cut, and is left out.", log_place(import, cut));
-    import->result.tally.used--;
+    log_leave_out_lines(import, 1);
     for (log_fact *fact = file.at; fact < file.at + file.n; fact++)
         if (fact->line == line)
             fact->kind = FACT_REMOVED;
