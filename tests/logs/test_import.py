@@ -244,6 +244,14 @@ def test_a_line_that_is_left_out_never_makes_the_count_negative(t, logs, warning
     check(report["lines"]["used"] == 0, report["lines"])
 
 
+def test_a_writer_that_only_misses_a_leader_is_a_server_if_there_is_no_other(t):
+    rules = ["match (?<server>\\w+) waits", "lost-leader", "match (?<server>\\w+) leads", "leader"]
+    t.write("own.format", "\n".join(rules))
+    for text, names in (("a waits\n", ["a"]), ("a waits\nb leads\n", ["b"])):
+        servers = imported(t, "--format", "own.format", "-", stdin=text)["servers"]
+        check([x["name"] for x in servers] == names, servers)
+
+
 def test_a_keyword_is_found_at_every_position(t):
     t.write("own.format", "keywords raft leads\nmatch (?i)raft|leads\n  leader term=3")
     lines = [
