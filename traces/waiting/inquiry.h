@@ -393,12 +393,6 @@ sim_set wait_reachable(const inquiry *q, sim_id caller, sim_set peers, bool writ
 bool wait_name_leg(inquiry *q, const trace_path_leg *leg);
 /* The same for what has delayed a whole path, which this frees. */
 void wait_name_path(inquiry *q, trace_path *path);
-/* The same for the first fault on the way to the peer.  A fault that has ended can still have
- * decided an answer, if the peer had not made up for it by then. */
-void wait_name_past_fault(inquiry *q, trace_need need, sim_id peer);
-/* The same for the voters of the caller, which leads.  Faults of some followers decide nothing
- * if the rest is a quorum, so then only the leader's own faults are named. */
-void wait_name_past_faults_of_quorum(inquiry *q, trace_need need);
 /* The same for the campaigns of these nodes. */
 void wait_name_campaigns(inquiry *q, sim_set nodes);
 /* The same for the node's own writes.  False: no fault holds them up. */
@@ -415,6 +409,15 @@ bool wait_blame(inquiry *q, sim_set servers, uint32_t kinds);
 void wait_say_obstacles(inquiry *q);
 /* Says only what the faults of the legs have done, which stays true when they have ended. */
 void wait_say_effects(inquiry *q);
+
+/* ---- past_faults.c ---- */
+
+/* Adds the first fault on the way to the peer to the obstacles.  A fault that has ended can
+ * still have decided an answer, if the peer had not made up for it by then. */
+void wait_name_past_fault(inquiry *q, trace_need need, sim_id peer);
+/* The same for the voters of the caller, which leads.  Faults of some followers decide nothing
+ * if the rest is a quorum, so then only the leader's own faults are named. */
+void wait_name_past_faults_of_quorum(inquiry *q, trace_need need);
 
 /* ---- scripted_faults.c: this comes after all other sentences ---- */
 
