@@ -1,5 +1,9 @@
 /* columns.c - which nodes a sequence diagram shows, in which order, and which share a column.
- */
+ *
+ * The order keeps the sides of partitions and the sites together (order.h).  If the page has no
+ * room for all nodes, those that fare alike share a column: of 32 nodes, the leader n1 may get
+ * its own, and all followers the column "n2…n32".  To find them, all that happens to a node is
+ * hashed into its *history*.  Clients get columns too, beside the nodes at which they stand. */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/model/builds.h"
@@ -11,12 +15,13 @@
 #include <string.h>
 
 enum {
-    COLUMNS = 9,
+    COLUMNS = 9,         /* that any page has room for */
     COLUMN_MIN = 80,     /* pixels; a wide page has room for more */
     LEADER_COLUMNS = 16, /* if so many nodes lead */
     NODE_COLUMNS_MAX = SIM_NODES_MAX - (2 * LOAD_LIFELINES_MAX),
 };
 
+/* Whether an event of this kind is part of its node's history of roles. */
 static bool distinguishes_nodes(sim_event_kind kind)
 {
     return kind == SIM_EVENT_ROLE || kind == SIM_EVENT_TERM || kind == SIM_EVENT_CRASH ||
@@ -24,7 +29,8 @@ static bool distinguishes_nodes(sim_event_kind kind)
            kind == SIM_EVENT_PREEMPT;
 }
 
-/* The links of each node from now on. All nodes that have none share a history. */
+/* Adds to each node's history whom it reaches and hears from now on.  All isolated nodes get
+ * the same, so that they can share a column. */
 static void add_links(const trace_model *m, uint64_t *histories)
 {
     uint32_t n;
@@ -45,13 +51,18 @@ typedef struct link_survey {
     size_t partitions_n, partitions_capacity;
 } link_survey;
 
+/* The sides into which the cuts divide the shown nodes; none if nothing is cut. */
 static node_groups groups_now(const trace_model *model, sim_set shown)
 {
     sim_arena arena = {0};
     const server_cuts *cuts = trace_cuts_of(&arena, model);
     node_groups groups = {.n = 0};
-    for (sim_set rest = shown; cuts && rest; rest &= ~groups.at[groups.n++])
-        groups.at[groups.n] = cuts[sim_next(rest, 0)].group & shown;
+    sim_set rest = cuts ? shown : 0;
+    while (rest) {
+        const sim_set side = cuts[sim_next(rest, 0)].group & shown;
+        groups.at[groups.n++] = side;
+        rest &= ~side;
+    }
     sim_arena_free(&arena);
     return groups;
 }
@@ -77,6 +88,8 @@ static uint64_t figure_end(const excerpt *s)
     return seq;
 }
 
+/* Finds each node's history of links, and the partitions that decide the order of the columns.
+ * For a figure, these are only the partitions that it shows. */
 static void survey_links(const excerpt *s, sim_set shown, link_survey *out)
 {
     const trace *t = s->t;
@@ -101,7 +114,12 @@ static void survey_links(const excerpt *s, sim_set shown, link_survey *out)
     trace_model_free(model);
 }
 
-/* The sites count as a partition that outweighs all others, so that each stays together. */
+/* Makes each site stay together.  The order suits as many partitions as it can, so the sites
+ * are listed as a partition, once more than all real ones together:
+ *
+ *     A B    becomes    sites sites A B sites
+ *
+ * They come first, because the search for an order begins with the first partition. */
 static void add_sites(const trace *t, sim_set shown, link_survey *out)
 {
     node_groups sites = {.n = 0};
@@ -110,13 +128,15 @@ static void add_sites(const trace *t, sim_set shown, link_survey *out)
             sites.at[sites.n++] = t->sites.at[i].nodes & shown;
     if (!sites.n)
         return;
-    const size_t n = out->partitions_n;
-    for (size_t i = 0; i <= n; i++) {
-        const node_groups moved = i < n ? out->partitions[i] : sites;
-        SIM_APPEND(out->partitions, out->partitions_n, out->partitions_capacity, moved);
-    }
-    for (size_t i = 0; i < n; i++) /* the search begins with the first */
+    const size_t real_n = out->partitions_n;
+    out->partitions_n = (2 * real_n) + 1;
+    out->partitions = sim_grow(out->partitions, &out->partitions_capacity, out->partitions_n,
+                               sizeof *out->partitions);
+    for (size_t i = 0; i < real_n; i++) {
+        out->partitions[real_n + i] = out->partitions[i];
         out->partitions[i] = sites;
+    }
+    out->partitions[2 * real_n] = sites;
 }
 
 /* ---- which nodes fare alike ---- */
@@ -162,8 +182,9 @@ static void find_histories(const excerpt *s, histories *out)
 {
     const trace *t = s->t;
     trace_model *model = trace_model_new(t);
-    for (sim_id id = 1; t->header.against && id <= t->header.nodes_n; id++)
-        out->roles[id] = sim_hash_mix(0, (uint64_t)*trace_build_at(t, id, 0));
+    if (t->header.against) /* a mixed cluster: "old" and "new" differ in their first letter */
+        for (sim_id id = 1; id <= t->header.nodes_n; id++)
+            out->roles[id] = sim_hash_mix(0, (uint64_t)*trace_build_at(t, id, 0));
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
         if (e->kind == SIM_EVENT_SECTION)
             add_logs(model, out);
@@ -179,7 +200,7 @@ static void find_histories(const excerpt *s, histories *out)
     }
     add_logs(model, out);
     trace_model_free(model);
-    for (sim_id id = 1; id <= t->header.nodes_n; id++) {
+    for (sim_id id = 1; id <= t->header.nodes_n; id++) { /* no two leaders fare alike */
         out->roles[id] = sim_hash_mix(out->roles[id], sim_has(out->leaders, id) ? id : 0);
         out->logs[id] = sim_hash_mix(sim_hash_final(out->logs[id]), out->roles[id]);
     }
@@ -188,10 +209,12 @@ static void find_histories(const excerpt *s, histories *out)
 static int32_t count_different(const uint64_t *hashes, sim_set shown)
 {
     int32_t n = 0;
-    for (sim_id node = 0, other; (node = sim_next(shown, node)); n += other == node) {
-        other = sim_next(shown, 0);
-        while (hashes[other] != hashes[node])
-            other = sim_next(shown, other);
+    for (sim_id node = 0; (node = sim_next(shown, node));) {
+        sim_id first_alike = sim_next(shown, 0);
+        while (hashes[first_alike] != hashes[node])
+            first_alike = sim_next(shown, first_alike);
+        if (first_alike == node)
+            n++;
     }
     return n;
 }
@@ -202,8 +225,10 @@ static void add_to_column(excerpt *s, int32_t i, sim_id node)
 {
     excerpt_column *c = &s->node_columns[i];
     s->node_columns_n = length_max(s->node_columns_n, i + 1);
-    c->first = c->n && c->first < node ? c->first : node;
-    c->last = c->last > node ? c->last : node;
+    if (!c->n || node < c->first)
+        c->first = node;
+    if (node > c->last)
+        c->last = node;
     c->nodes |= sim_one(node);
     c->n++;
 }
@@ -220,9 +245,30 @@ static int32_t number_sites(const trace *t, sim_set shown, uint64_t *sites)
     return count_different(sites, shown);
 }
 
-/* Nodes that were cut off together get their own column if there is room to tell, and so do
- * those with equal logs.  Leaders always do, and all of a site for which no column is left
- * share one. */
+/* The finest of the histories that needs at most `most` columns, or else the coarsest. */
+static const uint64_t *choose_history(const histories *all, const uint64_t *links,
+                                      sim_set shown, int32_t most)
+{
+    if (count_different(links, shown) <= most)
+        return links;
+    return count_different(all->logs, shown) <= most ? all->logs : all->roles;
+}
+
+/* The column of the nodes with this node's history, or the next free one. */
+static int32_t column_of_alike(const excerpt *s, const uint64_t *history, sim_id node)
+{
+    int32_t i = 0;
+    while (i < s->node_columns_n && history[s->node_columns[i].first] != history[node])
+        i++;
+    return i;
+}
+
+/* Puts more than `most` nodes into columns: one for each different history within a site.  If
+ * those are still too many, the columns are handed out in this order:
+ *
+ *  1. Each site keeps one for its *rest*: the nodes that get no other.
+ *  2. Each node that ever leads gets its own, even beyond `most`, up to LEADER_COLUMNS in all.
+ *  3. The other histories get what is left, from left to right. */
 static void share_columns(excerpt *s, const node_order *order, sim_set shown, uint64_t *links,
                           int32_t most)
 {
@@ -235,28 +281,27 @@ static void share_columns(excerpt *s, const node_order *order, sim_set shown, ui
         all.logs[id] = sim_hash_mix(sim_hash_final(all.logs[id]), sites[id]);
         links[id] = sim_hash_mix(sim_hash_final(links[id]), all.logs[id]);
     }
-    const uint64_t *by = count_different(links, shown) <= most      ? links
-                         : count_different(all.logs, shown) <= most ? all.logs
-                                                                    : all.roles;
-    const int32_t for_rests = count_different(by, shown) > most ? sites_n : 0;
+    const uint64_t *history = choose_history(&all, links, shown, most);
+    const int32_t for_rests = count_different(history, shown) > most ? sites_n : 0;
     int32_t for_leaders = length_min((int32_t)sim_count(all.leaders & shown),
                                      length_max(most, LEADER_COLUMNS) - for_rests);
     int32_t for_others = most - length_max(for_leaders, 0) - for_rests;
-    int32_t rests[SIM_NODES_MAX + 1] = {0}; /* by site: 1 + its column, or 0 */
+    int32_t rests[SIM_NODES_MAX + 1] = {0}; /* by site: 1 + the column of its rest, or 0 */
     for (uint32_t place = 0; place < order->n; place++) {
         const sim_id node = order->at[place];
-        int32_t *left = sim_has(all.leaders, node) ? &for_leaders : &for_others;
-        int32_t i = 0;
-        while (i < s->node_columns_n && by[s->node_columns[i].first] != by[node])
-            i++;
-        if (i == s->node_columns_n && (*left)-- <= 0) {
-            int32_t *rest = &rests[sites[node]];
-            *rest = *rest ? *rest : i + 1;
-            i = *rest - 1;
+        int32_t *columns_left = sim_has(all.leaders, node) ? &for_leaders : &for_others;
+        int32_t column = column_of_alike(s, history, node);
+        const bool is_new = column == s->node_columns_n;
+        if (is_new && *columns_left > 0) {
+            --*columns_left;
+        } else if (is_new) {
+            if (!rests[sites[node]])
+                rests[sites[node]] = column + 1;
+            column = rests[sites[node]] - 1;
         }
-        excerpt_column *c = &s->node_columns[i];
+        excerpt_column *c = &s->node_columns[column];
         c->is_mixed |= c->n && all.logs[c->first] != all.logs[node];
-        add_to_column(s, i, node);
+        add_to_column(s, column, node);
     }
 }
 
@@ -279,37 +324,44 @@ void excerpt_find_columns(excerpt *s)
     assert(order.n == sim_count(shown));
     if ((int32_t)order.n > most)
         share_columns(s, &order, shown, links.histories, most);
-    for (uint32_t place = 0; (int32_t)order.n <= most && place < order.n; place++)
-        add_to_column(s, (int32_t)place, order.at[place]);
+    else
+        for (uint32_t place = 0; place < order.n; place++)
+            add_to_column(s, (int32_t)place, order.at[place]);
 }
 
+enum {                       /* left of all nodes, in this order */
+       PLACE_NOWHERE = -2,   /* the client stands at no node and no site */
+       PLACE_NOT_SHOWN = -1, /* neither its nodes nor their site have a column */
+};
+
 /* The index of the node column before which a client stands: the first one with its nodes, or
- * else with their site.  At the right edge it stands outside, where it is in no one's way.  -1
- * if its site is not shown, and -2 if it has no place. */
+ * else with their site.  At the right edge it stands outside, where it is in no one's way. */
 static int32_t client_place(const excerpt *s, const excerpt_column *client)
 {
     if (!client->beside)
-        return -2;
+        return PLACE_NOWHERE;
     const sim_site *site = sim_site_of(&s->t->sites, sim_next(client->beside, 0));
     const sim_set choices[] = {client->beside, site ? site->nodes : 0};
     const int32_t n = s->node_columns_n;
-    for (size_t k = 0; k < sizeof choices / sizeof *choices; k++)
+    for (size_t k = 0; k < sizeof choices / sizeof *choices; k++) {
+        const bool reaches_right_edge = s->node_columns[n - 1].nodes & choices[k];
         for (int32_t i = 0; i < n; i++)
             if (s->node_columns[i].nodes & choices[k])
-                return i && s->node_columns[n - 1].nodes & choices[k] ? n : i;
-    return -1;
+                return i > 0 && reaches_right_edge ? n : i;
+    }
+    return PLACE_NOT_SHOWN;
 }
 
 void excerpt_arrange_columns(excerpt *s)
 {
-    s->columns_n = 0;
+    s->columns_n = 0; /* the clients are collected here first, and then put among the nodes */
     figure_add_columns(s);
     load_lifelines_add_columns(s);
     excerpt_column clients[SIM_NODES_MAX];
     const int32_t clients_n = s->columns_n;
     memcpy(clients, s->columns, (size_t)clients_n * sizeof *clients);
     s->columns_n = 0;
-    for (int32_t i = -2; i <= s->node_columns_n; i++) {
+    for (int32_t i = PLACE_NOWHERE; i <= s->node_columns_n; i++) {
         for (int32_t k = 0; k < clients_n; k++)
             if (client_place(s, &clients[k]) == i)
                 s->columns[s->columns_n++] = clients[k];
@@ -359,9 +411,12 @@ void excerpt_compare_nodes(excerpt *s, sim_id node)
         if (own->down != other->down || own->paused != other->paused ||
             (!own->down && own->role_id != other->role_id))
             differs |= DIFFERENT_ROLES;
-        differs |= own->term != other->term ? DIFFERENT_TERMS : 0;
-        differs |= have_same_entries(own, other) ? 0 : DIFFERENT_ENTRIES;
-        differs |= own->log && own->written != other->written ? DIFFERENT_DISKS : 0;
+        if (own->term != other->term)
+            differs |= DIFFERENT_TERMS;
+        if (!have_same_entries(own, other))
+            differs |= DIFFERENT_ENTRIES;
+        if (own->log && own->written != other->written)
+            differs |= DIFFERENT_DISKS;
     }
     for (sim_id id = 0; (id = sim_next(nodes, id));)
         s->now[id].differs = (uint8_t)differs;
@@ -370,7 +425,9 @@ void excerpt_compare_nodes(excerpt *s, sim_id node)
 /* Whether a node between its first and its last belongs to another shared column. */
 static bool is_interleaved(const excerpt *s, const excerpt_column *c)
 {
-    for (sim_id id = c->first; c->n > 2 && id < c->last; id++)
+    if (c->n <= 2) /* its name has all its nodes */
+        return false;
+    for (sim_id id = c->first; id < c->last; id++)
         if (!sim_has(c->nodes, id) && s->column_of[id] >= 0 &&
             s->columns[s->column_of[id]].n > 1)
             return true;
@@ -400,11 +457,15 @@ const char *moment_subjects(excerpt *s, const moment *m)
 
 const char *excerpt_column_build(excerpt *s, int32_t column, uint64_t seq)
 {
+    if (column_is_client(s, column))
+        return "";
     const excerpt_column *c = &s->columns[column];
     const uint64_t before = seq ? seq - 1 : 0;
-    const char *build =
-        column_is_client(s, column) ? NULL : trace_build_at(s->t, c->first, before);
-    for (sim_id id = c->first; build && (id = sim_next(c->nodes, id));)
-        build = trace_build_at(s->t, id, before) == build ? build : NULL;
-    return build ? words_join(&s->arena, " (", build, ")", NULL) : "";
+    const char *build = trace_build_at(s->t, c->first, before);
+    if (!build)
+        return "";
+    for (sim_id id = c->first; (id = sim_next(c->nodes, id));)
+        if (trace_build_at(s->t, id, before) != build)
+            return "";
+    return words_join(&s->arena, " (", build, ")", NULL);
 }

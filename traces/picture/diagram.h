@@ -27,6 +27,12 @@ moment_list diagram_round(excerpt *s, moment *fold);
 /* When the last thing that it stands for happens, apart from stray messages in a band. */
 uint64_t moment_end_us(const moment *m);
 
+/* Whether such a band states a failure or explains it. */
+static inline bool band_tells_failure(moment_kind kind)
+{
+    return kind == MOMENT_FAILURE || kind == MOMENT_REASONS || kind == MOMENT_CLIENTS;
+}
+
 static inline bool moment_is_pale(const excerpt *s, const moment *m)
 {
     return excerpt_is_pale(s, m->led || m->kind >= MOMENT_FAILURE);

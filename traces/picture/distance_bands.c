@@ -1,15 +1,18 @@
-/* distance_bands.c - see distance_bands.h. */
+/* distance_bands.c - says in a diagram with distant sites where messages take no time.
+ *
+ * `elect`, `settle` and `deliver` move a message at once, whatever its distance.  The first
+ * such delivery gets a band, and so does the first one after it that takes time again. */
 #include "traces/picture/distance_bands.h"
 
-/* 0 if the link has no distance. */
-static sim_us least_latency(const sim_sites *sites, sim_id from, sim_id to)
+/* The message that this event delivers over a link with a distance, or NULL. */
+static const message *distant_delivery(const excerpt *s, const trace_event *e)
 {
-    for (const sim_distance *d = sites->distances; d < sites->distances + sites->distances_n;
-         d++)
-        if ((sim_has(d->from, from) && sim_has(d->to, to)) ||
-            (d->is_two_way && sim_has(d->from, to) && sim_has(d->to, from)))
-            return d->latency.low;
-    return 0;
+    const message *x = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
+    if (!x || x->forged)
+        return NULL;
+    const sim_distance *distance =
+        sim_distance_of(&s->t->sites, message_from(x), message_to(x));
+    return distance && distance->latency.low ? x : NULL;
 }
 
 static void add_band(excerpt *s, moment_list *bands, uint64_t seq, const char *words)
@@ -19,30 +22,47 @@ static void add_band(excerpt *s, moment_list *bands, uint64_t seq, const char *w
     moments_add(bands, band);
 }
 
+/* The band for an instant message stands at the command that delivers it.  If the message has
+ * left earlier, the band moves above its sender, so that it covers no arrow.  But it stays
+ * below the band before it. */
+static uint64_t place_of_instant_part(const excerpt *s, const moment_list *bands,
+                                      const message *x, uint64_t command)
+{
+    const moment *sender = x->view == s->view ? x->from : NULL;
+    const uint64_t earliest = bands->n ? bands->at[bands->n - 1]->seq : s->first;
+    if (sender && sender->seq > earliest && sender->seq < command)
+        return sender->seq - 1;
+    return command;
+}
+
 void distance_bands_add(excerpt *s)
 {
     if (!s->t->sites.distances_n || s->hides_time)
         return;
     moment_list bands = {0};
-    bool is_instant = false;
-    uint64_t command = s->first; /* the latest one that has no band yet, or 0 */
+    bool in_instant_part = false;
+    uint64_t command = s->first;   /* the seq of the latest one */
+    bool command_has_band = false; /* each gets at most one */
     for (uint64_t seq = s->first; seq <= s->last; seq++) {
         const trace_event *e = &s->t->events[seq - 1];
-        command = e->kind == SIM_EVENT_COMMAND ? seq : command;
-        const message *x = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
-        if (!x || x->forged || !command || (e->at_us == x->send->at_us) == is_instant ||
-            !least_latency(&s->t->sites, message_from(x), message_to(x)))
+        if (e->kind == SIM_EVENT_COMMAND) {
+            command = seq;
+            command_has_band = false;
+        }
+        const message *x = distant_delivery(s, e);
+        if (!x || command_has_band)
             continue;
-        is_instant = !is_instant;
-        const moment *sender = x->view == s->view && is_instant ? x->from : NULL;
-        const uint64_t earliest = bands.n ? bands.at[bands.n - 1]->seq : s->first;
-        const uint64_t place = sender && sender->seq > earliest && sender->seq < command
-                                   ? sender->seq - 1 /* so that it covers no arrow */
-                                   : command;
-        add_band(s, &bands, place,
-                 is_instant ? "in this part, messages take no time, whatever their distance"
-                            : "from here on, messages take the time of their distance");
-        command = 0;
+        const bool is_instant = e->at_us == x->send->at_us;
+        if (is_instant == in_instant_part)
+            continue; /* nothing changes */
+        if (is_instant)
+            add_band(s, &bands, place_of_instant_part(s, &bands, x, command),
+                     "in this part, messages take no time, whatever their distance");
+        else
+            add_band(s, &bands, command,
+                     "from here on, messages take the time of their distance");
+        in_instant_part = is_instant;
+        command_has_band = true;
     }
     excerpt_insert_bands(s, &bands);
 }

@@ -1,7 +1,14 @@
-/* fold_line.c - the lines across all columns, such as folds, and the script beside them. */
-#include "traces/picture/excerpt.h"
+/* fold_line.c - makes the moments that go across all columns, and moves lines of the scenario
+ * from one moment to another.
+ *
+ * A diagram quotes each line of the scenario in its margin, beside the next moment.  If that
+ * moment is folded, its lines move to the band, where the repeats of a loop are counted:
+ * `4× propose n1 as w2 … w5`. */
+#include "traces/picture/fold_line.h"
 
 #include <stdlib.h>
+
+enum { LINES_KEPT = 32 }; /* of the scenario beside one moment, and then one more */
 
 moment *moment_new_band(excerpt *s, moment_kind kind, const trace_event *e)
 {
@@ -50,22 +57,42 @@ static void count_again(script_line *line, const script_line *again)
         line->variant = again->variant;
 }
 
-/* A line that stands there already is counted. Only the first few lines and the last one are
- * drawn, so the list stays short. */
+/* An event with line 0 comes from no line of a file. */
+static bool is_same_line(const script_line *a, const script_line *b)
+{
+    return a->e->line && a->e->line == b->e->line;
+}
+
+/* The margin has room only for the first few lines and the last one.  So the list keeps its
+ * first LINES_KEPT lines, and after them only the one that stands lowest in the file. */
+static void add_line(moment *to, script_line *line)
+{
+    script_line **slot = &to->script;
+    for (int i = 0; i < LINES_KEPT && *slot && !is_same_line(*slot, line); i++)
+        slot = &(*slot)->next;
+    const bool is_full = *slot && !is_same_line(*slot, line);
+    if (is_full && line->e->line < (*slot)->e->line)
+        return;
+    if (!*slot || is_full)
+        *slot = line; /* in a full list, it replaces all after the first LINES_KEPT */
+    else
+        count_again(*slot, line);
+}
+
 void fold_add_script(moment *to, moment *from)
 {
-    enum { LINES_KEPT = 32 };
-    for (script_line *l = from->script, *next; l; l = next) {
-        script_line **at = &to->script;
-        next = l->next;
-        l->next = NULL;
-        for (int i = 0; i < LINES_KEPT && *at && ((*at)->e->line != l->e->line || !l->e->line);
-             i++)
-            at = &(*at)->next;
-        if (*at && l->e->line && (*at)->e->line == l->e->line)
-            count_again(*at, l);
-        else if (!*at || (*at)->e->line <= l->e->line)
-            *at = l;
+    while (from->script) {
+        script_line *line = from->script;
+        from->script = line->next;
+        line->next = NULL;
+        add_line(to, line);
     }
-    from->script = NULL;
+}
+
+void fold_prepend_script(moment *to, moment *earlier)
+{
+    if (!earlier->script)
+        return;
+    fold_add_script(earlier, to);
+    fold_add_script(to, earlier);
 }

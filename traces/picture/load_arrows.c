@@ -1,4 +1,10 @@
-/* load_arrows.c - see load_arrows.h. */
+/* load_arrows.c - parts the arrows that would begin in a band, end in one, or run through one.
+ *
+ *     n1 |--- AppendEntries           the *stub*: it leaves its sender, and does not arrive
+ *        ( 40 more writes )
+ *     n1 o--- AppendEntries --->| n2  the arrival, from a ring: it was sent earlier
+ *
+ * load_arrows.h says why. */
 #include "traces/picture/load_arrows.h"
 
 static bool is_in_band(moment *m)
@@ -6,14 +12,14 @@ static bool is_in_band(moment *m)
     return moment_shown_in(m)->column == EVERYWHERE;
 }
 
-/* The sender keeps a copy that never arrives. */
-static void leave_stub(excerpt *s, message **at, bool resumes)
+/* A copy of the message that never arrives. */
+static message *new_stub(excerpt *s, const message *x)
 {
     message *stub = sim_arena_take(&s->arena, sizeof *stub);
-    *stub = **at;
+    *stub = *x;
     stub->to = NULL;
-    stub->resumes = resumes;
-    *at = stub;
+    stub->resumes = false;
+    return stub;
 }
 
 static void cut_from_sender(excerpt *s, message *x, moment *arrival)
@@ -25,34 +31,56 @@ static void cut_from_sender(excerpt *s, message *x, moment *arrival)
     }
 }
 
-/* Whether it matters what has become of a message whose arrival is not drawn.  A figure, and a
- * picture that counts what it hides, must account for every message. */
+/* Whether it matters what has become of a message whose arrival is not drawn. */
 static bool needs_stub(const excerpt *s, const moment *sender, const message *x)
 {
-    if (excerpt_counts_messages(s) && x->to && moment_shown_in(x->to)->fold.kind == FOLD_CHUNKS)
-        return false; /* it is one of the "5 more chunks" */
-    return !s->has_routine || !sender->load.part || sender->marks || x->call || x->followed ||
-           (!x->to && excerpt_counts_messages(s)) ||
-           (message_look(x->send) == LOOK_VOTE && !message_answers(x));
+    if (excerpt_counts_messages(s)) { /* each message is drawn or counted, once */
+        if (!x->to)
+            return true; /* no band counts it */
+        if (moment_shown_in(x->to)->fold.kind == FOLD_CHUNKS)
+            return false; /* it is one of the "5 more chunks" */
+    }
+    if (!s->has_routine || sender->load.part == LOAD_NONE)
+        return true; /* it is no routine */
+    if (sender->marks)
+        return true; /* its moment is evidence of the failure */
+    if (x->call || x->followed)
+        return true; /* it is a client's call, or routine.c has chosen it */
+    /* A drawn candidate keeps its requests for votes. */
+    return message_look(x->send) == LOOK_VOTE && !message_answers(x);
+}
+
+/* Returns what the sender keeps of a message: the message itself, a stub, or NULL. */
+static message *untangle_send(excerpt *s, moment *sender, message *x)
+{
+    if (!x->to)
+        return needs_stub(s, sender, x) ? x : NULL;
+    if (is_in_band(x->to))
+        return needs_stub(s, sender, x) ? new_stub(s, x) : NULL;
+    const bool crosses_band =
+        moment_shown_in(x->to)->bands_above != moment_shown_in(sender)->bands_above;
+    if (!crosses_band)
+        return x;
+    message *stub = NULL;
+    if (!x->to->near) { /* a loss beside its sender is only drawn below the band */
+        stub = new_stub(s, x);
+        stub->resumes = true;
+    }
+    cut_from_sender(s, x, x->to);
+    return stub;
 }
 
 static void untangle_sends(excerpt *s, moment *m)
 {
-    for (message **at = &m->sent, *x; (x = *at);) {
-        const bool ends_in_band = x->to && is_in_band(x->to);
-        if ((ends_in_band || !x->to) && !needs_stub(s, m, x)) {
-            *at = x->next_sent;
-            continue;
+    for (message **link = &m->sent; *link;) {
+        message *x = *link;
+        message *kept = untangle_send(s, m, x);
+        if (kept) {
+            *link = kept;
+            link = &kept->next_sent;
+        } else {
+            *link = x->next_sent;
         }
-        const bool crosses_band =
-            x->to && moment_shown_in(x->to)->bands_above != moment_shown_in(m)->bands_above;
-        if (ends_in_band || (crosses_band && !x->to->near))
-            leave_stub(s, at, !ends_in_band);
-        else if (crosses_band)
-            *at = x->next_sent;
-        if (!ends_in_band && crosses_band)
-            cut_from_sender(s, x, x->to);
-        at = *at == x->next_sent ? at : &(*at)->next_sent;
     }
 }
 
@@ -63,37 +91,58 @@ static bool only_sends(const moment *m)
            (!m->effects || (m->effects->e->kind == SIM_EVENT_SEND && !m->effects->next));
 }
 
-/* Hidden traffic can part a short write from the moment that began it. */
-static void join_short_write(excerpt *s, moment *m, moment *above)
+/* Whether `m` only sends what has waited for a short write that `above` began.  These are one
+ * moment in a quiet run, but other traffic can come between them. */
+static bool ends_short_write(const excerpt *s, const moment *m, const moment *above)
 {
-    if (!only_sends(m) || !above || above != moments_of(&s->index, m->head.first->cause) ||
-        m->at_us - above->at_us > DISK_US || m->bands_above != above->bands_above)
-        return;
-    for (message *x = m->sent, *next; x; x = next) {
-        next = x->next_sent;
+    return only_sends(m) && above == moments_of(&s->index, m->head.first->cause) &&
+           m->at_us - above->at_us <= DISK_US && m->bands_above == above->bands_above;
+}
+
+static void join_moment_above(moment *m, moment *above)
+{
+    while (m->sent) {
+        message *x = m->sent;
+        m->sent = x->next_sent;
         x->next_sent = above->sent;
         x->from = above;
         above->sent = x;
     }
-    m->sent = NULL;
     m->shown_in = above;
     above->after = m->after;
 }
 
-void load_arrows_untangle(excerpt *s)
+static void count_bands_above(const excerpt *s)
 {
-    moment *lowest[SIM_NODES_MAX] = {0};
     uint32_t bands = 0;
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         const moment *shown = moment_shown_in(m);
-        bands += shown->kind == MOMENT_FOLD && shown->seq == m->seq;
+        if (shown->kind == MOMENT_FOLD && shown->seq == m->seq)
+            bands++;
         m->bands_above = bands;
-        if (!m->shown_in && m->kind == MOMENT_NODE)
-            join_short_write(s, m, lowest[m->column]);
-        if (!m->shown_in && m->column >= 0)
-            lowest[m->column] = m;
     }
+}
+
+static void join_short_writes(const excerpt *s)
+{
+    moment *latest[SIM_NODES_MAX] = {0}; /* by column: its latest drawn moment */
+    for (size_t i = 0; i < s->moments.n; i++) {
+        moment *m = s->moments.at[i];
+        if (m->shown_in || m->column == EVERYWHERE)
+            continue;
+        moment *above = latest[m->column];
+        if (above && ends_short_write(s, m, above))
+            join_moment_above(m, above);
+        else
+            latest[m->column] = m;
+    }
+}
+
+void load_arrows_untangle(excerpt *s)
+{
+    count_bands_above(s);
+    join_short_writes(s);
     size_t kept = 0;
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
@@ -102,7 +151,8 @@ void load_arrows_untangle(excerpt *s)
             if (m->received && m->received->from && is_in_band(m->received->from))
                 cut_from_sender(s, m->received, m);
         }
-        if (m->shown_in || m->sent || !only_sends(m))
+        const bool has_nothing_left = !m->shown_in && only_sends(m) && !m->sent;
+        if (!has_nothing_left)
             s->moments.at[kept++] = m;
     }
     s->moments.n = kept;

@@ -74,18 +74,20 @@ int32_t load_lifelines_column(const excerpt *s, const sim_service_client *client
     return EVERYWHERE;
 }
 
-/* NULL if the column has several. */
+/* A client without a column of its own is in the one that several share. */
 int32_t load_lifelines_script_column(const excerpt *s, const char *client)
 {
     int32_t shared = EVERYWHERE;
     for (int32_t i = 0; i < s->columns_n; i++) {
         if (s->columns[i].client && strcmp(s->columns[i].client, client) == 0)
             return i;
-        shared = s->columns[i].client ? i : shared;
+        if (s->columns[i].client)
+            shared = i;
     }
     return shared;
 }
 
+/* NULL if the column has several. */
 static const sim_service_client *only_load(const excerpt *s, int32_t column)
 {
     const sim_set loads = s->columns[column].loads;

@@ -1,4 +1,16 @@
-/* load_lifelines.c - see load_lifelines.h. */
+/* load_lifelines.c - turns the drawn requests of clients into arrows to and from their
+ * lifelines.
+ *
+ *     before                          after
+ *     alice   n1                      alice          n1
+ *       |     | client asks: add 1      o---add 1--->|      a new moment, from which it leaves
+ *       |     | client told: 7          |            |
+ *       o     |                         o<--ok: 7----|      the client's event gets the answer
+ *
+ * An arrow needs a moment at each end.  Where the trace has no event for one, a new moment is
+ * made.  These are collected first, and merged into the section's list at the end.  A *call* is
+ * such an arrow: a request or its answer.  Two kinds of clients have them: named loads, and the
+ * clients of the script in a figure (figure.h). */
 #include "traces/picture/load_lifelines.h"
 
 #include "sim/base/compare.h"
@@ -7,6 +19,7 @@
 #include "traces/model/requests/attempts.h"
 #include "traces/picture/diagram.h"
 #include "traces/picture/figure.h"
+#include "traces/picture/fold_line.h"
 #include "traces/picture/routine.h"
 
 #include <assert.h>
@@ -15,19 +28,20 @@
 /* ---- new moments ---- */
 
 typedef struct insertion {
-    uint64_t place; /* twice a seq, and one less or one more: before or after that event */
-    size_t order;
+    uint64_t follows; /* the seq of the event after which it stands */
+    size_t order;     /* in which it was made; it decides among those at one place */
     moment *m;
 } insertion;
 
-typedef struct drawing { /* of one request */
+typedef struct drawing {
     excerpt *s;
-    insertion *added;
+    insertion *added; /* of all clients */
     size_t added_n, added_capacity;
+    /* The rest is about the request that is being drawn. */
     const char *name;                 /* of its client */
+    int32_t column;                   /* of its client */
     const sim_service_client *client; /* these two are NULL unless that is a load */
     const sim_turn *turn;
-    int32_t column;
 } drawing;
 
 static bool is_drawn(const moment *m)
@@ -41,49 +55,62 @@ static moment *drawn_moment(const excerpt *s, const trace_event *e)
     return is_drawn(m) ? m : NULL;
 }
 
-static moment *insert(drawing *d, moment_kind kind, const moment *like, uint64_t place)
+/* A new moment with the seq and the time of `like`.  A MOMENT_LOAD stands on the client's
+ * lifeline, and a MOMENT_LOSS on that of `like`. */
+static moment *insert(drawing *d, moment_kind kind, const moment *like, uint64_t follows)
 {
     moment *m = sim_arena_take(&d->s->arena, sizeof *m);
     *m = (moment){.head.first = like->head.first,
                   .kind = kind,
                   .column = kind == MOMENT_LOAD ? d->column : like->column,
-                  .seq = (place + (place < 2 * like->seq)) / 2,
+                  .seq = like->seq,
                   .at_us = like->at_us,
                   .names = like->names,
                   .count = 1,
                   .led = like->led};
     d->added = sim_grow(d->added, &d->added_capacity, d->added_n + 1, sizeof *d->added);
-    d->added[d->added_n] = (insertion){place, d->added_n, m};
+    d->added[d->added_n] = (insertion){follows, d->added_n, m};
     d->added_n++;
     return m;
 }
 
-/* The moment in which the client sends the request that `arrival` shows. */
-static moment *insert_departure(drawing *d, moment *arrival)
+static moment *insert_before(drawing *d, moment_kind kind, const moment *next)
 {
-    const excerpt *s = d->s;
-    const uint64_t before = trace_events_until(s->t, d->turn->due);
-    if (d->turn->due < arrival->at_us && before < s->first)
-        return NULL; /* in an earlier section */
-    if (d->turn->due < arrival->at_us) {
-        moment *m = insert(d, MOMENT_LOAD, arrival, (2 * before) + 1);
-        m->seq = before;
-        m->at_us = d->turn->due;
-        return m;
-    }
-    return insert(d, MOMENT_LOAD, arrival, (2 * arrival->seq) - 1);
+    return insert(d, kind, next, next->seq - 1);
+}
+
+static moment *insert_after(drawing *d, moment_kind kind, const moment *like, uint64_t seq)
+{
+    moment *m = insert(d, kind, like, seq);
+    m->seq = seq;
+    return m;
+}
+
+/* The moment in which the load sends the request that `arrival` shows, or NULL if that was in
+ * an earlier section. */
+static moment *insert_departure(drawing *d, const moment *arrival)
+{
+    const uint64_t sent_us = d->turn->due;
+    if (sent_us >= arrival->at_us)
+        return insert_before(d, MOMENT_LOAD, arrival);
+    const uint64_t previous = trace_events_until(d->s->t, sent_us);
+    if (previous < d->s->first)
+        return NULL;
+    moment *m = insert_after(d, MOMENT_LOAD, arrival, previous);
+    m->at_us = sent_us;
+    return m;
 }
 
 static int by_place(const void *one, const void *other)
 {
     const insertion *a = one;
     const insertion *b = other;
-    if (a->place != b->place)
-        return a->place < b->place ? -1 : 1;
-    return (a->order > b->order) - (a->order < b->order);
+    if (a->follows != b->follows)
+        return SIM_COMPARE(a->follows, b->follows);
+    return SIM_COMPARE(a->order, b->order);
 }
 
-/* The lines of the script wait for the first moment after them, which may be a new one. */
+/* Moves those lines of the script from `from` to `to` that ran before `to`. */
 static void take_earlier_lines(moment *to, moment *from)
 {
     script_line **end = &from->script;
@@ -95,38 +122,48 @@ static void take_earlier_lines(moment *to, moment *from)
     from->script = later;
 }
 
-/* An event of a client that has got nothing to show leaves its script to the next moment. */
+/* Whether it stands for an event of a client that has got neither an arrow nor words. */
+static bool is_unused(const moment *m)
+{
+    return m->kind == MOMENT_LOAD && !m->received && !m->text;
+}
+
+/* Merges the new moments into the section's list, and takes the unused ones out.
+ *
+ * A line of the script stands beside the first row after it.  So a new moment takes the earlier
+ * lines of the row below it, and an unused moment leaves its lines to the next drawn one. */
 static void merge_insertions(drawing *d)
 {
     excerpt *s = d->s;
     SIM_SORT(d->added, d->added_n, by_place);
     moment_list out = {0};
-    moment waiting = {0};
-    size_t at = 0;
+    moment waiting = {0}; /* only holds the script's lines that have no row yet */
+    size_t next = 0;
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
-        for (; at < d->added_n && d->added[at].place < 2 * m->seq; at++) {
-            fold_add_script(d->added[at].m, &waiting);
-            take_earlier_lines(d->added[at].m,
-                               m->shown_in && m->shown_in->seq == m->seq ? m->shown_in : m);
-            moments_add(&out, d->added[at].m);
+        const bool stands_for_band = m->shown_in && m->shown_in->seq == m->seq;
+        for (; next < d->added_n && d->added[next].follows < m->seq; next++) {
+            moment *added = d->added[next].m;
+            fold_add_script(added, &waiting);
+            take_earlier_lines(added, stands_for_band ? m->shown_in : m);
+            moments_add(&out, added);
         }
-        if (waiting.script || (m->kind == MOMENT_LOAD && !m->received && !m->text))
+        if (is_drawn(m) && !is_unused(m))
+            fold_prepend_script(m, &waiting);
+        else if (is_unused(m) || waiting.script) /* later lines must not pass waiting ones */
             fold_add_script(&waiting, m);
-        if (m->kind == MOMENT_LOAD && !m->received && !m->text && !m->shown_in)
-            continue;
-        if (!m->shown_in)
-            fold_add_script(m, &waiting);
-        moments_add(&out, m);
+        if (!is_drawn(m) || !is_unused(m))
+            moments_add(&out, m);
     }
-    for (; at < d->added_n; at++)
-        moments_add(&out, d->added[at].m);
+    for (; next < d->added_n; next++)
+        moments_add(&out, d->added[next].m);
     free(s->moments.at);
     s->moments = out;
 }
 
 /* ---- arrows ---- */
 
+/* "alice: add 1" in a column that several clients share, and else just the words. */
 static const char *with_name(const drawing *d, const char *words)
 {
     return strcmp(load_lifelines_name(d->s, d->column), d->name) == 0
@@ -134,7 +171,8 @@ static const char *with_name(const drawing *d, const char *words)
                : words_join(&d->s->arena, d->name, ": ", words, NULL);
 }
 
-/* `from` is NULL if this picture does not show the sending. */
+/* Adds the arrow of a call, for which `e` is the event.  `from` is NULL if this picture does
+ * not show the sending. */
 static void connect(drawing *d, load_call call, const trace_event *e, moment *from, moment *to)
 {
     excerpt *s = d->s;
@@ -156,13 +194,18 @@ static void connect(drawing *d, load_call call, const trace_event *e, moment *fr
 /* `add 1`.  A request that reaches no node has no event, so another one of its load tells. */
 static const char *request_words(const drawing *d, const trace_attempt *a)
 {
-    const trace_event *request = a->request;
-    for (size_t i = 0; !request && i < d->client->turns_n; i++)
-        if (d->client->turns[i].command == d->turn->command)
-            request = trace_event_numbered(d->s->t, d->client->turns[i].request);
-    return request ? request->as->request.command : d->client->reads ? "read" : "write";
+    if (a->request)
+        return a->request->as->request.command;
+    for (size_t i = 0; i < d->client->turns_n; i++) {
+        const sim_turn *other = &d->client->turns[i];
+        const trace_event *request = trace_event_numbered(d->s->t, other->request);
+        if (request && other->command == d->turn->command)
+            return request->as->request.command;
+    }
+    return d->client->reads ? "read" : "write";
 }
 
+/* "ok: 7", or "ok" */
 static const char *success_words(excerpt *s, const char *answer)
 {
     answer = quoted_words(s, trace_or_empty(answer));
@@ -170,32 +213,34 @@ static const char *success_words(excerpt *s, const char *answer)
     return words_join(&s->arena, "ok", says_more ? ": " : NULL, answer, NULL);
 }
 
-static load_call answer_call(excerpt *s, const trace_attempt *a)
+/* The arrow with which a node answers. */
+static load_call answer_call(excerpt *s, sim_id node, const trace_event *response)
 {
-    const sim_event_data *as = a->response->as;
-    load_call call = {.node = a->node, .is_answer = true, .sent_us = a->response->at_us};
-    if (a->response->kind != SIM_EVENT_RESPONSE) {
+    load_call call = {
+        .node = node, .is_answer = true, .look = LOOK_TROUBLE, .sent_us = response->at_us};
+    if (response->kind != SIM_EVENT_RESPONSE) {
         call.words = "outcome unknown";
-        call.look = LOOK_TROUBLE;
         return call;
     }
-    const char *answer = quoted_words(s, trace_or_empty(as->request.answer));
-    call.look = as->request.status == SIM_STATUS_OK ? LOOK_CLIENT : LOOK_TROUBLE;
-    if (as->request.status == SIM_STATUS_OK) {
+    const sim_event_data *as = response->as;
+    const sim_status status = as->request.status;
+    const trace_event *cause = trace_event_numbered(s->t, response->cause);
+    if (status == SIM_STATUS_OK) {
         call.words = success_words(s, as->request.answer);
-    } else if (as->request.status == SIM_STATUS_REDIRECT && as->request.leader) {
+        call.look = LOOK_CLIENT;
+    } else if (status == SIM_STATUS_REDIRECT && as->request.leader) {
         call.words =
             words_join(&s->arena, "redirect to ", s->t->names[as->request.leader], NULL);
-    } else {
-        call.words = as->request.status == SIM_STATUS_TIMEOUT ? "outcome unknown"
-                     : as->request.point.index                ? "failed"
-                                                              : "refused";
-        call.reason = *answer && as->request.status != SIM_STATUS_TIMEOUT ? answer : NULL;
-    }
-    const trace_event *cause = trace_event_numbered(s->t, a->response->cause);
-    if (as->request.status == SIM_STATUS_TIMEOUT && cause && cause->kind == SIM_EVENT_CRASH) {
+    } else if (status == SIM_STATUS_TIMEOUT && cause && cause->kind == SIM_EVENT_CRASH) {
         call.words = "connection lost"; /* a node that is down gives no answer */
         call.reason = "outcome unknown";
+    } else if (status == SIM_STATUS_TIMEOUT) {
+        call.words = "outcome unknown";
+    } else {
+        const bool has_entry = as->request.point.index != 0;
+        const char *answer = quoted_words(s, trace_or_empty(as->request.answer));
+        call.words = has_entry ? "failed" : "refused";
+        call.reason = *answer ? answer : NULL;
     }
     return call;
 }
@@ -205,7 +250,7 @@ static const char *for_request_words(excerpt *s, const char *command)
     return words_join(&s->arena, "for ", quoted_words(s, command), NULL);
 }
 
-/* The moment of the client's event becomes the place at which a call is lost. */
+/* Turns a moment into the place at which a call is lost. */
 static void make_loss(moment *m, int32_t column, const char *reason)
 {
     m->kind = MOMENT_LOSS;
@@ -213,68 +258,95 @@ static void make_loss(moment *m, int32_t column, const char *reason)
     m->reason = reason;
 }
 
-static void draw_request(drawing *d, const trace_attempt *a, moment *redirected, bool is_first)
+/* ---- named loads ---- */
+
+/* Why an attempt has reached no node. */
+static const char *unreached_words(const trace_attempt *a)
 {
-    excerpt *s = d->s;
-    moment *arrival = drawn_moment(s, a->request ? a->request : a->end);
-    if (!arrival || (a->request && arrival->received))
-        return;
-    if (a->fate == TRACE_ATTEMPT_UNANSWERED && !a->request) { /* `end` is the timeout */
-        arrival = insert(d, MOMENT_LOSS, arrival, (2 * arrival->seq) - 1);
-        arrival->in_flight = true;
-    }
-    moment *from = is_first ? insert_departure(d, arrival) : redirected;
-    if (!a->request)
-        make_loss(arrival, s->column_of[a->node],
-                  a->fate == TRACE_ATTEMPT_NODE_DOWN     ? "node is down"
-                  : a->fate == TRACE_ATTEMPT_REQUEST_CUT ? "lost at a cut"
-                                                         : "no answer");
-    const load_call call = {.node = a->node,
-                            .words = request_words(d, a),
-                            .look = LOOK_CLIENT,
-                            .sent_us = from       ? from->at_us
-                                       : is_first ? d->turn->due
-                                                  : 0};
-    connect(d, call, a->request ? a->request : a->end, from, arrival);
+    if (a->fate == TRACE_ATTEMPT_NODE_DOWN)
+        return "node is down";
+    return a->fate == TRACE_ATTEMPT_REQUEST_CUT ? "lost at a cut" : "no answer";
 }
 
-/* Returns the client's moment, if it has got the answer on this picture. */
+/* Draws the way of an attempt to its node.  The first attempt leaves when its request is due. A
+ * later one leaves from `redirect`, the moment in which the client was sent on, if that is
+ * drawn.
+ */
+static void draw_request(drawing *d, const trace_attempt *a, moment *redirect, bool is_first)
+{
+    excerpt *s = d->s;
+    /* An attempt that reaches no node has only the client's event that ends it. */
+    const trace_event *e = a->request ? a->request : a->end;
+    moment *arrival = drawn_moment(s, e);
+    if (!arrival || (a->request && arrival->received))
+        return;
+    if (!a->request && a->fate == TRACE_ATTEMPT_UNANSWERED) { /* the timeout keeps its moment */
+        arrival = insert_before(d, MOMENT_LOSS, arrival);
+        arrival->in_flight = true;
+    }
+    load_call call = {.node = a->node, .words = request_words(d, a), .look = LOOK_CLIENT};
+    moment *from = redirect;
+    if (is_first) {
+        from = insert_departure(d, arrival);
+        call.sent_us = d->turn->due;
+    }
+    if (from)
+        call.sent_us = from->at_us;
+    if (!a->request)
+        make_loss(arrival, s->column_of[a->node], unreached_words(a));
+    connect(d, call, e, from, arrival);
+}
+
+static bool answer_arrives(const drawing *d, const trace_attempt *a)
+{
+    if (a->fate == TRACE_ATTEMPT_ANSWERED)
+        return true;
+    /* A violation can end the run in the instant in which a client gets its answer. */
+    return !d->turn->answer && !a->end && !request_record_of(d->s->model, a->request)->miss;
+}
+
+/* Draws the answer to an attempt.  Returns the client's moment, if it gets the answer on this
+ * picture, and else NULL. */
 static moment *draw_response(drawing *d, const trace_attempt *a)
 {
     excerpt *s = d->s;
     moment *from = drawn_moment(s, a->response);
-    from = from && from->kind == MOMENT_NODE && from->head.node == a->node ? from : NULL;
+    if (from && (from->kind != MOMENT_NODE || from->head.node != a->node))
+        from = NULL;
     moment *to = drawn_moment(s, a->end);
-    if (!a->response || !(from || to))
+    if (!a->response || (!from && !to))
         return NULL;
-    /* A violation can end the run in the instant in which a client gets its answer. */
-    const bool arrives =
-        a->fate == TRACE_ATTEMPT_ANSWERED ||
-        (!d->turn->answer && !a->end && !request_record_of(s->model, a->request)->miss);
-    if (!to && arrives && !a->end) { /* the trace does not say when a redirect arrives */
-        to = insert(d, MOMENT_LOAD, from, (2 * a->response->seq) + 1);
-    } else if (!to) {
-        to = insert(d, MOMENT_LOSS, from, (2 * a->response->seq) + 1);
+    const bool arrives = answer_arrives(d, a);
+    if (to) {
+        if (!arrives)
+            make_loss(to, d->column, "lost at a cut");
+    } else if (arrives && !a->end) { /* the trace does not say when a redirect arrives */
+        to = insert_after(d, MOMENT_LOAD, from, a->response->seq);
+    } else { /* no arrival is drawn, so the arrow ends beside its node */
+        to = insert_after(d, MOMENT_LOSS, from, a->response->seq);
         to->near = to->in_flight = true;
         to->reason = !a->end && d->turn->answer ? "too late" : "in flight";
-    } else if (!arrives) {
-        make_loss(to, d->column, "lost at a cut");
     }
-    load_call call = answer_call(s, a);
+    load_call call = answer_call(s, a->node, a->response);
     if (s->is_figure && a->request && a->request->seq < s->first)
         call.request = for_request_words(s, request_words(d, a));
     connect(d, call, a->response, from, to);
     return to->kind == MOMENT_LOAD ? to : NULL;
 }
 
-static const trace_outage *outage_ended_by(const drawing *d, size_t *cursor)
+/* The outage that the success of this request ends, or NULL.  *cursor moves through s->outages,
+ * so a client's requests must come in order. */
+static const trace_outage *advance_to_ended_outage(const drawing *d, size_t *cursor)
 {
     const trace_outages *all = &d->s->outages;
-    for (; *cursor < all->n && d->turn->answer; ++*cursor) {
+    const uint64_t answer = d->turn->answer;
+    if (!answer)
+        return NULL;
+    for (; *cursor < all->n; ++*cursor) {
         const trace_outage *o = &all->at[*cursor];
-        if (o->client == d->client &&
-            (!o->gap->ended_by || o->gap->ended_by >= d->turn->answer))
-            return o->gap->is_served && o->gap->ended_by == d->turn->answer ? o : NULL;
+        const bool has_ended_before = o->gap->ended_by && o->gap->ended_by < answer;
+        if (o->client == d->client && !has_ended_before)
+            return o->gap->is_served && o->gap->ended_by == answer ? o : NULL;
     }
     return NULL;
 }
@@ -284,6 +356,7 @@ static const char *after_words(excerpt *s, uint64_t us)
     return words_join(&s->arena, "after ", words_ms(&s->arena, us), NULL);
 }
 
+/* Says at the client that its request "times out", or that its "outage of 900 ms ends". */
 static void draw_end(drawing *d, const trace_outage *ended)
 {
     excerpt *s = d->s;
@@ -305,17 +378,19 @@ static void draw_end(drawing *d, const trace_outage *ended)
     }
 }
 
-static void draw_turn(drawing *d)
+static void draw_attempts(drawing *d)
 {
     excerpt *s = d->s;
-    moment *redirected = NULL;
+    moment *redirect = NULL;
     bool is_first = true;
-    for (trace_attempt a = {0}; trace_next_attempt(s->model, d->client, d->turn, &a);
-         is_first = false) {
-        const bool is_shown = s->column_of[a.node] >= 0;
-        if (is_shown)
-            draw_request(d, &a, redirected, is_first);
-        redirected = is_shown ? draw_response(d, &a) : NULL;
+    for (trace_attempt a = {0}; trace_next_attempt(s->model, d->client, d->turn, &a);) {
+        if (s->column_of[a.node] == EVERYWHERE) { /* its node is not on the picture */
+            redirect = NULL;
+        } else {
+            draw_request(d, &a, redirect, is_first);
+            redirect = draw_response(d, &a);
+        }
+        is_first = false;
     }
 }
 
@@ -327,17 +402,42 @@ static bool begins_outage(const excerpt *s, const sim_turn *turn)
     return false;
 }
 
-/* A request that a band counts has no arrows, even if its answer leaves a drawn moment. */
 static bool is_turn_drawn(const excerpt *s, const sim_turn *turn)
 {
+    if (turn->answer && turn->ended < s->t->events[s->first - 1].at_us)
+        return false; /* it was over before the section */
     const uint64_t first = routine_turn_seq(turn);
-    if (!first || first > s->last)
-        return turn->due <= s->t->events[s->last - 1].at_us &&
-               turn->fate < SIM_TURN_NO_LEADER &&
-               (!s->has_routine || (!first && begins_outage(s, turn)));
-    if (first >= s->first)
-        return is_drawn(moments_of(&s->index, first)) || !moments_of(&s->index, first);
-    return !s->has_routine || is_drawn(moments_of(&s->index, turn->answer));
+    const bool begins_here = first >= s->first && first <= s->last;
+    if (begins_here) { /* if a band counts it, it has no arrows even where its answer is drawn
+                        */
+        const moment *m = moments_of(&s->index, first);
+        return !m || is_drawn(m);
+    }
+    if (first && first < s->first) /* only its answer can be here, or in a band */
+        return !s->has_routine || is_drawn(moments_of(&s->index, turn->answer));
+    /* It has no event yet, but may be on its way.  Among bands, only one that never gets an
+     * event and begins an outage is drawn. */
+    const bool has_left =
+        routine_turn_is_request(turn) && turn->due <= s->t->events[s->last - 1].at_us;
+    return has_left && (!s->has_routine || (!first && begins_outage(s, turn)));
+}
+
+static void draw_load(drawing *d, const sim_service_client *client)
+{
+    d->client = client;
+    d->name = client->name;
+    d->column = load_lifelines_column(d->s, client);
+    if (d->column == EVERYWHERE)
+        return;
+    size_t outage_cursor = 0;
+    for (size_t i = 0; i < client->turns_n; i++) {
+        d->turn = &client->turns[i];
+        if (!is_turn_drawn(d->s, d->turn))
+            continue;
+        draw_attempts(d);
+        const trace_outage *ended = advance_to_ended_outage(d, &outage_cursor);
+        draw_end(d, ended);
+    }
 }
 
 /* ---- the clients of a figure ---- */
@@ -354,21 +454,23 @@ static moment *find_redirect(const drawing *d, const trace_event *request)
     return NULL;
 }
 
-static void draw_attempt(drawing *d, moment *m, const trace_event *request)
+static void draw_figure_request(drawing *d, moment *m, const trace_event *request)
 {
     const excerpt *s = d->s;
     moment *from = find_redirect(d, request);
-    from = from ? from : insert(d, MOMENT_LOAD, m, (2 * m->seq) - 1);
-    if (m->after.down && m->after.seq <= request->seq + 1)
+    if (!from)
+        from = insert_before(d, MOMENT_LOAD, m);
+    /* A node that has crashed only later in this moment has got the request. */
+    const bool was_down = m->after.down && m->after.seq <= request->seq + 1;
+    if (was_down)
         make_loss(m, m->column, "node is down");
-    connect(d,
-            (load_call){.node = request->node_id,
-                        .words = figure_command_of(s, request),
-                        .reason = request_opens_session(s->t, request) ? "first opens a session"
-                                                                       : NULL,
-                        .look = LOOK_CLIENT,
-                        .sent_us = request->at_us},
-            request, from, m);
+    const load_call call = {
+        .node = request->node_id,
+        .words = figure_command_of(s, request),
+        .reason = request_opens_session(s->t, request) ? "first opens a session" : NULL,
+        .look = LOOK_CLIENT,
+        .sent_us = request->at_us};
+    connect(d, call, request, from, m);
 }
 
 /* "for add 1" if the reader cannot tell which request gets this answer, and else NULL. */
@@ -379,13 +481,13 @@ static const char *doubtful_request_words(excerpt *s, const trace_event *answer)
     return for_request_words(s, figure_command_of(s, answer));
 }
 
-static void draw_answer(drawing *d, moment *m, const trace_event *response)
+static void draw_figure_answer(drawing *d, moment *m, const trace_event *response)
 {
     excerpt *s = d->s;
-    moment *to = insert(d, MOMENT_LOAD, m, (2 * response->seq) + 1);
+    moment *to = insert_after(d, MOMENT_LOAD, m, response->seq);
     to->at_us = response->at_us;
     to->head.first = response;
-    load_call call = answer_call(s, &(trace_attempt){response->node_id, .response = response});
+    load_call call = answer_call(s, response->node_id, response);
     call.request = doubtful_request_words(s, response);
     /* The gaps leave out the short waits, so they do not add up to this. */
     const uint64_t us =
@@ -395,9 +497,10 @@ static void draw_answer(drawing *d, moment *m, const trace_event *response)
     connect(d, call, response, m, to);
 }
 
+/* A trace records it as a NOTE if the script loses the answer to a client. */
 static void draw_lost_answer(drawing *d, moment *m, const trace_event *note)
 {
-    moment *to = insert(d, MOMENT_LOAD, m, (2 * note->seq) + 1);
+    moment *to = insert_after(d, MOMENT_LOAD, m, note->seq);
     to->at_us = note->at_us;
     to->head.first = note;
     make_loss(to, d->column, "lost");
@@ -415,7 +518,7 @@ static void draw_lost_answer(drawing *d, moment *m, const trace_event *note)
 static void draw_figure_clients(drawing *d)
 {
     excerpt *s = d->s;
-    for (size_t i = 0; s->shows_clients && i < s->moments.n; i++) {
+    for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         for (const effect *x = m->effects; x; x = x->next) {
             d->name = figure_client_of(s, x->e);
@@ -423,26 +526,31 @@ static void draw_figure_clients(drawing *d)
                 continue;
             d->column = load_lifelines_script_column(s, d->name);
             if (x->e->kind == SIM_EVENT_REQUEST)
-                draw_attempt(d, m, x->e);
+                draw_figure_request(d, m, x->e);
             else if (x->e->kind == SIM_EVENT_NOTE)
                 draw_lost_answer(d, m, x->e);
             else if (m->kind == MOMENT_NODE) /* else the request has not arrived */
-                draw_answer(d, m, x->e);
+                draw_figure_answer(d, m, x->e);
         }
     }
 }
 
 /* ---- all clients ---- */
 
-static void remove_effects(excerpt *s, moment *m)
+/* Removes the effects that arrows have replaced, such as "client asks: add 1". */
+static void remove_client_effects(excerpt *s, moment *m)
 {
     m->effects_last = NULL;
-    for (effect **at = &m->effects; *at;) {
-        const trace_event *load = excerpt_load_of(s, (*at)->e);
-        if ((load && load->as->command.load) || figure_client_of(s, (*at)->e))
-            *at = (*at)->next;
-        else
-            at = &(m->effects_last = *at)->next;
+    for (effect **link = &m->effects; *link;) {
+        effect *x = *link;
+        const trace_event *load = excerpt_load_of(s, x->e);
+        const bool is_of_named_load = load && load->as->command.load;
+        if (is_of_named_load || figure_client_of(s, x->e)) {
+            *link = x->next;
+        } else {
+            m->effects_last = x;
+            link = &x->next;
+        }
     }
 }
 
@@ -451,23 +559,12 @@ void load_lifelines_add_arrows(excerpt *s)
     if (!excerpt_has_clients(s))
         return;
     drawing d = {.s = s};
-    draw_figure_clients(&d);
-    const uint64_t from_us = s->t->events[s->first - 1].at_us;
-    for (size_t i = 0; i < routine_loads_n(s); i++) {
-        d.client = &s->outages.service->clients[i];
-        d.name = d.client->name;
-        d.column = load_lifelines_column(s, d.client);
-        size_t outage = 0;
-        for (size_t k = 0; d.column >= 0 && k < d.client->turns_n; k++) {
-            d.turn = &d.client->turns[k];
-            if ((d.turn->answer && d.turn->ended < from_us) || !is_turn_drawn(s, d.turn))
-                continue;
-            draw_turn(&d);
-            draw_end(&d, outage_ended_by(&d, &outage));
-        }
-    }
+    if (s->shows_clients)
+        draw_figure_clients(&d);
+    for (size_t i = 0; i < routine_loads_n(s); i++)
+        draw_load(&d, &s->outages.service->clients[i]);
     for (size_t i = 0; i < s->moments.n; i++)
-        remove_effects(s, s->moments.at[i]);
+        remove_client_effects(s, s->moments.at[i]);
     merge_insertions(&d);
     free(d.added);
 }
@@ -476,62 +573,14 @@ int32_t load_lifelines_waiting_column(excerpt *s, const trace_event *request)
 {
     for (size_t i = 0; i < routine_loads_n(s); i++) {
         const sim_service_client *c = &s->outages.service->clients[i];
-        const sim_turn *latest = NULL;
+        const sim_turn *latest = NULL; /* that has begun by this event */
         for (const sim_turn *turn = c->turns; turn < c->turns + c->turns_n; turn++)
-            latest = turn->request && turn->request <= request->seq ? turn : latest;
-        if (latest && latest->command == excerpt_load_of(s, request)->seq &&
-            (!latest->answer || latest->answer > s->last))
+            if (turn->request && turn->request <= request->seq)
+                latest = turn;
+        if (!latest || latest->command != excerpt_load_of(s, request)->seq)
+            continue;
+        if (!latest->answer || latest->answer > s->last)
             return load_lifelines_column(s, c);
     }
     return EVERYWHERE;
-}
-
-/* ---- outages ---- */
-
-static bool has_begun(const trace_outage *o, const moment *m)
-{
-    return m->at_us >= o->gap->began &&
-           (m->at_us > o->gap->began || m->seq >= o->began->seq || m->kind == MOMENT_LOAD);
-}
-
-static bool has_ended(const excerpt *s, const trace_outage *o, const moment *m)
-{
-    const moment *end = moments_of(&s->index, o->gap->ended_by);
-    if (is_drawn(end) &&
-        (*o->client->name ? end->kind == MOMENT_LOAD && end->received : o->gap->is_served))
-        return m->row >= end->row;
-    return o->gap->ended_by && m->seq >= o->gap->ended_by;
-}
-
-void load_lifelines_add_outages(excerpt *s)
-{
-    const trace_outages *all = &s->outages;
-    s->unserved_at_start = 0;
-    for (size_t k = 0; k < routine_loads_n(s); k++) {
-        const sim_service_client *client = &s->outages.service->clients[k];
-        const int32_t column = load_lifelines_column(s, client);
-        const moment start = {
-            .seq = s->first - 1, .row = -1, .at_us = s->t->events[s->first - 1].at_us};
-        moment reached = start; /* rows are not strictly in the order of their events */
-        size_t at = 0;
-        size_t begun = SIZE_MAX; /* the latest outage that has begun in a row */
-        for (size_t i = 0; i <= s->moments.n; i++) {
-            moment *m = i ? s->moments.at[i - 1] : NULL;
-            if (m && m->seq >= reached.seq)
-                reached = (moment){.kind = column >= 0 && m->column == column ? MOMENT_LOAD
-                                                                              : MOMENT_NODE,
-                                   .seq = m->seq,
-                                   .at_us = m->at_us};
-            reached.row = m ? m->row : reached.row;
-            while (at < all->n &&
-                   (all->at[at].client != client || has_ended(s, &all->at[at], &reached) ||
-                    (at != begun && routine_hides_outage(s, &all->at[at]))))
-                at++;
-            begun = at < all->n && has_begun(&all->at[at], &reached) ? at : begun;
-            if (begun == at && column >= 0)
-                *(m ? &m->unserved : &s->unserved_at_start) |= (uint64_t)1 << column;
-            else if (begun == at && m)
-                m->outage = &all->at[at];
-        }
-    }
 }

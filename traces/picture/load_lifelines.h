@@ -26,8 +26,6 @@ const char *load_lifelines_role(excerpt *s, int32_t column);
 
 /* Turns the drawn requests into arrows. */
 void load_lifelines_add_arrows(excerpt *s);
-/* Sets `unserved` and `outage` in each moment.  They must be in the order of their rows. */
-void load_lifelines_add_outages(excerpt *s);
 
 /* The column of the named load that has made this request and still waits for it at the end of
  * the section, or EVERYWHERE. */

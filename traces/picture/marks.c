@@ -1,7 +1,10 @@
-/* marks.c - see marks.h. */
+/* marks.c - adds red notes to the lifelines of a diagram, for what should have happened there:
+ * "not true: n3 commit 2" for a failed expectation, and "unanswered: add 1" for a request that
+ * has no answer at the end of the section. */
 #include "traces/picture/marks.h"
 
 #include "traces/model/typed_fields.h"
+#include "traces/picture/diagram.h"
 #include "traces/picture/figure.h"
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/notes.h"
@@ -24,7 +27,8 @@ static moment *new_mark(excerpt *s, const trace_event *e, const char *words)
     return m;
 }
 
-/* The band of the failure needs the whole width for its explanation. */
+/* If the moment is the band of a failed expectation, adds a note at the nodes that this names.
+ * The band itself cannot stand there, because its explanation needs the whole width. */
 static void mark_failure(excerpt *s, moment *failure, moment_list *out)
 {
     const trace_event *e = failure->head.first;
@@ -45,8 +49,7 @@ typedef struct open_requests { /* of one column */
     uint64_t n;
 } open_requests;
 
-/* Where the request is marked, or EVERYWHERE.  A band tells what becomes of those of a load
- * that it counts, and a client that has given up waits for nothing. */
+/* The column at which this event is marked as an unanswered request, or EVERYWHERE for none. */
 static int32_t column_of_open(excerpt *s, const trace_event *e)
 {
     const request_record *r =
@@ -58,11 +61,12 @@ static int32_t column_of_open(excerpt *s, const trace_event *e)
         return load_lifelines_script_column(s, client);
     const trace_event *load = excerpt_load_of(s, e);
     const moment *m = moments_of(&s->index, e->seq);
-    if (load && (!m || m->shown_in))
+    if (load && (!m || m->shown_in)) /* its band tells what becomes of it */
         return EVERYWHERE;
-    if (load && load->as->command.load)
+    if (load && load->as->command.load) /* a named load, which may have given up */
         return load_lifelines_waiting_column(s, e);
-    return s->column_of[(r->last_attempt->seq <= s->last ? r->last_attempt : e)->node_id];
+    const trace_event *attempt = r->last_attempt->seq <= s->last ? r->last_attempt : e;
+    return s->column_of[attempt->node_id];
 }
 
 static const char *command_words(excerpt *s, const trace_event *request)
@@ -71,52 +75,74 @@ static const char *command_words(excerpt *s, const trace_event *request)
                                                         : request->as->request.command);
 }
 
-static void mark_open_requests(excerpt *s, moment_list *out)
+/* "unanswered: add 1", or "5 requests unanswered: add 1 … add 5" */
+static const char *open_words(excerpt *s, const open_requests *open)
 {
     sim_arena *a = &s->arena;
-    open_requests open[SIM_NODES_MAX] = {0};
+    const char *commands = command_words(s, open->first);
+    const char *last = command_words(s, open->last);
+    if (strcmp(commands, last) != 0)
+        commands = words_whole(a, commands, open->n == 2 ? ", " : " … ", last, NULL);
+    if (open->n == 1)
+        return words_whole(a, "unanswered: ", commands, NULL);
+    return words_whole(a, words_count(a, open->n, "request"), " unanswered: ", commands, NULL);
+}
+
+static void mark_open_requests(excerpt *s, moment_list *out)
+{
+    open_requests open[SIM_NODES_MAX] = {0}; /* by column */
     for (const trace_event *e = &s->t->events[s->first - 1]; e < s->t->events + s->last; e++) {
         const int32_t column = column_of_open(s, e);
-        if (column < 0)
+        if (column == EVERYWHERE)
             continue;
-        open[column].first = open[column].n++ ? open[column].first : e;
+        if (!open[column].n)
+            open[column].first = e;
         open[column].last = e;
+        open[column].n++;
     }
     for (int32_t i = 0; i < s->columns_n; i++) {
         if (!open[i].n)
             continue;
-        const char *first = command_words(s, open[i].first);
-        const char *last = command_words(s, open[i].last);
-        const char *count = open[i].n > 1 ? words_count(a, open[i].n, "request") : "";
-        const char *between = open[i].n == 2 ? ", " : " … ";
-        moment *m = new_mark(s, &s->t->events[s->last - 1],
-                             words_whole(a, count, *count ? " " : "", "unanswered: ", first,
-                                         strcmp(first, last) ? between : NULL, last, NULL));
+        moment *m = new_mark(s, &s->t->events[s->last - 1], open_words(s, &open[i]));
         notes_add_column(m, i);
-        if (out->n && out->at[out->n - 1]->at_us > m->at_us) /* a last wait has ended */
+        if (out->n &&
+            out->at[out->n - 1]->at_us > m->at_us) /* time has passed since that event */
             m->at_us = out->at[out->n - 1]->at_us;
         moments_add(out, m);
     }
 }
 
+/* ---- all marks ---- */
+
+/* Where the bands of a failure begin that ends the diagram; without one, the end of the list.
+ */
+static size_t start_of_final_failure(const excerpt *s)
+{
+    const uint64_t end_us = s->t->events[s->last - 1].at_us;
+    size_t start = s->moments.n;
+    while (start > 0 && band_tells_failure(s->moments.at[start - 1]->kind) &&
+           s->moments.at[start - 1]->at_us == end_us)
+        start--;
+    return start;
+}
+
+static void copy_with_marks(excerpt *s, size_t first, size_t end, moment_list *out)
+{
+    for (size_t i = first; i < end; i++) {
+        mark_failure(s, s->moments.at[i], out);
+        moments_add(out, s->moments.at[i]);
+    }
+}
+
 void marks_add(excerpt *s)
 {
-    size_t end = s->moments.n; /* a failure that ends the diagram stays its last row */
-    while (end && s->moments.at[end - 1]->kind >= MOMENT_FAILURE &&
-           s->moments.at[end - 1]->kind != MOMENT_NOTE &&
-           s->moments.at[end - 1]->at_us == s->t->events[s->last - 1].at_us)
-        end--;
+    const size_t failure = start_of_final_failure(s); /* it stays the last row */
     moment_list out = {0};
-    for (size_t i = 0; i <= s->moments.n; i++) {
-        /* A recording may just lack the answer. */
-        if (i == end && !trace_is_recording(s->t))
-            mark_open_requests(s, &out);
-        if (i == s->moments.n)
-            break;
-        mark_failure(s, s->moments.at[i], &out);
-        moments_add(&out, s->moments.at[i]);
-    }
-    for (size_t i = 0; i < out.n; i++)
+    copy_with_marks(s, 0, failure, &out);
+    if (!trace_is_recording(s->t)) /* a recording may just lack the answer */
+        mark_open_requests(s, &out);
+    copy_with_marks(s, failure, s->moments.n, &out);
+    for (size_t i = 0; i < out.n; i++) /* the names that `let` has given hold at a mark too */
         if (out.at[i]->kind == MOMENT_NOTE && !out.at[i]->names)
             out.at[i]->names = i ? out.at[i - 1]->names : s->names_at_start;
     free((void *)s->moments.at);

@@ -1,5 +1,15 @@
-/* phrases.c - see phrases.h. */
+/* phrases.c - collects all that an SVG diagram says of one moment, and breaks it into lines.
+ *
+ * A *piece* is a text with one look, such as the box "leader".  A *phrase* is some pieces that
+ * begin a new line.  A moment has a phrase for the message that it receives, and one for each
+ * thing that its node does:
+ *
+ *     [granted] [T2]    [leader] [T2] [elected by n1 n2]    [commits 3]
+ *
+ * Breaking has a penalty, by which beside.c and cards.c choose among several widths. */
 #include "traces/picture/phrases.h"
+
+#include "traces/picture/sheet.h"
 
 #include <assert.h>
 
@@ -20,6 +30,11 @@ static void add_phrase(layout *l, phrase_list *list, const piece *at, uint32_t n
     list->last = made;
 }
 
+static void add_text(layout *l, phrase_list *list, look as, const char *text)
+{
+    add_phrase(l, list, &(piece){as, 0, text}, 1);
+}
+
 /* Whether the sender's card, on the same page, has named the message already. */
 static bool is_named_by_sender(const moment *m)
 {
@@ -28,16 +43,25 @@ static bool is_named_by_sender(const moment *m)
            !m->marks && !m->ignored && (m->count == 1 || m->near);
 }
 
+/* How many of the first pieces of the moment's message its sender's card has said already.
+ * message_words() gives the name first.  Then come the fields, but for a loss its fate. */
+static uint32_t pieces_said_by_sender(const moment *m, const pieces *words)
+{
+    if (!is_named_by_sender(m))
+        return 0;
+    if (m->kind == MOMENT_NODE)
+        return 2;
+    return words->n > 1 ? 1 : 0; /* a loss keeps its name if it has nothing else to say */
+}
+
 static void add_message(layout *l, const moment *m, phrase_list *list)
 {
-    pieces p = {0};
-    message_words(l->s, m, &p);
-    message_senders(l->s, m, &p);
-    uint32_t known = 0; /* its name, and after that its fields unless it is lost */
-    if (is_named_by_sender(m))
-        known = m->kind == MOMENT_NODE ? 2 : p.n > 1;
-    assert(known <= p.n);
-    add_phrase(l, list, p.at + known, p.n - known);
+    pieces words = {0};
+    message_words(l->s, m, &words);
+    message_senders(l->s, m, &words);
+    const uint32_t said = pieces_said_by_sender(m, &words);
+    assert(said <= words.n);
+    add_phrase(l, list, words.at + said, words.n - said);
     if (list->first)
         list->first->is_message = true;
 }
@@ -52,34 +76,38 @@ static int rank_of(const effect *x, const piece *first)
     return look_is_box(first->look) ? RANK_BOX : RANK_OTHER;
 }
 
-/* First what has a box, and a phrase for each effect, but a vote follows the term that it is
- * for. */
+/* Adds a phrase for each effect of this rank, but one for a term and its vote: "T1→T2 votes
+ * n1".
+ */
+static void add_effects_of_rank(layout *l, const moment *m, int rank, phrase_list *list)
+{
+    pieces words = {0};
+    for (const effect *x = m->effects; x; x = x->next) {
+        const uint32_t before = words.n;
+        effect_words(l->s, m, x, &words);
+        if (words.n == before || rank_of(x, &words.at[before]) != rank) {
+            words.n = before;
+            continue;
+        }
+        if (x->e->kind == SIM_EVENT_TERM && x->next && x->next->e->kind == SIM_EVENT_VOTE)
+            continue; /* a vote always has words, so the next round adds both */
+        add_phrase(l, list, words.at, words.n);
+        words.n = 0;
+    }
+}
+
+/* What the node does, and then what it destroys or breaks by that. */
 static void add_effects(layout *l, const moment *m, phrase_list *list)
 {
-    for (int rank = 0; rank < RANKS; rank++) {
-        pieces p = {0};
-        for (const effect *x = m->effects; x; x = x->next) {
-            const uint32_t before = p.n;
-            effect_words(l->s, m, x, &p);
-            if (p.n == before || rank_of(x, &p.at[before]) != rank) {
-                p.n = before;
-                continue;
-            }
-            if (x->e->kind == SIM_EVENT_TERM && x->next && x->next->e->kind == SIM_EVENT_VOTE)
-                continue;
-            add_phrase(l, list, p.at, p.n);
-            p.n = 0;
-        }
-    }
-    for (uint32_t i = 0; i < l->s->focus.losses_n; i++) {
-        if (!moment_labels_loss(l->s, m, i))
-            continue;
-        const piece loss = {LOOK_TROUBLE, 0,
-                            loss_words(&l->s->arena, l->s->t, &l->s->focus.losses[i], false)};
-        add_phrase(l, list, &loss, 1);
-    }
+    excerpt *s = l->s;
+    for (int rank = 0; rank < RANKS; rank++)
+        add_effects_of_rank(l, m, rank, list);
+    for (uint32_t i = 0; i < s->focus.losses_n; i++)
+        if (moment_labels_loss(s, m, i))
+            add_text(l, list, LOOK_TROUBLE,
+                     loss_words(&s->arena, s->t, &s->focus.losses[i], /*whole=*/false));
     if (m->marks & MARK_BREACH)
-        add_phrase(l, list, &(piece){LOOK_TROUBLE, 0, breach_label(l->s, m)}, 1);
+        add_text(l, list, LOOK_TROUBLE, breach_label(s, m));
 }
 
 const phrase *phrases_of(layout *l, moment *m)
@@ -88,10 +116,11 @@ const phrase *phrases_of(layout *l, moment *m)
     if (m->received)
         add_message(l, m, &list);
     const char *subjects = moment_subjects(l->s, m);
-    add_phrase(l, &list, &(piece){LOOK_STRONG, 0, subjects}, subjects != NULL);
+    if (subjects)
+        add_text(l, &list, LOOK_STRONG, subjects);
     add_effects(l, m, &list);
     for (const paragraph *p = m->text; p; p = p->next)
-        add_phrase(l, &list, &(piece){p->look, 0, p->text}, 1);
+        add_text(l, &list, p->look, p->text);
     /* Narrow columns have no room to repeat "RequestVote T3 last 2@2" at each receiver.
      * A card that also has a message of its own gets long by this, and does it only if it must.
      */
@@ -120,24 +149,29 @@ static bool fits(const layout *l, const piece *p, const char *text, int32_t room
 
 static void add_part(wrapped *out, const piece *whole, const char *text)
 {
-    out->penalty += out->all.n == PIECES_MAX ? COST_CUT : 0;
     if (out->all.n < PIECES_MAX)
         out->all.at[out->all.n++] = (piece){whole->look, whole->term, text};
+    else
+        out->penalty += COST_CUT;
 }
 
+/* Makes the next part begin a line. */
 static void begin_line(wrapped *out)
 {
-    out->line_starts |= out->all.n < PIECES_MAX ? 1U << out->all.n : 0;
+    if (out->all.n < PIECES_MAX)
+        out->line_starts |= 1U << out->all.n;
 }
 
-/* Breaks after the first `mark`, if the rest then fits: "client asks:", and below it what. */
+/* Breaks after the first `mark`, if the rest then fits: "client asks:", and below it what.
+ * Returns whether it has added the two parts. */
 static bool break_after(layout *l, const piece *p, const char *mark, int32_t room, wrapped *out)
 {
-    const char *at = strstr(p->text, mark), *rest = at ? at + strlen(mark) : NULL;
+    const char *at = strstr(p->text, mark);
     if (!at || (at - p->text < FIRST_MIN && *mark == ':'))
         return false;
-    const char *first =
-        sim_arena_text(&l->s->arena, p->text, (size_t)(rest - p->text) - (rest[-1] == ' '));
+    const char *rest = at + strlen(mark);
+    const char *first_end = rest[-1] == ' ' ? rest - 1 : rest;
+    const char *first = sim_arena_text(&l->s->arena, p->text, (size_t)(first_end - p->text));
     if (!fits(l, p, first, room) || !fits(l, p, rest, room))
         return false;
     begin_line(out);
@@ -154,21 +188,27 @@ static void break_words(layout *l, const piece *p, int32_t room, wrapped *out)
     sim_arena *a = &l->s->arena;
     const int32_t size = piece_size(p, l->small);
     const bool strong = look_is_strong(p->look);
-    const char *text = p->text;
-    for (int32_t n = 0; *(text += strspn(text, " \n")); n++) {
-        const char *rest = text, *line = words_line(a, &text, room - APART, size, strong);
-        const bool is_cut = !sim_starts_with(rest, line);
+    const int32_t break_cost = strlen(p->text) <= WHOLE_MAX ? 2 * COST_BREAK : COST_BREAK;
+    const char *text = p->text + strspn(p->text, " \n");
+    for (int32_t lines = 0; *text; lines++) {
+        const char *unbroken = text;
+        const char *line = words_line(a, &text, room - APART, size, strong);
+        const bool is_cut = !sim_starts_with(unbroken, line);
         if (is_cut && l->compact) {
-            text = rest;
-            line = words_whole_line(a, &text, (room - APART) * (strong ? 10 : 11) / 11, size);
+            text = unbroken;
+            line = words_whole_line(a, &text, sheet_plain_room(room - APART, p->look), size);
         }
-        out->penalty += is_cut ? COST_CUT : 0;
-        out->penalty += !n ? 0 : strlen(p->text) <= WHOLE_MAX ? 2 * COST_BREAK : COST_BREAK;
+        if (is_cut)
+            out->penalty += COST_CUT;
+        if (lines > 0)
+            out->penalty += break_cost;
         add_part(out, p, line);
+        text += strspn(text, " \n");
     }
     begin_line(out);
 }
 
+/* Adds the piece whole if it fits, else in two parts at a natural place, and else by words. */
 static void break_piece(layout *l, const piece *p, int32_t room, wrapped *out)
 {
     if (fits(l, p, p->text, room)) {
@@ -196,7 +236,8 @@ void phrase_wrap(layout *l, const phrase *p, int32_t room, wrapped *out)
     int32_t used = 0;
     for (uint32_t i = 0; i < out->all.n; i++) {
         const int32_t width = piece_width(&out->all.at[i], l->small);
-        if (used && (used + width > room || out->line_starts >> i & 1)) {
+        const bool must_begin_line = out->line_starts & (1U << i);
+        if (used && (used + width > room || must_begin_line)) {
             out->ends[out->lines++] = i;
             used = 0;
         }
@@ -210,6 +251,8 @@ void phrase_wrap(layout *l, const phrase *p, int32_t room, wrapped *out)
 void wrapped_add(layout *l, moment *m, const wrapped *text, int32_t side, int32_t first)
 {
     uint32_t from = 0;
-    for (int32_t i = 0; i < text->lines; from = text->ends[i++])
+    for (int32_t i = 0; i < text->lines; i++) {
         layout_add_label(l, m, side, first + i, text->all.at + from, text->ends[i] - from);
+        from = text->ends[i];
+    }
 }

@@ -1,4 +1,8 @@
-/* refusals.c - see refusals.h. */
+/* refusals.c - the few words with which a diagram says why a node has refused an append or
+ * denied a vote: "stale term", "log ends at 1@1", or "n2: it has voted for itself".
+ *
+ * A reason has two sources.  The engine may give its own words with the reply.  And when a
+ * request arrives, the diagram works out an *objection* from the receiver's state. */
 #include "traces/picture/refusals.h"
 
 #include "traces/model/message_fields.h"
@@ -40,72 +44,103 @@ const char *refusal_objection(excerpt *s, const trace_event *delivery)
     return NULL;
 }
 
-/* "" if the trace gives none. */
-static const char *reason_of(excerpt *s, const message *reply)
+typedef struct reason {
+    const char *words; /* "" if the trace gives none */
+    bool is_engines;   /* they are the engine's own */
+} reason;
+
+static reason reason_of(excerpt *s, const message *reply)
 {
-    const trace_envelope *is = trace_envelope_of(reply->send);
+    const trace_envelope *envelope = trace_envelope_of(reply->send);
     const trace_event *delivery = trace_model_request(s->model, reply->send);
     const message *request = delivery ? excerpt_message(s, delivery) : NULL;
-    const char *objection = request ? request->objection : NULL,
-               *given = trace_or_empty(reply->send->as->message.why);
-    if (objection && (is->rpc == TRACE_RPC_APPEND || !*given))
-        return objection;
-    const trace_value *hint = trace_own(is, "conflict", TRACE_TEXT);
+    const char *objection = request ? request->objection : NULL;
+    const char *given = reply->send->as->message.why;
+    /* The logs show exactly why an append fails, and in the same words for every library. */
+    if (objection && envelope->rpc == TRACE_RPC_APPEND)
+        return (reason){.words = objection};
+    /* Only the engine knows all its reasons to deny a vote. */
+    if (given && *given)
+        return (reason){given, .is_engines = true};
+    if (objection)
+        return (reason){.words = objection};
+    const trace_value *hint = trace_own(envelope, "conflict", TRACE_TEXT);
     sim_entry_id id;
-    if (!*given && hint && trace_parse_point(hint->text, &id) && id.index)
-        return words_join(&s->arena, "hint ", hint->text, NULL);
-    return given;
+    if (hint && trace_parse_point(hint->text, &id) && id.index)
+        return (reason){.words = words_join(&s->arena, "hint ", hint->text, NULL)};
+    return (reason){"", .is_engines = given != NULL};
 }
 
 /* "n2 has a newer log", in the place of "its log is more up to date"; else NULL. */
-static const char *newer_log_words(excerpt *s, const char *reason, sim_set servers)
+static const char *newer_log_words(excerpt *s, const char *words, sim_set servers)
 {
-    if (!servers || strcmp(reason, "its log is more up to date") != 0)
+    if (!servers || strcmp(words, "its log is more up to date") != 0)
         return NULL;
     return words_join(&s->arena, trace_servers_words(&s->arena, s->t, servers),
                       sim_count(servers) > 1 ? " have newer logs" : " has a newer log", NULL);
 }
 
-/* The label stands at the receiver, where "it has voted for itself" would seem to mean the
- * receiver. So the engine's words follow the names of the servers that gave them. */
+enum { REASONS_MAX = 4 };
+
+typedef struct reason_list { /* the different reasons of the refusals that one moment receives
+                              */
+    const char *words[REASONS_MAX];
+    sim_set servers[REASONS_MAX]; /* that gave each */
+    uint32_t n;
+    bool has_more;
+    bool needs_names; /* of the servers, before their reasons */
+} reason_list;
+
+static void collect_reasons(excerpt *s, const moment *m, reason_list *list)
+{
+    for (const message *x = m->received; x; x = x->next_received) {
+        const reason why = reason_of(s, x);
+        assert(why.words);
+        uint32_t i = 0;
+        while (i < list->n && strcmp(list->words[i], why.words) != 0)
+            i++;
+        if (i == REASONS_MAX) {
+            list->has_more = true;
+            continue;
+        }
+        if (i == list->n)
+            list->words[list->n++] = why.words;
+        if (message_from(x))
+            list->servers[i] |= sim_one(message_from(x));
+        /* The label stands at the receiver, where an engine's "it has voted for itself" would
+         * seem to mean the receiver. */
+        if (why.is_engines)
+            list->needs_names = true;
+        /* Of several reasons and servers, the reader must know which belong together. */
+        if (list->n > 1 && message_from(x) != message_from(m->received))
+            list->needs_names = true;
+    }
+}
+
+/* The formats of text need no names, because each sender has its own arrow there. */
+static const char *reason_words(excerpt *s, const reason_list *list, uint32_t i)
+{
+    const char *newer = newer_log_words(s, list->words[i], list->servers[i]);
+    if (newer)
+        return newer;
+    const char *words = *list->words[i] ? list->words[i] : "reason unknown";
+    if (!list->needs_names || !list->servers[i] || s->as_text)
+        return words;
+    return words_whole(&s->arena, trace_servers_words(&s->arena, s->t, list->servers[i]), ": ",
+                       words, NULL);
+}
+
 void refusal_words(excerpt *s, const moment *m, pieces *out)
 {
-    enum { REASONS_MAX = 4 };
-    struct {
-        const char *words;
-        sim_set servers;
-    } reasons[REASONS_MAX];
-    uint32_t n = 0;
-    bool has_more = false, needs_names = false;
-    for (const message *x = m->received; x; x = x->next_received) {
-        const char *words = reason_of(s, x);
-        assert(words);
-        uint32_t i = 0;
-        while (i < n && strcmp(reasons[i].words, words) != 0)
-            i++;
-        has_more |= i == REASONS_MAX;
-        if (i == REASONS_MAX)
-            continue;
-        if (i == n) {
-            reasons[n].words = words;
-            reasons[n++].servers = 0;
-        }
-        reasons[i].servers |= message_from(x) ? sim_one(message_from(x)) : 0;
-        needs_names |= words == x->send->as->message.why ||
-                       (n > 1 && message_from(x) != message_from(m->received));
+    reason_list list = {.n = 0};
+    collect_reasons(s, m, &list);
+    if (list.n == 1 && !*list.words[0])
+        return; /* "reason unknown" is worth its room only beside known ones */
+    for (uint32_t i = 0; i < list.n; i++) {
+        const bool is_last = i + 1 == list.n && !list.has_more;
+        const char *end = s->as_text || is_last ? "" : ";";
+        pieces_add(out, LOOK_DIM, words_join(&s->arena, reason_words(s, &list, i), end, NULL));
     }
-    for (uint32_t i = 0; i < n; i++) {
-        const char *newer = newer_log_words(s, reasons[i].words, reasons[i].servers);
-        const bool named = needs_names && reasons[i].servers && !s->as_text && !newer;
-        const char *names =
-            named ? trace_servers_words(&s->arena, s->t, reasons[i].servers) : "";
-        const char *words = *reasons[i].words ? reasons[i].words : "reason unknown";
-        const char *end = s->as_text || (i + 1 == n && !has_more) ? "" : ";";
-        if (*reasons[i].words || n > 1)
-            pieces_add(out, LOOK_DIM,
-                       words_join(&s->arena, names, named ? ": " : "", newer ? newer : words,
-                                  end, NULL));
-    }
-    if (has_more)
+    if (list.has_more)
         pieces_add(out, LOOK_DIM, "…");
 }

@@ -16,9 +16,10 @@
  * own bands.  They also count the failed campaigns that repeat an earlier one.  While no
  * load runs, only these are routine, and only if they get votes.  Otherwise they are cycles.
  *
- *     routine.c        chooses the moments that are drawn
+ *     routine.c        chooses the moments that are drawn, with the files of routine_choice.h
  *     routine_bands.c  puts the others into bands
  *     routine_words.c  counts what a band stands for
+ *     routine_unasked.c  adds the bands for writes that found no leader
  *
  * A band never crosses the beginning or the end of an outage's bar.  It gives the final
  * outcomes of its requests, even those that came after its period.
@@ -39,21 +40,52 @@ static inline uint64_t routine_turn_seq(const sim_turn *turn)
     return turn->request ? turn->request : turn->answer;
 }
 
-typedef struct failed_campaign {
+/* The moment in which it begins, or NULL if that is not in the section. */
+static inline moment *routine_turn_moment(const excerpt *s, const sim_turn *turn)
+{
+    return moments_of(&s->index, routine_turn_seq(turn));
+}
+
+/* The other turns stand for intervals in which the load has sent nothing. */
+static inline bool routine_turn_is_request(const sim_turn *turn)
+{
+    return turn->fate == SIM_TURN_UNDER_WAY || turn->fate == SIM_TURN_SERVED ||
+           turn->fate == SIM_TURN_FAILED;
+}
+
+typedef struct failed_campaign { /* a timer has begun it, and no node wins its term */
     const trace_campaign *of;
-    const moment *first;
-    bool is_counted; /* by a band, because it only repeats an earlier one */
+    const moment *first; /* in which it begins */
+    bool is_counted;     /* by a band, because it only repeats an earlier one */
 } failed_campaign;
 
-/* What arrives after the end of a failed campaign is counted too. */
+/* Whether the moment is part of a failed campaign that is counted, or comes after the end of
+ * one that is drawn. */
 static inline bool routine_counts_campaign(const moment *m)
 {
     const failed_campaign *c = m->load.campaign;
     return c && (c->is_counted || m->seq > c->of->ended->seq);
 }
 
-/* Whether the event is a fault, a repair or a new leader. */
-bool routine_begins_stage(const trace_event *e);
+/* Whether the event is a fault, a repair, a new leader, or a command that changes the load,
+ * adds a node or changes a setting. */
+static inline bool routine_begins_stage(const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_COMMAND) {
+        const sim_verb verb = trace_verb(e);
+        return verb == SIM_VERB_LOAD || verb == SIM_VERB_ADD ||
+               (verb != SIM_VERB_LET && script_is_setting(e));
+    }
+    if (e->kind == SIM_EVENT_DISK)
+        return !e->as->disk.write;
+    if (e->kind == SIM_EVENT_ROLE)
+        return e->as->role.to == SIM_LEADER;
+    /* Crash, restart, pause, resume, partition and heal. */
+    return e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL;
+}
+
+/* ---- the steps ---- */
+
 /* Sets `load` in each moment.  Returns false if no moment is routine. */
 bool routine_choose(excerpt *s);
 /* Whether a band only counts this outage, which then has no red bar. */

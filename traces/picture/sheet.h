@@ -14,7 +14,34 @@ enum {
     PAPER_HEIGHT = 880 * PX, /* 220 mm */
     SHEET_EDGE = 8 * PX,
     SHEET_LINE = 12 * PX, /* of text of 10 pixels */
+    SMALL_PX = 10,        /* the size of that text, in whole pixels */
 };
+
+/* The widths of small text. */
+static inline int32_t small_width(const char *text)
+{
+    return words_width(text, SMALL_PX, /*strong=*/false);
+}
+static inline int32_t small_bold_width(const char *text)
+{
+    return words_width(text, SMALL_PX, /*strong=*/true);
+}
+/* As much of a small text as fits; see words_cut(). */
+static inline const char *small_cut(sim_arena *a, const char *text, int32_t room)
+{
+    return words_cut(a, text, room, SMALL_PX, /*strong=*/false);
+}
+static inline const char *small_bold_cut(sim_arena *a, const char *text, int32_t room)
+{
+    return words_cut(a, text, room, SMALL_PX, /*strong=*/true);
+}
+
+/* The room for words_whole_line(), which measures plain letters.  Bold ones are a tenth wider.
+ */
+static inline int32_t sheet_plain_room(int32_t room, look as)
+{
+    return look_is_strong(as) ? room * 10 / 11 : room;
+}
 
 typedef struct sheet {
     const trace *t;

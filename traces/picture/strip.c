@@ -1,10 +1,19 @@
-/* strip.c - all logs at the end of each section, as in figure 8 of the Raft paper.
+/* strip.c - the picture of `--logs`: all logs at the end of each section, as in figure 8 of the
+ * Raft paper.
  *
- * A panel is the column of one section. Panels that do not fit side by side continue below. */
+ *           n1 writes           n1 crashes
+ *            1   2               1   2
+ *     n1   [T1][T1]  leader    [T1][T1]  down
+ *     n2   [T1]                [T1]
+ *
+ * A *panel* is the column of one section.  It has a *slot* for each log index that it shows,
+ * and "…" where it skips some.  Panels that do not fit side by side continue below. */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/written.h"
+#include "traces/picture/css.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/excerpt.h"
 #include "traces/picture/sheet.h"
@@ -17,6 +26,11 @@ enum {
     PADDING = 5 * PX,
     ROW = 27 * PX,
     BOX_HEIGHT = 16 * PX,
+    BOX_BASELINE = (11 * PX) + (PX / 2),   /* below the top of a box */
+    ROW_BASELINE = (14 * PX) + (PX / 2),   /* below the top of a row, for a single line */
+    LOWER_BASELINE = (21 * PX) + (PX / 2), /* the same for a term below a role */
+    COMMIT_LINE_Y = 19 * PX,               /* below the top of a box */
+    INDEXES_HEIGHT = 16 * PX,              /* of the line above the first row */
     ELLIPSIS = 12 * PX,
     SLOTS_MAX = 14, /* log indexes in one panel */
     TITLE_LINES = 6,
@@ -25,10 +39,10 @@ enum {
 
 typedef struct panel {
     const char *title, *cuts, *failure; /* "" for none */
-    uint64_t before, seq;               /* it shows what changed between these moments */
+    uint64_t before, seq;               /* it shows what changed between these events */
     uint64_t indexes[SLOTS_MAX];        /* ascending */
     int32_t x[SLOTS_MAX], slots;        /* x: from the panel's left edge */
-    int32_t box, width;
+    int32_t box, width;                 /* of a slot, and of the whole panel */
 } panel;
 
 typedef struct strip {
@@ -37,7 +51,7 @@ typedef struct strip {
     trace_dependencies focus;
     trace_commits commits;
     entry_variants variants;
-    trace_model *now, *before;
+    trace_model *now, *before; /* at the two events of a panel */
     panel *panels;
     size_t panels_n, capacity;
     int32_t left; /* of the first panel; the servers' names are before it */
@@ -70,16 +84,22 @@ static piece status_of(const strip *s, sim_id id)
 
 /* ---- measuring ---- */
 
-static int32_t panel_logs_end(panel *p)
+/* Sets the place of each slot, and returns where the last one ends. */
+static int32_t place_slots(panel *p)
 {
     int32_t x = PADDING;
-    for (int32_t i = 0; i < p->slots; i++, x += p->box) {
-        x += p->indexes[i] > (i ? p->indexes[i - 1] : 0) + 1 ? ELLIPSIS : 0;
+    uint64_t previous = 0;
+    for (int32_t i = 0; i < p->slots; i++) {
+        if (p->indexes[i] > previous + 1)
+            x += ELLIPSIS;
         p->x[i] = x;
+        x += p->box;
+        previous = p->indexes[i];
     }
     return x;
 }
 
+/* Gives the index a slot, unless it has one, or the slots would then be wider than `room`. */
 static void add_index(panel *p, uint64_t index, int32_t room)
 {
     int32_t at = 0;
@@ -91,25 +111,50 @@ static void add_index(panel *p, uint64_t index, int32_t room)
     memcpy(wider.indexes + at + 1, p->indexes + at, (size_t)(p->slots - at) * sizeof index);
     wider.indexes[at] = index;
     wider.slots++;
-    if (panel_logs_end(&wider) <= room)
+    const int32_t end = place_slots(&wider);
+    if (end <= room)
         *p = wider;
 }
 
-/* Of a long log, a panel shows the evidence, then the indexes at which servers differ. */
-static void measure_panel(strip *s, panel *p)
+/* Gives slots to the indexes, the most important first, as far as they fit.  `last` is the
+ * highest index of any log, and all servers have snapshots up to `compacted`. */
+static void choose_indexes(const strip *s, panel *p, uint64_t last, uint64_t compacted,
+                           int32_t room)
 {
     const sim_set servers = sheet_servers(&s->sheet);
+    if (*p->failure) {
+        add_index(p, s->focus.evidence[0], room);
+        add_index(p, s->focus.evidence[1], room);
+    }
+    add_index(p, last, room);
+    for (sim_id id = 0; (id = sim_next(servers, id));)
+        add_index(p, trace_model_node(s->now, id)->last.index, room);
+    for (sim_id id = 0; (id = sim_next(servers, id));)
+        add_index(p, trace_model_node(s->now, id)->commit, room);
+    for (sim_id id = 0; (id = sim_next(servers, id));)
+        add_index(p, trace_model_node(s->now, id)->snapshot.index, room);
+    /* A short log is shown whole, and of a long one the newest entries that some server has. */
+    const uint64_t left_out =
+        last <= SLOTS_MAX ? 0 : sim_max(last - (SLOTS_MAX / 2), compacted);
+    for (uint64_t index = last; index > left_out; index--)
+        add_index(p, index, room);
+}
+
+/* Sets the slots and the widths of a panel.  s->now must be at its event. */
+static void measure_panel(strip *s, panel *p)
+{
     uint64_t last = 0, term = 0, compacted = UINT64_MAX;
     bool unwritten = false;
-    int32_t status = 0;
-    for (sim_id id = 0; (id = sim_next(servers, id));) {
+    int32_t status_width = 0;
+    for (sim_id id = 0; (id = sim_next(sheet_servers(&s->sheet), id));) {
         const trace_node *n = trace_model_node(s->now, id);
-        const piece role = status_of(s, id), in_term = {LOOK_DIM, 0, term_words(s, n->term)};
-        last = n->last.index > last ? n->last.index : last;
-        term = n->last.term > term ? n->last.term : term;
-        compacted = n->snapshot.index < compacted ? n->snapshot.index : compacted;
-        status = length_max(status,
-                            length_max(piece_width(&role, true), piece_width(&in_term, true)));
+        const piece role = status_of(s, id);
+        const piece in_term = {LOOK_DIM, 0, term_words(s, n->term)};
+        last = sim_max(last, n->last.index);
+        term = sim_max(term, n->last.term);
+        compacted = sim_min(compacted, n->snapshot.index);
+        status_width = length_max(status_width, piece_width(&role, /*small=*/true));
+        status_width = length_max(status_width, piece_width(&in_term, /*small=*/true));
         s->snapshots |= n->snapshot.index > 0;
         unwritten |= n->last.index > n->snapshot.index &&
                      n->last.index > trace_model_written(s->now, id - 1U);
@@ -117,22 +162,12 @@ static void measure_panel(strip *s, panel *p)
     s->unwritten |= unwritten;
     const char *widest = words_join(&s->arena, term_words(s, term), s->variants.n ? "b" : "",
                                     unwritten ? "*" : "", NULL);
-    p->box = 6 * PX + length_max(words_width(widest, 10, true),
-                                 words_width(words_number(&s->arena, last), 10, false));
-    const int32_t room = s->sheet.width - s->left - SHEET_EDGE - status - 2 * PADDING;
-    for (int i = 0; i < 2 && *p->failure; i++)
-        add_index(p, s->focus.evidence[i], room);
-    add_index(p, last, room);
-    for (int i = 0; i < 3; i++)
-        for (sim_id id = 0; (id = sim_next(servers, id));) {
-            const trace_node *n = trace_model_node(s->now, id);
-            add_index(p, (uint64_t[]){n->last.index, n->commit, n->snapshot.index}[i], room);
-        }
-    const bool whole = last <= SLOTS_MAX;
-    for (uint64_t i = 0; i < (whole ? last : SLOTS_MAX / 2) && (whole || last - i > compacted);
-         i++)
-        add_index(p, last - i, room);
-    p->width = length_max(PANEL_WIDTH_MIN, panel_logs_end(p) + status + 2 * PADDING);
+    p->box = 6 * PX +
+             length_max(small_bold_width(widest), small_width(words_number(&s->arena, last)));
+    const int32_t beside_logs = status_width + 2 * PADDING;
+    choose_indexes(s, p, last, compacted, s->sheet.width - s->left - SHEET_EDGE - beside_logs);
+    const int32_t logs_end = place_slots(p);
+    p->width = length_max(PANEL_WIDTH_MIN, logs_end + beside_logs);
 }
 
 static bool logs_differ(const strip *s)
@@ -146,16 +181,43 @@ static bool logs_differ(const strip *s)
     return differ;
 }
 
+/* "cut n1 | n2 n3", "east is cut off", or "". */
+static const char *cuts_words(strip *s)
+{
+    const trace *t = s->sheet.t;
+    const server_cuts *cuts = trace_cuts_of(&s->arena, s->now);
+    if (!cuts)
+        return "";
+    const bool is_sentence = trace_cut_site_words(&s->arena, t, cuts, "is") != NULL;
+    return words_join(&s->arena, is_sentence ? "" : "cut ",
+                      trace_cuts_words(&s->arena, t, cuts), NULL);
+}
+
+/* Adds the panel of a section, of which `last` is the last selected event. */
+static void add_panel(strip *s, panel p, const trace_event *last, bool has_sections)
+{
+    p.seq = last->seq;
+    trace_model_seek(s->now, p.seq);
+    if (!last->section) { /* before the first section, or in a run without any */
+        if (has_sections && !logs_differ(s))
+            return;
+        p.before = p.seq; /* with no panel before it, nothing is marked as new */
+    }
+    p.cuts = cuts_words(s);
+    measure_panel(s, &p);
+    SIM_APPEND(s->panels, s->panels_n, s->capacity, p);
+}
+
 static void find_panels(strip *s)
 {
     const trace *t = s->sheet.t;
-    const bool sections = t->events_n && t->events[t->events_n - 1].section;
-    panel p = {.title = sections ? "At the start" : "At the end", .failure = ""};
+    const bool has_sections = t->events_n && t->events[t->events_n - 1].section;
+    panel p = {.title = has_sections ? "At the start" : "At the end", .failure = ""};
     for (uint64_t i = 0; i < t->events_n; i++) {
         const trace_event *e = &t->events[i];
         if (e->kind == SIM_EVENT_SECTION)
-            p = (panel){.title = e->as->section.title, .failure = "", .before = i};
-        if (!sheet_selects(&s->sheet, e)) {
+            p = (panel){.title = e->as->section.title, .failure = "", .before = e->seq - 1};
+        if (!sheet_selects(&s->sheet, e)) { /* what happens before the selection is not new */
             p.before = e->seq;
             continue;
         }
@@ -163,33 +225,24 @@ static void find_panels(strip *s)
             p.failure = words_join(&s->arena, "Violated: ", e->as->violation.invariant, NULL);
         else if (trace_is_failure(e))
             p.failure = words_join(&s->arena, "Failed: ", e->as->expect.condition, NULL);
-        if (e->seq < t->events_n && e[1].kind != SIM_EVENT_SECTION &&
-            sheet_selects(&s->sheet, e + 1))
-            continue;
-        trace_model_seek(s->now, p.seq = e->seq);
-        if (sections && !e->section && !logs_differ(s))
-            continue;
-        p.before = e->section ? p.before : p.seq;
-        const server_cuts *cuts = trace_cuts_of(&s->arena, s->now);
-        const char *verb = trace_cut_site_words(&s->arena, t, cuts, "is") ? "" : "cut ";
-        p.cuts =
-            cuts ? words_join(&s->arena, verb, trace_cuts_words(&s->arena, t, cuts), NULL) : "";
-        s->panels = sim_grow(s->panels, &s->capacity, s->panels_n + 1, sizeof p);
-        s->panels[s->panels_n] = p;
-        measure_panel(s, &s->panels[s->panels_n++]);
+        const bool goes_on = e->seq < t->events_n && e[1].kind != SIM_EVENT_SECTION &&
+                             sheet_selects(&s->sheet, e + 1);
+        if (!goes_on)
+            add_panel(s, p, e, has_sections);
     }
 }
 
 /* ---- one server in one panel ---- */
 
+/* The box of an entry or a snapshot, in one of the style's eight colors for terms. */
 static void draw_box(strip *s, const char *words, uint64_t term, const char *more_css,
                      int32_t x, int32_t y, int32_t width, int32_t round)
 {
     sim_arena *a = &s->arena;
     svg_rect(&s->sheet.body, words_join(a, "e t", words_number(a, term % 8), more_css, NULL), x,
              y, width - 2 * PX, BOX_HEIGHT, round);
-    svg_text(&s->sheet.body, "w", x + width / 2 - PX, y + 115, SVG_MIDDLE,
-             words_cut(a, words, width, 10, true));
+    svg_text(&s->sheet.body, CSS_IN_ENTRY, x + width / 2 - PX, y + BOX_BASELINE, SVG_MIDDLE,
+             small_bold_cut(a, words, width));
 }
 
 static void draw_entry(strip *s, const panel *p, sim_id id, uint64_t index, int32_t x,
@@ -216,7 +269,7 @@ static void draw_entry(strip *s, const panel *p, sim_id id, uint64_t index, int3
              words_join(a, unwritten ? " mem" : "", is_new ? " new" : "", NULL), x, y, p->box,
              0);
     if (trace_entry_kind(text) == SIM_ENTRY_CONFIG)
-        svg_corner(o, "d", x, y, 5 * PX);
+        svg_corner(o, CSS_DIM, x, y, 5 * PX);
     sim_text_put(o, "</g>");
 }
 
@@ -233,27 +286,29 @@ static void draw_log(strip *s, const panel *p, sim_id id, int32_t x, int32_t y)
 {
     sim_text *o = &s->sheet.body;
     const trace_node *n = trace_model_node(s->now, id);
-    const int32_t snapshot = width_up_to(p, n->snapshot.index),
-                  committed = width_up_to(p, trace_commits_index(&s->commits, s->now, id));
-    if (snapshot) {
+    const int32_t snapshot_width = width_up_to(p, n->snapshot.index);
+    const int32_t committed_width =
+        width_up_to(p, trace_commits_index(&s->commits, s->now, id));
+    if (snapshot_width) {
         const char *term = term_words(s, n->snapshot.term);
         const char *words = words_join(&s->arena, "snapshot ", term, NULL);
-        draw_box(s, words_width(words, 10, true) + 6 * PX < snapshot ? words : term,
-                 n->snapshot.term,
-                 trace_model_node(s->before, id)->snapshot.index != n->snapshot.index ? " new"
-                                                                                      : "",
-                 x + PADDING, y, snapshot, BOX_HEIGHT / 2);
+        const bool fits = small_bold_width(words) + 6 * PX < snapshot_width;
+        const bool is_new =
+            trace_model_node(s->before, id)->snapshot.index != n->snapshot.index;
+        draw_box(s, fits ? words : term, n->snapshot.term, is_new ? " new" : "", x + PADDING, y,
+                 snapshot_width, BOX_HEIGHT / 2);
     }
     for (int32_t i = 0; i < p->slots && p->indexes[i] <= n->last.index; i++) {
         if (p->indexes[i] <= n->snapshot.index)
             continue;
-        if (p->x[i] > (i ? p->x[i - 1] + p->box : PADDING))
-            svg_text(o, "d", x + p->x[i] - ELLIPSIS, y + 115, SVG_START, "…");
+        const uint64_t previous = i ? p->indexes[i - 1] : 0;
+        if (p->indexes[i] > previous + 1)
+            svg_text(o, CSS_DIM, x + p->x[i] - ELLIPSIS, y + BOX_BASELINE, SVG_START, "…");
         draw_entry(s, p, id, p->indexes[i], x + p->x[i], y);
     }
-    if (committed)
-        svg_line(o, "act", x + PADDING, y + 19 * PX, x + PADDING + committed - 2 * PX,
-                 y + 19 * PX);
+    if (committed_width)
+        svg_line(o, "act", x + PADDING, y + COMMIT_LINE_Y,
+                 x + PADDING + committed_width - 2 * PX, y + COMMIT_LINE_Y);
 }
 
 static void draw_server(strip *s, const panel *p, sim_id id, int32_t x, int32_t y)
@@ -273,7 +328,7 @@ static void draw_server(strip *s, const panel *p, sim_id id, int32_t x, int32_t 
     sim_text_put(o, "</g>");
     if (*status.text)
         svg_pieces(o, right, y + 11 * PX, SVG_END, &status, 1);
-    svg_text(o, "d", right, y + (*status.text ? 215 : 145), SVG_END,
+    svg_text(o, CSS_DIM, right, y + (*status.text ? LOWER_BASELINE : ROW_BASELINE), SVG_END,
              n->unknown & SIM_STATE_TERM ? "T?" : term_words(s, n->term));
     sim_text_put(o, "</g>\n");
 }
@@ -298,7 +353,8 @@ static int32_t draw_notes(strip *s, sim_text *out, const panel *p, int32_t x, in
         const trace_loss *loss = &s->focus.losses[i];
         if (s->sheet.t->events[loss->seq - 1].section != s->sheet.t->events[p->seq - 1].section)
             continue;
-        const piece words = {LOOK_TROUBLE, 0, loss_words(&s->arena, s->sheet.t, loss, true)};
+        const piece words = {LOOK_TROUBLE, 0,
+                             loss_words(&s->arena, s->sheet.t, loss, /*whole=*/true)};
         height += sheet_paragraph(out, &s->arena, words, x + PADDING, y + height,
                                   p->width - 2 * PADDING, 2 * NOTE_LINES);
     }
@@ -329,10 +385,10 @@ static void draw_panel(strip *s, const panel *p, sim_set servers, int32_t x, int
     }
     for (int32_t i = 0; i < p->slots; i++) {
         const uint64_t index = p->indexes[i];
-        svg_text(o, "d", x + p->x[i] + p->box / 2 - PX, top - 3 * PX, SVG_MIDDLE,
+        svg_text(o, CSS_DIM, x + p->x[i] + p->box / 2 - PX, top - 3 * PX, SVG_MIDDLE,
                  words_number(&s->arena, index));
         if (*p->failure && (index == s->focus.evidence[0] || index == s->focus.evidence[1]))
-            svg_rect(o, "proof", x + p->x[i] - 15, top - 13 * PX, p->box + PX,
+            svg_rect(o, "proof", x + p->x[i] - (3 * PX / 2), top - 13 * PX, p->box + PX,
                      y - top + 12 * PX, 2 * PX);
     }
     svg_line(o, "ln", x - PX, s->y, x - PX, y);
@@ -343,36 +399,52 @@ static bool end_page(strip *s, trace_files files)
 {
     s->sheet.height = s->y + draw_legend(s, &s->sheet.body);
     s->y = 0;
-    return sheet_write(&s->sheet, files, words_number(&s->arena, ++s->pages));
+    s->pages++;
+    return sheet_write(&s->sheet, files, words_number(&s->arena, s->pages));
+}
+
+/* Draws the names of as many of the servers as fit from y to `limit`, and at least one. Returns
+ * those. */
+static sim_set draw_names(strip *s, sim_set servers, int32_t y, int32_t limit)
+{
+    sim_set drawn = 0;
+    do {
+        const sim_id id = sheet_first_node(&s->sheet, servers & ~drawn);
+        svg_text(
+            &s->sheet.body, CSS_BOLD, SHEET_EDGE, y + ROW_BASELINE, SVG_START,
+            small_bold_cut(&s->arena, s->sheet.t->names[id], s->left - SHEET_EDGE - PADDING));
+        drawn |= sim_one(id);
+        y += ROW;
+    } while (drawn != servers && y + ROW <= limit);
+    return drawn;
 }
 
 /* Draws panels side by side. Servers that do not fit a page continue on the next one. */
 static bool draw_panels(strip *s, const panel *first, const panel *end, trace_files files)
 {
-    int32_t above = 0, below = 0;
+    int32_t above = 0, below = 0; /* the heights of their titles and of their notes */
     for (const panel *p = first; p < end; p++) {
-        above = length_max(above, draw_title(s, NULL, p, 0, 0) + 16 * PX);
+        above = length_max(above, draw_title(s, NULL, p, 0, 0) + INDEXES_HEIGHT);
         below = length_max(below, draw_notes(s, NULL, p, 0, 0) + PADDING);
     }
     const int32_t limit = sheet_height_max(&s->sheet) - below - draw_legend(s, NULL);
     for (sim_set rest = sheet_servers(&s->sheet); rest;) {
-        if (s->y && s->y + above + (int32_t)sim_count(rest) * ROW > limit &&
-            !end_page(s, files))
-            return false;
-        s->y = s->y ? s->y : sheet_title(&s->sheet, &s->arena, s->sheet.t->header.title);
-        int32_t x = s->left, y = s->y + above;
-        sim_set servers = 0;
-        for (sim_id id; (id = sheet_first_node(&s->sheet, rest & ~servers)) &&
-                        (!servers || y + ROW <= limit);
-             y += ROW) {
-            servers |= sim_one(id);
-            svg_text(&s->sheet.body, "b", SHEET_EDGE, y + 145, SVG_START,
-                     words_cut(&s->arena, s->sheet.t->names[id], s->left - SHEET_EDGE - PADDING,
-                               10, true));
+        const bool needs_new_page =
+            s->y && s->y + above + (int32_t)sim_count(rest) * ROW > limit;
+        if (needs_new_page) {
+            if (!end_page(s, files))
+                return false;
         }
-        for (const panel *p = first; p < end; x += p++->width)
-            draw_panel(s, p, servers, x, s->y + above);
-        s->y = y + below;
+        if (!s->y)
+            s->y = sheet_title(&s->sheet, &s->arena, s->sheet.t->header.title);
+        const int32_t top = s->y + above;
+        const sim_set servers = draw_names(s, rest, top, limit);
+        int32_t x = s->left;
+        for (const panel *p = first; p < end; p++) {
+            draw_panel(s, p, servers, x, top);
+            x += p->width;
+        }
+        s->y = top + ((int32_t)sim_count(servers) * ROW) + below;
         rest &= ~servers;
     }
     return true;
@@ -403,7 +475,7 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
     s.sheet.width = sheet_width(&s.sheet, STRIP_WIDTH);
     s.left = SHEET_EDGE + sheet_names_width(&s.sheet) + PADDING;
     find_panels(&s);
-    int32_t width = STRIP_WIDTH_MIN;
+    int32_t width = STRIP_WIDTH_MIN; /* the sheet shrinks to its widest line of panels */
     for (size_t i = 0; i < s.panels_n;)
         i = fitting_panels(&s, i, &width);
     s.sheet.width = sheet_width(&s.sheet, (width + PX - 1) / PX * PX);
@@ -412,7 +484,8 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
         end = fitting_panels(&s, i, &width);
         good = draw_panels(&s, s.panels + i, s.panels + end, files);
     }
-    good = good && (!s.panels_n || end_page(&s, files));
+    if (good && s.panels_n)
+        good = end_page(&s, files);
     trace_dependencies_free(&s.focus);
     trace_commits_free(&s.commits);
     trace_model_free(s.now);

@@ -1,9 +1,14 @@
-/* timeline.c - each server's role and commit index over time, below the lanes of the clients
- * (timeline_loads.h).
+/* timeline.c - the picture of `--timeline`: a run from left to right.
+ *
+ *     cut            [ n1 | n2 n3 ]              rows for sections, cuts and the like
+ *     alice  . . . . x x x . . . . . . .         a *lane* for each load (timeline_loads.h)
+ *     n1     [ leader T1     ]----------         a lane for each server: a bar for its role,
+ *     n2     ------------[ leader T2   ]         and above that its commit index
  *
  * The run is sampled once for each pixel, so the size of the picture does not depend on its
  * length. A pixel shows the most notable role within it, which keeps short elections visible.
  */
+#include "sim/base/compare.h"
 #include "traces/model/builds.h"
 #include "traces/model/commits.h"
 #include "traces/model/connection_words.h"
@@ -11,6 +16,7 @@
 #include "traces/model/server_logs/leader_history.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
+#include "traces/picture/css.h"
 #include "traces/picture/cuts.h"
 #include "traces/picture/site_words.h"
 #include "traces/picture/timeline_loads.h"
@@ -45,7 +51,7 @@ static const struct {
     int32_t height;
 } phases[PHASE_COUNT] = {
     [PHASE_UNKNOWN] = {"unknown", "bg ln", BAR},
-    [PHASE_FOLLOWER] = {"follower", "d", 15},
+    [PHASE_FOLLOWER] = {"follower", CSS_DIM, 3 * PX / 2},
     [PHASE_LEARNER] = {"learner", "e", 3 * PX},
     [PHASE_REMOVED] = {"removed", "bg ln", BAR},
     [PHASE_DEPOSED] = {"deposed", "pf rim", BAR},
@@ -63,14 +69,20 @@ typedef struct sample {
     bool elected; /* it gets a mark, because a leadership can be shorter than a pixel */
 } sample;
 
+typedef enum leader_gap { /* a period of imported logs without a known leader */
+                          LEADER_UNKNOWN,
+                          LEADER_NONE, /* provably */
+                          LEADER_GAPS
+} leader_gap;
+
 typedef struct pixel {
     const char *section, *cuts; /* NULL: none */
     sim_set cut_off;            /* in a group without a majority */
     struct {
         uint64_t length;          /* on the axis */
         const trace_event *since; /* the beginning of such a period, or NULL */
-    } periods[2];                 /* with an unknown leader, and provably without one */
-    const char *silence;          /* explains the longest one after a heal in this pixel */
+    } periods[LEADER_GAPS];
+    const char *silence; /* explains the longest wait of TCP after a heal in this pixel */
     sim_us silence_us;
     int32_t silence_end; /* a pixel */
 } pixel;
@@ -102,7 +114,7 @@ typedef struct timeline {
     uint64_t wall_start;  /* 0: the axis has no wall clock */
     lane_change *changes; /* by seq */
     lane_change lanes;    /* in force at the event that is being sampled */
-    bool has_periods[2];
+    bool has_periods[LEADER_GAPS];
 } timeline;
 
 static uint64_t position_of(const timeline *l, const trace_event *e)
@@ -129,13 +141,17 @@ static void add_period(timeline *l, const trace_period *p)
     const trace_event *to = p->until < l->last ? p->until : l->last;
     if (from > to)
         return;
+    const leader_gap gap = p->proven ? LEADER_NONE : LEADER_UNKNOWN;
+    /* A period that has no end also fills the pixel of the final state, at full height. */
     const bool to_the_end = p->open && to == l->last;
-    const uint64_t length = position_of(l, to) - position_of(l, from);
-    for (int32_t x = pixel_of(l, from), last = pixel_of(l, to) + to_the_end; x <= last; x++) {
-        l->pixels[x].periods[p->proven].since = p->from;
-        l->pixels[x].periods[p->proven].length += to_the_end ? pixel_span(l) : length;
+    const uint64_t length =
+        to_the_end ? pixel_span(l) : position_of(l, to) - position_of(l, from);
+    const int32_t last = pixel_of(l, to) + (to_the_end ? 1 : 0);
+    for (int32_t x = pixel_of(l, from); x <= last; x++) {
+        l->pixels[x].periods[gap].since = p->from;
+        l->pixels[x].periods[gap].length += length;
     }
-    l->has_periods[p->proven] = true;
+    l->has_periods[gap] = true;
 }
 
 /* A killed leader logs nothing until it restarts, if it ever does. Returns the event from which
@@ -154,6 +170,29 @@ static const trace_event *silent_from(const trace_leader_history *h, size_t *per
                                                                                         : NULL;
 }
 
+/* Records where a lane must contradict its server's own log.  `silent` is from silent_from().
+ */
+static void add_leadership(timeline *l, const trace_leadership *led, const trace_event *silent)
+{
+    const sim_set leader = sim_one(led->leader);
+    if (led->indirect) /* only other servers say that it leads */
+        l->changes[led->began->seq].reported |= leader;
+    if (silent)
+        l->changes[silent->seq].unclear |= leader;
+    if (!led->ended)
+        return;
+    lane_change *end = &l->changes[led->ended->seq];
+    /* It is certainly deposed only if its own log has shown it as leader all along, and the
+     * history rules out that it goes on. */
+    const bool is_deposed = !led->indirect && !silent && !led->may_continue;
+    const bool logs_own_end = led->resigned && !trace_witness(led->resigned) &&
+                              led->resigned->kind != SIM_EVENT_RESTART;
+    if (is_deposed)
+        end->deposed |= leader;
+    else if (!logs_own_end) /* else its own role tells when it ends */
+        end->unclear |= leader;
+}
+
 static void read_history(timeline *l)
 {
     const trace *t = l->sheet.t;
@@ -161,38 +200,33 @@ static void read_history(timeline *l)
     l->changes = sim_arena_take(&l->arena, ((size_t)t->events_n + 1) * sizeof *l->changes);
     for (size_t i = 0; i < history.periods_n; i++)
         add_period(l, &history.periods[i]);
-    for (size_t i = 0, period = 0; i < history.leaderships_n; i++) {
+    size_t period = 0;
+    for (size_t i = 0; i < history.leaderships_n; i++) {
         const trace_leadership *led = &history.leaderships[i];
-        const sim_set leader = sim_one(led->leader);
-        l->changes[led->began->seq].reported |= led->indirect ? leader : 0;
-        const trace_event *silent = led->indirect ? NULL : silent_from(&history, &period, led);
-        if (silent)
-            l->changes[silent->seq].unclear |= leader;
-        if (!led->ended)
-            continue;
-        lane_change *end = &l->changes[led->ended->seq];
-        const bool has_own_end = led->resigned && !trace_witness(led->resigned) &&
-                                 led->resigned->kind != SIM_EVENT_RESTART;
-        if (led->may_continue || led->indirect || silent)
-            end->unclear |= has_own_end ? 0 : leader;
-        else
-            end->deposed |= leader;
+        const trace_event *silent = NULL;
+        if (!led->indirect)
+            silent = silent_from(&history, &period, led);
+        add_leadership(l, led, silent);
     }
     trace_leader_history_free(&history);
 }
 
+/* Brings l->lanes up to this event.  What is said of a server holds until the next change for
+ * it, its own new role or restart, or a new section. */
 static void follow_lanes(timeline *l, const trace_event *e)
 {
     if (!l->changes)
         return;
     const lane_change *change = &l->changes[e->seq];
     const sim_set ended = change->deposed | change->unclear;
-    sim_set kept = e->kind == SIM_EVENT_SECTION ? 0 : ~(change->reported | ended);
-    kept &=
-        e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_RESTART ? ~sim_one(e->node_id) : kept;
-    l->lanes = (lane_change){(l->lanes.reported & kept) | (change->reported & ~ended),
-                             (l->lanes.deposed & kept) | change->deposed,
-                             (l->lanes.unclear & kept) | change->unclear};
+    sim_set outdated = change->reported | ended;
+    if (e->kind == SIM_EVENT_SECTION)
+        outdated = ~(sim_set)0;
+    else if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_RESTART)
+        outdated |= sim_one(e->node_id);
+    l->lanes.reported = (l->lanes.reported & ~outdated) | (change->reported & ~ended);
+    l->lanes.deposed = (l->lanes.deposed & ~outdated) | change->deposed;
+    l->lanes.unclear = (l->lanes.unclear & ~outdated) | change->unclear;
 }
 
 /* By the clock that most events have (Boyer and Moore's majority vote). */
@@ -203,7 +237,8 @@ static uint64_t wall_clock_at_start(const timeline *l)
         if (e->origin->wall_us <= position_of(l, e))
             continue;
         const uint64_t start = e->origin->wall_us - position_of(l, e);
-        winner = lead ? winner : start;
+        if (!lead)
+            winner = start;
         lead = start == winner ? lead + 1 : lead - 1;
     }
     return winner;
@@ -218,8 +253,10 @@ static sample sample_of(const trace_node *n)
                                               [LOOK_CANDIDATE] = PHASE_CANDIDATE,
                                               [LOOK_LEADER] = PHASE_LEADER,
                                               [LOOK_LEARNER] = PHASE_LEARNER};
-    sample s = {of_role[look_of_role(n->role_id)], n->unknown & SIM_STATE_TERM ? 0 : n->term,
-                n->commit, !n->crashed && !(n->unknown & SIM_STATE_COMMIT), false};
+    sample s = {.phase = of_role[look_of_role(n->role_id)],
+                .term = n->unknown & SIM_STATE_TERM ? 0 : n->term,
+                .commit = n->commit,
+                .has_commit = !n->crashed && !(n->unknown & SIM_STATE_COMMIT)};
     if (n->crashed || n->paused)
         s.phase = n->crashed ? PHASE_DOWN : PHASE_PAUSED;
     else if (n->role_id == TRACE_ROLE_UNKNOWN)
@@ -227,6 +264,8 @@ static sample sample_of(const trace_node *n)
     return s;
 }
 
+/* Adds a server's present state to pixel x, which keeps the most notable phase and the latest
+ * commit index. */
 static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *nodes)
 {
     sample now = sample_of(&nodes[id - 1]), *to = &l->samples[id][x];
@@ -236,7 +275,7 @@ static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *node
         now.phase = PHASE_UNKNOWN;
     else if (now.phase == PHASE_LEADER && sim_has(l->lanes.deposed, id))
         now.phase = PHASE_DEPOSED;
-    else if (now.phase <= PHASE_LEARNER && sim_has(l->removed, id))
+    else if (now.phase < PHASE_REMOVED && sim_has(l->removed, id))
         now.phase = PHASE_REMOVED;
     now.elected = to->elected;
     if (now.phase >= to->phase)
@@ -244,25 +283,31 @@ static void add_sample(timeline *l, sim_id id, int32_t x, const trace_node *node
     to->commit = now.commit;
     to->has_commit = now.has_commit;
     l->seen[to->phase] = true;
-    l->has_commits |= now.has_commit;
-    l->lowest = now.has_commit && now.commit < l->lowest ? now.commit : l->lowest;
-    l->highest = now.has_commit && now.commit > l->highest ? now.commit : l->highest;
+    if (now.has_commit) {
+        l->has_commits = true;
+        l->lowest = sim_min(l->lowest, now.commit);
+        l->highest = sim_max(l->highest, now.commit);
+    }
 }
 
 /* The members are those of the node that has committed most. */
 static sim_set without_majority(const trace_model *model, const server_cuts *cuts)
 {
+    if (!cuts)
+        return 0;
     uint32_t n;
     const trace_node *nodes = trace_model_nodes(model, &n);
     const trace_node *newest = nodes;
     for (uint32_t i = 1; i < n; i++)
-        newest = nodes[i].commit > newest->commit ? &nodes[i] : newest;
+        if (nodes[i].commit > newest->commit)
+            newest = &nodes[i];
     const sim_membership members = newest->members.voters
                                        ? newest->members
                                        : (sim_membership){.voters = sim_first_nodes(n)};
     sim_set found = 0;
-    for (sim_id id = 0; cuts && (id = sim_next(sim_first_nodes(n), id));)
-        found |= trace_lacking_quorum(&members, cuts[id].group, false).voters ? sim_one(id) : 0;
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(n), id));)
+        if (trace_lacking_quorum(&members, cuts[id].group, /*half_suffices=*/false).voters)
+            found |= sim_one(id);
     return found;
 }
 
@@ -294,6 +339,38 @@ static void take_silence(timeline *l, const trace_model *model, const trace_even
     sim_text_free(&text);
 }
 
+/* Takes in an event of pixel x, which the model has just applied.  `now` is what the next pixel
+ * begins with. */
+static void take_event(timeline *l, const trace_model *model, const trace_event *e, int32_t x,
+                       pixel *now)
+{
+    uint32_t n;
+    const trace_node *nodes = trace_model_nodes(model, &n);
+    follow_lanes(l, e);
+    take_silence(l, model, e);
+    l->removed = trace_commits_removed(&l->commits, e->seq);
+    if (e->node_id)
+        add_sample(l, e->node_id, x, nodes);
+    sim_set elected = l->changes ? l->changes[e->seq].reported : 0;
+    if (e->node_id && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+        elected |= sim_one(e->node_id);
+    for (sim_id id = 0; (id = sim_next(elected, id));)
+        l->samples[id][x].elected = true;
+    if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
+        take_cuts(l, model, now);
+    if (e->kind == SIM_EVENT_CONFIG)
+        take_groups(l, model, now);
+    if (e->kind == SIM_EVENT_PARTITION) { /* it shows at once, even if this pixel heals it */
+        l->pixels[x].cuts = now->cuts;
+        l->pixels[x].cut_off = now->cut_off;
+    }
+    if (e->kind == SIM_EVENT_SECTION)
+        l->pixels[x].section = now->section = e->as->section.title;
+    l->has_sections |= e->section > 1 && now->section;
+    if (!l->failure && trace_is_failure(e))
+        l->failure = e;
+}
+
 static void take_samples(timeline *l)
 {
     trace_model *model = trace_model_new(l->sheet.t);
@@ -306,8 +383,8 @@ static void take_samples(timeline *l)
     take_cuts(l, model, &now);
     l->removed = trace_commits_removed(&l->commits, l->first->seq - 1);
     const trace_event *e = l->sheet.t->events;
-    while (e < l->first)
-        follow_lanes(l, e++);
+    for (; e < l->first; e++)
+        follow_lanes(l, e);
     for (int32_t x = 0; x < l->pixels_n; x++) {
         l->pixels[x].section = now.section;
         l->pixels[x].cuts = now.cuts;
@@ -316,34 +393,19 @@ static void take_samples(timeline *l)
             add_sample(l, id, x, nodes);
         for (; e <= l->last && pixel_of(l, e) <= x; e++) {
             trace_model_step(model);
-            follow_lanes(l, e);
-            take_silence(l, model, e);
-            l->removed = trace_commits_removed(&l->commits, e->seq);
-            for (sim_id id = 0; l->changes && (id = sim_next(l->changes[e->seq].reported, id));)
-                l->samples[id][x].elected = true;
-            if (e->node_id)
-                add_sample(l, e->node_id, x, nodes);
-            if (e->node_id && e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
-                l->samples[e->node_id][x].elected = true;
-            if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
-                take_cuts(l, model, &now);
-            if (e->kind == SIM_EVENT_CONFIG)
-                take_groups(l, model, &now);
-            if (e->kind == SIM_EVENT_PARTITION) {
-                l->pixels[x].cuts = now.cuts;
-                l->pixels[x].cut_off = now.cut_off;
-            }
-            if (e->kind == SIM_EVENT_SECTION)
-                l->pixels[x].section = now.section = e->as->section.title;
-            l->has_sections |= e->section > 1 && now.section;
-            if (!l->failure && trace_is_failure(e))
-                l->failure = e;
+            take_event(l, model, e, x, &now);
         }
     }
     trace_model_free(model);
 }
 
 /* ---- drawing ---- */
+
+/* For the words inside a bar over these pixels. */
+static int32_t span_room(int32_t from, int32_t to)
+{
+    return (to - from - 4) * PX;
+}
 
 /* A bar over the pixels from..to-1. `hint` is for hovering; `words` stand inside it. */
 static void draw_span(timeline *l, const char *css, int32_t from, int32_t to, int32_t y,
@@ -353,44 +415,52 @@ static void draw_span(timeline *l, const char *css, int32_t from, int32_t to, in
     sim_text_put(o, "<g>");
     svg_title(o, hint);
     svg_rect(o, css, l->left + from * PX, y + (BAR - height) / 2, (to - from) * PX, height, 0);
-    if (height == BAR && words_width(words, 10, false) <= (to - from - 4) * PX)
+    if (height == BAR && small_width(words) <= span_room(from, to))
         svg_text(o, "", l->left + (from + 2) * PX, y + 10 * PX, SVG_START, words);
     sim_text_put(o, "</g>");
 }
 
-static const char *text_at(const timeline *l, int32_t x, bool cuts)
+/* The row of the sections. Returns its height. */
+static int32_t draw_sections(timeline *l, int32_t y)
 {
-    return cuts ? l->pixels[x].cuts : l->pixels[x].section;
+    for (int32_t from = 0, to = 0; from < l->pixels_n; from = to) {
+        const char *title = l->pixels[from].section;
+        while (to < l->pixels_n && l->pixels[to].section == title)
+            to++;
+        if (title)
+            draw_span(l, "bg ln", from, to, y, BAR, words_join(&l->arena, title, NULL),
+                      small_cut(&l->arena, title, span_room(from, to)));
+    }
+    return BAR + SPACE;
 }
 
 /* If the groups have no room, those that are cut off are more important than the largest. */
-static const char *period_words(timeline *l, int32_t from, int32_t to, bool cuts)
+static const char *cut_words(timeline *l, const pixel *p, int32_t room)
 {
-    const int32_t room = (to - from - 4) * PX;
-    const char *words = text_at(l, from, cuts);
-    if (cuts && l->pixels[from].cut_off && words_width(words, 10, false) > room) {
-        const char *names = trace_side_words(&l->arena, l->sheet.t, l->pixels[from].cut_off);
-        if (sim_count(l->pixels[from].cut_off) == l->sheet.t->header.nodes_n)
-            return words_cut(&l->arena, "no majority", room, 10, false);
+    const char *words = p->cuts;
+    if (p->cut_off && small_width(words) > room) {
+        const char *names = trace_side_words(&l->arena, l->sheet.t, p->cut_off);
         words = words_join(&l->arena, names, " cut off", NULL);
-        words = words_width(words, 10, false) > room ? names : words;
+        if (sim_count(p->cut_off) == l->sheet.t->header.nodes_n)
+            words = "no majority";
+        else if (small_width(words) > room)
+            words = names;
     }
-    return words_cut(&l->arena, words, room, 10, false);
+    return small_cut(&l->arena, words, room);
 }
 
-/* The row of the sections or of the cuts. Returns its height. */
-static int32_t draw_periods(timeline *l, bool cuts, int32_t y)
+/* The row of the cuts. Returns its height. */
+static int32_t draw_cuts(timeline *l, int32_t y)
 {
     for (int32_t from = 0, to = 0; from < l->pixels_n; from = to) {
-        const char *text = text_at(l, from, cuts);
-        while (to < l->pixels_n && text_at(l, to, cuts) == text)
+        const pixel *p = &l->pixels[from];
+        while (to < l->pixels_n && l->pixels[to].cuts == p->cuts)
             to++;
-        if (text)
-            draw_span(l, cuts ? "cut" : "bg ln", from, to, y, BAR,
-                      words_join(&l->arena, text, NULL), period_words(l, from, to, cuts));
+        if (p->cuts)
+            draw_span(l, "cut", from, to, y, BAR, words_join(&l->arena, p->cuts, NULL),
+                      cut_words(l, p, span_room(from, to)));
     }
-    if (cuts)
-        svg_text(&l->sheet.body, "r", SHEET_EDGE, y + 10 * PX, SVG_START, "cut");
+    svg_text(&l->sheet.body, CSS_RED, SHEET_EDGE, y + 10 * PX, SVG_START, "cut");
     return BAR + SPACE;
 }
 
@@ -404,34 +474,36 @@ static int32_t draw_silences(timeline *l, int32_t y)
         if (!p->silence)
             continue;
         draw_span(l, "note", x, p->silence_end, y, BAR, p->silence, "waits");
-        longest = longest && longest->silence_us >= p->silence_us ? longest : p;
+        if (!longest || p->silence_us > longest->silence_us)
+            longest = p;
     }
     if (!longest)
         return 0;
-    svg_text(&l->sheet.body, "d", SHEET_EDGE, y + 10 * PX, SVG_START, "TCP");
+    svg_text(&l->sheet.body, CSS_DIM, SHEET_EDGE, y + 10 * PX, SVG_START, "TCP");
     return BAR + SPACE +
            sheet_paragraph(&l->sheet.body, &l->arena, (piece){LOOK_DIM, 0, longest->silence},
                            l->left, y + BAR, l->sheet.width - l->left - SHEET_EDGE, 4);
 }
 
 /* A bar's height is the share of its time in such periods. Returns the row's height. */
-static int32_t draw_leader_periods(timeline *l, bool proven, int32_t y)
+static int32_t draw_leader_periods(timeline *l, leader_gap gap, int32_t y)
 {
+    const bool proven = gap == LEADER_NONE;
     sim_text hint = {0};
     for (int32_t from = 0, to = 0; from < l->pixels_n; from = to) {
-        const trace_event *since = l->pixels[from].periods[proven].since;
-        while (to < l->pixels_n && l->pixels[to].periods[proven].since == since)
+        const trace_event *since = l->pixels[from].periods[gap].since;
+        while (to < l->pixels_n && l->pixels[to].periods[gap].since == since)
             to++;
         if (!since)
             continue;
         sim_text_set(&hint, proven ? "no leader since " : "leader unknown since ");
         trace_origin_text(l->sheet.t, since->origin, &hint);
-        const uint64_t length = l->pixels[from].periods[proven].length;
+        const uint64_t length = l->pixels[from].periods[gap].length;
         draw_span(l, proven ? "ring" : "pf rim", from, to, y,
                   3 * PX + timeline_scaled(BAR - 4 * PX, length, pixel_span(l)), hint.at, "");
     }
     sim_text_free(&hint);
-    svg_text(&l->sheet.body, proven ? "r" : "d", SHEET_EDGE, y + 10 * PX, SVG_START,
+    svg_text(&l->sheet.body, proven ? CSS_RED : CSS_DIM, SHEET_EDGE, y + 10 * PX, SVG_START,
              proven ? "no leader" : "leader unknown");
     return BAR + SPACE;
 }
@@ -472,13 +544,20 @@ static void draw_roles(timeline *l, const sample *samples, int32_t y)
         const char *term = words_join(a, "T", words_number(a, s->term), NULL);
         const char *words =
             words_join(a, phases[s->phase].name, has_term ? " " : NULL, term, NULL);
-        const bool fits = words_width(words, 10, false) <= (to - from - 4) * PX;
+        const bool fits = small_width(words) <= span_room(from, to);
         draw_span(l, phases[s->phase].css, from, to, y, phases[s->phase].height, words,
                   fits || !has_term ? words : term);
     }
     for (int32_t x = 0; x < l->pixels_n; x++)
         if (samples[x].elected)
-            svg_rect(&l->sheet.body, "g", l->left + x * PX, y - PX, 2 * PX, BAR + 2 * PX, 0);
+            svg_rect(&l->sheet.body, CSS_GREEN, l->left + x * PX, y - PX, 2 * PX, BAR + 2 * PX,
+                     0);
+}
+
+static void draw_build_word(timeline *l, const char *build, int32_t x, int32_t end, int32_t bar)
+{
+    if (x + (3 * PX) + small_bold_width(build) <= end)
+        svg_text(&l->sheet.body, CSS_BOLD, x + (3 * PX), bar - (3 * PX), SVG_START, build);
 }
 
 /* A word marks the node's build at the start, and a line with a word each change.  A word is
@@ -487,36 +566,38 @@ static void draw_builds(timeline *l, sim_id id, int32_t bar)
 {
     const trace *t = l->sheet.t;
     const char *build = trace_build_at(t, id, l->first->seq - 1);
+    if (!build)
+        return;
     int32_t x = l->left;
-    for (const trace_event *e = l->first; build && e <= l->last + 1; e++) {
-        const bool is_end = e > l->last;
-        const char *next = is_end || e->node_id != id ? NULL : trace_build_change(t, e);
-        if (!next && !is_end)
+    for (const trace_event *e = l->first; e <= l->last; e++) {
+        const char *next = e->node_id == id ? trace_build_change(t, e) : NULL;
+        if (!next)
             continue;
-        const int32_t end = is_end ? l->sheet.width : l->left + (pixel_of(l, e) * PX);
-        if (x + (3 * PX) + words_width(build, 10, true) <= end)
-            svg_text(&l->sheet.body, "b", x + (3 * PX), bar - (3 * PX), SVG_START, build);
-        if (next)
-            svg_rect(&l->sheet.body, "", end, bar - BAR, PX, 2 * BAR, 0);
+        const int32_t end = l->left + (pixel_of(l, e) * PX);
+        draw_build_word(l, build, x, end, bar);
+        svg_rect(&l->sheet.body, "", end, bar - BAR, PX, 2 * BAR, 0);
         build = next;
         x = end;
     }
+    draw_build_word(l, build, x, l->sheet.width, bar);
 }
 
+/* The commit index as an area of steps on the line `base`, with its last value at the right. */
 static void draw_commits(timeline *l, const sample *samples, int32_t base, int32_t height)
 {
     sim_text *o = &l->sheet.body;
     sim_text_put(o, "<path class=\"t1 area\" d=\"");
-    for (int32_t x = 0, previous = -1; x <= l->pixels_n; x++) {
+    enum { NO_LEVEL = -1 }; /* the area has a gap, or ends */
+    for (int32_t x = 0, previous = NO_LEVEL; x <= l->pixels_n; x++) {
         const int32_t level =
             x < l->pixels_n && samples[x].has_commit
                 ? timeline_scaled(height, samples[x].commit - l->lowest, l->highest - l->lowest)
-                : -1;
+                : NO_LEVEL;
         if (level == previous)
             continue;
-        sim_text_char(o, previous < 0 ? 'M' : 'H');
+        sim_text_char(o, previous == NO_LEVEL ? 'M' : 'H');
         svg_number(o, l->left + x * PX);
-        if (previous < 0) {
+        if (previous == NO_LEVEL) {
             sim_text_char(o, ' ');
             svg_number(o, base);
         }
@@ -527,7 +608,7 @@ static void draw_commits(timeline *l, const sample *samples, int32_t base, int32
     sim_text_put(o, "\"/>");
     const sample *last = &samples[l->pixels_n - 1];
     if (last->has_commit)
-        svg_text(o, "a", l->left + l->pixels_n * PX + SPACE,
+        svg_text(o, CSS_BLUE, l->left + l->pixels_n * PX + SPACE,
                  base + length_max(10 * PX - height, 0), SVG_START,
                  words_number(&l->arena, last->commit));
 }
@@ -546,16 +627,18 @@ static const char *clock_words(timeline *l, uint64_t local_us, uint64_t step)
     return sim_arena_keep(&l->arena, &text);
 }
 
+/* The distance of the axis's ticks: a round number, or on a wall clock a round time of day. */
 static uint64_t tick_step(const timeline *l)
 {
-    static const uint64_t clock_steps[] = {15,   30,   60,   120,   300,   600,  900,
-                                           1800, 3600, 7200, 10800, 21600, 43200};
-    const uint64_t ticks_max = (uint64_t)length_max(l->pixels_n / 55, 3);
+    enum { PIXELS_PER_TICK = 55 };
+    static const uint64_t steps_s[] = {15,   30,   60,   120,   300,   600,  900,
+                                       1800, 3600, 7200, 10800, 21600, 43200};
+    const uint64_t ticks_max = (uint64_t)length_max(l->pixels_n / PIXELS_PER_TICK, 3);
     uint64_t step = l->wall_start ? 1000 : 1;
     if (l->wall_start && l->span / SECOND_US / 10 > ticks_max) {
-        for (size_t i = 0; i < sizeof clock_steps / sizeof *clock_steps; i++)
-            if (l->span / SECOND_US / clock_steps[i] <= ticks_max)
-                return clock_steps[i] * SECOND_US;
+        for (size_t i = 0; i < sizeof steps_s / sizeof *steps_s; i++)
+            if (l->span / SECOND_US / steps_s[i] <= ticks_max)
+                return steps_s[i] * SECOND_US;
         step = (uint64_t)DAY * SECOND_US;
     }
     for (int i = 0; l->span / step > ticks_max; i++) /* 1, 2, 5, 10, … */
@@ -567,11 +650,12 @@ static const char *tick_words(timeline *l, uint64_t value, uint64_t step)
 {
     if (l->wall_start)
         return clock_words(l, value, step);
-    const bool seconds = step >= 500000;
-    sim_text text = sim_text_of(l->timed ? "" : TRACE_EVENT_SIGN);
-    sim_text_decimal(&text, value, l->timed ? seconds ? 1000000 : 1000 : 1);
-    if (l->timed)
-        sim_text_put(&text, seconds ? "s" : "ms");
+    if (!l->timed)
+        return words_join(&l->arena, TRACE_EVENT_SIGN, words_number(&l->arena, value), NULL);
+    const bool in_seconds = step >= SECOND_US / 2;
+    sim_text text = {0};
+    sim_text_decimal(&text, value, in_seconds ? SECOND_US : 1000);
+    sim_text_put(&text, in_seconds ? "s" : "ms");
     return sim_arena_keep(&l->arena, &text);
 }
 
@@ -584,11 +668,11 @@ static void draw_axis(timeline *l, int32_t top, int32_t y)
         const int32_t x =
             l->left + timeline_scaled(l->pixels_n - 2, first + i * step, l->span) * PX;
         const char *words = tick_words(l, start + first + i * step, step);
-        const int32_t half = words_width(words, 10, false) / 2 + PX;
+        const int32_t half = small_width(words) / 2 + PX;
         svg_line(&l->sheet.body, "ln half", x, top, x, y);
         if (x - half < free_from || x + half > l->sheet.width)
             continue;
-        svg_text(&l->sheet.body, "d", x, y + 10 * PX, SVG_MIDDLE, words);
+        svg_text(&l->sheet.body, CSS_DIM, x, y + 10 * PX, SVG_MIDDLE, words);
         free_from = x + half + SPACE;
     }
 }
@@ -603,12 +687,12 @@ static int32_t draw_failure(timeline *l, int32_t top, int32_t y)
                          trace_violation_is_indirect(e) ? " (indirect)" : "", NULL)
             : words_join(&l->arena, "Failed: ", e->as->expect.condition, NULL);
     const bool before = x > l->sheet.width / 2;
-    svg_line(&l->sheet.body, "r", x, top, x, y - SHEET_LINE);
+    svg_line(&l->sheet.body, CSS_RED, x, top, x, y - SHEET_LINE);
     svg_cross(&l->sheet.body, x, y + 7 * PX, 6 * PX);
-    svg_text(&l->sheet.body, "r", before ? x - 7 * PX : x + 7 * PX, y + 10 * PX,
-             before ? SVG_END : SVG_START,
-             words_cut(&l->arena, words, (before ? x : l->sheet.width - x) - 2 * SHEET_EDGE, 10,
-                       true));
+    svg_text(
+        &l->sheet.body, CSS_RED, before ? x - 7 * PX : x + 7 * PX, y + 10 * PX,
+        before ? SVG_END : SVG_START,
+        small_bold_cut(&l->arena, words, (before ? x : l->sheet.width - x) - 2 * SHEET_EDGE));
     return SHEET_LINE;
 }
 
@@ -620,14 +704,14 @@ typedef struct legend_place {
 static void draw_key(timeline *l, legend_place *at, const char *css, int32_t height,
                      const char *words)
 {
-    const int32_t width = words_width(words, 10, false) + 26 * PX;
+    const int32_t width = small_width(words) + 26 * PX;
     if (at->x + width > l->sheet.width)
         *at = (legend_place){SHEET_EDGE, at->y + BAR + 2 * PX};
     if (css)
         svg_rect(&l->sheet.body, css, at->x, at->y + (BAR - height) / 2, 14 * PX, height, 0);
     else
         svg_cross(&l->sheet.body, at->x + 10 * PX, at->y + BAR / 2, height);
-    svg_text(&l->sheet.body, "d", at->x + 18 * PX, at->y + 10 * PX, SVG_START, words);
+    svg_text(&l->sheet.body, CSS_DIM, at->x + 18 * PX, at->y + 10 * PX, SVG_START, words);
     at->x += width;
 }
 
@@ -636,7 +720,7 @@ static int32_t draw_legend(timeline *l, int32_t y)
 {
     legend_place at = {SHEET_EDGE, y};
     if (l->loads.has_served)
-        draw_key(l, &at, "a", 2 * PX, "latency");
+        draw_key(l, &at, CSS_BLUE, 2 * PX, "latency");
     if (l->loads.has_failed)
         draw_key(l, &at, NULL, 4 * PX, "not served");
     if (l->loads.has_outage)
@@ -669,62 +753,103 @@ static void draw_site(timeline *l, const sim_site *site, bool is_first, bool is_
     svg_point(o, 'L', x + (is_last ? 3 * PX : 0), bottom);
     sim_text_put(o, "\"/>");
     if (is_first)
-        svg_text(o, "d", SHEET_EDGE, bar + (10 * PX), SVG_START,
+        svg_text(o, CSS_DIM, SHEET_EDGE, bar + (10 * PX), SVG_START,
                  sites_label(&l->arena, l->sheet.t, site, l->sites_width - (2 * SPACE)));
+}
+
+/* The title, and the rows that are about the whole cluster.  Returns their lower edge. */
+static int32_t draw_head(timeline *l)
+{
+    int32_t y = sheet_title(&l->sheet, &l->arena, l->sheet.t->header.title) + 2 * PX;
+    if (l->wall_start)
+        y += draw_period_of_logs(l, y);
+    if (l->has_sections)
+        y += draw_sections(l, y);
+    if (l->has_cuts)
+        y += draw_cuts(l, y);
+    y += draw_silences(l, y);
+    if (l->has_periods[LEADER_NONE])
+        y += draw_leader_periods(l, LEADER_NONE, y);
+    if (l->has_periods[LEADER_UNKNOWN])
+        y += draw_leader_periods(l, LEADER_UNKNOWN, y);
+    if (load_lanes_n(&l->loads))
+        y += load_lanes_draw_faults(&l->loads, y);
+    return y;
+}
+
+typedef struct page_lanes { /* how many lanes of each kind a page has, and how high each is */
+    int32_t loads_n, load_height;
+    int32_t servers_n, server_height;
+} page_lanes;
+
+/* Shares the height below `top` among the loads and the servers that are not drawn yet. */
+static page_lanes plan_lanes(const timeline *l, int32_t top, int32_t servers_left)
+{
+    const int32_t loads_left = (int32_t)(load_lanes_n(&l->loads) - l->loads_drawn);
+    int32_t server_min = load_lanes_n(&l->loads) ? LANE_MIN_UNDER_LOAD : LANE_MIN;
+    if (l->sheet.t->header.against) /* the names of the builds stand above the bar */
+        server_min = length_max(server_min, 2 * BAR + SPACE);
+    int32_t room = length_max(sheet_height_max(&l->sheet) - FOOT - top, LOAD_LANE_MIN);
+
+    /* The loads come first.  They grow only by what the servers do not need. */
+    page_lanes plan = {.loads_n = length_min(loads_left, room / LOAD_LANE_MIN)};
+    const int32_t share = (room - servers_left * server_min) / length_max(plan.loads_n, 1);
+    plan.load_height = length_max(LOAD_LANE_MIN, length_min(LOAD_LANE_MAX, share));
+    room -= plan.loads_n * plan.load_height;
+
+    /* The servers follow the last load.  They grow only for a commit index. */
+    plan.server_height = server_min;
+    if (l->has_commits)
+        plan.server_height = length_max(server_min, length_min(LANE_MAX, room / servers_left));
+    if (plan.loads_n == loads_left)
+        plan.servers_n = length_min(servers_left, room / plan.server_height);
+    return plan;
+}
+
+/* `above` and `below` are the servers of the neighboring lanes, or 0. */
+static void draw_server(timeline *l, sim_id id, sim_id above, sim_id below, int32_t y,
+                        int32_t lane)
+{
+    sim_text *o = &l->sheet.body;
+    const int32_t bar = y + lane - BAR - SPACE;
+    const int32_t x = SHEET_EDGE + l->sites_width;
+    sim_text_put(o, "<g");
+    svg_attribute(o, "data-node", l->sheet.t->names[id]);
+    sim_text_char(o, '>');
+    svg_text(o, CSS_BOLD, x, bar + 10 * PX, SVG_START,
+             small_bold_cut(&l->arena, l->sheet.t->names[id], l->left - x - SPACE));
+    const sim_site *site = sim_site_of(&l->sheet.t->sites, id);
+    if (site)
+        draw_site(l, site, /*is_first=*/!sim_has(site->nodes, above),
+                  /*is_last=*/!sim_has(site->nodes, below), y, lane);
+    draw_cut_off(l, id, y, lane - PX);
+    draw_roles(l, l->samples[id], bar);
+    draw_commits(l, l->samples[id], bar - PX, lane - BAR - SPACE - 2 * PX);
+    draw_builds(l, id, bar);
+    sim_text_put(o, "</g>\n");
 }
 
 /* Draws as many of the clients and servers as fit a page, and returns the other servers. */
 static sim_set draw_page(timeline *l, sim_set servers)
 {
-    sim_text *o = &l->sheet.body;
-    int32_t y = sheet_title(&l->sheet, &l->arena, l->sheet.t->header.title) + 2 * PX;
-    y += l->wall_start ? draw_period_of_logs(l, y) : 0;
-    y += l->has_sections ? draw_periods(l, false, y) : 0;
-    y += l->has_cuts ? draw_periods(l, true, y) : 0;
-    y += draw_silences(l, y);
-    y += l->has_periods[true] ? draw_leader_periods(l, true, y) : 0;
-    y += l->has_periods[false] ? draw_leader_periods(l, false, y) : 0;
-    y += load_lanes_n(&l->loads) ? load_lanes_draw_faults(&l->loads, y) : 0;
-    const int32_t top = y, n = (int32_t)sim_count(servers);
-    const int32_t least = length_max(load_lanes_n(&l->loads) ? LANE_MIN_UNDER_LOAD : LANE_MIN,
-                                     l->sheet.t->header.against ? 2 * BAR + SPACE : 0);
-    int32_t room = length_max(sheet_height_max(&l->sheet) - FOOT - top, LOAD_LANE_MIN);
-    const int32_t loads =
-        length_min((int32_t)(load_lanes_n(&l->loads) - l->loads_drawn), room / LOAD_LANE_MIN);
-    const int32_t load_lane = length_max(
-        LOAD_LANE_MIN, length_min(LOAD_LANE_MAX, (room - n * least) / length_max(loads, 1)));
-    room -= loads * load_lane;
-    const int32_t lane = length_max(least, length_min(l->has_commits ? LANE_MAX : 0, room / n));
-    const bool has_servers = l->loads_drawn + (size_t)loads == load_lanes_n(&l->loads);
-    const int32_t middle = top + loads * load_lane;
-    const int32_t bottom = middle + (has_servers ? length_min(n, room / lane) * lane : 0);
+    const int32_t top = draw_head(l);
+    const page_lanes plan = plan_lanes(l, top, (int32_t)sim_count(servers));
+    const int32_t servers_top = top + plan.loads_n * plan.load_height;
+    const int32_t bottom = servers_top + plan.servers_n * plan.server_height;
     draw_axis(l, top, bottom);
-    for (; y < middle; y += load_lane)
-        load_lane_draw(&l->loads, l->loads_drawn++, y, load_lane);
-    const sim_site *above = NULL;
-    for (sim_id id; y < bottom && (id = sheet_first_node(&l->sheet, servers)); y += lane) {
-        const int32_t bar = y + lane - BAR - SPACE;
+    for (int32_t y = top; y < servers_top; y += plan.load_height)
+        load_lane_draw(&l->loads, l->loads_drawn++, y, plan.load_height);
+    sim_id above = 0;
+    for (int32_t y = servers_top; y < bottom; y += plan.server_height) {
+        const sim_id id = sheet_first_node(&l->sheet, servers);
         servers &= ~sim_one(id);
-        sim_text_put(o, "<g");
-        svg_attribute(o, "data-node", l->sheet.t->names[id]);
-        sim_text_char(o, '>');
-        const int32_t x = SHEET_EDGE + l->sites_width;
-        svg_text(o, "b", x, bar + 10 * PX, SVG_START,
-                 words_cut(&l->arena, l->sheet.t->names[id], l->left - x - SPACE, 10, true));
-        const sim_site *site = sim_site_of(&l->sheet.t->sites, id);
-        if (site)
-            draw_site(l, site, site != above,
-                      !sim_has(site->nodes, sheet_first_node(&l->sheet, servers)), y, lane);
-        above = site;
-        draw_cut_off(l, id, y, lane - PX);
-        draw_roles(l, l->samples[id], bar);
-        draw_commits(l, l->samples[id], bar - PX, lane - BAR - SPACE - 2 * PX);
-        draw_builds(l, id, bar);
-        sim_text_put(o, "</g>\n");
+        draw_server(l, id, above, sheet_first_node(&l->sheet, servers), y, plan.server_height);
+        above = id;
     }
-    load_lanes_draw_edges(&l->loads, middle - SPACE, bottom);
-    y += SHEET_LINE;
-    y += l->failure ? draw_failure(l, top, y) : 0;
+    load_lanes_draw_edges(&l->loads, servers_top - SPACE, bottom);
+    int32_t y = bottom + SHEET_LINE;
+    if (l->failure)
+        y += draw_failure(l, top, y);
     l->sheet.height = draw_legend(l, y + SPACE);
     return servers;
 }
@@ -746,17 +871,19 @@ static void find_axis(timeline *l)
     }
 }
 
+/* The axis gets the width between the names at the left and the scales at the right. */
 static void place_axis(timeline *l, uint64_t commit_max)
 {
     for (uint32_t i = 0; i < l->sheet.t->sites.n; i++) {
-        const int32_t name = words_width(l->sheet.t->sites.at[i].name, 10, false) + (2 * SPACE);
+        const int32_t name = small_width(l->sheet.t->sites.at[i].name) + (2 * SPACE);
         l->sites_width = length_max(l->sites_width, length_min(name, l->sheet.width / 6));
     }
-    int32_t names = length_max(l->sites_width + sheet_names_width(&l->sheet),
-                               (l->sheet.t->imported ? 82 : 20) * PX);
-    int32_t scale = words_width(words_number(&l->arena, commit_max), 10, true);
+    int32_t names =
+        length_max(l->sites_width + sheet_names_width(&l->sheet),
+                   (l->sheet.t->imported ? 82 : 20) * PX); /* for "leader unknown", or "cut" */
+    int32_t scale = small_bold_width(words_number(&l->arena, commit_max));
     for (size_t i = 0; i < load_lanes_n(&l->loads); i++) {
-        const int32_t name = words_width(load_lane_name(&l->loads, i), 10, true);
+        const int32_t name = small_bold_width(load_lane_name(&l->loads, i));
         names = length_max(length_max(names, 32 * PX), length_min(name, l->sheet.width / 4));
         scale = length_max(scale, LOAD_SCALE_WIDTH);
     }
@@ -776,9 +903,12 @@ bool trace_export_timeline(const trace *t, const trace_picture_options *options,
     uint64_t commit_max = 0;
     for (uint64_t i = 0; i < t->events_n; i++) {
         const trace_event *e = &t->events[i];
-        commit_max = e->delta->commit > commit_max ? e->delta->commit : commit_max;
-        l.last = sheet_selects(&l.sheet, e) ? e : l.last;
-        l.first = l.first ? l.first : l.last;
+        commit_max = sim_max(commit_max, e->delta->commit);
+        if (!sheet_selects(&l.sheet, e))
+            continue;
+        if (!l.first)
+            l.first = e;
+        l.last = e;
     }
     if (!l.first)
         return true;

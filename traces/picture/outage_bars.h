@@ -1,0 +1,12 @@
+/* outage_bars.h - the rows of a diagram during which a load is not served.
+ *
+ * A named load has a red bar on its lifeline there.  The load without a name has no lifeline,
+ * so its moments only point to the outage. */
+#ifndef TRACES_PICTURE_OUTAGE_BARS_H
+#define TRACES_PICTURE_OUTAGE_BARS_H
+#include "traces/picture/excerpt.h"
+
+/* Sets `unserved` and `outage` in each moment.  They must be in the order of their rows. */
+void outage_bars_add(excerpt *s);
+
+#endif
