@@ -1,4 +1,9 @@
-/* markup.c - see markup.h. */
+/* markup.c - what the writers of PlantUML and Mermaid share.
+ *
+ * Both formats give a meaning to some punctuation, which is called a *mark* here.  A user's
+ * text must stay plain, so each mark in it is written as a code: in Mermaid, "a;b" becomes
+ * "a#59;b". The file also writes the identifiers of the lifelines and a node's log, and runs a
+ * writer for each section. */
 #include "traces/export/markup.h"
 
 #include "sim/base/memory.h"
@@ -11,51 +16,53 @@ enum { ENTRIES_SHOWN = 12 };
 
 /* ---- text ---- */
 
-/* Whether a character could change how the text looks: one of the format's marks, punctuation
- * at the start of a line (a list, a table, a ruler), or such that stands twice (bold, a link).
- */
-static bool is_mark(const markup *is, char before, const char *at)
+/* Whether the character at `at` could change how the text looks.  `before` is the one before
+ * it, or a newline if only blanks stand before it in its line. */
+static bool is_mark(const markup *format, char before, const char *at)
 {
     const char c = *at;
     if (!ispunct((unsigned char)c))
         return false;
+    if (before == '\n') /* it could begin a list, a table or a ruler */
+        return true;
     /* A colon before a blank is harmless in Mermaid, except in "wrap:" and "nowrap:". */
-    if (c == ':' && at[1] == ' ' && (before | ' ') != 'p' && before != '\n')
+    if (c == ':' && at[1] == ' ' && before != 'p' && before != 'P')
         return false;
     if (c == '>' && before == '-') /* an arrow is harmless, and frequent */
         return false;
-    return before == '\n' || strchr(is->marks, c) ||
-           (c == before && strchr("_*-[]{}^=%$\"", c));
+    if (strchr(format->marks, c))
+        return true;
+    return c == before && strchr("_*-[]{}^=%$\"", c); /* twice, as for bold or a link */
 }
 
-void markup_text(const markup *is, const char *text, const char *style, const char *more_marks,
-                 sim_text *out)
+void markup_text(const markup *format, const char *text, const char *style,
+                 const char *more_marks, sim_text *out)
 {
-    const char *end = text + strlen(text), *plain = text;
+    const char *end = text + strlen(text);
     char before = '\n';
     sim_text_put(out, style);
-    for (size_t bytes = 1; text < end; text += bytes) {
+    while (text < end) {
         bool printable = true;
-        bytes = *text >= ' ' && *text <= '~'
-                    ? 1
-                    : sim_text_next(text, (size_t)(end - text), &printable);
-        const bool marks = printable && (is_mark(is, before, text) ||
-                                         (*more_marks && strchr(more_marks, *text)));
-        /* A parser may skip the blanks at the start of a line. */
-        if (before != '\n' || (*text != ' ' && printable))
-            before = *text;
-        if (printable && !marks)
-            continue;
-        sim_text_add(out, plain, (size_t)(text - plain));
-        plain = text + bytes;
-        if (marks) {
-            is->put_mark(out, (unsigned char)*text);
+        size_t bytes = 1;
+        if (*text < ' ' || *text > '~')
+            bytes = sim_text_next(text, (size_t)(end - text), &printable);
+        if (printable && (is_mark(format, before, text) || strchr(more_marks, *text))) {
+            format->put_mark(out, (unsigned char)*text);
+        } else if (printable) {
+            sim_text_add(out, text, bytes);
+        } else if (*text == '\n') {
+            sim_text_put(out, format->line_break);
+            sim_text_put(out, style);
         } else {
-            sim_text_put(out, *text == '\n' ? is->line_break : " ");
-            sim_text_put(out, *text == '\n' ? style : "");
+            sim_text_char(out, ' ');
         }
+        /* A parser may skip the blanks at the start of a line, so they do not end that start.
+         */
+        const bool is_leading_blank = before == '\n' && (*text == ' ' || !printable);
+        if (!is_leading_blank)
+            before = *text;
+        text += bytes;
     }
-    sim_text_put(out, plain);
 }
 
 /* n1 or s1 is itself; what could be a word of the format gets a name. */
@@ -88,40 +95,48 @@ void markup_participants(const excerpt *s, int32_t from, int32_t to, sim_text *o
 
 /* ---- logs ---- */
 
-static void put_entry(const markup *is, excerpt *s, const shown_entry *e, sim_text *out)
+static void put_entry(const markup *format, excerpt *s, const shown_entry *e, sim_text *out)
 {
-    sim_text_put(out, e->evidence ? is->evidence[0] : "");
-    sim_text_put(out, e->committed ? is->committed[0] : "(");
+    sim_text_put(out, e->evidence ? format->evidence[0] : "");
+    sim_text_put(out, e->committed ? format->committed[0] : "(");
     sim_text_put(out, entry_name(s, (named_entry){e->link->at, e->link->kind_and_text}));
-    sim_text_put(out, e->committed ? is->committed[1] : ")");
+    sim_text_put(out, e->committed ? format->committed[1] : ")");
     sim_text_put(out, e->unwritten ? "*" : "");
-    sim_text_put(out, e->evidence ? is->evidence[1] : "");
+    sim_text_put(out, e->evidence ? format->evidence[1] : "");
 }
 
-/* A range takes the room of two entries. */
-static void put_ranges(const markup *is, excerpt *s, const node_state *n, int32_t per_line,
+/* What stands between two items of a log, after so many entries. */
+static const char *separator_after(const markup *format, int32_t entries, int32_t per_line)
+{
+    return entries && entries % per_line == 0 ? format->line_break : " ";
+}
+
+/* "1–9@1 (10–40@2)" */
+static void put_ranges(const markup *format, excerpt *s, const node_state *n, int32_t per_line,
                        sim_text *out)
 {
-    log_ranges log;
+    enum { ENTRIES_PER_RANGE = 2 }; /* whose room it takes */
+    log_ranges log;                 /* newest first */
     log_find_ranges(s, n, &log);
     sim_text_put(out, n->snapshot.index ? " " : "");
     sim_text_put(out, log.earlier ? "… " : "");
     for (int32_t i = 0; i < log.n; i++) {
         const bool committed = log.at[log.n - 1 - i].committed;
-        sim_text_put(out, !i ? "" : 2 * i % per_line == 0 ? is->line_break : " ");
-        sim_text_format(out, "%s%s%s", committed ? is->committed[0] : "(",
-                        log.at[log.n - 1 - i].words, committed ? is->committed[1] : ")");
+        if (i > 0)
+            sim_text_put(out, separator_after(format, i * ENTRIES_PER_RANGE, per_line));
+        sim_text_format(out, "%s%s%s", committed ? format->committed[0] : "(",
+                        log.at[log.n - 1 - i].words, committed ? format->committed[1] : ")");
     }
 }
 
-uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t per_line,
+uint32_t markup_log(const markup *format, excerpt *s, const node_state *n, int32_t per_line,
                     sim_text *out)
 {
     if (n->differs & DIFFERENT_LOGS) {
         sim_text_put(out, "logs differ");
         return 0;
     }
-    shown_log log;
+    shown_log log; /* newest first */
     log_select(s, n, ENTRIES_SHOWN, &log);
     const size_t start = out->len;
     uint32_t shows = log.n ? MARKUP_ENTRIES : 0;
@@ -130,25 +145,40 @@ uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t p
         sim_text_put(out, entry_name(s, (named_entry){n->snapshot, ""}));
         shows |= MARKUP_SNAPSHOT;
     }
-    if (s->options.summary && log.n && (log.earlier || log.later)) {
-        put_ranges(is, s, n, per_line, out);
+    if (s->options.summary && log.n && (log.earlier || log.later)) { /* too long for entries */
+        put_ranges(format, s, n, per_line, out);
         return shows;
     }
-    sim_text_put(out, !log.earlier ? "" : out->len > start ? " …" : "…");
+    if (log.earlier)
+        sim_text_put(out, out->len > start ? " …" : "…");
     for (int32_t i = 0; i < log.n; i++) {
         const shown_entry *e = &log.at[log.n - 1 - i];
-        sim_text_put(out, out->len == start        ? ""
-                          : i && i % per_line == 0 ? is->line_break
-                                                   : " ");
-        put_entry(is, s, e, out);
+        if (out->len > start)
+            sim_text_put(out, separator_after(format, i, per_line));
+        put_entry(format, s, e, out);
         shows |= (e->unwritten ? MARKUP_UNWRITTEN : 0U) | (e->evidence ? MARKUP_EVIDENCE : 0U);
     }
     sim_text_put(out, log.later ? " …" : "");
-    if (out->len == start)
-        sim_text_put(out, n->outside      ? "not a member"
-                          : s->t->foreign ? "no entries known"
-                                          : "empty");
+    if (out->len > start)
+        return shows;
+    if (n->outside)
+        sim_text_put(out, "not a member");
+    else
+        sim_text_put(out, s->t->foreign ? "no entries known" : "empty");
     return shows;
+}
+
+sim_set markup_take_alike(const excerpt *s, const char **texts, int32_t column)
+{
+    const char *text = texts[column];
+    sim_set alike = 0;
+    for (int32_t i = 0; i < s->columns_n; i++) {
+        if (sim_equals(texts[i], text)) {
+            alike |= sim_one((sim_id)(i + 1));
+            texts[i] = NULL;
+        }
+    }
+    return alike;
 }
 
 /* ---- sections ---- */
@@ -193,7 +223,8 @@ bool markup_section(const trace *t, markup_writer *write, uint32_t section,
 {
     if (!t->events_n)
         return false;
-    section = section ? section : t->events[trace_failing_seq(t) - 1].section;
+    if (!section)
+        section = t->events[trace_failing_seq(t) - 1].section;
     excerpt *s = markup_start(t, (trace_picture_options){.section = section});
     s->filter = filter;
     /* With section 0, a failure before the first section is the first thing that is drawn. */

@@ -13,8 +13,8 @@ typedef struct markup {
 
 /* Writes any text so that it is shown letter by letter. `style` is markup for the start of each
  * line; `more_marks` are characters that would end the statement. */
-void markup_text(const markup *is, const char *text, const char *style, const char *more_marks,
-                 sim_text *out);
+void markup_text(const markup *format, const char *text, const char *style,
+                 const char *more_marks, sim_text *out);
 /* The identifier of a column. */
 void markup_participant(const excerpt *s, int32_t column, sim_text *out);
 /* "n1, n5", or "n1" if the two columns are the same. */
@@ -29,8 +29,12 @@ enum {
 };
 /* "≤3 4@1 (5@1) (6@2)*", with a line break after each `per_line` entries. Returns MARKUP_ bits.
  */
-uint32_t markup_log(const markup *is, excerpt *s, const node_state *n, int32_t per_line,
+uint32_t markup_log(const markup *format, excerpt *s, const node_state *n, int32_t per_line,
                     sim_text *out);
+
+/* `texts` is by column.  Returns the columns, from 1, that have the same text as `column`, and
+ * sets their texts to NULL. */
+sim_set markup_take_alike(const excerpt *s, const char **texts, int32_t column);
 
 /* The model for a format of text.  The caller calls excerpt_free(), and frees it. */
 excerpt *markup_start(const trace *t, trace_picture_options options);

@@ -206,7 +206,7 @@ static void put_band(writer *w, const statement *x)
 static void put_statement(writer *w, const statement *x)
 {
     sim_text *out = w->out;
-    if (x->kind < STATEMENT_BAR)
+    if (!statement_is_bar(x))
         w->free_bars = x->kind == STATEMENT_ARROW ? ~(sim_set)0 : 0;
     switch (x->kind) {
     case STATEMENT_ARROW:

@@ -1,4 +1,8 @@
-/* statement_builder.c - see statement_builder.h. */
+/* statement_builder.c - collects the text of a diagram's next statement (statements.h), and
+ * adds that statement to the list.
+ *
+ * A caller puts words into b->text, and then calls builder_add().  That breaks them into lines,
+ * and records what is true before the statement: who leads, who is down, and what is cut. */
 #include "traces/export/statement_builder.h"
 
 #include "sim/base/memory.h"
@@ -10,25 +14,34 @@
 
 const char *statements_wrapped(sim_arena *a, const char *text, size_t columns)
 {
+    enum { SIGN_COLUMNS = 2 }; /* a sign such as "① " does not get a line of its own */
     const size_t len = strlen(text);
-    char *out = sim_arena_take(a, len + (len / columns) + 2), *at = out, *blank = NULL;
-    size_t used = 0, at_blank = 0;
+    char *const out = sim_arena_take(a, len + (len / columns) + 2);
+    char *end = out;
+    size_t used = 0;          /* letters in the present line */
+    char *blank = NULL;       /* its last one at which it may be broken */
+    size_t used_to_blank = 0; /* up to and including that */
     for (; *text; text++) {
-        const bool begins_letter = ((unsigned char)*text & 0xC0) != 0x80;
-        if (begins_letter && used >= columns && blank && *text != '\n') {
-            *blank = '\n';
-            blank = NULL;
-            used -= at_blank;
-        } else if (begins_letter && used >= 2 * columns && *text != '\n') {
-            *at++ = '\n';
+        const bool begins_letter = ((unsigned char)*text & 0xC0) != 0x80; /* in UTF-8 */
+        if (*text == '\n') {
             used = 0;
+            blank = NULL;
+        } else if (begins_letter) {
+            if (used >= columns && blank) {
+                *blank = '\n';
+                blank = NULL;
+                used -= used_to_blank;
+            } else if (used >= 2 * columns) {
+                *end++ = '\n';
+                used = 0;
+            }
+            used++;
+            if (*text == ' ' && used > SIGN_COLUMNS) {
+                blank = end;
+                used_to_blank = used;
+            }
         }
-        used = *text == '\n' ? 0 : used + begins_letter;
-        if (*text == '\n' || (*text == ' ' && used > 2)) {
-            blank = used ? at : NULL;
-            at_blank = used;
-        }
-        *at++ = *text;
+        *end++ = *text;
     }
     return out;
 }
@@ -42,33 +55,58 @@ const char *builder_filtered(excerpt *s, const char *text)
     return sim_arena_keep(&s->arena, &out);
 }
 
+static int last_letter(const builder *b)
+{
+    return b->text.len ? b->text.at[b->text.len - 1] : '\0';
+}
+
 void builder_begin_line(builder *b)
 {
-    const int last = b->text.len ? b->text.at[b->text.len - 1] : 0;
-    if (last)
-        sim_text_put(&b->text, !builder_is_unwrapped(b)     ? "\n"
-                               : last == ':' || last == ',' ? " "
-                                                            : ", ");
+    const int last = last_letter(b);
+    if (!last)
+        return;
+    if (builder_is_unwrapped(b))
+        sim_text_put(&b->text, last == ':' || last == ',' ? " " : ", ");
+    else
+        sim_text_char(&b->text, '\n');
+}
+
+typedef enum joint { JOINT_BLANK, JOINT_COMMA, JOINT_NEW_LINE } joint;
+
+/* What stands before piece i, which is not the first.  `fits`: in the present line. */
+static joint joint_before(const builder *b, const pieces *p, uint32_t i, bool named, bool fits)
+{
+    if (last_letter(b) == ',') /* the pieces have divided themselves */
+        return JOINT_NEW_LINE;
+    if ((i == 1 && named) || last_letter(b) == ':') /* "leader T2" */
+        return JOINT_BLANK;
+    if (p->at[0].look == LOOK_PLAIN) /* the pieces are one sentence */
+        return JOINT_BLANK;
+    return fits ? JOINT_COMMA : JOINT_NEW_LINE;
 }
 
 void builder_put_pieces(builder *b, const pieces *p, bool named, size_t columns)
 {
-    size_t used = 0;
+    size_t used = 0; /* of the line; a blank counts like a comma */
     for (uint32_t i = 0; i < p->n; i++) {
-        size_t len = strlen(p->at[i].text);
-        while (len && p->at[i].text[len - 1] == ' ')
+        const char *text = p->at[i].text;
+        size_t len = strlen(text);
+        while (len && text[len - 1] == ' ')
             len--;
-        const size_t width = sim_text_columns(p->at[i].text, len);
-        const int last = b->text.len ? b->text.at[b->text.len - 1] : 0;
-        const bool has_comma = last == ',', continues = (i == 1 && named) || last == ':';
-        const bool joins = !has_comma && (continues || p->at[0].look == LOOK_PLAIN),
-                   fits = joins || (!has_comma && used + 2 + width <= columns);
-        if (i && len && fits)
-            sim_text_put(&b->text, joins ? " " : ", ");
-        else if (i && len)
-            builder_begin_line(b);
-        sim_text_add(&b->text, p->at[i].text, len);
-        used = (i && fits ? used + 2 : 0) + width;
+        const size_t width = sim_text_columns(text, len);
+        if (i > 0) {
+            used += strlen(", ");
+            const joint between =
+                joint_before(b, p, i, named, /*fits=*/used + width <= columns);
+            if (between == JOINT_NEW_LINE)
+                used = 0;
+            if (len && between == JOINT_NEW_LINE)
+                builder_begin_line(b);
+            else if (len)
+                sim_text_put(&b->text, between == JOINT_BLANK ? " " : ", ");
+        }
+        sim_text_add(&b->text, text, len);
+        used += width;
     }
 }
 
@@ -80,15 +118,18 @@ static int32_t count_lines(builder *b, const char *text)
     return lines;
 }
 
+/* words_sentences() chooses by pixels, as for the SVG, but these formats count letters.  So
+ * this begins with too many pixels for a line, and takes some away until the letters fit. */
 const char *builder_few_lines(builder *b, const paragraph *p)
 {
+    enum { FONT_PX = 10, WIDE_LETTER = 7 * PX, LETTER = 6 * PX };
     sim_arena *a = &b->s->arena;
     const char *text;
-    int32_t room = (int32_t)b->limits.band_columns * 7 * PX; /* more than a line can hold */
+    int32_t room = (int32_t)b->limits.band_columns * WIDE_LETTER;
     do {
-        text = words_cut(a, words_sentences(a, p->text, p->lines_max, room, 10),
-                         room * p->lines_max, 10, false);
-        room -= 6 * PX;
+        text = words_cut(a, words_sentences(a, p->text, p->lines_max, room, FONT_PX),
+                         room * p->lines_max, FONT_PX, /*strong=*/false);
+        room -= LETTER;
     } while (count_lines(b, text) > p->lines_max && room > 0);
     return text;
 }
@@ -98,9 +139,11 @@ const char *builder_few_lines(builder *b, const paragraph *p)
 /* A client that stands at no node is on no side of a partition. */
 static sim_set side_of(const builder *b, int32_t column)
 {
+    if (!b->cuts)
+        return 0;
     const sim_set nodes = b->s->columns[column].nodes | b->s->columns[column].beside;
     sim_set side = 0;
-    for (sim_id id = 0; b->cuts && (id = sim_next(nodes, id));)
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
         side |= b->cuts[id].group;
     return side;
 }
@@ -113,7 +156,8 @@ lifelines builder_lifelines(const builder *b)
         const sim_set line = sim_one((sim_id)(i + 1));
         const sim_set side = side_of(b, i),
                       next = i + 1 < b->s->columns_n ? side_of(b, i + 1) : 0;
-        now.walls |= side && next && !(side & next) ? line : 0;
+        if (side && next && !(side & next)) /* a partition runs to the right of it */
+            now.walls |= line;
         if (column_is_client(b->s, i) || n->differs & DIFFERENT_ROLES)
             continue;
         now.leaders |= node_leads(n) ? line : 0;
@@ -126,7 +170,8 @@ lifelines builder_lifelines(const builder *b)
 void builder_add(builder *b, statement made, size_t columns)
 {
     statements *out = b->out;
-    columns = builder_is_unwrapped(b) ? STATEMENT_UNWRAPPED : columns;
+    if (builder_is_unwrapped(b))
+        columns = STATEMENT_UNWRAPPED;
     made.lifelines = builder_lifelines(b);
     made.is_cut = b->cuts != NULL;
     made.is_disturbed = b->is_disturbed;

@@ -25,10 +25,10 @@ typedef struct builder {
     const char *frame;
     bool is_disturbed; /* as in a statement */
     const server_cuts *cuts;
-    uint64_t drawn_us;      /* the end of the latest row that has a statement */
-    bool follows_gap;       /* the row that is being added does */
-    uint64_t folded_us;     /* the end of the latest fold */
-    uint64_t divided;       /* the seq of the latest band, fault or repair that has a row */
+    uint64_t drawn_us;  /* the end of the latest row that has a statement */
+    bool follows_gap;   /* the row that is being added does */
+    uint64_t folded_us; /* the end of the latest fold */
+    uint64_t divided;   /* a seq: a message from before it was sent above a fold or a fault */
     uint64_t counted_until; /* a seq; earlier pages count the hidden messages before it */
     uint64_t stated_ms;     /* the latest time in a summary */
     sim_text text;          /* of the next statement */
@@ -49,8 +49,8 @@ static inline bool node_leads(const node_state *n)
 const char *builder_filtered(excerpt *s, const char *text);
 /* Without lines, a comma parts what a node has done. */
 void builder_begin_line(builder *b);
-/* "leader T2, elected by n1 n2". The second piece follows a blank if the first is a name. A
- * piece that does not fit `columns` begins a new line. */
+/* "leader T2, elected by n1 n2". The second piece follows a blank if the first is `named`, as a
+ * message or a role is. A piece that does not fit `columns` begins a new line. */
 void builder_put_pieces(builder *b, const pieces *p, bool named, size_t columns);
 /* The whole sentences that fit the paragraph's lines, or else the beginning of the first. */
 const char *builder_few_lines(builder *b, const paragraph *p);

@@ -9,7 +9,7 @@ static int32_t height_of(const statements *all, size_t first, size_t end)
     int32_t sum = 0, row = 0;
     for (size_t i = first; i < end; i++) {
         const statement *x = &all->at[i];
-        int32_t height = x->kind >= STATEMENT_BAR                         ? 20
+        int32_t height = statement_is_bar(x)                              ? 20
                          : x->kind == STATEMENT_ARROW && x->from != x->to ? 31
                          : x->kind == STATEMENT_NOTE                      ? 40
                                                                           : 48;

@@ -1,4 +1,10 @@
-/* statement_rows.c - a row of the diagram model becomes its arrows, and then its notes. */
+/* statement_rows.c - turns one row of the diagram model into statements (statements.h): first
+ * an arrow for each message that arrives, and then a note for what each node does.
+ *
+ *     n1 -> n2 : RequestVote T2 last 1@1
+ *     note over n2 : T1→T2, votes n1
+ *
+ * The arrows of these formats are level, so words must say what a slant shows in the SVG. */
 #include "traces/export/statement_builder.h"
 
 #include "traces/picture/connection_bands.h"
@@ -20,22 +26,27 @@ static const char *time_of(excerpt *s, const moment *m)
 
 /* ---- arrows ---- */
 
-/* A level arrow cannot show that it has left in a band above, that it has waited for its
- * receiver, or that its sender has since changed its role or term, paused or crashed. */
+/* Whether the arrow must say "sent earlier", because the sender's lifeline at this row no
+ * longer shows the state in which the message left. */
 static bool is_outdated(const builder *b, const moment *m, const message *x)
 {
     const int32_t column = message_from_column(b->s, x);
     if (x->forged || column < 0)
-        return false;
-    const node_state *now = &b->now[column], *then = x->from ? &x->from->after : NULL;
-    if (x->call) /* a crash itself may tell the client that its outcome is unknown */
-        return x->call->is_answer && (now->paused || now->down) && !(then && then->down);
-    const bool has_waited = m->at_us >= x->send->at_us + SILENCE_US &&
-                            x->send->seq < b->divided && !x->held && !x->delayed;
-    if (has_waited || b->s->columns[column].n > 1)
-        return has_waited;
-    return !then || now->down || now->paused || now->term != then->term ||
-           now->role_id != then->role_id;
+        return false; /* no lifeline has sent it */
+    const node_state *now = &b->now[column];
+    const node_state *then = x->from ? &x->from->after : NULL;
+    if (x->call) { /* a crash itself may tell the client that its outcome is unknown */
+        const bool was_down = then && then->down;
+        return x->call->is_answer && (now->paused || now->down) && !was_down;
+    }
+    const bool is_old = m->at_us >= x->send->at_us + SILENCE_US && x->send->seq < b->divided;
+    if (is_old && !x->held && !x->delayed) /* those two have their own words */
+        return true;
+    if (b->s->columns[column].n > 1)
+        return false; /* the state of a shared column may be another node's */
+    if (!then)
+        return true; /* its sending is not on this diagram */
+    return now->down || now->paused || now->term != then->term || now->role_id != then->role_id;
 }
 
 /* A message that is lost near its sender may have several receivers.  The text has an arrowhead
@@ -64,6 +75,45 @@ static void add_flight_time(const builder *b, const moment *m, const message *x,
             words_join(&s->arena, "took ", words_ms(&s->arena, arrived_us - sent_us), NULL));
 }
 
+/* A copy of the moment that has only the messages which share an arrow with `first`. */
+static moment part_for_arrow(builder *b, const moment *m, const message *first)
+{
+    moment part = *m;
+    message **end = &part.received;
+    part.count = 0;
+    for (const message *x = first; x; x = x->next_received) {
+        if (!share_arrow(b, first, x))
+            continue;
+        message *copy = sim_arena_take(&b->s->arena, sizeof *copy);
+        *copy = *x;
+        copy->next_received = NULL;
+        *end = part.received_last = copy;
+        end = &copy->next_received;
+        part.count++;
+    }
+    return part;
+}
+
+/* Adds to a label what the arrow cannot show about its sending. */
+static void add_origin(builder *b, const moment *m, const moment *part, pieces *label)
+{
+    const message *first = part->received;
+    const bool has_lifeline = message_from_column(b->s, first) >= 0;
+    const bool left_in_band = excerpt_is_loaded(b->s) && !first->from;
+    if (!has_lifeline || left_in_band) {
+        message_senders(b->s, part, label);
+        return;
+    }
+    bool all_outdated = true;
+    for (const message *x = first; x; x = x->next_received)
+        all_outdated &= is_outdated(b, m, x);
+    const bool has_just_left = m->near && m->in_flight; /* `near`: it stands at its sender */
+    if (all_outdated && !has_just_left)
+        pieces_add(label, LOOK_DIM, "sent earlier");
+    else if (!m->near && !moment_is_tampered(m))
+        add_flight_time(b, m, first, label);
+}
+
 /* One arrow for all messages of the moment that go the way of `first`.  If their senders have
  * no lifeline, a note at the receiver names them instead.  A message that waits is a note at
  * its sender if its arrowhead follows below. */
@@ -71,42 +121,28 @@ static void add_arrow(builder *b, const moment *m, const message *first)
 {
     excerpt *s = b->s;
     const int32_t from = message_from_column(s, first);
-    const bool is_note = from < 0 || (m->in_flight && first->resumes);
-    moment part = *m;
-    bool led = false, outdated = true;
-    part.received = NULL;
-    part.count = 0;
-    part.near &= !s->has_rows_of_text || is_note;
-    for (const message *x = first; x; x = x->next_received) {
-        if (!share_arrow(b, first, x))
-            continue;
-        message *copy = sim_arena_take(&s->arena, sizeof *copy);
-        *copy = *x;
-        copy->next_received = NULL;
-        *(part.received ? &part.received_last->next_received : &part.received) = copy;
-        part.received_last = copy;
-        part.count++;
+    const bool is_note_at_receiver = from < 0;
+    const bool is_note_at_sender = from >= 0 && m->in_flight && first->resumes;
+    const bool is_note = is_note_at_receiver || is_note_at_sender;
+    moment part = part_for_arrow(b, m, first);
+    if (s->has_rows_of_text && !is_note) /* its arrowheads show the receivers, not its label */
+        part.near = false;
+    bool led = false;
+    for (const message *x = part.received; x; x = x->next_received)
         led |= message_led(s, m, x);
-        outdated &= is_outdated(b, m, x);
-    }
-    assert(part.received);
     pieces label = {0};
     message_words(s, &part, &label);
-    if (from < 0 || (excerpt_is_loaded(s) && !part.received->from))
-        message_senders(s, &part, &label);
-    else if (outdated && !(m->near && m->in_flight))
-        pieces_add(&label, LOOK_DIM, "sent earlier");
-    else if (!m->near && !moment_is_tampered(m))
-        add_flight_time(b, m, first, &label);
+    add_origin(b, m, &part, &label);
     /* "add 1, first opens a session": without the comma, that would read as one command. */
-    const bool is_call = s->shows_clients && part.received->call;
-    builder_put_pieces(b, &label, !is_call, from < 0 ? NOTE_COLUMNS : ARROW_COLUMNS);
+    const bool is_call = s->shows_clients && first->call;
+    builder_put_pieces(b, &label, /*named=*/!is_call,
+                       is_note_at_receiver ? NOTE_COLUMNS : ARROW_COLUMNS);
     builder_add(b,
                 (statement){.kind = is_note ? STATEMENT_NOTE : STATEMENT_ARROW,
                             .look = label.at[0].look,
                             .pale = excerpt_is_pale(s, led),
                             .from = from,
-                            .to = is_note && from >= 0 ? from : message_to_column(s, first),
+                            .to = is_note_at_sender ? from : message_to_column(s, first),
                             .reply = message_answers(first),
                             .time = moment_is_tampered(&part) ? time_of(s, m) : NULL,
                             .waits = m->in_flight,
@@ -116,7 +152,7 @@ static void add_arrow(builder *b, const moment *m, const message *first)
 
 static void add_arrows(builder *b, const moment *m)
 {
-    if (m->in_flight && !b->s->has_rows_of_text)
+    if (m->in_flight && !b->s->has_rows_of_text) /* add_note() tells it */
         return;
     for (const message *x = m->received; x; x = x->next_received) {
         const message *first = m->received;
@@ -132,15 +168,20 @@ static void add_arrows(builder *b, const moment *m)
 /* A note has the color of the most important thing that it says. */
 static int importance(look l)
 {
-    if (l == LOOK_TROUBLE || look_is_box(l))
-        return l == LOOK_TROUBLE ? 4 : 3;
-    return l == LOOK_COMMIT ? 2 : l == LOOK_CLIENT || l == LOOK_SNAPSHOT;
+    if (l == LOOK_TROUBLE)
+        return 4;
+    if (look_is_box(l))
+        return 3;
+    if (l == LOOK_COMMIT)
+        return 2;
+    return l == LOOK_CLIENT || l == LOOK_SNAPSHOT ? 1 : 0;
 }
 
 static void add_look(statement *note, look l)
 {
     note->role |= look_is_box(l);
-    note->look = importance(l) >= importance(note->look) && importance(l) ? l : note->look;
+    if (importance(l) > 0 && importance(l) >= importance(note->look))
+        note->look = l;
 }
 
 /* Says the appends before event `seq`, and returns the others. */
@@ -160,8 +201,9 @@ static const effect *put_appends(builder *b, const effect *first, uint64_t seq)
  * for it. */
 static const trace_event *find_fact(excerpt *s, const moment *m, int fact, const char **words)
 {
-    for (const trace_event *e = m->head.first;
-         m->marks >> fact & 1 && e < s->t->events + s->t->events_n; e++) {
+    if (!(m->marks & (1U << fact)))
+        return NULL;
+    for (const trace_event *e = m->head.first; e < s->t->events + s->t->events_n; e++) {
         const uint64_t seq = e->kind == SIM_EVENT_VIOLATION ? trace_violation_seq(e, fact) : 0;
         moment *own = seq ? moments_of(&s->index, seq) : NULL;
         if (own && moment_shown_in(own) == m) {
@@ -186,10 +228,12 @@ static void put_send(builder *b, const moment *m, const trace_event *send)
     pieces label = {0};
     message_words(b->s, &arrival, &label);
     sim_text_format(&b->text, "sends to %s: ", receiver);
-    builder_put_pieces(b, &label, true, NOTE_COLUMNS);
+    builder_put_pieces(b, &label, /*named=*/true, NOTE_COLUMNS);
 }
 
-static const char *const fact_signs[] = {"", "① ", "② ", "① ② "};
+/* A violation has two facts.  The lowest two bits of a moment's marks say which it holds. */
+enum { FACT_MARKS = 3 };
+static const char *const fact_signs[FACT_MARKS + 1] = {"", "① ", "② ", "① ② "};
 
 /* A sent message is no effect, so without this its number would stand beside nothing, or beside
  * another deed of the same step.  Returns the marks whose numbers it has written. */
@@ -214,7 +258,14 @@ static uint32_t put_facts(builder *b, const moment *m)
     return numbered;
 }
 
-/* Returns the same as put_facts(). */
+static bool is_fault_or_repair(sim_event_kind kind)
+{
+    return kind == SIM_EVENT_CRASH || kind == SIM_EVENT_RESTART || kind == SIM_EVENT_PAUSE ||
+           kind == SIM_EVENT_RESUME || kind == SIM_EVENT_DISK || kind == SIM_EVENT_PREEMPT ||
+           kind == SIM_EVENT_PROCEED || kind == SIM_EVENT_LOSS;
+}
+
+/* Says all that a node does in the moment, a line each.  Returns the same as put_facts(). */
 static uint32_t put_effects(builder *b, const moment *m, statement *note)
 {
     excerpt *s = b->s;
@@ -235,9 +286,7 @@ static uint32_t put_effects(builder *b, const moment *m, statement *note)
         builder_put_pieces(b, &p, look_is_box(p.at[0].look),
                            b->limits.deed_columns ? b->limits.deed_columns : NOTE_COLUMNS);
         add_look(note, p.at[0].look);
-        note->fault |= (x->e->kind >= SIM_EVENT_CRASH && x->e->kind <= SIM_EVENT_RESUME) ||
-                       x->e->kind == SIM_EVENT_DISK || x->e->kind == SIM_EVENT_PREEMPT ||
-                       x->e->kind == SIM_EVENT_PROCEED || x->e->kind == SIM_EVENT_LOSS;
+        note->fault |= is_fault_or_repair(x->e->kind);
     }
     put_appends(b, appends, UINT64_MAX);
     const uint32_t numbered = put_facts(b, m);
@@ -245,7 +294,8 @@ static uint32_t put_effects(builder *b, const moment *m, statement *note)
         if (!moment_labels_loss(s, m, i))
             continue;
         builder_begin_line(b);
-        sim_text_put(&b->text, loss_words(&s->arena, s->t, &s->focus.losses[i], false));
+        sim_text_put(&b->text,
+                     loss_words(&s->arena, s->t, &s->focus.losses[i], /*whole=*/false));
     }
     if (m->marks & MARK_BREACH) {
         builder_begin_line(b);
@@ -267,7 +317,7 @@ static void add_note(builder *b, const moment *m, size_t row_start)
     if (m->in_flight && !b->s->has_rows_of_text) {
         pieces label = {0};
         message_words(b->s, m, &label);
-        builder_put_pieces(b, &label, true, NOTE_COLUMNS);
+        builder_put_pieces(b, &label, /*named=*/true, NOTE_COLUMNS);
     } else if (m->kind == MOMENT_NODE) {
         numbered = put_effects(b, m, &note);
     }
@@ -279,7 +329,7 @@ static void add_note(builder *b, const moment *m, size_t row_start)
     if (m->marks) {
         const char *words =
             sim_arena_text(&b->s->arena, trace_or_empty(b->text.at), b->text.len);
-        sim_text_set(&b->text, fact_signs[m->marks & 3 & ~numbered]);
+        sim_text_set(&b->text, fact_signs[m->marks & FACT_MARKS & ~numbered]);
         sim_text_put(&b->text, words);
         add_look(&note, LOOK_TROUBLE);
         note.fault = true;
@@ -299,6 +349,7 @@ static void add_note(builder *b, const moment *m, size_t row_start)
 
 void builder_add_band(builder *b, const moment *m)
 {
+    enum { SEPARATOR_COLUMNS = 3 }; /* of " · " */
     const bool is_list = m->kind == MOMENT_PASSED || m->kind == MOMENT_SETTING;
     const bool is_timed =
         m->kind == MOMENT_LINKS || (m->kind == MOMENT_SETTING && m->until_us == m->at_us);
@@ -307,12 +358,16 @@ void builder_add_band(builder *b, const moment *m)
     for (const paragraph *p = m->text; p; p = p->next) {
         const size_t columns = sim_text_columns(p->text, strlen(p->text));
         const bool shares_line =
-            is_list && used && used + 3 + columns <= b->limits.band_columns;
-        const bool goes_on = builder_is_unwrapped(b) && m->kind == MOMENT_FOLD &&
-                             p == m->text->next && p->look == LOOK_DIM;
-        sim_text_put(&b->text, shares_line ? " · " : goes_on ? ", " : p == m->text ? "" : "\n");
-        used = shares_line ? used + 3 + columns : columns;
-        if (p->number && *p->number != '!')
+            is_list && used && used + SEPARATOR_COLUMNS + columns <= b->limits.band_columns;
+        const bool continues_fold = builder_is_unwrapped(b) && m->kind == MOMENT_FOLD &&
+                                    p == m->text->next && p->look == LOOK_DIM;
+        if (shares_line)
+            sim_text_put(&b->text, " · ");
+        else if (p != m->text)
+            sim_text_put(&b->text, continues_fold ? ", " : "\n");
+        used = shares_line ? used + SEPARATOR_COLUMNS + columns : columns;
+        const bool is_fact = p->number && *p->number != '!'; /* "1" or "2"; "!" gets no sign */
+        if (is_fact)
             sim_text_put(&b->text, fact_signs[*p->number - '0']);
         sim_text_put(&b->text, p->lines_max && !builder_is_unwrapped(b)
                                    ? builder_few_lines(b, p)
@@ -333,12 +388,9 @@ void builder_add_band(builder *b, const moment *m)
 static void add_note_at_nodes(builder *b, const moment *m)
 {
     const int32_t spanned = m->note.last - m->note.first;
+    const char *separator = builder_is_unwrapped(b) ? " · " : "\n";
     for (const paragraph *p = m->text; p; p = p->next)
-        sim_text_format(&b->text, "%s%s",
-                        p == m->text              ? ""
-                        : builder_is_unwrapped(b) ? " · "
-                                                  : "\n",
-                        p->text);
+        sim_text_format(&b->text, "%s%s", p == m->text ? "" : separator, p->text);
     builder_add(b,
                 (statement){.kind = STATEMENT_NOTE,
                             .from = m->note.first,

@@ -1,80 +1,120 @@
-/* statement_summary.c - the rows of a summary (picture/summary.h) as statements. */
+/* statement_summary.c - the rows of a summary (picture/summary.h) as statements for PlantUML
+ * and Mermaid.  A row's sentence becomes the label of an arrow if its node, the *hub*, has sent
+ * to or heard from peers, and else a note.  A bar on a lifeline shows that its node leads. */
 #include "traces/export/statement_builder.h"
 
 #include "traces/picture/summary.h"
 
 #include <stdlib.h>
 
-/* The outermost column of these nodes on this side of a column, or that column itself. */
-static int32_t farthest(const excerpt *s, int32_t column, int32_t side, sim_set nodes)
+typedef struct column_span {
+    int32_t first, last; /* first > last: it is empty */
+} column_span;
+
+/* The outermost columns that have any of these nodes. */
+static column_span span_of(const excerpt *s, sim_set nodes)
 {
-    int32_t found = column;
-    for (int32_t i = column + side; i >= 0 && i < s->columns_n; i += side)
-        found = s->columns[i].nodes & nodes ? i : found;
-    return found;
+    column_span span = {s->columns_n, -1};
+    for (int32_t i = 0; i < s->columns_n; i++) {
+        if (s->columns[i].nodes & nodes) {
+            span.first = length_min(span.first, i);
+            span.last = i;
+        }
+    }
+    return span;
 }
 
-/* An arrow cannot have several heads.  One to the farthest peer carries the sentence, which
- * names them all, and a second one shows those on the other side.  False: no peer is shown. */
+/* An arrow between the hub's column and `end`, with the text that the builder has collected. */
+static void add_arrow(builder *b, const summary_row *row, int32_t hub, int32_t end)
+{
+    if (row->arrows.lost)
+        b->out->has_losses = true;
+    else if (row->arrows.inward)
+        b->out->has_votes = true;
+    else
+        b->out->has_copies = true;
+    builder_add(
+        b,
+        (statement){.kind = STATEMENT_ARROW,
+                    .look = summary_arrow_look(row),
+                    .from = row->arrows.inward ? end : hub,
+                    .to = row->arrows.inward ? hub : end,
+                    .reply = summary_arrows_are_dashed(row),
+                    .lost = row->arrows.lost},
+        (size_t)length_min(LANE_COLUMNS * abs(end - hub) + 8, (int32_t)b->limits.band_columns));
+}
+
+/* "to n1 n2", for the peers from the hub's column to `end`. */
+static void put_peers(builder *b, const summary_row *row, int32_t hub, int32_t end)
+{
+    sim_set peers = 0;
+    for (int32_t i = length_min(hub, end); i <= length_max(hub, end); i++)
+        peers |= b->s->columns[i].nodes & row->arrows.peers;
+    sim_text_put(&b->text, row->arrows.inward ? "from " : "to ");
+    sim_text_put(&b->text, trace_servers_words(&b->s->arena, b->s->t, peers));
+}
+
+/* An arrow cannot have several heads.  One to the farthest peer takes the collected sentence,
+ * which names them all, and a second one shows those on the other side.  Returns false, and
+ * leaves the sentence, if the hub or all peers lack a column of their own. */
 static bool add_summary_arrows(builder *b, const summary_row *row)
 {
     const int32_t hub = b->s->column_of[row->arrows.hub];
     if (hub < 0)
         return false;
-    int32_t ends[2] = {farthest(b->s, hub, 1, row->arrows.peers),
-                       farthest(b->s, hub, -1, row->arrows.peers)};
-    const int longer = hub - ends[1] > ends[0] - hub;
-    for (int i = 0; i < 2 && ends[longer ^ i] != hub; i++) {
-        const int32_t end = ends[longer ^ i];
-        sim_set beyond = 0;
-        *(row->arrows.lost     ? &b->out->has_losses
-          : row->arrows.inward ? &b->out->has_votes
-                               : &b->out->has_copies) = true;
-        for (int32_t k = length_min(hub, end); k <= length_max(hub, end); k++)
-            beyond |= b->s->columns[k].nodes & row->arrows.peers;
-        if (i) {
-            sim_text_put(&b->text, row->arrows.inward ? "from " : "to ");
-            sim_text_put(&b->text, trace_servers_words(&b->s->arena, b->s->t, beyond));
-        }
-        builder_add(b,
-                    (statement){.kind = STATEMENT_ARROW,
-                                .look = row->look == LOOK_LEADER  ? LOOK_VOTE
-                                        : row->look == LOOK_PLAIN ? LOOK_IGNORED
-                                                                  : row->look,
-                                .from = row->arrows.inward ? end : hub,
-                                .to = row->arrows.inward ? hub : end,
-                                .reply = row->look != LOOK_APPEND && row->look != LOOK_SNAPSHOT,
-                                .lost = row->arrows.lost},
-                    (size_t)length_min(LANE_COLUMNS * abs(end - hub) + 8,
-                                       (int32_t)b->limits.band_columns));
+    const column_span peers = span_of(b->s, row->arrows.peers);
+    const int32_t left = length_min(peers.first, hub);
+    const int32_t right = length_max(peers.last, hub);
+    if (left == right)
+        return false;
+    const bool is_left_farther = hub - left > right - hub;
+    add_arrow(b, row, hub, is_left_farther ? left : right);
+    const int32_t nearer = is_left_farther ? right : left;
+    if (nearer != hub) {
+        put_peers(b, row, hub, nearer);
+        add_arrow(b, row, hub, nearer);
     }
-    return ends[longer] != hub;
+    return true;
 }
 
+/* For a row that goes across all lifelines. */
+static statement_kind kind_across(const summary_row *row)
+{
+    if (row->kind == ROW_HEADING)
+        return STATEMENT_HEADING;
+    return row->kind == ROW_LINKS ? STATEMENT_LINKS : STATEMENT_BAND;
+}
+
+/* The kind of band whose color such a row gets. */
+static moment_kind band_like(const summary_row *row)
+{
+    if (row->kind == ROW_FAILURE)
+        return MOMENT_FAILURE;
+    return row->look == LOOK_SCRIPT ? MOMENT_NOTE : MOMENT_SETTING;
+}
+
+/* An episode stands over its nodes, if any is shown, and every other row across the diagram. */
 static void add_summary_note(builder *b, const summary_row *row)
 {
-    const sim_set nodes = row->sign.kind ? row->sign.nodes : row->nodes;
-    const int32_t from = farthest(b->s, b->s->columns_n, -1, nodes);
-    const int32_t to = farthest(b->s, -1, 1, nodes);
-    statement x = {
-        .kind = STATEMENT_NOTE, .look = row->look, .from = from, .to = to, .wide = from < to};
-    x.role = look_is_box(row->look) && !x.wide;
-    if (row->kind != ROW_EPISODE || to < 0) {
-        x.kind = row->kind == ROW_HEADING ? STATEMENT_HEADING
-                 : row->kind == ROW_LINKS ? STATEMENT_LINKS
-                                          : STATEMENT_BAND;
-        x.band = row->kind == ROW_FAILURE   ? MOMENT_FAILURE
-                 : row->look == LOOK_SCRIPT ? MOMENT_NOTE
-                                            : MOMENT_SETTING;
+    const column_span span = span_of(b->s, row->sign.kind ? row->sign.nodes : row->nodes);
+    statement note = {.kind = STATEMENT_NOTE,
+                      .look = row->look,
+                      .from = span.first,
+                      .to = span.last,
+                      .wide = span.first < span.last};
+    note.role = look_is_box(row->look) && !note.wide;
+    if (row->kind != ROW_EPISODE || span.first > span.last) {
+        note.kind = kind_across(row);
+        note.band = band_like(row);
+        builder_add(b, note, b->limits.band_columns);
+        return;
     }
-    const size_t columns = (size_t)(x.wide ? LANE_COLUMNS * (to - from) + 6 : NOTE_COLUMNS + 2);
-    builder_add(b, x,
-                x.kind == STATEMENT_NOTE && columns < b->limits.band_columns
-                    ? columns
-                    : b->limits.band_columns);
+    const int32_t columns =
+        note.wide ? LANE_COLUMNS * (span.last - span.first) + 6 : NOTE_COLUMNS + 2;
+    builder_add(b, note, (size_t)length_min(columns, (int32_t)b->limits.band_columns));
 }
 
-/* NULL: all bars end. */
+/* Moves on to these states, and begins or ends the bars of leaders.  NULL: all bars end. */
 static void add_leaders(builder *b, const node_state *after)
 {
     for (int32_t i = 0; i < b->s->columns_n; i++) {
@@ -122,7 +162,8 @@ void builder_add_summary(builder *b)
         const moment *m = s->moments.at[i];
         const summary_row *row = m->summary;
         const size_t start = b->out->n;
-        b->frame = row->kind == ROW_LINKS ? NULL : b->frame;
+        if (row->kind == ROW_LINKS) /* it stands between two frames */
+            b->frame = NULL;
         if (row->kind == ROW_LOGS)
             builder_add(b, (statement){.kind = STATEMENT_LOGS, .logs = row->after}, 1);
         else
@@ -130,10 +171,14 @@ void builder_add_summary(builder *b)
         if (row->kind == ROW_FAILURE && i + 1 < s->moments.n &&
             s->moments.at[i + 1]->summary->kind == ROW_FAILURE)
             continue; /* they share a note */
-        if (row->kind != ROW_LOGS && !add_summary_arrows(b, row))
-            add_summary_note(b, row);
-        b->out->at[start].logs_before = no_logs;
-        b->frame = row->kind == ROW_LINKS ? builder_frame_of(b, m->cuts) : b->frame;
+        if (row->kind != ROW_LOGS) {
+            const bool has_arrows = add_summary_arrows(b, row);
+            if (!has_arrows)
+                add_summary_note(b, row);
+        }
+        b->out->at[start].logs_before = no_logs; /* a page may begin here */
+        if (row->kind == ROW_LINKS)
+            b->frame = builder_frame_of(b, m->cuts);
         b->cuts = m->cuts;
         add_leaders(b, row->after);
     }

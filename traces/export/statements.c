@@ -1,4 +1,9 @@
-/* statements.c - see statements.h. */
+/* statements.c - turns a section of the diagram model into the list of statements that the
+ * writers of PlantUML, Mermaid and text print (statements.h).
+ *
+ * The list begins and ends with the logs.  Between them, each row of the model adds its arrows
+ * and notes (statement_rows.c), after a silence if time has passed.  A fold of repeated rounds
+ * becomes a loop around one round.  While links are cut, the statements stand in a *frame*. */
 #include "traces/export/statement_builder.h"
 
 #include "sim/base/compare.h"
@@ -83,14 +88,16 @@ static void add_logs(builder *b, const node_state *nodes)
 
 static void add_outages(builder *b, uint64_t unserved)
 {
-    for (int32_t i = 0; i < b->s->columns_n; i++)
-        if (column_is_client(b->s, i) && (unserved ^ b->unserved) >> i & 1)
-            builder_add(
-                b,
-                (statement){.kind = unserved >> i & 1 ? STATEMENT_BAR : STATEMENT_BAR_END,
-                            .look = LOOK_TROUBLE,
-                            .to = i},
-                1);
+    for (int32_t i = 0; i < b->s->columns_n; i++) {
+        const bool is_unserved = (unserved >> i) & 1;
+        const bool was_unserved = (b->unserved >> i) & 1;
+        if (column_is_client(b->s, i) && is_unserved != was_unserved)
+            builder_add(b,
+                        (statement){.kind = is_unserved ? STATEMENT_BAR : STATEMENT_BAR_END,
+                                    .look = LOOK_TROUBLE,
+                                    .to = i},
+                        1);
+    }
     b->unserved = unserved;
     b->out->has_outages |= unserved != 0;
 }
@@ -184,33 +191,12 @@ static void add_round(builder *b, moment *fold)
     free(round.at);
 }
 
-/* A loop holds the first of the rounds that it counts. If the round before says the same, the
- * loop goes around that one, so that it is drawn once; only then the result is false. */
-static bool add_fold(builder *b, moment *fold)
+/* Puts the statements from `first` to `end` into a loop, whose label the builder has collected.
+ */
+static void enclose_in_loop(builder *b, size_t first, size_t end, bool pale)
 {
     statements *out = b->out;
-    size_t first = out->n, example, example_end;
-    if (fold->fold.rounds > 1)
-        add_round(b, fold);
-    if (out->n == first || out->n - first > ROUND_MAX) {
-        out->n = first;
-        builder_add_band(b, fold);
-        return true;
-    }
-    size_t end = out->n;
-    bool pale = moment_is_pale(b->s, fold);
-    const bool has_example = find_example(out, first, &example, &example_end);
-    if (has_example) {
-        out->n = first - (out->at[first - 1].kind == STATEMENT_SILENCE);
-        first = example;
-        end = example_end;
-        for (size_t i = first; i < end; i++)
-            pale &= out->at[i].pale;
-        sim_text_put(&b->text, "once, then ");
-    }
-    sim_text_put(&b->text, fold->text->text);
-    /* Two cycles can run at the same time, but their loops cannot stand side by side. */
-    sim_text_put(&b->text, fold->at_us < b->folded_us ? " (meanwhile)" : "");
+    /* The loop takes the place of its first statement, and no page may begin inside it. */
     builder_add(b,
                 (statement){.kind = STATEMENT_LOOP,
                             .pale = pale,
@@ -222,9 +208,45 @@ static bool add_fold(builder *b, moment *fold)
         out->at[i].logs_before = NULL;
     statements_move_last(out, first);
     builder_add(b, (statement){.kind = STATEMENT_LOOP_END}, 1);
-    statements_move_last(out, end + 1);
+    statements_move_last(out, end + 1); /* the loop's beginning has moved the rest on by one */
     out->has_loops = true;
-    return !has_example;
+}
+
+/* A fold becomes a loop that holds the first of its rounds, or a band if it has no round to
+ * show. If the round before says the same, the loop goes around that one, so that it is drawn
+ * once:
+ *
+ *     A B  loop(A B)    becomes    loop "once, then …" (A B)
+ *
+ * Returns whether it has gone back to earlier statements in this way. */
+static bool add_fold(builder *b, moment *fold)
+{
+    statements *out = b->out;
+    const size_t round = out->n;
+    if (fold->fold.rounds > 1)
+        add_round(b, fold);
+    if (out->n == round || out->n - round > ROUND_MAX) {
+        out->n = round;
+        builder_add_band(b, fold);
+        return false;
+    }
+    size_t first, end;
+    bool pale = moment_is_pale(b->s, fold);
+    const bool has_example = find_example(out, round, &first, &end);
+    if (has_example) { /* the new round is taken back, with the silence before it */
+        out->n = out->at[round - 1].kind == STATEMENT_SILENCE ? round - 1 : round;
+        for (size_t i = first; i < end; i++)
+            pale &= out->at[i].pale;
+        sim_text_put(&b->text, "once, then ");
+    } else {
+        first = round;
+        end = out->n;
+    }
+    sim_text_put(&b->text, fold->text->text);
+    /* Two cycles can run at the same time, but their loops cannot stand side by side. */
+    sim_text_put(&b->text, fold->at_us < b->folded_us ? " (meanwhile)" : "");
+    enclose_in_loop(b, first, end, pale);
+    return has_example;
 }
 
 /* ---- a section ---- */
@@ -257,7 +279,8 @@ static void catch_up(builder *b, uint64_t seq, size_t *cursor)
         sim_text_format(&b->text, "by now, %s", statements_role(b->s, &b->now[line - 1]));
         builder_add(b, (statement){.kind = STATEMENT_NOTE, .to = line - 1, .band = MOMENT_FOLD},
                     NOTE_COLUMNS);
-        const sim_set told = sim_one(line) - 1;
+        /* Before this note, only the lifelines to its left have changed, by their own notes. */
+        const sim_set told = sim_first_nodes(line - 1U);
         lifelines *shown = &b->out->at[b->out->n - 1].lifelines;
         shown->leaders = (now.leaders & told) | (before.leaders & ~told);
         shown->paused = (now.paused & told) | (before.paused & ~told);
@@ -265,49 +288,83 @@ static void catch_up(builder *b, uint64_t seq, size_t *cursor)
     }
 }
 
+static bool changes_links(const moment *m)
+{
+    return m->kind == MOMENT_LINKS || m->fold.has_links;
+}
+
+/* Says which links are cut at the start of the section, where no frame would say it. */
+static void add_initial_cuts(builder *b, const moment *first)
+{
+    excerpt *s = b->s;
+    const char *words = trace_still_cut_words(&s->arena, s->t, s->cuts);
+    if (builder_is_unwrapped(b)) { /* the text has no frames */
+        sim_text_put(&b->text, words);
+        builder_add(b, (statement){.kind = STATEMENT_LINKS, .band = MOMENT_SETTING}, 1);
+    } else if (changes_links(first)) { /* their frame would be empty */
+        builder_add_remark(b, words, /*is_footnote=*/false);
+    }
+}
+
+/* Takes in the cuts and other faults of links after the row of `m`, which ends before `end`. */
+static void follow_links(builder *b, const moment *m, size_t end)
+{
+    const excerpt *s = b->s;
+    if (changes_links(m))
+        b->frame = builder_frame_of(b, m->cuts);
+    b->cuts = m->cuts;
+    if (s->has_fault_frames && (m->kind == MOMENT_SETTING || changes_links(m))) {
+        const uint64_t before_next = end < s->moments.n ? s->moments.at[end]->seq - 1 : s->last;
+        b->is_disturbed = is_disturbed(s, sim_max(before_next, m->seq));
+    }
+}
+
+/* Remembers how far a fold reaches, and whether the row, whose statements begin at `start`,
+ * divides later arrows from their sending. */
+static void follow_folds_and_faults(builder *b, const moment *m, size_t start)
+{
+    if (m->fold.all)
+        b->folded_us = sim_max(b->folded_us, m->fold.all_last->at_us);
+    b->folded_us = sim_max(b->folded_us, m->fold.until_us);
+    bool divides = false;
+    for (size_t i = start; i < b->out->n; i++)
+        divides |= b->out->at[i].fault || m->kind == MOMENT_FOLD;
+    /* A heuristic: the fold includes the first event of its last moment, and the event after
+     * that, which may send an answer. */
+    if (divides)
+        b->divided = m->fold.all ? m->fold.all_last->seq + 2 : m->seq;
+}
+
 /* Adds the row that begins with moment `first`, and returns the position after it. */
 static size_t add_step(builder *b, size_t first)
 {
     excerpt *s = b->s;
     moment *m = s->moments.at[first];
-    const bool changes_links = m->kind == MOMENT_LINKS || m->fold.has_links;
     const node_state *logs = b->limits.page_px ? builder_copy_logs(b) : NULL;
     const size_t start = b->out->n;
-    size_t end = first + 1;
-    b->frame = changes_links ? NULL : b->frame;
-    if (!first && s->cuts && builder_is_unwrapped(b)) { /* the text has no frames */
-        sim_text_put(&b->text, trace_still_cut_words(&s->arena, s->t, s->cuts));
-        builder_add(b, (statement){.kind = STATEMENT_LINKS, .band = MOMENT_SETTING}, 1);
-    } else if (!first && s->cuts && changes_links) { /* their frame would be empty */
-        builder_add_remark(b, trace_still_cut_words(&s->arena, s->t, s->cuts), false);
-    }
+    if (changes_links(m)) /* it stands between two frames */
+        b->frame = NULL;
+    if (first == 0 && s->cuts)
+        add_initial_cuts(b, m);
+
     const size_t before_gap = b->out->n;
+    size_t end = first + 1;
+    bool has_gone_back = false;
     begin_row(b, m, SILENCE_US);
     add_unnamed_outage(b, m->outage);
-    bool is_own = true; /* the statements from `start` on */
     if (m->kind == MOMENT_FOLD)
-        is_own = add_fold(b, m);
+        has_gone_back = add_fold(b, m);
     else
         end = builder_add_row(b, &s->moments, first);
     add_outages(b, s->moments.at[end - 1]->unserved);
     end_row(b, s->moments.at + first, end - first, before_gap);
-    if (is_own && start < b->out->n) {
+
+    if (!has_gone_back && start < b->out->n) { /* a page may begin with this row */
         b->out->at[start].logs_before = logs;
         b->out->at[start].seq = m->seq;
     }
-    if (m->fold.all && m->fold.all_last->at_us > b->folded_us)
-        b->folded_us = m->fold.all_last->at_us;
-    if (m->fold.until_us > b->folded_us)
-        b->folded_us = m->fold.until_us;
-    b->frame = changes_links ? builder_frame_of(b, m->cuts) : b->frame;
-    b->cuts = m->cuts;
-    if (s->has_fault_frames && (m->kind == MOMENT_SETTING || changes_links)) {
-        const uint64_t next = end < s->moments.n ? s->moments.at[end]->seq - 1 : s->last;
-        b->is_disturbed = is_disturbed(s, next > m->seq ? next : m->seq);
-    }
-    for (size_t i = start; i < b->out->n; i++)
-        if (b->out->at[i].fault || m->kind == MOMENT_FOLD)
-            b->divided = m->fold.all ? m->fold.all_last->seq + 2 : m->seq;
+    follow_links(b, m, end);
+    follow_folds_and_faults(b, m, start);
     return end;
 }
 
@@ -318,23 +375,25 @@ static void add_section(builder *b)
     b->drawn_us = s->t->events[s->first - 1].at_us;
     add_logs(b, s->start);
     if (s->names_at_start)
-        builder_add_remark(b, s->names_at_start, false);
+        builder_add_remark(b, s->names_at_start, /*is_footnote=*/false);
     add_outages(b, s->unserved_at_start);
     b->frame = builder_frame_of(b, s->cuts);
     b->is_disturbed = s->has_fault_frames && is_disturbed(s, s->first - 1);
     size_t changes = 0;
-    for (size_t i = 0; i < s->moments.n; i = add_step(b, i))
+    for (size_t i = 0; i < s->moments.n;) {
         catch_up(b, s->moments.at[i]->seq, &changes);
+        i = add_step(b, i);
+    }
     catch_up(b, s->last + 1, &changes);
     b->frame = NULL;
     add_outages(b, 0);
     add_logs(b, s->end);
     const char *variants = variants_words(s, b->now);
     if (variants)
-        builder_add_remark(b, variants, true);
+        builder_add_remark(b, variants, /*is_footnote=*/true);
     const char *columns = columns_words(s);
     if (columns)
-        builder_add_remark(b, columns, true);
+        builder_add_remark(b, columns, /*is_footnote=*/true);
 }
 
 void statements_make(excerpt *s, statement_limits limits, statements *out)
@@ -347,10 +406,11 @@ void statements_make(excerpt *s, statement_limits limits, statements *out)
     else
         add_section(b);
     statements_join_notes(out, !s->has_rows_of_text);
-    for (statement *x = out->at; x < out->at + out->n && !builder_is_unwrapped(b); x++)
-        if (x->is_deed && x->wide) /* in Mermaid, it does not grow with its text */
-            x->text = statements_wrapped(&s->arena, x->text,
-                                         (size_t)(LANE_COLUMNS * (x->to - x->from)) + 8);
+    if (!builder_is_unwrapped(b))
+        for (statement *x = out->at; x < out->at + out->n; x++)
+            if (x->is_deed && x->wide) /* in Mermaid, it does not grow with its text */
+                x->text = statements_wrapped(&s->arena, x->text,
+                                             (size_t)(LANE_COLUMNS * (x->to - x->from)) + 8);
     if (s->has_rows_of_text)
         statements_join_arrows(out);
     if (limits.page_px)
@@ -374,7 +434,9 @@ const char *statement_outage_words(const statement *x)
 
 bool statement_has_entries(const excerpt *s, const statement *logs)
 {
-    for (int32_t i = 0; !logs->hides_logs && i < s->columns_n; i++)
+    if (logs->hides_logs)
+        return false;
+    for (int32_t i = 0; i < s->columns_n; i++)
         if (logs->logs[i].log || logs->logs[i].snapshot.index ||
             logs->logs[i].differs & DIFFERENT_LOGS)
             return true;

@@ -79,6 +79,12 @@ void statements_make(excerpt *s, statement_limits limits, statements *out);
 void statements_join_notes(statements *all, bool needs_neighbors);
 void statements_join_arrows(statements *all);
 
+/* Whether it only begins or ends a bar on a lifeline. */
+static inline bool statement_is_bar(const statement *x)
+{
+    return x->kind == STATEMENT_BAR || x->kind == STATEMENT_BAR_END;
+}
+
 /* Whether it gets the sign of what led to the failure, in a diagram that has pale parts. */
 static inline bool statement_is_cause(const statement *x)
 {
