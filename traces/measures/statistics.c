@@ -1,4 +1,9 @@
-/* statistics.c - see statistics.h. */
+/* statistics.c - the median, mean, p99 and maximum of one measure over the runs of a series.
+ *
+ * A run that has ended too early is *incomplete*: its value is only a lower bound, or it has
+ * failed without one.  It ranks above all complete runs.  So of 1s, 2s and >3s, the median is
+ * 2s, and the maximum >3s.  Durations are in microseconds, and counts in hundredths, so that
+ * their mean has decimals. */
 #include "traces/measures/statistics.h"
 #include "sim/base/compare.h"
 #include "sim/base/lower_bound.h"
@@ -9,6 +14,8 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+
+enum { HUNDREDTHS = 100 }; /* in a count of one */
 
 measure_key measure_key_of(const sim_measure_value *v)
 {
@@ -54,7 +61,7 @@ bool measure_key_next(const measurement *m, measure_key *key)
     const measure_key previous = *key;
     key->kind = SIM_MEASURE_COUNT;
     for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
-        const size_t i = position_of(s, previous, true);
+        const size_t i = position_of(s, previous, /*is_end=*/true);
         if (i < s->values_n && compare_keys(measure_key_of(&s->values[i]), *key) < 0)
             *key = measure_key_of(&s->values[i]);
     }
@@ -72,28 +79,40 @@ void measure_key_put(measure_key key, sim_text *out)
     sim_text_u64(out, key.line);
 }
 
+static bool is_worse(const sim_measure_value *a, const sim_measure_value *b)
+{
+    if (a->is_lower_bound != b->is_lower_bound)
+        return a->is_lower_bound;
+    return a->value > b->value;
+}
+
 measure_sample measure_sample_of(const measure_series *series, measure_key key)
 {
-    const size_t first = position_of(series, key, false);
-    const size_t end = position_of(series, key, true);
+    const size_t first = position_of(series, key, /*is_end=*/false);
+    const size_t end = position_of(series, key, /*is_end=*/true);
     assert(end - first <= series->runs);
+    const uint64_t scale = sim_measure_table[key.kind].is_duration ? 1 : HUNDREDTHS;
     const size_t bytes = ((size_t)series->runs + 1) * sizeof(uint64_t);
     measure_sample s = {.complete = sim_alloc(bytes), .all = sim_alloc(bytes)};
-    size_t missing = (size_t)series->failed;
-    for (size_t i = first, worst = first; i < end; i++) {
+    size_t failed_without_value = (size_t)series->failed;
+    const sim_measure_value *worst = NULL;
+    for (size_t i = first; i < end; i++) {
         const sim_measure_value *v = &series->values[i];
-        const uint64_t value = v->value * (sim_measure_table[key.kind].is_duration ? 1 : 100);
-        s.all[s.all_n++] = value;
+        s.all[s.all_n++] = v->value * scale;
         if (!v->is_lower_bound)
-            s.complete[s.complete_n++] = value;
-        missing -= v->has_failed;
-        const sim_measure_value *w = &series->values[worst];
-        if (v->is_lower_bound == w->is_lower_bound ? v->value > w->value : v->is_lower_bound)
-            worst = i;
-        s.worst_seed = series->values[worst].seed;
+            s.complete[s.complete_n++] = v->value * scale;
+        if (v->has_failed)
+            failed_without_value--;
+        if (!worst || is_worse(v, worst))
+            worst = v;
     }
-    s.has_worst = first < end && (!missing || s.complete_n < s.all_n);
-    s.all_n += missing;
+    if (worst) {
+        s.worst_seed = worst->seed;
+        /* A run without a value is worse than any complete one, and its seed is not known. */
+        s.has_worst = worst->is_lower_bound || !failed_without_value;
+    }
+    s.all_n +=
+        failed_without_value; /* each has the lower bound 0, as sim_alloc() has left it */
     assert(s.all_n <= series->runs);
     qsort(s.complete, s.complete_n, sizeof *s.complete, sim_order_of_u64);
     if (s.complete_n == s.all_n)
@@ -112,9 +131,9 @@ void measure_sample_free(measure_sample *sample)
 /* How many of the lowest values a statistic depends on. */
 static size_t values_needed(measure_statistic statistic, size_t n)
 {
-    return statistic == MEASURE_MEDIAN ? (n / 2) + 1
-           : statistic == MEASURE_P99  ? n - (n / 100)
-                                       : n;
+    if (statistic == MEASURE_MEDIAN)
+        return (n / 2) + 1;
+    return statistic == MEASURE_P99 ? n - (n / 100) : n;
 }
 
 static uint64_t statistic_of(measure_statistic statistic, const uint64_t *sorted, size_t n)
@@ -125,7 +144,7 @@ static uint64_t statistic_of(measure_statistic statistic, const uint64_t *sorted
     if (statistic != MEASURE_MEAN)
         return sorted[values_needed(statistic, n) - 1];
     uint64_t whole = 0;
-    uint64_t rest = n / 2;
+    uint64_t rest = n / 2;           /* so that the mean is rounded to the nearest */
     for (size_t i = 0; i < n; i++) { /* the sum itself could overflow */
         whole += sorted[i] / n;
         rest += sorted[i] % n;
@@ -136,19 +155,19 @@ static uint64_t statistic_of(measure_statistic statistic, const uint64_t *sorted
 static void put_rounded(sim_measure_kind kind, uint64_t value, bool rounds_down, sim_text *out)
 {
     const bool is_duration = sim_measure_table[kind].is_duration;
-    if (is_duration || value < 100000)
+    if (is_duration || value < UINT64_C(1000) * HUNDREDTHS)
         value = words_three_digits(value, rounds_down);
-    else /* a count keeps all its whole digits */
-        value = (value + (rounds_down ? 0 : 50)) / 100 * 100;
+    else /* a count of 1000 or more keeps all its whole digits */
+        value = (value + (rounds_down ? 0 : HUNDREDTHS / 2)) / HUNDREDTHS * HUNDREDTHS;
     if (is_duration)
         sim_text_us(out, value);
     else
-        sim_text_decimal(out, value, 100);
+        sim_text_decimal(out, value, HUNDREDTHS);
 }
 
 void measure_put_value(sim_measure_kind kind, uint64_t value, sim_text *out)
 {
-    put_rounded(kind, value, false, out);
+    put_rounded(kind, value, /*rounds_down=*/false, out);
 }
 
 /* An incomplete run ranks above all others.  If the figure then depends on it, only a bound is
@@ -172,7 +191,7 @@ void measure_put_statistic(const measure_sample *sample, sim_measure_kind kind,
         return;
     }
     sim_text_char(out, '>');
-    put_rounded(kind, bound, true, out);
+    put_rounded(kind, bound, /*rounds_down=*/true, out);
 }
 
 /* ---- outages ---- */
@@ -212,13 +231,16 @@ void measure_outages_free(const measurement *m, measure_outage *all)
     free(all);
 }
 
+/* Whether the series differ in a shape of the network, and each shape can be drawn. */
 bool measure_has_shapes(const measurement *m)
 {
-    bool has_shapes = m->series_n > 1;
-    for (const measure_series *s = m->series; s < m->series + m->series_n; s++) {
+    for (size_t i = 0; i < m->series_n; i++) {
+        const measure_series *s = &m->series[i];
         const sim_shape shape = s->value ? sim_shape_named(s->value) : 0;
-        has_shapes &= shape & SIM_SHAPE_OF_SITES ? s->sites && m->series->sites
-                                                 : shape && s->nodes <= SIM_SHAPE_NODES_MAX;
+        const bool can_be_drawn = shape & SIM_SHAPE_OF_SITES ? s->sites && m->series->sites
+                                                             : s->nodes <= SIM_SHAPE_NODES_MAX;
+        if (!shape || !can_be_drawn)
+            return false;
     }
-    return has_shapes;
+    return m->series_n > 1;
 }
