@@ -12,7 +12,7 @@ import recipes
 
 FILES = {name: recipes.changed_files(patch) for name, patch in recipes.read().items()}
 USED_HERE = """command condition subcommand export invariant planted_bug event_field trait
-    engine_call fault message_field"""
+    engine_call fault message_field diagram_note"""
 WRONG_VOTE = "cluster 3\nbug own_vote_for_n1\ntimeout n1\ndrop all\ntimeout n2\nsettle\n"
 
 
@@ -122,6 +122,16 @@ def test_a_new_fault_is_cited_drawn_and_repaired(t):
     assert ">disk worn<" in t.read("out/svg/x_1.svg")
     repaired = WORN.replace("advance", "disk n2 n3 ok\nadvance")
     t.wavetank("run", t.write("y.scenario", repaired)).expect(0)
+
+
+def test_a_new_note_stands_at_its_node_in_all_four_formats(t):
+    t.scenario("x.scenario", "cluster 3\nelect n1\nelect n2\n")
+    t.wavetank("run", "--svg", "--plantuml", "--mermaid", "x.scenario").expect(0)
+    text = t.wavetank("render", "--text", "out/json/x.trace.jsonl").expect(0).out
+    assert re.findall(r"(n\d): takes over", text) == ["n2"]
+    assert t.read("out/svg/x_1.svg").count(">takes over<") == 1
+    for diagram in ("out/plantuml/x_1.puml", "out/mermaid/x_1.mmd"):
+        assert re.findall(r"note over (n\d) .*takes over", t.read(diagram)) == ["n2"]
 
 
 def test_a_message_has_the_new_field(t):
