@@ -1,6 +1,13 @@
-/* attempts.c - see attempts.h. */
+/* attempts.c - finds the attempts of a load's turn among the events (see attempts.h).
+ *
+ * An attempt that reaches a running node has a REQUEST event.  A CLIENT event says how the last
+ * attempt has ended.  A redirect that the client follows has none, so the events of a turn may
+ * be:
+ *
+ *     REQUEST at n2, RESPONSE (redirect),    REQUEST at n1, RESPONSE (ok), CLIENT (served) */
 #include "traces/model/requests/attempts.h"
 
+#include "sim/base/compare.h"
 #include "traces/model/event_times.h"
 #include "traces/model/requests/outages.h"
 
@@ -33,20 +40,26 @@ const trace_event *trace_turn_response(const trace *t, const sim_turn *turn)
 sim_id trace_turn_server(const trace *t, const sim_turn *turn)
 {
     const trace_event *e = trace_event_numbered(t, turn->answer);
-    return !e ? 0 : e->kind == SIM_EVENT_CLIENT ? e->as->client.server : e->node_id;
+    if (!e)
+        return 0;
+    return e->kind == SIM_EVENT_CLIENT ? e->as->client.server : e->node_id;
 }
 
-/* The last event before the turn.  The one before it may have ended in the same instant. */
+/* The seq of the last event before the turn.  The previous turn may have ended in the instant
+ * in which this one is due. */
 static uint64_t last_before(const trace *t, const sim_service_client *client,
                             const sim_turn *turn)
 {
     const uint64_t seq = turn->due ? trace_events_until(t, turn->due - 1) : 0;
-    while (turn > client->turns && turn[-1].fate >= SIM_TURN_NO_LEADER)
+    while (turn > client->turns) {
         turn--;
-    return turn > client->turns && turn[-1].answer > seq ? turn[-1].answer : seq;
+        if (trace_turn_has_attempts(turn))
+            return sim_max(turn->answer, seq);
+    }
+    return seq;
 }
 
-static bool is_about(const trace_event *e, const sim_service_client *client)
+static bool is_client_event_of(const trace_event *e, const sim_service_client *client)
 {
     return e->kind == SIM_EVENT_CLIENT &&
            strcmp(trace_or_empty(e->as->client.name), client->name) == 0;
@@ -71,37 +84,51 @@ static trace_attempt_fate fate_in(const trace_event *e)
     return TRACE_ATTEMPT_ANSWERED;
 }
 
-bool trace_next_attempt(const trace_model *m, const sim_service_client *client,
-                        const sim_turn *turn, trace_attempt *a)
+/* Completes the last attempt of a turn from its CLIENT event. */
+static void read_end(const trace *t, const trace_event *e, trace_attempt *attempt)
 {
+    attempt->node = e->as->client.server;
+    attempt->fate = fate_in(e);
+    if (attempt->request && attempt->fate == TRACE_ATTEMPT_UNANSWERED)
+        return; /* see trace_attempt.end */
+    attempt->end = e;
+    if (attempt->request)
+        attempt->response = trace_event_numbered(t, e->cause);
+}
+
+bool trace_next_attempt(const trace_model *m, const sim_service_client *client,
+                        const sim_turn *turn, trace_attempt *attempt)
+{
+    if (!trace_turn_has_attempts(turn))
+        return false;
     const trace *t = trace_model_trace(m);
     const uint64_t last = turn->answer ? turn->answer : t->events_n;
-    if (turn->fate >= SIM_TURN_NO_LEADER)
-        return false;
-    *a = (trace_attempt){.read_until =
-                             a->read_until ? a->read_until : last_before(t, client, turn)};
-    for (; a->read_until < last; a->read_until++) {
-        const trace_event *e = &t->events[a->read_until];
+    const uint64_t start =
+        attempt->read_until ? attempt->read_until : last_before(t, client, turn);
+    *attempt = (trace_attempt){.fate = TRACE_ATTEMPT_UNANSWERED, .read_until = start};
+    for (; attempt->read_until < last; attempt->read_until++) {
+        const trace_event *e = &t->events[attempt->read_until];
         const bool is_request = trace_is_request_of(t, e, client);
-        if (!is_request && !is_about(e, client))
+        if (!is_request && !is_client_event_of(e, client))
             continue;
-        if (a->request && (is_request || e->as->client.id != a->request->as->request.id)) {
-            a->fate = TRACE_ATTEMPT_ANSWERED; /* with a redirect, and `e` is of the next one */
+        const bool is_of_next_attempt =
+            attempt->request &&
+            (is_request || e->as->client.id != attempt->request->as->request.id);
+        if (is_of_next_attempt) { /* so this one has got a redirect */
+            attempt->fate = TRACE_ATTEMPT_ANSWERED;
             return true;
         }
-        if (!is_request) {
-            a->node = e->as->client.server;
-            a->fate = fate_in(e);
-            a->end = a->request && a->fate == TRACE_ATTEMPT_UNANSWERED ? NULL : e;
-            if (a->request && a->fate != TRACE_ATTEMPT_UNANSWERED)
-                a->response = trace_event_numbered(t, e->cause);
-            a->read_until = last;
-            return a->node != 0;
+        if (!is_request) { /* the client's verdict, after which the turn has no further attempt
+                            */
+            read_end(t, e, attempt);
+            attempt->read_until = last;
+            return attempt->node != 0;
         }
-        const request_record *followed = request_record_of(m, e);
-        a->node = e->node_id;
-        a->request = e;
-        a->response = followed ? followed->outcome : NULL;
+        const request_record *record = request_record_of(m, e);
+        attempt->node = e->node_id;
+        attempt->request = e;
+        attempt->response = record ? record->outcome : NULL;
     }
-    return a->request != NULL;
+    /* Without a verdict, a request that was found stays UNANSWERED. */
+    return attempt->request != NULL;
 }

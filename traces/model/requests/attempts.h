@@ -3,7 +3,9 @@
  *     for (trace_attempt a = {0}; trace_next_attempt(m, client, turn, &a);)
  *         printf("it asks %s\n", t->names[a.node]);
  *
- * Only a redirect leads to another attempt.  paths.h says what an attempt has waited for. */
+ * A *turn* is all that a load does to get one operation done (sim_turn, in sim/service.h).  An
+ * *attempt* asks one node, and only a redirect leads to another.  paths.h says what an attempt
+ * has waited for. */
 #ifndef TRACES_MODEL_REQUESTS_ATTEMPTS_H
 #define TRACES_MODEL_REQUESTS_ATTEMPTS_H
 #include "sim/service.h"
@@ -29,6 +31,18 @@ typedef struct trace_attempt {
     const trace_event *end;
     uint64_t read_until; /* private */
 } trace_attempt;
+
+/* Whether a timer that was fired by hand has moved the clock past the turn. */
+static inline bool trace_turn_is_skipped(const sim_turn *turn)
+{
+    return turn->fate == SIM_TURN_SKIPPED || turn->fate == SIM_TURN_UNOBSERVED;
+}
+
+/* Whether the load has set out to ask a node. */
+static inline bool trace_turn_has_attempts(const sim_turn *turn)
+{
+    return turn->fate != SIM_TURN_NO_LEADER && !trace_turn_is_skipped(turn);
+}
 
 /* Start with a zero-initialized attempt.  False: there is no further one.  All attempts of a
  * turn take time in proportion to the events between its ends. */

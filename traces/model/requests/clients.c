@@ -1,4 +1,8 @@
-/* clients.c - see clients.h. */
+/* clients.c - says what each client of a run is doing at any event (see clients.h).
+ *
+ * One pass over the trace gives each client a list of *steps*, one for each of its events.  A
+ * step names the event that describes the client from then on: its newest open request, or else
+ * its last answer.  A load is described by its present turn (attempts.h) instead. */
 #include "traces/model/requests/clients.h"
 
 #include "sim/base/lower_bound.h"
@@ -14,18 +18,19 @@
 
 typedef struct trace_client_request {
     uint64_t id;
-    uint64_t first, latest; /* its REQUEST events */
-    size_t below;           /* 1 + the request that was shown when it began, or 0 */
-    uint8_t client;
+    uint64_t first, latest; /* the seqs of its REQUEST events */
+    /* 1 + the position of its client's newest open request when it began; 0: there was none. */
+    size_t below;
+    uint8_t client; /* its position in trace_clients.at */
     bool is_open;
 } request;
 
-/* Its cause is no command if it had to wait for the answer to an earlier one. */
 size_t trace_session_name_bytes(const trace *t, const trace_event *first_attempt)
 {
     const trace_event *cause = trace_event_numbered(t, first_attempt->cause);
     const char *command = trace_or_empty(first_attempt->as->request.command);
     const size_t bytes = strcspn(command, ": ");
+    /* Its cause is no command if it had to wait for the answer to an earlier one. */
     const bool has_session =
         cause && (cause->kind != SIM_EVENT_COMMAND || trace_verb(cause) == SIM_VERB_REQUEST);
     return has_session && sim_starts_with(command + bytes, ": ") ? bytes : 0;
@@ -44,6 +49,7 @@ static request *request_of(const trace_clients *all, const trace_event *e)
                : NULL;
 }
 
+/* The loads come first among the clients. */
 static trace_client *client_of_load(const trace_clients *all, const char *name)
 {
     for (trace_client *c = all->at; c < all->at + all->n && c->load; c++)
@@ -52,16 +58,9 @@ static trace_client *client_of_load(const trace_clients *all, const char *name)
     return NULL;
 }
 
-static size_t owner_of(trace_clients *all, const trace_event *first_attempt)
+/* The position of the client with this name, which is no load. */
+static size_t find_or_add_client(trace_clients *all, const char *name, size_t bytes)
 {
-    const trace_event *load = trace_load_of(all->t, first_attempt);
-    const trace_client *own = load ? client_of_load(all, load->as->command.load) : NULL;
-    if (own)
-        return (size_t)(own - all->at);
-    size_t bytes =
-        all->n < TRACE_CLIENTS_MAX ? trace_session_name_bytes(all->t, first_attempt) : 0;
-    const char *name = bytes ? first_attempt->as->request.command : TRACE_SCRIPT_CLIENT;
-    bytes = bytes ? bytes : strlen(name);
     for (size_t i = 0; i < all->n; i++)
         if (!all->at[i].load && strncmp(all->at[i].name, name, bytes) == 0 &&
             !all->at[i].name[bytes])
@@ -70,32 +69,64 @@ static size_t owner_of(trace_clients *all, const trace_event *first_attempt)
     return all->n - 1;
 }
 
-/* The open requests of a client are a stack, from whose top the answered ones are taken. */
+/* The position of a request's client: its load, or else its session, or else the script. */
+static size_t find_or_add_owner(trace_clients *all, const trace_event *first_attempt)
+{
+    const trace_event *load = trace_load_of(all->t, first_attempt);
+    const trace_client *own = load ? client_of_load(all, load->as->command.load) : NULL;
+    if (own)
+        return (size_t)(own - all->at);
+    const size_t name_bytes = trace_session_name_bytes(all->t, first_attempt);
+    if (name_bytes && all->n < TRACE_CLIENTS_MAX)
+        return find_or_add_client(all, first_attempt->as->request.command, name_bytes);
+    return find_or_add_client(all, TRACE_SCRIPT_CLIENT, strlen(TRACE_SCRIPT_CLIENT));
+}
+
+static void add_request_if_new(trace_clients *all, const trace_event *attempt)
+{
+    const uint64_t id = attempt->as->request.id;
+    if (all->requests_n && id <= all->requests[all->requests_n - 1].id)
+        return;
+    const uint8_t client = (uint8_t)find_or_add_owner(all, attempt);
+    SIM_APPEND(all->requests, all->requests_n, all->requests_capacity,
+               (request){.id = id, .first = attempt->seq, .client = client});
+}
+
+/* Adds the client's step for a REQUEST or a RESPONSE.  Its open requests form a stack, linked
+ * by `below`, with the newest on top.  An answered one stays in it until it reaches the top. */
 static void take_request_event(trace_clients *all, const trace_event *e)
 {
-    const uint64_t id = e->as->request.id;
-    if (e->kind == SIM_EVENT_REQUEST &&
-        (!all->requests_n || all->requests[all->requests_n - 1].id < id))
-        SIM_APPEND(all->requests, all->requests_n, all->requests_capacity,
-                   (request){.id = id, .first = e->seq, .client = (uint8_t)owner_of(all, e)});
+    if (e->kind == SIM_EVENT_REQUEST)
+        add_request_if_new(all, e);
     request *r = request_of(all, e);
     if (!r)
         return;
-    trace_client *c = &all->at[r->client];
-    const trace_client_step before = c->n ? c->at[c->n - 1] : (trace_client_step){0};
+    trace_client *client = &all->at[r->client];
+    const trace_client_step before =
+        client->n ? client->at[client->n - 1] : (trace_client_step){0};
     const request *top =
         before.open ? request_of(all, &all->t->events[before.shown - 1]) : NULL;
-    const bool is_open = e->kind == SIM_EVENT_REQUEST;
-    const uint64_t open = before.open + is_open - r->is_open;
-    r->is_open = is_open;
-    r->latest = is_open ? e->seq : r->latest;
-    if (is_open && (!top || top < r)) {
-        r->below = top ? (size_t)(top - all->requests) + 1 : 0;
-        top = r;
+    uint64_t open_n = before.open;
+    if (e->kind == SIM_EVENT_REQUEST) {
+        if (!r->is_open)
+            open_n++;
+        r->is_open = true;
+        r->latest = e->seq;
+        if (!top || top->id < r->id) { /* the retry of an older request does not go on top */
+            r->below = top ? (size_t)(top - all->requests) + 1 : 0;
+            top = r;
+        }
+    } else if (r->is_open) {
+        r->is_open = false;
+        open_n--;
     }
     while (top && !top->is_open)
         top = top->below ? &all->requests[top->below - 1] : NULL;
-    SIM_LIST_ADD(c, (trace_client_step){e->seq, top ? top->latest : e->seq, top ? open : 0});
+    if (top)
+        SIM_LIST_ADD(client,
+                     (trace_client_step){.seq = e->seq, .shown = top->latest, .open = open_n});
+    else
+        SIM_LIST_ADD(client, (trace_client_step){.seq = e->seq, .shown = e->seq});
 }
 
 void trace_clients_find(const trace *t, const sim_service *service, trace_clients *out)
@@ -110,7 +141,7 @@ void trace_clients_find(const trace *t, const sim_service *service, trace_client
         trace_client *c =
             e->kind == SIM_EVENT_CLIENT ? client_of_load(out, e->as->client.name) : NULL;
         if (c)
-            SIM_LIST_ADD(c, (trace_client_step){e->seq, e->seq, 0});
+            SIM_LIST_ADD(c, (trace_client_step){.seq = e->seq, .shown = e->seq});
         else if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
             take_request_event(out, e);
     }
@@ -190,7 +221,8 @@ static void put_end_of_turn(const trace_clients *all, const sim_turn *turn, sim_
 static bool is_cut_in(const trace_event *e, const sim_turn *turn)
 {
     return e && e->kind == SIM_EVENT_CLIENT &&
-           e->as->client.outcome >= SIM_CLIENT_REQUEST_CUT &&
+           (e->as->client.outcome == SIM_CLIENT_REQUEST_CUT ||
+            e->as->client.outcome == SIM_CLIENT_ANSWER_CUT) &&
            e->as->client.began_us >= turn->due;
 }
 
@@ -211,18 +243,20 @@ static void put_open_turn(const trace_clients *all, const sim_turn *turn,
                         all->t->names[latest->as->client.server]);
 }
 
-/* A turn that is due in the instant of the event may begin after it. */
-static uint64_t load_state(const trace_clients *all, const sim_service_client *load,
-                           const trace_event *now, const trace_event *latest, sim_text *out)
+/* Describes the latest turn that has begun by `now`.  Returns what trace_client_state() does.
+ */
+static uint64_t put_load_state(const trace_clients *all, const sim_service_client *load,
+                               const trace_event *now, const trace_event *latest, sim_text *out)
 {
     size_t n = 0;
     SIM_LOWER_BOUND(n, load->turns_n, load->turns[n].due <= now->at_us);
     for (; n; n--) {
         const sim_turn *turn = &load->turns[n - 1];
+        /* A turn that is due in the instant of the event may begin after it. */
         const bool has_begun =
             turn->due < now->at_us || (turn->request && turn->request <= now->seq) ||
             (turn->answer && turn->answer <= now->seq) || is_cut_in(latest, turn);
-        if (!has_begun || turn->fate >= SIM_TURN_SKIPPED)
+        if (!has_begun || trace_turn_is_skipped(turn))
             continue;
         if (turn->fate == SIM_TURN_NO_LEADER)
             put_time("found no leader at ", turn->due, out);
@@ -240,19 +274,21 @@ uint64_t trace_client_state(const trace_clients *all, const trace_client *client
 {
     size_t n = 0;
     SIM_LOWER_BOUND(n, client->n, client->at[n].seq <= seq);
-    const trace_event *e = n ? &all->t->events[client->at[n - 1].shown - 1] : NULL;
-    if (client->load)
-        return load_state(all, client->load, &all->t->events[seq - 1],
-                          n ? &all->t->events[client->at[n - 1].seq - 1] : NULL, out);
-    if (!e)
+    const trace_client_step *step = n ? &client->at[n - 1] : NULL;
+    if (client->load) {
+        const trace_event *latest = step ? &all->t->events[step->seq - 1] : NULL;
+        return put_load_state(all, client->load, &all->t->events[seq - 1], latest, out);
+    }
+    if (!step)
         return 0;
+    const trace_event *e = &all->t->events[step->shown - 1];
     if (e->kind == SIM_EVENT_RESPONSE) {
         put_answer(all, e, e->at_us, out);
         return e->seq;
     }
     put_time("waits since ", all->t->events[request_of(all, e)->first - 1].at_us, out);
     sim_text_format(out, ": %s at %s", command_of(all, e), e->node);
-    if (client->at[n - 1].open > 1)
-        sim_text_format(out, ", and %" PRIu64 " more", client->at[n - 1].open - 1);
+    if (step->open > 1)
+        sim_text_format(out, ", and %" PRIu64 " more", step->open - 1);
     return e->seq;
 }

@@ -1,9 +1,12 @@
-/* outages.c - see outages.h.
+/* outages.c - decides which gaps in a load's service are outages (see outages.h).
  *
- * The account says which requests have failed.  What remains is whether a request has waited on
- * a fault.  That a fault is in force is not enough: one crashed follower of three delays
- * no request.  The faults must leave the server without a sound quorum, and the wait must be
- * unusually long. */
+ * The service record (sim/service.h) lists each load's turns (attempts.h), and its *gaps*, the
+ * times without a success.  A gap with a failed or skipped request is an outage.  What remains
+ * is whether a request has waited on a fault.  That a fault is in force is not enough: one
+ * crashed follower of three delays no request.  The wait must be unusually long, and as a rule
+ * the nodes that no fault hinders, the *sound* ones, must be no quorum.
+ *
+ * For each outage, it also looks for a working leader that the client has not reached. */
 #include "traces/model/requests/outages.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
@@ -74,23 +77,37 @@ static const trace_event *event_at_beginning(const trace *t, const sim_service_c
     return trace_event_numbered(t, last);
 }
 
+/* The gap's first request, if that arrives early enough to stand for its beginning; else NULL.
+ */
+static const trace_event *opening_request(const trace *t, const sim_service_client *client,
+                                          const sim_gap *gap)
+{
+    if (!gap->turns_n)
+        return NULL;
+    const trace_event *request =
+        trace_event_numbered(t, client->turns[gap->first_turn].request);
+    const sim_us latest_us = gap->began + (sim_gap_length(gap) / TRAVEL_SHARE);
+    return request && request->at_us >= gap->began && request->at_us <= latest_us ? request
+                                                                                  : NULL;
+}
+
 trace_outage trace_outage_of_gap(const trace *t, uint64_t seq, const sim_service_client *client,
                                  const sim_gap *gap)
 {
-    trace_outage o = {client, gap,
-                      .last = &t->events[(gap->ended_by ? gap->ended_by : seq) - 1]};
-    o.began =
-        trace_event_numbered(t, gap->turns_n ? client->turns[gap->first_turn].request : 0);
-    if (!o.began || o.began->at_us < gap->began ||
-        o.began->at_us > gap->began + (sim_gap_length(gap) / TRAVEL_SHARE))
-        o.began = event_at_beginning(t, client, gap);
-    if (!o.began || o.began > o.last)
-        o.began = o.last;
+    const trace_event *last = &t->events[(gap->ended_by ? gap->ended_by : seq) - 1];
+    /* A gap begins at a time, and this is the event that stands for it. */
+    const trace_event *began = opening_request(t, client, gap);
+    if (!began)
+        began = event_at_beginning(t, client, gap);
+    if (!began || began > last) /* the ends must be in order, even within one instant */
+        began = last;
+    /* If the load was served and then finds no leader, the trouble has begun earlier: when the
+     * node that served it lost its office. */
     const sim_turn *first = &client->turns[gap->first_turn];
     if (gap->first_turn && first->fate == SIM_TURN_NO_LEADER &&
         first[-1].fate == SIM_TURN_SERVED && first[-1].command == first->command)
-        o.began = end_of_office(trace_event_numbered(t, first[-1].request), o.began);
-    return o;
+        began = end_of_office(trace_event_numbered(t, first[-1].request), began);
+    return (trace_outage){.client = client, .gap = gap, .began = began, .last = last};
 }
 
 typedef struct survey { /* of one client's gaps, in their order */
@@ -105,7 +122,7 @@ typedef struct survey { /* of one client's gaps, in their order */
     uint64_t served_request; /* the event of the latest request that has succeeded, or 0 */
     sim_us usual;            /* the latest latency outside an outage, or 0 */
     sim_us recovered;        /* the end of the latest outage */
-    size_t stall;            /* the first that is not in the next member */
+    size_t stall;            /* the first TCP stall that `stalled_until` lacks */
     /* By the two ends of a TCP connection: the latest end of a stall that has begun so far. */
     uint64_t stalled_until[SIM_NODES_MAX][SIM_NODES_MAX];
 } survey;
@@ -119,6 +136,7 @@ static bool can_commit(const survey *s, sim_id leader, sim_set sound)
 
 /* ---- waiting on a fault ---- */
 
+/* These three functions bring the survey up to this gap: its successes, faults and stalls. */
 static void read_successes(survey *s, const trace_outage *o)
 {
     for (; s->turn < o->gap->first_turn; s->turn++) {
@@ -128,7 +146,8 @@ static void read_successes(survey *s, const trace_outage *o)
         if (turn->ended > o->gap->began)
             break;
         s->served_request = turn->request;
-        s->usual = turn->due >= s->recovered ? turn->ended - turn->due : s->usual;
+        if (turn->due >= s->recovered)
+            s->usual = turn->ended - turn->due;
     }
 }
 
@@ -149,22 +168,25 @@ static void read_stalls(survey *s, const trace_outage *o)
 {
     const trace_stalls *all = trace_model_stalls(s->model);
     for (; s->stall < all->n && all->at[s->stall].began < o->last; s->stall++) {
-        const trace_stall *x = &all->at[s->stall];
-        const uint64_t end = x->ended ? x->ended->seq : UINT64_MAX;
-        uint64_t *until = &s->stalled_until[x->from - 1][x->to - 1];
-        s->stalled_until[x->to - 1][x->from - 1] = *until = end > *until ? end : *until;
+        const trace_stall *stall = &all->at[s->stall];
+        const uint64_t end = stall->ended ? stall->ended->seq : UINT64_MAX;
+        const uint64_t until = sim_max(s->stalled_until[stall->from - 1][stall->to - 1], end);
+        s->stalled_until[stall->from - 1][stall->to - 1] = until;
+        s->stalled_until[stall->to - 1][stall->from - 1] = until;
     }
 }
 
-/* A latency with which the client has been served, or has begun, is just its network. */
+/* Whether a fault that blocks nothing may explain the gap.  These are heuristics. */
 static bool delays(const survey *s, const trace_outage *o, const trace_fault_span *f)
 {
     const trace_fault_traits *is = &trace_fault_kinds[f->kind];
     if (!is->only_slows)
         return is->can_delay;
+    /* A latency with which the client has been served, or has begun, is just its network. */
     const bool is_new = f->began->seq > s->served_request;
     if (is->is_of_link)
         return is_new && s->served_request;
+    /* A node that was slow before counts only if the load has missed several intervals. */
     uint64_t intervals = 0;
     for (size_t i = 0; i < o->gap->turns_n; i++)
         intervals += o->client->turns[o->gap->first_turn + i].intervals;
@@ -174,7 +196,9 @@ static bool delays(const survey *s, const trace_outage *o, const trace_fault_spa
 /* The other end of a link of the leader; 0 for any other link. */
 static sim_set peer_on_link(sim_id leader, sim_id from, sim_id to)
 {
-    return from == leader ? sim_one(to) : to == leader ? sim_one(from) : 0;
+    if (from == leader)
+        return sim_one(to);
+    return to == leader ? sim_one(from) : 0;
 }
 
 static sim_set nodes_hit_by(const trace_fault *f, sim_id leader)
@@ -199,15 +223,21 @@ static sim_set hindered_nodes(const survey *s, const trace_outage *o, sim_id lea
             if (!p->ended || p->ended > o->began)
                 hindered |= nodes_hit_by(p, leader);
     }
-    for (const trace_event *e = o->began; is_long && e < o->last; e++)
+    for (sim_id id = 0; (id = sim_next(s->all, id));)
+        if (s->stalled_until[leader - 1][id - 1] > o->began->seq)
+            hindered |= sim_one(id);
+    if (!is_long)
+        return hindered;
+    for (const trace_event *e = o->began; e < o->last; e++)
         if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD)
             hindered |= peer_on_link(leader, trace_envelope_of(e)->head.from,
                                      trace_envelope_of(e)->head.to);
-    for (sim_id id = 0; (id = sim_next(s->all, id));)
-        hindered |= s->stalled_until[leader - 1][id - 1] > o->began->seq ? sim_one(id) : 0;
+    if (!hindered || !s->usual)
+        return hindered;
     /* A follower that has to stand in for another may have to catch up first. */
-    for (sim_id id = 0; is_long && hindered && s->usual && (id = sim_next(s->all, id));)
-        hindered |= s->nodes[id - 1].last.index < s->nodes[leader - 1].commit ? sim_one(id) : 0;
+    for (sim_id id = 0; (id = sim_next(s->all, id));)
+        if (s->nodes[id - 1].last.index < s->nodes[leader - 1].commit)
+            hindered |= sim_one(id);
     return hindered;
 }
 
@@ -225,6 +255,7 @@ static sim_set blocked_throughout(const survey *s, const trace_outage *o, sim_id
     return blocked;
 }
 
+/* Whether a gap without a failed request is an outage.  It moves the survey on to this gap. */
 static bool waits_on_fault(survey *s, const trace_outage *o)
 {
     read_successes(s, o);
@@ -235,17 +266,22 @@ static bool waits_on_fault(survey *s, const trace_outage *o)
     for (const trace_event *e = o->began; e <= o->last; e++) {
         if ((e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER) ||
             trace_is_cut_of(e, o->client))
-            return true;
-        asked |= trace_is_request_of(s->t, e, o->client) ? sim_one(e->node_id) : 0;
+            return true; /* it has waited for an election, or lost a message at a cut */
+        if (trace_is_request_of(s->t, e, o->client))
+            asked |= sim_one(e->node_id);
         changes_members |= e->kind == SIM_EVENT_CONFIG;
     }
     read_faults(s, o);
     read_stalls(s, o);
     trace_model_seek(s->model, o->began->seq);
-    const sim_id leader =
-        trace_model_leader(s->model, trace_model_leader(s->model, asked) ? asked : s->all);
-    if (!asked || !leader)
-        return asked && !o->gap->is_served;
+    if (!asked)
+        return false;
+    /* A leader that the client has asked is the one that counts, even if it has a successor. */
+    sim_id leader = trace_model_leader(s->model, asked);
+    if (!leader)
+        leader = trace_model_leader(s->model, s->all);
+    if (!leader) /* and none is elected during the gap */
+        return !o->gap->is_served;
     const sim_set hindered = hindered_nodes(s, o, leader);
     /* A request that succeeds while all these nodes are still blocked has not waited for them.
      * It may need no quorum, like a read with a lease, or its leader may be broken. */
@@ -284,6 +320,8 @@ static bool reads_stale(const trace *t, const trace_outage *o)
     return false;
 }
 
+/* Fills the members of the outage that describe a leader which the client has missed at event
+ * e. */
 static void note_unreached(const trace *t, trace_outage *o, sim_id leader, const trace_event *e)
 {
     o->unreached = leader;
@@ -299,33 +337,55 @@ static void note_unreached(const trace *t, trace_outage *o, sim_id leader, const
     o->is_mostly_unreached = to_us >= from_us + (sim_gap_length(o->gap) / 2);
 }
 
+/* The nodes that the client has reached, as its events are read. */
+typedef struct reach {
+    const trace_event *at; /* the next event to read */
+    sim_set nodes;         /* that have had one of its requests in their present role */
+} reach;
+
+/* Reads on to the end of this turn, or of the outage. */
+static void read_turn(const trace *t, const trace_outage *o, const sim_turn *turn,
+                      reach *reached)
+{
+    const trace_event *unanswered = NULL; /* the latest request, while it has no response */
+    const trace_event *e = reached->at;
+    for (; e < o->last && (!turn->answer || e->seq < turn->answer); e++) {
+        if (unanswered && e->kind == SIM_EVENT_RESPONSE &&
+            e->as->request.id == unanswered->as->request.id)
+            unanswered = NULL;
+        if (trace_is_request_of(t, e, o->client))
+            unanswered = e;
+        if (e->kind == SIM_EVENT_ROLE)
+            reached->nodes &= ~sim_one(e->node_id);
+        if (brings_request_of(t, e, o->client))
+            reached->nodes |= sim_one(e->node_id);
+    }
+    reached->at = e;
+    if (unanswered) /* its node still has it, even in a new role */
+        reached->nodes |= sim_one(unanswered->node_id);
+}
+
+/* Looks for the first turn that ends without a success, although there is a leader with a
+ * quorum that the client has not reached. */
 static void find_unreached_leader(const survey *s, trace_outage *o)
 {
-    sim_set asked = 0; /* since they last changed their roles */
-    const trace_event *e = o->began;
-    for (size_t i = 0; i < o->gap->turns_n && !o->unreached; i++) {
+    reach reached = {.at = o->began};
+    for (size_t i = 0; i < o->gap->turns_n; i++) {
         const sim_turn *turn = &o->client->turns[o->gap->first_turn + i];
         if (turn->fate != SIM_TURN_FAILED && turn->fate != SIM_TURN_UNDER_WAY)
             continue;
-        const trace_event *open = NULL; /* the request for whose response the client waits */
-        for (; e < o->last && (!turn->answer || e->seq < turn->answer); e++) {
-            if (open && e->kind == SIM_EVENT_RESPONSE &&
-                e->as->request.id == open->as->request.id)
-                open = NULL;
-            open = trace_is_request_of(s->t, e, o->client) ? e : open;
-            asked &= e->kind == SIM_EVENT_ROLE ? ~sim_one(e->node_id) : s->all;
-            asked |= brings_request_of(s->t, e, o->client) ? sim_one(e->node_id) : 0;
-        }
-        trace_model_seek(s->model, e->seq);
+        read_turn(s->t, o, turn, &reached);
+        trace_model_seek(s->model, reached.at->seq);
         const sim_id leader = trace_model_leader(s->model, s->all);
-        asked |= open ? sim_one(open->node_id) : 0;
-        if (leader && !sim_has(asked, leader) && can_miss(s->t, turn, leader) &&
-            can_commit(s, leader, trace_model_reachable(s->model, leader, s->all))) {
-            const sim_id site =
-                trace_client_node(s->model, &s->t->events[turn->command - 1], leader, true, e);
-            o->is_cut_off = site && trace_model_fault(s->model, TRACE_FAULT_CUT, site, leader);
-            note_unreached(s->t, o, leader, e);
-        }
+        if (!leader || sim_has(reached.nodes, leader) || !can_miss(s->t, turn, leader) ||
+            !can_commit(s, leader, trace_model_reachable(s->model, leader, s->all)))
+            continue;
+        const trace_event *load = &s->t->events[turn->command - 1];
+        const sim_id site =
+            trace_client_node(s->model, load, leader, /*is_request=*/true, reached.at);
+        o->is_cut_off = site && trace_model_fault(s->model, TRACE_FAULT_CUT, site, leader);
+        note_unreached(s->t, o, leader, reached.at);
+        return;
     }
 }
 
@@ -362,12 +422,14 @@ static void find_outages(const trace *t, uint64_t seq, trace_outages *out)
     size_t capacity = 0;
     for (size_t i = 0; i < out->service->clients_n; i++) {
         const sim_service_client *client = &out->service->clients[i];
-        survey s = {t, model, nodes, .all = sim_first_nodes(nodes_n)};
+        survey s = {.t = t, .model = model, .nodes = nodes, .all = sim_first_nodes(nodes_n)};
         for (size_t k = 0; k < client->gaps_n; k++) {
             const sim_gap *gap = &client->gaps[k];
             trace_outage o = trace_outage_of_gap(t, seq, client, gap);
-            if (!sim_gap_length(gap) ||
-                !(gap->failed || gap->skipped || waits_on_fault(&s, &o)))
+            if (!sim_gap_length(gap))
+                continue;
+            const bool is_outage = gap->failed || gap->skipped || waits_on_fault(&s, &o);
+            if (!is_outage)
                 continue;
             if (!reads_stale(t, &o))
                 find_unreached_leader(&s, &o);
@@ -400,8 +462,10 @@ void trace_outages_find(const trace *t, uint64_t seq, trace_outages *out)
 
 const sim_turn *trace_ending_turn(const trace_outage *o)
 {
+    if (!o->gap->is_served)
+        return NULL;
     const sim_turn *turns = o->client->turns;
-    for (size_t i = o->gap->first_turn + o->gap->turns_n; o->gap->is_served && i--;)
+    for (size_t i = o->gap->first_turn + o->gap->turns_n; i--;)
         if (turns[i].answer == o->gap->ended_by)
             return &turns[i];
     return NULL;

@@ -1,4 +1,11 @@
-/* request_records.c - see request_records.h. */
+/* request_records.c - collects each request's attempts, entries and answer in one pass over the
+ * trace (see request_records.h).
+ *
+ * The hard part is to tell which request an entry serves.  A write or a change *waits* from its
+ * attempt until it gets an entry or an answer.  It does so in the queue of the node that has
+ * it. For example, "add 1" arrives at the follower n2 and waits there.  n2 forwards it, so it
+ * moves to the queue IN_FLIGHT, and then to that of the leader n1.  When n1 appends "add 1",
+ * owner_of() finds it there, unless the trace has better evidence. */
 #include "traces/model/requests/request_records.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
@@ -9,27 +16,33 @@
 #include <assert.h>
 #include <stdlib.h>
 
+enum { IN_FLIGHT = 0 }; /* the queue of forwarded attempts that have reached no leader yet */
+
 typedef struct table_row {
     request_record record; /* its `last_attempt` is the latest that has been read */
     uint64_t id;
-    struct table_row *older, *newer; /* while it waits for an entry; else NULL */
-    struct table_row *retried_before;
+    struct table_row *older, *newer;  /* in its queue, while it waits; else NULL */
+    struct table_row *retried_before; /* the next in the list request_table.retried */
 } table_row;
 
 struct request_table {
     table_row *requests; /* by id */
     size_t requests_n;
     const request_entry **entries; /* by the seq of their append */
-    /* The head of each node's ring of attempts that wait for an entry.  Ring 0 has the
-     * forwarded attempts that have reached no leader yet. */
-    table_row unplaced[SIM_NODES_MAX + 1];
+    /* By node, or IN_FLIGHT.  Each is the head of a ring, so its `newer` is the oldest row. */
+    table_row queues[SIM_NODES_MAX + 1];
     const trace_event **answers; /* responses, by their entry's index modulo events_n */
     table_row *retried;          /* the latest that has got a second attempt, or NULL */
 };
 
+static bool is_waiting(const table_row *r)
+{
+    return r->newer != NULL;
+}
+
 static void stop_waiting(table_row *r)
 {
-    if (!r->newer)
+    if (!is_waiting(r))
         return;
     r->older->newer = r->newer;
     r->newer->older = r->older;
@@ -38,7 +51,7 @@ static void stop_waiting(table_row *r)
 
 static void start_waiting(table_row *head, table_row *r)
 {
-    assert(!r->newer);
+    assert(!is_waiting(r));
     r->older = head->older;
     r->newer = head;
     r->older->newer = head->older = r;
@@ -90,27 +103,28 @@ static void read_attempt(const trace *t, request_table *table, const trace_event
     r->record.last_attempt = e;
     r->record.outcome = NULL;
     if (r->record.kind == TRACE_REQUEST_WRITE || r->record.kind == TRACE_REQUEST_CHANGE)
-        start_waiting(&table->unplaced[e->node_id], r);
+        start_waiting(&table->queues[e->node_id], r);
+}
+
+/* The position after the digits at `from` and one space, or 0 if there are none. */
+static uint32_t skip_number(const sim_entry *content, uint32_t from)
+{
+    uint32_t end = from;
+    while (end < content->bytes && content->data[end] >= '0' && content->data[end] <= '9')
+        end++;
+    return end > from && end < content->bytes && content->data[end] == ' ' ? end + 1 : 0;
 }
 
 const uint8_t *request_command_in(const sim_entry *content, uint32_t *bytes)
 {
-    uint32_t skipped = 0;
-    for (int numbers = 0; content->kind == SIM_ENTRY_REQUEST && numbers < 2; numbers++) {
-        uint32_t end = skipped;
-        while (end < content->bytes && content->data[end] >= '0' && content->data[end] <= '9')
-            end++;
-        const bool is_number =
-            end > skipped && end < content->bytes && content->data[end] == ' ';
-        skipped = is_number ? end + 1 : 0;
-        if (!is_number)
-            break;
-    }
-    *bytes = content->bytes - skipped;
-    return *bytes ? content->data + skipped : (const uint8_t *)"";
+    const uint32_t serial_at = content->kind == SIM_ENTRY_REQUEST ? skip_number(content, 0) : 0;
+    const uint32_t command_at = serial_at ? skip_number(content, serial_at) : 0;
+    *bytes = content->bytes - command_at;
+    return *bytes ? content->data + command_at : (const uint8_t *)"";
 }
 
-/* A request with a session begins with its client's name. */
+/* Whether the entry has the request's command.  A request with a session begins with its
+ * client's name, so only its end is compared. */
 static bool asks_for(const table_row *r, const sim_entry *entry)
 {
     if (r->record.kind == TRACE_REQUEST_CHANGE || entry->kind == SIM_ENTRY_CONFIG)
@@ -150,70 +164,110 @@ static const char *text_of(const request_entry *x)
     return x->append->as->append.texts[x->id.index - x->append->as->append.index];
 }
 
-/* A node that was paused may serve an attempt that its client has given up.  All entries of a
+enum { RETRIED_SOUGHT_MAX = 256 }; /* of the latest requests that were retried */
+
+/* A retried request that has an entry with this text already, or NULL.  All entries of a
  * request have the same text, which includes its session and its number. */
-static table_row *retried_request(const request_table *table, const trace_event *append,
-                                  uint32_t item, bool has_entry)
+static table_row *retried_with_text(const request_table *table, const char *text)
 {
-    enum { SOUGHT_MAX = 256 };
-    const sim_entry *entry = &append->as->append.entries[item];
-    table_row *r = entry->kind == SIM_ENTRY_REQUEST ? table->retried : NULL;
-    for (int i = 0; r && i < SOUGHT_MAX; i++, r = r->retried_before)
-        if (has_entry ? r->record.entry && strcmp(text_of(r->record.entry),
-                                                  append->as->append.texts[item]) == 0
-                      : !r->record.entry && asks_for(r, entry))
+    table_row *r = table->retried;
+    for (int i = 0; r && i < RETRIED_SOUGHT_MAX; i++, r = r->retried_before)
+        if (r->record.entry && strcmp(text_of(r->record.entry), text) == 0)
             return r;
     return NULL;
 }
 
-/* A library may append later, in a batch, or on the leader to which it has forwarded a request.
- */
+/* A retried request that asks for this entry and has none yet, or NULL. */
+static table_row *retried_without_entry(const request_table *table, const sim_entry *entry)
+{
+    table_row *r = table->retried;
+    for (int i = 0; r && i < RETRIED_SOUGHT_MAX; i++, r = r->retried_before)
+        if (!r->record.entry && asks_for(r, entry))
+            return r;
+    return NULL;
+}
+
+/* The request that has caused the append, or else whose answer names the entry; or NULL. */
+static table_row *named_owner(const trace *t, const request_table *table,
+                              const trace_event *append, uint32_t item)
+{
+    const sim_entry *entry = &append->as->append.entries[item];
+    const uint64_t index = append->as->append.index + item;
+    /* The cause of a batch does not tell whose entry is which. */
+    const trace_event *evidence = append->as->append.n == 1 ? request_behind(t, append) : NULL;
+    const trace_event *answer = table->answers[index % t->events_n];
+    if (!evidence && answer && answer->as->request.point.index == index &&
+        answer->as->request.point.term == entry->term)
+        evidence = answer;
+    table_row *r = evidence ? find_id(table, evidence->as->request.id) : NULL;
+    if (!r || !r->record.last_attempt)
+        return NULL;
+    /* The command must fit, unless a waiting request is the append's direct cause. */
+    return asks_for(r, entry) || (is_waiting(r) && append->cause == evidence->seq) ? r : NULL;
+}
+
+static table_row *oldest_at_any_node(const trace *t, request_table *table,
+                                     const sim_entry *entry)
+{
+    table_row *oldest = NULL;
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));) {
+        table_row *r = oldest_asking(&table->queues[id], entry);
+        if (r && (!oldest || r->record.last_attempt < oldest->record.last_attempt))
+            oldest = r;
+    }
+    return oldest;
+}
+
+/* The request that an entry serves, or NULL.  The surest evidence comes first, and the later
+ * cases are guesses by the command. */
 static table_row *owner_of(const trace *t, request_table *table, const trace_event *append,
                            uint32_t item)
 {
     const sim_entry *entry = &append->as->append.entries[item];
-    const trace_event *cause = append->as->append.n == 1 ? request_behind(t, append) : NULL;
-    const uint64_t index = append->as->append.index + item;
-    const trace_event *answer = table->answers[index % t->events_n];
-    if (!cause && answer && answer->as->request.point.index == index &&
-        answer->as->request.point.term == entry->term)
-        cause = answer;
-    table_row *best = cause ? find_id(table, cause->as->request.id) : NULL;
-    if (best && best->record.last_attempt &&
-        (asks_for(best, entry) || (best->newer && append->cause == cause->seq)))
-        return best;
-    best = retried_request(table, append, item, true);
-    best = best ? best : oldest_asking(&table->unplaced[append->node_id], entry);
-    if (best)
-        return best;
-    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));) {
-        table_row *r = oldest_asking(&table->unplaced[id], entry);
-        best = r && (!best || r->record.last_attempt < best->record.last_attempt) ? r : best;
-    }
-    best = best ? best : oldest_asking(&table->unplaced[0], entry);
-    return best ? best : retried_request(table, append, item, false);
+    const bool has_session = entry->kind == SIM_ENTRY_REQUEST;
+    table_row *owner = named_owner(t, table, append, item);
+    if (!owner && has_session)
+        owner = retried_with_text(table, append->as->append.texts[item]);
+    /* A library may append later, or in a batch. */
+    if (!owner)
+        owner = oldest_asking(&table->queues[append->node_id], entry);
+    /* It may have forwarded the request in a message that follow_forward() could not attribute.
+     */
+    if (!owner)
+        owner = oldest_at_any_node(t, table, entry);
+    if (!owner)
+        owner = oldest_asking(&table->queues[IN_FLIGHT], entry);
+    /* A node that was paused may serve an attempt that its client has given up. */
+    if (!owner && has_session)
+        owner = retried_without_entry(table, entry);
+    return owner;
 }
 
-/* A request that a follower forwards waits where its message is. */
-static void follow_forward(const trace *t, request_table *table, const trace_event *e)
+/* If this message forwards a waiting request, moves that to another queue. */
+static void follow_forward(const trace *t, request_table *table, const trace_event *e,
+                           sim_id queue)
 {
-    const trace_event *request = trace_envelope_of(e)->rpc ? NULL : request_behind(t, e);
+    if (trace_envelope_of(e)->rpc != TRACE_RPC_OTHER)
+        return;
+    const trace_event *request = request_behind(t, e);
     table_row *r = request ? find_id(table, request->as->request.id) : NULL;
-    if (!r || !r->newer)
+    if (!r || !is_waiting(r))
         return;
     stop_waiting(r);
-    start_waiting(&table->unplaced[e->kind == SIM_EVENT_SEND ? 0 : e->node_id], r);
+    start_waiting(&table->queues[queue], r);
 }
 
-/* A client also times out after a cut has taken its answer. */
+/* Only the first reason counts, because a client also times out after a cut has taken its
+ * answer. */
 static void note_miss(const request_table *table, const trace_event *client)
 {
-    const sim_client_outcome outcome = client->as->client.outcome;
     table_row *r = client->as->client.id ? find_id(table, client->as->client.id) : NULL;
-    if (r && !r->record.miss)
-        r->record.miss = outcome == SIM_CLIENT_ANSWER_CUT ? TRACE_MISS_CUT
-                         : outcome == SIM_CLIENT_TIMEOUT  ? TRACE_MISS_LATE
-                                                          : TRACE_MISS_NONE;
+    if (!r || r->record.miss != TRACE_MISS_NONE)
+        return;
+    if (client->as->client.outcome == SIM_CLIENT_ANSWER_CUT)
+        r->record.miss = TRACE_MISS_CUT;
+    else if (client->as->client.outcome == SIM_CLIENT_TIMEOUT)
+        r->record.miss = TRACE_MISS_LATE;
 }
 
 /* Whether the response goes to another site, and the run ends before its client acts again. */
@@ -255,26 +309,28 @@ static void read_append(const trace *t, request_table *table, const trace_event 
         /* A sole voter appends both entries of a joint change in one step. */
         if (!r || (entry->kind == SIM_ENTRY_CONFIG && r->record.entry))
             continue;
-        request_entry *x = sim_arena_take(arena, sizeof *x);
-        *x = (request_entry){r->record.last_attempt,
-                             e,
-                             {e->as->append.index + i, entry->term},
-                             r->record.entry,
-                             NULL};
-        r->record.entry = *link = x;
-        link = &x->in_batch;
+        request_entry *added = sim_arena_take(arena, sizeof *added);
+        *added = (request_entry){.attempt = r->record.last_attempt,
+                                 .append = e,
+                                 .id = {e->as->append.index + i, entry->term},
+                                 .earlier = r->record.entry};
+        r->record.entry = *link = added;
+        link = &added->in_batch;
         stop_waiting(r);
     }
 }
 
+/* Has a row for each id, and the answers by their entries, but has read no attempt yet. */
 static request_table *empty_table(const trace *t, sim_arena *arena)
 {
     request_table *table = sim_arena_take(arena, sizeof *table);
     size_t n = 0;
     table->answers =
         (const trace_event **)sim_arena_take(arena, (size_t)t->events_n * sizeof(void *));
-    for (const trace_event *e = t->events + t->events_n; e > t->events;) {
-        n += (--e)->kind == SIM_EVENT_REQUEST;
+    for (uint64_t i = t->events_n; i--;) { /* backward, so that the earliest answer stays */
+        const trace_event *e = &t->events[i];
+        if (e->kind == SIM_EVENT_REQUEST)
+            n++;
         if (e->kind == SIM_EVENT_RESPONSE && e->as->request.point.term)
             table->answers[e->as->request.point.index % t->events_n] = e;
     }
@@ -288,10 +344,11 @@ static request_table *empty_table(const trace *t, sim_arena *arena)
     qsort(all, n, sizeof *all, by_id);
     for (size_t i = 0; i < n; i++) {
         all[i].record.number = i;
-        if (i + 1 == n || all[i].id != all[i + 1].id)
+        if (i + 1 == n ||
+            all[i].id != all[i + 1].id) /* the attempts of a request share one row */
             all[table->requests_n++].id = all[i].id;
     }
-    for (table_row *head = table->unplaced; head <= table->unplaced + SIM_NODES_MAX; head++)
+    for (table_row *head = table->queues; head <= table->queues + SIM_NODES_MAX; head++)
         head->older = head->newer = head;
     return table;
 }
@@ -314,8 +371,10 @@ static const request_table *table_of(const trace_model *m)
             read_response(t, table, e);
         else if (e->kind == SIM_EVENT_CLIENT)
             note_miss(table, e);
-        else if (e->kind == (leads[e->node_id] ? SIM_EVENT_DELIVER : SIM_EVENT_SEND))
-            follow_forward(t, table, e);
+        else if (e->kind == SIM_EVENT_SEND && !leads[e->node_id]) /* a follower passes it on */
+            follow_forward(t, table, e, IN_FLIGHT);
+        else if (e->kind == SIM_EVENT_DELIVER && leads[e->node_id]) /* a leader gets it */
+            follow_forward(t, table, e, e->node_id);
         else if (e->kind == SIM_EVENT_APPEND && leads[e->node_id] &&
                  (e->cause || trace_is_recording(t)))
             read_append(t, table, e, &whole->arena);
