@@ -1,5 +1,8 @@
-/* episode_campaigns.c - the episodes of campaigns that elect nobody, and what the voters had
- * against them. */
+/* episode_campaigns.c - tells of campaigns that elect nobody, and why each vote was missing.
+ *
+ * If n3 is cut off and stands in terms 2, 3 and 4, that is one episode (episodes.h) with the
+ * count 3.  Its *setback* with n1 and n2, the reason why it lacks their votes, is SILENCE.  A
+ * campaign with term 0 has not got beyond its pre-vote. */
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
@@ -10,10 +13,10 @@
 
 typedef struct campaign_result {
     sim_set setbacks[TRACE_SETBACK_COUNT];
-    sim_set answered;
-    sim_set awaited; /* the run ends while the request or its answer is on its way */
-    bool has_winner; /* another node leads its term */
-    bool is_unsent;  /* the run ends before its first request leaves */
+    sim_set answered; /* the voters that are not to be called silent */
+    sim_set awaited;  /* the run ends while the request or its answer is on its way */
+    bool has_winner;  /* another node leads its term */
+    bool is_unsent;   /* the run ends before its first request leaves */
 } campaign_result;
 
 /* A library gives no reason, and may refuse a stranger before it looks at the request. */
@@ -45,8 +48,8 @@ static bool ends_at_refusal(const trace *t, const trace_campaign *c)
     return delivery && trace_envelope_of(delivery)->answer == TRACE_NO;
 }
 
-/* Such as by the request of a real candidate.  The answers on their way are not what it lacked.
- */
+/* Whether a message has ended the pre-vote, such as the request of a real candidate.  The
+ * answers that were on their way are then not what it lacked. */
 static bool is_overtaken_pre_vote(const trace *t, const trace_campaign *c)
 {
     return !c->term && c->ended && trace_delivery_behind(t, c->ended);
@@ -64,34 +67,57 @@ static bool is_storing_vote(const episode_survey *s, const trace_call *call)
            sim_equals(voter->vote, c->stood->node);
 }
 
+static bool is_before_end(const trace_campaign *c, const trace_event *e)
+{
+    return !c->ended || e < c->ended;
+}
+
+/* Whether the voter has said no, or has ignored the request and given a reason. */
+static bool is_denied(const trace_call *call)
+{
+    if (call->reply.send)
+        return trace_envelope_of(call->reply.send)->answer == TRACE_NO;
+    return trace_call_reason(call) != NULL;
+}
+
+/* Whether the run ends while the answer can still come and decide the campaign. */
+static bool is_awaited(const episode_survey *s, const trace_call *call, bool has_winner)
+{
+    if (call->campaign->ended || has_winner)
+        return false;
+    const trace_event *end = trace_last_message(call)->end;
+    return !end || end->kind == SIM_EVENT_HOLD || is_storing_vote(s, call);
+}
+
+/* Notes why this request has not brought a vote, unless it has. */
 static void read_call(const episode_survey *s, const trace_call *call, campaign_result *result)
 {
     const trace_campaign *c = call->campaign;
     const trace_envelope *asked = trace_envelope_of(call->request.send);
     const sim_set voter = sim_one(asked->head.to);
-    if ((asked->rpc == TRACE_RPC_PRE_VOTE) != !c->term || c->votes & voter)
+    const bool asks_for_pre_vote = asked->rpc == TRACE_RPC_PRE_VOTE;
+    const bool is_of_last_stage = c->term ? !asks_for_pre_vote : asks_for_pre_vote;
+    if (!is_of_last_stage || c->votes & voter)
         return;
     result->is_unsent = false;
-    if (c->ended &&
-        call->request.send > c->ended) /* it has waited for the disk until too late */
-        return;
-    const bool is_answered =
-        trace_message_arrived(call->reply) &&
-        (!c->ended || call->reply.end < c->ended || ends_at_refusal(s->t, c));
-    const bool has_arrived = is_answered || (trace_message_arrived(call->request) &&
-                                             (!c->ended || call->request.end < c->ended));
-    const bool objects = call->reply.send
-                             ? trace_envelope_of(call->reply.send)->answer == TRACE_NO
-                             : trace_call_reason(call) != NULL;
-    const trace_setback setback = has_arrived && objects
-                                      ? setback_of(s->t, call, result->has_winner)
-                                      : TRACE_SETBACK_SILENCE;
-    const trace_event *end = trace_last_message(call)->end;
-    if (setback != TRACE_SETBACK_SILENCE || is_answered ||
-        (trace_message_arrived(call->reply) && is_overtaken_pre_vote(s->t, c)))
+    if (c->ended && call->request.send > c->ended)
+        return; /* the request has waited for the disk until too late */
+
+    /* A refusal is the reason only if the voter was asked in time.  Otherwise the candidate
+     * has met silence, whatever the voter says later. */
+    const bool has_reply = trace_message_arrived(call->reply);
+    const bool is_answered_in_time =
+        has_reply && (is_before_end(c, call->reply.end) || ends_at_refusal(s->t, c));
+    const bool is_asked_in_time =
+        trace_message_arrived(call->request) && is_before_end(c, call->request.end);
+    trace_setback setback = TRACE_SETBACK_SILENCE;
+    if ((is_answered_in_time || is_asked_in_time) && is_denied(call))
+        setback = setback_of(s->t, call, result->has_winner);
+
+    if (setback != TRACE_SETBACK_SILENCE || is_answered_in_time ||
+        (has_reply && is_overtaken_pre_vote(s->t, c)))
         result->answered |= voter;
-    else if (!c->ended && !result->has_winner &&
-             (!end || end->kind == SIM_EVENT_HOLD || is_storing_vote(s, call)))
+    else if (is_awaited(s, call, result->has_winner))
         result->awaited |= voter;
     result->setbacks[setback] |= voter;
     result->setbacks[TRACE_SETBACK_SILENCE] &= ~result->answered; /* it may be asked twice */
@@ -105,51 +131,70 @@ void episode_list_led_terms(episode_survey *s)
     qsort(s->led, s->led_n, sizeof *s->led, sim_order_of_u64);
 }
 
-/* A node that keeps trying adds to its episode, and others join one that is still open. */
-static size_t place_for(episode_survey *s, const trace_campaign *c)
+/* Returns the place of the episode that tells this campaign.  A node that keeps trying adds to
+ * its own episode, and others join one that is still open; else a new one is added. */
+static size_t find_or_add_episode(episode_survey *s, const trace_campaign *c)
 {
+    /* To keep the order of the story, the campaign moves above nothing that its node has done
+     * since, and above no snapshot that the scenario has ordered. */
+    const size_t own_latest =
+        episode_later(s->acted[c->node], s->electors[c->node].snapshot_or_answer);
+    const size_t earliest = episode_later(own_latest, s->ordered_snapshot);
     const size_t own = s->electors[c->node].campaigns;
-    const size_t earliest = episode_later(
-        s->acted[c->node], episode_later(s->electors[c->node].served, s->ordered_snapshot));
     if (own && own >= earliest)
         return own;
-    if (!episode_if_open(s, s->campaigns_place) || s->campaigns_place < earliest) {
-        trace_episode *x = episode_add(s, TRACE_EPISODE_CAMPAIGNS, c->stood);
-        x->count = 0;
-        x->term.votes = sim_arena_take(&s->out->arena, s->t->header.nodes_n * sizeof(sim_set));
-        s->campaigns_place = s->out->n;
-    }
+    if (episode_if_open(s, s->campaigns_place) && s->campaigns_place >= earliest)
+        return s->campaigns_place;
+
+    trace_episode *added = episode_add(s, TRACE_EPISODE_CAMPAIGNS, c->stood);
+    added->count = 0;
+    added->term.votes = sim_arena_take(&s->out->arena, s->t->header.nodes_n * sizeof(sim_set));
+    s->campaigns_place = s->out->n;
     return s->campaigns_place;
+}
+
+static campaign_result result_of(const episode_survey *s, const trace_campaign *c)
+{
+    campaign_result result = {0};
+    result.has_winner =
+        bsearch(&c->term, s->led, s->led_n, sizeof *s->led, sim_order_of_u64) != NULL;
+    if (s->t->foreign)
+        return result; /* a recording may omit requests and answers */
+    result.is_unsent = !c->ended && !result.has_winner; /* until read_call() meets a request */
+    for (const trace_call *call = c->calls; call; call = call->of_campaign)
+        read_call(s, call, &result);
+    return result;
 }
 
 void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
 {
     assert(!c->won);
-    campaign_result result = {0};
-    result.has_winner =
-        bsearch(&c->term, s->led, s->led_n, sizeof *s->led, sim_order_of_u64) != NULL;
-    result.is_unsent = !c->ended && !result.has_winner && !s->t->foreign;
-    /* A recording may omit answers. */
-    for (const trace_call *call = c->calls; call && !s->t->foreign; call = call->of_campaign)
-        read_call(s, call, &result);
-    const size_t place = s->electors[c->node].campaigns = place_for(s, c);
-    trace_episode *x = episode_at(s, place);
+    const campaign_result result = result_of(s, c);
+    const size_t place = find_or_add_episode(s, c);
+    s->electors[c->node].campaigns = place;
     episode_involve(s, place, sim_one(c->node));
-    if (s->electors[c->node].refused > place) /* a steady client must not split the episode */
-        episode_at(s, s->electors[c->node].refused)->is_meanwhile = true;
-    x->nodes |= sim_one(c->node);
-    x->count++;
-    x->term.undecided += result.awaited || result.is_unsent;
+    /* It may move above the node's answers to writes, or a steady client would split it. */
+    const size_t write_answer = s->electors[c->node].write_answer;
+    if (write_answer > place)
+        episode_at(s, write_answer)->is_meanwhile = true;
+
+    trace_episode *episode = episode_at(s, place);
+    episode->nodes |= sim_one(c->node);
+    episode->count++;
+    if (result.awaited || result.is_unsent)
+        episode->term.undecided++;
     for (int i = 0; i < TRACE_SETBACK_COUNT; i++)
-        x->term.setbacks[i] |= result.setbacks[i];
-    x->term.pre_votes += !c->term;
-    if (!c->term)
+        episode->term.setbacks[i] |= result.setbacks[i];
+    if (!c->term) {
+        episode->term.pre_votes++;
         return;
+    }
     /* Candidates can split the votes without hearing each other, as in a partition. */
-    if (c->term == x->term.last && !result.has_winner && !x->term.undecided &&
-        sim_count(c->votes) > 1)
-        x->term.setbacks[TRACE_SETBACK_SPLIT] |= c->votes;
-    x->term.votes[c->node - 1] = c->votes;
-    x->term.first = x->term.first && x->term.first < c->term ? x->term.first : c->term;
-    x->term.last = c->term > x->term.last ? c->term : x->term.last;
+    const bool has_rival = c->term == episode->term.last;
+    if (has_rival && !result.has_winner && !episode->term.undecided && sim_count(c->votes) > 1)
+        episode->term.setbacks[TRACE_SETBACK_SPLIT] |= c->votes;
+    episode->term.votes[c->node - 1] = c->votes;
+    if (!episode->term.first || c->term < episode->term.first)
+        episode->term.first = c->term;
+    episode->term.last = sim_max(episode->term.last, c->term);
 }

@@ -1,11 +1,19 @@
-/* episode_copies.c - how entries reach the followers: as the arrows of a write, in a repair, or
- * in a snapshot.
+/* episode_copies.c - tells how entries reach the followers, for a summary (episodes.h).
  *
- * A copy is attributed by the message that carried it.  It belongs to its write unless a later
- * episode has to precede it.  That is an episode of the receiver, such as its restart or its
- * snapshot, or one of the sender or the link from before the message left, such as a heal.  A
- * message that was held, or that waited for a TCP connection, leaves only when that ends.
- * What happens to other nodes meanwhile makes no difference. */
+ * A *copy* is a follower's append of an entry.  For example, n1 writes an entry while n3 is
+ * down:
+ *
+ *     n1 writes "add 1" to n2.      n2's copy is a part of the write's episode
+ *     n3 restarts.
+ *     n1 sends the entry to n3.     n3's copy must follow the restart, so it is a REPAIR
+ *
+ * A copy belongs to its write unless a later episode has to precede it.  That is an episode of
+ * the receiver, such as its restart or its snapshot, or one of the sender or the link from
+ * before the message left, such as a heal.  A message that was held, or that waited for a TCP
+ * connection, leaves only when that ends.
+ *
+ * Entries that a node removes are a REPAIR too.  Snapshots have episodes of their own. */
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/episodes/episode_survey.h"
@@ -28,22 +36,24 @@ typedef struct follower {
 typedef struct copy_survey {
     size_t *earliest; /* by the position of a send: the first place that may show the message */
     follower followers[SIM_NODES_MAX + 1];
-    uint64_t logs_shown;   /* the seq of the latest LOGS */
+    uint64_t logs_shown;   /* the seq at which the latest LOGS episode was added */
     uint64_t last_written; /* the seq of the latest new entry */
 } copy_survey;
 
 /* ---- messages ---- */
 
+/* Notes which episodes the message must follow, and remembers what is delivered to followers.
+ */
 static void read_message(episode_survey *s, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
     follower *f = &s->copies->followers[m->head.to];
     size_t *earliest = &s->copies->earliest[m->send];
     if (e->kind == SIM_EVENT_SEND)
-        *earliest = s->turned[m->head.from];
-    const bool has_stalled =
+        *earliest = s->involved[m->head.from];
+    const bool has_waited_for_tcp =
         e->kind == SIM_EVENT_DELIVER && trace_send_of(s->t, e)->seq < f->resumed[m->head.from];
-    if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_HOLD || has_stalled)
+    if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_HOLD || has_waited_for_tcp)
         *earliest = episode_later(*earliest, *episode_link(s, m->head.from, m->head.to));
     if (e->kind != SIM_EVENT_DELIVER || m->reply)
         return;
@@ -53,43 +63,60 @@ static void read_message(episode_survey *s, const trace_event *e)
         f->deliveries[f->deliveries_n++ % DELIVERIES_KEPT] = e;
 }
 
-/* Term 0 stands for any entry at that index.  An engine need not list the entries. */
+/* False only if the message cannot contain the entry.  Term 0 stands for any at that index. */
 static bool may_carry(const trace_event *delivery, sim_entry_id id)
 {
     const trace_envelope *m = trace_envelope_of(delivery);
+    if (m->rpc == TRACE_RPC_OTHER)
+        return true; /* its content is unknown */
     if (m->reply || m->rpc != TRACE_RPC_APPEND)
-        return m->rpc == TRACE_RPC_OTHER;
-    const trace_fields f = trace_fields_of(m);
-    if (!f.has_range)
-        return !f.is_bare;
-    return f.prev.index < id.index && id.index <= f.end &&
-           (!id.term || trace_fields_entry_term(&f, id.index) == id.term);
+        return false;
+    const trace_fields fields = trace_fields_of(m);
+    if (!fields.has_range) /* an engine need not list the entries */
+        return !fields.is_bare;
+    return fields.prev.index < id.index && id.index <= fields.end &&
+           (!id.term || trace_fields_entry_term(&fields, id.index) == id.term);
 }
 
-/* The delivery that has brought an entry, or NULL.  A library that has waited for its disk
- * appends in a later step, which has another cause. */
+/* The newest of the kept deliveries that may carry the entry, or NULL. */
+static const trace_event *recent_carrier(const follower *f, sim_entry_id id)
+{
+    const size_t kept = sim_min(f->deliveries_n, DELIVERIES_KEPT);
+    for (size_t age = 1; age <= kept; age++) {
+        const trace_event *delivery = f->deliveries[(f->deliveries_n - age) % DELIVERIES_KEPT];
+        if (may_carry(delivery, id))
+            return delivery;
+    }
+    return NULL;
+}
+
+/* The delivery that makes a node append or remove an entry in event e, or NULL.  The surest
+ * evidence comes first. */
 static const trace_event *carrier_of(const episode_survey *s, const trace_event *e,
                                      sim_entry_id id)
 {
-    const trace_event *delivery = trace_delivery_behind(s->t, e);
-    if (delivery && delivery->seq == e->cause && e->kind == SIM_EVENT_TRUNCATE)
-        return delivery;
-    delivery = delivery && may_carry(delivery, id) ? delivery : NULL;
-    /* A message of another type, before a disk write, may be just a forwarded request. */
-    if (delivery && (trace_envelope_of(delivery)->rpc || delivery->seq == e->cause))
-        return delivery;
-    const follower *f = &s->copies->followers[e->node_id];
-    for (size_t i = f->deliveries_n; i && f->deliveries_n - i < DELIVERIES_KEPT; i--)
-        if (may_carry(f->deliveries[(i - 1) % DELIVERIES_KEPT], id))
-            return f->deliveries[(i - 1) % DELIVERIES_KEPT];
-    return delivery;
+    const trace_event *behind = trace_delivery_behind(s->t, e);
+    const bool is_direct_cause = behind && behind->seq == e->cause;
+    if (is_direct_cause && e->kind == SIM_EVENT_TRUNCATE)
+        return behind;
+    /* The delivery that has led to the event, if it fits.  But a message of an unknown type
+     * that has done so only through a disk write may be just a forwarded request. */
+    const bool fits = behind && may_carry(behind, id);
+    if (fits && (is_direct_cause || trace_envelope_of(behind)->rpc != TRACE_RPC_OTHER))
+        return behind;
+    /* A library that has waited for its disk appends in a later step, with another cause. */
+    const trace_event *recent = recent_carrier(&s->copies->followers[e->node_id], id);
+    if (recent)
+        return recent;
+    return fits ? behind : NULL; /* that doubtful message is all there is */
 }
 
-/* Whether the episode at this place can show what a delivery has brought to a node. */
+/* Whether the episode at this place can show what a delivery has brought to a node: it has the
+ * same sender, and nothing after it must precede the copy.  The delivery is NULL if unknown. */
 static bool can_show(const episode_survey *s, size_t place, sim_id node,
                      const trace_event *delivery)
 {
-    if (!place || place < s->acted[node] || place < s->divide)
+    if (!place || place < s->acted[node] || place < s->copy_barrier)
         return false;
     if (!delivery)
         return episode_if_open(s, place) != NULL;
@@ -107,52 +134,80 @@ static trace_episode *open_repair(const episode_survey *s, sim_id node,
     return can_show(s, place, node, delivery) ? episode_if_open(s, place) : NULL;
 }
 
+/* Adds a REPAIR or an INSTALL, from the sender of the delivery to the node of the event. */
 static trace_episode *add_transfer(episode_survey *s, trace_episode_kind kind,
                                    const trace_event *e, const trace_event *delivery)
 {
-    trace_episode *x = episode_add(s, kind, e);
-    x->node = trace_sender(delivery);
-    x->peers = sim_one(e->node_id);
-    episode_involve(s, s->out->n, x->peers);
+    trace_episode *added = episode_add(s, kind, e);
+    added->node = trace_sender(delivery);
+    added->peers = sim_one(e->node_id);
+    episode_involve(s, s->out->n, added->peers);
     s->copies->followers[e->node_id].repair = kind == TRACE_EPISODE_REPAIR ? s->out->n : 0;
-    return x;
+    return added;
 }
 
+/* Whether a node that does not lead appends an entry that no other node has sent it. */
+static bool is_own_entry(const episode_survey *s, const trace_event *append,
+                         const trace_event *carrier)
+{
+    if (!carrier && !trace_is_recording(s->t) && !s->before.leader[0])
+        return true; /* it knows no leader, so it has made or loaded the entry by itself */
+    /* A snapshot carries no entries, so the node has kept its own. */
+    const trace_event *behind = trace_delivery_behind(s->t, append);
+    return behind && trace_envelope_of(behind)->rpc == TRACE_RPC_SNAPSHOT &&
+           (!carrier || behind->seq == append->cause);
+}
+
+/* The repair that tells a copy which the episode of its write cannot show.  `written` is the
+ * place of that, or 0.  NULL: the entry is not worth a new episode, like a no-op. */
+static trace_episode *find_or_add_repair(episode_survey *s, const trace_event *append,
+                                         const sim_entry *entry, size_t written,
+                                         const trace_event *carrier)
+{
+    /* A repair above the write would show the copy before the entry exists. */
+    if (s->copies->followers[append->node_id].repair > written) {
+        trace_episode *repair = open_repair(s, append->node_id, carrier);
+        if (repair)
+            return repair;
+    }
+    if (written || (episode_is_news(entry) && entry->kind != SIM_ENTRY_CONFIG))
+        return add_transfer(s, TRACE_EPISODE_REPAIR, append, carrier);
+    return NULL;
+}
+
+/* Each entry that a follower appends joins its write if it can, and else a repair. */
 static void read_copies(episode_survey *s, const trace_event *e)
 {
     const sim_id node = e->node_id;
-    const trace_event *behind = trace_delivery_behind(s->t, e);
-    const bool follows_snapshot =
-        behind && trace_envelope_of(behind)->rpc == TRACE_RPC_SNAPSHOT;
-    sim_entry_id untold = {0}; /* the first of the entries that no episode has taken */
+    /* The first entry since the last one that an episode has taken; index 0: none.  A repair
+     * begins there, so that it includes a no-op before its first write. */
+    sim_entry_id first_untold = {0};
     for (uint32_t i = 0; i < e->as->append.n; i++) {
         const sim_entry *entry = &e->as->append.entries[i];
         const sim_entry_id id = {e->as->append.index + i, entry->term};
-        const trace_event *delivery = carrier_of(s, e, id);
-        if (!delivery && !trace_is_recording(s->t) && !s->before.leader[0])
-            continue; /* the node has made or loaded it by itself */
-        if (follows_snapshot && (!delivery || behind->seq == e->cause))
-            continue; /* a snapshot carries no entries, so the node has kept its own */
+        const trace_event *carrier = carrier_of(s, e, id);
+        if (is_own_entry(s, e, carrier))
+            continue;
         const size_t written = episode_note_copy(s, e, i);
-        if (can_show(s, written, node, delivery)) {
+        if (can_show(s, written, node, carrier)) {
             episode_at(s, written)->peers |= sim_one(node);
             s->acted[node] = written;
-            untold.index = 0;
+            first_untold.index = 0;
             continue;
         }
-        untold = untold.index ? untold : id;
-        trace_episode *x =
-            written < s->copies->followers[node].repair ? open_repair(s, node, delivery) : NULL;
-        if (!x && (written || (episode_is_news(entry) && entry->kind != SIM_ENTRY_CONFIG)))
-            x = add_transfer(s, TRACE_EPISODE_REPAIR, e, delivery);
-        if (!x)
+        if (!first_untold.index)
+            first_untold = id;
+        trace_episode *repair = find_or_add_repair(s, e, entry, written, carrier);
+        if (!repair)
             continue;
-        x->log.added.first = x->log.added.first.index ? x->log.added.first : untold;
-        x->log.added.last = id;
-        untold.index = 0;
+        if (!repair->log.added.first.index)
+            repair->log.added.first = first_untold;
+        repair->log.added.last = id;
+        first_untold.index = 0;
     }
 }
 
+/* Adds an episode that shows all logs as they are after event seq. */
 static void show_logs(episode_survey *s, const trace_event *e, uint64_t seq)
 {
     episode_add(s, TRACE_EPISODE_LOGS, e)->seq = seq;
@@ -162,7 +217,8 @@ static void show_logs(episode_survey *s, const trace_event *e, uint64_t seq)
 static void read_append(episode_survey *s, const trace_event *e)
 {
     if (!e->cause && !trace_is_recording(s->t)) { /* a preset */
-        s->out->n -= episode_if_last(s, TRACE_EPISODE_LOGS) != NULL;
+        if (episode_if_last(s, TRACE_EPISODE_LOGS))
+            s->out->n--; /* several presets are shown once, after the last */
         show_logs(s, e, e->seq);
     } else if (episode_node(s, e->node_id)->role_id == SIM_LEADER) {
         s->copies->last_written = e->seq;
@@ -182,24 +238,29 @@ static bool may_displace(const trace_event *delivery, const trace_event *e, sim_
            !may_carry(delivery, entry);
 }
 
+/* The node removes its entries from `first` on. */
 static void read_removal(episode_survey *s, const trace_event *e, sim_entry_id first)
 {
+    /* Show how the logs differ, unless no leader has written since they were last shown. */
     if (!s->copies->logs_shown || s->copies->last_written > s->copies->logs_shown)
         show_logs(s, e, e->seq - 1);
-    const trace_event *delivery = carrier_of(s, e, (sim_entry_id){first.index, 0});
-    delivery = delivery && may_displace(delivery, e, first) ? delivery : NULL;
-    trace_episode *x = open_repair(s, e->node_id, delivery);
-    if (!x || x->log.added.first.index) {
-        x = add_transfer(s, TRACE_EPISODE_REPAIR, e, delivery);
-        x->log.removed.last = s->before.last;
+    const trace_event *delivery = carrier_of(s, e, (sim_entry_id){.index = first.index});
+    if (delivery && !may_displace(delivery, e, first))
+        delivery = NULL;
+    /* A repair first removes and then adds, so one that has added entries cannot go on. */
+    trace_episode *repair = open_repair(s, e->node_id, delivery);
+    if (!repair || repair->log.added.first.index) {
+        repair = add_transfer(s, TRACE_EPISODE_REPAIR, e, delivery);
+        repair->log.removed.last = s->before.last;
     }
-    x->log.removed.first = first;
+    repair->log.removed.first = first;
 }
 
 /* ---- snapshots ---- */
 
-/* A log may go on after a snapshot that is not installed yet.  So the arrival keeps an episode
- * of its own if the node does anything between the two. */
+/* Tells that a snapshot has arrived at a node, or that the node has installed it.  A log may go
+ * on between the two, so the arrival keeps an episode of its own if the node does anything
+ * meanwhile. */
 static void read_install(episode_survey *s, const trace_event *e, bool has_only_arrived)
 {
     follower *f = &s->copies->followers[e->node_id];
@@ -209,15 +270,16 @@ static void read_install(episode_survey *s, const trace_event *e, bool has_only_
     sim_id sender = trace_sender(delivery);
     trace_episode *arrival = episode_at(s, f->arrival);
     if (arrival && !has_only_arrived) {
-        arrival->is_void = s->acted[e->node_id] == f->arrival &&
-                           episode_if_open(s, f->arrival) &&
-                           arrival->log.added.last.index == e->as->snapshot.last.index;
-        sender = arrival->is_void ? arrival->node : 0;
+        const bool follows_at_once =
+            s->acted[e->node_id] == f->arrival && episode_if_open(s, f->arrival) &&
+            arrival->log.added.last.index == e->as->snapshot.last.index;
+        arrival->is_removed = follows_at_once;
+        sender = follows_at_once ? arrival->node : 0; /* only one of the two names it */
     }
-    trace_episode *x = add_transfer(s, TRACE_EPISODE_INSTALL, e, NULL);
-    x->node = sender;
-    x->log.added.last = e->as->snapshot.last;
-    x->log.has_only_arrived = has_only_arrived;
+    trace_episode *install = add_transfer(s, TRACE_EPISODE_INSTALL, e, NULL);
+    install->node = sender;
+    install->log.added.last = e->as->snapshot.last;
+    install->log.has_only_arrived = has_only_arrived;
     f->arrival = has_only_arrived ? s->out->n : 0;
 }
 
@@ -229,15 +291,15 @@ static void read_snapshot(episode_survey *s, const trace_event *e)
     if (arrives || trace_snapshot_op(e) == SIM_SNAPSHOT_OP_INSTALLED) {
         read_install(s, e, arrives);
     } else if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_TAKEN && !trace_is_forced(s->t, e)) {
-        trace_episode *x = episode_add(s, TRACE_EPISODE_SNAPSHOTS, e);
-        x->nodes = sim_one(node);
-        x->log.added.first = x->log.added.last = e->as->snapshot.last;
-        x->log.is_ordered = sim_has(s->asked_for_snapshot, node);
-        s->asked_for_snapshot &= ~x->nodes;
-        s->electors[node].served = s->out->n;
-        if (x->log.is_ordered) {
+        trace_episode *taken = episode_add(s, TRACE_EPISODE_SNAPSHOTS, e);
+        taken->nodes = sim_one(node);
+        taken->log.added.first = taken->log.added.last = e->as->snapshot.last;
+        taken->log.is_ordered = sim_has(s->asked_for_snapshot, node);
+        s->asked_for_snapshot &= ~taken->nodes;
+        s->electors[node].snapshot_or_answer = s->out->n;
+        if (taken->log.is_ordered) {
             s->ordered_snapshot = s->out->n;
-            episode_involve(s, s->out->n, x->nodes);
+            episode_involve(s, s->out->n, taken->nodes);
         }
     }
 }
@@ -253,15 +315,20 @@ void episode_begin_copies(episode_survey *s)
 sim_entry_id episode_first_removed(const episode_survey *s, const trace_event *e)
 {
     assert(trace_model_seq(s->model) + 1 == e->seq);
-    const bool cuts = e->kind == SIM_EVENT_TRUNCATE;
-    sim_entry_id first = {cuts ? e->as->truncate.index : 0, 0};
-    if (e->kind == SIM_EVENT_APPEND && e->as->append.n && e->cause)
+    sim_entry_id first = {0};
+    if (e->kind == SIM_EVENT_TRUNCATE)
+        first.index = e->as->truncate.index;
+    else if (e->kind == SIM_EVENT_APPEND && e->as->append.n && e->cause)
         first.index = e->as->append.index;
-    const bool is_known =
-        e->node_id && first.index &&
-        trace_model_entry(s->model, e->node_id - 1U, first.index, &first.term, NULL);
-    const bool removes = cuts || (is_known && first.term != e->as->append.entries[0].term);
-    return removes ? first : (sim_entry_id){0};
+    if (!first.index)
+        return first;
+    const bool is_in_log = e->node_id && trace_model_entry(s->model, e->node_id - 1U,
+                                                           first.index, &first.term, NULL);
+    if (e->kind == SIM_EVENT_TRUNCATE)
+        return first;
+    /* An append removes entries too, if it overwrites one of another term. */
+    const bool overwrites = is_in_log && first.term != e->as->append.entries[0].term;
+    return overwrites ? first : (sim_entry_id){0};
 }
 
 void episode_read_copies(episode_survey *s, const trace_event *e, sim_entry_id removed)

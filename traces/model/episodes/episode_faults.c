@@ -1,7 +1,10 @@
-/* episode_faults.c - the episodes of faults and their ends.
+/* episode_faults.c - tells of faults and their ends, for a summary (episodes.h).
  *
- * The model says which faults an event has begun or ended.  What happens to single messages is
- * no lasting fault, so that comes from the events. */
+ *     FAULT     one that lasts begins or ends, as with `crash n1` or `heal`; the model says
+ * which MESSAGES  the scenario drops, delays, copies or forges single messages ACT anything
+ * else that disturbs the run, such as a new option or a storage error
+ *
+ * Similar events in a row share one episode. */
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/typed_fields.h"
 
@@ -20,13 +23,13 @@ static void add_links(episode_survey *s, sim_id from, sim_set to)
 
 static void add_act(episode_survey *s, const trace_event *e)
 {
-    episode_add_turn(s, TRACE_EPISODE_ACT, e);
+    episode_add_turning_point(s, TRACE_EPISODE_ACT, e);
     if (e->kind != SIM_EVENT_COMMAND)
         episode_involve(s, s->out->n, sim_one(e->node_id));
     else if (trace_command_op(e) == SIM_COMMAND_OP_OPTION)
         episode_involve(s, s->out->n, trace_command_nodes(s->t, e));
     else /* it has tampered with messages that are on their way */
-        s->divide = s->out->n;
+        s->copy_barrier = s->out->n;
 }
 
 static bool is_same_text(const char *a, const char *b)
@@ -36,102 +39,131 @@ static bool is_same_text(const char *a, const char *b)
 
 /* ---- faults that last ---- */
 
-typedef struct fault_change {
+typedef struct fault_change { /* the faults of one kind that an event begins, or ends */
     trace_fault_kind kind;
     bool ends;
-    sim_set nodes;
-    sim_set links[SIM_NODES_MAX];
-    const char *type;
+    sim_set nodes;                /* that have them; of links, the senders */
+    sim_set links[SIM_NODES_MAX]; /* [id - 1] has the receivers of that sender */
+    const char *type;             /* of the messages that they concern, or NULL */
 } fault_change;
 
-/* Fills the rest of `c`.  False if the event has changed no such fault. */
-static bool find_change(const episode_survey *s, const trace_event *e, fault_change *c)
+/* Adds what the event changes on the link to `peer`, or with peer 0 on the node itself. */
+static void collect_change(const episode_survey *s, const trace_event *e, sim_id node,
+                           sim_id peer, fault_change *change)
 {
-    const uint32_t nodes_n = s->t->header.nodes_n;
-    const bool of_links = trace_fault_kinds[c->kind].is_of_link;
-    for (sim_id id = 0; (id = sim_next(sim_first_nodes(nodes_n), id));) {
-        for (uint32_t peer = of_links; peer <= (of_links ? nodes_n : 0); peer++) {
-            size_t n;
-            const trace_fault *faults =
-                trace_model_faults(s->model, c->kind, id, (sim_id)peer, &n);
-            for (size_t i = 0; i < n; i++) {
-                if ((c->ends ? faults[i].ended : faults[i].set) != e)
-                    continue;
-                c->nodes |= sim_one(id);
-                c->links[id - 1] |= sim_one((sim_id)peer);
-                c->type = faults[i].type;
-            }
-        }
+    size_t n;
+    const trace_fault *faults = trace_model_faults(s->model, change->kind, node, peer, &n);
+    for (size_t i = 0; i < n; i++) {
+        const trace_event *changed_by = change->ends ? faults[i].ended : faults[i].set;
+        if (changed_by != e)
+            continue;
+        change->nodes |= sim_one(node);
+        change->links[node - 1] |= sim_one(peer);
+        change->type = faults[i].type;
     }
-    return c->nodes != 0;
 }
 
-/* `crash all` and `cut n1 -> n2 n3` have several events. */
-static bool is_same_fault(const trace_episode *x, const fault_change *c, const trace_event *e)
+/* Takes `kind` and `ends`, and fills the rest.  False: the event has changed no such fault. */
+static bool find_change(const episode_survey *s, const trace_event *e, fault_change *change)
 {
-    const trace_event *first = x->first;
-    if (x->fault.kind != c->kind || x->fault.ends != c->ends || first->kind != e->kind)
+    const sim_set all = sim_first_nodes(s->t->header.nodes_n);
+    for (sim_id id = 0; (id = sim_next(all, id));) {
+        if (trace_fault_kinds[change->kind].is_of_link) {
+            for (sim_id peer = 0; (peer = sim_next(all, peer));)
+                collect_change(s, e, id, peer, change);
+        } else {
+            collect_change(s, e, id, 0, change);
+        }
+    }
+    return change->nodes != 0;
+}
+
+static bool stops_or_starts_node(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
+           e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_RESUME;
+}
+
+/* Whether the episode can tell this change too.  `crash all` and `cut n1 -> n2 n3`, for
+ * example, have several events each. */
+static bool is_same_fault(const trace_episode *episode, const fault_change *change,
+                          const trace_event *e)
+{
+    const trace_event *first = episode->first;
+    if (episode->fault.kind != change->kind || episode->fault.ends != change->ends ||
+        first->kind != e->kind)
         return false;
-    if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
-        return !(x->nodes & c->nodes) && !trace_is_recovery(first) && !trace_is_recovery(e) &&
-               trace_accepts_loss(first) == trace_accepts_loss(e) &&
+    if (stops_or_starts_node(e)) /* other nodes, in the same manner */
+        return !(episode->nodes & change->nodes) && !trace_is_recovery(first) &&
+               !trace_is_recovery(e) && trace_accepts_loss(first) == trace_accepts_loss(e) &&
                is_same_text(first->as->lifecycle.how, e->as->lifecycle.how);
     if (e->kind == SIM_EVENT_COMMAND)
-        return trace_fault_kinds[c->kind].holds_messages &&
-               is_same_text(x->fault.type, c->type);
+        return trace_fault_kinds[change->kind].holds_messages &&
+               is_same_text(episode->fault.type, change->type);
     if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
         return first->at_us == e->at_us;
     return e->kind == SIM_EVENT_DISK && first->cause == e->cause;
 }
 
-static void add_fault(episode_survey *s, const fault_change *c, const trace_event *e)
+static void add_fault(episode_survey *s, const fault_change *change, const trace_event *e)
 {
-    const bool of_links = trace_fault_kinds[c->kind].is_of_link;
-    trace_episode *x = episode_if_last(s, TRACE_EPISODE_FAULT);
-    if (!x || !is_same_fault(x, c, e)) {
-        x = episode_add_turn(s, TRACE_EPISODE_FAULT, e);
-        x->fault.kind = c->kind;
-        x->fault.ends = c->ends;
-        x->fault.type = c->type;
-        x->fault.links = of_links ? new_links(s) : NULL;
+    const bool of_links = trace_fault_kinds[change->kind].is_of_link;
+    trace_episode *episode = episode_if_last(s, TRACE_EPISODE_FAULT);
+    if (!episode || !is_same_fault(episode, change, e)) {
+        episode = episode_add_turning_point(s, TRACE_EPISODE_FAULT, e);
+        episode->fault.kind = change->kind;
+        episode->fault.ends = change->ends;
+        episode->fault.type = change->type;
+        episode->fault.links = of_links ? new_links(s) : NULL;
     }
-    x->seq = e->seq;
-    x->nodes |= c->nodes;
-    if (!of_links)
-        episode_involve(s, s->out->n, c->nodes);
-    for (sim_id id = 0;
-         of_links && (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));) {
-        add_links(s, id, c->links[id - 1]);
-        s->electors[id].campaigns = 0;
+    episode->seq = e->seq;
+    episode->nodes |= change->nodes;
+    if (!of_links) {
+        episode_involve(s, s->out->n, change->nodes);
+        return;
+    }
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));) {
+        add_links(s, id, change->links[id - 1]);
+        s->electors[id].campaigns = 0; /* those in the changed network are told apart */
     }
 }
 
-/* An event is told by the first fault that it begins, or else by the first that it ends.  So a
- * crash does not also end a pause. */
-static bool read_lasting_fault(episode_survey *s, const trace_event *e)
+/* Tells the first kind of fault that the event begins, or with `ends`, that it ends. */
+static bool add_first_change(episode_survey *s, const trace_event *e, bool ends)
 {
-    for (int ends = 0; ends < 2; ends++) {
-        for (int kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
-            if (e->node_id && trace_fault_kinds[kind].is_of_link)
-                continue;
-            fault_change c = {.kind = (trace_fault_kind)kind, .ends = ends};
-            if (find_change(s, e, &c)) {
-                add_fault(s, &c, e);
-                return true;
-            }
+    for (int kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
+        if (e->node_id && trace_fault_kinds[kind].is_of_link)
+            continue;
+        fault_change change = {.kind = (trace_fault_kind)kind, .ends = ends};
+        if (find_change(s, e, &change)) {
+            add_fault(s, &change, e);
+            return true;
         }
     }
     return false;
 }
 
+/* Tells a fault that the event begins, or else one that it ends.  So a crash does not also end
+ * a pause.  False: it does neither. */
+static bool read_lasting_fault(episode_survey *s, const trace_event *e)
+{
+    if (add_first_change(s, e, /*ends=*/false))
+        return true;
+    return add_first_change(s, e, /*ends=*/true);
+}
+
 /* ---- single messages ---- */
 
+/* Whether the scenario does something to this single message. */
 static bool is_tampering(const episode_survey *s, const trace_event *e)
 {
-    if (e->kind == SIM_EVENT_HOLD && e->as->message.released) /* not by the end of a rule */
-        return e->cause && *trace_command_messages(s->t, &s->t->events[e->cause - 1]) == '#';
-    return e->kind == SIM_EVENT_DUPLICATE ||
-           (e->kind == SIM_EVENT_HOLD && e->as->message.due) ||
+    if (e->kind == SIM_EVENT_HOLD && e->as->message.released) {
+        /* `release #7` names a message.  Any other release is told as the end of its hold. */
+        const trace_event *command = e->cause ? &s->t->events[e->cause - 1] : NULL;
+        return command && trace_command_messages(s->t, command)[0] == '#';
+    }
+    const bool is_delayed = e->kind == SIM_EVENT_HOLD && e->as->message.due;
+    return is_delayed || e->kind == SIM_EVENT_DUPLICATE ||
            (e->kind == SIM_EVENT_SEND && e->as->message.forged) ||
            (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT);
 }
@@ -142,30 +174,38 @@ static void read_message(episode_survey *s, const trace_event *e)
     if (!m->head.from || !m->head.to || !is_tampering(s, e))
         return;
     const bool ends = e->kind == SIM_EVENT_HOLD && e->as->message.released;
-    trace_episode *x = episode_if_last(s, TRACE_EPISODE_MESSAGES);
-    if (x && x->first->kind == e->kind && x->fault.ends == ends) {
-        x->count++;
-        x->fault.type = is_same_text(x->fault.type, m->type) ? m->type : NULL;
+    trace_episode *episode = episode_if_last(s, TRACE_EPISODE_MESSAGES);
+    if (episode && episode->first->kind == e->kind && episode->fault.ends == ends) {
+        episode->count++;
+        episode->fault.type =
+            is_same_text(episode->fault.type, m->type) ? m->type : NULL; /* if all agree */
     } else {
-        x = episode_add_turn(s, TRACE_EPISODE_MESSAGES, e);
-        x->fault.ends = ends;
-        x->fault.type = m->type;
-        x->fault.links = new_links(s);
+        episode = episode_add_turning_point(s, TRACE_EPISODE_MESSAGES, e);
+        episode->fault.ends = ends;
+        episode->fault.type = m->type;
+        episode->fault.links = new_links(s);
     }
-    x->nodes |= sim_one(m->head.from);
+    episode->nodes |= sim_one(m->head.from);
     add_links(s, m->head.from, sim_one(m->head.to));
 }
 
 /* ---- commands and disks ---- */
 
+/* `corrupt` damages a message or a disk.  For a disk, the next event says so. */
+static bool corrupts_message(const trace *t, const trace_event *command)
+{
+    if (trace_verb(command) != SIM_VERB_CORRUPT)
+        return false;
+    return command->seq == t->events_n || trace_disk_op(command + 1) != SIM_DISK_OP_DAMAGED;
+}
+
+/* For the commands whose effect may have no event of its own. */
 static void read_command(episode_survey *s, const trace_event *e)
 {
     const sim_verb verb = trace_verb(e);
-    const bool is_last = e->seq == s->t->events_n;
-    const bool corrupts_message =
-        verb == SIM_VERB_CORRUPT && (is_last || trace_disk_op(e + 1) != SIM_DISK_OP_DAMAGED);
-    if (corrupts_message || verb == SIM_VERB_REORDER ||
+    if (corrupts_message(s->t, e) || verb == SIM_VERB_REORDER ||
         trace_command_op(e) == SIM_COMMAND_OP_OPTION) {
+        /* A restart may set options too, but its own event gets the episode. */
         if (verb != SIM_VERB_RESTART && !trace_command_failed(s->t, e))
             add_act(s, e);
     } else if (verb == SIM_VERB_HOLD || verb == SIM_VERB_RELEASE || verb == SIM_VERB_LINK ||
@@ -175,16 +215,26 @@ static void read_command(episode_survey *s, const trace_event *e)
     }
 }
 
-/* A library that retries gets several in a row. */
+/* A library that retries gets the same error several times in a row, and these are counted. */
 static void read_storage_error(episode_survey *s, const trace_event *e)
 {
-    trace_episode *x = episode_if_last(s, TRACE_EPISODE_ACT);
-    if (x && trace_is_storage_error(x->first) && x->first->node_id == e->node_id &&
-        x->first->as->disk.what_id == e->as->disk.what_id &&
-        is_same_text(x->first->as->disk.during, e->as->disk.during))
-        x->count++;
+    trace_episode *last = episode_if_last(s, TRACE_EPISODE_ACT);
+    if (last && trace_is_storage_error(last->first) && last->first->node_id == e->node_id &&
+        last->first->as->disk.what_id == e->as->disk.what_id &&
+        is_same_text(last->first->as->disk.during, e->as->disk.during))
+        last->count++;
     else
         add_act(s, e);
+}
+
+/* A lost or torn write has no episode, but is noted on the crash that is still open. */
+static void note_lost_write(const episode_survey *s)
+{
+    for (size_t place = s->out->n; place > s->open_from; place--) {
+        trace_episode *episode = episode_at(s, place);
+        if (episode->kind == TRACE_EPISODE_FAULT && episode->first->kind == SIM_EVENT_CRASH)
+            episode->fault.loses_writes = true;
+    }
 }
 
 static void read_disk(episode_survey *s, const trace_event *e)
@@ -192,16 +242,17 @@ static void read_disk(episode_survey *s, const trace_event *e)
     const sim_disk_op op = trace_disk_op(e);
     if (trace_is_storage_error(e)) {
         read_storage_error(s, e);
-    } else if (op == SIM_DISK_OP_LOST || op == SIM_DISK_OP_TORN) {
-        for (size_t place = s->out->n; place > s->open_from; place--) {
-            trace_episode *x = episode_at(s, place);
-            if (x->kind == TRACE_EPISODE_FAULT && x->first->kind == SIM_EVENT_CRASH)
-                x->fault.loses_writes = true;
-        }
-    } else if (!e->as->disk.write && op != SIM_DISK_OP_NOTIFIED && !read_lasting_fault(s, e) &&
-               (op == SIM_DISK_OP_BACKUP || op == SIM_DISK_OP_CORRUPT)) {
-        add_act(s, e);
+        return;
     }
+    if (op == SIM_DISK_OP_LOST || op == SIM_DISK_OP_TORN) {
+        note_lost_write(s);
+        return;
+    }
+    if (e->as->disk.write || op == SIM_DISK_OP_NOTIFIED)
+        return; /* the ordinary course of a write */
+    const bool is_told = read_lasting_fault(s, e);
+    if (!is_told && (op == SIM_DISK_OP_BACKUP || op == SIM_DISK_OP_CORRUPT))
+        add_act(s, e);
 }
 
 void episode_read_faults(episode_survey *s, const trace_event *e)
@@ -214,7 +265,8 @@ void episode_read_faults(episode_survey *s, const trace_event *e)
         read_disk(s, e);
     else if (e->kind == SIM_EVENT_LOSS && e->node_id)
         add_act(s, e);
-    else if ((e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_HEAL) ||
-             e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED)
+    else if (stops_or_starts_node(e) || e->kind == SIM_EVENT_PARTITION ||
+             e->kind == SIM_EVENT_HEAL || e->kind == SIM_EVENT_PREEMPT ||
+             e->kind == SIM_EVENT_PROCEED)
         read_lasting_fault(s, e);
 }

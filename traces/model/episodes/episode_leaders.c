@@ -25,13 +25,13 @@ static trace_episode *add_election(episode_survey *s, const trace_event *e, sim_
             (campaign && last->first < campaign->began))
             break;
         deposed |= sim_one(last->node);
-        last->is_void = true;
+        last->is_removed = true;
     }
-    trace_episode *x = episode_add_turn(s, TRACE_EPISODE_ELECTION, e);
+    trace_episode *x = episode_add_turning_point(s, TRACE_EPISODE_ELECTION, e);
     x->term.first = x->term.last = term;
     x->term.deposed = deposed;
     x->node = leader;
-    s->divide = s->out->n;
+    s->copy_barrier = s->out->n;
     episode_involve(s, s->out->n, sim_one(leader) | deposed);
     return x;
 }

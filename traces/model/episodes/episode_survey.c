@@ -17,8 +17,8 @@ trace_episode *episode_add(episode_survey *s, trace_episode_kind kind, const tra
     return added;
 }
 
-trace_episode *episode_add_turn(episode_survey *s, trace_episode_kind kind,
-                                const trace_event *e)
+trace_episode *episode_add_turning_point(episode_survey *s, trace_episode_kind kind,
+                                         const trace_event *e)
 {
     s->open_from = s->out->n;
     return episode_add(s, kind, e);
@@ -29,6 +29,6 @@ void episode_involve(episode_survey *s, size_t place, sim_set nodes)
     assert(place && place <= s->out->n);
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
         assert(s->acted[id] <= place);
-        s->acted[id] = s->turned[id] = place;
+        s->acted[id] = s->involved[id] = place;
     }
 }
