@@ -1,4 +1,13 @@
-/* path_campaigns.c - sums the legs of the timers and the campaigns (see delays.h). */
+/* path_campaigns.c - sums up which faults have delayed the elections (see delays.h).
+ *
+ * A *vacancy* is a time without a working leader.  In it, the voters first wait for their
+ * timers, and then campaign.  Each timer, and each campaign's exchange with each voter, gets a
+ * path (paths.h).  The faults on these paths count only if the unhindered voters are no
+ * majority.
+ *
+ * For example, the leader n1 of five nodes crashes, and n2 campaigns.  If only n3 has a slow
+ * disk, that has delayed nothing, because n2, n4 and n5 suffice.  If n4 has one too, both
+ * count. */
 #include "sim/base/compare.h"
 #include "traces/model/elections/election_reader.h"
 #include "traces/model/event_times.h"
@@ -12,17 +21,22 @@
 
 /* ---- all voters ---- */
 
-typedef struct stretch {
-    const trace_elections *a;
+typedef struct vacancy { /* trace_sum_campaigns() also uses it for any time of campaigns */
+    const trace_elections *elections;
     const trace_event *first, *last;
     trace_election_sum *sum;
-    bool may_split;            /* it is so short that a split vote is ordinary */
-    trace_election_sum beside; /* the campaigns beside prompt winners */
-} stretch;
+    bool is_brief; /* a new role ends it within two timeouts, so a split vote is ordinary */
+    trace_election_sum
+        beside_winner; /* all campaigns of the vacancies that have a prompt winner */
+} vacancy;
 
-static path_walk walk_from(const stretch *s, const trace_event *e, trace_path *path)
+static path_walk walk_from(const vacancy *v, const trace_event *e, trace_path *path)
 {
-    return (path_walk){.m = s->a->model, s->a->t, path, e, e->at_us};
+    return (path_walk){.m = v->elections->model,
+                       .t = v->elections->t,
+                       .path = path,
+                       .at = e,
+                       .at_us = e->at_us};
 }
 
 sim_range trace_shortest_timeout(const trace_model *m)
@@ -36,9 +50,9 @@ sim_range trace_shortest_timeout(const trace_model *m)
     return shortest;
 }
 
-static sim_us timeout_of(const stretch *s, sim_id node)
+static sim_us longest_timeout(const vacancy *v, sim_id node)
 {
-    return trace_model_options(s->a->model, node)->election_timeout.high;
+    return trace_model_options(v->elections->model, node)->election_timeout.high;
 }
 
 static bool is_closed(const path_walk *w, sim_id from, sim_id to)
@@ -50,9 +64,11 @@ static bool is_closed(const path_walk *w, sim_id from, sim_id to)
 /* The voters that the node can exchange messages with. */
 static sim_set side_of(const path_walk *w, sim_id node)
 {
+    if (walk_stop_of(w, node, w->at).set)
+        return 0;
     const sim_set voters = trace_voters(trace_members_at(w->m, node, w->at));
     sim_set side = 0;
-    for (sim_id id = 0; !walk_stop_of(w, node, w->at).set && (id = sim_next(voters, id));)
+    for (sim_id id = 0; (id = sim_next(voters, id));)
         if (!is_closed(w, node, id) && !is_closed(w, id, node) &&
             !walk_stop_of(w, id, w->at).set)
             side |= sim_one(id);
@@ -66,16 +82,24 @@ static bool reaches_quorum(const path_walk *w, sim_id node, bool half_suffices)
            !trace_lacking_quorum(&members, side_of(w, node), half_suffices).voters;
 }
 
-/* Adds the faults of the path to one voter, and frees it.  False: it has none.  No better link
- * would make a stopped voter answer, and no release one that is cut off.  A voter that is both
- * stopped and cut off gets both faults. */
-static bool take_path(const path_walk *w, sim_us whole_us, trace_delays *of_all)
+static bool is_majority(const sim_membership *members, sim_set nodes)
 {
-    trace_delays own, cuts = {.n = 0};
-    trace_delays_of_path(w->path, whole_us, &own);
-    for (const trace_delay *d = own.at; d < own.at + own.n; d++)
-        if (d->leg.fault.kind == TRACE_FAULT_CUT)
-            cuts.at[cuts.n++] = *d;
+    return !trace_lacking_quorum(members, nodes, /*half_suffices=*/false).voters;
+}
+
+static void keep_cuts(trace_delays *delays)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < delays->n; i++)
+        if (delays->at[i].leg.fault.kind == TRACE_FAULT_CUT)
+            delays->at[kept++] = delays->at[i];
+    delays->n = kept;
+}
+
+/* Gives each leg the fault that would remain without its own.  No better link would make a
+ * stopped voter answer, and no release one that is cut off. */
+static void uncover_faults(const path_walk *w)
+{
     for (size_t i = 0; i < w->path->legs_n; i++) {
         trace_path_leg *leg = &w->path->legs[i];
         const trace_fault cut =
@@ -85,9 +109,22 @@ static bool take_path(const path_walk *w, sim_us whole_us, trace_delays *of_all)
             leg->transit = TRACE_TRANSIT_LOST;
         }
     }
+}
+
+/* Adds the delays of one voter's path to those of all voters, and frees the path.  Returns
+ * whether a fault has delayed it for more than a minor share of `whole_us`. */
+static bool consume_path(const path_walk *w, sim_us whole_us, trace_delays *of_all)
+{
+    /* A voter that is both stopped and cut off gets both faults, so the cuts are noted first.
+     */
+    trace_delays cuts;
+    trace_delays_of_path(w->path, whole_us, &cuts);
+    keep_cuts(&cuts);
+    uncover_faults(w);
+    trace_delays own;
     trace_delays_of_path(w->path, whole_us, &own);
-    trace_delays_add(of_all, &own, true);
-    trace_delays_add(of_all, &cuts, true);
+    trace_delays_add(of_all, &own, /*side_by_side=*/true);
+    trace_delays_add(of_all, &cuts, /*side_by_side=*/true);
     trace_path_free(w->path);
     return own.n > 0;
 }
@@ -107,9 +144,10 @@ static bool has_known_round_trip(const trace_call *call)
             (!call->previous || call->previous->reply.send));
 }
 
-static void count_answer(const stretch *s, const trace_call *call, answers *met)
+/* Counts a late reply or an objection.  `met` has what the same campaign has met so far. */
+static void count_answer(const vacancy *v, const trace_call *call, answers *met)
 {
-    trace_election_sum *sum = s->sum;
+    trace_election_sum *sum = v->sum;
     const trace_leg_outcome outcome = walk_outcome_of(call);
     if (outcome == TRACE_LEG_LATE && trace_message_arrived(call->reply)) {
         met->has_late_reply = true;
@@ -119,64 +157,91 @@ static void count_answer(const stretch *s, const trace_call *call, answers *met)
         sum->late_from = call->reply.send->node_id;
         sum->late_to = call->campaign->node;
         sum->late_us += call->reply.end->at_us - call->request.send->at_us;
-    } else if ((outcome == TRACE_LEG_REFUSED && call->reply.send <= s->last) ||
-               (outcome == TRACE_LEG_IGNORED && call->request.end <= s->last)) {
-        const trace_objection objection = trace_call_objection(s->a->t, call);
-        sum->objections[objection] += !met->objections[objection];
+    } else if ((outcome == TRACE_LEG_REFUSED && call->reply.send <= v->last) ||
+               (outcome == TRACE_LEG_IGNORED && call->request.end <= v->last)) {
+        const trace_objection objection = trace_call_objection(v->elections->t, call);
+        if (!met->objections[objection])
+            sum->objections[objection]++;
         sum->example[objection] = call;
         met->objections[objection] = true;
     }
 }
 
-static void add_campaign(const stretch *s, const trace_campaign *c)
+static void count_failure(const vacancy *v, const trace_campaign *c, const answers *met)
 {
-    answers met = {0};
-    trace_election_sum *sum = s->sum;
-    const trace_event *from = c->began > s->first ? c->began : s->first;
-    const trace_event *until = walk_earlier(c->ended, s->last);
-    const sim_membership members = trace_members_at(s->a->model, c->node, until);
-    const bool has_failed = until == c->ended && !c->won;
-    trace_delays delays = {.n = 0};
-    sim_set willing = sim_one(c->node);
-    const path_walk start = walk_from(s, from, NULL);
-    /* Within a minority, no fault makes a difference. */
-    const sim_set in_vain =
-        reaches_quorum(&start, c->node, false) ? 0 : side_of(&start, c->node);
-    for (sim_id id = 0; (id = sim_next(trace_voters(members), id));) {
-        trace_path path = {0};
-        path_walk w = walk_from(s, from, &path);
-        const trace_call *call = walk_campaign(&w, c, id, until);
-        const trace_leg_outcome outcome = call ? walk_outcome_of(call) : TRACE_LEG_OPEN;
-        if (id == c->node && trace_voters(members) != sim_one(id) &&
-            trace_lacking_quorum(&members, c->votes, false).voters)
-            path.legs_n = 0; /* its disk counts where a request or the victory waits for it */
-        path.legs_n = sim_has(in_vain, id) ? 0 : path.legs_n;
-        if (take_path(&w, until->at_us - from->at_us, &delays))
-            willing = id == c->node ? 0 : willing;
-        else if (willing && (s->may_split || (has_failed ? outcome == TRACE_LEG_DONE
-                                                         : outcome != TRACE_LEG_REFUSED)))
-            willing |= sim_one(id);
-        if (has_failed && call)
-            count_answer(s, call, &met);
+    v->sum->failed++;
+    if (met->has_late_reply)
+        v->sum->late++;
+    const trace_campaign *next = trace_campaign_after(v->elections, c->node, c->ended);
+    if (next && next->began->at_us == c->ended->at_us) {
+        v->sum->timeouts++;
+        v->sum->timeouts_us += c->ended->at_us - c->began->at_us;
     }
-    sum->late += met.has_late_reply;
-    sum->failed += has_failed;
-    sum->has_open |= !c->ended;
-    const trace_campaign *next = has_failed ? trace_campaign_after(s->a, c->node, until) : NULL;
-    if (next && next->began->at_us == until->at_us) {
-        sum->timeouts++;
-        sum->timeouts_us += until->at_us - c->began->at_us;
-    }
-    if (trace_lacking_quorum(&members, willing, false).voters)
-        trace_delays_add(&sum->delays, &delays, false);
 }
 
-static void add_campaigns_of(const stretch *s, sim_id node)
+/* Whether a voter that no fault has delayed counts toward the candidate's majority.  `call` is
+ * the request to it, or NULL. */
+static bool is_willing(const vacancy *v, const trace_call *call, bool has_failed)
 {
-    const trace_campaign *c;
-    for (const trace_event *e = s->first;
-         e && (c = trace_campaign_after(s->a, node, e)) && c->began < s->last; e = c->ended)
-        add_campaign(s, c);
+    if (v->is_brief)
+        return true; /* an ordinary split vote does not make the other voters' faults matter */
+    const trace_leg_outcome outcome = call ? walk_outcome_of(call) : TRACE_LEG_OPEN;
+    return has_failed ? outcome == TRACE_LEG_DONE : outcome != TRACE_LEG_REFUSED;
+}
+
+/* Counts the campaign, and adds its delays unless it had a majority of willing voters anyway.
+ */
+static void add_campaign(const vacancy *v, const trace_campaign *c)
+{
+    const trace_event *from = c->began > v->first ? c->began : v->first;
+    const trace_event *until = walk_earlier(c->ended, v->last);
+    const sim_membership members = trace_members_at(v->elections->model, c->node, until);
+    const bool has_failed = until == c->ended && !c->won;
+
+    /* The voters whose faults make no difference: those on the side of a candidate that is in a
+     * minority.  And while it lacks the votes of others, the candidate itself, whose disk then
+     * counts only where a request waits for it. */
+    sim_set irrelevant = 0;
+    const path_walk start = walk_from(v, from, NULL);
+    if (!reaches_quorum(&start, c->node, /*half_suffices=*/false))
+        irrelevant = side_of(&start, c->node);
+    if (trace_voters(members) != sim_one(c->node) && !is_majority(&members, c->votes))
+        irrelevant |= sim_one(c->node);
+
+    trace_delays delays = {.n = 0};
+    answers met = {0};
+    sim_set delayed = 0;
+    sim_set willing = sim_one(c->node);
+    for (sim_id id = 0; (id = sim_next(trace_voters(members), id));) {
+        trace_path path = {0};
+        path_walk w = walk_from(v, from, &path);
+        const trace_call *call = walk_campaign(&w, c, id, until);
+        if (sim_has(irrelevant, id))
+            path.legs_n = 0;
+        const bool is_delayed = consume_path(&w, until->at_us - from->at_us, &delays);
+        if (is_delayed)
+            delayed |= sim_one(id);
+        else if (is_willing(v, call, has_failed))
+            willing |= sim_one(id);
+        if (has_failed && call)
+            count_answer(v, call, &met);
+    }
+    if (has_failed)
+        count_failure(v, c, &met);
+    if (!c->ended)
+        v->sum->has_open = true;
+    /* No voter can make up for a delay of the candidate itself. */
+    if (sim_has(delayed, c->node) || !is_majority(&members, willing))
+        trace_delays_add(&v->sum->delays, &delays, /*side_by_side=*/false);
+}
+
+static void add_campaigns_of(const vacancy *v, sim_id node)
+{
+    const trace_campaign *c = trace_campaign_after(v->elections, node, v->first);
+    while (c && c->began < v->last) {
+        add_campaign(v, c);
+        c = c->ended ? trace_campaign_after(v->elections, node, c->ended) : NULL;
+    }
 }
 
 /* ---- the timers ---- */
@@ -194,71 +259,97 @@ static void walk_late_heartbeat(path_walk *w, sim_id leader, sim_id node,
 }
 
 /* Until its longest timeout has passed, nothing else can be said to have held a timer up. */
-static void walk_timer(const stretch *s, path_walk *w, sim_id node, const trace_event *until)
+static void walk_timer(const vacancy *v, path_walk *w, sim_id node, const trace_event *until)
 {
-    const sim_us due_us = w->at_us + timeout_of(s, node);
+    const sim_us due_us = w->at_us + longest_timeout(v, node);
+    const bool still_leads = walk_office(w, node, w->at) && !walk_stop_of(w, node, w->at).set;
+    if (due_us >= until->at_us || still_leads)
+        return;
+    trace_path_leg timer = {TRACE_LEG_TIMER, .node = node};
     const trace_fault drift =
         trace_model_fault_at(w->m, TRACE_FAULT_CLOCK_DRIFTS, node, 0, until);
-    trace_path_leg timer = {TRACE_LEG_TIMER, .node = node};
-    if (due_us >= until->at_us ||
-        (walk_office(w, node, w->at) && !walk_stop_of(w, node, w->at).set))
-        return;
-    timer.fault = drift.amount < 0 ? drift : timer.fault;
+    if (drift.amount < 0) /* a slow clock */
+        timer.fault = drift;
     walk_add_until_time(w, timer, &w->t->events[trace_events_until(w->t, due_us) - 1], due_us);
     walk_node(w, node, timer, until);
 }
 
-static void add_stretch(stretch *s, sim_id lost_leader)
+/* Collects what has kept the voters from their first campaigns.  Returns those that nothing
+ * has. */
+static sim_set collect_timers(const vacancy *v, sim_set voters, sim_id lost_leader,
+                              trace_delays *delays)
 {
-    const sim_us us = s->last->at_us - s->first->at_us;
-    const sim_membership members = trace_members_at(s->a->model, lost_leader, s->first);
-    const sim_set all = sim_first_nodes(s->a->t->header.nodes_n);
-    const trace_campaign *prompt = NULL; /* it has won at the first attempt */
-    trace_delays delays = {.n = 0};
     sim_set ready = 0;
-    s->may_split =
-        us <= 2 * trace_shortest_timeout(s->a->model).high && s->last->kind == SIM_EVENT_ROLE;
-    for (sim_id id = 0; (id = sim_next(trace_voters(members), id));) {
-        const trace_campaign *c = trace_campaign_after(s->a, id, s->first);
+    for (sim_id id = 0; (id = sim_next(voters, id));) {
+        const trace_campaign *c = trace_campaign_after(v->elections, id, v->first);
+        const trace_event *until = walk_earlier(c ? c->began : NULL, v->last);
         trace_path path = {0};
-        path_walk w = walk_from(s, s->first, &path);
-        const trace_event *until = walk_earlier(c ? c->began : NULL, s->last);
-        const bool is_lost =
+        path_walk w = walk_from(v, v->first, &path);
+        /* The lost leader cannot stand while it is in office or stopped. */
+        const bool cannot_stand =
             id == lost_leader && (walk_office(&w, id, w.at) || walk_stop_of(&w, id, w.at).set);
         walk_late_heartbeat(&w, lost_leader, id, until);
-        walk_timer(s, &w, id, until);
-        ready |= take_path(&w, us, &delays) || is_lost ? 0 : sim_one(id);
-        if (c && c->won && c->ended == s->last &&
-            c->began->at_us <= s->first->at_us + timeout_of(s, id))
-            prompt = c;
+        walk_timer(v, &w, id, until);
+        const bool is_delayed = consume_path(&w, v->last->at_us - v->first->at_us, delays);
+        if (!is_delayed && !cannot_stand)
+            ready |= sim_one(id);
     }
-    if (prompt) /* the faults of the other candidates have then delayed nothing */
-        add_campaign(s, prompt);
-    stretch others = *s;
-    others.sum = prompt ? &s->beside : s->sum;
-    for (sim_id id = 0; (id = sim_next(all, id));)
-        add_campaigns_of(&others, id);
-    if (trace_lacking_quorum(&members, ready, false).voters)
-        trace_delays_add(&s->sum->delays, &delays, false);
-    s->sum->us += us;
-    if (us >= s->sum->to_us - s->sum->from_us) {
-        s->sum->from_us = s->first->at_us;
-        s->sum->to_us = s->last->at_us;
+    return ready;
+}
+
+/* A node's first campaign, if it began within its timeout and has ended the vacancy; or NULL.
+ */
+static const trace_campaign *prompt_winner(const vacancy *v, sim_set voters)
+{
+    for (sim_id id = 0; (id = sim_next(voters, id));) {
+        const trace_campaign *c = trace_campaign_after(v->elections, id, v->first);
+        if (c && c->won && c->ended == v->last &&
+            c->began->at_us <= v->first->at_us + longest_timeout(v, id))
+            return c;
+    }
+    return NULL;
+}
+
+static void add_vacancy(vacancy *v, sim_id lost_leader)
+{
+    const trace_model *m = v->elections->model;
+    const sim_us us = v->last->at_us - v->first->at_us;
+    const sim_membership members = trace_members_at(m, lost_leader, v->first);
+    v->is_brief = us <= 2 * trace_shortest_timeout(m).high && v->last->kind == SIM_EVENT_ROLE;
+
+    vacancy of_all = *v;
+    const trace_campaign *winner = prompt_winner(v, trace_voters(members));
+    if (winner) { /* the faults of the other candidates have then delayed nothing */
+        add_campaign(v, winner);
+        of_all.sum = &v->beside_winner;
+    }
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(v->elections->t->header.nodes_n), id));)
+        add_campaigns_of(&of_all, id);
+
+    trace_delays of_timers = {.n = 0};
+    const sim_set ready = collect_timers(v, trace_voters(members), lost_leader, &of_timers);
+    if (!is_majority(&members, ready))
+        trace_delays_add(&v->sum->delays, &of_timers, /*side_by_side=*/false);
+
+    v->sum->us += us;
+    if (us >= v->sum->to_us - v->sum->from_us) { /* the longest so far */
+        v->sum->from_us = v->first->at_us;
+        v->sum->to_us = v->last->at_us;
     }
 }
 
 /* ---- the time without a working leader ---- */
 
-static bool has_majority(const path_walk *w)
+static bool some_node_reaches_majority(const path_walk *w)
 {
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(w->t->header.nodes_n), id));)
-        if (reaches_quorum(w, id, false))
+        if (reaches_quorum(w, id, /*half_suffices=*/false))
             return true;
     return false;
 }
 
 /* The next event at which a role, a node's members or a fault changes, or else `until`. */
-static const trace_event *next_turn(const path_walk *w, const trace_event *until)
+static const trace_event *next_change(const path_walk *w, const trace_event *until)
 {
     static const node_list lists[] = {LIST_STATUS, LIST_MEMBERS, LIST_CHANGES};
     for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
@@ -284,10 +375,11 @@ const trace_event *trace_leader_lost_at(const trace_model *m, const trace_event 
 {
     const trace *t = trace_model_trace(m);
     const trace_event *victory = trace_victory_before(m, last);
-    path_walk w = {.m = m, t, .at = victory ? victory : t->events};
+    path_walk w = {.m = m, .t = t, .at = victory ? victory : t->events};
     const trace_event *lost = w.at;
-    for (; w.at < last; w.at = next_turn(&w, last))
-        lost = has_working_leader(&w) ? next_turn(&w, last) : lost;
+    for (; w.at < last; w.at = next_change(&w, last))
+        if (has_working_leader(&w))
+            lost = next_change(&w, last);
     return lost;
 }
 
@@ -304,19 +396,20 @@ void trace_sum_elections(const trace_elections *a, const trace_event *first,
                          const trace_event *last, trace_election_sum *out)
 {
     *out = (trace_election_sum){.first_us = first->at_us, .last_us = last->at_us};
-    stretch s = {a, .sum = out};
-    for (path_walk w = walk_from(&s, first, NULL); w.at < last;) {
+    vacancy v = {.elections = a, .sum = out}; /* `first` is NULL while a leader works */
+    for (path_walk w = walk_from(&v, first, NULL); w.at < last;) {
         const bool works = has_working_leader(&w);
-        const trace_event *next = next_turn(&w, last);
+        const trace_event *next = next_change(&w, last);
         if (!works) {
-            s.first = s.first ? s.first : w.at;
-            s.last = next;
-            if (next->at_us > w.at->at_us && !has_majority(&w))
+            if (!v.first)
+                v.first = w.at;
+            v.last = next;
+            if (next->at_us > w.at->at_us && !some_node_reaches_majority(&w))
                 add_minority(out, w.at->at_us, next->at_us);
         }
-        if (s.first && (works || next == last)) {
-            add_stretch(&s, latest_leader(w.m, s.first));
-            s.first = NULL;
+        if (v.first && (works || next == last)) {
+            add_vacancy(&v, latest_leader(w.m, v.first));
+            v.first = NULL;
         }
         w.at = next;
     }
@@ -324,46 +417,54 @@ void trace_sum_elections(const trace_elections *a, const trace_event *first,
      * are not reported.  But once a reason says "3 campaigns fail", a reader compares that
      * number with all failures of the period, so it must include them. */
     if (out->failed > 1) {
-        out->failed += s.beside.failed;
-        out->timeouts += s.beside.timeouts;
-        out->timeouts_us += s.beside.timeouts_us;
+        out->failed += v.beside_winner.failed;
+        out->timeouts += v.beside_winner.timeouts;
+        out->timeouts_us += v.beside_winner.timeouts_us;
     }
     trace_delays_keep_major(&out->delays, out->us);
 }
 
-/* A client that asks only a stopped node would never learn of its successor, and a stale read
- * needs none. */
+/* Whether a new leader would have helped the request in this leg. */
 static bool needs_leader(const trace *t, const trace_path_leg *leg)
 {
-    const trace_event *load = leg->turn ? &t->events[leg->turn->command - 1] : NULL;
-    if (!load || leg->kind == TRACE_LEG_ELECTION ||
-        (leg->purpose != TRACE_FOR_CLIENT && leg->kind != TRACE_LEG_STOPPED))
+    if (!leg->turn || leg->kind == TRACE_LEG_ELECTION)
         return true;
+    if (leg->purpose != TRACE_FOR_CLIENT && leg->kind != TRACE_LEG_STOPPED)
+        return true; /* the asked node waits for the others */
+    const trace_event *load = &t->events[leg->turn->command - 1];
     const trace_event *request = trace_event_numbered(t, leg->turn->request);
-    const bool is_stale =
-        load->as->command.reads && !(request && request->as->request.linearizable);
-    const bool is_kept_out = leg->fault.set && !(leg->kind == TRACE_LEG_RETRY && leg->peer);
-    return !is_stale && !(is_kept_out && sim_count(trace_command_nodes(t, load)) == 1);
+    if (load->as->command.reads && !(request && request->as->request.linearizable))
+        return false; /* any node answers a stale read */
+    /* A client that asks only one node, and is kept from it by a fault, would never learn of a
+     * new leader.  The fault of a RETRY with a peer lies between that node and the leader
+     * instead. */
+    const bool is_kept_from_node =
+        leg->fault.set && !(leg->kind == TRACE_LEG_RETRY && leg->peer);
+    return !is_kept_from_node || sim_count(trace_command_nodes(t, load)) != 1;
 }
 
 void trace_sum_elections_of(const trace_elections *a, const trace_path *path,
                             trace_election_sum *out)
 {
-    const trace_path_leg *first = NULL;
+    const trace_path_leg *first = NULL; /* of the legs that take time and need a leader */
     const trace_path_leg *last = NULL;
-    sim_us us = 0, whole_us = 0;
+    sim_us needing_us = 0;
+    sim_us whole_us = 0;
     for (size_t i = 0; i < path->legs_n; i++) {
-        last = trace_leg_us(&path->legs[i]) && needs_leader(a->t, &path->legs[i])
-                   ? &path->legs[i]
-                   : last;
-        first = first ? first : last;
-        us += last == &path->legs[i] ? trace_leg_us(last) : 0;
-        whole_us += trace_leg_us(&path->legs[i]);
+        const trace_path_leg *leg = &path->legs[i];
+        whole_us += trace_leg_us(leg);
+        if (!trace_leg_us(leg) || !needs_leader(a->t, leg))
+            continue;
+        if (!first)
+            first = leg;
+        last = leg;
+        needing_us += trace_leg_us(leg);
     }
     *out = (trace_election_sum){.us = 0};
-    if (!first || us * TRACE_MINOR_SHARE < whole_us)
+    if (!first || needing_us * TRACE_MINOR_SHARE < whole_us)
         return;
     trace_sum_elections(a, first->began, last->ended, out);
+    /* A heuristic: against the whole path, half of the usual share suffices. */
     trace_delays_keep_major(&out->delays, whole_us / 2);
 }
 
@@ -372,14 +473,16 @@ void trace_sum_campaigns(const trace_elections *a, sim_set nodes, const trace_ev
 {
     *out = (trace_election_sum){.us = 0};
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
-        const trace_campaign *c = a->electors[id].campaign;
-        if (!c || c->won || (since && c->ended && c->ended < since))
+        const trace_campaign *latest = a->electors[id].campaign;
+        if (!latest || latest->won || (since && latest->ended && latest->ended < since))
             continue;
-        const stretch s = {a, since && since > c->first->began ? since : c->first->began,
-                           &a->t->events[trace_model_seq(a->model) - 1], .sum = out};
-        const sim_us us = walk_earlier(c->ended, s.last)->at_us - s.first->at_us;
-        add_campaigns_of(&s, id);
-        out->us = us > out->us ? us : out->us;
+        const trace_event *began = latest->first->began;
+        const vacancy v = {.elections = a,
+                           .first = since && since > began ? since : began,
+                           .last = &a->t->events[trace_model_seq(a->model) - 1],
+                           .sum = out};
+        add_campaigns_of(&v, id);
+        out->us = sim_max(out->us, walk_earlier(latest->ended, v.last)->at_us - v.first->at_us);
     }
     trace_delays_keep_major(&out->delays, out->us);
 }

@@ -1,4 +1,10 @@
-/* path_legs.c - the legs of one message, and those of one node's own work. */
+/* path_legs.c - adds legs to a path (paths.h): those of one message, and of one node's own
+ * work.
+ *
+ * A leg ends whenever the reason for the wait may change.  A message that a link holds until 2s
+ * and that arrives at 2.01s has two legs, and only the first has a fault.  Legs that turn out
+ * to be alike are joined again.  path_walk.h describes the functions that other files use. */
+#include "sim/base/compare.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/model/fault_history.h"
@@ -28,8 +34,11 @@ void walk_add_until_time(path_walk *w, trace_path_leg leg, const trace_event *un
         return;
     leg.began = w->at;
     leg.from_us = w->at_us;
-    leg.ended = w->at = until > w->at ? until : w->at;
-    leg.to_us = w->at_us = us > w->at_us ? us : w->at_us;
+    if (until > w->at)
+        w->at = until;
+    w->at_us = sim_max(w->at_us, us);
+    leg.ended = w->at;
+    leg.to_us = w->at_us;
     leg.request = w->context.request;
     leg.purpose = w->context.purpose;
     leg.leader = w->context.leader;
@@ -76,7 +85,7 @@ static size_t keep_since(trace_path_leg *legs, size_t n, const trace_event *star
             continue;
         if (leg->began < start) {
             leg->began = start;
-            leg->from_us = leg->from_us > start->at_us ? leg->from_us : start->at_us;
+            leg->from_us = sim_max(leg->from_us, start->at_us);
         }
         legs[kept++] = *leg;
     }
@@ -98,6 +107,7 @@ void trace_path_free(trace_path *path)
     *path = (trace_path){0};
 }
 
+/* The next event at which a fault of the node begins or ends, or else `until`. */
 static const trace_event *next_change(const path_walk *w, sim_id node, const trace_event *until)
 {
     return walk_earlier(event_after(events_of(w->m, node, LIST_CHANGES), w->at), until);
@@ -158,12 +168,28 @@ bool walk_reply_is_late(const path_walk *w, const trace_event *send)
            walk_office(w, e->node_id, e);
 }
 
+/* A message may also be on its way to a voter that is down or paused.  That stop becomes the
+ * leg's fault where a better link would not have helped.  Otherwise it is noted as hidden. */
+static void add_stop_of_receiver(const path_walk *w, trace_path_leg *leg)
+{
+    const trace_fault stop = walk_stop_of(w, w->context.voter, w->at);
+    if (!stop.set || stop.set == leg->fault.set)
+        return;
+    const bool would_be_lost_anyway =
+        leg->fault.kind == TRACE_FAULT_LOSSY && stop.kind == TRACE_FAULT_DOWN;
+    const bool is_only_slow = leg->transit == TRACE_TRANSIT_FLYING && leg->fault.set;
+    if (would_be_lost_anyway || (is_only_slow && outlasts_flight(w, &stop, leg->send)))
+        leg->fault = stop;
+    else
+        leg->hidden = stop;
+}
+
 static trace_path_leg leg_of_message(const path_walk *w, const trace_event *send,
                                      trace_transit why)
 {
     const trace_envelope *m = trace_envelope_of(send);
     const bool is_reply = w->context.voter == m->head.from;
-    trace_path_leg leg = {is_reply ? TRACE_LEG_REPLY : TRACE_LEG_MESSAGE,
+    trace_path_leg leg = {.kind = is_reply ? TRACE_LEG_REPLY : TRACE_LEG_MESSAGE,
                           .node = m->head.from,
                           .peer = m->head.to,
                           .send = send,
@@ -178,15 +204,18 @@ static trace_path_leg leg_of_message(const path_walk *w, const trace_event *send
         leg.outcome = TRACE_LEG_LATE;
     else if (is_reply && m->answer == TRACE_NO)
         leg.outcome = TRACE_LEG_REFUSED;
-    const trace_fault stop = walk_stop_of(w, w->context.voter, w->at);
-    if (!stop.set || stop.set == why.fault.set || is_reply)
-        return leg;
-    if ((why.fault.kind == TRACE_FAULT_LOSSY && stop.kind == TRACE_FAULT_DOWN) ||
-        (why.state == TRACE_TRANSIT_FLYING && why.fault.set && outlasts_flight(w, &stop, send)))
-        leg.fault = stop; /* a better link would not help */
-    else
-        leg.hidden = stop;
+    if (!is_reply)
+        add_stop_of_receiver(w, &leg);
     return leg;
+}
+
+/* The next event about this message after the walk's event, or NULL. */
+static const trace_event *next_about(const path_walk *w, const trace_event *send)
+{
+    const trace_event *e = event_sequel(w->m, send);
+    while (e && e <= w->at)
+        e = event_sequel(w->m, e);
+    return e;
 }
 
 void walk_message(path_walk *w, const trace_event *send, const trace_event *until)
@@ -194,21 +223,21 @@ void walk_message(path_walk *w, const trace_event *send, const trace_event *unti
     assert(send <= w->at || until <= w->at);
     if (until <= w->at)
         return;
+    const sim_id receiver = trace_envelope_of(send)->head.to;
     const trace_transit last = trace_model_transit(w->m, send, until->seq);
     const trace_event *end = last.state == TRACE_TRANSIT_ARRIVED ? last.because : until;
     while (w->at < end) {
-        const trace_event *next = next_change(w, trace_envelope_of(send)->head.to, end);
-        const trace_event *own = event_sequel(w->m, send);
-        while (own && own <= w->at)
-            own = event_sequel(w->m, own);
-        next = walk_earlier(next, own);
+        const trace_event *next =
+            walk_earlier(next_change(w, receiver, end), next_about(w, send));
         trace_transit why = trace_model_transit(w->m, send, w->at->seq);
-        /* An ordinary flight that ends in a loss is a part of that loss. */
+        /* Two flights get no leg of their own, but take the state that follows them.  One is an
+         * ordinary flight that ends in a loss.  The other takes no time, because a hold or a
+         * stall keeps the message in the very next event. */
         const bool ends_lost = why.state == TRACE_TRANSIT_FLYING && next == last.because &&
                                last.state == TRACE_TRANSIT_LOST &&
                                (!why.fault.set || next->at_us == w->at_us);
-        const bool is_kept_at_once = w->at == send && next == send + 1 && next < end &&
-                                     next->at_us == send->at_us; /* by a hold or a stall */
+        const bool is_kept_at_once =
+            w->at == send && next == send + 1 && next < end && next->at_us == send->at_us;
         if (ends_lost || is_kept_at_once)
             why = trace_model_transit(w->m, send, next->seq);
         walk_add(w, leg_of_message(w, send, why), next);
@@ -244,9 +273,12 @@ static trace_fault fault_of_write(const path_walk *w, const trace_event *write)
     if (held.set || (end && end->at_us == write->at_us))
         return held;
     trace_fault slow = {0};
-    for (trace_fault_kind kind = 0; !slow.set && kind < TRACE_FAULT_COUNT; kind++)
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
         if (trace_fault_slows_writes(kind))
             slow = trace_model_fault_at(w->m, kind, node, 0, write);
+        if (slow.set)
+            break;
+    }
     return slow;
 }
 
@@ -258,7 +290,10 @@ static const trace_event *unreported_write(const path_walk *w, sim_id node, trac
     const trace_event *report = durable ? event_sequel(w->m, durable) : NULL;
     if (!durable || trace_disk_op(durable) != SIM_DISK_OP_DURABLE)
         return NULL;
-    return (report ? report > w->at : held.set && held.set < durable) ? write : NULL;
+    if (report)
+        return report > w->at ? write : NULL;
+    /* The trace has no report.  It is missing only if reports were held at that time. */
+    return held.set && held.set < durable ? write : NULL;
 }
 
 /* Sets the leg if the node is busy.  Returns the event at which that ends by itself, or NULL.
@@ -291,16 +326,18 @@ void walk_node(path_walk *w, sim_id node, trace_path_leg idle, const trace_event
 {
     while (w->at < until) {
         trace_path_leg leg = idle;
+        const trace_event *end_of_work = find_work(w, node, &leg);
+        const trace_event *next_write = event_after(events_of(w->m, node, LIST_WRITES), w->at);
         const trace_event *next =
-            walk_earlier(find_work(w, node, &leg), next_change(w, node, until));
-        next = walk_earlier(next, event_after(events_of(w->m, node, LIST_WRITES), w->at));
+            walk_earlier(walk_earlier(end_of_work, next_write), next_change(w, node, until));
         if (leg.kind == TRACE_LEG_DISK && !leg.fault.set && idle.fault.set)
-            leg = idle;
-        /* A step emits several events at once, and only the state after all of them lasts. */
-        const bool is_within_step = next < until && next->at_us == w->at_us &&
-                                    leg.kind == idle.kind && next->node_id == node &&
-                                    trace_disk_op(next) == SIM_DISK_OP_SUBMITTED;
-        if (is_within_step) {
+            leg = idle; /* a fault says more than an ordinary write */
+        /* A step emits several events at once, and only the state after all of them lasts.  So
+         * a node that submits a write in this very instant is not idle before that. */
+        const bool is_about_to_write = next < until && next->at_us == w->at_us &&
+                                       leg.kind == idle.kind && next->node_id == node &&
+                                       trace_disk_op(next) == SIM_DISK_OP_SUBMITTED;
+        if (is_about_to_write) {
             path_walk ahead = *w;
             ahead.at = next;
             find_work(&ahead, node, &leg);

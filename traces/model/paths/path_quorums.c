@@ -1,8 +1,17 @@
-/* path_quorums.c - follows the calls of a leader or a candidate to each voter.
+/* path_quorums.c - adds the legs (paths.h) in which a leader or a candidate waits for its
+ * voters.
  *
- * The *final* call to a voter is the one whose reply brings the acknowledgment.  It is found
- * backward from that reply.  Before it, the leader waits for the oldest call that is under way.
- * If none is, the last loss still counts, because the leader has not made up for it. */
+ * A *call* is a request with its reply.  The *final* call to a voter is the one whose reply
+ * brings the acknowledgment, and it is found backward from that reply.  All before it is the
+ * detour. There the leader waits for the oldest call that is under way.  If none is, the last
+ * loss still counts, because the leader has not made up for it.  For example, n1 needs n2 for
+ * entry 5:
+ *
+ *     0 ms    n1 sends the entry, and a cut takes it     detour: MESSAGE, lost
+ *     50 ms   n1 sends it again                          final call: MESSAGE, DISK, REPLY
+ *
+ * The voter whose reply completes the quorum gives the path its legs.  Those of the slower
+ * voters go into `lacking`. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/event_times.h"
@@ -22,7 +31,7 @@ enum { EARLIER_CALLS_MAX = 512 }; /* from before the walk, which may still be un
 typedef struct call {
     const trace_event *send, *arrival, *reply; /* the last two may be NULL */
     const trace_event *lost;                   /* the send of either message, or NULL */
-    const trace_event *end;                    /* NULL: it is under way */
+    const trace_event *end;                    /* of the whole call; NULL: it is under way */
 } call;
 
 /* The message's delivery or drop, or NULL. */
@@ -45,18 +54,25 @@ static const trace_event *end_without_reply(const path_walk *w, const trace_even
     return write ? event_sequel(w->m, write) : arrival;
 }
 
+/* The call as far as it has got by `until`.  `reply` is its reply in the whole trace, or NULL.
+ */
 static call call_with(const path_walk *w, const trace_event *send, const trace_event *reply,
                       const trace_event *until)
 {
-    call c = {send, .end = end_of(w, send, until)};
+    call c = {.send = send, .end = end_of(w, send, until)};
     if (c.end && c.end->kind == SIM_EVENT_DELIVER) {
         c.arrival = c.end;
-        c.reply = reply && reply <= until ? reply : NULL;
-        c.end = c.reply ? end_of(w, reply, until)
-                : reply ? NULL
-                        : end_without_reply(w, c.arrival);
+        if (!reply) {
+            c.end = end_without_reply(w, c.arrival);
+        } else if (reply <= until) {
+            c.reply = reply;
+            c.end = end_of(w, reply, until);
+        } else {
+            c.end = NULL;
+        }
     }
-    c.end = c.end && c.end <= until ? c.end : NULL;
+    if (c.end && c.end > until)
+        c.end = NULL;
     if (c.end && c.end->kind == SIM_EVENT_DROP)
         c.lost = c.reply ? c.reply : c.send;
     return c;
@@ -67,6 +83,7 @@ static call call_of(const path_walk *w, const trace_event *send, const trace_eve
     return call_with(w, send, event_reply(w->m, send), until);
 }
 
+/* The request, the voter's work, and the reply. */
 static void walk_call(path_walk *w, const call *c, const trace_event *until)
 {
     const sim_id voter = w->context.voter;
@@ -91,18 +108,24 @@ static bool is_refused(const call *c)
     return c->reply && trace_envelope_of(c->reply)->answer == TRACE_NO;
 }
 
-/* A bare heartbeat says nothing about the log, so it does not make up for lost entries. */
+/* The lost message that the leader has yet to make up for after this call, or NULL.  `loss` is
+ * the same before the call. */
 static const trace_event *loss_after(const call *c, const trace_event *loss, bool needs_entries)
 {
-    const bool is_minor = needs_entries && trace_event_fields(c->send).is_bare;
     if (c->lost)
         return c->lost;
-    if (!loss || !c->reply || !c->end)
+    const bool is_answered = c->reply && c->end;
+    if (!loss || !is_answered)
         return loss;
-    return is_minor && !trace_event_fields(loss).is_bare ? loss : NULL;
+    /* A bare heartbeat says nothing about the log, so it does not make up for lost entries. */
+    if (needs_entries && trace_event_fields(c->send).is_bare &&
+        !trace_event_fields(loss).is_bare)
+        return loss;
+    return NULL;
 }
 
-/* For a call that is under way at the walk's event. */
+/* Whether a call that is under way at the walk's event is stuck, on a held disk or on its link.
+ */
 static bool is_held_up(const path_walk *w, const call *c)
 {
     if (c->arrival && !c->reply)
@@ -113,24 +136,29 @@ static bool is_held_up(const path_walk *w, const call *c)
            TRACE_TRANSIT_FLYING;
 }
 
-/* The position of the first call that can still matter at the walk's event. */
+/* The position of the first call that can still matter at the walk's event.  It goes back as
+ * far as the leader's election or an accepted call. */
 static size_t first_call(const path_walk *w, const event_list *calls)
 {
     const trace_event *elected = walk_office(w, w->context.leader, w->at);
-    const size_t n = events_up_to(calls, w->at);
-    size_t i = n;
-    for (; i && n - i < EARLIER_CALLS_MAX && (!elected || calls->at[i - 1] > elected); i--) {
-        const call c = call_of(w, calls->at[i - 1], w->at);
-        if (trace_event_fields(c.send).is_bare)
+    const size_t sent = events_up_to(calls, w->at);
+    size_t first = sent;
+    for (; first && sent - first < EARLIER_CALLS_MAX; first--) {
+        const trace_event *send = calls->at[first - 1];
+        if (elected && send <= elected)
+            break;
+        if (trace_event_fields(send).is_bare)
             continue;
+        const call c = call_of(w, send, w->at);
         if (is_accepted(&c))
             break;
         if (c.lost || (!c.end && is_held_up(w, &c)))
-            return i - 1; /* the older ones have fared no better */
+            return first - 1; /* the older ones have fared no better */
     }
-    return i;
+    return first;
 }
 
+/* The time in which no call is under way.  It belongs to the lost message, if there is one. */
 static void walk_gap(path_walk *w, const trace_event *loss, const trace_event *until)
 {
     const sim_id leader = w->context.leader;
@@ -141,15 +169,17 @@ static void walk_gap(path_walk *w, const trace_event *loss, const trace_event *u
               until);
 }
 
+/* Follows the calls from the context's leader to its voter, the oldest first. */
 static void walk_detour(path_walk *w, bool needs_entries, const trace_event *until)
 {
     const event_list *calls = events_on(w->m, w->context.leader, w->context.voter, LIST_CALLS);
     const trace_event *loss = NULL;
     w->context.is_detour = true;
-    for (size_t i = w->at < until ? first_call(w, calls) : calls->n;
-         i < calls->n && calls->at[i] < until && w->at < until; i++) {
+    const size_t first = w->at < until ? first_call(w, calls) : calls->n;
+    for (size_t i = first; i < calls->n && calls->at[i] < until && w->at < until; i++) {
         const call c = call_of(w, calls->at[i], until);
         walk_gap(w, loss, c.send);
+        /* A refusal or a snapshot after a loss is taken to mean that the voter catches up. */
         if (loss && (is_refused(&c) || trace_envelope_of(c.send)->rpc == TRACE_RPC_SNAPSHOT))
             w->context.behind = trace_model_transit(w->m, loss, until->seq).fault;
         walk_call(w, &c, until);
@@ -165,7 +195,7 @@ void walk_news(path_walk *w, sim_id leader, sim_id node, const trace_event *unti
     const trace_path_leg outer = w->context;
     w->context = (trace_path_leg){
         .request = outer.request, .purpose = TRACE_FOR_NEWS, .leader = leader, .voter = node};
-    walk_detour(w, true, until);
+    walk_detour(w, /*needs_entries=*/true, until);
     w->context = outer;
 }
 
@@ -174,19 +204,22 @@ void walk_news(path_walk *w, sim_id leader, sim_id node, const trace_event *unti
 /* Whether an accepting reply to this call would be the acknowledgment. */
 static bool asks_for(path_round round, const trace_event *send)
 {
-    const trace_fields f = trace_event_fields(send);
-    if (!round.index || !(f.has_range || f.is_bare))
+    const trace_fields fields = trace_event_fields(send);
+    const bool shows_content = fields.has_range || fields.is_bare;
+    if (!round.index || !shows_content)
         return send > round.since;
-    return !f.is_bare && f.end >= round.index;
+    return !fields.is_bare && fields.end >= round.index;
 }
 
+/* The send of the request that this reply answers, or NULL. */
 static const trace_event *request_of(const path_walk *w, const trace_event *reply)
 {
     const trace_event *arrival = trace_model_request(w->m, reply);
-    arrival = arrival ? arrival : trace_delivery_behind(w->t, reply);
-    return arrival && trace_envelope_of(arrival)->head.from == trace_envelope_of(reply)->head.to
-               ? trace_send_of(w->t, arrival)
-               : NULL;
+    if (!arrival)
+        arrival = trace_delivery_behind(w->t, reply);
+    if (!arrival || trace_envelope_of(arrival)->head.from != trace_envelope_of(reply)->head.to)
+        return NULL;
+    return trace_send_of(w->t, arrival);
 }
 
 static bool acknowledges(const path_walk *w, path_round round, const trace_event *reply)
@@ -212,7 +245,10 @@ static const trace_event *find_acknowledgment(const path_walk *w, path_round rou
         if (!acknowledges(w, round, replies->at[i]))
             continue;
         const trace_event *end = end_of(w, replies->at[i], until);
-        if (end ? end->kind == SIM_EVENT_DELIVER && (!arrival || end < arrival) : !found) {
+        const bool arrives_first =
+            end && end->kind == SIM_EVENT_DELIVER && (!arrival || end < arrival);
+        const bool is_oldest_under_way = !end && !found;
+        if (arrives_first || is_oldest_under_way) {
             found = replies->at[i];
             arrival = end;
         }
@@ -220,7 +256,9 @@ static const trace_event *find_acknowledgment(const path_walk *w, path_round rou
     return found;
 }
 
-/* Without a final call, all members are NULL. */
+/* The call of the acknowledgment, which lacks `send` if the request is unknown.  Or else the
+ * oldest call that is under way and can still bring one.  Without either, all members are NULL.
+ */
 static call find_final_call(const path_walk *w, path_round round, sim_id voter,
                             const trace_event *until)
 {
@@ -242,6 +280,11 @@ static call find_final_call(const path_walk *w, path_round round, sim_id voter,
 
 /* ---- one voter ---- */
 
+static bool is_commit_quorum(const path_walk *w, const sim_membership *members, sim_set nodes)
+{
+    return !trace_lacking_quorum(members, nodes, w->t->header.commits_with_half).voters;
+}
+
 /* The event with which the leader knows that its own disk has the entry, or NULL. */
 static const trace_event *own_acknowledgment(const path_walk *w, path_round round)
 {
@@ -259,12 +302,14 @@ static const trace_event *own_acknowledgment(const path_walk *w, path_round roun
         durable->kind == SIM_EVENT_DISK ? event_sequel(w->m, durable) : NULL;
     const bool is_held =
         trace_model_fault_at(w->m, TRACE_FAULT_REPORTS_HELD, round.leader, 0, durable).set;
-    return report || is_held ? report : durable;
+    if (report)
+        return report;
+    return is_held ? NULL : durable;
 }
 
 typedef struct voter_state {
     call final;
-    const trace_event *done; /* NULL: not up to `until` */
+    const trace_event *done; /* the end of the leader's wait for it; NULL: it goes on */
 } voter_state;
 
 static voter_state state_of(const path_walk *w, path_round round, sim_id voter,
@@ -284,8 +329,8 @@ static void walk_to_ready_target(path_walk *w, sim_id leader, sim_id target,
                                  const trace_event *until)
 {
     const trace_event *append = event_up_to(events_of(w->m, leader, LIST_APPENDS), w->at);
-    const path_round log = {leader, event_state_at(w->m, leader, LIST_LAST, w->at)->last.index,
-                            append};
+    const uint64_t last = event_state_at(w->m, leader, LIST_LAST, w->at)->last.index;
+    const path_round log = {.leader = leader, .index = last, .since = append};
     const trace_event *next = event_after(events_on(w->m, leader, target, LIST_CALLS), w->at);
     if (append && walk_open_write(w, leader, w->at) && state_of(w, log, target, w->at).done)
         walk_gap(w, NULL, walk_earlier(next, until));
@@ -302,17 +347,21 @@ static sim_range round_trip(const path_walk *w, path_round round, sim_id voter)
     return (sim_range){out.low + disk.low + back.low, out.high + disk.high + back.high};
 }
 
+/* See trace_path_leg.is_far.  In a catch-up, no nearer voter can stand in for this one. */
 static bool is_far(const path_walk *w, path_round round, sim_id voter)
 {
+    if (voter == round.leader || round.is_catch_up)
+        return false;
     const sim_membership members = trace_members_at(w->m, round.leader, w->at);
     const sim_us fastest_us = round_trip(w, round, voter).low;
     sim_set nearer = sim_one(round.leader);
     for (sim_id id = 0; (id = sim_next(trace_voters(members), id));)
-        nearer |= round_trip(w, round, id).high < fastest_us ? sim_one(id) : 0;
-    return voter != round.leader && round.index != UINT64_MAX &&
-           !trace_lacking_quorum(&members, nearer, w->t->header.commits_with_half).voters;
+        if (round_trip(w, round, id).high < fastest_us)
+            nearer |= sim_one(id);
+    return is_commit_quorum(w, &members, nearer);
 }
 
+/* The detour and the final call; or, for the leader itself, its own work. */
 static void walk_voter(path_walk *w, path_round round, sim_id voter, const call *final,
                        const trace_event *until)
 {
@@ -322,11 +371,12 @@ static void walk_voter(path_walk *w, path_round round, sim_id voter, const call 
         walk_node(w, voter, (trace_path_leg){TRACE_LEG_NODE, .node = voter}, until);
         return;
     }
-    if (round.index == UINT64_MAX)
+    if (round.is_catch_up)
         walk_to_ready_target(w, round.leader, voter, until);
-    const trace_event *first = final->send ? final->send : final->reply;
-    walk_detour(w, round.index != 0, walk_earlier(first, until));
-    if (first)
+    const bool needs_entries = round.index || round.is_catch_up;
+    const trace_event *final_began = final->send ? final->send : final->reply;
+    walk_detour(w, needs_entries, walk_earlier(final_began, until));
+    if (final_began)
         walk_call(w, final, until);
 }
 
@@ -341,35 +391,38 @@ static int by_beginning(const void *one, const void *other)
     return (a->voter > b->voter) - (a->voter < b->voter);
 }
 
+/* Puts the legs of these voters into the path's `lacking`.  The walk itself does not move. */
 static void add_lacking(const path_walk *w, path_round round, sim_set lacking,
                         const voter_state *states, const trace_event *until)
 {
-    trace_path *p = w->path;
-    const size_t before = p->lacking_n;
+    trace_path *path = w->path;
+    const size_t before = path->lacking_n;
     for (sim_id id = 0; (id = sim_next(lacking, id));) {
         trace_path own = {0};
         path_walk beside = *w;
         beside.path = &own;
         walk_voter(&beside, round, id, &states[id].final, until);
-        p->lacking = sim_grow(p->lacking, &p->lacking_capacity, p->lacking_n + own.legs_n,
-                              sizeof *p->lacking);
+        path->lacking = sim_grow(path->lacking, &path->lacking_capacity,
+                                 path->lacking_n + own.legs_n, sizeof *path->lacking);
         for (size_t i = 0; i < own.legs_n; i++) {
             own.legs[i].has_higher_term =
                 event_state_at(w->m, id, LIST_TERMS, own.legs[i].began)->term >
                 event_state_at(w->m, round.leader, LIST_TERMS, w->at)->term;
-            p->lacking[p->lacking_n++] = own.legs[i];
+            path->lacking[path->lacking_n++] = own.legs[i];
         }
         trace_path_free(&own);
     }
-    if (p->lacking_n > before)
-        qsort(p->lacking + before, p->lacking_n - before, sizeof *p->lacking, by_beginning);
+    if (path->lacking_n > before)
+        qsort(path->lacking + before, path->lacking_n - before, sizeof *path->lacking,
+              by_beginning);
 }
 
-/* The voter whose acknowledgment completes a quorum, or 0.  *lacking: those after it. */
-static sim_id decisive_voter(const path_walk *w, const sim_membership *members,
-                             const voter_state *states, sim_set *lacking)
+/* Takes the voters out of *lacking in the order of their acknowledgments, until those are a
+ * quorum.  Returns the one that completes it, or 0. */
+static sim_id take_quorum(const path_walk *w, const sim_membership *members,
+                          const voter_state *states, sim_set *lacking)
 {
-    const sim_set voters = *lacking;
+    sim_set acknowledged = 0;
     for (;;) {
         sim_id next = 0;
         for (sim_id id = 0; (id = sim_next(*lacking, id));)
@@ -378,16 +431,15 @@ static sim_id decisive_voter(const path_walk *w, const sim_membership *members,
         if (!next)
             return 0;
         *lacking &= ~sim_one(next);
-        if (!trace_lacking_quorum(members, voters & ~*lacking, w->t->header.commits_with_half)
-                 .voters)
+        acknowledged |= sim_one(next);
+        if (is_commit_quorum(w, members, acknowledged))
             return next;
     }
 }
 
-/* When the leader first asks one of these voters, or UINT64_MAX if it does not up to `until`.
- * It is 0 if the trace does not show the leader's calls. */
-static sim_us first_asking_us(const path_walk *w, path_round round, sim_set voters,
-                              const trace_event *until)
+/* The time until which the leader is known to have asked none of these voters. */
+static sim_us unasked_until_us(const path_walk *w, path_round round, sim_set voters,
+                               const trace_event *until)
 {
     const trace_event *first = NULL;
     bool has_calls = false;
@@ -396,64 +448,74 @@ static sim_us first_asking_us(const path_walk *w, path_round round, sim_set vote
         has_calls |= calls->n > 0;
         for (size_t i = events_up_to(calls, round.since);
              i < calls->n && calls->at[i] <= walk_earlier(first, until); i++)
-            first = asks_for(round, calls->at[i]) ? calls->at[i] : first;
+            if (asks_for(round, calls->at[i]))
+                first = calls->at[i];
     }
-    return !has_calls || w->t->foreign ? 0 : first ? first->at_us : UINT64_MAX;
+    if (!has_calls || w->t->foreign)
+        return 0; /* the trace may not show the leader's calls */
+    return first ? first->at_us : UINT64_MAX;
 }
 
 /* A library may collect requests until its next heartbeat.  No voter could reply sooner then.
  */
-static void mark_withheld(trace_path_leg *legs, size_t from, size_t n, sim_us asking_us)
+static void mark_withheld(trace_path_leg *legs, size_t from, size_t n, sim_us until_us)
 {
     for (size_t i = from; i < n; i++)
         legs[i].is_withheld = legs[i].kind == TRACE_LEG_UNSENT && !legs[i].behind.set &&
-                              legs[i].from_us < asking_us && legs[i].to_us <= asking_us;
+                              legs[i].from_us < until_us && legs[i].to_us <= until_us;
 }
 
-/* With the members that count at the walk's event.  True: a quorum has acknowledged. */
+/* Follows the round while the members stay those of the walk's event.  Returns whether a quorum
+ * has acknowledged it. */
 static bool walk_members(path_walk *w, path_round round, const trace_event *until)
 {
     const sim_membership members = trace_members_at(w->m, round.leader, w->at);
-    sim_set lacking = members.voters | members.outgoing;
+    const sim_set voters = members.voters | members.outgoing;
     voter_state states[SIM_NODES_MAX + 1];
-    for (sim_id id = 0; (id = sim_next(lacking, id));)
+    for (sim_id id = 0; (id = sim_next(voters, id));)
         states[id] = state_of(w, round, id, until);
-    const sim_id decisive = decisive_voter(w, &members, states, &lacking);
-    until = decisive ? states[decisive].done : until;
+    sim_set lacking = voters;
+    const sim_id decisive = take_quorum(w, &members, states, &lacking);
+    if (decisive)
+        until = states[decisive].done;
     w->context.spare_voters =
         members.outgoing || !members.voters ? 0 : (sim_count(members.voters) - 1) / 2;
-    trace_path *p = w->path;
-    const size_t legs_n = p->legs_n;
-    const size_t lacking_n = p->lacking_n;
+
+    trace_path *path = w->path;
+    const size_t first_leg = path->legs_n;
+    const size_t first_lacking = path->lacking_n;
     add_lacking(w, round, lacking, states, until);
     if (decisive)
         walk_voter(w, round, decisive, &states[decisive].final, until);
     else
         walk_add(w, (trace_path_leg){TRACE_LEG_QUORUM, .node = round.leader}, until);
-    const sim_us asking_us =
-        first_asking_us(w, round, members.voters | members.outgoing, until);
-    mark_withheld(p->legs, legs_n, p->legs_n, asking_us);
-    mark_withheld(p->lacking, lacking_n, p->lacking_n, asking_us);
+    const sim_us unasked_us = unasked_until_us(w, round, voters, until);
+    mark_withheld(path->legs, first_leg, path->legs_n, unasked_us);
+    mark_withheld(path->lacking, first_lacking, path->lacking_n, unasked_us);
     w->context.voter = 0;
     w->context.is_far = false;
     return decisive != 0;
 }
 
-/* A leader that has a successor gets no quorum any more.  Its wait ends with the message that
- * deposes it at `until`.  Returns the event from which only TCP holds that message up, and sets
- * *send; or else returns `until`. */
-static const trace_event *find_stalled_deposal(const path_walk *w, sim_id leader,
-                                               const trace_event *until,
-                                               const trace_event **send)
+/* The send of the message whose arrival ends the leader's office in event e, or NULL. */
+static const trace_event *deposing_message(const path_walk *w, sim_id leader,
+                                           const trace_event *e)
+{
+    if (walk_office(w, leader, e) || !walk_office(w, leader, e - 1))
+        return NULL;
+    const trace_event *arrival = trace_event_numbered(w->t, e->cause);
+    return arrival && arrival->kind == SIM_EVENT_DELIVER ? trace_send_of(w->t, arrival) : NULL;
+}
+
+/* The first event at which the leader has a successor, and the message that deposes it at
+ * `until` waits only for TCP to recover from a fault that has ended; or else `until`. */
+static const trace_event *stalled_since(const path_walk *w, sim_id leader,
+                                        const trace_event *deposal, const trace_event *until)
 {
     const trace_event *arrival = trace_event_numbered(w->t, until->cause);
-    if (until <= w->at || walk_office(w, leader, until) || !walk_office(w, leader, until - 1) ||
-        !arrival || arrival->kind != SIM_EVENT_DELIVER ||
-        !(*send = trace_send_of(w->t, arrival)))
-        return until;
-    for (const trace_event *e = *send > w->at ? *send : w->at; e && e < arrival;
+    for (const trace_event *e = deposal > w->at ? deposal : w->at; e && e < arrival;
          e = event_after(events_of(w->m, leader, LIST_CHANGES), e)) {
-        const trace_transit why = trace_model_transit(w->m, *send, e->seq);
+        const trace_transit why = trace_model_transit(w->m, deposal, e->seq);
         if (why.state == TRACE_TRANSIT_STALLED && why.fault.ended &&
             trace_leader_at(w->m, e) != leader)
             return e;
@@ -463,12 +525,16 @@ static const trace_event *find_stalled_deposal(const path_walk *w, sim_id leader
 
 void walk_quorum(path_walk *w, path_round round, const trace_event *until)
 {
+    if (until <= w->at)
+        return;
     const trace_path_leg outer = w->context;
     const event_list *changes = events_of(w->m, round.leader, LIST_MEMBERS);
     w->context = (trace_path_leg){
         .request = outer.request, .purpose = TRACE_FOR_QUORUM, .leader = round.leader};
-    const trace_event *deposal = NULL;
-    const trace_event *end = find_stalled_deposal(w, round.leader, until, &deposal);
+    /* A leader that has a successor gets no quorum any more.  If TCP holds up the message that
+     * deposes it, that message is what the request waits for. */
+    const trace_event *deposal = deposing_message(w, round.leader, until);
+    const trace_event *end = deposal ? stalled_since(w, round.leader, deposal, until) : until;
     bool has_quorum = false;
     while (w->at < end && !has_quorum)
         has_quorum = walk_members(w, round, walk_earlier(event_after(changes, w->at), end));
@@ -485,8 +551,8 @@ void walk_targets(path_walk *w, sim_id leader, sim_set targets, const trace_even
     const trace_path_leg outer = w->context;
     w->context = (trace_path_leg){
         .request = outer.request, .purpose = TRACE_FOR_QUORUM, .leader = leader};
-    add_lacking(w, (path_round){leader, UINT64_MAX, w->at}, targets & ~sim_one(leader),
-                without_final_call, until);
+    const path_round round = {.leader = leader, .since = w->at, .is_catch_up = true};
+    add_lacking(w, round, targets & ~sim_one(leader), without_final_call, until);
     walk_add(w, (trace_path_leg){TRACE_LEG_QUORUM, .node = leader}, until);
     w->context = outer;
 }
@@ -525,25 +591,40 @@ static void walk_vote(path_walk *w, const trace_call *vote, const trace_event *u
         w->path->legs[w->path->legs_n - 1].outcome = outcome;
 }
 
+/* The campaign's request to this voter for a pre-vote, or else for a vote; or NULL.  If it was
+ * repeated, it is the latest one that has a reply, or else the first. */
+static const trace_call *call_to(const trace_campaign *c, sim_id voter, bool is_pre_vote)
+{
+    const trace_call *found = NULL;
+    for (const trace_call *vote = c->calls; vote; vote = vote->of_campaign) {
+        const trace_envelope *m = trace_envelope_of(vote->request.send);
+        if (m->head.to != voter || (m->rpc == TRACE_RPC_PRE_VOTE) != is_pre_vote)
+            continue;
+        if (vote->reply.send)
+            return vote;
+        found = vote;
+    }
+    return found;
+}
+
 const trace_call *walk_campaign(path_walk *w, const trace_campaign *c, sim_id voter,
                                 const trace_event *until)
 {
-    const trace_call *stages[2] = {NULL}; /* the pre-vote and the vote */
-    for (const trace_call *vote = c->calls; vote; vote = vote->of_campaign) {
-        const trace_envelope *m = trace_envelope_of(vote->request.send);
-        const trace_call **stage = &stages[m->rpc != TRACE_RPC_PRE_VOTE];
-        if (m->head.to == voter && !(*stage && (*stage)->reply.send))
-            *stage = vote;
-    }
+    const trace_call *pre_vote = call_to(c, voter, /*is_pre_vote=*/true);
+    const trace_call *vote = call_to(c, voter, /*is_pre_vote=*/false);
+    const bool has_stood = c->term != 0; /* it has got beyond any pre-vote */
     w->context = (trace_path_leg){.purpose = TRACE_FOR_VOTE, .leader = c->node, .voter = voter};
-    if (stages[0])
-        walk_vote(w, stages[0], c->term ? walk_earlier(c->stood, until) : until);
-    if (stages[1])
-        walk_vote(w, stages[1], until);
-    else if (c->term || !stages[0])
-        walk_node(w, c->node,
-                  (trace_path_leg){TRACE_LEG_UNSENT, .node = c->node, .peer = voter}, until);
-    return stages[1] || c->term ? stages[1] : stages[0];
+    if (pre_vote)
+        walk_vote(w, pre_vote, has_stood ? walk_earlier(c->stood, until) : until);
+    if (vote) {
+        walk_vote(w, vote, until);
+        return vote;
+    }
+    if (pre_vote && !has_stood)
+        return pre_vote;
+    walk_node(w, c->node, (trace_path_leg){TRACE_LEG_UNSENT, .node = c->node, .peer = voter},
+              until);
+    return NULL;
 }
 
 /* ---- any need ---- */
@@ -561,23 +642,28 @@ static bool are_all_lost(const path_walk *w, const trace_event *send, const trac
     return true;
 }
 
-/* The next heartbeat brings the news, whatever has become of the earlier calls.  False: that is
- * overdue, or has not brought it. */
-static bool walk_next_call(path_walk *w, sim_id leader, sim_id node, const trace_event *until)
+/* Follows what a node waits for that needs only the arrival of one later call of the leader. */
+static void walk_next_call(path_walk *w, sim_id leader, sim_id node, const trace_event *until)
 {
     const trace_event *send =
         walk_earlier(event_after(events_on(w->m, leader, node, LIST_CALLS), w->at), until);
     const trace_event *end = send < until ? end_of(w, send, until) : NULL;
-    if (send->at_us - w->at_us > trace_model_options(w->m, leader)->heartbeat ||
-        (end && end->kind != SIM_EVENT_DROP))
-        return false;
+    const bool is_overdue =
+        send->at_us - w->at_us > trace_model_options(w->m, leader)->heartbeat;
+    const bool has_arrived_in_vain = end && end->kind != SIM_EVENT_DROP;
+    if (is_overdue || has_arrived_in_vain) {
+        walk_news(w, leader, node, until);
+        return;
+    }
+    /* The next heartbeat brings the news, whatever has become of the earlier calls. */
     walk_add(w, (trace_path_leg){TRACE_LEG_UNSENT, .node = leader, .peer = node}, send);
-    /* The path goes on with this loss.  It would lead to the node's disk, which only keeps back
-     * the reply to an older call, if no call has got through since. */
-    if (end && !(walk_open_write(w, node, until) && are_all_lost(w, send, until)))
-        return false;
-    walk_message(w, send, until);
-    return true;
+    /* If it is lost, walk_news() follows the later calls.  But if none has got through, that
+     * would lead to the node's disk, which only keeps back the reply to an older call. */
+    const bool is_lost = end != NULL;
+    if (!is_lost || (walk_open_write(w, node, until) && are_all_lost(w, send, until)))
+        walk_message(w, send, until);
+    else
+        walk_news(w, leader, node, until);
 }
 
 trace_path_leg trace_last_leg(const trace_model *m, trace_need need, sim_id peer, uint64_t seq,
@@ -587,18 +673,27 @@ trace_path_leg trace_last_leg(const trace_model *m, trace_need need, sim_id peer
     const trace_event *from = &t->events[need.since ? need.since - 1 : 0];
     const trace_event *now = &t->events[seq - 1];
     trace_path path = {0};
-    path_walk w = {
-        .m = m, t, &path, from, from->at_us, {.purpose = TRACE_FOR_QUORUM, need.caller, peer}};
-    if (need.kind == TRACE_NEEDS_VOTE) {
+    path_walk w = {.m = m, .t = t, .path = &path, .at = from, .at_us = from->at_us};
+    w.context =
+        (trace_path_leg){.purpose = TRACE_FOR_QUORUM, .leader = need.caller, .voter = peer};
+    switch (need.kind) {
+    case TRACE_NEEDS_VOTE:
         walk_campaign(&w, need.campaign, peer, now);
-    } else if (need.kind == TRACE_NEEDS_ENTRY || need.kind == TRACE_NEEDS_REPLY) {
-        const path_round round = {need.caller, need.index, from};
-        const voter_state s = state_of(&w, round, peer, now);
-        if (!s.done)
-            walk_voter(&w, round, peer, &s.final, now);
-    } else if (need.kind == TRACE_NEEDS_CONTACT ||
-               !walk_next_call(&w, need.caller, peer, now)) {
+        break;
+    case TRACE_NEEDS_ENTRY:
+    case TRACE_NEEDS_REPLY: {
+        const path_round round = {.leader = need.caller, .index = need.index, .since = from};
+        const voter_state state = state_of(&w, round, peer, now);
+        if (!state.done)
+            walk_voter(&w, round, peer, &state.final, now);
+        break;
+    }
+    case TRACE_NEEDS_NEWS:
+        walk_next_call(&w, need.caller, peer, now);
+        break;
+    case TRACE_NEEDS_CONTACT:
         walk_news(&w, need.caller, peer, now);
+        break;
     }
     const trace_path_leg last =
         path.legs_n && w.at == now ? path.legs[path.legs_n - 1] : (trace_path_leg){0};

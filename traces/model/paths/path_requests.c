@@ -1,8 +1,14 @@
-/* path_requests.c - follows one attempt of a request, from its arrival at a node to its answer.
+/* path_requests.c - adds the legs (paths.h) of one attempt of a request, from its arrival at a
+ * node to its answer.
  *
  * What the node waits for depends on its state.  A leader waits for a quorum, and then for its
  * own work.  Another node waits for the leader to which it has forwarded the request, for news
- * from a leader, or for an election. */
+ * from a leader, or for an election.  For a write at the follower n2, that may be:
+ *
+ *     n2 forwards it to n1                walk_forward()
+ *     n1 gets a quorum, and commits       walk_leading()
+ *     n2 hears of the commit              walk_following()
+ *     n2 applies it, and answers          walk_answer() */
 #include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/members.h"
@@ -46,15 +52,16 @@ static const trace_event *commit_of(const path_walk *w, sim_id node, uint64_t in
     return until;
 }
 
-/* The leader's acknowledgments for an entry begin with its append. */
+/* Stops when the leader has committed this index.  It counts acknowledgments from the append
+ * on. */
 static void walk_commit(path_walk *w, sim_id leader, uint64_t index, const trace_event *until)
 {
     if (index <= commit_at(w, leader))
         return;
     const trace_event *append = event_append_of(w->m, leader, index, w->at);
     until = commit_of(w, leader, index, until);
-    walk_quorum(w, (path_round){leader, index, last_index_of(append) >= index ? append : w->at},
-                until);
+    const trace_event *since = last_index_of(append) >= index ? append : w->at;
+    walk_quorum(w, (path_round){.leader = leader, .index = index, .since = since}, until);
     walk_node(w, leader, (trace_path_leg){TRACE_LEG_NODE, .node = leader}, until);
 }
 
@@ -72,67 +79,108 @@ static void walk_answer(path_walk *w, sim_id node, const trace_event *until)
     }
 }
 
-/* Stops when the leader has committed the write, or confirmed the read.  A read, and a write
- * of an earlier term, also need a committed entry of the leader's term (thesis 3.6.2, 6.4). */
+/* The index that the leader must commit before it can answer; 0: none. */
+static uint64_t needed_index(const path_walk *w, const attempt *a, sim_id leader,
+                             const trace_event *until)
+{
+    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
+    const trace_event *append = event_after(appends, walk_office(w, leader, w->at));
+    const uint64_t first_of_term = append && append <= until ? append->as->append.index : 0;
+    /* A read needs a committed entry of the leader's term (thesis 6.4). */
+    if (a->request->as->request.linearizable)
+        return first_of_term;
+    /* A write that has no entry yet waits behind those that the leader has. */
+    const uint64_t last = last_index_of(event_up_to(appends, until));
+    const uint64_t index = a->index && a->index < last ? a->index : last;
+    /* An entry of an earlier term is committed only with one of this term (thesis 3.6.2). */
+    if (index < first_of_term && index > commit_at(w, leader))
+        return first_of_term;
+    return index;
+}
+
+/* The nodes that must catch up for a transfer or a change of members; none for other requests.
+ */
+static sim_set targets_of(const path_walk *w, const trace_event *request, sim_id leader)
+{
+    if (trace_load_of(w->t, request))
+        return 0;
+    return trace_request_targets(w->t, request, trace_members_at(w->m, leader, request).voters);
+}
+
+/* Stops when the leader has committed the write, or confirmed the read. */
 static void walk_leading(path_walk *w, const attempt *a, sim_id leader,
                          const trace_event *until)
 {
-    const bool reads = a->request->as->request.linearizable;
-    const sim_set targets =
-        trace_load_of(w->t, a->request)
-            ? 0
-            : trace_request_targets(w->t, a->request,
-                                    trace_members_at(w->m, leader, a->request).voters);
+    const sim_set targets = targets_of(w, a->request, leader);
     if (targets) { /* they catch up before the leader appends a change of members */
         const request_entry *change = request_entry_of(w->m, a->request, until->seq);
         walk_targets(w, leader, targets, change ? change->append : until);
-        walk_commit(w, leader, change ? change->id.index : 0, until);
+        if (change)
+            walk_commit(w, leader, change->id.index, until);
         return;
     }
-    const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
-    const trace_event *first = event_after(appends, walk_office(w, leader, w->at));
-    const uint64_t own = first && first <= until ? first->as->append.index : 0;
-    /* A write that has no entry yet waits behind those that the leader has. */
-    const uint64_t last = last_index_of(event_up_to(appends, until));
-    const uint64_t written = reads ? 0 : a->index && a->index < last ? a->index : last;
-    const uint64_t index =
-        own > written && (reads || written > commit_at(w, leader)) ? own : written;
-    walk_commit(w, leader, index, until);
-    if (reads)
-        walk_quorum(w, (path_round){leader, 0, a->arrival}, until);
+    walk_commit(w, leader, needed_index(w, a, leader, until), until);
+    if (a->request->as->request.linearizable)
+        walk_quorum(w, (path_round){.leader = leader, .since = a->arrival}, until);
 }
 
 /* ---- nodes that do not lead ---- */
 
-/* The next message after `last` that forwards the request, or NULL.  A follower may first wait
- * for its disk, and may repeat a read after a loss or an election.  The request is not the
- * cause of such a late message, so only a type such as "ReadIndex" tells a read from a write.
- */
-static const trace_event *forward_after(const path_walk *w, const attempt *a,
-                                        const trace_event *last)
+/* Whether the node sends another node a request that is none of Raft's own calls. */
+static bool may_forward(const trace_event *e, sim_id node)
 {
-    const bool reads = a->request->as->request.linearizable, is_first = last == a->request;
-    const trace_event *end = w->t->events + w->t->events_n;
-    const trace_event *served = a->served && (is_first || reads) ? a->served : last;
-    for (const trace_event *e = last + 1;
-         e < served || (e < end && e < last + STEP_EVENTS_MAX && e->at_us == last->at_us);
-         e++) {
-        const trace_envelope *m =
-            e->kind == SIM_EVENT_SEND && e->cause ? trace_envelope_of(e) : NULL;
-        if (!m || m->rpc || m->reply || !m->head.to || e->node_id != last->node_id)
-            continue;
-        const bool is_late = e < served &&
-                             w->t->events[e->cause - 1].kind != SIM_EVENT_REQUEST &&
-                             sim_starts_with(m->type, "Read") == reads;
-        if (is_first && (is_late || e->cause == last->seq))
-            return e;
-        if (is_late && (m->head.term != trace_envelope_of(last)->head.term ||
-                        trace_model_transit(w->m, last, e->seq).state == TRACE_TRANSIT_LOST))
+    if (e->kind != SIM_EVENT_SEND || !e->cause || e->node_id != node)
+        return false;
+    const trace_envelope *m = trace_envelope_of(e);
+    return m->rpc == TRACE_RPC_OTHER && !m->reply && m->head.to;
+}
+
+/* The same, in a later step than the request's own.  The cause of such a message does not name
+ * the request, so this is a heuristic: it must come before the request is served, result from
+ * no request directly, and have a type such as "ReadIndex" if and only if the request is a
+ * read. */
+static bool may_forward_late(const path_walk *w, const attempt *a, const trace_event *e)
+{
+    return a->served && e < a->served && may_forward(e, a->request->node_id) &&
+           w->t->events[e->cause - 1].kind != SIM_EVENT_REQUEST &&
+           sim_starts_with(trace_envelope_of(e)->type, "Read") ==
+               a->request->as->request.linearizable;
+}
+
+/* The first message that forwards the request, or NULL.  A follower sends it at once, or after
+ * it has waited for its disk. */
+static const trace_event *first_forward(const path_walk *w, const attempt *a)
+{
+    const trace_event *request = a->request;
+    for (const trace_event *e = request + 1; e < w->t->events + w->t->events_n; e++) {
+        const bool is_in_step = e - request < STEP_EVENTS_MAX && e->at_us == request->at_us;
+        const bool is_before_served = a->served && e < a->served;
+        if (!is_in_step && !is_before_served)
+            break;
+        if ((e->cause == request->seq && may_forward(e, request->node_id)) ||
+            may_forward_late(w, a, e))
             return e;
     }
     return NULL;
 }
 
+/* The next message that forwards the request again, or NULL.  A follower may repeat a read, in
+ * a new term or after the previous message was lost. */
+static const trace_event *repeated_forward(const path_walk *w, const attempt *a,
+                                           const trace_event *previous)
+{
+    if (!a->served || !a->request->as->request.linearizable)
+        return NULL;
+    for (const trace_event *e = previous + 1; e < a->served; e++)
+        if (may_forward_late(w, a, e) &&
+            (trace_envelope_of(e)->head.term != trace_envelope_of(previous)->head.term ||
+             trace_model_transit(w->m, previous, e->seq).state == TRACE_TRANSIT_LOST))
+            return e;
+    return NULL;
+}
+
+/* The next event at which the node changes its role, stops or goes on, or else `until`.  Node 0
+ * stands for any node. */
 static const trace_event *next_status(const path_walk *w, sim_id node, const trace_event *until)
 {
     return walk_earlier(event_after(events_of(w->m, node, LIST_STATUS), w->at), until);
@@ -152,15 +200,17 @@ static void walk_forward(path_walk *w, const attempt *a, const trace_event *send
     walk_add(w, (trace_path_leg){TRACE_LEG_NODE, .node = node}, send);
     walk_message(w, send, until);
     w->context.purpose = TRACE_FOR_CLIENT;
-    const attempt there = {a->request, why.because, a->index, a->served};
-    while (why.state == TRACE_TRANSIT_ARRIVED && w->at < until &&
-           walk_office(w, leader, w->at)) {
+    if (why.state != TRACE_TRANSIT_ARRIVED)
+        return;
+    attempt there = *a;
+    there.arrival = why.because;
+    while (w->at < until && walk_office(w, leader, w->at)) {
         const trace_event *next = next_status(w, leader, until);
         if (walk_stop_of(w, leader, w->at).set)
             walk_answer(w, leader, next);
         walk_leading(w, &there, leader, next);
         if (w->at < next)
-            return;
+            return; /* it has done its part */
     }
 }
 
@@ -177,6 +227,7 @@ static const trace_event *next_app_change(const path_walk *w, sim_id node,
     return f && f->ended && f->ended > w->at ? walk_earlier(f->ended, until) : until;
 }
 
+/* The asked node does not lead.  Stops when it knows that the request's index is committed. */
 static void walk_following(path_walk *w, const attempt *a, const trace_event *until)
 {
     const sim_id node = a->request->node_id;
@@ -202,35 +253,49 @@ const trace_event *walk_response(const path_walk *w, const trace_event *request)
     return next && next->kind == SIM_EVENT_RESPONSE ? next : NULL;
 }
 
+static attempt attempt_of(const path_walk *w, const trace_event *request)
+{
+    attempt a = {.request = request, .arrival = request};
+    const request_entry *entry = request_entry_of(w->m, request, w->t->events_n);
+    const trace_event *response = walk_response(w, request);
+    if (entry) {
+        a.index = entry->id.index;
+        a.served = entry->append;
+    } else if (response) {
+        a.index = response->as->request.point.index;
+        a.served = response->as->request.status == SIM_STATUS_OK ? response : NULL;
+    }
+    return a;
+}
+
 void walk_attempt(path_walk *w, const trace_event *request, const trace_event *until)
 {
     const sim_id node = request->node_id;
+    const attempt a = attempt_of(w, request);
     const trace_event *response = walk_response(w, request);
-    const request_entry *entry = request_entry_of(w->m, request, w->t->events_n);
-    const uint64_t answered = response ? response->as->request.point.index : 0;
-    const trace_event *success =
-        response && response->as->request.status == SIM_STATUS_OK ? response : NULL;
-    const attempt a = {request, request, entry ? entry->id.index : answered,
-                       entry ? entry->append : success};
     until = walk_earlier(response, until);
     w->context = (trace_path_leg){.request = request};
     if (response && response->cause == request->seq) /* it needs no other node */
         walk_add(w, (trace_path_leg){TRACE_LEG_NODE, .node = node}, until);
-    const trace_event *send =
-        walk_office(w, node, request) ? NULL : forward_after(w, &a, request);
+    /* The next message that forwards it, or NULL. */
+    const trace_event *forward = walk_office(w, node, request) ? NULL : first_forward(w, &a);
     while (w->at < until) {
-        if (send && send <= until && send->at_us <= w->at_us) {
-            const trace_event *again = forward_after(w, &a, send);
-            walk_forward(w, &a, send, walk_earlier(again, until));
-            send = again;
+        if (forward && forward <= until && forward->at_us <= w->at_us) {
+            const trace_event *again = repeated_forward(w, &a, forward);
+            walk_forward(w, &a, forward, walk_earlier(again, until));
+            forward = again;
             continue;
         }
-        const trace_event *next = next_status(w, node, walk_earlier(send, until));
-        const bool runs = !walk_stop_of(w, node, w->at).set;
-        if (runs && walk_office(w, node, w->at))
-            walk_leading(w, &a, node, next);
-        else if (runs && !(send && walk_open_write(w, node, w->at)))
-            walk_following(w, &a, next);
+        /* Up to `next`, the node first waits for the others, and then for its own work.  If it
+         * is stopped, or must write before it forwards the request, there is only the latter.
+         */
+        const trace_event *next = next_status(w, node, walk_earlier(forward, until));
+        if (!walk_stop_of(w, node, w->at).set) {
+            if (walk_office(w, node, w->at))
+                walk_leading(w, &a, node, next);
+            else if (!forward || !walk_open_write(w, node, w->at))
+                walk_following(w, &a, next);
+        }
         walk_answer(w, node, next);
     }
 }
@@ -242,7 +307,9 @@ static void path_of_entry(const trace_model *m, sim_id leader, uint64_t index,
     const trace *t = trace_model_trace(m);
     const trace_event *append = event_append_of(m, leader, index, until);
     if (append && !t->foreign)
-        walk_commit(&(path_walk){.m = m, t, out, append, append->at_us}, leader, index, until);
+        walk_commit(
+            &(path_walk){.m = m, .t = t, .path = out, .at = append, .at_us = append->at_us},
+            leader, index, until);
 }
 
 void trace_path_of_late_commit(const trace_model *m, sim_id leader, sim_id follower,
@@ -258,9 +325,12 @@ void trace_path_of_late_commit(const trace_model *m, sim_id leader, sim_id follo
         delay_us += delays.at[i].us;
     const sim_us commit_us = out->legs[out->legs_n - 1].to_us;
     const trace *t = trace_model_trace(m);
-    const trace_event *call = event_up_to(
-        events_on(m, leader, follower, LIST_CALLS),
-        walk_earlier(trace_event_numbered(t, trace_events_until(t, commit_us)), until));
-    if (!call || call->at_us <= out->legs->from_us || call->at_us + delay_us < commit_us)
+    const trace_event *commit =
+        walk_earlier(trace_event_numbered(t, trace_events_until(t, commit_us)), until);
+    /* Without the faults' delay, would the commit have preceded this last call before it? */
+    const trace_event *call = event_up_to(events_on(m, leader, follower, LIST_CALLS), commit);
+    const bool has_missed_call =
+        call && call->at_us > out->legs->from_us && call->at_us + delay_us >= commit_us;
+    if (!has_missed_call)
         out->legs_n = 0;
 }
