@@ -1,8 +1,20 @@
-/* cycle_bands.c - makes cycles of the exchanges that repeat; see cycles.h.
+/* cycle_bands.c - makes cycles of the exchanges that repeat (see cycles.h).
  *
- * The events are read in their order.  Each event that is shown ends all cycles, and a round is
- * counted with what has become of it by then.  Whether an event is shown depends on the cycles
- * too, since a single round is none.  So the reading is repeated until nothing changes. */
+ * Here a *round* is one exchange.  The events are read in their order, and each is either shown
+ * or counted in a cycle.  Each event that is shown ends all cycles, and a round is counted with
+ * what has become of it by then.  For example, n1 sends heartbeats, and n3 answers slowly:
+ *
+ *     heartbeats 1 to 5                  one cycle of five rounds
+ *     a write                            is shown, and ends that cycle
+ *     n3's answer to heartbeat 5         the *end* of an earlier round
+ *
+ * An open cycle counts such ends besides its own rounds.  If there is none, they get a cycle of
+ * the kind ENDS, or are shown if they are too few.
+ *
+ * Whether an event is shown depends on the cycles too, since a single round is none.  So the
+ * *reading* is repeated, and shows more each time, until nothing changes.
+ *
+ * As in trace_cycles.of, a cycle's *number* is 1 + its index, and 0 is none. */
 #include "traces/model/repeats/cycle_finder.h"
 
 #include <stdlib.h>
@@ -15,44 +27,64 @@ enum {
     READINGS_FOR_WHOLE_ROUNDS = 3,
 };
 
-typedef enum showing {
-    SHOWS_NOTHING,
-    SHOWS_BEGINNING, /* of a round; its other events may be counted, as those of a tail are */
-    SHOWS_PROMPT,    /* the same for all that follows promptly */
-    SHOWS_ALL,
+typedef enum showing { /* how much of a round is shown, in ascending order; see is_shown() */
+                       SHOWS_NOTHING,
+                       SHOWS_BEGINNING, /* its first event; the others may be counted as ends */
+                       SHOWS_PROMPT,    /* also all that follows promptly */
+                       SHOWS_ALL,
 } showing;
 
 typedef struct round_state {
     showing shows;
-    /* Of the present reading. */
-    showing
-        will_show;  /* not at once, or overlapping rounds would interrupt each other for ever */
-    uint32_t cycle; /* as in trace_cycles.of */
+    /* The rest belongs to the present reading.  A round is shown only from the next one on, or
+     * overlapping rounds would interrupt each other for ever. */
+    showing will_show;
+    uint32_t cycle;      /* the number of the cycle in which it has begun */
     uint32_t counted_in; /* the latest cycle that counts its end as that of an earlier round */
     uint32_t answers;
     sim_set owing; /* they have the request, and have sent no answer */
-    sim_set heard, refusers, held_to, held_from, flying_to, flying_from;
+    sim_set heard, refusers, held_to, held_from, flying_to, flying_from; /* as in trace_cycle */
 } round_state;
 
 typedef struct reading {
     finder *f;
-    round_state *rounds; /* like f->exchanges */
-    size_t turns_n;      /* the first cycles, which are known already */
-    showing of_single;   /* for a round that turns out to be single or interrupted */
+    round_state *rounds;  /* like f->exchanges */
+    size_t turn_cycles_n; /* the first cycles, which are known already */
+    showing of_single;    /* for a round that turns out to be single or interrupted */
     bool has_changed;
-    size_t open;         /* the index of the first cycle that no shown event has ended */
-    uint64_t open_since; /* the seq of that event */
-    uint32_t host;       /* the open cycle that counts the ends of earlier rounds, or 0 */
+    size_t ended_n;      /* the first cycles have ended, and the others are open */
+    uint64_t open_since; /* the seq of the event that has ended them */
+    uint32_t
+        collector; /* the number of the open cycle that counts the ends of earlier rounds */
 } reading;
 
-static void show(reading *r, round_state *round)
+static bool is_open(const reading *r, uint32_t cycle)
 {
-    r->has_changed |= round->shows < r->of_single;
+    return cycle > r->ended_n;
+}
+
+static bool is_of_exchanges(const reading *r, uint32_t cycle)
+{
+    return cycle > r->turn_cycles_n;
+}
+
+/* Whether the ends are counted by a cycle that has rounds of its own. */
+static bool collector_has_rounds(const reading *r)
+{
+    return r->collector && r->f->out->at[r->collector - 1].kind != TRACE_CYCLE_ENDS;
+}
+
+static void show_in_next_reading(reading *r, round_state *round)
+{
+    if (round->shows < r->of_single)
+        r->has_changed = true;
     round->will_show = r->of_single;
 }
 
 /* ---- the rounds of a cycle ---- */
 
+/* Whether the same node begins the exchange in the same way as the cycle's rounds.  Without any
+ * request, it must be the same timer, ignored for the same reason. */
 static bool belongs_to(const trace_cycle *c, const exchange *x)
 {
     const trace_event *first = c->rounds.first;
@@ -65,10 +97,11 @@ static bool belongs_to(const trace_cycle *c, const exchange *x)
                                trace_or_empty(x->first->as->timer.ignored)) == 0);
 }
 
+/* Adds the round to the open cycle that it belongs to, or to a new one. */
 static void begin_round(reading *r, const exchange *x, round_state *round)
 {
     trace_cycles *out = r->f->out;
-    size_t i = r->open;
+    size_t i = r->ended_n;
     while (i < out->n && !belongs_to(&out->at[i], x))
         i++;
     if (i == out->n)
@@ -79,11 +112,12 @@ static void begin_round(reading *r, const exchange *x, round_state *round)
                                        .all_answered = true});
     trace_rhythm_add(&out->at[i].rounds, x->first);
     round->cycle = (uint32_t)i + 1;
-    if (x->types && (!r->host || out->at[r->host - 1].kind == TRACE_CYCLE_ENDS))
-        r->host = round->cycle;
+    if (x->types && !collector_has_rounds(r)) /* the first cycle with requests takes the ends */
+        r->collector = round->cycle;
 }
 
-/* `end`: the seq of the first event after its cycle. */
+/* Notes what has become of the messages of a round that `node` has begun.  `end` is the seq of
+ * the first event after its cycle. */
 static void read_in_round(const finder *f, round_state *round, sim_id node,
                           const trace_event *e, uint64_t end)
 {
@@ -91,12 +125,15 @@ static void read_in_round(const finder *f, round_state *round, sim_id node,
         return;
     const trace_envelope *m = trace_envelope_of(e);
     const trace_event *fate = note_of(f, e)->fate;
-    if (e->node_id != node)
-        round->owing = e->kind == SIM_EVENT_DELIVER ? round->owing | sim_one(e->node_id)
-                                                    : round->owing & ~sim_one(e->node_id);
+    if (e->node_id != node && e->kind == SIM_EVENT_DELIVER)
+        round->owing |= sim_one(e->node_id);
+    else if (e->node_id != node)
+        round->owing &= ~sim_one(e->node_id);
     if (e->kind == SIM_EVENT_SEND && (!fate || fate->seq >= end)) {
-        round->flying_to |= m->head.from == node ? sim_one(m->head.to) : 0;
-        round->flying_from |= m->head.to == node ? sim_one(m->head.from) : 0;
+        if (m->head.from == node)
+            round->flying_to |= sim_one(m->head.to);
+        if (m->head.to == node)
+            round->flying_from |= sim_one(m->head.from);
     } else if (e->kind == SIM_EVENT_SEND && fate->kind == SIM_EVENT_HOLD) {
         if (m->head.from == node)
             round->held_to |= sim_one(m->head.to);
@@ -123,29 +160,44 @@ static void count_round(trace_cycle *c, const exchange *x, const round_state *ro
         c->stalled[id]++;
     const sim_set silent = x->asked & ~round->heard & ~x->stalled & ~x->paused;
     for (sim_id id = 0; (id = sim_next(silent, id));) {
-        uint64_t *rounds = sim_has(round->held_to, id)       ? c->held_to
-                           : sim_has(round->held_from, id)   ? c->held_from
-                           : sim_has(round->flying_to, id)   ? c->flying_to
-                           : sim_has(round->flying_from, id) ? c->flying_from
-                                                             : c->unanswered;
-        rounds[id]++;
+        if (sim_has(round->held_to, id))
+            c->held_to[id]++;
+        else if (sim_has(round->held_from, id))
+            c->held_from[id]++;
+        else if (sim_has(round->flying_to, id))
+            c->flying_to[id]++;
+        else if (sim_has(round->flying_from, id))
+            c->flying_from[id]++;
+        else
+            c->unanswered[id]++;
     }
 }
 
 /* ---- the ends of earlier rounds ---- */
 
-static void count_end(reading *r, trace_cycle *c, uint32_t index, const trace_event *e)
+/* Counts an event of the exchange with this index in the collector, which is added if
+ * necessary. */
+static void count_end(reading *r, uint32_t index, const trace_event *e)
 {
-    while (r->f->exchanges[index].head)
+    if (!r->collector)
+        r->collector =
+            add_cycle(r->f, &(trace_cycle){.kind = TRACE_CYCLE_ENDS,
+                                           .rounds = {.first = e, .last = e, .count = 1}});
+    trace_cycle *c = &r->f->out->at[r->collector - 1];
+    while (r->f->exchanges[index].head) /* a tail is no further round */
         index = r->f->exchanges[index].head - 1;
-    c->earlier.rounds += r->rounds[index].counted_in != r->host;
-    r->rounds[index].counted_in = r->host;
-    c->earlier.lost += e->kind == SIM_EVENT_DROP;
-    const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
-    if (m && m->reply) {
+    if (r->rounds[index].counted_in != r->collector)
+        c->earlier.rounds++;
+    r->rounds[index].counted_in = r->collector;
+    if (e->kind == SIM_EVENT_DROP)
+        c->earlier.lost++;
+    if (e->kind != SIM_EVENT_DELIVER)
+        return;
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->reply) {
         c->earlier.answers++;
         c->earlier.answerers |= sim_one(m->head.from);
-    } else if (m) {
+    } else {
         c->earlier.requests++;
         c->earlier.receivers |= sim_one(m->head.to);
     }
@@ -153,51 +205,70 @@ static void count_end(reading *r, trace_cycle *c, uint32_t index, const trace_ev
 
 /* ---- one reading ---- */
 
-/* Completes the open cycles.  `end` is the seq of the event that ends them. */
-static void end_cycles(reading *r, uint64_t end)
+/* Goes through the events of the open cycles, now that their end is known. */
+static void complete_events(reading *r, uint64_t end)
 {
     finder *f = r->f;
-    trace_cycles *out = f->out;
     for (uint64_t seq = r->open_since; seq < end; seq++) {
         const trace_event *e = event_at(f, seq);
-        uint32_t *cycle = &out->of[seq - out->first];
-        if (*cycle <= r->turns_n)
+        uint32_t *cycle = &f->out->of[seq - f->out->first];
+        if (!is_of_exchanges(r, *cycle))
             continue;
-        trace_cycle *c = &out->at[*cycle - 1];
+        trace_cycle *c = &f->out->at[*cycle - 1];
         round_state *round = &r->rounds[note_of(f, e)->exchange - 1];
         if (e->kind == SIM_EVENT_TERM && e->as->term.to > c->term)
             c->term = e->as->term.to;
         if (round->cycle == *cycle)
             read_in_round(f, round, c->node, e, end);
         else if (c->kind == TRACE_CYCLE_ENDS && c->earlier.rounds < EARLIER_ROUNDS_MIN)
-            *cycle = 0;
+            *cycle = 0; /* so few ends are shown after all */
     }
+}
+
+/* Adds each round of the open cycles to the counts of its cycle. */
+static void complete_rounds(reading *r, uint64_t end)
+{
+    finder *f = r->f;
     for (uint64_t seq = r->open_since; seq < end; seq++) {
-        const uint32_t index = f->notes[seq - out->first].exchange;
-        round_state *round = index ? &r->rounds[index - 1] : NULL;
-        if (!round || !round->cycle || f->exchanges[index - 1].first->seq != seq)
+        const uint32_t number = f->notes[seq - f->out->first].exchange;
+        if (!number)
             continue;
-        trace_cycle *c = &out->at[round->cycle - 1];
-        count_round(c, &f->exchanges[index - 1], round);
+        const exchange *x = &f->exchanges[number - 1];
+        round_state *round = &r->rounds[number - 1];
+        if (!round->cycle || x->first->seq != seq)
+            continue;
+        trace_cycle *c = &f->out->at[round->cycle - 1];
+        count_round(c, x, round);
         c->late |= round->owing & f->late[c->node];
         if (c->kind != TRACE_CYCLE_TIMER && c->rounds.count < ROUNDS_MIN)
-            show(r, round);
+            show_in_next_reading(r, round);
     }
-    r->open = out->n;
+}
+
+/* `end` is the seq of the event that ends the open cycles. */
+static void end_cycles(reading *r, uint64_t end)
+{
+    complete_events(r, end);
+    complete_rounds(r, end);
+    r->ended_n = r->f->out->n;
     r->open_since = end;
-    r->host = 0;
+    r->collector = 0;
 }
 
 static bool is_shown(const reading *r, const exchange *x, showing shows, const trace_event *e)
 {
-    if (shows == SHOWS_ALL || (shows && e == x->first))
+    if (shows == SHOWS_NOTHING)
+        return false;
+    if (shows == SHOWS_ALL || e == x->first || (shows == SHOWS_PROMPT && is_prompt(x, e)))
         return true;
-    const bool has_band = r->host && r->f->out->at[r->host - 1].kind != TRACE_CYCLE_ENDS;
-    return shows && (!has_band || (shows == SHOWS_PROMPT && is_prompt(x, e)));
+    /* The rest of the round is counted only where it would interrupt a cycle of other rounds.
+     */
+    return !collector_has_rounds(r);
 }
 
-/* Returns the event's cycle as in trace_cycles.of. */
-static uint32_t place_event(reading *r, uint32_t index, const trace_event *e)
+/* Counts an event of the exchange with this index.  Returns the number of its cycle, or 0 if
+ * the event is shown instead. */
+static uint32_t assign_cycle(reading *r, uint32_t index, const trace_event *e)
 {
     const exchange *x = &r->f->exchanges[index];
     round_state *round = &r->rounds[index];
@@ -205,37 +276,44 @@ static uint32_t place_event(reading *r, uint32_t index, const trace_event *e)
         return 0;
     if (e == x->first && !x->head)
         begin_round(r, x, round);
-    if (round->cycle > r->open)
+    if (is_open(r, round->cycle))
         return round->cycle;
+    /* The event is an end: its round has begun in a cycle that has ended, or in none.  If a
+     * shown event has cut through the prompt part of that round, the next reading shows all of
+     * that. */
     if (round->cycle && is_prompt(x, e) && r->of_single == SHOWS_PROMPT)
-        show(r, round);
-    if (!r->host)
-        r->host = add_cycle(
-            r->f, &(trace_cycle){.kind = TRACE_CYCLE_ENDS, .rounds = {e, e, .count = 1}});
-    count_end(r, &r->f->out->at[r->host - 1], index, e);
-    return r->host;
+        show_in_next_reading(r, round);
+    count_end(r, index, e);
+    return r->collector;
 }
 
 static void read_events(reading *r)
 {
     finder *f = r->f;
-    trace_cycles *out = f->out;
-    bool waits = false; /* the script does, so the cycles end after their prompt events */
-    for (const trace_event *e = event_at(f, out->first); e; e = event_at(f, e->seq + 1)) {
-        const uint32_t index = note_of(f, e)->exchange;
-        uint32_t *cycle = &out->of[e->seq - out->first];
-        if (!index)
+    /* A command that only waits ends the cycles too, but not at once.  First the rounds that
+     * are under way get their prompt events. */
+    bool is_end_due = false;
+    for (const trace_event *e = event_at(f, f->out->first); e; e = event_at(f, e->seq + 1)) {
+        const uint32_t number = note_of(f, e)->exchange;
+        if (!number)
             continue;
-        if (waits && !only_waits(e) &&
-            !(r->rounds[index - 1].cycle > r->open && is_prompt(&f->exchanges[index - 1], e))) {
+        const bool completes_round =
+            is_open(r, r->rounds[number - 1].cycle) && is_prompt(&f->exchanges[number - 1], e);
+        if (is_end_due && !only_waits(e) && !completes_round) {
             end_cycles(r, e->seq);
-            waits = false;
+            is_end_due = false;
         }
-        const bool is_of_turn = *cycle && *cycle <= r->turns_n;
-        *cycle = is_of_turn ? *cycle : place_event(r, index - 1, e);
-        if (!*cycle && only_waits(e))
-            waits = true;
-        else if (is_of_turn || !*cycle)
+        uint32_t *cycle = &f->out->of[e->seq - f->out->first];
+        if (*cycle && !is_of_exchanges(r, *cycle)) { /* a cycle of turns has it */
+            end_cycles(r, e->seq);
+            continue;
+        }
+        *cycle = assign_cycle(r, number - 1, e);
+        if (*cycle)
+            continue;
+        if (only_waits(e))
+            is_end_due = true;
+        else
             end_cycles(r, e->seq);
     }
     end_cycles(r, f->range->last + 1);
@@ -249,38 +327,49 @@ static void find_shown(const finder *f, round_state *rounds)
         const exchange *x = &f->exchanges[i];
         if (!is_repeat(x) || (x->head && rounds[x->head - 1].shows == SHOWS_ALL))
             rounds[i].shows = SHOWS_ALL;
-        else if (!x->head && out->of[x->first->seq - out->first]) /* it outlasts a turn */
+        else if (!x->head && out->of[x->first->seq - out->first]) /* it may outlast its turn */
             rounds[i].shows = SHOWS_PROMPT;
     }
+    /* So is a round that has only just begun when the range ends, with a message in flight. */
     const trace_event *last = event_at(f, f->range->last);
     for (const trace_event *e = last; e; e = event_at(f, e->seq - 1)) {
         const event_note *note = note_of(f, e);
-        const exchange *x = note->exchange ? &f->exchanges[note->exchange - 1] : NULL;
-        if (x && e->kind == SIM_EVENT_SEND && !note->fate && !x->head && is_prompt(x, last) &&
-            !sim_has(x->paused | x->stalled, trace_envelope_of(e)->head.to))
+        if (!note->exchange || e->kind != SIM_EVENT_SEND || note->fate)
+            continue;
+        const exchange *x = &f->exchanges[note->exchange - 1];
+        const bool is_stuck = sim_has(x->paused | x->stalled, trace_envelope_of(e)->head.to);
+        if (!x->head && is_prompt(x, last) && !is_stuck)
             rounds[note->exchange - 1].shows = SHOWS_ALL;
+    }
+}
+
+/* Keeps only how much of each round is shown. */
+static void reset_rounds(round_state *rounds, size_t n)
+{
+    for (round_state *round = rounds; round < rounds + n; round++) {
+        const showing shows = round->will_show > round->shows ? round->will_show : round->shows;
+        *round = (round_state){.shows = shows};
     }
 }
 
 void cycle_bands_find(finder *f)
 {
     round_state *rounds = sim_alloc((f->exchanges_n + 1) * sizeof *rounds);
-    const size_t turns_n = f->out->n;
+    const size_t turn_cycles_n = f->out->n;
     find_shown(f, rounds);
-    reading r = {.has_changed = true};
-    for (int i = 0; r.has_changed; i++) {
-        r = (reading){f,
-                      rounds,
-                      turns_n,
-                      i < READINGS_FOR_WHOLE_ROUNDS ? SHOWS_PROMPT : SHOWS_BEGINNING,
-                      .open = turns_n,
-                      .open_since = f->out->first};
-        f->out->n = turns_n;
-        for (size_t k = 0; k < f->exchanges_n; k++)
-            rounds[k] = (round_state){.shows = rounds[k].will_show > rounds[k].shows
-                                                   ? rounds[k].will_show
-                                                   : rounds[k].shows};
+    for (int readings = 0;; readings++) {
+        f->out->n = turn_cycles_n;
+        reset_rounds(rounds, f->exchanges_n);
+        reading r = {.f = f,
+                     .rounds = rounds,
+                     .turn_cycles_n = turn_cycles_n,
+                     .of_single =
+                         readings < READINGS_FOR_WHOLE_ROUNDS ? SHOWS_PROMPT : SHOWS_BEGINNING,
+                     .ended_n = turn_cycles_n,
+                     .open_since = f->out->first};
         read_events(&r);
+        if (!r.has_changed)
+            break;
     }
     free(rounds);
 }

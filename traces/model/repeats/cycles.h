@@ -13,7 +13,7 @@
  * - An exchange is a timer with everything that it causes. Messages that circle without a timer
  *   begin a new round each time a request comes back in the same form. Exchanges may overlap in
  *   time. They are compared with their indexes, so progress is never a repeat, but without
- * their terms, so a failed election can be one.
+ *   their terms, so a failed election can be one.
  * - A turn is a stretch of time: a pass through a loop of the script or, while the script is
  *   silent, the time from one election or retry of a client to the next. Turns are compared
  *   without any numbers. An exchange inside a repeated turn belongs to the turn's cycle.
