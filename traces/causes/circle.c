@@ -1,4 +1,9 @@
-/* circle.c - see circle.h. */
+/* circle.c - finds where messages began to answer each other without end (see circle.h).
+ *
+ * Each delivery leads back to the one that made its sender send it.  In a circle, that chain
+ * repeats after a few messages, which are one round:
+ *
+ *     request, refusal, request, refusal, request, refusal        a round has the length 2 */
 #include "traces/causes/circle.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/message_fields.h"
@@ -25,6 +30,7 @@ static bool is_repeat(const trace_event *later, const trace_event *earlier)
            f.refused_prev == g.refused_prev;
 }
 
+/* NULL if the chain is shorter. */
 static const trace_event *go_back(const trace *t, const trace_event *delivery,
                                   unsigned messages)
 {
@@ -33,22 +39,37 @@ static const trace_event *go_back(const trace *t, const trace_event *delivery,
     return delivery;
 }
 
-static bool ends_rounds(const trace *t, const trace_event *later, unsigned length,
-                        unsigned repeats)
+/* Whether the delivery is the same as the one a round of this length earlier. */
+static bool repeats_last_round(const trace *t, const trace_event *delivery, unsigned length)
 {
-    const trace_event *earlier = go_back(t, later, length);
-    for (; repeats && earlier && is_repeat(later, earlier); repeats--) {
-        later = previous(t, later);
-        earlier = previous(t, earlier);
-    }
-    return !repeats;
+    const trace_event *earlier = go_back(t, delivery, length);
+    return earlier && is_repeat(delivery, earlier);
 }
 
-static bool repeats_a_part(const trace *t, const trace_event *e, const trace_event *round_end,
-                           unsigned length)
+/* Whether the chain ends with two equal rounds of this length. */
+static bool ends_two_rounds(const trace *t, const trace_event *delivery, unsigned length)
 {
-    for (; length; length--, round_end = previous(t, round_end))
-        if (is_repeat(e, round_end))
+    for (unsigned back = 0; back < length; back++)
+        if (!repeats_last_round(t, go_back(t, delivery, back), length))
+            return false;
+    return true;
+}
+
+/* The length of the shortest round that the delivery ends for the second time, or 0. */
+static unsigned round_length(const trace *t, const trace_event *delivery)
+{
+    for (unsigned length = 2; length <= ROUND_MESSAGES_MAX; length++)
+        if (ends_two_rounds(t, delivery, length))
+            return length;
+    return 0;
+}
+
+/* Whether `e` is the same as any message of the round. */
+static bool belongs_to_round(const trace *t, const trace_event *e, const trace_event *round_end,
+                             unsigned length)
+{
+    for (unsigned back = 0; back < length; back++)
+        if (is_repeat(e, go_back(t, round_end, back)))
             return true;
     return false;
 }
@@ -57,21 +78,23 @@ bool circle_find_start(const trace *t, const trace_event *delivery,
                        const trace_event *first[CIRCLE_EVENTS])
 {
     assert(delivery->kind == SIM_EVENT_DELIVER);
-    unsigned length = 2;
-    while (!ends_rounds(t, delivery, length, length))
-        if (++length > ROUND_MESSAGES_MAX)
-            return false;
+    const unsigned length = round_length(t, delivery);
+    if (!length)
+        return false;
+
     /* Each heartbeat can start the same circle once more, so all chains are counted. */
-    const trace_event *earliest = delivery;
-    uint64_t repeats = 0;
-    for (const trace_event *e = delivery; e-- > t->events;)
-        if (e->kind == SIM_EVENT_DELIVER && repeats_a_part(t, e, delivery, length) &&
-            ends_rounds(t, e, length, 1)) {
-            earliest = e;
-            repeats++;
+    const trace_event *first_repeat = delivery;
+    uint64_t repeated_messages = 0;
+    for (const trace_event *e = delivery; e-- > t->events;) {
+        if (e->kind == SIM_EVENT_DELIVER && belongs_to_round(t, e, delivery, length) &&
+            repeats_last_round(t, e, length)) {
+            first_repeat = e;
+            repeated_messages++;
         }
-    first[2] = go_back(t, earliest, length - 1);
-    first[1] = previous(t, first[2]);
-    first[0] = trace_send_of(t, first[1]);
-    return repeats >= (uint64_t)ROUNDS_MIN * length;
+    }
+    /* The first repeat begins the second round, so the first began one round earlier. */
+    first[CIRCLE_DELIVERY] = go_back(t, first_repeat, length);
+    first[CIRCLE_ANSWER_DELIVERY] = go_back(t, first_repeat, length - 1);
+    first[CIRCLE_SEND] = trace_send_of(t, first[CIRCLE_DELIVERY]);
+    return repeated_messages >= (uint64_t)ROUNDS_MIN * length;
 }

@@ -7,7 +7,8 @@
 #define TRACES_CAUSES_CIRCLE_H
 #include "traces/trace.h"
 
-enum { CIRCLE_EVENTS = 3 };
+/* The events with which a circle begins. */
+enum { CIRCLE_SEND, CIRCLE_DELIVERY, CIRCLE_ANSWER_DELIVERY, CIRCLE_EVENTS };
 
 /* If `delivery` ends many equal rounds, this returns true and fills `first` with the send that
  * began the first round, its delivery, and the delivery of the answer. */

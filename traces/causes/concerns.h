@@ -17,10 +17,11 @@ typedef struct concern_range {
     uint64_t min, max; /* max 0: no limit */
 } concern_range;
 
+/* One kind of breach that would explain the failure.  A breach must fit every field. */
 typedef struct concern {
     uint32_t topics; /* a bit for each trace_topic */
-    sim_set whose;
-    sim_set voters; /* whose ballots can reach the candidate */
+    sim_set whose;   /* has trace_breach.whose */
+    sim_set voters;  /* whose ballots can reach the candidate */
     concern_range terms, indexes;
     uint64_t since; /* the cluster has got past the steps before this one */
     uint64_t until; /* this step and later ones have no effect yet; 0: no limit */

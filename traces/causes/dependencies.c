@@ -1,15 +1,19 @@
-/* dependencies.c - see traces/causes/dependencies.h.
+/* dependencies.c - finds the events that a failure depends on (see dependencies.h).
  *
- * Every dependency points to an earlier event, so one backward pass finds the shortest distance
- * of each event from the failure. A message adds 1. A piece of state adds what the table `uses`
- * says. The distances only decide which steps a report has room for. */
+ * Each such event gets a distance from the failure.  This file chooses the events to start
+ * from, and backward_walk.c follows them into the past.
+ *
+ * For example, n1 and n2 both lead term 2.  The two elections are the violation's facts, and
+ * have the distance 0.  From there, the walk reaches the votes of each quorum, and n3's restart
+ * between its two votes.  losses.c then finds that n3's crash has lost its first vote, so the
+ * crash gets the distance 0 too, and the walk runs again for the crash's own causes. */
 #include "traces/causes/dependencies.h"
 #include "sim/base/memory.h"
+#include "traces/causes/backward_walk.h"
 #include "traces/causes/blamed_faults.h"
 #include "traces/causes/idle_lines.h"
 #include "traces/causes/losses.h"
 #include "traces/causes/marks.h"
-#include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_events.h"
 #include "traces/model/requests/request_steps.h"
@@ -21,243 +25,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-enum {
-    EXPECTATIONS_MAX = 16,   /* of a run that keeps going; each one costs a pass */
-    REQUESTS_OPEN_MAX = 256, /* that are searched for the request of a response */
-    CHUNKS_MAX = 64,         /* of one snapshot */
-    MEMBERSHIPS_MAX = 8,     /* of each server, that are searched for the origin of one */
-    RELAY_PENALTY = 3,
-    RANK_NEAREST = 1, /* only marked steps come before it */
-};
-
-/* ---- the state that an event uses ---- */
-
-typedef enum state_use {
-    USE_NONE,
-    USE_FACT, /* of a violation: any part of the server may be the wrong one */
-    USE_VOTE,
-    USE_ELECTION,
-    USE_ROLE,
-    USE_COMMIT,
-    USE_LOG,
-    USE_MEMBERS,
-    USE_SNAPSHOT,
-    USE_SEND_ENTRIES,
-    USE_SEND_SNAPSHOT,
-    USE_REFUSE_VOTE,
-    USE_REFUSE_ENTRIES,
-    USE_RESTART,
-    USE_READ,
-    USE_COUNT
-} state_use;
-
-/* The distance to the last change of each part; 0: it does not use that part. */
-static const uint8_t uses[USE_COUNT][NODE_LISTS] = {
-    [USE_FACT] = {[LIST_TERMS] = 2,
-                  [LIST_VOTES] = 2,
-                  [LIST_ROLES] = 1,
-                  [LIST_MEMBERS] = 1,
-                  [LIST_LAST] = 1,
-                  [LIST_COMMITS] = 3,
-                  [LIST_SNAPSHOTS] = 1,
-                  [LIST_TRANSFERS] = 1,
-                  [LIST_LIFECYCLE] = 1},
-    [USE_VOTE] = {[LIST_VOTES] = 2, [LIST_LAST] = 2},
-    [USE_ELECTION] =
-        {[LIST_ROLES] = 1, [LIST_MEMBERS] = 1, [LIST_LAST] = 2, [LIST_SUPPORT] = 1},
-    [USE_ROLE] = {[LIST_ROLES] = 3},
-    [USE_COMMIT] = {[LIST_ROLES] = 2, [LIST_MEMBERS] = 1, [LIST_STORED] = 2},
-    [USE_LOG] = {[LIST_LAST] = 2},
-    [USE_MEMBERS] = {[LIST_MEMBERS] = 1},
-    [USE_SNAPSHOT] = {[LIST_LAST] = 2, [LIST_MEMBERS] = 1},
-    [USE_SEND_ENTRIES] = {[LIST_ROLES] = 2, [LIST_LAST] = 2},
-    [USE_SEND_SNAPSHOT] = {[LIST_SNAPSHOTS] = 1},
-    [USE_REFUSE_VOTE] = {[LIST_VOTES] = 3, [LIST_LAST] = 3},
-    [USE_REFUSE_ENTRIES] = {[LIST_LAST] = 3},
-    [USE_RESTART] = {[LIST_LIFECYCLE] = 1,
-                     [LIST_TERMS] = 2,
-                     [LIST_VOTES] = 2,
-                     [LIST_LAST] = 2,
-                     [LIST_MEMBERS] = 2,
-                     [LIST_SNAPSHOTS] = 1},
-    [USE_READ] = {[LIST_SUPPORT] = 2, [LIST_COMMITS] = 3, [LIST_REQUESTS] = 3},
-};
-
-static state_use use_of_send(const trace_event *e)
-{
-    const trace_envelope *m = trace_envelope_of(e);
-    if (e->as->message.forged || (m->reply && m->answer != TRACE_NO))
-        return USE_NONE;
-    /* A refusal changes nothing, so no other event of its step shows what it rests on. */
-    if (m->reply && m->rpc == TRACE_RPC_APPEND)
-        return USE_REFUSE_ENTRIES;
-    if (m->reply)
-        return m->rpc == TRACE_RPC_VOTE || m->rpc == TRACE_RPC_PRE_VOTE ? USE_REFUSE_VOTE
-                                                                        : USE_NONE;
-    if (m->rpc == TRACE_RPC_SNAPSHOT)
-        return USE_SEND_SNAPSHOT;
-    return m->rpc == TRACE_RPC_APPEND ? USE_SEND_ENTRIES : USE_NONE;
-}
-
-static state_use use_of(const trace_event *e)
-{
-    static const state_use by_kind[SIM_EVENT_COUNT] = {
-        [SIM_EVENT_VOTE] = USE_VOTE,      [SIM_EVENT_APPEND] = USE_LOG,
-        [SIM_EVENT_TRUNCATE] = USE_LOG,   [SIM_EVENT_SNAPSHOT] = USE_SNAPSHOT,
-        [SIM_EVENT_CONFIG] = USE_MEMBERS, [SIM_EVENT_RESTART] = USE_RESTART};
-    if (e->kind == SIM_EVENT_SEND)
-        return use_of_send(e);
-    if (e->kind == SIM_EVENT_ROLE)
-        return e->as->role.to == SIM_LEADER ? USE_ELECTION : USE_ROLE;
-    if (e->kind == SIM_EVENT_COMMIT)
-        return e->as->range.causes_n ? USE_COMMIT : USE_LOG;
-    if (e->kind == SIM_EVENT_REQUEST)
-        return e->as->request.linearizable ? USE_READ : USE_NONE;
-    return by_kind[e->kind];
-}
-
-/* ---- backward ---- */
-
-typedef struct walk {
-    const trace *t;
-    trace_dependencies *d;
-    trace_model *model;
-    sim_set fact_nodes;
-} walk;
-
-/* The seq of the last change before that seq, or 0. */
-static uint64_t changed_before(const walk *w, sim_id node, node_list part, uint64_t seq)
-{
-    const trace_event *e =
-        event_up_to(events_of(w->model, node, part), trace_event_numbered(w->t, seq - 1));
-    return e ? e->seq : 0;
-}
-
-static void follow_state(const walk *w, const trace_event *e, state_use use, uint32_t distance)
-{
-    for (node_list part = 0; part < NODE_LISTS; part++)
-        if (uses[use][part])
-            distance_lower(w->d, changed_before(w, e->node_id, part, w->d->step[e->seq]),
-                           distance + uses[use][part]);
-}
-
-static void follow_chunks(const walk *w, const trace_event *arrival, uint32_t distance)
-{
-    const uint64_t previous =
-        changed_before(w, arrival->node_id, LIST_SNAPSHOTS, w->d->step[arrival->seq]);
-    uint64_t seq = arrival->seq;
-    for (uint32_t i = 0; i < CHUNKS_MAX; i++) {
-        seq = changed_before(w, arrival->node_id, LIST_CHUNKS, seq);
-        if (seq <= previous)
-            return;
-        distance_lower(w->d, seq, distance + 1);
-    }
-}
-
-static void follow_request(const walk *w, const trace_event *response, uint32_t distance)
-{
-    uint64_t seq = response->seq;
-    for (uint32_t i = 0; i < REQUESTS_OPEN_MAX; i++) {
-        seq = changed_before(w, response->node_id, LIST_REQUESTS, seq);
-        if (!seq || w->t->events[seq - 1].as->request.id == response->as->request.id) {
-            distance_lower(w->d, seq, distance + 1);
-            return;
-        }
-    }
-}
-
-/* A membership comes from the leader that first put it into force, however it traveled since.
- */
-static void follow_membership(const walk *w, const trace_event *e, uint32_t distance)
-{
-    uint64_t first = e->seq;
-    for (sim_id id = 1; e->as->config.index && id <= w->t->header.nodes_n; id++) {
-        uint64_t seq = first;
-        for (uint32_t i = 0; i < MEMBERSHIPS_MAX && seq; i++) {
-            seq = changed_before(w, id, LIST_MEMBERS, seq);
-            const trace_event *other = seq ? &w->t->events[seq - 1] : NULL;
-            if (other && other->kind == SIM_EVENT_CONFIG &&
-                other->as->config.index == e->as->config.index &&
-                strcmp(other->as->config.text, e->as->config.text) == 0)
-                first = seq;
-        }
-    }
-    distance_lower(w->d, first, distance + 1);
-}
-
-/* Whether the step takes a reply, and at most sends the next request. The steps on both sides
- * of it say the same, so it adds no distance and is the first to be left out. */
-static bool only_relays(const trace *t, const trace_dependencies *d, uint64_t step)
-{
-    const trace_event *e = &t->events[step - 1];
-    if (e->kind != SIM_EVENT_DELIVER || !trace_envelope_of(e)->reply)
-        return false;
-    for (uint64_t at = d->next[step]; at; at = d->next[at])
-        if (t->events[at - 1].kind != SIM_EVENT_SEND)
-            return false;
-    return true;
-}
-
-static void follow_causes(const walk *w, const trace_event *e, uint32_t distance)
-{
-    const uint64_t step = w->d->step[e->seq];
-    distance_lower(w->d, step, distance);
-    if (trace_ends_chain(w->t, e))
-        return;
-    uint64_t causes[TRACE_DIRECT_CAUSES_MAX + 1];
-    uint32_t n = trace_direct_causes(w->t, e, causes);
-    if (sim_event_is_message(e->kind) && e->kind != SIM_EVENT_SEND)
-        causes[n++] = trace_send_of(w->t, e)->seq;
-    const bool relays = e->seq == step && only_relays(w->t, w->d, step);
-    while (n--)
-        distance_lower(w->d, causes[n], distance + (w->d->step[causes[n]] != step && !relays));
-}
-
-static void follow(const walk *w, const trace_event *e, uint32_t distance)
-{
-    follow_causes(w, e, distance);
-    if (!e->node_id)
-        return;
-    follow_state(w, e, use_of(e), distance);
-    if (e->seq == w->d->facts[0] || e->seq == w->d->facts[1])
-        follow_state(w, e, USE_FACT, distance);
-    if (trace_snapshot_op(e) == SIM_SNAPSHOT_OP_ARRIVED)
-        follow_chunks(w, e, distance);
-    if (e->kind == SIM_EVENT_CONFIG)
-        follow_membership(w, e, distance);
-    if (e->kind == SIM_EVENT_PROCEED) /* it meets whatever has changed meanwhile */
-        follow_state(w, e, USE_FACT, distance);
-    if (e->kind == SIM_EVENT_PREEMPT && e->as->thread.asked < e->seq)
-        distance_lower(w->d, e->as->thread.asked, DISTANCE_FAR);
-    if (e->kind == SIM_EVENT_RESTART && e->as->lifecycle.copied < e->seq)
-        distance_lower(w->d, e->as->lifecycle.copied, distance + 1);
-    if (e->kind == SIM_EVENT_RESPONSE)
-        follow_request(w, e, distance);
-}
-
-static bool writes_evidence(const walk *w, const trace_event *e)
-{
-    return e->kind == SIM_EVENT_APPEND && e->seq < w->d->failure &&
-           (w->d->evidence[0] - e->as->append.index < e->as->append.n ||
-            w->d->evidence[1] - e->as->append.index < e->as->append.n);
-}
-
-static void walk_backward(const walk *w)
-{
-    trace_dependencies *d = w->d;
-    for (uint64_t seq = w->t->events_n; seq > 0; seq--) {
-        const trace_event *e = &w->t->events[seq - 1];
-        if (writes_evidence(w, e))
-            distance_lower(d, seq, sim_has(w->fact_nodes, e->node_id) ? 1 : 3);
-        if (!trace_depends_on(d, seq) || trace_is_failure(e))
-            continue;
-        follow(w, e, d->distance[seq]);
-        /* A reply depends on the decision beside it, which is not its cause. */
-        for (uint64_t at = d->step[seq] == seq ? d->next[seq] : 0; at; at = d->next[at])
-            if (w->t->events[at - 1].kind != SIM_EVENT_SEND)
-                follow(w, &w->t->events[at - 1], d->distance[seq] + 1U);
-    }
-}
+enum { EXPECTATIONS_MAX = 16 }; /* of a run that keeps going; each one costs a pass */
 
 /* ---- where the walk starts ---- */
 
@@ -267,7 +35,8 @@ static void read_facts(const trace_event *violation, trace_dependencies *d)
     d->facts[1] = violation->as->violation.other_seq;
     for (int i = 0; i < 2; i++)
         d->evidence[i] = trace_violation_index(violation, i);
-    if (d->evidence[1] < d->evidence[0]) /* it only says where a server stopped */
+    /* A lower second index names no entry of interest.  It only says where a server stopped. */
+    if (d->evidence[1] < d->evidence[0])
         d->evidence[1] = 0;
 }
 
@@ -304,24 +73,25 @@ static void start_at_compaction(const trace *t, const trace_event *violation,
     distance_lower(d, d->compaction, 1);
 }
 
-/* Returns false if no event explains the failure. */
+/* Starts at the facts of a violation, or at the event that gave a failed expectation its actual
+ * value.  Returns false if there is no such event. */
 static bool start_at_failure(const trace *t, const trace_event *e, const trace_waiting *why,
                              trace_dependencies *d)
 {
-    const bool violates = e->kind == SIM_EVENT_VIOLATION;
-    const uint64_t reasons[] = {violates ? e->as->violation.one_seq
-                                         : request_steps_start(t, why, trace_reason(t, e)),
-                                violates ? e->as->violation.other_seq : 0};
-    distance_lower(d, reasons[0], 0);
-    distance_lower(d, reasons[1], 0);
-    if (violates) {
-        start_at_lost_commit(t, e, d);
-        start_at_compaction(t, e, d);
+    if (e->kind != SIM_EVENT_VIOLATION) {
+        const uint64_t reason = request_steps_start(t, why, trace_reason(t, e));
+        distance_lower(d, reason, 0);
+        return reason != 0;
     }
-    return reasons[0] || reasons[1];
+    distance_lower(d, e->as->violation.one_seq, 0);
+    distance_lower(d, e->as->violation.other_seq, 0);
+    start_at_lost_commit(t, e, d);
+    start_at_compaction(t, e, d);
+    return e->as->violation.one_seq || e->as->violation.other_seq;
 }
 
-/* An explanation cites only the last of the messages that a link keeps repeating. */
+/* Starts at an event that "Why it waits" cites.  Of the messages that a link keeps repeating,
+ * that cites only the last, so the earlier ones are added here. */
 static void start_at_repeats(const trace *t, trace_dependencies *d, uint64_t seq)
 {
     distance_lower(d, seq, DISTANCE_FAR);
@@ -352,7 +122,7 @@ static void start_at_idle_leader(const trace *t, trace_dependencies *d)
     }
 }
 
-/* "n1 received 150 RequestVoteReply" cites none of them. */
+/* "Why it waits" may count events without citing any: "n1 received 150 RequestVoteReply". */
 static void start_at_counted(const trace *t, trace_dependencies *d)
 {
     for (const trace_event *e = t->events + d->waiting.counted_since; e < t->events + d->end;
@@ -362,7 +132,8 @@ static void start_at_counted(const trace *t, trace_dependencies *d)
             distance_lower(d, e->seq, DISTANCE_FAR);
 }
 
-/* "Why it waits" has already put these events into words, so they are far. */
+/* The paragraph "Why it waits" has already put these events into words, so they are far.
+ * Returns whether it cites any. */
 static bool start_at_waiting(const trace *t, trace_dependencies *d)
 {
     bool any = false;
@@ -393,112 +164,155 @@ static void start_at_stops(const trace *t, trace_dependencies *d)
     }
 }
 
-/* A failed `elect` has waited for its own server, and not for any leader. */
-static bool explain_stop(const trace *t, trace_waiting *why)
+/* Whether the trace's footer gives a reason why the run could not go on. */
+static bool was_stopped(const trace *t)
 {
-    return trace_why_command_fails(t, why) || trace_why_waiting(t, t->events_n, why);
+    return t->complete && *trace_or_empty(t->footer.why);
 }
 
+/* Whether the run ends in a wait, which `why` then explains. */
+static bool explain_final_wait(const trace *t, trace_waiting *why)
+{
+    if (t->imported)
+        return trace_why_logs_end(t, NULL, why) != TRACE_LOGS_QUIET;
+    if (t->first_failure || trace_is_recording(t))
+        return trace_ends_stuck(t, why);
+    if (was_stopped(t)) {
+        if (trace_engine_failure(t))
+            return false;
+        /* A failed `elect` has waited for its own server, and not for any leader. */
+        return trace_why_command_fails(t, why) || trace_why_waiting(t, t->events_n, why);
+    }
+    /* A scenario with a planted bug may show by a final `never` that the cluster is stuck. */
+    return t->complete && t->header.bugs_n && trace_why_command_waits(t, SIM_VERB_NEVER, why);
+}
+
+/* Sets d->end and d->waiting. */
 static void find_end(const trace *t, trace_dependencies *d)
 {
-    d->end = t->first_failure;
-    bool stuck = t->imported ? trace_why_logs_end(t, NULL, &d->waiting) != TRACE_LOGS_QUIET
-                             : trace_ends_stuck(t, &d->waiting);
-    const bool stopped = t->complete && *trace_or_empty(t->footer.why);
-    if (!d->end && !trace_is_recording(t))
-        stuck = stopped ? !trace_engine_failure(t) && explain_stop(t, &d->waiting)
-                        : t->complete && t->header.bugs_n &&
-                              trace_why_command_waits(t, SIM_VERB_NEVER, &d->waiting);
-    if (!stuck)
+    const bool is_stuck = explain_final_wait(t, &d->waiting);
+    if (!is_stuck)
         d->waiting.lines_n = 0;
-    if (!d->end && (stuck || stopped))
+    if (t->first_failure)
+        d->end = t->first_failure;
+    else if (is_stuck || was_stopped(t))
         d->end = t->events_n;
 }
 
 /* ---- the whole ---- */
 
-static void begin(const trace *t, trace_dependencies *d)
+static void allocate_distances(const trace *t, trace_dependencies *d)
 {
     const size_t n = (size_t)t->events_n + 1;
     d->distance = memset(sim_alloc(n), TRACE_UNRELATED, n);
 }
 
-/* has_cause: some event explains the failure.  Returns whether one does now. */
-/* Without the waiver, the run would have ended there.  So these steps are always shown. */
+/* Without its waiver, such a breach would have ended the run, so its step is always shown. */
 static void add_waived_breaches(const trace *t, trace_dependencies *d)
 {
-    for (uint64_t seq = trace_waivers(t) ? d->failure : 0; seq; seq--) {
+    if (!trace_waivers(t))
+        return;
+    for (uint64_t seq = d->failure; seq; seq--) {
         if (!trace_is_waived_breach(&t->events[seq - 1]))
             continue;
         distance_lower(d, seq, 0);
         distance_lower(d, d->step[seq], 0);
-        d->waived[d->waived_n] = d->step[seq];
-        if (++d->waived_n == CHECK_WAIVERS_MAX)
+        d->waived[d->waived_n++] = d->step[seq];
+        if (d->waived_n == CHECK_WAIVERS_MAX)
             return;
     }
 }
 
-static bool finish(const trace *t, const trace_event *failure, const trace_waiting *why,
-                   bool has_cause, trace_dependencies *d)
+/* For when no event can be ruled out.  The near ones stay near. */
+static void add_all_events(const trace *t, trace_dependencies *d)
 {
-    d->failure = failure ? failure->seq : d->end;
-    d->step = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->step);
-    d->next = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->next);
-    steps_find(t, d->step, d->next);
-    if (!failure || failure->kind != SIM_EVENT_VIOLATION)
-        request_steps_find(t, why, d);
-    for (uint32_t i = 0; i < d->handling_n; i++)
-        distance_lower(d, d->handling[i], 1);
-    start_at_stops(t, d);
-    walk w = {.t = t, .d = d, .model = trace_model_new(t)};
-    for (int i = 0; i < 2; i++)
-        if (d->facts[i] && t->events[d->facts[i] - 1].node_id)
-            w.fact_nodes |= sim_one(t->events[d->facts[i] - 1].node_id);
-    const trace_event *crash = failure ? NULL : trace_engine_failure(t);
-    if (crash)
-        distance_lower(d, crash->seq, 0);
-    walk_backward(&w);
-    /* An expectation that has passed needs no culprit. */
-    const bool is_violation = failure && failure->kind == SIM_EVENT_VIOLATION;
-    if (!failure || trace_is_failure(failure))
-        marks_add_breaches(t, d);
-    const bool circles =
-        !d->marks_n && !crash && !is_violation && marks_add_circle(t, failure ? why : NULL, d);
-    if (d->marks_n)
-        walk_backward(&w);
-    /* Which losses matter depends on who plays a part, and a loss has causes of its own. */
+    for (uint64_t seq = 1; seq <= t->events_n; seq++)
+        distance_lower(d, seq, DISTANCE_FAR);
+}
+
+/* Finds what has been lost, and the causes of those losses. */
+static void add_losses(trace_model *model, const trace_event *failure, trace_dependencies *d)
+{
+    const trace *t = trace_model_trace(model);
     losses_find(t, failure, d);
+    if (!d->losses_n)
+        return;
     for (uint32_t i = 0; i < d->losses_n; i++) {
         distance_lower(d, d->losses[i].seq, 0);
         distance_lower(d, d->losses[i].written, 1);
     }
-    if (d->losses_n)
-        walk_backward(&w);
-    /* A node that deletes an entry can cause a violation without sending anything more. */
-    if (d->losses_n && !d->marks_n && is_violation) {
+    walk_backward(model, d);
+    /* A node that deletes an entry can cause a violation without sending anything more.  Its
+     * step has only now become a cause, so the search for a guilty step is repeated. */
+    if (!d->marks_n && failure && failure->kind == SIM_EVENT_VIOLATION) {
         marks_add_breaches(t, d);
-        walk_backward(&w);
+        walk_backward(model, d);
     }
-    trace_model_free(w.model);
+}
+
+/* Completes `d` from the events at which the caller has started.  Each stage judges by the
+ * distances that the earlier ones have given.
+ *
+ * failure: a violation, or an expectation, which may have passed; NULL if the run is stuck or
+ * stopped without either.  has_start: the caller has found an event that explains it.  Returns
+ * false if there is neither such an event nor a marked step. */
+static bool find_causes(const trace *t, const trace_event *failure, const trace_waiting *why,
+                        bool has_start, trace_dependencies *d)
+{
+    const bool is_violation = failure && failure->kind == SIM_EVENT_VIOLATION;
+    const bool has_passed = failure && !trace_is_failure(failure);
+    const trace_event *engine_failure = failure ? NULL : trace_engine_failure(t);
+    d->failure = failure ? failure->seq : d->end;
+    d->step = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->step);
+    d->next = sim_alloc(((size_t)t->events_n + 1) * sizeof *d->next);
+    steps_find(t, d->step, d->next);
+
+    /* 1. The remaining starts, and all that led to any start. */
+    if (!is_violation)
+        request_steps_find(t, why, d);
+    for (uint32_t i = 0; i < d->handling_n; i++)
+        distance_lower(d, d->handling[i], 1);
+    start_at_stops(t, d);
+    if (engine_failure)
+        distance_lower(d, engine_failure->seq, 0);
+    trace_model *model = trace_model_new(t);
+    walk_backward(model, d);
+
+    /* 2. A guilty step, or else messages that answer each other without end; and its causes. */
+    if (!has_passed)
+        marks_add_breaches(t, d);
+    bool has_circle = false;
+    if (!d->marks_n && !engine_failure && !is_violation)
+        has_circle = marks_add_circle(t, failure ? why : NULL, d);
+    if (d->marks_n)
+        walk_backward(model, d);
+
+    /* 3. Losses.  Which of them matter depends on the servers that play a part by now. */
+    add_losses(model, failure, d);
+    trace_model_free(model);
+
+    /* 4. What is shown with these events.  Its own causes are not followed. */
     blamed_faults_add(t, d);
     marks_add_symptoms(t, d);
     add_waived_breaches(t, d);
-    d->blames = is_violation || crash || circles || trace_guilty_step(d);
-    if (!d->blames && failure && trace_is_failure(failure))
+
+    d->blames = is_violation || engine_failure || has_circle || trace_guilty_step(d);
+    if (failure && !has_passed && !d->blames)
         losses_set_aside(t, &t->events[failure->seq - 1], d);
-    d->reason = failure && !is_violation ? trace_reason(t, failure) : 0;
-    /* A crash or a circle may come from any earlier state, and a breach does not say what else
-     * mattered. */
-    for (uint64_t seq = 1; (!has_cause || circles) && seq <= t->events_n; seq++)
-        distance_lower(d, seq, DISTANCE_FAR);
-    return has_cause || d->marks_n;
+    if (failure && !is_violation)
+        d->reason = trace_reason(t, failure);
+    /* An engine's failure or a circle may come from any earlier state, and a guilty step does
+     * not say what else mattered. */
+    if (!has_start || has_circle)
+        add_all_events(t, d);
+    return has_start || d->marks_n;
 }
 
 /* A picture shows a command's direct effect beside its line, so both should look the same. The
  * exception is a server that plays no part at all. */
 static void add_effects_of_lines(const trace *t, trace_dependencies *d)
 {
-    bool plays_part[SIM_NODES_MAX + 1] = {[0] = true};
+    bool plays_part[SIM_NODES_MAX + 1] = {[0] = true}; /* by id; 0 is for events of no server */
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
         plays_part[e->node_id] |= trace_depends_on(d, e->seq);
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
@@ -525,38 +339,49 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
     find_end(t, out);
     if (!out->end)
         return;
-    begin(t, out);
-    const trace_event *violation = NULL;
-    uint32_t expectations = 0;
-    bool any = false;
-    /* What fails after a violation has that for its cause. */
+    allocate_distances(t, out);
+
+    /* If the run has gone on after a violation, that is the cause of all later failures. */
     const trace_event *passed = trace_passed_violation(t);
     const uint64_t last = passed ? passed->seq : t->events_n;
+    const trace_event *violation = NULL; /* the first */
+    uint32_t expectations = 0;
+    bool has_start = false;
     for (const trace_event *e = t->events; e < t->events + last; e++) {
         if (!trace_is_failure(e))
             continue;
         distance_lower(out, e->seq, DISTANCE_FAR);
-        if (e->kind == SIM_EVENT_VIOLATION && !violation)
-            read_facts(violation = e, out);
-        if (e->kind == SIM_EVENT_VIOLATION || expectations++ < EXPECTATIONS_MAX)
-            any |= start_at_failure(t, e, &out->waiting, out);
+        if (e->kind != SIM_EVENT_VIOLATION) {
+            expectations++;
+            if (expectations > EXPECTATIONS_MAX)
+                continue;
+        } else if (!violation) {
+            violation = e;
+            read_facts(violation, out);
+        }
+        has_start |= start_at_failure(t, e, &out->waiting, out);
     }
-    any |= start_at_waiting(t, out);
+    has_start |= start_at_waiting(t, out);
+
     const trace_event *first = t->first_failure ? &t->events[t->first_failure - 1] : NULL;
-    if (!finish(t, violation ? violation : first, &out->waiting, any, out)) {
+    const bool has_cause =
+        find_causes(t, violation ? violation : first, &out->waiting, has_start, out);
+    if (!has_cause) {
         trace_dependencies_free(out);
         return;
     }
     if (trace_guilty_step(out))
         trace_waiting_drop_doubt(&out->waiting);
-    /* Any step of a wait without a known cause may be the one that left something out. */
-    const bool is_unexplained = !violation && out->waiting.lines_n && out->waiting.unknown;
-    for (uint64_t seq = 1; (is_unexplained || !out->blames) && seq <= t->events_n; seq++)
-        distance_lower(out, seq, DISTANCE_FAR);
-    if (!out->blames)
+    if (!out->blames) { /* the scenario may only expect the wrong thing */
+        add_all_events(t, out);
         return;
-    if (!violation)
+    }
+    if (!violation) {
+        /* Any step of a wait without a known cause may be the one that left something out. */
+        if (out->waiting.lines_n && out->waiting.unknown)
+            add_all_events(t, out);
         add_undelivered(t, out);
+    }
     idle_lines_find(t, out);
     add_effects_of_lines(t, out);
     memset(out->distance + last + 1, TRACE_UNRELATED, (size_t)(t->events_n - last));
@@ -566,14 +391,15 @@ void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dep
 {
     assert(failure->kind == SIM_EVENT_VIOLATION || failure->kind == SIM_EVENT_EXPECT);
     *out = (trace_dependencies){.end = failure->seq};
-    begin(t, out);
+    allocate_distances(t, out);
     trace_waiting why = {0};
     if (failure->kind == SIM_EVENT_VIOLATION)
         read_facts(failure, out);
     else if (trace_is_failure(failure))
         trace_why_waiting(t, failure->seq, &why);
-    const bool has_cause = start_at_failure(t, failure, &why, out) || why.request;
-    if (!finish(t, failure, &why, has_cause, out))
+    const bool has_start = start_at_failure(t, failure, &why, out);
+    const bool has_cause = find_causes(t, failure, &why, has_start || why.request, out);
+    if (!has_cause)
         trace_dependencies_free(out);
 }
 
@@ -608,67 +434,4 @@ void trace_dependencies_free(trace_dependencies *d)
     d->idle = NULL;
     d->blames = false;
     d->lines_n = d->losses_n = d->other_losses_n = d->handling_n = d->marks_n = d->waived_n = 0;
-}
-
-/* ---- the nearest steps ---- */
-
-/* DISTANCE_FAR: it is not listed. A command is shown with the step that it caused, if any. */
-static uint32_t rank_of(const trace *t, const trace_dependencies *d, uint64_t seq)
-{
-    const trace_event *e = &t->events[seq - 1];
-    if (trace_mark_of(d, seq) || trace_breaks_waived_rule(d, seq))
-        return 0;
-    if (d->step[seq] != seq || d->distance[seq] >= DISTANCE_FAR || trace_is_failure(e) ||
-        (e->kind == SIM_EVENT_COMMAND && seq < t->events_n && e[1].cause == seq))
-        return DISTANCE_FAR;
-    if (trace_handles_request(d, seq))
-        return RANK_NEAREST;
-    const uint32_t rank = RANK_NEAREST + d->distance[seq] +
-                          (d->distance[seq] && only_relays(t, d, seq) ? RELAY_PENALTY : 0U);
-    return rank < DISTANCE_FAR ? rank : DISTANCE_FAR - 1;
-}
-
-uint32_t trace_report_steps(const trace *t, const trace_dependencies *d)
-{
-    if (d->failure && t->events[d->failure - 1].kind == SIM_EVENT_VIOLATION)
-        return TRACE_VIOLATION_STEPS;
-    if (!d->handling_n)
-        return TRACE_EXPECTATION_STEPS;
-    /* Other steps matter if they led to a late answer, as a new leader does to a lost write. */
-    uint32_t n = 0;
-    for (uint64_t seq = 1; seq <= d->failure; seq++) {
-        if (t->events[seq - 1].kind == SIM_EVENT_RESPONSE && d->distance[seq] == 0 &&
-            d->step[seq] != d->handling[0])
-            return d->handling_n + TRACE_EXPECTATION_STEPS;
-        n += rank_of(t, d, seq) <= RANK_NEAREST;
-    }
-    return n < TRACE_REPORT_STEPS_MAX ? n : TRACE_REPORT_STEPS_MAX;
-}
-
-uint32_t trace_nearest_steps(const trace *t, const trace_dependencies *d, uint64_t *steps,
-                             uint32_t max, uint64_t *further)
-{
-    uint64_t room[DISTANCE_FAR + 1] = {0}; /* by rank */
-    *further = 0;
-    if (!d->distance)
-        return 0;
-    for (uint64_t seq = 1; seq <= d->failure; seq++)
-        room[rank_of(t, d, seq)]++;
-    room[DISTANCE_FAR] = 0;
-    uint32_t n = 0;
-    for (uint32_t rank = 0; rank < DISTANCE_FAR; rank++) {
-        const uint64_t all = room[rank];
-        room[rank] = all < max - n ? all : max - n;
-        n += (uint32_t)room[rank];
-        *further += all - room[rank];
-    }
-    uint32_t at = n; /* of equally near steps, the later ones stay */
-    for (uint64_t seq = d->failure; at > 0; seq--) {
-        uint64_t *left = &room[rank_of(t, d, seq)];
-        if (*left) {
-            --*left;
-            steps[--at] = seq;
-        }
-    }
-    return n;
 }

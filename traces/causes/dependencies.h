@@ -10,7 +10,9 @@
  * that touched them. It reads only events, so it works for every engine and for stored traces.
  * It does not prove that an event was necessary. Memory is linear in the events.
  *
- * A step is what one server did for one input. It is named by the seq of its first event. */
+ * A step is what one server did for one input. It is named by the seq of its first event.
+ * The facts of a violation are the two events that contradict each other, such as two elections
+ * in one term.  Its evidence is the log indexes that they name. */
 #ifndef TRACES_CAUSES_DEPENDENCIES_H
 #define TRACES_CAUSES_DEPENDENCIES_H
 #include "sim/checker/waivers.h"
@@ -173,13 +175,15 @@ bool trace_ends_chain(const trace *t, const trace_event *e);
 /* The servers that supported an election or a leader's commit; 0 if the trace omits them. */
 sim_set trace_quorum(const trace *t, const trace_event *e);
 
-/* ---- text (text/causes.c) ---- */
+/* ---- text (text/loss_words.c and text/causes.c) ---- */
 
 /* "n1 loses 4@1 here" */
 void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out);
 /* "n1 loses 4@1 here: it installs a snapshot up to 3@1" */
 void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out);
-/* The same for a summary, whose words stay because users keep it as a golden file. */
+/* The same for a summary, whose words stay because users keep it as a golden file.  They differ
+ * only for a crash: "n1 loses 4@1 here: it crashes, …" for "the crash loses n1's unsynced …".
+ */
 void trace_loss_row(const trace *t, const trace_loss *loss, sim_text *out);
 /* The sentence for a place away from the event: "n1 loses 4@1 at event 125: it installs …" */
 void trace_loss_account(const trace *t, const trace_loss *loss, sim_text *out);

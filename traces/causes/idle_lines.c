@@ -1,5 +1,9 @@
-/* idle_lines.c - see idle_lines.h. One pass goes backward and collects the servers whose state
- * can still influence the failure, or decide whether a later line can be carried out. */
+/* idle_lines.c - finds the lines of a scenario that cannot have mattered for its failure.
+ *
+ * One pass goes backward, and collects the "influential" servers: those whose state can still
+ * reach the failure, or decide whether a later line can be carried out.  For example, if n5 is
+ * isolated to the end and no later line names it, `snapshot n5` is idle.  idle_lines.h lists
+ * all cases. */
 #include "traces/causes/idle_lines.h"
 #include "sim/base/memory.h"
 #include "traces/model/typed_fields.h"
@@ -40,7 +44,7 @@ typedef struct line_search {
     sim_set all;
     sim_set influential;
     bool counts_events; /* a later condition is about events or messages */
-    link_state *links;  /* oldest first; the last is in force */
+    link_state *links; /* oldest first; the last is in force at the event that the pass is at */
     size_t links_n, capacity;
     const trace_event *first_link; /* the first command `link`, or NULL */
 } line_search;
@@ -73,17 +77,21 @@ static void add_senders(line_search *s)
     for (sim_set before = 0; before != s->influential;) {
         before = s->influential;
         for (sim_id id = 0; (id = sim_next(s->all & ~before, id));)
-            s->influential |= before & ~cut_to[id - 1] ? sim_one(id) : 0;
+            if (before & ~cut_to[id - 1])
+                s->influential |= sim_one(id);
     }
 }
 
+/* An expectation makes the servers influential that it looks at. */
 static void add_condition(line_search *s, const trace_event *e)
 {
     sim_arena arena = {0};
     trace_parts parts;
     trace_parts_of(s->t, e, &arena, &parts);
-    s->influential |= parts.n ? 0 : s->all;
-    s->counts_events |= !parts.n;
+    if (!parts.n) { /* the condition is unknown, so it may look at anything */
+        s->influential |= s->all;
+        s->counts_events = true;
+    }
     for (uint32_t i = 0; i < parts.n; i++) {
         const char *subject = parts.at[i].name;
         const int node = trace_node_of(s->t, parts.at[i].about);
@@ -100,20 +108,22 @@ static command_reach reach_of(const trace_event *command)
     return command->as->command.verb ? reaches[trace_verb(command)] : REACH_ALL;
 }
 
-/* All servers if it names none, or selects a message by its number, which any send shifts. */
+/* The servers that the command names.  All if it names none, or if it selects a message by its
+ * number, which any send shifts. */
 static sim_set servers_of(const line_search *s, const trace_event *command)
 {
     sim_set named = 0;
     for (const char *on = trace_command_on(command); *on; on += strspn(on, " ,")) {
         const size_t len = strcspn(on, " ,");
         const int node = trace_node_index(&s->t->header, on, len);
-        named |= node < 0 ? 0 : sim_one((sim_id)(node + 1));
+        if (node >= 0)
+            named |= sim_one((sim_id)(node + 1));
         on += len;
     }
     return named && *trace_command_messages(s->t, command) != '#' ? named : s->all;
 }
 
-/* A plain `heal` also resets what `link` has set. */
+/* No link is cut, and no `link` has come before, whose settings a plain `heal` would reset. */
 static bool heals_nothing(const line_search *s, const trace_event *heal)
 {
     for (sim_id id = 0; (id = sim_next(s->all, id));)
@@ -122,16 +132,25 @@ static bool heals_nothing(const line_search *s, const trace_event *heal)
     return !s->first_link || s->first_link > heal;
 }
 
-/* The command's own events end before `end`. */
+/* Whether the command's only events are a client's request and its answer. */
+static bool is_only_answered(const trace_event *command, const trace_event *end)
+{
+    const trace_event *effects = command + 1;
+    return end - effects == 2 && effects[0].kind == SIM_EVENT_REQUEST &&
+           effects[1].kind == SIM_EVENT_RESPONSE;
+}
+
+/* For a command without an event that the failure depends on.  Its events end before `end`. */
 static bool is_idle(const line_search *s, const trace_event *command, const trace_event *end)
 {
-    if (trace_verb(command) == SIM_VERB_HEAL)
-        return !s->counts_events && heals_nothing(s, command);
-    if (reach_of(command) != REACH_SERVER_ONLY || *trace_command_request(command) ||
-        s->counts_events)
+    if (s->counts_events)
         return false;
-    const bool only_answers = end - command == 3 && command[1].kind == SIM_EVENT_REQUEST &&
-                              command[2].kind == SIM_EVENT_RESPONSE;
+    if (trace_verb(command) == SIM_VERB_HEAL)
+        return heals_nothing(s, command);
+    if (reach_of(command) != REACH_SERVER_ONLY)
+        return false;
+    if (*trace_command_request(command))
+        return false; /* a later line may use the request's name */
     sim_set touched = servers_of(s, command);
     for (const trace_event *e = command + 1; e < end; e++) {
         if (e->at_us != command->at_us || e->kind == SIM_EVENT_ROLE)
@@ -139,23 +158,35 @@ static bool is_idle(const line_search *s, const trace_event *command, const trac
         if (e->node_id && e->kind != SIM_EVENT_DROP && e->kind != SIM_EVENT_HOLD)
             touched |= sim_one(e->node_id);
     }
-    return only_answers || !(touched & s->influential);
+    return is_only_answered(command, end) || !(touched & s->influential);
 }
 
+/* This command matters, so the servers become influential whose state decides whether it can be
+ * carried out, or what it does. */
 static void add_command(line_search *s, const trace_event *command)
 {
-    const command_reach reach = reach_of(command);
     const bool is_request =
         command->seq < s->t->events_n && command[1].kind == SIM_EVENT_REQUEST;
-    if (reach == REACH_NONE || (reach == REACH_SERVER_ONLY && is_request))
-        return; /* it is possible in any state */
-    if (reach != REACH_ALL || *trace_command_on(command) ||
-        command->as->command.awaited.subject)
+    switch (reach_of(command)) {
+    case REACH_NONE:
+        break;
+    case REACH_SERVER_ONLY:
+        if (!is_request) /* a client can ask in any state, because a refusal is an answer too */
+            s->influential |= servers_of(s, command);
+        break;
+    case REACH_NAMED:
         s->influential |= servers_of(s, command);
-    if (reach == REACH_ALL)
+        break;
+    case REACH_ALL:
+        /* If it neither names a server nor awaits a state, it needs no particular one. */
+        if (*trace_command_on(command) || command->as->command.awaited.subject)
+            s->influential |= servers_of(s, command);
         add_senders(s);
+        break;
+    }
 }
 
+/* The size of an array that is indexed by the scenario's line numbers, which begin at 1. */
 static uint32_t count_lines(const trace *t)
 {
     uint32_t lines = 1;
@@ -178,7 +209,8 @@ void idle_lines_find(const trace *t, trace_dependencies *d)
     d->idle = sim_alloc(d->lines_n * sizeof *d->idle);
     memset(d->idle + 1, true, (d->lines_n - 1) * sizeof *d->idle);
     line_search s = {.t = t, .all = sim_first_nodes(t->header.nodes_n)};
-    s.influential = t->first_failure ? 0 : s.all;
+    if (!t->first_failure) /* a stuck run may depend on any server */
+        s.influential = s.all;
     find_links(&s);
     const trace_event *end = t->events + t->events_n;
     bool has_cause = false; /* among the events from here to `end` */
@@ -186,7 +218,7 @@ void idle_lines_find(const trace *t, trace_dependencies *d)
         const trace_event *e = &t->events[seq - 1];
         const bool is_cause = trace_depends_on(d, seq) || trace_is_failure(e);
         has_cause |= is_cause;
-        if (s.links[s.links_n - 1].seq == seq)
+        if (s.links[s.links_n - 1].seq == seq) /* go back to the links before this event */
             s.links_n--;
         if (e->node_id && is_cause)
             s.influential |= sim_one(e->node_id);

@@ -1,9 +1,14 @@
-/* losses.c - see losses.h.
+/* losses.c - finds the steps that have destroyed the entries, the vote or the term that a
+ * failure is about.
  *
  * Two models show a server before and after each event that can take something from it. Most
  * losses are harmless, such as the truncation of a conflicting entry, so only those are kept
- * that concern the failure. */
+ * that concern the failure.  For example, if a new leader lacks the committed 4@1, a crash that
+ * took 3@1 to 6@1 from a server is kept, and narrowed to "loses 4@1".
+ *
+ * A "promise" is a server's term or its vote. */
 #include "traces/causes/losses.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
 #include "traces/model/typed_fields.h"
@@ -50,6 +55,7 @@ static bool violates(const loss_search *s, const char *invariant)
 
 /* ---- what the failure is about ---- */
 
+/* Notes the node, the term and the entry of the violation's fact 0 or 1. */
 static void read_fact(loss_search *s, int fact)
 {
     const uint64_t seq = s->d->facts[fact];
@@ -67,8 +73,7 @@ static void read_fact(loss_search *s, int fact)
     s->fact_nodes |= sim_one(e->node_id);
 }
 
-/* Raft need not survive these, so they are named whenever the server plays a part afterwards.
- */
+/* Whether a fault of the disk, or an operator, has taken what was already saved. */
 static bool destroys_durable_data(const loss_search *s, const trace_loss *loss)
 {
     if (loss->cause == TRACE_LOSS_TORN_WRITE)
@@ -85,17 +90,21 @@ static bool decides_expectation(const loss_search *s, const trace_loss *loss)
            s->d->distance[s->d->step[loss->seq]] == 0;
 }
 
+/* Whatever the facts name.  Raft need not survive the loss of durable data, so that matters
+ * whenever the server plays a part afterwards. */
 static bool always_matters(const loss_search *s, const trace_loss *loss)
 {
     return decides_expectation(s, loss) ||
            (loss->was_durable && s->servers[loss->node].last_part >= loss->seq);
 }
 
-/* If there are too many, the latest stay. */
+/* Inserts the loss by its seq.  If the list is full, its oldest makes room. */
 static void keep(trace_dependencies *d, const trace_loss *loss)
 {
-    if (d->losses_n == TRACE_LOSSES_MAX)
-        memmove(d->losses, d->losses + 1, --d->losses_n * sizeof *loss);
+    if (d->losses_n == TRACE_LOSSES_MAX) {
+        d->losses_n--;
+        memmove(d->losses, d->losses + 1, d->losses_n * sizeof *loss);
+    }
     uint32_t at = d->losses_n++;
     for (; at > 0 && d->losses[at - 1].seq > loss->seq; at--)
         d->losses[at] = d->losses[at - 1];
@@ -109,7 +118,7 @@ static uint64_t unchanged_up_to(const loss_search *s, sim_id id)
 {
     const uint64_t old_last = trace_model_node(s->before, id)->last.index;
     const uint64_t new_last = trace_model_node(s->after, id)->last.index;
-    uint64_t index = old_last < new_last ? old_last : new_last;
+    uint64_t index = sim_min(old_last, new_last);
     for (; index > 0; index--) {
         const uint64_t old_term = term_at(s->before, id, index);
         const uint64_t new_term = term_at(s->after, id, index);
@@ -119,50 +128,51 @@ static uint64_t unchanged_up_to(const loss_search *s, sim_id id)
     return index;
 }
 
-static bool narrow_to_evidence(const loss_search *s, trace_loss *loss)
+/* The lost entry that one of the facts names.  Index 0: none. */
+static sim_entry_id lost_evidence(const loss_search *s, const trace_loss *loss)
 {
     for (int i = 0; i < 2; i++) {
         const sim_entry_id named = s->entries[i];
         if (named.index < loss->first.index || named.index > loss->last.index)
             continue;
         const uint64_t term = term_at(s->before, loss->node, named.index);
-        if (term && named.term && term != named.term)
-            continue;
-        loss->first = loss->last = (sim_entry_id){named.index, term};
-        return true;
+        if (!term || !named.term || term == named.term)
+            return (sim_entry_id){named.index, term};
     }
-    return false;
+    return (sim_entry_id){0};
 }
 
-static bool narrow_to_membership(const loss_search *s, trace_loss *loss)
+/* The newest membership entry that a node of the facts has lost, if the violation can come from
+ * wrong members.  Index 0: none. */
+static sim_entry_id lost_membership(const loss_search *s, const trace_loss *loss)
 {
-    if (!sim_has(s->fact_nodes, loss->node) ||
-        !(violates(s, "Election Safety") || violates(s, "known learners")))
-        return false;
-    uint64_t term;
-    const char *what;
-    for (uint64_t index = loss->last.index;
-         index >= loss->first.index &&
-         trace_model_entry(s->before, loss->node - 1U, index, &term, &what);
-         index--) {
-        if (trace_entry_kind(what) == SIM_ENTRY_CONFIG) {
-            loss->first = loss->last = (sim_entry_id){index, term};
-            return true;
-        }
+    const bool is_about_members =
+        violates(s, "Election Safety") || violates(s, "known learners");
+    if (!is_about_members || !sim_has(s->fact_nodes, loss->node))
+        return (sim_entry_id){0};
+    for (uint64_t index = loss->last.index; index >= loss->first.index; index--) {
+        uint64_t term;
+        const char *what;
+        if (!trace_model_entry(s->before, loss->node - 1U, index, &term, &what))
+            break;
+        if (trace_entry_kind(what) == SIM_ENTRY_CONFIG)
+            return (sim_entry_id){index, term};
     }
-    return false;
+    return (sim_entry_id){0};
 }
 
 /* An adapter may report a snapshot, and then the entries that the library has kept behind it.
- * Removes those from the end of the loss.  False: nothing is left of it. */
-static bool narrow_to_step(const loss_search *s, trace_loss *loss)
+ * Removes those from the end of the loss, which may leave it with last < first. */
+static void remove_kept_entries(const loss_search *s, trace_loss *loss)
 {
-    uint64_t end = loss->seq;
+    if (s->t->events[loss->seq - 1].kind != SIM_EVENT_SNAPSHOT)
+        return;
+    uint64_t end = loss->seq; /* of the last append that follows the snapshot */
     while (end < s->t->events_n && s->t->events[end].kind == SIM_EVENT_APPEND &&
            s->t->events[end].node_id == loss->node)
         end++;
-    if (s->t->events[loss->seq - 1].kind != SIM_EVENT_SNAPSHOT || end == loss->seq)
-        return true;
+    if (end == loss->seq)
+        return;
     trace_model_seek(s->after, end);
     while (loss->last.index >= loss->first.index && loss->last.term &&
            term_at(s->after, loss->node, loss->last.index) == loss->last.term) {
@@ -170,7 +180,6 @@ static bool narrow_to_step(const loss_search *s, trace_loss *loss)
         loss->last.term = term_at(s->before, loss->node, loss->last.index);
     }
     trace_model_seek(s->after, loss->seq);
-    return loss->last.index >= loss->first.index;
 }
 
 static void compare_logs(const loss_search *s, trace_loss loss)
@@ -183,11 +192,16 @@ static void compare_logs(const loss_search *s, trace_loss loss)
         return;
     loss.first = (sim_entry_id){kept + 1, term_at(s->before, loss.node, kept + 1)};
     loss.last = old->last;
-    if (!narrow_to_step(s, &loss))
+    remove_kept_entries(s, &loss);
+    if (loss.last.index < loss.first.index)
         return;
     loss.was_durable = destroys_durable_data(s, &loss);
-    const bool matters = always_matters(s, &loss);
-    if (narrow_to_evidence(s, &loss) || narrow_to_membership(s, &loss) || matters)
+    sim_entry_id decisive = lost_evidence(s, &loss);
+    if (!decisive.index)
+        decisive = lost_membership(s, &loss);
+    if (decisive.index)
+        loss.first = loss.last = decisive;
+    if (decisive.index || always_matters(s, &loss))
         keep(s->d, &loss);
 }
 
@@ -225,24 +239,34 @@ static void record_promises(server_record *r, const trace_event *e)
     if (m->term_unknown || m->rpc == TRACE_RPC_PRE_VOTE || m->rpc == TRACE_RPC_OTHER)
         return;
     record_term(r, m->head.term, e->seq);
-    if (m->rpc == TRACE_RPC_VOTE && (!m->reply || m->answer == TRACE_YES))
-        record_vote(r, m->reply ? m->head.to : m->head.from, m->head.term, e->seq);
+    if (m->rpc == TRACE_RPC_VOTE && !m->reply) /* a candidate has voted for itself */
+        record_vote(r, m->head.from, m->head.term, e->seq);
+    else if (m->rpc == TRACE_RPC_VOTE && m->answer == TRACE_YES)
+        record_vote(r, m->head.to, m->head.term, e->seq);
     r->told |= m->head.term == r->term;
 }
 
-/* A crash may take a term or a vote that no other server has heard of. */
-static bool concerns_failure(const loss_search *s, const trace_loss *loss)
+static bool lost_promise_matters(const loss_search *s, const trace_loss *loss)
 {
     const server_record *r = &s->servers[loss->node];
+    const bool is_of_fact = sim_has(s->fact_nodes, loss->node);
+    /* If the failure is about an entry, the loss of the log says enough about a wiped disk. */
+    if (loss->was_durable)
+        return !s->d->evidence[0] && always_matters(s, loss);
     if (violates(s, "monotonic term"))
-        return loss->loses_term && sim_has(s->fact_nodes, loss->node);
-    bool same_term = false;
+        return loss->loses_term && is_of_fact;
+
+    /* Otherwise it must be a term of the facts, and the server must play a part afterwards. */
+    bool is_term_of_facts = false;
     for (int i = 0; i < 2; i++)
-        same_term |= loss->term == s->terms[i] || loss->term == s->entries[i].term;
-    const bool is_normal = loss->cause == TRACE_LOSS_CRASH && !r->told;
-    return same_term && r->last_part >= loss->seq &&
-           (!is_normal ||
-            (violates(s, "Election Safety") && sim_has(s->fact_nodes, loss->node)));
+        is_term_of_facts |= loss->term == s->terms[i] || loss->term == s->entries[i].term;
+    if (!is_term_of_facts || r->last_part < loss->seq)
+        return false;
+    /* A crash may take a promise that no other server has heard of.  That is named only if the
+     * server itself has a part in a violation of Election Safety. */
+    if (loss->cause == TRACE_LOSS_CRASH && !r->told)
+        return is_of_fact && violates(s, "Election Safety");
+    return true;
 }
 
 static void compare_promises(loss_search *s, trace_loss loss)
@@ -260,9 +284,7 @@ static void compare_promises(loss_search *s, trace_loss loss)
         return;
     loss.was_durable = destroys_durable_data(s, &loss);
     loss.written = r->decided;
-    /* If the failure is about an entry, the loss of the log says enough about a wiped disk. */
-    if (loss.was_durable ? !s->d->evidence[0] && always_matters(s, &loss)
-                         : concerns_failure(s, &loss))
+    if (lost_promise_matters(s, &loss))
         keep(s->d, &loss);
     r->term = now->term;
     r->vote = 0;
@@ -316,7 +338,8 @@ static void compare(loss_search *s, const trace_event *e)
 {
     trace_model_seek(s->before, e->seq - 1);
     trace_loss loss = {.seq = e->seq, .cause = cause_of(s, e), .node = e->node_id};
-    trace_model_seek(s->after, e->seq + (loss.cause == TRACE_LOSS_TORN_WRITE));
+    /* A tear is the event after its crash. */
+    trace_model_seek(s->after, loss.cause == TRACE_LOSS_TORN_WRITE ? e->seq + 1 : e->seq);
     if (can_take_promises(s, e)) {
         trace_loss promise = loss;
         if (loss.cause == TRACE_LOSS_DAMAGE || loss.cause == TRACE_LOSS_TORN_WRITE)
@@ -337,8 +360,11 @@ void losses_find(const trace *t, const trace_event *failure, trace_dependencies 
         return;
     const trace_event *end = t->events + (failure ? failure->seq - 1 : t->events_n);
     loss_search *s = sim_alloc(sizeof *s);
-    *s =
-        (loss_search){t, failure, d, .before = trace_model_new(t), .after = trace_model_new(t)};
+    *s = (loss_search){.t = t,
+                       .failure = failure,
+                       .d = d,
+                       .before = trace_model_new(t),
+                       .after = trace_model_new(t)};
     read_fact(s, 0);
     read_fact(s, 1);
     for (const trace_event *e = t->events; e < end; e++)
@@ -363,6 +389,7 @@ static bool is_about_promise(const char *subject)
     return strcmp(subject, "term") == 0 || strcmp(subject, "vote") == 0;
 }
 
+/* A subject that is not known to be about something else may be about entries. */
 static bool is_about_entries(const char *subject)
 {
     static const char *const others[] = {"follows", "role_changes", "transferring",
@@ -374,10 +401,12 @@ static bool is_about_entries(const char *subject)
     return !is_about_promise(subject) && sim_role_named(subject) == SIM_ROLE_COUNT;
 }
 
-/* A read has no entry that could be lost. */
+/* Whether the request with this name, before `e`, is a read. */
 static bool is_read(const trace *t, const trace_event *e, const char *request)
 {
-    while (*request && e-- > t->events)
+    if (!*request)
+        return false;
+    while (e-- > t->events)
         if (e->kind == SIM_EVENT_COMMAND && strcmp(trace_command_request(e), request) == 0)
             return trace_verb(e) == SIM_VERB_READ;
     return false;
@@ -390,19 +419,23 @@ void losses_set_aside(const trace *t, const trace_event *expectation, trace_depe
     sim_arena arena = {0};
     trace_parts parts;
     trace_parts_of(t, expectation, &arena, &parts);
-    bool entries = !parts.n;
-    bool promises = !parts.n;
+    /* A condition without known parts may be about anything. */
+    bool about_entries = !parts.n;
+    bool about_promises = !parts.n;
     bool only_reads = parts.n > 0;
     for (uint32_t i = 0; i < parts.n; i++) {
-        entries |= is_about_entries(parts.at[i].name);
-        promises |= is_about_promise(parts.at[i].name);
+        about_entries |= is_about_entries(parts.at[i].name);
+        about_promises |= is_about_promise(parts.at[i].name);
         only_reads &= is_read(t, expectation, parts.at[i].about);
     }
     sim_arena_free(&arena);
     trace_loss others[TRACE_LOSSES_MAX];
     uint32_t kept = 0;
     for (const trace_loss *loss = d->losses; loss < d->losses + d->losses_n; loss++) {
-        if (loss->first.index ? entries && (loss->was_durable || !only_reads) : promises)
+        /* A read has no entry of its own, so only a loss of durable entries can concern it. */
+        const bool entries_matter = about_entries && (loss->was_durable || !only_reads);
+        const bool is_of_entries = loss->first.index != 0;
+        if (is_of_entries ? entries_matter : about_promises)
             d->losses[kept++] = *loss;
         else
             others[d->other_losses_n++] = *loss;

@@ -1,0 +1,14 @@
+/* backward_walk.h - follows events into the past, and gives their causes a distance. */
+#ifndef TRACES_CAUSES_BACKWARD_WALK_H
+#define TRACES_CAUSES_BACKWARD_WALK_H
+#include "traces/causes/dependencies.h"
+
+/* Starts at each event that has a distance, so it can run again after more have got one.  It
+ * needs the failure, the facts and the steps of `d`. */
+void walk_backward(trace_model *model, trace_dependencies *d);
+
+/* Whether the step takes a reply, and at most sends the next request. The steps on both sides
+ * of it say the same, so it adds no distance and is the first to be left out. */
+bool step_only_relays(const trace *t, const trace_dependencies *d, uint64_t step);
+
+#endif
