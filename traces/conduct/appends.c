@@ -1,4 +1,10 @@
-/* appends.c - the rules for a server that receives AppendEntries. */
+/* appends.c - checks, in a trace, what a server does with an AppendEntries that it receives.
+ *
+ * At the delivery, compare_logs() notes how the request fits the log.  At the end of the
+ * reaction, the log and the reply are compared with that.  For example, a server whose log ends
+ * at 3@1 and that accepts a request after 3@2 is accused of accepting a mismatch.  review.h
+ * defines the words, and the legal styles whose names are in capitals. */
+#include "sim/base/compare.h"
 #include "traces/conduct/review.h"
 #include "traces/model/replies.h"
 
@@ -16,7 +22,7 @@ static void compare_logs(const review *r, server *s)
         re->fit = term == f.prev.term ? FIT_MATCHES : FIT_DIFFERS;
         re->at_prev = (sim_entry_id){f.prev.index, term};
     }
-    for (uint64_t index = f.end; index > f.prev.index; index--)
+    for (uint64_t index = f.end; index > f.prev.index; index--) /* the lowest conflict stays */
         if (review_term_at(r, s->id, index, &term) &&
             term != trace_fields_entry_term(&f, index))
             re->conflict = (sim_entry_id){index, term};
@@ -41,7 +47,7 @@ static void judge_durability(review *r, server *s, const trace_event *send)
     const trace_envelope *m = trace_envelope_of(send);
     const trace_node *n = review_node(r, s->id);
     const trace_fields f = trace_fields_of(m);
-    const uint64_t durable = s->saved_last < n->durable ? s->saved_last : n->durable;
+    const uint64_t durable = sim_min(s->saved_last, n->durable);
     if (f.match > durable && !is_outdated_reply(n, m) && !needs_no_copy(r, s, f.match) &&
         !review_write_completes(r, s, send)) {
         trace_breach *b = review_accuse(r, s, FIGURE_2_entries_are_saved, send,
@@ -90,16 +96,19 @@ static void judge_delayed_acceptance(review *r, server *s, const trace_event *se
         accuse_of_mismatch(r, s, &f);
 }
 
+/* Notes the commit index that this request can have given the server: the leader's, but not
+ * beyond the request's last entry, if it speaks of the log at all. */
 static void allow_commit(server *s)
 {
     const trace_fields f = trace_fields_of(s->reaction.message);
-    const uint64_t allowed = f.is_bare || f.commit < f.end ? f.commit : f.end;
-    s->allowed_commit = allowed > s->allowed_commit ? allowed : s->allowed_commit;
+    const uint64_t allowed = f.is_bare ? f.commit : sim_min(f.commit, f.end);
+    s->allowed_commit = sim_max(s->allowed_commit, allowed);
 }
 
 static void on_event(review *r, server *s, const trace_event *e)
 {
-    if (e == s->reaction.input && reaction_takes(&s->reaction, TRACE_RPC_APPEND, false)) {
+    if (e == s->reaction.input &&
+        reaction_takes(&s->reaction, TRACE_RPC_APPEND, /*reply=*/false)) {
         compare_logs(r, s);
         if (!s->reaction.is_alone) /* in a batch, it may match entries that are not shown yet */
             allow_commit(s);
@@ -142,15 +151,21 @@ static void judge_stale(review *r, server *s, const trace_fields *f, const trace
     }
 }
 
+/* The first index at which the log is known to differ from the request, or 0. */
+static uint64_t first_difference(const reaction *re, const trace_fields *f)
+{
+    return re->fit == FIT_DIFFERS ? f->prev.index : re->conflict.index;
+}
+
 /* A library may delete from a conflict on, or from a `prev` that differs.  A request that the
  * trace cannot compare with the log may have a conflict anywhere.  Test: random runs of the
  * core. */
-static bool may_delete_from(const reaction *re, const trace_fields *f, uint64_t differs,
-                            uint64_t index)
+static bool may_delete_from(const reaction *re, const trace_fields *f, uint64_t index)
 {
     if (!f->has_range || (re->fit == FIT_UNKNOWN && !f->is_bare))
         return true;
-    return differs && index >= differs;
+    const uint64_t difference = first_difference(re, f);
+    return difference && index >= difference;
 }
 
 /* Only the end of the log counts, because a library may write equal entries again (REWRITES).
@@ -158,17 +173,19 @@ static bool may_delete_from(const reaction *re, const trace_fields *f, uint64_t 
 static void judge_deletion(review *r, server *s, const trace_fields *f, const trace_node *after)
 {
     const reaction *re = &s->reaction;
-    const uint64_t differs = re->fit == FIT_DIFFERS ? f->prev.index : re->conflict.index;
-    const uint64_t needed =
-        differs && differs <= re->before.last.index ? differs - 1 : re->before.last.index;
-    if (after->last.index < re->before.last.index &&
-        !may_delete_from(re, f, differs, after->last.index + 1)) {
-        trace_breach *b = review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, re->input,
-                                        "deletes entry %" PRIu64
-                                        ", which conflicts with nothing in the request",
-                                        after->last.index + 1);
-        breach_set_entries(b, s->id, after->last.index + 1, needed);
-    }
+    const uint64_t first_deleted = after->last.index + 1;
+    if (after->last.index >= re->before.last.index || may_delete_from(re, f, first_deleted))
+        return;
+    /* The breach is only about the entries before a difference.  The others may go. */
+    const uint64_t difference = first_difference(re, f);
+    uint64_t last_to_keep = re->before.last.index;
+    if (difference)
+        last_to_keep = sim_min(last_to_keep, difference - 1);
+    trace_breach *b =
+        review_accuse(r, s, FIGURE_2_only_conflicts_are_deleted, re->input,
+                      "deletes entry %" PRIu64 ", which conflicts with nothing in the request",
+                      first_deleted);
+    breach_set_entries(b, s->id, first_deleted, last_to_keep);
 }
 
 /* The trace does not show the entries that a node loads again after a crash has undone the
@@ -183,7 +200,7 @@ static bool may_have_entry(const review *r, const server *s, sim_entry_id entry)
                : entry.index <= review_node(r, s->id)->last.index;
 }
 
-/* acknowledged: the index up to which the reply says that the logs agree. */
+/* The log must have each entry of the request up to `acknowledged`. */
 static void judge_entries(review *r, server *s, const trace_fields *f, uint64_t acknowledged)
 {
     const reaction *re = &s->reaction;
@@ -206,6 +223,8 @@ static void judge_entries(review *r, server *s, const trace_fields *f, uint64_t 
     }
 }
 
+/* A log that this request has changed may go on behind it only with entries that it had before,
+ * and only if there was no conflict. */
 static void judge_log_end(review *r, server *s, const trace_fields *f, const trace_node *after)
 {
     const reaction *re = &s->reaction;
@@ -246,42 +265,53 @@ static bool may_acknowledge_more(const review *r, const server *s, uint64_t matc
     return review_term_at(r, s->id, match, &term) && term == s->reaction.message->head.term;
 }
 
-/* A server may take only a part of the entries.  If the request begins below its commit index,
- * it may answer with that index, as etcd raft does.  Test: random runs of etcd raft. */
+/* Test: random runs of etcd raft. */
 static bool may_acknowledge_less(const review *r, const server *s, const trace_fields *f,
                                  uint64_t match)
 {
+    /* If the request begins below its commit index, it may answer with that index, as etcd raft
+     * does. */
     const trace_node *before = &s->reaction.before;
     const bool names_commit = may_be_commit_index(r, s, match) && f->prev.index < match;
     if (names_commit || f->prev.index < before->commit ||
         f->prev.index < before->snapshot.index)
         return true;
-    uint64_t term;
-    return !review_term_at(r, s->id, f->end, &term) ||
-           term != (f->end > f->prev.index ? trace_fields_entry_term(f, f->end) : f->prev.term);
+    /* It may take only a part of the entries.  Then its log lacks the request's last one. */
+    const uint64_t last_term =
+        f->end > f->prev.index ? trace_fields_entry_term(f, f->end) : f->prev.term;
+    uint64_t own_term;
+    return !review_term_at(r, s->id, f->end, &own_term) || own_term != last_term;
 }
 
 static void judge_match(review *r, server *s, const trace_fields *f, uint64_t match)
 {
     const reaction *re = &s->reaction;
     assert(f->has_range && re->fit != FIT_DIFFERS);
-    if (match > f->end ? !may_acknowledge_more(r, s, match)
-                       : match < f->end && !may_acknowledge_less(r, s, f, match)) {
-        trace_breach *b = review_accuse(
-            r, s, FIGURE_2_reply_names_the_match, re->input,
-            "acknowledges index %" PRIu64 ", but the request ends at %" PRIu64, match, f->end);
-        const bool is_low = match < f->end;
-        b->topic = is_low ? TRACE_TOPIC_NO_COPY : TRACE_TOPIC_ENTRY;
-        breach_set_entries(b, s->id, (is_low ? match : f->end) + 1, is_low ? f->end : match);
-    }
+    const bool is_high = match > f->end && !may_acknowledge_more(r, s, match);
+    const bool is_low = match < f->end && !may_acknowledge_less(r, s, f, match);
+    if (!is_high && !is_low)
+        return;
+    trace_breach *b = review_accuse(
+        r, s, FIGURE_2_reply_names_the_match, re->input,
+        "acknowledges index %" PRIu64 ", but the request ends at %" PRIu64, match, f->end);
+    b->topic = is_low ? TRACE_TOPIC_NO_COPY : TRACE_TOPIC_ENTRY;
+    breach_set_entries(b, s->id, sim_min(match, f->end) + 1, sim_max(match, f->end));
+}
+
+/* The index up to which the reply says that the logs agree.  0 for a refusal, or no reply. */
+static uint64_t acknowledged_by(const trace_event *reply, const trace_fields *request)
+{
+    if (!is_yes(reply))
+        return 0;
+    const trace_fields answer = trace_event_fields(reply);
+    return answer.has_match ? answer.match : request->end;
 }
 
 static void judge_acceptance(review *r, server *s, const trace_fields *f,
                              const trace_event *reply)
 {
     const reaction *re = &s->reaction;
-    const trace_fields answer = is_yes(reply) ? trace_event_fields(reply) : (trace_fields){0};
-    const uint64_t acknowledged = answer.has_match ? answer.match : is_yes(reply) ? f->end : 0;
+    const uint64_t acknowledged = acknowledged_by(reply, f);
     if (re->fit == FIT_DIFFERS) {
         if (!follows_committed_entry(re, f) &&
             (acknowledged >= f->prev.index || reaction_effect(re, SIM_EVENT_APPEND)))
@@ -290,16 +320,19 @@ static void judge_acceptance(review *r, server *s, const trace_fields *f,
     }
     if (!f->has_range || f->is_bare)
         return;
-    const uint64_t commit =
-        review_node(r, s->id)->commit; /* a violation may precede the reply */
-    judge_entries(r, s, f, !reply && commit > re->before.commit ? commit : acknowledged);
-    judge_log_end(r, s, f, review_node(r, s->id));
-    if (answer.has_match)
-        judge_match(r, s, f, answer.match);
+    /* A violation may end the run before the reply.  A new commit index then says just as well
+     * up to where the server takes the logs to agree. */
+    const trace_node *after = review_node(r, s->id);
+    const bool only_commits = !reply && after->commit > re->before.commit;
+    judge_entries(r, s, f, only_commits ? after->commit : acknowledged);
+    judge_log_end(r, s, f, after);
+    if (is_yes(reply) && trace_event_fields(reply).has_match)
+        judge_match(r, s, f, acknowledged);
 }
 
-/* A server may turn away a stranger, a leader whose term it knows to be over (LATE_SAVE), or
- * one that another design of elections does not accept (LEADER_AS_VOTE). */
+/* A server may turn away a leader that is not among its voters, one whose term it knows to be
+ * over (LATE_SAVE), or one that another design of elections does not accept (LEADER_AS_VOTE).
+ */
 static bool may_ignore_leader(const review *r, const server *s)
 {
     const reaction *re = &s->reaction;
@@ -349,7 +382,7 @@ static bool appends_own_entries(const reaction *re)
 static void on_reaction(review *r, server *s)
 {
     const reaction *re = &s->reaction;
-    if (!reaction_takes(re, TRACE_RPC_APPEND, false) || appends_own_entries(re))
+    if (!reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/false) || appends_own_entries(re))
         return;
     const trace_fields f = trace_fields_of(re->message);
     const trace_event *reply = reaction_reply(re);

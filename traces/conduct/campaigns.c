@@ -1,11 +1,17 @@
-/* campaigns.c - the rules for candidates: how a campaign begins, and how it is won. */
+/* campaigns.c - checks, in a trace, how a candidate begins its campaign, and how it wins.
+ *
+ * The trace does not show which replies a library has counted, so there are two counts.  To
+ * accuse a server of leading without a quorum, we take all votes that it may have (votes_max).
+ * To accuse it of staying a candidate, we take only those that it must have (votes_min).
+ * review.h defines the words, and the legal styles whose names are in capitals. */
+#include "sim/base/compare.h"
 #include "sim/message_kind.h"
 #include "sim/quorum.h"
 #include "traces/conduct/review.h"
 
 static bool is_quorum(const trace_node *n, sim_set set)
 {
-    return sim_is_quorum(set, n->members.voters, n->members.outgoing, false);
+    return sim_is_quorum(set, n->members.voters, n->members.outgoing, /*half=*/false);
 }
 
 static void count_vote(server *s, const trace_event *e)
@@ -14,15 +20,20 @@ static void count_vote(server *s, const trace_event *e)
     const trace_envelope *m = trace_envelope_of(e);
     /* A library may tell a reply's term by the call that it answers. */
     const uint64_t asked_in = re->request ? trace_envelope_of(re->request)->head.term : 0;
-    const uint64_t term = asked_in > m->head.term ? asked_in : m->head.term;
-    /* A library may ignore a late refusal with a higher term, and then win a lower one. */
-    if (term > s->votes_term)
-        s->votes_min = 0;
-    if (term < s->votes_term || m->answer == TRACE_NO)
+    const uint64_t term = sim_max(asked_in, m->head.term);
+    if (term < s->votes_term)
         return;
-    if (term > s->votes_term)
-        s->votes_max = 0;
-    s->votes_term = term;
+    if (m->answer == TRACE_NO) {
+        /* A library may give up for a higher term, so its votes are no longer certain.  But it
+         * may also ignore a late refusal, and win the lower term, so they stay possible. */
+        if (term > s->votes_term)
+            s->votes_min = 0;
+        return;
+    }
+    if (term > s->votes_term) {
+        s->votes_term = term;
+        s->votes_min = s->votes_max = 0;
+    }
     s->votes_max |= sim_one(m->head.from);
     if (m->answer == TRACE_YES && re->is_awaited && m->head.term == asked_in &&
         !e->as->message.ignored)
@@ -70,8 +81,8 @@ static bool counts_votes_otherwise(const review *r)
     return r->changes_members || r->has_other_votes || r->t->header.leader_resumes;
 }
 
-/* A server may show late that it leads.  So this asks only whether it can have won the
- * request's term. */
+/* Only a leader sends AppendEntries.  But a server may show late that it leads, so this asks
+ * only whether it can have won the request's term. */
 static void judge_sender(review *r, server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
@@ -90,28 +101,39 @@ static void judge_sender(review *r, server *s, const trace_event *send)
                        trace_fields_of(m).end);
 }
 
-static void on_event(review *r, server *s, const trace_event *e)
+static void on_delivery(server *s, const trace_event *e)
 {
-    const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
-    if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_VOTE && m->reply)
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->rpc == TRACE_RPC_VOTE && m->reply)
         count_vote(s, e);
-    if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_PRE_VOTE && m->reply && !is_yes(e))
+    if (m->rpc == TRACE_RPC_PRE_VOTE && m->reply && !is_yes(e))
         s->pre_vote_refusals |= sim_one(m->head.from);
-    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && !m->reply) {
+    if (sim_is_request(sim_message_classify(m->type), SIM_RPC_TIMEOUT_NOW))
+        s->transfer = e;
+}
+
+static void on_sent_request(review *r, server *s, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->rpc == TRACE_RPC_VOTE) {
         s->sent_term = m->head.term;
         if (!s->first_request || trace_envelope_of(s->first_request)->head.term < m->head.term)
             s->first_request = e;
-    }
-    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_APPEND && !m->reply)
+    } else if (m->rpc == TRACE_RPC_APPEND) {
         judge_sender(r, s, e);
-    if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply) {
+    } else if (m->rpc == TRACE_RPC_PRE_VOTE) {
         s->pre_vote_round = s->reaction.input ? s->reaction.input : e;
         s->pre_vote_requests[m->head.to] = e;
         s->pre_votes = s->pre_vote_refusals = 0;
     }
-    if (e->kind == SIM_EVENT_DELIVER &&
-        sim_is_request(sim_message_classify(m->type), SIM_RPC_TIMEOUT_NOW))
-        s->transfer = e;
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_DELIVER)
+        on_delivery(s, e);
+    if (e->kind == SIM_EVENT_SEND && !trace_envelope_of(e)->reply)
+        on_sent_request(r, s, e);
     if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate == s->id)
         s->campaign = s->reaction.is_alone ? s->reaction.input : NULL;
     if (e->kind == SIM_EVENT_RESTART) {
@@ -130,6 +152,8 @@ static bool may_ask_fewer(const review *r)
     return r->has_own_clock || r->changes_members;
 }
 
+/* A new candidate names its own last entry, votes for itself, and asks every other voter.
+ * first: its first RequestVote, or NULL. */
 static void judge_requests(review *r, server *s, const trace_node *after,
                            const trace_event *first)
 {
@@ -196,17 +220,17 @@ static void judge_repetition(review *r, server *s, const trace_node *after)
 static void judge_campaign(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
-    const trace_event *request = reaction_sent(re, TRACE_RPC_VOTE, false, 0);
+    const trace_event *request = reaction_sent(re, TRACE_RPC_VOTE, /*reply=*/false, /*to=*/0);
     if (repeats_request(s, request)) {
         judge_repetition(r, s, after);
         return;
     }
-    const bool stands = !continues_campaign(s);
-    if (request && stands && trace_envelope_of(request)->head.term <= re->before.term)
+    const bool is_new_campaign = !continues_campaign(s);
+    if (request && is_new_campaign && trace_envelope_of(request)->head.term <= re->before.term)
         review_accuse(r, s, FIGURE_2_campaign_raises_term, re->input,
                       "is in term %" PRIu64 ", and campaigns in term %" PRIu64, re->before.term,
                       trace_envelope_of(request)->head.term);
-    if (stands && after->role_id == SIM_CANDIDATE &&
+    if (is_new_campaign && after->role_id == SIM_CANDIDATE &&
         (request || !reaction_effect(re, SIM_EVENT_SEND)))
         judge_requests(r, s, after, request);
 }
@@ -224,15 +248,17 @@ static bool has_won_and_resigned(const server *s)
     return s->elected && s->elected > s->campaign;
 }
 
+/* The server has not become leader.  It must have, if this reaction has given it a vote, be it
+ * its own, with which it certainly has a quorum. */
 static void judge_count(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
     const sim_set others = s->votes_term == after->term ? s->votes_min : 0;
     const sim_set votes = others | sim_one(s->id);
-    const bool counts = reaction_takes(re, TRACE_RPC_VOTE, true)
-                            ? sim_has(others, re->message->head.from)
-                            : s->campaign == re->input;
-    if (!counts || may_count_by_other_members(s) || has_won_and_resigned(s) ||
+    const bool gets_vote = reaction_takes(re, TRACE_RPC_VOTE, /*reply=*/true)
+                               ? sim_has(others, re->message->head.from)
+                               : s->campaign == re->input;
+    if (!gets_vote || may_count_by_other_members(s) || has_won_and_resigned(s) ||
         !is_quorum(after, votes))
         return;
     if (others)
@@ -274,7 +300,7 @@ static bool may_campaign_later(const review *r)
 static void judge_pre_votes(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
-    if (!reaction_takes(re, TRACE_RPC_PRE_VOTE, true) || !is_yes(re->input))
+    if (!reaction_takes(re, TRACE_RPC_PRE_VOTE, /*reply=*/true) || !is_yes(re->input))
         return;
     if (has_refused_pre_vote(s) || may_answer_earlier_round(s) ||
         re->input->as->message.ignored)
@@ -297,8 +323,8 @@ static bool is_campaign_ordered(const server *s)
     return !is_own_idea || (s->transfer && s->transfer >= s->campaign);
 }
 
-/* A candidate need not follow a stranger, or a leader that its design ranks lower
- * (LEADER_AS_VOTE). */
+/* A candidate need not follow a leader that is not among its voters, or one that its design
+ * ranks lower (LEADER_AS_VOTE). */
 static bool may_reject_leader(const review *r, const trace_node *after, sim_id leader)
 {
     return r->has_other_votes || !sim_has(trace_voters(after->members), leader);
@@ -327,14 +353,16 @@ static void on_reaction(review *r, server *s)
     judge_campaign(r, s, after);
     if (re->is_complete && after->role_id == SIM_PRE_CANDIDATE)
         judge_pre_votes(r, s, after);
-    /* A sole voter has no reason to give up, either. */
-    const bool gives_up = s->campaign == re->input && after->role_id == SIM_FOLLOWER &&
-                          is_timer(re->input, SIM_TIMER_ELECTION) && !r->changes_members;
-    if (!re->is_complete || (after->role_id != SIM_CANDIDATE && !gives_up))
+    /* A sole voter that votes for itself at a timeout, and is a follower again at once, has
+     * missed its victory just like one that stays a candidate. */
+    const bool gives_up_at_once = s->campaign == re->input && after->role_id == SIM_FOLLOWER &&
+                                  is_timer(re->input, SIM_TIMER_ELECTION) &&
+                                  !r->changes_members;
+    if (!re->is_complete || (after->role_id != SIM_CANDIDATE && !gives_up_at_once))
         return;
     judge_count(r, s, after);
-    if (reaction_takes(re, TRACE_RPC_APPEND, false) ||
-        reaction_takes(re, TRACE_RPC_SNAPSHOT, false))
+    if (reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/false) ||
+        reaction_takes(re, TRACE_RPC_SNAPSHOT, /*reply=*/false))
         judge_leader_heard(r, s, after);
 }
 

@@ -1,14 +1,13 @@
-/* logs.c - the rules about a log that need no AppendEntries to compare the step with.
+/* logs.c - checks the changes of a server's log that cannot be compared with one AppendEntries.
  *
- * They judge by history, so they also hold for a snapshot, for a restart, and for a thread that
- * was stopped and handles its input much later. */
+ * These rules judge by all that the server has received, so they also hold for a snapshot, for
+ * a restart, and for a "late" step.  That is one whose input is unknown, because the library
+ * batches or defers inputs, or because a thread was stopped and goes on much later.  Other
+ * steps are left to appends.c and replication.c.  review.h defines the words, and the legal
+ * styles whose names are in capitals. */
 #include "traces/conduct/review.h"
 
-static bool is_newer(sim_entry_id entry, sim_entry_id other)
-{
-    return entry.term > other.term || (entry.term == other.term && entry.index > other.index);
-}
-
+/* Notes the entries that a leader has offered the server. */
 static void note_offer(server *s, const trace_event *delivery)
 {
     const trace_envelope *m = trace_envelope_of(delivery);
@@ -22,7 +21,8 @@ static void note_offer(server *s, const trace_event *delivery)
         return;
     if (f.has_range)
         event_list_add(&s->requests, delivery);
-    s->offered = is_newer(newest, s->offered) ? newest : s->offered;
+    if (is_behind(s->offered, newest))
+        s->offered = newest;
 }
 
 /* Thesis 5.1: only a log that has the snapshot's last entry keeps what follows it. */
@@ -83,14 +83,15 @@ static void judge_late_deletion(review *r, server *s, const trace_event *e)
  * one from any earlier message (OPAQUE_MESSAGES). */
 static bool may_have_source(const server *s, sim_entry_id entry)
 {
-    return s->unreadable || entry.term == s->led_term || !is_newer(entry, s->offered);
+    return s->unreadable || entry.term == s->led_term || !is_behind(s->offered, entry);
 }
 
+/* A server that does not lead appends only what a leader has sent it. */
 static void judge_late_append(review *r, server *s, const trace_event *e)
 {
     const trace_node *n = review_node(r, s->id);
     const sim_entry_id entry = {e->as->append.index, e->as->append.entries[0].term};
-    if (n->role_id != SIM_LEADER && entry.term == n->term && is_newer(entry, n->last) &&
+    if (n->role_id != SIM_LEADER && entry.term == n->term && is_behind(n->last, entry) &&
         !may_have_source(s, entry)) {
         trace_breach *b = review_accuse(r, s, FIGURE_2_only_leader_appends, e,
                                         "is %s, and appends %s, which no leader has sent it",
@@ -133,8 +134,8 @@ static void judge_late_match(review *r, server *s, const trace_event *e)
                        entry.index + e->as->append.n - 1);
 }
 
-/* The request shares its entries with a log that a later leader has since overwritten.  The
- * lab's adapter forbids that.  hashicorp/raft sends such requests in runs that pass. */
+/* A request has no entry of a later term than its own.  That can happen if a stopped thread's
+ * request shares its entries with a log that a later leader has since overwritten. */
 static void judge_late_request(review *r, server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
@@ -154,6 +155,8 @@ static void judge_late_request(review *r, server *s, const trace_event *send)
     }
 }
 
+/* A promise is an acknowledgment, or a leader's commit: both say that the server has saved the
+ * entries up to this index. */
 static uint64_t promised_by(const trace_event *e)
 {
     return e->kind == SIM_EVENT_COMMIT ? e->as->range.to : trace_event_fields(e).match;
@@ -174,6 +177,12 @@ static void note_promise(server *s, const trace_event *e)
         event_list_add(&s->promises, e);
 }
 
+/* Whether the step is late, on a server that has had a thread stopped. */
+static bool may_be_of_stopped_thread(const server *s)
+{
+    return s->has_had_stop && !s->reaction.is_prompt;
+}
+
 static void judge_truncation(review *r, server *s, const trace_event *e)
 {
     const trace_event *promise = take_promise(s, e->as->truncate.index);
@@ -185,8 +194,10 @@ static void judge_truncation(review *r, server *s, const trace_event *e)
             promise->kind == SIM_EVENT_COMMIT ? "commits" : "acknowledges",
             promised_by(promise));
         breach_set_entries(b, s->id, e->as->truncate.index, review_node(r, s->id)->last.index);
-    } else if (s->has_had_stop && !s->reaction.is_prompt && s->reaction.input &&
-               s->reaction.input->kind != SIM_EVENT_RESTART)
+        return;
+    }
+    const trace_event *input = s->reaction.input;
+    if (may_be_of_stopped_thread(s) && input && input->kind != SIM_EVENT_RESTART)
         judge_late_deletion(r, s, e);
 }
 
@@ -197,20 +208,24 @@ static void on_event(review *r, server *s, const trace_event *e)
     const bool counts_itself =
         e->kind == SIM_EVENT_COMMIT && review_node(r, s->id)->role_id == SIM_LEADER;
     s->has_had_stop |= e->kind == SIM_EVENT_PREEMPT;
+    /* If the writes only mirror the library's memory, no promise can be checked before a
+     * restart. */
     if (r->t->header.mirrors_memory && (acknowledges || counts_itself))
         note_promise(s, e);
     if (e->kind == SIM_EVENT_DELIVER)
         note_offer(s, e);
+    /* Other libraries are not judged: hashicorp/raft sends such requests in runs that pass. */
     if (e->kind == SIM_EVENT_SEND && s->has_had_stop && r->t->header.mirrors_memory)
         judge_late_request(r, s, e);
     if (e->kind == SIM_EVENT_SNAPSHOT)
         judge_snapshot(r, s, e);
     if (e->kind == SIM_EVENT_TRUNCATE)
         judge_truncation(r, s, e);
-    if (e->kind != SIM_EVENT_APPEND || !e->as->append.n || s->reaction.is_prompt)
+    if (e->kind != SIM_EVENT_APPEND || !e->as->append.n)
         return;
-    judge_late_match(r, s, e);
-    if (s->has_had_stop)
+    if (!s->reaction.is_prompt)
+        judge_late_match(r, s, e);
+    if (may_be_of_stopped_thread(s))
         judge_late_append(r, s, e);
 }
 

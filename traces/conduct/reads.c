@@ -151,7 +151,7 @@ static bool answers_read(const review *r, const trace_event *send, const trace_e
     const trace_event *asked = handled_send(r, send);
     if (asked && asked->cause == read->seq)
         return true;
-    for (const trace_event *e = r->t->events; e && e < read; e++)
+    for (const trace_event *e = r->t->events; e < read; e++)
         if (e->kind == SIM_EVENT_REQUEST && e->node_id == read->node_id &&
             e->as->request.linearizable)
             return false;

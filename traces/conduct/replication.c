@@ -1,4 +1,16 @@
-/* replication.c - the rules for a leader's log, and for what it sends to the others. */
+/* replication.c - checks, in a trace, a leader's log and what the leader sends to the others.
+ *
+ * A request that is sent is compared with the leader's log at once.  A request that is missing
+ * is harder to see, because a leader may send late.  So the leader has four duties to each peer
+ * (`progress` in review.h), which its requests close, and which are held against it if they
+ * stay open.  For example:
+ *
+ *     n2 refuses a request that follows index 5    opens the duty `retry`, with index 5
+ *     n1 sends n2 a request that follows index 4   closes it
+ *     or n2 refuses eight more that follow 5       n1's step at the first refusal is accused
+ *
+ * review.h defines the words, and the legal styles whose names are in capitals. */
+#include "sim/base/compare.h"
 #include "traces/conduct/review.h"
 #include "traces/model/transit.h"
 
@@ -24,50 +36,72 @@ static void take_office(const review *r, server *s, const trace_event *e)
     s->command = (duty){0};
     for (sim_id id = 1; id <= r->t->header.nodes_n; id++) {
         s->peers[id] = (progress){.is_answered = true};
-        duty_open(&s->peers[id].heartbeat, s, e, 0);
+        duty_open(&s->peers[id].heartbeat, s, e, /*index=*/0);
     }
 }
 
+/* Closes the duties that this request may fulfill. */
 static void note_request(server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
     const trace_fields f = trace_fields_of(m);
     progress *p = &s->peers[m->head.to];
-    if (m->reply)
-        return;
     p->last_sent = send;
     p->is_answered = false;
+    p->sent = sim_max(p->sent, f.end);
+    if (m->rpc == TRACE_RPC_SNAPSHOT)
+        p->is_installing = true;
+
+    /* Any request serves as a heartbeat, and the wait for the next one begins. */
     p->idle_timer = NULL;
     p->heartbeat = (duty){0};
-    duty_open(&p->heartbeat, s, s->heartbeat ? s->heartbeat : s->elected, 0);
-    const bool is_readable = m->rpc == TRACE_RPC_APPEND && f.has_range;
-    p->is_installing |= m->rpc == TRACE_RPC_SNAPSHOT;
-    p->sent = f.end > p->sent ? f.end : p->sent;
-    if (!is_readable && m->rpc == TRACE_RPC_APPEND && !f.has_prev && f.has_commit)
+    duty_open(&p->heartbeat, s, s->heartbeat ? s->heartbeat : s->elected, /*index=*/0);
+
+    const bool is_append = m->rpc == TRACE_RPC_APPEND;
+    if (is_append && f.has_range) {
+        if (f.end > f.prev.index) /* it has entries */
+            p->entries = (duty){0};
+        if (!f.is_bare && f.prev.index < p->retry.index) /* it steps back */
+            p->retry = (duty){0};
         return;
-    if (!is_readable || f.end > f.prev.index)
-        p->entries = (duty){0};
-    if (!is_readable || (!f.is_bare && f.prev.index < p->retry.index))
-        p->retry = (duty){0};
+    }
+    /* The trace does not show what any other request brings, so that counts in the leader's
+     * favor.  But an AppendEntries with a commit index and no `prev` is only a heartbeat. */
+    const bool is_only_heartbeat = is_append && f.has_commit && !f.has_prev;
+    if (!is_only_heartbeat)
+        p->entries = p->retry = (duty){0};
 }
 
+/* The highest index that the reply of this reaction can acknowledge.  last: of the leader's
+ * log.
+ */
+static uint64_t highest_acknowledged(const reaction *re, const trace_envelope *reply,
+                                     uint64_t last)
+{
+    const trace_fields f = trace_fields_of(reply);
+    if (f.has_match)
+        return f.match;
+    if (reply->rpc != TRACE_RPC_APPEND || !re->request)
+        return last;
+    /* A plain "yes" acknowledges what the request had. */
+    const trace_fields asked = trace_event_fields(re->request);
+    const bool is_only_heartbeat = asked.has_commit && !asked.has_prev;
+    return asked.has_range || is_only_heartbeat ? asked.end : last;
+}
+
+/* Takes a reply that is no refusal.  The leader may have counted any such reply, but must have
+ * counted only one that it awaits, and that names an index of its log. */
 static void note_acceptance(server *s, progress *p, const trace_envelope *m, uint64_t last)
 {
     const reaction *re = &s->reaction;
-    const trace_fields f = trace_fields_of(m);
-    const trace_fields asked =
-        re->request ? trace_event_fields(re->request) : (trace_fields){0};
-    uint64_t most = f.has_match ? f.match : last;
-    if (!f.has_match && m->rpc == TRACE_RPC_APPEND && (asked.has_range || asked.has_commit))
-        most = asked.has_prev && !asked.has_range ? last : asked.end;
-    p->acknowledged_max = most > p->acknowledged_max ? most : p->acknowledged_max;
-    if (m->answer != TRACE_YES || !f.match)
+    const uint64_t match = trace_fields_of(m).match;
+    p->acknowledged_max = sim_max(p->acknowledged_max, highest_acknowledged(re, m, last));
+    if (m->answer != TRACE_YES || !match)
         return;
     p->retry = (duty){0};
     p->is_installing = false;
-    if (re->is_awaited && !re->input->as->message.ignored && f.match <= last &&
-        f.match > p->acknowledged_min)
-        p->acknowledged_min = f.match;
+    if (re->is_awaited && !re->input->as->message.ignored && match <= last)
+        p->acknowledged_min = sim_max(p->acknowledged_min, match);
 }
 
 /* A leader may ignore a refusal of another term, one that it no longer awaits, and any while it
@@ -87,13 +121,14 @@ static bool may_stay_at(const reaction *re, const progress *p, uint64_t prev)
     return prev <= trace_fields_of(re->message).match || prev <= p->acknowledged_max;
 }
 
+/* Opens the duty to retry, if the logs do differ, and the leader does not step back at once. */
 static void note_refusal(const review *r, server *s)
 {
     const reaction *re = &s->reaction;
     progress *p = &s->peers[re->message->head.from];
     assert(re->message->answer == TRACE_NO);
     const trace_event *retry =
-        reaction_sent(re, TRACE_RPC_APPEND, false, re->message->head.from);
+        reaction_sent(re, TRACE_RPC_APPEND, /*reply=*/false, re->message->head.from);
     if (!r->messages[trace_send_of(r->t, re->input)->seq].is_due_refusal || p->retry.step ||
         may_ignore_refusal(r, s, retry))
         return;
@@ -105,48 +140,84 @@ static void note_refusal(const review *r, server *s)
     }
 }
 
+/* Takes a refusal of a request that was sent although the duty to retry was open. */
+static void count_futile_retry(review *r, server *s, sim_id follower)
+{
+    progress *p = &s->peers[follower];
+    p->retry_replies++;
+    if (p->retry_replies != REPLIES_WITHOUT_PROGRESS)
+        return;
+    trace_breach *b =
+        review_accuse(r, s, FIGURE_2_refusal_steps_back, p->retry.step,
+                      "learns that the log of %s differs at index %" PRIu64
+                      ", and tries no earlier index in its next %d requests",
+                      r->t->names[follower], p->retry.index, REPLIES_WITHOUT_PROGRESS);
+    breach_set_entries(b, follower, p->retry.index, p->retry.index);
+}
+
+/* A leader may wait for the answer to its last request if its timer runs meanwhile, as
+ * hashicorp/raft does.  Test: random runs of hashicorp/raft. */
+static bool may_await_answer(const review *r, const progress *p)
+{
+    return !p->is_answered && (p->idle_timer || r->has_own_clock);
+}
+
+/* Takes the reply to an AppendEntries or to a snapshot. */
 static void note_reply(review *r, server *s, const trace_event *e)
 {
     const reaction *re = &s->reaction;
     const trace_envelope *m = trace_envelope_of(e);
     const trace_node *n = review_node(r, s->id);
     progress *p = &s->peers[m->head.from];
-    if (m->head.term != n->term &&
-        !(re->request && trace_envelope_of(re->request)->head.term == n->term))
+    const bool was_asked_in_term =
+        re->request && trace_envelope_of(re->request)->head.term == n->term;
+    if (m->head.term != n->term && !was_asked_in_term)
         return;
+
     if (re->request && re->request == p->last_sent && !p->is_answered) {
-        p->is_answered = true;
-        if (p->idle_timer || r->has_own_clock) /* the wait for this answer was allowed */
+        if (may_await_answer(r, p)) /* that time does not count as silence */
             p->heartbeat.since_us = s->free_us;
+        p->is_answered = true;
         p->idle_timer = NULL;
     }
     if (m->answer == TRACE_NO)
-        p->entries = (duty){0};
+        p->entries = (duty){0}; /* it may first look for the index at which the logs match */
     else
         note_acceptance(s, p, m, n->last.index);
+
+    /* Count the answered requests that have left a duty open. */
     if (!re->is_awaited || p->is_installing)
         return;
-    p->entries_replies += p->entries.step && re->request > p->entries.step;
-    if (p->retry.step && re->request > p->retry.step && m->answer == TRACE_NO &&
-        ++p->retry_replies == REPLIES_WITHOUT_PROGRESS) {
-        trace_breach *b =
-            review_accuse(r, s, FIGURE_2_refusal_steps_back, p->retry.step,
-                          "learns that the log of %s differs at index %" PRIu64
-                          ", and tries no earlier index in its next %d requests",
-                          r->t->names[m->head.from], p->retry.index, REPLIES_WITHOUT_PROGRESS);
-        breach_set_entries(b, m->head.from, p->retry.index, p->retry.index);
-    }
+    if (p->entries.step && re->request > p->entries.step)
+        p->entries_replies++;
+    if (p->retry.step && re->request > p->retry.step && m->answer == TRACE_NO)
+        count_futile_retry(r, s, m->head.from);
 }
 
+/* An append fulfills the duty to a client, and opens the duty to send the entries. */
 static void note_new_entries(const review *r, server *s, const trace_event *e)
 {
     s->command = (duty){0};
     for (sim_id id = 1; id <= r->t->header.nodes_n; id++) {
         progress *p = &s->peers[id];
-        p->entries_replies = p->entries.step ? p->entries_replies : 0;
+        if (!p->entries.step)
+            p->entries_replies = 0;
         if (p->sent < e->as->append.index)
             duty_open(&p->entries, s, e, e->as->append.index);
     }
+}
+
+static void note_heartbeat_timer(const review *r, server *s, const trace_event *e)
+{
+    s->heartbeat = e;
+    for (sim_id id = 1; id <= r->t->header.nodes_n; id++)
+        if (!s->peers[id].idle_timer)
+            s->peers[id].idle_timer = e;
+}
+
+static bool answers_replication(const trace_envelope *m)
+{
+    return m->reply && (m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_SNAPSHOT);
 }
 
 static void on_event(review *r, server *s, const trace_event *e)
@@ -159,24 +230,22 @@ static void on_event(review *r, server *s, const trace_event *e)
         r->write = e;
     if (!leads(r, s))
         return;
-    if (e->kind == SIM_EVENT_SEND)
+    if (e->kind == SIM_EVENT_SEND && !trace_envelope_of(e)->reply)
         note_request(s, e);
-    if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->reply &&
-        trace_envelope_of(e)->rpc >= TRACE_RPC_APPEND)
+    if (e->kind == SIM_EVENT_DELIVER && answers_replication(trace_envelope_of(e)))
         note_reply(r, s, e);
     if (e->kind == SIM_EVENT_APPEND)
         note_new_entries(r, s, e);
     if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status != SIM_STATUS_TIMEOUT)
         s->command = (duty){0};
-    if (!is_timer(e, SIM_TIMER_HEARTBEAT))
-        return;
-    s->heartbeat = e;
-    for (progress *p = s->peers + 1; p <= s->peers + r->t->header.nodes_n; p++)
-        p->idle_timer = p->idle_timer ? p->idle_timer : e;
+    if (is_timer(e, SIM_TIMER_HEARTBEAT))
+        note_heartbeat_timer(r, s, e);
 }
 
 /* ---- one reaction ---- */
 
+/* Only a leader appends for a client.  It appends in its own term, and never deletes.  Of the
+ * reactions that change the role or the term, only an election is judged. */
 static void judge_own_entries(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
@@ -204,7 +273,7 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     }
     if (b)
         breach_set_entries(b, s->id, append ? append->as->append.index : last + 1,
-                           last > old_last ? last : old_last);
+                           sim_max(last, old_last));
 }
 
 /* A leader may send an entry that it has compacted since, or that it has yet to write
@@ -214,6 +283,7 @@ static bool may_have_unseen_entry(const review *r, const server *s, uint64_t ind
     return index <= review_node(r, s->id)->last.index || !s->reaction.is_complete;
 }
 
+/* A request's `prev` and its entries must be those of the leader's log. */
 static void judge_content(review *r, server *s, const trace_envelope *m, const trace_fields *f)
 {
     const reaction *re = &s->reaction;
@@ -231,7 +301,8 @@ static void judge_content(review *r, server *s, const trace_envelope *m, const t
                           trace_entry(sent).text, is_prev ? "the previous entry" : "an entry",
                           has_it ? "has" : "ends at",
                           trace_entry(has_it ? own : review_node(r, s->id)->last).text);
-        b->topic = is_prev ? TRACE_TOPIC_NO_COPY : b->topic; /* it is usually refused */
+        if (is_prev) /* such a request is usually refused, so the follower lacks a copy */
+            b->topic = TRACE_TOPIC_NO_COPY;
         breach_set_entries(b, m->head.to, index, f->end);
         return;
     }
@@ -256,45 +327,55 @@ static bool may_tell_lower_commit(const review *r, const server *s, sim_id follo
  * before, as in openraft.  Test: test_rule_excuses.py. */
 static bool may_have_waited_for_reply(const reaction *re, sim_id follower)
 {
-    return reaction_takes(re, TRACE_RPC_APPEND, true) && re->message->head.from == follower;
+    return reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/true) &&
+           re->message->head.from == follower;
 }
 
-/* A leader may have committed more than it has reported yet (LATE_COMMIT), but not more than
- * its log has. */
+/* A request must tell the leader's commit index.  That may be more than the leader has reported
+ * yet (LATE_COMMIT), but not more than its log has. */
 static void judge_commit_field(review *r, server *s, const trace_envelope *m,
                                const trace_fields *f)
 {
+    if (!f->has_commit)
+        return;
     const reaction *re = &s->reaction;
     const trace_node *after = review_node(r, s->id);
     const bool is_low = f->commit < re->before.commit &&
                         !may_tell_lower_commit(r, s, m->head.to, f) &&
                         !may_have_waited_for_reply(re, m->head.to);
-    if (f->has_commit && (is_low || (re->is_complete && f->commit > after->last.index))) {
-        trace_breach *b =
-            review_accuse(r, s, FIGURE_2_request_shows_the_commit, re->input,
-                          "has committed up to %" PRIu64 ", and tells %s %" PRIu64,
-                          after->commit, r->t->names[m->head.to], f->commit);
-        b->topic = is_low ? TRACE_TOPIC_NO_COMMIT : TRACE_TOPIC_COMMIT;
-        breach_set_entries(b, m->head.to, (is_low ? f->commit : after->commit) + 1,
-                           is_low ? after->commit : f->commit);
+    const bool is_high = re->is_complete && f->commit > after->last.index;
+    if (!is_low && !is_high)
+        return;
+    trace_breach *b = review_accuse(r, s, FIGURE_2_request_shows_the_commit, re->input,
+                                    "has committed up to %" PRIu64 ", and tells %s %" PRIu64,
+                                    after->commit, r->t->names[m->head.to], f->commit);
+    if (is_low) {
+        b->topic = TRACE_TOPIC_NO_COMMIT;
+        breach_set_entries(b, m->head.to, f->commit + 1, after->commit);
+    } else {
+        b->topic = TRACE_TOPIC_COMMIT;
+        breach_set_entries(b, m->head.to, after->commit + 1, f->commit);
     }
 }
 
-/* A leader may repeat entries once, for example after a refusal that came late. */
+/* Counts how often in a row the leader answers an acknowledgment with entries that it covers.
+ * A few times are legal, for example after a refusal that came late. */
 static void judge_repetition(review *r, server *s, const trace_envelope *m,
                              const trace_fields *f)
 {
     const reaction *re = &s->reaction;
-    if (!reaction_takes(re, TRACE_RPC_APPEND, true) || !re->is_awaited ||
+    if (!reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/true) || !re->is_awaited ||
         re->message->answer != TRACE_YES || re->message->head.from != m->head.to)
         return;
     const uint64_t match = trace_fields_of(re->message).match;
     progress *p = &s->peers[m->head.to];
-    if (f->end == f->prev.index || f->prev.index >= match || match > p->acknowledged_min) {
+    const bool repeats_entries = f->end != f->prev.index && f->prev.index < match;
+    if (!repeats_entries || match > p->acknowledged_min) {
         p->repetitions = 0;
         return;
     }
-    if (!p->repetitions++)
+    p->repetitions++;
+    if (p->repetitions == 1)
         p->repetition = (duty){.step = re->input, .index = match};
     if (p->repetitions == REPLIES_WITHOUT_PROGRESS) {
         trace_breach *b = review_accuse(r, s, FIGURE_2_success_advances, p->repetition.step,
@@ -312,11 +393,12 @@ static void on_reaction(review *r, server *s)
     judge_own_entries(r, s, after);
     if (!leads(r, s))
         return;
-    if (reaction_takes(re, TRACE_RPC_APPEND, true) && re->message->answer == TRACE_NO)
+    if (reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/true) && re->message->answer == TRACE_NO)
         note_refusal(r, s);
-    if (re->input->kind == SIM_EVENT_REQUEST && !re->effects.n && r->write &&
-        re->input->as->request.id == r->write->as->request.id)
-        duty_open(&s->command, s, re->input, 0);
+    const bool takes_write = re->input->kind == SIM_EVENT_REQUEST && r->write &&
+                             re->input->as->request.id == r->write->as->request.id;
+    if (takes_write && !re->effects.n)
+        duty_open(&s->command, s, re->input, /*index=*/0);
     for (size_t i = 0; i < re->effects.n; i++) {
         const trace_event *e = re->effects.at[i];
         const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
@@ -333,13 +415,6 @@ static void on_reaction(review *r, server *s)
 
 /* ---- time ---- */
 
-/* A leader may wait for the answer to its last request if its timer runs meanwhile, as
- * hashicorp/raft does.  Test: random runs of hashicorp/raft. */
-static bool awaits_answer(const review *r, const progress *p)
-{
-    return !p->is_answered && (p->idle_timer || r->has_own_clock);
-}
-
 /* The scenario may set a heartbeat that is too slow for its election timeout.  Test:
  * test_rule_excuses.py. */
 static bool has_slow_heartbeat(const review *r, const server *s, sim_us limit_us)
@@ -347,6 +422,8 @@ static bool has_slow_heartbeat(const review *r, const server *s, sim_us limit_us
     return 2 * trace_model_options(r->model, s->id)->heartbeat > limit_us;
 }
 
+/* A leader must send each peer something within an election timeout.  stalled: the peers to
+ * which its TCP connection is stalled. */
 static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
 {
     progress *p = &s->peers[id];
@@ -354,8 +431,9 @@ static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
     /* A library may wait for its calls, and TCP can hold those up long after a cut. */
     if (p->heartbeat.step && sim_has(stalled, id))
         p->heartbeat.since_us = s->free_us;
-    if (has_slow_heartbeat(r, s, limit_us) || awaits_answer(r, p) ||
-        !duty_expires(&p->heartbeat, s, limit_us))
+    if (has_slow_heartbeat(r, s, limit_us) || may_await_answer(r, p))
+        return;
+    if (!duty_expires(&p->heartbeat, s, limit_us))
         return;
     const char *waited = review_duration(r, limit_us);
     trace_breach *b;

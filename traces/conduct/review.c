@@ -1,5 +1,7 @@
-/* review.c - what the rules ask about servers, messages and reactions (see review.h). */
+/* review.c - the helpers of the files that judge a run by Raft's rules: they record a breach,
+ * and answer questions about servers, messages and reactions.  review.h defines these words. */
 #include "traces/conduct/review.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/membership.h"
 #include "traces/model/replies.h"
@@ -26,11 +28,12 @@ static void widen_terms(trace_breach *b, const trace_event *e)
     if (!is_message && !(e->delta->changed & SIM_STATE_TERM))
         return;
     const uint64_t term = is_message ? trace_envelope_of(e)->head.term : e->delta->term;
-    b->term_min = term < b->term_min ? term : b->term_min;
-    b->term_max = term > b->term_max ? term : b->term_max;
+    b->term_min = sim_min(b->term_min, term);
+    b->term_max = sim_max(b->term_max, term);
 }
 
-/* For a step that is accused later, this also covers the node's present term. */
+/* Sets the terms that the breach is about: the node's present one, and those of the step and of
+ * the open reaction. */
 static void find_terms(const review *r, const server *s, const trace_event *step,
                        trace_breach *b)
 {
@@ -51,16 +54,19 @@ static bool is_excused_by_error(const server *s, conduct_rule rule, const trace_
     const trace_event *error = s->storage_error;
     if (!error)
         return false;
-    if (rule == FIGURE_2_role_is_kept) /* it may resign in a later call */
+    if (rule == FIGURE_2_role_is_kept) /* it may resign in any later call, until it restarts */
         return !s->boot || s->boot < error;
-    const bool is_omission = trace_rules[rule].topic >= TRACE_TOPIC_NO_CAMPAIGN ||
+    const bool is_omission = trace_topic_is_omission(trace_rules[rule].topic) ||
                              trace_rules[rule].topic == TRACE_TOPIC_DISRUPTION ||
                              rule == FIGURE_2_higher_term_is_adopted ||
                              rule == FIGURE_2_candidate_follows_leader;
-    return is_omission && (step < error || step->cause == error->cause);
+    const bool began_before_error = step < error || step->cause == error->cause;
+    return is_omission && began_before_error;
 }
 
-/* Users keep summaries as golden files, so a row keeps its own words for the members. */
+/* Returns the deed in the words of a summary.  Users keep summaries as golden files, so those
+ * keep their own words for the members.  note_membership_words() has stored both wordings when
+ * the caller formatted the deed's arguments, and this replaces the one by the other. */
 static const char *row_of(review *r, const char *deed)
 {
     const char *at = r->members_in_deed ? strstr(deed, r->members_in_deed) : NULL;
@@ -81,7 +87,9 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
     trace_breaches *out = r->out;
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
     trace_breach *b = &out->at[out->n];
-    out->n += !is_excused_by_error(s, rule, step);
+    /* An excused breach stays beyond the end of the list, where the caller can fill it in. */
+    if (!is_excused_by_error(s, rule, step))
+        out->n++;
     *b = (trace_breach){.rule = &trace_rules[rule],
                         .seq = step->seq,
                         .node = s->id,
@@ -118,6 +126,8 @@ sim_range review_timeout(const review *r, const server *s)
 
 sim_us review_patience(const review *r, const server *s)
 {
+    /* A heuristic.  The timeouts of a library with its own clock may be longer than the
+     * options. */
     return review_timeout(r, s).high * (r->has_own_clock ? 10 : 2);
 }
 
@@ -147,17 +157,26 @@ static bool is_in_step_of(const trace_event *now, const trace_event *e)
 
 bool review_write_completes(const review *r, server *s, const trace_event *now)
 {
+    /* Find the newest pending write.  A step submits its write last, so it may follow `now`. */
     const trace_event *submitted = trace_model_unconfirmed(r->model, s->id).newest;
     uint64_t write = submitted ? submitted->as->disk.write : 0;
     const trace_event *e = now;
-    for (; e < r->end && is_in_step_of(now, e); e++) /* a step submits its write last */
-        write = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ? e->as->disk.write : write;
+    for (; e < r->end && is_in_step_of(now, e); e++)
+        if (trace_disk_op(e) == SIM_DISK_OP_SUBMITTED)
+            write = e->as->disk.write;
     if (!write || now->seq < s->writes_fail_until)
         return false;
-    for (; e < r->end && !(e->node_id == s->id && e->kind == SIM_EVENT_CRASH); e++)
-        if (e->node_id == s->id && trace_disk_op(e) == SIM_DISK_OP_DURABLE &&
-            e->as->disk.write >= write)
+
+    for (; e < r->end; e++) {
+        if (e->node_id != s->id)
+            continue;
+        if (e->kind == SIM_EVENT_CRASH)
+            break;
+        if (trace_disk_op(e) == SIM_DISK_OP_DURABLE && e->as->disk.write >= write)
             return true;
+    }
+    /* No later write completes before `e` either.  Remembering that spares each further message
+     * of a server with a stuck disk the same search. */
     s->writes_fail_until = e[-1].seq;
     return false;
 }
@@ -170,6 +189,7 @@ const char *review_names(review *r, sim_set set)
     return sim_arena_keep(&r->out->arena, &names);
 }
 
+/* "voters n1 and n2", after a comma unless it is the first group in its parentheses. */
 static void put_group(review *r, const char *noun, sim_set nodes, sim_text *out)
 {
     if (nodes)
@@ -177,8 +197,10 @@ static void put_group(review *r, const char *noun, sim_set nodes, sim_text *out)
                         sim_plural(sim_count(nodes)), review_names(r, nodes));
 }
 
-static const char *membership_words(review *r, const char *plain, const char *in_row,
-                                    const sim_membership *members)
+/* Returns the words for a deed, which begin with `plain`.  It also stores them in `r`, with the
+ * words for a summary, which begin with `in_row`, for row_of(). */
+static const char *note_membership_words(review *r, const char *plain, const char *in_row,
+                                         const sim_membership *members)
 {
     sim_text text = sim_text_formatted("%s (", plain);
     put_group(r, "old voter", members->outgoing, &text);
@@ -191,23 +213,25 @@ static const char *membership_words(review *r, const char *plain, const char *in
     sim_membership_put(members, r->t->names, &row);
     sim_text_char(&row, ')');
     r->members_in_row = sim_arena_keep(&r->out->arena, &row);
-    return r->members_in_deed = sim_arena_keep(&r->out->arena, &text);
+    r->members_in_deed = sim_arena_keep(&r->out->arena, &text);
+    return r->members_in_deed;
 }
 
 const char *review_members(review *r, const sim_membership *members)
 {
-    return membership_words(r, "its members", "", members);
+    return note_membership_words(r, "its members", "", members);
 }
 
 const char *review_new_members(review *r, const sim_membership *members)
 {
-    return membership_words(r, "the membership", "to ", members);
+    return note_membership_words(r, "the membership", "to ", members);
 }
 
 const char *review_duration(review *r, sim_us us)
 {
-    return sim_arena_string(&r->out->arena,
-                            trace_duration(us - (us < 1000 ? 0 : us % 1000)).text);
+    if (us >= 1000)
+        us -= us % 1000; /* whole milliseconds */
+    return sim_arena_string(&r->out->arena, trace_duration(us).text);
 }
 
 const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to)
@@ -232,5 +256,6 @@ const trace_event *reaction_effect(const reaction *re, sim_event_kind kind)
 const trace_event *reaction_reply(const reaction *re)
 {
     const trace_envelope *m = re->message;
-    return m && m->rpc && !m->reply ? reaction_sent(re, m->rpc, true, m->head.from) : NULL;
+    return m && m->rpc && !m->reply ? reaction_sent(re, m->rpc, /*reply=*/true, m->head.from)
+                                    : NULL;
 }

@@ -18,6 +18,9 @@
  * duty remembers the step in which it arose.  That step is accused once the server has had
  * ample time: while timers run, and while it is up and has no write pending.
  *
+ * A server's "office" is its time as the leader of one term.  A library "shows" or "reports" a
+ * change when the trace gets an event for it, which may be later than the change itself.
+ *
  * Each excuse is a named predicate.  Its comment gives the legal behavior and its test.  A name
  * in capitals is a style of tests/engines/styles/style.h, and "habit" refers to
  * tests/engines/habit_engine.py.  bench/false_breaches.c judges random runs, also those of the
@@ -32,6 +35,7 @@
 #include "traces/conduct/breaches.h"
 #include "traces/conduct/figure_2.h"
 #include "traces/faults.h"
+#include "traces/model/elections/calls.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/members.h"
@@ -42,6 +46,7 @@
 #include <assert.h>
 #include <inttypes.h>
 
+/* Whether the server's log has the entry that a request names as its `prev`. */
 typedef enum log_fit { FIT_UNKNOWN, FIT_MATCHES, FIT_DIFFERS } log_fit;
 
 typedef struct reaction {
@@ -63,7 +68,7 @@ typedef struct reaction {
 } reaction;
 
 typedef struct duty {
-    const trace_event *step; /* NULL: there is none */
+    const trace_event *step; /* in which it arose; NULL: no duty is open */
     uint64_t since_us;       /* by the server's free_us */
     uint64_t index;
     bool is_reported;
@@ -74,10 +79,14 @@ typedef struct progress {
     uint64_t acknowledged_min, acknowledged_max; /* certainly, and possibly */
     uint64_t sent;                               /* the highest index of any request */
     const trace_event *last_sent;
-    bool is_answered, is_installing;
+    bool is_answered;   /* last_sent is */
+    bool is_installing; /* it has been sent a snapshot, and has acknowledged no index since */
     const trace_event *idle_timer; /* the first heartbeat timer since last_sent */
-    duty heartbeat, entries, retry, repetition;
-    uint32_t repetitions;                    /* of acknowledged entries, in a row */
+    duty heartbeat;                /* to send it any request */
+    duty entries;                  /* to send it the new entries, from `index` on */
+    duty retry;           /* to try an earlier `prev` than `index`, which it has refused */
+    duty repetition;      /* to stop sending it the entry `index`, which it has acknowledged */
+    uint32_t repetitions; /* of acknowledged entries, in a row */
     uint32_t entries_replies, retry_replies; /* to requests that were sent since that duty */
 } progress;
 
@@ -115,7 +124,7 @@ typedef struct server {
 
     /* What it has received. */
     const trace_event *snapshot; /* the latest one that has arrived since its boot, or NULL */
-    uint64_t heard_term, heard_commit;
+    uint64_t heard_term, heard_commit; /* the highest in any message */
     uint64_t allowed_commit; /* the highest commit index that a request can have given it */
     sim_entry_id offered;    /* the newest entry of any request */
     event_list requests;     /* the deliveries of AppendEntries with entries */
@@ -128,8 +137,10 @@ typedef struct server {
     event_list timer_restarts;            /* inputs that had to restart its election timer */
 
     /* Its elections. */
-    const trace_event *campaign;
-    uint64_t sent_term, votes_term;
+    const trace_event
+        *campaign;       /* the input on which it last voted for itself; NULL: unknown */
+    uint64_t sent_term;  /* of its latest RequestVote */
+    uint64_t votes_term; /* of votes_min and votes_max */
     const trace_event *first_request;  /* for votes, of the highest term since its start */
     sim_set votes_min, votes_max;      /* that it has certainly and possibly counted */
     const trace_event *pre_vote_round; /* the input that began its latest one */
@@ -146,18 +157,19 @@ typedef struct server {
     bool uses_failed_change;
 
     /* Its leadership. */
-    const trace_event *elected, *heartbeat;
-    uint64_t led_term;  /* the latest one that it has stopped leading */
-    uint64_t inherited; /* the index of its last entry when it was elected */
-    progress *peers;    /* by id */
-    duty command;
+    const trace_event *elected;   /* its latest election; NULL also after a preset one */
+    const trace_event *heartbeat; /* the latest such timer of this office, or NULL */
+    uint64_t led_term;            /* the latest one that it has stopped leading */
+    uint64_t inherited;           /* the index of its last entry when it was elected */
+    progress *peers;              /* by id */
+    duty command;                 /* to append or refuse a client's command */
 
     uint64_t led_up_to; /* the highest index that it can have committed as an earlier leader */
 
     uint64_t known_committed; /* review.committed when its latest message came */
     duty commit, apply;
-    uint64_t applied; /* by the library's own state machine */
-    duty latest_command;
+    uint64_t applied;    /* by the library's own state machine */
+    duty latest_command; /* to apply the newest committed command; it follows `apply` */
 } server;
 
 /* A leader has won the term in which it has asked for votes, even if it never saves that. */
@@ -205,7 +217,8 @@ typedef struct review {
 
 /* ---- review.c ---- */
 
-/* Adds a breach, whose topic is that of its rule.  It is valid until the next one is added. */
+/* Adds a breach, whose topic is that of its rule, unless a storage error excuses the step.  In
+ * both cases the caller may fill in the result, which is valid until the next call. */
 trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                             const trace_event *step, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
@@ -259,6 +272,16 @@ static inline bool is_timer(const trace_event *e, sim_timer timer)
 {
     return e->kind == SIM_EVENT_TIMER && e->as->timer.timer == timer;
 }
+static inline bool appends_membership(const trace_event *e)
+{
+    if (e->kind != SIM_EVENT_APPEND)
+        return false;
+    for (uint32_t i = 0; i < e->as->append.n; i++)
+        if (e->as->append.entries[i].kind == SIM_ENTRY_CONFIG)
+            return true;
+    return false;
+}
+
 static inline bool is_yes(const trace_event *reply)
 {
     return reply && trace_envelope_of(reply)->answer == TRACE_YES;
@@ -274,7 +297,8 @@ static inline bool is_of_passed_term(const review *r, const server *s)
     const uint64_t term = review_node(r, s->id)->term;
     return s->reaction.message->head.term < term && term <= s->heard_term;
 }
-/* A server may have changed its members before the step in which it reports that. */
+/* The voters that the server certainly had at the input.  None if it reports a change in this
+ * reaction, because it may have made that earlier. */
 static inline sim_set certain_voters(const reaction *re)
 {
     return reaction_effect(re, SIM_EVENT_CONFIG) ? 0 : trace_voters(re->before.members);
@@ -293,6 +317,12 @@ static inline bool duty_expires(duty *d, const server *s, sim_us patience_us)
         return false;
     d->is_reported = true;
     return true;
+}
+
+/* Whether a log that ends with `a` is less up to date than one that ends with `b`. */
+static inline bool is_behind(sim_entry_id a, sim_entry_id b)
+{
+    return trace_log_is_ahead(b, a);
 }
 
 /* ---- calls.c ---- */

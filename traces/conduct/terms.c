@@ -1,4 +1,6 @@
-/* terms.c - the rules about terms, which hold for every role and every message. */
+/* terms.c - checks, in a trace, the rules about terms, which hold for every role and message: a
+ * term never falls, is saved before it is sent, and is adopted from any message with a higher
+ * one.  review.h defines the words, and the legal styles whose names are in capitals. */
 #include "sim/base/compare.h"
 #include "sim/checker/rules.h"
 #include "traces/conduct/review.h"
@@ -24,7 +26,7 @@ static void on_event(review *r, server *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_DELIVER) {
         const trace_envelope *m = trace_envelope_of(e);
-        s->heard_term = m->head.term > s->heard_term ? m->head.term : s->heard_term;
+        s->heard_term = sim_max(s->heard_term, m->head.term);
         if (m->kind.rpc == SIM_RPC_OTHER && m->head.from)
             note_unreadable(r, s, m->head.from);
     }
@@ -42,12 +44,18 @@ static void on_event(review *r, server *s, const trace_event *e)
         review_accuse(r, s, FIGURE_2_term_never_falls, e,
                       "goes from term %" PRIu64 " back to term %" PRIu64, e->as->term.from,
                       e->as->term.to);
-    s->term_step = e->cause ? e : NULL;
+    s->term_step = e->cause ? e : NULL; /* a preset is no step */
 }
 
-/* A server may ignore a stranger, a candidate while it believes in a leader, and a reply that
- * it no longer waits for.  Some libraries look at a heartbeat's reply only to renew their
- * lease.  Test: random runs of the core. */
+/* For a message with a real term: the role that sends its kind of request. */
+static sim_role role_that_asks(const trace_envelope *m)
+{
+    return m->rpc == TRACE_RPC_VOTE ? SIM_CANDIDATE : SIM_LEADER;
+}
+
+/* A server may ignore a node that is not among its voters, a candidate while it believes in a
+ * leader, and a reply that it no longer waits for.  Some libraries look at a heartbeat's reply
+ * only to renew their lease.  Test: random runs of the core. */
 static bool must_heed_term(const reaction *re)
 {
     const trace_envelope *m = re->message;
@@ -56,17 +64,19 @@ static bool must_heed_term(const reaction *re)
     if (!m->reply)
         return m->rpc != TRACE_RPC_VOTE || !re->may_guard;
     return re->is_awaited && !trace_event_fields(re->request).is_bare &&
-           re->before.role_id == (m->rpc == TRACE_RPC_VOTE ? SIM_CANDIDATE : SIM_LEADER);
+           re->before.role_id == role_that_asks(m);
 }
 
-/* That verdict needs no complete reaction, and may end the run before the term is saved. */
+/* Whether the run's violation is that the server still leads after this input.  That needs no
+ * complete reaction, and may end the run before the term is saved. */
 static bool leads_by_verdict(const review *r, const reaction *re)
 {
     return r->verdict == RULE_leads_without_majority && re->before.role_id == SIM_LEADER &&
            re->input == review_fact(r, 1);
 }
 
-/* A term shows only when it is saved or sent, and saving may wait until the server acts. */
+/* The message has a higher term than the server.  A term shows only when it is saved or sent,
+ * and saving may wait until the server acts.  So only its role or its reply can accuse it. */
 static void judge_higher_term(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;
@@ -74,13 +84,16 @@ static void judge_higher_term(review *r, server *s, const trace_node *after)
     assert(m->head.term > re->before.term);
     const trace_event *reply = reaction_reply(re);
     const bool has_role = after->role_id == SIM_LEADER || after->role_id == SIM_CANDIDATE;
-    if ((re->is_complete || leads_by_verdict(r, re)) && has_role &&
-        after->term <= m->head.term && (after->term == m->head.term || must_heed_term(re)))
+    /* A server that is beyond the message's term may have begun a campaign of its own. */
+    const bool adopts_term = after->term == m->head.term;
+    const bool wrongly_ignores_term = after->term < m->head.term && must_heed_term(re);
+    const bool is_final = re->is_complete || leads_by_verdict(r, re);
+    if (is_final && has_role && (adopts_term || wrongly_ignores_term))
         review_accuse(r, s, FIGURE_2_higher_term_is_adopted, re->input,
                       "gets %s of term %" PRIu64 " in term %" PRIu64 ", and stays %s", m->type,
                       m->head.term, re->before.term, after->role);
-    else if (reply && trace_envelope_of(reply)->head.term < m->head.term &&
-             after->term < m->head.term && must_heed_term(re))
+    else if (wrongly_ignores_term && reply &&
+             trace_envelope_of(reply)->head.term < m->head.term)
         review_accuse(r, s, FIGURE_2_higher_term_is_adopted, re->input,
                       "gets %s of term %" PRIu64 ", and stays in term %" PRIu64, m->type,
                       m->head.term, after->term);
@@ -93,16 +106,20 @@ static bool has_other_reason_to_resign(const review *r, const server *s, uint64_
     return r->has_other_votes || r->changes_members || r->has_own_clock || s->heard_term > term;
 }
 
-/* A candidate may give up when voters refuse, and a leader when a reply completes its removal
- * or a transfer, or when it finds that its lease has run out.  Test: random runs of the
- * core. */
+/* Whether a message can be a reason to become a follower without a new term.  This is a
+ * heuristic.  Test: random runs of the core. */
 static bool may_resign_on_message(const reaction *re)
 {
     const trace_envelope *m = re->message;
     const bool sends = reaction_effect(re, SIM_EVENT_SEND);
     const bool is_current = m->head.term >= re->before.term;
-    if (m->reply)
+    if (m->reply) {
+        /* A leader that sends a last message may have completed its removal or a transfer.  A
+         * candidate may give up when voters refuse. */
         return sends || (is_current && m->answer != TRACE_YES);
+    }
+    /* A server that leaves the request unanswered may have resigned for a reason of its own,
+     * such as a lease that has run out.  And a leader's request ends a campaign. */
     return !sends || (is_current && m->rpc != TRACE_RPC_VOTE);
 }
 
@@ -123,7 +140,8 @@ static void judge_lost_role(review *r, server *s, const trace_node *after)
                       re->before.role, after->term, m->type, m->head.term);
 }
 
-/* That verdict ends the run before the reaction is complete. */
+/* Whether this send is the run's violation, which ends the run before the reaction is complete.
+ */
 static bool is_unsaved_by_verdict(const review *r, const trace_event *send)
 {
     return r->verdict == RULE_tells_unsaved_term && send == review_fact(r, 1);
@@ -154,14 +172,15 @@ static bool may_precede_campaign(const server *s, const trace_envelope *m)
     return m->head.term >= re->before.term && m->head.term >= re->message->head.term;
 }
 
+/* The term of a message must be saved, and must not be lower than the server's. */
 static void judge_sent_term(review *r, server *s, const trace_node *after,
                             const trace_event *send)
 {
     const reaction *re = &s->reaction;
     const trace_envelope *m = trace_envelope_of(send);
+    /* Any other message may have been made in an earlier term, and have waited. */
     const bool is_current =
-        m->reply ? send == reaction_reply(re)
-                 : after->role_id == (m->rpc == TRACE_RPC_VOTE ? SIM_CANDIDATE : SIM_LEADER);
+        m->reply ? send == reaction_reply(re) : after->role_id == role_that_asks(m);
     if (m->head.term > s->saved_term && (re->is_complete || is_unsaved_by_verdict(r, send)))
         review_accuse(r, s, FIGURE_2_term_is_saved, re->input,
                       "sends %s in term %" PRIu64 ", but has saved only term %" PRIu64, m->type,

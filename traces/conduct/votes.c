@@ -1,4 +1,9 @@
-/* votes.c - the rules for a server that is asked for its vote. */
+/* votes.c - checks, in a trace, what a server does when it is asked for a vote or a pre-vote.
+ *
+ * A wrong grant is plain to see.  A refusal has more excuses, above all that a server may
+ * "guard" its leader: it turns candidates away while it believes that one leads (thesis 4.2.3).
+ * review.h defines the other words, and the legal styles whose names are in capitals. */
+#include "sim/base/compare.h"
 #include "traces/conduct/review.h"
 
 static sim_id vote_of(const review *r, const trace_node *n)
@@ -6,20 +11,30 @@ static sim_id vote_of(const review *r, const trace_node *n)
     return (sim_id)(trace_node_of(r->t, n->vote) + 1);
 }
 
-/* Leader stickiness lasts an election timeout from the last contact or from a boot.  Libraries
- * that count ticks or use a flag keep it for as long as they know a leader.  One that a server
- * has learned of after a write shows only with its next input.  Test: random runs of etcd
- * raft. */
-static bool may_guard(const review *r, const server *s, const trace_event *e)
+/* The server's latest contact with a leader, or its boot if that is later; or NULL. */
+static const trace_event *start_of_guard(const server *s)
 {
+    return s->contact > s->boot ? s->contact : s->boot;
+}
+
+/* Whether the server may guard a leader when this RequestVote arrives.  Test: random runs of
+ * etcd raft. */
+static bool may_guard_at_delivery(const review *r, const server *s, const trace_event *e)
+{
+    /* Libraries that count ticks or use a flag guard for as long as they know a leader.  One
+     * that a server has learned of after a write shows only with its next input. */
     const trace_node *n = review_node(r, s->id);
-    const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
     const bool shows_leader = e->delta->changed & SIM_STATE_LEADER && e->delta->leader;
-    if (*n->leader || shows_leader || n->role_id == SIM_LEADER || s->has_wrong_clock ||
-        r->has_own_clock)
+    if (*n->leader || shows_leader || n->role_id == SIM_LEADER)
         return true;
-    return since ? e->at_us - since->at_us <= review_timeout(r, s).high
-                 : e->at_us < review_timeout(r, s).low;
+    /* Others guard for an election timeout, which we can measure only on a clock that we know.
+     */
+    if (s->has_wrong_clock || r->has_own_clock)
+        return true;
+    const trace_event *since = start_of_guard(s);
+    if (!since)
+        return e->at_us < review_timeout(r, s).low; /* from the start of the run */
+    return e->at_us - since->at_us <= review_timeout(r, s).high;
 }
 
 /* The request may have come in any earlier step, or in a message that the trace cannot read
@@ -64,7 +79,7 @@ static void on_event(review *r, server *s, const trace_event *e)
 {
     const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
     if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_VOTE && !m->reply) {
-        s->reaction.may_guard = may_guard(r, s, e);
+        s->reaction.may_guard = may_guard_at_delivery(r, s, e);
         if (m->head.term > s->asked_in[m->head.from])
             s->asked_in[m->head.from] = m->head.term;
     }
@@ -72,18 +87,13 @@ static void on_event(review *r, server *s, const trace_event *e)
         s->reaction.is_term_new = m->head.term > r->highest_term;
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply)
         r->pre_votes_name_next_term |= m->head.term > review_node(r, s->id)->term;
-    r->highest_term = e->delta->term > r->highest_term ? e->delta->term : r->highest_term;
+    r->highest_term = sim_max(r->highest_term, e->delta->term);
     if (r->has_other_votes)
         return;
     if (e->kind == SIM_EVENT_VOTE && e->cause)
         judge_new_vote(r, s, e);
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && m->reply && is_yes(e))
         judge_sent_vote(r, s, e);
-}
-
-static bool is_behind(sim_entry_id log, sim_entry_id other)
-{
-    return log.term < other.term || (log.term == other.term && log.index < other.index);
 }
 
 /* A node that truncates its log in this step may have compared the shorter one. */
@@ -93,6 +103,7 @@ static bool is_behind_voter(const review *r, const server *s, sim_entry_id log)
            is_behind(log, review_node(r, s->id)->last);
 }
 
+/* earlier_vote: the one that the server had given in the request's term, or 0. */
 static void judge_grant(review *r, server *s, sim_id earlier_vote)
 {
     const reaction *re = &s->reaction;
@@ -116,22 +127,25 @@ static void judge_grant(review *r, server *s, sim_id earlier_vote)
             ->whose = m->from;
 }
 
+/* The server owed its vote, and has not granted it.  reply: NULL if it has sent none. */
 static void judge_refusal(review *r, server *s, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
     const sim_message *m = &re->message->head;
     const trace_fields f = trace_fields_of(re->message);
-    /* A vote that it has carried into the term is another rule's matter. */
     const trace_node *after = review_node(r, s->id);
     /* A candidate has voted for itself, whether or not it has saved that. */
     const bool is_rival = after->role_id == SIM_CANDIDATE || after->role_id == SIM_LEADER;
     const sim_id vote = is_rival ? s->id : vote_of(r, after);
+    /* A vote for another that it has carried into the term is the matter of judge_new_vote().
+     */
+    const bool is_free = !vote || vote == m->from;
     trace_breach *b = NULL;
     if (!reply && re->is_complete && !reaction_effect(re, SIM_EVENT_SEND))
         b = review_accuse(r, s, FIGURE_2_request_is_answered, re->input,
                           "does not answer the RequestVote of %s in term %" PRIu64,
                           r->t->names[m->from], m->term);
-    else if (is_refusal_without_reason(reply) && (!vote || vote == m->from))
+    else if (is_refusal_without_reason(reply) && is_free)
         b = review_accuse(r, s, FIGURE_2_vote_is_granted, re->input,
                           "refuses %s in term %" PRIu64
                           ", although it has voted for no other, and "
@@ -145,17 +159,18 @@ static void judge_refusal(review *r, server *s, const trace_event *reply)
     b->voters = sim_one(s->id);
 }
 
-/* A server may refuse a stranger, or need not vote if it is no voter.  It may show its members
- * only in this step (test_a_node_may_refuse_for_a_state_that_it_reports_only_in_that_step). */
-static bool may_be_stranger(const server *s)
+/* A server may refuse a candidate that is no voter, and need not vote if it is none itself.  It
+ * may show its members only in this step
+ * (test_a_node_may_refuse_for_a_state_that_it_reports_only_in_that_step). */
+static bool either_may_be_no_voter(const server *s)
 {
     const sim_set both = sim_one(s->id) | sim_one(s->reaction.message->head.from);
     return (certain_voters(&s->reaction) & both) != both;
 }
 
-/* A server may guard its leader (ALWAYS_GUARDS), but then does not enter the candidate's term.
- */
-static bool may_be_guarding(const review *r, const server *s)
+/* Whether guarding explains the refusal of a vote (ALWAYS_GUARDS).  It does not if a server
+ * without a known leader has entered the candidate's term, since a guard does not do that. */
+static bool may_have_refused_to_guard(const review *r, const server *s)
 {
     const reaction *re = &s->reaction;
     const uint64_t term = re->message->head.term;
@@ -173,19 +188,20 @@ static bool has_log_for_vote(const reaction *re)
 static bool owes_vote(const review *r, const server *s, sim_id earlier_vote)
 {
     const reaction *re = &s->reaction;
-    assert(reaction_takes(re, TRACE_RPC_VOTE, false));
+    assert(reaction_takes(re, TRACE_RPC_VOTE, /*reply=*/false));
     const bool is_stale = re->message->head.term < re->before.term || is_of_passed_term(r, s);
     if (is_stale || earlier_vote || !has_log_for_vote(re))
         return false;
-    return !may_be_guarding(r, s) && !may_be_stranger(s) && !re->input->as->message.ignored;
+    return !may_have_refused_to_guard(r, s) && !either_may_be_no_voter(s) &&
+           !re->input->as->message.ignored;
 }
 
-/* A library with its own clock may guard a leader for longer than the options say (habit
- * rests). */
-static bool may_believe_in_leader(const review *r, const server *s)
+/* Unlike may_guard_at_delivery(), this also judges a library with its own clock.  That may
+ * guard for longer than the options say (habit rests), so the limit is twice the timeout. */
+static bool may_guard_against_pre_vote(const review *r, const server *s)
 {
     const reaction *re = &s->reaction;
-    const trace_event *since = s->contact > s->boot ? s->contact : s->boot;
+    const trace_event *since = start_of_guard(s);
     if (*re->before.leader || *review_node(r, s->id)->leader ||
         re->before.role_id == SIM_LEADER)
         return true;
@@ -199,17 +215,20 @@ static bool has_term_begun(const review *r, const server *s)
 {
     const reaction *re = &s->reaction;
     const sim_message *m = &re->message->head;
+    /* Some libraries name their present term in a PreVote, and not the one that they ask for.
+     */
     const bool is_senders_term = !r->pre_votes_name_next_term &&
                                  m->term == review_node(r, m->from)->term &&
                                  r->servers[m->from].term_step < trace_send_of(r->t, re->input);
-    return m->term + is_senders_term <= review_node(r, s->id)->term;
+    const uint64_t wanted_term = is_senders_term ? m->term + 1 : m->term;
+    return wanted_term <= review_node(r, s->id)->term;
 }
 
 static bool owes_pre_vote(const review *r, const server *s)
 {
-    assert(reaction_takes(&s->reaction, TRACE_RPC_PRE_VOTE, false));
+    assert(reaction_takes(&s->reaction, TRACE_RPC_PRE_VOTE, /*reply=*/false));
     return has_log_for_vote(&s->reaction) && !has_term_begun(r, s) &&
-           !may_believe_in_leader(r, s) && !may_be_stranger(s);
+           !may_guard_against_pre_vote(r, s) && !either_may_be_no_voter(s);
 }
 
 /* Some libraries send their present term in a PreVote, and the receiver may adopt that one. */
@@ -246,9 +265,9 @@ static void on_reaction(review *r, server *s)
         review_accuse(r, s, FIGURE_2_new_term_has_no_vote, re->input,
                       "enters term %" PRIu64 " with a vote for itself, without a campaign",
                       after->term);
-    if (reaction_takes(re, TRACE_RPC_PRE_VOTE, false))
+    if (reaction_takes(re, TRACE_RPC_PRE_VOTE, /*reply=*/false))
         judge_pre_vote(r, s, after);
-    if (!reaction_takes(re, TRACE_RPC_VOTE, false))
+    if (!reaction_takes(re, TRACE_RPC_VOTE, /*reply=*/false))
         return;
     const trace_event *reply = reaction_reply(re);
     const sim_id earlier_vote =
