@@ -1,240 +1,21 @@
-/* causes.c - the losses and the steps that a failure depends on, as text (see dependencies.h).
+/* causes.c - prints the steps that a failure depends on (see traces/causes/dependencies.h).
+ *
+ * A step is what one server did for one input.  Its first line has that input, after a `>` if
+ * the step is marked.  The next lines have the server's state before it, in brackets, and its
+ * effects.  If the step is guilty, two lines with `!` say what it did, and which rule it broke.
  */
 #include "sim/base/memory.h"
-#include "sim/base/word_matching.h"
 #include "traces/causes/dependencies.h"
 #include "traces/faults.h"
 #include "traces/model/phrases.h"
 #include "traces/shorthand.h"
-#include "traces/text/given_up.h"
+#include "traces/text/line_number.h"
 #include "traces/text/notation.h"
 #include "traces/text/stopped_threads.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
-
-/* ---- losses ---- */
-
-static void put_entry(sim_entry_id entry, sim_text *out)
-{
-    if (entry.term)
-        sim_text_format(out, "%s", trace_entry(entry).text);
-    else
-        sim_text_format(out, "entry %" PRIu64, entry.index);
-}
-
-static void put_lost(const trace *t, const trace_loss *loss, sim_text *out)
-{
-    if (loss->first.index) {
-        put_entry(loss->first, out);
-        if (loss->last.index != loss->first.index) {
-            sim_text_put(out, " to ");
-            put_entry(loss->last, out);
-        }
-    } else if (loss->loses_term) {
-        sim_text_format(out, "term %" PRIu64 "%s%s", loss->term,
-                        loss->vote ? " and its vote for " : "", t->names[loss->vote]);
-    } else {
-        sim_text_format(out, "its vote for %s in term %" PRIu64, t->names[loss->vote],
-                        loss->term);
-    }
-}
-
-/* is_beside: the words stand beside the event, as in a picture. */
-static void put_label(const trace *t, const trace_loss *loss, bool is_beside, sim_text *out)
-{
-    const bool with_disk = loss->cause == TRACE_LOSS_WIPE || loss->cause == TRACE_LOSS_DAMAGE ||
-                           loss->cause == TRACE_LOSS_BACKUP;
-    const bool forgets = loss->cause == TRACE_LOSS_OTHER && !loss->first.index;
-    const char *verb = forgets ? "forgets" : "loses";
-    sim_text_format(out, "%s %s ", t->names[loss->node], with_disk ? "lost" : verb);
-    put_lost(t, loss, out);
-    if (with_disk || is_beside)
-        sim_text_put(out, with_disk ? " with its disk" : " here");
-    else
-        sim_text_format(out, " at event %" PRIu64, loss->seq);
-}
-
-void trace_loss_label(const trace *t, const trace_loss *loss, sim_text *out)
-{
-    put_label(t, loss, true, out);
-}
-
-static void put_line_number(const trace_event *e, sim_text *out)
-{
-    if (e->line)
-        sim_text_format(out, " (line %" PRIu32 ")", e->line);
-}
-
-static void put_crash(const trace *t, const trace_loss *loss, sim_text *out)
-{
-    const trace_event *e = &t->events[loss->seq - 1];
-    if (e->kind == SIM_EVENT_RESTART)
-        sim_text_put(out, ": it restarts without that");
-    else if (loss->cause == TRACE_LOSS_TORN_WRITE)
-        sim_text_put(out, ": its crash tears a write");
-    else
-        sim_text_put(out, ": it crashes, and its disk does not have that");
-    put_line_number(e, out);
-}
-
-static void put_cause(const trace *t, const trace_loss *loss, sim_text *out)
-{
-    const trace_event *e = &t->events[loss->seq - 1];
-    if (t->header.mirrors_memory && e->kind == SIM_EVENT_TRUNCATE && e->cause &&
-        t->events[e->cause - 1].kind == SIM_EVENT_RESTART &&
-        loss->cause == TRACE_LOSS_TRUNCATION) { /* that only shows what it has loaded */
-        sim_text_put(out, ": that was lost in the restart");
-        put_line_number(e, out);
-        return;
-    }
-    switch (loss->cause) {
-    case TRACE_LOSS_TRUNCATION:
-        sim_text_format(out, ": it truncates its log from index %" PRIu64,
-                        e->as->truncate.index);
-        break;
-    case TRACE_LOSS_OVERWRITE:
-        sim_text_format(out, ": it writes over its log from index %" PRIu64,
-                        e->as->append.index);
-        break;
-    case TRACE_LOSS_SNAPSHOT:
-        sim_text_put(out, ": it installs a snapshot up to ");
-        put_entry(e->as->snapshot.last, out);
-        break;
-    case TRACE_LOSS_CRASH:
-    case TRACE_LOSS_TORN_WRITE:
-        put_crash(t, loss, out);
-        break;
-    case TRACE_LOSS_WIPE:
-        put_line_number(e, out);
-        sim_text_put(out, ": the disk was wiped");
-        break;
-    case TRACE_LOSS_BACKUP:
-        put_line_number(e, out);
-        sim_text_put(out, ": a backup replaced the disk");
-        break;
-    case TRACE_LOSS_FORCING:
-        sim_text_put(out, ": forcing its members discards that");
-        put_line_number(e, out);
-        break;
-    case TRACE_LOSS_DAMAGE:
-        put_line_number(e, out);
-        sim_text_format(out, ": entry %" PRIu64 " was damaged", e->as->disk.index);
-        break;
-    case TRACE_LOSS_OTHER:
-        break;
-    }
-}
-
-/* "the crash loses n1's unsynced entry 2@1".  False: it is another kind of loss. */
-static bool put_unsynced(const trace *t, const trace_loss *loss, bool is_beside, sim_text *out)
-{
-    const trace_event *e = &t->events[loss->seq - 1];
-    if (loss->cause != TRACE_LOSS_CRASH || e->kind == SIM_EVENT_RESTART)
-        return false;
-    sim_text_put(out, "the crash");
-    if (!is_beside)
-        sim_text_format(out, " at event %" PRIu64, loss->seq);
-    put_line_number(e, out);
-    sim_text_format(out, " loses %s's %s ", t->names[loss->node],
-                    loss->first.index ? "unsynced" : "unsaved");
-    sim_text lost = {0};
-    put_lost(t, loss, &lost);
-    const char *words = lost.at;
-    if (!sim_skip(&words, "its ") && loss->first.term)
-        sim_text_put(out, loss->first.index == loss->last.index ? "entry " : "entries ");
-    sim_text_put(out, words);
-    sim_text_free(&lost);
-    return true;
-}
-
-void trace_loss_row(const trace *t, const trace_loss *loss, sim_text *out)
-{
-    put_label(t, loss, true, out);
-    put_cause(t, loss, out);
-}
-
-void trace_loss_sentence(const trace *t, const trace_loss *loss, sim_text *out)
-{
-    if (!put_unsynced(t, loss, true, out))
-        trace_loss_row(t, loss, out);
-}
-
-void trace_loss_account(const trace *t, const trace_loss *loss, sim_text *out)
-{
-    if (put_unsynced(t, loss, false, out))
-        return;
-    put_label(t, loss, false, out);
-    put_cause(t, loss, out);
-}
-
-static bool is_about_line(const trace *t, const trace_dependencies *d)
-{
-    return d->failure && t->events[d->failure - 1].kind != SIM_EVENT_VIOLATION;
-}
-
-/* Whether the loss belongs to a recovery with `accepting loss`: it precedes that, or its node
- * has been down since.  That explains a failed line, but it excuses no violation. */
-static bool is_accepted(const trace *t, const trace_dependencies *d, const trace_loss *loss)
-{
-    if (!is_about_line(t, d))
-        return false;
-    for (const trace_event *e = &t->events[d->failure - 1]; e > t->events; e--) {
-        if (trace_accepts_loss(e))
-            return true;
-        if (e->seq <= loss->seq && e->kind == SIM_EVENT_CRASH && e->node_id == loss->node)
-            break;
-    }
-    return false;
-}
-
-/* The report of a violation has these writes in its account of the recovery. */
-static void put_given_up(const trace *t, const trace_dependencies *d, sim_text *out)
-{
-    enum { WRITES_MAX = 3 };
-    for (const trace_event *e = t->events; is_about_line(t, d) && e->seq < d->failure; e++) {
-        if (e->kind != SIM_EVENT_LOSS)
-            continue;
-        const sim_event loss = trace_sim_event(e);
-        given_up_put(&loss, WRITES_MAX, "  ", out);
-    }
-}
-
-static void put_losses(const trace *t, const trace_dependencies *d, bool is_full, bool colour,
-                       sim_text *out)
-{
-    bool durable = false;
-    const uint32_t n = d->losses_n + (is_full ? d->other_losses_n : 0);
-    for (uint32_t i = 0; i < n; i++) {
-        const trace_loss *loss = &d->losses[i];
-        sim_text_put(out, colour ? "  \033[31m" : "  ");
-        trace_loss_account(t, loss, out);
-        sim_text_put(out, colour ? "\033[0m\n" : "\n");
-        durable |= loss->was_durable && !is_accepted(t, d, loss);
-        if (!is_full || (i + 1 < n && loss[1].seq == loss->seq))
-            continue;
-        sim_text_put(out, "    > ");
-        trace_event_line(t, &t->events[loss->seq - 1], colour, out);
-        sim_text_char(out, '\n');
-    }
-    put_given_up(t, d, out);
-    if (durable)
-        sim_text_put(out, "  Raft assumes that a disk keeps what it has written.\n");
-}
-
-void trace_losses_print(const trace *t, const trace_dependencies *d, bool colour, sim_text *out)
-{
-    put_losses(t, d, true, colour, out);
-}
-
-void trace_losses_print_short(const trace *t, const trace_dependencies *d, bool colour,
-                              sim_text *out)
-{
-    put_losses(t, d, false, colour, out);
-}
-
-/* ---- steps ---- */
 
 enum { EFFECTS_INDENT = 10, EFFECTS_MAX = 12, STEP_COLUMNS = 120 };
 
@@ -282,33 +63,42 @@ static bool stands_for_step(const step_printer *p, const trace_event *send)
     return !has_printed_delivery || is_delivery_printed(p, send);
 }
 
-/* Leaves out what the next effect or the delivery says anyway. A send that promises something
- * stays, because it matters whether the disk was done by then. */
+/* Whether a later event of the same step ends the write that this one submits. */
+static bool write_ends_in_step(const step_printer *p, const trace_event *submission)
+{
+    for (uint64_t at = p->d->next[submission->seq]; at; at = p->d->next[at]) {
+        const trace_event *e = &p->t->events[at - 1];
+        if (e->kind == SIM_EVENT_DISK && e->cause == submission->seq)
+            return true;
+    }
+    return false;
+}
+
+/* Leaves out the effects that another effect, or the delivery of a message, says anyway. */
 static bool is_printed(const step_printer *p, const trace_event *e)
 {
-    const uint64_t next = p->d->next[e->seq];
     if (is_named(p->d, e->seq))
         return true;
     if (p->t->header.mirrors_memory && trace_disk_op(e) == SIM_DISK_OP_DURABLE &&
         !e->as->disk.file)
-        return false;
-    if (e->kind == SIM_EVENT_TERM)
+        return false; /* only the sync of a file says what such a library has saved */
+    if (e->kind == SIM_EVENT_TERM) { /* a vote says its term */
+        const uint64_t next = p->d->next[e->seq];
         return !next || p->t->events[next - 1].kind != SIM_EVENT_VOTE;
-    if (e->kind == SIM_EVENT_APPLY)
+    }
+    if (e->kind == SIM_EVENT_APPLY) /* it follows from its commit, unless it has a session */
         return e->as->apply.session || !e->cause ||
                p->t->events[e->cause - 1].kind != SIM_EVENT_COMMIT;
+    /* A send that promises something stays, because it matters whether the disk was done by
+     * then. */
     if (e->kind == SIM_EVENT_SEND)
         return trace_envelope_of(e)->reply || trace_handles_request(p->d, p->d->step[e->seq]) ||
                (trace_envelope_of(e)->rpc == TRACE_RPC_VOTE && is_delivery_printed(p, e)) ||
                stands_for_step(p, e);
-    for (uint64_t at = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED ? next : 0; at;
-         at = p->d->next[at])
-        if (p->t->events[at - 1].kind == SIM_EVENT_DISK && p->t->events[at - 1].cause == e->seq)
-            return false;
-    return true;
+    return trace_disk_op(e) != SIM_DISK_OP_SUBMITTED || !write_ends_in_step(p, e);
 }
 
-/* The rest has a paragraph of its own. */
+/* Only the place: stopped_threads.h gives the rest a paragraph of its own. */
 static void put_thread(const trace_event *e, sim_text *out)
 {
     sim_text_put(out, e->kind == SIM_EVENT_PREEMPT ? "a thread stops at " : "goes on from ");
@@ -327,10 +117,12 @@ static void put_effect(const step_printer *p, const trace_event *e, sim_text *ou
     else
         trace_event_words(p->t, e, out);
     const sim_set quorum = trace_quorum(p->t, e);
-    const char *before = " (supported by";
-    for (sim_id id = 0; (id = sim_next(quorum, id)); before = "")
-        sim_text_format(out, "%s %s", before, p->t->names[id]);
-    sim_text_put(out, quorum ? ")" : "");
+    if (quorum) {
+        sim_text_put(out, " (supported by");
+        for (sim_id id = 0; (id = sim_next(quorum, id));)
+            sim_text_format(out, " %s", p->t->names[id]);
+        sim_text_char(out, ')');
+    }
     if (e->kind == SIM_EVENT_APPLY && e->as->apply.session)
         sim_text_format(out, " (request %" PRIu64 " of session %" PRIu64 "%s)",
                         e->as->apply.serial, e->as->apply.session,
@@ -350,8 +142,8 @@ static bool uses_members(const step_printer *p, uint64_t step)
     return false;
 }
 
-/* A lease is a matter of time: when did the leader last hear a follower, and a voter its
- * leader? */
+/* If the violation is about an answer to a client, a lease may be at fault.  That is a matter
+ * of time: when did the leader last hear a follower, and a voter its leader? */
 static void put_last_contact(const step_printer *p, const trace_event *first, sim_text *out)
 {
     const uint64_t answer = p->d->facts[1];
@@ -410,13 +202,16 @@ static void put_wrapped(const sim_text *words, const char *separator, size_t *co
     *column += width + 2;
 }
 
-/* Whether the event says by itself what happened to its server. */
+/* Whether the event says by itself what has happened, without the command that caused it. */
 static bool is_input(const trace_event *e)
 {
-    return e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_DISK ||
-           (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_REQUEST) ||
-           (sim_event_is_message(e->kind) &&
-            (e->kind != SIM_EVENT_SEND || e->as->message.forged));
+    if (sim_event_is_message(e->kind))
+        return e->kind != SIM_EVENT_SEND || e->as->message.forged;
+    const bool stops_or_starts = e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
+                                 e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_RESUME;
+    const bool changes_links = e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL;
+    return stops_or_starts || changes_links || e->kind == SIM_EVENT_TIMER ||
+           e->kind == SIM_EVENT_DISK || e->kind == SIM_EVENT_REQUEST;
 }
 
 static bool is_commanded(const trace *t, const trace_event *e)
@@ -424,7 +219,7 @@ static bool is_commanded(const trace *t, const trace_event *e)
     return e->cause && t->events[e->cause - 1].kind == SIM_EVENT_COMMAND;
 }
 
-/* The event on the first line of a step. */
+/* The event on the first line of a step: its input, or else the command that has caused it. */
 static const trace_event *head_of(const trace *t, uint64_t step)
 {
     const trace_event *first = &t->events[step - 1];
@@ -441,34 +236,40 @@ static uint64_t step_between(const step_printer *p, uint64_t from, uint64_t to)
     return found;
 }
 
+/* Prints the server's state before the step, and then the step's events from the seq `from` on.
+ * One "…" stands for all effects after EFFECTS_MAX, but those that matter most are never cut.
+ */
 static void put_effects(const step_printer *p, const trace_event *first, uint64_t from)
 {
     sim_text words = {0};
     size_t column = 0;
-    uint32_t count = 0;
-    uint64_t at_us = first->at_us, told = first->seq;
     put_state(p, first, &words);
     if (words.len)
         put_wrapped(&words, "", &column, p->out);
+
+    uint32_t position = 0;               /* of the effect, from 1 */
+    const trace_event *previous = first; /* the last event that was printed */
     for (uint64_t seq = from; seq && seq <= p->d->failure; seq = p->d->next[seq]) {
         const trace_event *e = &p->t->events[seq - 1];
-        const bool is_kept = is_named(p->d, seq) || e->kind == SIM_EVENT_PREEMPT;
-        if (!is_printed(p, e) || (++count > EFFECTS_MAX + 1 && !is_kept))
+        if (!is_printed(p, e))
             continue;
+        position++;
+        const bool matters_most = is_named(p->d, seq) || e->kind == SIM_EVENT_PREEMPT;
+        const bool is_cut = position > EFFECTS_MAX && !matters_most;
+        if (is_cut && position != EFFECTS_MAX + 1)
+            continue; /* only the first beyond the limit becomes the "…" */
         sim_text_clear(&words);
-        const uint64_t between = step_between(p, told, seq);
-        told = seq;
+        const uint64_t between = step_between(p, previous->seq, seq);
         if (between)
             sim_text_format(&words, "after " TRACE_PRI_EVENT " ", head_of(p->t, between)->seq);
-        if (e->at_us != at_us) {
-            at_us = e->at_us;
-            sim_text_format(&words, "at %s ", trace_duration(at_us).text);
-        }
-        if (count == EFFECTS_MAX + 1 && !is_kept)
+        if (e->at_us != previous->at_us)
+            sim_text_format(&words, "at %s ", trace_duration(e->at_us).text);
+        if (is_cut)
             sim_text_put(&words, "…");
         else
             put_effect(p, e, &words);
-        put_wrapped(&words, count > 1 ? ";" : "", &column, p->out);
+        put_wrapped(&words, position > 1 ? ";" : "", &column, p->out);
+        previous = e;
     }
     sim_text_free(&words);
 }
@@ -512,15 +313,17 @@ static void put_step(const step_printer *p, uint64_t step)
 {
     const trace_event *first = &p->t->events[step - 1];
     trace_event head = *head_of(p->t, step);
-    head.node = first->node;
+    head.node = first->node; /* a command has no node, so it is shown on that of its step */
     sim_text_put(p->out, p->d->blames && trace_mark_of(p->d, step) ? "  > " : "    ");
     trace_event_line(p->t, &head, p->colour, p->out);
     if (is_commanded(p->t, first) || head.kind == SIM_EVENT_COMMAND)
-        put_line_number(&head, p->out);
-    const bool acts = p->d->next[step] || head.seq != step ||
-                      first->kind == SIM_EVENT_DELIVER || first->kind == SIM_EVENT_REQUEST;
-    if (first->node_id && acts)
-        put_effects(p, first, head.seq == step ? p->d->next[step] : step);
+        trace_put_line_number(&head, p->out);
+    /* Under a command, the step's first event is an effect too.  A message or a request gets
+     * the server's state even without an effect, to show who has ignored it. */
+    const uint64_t first_effect = head.seq == step ? p->d->next[step] : step;
+    const bool is_asked = first->kind == SIM_EVENT_DELIVER || first->kind == SIM_EVENT_REQUEST;
+    if (first->node_id && (first_effect || is_asked))
+        put_effects(p, first, first_effect);
     sim_text_char(p->out, '\n');
     const trace_mark *mark = trace_mark_of(p->d, step);
     if (mark && mark->rule)

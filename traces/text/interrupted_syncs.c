@@ -1,6 +1,17 @@
-/* interrupted_syncs.c - see interrupted_syncs.h. */
+/* interrupted_syncs.c - says which file syncs of a step had ended at a crash, and which had
+ * not.
+ *
+ *     E40  deliver AppendEntries                  the step
+ *     E41  sync 1 submitted    caused by E40      done
+ *     E42  sync 1 durable      caused by E41
+ *     E43  sync 2 submitted    caused by E42      interrupted
+ *     E44  crash
+ *     E45  sync 2 lost         caused by E44
+ *
+ * Here a thread has waited for sync 1 before it began sync 2.  Otherwise E40 causes both. */
 #include "traces/text/interrupted_syncs.h"
 #include "sim/folders.h"
+#include "traces/text/line_number.h"
 #include "traces/text/notation.h"
 
 #include <inttypes.h>
@@ -31,31 +42,45 @@ static void add(syncs *to, const trace_event *e)
     to->n++;
 }
 
-/* Going back from the interrupted sync, another belongs to its step if it has the same cause.
- * It also does if a thread has waited for it, so that its end is that cause. */
+/* Goes back along the causes of the interrupted sync, whose number is `write`.  The first cause
+ * that is no sync is the step.  A sync is done if it is on that chain, or was submitted earlier
+ * for the chain's next cause. */
+static void find_done_syncs(const trace *t, const trace_event *crash, uint64_t write,
+                            interruption *found)
+{
+    uint64_t cause = 0; /* the next event of the chain; 0 until the interrupted sync is found */
+    for (const trace_event *e = crash; e-- > t->events;) {
+        const bool is_on_chain = e->seq == cause;
+        if (!is_sync(e, crash->node_id)) {
+            if (!is_on_chain)
+                continue;
+            found->step = e;
+            return;
+        }
+        const bool is_submission = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED;
+        if (is_submission && cause && (is_on_chain || e->cause == cause))
+            add(&found->done, e);
+        const bool is_interrupted = is_submission && e->as->disk.write == write;
+        if (is_on_chain || is_interrupted)
+            cause = e->cause;
+    }
+}
+
 static interruption read_interruption(const trace *t, const trace_event *crash)
 {
     interruption found = {0};
-    uint64_t write = 0, cause = 0;
+    uint64_t first_lost = 0; /* the number of its write */
     for (const trace_event *e = crash + 1; e < t->events + t->events_n; e++) {
         if (e->cause != crash->seq)
             break;
         if (is_sync(e, crash->node_id) && trace_disk_op(e) == SIM_DISK_OP_LOST) {
-            write = write ? write : e->as->disk.write;
+            if (!first_lost)
+                first_lost = e->as->disk.write;
             add(&found.lost, e);
         }
     }
-    for (const trace_event *e = crash; write && !found.step && e > t->events;) {
-        if (!is_sync(--e, crash->node_id)) {
-            found.step = e->seq == cause ? e : NULL;
-            continue;
-        }
-        const bool begins = trace_disk_op(e) == SIM_DISK_OP_SUBMITTED;
-        if (begins && cause && (e->cause == cause || e->seq == cause))
-            add(&found.done, e);
-        if (e->seq == cause || (begins && e->as->disk.write == write))
-            cause = e->cause;
-    }
+    if (first_lost)
+        find_done_syncs(t, crash, first_lost, &found);
     return found;
 }
 
@@ -64,6 +89,7 @@ bool trace_crash_is_between_syncs(const trace *t, const trace_event *crash)
     return read_interruption(t, crash).done.n > 0;
 }
 
+/* Lists the files from the oldest on.  are_reversed: `s` has the newest first. */
 static void put_files(const syncs *s, bool are_reversed, sim_text *out)
 {
     const uint64_t named = s->n < NAMED_MAX ? s->n : NAMED_MAX;
@@ -86,10 +112,9 @@ void trace_interrupted_syncs_put(const trace *t, const trace_event *crash, sim_t
         return;
     sim_text_format(out, "The crash fell into sync %" PRIu64 " of the step at " TRACE_PRI_EVENT,
                     found.done.n + 1, found.step->seq);
-    if (found.step->line)
-        sim_text_format(out, " (line %" PRIu32 ")", found.step->line);
+    trace_put_line_number(found.step, out);
     sim_text_put(out, ". Synced: ");
-    put_files(&found.done, true, out);
+    put_files(&found.done, /*are_reversed=*/true, out);
     sim_text_put(out, " Not synced: ");
-    put_files(&found.lost, false, out);
+    put_files(&found.lost, /*are_reversed=*/false, out);
 }

@@ -1,4 +1,8 @@
-/* node_changes.c - see node_changes.h. */
+/* node_changes.c - says how the nodes and links differ between two moments of a run, in clauses
+ * such as "n1 leader T2 last 3@2" or "n2 crashed".
+ *
+ * It leaves out what a reader assumes anyway: for example, that a node which appends an entry
+ * also makes it durable.  Nodes with the same changes share a clause. */
 #include "traces/text/node_changes.h"
 #include "sim/membership.h"
 #include "traces/faults.h"
@@ -29,13 +33,22 @@ static bool ends_at_restart(const sim_event_data *as)
            (as->disk.op_id == SIM_DISK_OP_CORRUPT && as->disk.what);
 }
 
+/* The lowest index at which the event changes its node's log, or 0. */
 static uint64_t first_index_written(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_SNAPSHOT && e->delta->changed & SIM_STATE_LAST)
         return e->as->snapshot.last.index;
-    return e->kind == SIM_EVENT_TRUNCATE ? e->as->truncate.index
-           : e->kind == SIM_EVENT_APPEND ? e->as->append.index
-                                         : 0;
+    if (e->kind == SIM_EVENT_TRUNCATE)
+        return e->as->truncate.index;
+    return e->kind == SIM_EVENT_APPEND ? e->as->append.index : 0;
+}
+
+/* Whether the event is about the disk itself, as when that is held, slow, full or damaged, and
+ * not about one write or one file. */
+static bool changes_disk(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_DISK && !e->as->disk.write && !e->as->disk.file &&
+           trace_disk_op(e) != SIM_DISK_OP_NOTIFIED && trace_disk_op(e) != SIM_DISK_OP_TORN;
 }
 
 void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
@@ -63,8 +76,7 @@ void trace_comparison_add(trace_node_comparison *c, const trace_event *e)
         history->backup = e;
     else if (e->kind == SIM_EVENT_CRASH)
         history->crash = e->as;
-    else if (e->kind == SIM_EVENT_DISK && !e->as->disk.write && !e->as->disk.file &&
-             trace_disk_op(e) != SIM_DISK_OP_NOTIFIED && trace_disk_op(e) != SIM_DISK_OP_TORN)
+    else if (changes_disk(e))
         history->disk = e;
 }
 
@@ -92,6 +104,7 @@ void trace_put_link_changes(const trace_node_comparison *c, sim_text *out)
 
 /* ---- one node ------------------------------------------------------------------------- */
 
+/* What is shown of a node is a set of these bits and of the SIM_STATE_ ones. */
 enum {
     SHOWS_CRASH = SIM_STATE_ROUNDS << 1, /* after the SIM_STATE_ bits */
     SHOWS_RESTART = SHOWS_CRASH << 1,
@@ -106,7 +119,15 @@ static uint32_t bit_if(bool condition, uint32_t bit)
     return condition ? bit : 0;
 }
 
-/* Values that usually follow from others are shown only where they do not. */
+/* For an index that usually keeps up with another, as `applied` does with `commit`.  If it has
+ * caught up, it is news only if it has moved alone.  If it lags, any move of either is. */
+static bool is_news(bool has_caught_up, bool has_moved, bool other_has_moved)
+{
+    if (has_caught_up)
+        return has_moved && !other_has_moved;
+    return has_moved || other_has_moved;
+}
+
 static uint32_t shown_of_log(const trace_node *was, const trace_node *is)
 {
     const bool appended = !sim_same_entry(was->last, is->last);
@@ -116,10 +137,8 @@ static uint32_t shown_of_log(const trace_node *was, const trace_node *is)
                         is->commit >= was->commit;
     const bool wrote = was->durable != is->durable, applied = was->applied != is->applied;
     return bit_if(committed && !trails, SIM_STATE_COMMIT) |
-           bit_if(is->durable == is->last.index ? wrote && !appended : wrote || appended,
-                  SIM_STATE_DURABLE) |
-           bit_if(is->applied == is->commit ? applied && !committed : applied || committed,
-                  SIM_STATE_APPLIED);
+           bit_if(is_news(is->durable == is->last.index, wrote, appended), SIM_STATE_DURABLE) |
+           bit_if(is_news(is->applied == is->commit, applied, committed), SIM_STATE_APPLIED);
 }
 
 static uint32_t shown_of(const trace_node *was, const trace_node *is,
@@ -134,16 +153,22 @@ static uint32_t shown_of(const trace_node *was, const trace_node *is,
         shown &= ~(uint32_t)SIM_STATE_LAST;
     if (is->crashed)
         return shown | bit_if(!was->crashed || history->restarted, SHOWS_CRASH);
+    /* A vote is news only while the node knows no leader, and not if it is a candidate's own.
+     */
     const bool voted = strcmp(was->vote, is->vote) != 0 || was->term != is->term;
+    const bool shows_vote =
+        voted && *is->vote && !*is->leader && strcmp(is->vote, is->name) != 0;
     const bool new_role = was->role_id != is->role_id || history->restarted ||
                           (was->term != is->term && !sim_is_passive(is->role_id));
     shown |= shown_of_log(was, is) | bit_if(new_role, SIM_STATE_ROLE | SIM_STATE_TERM) |
              bit_if(history->restarted, SHOWS_RESTART | SIM_STATE_LAST) |
              bit_if(was->paused != is->paused, SHOWS_PAUSE) |
-             bit_if(voted && *is->vote && !*is->leader && strcmp(is->vote, is->name) != 0,
-                    SIM_STATE_VOTE) |
+             bit_if(shows_vote, SIM_STATE_VOTE) |
              bit_if(!sim_membership_equal(&was->members, &is->members), SIM_STATE_CONFIG);
-    return shown ? shown : bit_if(strcmp(was->leader, is->leader) != 0, SIM_STATE_LEADER);
+    if (shown)
+        return shown;
+    /* A new leader is named only by a node that has nothing else to show. */
+    return bit_if(strcmp(was->leader, is->leader) != 0, SIM_STATE_LEADER);
 }
 
 static void put_entry(const char *word, sim_entry_id id, sim_text *out)
@@ -176,7 +201,9 @@ static bool has_disk_mode(const trace_model *m, sim_id id)
     return false;
 }
 
-/* The event that tells the present state of one fault of a disk, or NULL. */
+/* The latest event that tells the present state of this kind of disk fault, or NULL.  That is
+ * the beginning of a fault in force, or a repair.  "disk ok" is none while another mode is on.
+ */
 static const trace_event *disk_news(const trace_model *m, trace_fault_kind kind, sim_id id)
 {
     size_t n;
@@ -192,33 +219,41 @@ static const trace_event *disk_news(const trace_model *m, trace_fault_kind kind,
     return latest;
 }
 
-/* A loop can change a disk in several ways.  Returns the first change after `seq`, or NULL. */
+/* A loop can change a disk in several ways, and each kind of fault has its own news.  Returns
+ * the first after `seq`, among those and the disk's last change; or NULL. */
 static const trace_event *next_disk_change(const trace_node_comparison *c, sim_id id,
                                            uint64_t seq)
 {
     const trace_event *last = c->history[id - 1].disk;
-    const trace_event *next = last && last->seq > seq ? last : NULL;
     if (!last && !c->history[id - 1].restarted)
         return NULL;
+    const trace_event *next = last && last->seq > seq ? last : NULL;
     for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
-        const trace_event *e =
-            trace_fault_kinds[kind].is_of_disk ? disk_news(c->model, kind, id) : NULL;
-        next = e && e->seq > seq && (!next || e < next) ? e : next;
+        if (!trace_fault_kinds[kind].is_of_disk)
+            continue;
+        const trace_event *e = disk_news(c->model, kind, id);
+        if (e && e->seq > seq && (!next || e < next))
+            next = e;
     }
     return next;
 }
 
+/* " synced (log, state)", with the last few files. */
 static void put_synced(const trace_node_history *history, sim_text *out)
 {
-    const uint64_t n = history->synced_n,
-                   first = n > TRACE_SYNCED_MAX ? n - TRACE_SYNCED_MAX : 0;
+    const uint64_t n = history->synced_n;
+    if (!n)
+        return;
+    const uint64_t first = n > TRACE_SYNCED_MAX ? n - TRACE_SYNCED_MAX : 0;
+    sim_text_put(out, first ? " synced (..., " : " synced (");
     for (uint64_t i = first; i < n; i++) {
-        sim_text_put(out, i > first ? ", " : first ? " synced (..., " : " synced (");
+        if (i > first)
+            sim_text_put(out, ", ");
         /* A name must end neither the list nor the line. */
         for (const char *at = history->synced[i % TRACE_SYNCED_MAX]; *at; at++)
             sim_text_add(out, strchr("()\\\n", *at) ? "?" : at, 1);
     }
-    sim_text_put(out, n ? ")" : "");
+    sim_text_char(out, ')');
 }
 
 static void put_disk_changes(const trace_node_comparison *c, sim_id id, sim_text *out)
@@ -291,15 +326,15 @@ static bool is_replaced(const trace_node_comparison *c, uint32_t node, sim_entry
  * losses of a crash are not meant: `last` falls then. */
 static void put_lost_entries(const trace_node_comparison *c, uint32_t node, sim_text *out)
 {
-    enum {
-        SHOWN_MAX = 4
-    }; /* scenarios/lang/annotation_syntax.c has a phrase for each number */
+    /* scenarios/lang/annotation_syntax.c has a phrase for each number up to this. */
+    enum { SHOWN_MAX = 4 };
+    const uint64_t from = c->history[node].written_from;
+    if (!from)
+        return;
+    const bool crashed = c->history[node].crash != NULL;
     sim_entry_id lost[SHOWN_MAX], last = {0};
     uint64_t n = 0;
-    const uint64_t from = c->history[node].written_from;
-    const bool crashed = c->history[node].crash != NULL;
-    for (sim_entry_id old = {from, 0}; from && old.index <= c->before[node].last.index;
-         old.index++) {
+    for (sim_entry_id old = {from, 0}; old.index <= c->before[node].last.index; old.index++) {
         if (!trace_model_entry(c->earlier, node, old.index, &old.term, NULL) ||
             !is_replaced(c, node, old) || (crashed && old.index > c->after[node].last.index))
             continue;
@@ -308,10 +343,13 @@ static void put_lost_entries(const trace_node_comparison *c, uint32_t node, sim_
         last = old;
         n++;
     }
-    for (uint64_t i = 0; i < (n > SHOWN_MAX ? 1 : n); i++)
-        sim_text_format(out, "%s %s", i ? "" : " loses", trace_entry(lost[i]).text);
-    if (n > SHOWN_MAX)
+    if (n > SHOWN_MAX) {
+        put_entry("loses", lost[0], out);
         put_entry("to", last, out);
+        return;
+    }
+    for (uint64_t i = 0; i < n; i++)
+        sim_text_format(out, "%s %s", i ? "" : " loses", trace_entry(lost[i]).text);
 }
 
 /* ---- all nodes ------------------------------------------------------------------------ */
@@ -333,7 +371,9 @@ static void omit_followers(const trace_node_comparison *c, const trace_node *lea
         else if (!n->crashed && !shown[id - 1])
             behind |= sim_one(id);
     }
-    for (sim_id id = 0; omitted && (id = sim_next(omitted | behind, id));)
+    if (!omitted)
+        return;
+    for (sim_id id = 0; (id = sim_next(omitted | behind, id));)
         shown[id - 1] = sim_has(behind, id) ? SHOWS_STILL | usual : 0;
 }
 
@@ -341,10 +381,13 @@ static void omit_followers(const trace_node_comparison *c, const trace_node *lea
 static void put_clauses(const trace_node_comparison *c, sim_set changed, sim_text *words,
                         sim_text *out)
 {
-    for (sim_id first = 0; (first = sim_next(changed, first)) && trace_begin_clause(out);) {
+    for (sim_id first = 0; (first = sim_next(changed, first));) {
+        if (!trace_begin_clause(out))
+            break;
         sim_set same = 0;
         for (sim_id id = 0; (id = sim_next(changed, id));)
-            same |= strcmp(words[id - 1].at, words[first - 1].at) == 0 ? sim_one(id) : 0;
+            if (strcmp(words[id - 1].at, words[first - 1].at) == 0)
+                same |= sim_one(id);
         trace_put_names(c->t, same, out);
         sim_text_put(out, words[first - 1].at);
         changed &= ~same;
@@ -359,7 +402,8 @@ static void put_losses(const trace_node_comparison *c, sim_text *out)
     sim_set losers = 0;
     for (uint32_t i = 0; i < c->t->header.nodes_n; i++) {
         put_lost_entries(c, i, &words[i]);
-        losers |= words[i].len ? sim_one((sim_id)(i + 1)) : 0;
+        if (words[i].len)
+            losers |= sim_one((sim_id)(i + 1));
     }
     put_clauses(c, losers, words, out);
 }

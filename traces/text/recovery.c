@@ -1,4 +1,9 @@
-/* recovery.c - see recovery.h. */
+/* recovery.c - the paragraph of a violation's report on the recoveries before it: the restarts
+ * from a backup, with forced members, or with `accepting loss`.
+ *
+ * It first tells each recovery, and notes in the `account` whether that has done damage.  If
+ * one has, it goes on with the writes that are lost, and with whether the library is at fault.
+ * recovery.h has an example. */
 #include "traces/text/recovery.h"
 #include "sim/checker/rules.h"
 #include "sim/membership.h"
@@ -16,11 +21,13 @@
 
 enum { RECOVERIES_SHOWN_MAX = 6, WRITES_SHOWN_MAX = 10 };
 
+/* The paragraph while it is written.  The functions tell_*() print a part of it, and also note
+ * what they have found in the flags, which choose its ending. */
 typedef struct account {
     entry_history *h;
     const trace_event *violation;
     sim_text *out;
-    bool shows_damage;
+    bool shows_damage;    /* a recovery has lost something, or has split the cluster */
     bool discards_commit; /* the library's own tool does */
     bool has_given_up;    /* some acknowledged write */
 } account;
@@ -77,7 +84,8 @@ static bool has_healed(const account *a, const trace_event *restart, const trace
     return has_log;
 }
 
-static void put_rollback(account *a, const trace_event *restart)
+/* What a restart from a backup has taken from the node. */
+static void tell_rollback(account *a, const trace_event *restart)
 {
     const uint64_t copied = restart->as->lifecycle.copied;
     const trace_event *copy =
@@ -106,7 +114,8 @@ static void put_rollback(account *a, const trace_event *restart)
                         is.name);
 }
 
-static void put_missing_commits(account *a, const trace_event *restart)
+/* The entries that were committed before the restart, from the first that the node lacks on. */
+static void tell_missing_commits(account *a, const trace_event *restart)
 {
     const history_entry *first = NULL;
     const history_entry *last = NULL;
@@ -127,8 +136,8 @@ static void put_missing_commits(account *a, const trace_event *restart)
 }
 
 /* The entries that the forcing has committed before any quorum did. */
-static void put_forced_commits(account *a, const trace_event *restart,
-                               const trace_event *commit)
+static void tell_forced_commits(account *a, const trace_event *restart,
+                                const trace_event *commit)
 {
     const history_entry *first = NULL;
     const history_entry *last = NULL;
@@ -146,15 +155,15 @@ static void put_forced_commits(account *a, const trace_event *restart,
     a->shows_damage |= commit == a->h->facts[0] || commit == a->h->facts[1];
 }
 
-static void put_forcing(account *a, const trace_event *restart)
+static void tell_forcing(account *a, const trace_event *restart)
 {
-    put_missing_commits(a, restart);
+    tell_missing_commits(a, restart);
     const trace_event *end = a->h->t->events + (a->violation->seq - 1);
     for (const trace_event *e = restart + 1; e < end && e->node_id == restart->node_id; e++) {
         if (e->cause != restart->seq)
             continue;
         if (e->kind == SIM_EVENT_COMMIT)
-            put_forced_commits(a, restart, e);
+            tell_forced_commits(a, restart, e);
         if (e->kind == SIM_EVENT_TRUNCATE) {
             sim_text_format(a->out,
                             "Forcing discards the log of %s from index %" PRIu64 " on.\n",
@@ -175,7 +184,8 @@ static sim_id find_rival(const account *a, const trace_event *forcing, trace_nod
     sim_set changed = sim_one(forcing->node_id);
     for (uint64_t seq = forcing->seq; seq < a->violation->seq; seq++) {
         const trace_event *e = &t->events[seq - 1];
-        changed |= e->kind == SIM_EVENT_CONFIG ? sim_one(e->node_id) : 0;
+        if (e->kind == SIM_EVENT_CONFIG)
+            changed |= sim_one(e->node_id);
         if (e != forcing && e->kind != SIM_EVENT_ROLE)
             continue;
         for (sim_id id = 0;
@@ -189,7 +199,8 @@ static sim_id find_rival(const account *a, const trace_event *forcing, trace_nod
     return 0;
 }
 
-static bool put_split(account *a, const trace_event *forcing)
+/* Returns whether the forcing has split the cluster. */
+static bool tell_split(account *a, const trace_event *forcing)
 {
     trace_node rival;
     if (!find_rival(a, forcing, &rival))
@@ -199,7 +210,8 @@ static bool put_split(account *a, const trace_event *forcing)
     sim_membership_put(&rival.members, a->h->t->names, a->out);
     sim_text_format(a->out, ", but those of %s were forced to be %s.\n", forcing->node,
                     trace_or_empty(forcing->delta->config_text));
-    return a->shows_damage = true;
+    a->shows_damage = true;
+    return true;
 }
 
 /* ---- the cost ---------------------------------------------------------------------------- */
@@ -210,7 +222,8 @@ static void put_holders(const account *a, const history_entry *newest, bool is_o
     const trace *t = a->h->t;
     sim_membership holders = {0};
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));)
-        holders.voters |= lacks(a, id, newest, a->violation->seq - 1) ? 0 : sim_one(id);
+        if (!lacks(a, id, newest, a->violation->seq - 1))
+            holders.voters |= sim_one(id);
     if (!holders.voters) {
         sim_text_format(a->out, "No node has %s any more.\n",
                         is_only_one ? "it" : "the last one");
@@ -222,7 +235,8 @@ static void put_holders(const account *a, const history_entry *newest, bool is_o
     sim_text_put(a->out, ".\n");
 }
 
-/* Returns their number. */
+/* Names the acknowledged writes that the node lacks at the violation, and returns their number.
+ */
 static size_t put_lost_writes(const account *a, sim_id node)
 {
     size_t lost = 0;
@@ -253,17 +267,30 @@ static bool stops_over_lost_entries(const account *a)
     return check_rule_named(a->violation->as->violation.rule) == RULE_stops_over_lost_entries;
 }
 
-/* A follower that lacks a write may still get it, so only these nodes count: that of the
- * violation, and recovered ones that lead. */
+static sim_set node_of_fact(const account *a, int fact)
+{
+    const trace_event *e = a->h->facts[fact];
+    return sim_one(e ? e->node_id : 0);
+}
+
+/* The nodes whose missing writes count as lost.  Any other follower may still get them. */
+static sim_set losing_nodes(const account *a, sim_set recovered)
+{
+    /* Then the first fact is the loss.  The second is a stop, perhaps of that node's leader. */
+    if (stops_over_lost_entries(a))
+        return node_of_fact(a, 0);
+    sim_set nodes = node_of_fact(a, 1);
+    for (sim_id id = 0; (id = sim_next(recovered, id));) {
+        const trace_node n = trace_node_after(a->h->model, id, a->violation->seq - 1);
+        if (!n.crashed && n.role_id == SIM_LEADER)
+            nodes |= sim_one(id);
+    }
+    return nodes;
+}
+
 static void put_cost(const account *a, sim_set recovered)
 {
-    const bool has_stopped = stops_over_lost_entries(a);
-    const trace_event *fact = a->h->facts[!has_stopped];
-    sim_set nodes = sim_one(fact ? fact->node_id : 0);
-    for (sim_id id = 0; !has_stopped && (id = sim_next(recovered, id));) {
-        const trace_node n = trace_node_after(a->h->model, id, a->violation->seq - 1);
-        nodes |= !n.crashed && n.role_id == SIM_LEADER ? sim_one(id) : 0;
-    }
+    const sim_set nodes = losing_nodes(a, recovered);
     size_t lost = 0;
     for (sim_id id = 0; (id = sim_next(nodes, id));)
         lost += put_lost_writes(a, id);
@@ -272,7 +299,8 @@ static void put_cost(const account *a, sim_set recovered)
                         a->has_given_up ? "other " : "");
 }
 
-/* Such a run is its own evidence. */
+/* Whether the run is of the built-in core without a planted bug, so that a rerun adds nothing.
+ */
 static bool is_of_plain_core(const trace *t)
 {
     return !t->foreign && !t->header.bugs_n && strcmp(t->header.engine, "native") == 0;
@@ -345,6 +373,7 @@ static void put_open_blame(const trace_core_comparison *core, sim_text *out)
     }
 }
 
+/* Says whether the library is at fault.  core: a rerun of the scenario on the built-in Raft. */
 static void put_verdict(const account *a)
 {
     const trace_core_comparison *core = a->h->t->on_core;
@@ -353,13 +382,18 @@ static void put_verdict(const account *a)
         sim_text_put(a->out, doubt);
         return;
     }
-    if (core && core->result == TRACE_CORE_FAILS_ALIKE) {
-        put_core_failure(core, a->out);
-        sim_text_put(a->out, ".\n");
-    } else if (!stops_over_lost_entries(a) && !resumes_saved_commit(a) &&
-               !is_of_plain_core(a->h->t)) {
+    /* The library is cleared if the core fails alike, if it is the core, or if it does
+     * something legal that the core never does. */
+    const bool core_fails_alike = core && core->result == TRACE_CORE_FAILS_ALIKE;
+    const bool is_cleared = core_fails_alike || is_of_plain_core(a->h->t) ||
+                            stops_over_lost_entries(a) || resumes_saved_commit(a);
+    if (!is_cleared) {
         put_open_blame(core, a->out);
         return;
+    }
+    if (core_fails_alike) {
+        put_core_failure(core, a->out);
+        sim_text_put(a->out, ".\n");
     }
     sim_text_put(a->out,
                  "Raft promises no safety after such a recovery, so this shows no fault "
@@ -368,12 +402,12 @@ static void put_verdict(const account *a)
 
 /* ---- losses that are accepted ------------------------------------------------------------ */
 
-static bool is_told(const trace_event *e)
+static bool is_recovery_or_accepts_loss(const trace_event *e)
 {
     return trace_is_recovery(e) || trace_accepts_loss(e);
 }
 
-static void put_accepted_losses(account *a)
+static void tell_accepted_losses(account *a)
 {
     for (const trace_event *e = a->h->t->events; e < a->h->t->events + a->violation->seq - 1;
          e++) {
@@ -400,7 +434,8 @@ static bool leads_term(const trace_node *n, uint64_t term)
     return !n->crashed && n->role_id == SIM_LEADER && n->term == term;
 }
 
-/* Returns whether the first of a term's two leaders has led since before the restart. */
+/* If the first of a term's two leaders has led since before the restart, this says so, and
+ * returns true. */
 static bool put_old_leader(const account *a, const trace_event *restart)
 {
     if (check_rule_named(a->violation->as->violation.rule) != RULE_two_leaders)
@@ -451,44 +486,52 @@ void recovery_sentences(entry_history *h, const trace_event *violation, sim_text
     const trace_event *end = h->t->events + (violation->seq - 1);
     size_t left = 0;
     for (const trace_event *e = h->t->events; e < end; e++)
-        left += is_told(e);
+        left += is_recovery_or_accepts_loss(e);
     if (left > RECOVERIES_SHOWN_MAX)
         sim_text_format(out, "These are the last %d of %zu recoveries.\n", RECOVERIES_SHOWN_MAX,
                         left);
-    account a = {h, violation, out, .shows_damage = left > RECOVERIES_SHOWN_MAX};
+    /* Recoveries that are not shown are taken to have done damage. */
+    account a = {.h = h,
+                 .violation = violation,
+                 .out = out,
+                 .shows_damage = left > RECOVERIES_SHOWN_MAX};
     const trace_event *shown[RECOVERIES_SHOWN_MAX];
     size_t n = 0;
     sim_set recovered = 0;
     for (const trace_event *e = h->t->events; e < end; e++) {
-        if (!is_told(e))
+        if (!is_recovery_or_accepts_loss(e))
             continue;
         recovered |= sim_one(e->node_id);
         if (left-- > RECOVERIES_SHOWN_MAX)
             continue;
-        if (!n || !e->cause || shown[n - 1]->cause != e->cause)
+        const bool has_same_line = n && e->cause && shown[n - 1]->cause == e->cause;
+        if (!has_same_line)
             put_line(&a, e);
         shown[n++] = e;
         if (e->as->lifecycle.backup && !trace_accepts_loss(e))
-            put_rollback(&a, e);
+            tell_rollback(&a, e);
         if (e->as->lifecycle.forced)
-            put_forcing(&a, e);
+            tell_forcing(&a, e);
     }
-    put_accepted_losses(&a);
+    tell_accepted_losses(&a);
     if (check_rule_named(violation->as->violation.rule) == RULE_serves_discarded_entries) {
         put_old_member(&a);
         return;
     }
-    for (size_t i = 0; i < n; i++)
-        if (shown[i]->as->lifecycle.forced && put_split(&a, shown[i]))
-            break;
+    bool is_split = false;
+    for (size_t i = 0; i < n && !is_split; i++)
+        if (shown[i]->as->lifecycle.forced)
+            is_split = tell_split(&a, shown[i]);
     if (a.shows_damage) {
         put_cost(&a, recovered);
         put_verdict(&a);
-    } else if (n && trace_accepts_loss(shown[n - 1]) && put_old_leader(&a, shown[n - 1])) {
-        put_verdict(&a);
     } else if (n && trace_accepts_loss(shown[n - 1])) {
-        sim_text_put(out,
-                     "What the recovery loses is accepted, so it need not be the cause.\n");
+        const bool has_old_leader = put_old_leader(&a, shown[n - 1]);
+        if (has_old_leader)
+            put_verdict(&a);
+        else
+            sim_text_put(out,
+                         "What the recovery loses is accepted, so it need not be the cause.\n");
     } else if (n) {
         sim_text_put(out, "The trace shows no loss and no split by that, so it need not be the "
                           "cause.\n");

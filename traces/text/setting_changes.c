@@ -1,4 +1,9 @@
-/* setting_changes.c - see setting_changes.h. */
+/* setting_changes.c - says what the commands of a range of events have set, where no other
+ * event shows that: names, lossy and slow links, holds, and the options, clocks and
+ * applications of single nodes.  For example, `skew n2 …` gives the clause "n2 clock set".
+ *
+ * Most values are compared between the range's start and its end, so a hold that is released
+ * again within the range gives no clause. */
 #include "traces/text/setting_changes.h"
 #include "sim/base/memory.h"
 #include "sim/membership.h"
@@ -31,7 +36,7 @@ typedef struct property {
 typedef struct selection {
     sim_verb verb;                /* hold (also for a release), reorder or corrupt */
     const char *on;               /* for a hold: only whether it is "" matters */
-    const char *messages;         /* a type, "#12" or "" */
+    const char *messages;         /* "" for all, "#12", a type, or a type with content */
     sim_set links[SIM_NODES_MAX]; /* that the holds and releases name */
 } selection;
 
@@ -111,16 +116,20 @@ static void set_property(trace_settings *s, const trace_event *e,
         p->of[id - 1].is = change->value;
 }
 
+/* Nodes with the same new value share a clause. */
 static void put_property(const trace *t, const property *p, sim_text *out)
 {
     sim_set rest = sim_first_nodes(t->header.nodes_n);
     for (sim_id first = 0; (first = sim_next(rest, first));) {
         const char *change = change_of(p->of[first - 1]);
+        if (!*change)
+            continue;
         sim_set same = 0;
-        for (sim_id id = 0; *change && (id = sim_next(rest, id));)
-            same |= sim_equals(change_of(p->of[id - 1]), change) ? sim_one(id) : 0;
+        for (sim_id id = 0; (id = sim_next(rest, id));)
+            if (sim_equals(change_of(p->of[id - 1]), change))
+                same |= sim_one(id);
         rest &= ~same;
-        if (same && trace_begin_clause(out)) {
+        if (trace_begin_clause(out)) {
             trace_put_names(t, same, out);
             sim_text_format(out, " %s %s", p->name, change);
         }
@@ -145,22 +154,31 @@ static void put_options(const trace_settings *s, sim_text *out)
     sim_text_free(&name);
 }
 
-/* A fault that commands begin and end.  A restart is reported by itself. */
+static void put_nodes_clause(const trace *t, sim_set nodes, const char *words, sim_text *out)
+{
+    if (nodes && trace_begin_clause(out)) {
+        trace_put_names(t, nodes, out);
+        sim_text_format(out, " %s", words);
+    }
+}
+
+/* A fault that commands begin and end.  A restart that ends it is reported by itself. */
 static void put_switch(const trace_settings *s, trace_fault_kind kind, const char *on,
                        const char *off, sim_text *out)
 {
-    sim_set changed[2] = {0}; /* by the new state */
+    sim_set switched_on = 0, switched_off = 0;
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));) {
-        const trace_fault *now = trace_model_latest_fault(s->after, kind, id, 0);
-        const bool was = trace_model_fault(s->before, kind, id, 0);
-        if (now && was != !now->ended && (!now->ended || now->ended->kind == SIM_EVENT_COMMAND))
-            changed[!now->ended] |= sim_one(id);
+        const trace_fault *latest = trace_model_latest_fault(s->after, kind, id, 0);
+        if (!latest)
+            continue;
+        const bool was_on = trace_model_fault(s->before, kind, id, 0);
+        if (!was_on && !latest->ended)
+            switched_on |= sim_one(id);
+        else if (was_on && latest->ended && latest->ended->kind == SIM_EVENT_COMMAND)
+            switched_off |= sim_one(id);
     }
-    for (int is_on = 1; is_on >= 0; is_on--)
-        if (changed[is_on] && trace_begin_clause(out)) {
-            trace_put_names(s->t, changed[is_on], out);
-            sim_text_format(out, " %s", is_on ? on : off);
-        }
+    put_nodes_clause(s->t, switched_on, on, out);
+    put_nodes_clause(s->t, switched_off, off, out);
 }
 
 /* ---- loss and latency ----------------------------------------------------------------- */
@@ -246,15 +264,17 @@ static void put_link_qualities(const trace_settings *s, sim_text *out)
 
 /* ---- messages ------------------------------------------------------------------------- */
 
+/* Holds and releases of the same messages share a selection, whichever links they name.  Those
+ * that name no link have their own. */
 static void add_selection(trace_settings *s, sim_verb verb, const trace_event *e)
 {
     const char *on = trace_command_on(e);
     const char *messages = trace_command_messages(s->t, e);
     size_t i = 0;
     for (; i < s->selections_n; i++) {
-        const selection *x = &s->selections[i];
-        if (x->verb == verb && sim_equals(x->messages, messages) &&
-            (verb == SIM_VERB_HOLD ? !*x->on == !*on : sim_equals(x->on, on)))
+        const selection *chosen = &s->selections[i];
+        if (chosen->verb == verb && sim_equals(chosen->messages, messages) &&
+            (verb == SIM_VERB_HOLD ? !*chosen->on == !*on : sim_equals(chosen->on, on)))
             break;
     }
     if (i == s->selections_n)
@@ -278,26 +298,51 @@ static bool has_hold(const trace_model *m, const char *messages, sim_id from, si
     return false;
 }
 
-/* Whether a message on the link was held before the range, and is free or gone after it.
- * id 0: any message. */
-static bool frees_message(const trace_settings *s, uint64_t id, sim_id from, sim_id to)
+/* The number of held messages on the link.  id: count only this message; 0: any. */
+static uint32_t count_held(const trace_model *model, uint64_t id, sim_id from, sim_id to)
 {
-    int held = 0;
-    for (int is_after = 0; is_after < 2; is_after++) {
-        uint32_t n;
-        const trace_in_flight *queue = trace_model_queue(is_after ? s->after : s->before, &n);
-        for (uint32_t i = 0; i < n; i++) {
-            const sim_message *m = &trace_envelope_of(queue[i].send)->head;
-            if ((!id || queue[i].id == id) && queue[i].link_held && m->from == from &&
-                m->to == to)
-                held += is_after ? -1 : 1;
-        }
+    uint32_t n, held = 0;
+    const trace_in_flight *queue = trace_model_queue(model, &n);
+    for (uint32_t i = 0; i < n; i++) {
+        const sim_message *m = &trace_envelope_of(queue[i].send)->head;
+        if ((!id || queue[i].id == id) && queue[i].link_held && m->from == from && m->to == to)
+            held++;
     }
-    return held > 0;
+    return held;
 }
 
-/* A release ends narrower holds too, and one with a number frees its message
- * from wider ones. */
+static bool frees_message(const trace_settings *s, uint64_t id, sim_id from, sim_id to)
+{
+    return count_held(s->after, id, from, to) < count_held(s->before, id, from, to);
+}
+
+/* Whether it selects only some messages of a type, as "AppendEntries entries 1" does. */
+static bool selects_by_content(const char *messages)
+{
+    return strchr(messages, ' ') != NULL;
+}
+
+/* Whether a hold of only a part of these messages has ended in the range. */
+static bool ends_narrower_hold(const trace_settings *s, const char *messages, sim_id from,
+                               sim_id to)
+{
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
+        if (!trace_fault_kinds[kind].holds_messages || kind == TRACE_FAULT_LINK_HELD)
+            continue;
+        size_t n;
+        const trace_fault *holds = trace_model_faults(s->before, kind, from, to, &n);
+        for (size_t i = 0; i < n; i++) {
+            if (holds[i].ended || (*messages && !trace_holds_content_of(&holds[i], messages)))
+                continue;
+            if (!has_hold(s->after, trace_command_messages(s->t, holds[i].set), from, to))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the range has released these messages on the link.  A release by number or by content
+ * can free messages from a wider hold that stays, so for those the queue is compared. */
 static bool is_released(const trace_settings *s, const char *messages, sim_id from, sim_id to)
 {
     uint64_t id = 0;
@@ -305,46 +350,40 @@ static bool is_released(const trace_settings *s, const char *messages, sim_id fr
         return trace_parse_u64(messages + 1, &id) && frees_message(s, id, from, to);
     if (has_hold(s->after, messages, from, to))
         return false;
-    bool released = has_hold(s->before, messages, from, to) ||
-                    (strchr(messages, ' ') && frees_message(s, 0, from, to));
-    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
-        if (!trace_fault_kinds[kind].holds_messages || kind == TRACE_FAULT_LINK_HELD)
-            continue;
-        size_t n;
-        const trace_fault *holds = trace_model_faults(s->before, kind, from, to, &n);
-        for (size_t i = 0; i < n; i++)
-            released |=
-                !holds[i].ended &&
-                (!*messages || trace_holds_content_of(&holds[i], messages)) &&
-                !has_hold(s->after, trace_command_messages(s->t, holds[i].set), from, to);
-    }
-    return released;
+    if (selects_by_content(messages) && frees_message(s, /*id=*/0, from, to))
+        return true;
+    return has_hold(s->before, messages, from, to) || ends_narrower_hold(s, messages, from, to);
 }
 
-static void put_selection(const char *word, const selection *x, sim_text *out)
+static bool is_newly_held(const trace_settings *s, const char *messages, sim_id from, sim_id to)
+{
+    return has_hold(s->after, messages, from, to) && !has_hold(s->before, messages, from, to);
+}
+
+static void put_selection(const char *word, const selection *chosen, sim_text *out)
 {
     if (trace_begin_clause(out))
-        sim_text_format(out, "%s%s%s%s%s", word, *x->on ? " " : "", x->on,
-                        *x->messages ? " " : "", x->messages);
+        sim_text_format(out, "%s%s%s%s%s", word, *chosen->on ? " " : "", chosen->on,
+                        *chosen->messages ? " " : "", chosen->messages);
 }
 
-static void put_holds(const trace_settings *s, const selection *x, bool released, sim_text *out)
+static void put_holds(const trace_settings *s, const selection *chosen, bool released,
+                      sim_text *out)
 {
     const char *word = released ? "released" : "holding";
     sim_set changed[SIM_NODES_MAX] = {0};
     sim_set any = 0;
     for (sim_id from = 0; (from = sim_next(sim_first_nodes(s->t->header.nodes_n), from));) {
-        for (sim_id to = 0; (to = sim_next(x->links[from - 1], to));)
-            if (released ? is_released(s, x->messages, from, to)
-                         : has_hold(s->after, x->messages, from, to) &&
-                               !has_hold(s->before, x->messages, from, to))
+        for (sim_id to = 0; (to = sim_next(chosen->links[from - 1], to));)
+            if (released ? is_released(s, chosen->messages, from, to)
+                         : is_newly_held(s, chosen->messages, from, to))
                 changed[from - 1] |= sim_one(to);
         any |= changed[from - 1];
     }
-    if (*x->on)
-        trace_put_link_clauses(s->t, word, changed, x->messages, out);
+    if (*chosen->on)
+        trace_put_link_clauses(s->t, word, changed, chosen->messages, out);
     else if (any)
-        put_selection(word, x, out);
+        put_selection(word, chosen, out);
 }
 
 static void put_selections(const trace_settings *s, sim_text *out)
@@ -352,13 +391,14 @@ static void put_selections(const trace_settings *s, sim_text *out)
     /* Releases come first, because a hold that is reported has outlasted them. */
     for (size_t i = 0; i < s->selections_n; i++)
         if (s->selections[i].verb == SIM_VERB_HOLD)
-            put_holds(s, &s->selections[i], true, out);
+            put_holds(s, &s->selections[i], /*released=*/true, out);
     for (size_t i = 0; i < s->selections_n; i++) {
-        const selection *x = &s->selections[i];
-        if (x->verb == SIM_VERB_HOLD)
-            put_holds(s, x, false, out);
+        const selection *chosen = &s->selections[i];
+        if (chosen->verb == SIM_VERB_HOLD)
+            put_holds(s, chosen, /*released=*/false, out);
         else
-            put_selection(x->verb == SIM_VERB_REORDER ? "reordered" : "corrupted", x, out);
+            put_selection(chosen->verb == SIM_VERB_REORDER ? "reordered" : "corrupted", chosen,
+                          out);
     }
 }
 
@@ -366,12 +406,15 @@ static void put_selections(const trace_settings *s, sim_text *out)
 
 static bool has_effect_without_event(const trace *t, const trace_event *command)
 {
-    const trace_event *next = command->seq < t->events_n ? command + 1 : NULL;
-    if (!command->as->command.verb || !next)
-        return command->as->command.verb != NULL;
-    const bool skipped = next->kind == SIM_EVENT_NOTE && next->as->text.skipped;
+    if (!command->as->command.verb)
+        return false; /* the trace has only its text */
+    if (command->seq >= t->events_n)
+        return true;
+    const trace_event *next = command + 1;
+    const bool is_skipped = next->kind == SIM_EVENT_NOTE && next->as->text.skipped;
+    /* `corrupt` can also be aimed at a disk, and then a disk event shows its effect. */
     const bool is_for_disk = next->kind == SIM_EVENT_DISK && !next->as->disk.write;
-    return !skipped && !is_for_disk;
+    return !is_skipped && !is_for_disk;
 }
 
 static void add_command(trace_settings *s, const trace_event *e)
