@@ -32,7 +32,7 @@ static bool is_undeclared(const trace_header *h, sim_build build, const char *ty
 static size_t find_crossings(const inquiry *q, crossing *all)
 {
     size_t n = 0;
-    for (const trace_event *e = q->t->events + q->changed; e < q->t->events + q->seq; e++) {
+    for (const trace_event *e = q->t->events + q->calm_since; e < q->t->events + q->seq; e++) {
         if (e->kind != SIM_EVENT_DELIVER)
             continue;
         const trace_envelope *m = trace_envelope_of(e);

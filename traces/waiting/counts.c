@@ -17,7 +17,7 @@ static uint64_t first_event_of_wait(const inquiry *q)
 {
     const bool is_heading = q->began && q->began->kind == SIM_EVENT_SECTION;
     const uint64_t seq = earlier(earlier(q->seq, q->command), is_heading ? NULL : q->began);
-    return seq > q->changed ? seq : q->changed;
+    return seq > q->calm_since ? seq : q->calm_since;
 }
 
 /* ---- counting ---- */

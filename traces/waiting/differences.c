@@ -62,6 +62,7 @@ static bool is_from_leader(const inquiry *q, sim_entry_id entry)
     return false;
 }
 
+/* Counts the entries of each kind up to this index.  Says nothing if a kind is unknown. */
 static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
 {
     enum {
@@ -88,8 +89,9 @@ static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
         uint32_t kind = trace_kind_at(q->model, id, index);
         if (kind == SIM_ENTRY_KIND_COUNT)
             return;
-        kind = kind == SIM_ENTRY_REQUEST ? SIM_ENTRY_COMMAND : kind;
-        if (kind == SIM_ENTRY_NOOP && history_is_prepared(q->t, entry))
+        if (kind == SIM_ENTRY_REQUEST)
+            kind = SIM_ENTRY_COMMAND;
+        else if (kind == SIM_ENTRY_NOOP && history_is_prepared(q->t, entry))
             kind = PREPARED;
         else if (kind == SIM_ENTRY_NOOP && !is_from_leader(q, entry))
             kind = MADE_UP;
@@ -206,6 +208,7 @@ static const char *command_words(inquiry *q, sim_id id, sim_entry_id entry)
                      : "");
 }
 
+/* Lists the last commands that the node has applied, and a failed request that it has not. */
 static void say_commands(inquiry *q, sim_id id, const char *verb)
 {
     const trace_node *n = wait_node(q, id);
@@ -223,13 +226,11 @@ static void say_commands(inquiry *q, sim_id id, const char *verb)
     if (index > n->snapshot.index)
         return;
     const uint32_t listed = count < LISTED_MAX ? (uint32_t)count : LISTED_MAX;
+    const char *before_list = count > listed ? ", the last ones " : ": ";
     wait_say(q, WAIT_DETAIL, "%s %s applied %s%s command%s%s%s", n->name, verb,
              index ? wait_format(q, "a snapshot up to %" PRIu64 ", and then ", index) : "",
              count ? wait_number(q, count) : "no", sim_plural(count ? count : 1),
-             !count           ? ""
-             : count > listed ? ", the last ones "
-                              : ": ",
-             join(q, items + LISTED_MAX - listed, listed));
+             count ? before_list : "", join(q, items + LISTED_MAX - listed, listed));
     const wait_request failed = wait_failed_request(q);
     if (failed.attempt && !wait_has_applied(q, id, failed))
         wait_say(q, WAIT_DETAIL, "%s to %s (%s) returned '%.*s'%s",
@@ -275,7 +276,9 @@ static const char *campaign_words(inquiry *q, sim_id id, bool *has_lost)
             continue;
         won += c->won;
         first = c->stood;
-        last = started++ ? last : c->stood;
+        if (!last)
+            last = c->stood;
+        started++;
     }
     if (!started)
         return NULL;
@@ -462,12 +465,15 @@ static void explain_missing_role(inquiry *q, sim_id id)
     wait_say_obstacles(q);
 }
 
-static inquiry *return_to_answer(inquiry *q, wait_request r)
+/* Replaces *q by an inquiry at the request's answer, if it has ended and the run has gone on.
+ */
+static void move_to_answer(inquiry **q, wait_request r)
 {
-    inquiry *then = wait_has_ended(q, r) ? wait_open_at_answer(q, r.response) : NULL;
-    if (then)
-        wait_close(q);
-    return then ? then : q;
+    inquiry *then = wait_has_ended(*q, r) ? wait_open_at_answer(*q, r.response) : NULL;
+    if (!then)
+        return;
+    wait_close(*q);
+    *q = then;
 }
 
 /* False: `tolerant` has skipped no line that would have made this request. */
@@ -496,29 +502,71 @@ static bool say_skipped_request(inquiry *q, const char *name)
     return false;
 }
 
-/* It may replace the inquiry by one at the moment of the answer. */
-static inquiry *explain_request(inquiry *q, const trace_part *part)
+/* It may replace *q by an inquiry at the moment of the answer. */
+static void explain_request(inquiry **q, const trace_part *part)
 {
-    const wait_request r = wait_find_request(q, part->about);
-    const bool is_ok = r.status == SIM_STATUS_OK;
-    if (part->subject == TRACE_SUBJECT_COMMITTED && part->found == TRACE_FOUND_HOLDS) {
-        say_commit(q, r.index);
-    } else if (part->subject == TRACE_SUBJECT_COMMITTED && wait_say_given_up(q, r)) {
-        return q;
-    } else if (is_ok && wait_wants(part, SIM_STATUS_OK) && part->found != TRACE_FOUND_HOLDS) {
-        const trace *t = q->t;
-        wait_close(q);
-        q = wait_open(t, r.response->seq);
-        say_answer(q, r);
-    } else if (is_ok) {
-        q = return_to_answer(q, r);
-        say_success(q, r, part);
-    } else if (r.attempt && !wait_wants(part, SIM_STATUS_OK)) {
-        q = return_to_answer(q, r);
-        wait_for_request(q, r);
-        wait_say_obstacles(q);
+    const wait_request r = wait_find_request(*q, part->about);
+    const bool holds = part->found == TRACE_FOUND_HOLDS; /* but stands under a `not` */
+    if (part->subject == TRACE_SUBJECT_COMMITTED && holds) {
+        say_commit(*q, r.index);
+        return;
     }
-    return q;
+    if (part->subject == TRACE_SUBJECT_COMMITTED && wait_say_given_up(*q, r))
+        return;
+    const bool is_ok = r.status == SIM_STATUS_OK;
+    const bool wants_ok = wait_wants(part, SIM_STATUS_OK);
+    if (is_ok && wants_ok && !holds) { /* only its answer differs */
+        const trace *t = (*q)->t;
+        wait_close(*q);
+        *q = wait_open(t, r.response->seq);
+        say_answer(*q, r);
+    } else if (is_ok) { /* it should not have succeeded */
+        move_to_answer(q, r);
+        say_success(*q, r, part);
+    } else if (r.attempt && !wants_ok) { /* it has not succeeded, but in another way */
+        move_to_answer(q, r);
+        wait_for_request(*q, r);
+        wait_say_obstacles(*q);
+    }
+}
+
+/* For a part about the messages, or about the node `id`, which may be 0. */
+static void explain_state(inquiry *q, sim_id id, const trace_part *part)
+{
+    const trace_subject subject = part->subject;
+    if (subject == TRACE_SUBJECT_QUEUE || subject == TRACE_SUBJECT_MESSAGE)
+        say_queue(q);
+    else if (id && subject == TRACE_SUBJECT_HAS && part->found == TRACE_FOUND_HOLDS)
+        say_arrival(q, id, wait_find_request(q, part->wanted).index);
+    else if (id && subject == TRACE_SUBJECT_HAS)
+        wait_say_given_up(q, wait_find_request(q, part->wanted));
+    else if (id && (!wait_node(q, id)->crashed || subject == TRACE_SUBJECT_SNAPSHOT))
+        explain_node(q, id, part);
+    else if (part->role != SIM_ROLE_COUNT || (id && subject == TRACE_SUBJECT_ROLE_CHANGES))
+        explain_missing_role(q, id);
+}
+
+/* Returns whether that says all, so that the scenario's faults need not be named.  It may
+ * replace *q by an earlier inquiry. */
+static bool explain_part(inquiry **q, const trace_part *part)
+{
+    const sim_id id = wait_id(*q, part->about);
+    bool says_all = false;
+    if (part->subject == TRACE_SUBJECT_VIOLATION && part->found != TRACE_FOUND_HOLDS) {
+        say_no_violation(*q);
+        says_all = true;
+    } else if (part->subject != TRACE_SUBJECT_PENDING &&
+               part->subject != TRACE_SUBJECT_COMMITTED) {
+        explain_state(*q, id, part);
+    } else if (*part->about) {
+        if (!wait_find_request(*q, part->about).attempt)
+            says_all = say_skipped_request(*q, part->about);
+        explain_request(q, part);
+    }
+    (*q)->is_about_election |= wait_is_about_election(part->subject);
+    /* The origin of a node's value has been told, so a fault is not named just for lasting. */
+    (*q)->is_settled = id && (*q)->sentences_n;
+    return says_all;
 }
 
 static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
@@ -532,35 +580,11 @@ static bool why_it_differs(const trace *t, uint64_t seq, trace_waiting *out)
     sim_arena arena = {0};
     trace_parts parts;
     trace_parts_of(t, e, &arena, &parts);
-    const trace_part *part = parts.n ? parts.at : NULL;
-    const sim_id id = part ? wait_id(q, part->about) : 0;
-    const bool is_of_request = part && (part->subject == TRACE_SUBJECT_PENDING ||
-                                        part->subject == TRACE_SUBJECT_COMMITTED);
-    const bool is_skipped = is_of_request && *part->about &&
-                            !wait_find_request(q, part->about).attempt &&
-                            say_skipped_request(q, part->about);
-    const bool lacks_violation =
-        part && part->subject == TRACE_SUBJECT_VIOLATION && part->found != TRACE_FOUND_HOLDS;
-    if (lacks_violation)
-        say_no_violation(q);
-    else if (is_of_request)
-        q = *part->about ? explain_request(q, part) : q;
-    else if (part &&
-             (part->subject == TRACE_SUBJECT_QUEUE || part->subject == TRACE_SUBJECT_MESSAGE))
-        say_queue(q);
-    else if (id && part->subject == TRACE_SUBJECT_HAS && part->found == TRACE_FOUND_HOLDS)
-        say_arrival(q, id, wait_find_request(q, part->wanted).index);
-    else if (id && part->subject == TRACE_SUBJECT_HAS)
-        wait_say_given_up(q, wait_find_request(q, part->wanted));
-    else if (id && (!wait_node(q, id)->crashed || part->subject == TRACE_SUBJECT_SNAPSHOT))
-        explain_node(q, id, part);
-    else if (part && (part->role != SIM_ROLE_COUNT ||
-                      (id && part->subject == TRACE_SUBJECT_ROLE_CHANGES)))
-        explain_missing_role(q, id);
-    q->is_about_election |= part && wait_is_about_election(part->subject);
-    q->is_settled = id && q->sentences_n;
-    if (!is_skipped && !lacks_violation)
-        wait_say_scripted_faults(q, true);
+    bool says_all = false;
+    if (parts.n)
+        says_all = explain_part(&q, &parts.at[0]);
+    if (!says_all)
+        wait_say_scripted_faults(q, /*expects_effect=*/true);
     wait_pack(q, NULL, out);
     out->differs = true;
     wait_close(q);
@@ -573,7 +597,8 @@ bool trace_why_it_fails(const trace *t, uint64_t seq, trace_waiting *out)
     const bool waits = trace_why_waiting(t, seq, out);
     trace_waiting origin;
     /* A line that knows no cause says nothing more than the origin of the value does. */
-    if ((!waits || out->lines_n == out->has_doubt) && why_it_differs(t, seq, &origin))
+    const uint32_t doubt_lines = out->has_doubt ? 1 : 0;
+    if ((!waits || out->lines_n == doubt_lines) && why_it_differs(t, seq, &origin))
         *out = origin;
     return waits || out->differs;
 }

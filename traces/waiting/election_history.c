@@ -48,7 +48,7 @@ static const char *message_words(inquiry *q, const trace_silence *s, sim_id lead
     wait_cite(q, s->message.send);
     const char *fate = end && end->kind == SIM_EVENT_DROP
                            ? wait_loss(q, end)
-                           : wait_kept_back(q, s->message.send, s->seq, true);
+                           : wait_kept_back(q, s->message.send, s->seq, /*is_past=*/true);
     if (!fate)
         fate = wait_format(q, " was still in flight%s%s",
                            wait_latency(q, m->head.from, m->head.to),
@@ -96,7 +96,7 @@ static bool have_same_fault(const trace_silence *a, const trace_silence *b)
            (!a->fault.peer || a->fault.node == b->fault.node || a->fault.peer == b->fault.peer);
 }
 
-/* Voters with the same fault share a clause. */
+/* Why the leader had not heard its voters, or "".  Those with the same fault share a clause. */
 static const char *unheard_words(inquiry *q, const trace_office *o)
 {
     enum { CLAUSES_MAX = 3 };
@@ -112,11 +112,11 @@ static const char *unheard_words(inquiry *q, const trace_office *o)
             if (have_same_fault(s, other)) {
                 told |= sim_one(other->peer);
                 nodes |= sim_one(other->fault.node);
-                peers |= other->fault.peer ? sim_one(other->fault.peer) : 0;
+                peers |= sim_one(other->fault.peer);
             }
-        text = wait_format(q, "%s" WAIT_AND "%s", text,
-                           nodes ? fault_words(q, &s->fault, nodes, peers)
-                                 : silence_words(q, s, o->leader, o->leader));
+        text = wait_join(q, text, WAIT_AND,
+                         nodes ? fault_words(q, &s->fault, nodes, peers)
+                               : silence_words(q, s, o->leader, o->leader));
         clauses++;
     }
     return text;
@@ -197,7 +197,7 @@ static const char *attempt_words(inquiry *q, const trace_campaign *c)
     return wait_format(q, "%s campaigned in term %" PRIu64, name, c->term);
 }
 
-static bool is_unaware(const trace_model *m, sim_id id)
+static bool has_missed_removal(const trace_model *m, sim_id id)
 {
     const trace_view view = trace_model_view(m, id);
     return sim_has(trace_voters(view.own) & ~trace_voters(view.newest), id);
@@ -212,14 +212,14 @@ static const char *unaware_words(inquiry *q, const trace_campaign *c)
         wait_shows_line(&q->draft, 1, removal->line))
         return "";
     trace_model_seek(q->past, c->began->seq);
-    if (!is_unaware(q->past, c->node))
+    if (!has_missed_removal(q->past, c->node))
         return "";
     trace_model_seek(q->past,
                      trace_failing_seq(q->t) > q->seq ? trace_failing_seq(q->t) : q->seq);
     /* The voters may have told it since, although its log lacks the entry. */
     const trace_node *n = trace_model_node(q->past, c->node);
     const bool goes_on =
-        is_unaware(q->past, c->node) && !n->crashed && !sim_is_passive(n->role_id);
+        has_missed_removal(q->past, c->node) && !n->crashed && !sim_is_passive(n->role_id);
     return wait_format(q, WAIT_AND "%s still %s itself for a voter, despite %s",
                        wait_name(q, c->node), goes_on ? "takes" : "took",
                        wait_command_words(q, wait_command_at(q->t, removal)));
@@ -291,9 +291,10 @@ static const char *step_down_reason(inquiry *q, const trace_office *o)
     case TRACE_OFFICE_HIGHER_TERM:
         return higher_term_words(q, o);
     case TRACE_OFFICE_LOST_QUORUM:
-        return wait_format(q, "it had heard no quorum for %s%s",
-                           wait_time(q, o->ended->at_us - o->because->at_us),
-                           unheard_words(q, o));
+        return wait_join(q,
+                         wait_format(q, "it had heard no quorum for %s",
+                                     wait_time(q, o->ended->at_us - o->because->at_us)),
+                         WAIT_AND, unheard_words(q, o));
     case TRACE_OFFICE_TRANSFER:
         return wait_format(q,
                            o->rival && o->rival->ended && !o->rival->won
@@ -331,10 +332,10 @@ static void say_office_end(inquiry *q, wait_rank rank, const trace_office *o, in
     const char *name = wait_name(q, o->leader);
     wait_cite(q, o->ended);
     if (o->end == TRACE_OFFICE_SHUTDOWN || o->end == TRACE_OFFICE_CRASH) {
-        wait_say(q, rank, "%s led term %" PRIu64 " until %s (%s)", name, o->term,
-                 o->end == TRACE_OFFICE_SHUTDOWN      ? "the scenario shut it down"
-                 : o->because->kind == SIM_EVENT_DISK ? "its disk failed"
-                                                      : "it crashed",
+        const char *how = o->because->kind == SIM_EVENT_DISK ? "its disk failed" : "it crashed";
+        if (o->end == TRACE_OFFICE_SHUTDOWN)
+            how = "the scenario shut it down";
+        wait_say(q, rank, "%s led term %" PRIu64 " until %s (%s)", name, o->term, how,
                  wait_place(q, o->because));
         return;
     }
@@ -357,11 +358,12 @@ static const char *brief_end(inquiry *q, const trace_office *o, int depth)
 {
     const char *name = wait_name(q, o->leader);
     wait_cite(q, o->ended);
-    if (o->end == TRACE_OFFICE_SHUTDOWN || o->end == TRACE_OFFICE_CRASH)
+    if (o->end == TRACE_OFFICE_SHUTDOWN)
+        return wait_format(q, "%s was shut down (%s)", name, wait_place(q, o->because));
+    if (o->end == TRACE_OFFICE_CRASH)
         return wait_format(q, "%s %s (%s)", name,
-                           o->end == TRACE_OFFICE_SHUTDOWN      ? "was shut down"
-                           : o->because->kind == SIM_EVENT_DISK ? "stopped when its disk failed"
-                                                                : "crashed",
+                           o->because->kind == SIM_EVENT_DISK ? "stopped when its disk failed"
+                                                              : "crashed",
                            wait_place(q, o->because));
     if (o->end == TRACE_OFFICE_HIGHER_TERM && o->rival && !q->t->foreign) {
         const char *motive = brief_motive(q, o->rival, depth + 1);
@@ -373,7 +375,7 @@ static const char *brief_end(inquiry *q, const trace_office *o, int depth)
     if (o->end == TRACE_OFFICE_LOST_QUORUM) {
         const char *unheard = unheard_words(q, o);
         return wait_format(q, "%s heard no quorum and stepped down%s%s", name,
-                           *unheard ? ", as " : "", unheard + (*unheard != '\0'));
+                           *unheard ? ", as " : "", unheard);
     }
     const char *why = step_down_reason(q, o);
     const char *link = o->end == TRACE_OFFICE_UNEXPLAINED ? ": " : ", as ";
@@ -385,11 +387,13 @@ static const char *brief_motive(inquiry *q, const trace_campaign *c, int depth)
     if (c->motive != TRACE_MOTIVE_TIMER)
         return motive_words(q, c);
     /* A node that campaigns again and again has lost its leader before the first time. */
-    const bool is_plain =
+    const bool has_direct_cause =
         c->silence.cause == TRACE_SILENCE_FAULT || c->silence.cause == TRACE_SILENCE_MESSAGE;
-    if (!is_plain && c->first->missed && c->first->silence.cause != TRACE_SILENCE_UNEXPLAINED)
+    if (!has_direct_cause && c->first->missed &&
+        c->first->silence.cause != TRACE_SILENCE_UNEXPLAINED)
         c = c->first;
-    c = c->silence.rival ? c->root : c;
+    if (c->silence.rival) /* another campaign has caused this one */
+        c = c->root;
     if (!c->missed)
         return "";
     if (c->silence.cause == TRACE_SILENCE_NO_OFFICE && c->missed->ended && depth < OFFICES_MAX)
@@ -417,10 +421,10 @@ void wait_say_instability(inquiry *q)
     if (o->end == TRACE_OFFICE_HIGHER_TERM)
         say_campaign(q, WAIT_DETAIL, o->rival, OFFICES_MAX);
     trace_election_sum sum;
-    const trace_event *calm = &q->t->events[q->changed];
+    const trace_event *calm = &q->t->events[q->calm_since];
     trace_sum_elections(q->account, wait_seq(q->began) > calm->seq ? q->began : calm, q->now,
                         &sum);
-    trace_delays_add(&q->delays, &sum.delays, true);
+    trace_delays_add(&q->delays, &sum.delays, /*side_by_side=*/true);
     wait_blame(q, wait_voters(q, o->leader) & q->running, WAIT_FAULT(APP_FAILS));
 }
 
@@ -459,26 +463,35 @@ void wait_say_past_attempts(inquiry *q, sim_id id)
     if (s->office && s->office->ended && q->step_downs < WAIT_UNSTABLE_STEP_DOWNS)
         wait_say_office_end(q, s->office);
     const trace_campaign *c = s->campaign;
-    if (c && c->ended && !c->won && !s->campaigns && !q->t->foreign &&
-        (!latest || !latest->campaign || c->ended > latest->campaign->first->began))
+    if (!c || !c->ended || c->won || q->t->foreign)
+        return;
+    /* A present series of campaigns is told by elections.c, and a campaign that ended before
+     * the last leader began to campaign is too old. */
+    const bool is_in_series = s->campaigns != 0;
+    const bool is_recent =
+        !latest || !latest->campaign || c->ended > latest->campaign->first->began;
+    if (!is_in_series && is_recent)
         say_lost_campaign(q, c);
 }
 
+/* A voter that still hears a leader would refuse an outdated log later, so that counts too. */
+static bool has_objection(const inquiry *q, const trace_call *call, trace_objection wanted)
+{
+    const trace_objection given = trace_call_objection(q->t, call);
+    return given == wanted ||
+           (wanted == TRACE_OBJECTION_LOG && given == TRACE_OBJECTION_LEADER &&
+            trace_log_is_ahead(call->voter.last, trace_event_fields(call->request.send).last));
+}
+
 /* The latest request of its present series of campaigns that some voter has refused for this
- * reason, or NULL.  A voter that still hears a leader would refuse an outdated log later. */
+ * reason, or NULL. */
 static const trace_call *refused_call(const inquiry *q, sim_id id, trace_objection objection)
 {
     for (sim_id voter = 0; (voter = sim_next(q->all, voter));) {
         const trace_call *call = wait_latest_call(q, id, voter, TRACE_CALL_VOTE);
         if (call && call->previous && !call->reply.send)
             call = call->previous; /* the latest has just left */
-        if (call && call->reply.send &&
-            trace_envelope_of(call->reply.send)->answer == TRACE_NO &&
-            (trace_call_objection(q->t, call) == objection ||
-             (objection == TRACE_OBJECTION_LOG &&
-              trace_call_objection(q->t, call) == TRACE_OBJECTION_LEADER &&
-              trace_log_is_ahead(call->voter.last,
-                                 trace_event_fields(call->request.send).last))) &&
+        if (call && wait_is_refused(call) && has_objection(q, call, objection) &&
             call->campaign->first == wait_elector(q, id)->campaign->first)
             return call;
     }
@@ -498,10 +511,14 @@ void wait_say_missed_entry(inquiry *q, sim_id id, sim_entry_id entry, const trac
     const trace_event *appended =
         call ? event_append_of(q->model, o->leader, entry.index, until) : NULL;
     const trace_call *missed = NULL;
-    for (; call && call->request.send > (missed && appended ? appended : o->began) &&
-           !trace_message_arrived(call->request);
-         call = call->previous)
-        missed = call->request.end ? call : missed;
+    for (; call && !trace_message_arrived(call->request); call = call->previous) {
+        /* A call from before the append counts only as long as no other was found. */
+        const trace_event *limit = missed && appended ? appended : o->began;
+        if (call->request.send <= limit)
+            break;
+        if (call->request.end)
+            missed = call;
+    }
     if (missed)
         wait_say(q, WAIT_DETAIL, "%s %s entry %s: %s", wait_name(q, id),
                  trace_log_is_ahead(entry, wait_node(q, id)->last) ? "lacks" : "lacked",
@@ -557,8 +574,9 @@ static bool is_told(const inquiry *q, const trace_call *call)
 void wait_say_earlier_refusal(inquiry *q, sim_id id)
 {
     const trace_call *call = NULL;
-    for (sim_id voter = 0;
-         !call && !q->t->foreign && (voter = sim_next(wait_voters(q, id), voter));)
+    if (q->t->foreign)
+        return;
+    for (sim_id voter = 0; !call && (voter = sim_next(wait_voters(q, id), voter));)
         call = standing_refusal(q, id, voter);
     if (!call)
         return;
@@ -578,14 +596,12 @@ static bool has_stopped_since(const inquiry *q, sim_id id, const trace_campaign 
 
 bool wait_say_refused_vote(inquiry *q, const trace_campaign *c, sim_set voters)
 {
-    if (has_stopped_since(q, c->node, c))
+    if (q->t->foreign || has_stopped_since(q, c->node, c))
         return false;
-    for (sim_id id = 0; !q->t->foreign && (id = sim_next(voters, id));) {
+    for (sim_id id = 0; (id = sim_next(voters, id));) {
         const trace_call *call = wait_latest_call(q, c->node, id, TRACE_CALL_VOTE);
         if (!call || call->campaign != c || has_stopped_since(q, id, c) ||
-            !(call->reply.send
-                  ? trace_envelope_of(call->reply.send)->answer == TRACE_NO
-                  : trace_message_arrived(call->request) && trace_call_reason(call)))
+            !wait_is_turned_down(call))
             continue;
         wait_cite(q, call->reply.send ? call->reply.send : call->request.end);
         wait_say(q, WAIT_DETAIL, "%s", wait_refusal_words(q, call));
@@ -605,7 +621,8 @@ void wait_say_unheard_term(inquiry *q, sim_id id, const trace_campaign *c)
         return;
     const trace_need need = {TRACE_NEEDS_VOTE, c->node, c->began->seq, .campaign = c};
     const trace_path_leg leg = trace_last_leg(q->model, need, id, q->seq, NULL);
-    const sim_set reachable = wait_name_leg(q, &leg) && leg.send ? 0 : sim_one(id);
+    const bool is_hindered = wait_name_leg(q, &leg);
+    const sim_set reachable = is_hindered && leg.send ? 0 : sim_one(id);
     const char *replies =
         wait_replies(q, c->node, reachable, TRACE_CALL_VOTE, c->stood->seq - 1, NULL, &unasked);
     if (*replies)

@@ -1,7 +1,14 @@
 /* elections.c - says why none of some candidates is elected.
  *
  * A candidate needs three things, and the first that it lacks is the reason: a path to a
- * majority, a timer that expires, and the votes. */
+ * majority, a timer that expires, and the votes.
+ *
+ *     no path      Only n1 is left to vote; a quorum is 2 of 3.
+ *     no timer     No timer fires while time stands still; try `timeout n1` or `advance`.
+ *     no votes     n1 started 1 election: n2 refuses, because its log is ahead (2@1 against
+ * 1@1).
+ *
+ * wait_for_election(), at the end, sorts the candidates into these cases. */
 #include "sim/engine_modes.h"
 #include "traces/model/hindrances.h"
 #include "traces/model/majorities.h"
@@ -11,18 +18,20 @@ void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
 {
     if (q->endless || q->later_seq) /* a timer would end no messages, and change no answer */
         return;
+    const bool may_help = wait_may_advise_wait(q);
     /* With a leader, more time would only bring heartbeats, and a timeout alone elects no one.
      */
-    if (!wait_may_advise_wait(q) ||
-        (q->leader && q->leader != id && wait_role_is(q, id, SIM_FOLLOWER) &&
-         sim_has(wait_reachable(q, q->leader, q->all, true), id))) {
+    const bool hears_leader =
+        q->leader && q->leader != id && wait_role_is(q, id, SIM_FOLLOWER) &&
+        sim_has(wait_reachable(q, q->leader, q->all, /*writes=*/true), id);
+    if (!may_help || hears_leader) {
         wait_say(q, WAIT_DETAIL, "no timer fires while time stands still");
         return;
     }
-    const bool are_own =
+    const bool has_own_timers =
         sim_modes_include(trace_model_options(q->model, id)->modes, "own_timers");
     wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try %s`advance`",
-             are_own ? "" : wait_format(q, "`%s %s` or ", command, wait_name(q, id)));
+             has_own_timers ? "" : wait_format(q, "`%s %s` or ", command, wait_name(q, id)));
 }
 
 /* ---- candidates ---- */
@@ -37,36 +46,43 @@ static const trace_call *refused_request(const inquiry *q, sim_id id, sim_id vot
         q->t->foreign)
         return NULL;
     const trace_event *answer = call->reply.send ? call->reply.send : call->request.end;
-    const bool is_no = call->reply.send ? trace_envelope_of(answer)->answer == TRACE_NO
-                                        : trace_call_reason(call) != NULL;
-    return is_no && !trace_model_fault_at(q->model, TRACE_FAULT_CUT, voter, id, answer).set &&
-                   !trace_model_fault_at(q->model, TRACE_FAULT_LINK_HELD, voter, id, answer).set
-               ? call
-               : NULL;
+    const bool is_blocked =
+        trace_model_fault_at(q->model, TRACE_FAULT_CUT, voter, id, answer).set ||
+        trace_model_fault_at(q->model, TRACE_FAULT_LINK_HELD, voter, id, answer).set;
+    return wait_is_turned_down(call) && !is_blocked ? call : NULL;
 }
 
-/* The voters that it reaches, and those that have answered before they were cut off. */
+/* Whether an open campaign has this vote, or can still get it, although the voter is now out of
+ * reach.  Only a first campaign gets the benefit of the doubt for what is under way. */
+static bool may_vote_all_the_same(const inquiry *q, const trace_campaign *c, sim_id voter)
+{
+    const bool is_first = c->count == 1;
+    const trace_need need = {TRACE_NEEDS_VOTE, c->node, c->began->seq, .campaign = c};
+    const trace_path_leg leg = trace_last_leg(q->model, need, voter, q->seq, NULL);
+    if (voter == c->node) /* it needs only its disk */
+        return is_first && leg.kind != TRACE_LEG_DISK;
+    const bool is_under_way = leg.send && leg.transit == TRACE_TRANSIT_FLYING &&
+                              (leg.kind == TRACE_LEG_REPLY ||
+                               wait_reachable(q, c->node, sim_one(voter), /*writes=*/false));
+    return sim_has(c->votes, voter) || (is_first && is_under_way);
+}
+
+/* The nodes whose answer no fault keeps from the candidate, whether it is yes or no: those that
+ * it reaches, and those that have answered before they were cut off. */
 static sim_set possible_votes(const inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
     const bool is_open = c && !c->ended && !q->t->foreign;
-    sim_set votes = wait_reachable(q, id, q->all, true);
-    for (sim_id voter = 0; is_open && (voter = sim_next(wait_voters(q, id) & ~votes, voter));) {
-        const trace_need need = {TRACE_NEEDS_VOTE, id, c->began->seq, .campaign = c};
-        const trace_path_leg leg = trace_last_leg(q->model, need, voter, q->seq, NULL);
-        const bool is_under_way =
-            leg.send && leg.transit == TRACE_TRANSIT_FLYING &&
-            (leg.kind == TRACE_LEG_REPLY || wait_reachable(q, id, sim_one(voter), false));
-        if (voter == id ? c->count == 1 && leg.kind != TRACE_LEG_DISK
-                        : sim_has(c->votes, voter) || (is_under_way && c->count == 1))
+    const sim_set reachable = wait_reachable(q, id, q->all, /*writes=*/true);
+    sim_set votes = reachable;
+    for (sim_id voter = 0; (voter = sim_next(wait_voters(q, id) & ~reachable, voter));)
+        if ((is_open && may_vote_all_the_same(q, c, voter)) || refused_request(q, id, voter))
             votes |= sim_one(voter);
-    }
-    for (sim_id voter = 0; (voter = sim_next(wait_voters(q, id), voter));)
-        votes |= refused_request(q, id, voter) ? sim_one(voter) : 0;
     return votes;
 }
 
-/* The result of its campaigns since it last had a leader. */
+/* What has become of its vote requests since it last had a leader; "" if nothing is known
+ * against them. */
 static const char *election_result(inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
@@ -94,19 +110,20 @@ static const char *election_result(inquiry *q, sim_id id)
 static void say_sole_candidate(inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
-    if (c->count < 2 || wait_lacking_quorum(q, id, sim_one(id), false))
+    if (c->count < 2 || wait_lacking_quorum(q, id, sim_one(id), /*to_commit=*/false))
         return;
     wait_cite(q, c->first->stood);
     wait_say(q, WAIT_OMISSION, "%s is a quorum by itself, but has not become leader%s",
              wait_name(q, id), wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
 }
 
-/* Its own vote counts only when its disk has it. */
+/* Whether the candidate has the votes of a quorum, and waits for no write.  Its own vote counts
+ * only when its disk has it. */
 static bool has_unused_votes(const inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
     return c && c->term && !c->ended && sim_count(c->votes) > 1 && !q->t->foreign &&
-           !wait_lacking_quorum(q, id, c->votes, false) &&
+           !wait_lacking_quorum(q, id, c->votes, /*to_commit=*/false) &&
            !trace_model_unconfirmed(q->model, id).oldest;
 }
 
@@ -134,7 +151,7 @@ static void explain_candidates(inquiry *q, sim_set candidates)
     const char *results[SIM_NODES_MAX + 1] = {0};
     for (sim_id id = 0; (id = sim_next(candidates, id));)
         results[id] = election_result(q, id);
-    wait_drop_citations(q);
+    wait_drop_citations(q); /* these words were only for comparing */
     for (sim_id first; (first = sim_next(candidates, 0));) {
         sim_set alike = 0;
         uint64_t campaigns = 0, elections = 0;
@@ -147,6 +164,7 @@ static void explain_candidates(inquiry *q, sim_set candidates)
             }
         const char *result = election_result(q, first); /* again, for its events */
         const sim_range timeout = trace_model_options(q->model, first)->election_timeout;
+        /* Without randomness, their timers expire together (thesis 3.4). */
         const bool are_in_step = timeout.low == timeout.high && sim_count(alike) > 1;
         wait_say(q, *result ? WAIT_SYMPTOM : WAIT_SUBJECT, "%s started %s%s%s%s",
                  wait_names(q, alike),
@@ -172,7 +190,8 @@ static sim_id most_up_to_date(const inquiry *q, sim_set set)
     return best;
 }
 
-/* A change of members that only stopped nodes have does not bind the others' election. */
+/* Usually the newest log has the members that count.  But a change of members that only stopped
+ * nodes have does not bind the others, if they can elect a leader without it. */
 sim_id wait_best_informed(const inquiry *q)
 {
     const sim_set informed = q->forced ? q->forced : q->all;
@@ -180,24 +199,26 @@ sim_id wait_best_informed(const inquiry *q)
     const sim_id running = most_up_to_date(q, informed & q->running);
     const bool can_elect =
         running && !q->t->foreign && sim_has(wait_voters(q, running), running) &&
-        !trace_lacking_quorum(&q->servers[running].members, q->running, false).voters;
+        !trace_lacking_quorum(&q->servers[running].members, q->running, /*half_suffices=*/false)
+             .voters;
     return can_elect && wait_voters(q, running) != wait_voters(q, best) ? running : best;
 }
 
 /* Whether it reaches enough voters, but too few of them would accept its log. */
 static bool is_too_far_behind(inquiry *q, sim_id id)
 {
-    sim_set willing = wait_reachable(q, id, q->all, true);
+    sim_set answering = wait_reachable(q, id, q->all, /*writes=*/true);
     for (sim_id peer = 0; (peer = sim_next(q->all, peer));) {
         const trace_call *refused = refused_request(q, id, peer);
-        willing |= refused && refused->reply.send ? sim_one(peer) : 0;
+        if (refused && refused->reply.send)
+            answering |= sim_one(peer);
     }
-    if (wait_lacking_quorum(q, id, willing, false))
-        return false;
-    for (sim_id peer = 0; (peer = sim_next(willing, peer));)
+    sim_set ahead = 0;
+    for (sim_id peer = 0; (peer = sim_next(answering, peer));)
         if (trace_log_is_ahead(wait_node(q, peer)->last, wait_node(q, id)->last))
-            willing &= ~sim_one(peer);
-    return wait_lacking_quorum(q, id, willing, false);
+            ahead |= sim_one(peer);
+    return !wait_lacking_quorum(q, id, answering, /*to_commit=*/false) &&
+           wait_lacking_quorum(q, id, answering & ~ahead, /*to_commit=*/false);
 }
 
 /* Another timeout is no remedy for a candidate that has lost because of its log. */
@@ -213,37 +234,66 @@ static void suggest_timeout(inquiry *q, sim_id id)
     q->explained |= !q->endless;
 }
 
-/* are_all: none of the servers in question has campaigned. */
-static void explain_idle_voters(inquiry *q, sim_set idle, bool are_all)
+/* Says why the last leader has stepped down, for a cluster that has had none since. */
+static void say_last_step_down(inquiry *q, bool has_candidate)
 {
-    const bool is_stable = q->step_downs < WAIT_UNSTABLE_STEP_DOWNS;
-    const uint64_t since = q->step_downs && is_stable ? q->step_down->ended->seq : q->changed;
-    for (sim_id id = 0; (id = sim_next(idle, id));)
-        idle &= wait_role_is(q, id, SIM_LEADER) ? ~sim_one(id) : q->all;
-    idle &= ~wait_say_quiet_timers(q, idle, since);
-    if (!q->leader)
-        idle &= ~wait_say_faulty_timers(q, idle);
-    const trace_office *last = are_all ? wait_latest_office(q) : NULL;
+    if (q->step_downs) {
+        wait_say_office_end(q, q->step_down);
+        return;
+    }
     /* `step_downs` counts only those since the last fault or repair, and no crash.  A leader
      * that is still down is named as an obstacle. */
-    if (idle && is_stable && q->step_downs && !q->leader)
-        wait_say_office_end(q, q->step_down);
-    else if (idle && is_stable && !q->leader && last && last->ended && !q->t->foreign &&
-             sim_has(q->running, last->leader))
+    const trace_office *last = wait_latest_office(q);
+    if (!has_candidate && last && last->ended && !q->t->foreign &&
+        sim_has(q->running, last->leader))
         wait_say_office_end(q, last);
-    if (!idle || !are_all || !is_stable || (q->leader && !q->is_about_election))
-        return;
-    for (sim_id id = 0; (id = sim_next(idle, id));) { /* one that has lost is told elsewhere */
+}
+
+/* Leaves out the nodes whose campaign is told elsewhere: any while there is a leader, and else
+ * one that began after event `since` and has not won. */
+static sim_set without_former_candidates(const inquiry *q, sim_set nodes, uint64_t since)
+{
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
         const trace_campaign *c = wait_elector(q, id)->campaign;
-        idle &= c && (q->leader || (!c->won && c->began->seq > since)) ? ~sim_one(id) : q->all;
+        if (c && (q->leader || (!c->won && c->began->seq > since)))
+            nodes &= ~sim_one(id);
     }
-    if (idle)
-        wait_say_no_election(q, idle, since);
+    return nodes;
+}
+
+/* Says why these voters do not campaign.  Each gets the first reason that applies: something
+ * keeps restarting its timer, its timer misbehaves, or it just has not begun yet.
+ * has_candidate: another of the nodes in question campaigns, so the last is not worth saying.
+ */
+static void explain_idle_voters(inquiry *q, sim_set idle, bool has_candidate)
+{
+    const bool is_stable = q->step_downs < WAIT_UNSTABLE_STEP_DOWNS;
+    const uint64_t since =
+        q->step_downs && is_stable ? q->step_down->ended->seq : q->calm_since;
+    sim_set unexplained = 0;
+    for (sim_id id = 0; (id = sim_next(idle, id));)
+        if (!wait_role_is(q, id, SIM_LEADER))
+            unexplained |= sim_one(id);
+    const sim_set quiet = wait_say_quiet_timers(q, unexplained, since);
+    unexplained &= ~quiet;
+    if (!q->leader) {
+        const sim_set faulty = wait_say_faulty_timers(q, unexplained);
+        unexplained &= ~faulty;
+    }
+    if (!unexplained || !is_stable) /* wait_say_instability() tells of the latter */
+        return;
+    if (!q->leader)
+        say_last_step_down(q, has_candidate);
+    if (has_candidate || (q->leader && !q->is_about_election))
+        return;
+    unexplained = without_former_candidates(q, unexplained, since);
+    if (unexplained)
+        wait_say_no_election(q, unexplained, since);
 }
 
 void wait_for_campaign(inquiry *q, sim_set idle)
 {
-    explain_idle_voters(q, idle, true);
+    explain_idle_voters(q, idle, /*has_candidate=*/false);
     if (!q->timers_run)
         suggest_timeout(q, sim_next(idle, 0));
 }
@@ -253,18 +303,20 @@ void wait_for_campaign(inquiry *q, sim_set idle)
 /* False: enough voters run. */
 static bool explain_too_few(inquiry *q, sim_id informed)
 {
-    const sim_set lacking = wait_lacking_quorum(q, informed, q->running, false);
+    const sim_set lacking = wait_lacking_quorum(q, informed, q->running, /*to_commit=*/false);
     const sim_set left = lacking & q->running;
     if (!lacking)
         return false;
-    wait_blame_paths(q, sim_next(left, 0), wait_voters(q, informed) & ~q->running, false);
+    wait_blame_paths(q, sim_next(left, 0), wait_voters(q, informed) & ~q->running,
+                     /*writes=*/false);
     const sim_membership *members = &q->servers[informed].members;
-    const char *half = !members->outgoing           ? ""
-                       : lacking == members->voters ? "of the new voters, "
-                                                    : "of the old voters, ";
+    const char *half = ""; /* of a joint configuration */
+    if (members->outgoing)
+        half = lacking == members->voters ? "of the new voters, " : "of the old voters, ";
     wait_say(q, WAIT_DETAIL, "%s%s %s left to vote; %s", half,
              left ? wait_format(q, "only %s", wait_names(q, left)) : "no node",
-             sim_count(left) > 1 ? "are" : "is", wait_quorum(q, informed, q->running, false));
+             sim_count(left) > 1 ? "are" : "is",
+             wait_quorum(q, informed, q->running, /*to_commit=*/false));
     return true;
 }
 
@@ -279,56 +331,87 @@ static void name_elections(inquiry *q, sim_set started)
         trace_sum_elections(q->account, wait_seq(q->began) > lost->seq ? q->began : lost,
                             q->now, &sum);
     }
-    trace_delays_add(&q->delays, &sum.delays, true);
+    trace_delays_add(&q->delays, &sum.delays, /*side_by_side=*/true);
     q->has_path |= sum.us > 0;
     wait_name_campaigns(q, started);
-    if (!q->leader)
-        wait_blame(q,
-                   q->t->foreign ? wait_voters(q, wait_best_informed(q))
-                   : office      ? sim_one(office->leader)
-                                 : 0,
-                   WAIT_STOPS);
+    if (q->leader)
+        return;
+    if (q->t->foreign) /* it has no legs that would show which stopped voters matter */
+        wait_blame(q, wait_voters(q, wait_best_informed(q)), WAIT_STOPS);
+    else if (office)
+        wait_blame(q, sim_one(office->leader), WAIT_STOPS);
 }
 
-void wait_for_election(inquiry *q, sim_set candidates)
+/* Those of the nodes that run, and take themselves for voters or campaign anyway.  If some of
+ * them are voters for the best informed node, only these count. */
+static sim_set serious_candidates(const inquiry *q, sim_set nodes, sim_id informed)
+{
+    sim_set candidates = 0;
+    for (sim_id id = 0; (id = sim_next(nodes & q->running, id));)
+        if (sim_has(wait_voters(q, id), id) || wait_campaigns(q, id))
+            candidates |= sim_one(id);
+    const sim_set voters = candidates & wait_voters(q, informed);
+    return voters ? voters : candidates;
+}
+
+/* Enough voters run, but faults keep each candidate from a majority. */
+static void explain_no_path(inquiry *q, sim_set candidates)
+{
+    for (sim_id id = 0; (id = sim_next(candidates, id));) {
+        sim_set needed = wait_voters(q, id);
+        /* A candidate that cannot store its term does not get as far as the running voters. */
+        if (trace_model_fault(q->model, TRACE_FAULT_DISK_HELD, id, 0))
+            needed = sim_one(id) | (needed & ~q->running);
+        wait_blame_paths(q, id, needed, /*writes=*/true);
+    }
+    wait_say_no_majority(q, candidates);
+    wait_say_instability(q);
+    wait_drop_citations(q);
+    if (!q->leader)
+        wait_count(
+            q); /* now, before another part of the condition moves the wait's beginning */
+}
+
+/* connected: the candidates with a path to a majority.  started: all that have campaigned. */
+static void explain_timers_and_votes(inquiry *q, sim_set connected, sim_set started)
+{
+    const sim_set campaigning = connected & started;
+    name_elections(q, started);
+    wait_say_instability(q);
+    const sim_set with_quorum = say_unused_votes(q, campaigning);
+    explain_candidates(q, campaigning & ~with_quorum);
+    explain_idle_voters(q, connected & ~started, /*has_candidate=*/campaigning != 0);
+    uint32_t in_flight;
+    trace_model_queue(q->model, &in_flight);
+    const bool may_go_on_without_timer = with_quorum || (campaigning && in_flight);
+    if (!q->timers_run && !may_go_on_without_timer)
+        suggest_timeout(q, most_up_to_date(q, connected));
+}
+
+void wait_for_election(inquiry *q, sim_set nodes)
 {
     const sim_id informed = wait_best_informed(q);
     if (wait_say_no_voter_left(q, informed))
         return;
-    sim_set able = 0;
+    const sim_set candidates = serious_candidates(q, nodes, informed);
+    sim_set connected = 0;
     sim_set started = 0;
-    for (sim_id id = 0; (id = sim_next(candidates, id));)
-        if (!sim_has(wait_voters(q, id) & q->running, id) &&
-            !(wait_campaigns(q, id) && sim_has(q->running, id)))
-            candidates &= ~sim_one(id);
-    if (candidates & wait_voters(q, informed))
-        candidates &= wait_voters(q, informed);
     for (sim_id id = 0; (id = sim_next(candidates, id));) {
         const sim_set votes = possible_votes(q, id);
-        able |= wait_lacking_quorum(q, id, votes, false) ? 0 : votes & sim_one(id);
-        started |= wait_elector(q, id)->campaigns ? sim_one(id) : 0;
+        if (sim_has(votes, id) && !wait_lacking_quorum(q, id, votes, /*to_commit=*/false))
+            connected |= sim_one(id);
+        if (wait_elector(q, id)->campaigns)
+            started |= sim_one(id);
     }
     if (!q->leader || !wait_reaches_quorum(q, q->leader))
         wait_say_member_views(q);
-    q->has_path |= !able && !q->leader;
-    if (!able && explain_too_few(q, informed))
+    if (connected) {
+        explain_timers_and_votes(q, connected, started);
         return;
-    for (sim_id id = 0; !able && (id = sim_next(candidates, id));) /* none can act */
-        wait_blame_paths(q, id,
-                         trace_model_fault(q->model, TRACE_FAULT_DISK_HELD, id, 0)
-                             ? sim_one(id) | (wait_voters(q, id) & ~q->running)
-                             : wait_voters(q, id),
-                         true);
-    if (able)
-        name_elections(q, started);
-    else
-        wait_say_no_majority(q, candidates);
-    wait_say_instability(q);
-    const sim_set elected = say_unused_votes(q, able & started);
-    explain_candidates(q, able & started & ~elected);
-    explain_idle_voters(q, able & ~started, !(able & started));
-    uint32_t in_flight;
-    trace_model_queue(q->model, &in_flight);
-    if (able && !elected && !q->timers_run && (!in_flight || !(able & started)))
-        suggest_timeout(q, most_up_to_date(q, able));
+    }
+    if (!q->leader) /* no election can succeed, so no further fault needs to be searched for */
+        q->has_path = true;
+    const bool are_too_few = explain_too_few(q, informed);
+    if (!are_too_few)
+        explain_no_path(q, candidates);
 }

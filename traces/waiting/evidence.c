@@ -190,7 +190,7 @@ inquiry *wait_open(const trace *t, uint64_t seq)
         else if (e->kind == SIM_EVENT_COMMAND)
             q->command = e;
         if (is_fault_or_repair(e)) {
-            q->changed = e->seq;
+            q->calm_since = e->seq;
             q->step_downs = 0;
         }
         if (e->node_id)

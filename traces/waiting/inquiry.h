@@ -1,43 +1,28 @@
 /* inquiry.h - the state that the parts of an explanation share (see traces/waiting/waiting.h).
  *
- * Every wait in Raft is a wait for replies: one server calls, and enough others must agree.
+ * An inquiry looks at the trace after one event, and collects sentences.  README.md has a map
+ * of the files.  These words have a fixed meaning here:
  *
- *     evidence.c    reads the events once, together with the account of elections
- *     period.c      decides where the wait begins
- *     awaited.c     finds out what the failed condition waits for
- *     needed_replies.c    knows who calls whom for a role, an entry or a request
- *     elections.c   says why no candidate wins
- *     election_history.c  words the account: why a node campaigned, or an office ended
- *     member_views.c      says how their views of the members differ
- *     quorums.c     says how many servers must agree, and that no side has so many
- *     obstacles.c   names the faults on the legs between them, and the nodes that cannot act
- *     scripted_faults.c   names the faults that no other part has cited
- *     scenario_settings.c finds the lines of options
- *     replies.c     says what became of the calls on a path without such a fault
- *     replication.c finds the single message that an entry still waits for
- *     counts.c      counts what each server did during the whole wait
- *     whole_wait.c  names the omissions and repetitions in these counts
- *     idle_voters.c says why servers that could win an election start none
- *     overshoot.c   finds the step in which a value skipped the awaited number
- *     request_history.c   tells what became of a request earlier
- *     request_progress.c  tells how far a pending request has got
- *     builds.c      finds the messages that the other build could not understand
- *     refusals.c    compares an engine's reason for a refusal with the events
- *     differences.c tells where a value comes from, if nothing waits
- *     measures.c    finds the outage or the elections behind a failed bound
- *     outage_story.c      tells an outage by its path
- *     request_story.c     does the same for one request
- *     path_story.c  lists the legs of a path, which path_rows.c sums up and leg_words.c words
- *     message_words.c     says why one message has not arrived
- *     after_violation.c   only lists the faults, because no reason can be trusted then
- *     logged.c      replaces all of these for a recording that was imported from logs
- *     sentences.c   formats the findings and packs them into four lines
- *     past_tense.c        rewords them for what has ended
- *     unmet.c       words the failed condition itself (traces/waiting/unmet.h)
+ *     wait_for_X  explains why X has not happened; it never waits
+ *     say         to add a sentence
+ *     tell        to add a story of several sentences or rows
+ *     cite        to note an event or a line as evidence for the next sentence.  Most functions
+ *                 that return words cite what they mention: wait_place(), wait_option(), ...
+ *     name        to note a fault that has delayed a leg, for wait_say_obstacles()
+ *     blame       the same for a fault that is merely in force
+ *     omission    a server has not done what was its turn, although no fault hinders it
+ *     stage       one of a node's indexes: SIM_STATE_LAST, _DURABLE, _COMMIT or _APPLIED
+ *     news        the leader's notice to a follower that an entry is committed
+ *     lacking     of voters: those whose reply is still needed
+ *     account     the history of the elections (traces/model/elections/elections.h)
+ *     trail       the events that lead back to a fault (trace_trail in waiting.h)
+ *
+ * traces/model/paths.h defines path, leg, spell and detour.
  *
  * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
+#include "sim/base/compare.h"
 #include "traces/model/elections/elections.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
@@ -138,8 +123,8 @@ typedef struct inquiry {
     bool endless;               /* time stands still, and the run gave up delivering messages */
     const trace_event *command; /* the latest */
     const trace_office *step_down; /* the latest office that a leader has left */
-    uint64_t changed,
-        step_downs; /* the seq of the last fault or repair; step-downs since then */
+    uint64_t calm_since;           /* the seq of the last fault or repair, or 0 */
+    uint64_t step_downs;           /* since then */
     uint64_t longest_trip_us;
     const wait_counts *counts; /* see wait_count() */
     bool has_failed;           /* the condition needs a request that has failed */
@@ -161,13 +146,13 @@ typedef struct inquiry {
     sim_set counted;         /* the subjects of WAIT_COUNTED sentences */
     bool explained;          /* a cause was found */
     bool is_complete;        /* that cause suffices, whatever other faults are in force */
-    bool named;              /* an omission was found */
+    bool has_omission;       /* one was found */
     bool has_stopped_thread; /* one has been named */
     bool has_delayed_change; /* the same */
     bool has_no_voter;       /* a sentence says so */
     bool advises_wait;
     const trace_waiting *reason; /* that stands above this paragraph, or NULL */
-    bool blocked;                /* that cause is more than work in progress */
+    bool blocked;                /* a cause was found that is more than work in progress */
     trace_waiting_line sentences[WAIT_SENTENCES_MAX], draft;
     wait_rank ranks[WAIT_SENTENCES_MAX];
     uint32_t sentences_n;
@@ -229,6 +214,31 @@ static inline uint64_t wait_seq(const trace_event *e)
     return e ? e->seq : 0;
 }
 
+static inline sim_set wait_members_of_leader(const inquiry *q)
+{
+    return wait_voters(q, q->leader) | q->servers[q->leader].members.learners;
+}
+/* About the present part of the condition. */
+static inline bool wait_has_findings(const inquiry *q)
+{
+    return q->sentences_n > q->earlier_sentences || q->explained;
+}
+static inline bool wait_is_refused(const trace_call *call)
+{
+    return call->reply.send && trace_envelope_of(call->reply.send)->answer == TRACE_NO;
+}
+/* Refused, or ignored for a stated reason. */
+static inline bool wait_is_turned_down(const trace_call *call)
+{
+    if (call->reply.send)
+        return wait_is_refused(call);
+    return trace_message_arrived(call->request) && trace_call_reason(call);
+}
+static inline void wait_add_delay(trace_delays *sum, trace_delay delay)
+{
+    trace_delays_add(sum, &(trace_delays){{delay}, 1}, /*side_by_side=*/true);
+}
+
 /* ---- evidence.c ---- */
 
 /* Reads the events up to seq. The caller frees the result with wait_close(). */
@@ -286,9 +296,12 @@ void wait_begin_with_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index
 
 /* ---- awaited.c ---- */
 
-/* "; while it was open, " and the first fault that kept the request waiting, which need not be
- * why it failed.  "": there is none, or it has been named. */
-const char *wait_past_obstacle(inquiry *q, wait_request r);
+/* For a part of a condition that is false.  nodes: all that the condition is about, or 0. */
+void wait_for_part(inquiry *q, const trace_part *part, sim_set nodes);
+/* Without a condition: for an open request, a missing leader, or a member that is behind. */
+void wait_for_cluster(inquiry *q);
+/* As wait_for_request(), and also names a fault that has ended before the answer. */
+void wait_for_outcome(inquiry *q, wait_request request);
 /* Whether a condition with this subject is about a role, a term or a leader. */
 bool wait_is_about_election(trace_subject subject);
 static inline bool wait_wants(const trace_part *part, sim_status status)
@@ -296,22 +309,70 @@ static inline bool wait_wants(const trace_part *part, sim_status status)
     return sim_equals(part->wanted, sim_status_name(status));
 }
 
-/* ---- needed_replies.c: each function explains why something has not happened ---- */
+/* ---- conclusion.c ---- */
 
-/* False: the peers have accepted all of the leader's calls. */
+typedef enum wait_verdict {
+    WAIT_NOTHING_WAITS,
+    WAIT_WAITS,
+    WAIT_IS_GUESSED, /* the sentences are about the cluster, and may miss the condition */
+} wait_verdict;
+/* Writes the paragraph, and closes the inquiry.  False: nothing waits. */
+bool wait_conclude(inquiry *q, wait_verdict verdict, trace_waiting *out);
+
+/* ---- needed_replies.c ---- */
+
+/* Why the caller, which leads, lacks what it needs from the peers.  False: they have accepted
+ * all of its calls. */
+bool wait_for_replies(inquiry *q, trace_need need, sim_set peers);
+/* The voters whose replies, or whose own write, the caller still waits for. */
+sim_set wait_awaited_voters(const inquiry *q, trace_need need);
+/* Whether time flows, and at most one interval of heartbeats has passed since that event. */
+bool wait_is_before_heartbeat(const inquiry *q, sim_id leader, const trace_event *since);
+void wait_say_next_heartbeat(inquiry *q, sim_id leader, sim_set peers);
+/* As wait_for_replies(), if any call of the leader's office would do. */
 bool wait_for_calls(inquiry *q, sim_id leader, sim_set peers);
+
+/* ---- role_waits.c ---- */
+
+void wait_say_leader(inquiry *q, wait_rank rank);
+void wait_explain_no_leader(inquiry *q);
+/* False: the leader reaches a quorum. */
+bool wait_explain_lost_quorum(inquiry *q, sim_id leader);
+/* A leader without a quorum blocks the cluster only if no other server replaces it. */
+void wait_explain_no_successor(inquiry *q, sim_id leader);
+/* For a transfer or a catch-up in progress.  False: the leader reports none. */
+bool wait_explain_administration(inquiry *q, sim_id leader);
+/* False: the server is a member, and the leader sends it entries. */
+bool wait_explain_outsider(inquiry *q, sim_id id);
 void wait_for_leadership(inquiry *q, sim_id id);
 void wait_for_candidacy(inquiry *q, sim_id id); /* which needs no quorum */
 void wait_for_successor(inquiry *q);            /* of the leader */
 void wait_for_step_down(inquiry *q, sim_id id);
 void wait_for_contact(inquiry *q, sim_id id); /* with the leader */
-/* stage: SIM_STATE_LAST, _DURABLE, _COMMIT or _APPLIED. index 0: the leader's last entry. */
+
+/* ---- commit_waits.c ---- */
+
+void wait_for_commit(inquiry *q, sim_id leader, uint64_t wanted);
+/* Returns the seq before the server's append of that index; 0: the trace has none. */
+uint64_t wait_cite_append(inquiry *q, sim_id id, uint64_t index);
+void wait_say_writing(inquiry *q, sim_set writers);
+
+/* ---- node_waits.c: the node has taken the step before ---- */
+
+void wait_for_copy(inquiry *q, sim_id id, sim_entry_id entry);
+void wait_for_disk(inquiry *q, sim_id id, uint64_t index);
+void wait_for_news(inquiry *q, sim_id id, sim_entry_id entry);
+void wait_for_apply(inquiry *q, sim_id id);
+
+/* ---- request_waits.c ---- */
+
+/* index 0: the leader's last entry. */
 void wait_for_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index);
 void wait_for_request(inquiry *q, wait_request request);
 
 /* ---- elections.c ---- */
 
-void wait_for_election(inquiry *q, sim_set candidates);
+void wait_for_election(inquiry *q, sim_set nodes);
 /* For servers that have not campaigned since they last had a leader. */
 void wait_for_campaign(inquiry *q, sim_set idle);
 /* The server with the newest log, of those whose members count. */
@@ -419,6 +480,12 @@ void wait_name_past_fault(inquiry *q, trace_need need, sim_id peer);
  * if the rest is a quorum, so then only the leader's own faults are named. */
 void wait_name_past_faults_of_quorum(inquiry *q, trace_need need);
 
+/* The fault that kept this answered request waiting longest, which need not be why it failed.
+ * "": there is none, or it has been named. */
+const char *wait_past_obstacle_words(inquiry *q, wait_request r);
+/* The same after "; while it was open, ". */
+const char *wait_past_obstacle(inquiry *q, wait_request r);
+
 /* ---- scripted_faults.c: this comes after all other sentences ---- */
 
 /* expects_effect: the author may have counted on a fault, so one without an effect is named
@@ -478,10 +545,12 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
 bool wait_say_only_heartbeats(inquiry *q, sim_id leader, sim_id peer);
 
 /* For a peer that lacks an entry.  False: the size of the batches is not what it waits for. */
-bool wait_say_small_batches(inquiry *q, sim_id leader, sim_id peer);
+bool wait_explain_small_batches(inquiry *q, sim_id leader, sim_id peer);
 /* How far the node is behind the leader's commit, and which fault has put it there.  subject:
  * its name, or "it".  Says nothing unless it is behind. */
 void wait_say_lag(inquiry *q, sim_id id, const char *subject);
+
+/* ---- restarts.c ---- */
 
 /* The latest restart with which this value of the node has fallen below `had`, or NULL. */
 const trace_event *wait_lowering_restart(const inquiry *q, sim_id id, uint32_t value,
@@ -496,6 +565,8 @@ const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index);
 
 /* "n3 has begun to receive 10 snapshots in a row, and …", as of this time; or "". */
 const char *wait_replaced_snapshots(inquiry *q, sim_id id, sim_us until_us);
+
+/* ---- late_replies.c ---- */
 
 /* Names the voters on this path whose replies have come too late again and again. */
 void wait_say_late_replies(inquiry *q, const trace_path *path);
@@ -608,6 +679,11 @@ void wait_tell_outage(inquiry *q, const trace_outage *o, const char *rank, trace
 void wait_tell_slow_request(inquiry *q, const sim_service_client *client, const sim_turn *turn,
                             trace_trail *trail);
 
+/* ---- trails.c ---- */
+
+/* After the story of the outage has been told.  load: its command, or NULL. */
+void wait_find_outage_trail(const inquiry *q, const trace_outage *o, const trace_path *path,
+                            const trace_event *load, trace_trail *trail);
 /* The command of the first fault, or of the first act of an operator, that the sentences name.
  */
 const trace_event *wait_named_fault(const inquiry *q);
@@ -649,6 +725,8 @@ const char *wait_in_past(inquiry *q, const char *text);
 #define WAIT_AND "\x1e"
 /* Adds a line with a duration and two clauses, and a line for each further one. */
 void wait_say_row(inquiry *q, sim_us us, const char *text);
+/* Adds a line without a duration for each clause. */
+void wait_say_untimed_rows(inquiry *q, const char *text);
 /* A sentence of another inquiry, without its capital and its period. */
 const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence);
 const char *wait_format(inquiry *q, const char *format, ...)
@@ -675,7 +753,7 @@ bool wait_shows_line(const trace_waiting_line *sentences, uint32_t n, uint64_t l
 bool wait_has_cited_line(const inquiry *q, uint32_t line);
 bool wait_reason_shows(const inquiry *q, uint64_t line);
 /* Whether the sentence shows a line that the reason does not. */
-bool wait_has_news(const inquiry *q, const trace_waiting_line *sentence);
+bool wait_shows_new_line(const inquiry *q, const trace_waiting_line *sentence);
 /* For a sentence that would suggest `settle`, a timer or more time.  False: reruns have tried
  * that in vain. */
 bool wait_may_advise_wait(inquiry *q);

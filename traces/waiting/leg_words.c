@@ -50,6 +50,8 @@ static const char *tag_of(inquiry *q, const trace_fault *f)
     return tag ? wait_format(q, "%s, %s", tag, place_of(q, f)) : place_of(q, f);
 }
 
+/* For a fault that has ended, while its messages are still missed.  Over TCP that reads "the
+ * cut ended at 2s (line 7), but n1 retransmits only at 3.1s". */
 static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
 {
     const trace_path_leg *leg = c->leg;
@@ -60,11 +62,14 @@ static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
     const char *fault = wait_heal_words(q, &leg->fault, next ? next->until_us : q->now_us);
     if (!next)
         return wait_format(q, "%s, but TCP is still stalled", fault);
-    const bool is_own = next->node == next->leader;
-    const bool has_later = c->has_later_attempt && sim_count(c->nodes) > 1 && !c->has_both_ways;
-    const bool names_peers = is_own && !c->has_both_ways &&
+    const bool leader_sends = next->node == next->leader; /* else one of its peers does */
+    const bool is_one_way = !c->has_both_ways;
+    /* Each connection has its own time, and `next` has the earliest. */
+    const bool has_later = is_one_way && c->has_later_attempt && sim_count(c->nodes) > 1;
+    /* The reader knows the peers if an earlier sentence shows the fault. */
+    const bool names_peers = leader_sends && is_one_way &&
                              (has_later || !wait_has_cited_line(q, leg->fault.set->line));
-    const sim_set senders = has_later && !is_own ? c->nodes : sim_one(next->node);
+    const sim_set senders = has_later && !leader_sends ? c->nodes : sim_one(next->node);
     return wait_format(q, "%s, but %s %s%s only at %s%s%s", fault, wait_names(q, senders),
                        next->dials ? "reconnect" : "retransmit", wait_verb(senders, "s", ""),
                        wait_instant(q, next->until_us), has_later ? " or later" : "",
@@ -76,15 +81,18 @@ static const char *cut_words(inquiry *q, const wait_clause *c, ends e)
 {
     const trace_path_leg *leg = c->leg;
     const sim_id own = leg->leader ? leg->leader : leg->node;
-    const sim_set rest = c->nodes & ~(e.is_back ? c->back : c->outward) &
-                         ~trace_peers_with_fault(q->model, &leg->fault, own, c->nodes,
-                                                 e.is_back, leg->ended ? leg->ended : q->now);
+    /* The peers that are cut only in the other direction than the leg of the clause. */
+    const sim_set other_way =
+        c->nodes & ~(e.is_back ? c->back : c->outward) &
+        ~trace_peers_with_fault(q->model, &leg->fault, own, c->nodes, e.is_back,
+                                leg->ended ? leg->ended : q->now);
     const char *verbs[] = {"reach", "hear"};
-    return wait_format(
-        q, "%s cannot %s %s%s (%s)", e.own, verbs[e.is_back], wait_names(q, c->nodes & ~rest),
-        rest ? wait_format(q, ", and cannot %s %s", verbs[!e.is_back], wait_names(q, rest))
-             : "",
-        tag_of(q, &leg->fault));
+    return wait_format(q, "%s cannot %s %s%s (%s)", e.own, verbs[e.is_back],
+                       wait_names(q, c->nodes & ~other_way),
+                       other_way ? wait_format(q, ", and cannot %s %s", verbs[!e.is_back],
+                                               wait_names(q, other_way))
+                                 : "",
+                       tag_of(q, &leg->fault));
 }
 
 static const char *link_fault(inquiry *q, const wait_clause *c)
@@ -101,18 +109,20 @@ static const char *link_fault(inquiry *q, const wait_clause *c)
         return after_fault(q, c, e);
     if (f->kind == TRACE_FAULT_CUT)
         return cut_words(q, c, e);
-    if (f->kind == TRACE_FAULT_LOSSY)
+    if (f->kind == TRACE_FAULT_LOSSY) {
+        const char *direction = e.is_back ? "from" : "to";
         return wait_format(q, "%s loses messages %s %s (%s)", e.own,
-                           c->outward && c->back ? "to or from"
-                           : e.is_back           ? "from"
-                                                 : "to",
-                           e.others, tag_of(q, f));
+                           c->outward && c->back ? "to or from" : direction, e.others,
+                           tag_of(q, f));
+    }
     const char *kept = leg->until_us ? "delayed" : "held";
-    const char *fate = leg->transit == TRACE_TRANSIT_LOST
-                           ? wait_format(q, "%s dropped", is_one ? "was" : "were")
-                       : leg->transit == TRACE_TRANSIT_BEHIND
-                           ? wait_format(q, "wait%s behind a %s one", is_one ? "s" : "", kept)
-                           : wait_format(q, "%s %s", is_one ? "is" : "are", kept);
+    const char *fate;
+    if (leg->transit == TRACE_TRANSIT_LOST)
+        fate = is_one ? "was dropped" : "were dropped";
+    else if (leg->transit == TRACE_TRANSIT_BEHIND)
+        fate = wait_format(q, "wait%s behind a %s one", is_one ? "s" : "", kept);
+    else
+        fate = wait_format(q, "%s %s", is_one ? "is" : "are", kept);
     return wait_format(q, "%s %s %s (%s)", is_one ? "a message" : "messages", way_of(q, e),
                        fate, place_of(q, f));
 }
@@ -153,14 +163,20 @@ const char *wait_effect_words(inquiry *q, const trace_path_leg *leg, sim_set nod
     if (trace_fault_kinds[f->kind].is_of_disk)
         return wait_phrase(
             q, "delayed a write to the disk of %|delayed a write to the disks of %", nodes);
-    return wait_format(q, "kept %s from %s", wait_names(q, nodes),
-                       f->kind == TRACE_FAULT_APP_FAILS      ? "applying entries"
-                       : f->kind == TRACE_FAULT_CLOCK_DRIFTS ? "timing out"
-                                                             : "acting");
+    const char *work = "acting";
+    if (f->kind == TRACE_FAULT_APP_FAILS)
+        work = "applying entries";
+    else if (f->kind == TRACE_FAULT_CLOCK_DRIFTS)
+        work = "timing out";
+    return wait_format(q, "kept %s from %s", wait_names(q, nodes), work);
 }
 
 /* ---- without a fault ---- */
 
+/* The cases go from the general to the particular.  First come the states that last for many
+ * legs: waiting for the outcome, a higher term, nothing sent, catching up, a detour.  Then
+ * comes what this leg is: a write, a message, a missing reply.  What is left is the node's own
+ * turn. */
 static const char *ordinary_words(inquiry *q, const wait_clause *c)
 {
     const trace_path_leg *leg = c->leg;
@@ -227,23 +243,24 @@ static const char *links_words(inquiry *q, const trace_delay *d)
     const trace_fault *f = &d->leg.fault;
     const trace_event *end = d->leg.ended ? d->leg.ended : q->now;
     const sim_set all = d->nodes | d->peers;
-    if (!trace_peers_with_fault(q->model, f, f->node, sim_one(f->peer), false, end))
+    if (!trace_peers_with_fault(q->model, f, f->node, sim_one(f->peer), /*is_back=*/false, end))
         end = f->set; /* a slow vote can outlast its fault */
-    sim_id hub = 0;
+    sim_id busiest = 0;
     sim_set most = 0;
     bool is_complete = true;
     for (sim_id id = 0; (id = sim_next(all, id));) {
-        const sim_set peers = trace_peers_with_fault(q->model, f, id, all, false, end) |
-                              trace_peers_with_fault(q->model, f, id, all, true, end);
+        const sim_set peers =
+            trace_peers_with_fault(q->model, f, id, all, /*is_back=*/false, end) |
+            trace_peers_with_fault(q->model, f, id, all, /*is_back=*/true, end);
         is_complete &= (peers | sim_one(id)) == all;
         if (sim_count(peers) > sim_count(most)) {
-            hub = id;
+            busiest = id;
             most = peers;
         }
     }
     if (is_complete || sim_count(most) < 2)
-        return wait_names(q, is_complete ? all : most | sim_one(hub));
-    return wait_format(q, "%s and its peers %s", wait_name(q, hub), wait_names(q, most));
+        return wait_names(q, is_complete ? all : most | sim_one(busiest));
+    return wait_format(q, "%s and its peers %s", wait_name(q, busiest), wait_names(q, most));
 }
 
 const char *wait_delay_words(inquiry *q, const trace_delay *d)

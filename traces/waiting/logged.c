@@ -42,8 +42,12 @@ static void read_vote_message(logged_server *s, const trace_event *e)
     } else if (e->kind == SIM_EVENT_DELIVER && m->reply) {
         const sim_set voter = sim_one(m->head.from);
         s->answered |= voter;
-        s->refused = m->answer == TRACE_NO ? s->refused | voter : s->refused & ~voter;
-        s->refusal = m->answer == TRACE_NO ? e : s->refusal;
+        if (m->answer == TRACE_NO) {
+            s->refused |= voter;
+            s->refusal = e;
+        } else {
+            s->refused &= ~voter;
+        }
     }
 }
 
@@ -58,27 +62,40 @@ static bool may_have_found_leader(const logged_server *s, const trace_event *e)
            !(s->without_leader && s->without_leader->as->text.lasts);
 }
 
+/* A server names the leader that it has lost just after it begins to campaign.  If only such a
+ * line shows the last leader, the lines shortly before it count too. */
+static bool is_before_last_leader(const outage *o, const trace_event *e)
+{
+    const trace_event *began = o->last.began;
+    if (e->seq >= wait_seq(began))
+        return false;
+    return !trace_observes(began, SIM_OBSERVED_HAD_LEADER) ||
+           e->at_us + TRACE_PROMPT_US < began->at_us;
+}
+
+/* Whenever a line shows that the server has had a leader, what came before is forgotten. */
 static void read_event(outage *o, const trace_event *e)
 {
     logged_server *s = &o->servers[e->node_id];
     if (trace_witness(e) || e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_VIOLATION)
         return;
     s->seen = e;
-    /* A server names the leader that it has lost just after it begins to campaign. */
-    if (e->seq < wait_seq(o->last.began) &&
-        (!trace_observes(o->last.began, SIM_OBSERVED_HAD_LEADER) ||
-         e->at_us + TRACE_PROMPT_US < o->last.began->at_us))
+    if (is_before_last_leader(o, e))
         return;
     if (may_have_found_leader(s, e))
         *s = (logged_server){.seen = e};
-    if (trace_observes(e, SIM_OBSERVED_LOG_GREW))
-        *s = (logged_server){e, s->campaign, s->campaign, .elections = s->campaign != NULL};
+    if (trace_observes(e, SIM_OBSERVED_LOG_GREW)) /* only its latest campaign stays */
+        *s = (logged_server){.seen = e,
+                             .since = s->campaign,
+                             .campaign = s->campaign,
+                             .elections = s->campaign ? 1 : 0};
     if (e->kind == SIM_EVENT_TERM)
         s->refused = 0;
     if (trace_observes(e, SIM_OBSERVED_OWN_VOTE_ONLY))
         s->own_vote_only = e;
     if (sim_event_is_message(e->kind))
         read_vote_message(s, e);
+    /* A line that names the lost leader is not replaced by one that does not. */
     if (trace_observes(e, SIM_OBSERVED_NO_LEADER) &&
         !(s->without_leader && s->without_leader->as->text.peer && !e->as->text.peer))
         s->without_leader = e;
@@ -102,7 +119,7 @@ static void say_campaign(const outage *o, sim_id id)
              wait_name(q, id), s->elections, sim_plural(s->elections),
              s->elections > 1 ? "the last at " : "", wait_place(q, s->campaign),
              voters ? wait_format(q, "; a quorum is %u of %u",
-                                  sim_quorum_size(o->history->voters, false), voters)
+                                  sim_quorum_size(o->history->voters, /*half=*/false), voters)
                     : "");
 }
 
@@ -117,12 +134,14 @@ static void say_answers(const outage *o)
     if (s->refused)
         wait_say(q, WAIT_OBSTACLE, "%s refused to vote for %s (%s)", wait_names(q, s->refused),
                  wait_name(q, o->candidate), wait_place(q, s->refusal));
-    /* After a single election, the log may have ended before the answers were due. */
-    const bool explained = q->explained || (silent && s->elections > 1);
-    if (silent)
-        wait_say(q, WAIT_OBSTACLE, "%s logged no answer from %s up to its last Raft line (%s)",
-                 wait_name(q, o->candidate), wait_names(q, silent), wait_place(q, s->seen));
-    q->explained = explained;
+    if (!silent)
+        return;
+    const bool was_explained = q->explained;
+    wait_say(q, WAIT_OBSTACLE, "%s logged no answer from %s up to its last Raft line (%s)",
+             wait_name(q, o->candidate), wait_names(q, silent), wait_place(q, s->seen));
+    /* After a single election that is no cause: the log may have ended before the answers. */
+    if (s->elections <= 1)
+        q->explained = was_explained;
 }
 
 static void say_stopped_servers(const outage *o)
@@ -154,7 +173,7 @@ static void say_obstacles(const outage *o)
     inquiry *q = o->q;
     uint64_t lost_us = o->period->from->at_us;
     for (sim_id id = 0; (id = sim_next(o->waiting, id));)
-        lost_us = o->servers[id].since->at_us < lost_us ? o->servers[id].since->at_us : lost_us;
+        lost_us = sim_min(lost_us, o->servers[id].since->at_us);
     const bool has_election = o->last.began && trace_was_elected(&o->last);
     const trace_obstacles obstacles = trace_present_obstacles(
         q->t, has_election ? o->last.began->seq : 0,
@@ -242,7 +261,7 @@ static void say_advice(const outage *o)
     else if (!o->period->proven)
         wait_say(q, WAIT_DETAIL, "%s would show %s",
                  o->history->voters ? "later lines" : "the logs of the other servers", gain);
-    q->explained = explained;
+    q->explained = explained; /* wait_say() has taken the advice for a cause */
 }
 
 /* False: no server's last lines show that it lacks a leader. */
@@ -254,7 +273,8 @@ static bool explain(outage *o)
             read_event(o, &q->t->events[i]);
     for (sim_id id = 0; (id = sim_next(q->all, id));) {
         const logged_server *s = &o->servers[id];
-        o->waiting |= s->since ? sim_one(id) : 0;
+        if (s->since)
+            o->waiting |= sim_one(id);
         if (!wait_node(q, id)->crashed &&
             wait_seq(s->campaign) > wait_seq(o->servers[o->candidate].campaign))
             o->candidate = id;
@@ -276,18 +296,28 @@ static bool explain(outage *o)
     return true;
 }
 
+/* The latest leadership of the section that lasts, or else the one that has ended last.  One
+ * that was already replaced when a line first showed it does not count. */
+static trace_leadership last_leadership(const trace_leader_history *history, uint32_t section)
+{
+    trace_leadership last = {0};
+    for (size_t i = 0; i < history->leaderships_n; i++) {
+        const trace_leadership *next = &history->leaderships[i];
+        if (next->began->section != section ||
+            (next->ended == next->began && next->reason == TRACE_REPLACED))
+            continue;
+        if (!last.began || !next->ended || (last.ended && next->ended >= last.ended))
+            last = *next;
+    }
+    return last;
+}
+
 bool wait_for_logged_leader(inquiry *q)
 {
     const uint32_t section = q->seq ? q->now->section : 0;
     trace_leader_history history = trace_leader_history_of(q->t, q->seq);
-    outage o = {q, &history, .period = trace_final_period(&history, section)};
-    for (size_t i = 0; i < history.leaderships_n; i++) {
-        const trace_leadership *l = &history.leaderships[i];
-        if (l->began->section == section &&
-            (!o.last.began || !l->ended || (o.last.ended && l->ended >= o.last.ended)) &&
-            !(l->ended == l->began && l->reason == TRACE_REPLACED))
-            o.last = *l;
-    }
+    outage o = {q, &history, .period = trace_final_period(&history, section),
+                .last = last_leadership(&history, section)};
     const bool waits = o.period && explain(&o);
     trace_leader_history_free(&history);
     return waits;

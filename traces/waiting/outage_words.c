@@ -1,4 +1,5 @@
-/* outage_words.c - see outage_words.h. */
+/* outage_words.c - words the cause of an outage, and the fates of its requests, for the summary
+ * of a run (see outage_words.h). */
 #include "traces/waiting/outage_words.h"
 #include "traces/model/event_times.h"
 #include "traces/model/members.h"
@@ -114,8 +115,11 @@ static void add_delay(causes *all, const trace_delay *d)
         add_fault(all, &f);
 }
 
-/* The causes are in the order of time.  A handover or an election before the main obstacle has
- * begun the outage, however short it was. */
+/* Adds the causes in five steps, roughly in the order of time.  A handover, and the end of an
+ * office, count if they came before the longest delay: they have begun the outage, however
+ * short they were.  Then come the faults that took at least half as long as the longest, the
+ * end of the office before the longest election unless elections were a minor part, and the
+ * faults that have delayed the campaigns. */
 static void find_causes(const trace_elections *account, const trace_outage *o, causes *all)
 {
     const trace_model *m = trace_elections_model(account);
@@ -123,35 +127,39 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
     trace_path_of_outage(m, o, &path);
     trace_delays delays;
     trace_delays_of_path(&path, sim_gap_length(o->gap), &delays);
-    const sim_us onset_us = delays.n ? delays.at->leg.from_us : UINT64_MAX;
-    const trace_path_leg *first = NULL;   /* election */
-    const trace_path_leg *longest = NULL; /* the same */
-    const trace_path_leg *retry = NULL;   /* the first */
+    const sim_us main_delay_from_us = delays.n ? delays.at->leg.from_us : UINT64_MAX;
+    const trace_path_leg *first_election = NULL;
+    const trace_path_leg *longest_election = NULL;
+    const trace_path_leg *first_retry = NULL;
     sim_us election_us = 0;
     for (const trace_path_leg *leg = path.legs; path.legs_n && leg < path.legs + path.legs_n;
          leg++) {
-        retry = !retry && leg->kind == TRACE_LEG_RETRY ? leg : retry;
+        if (!first_retry && leg->kind == TRACE_LEG_RETRY)
+            first_retry = leg;
         if (leg->kind != TRACE_LEG_ELECTION)
             continue;
         election_us += trace_leg_us(leg);
-        first = first ? first : leg;
-        longest = longest && trace_leg_us(longest) >= trace_leg_us(leg) ? longest : leg;
+        if (!first_election)
+            first_election = leg;
+        if (!longest_election || trace_leg_us(leg) > trace_leg_us(longest_election))
+            longest_election = leg;
     }
     const trace_event *transfer =
-        retry && trace_leg_follows_transfer(retry)
-            ? trace_transfer_behind(trace_model_trace(m), retry->evidence)
+        first_retry && trace_leg_follows_transfer(first_retry)
+            ? trace_transfer_behind(trace_model_trace(m), first_retry->evidence)
             : NULL;
-    if (transfer && retry->from_us <= onset_us)
+    if (transfer && first_retry->from_us <= main_delay_from_us)
         add_cause(all, (cause){office_end_nouns[TRACE_OFFICE_TRANSFER], transfer,
                                sim_one(transfer->node_id)});
-    if (first && first->from_us <= onset_us)
-        add_office_end(all, account, first->from_us);
+    if (first_election && first_election->from_us <= main_delay_from_us)
+        add_office_end(all, account, first_election->from_us);
     for (size_t voter = 0; voter <= SIM_NODES_MAX; voter++) /* each may have its own fault */
         for (const trace_delay *d = delays.at; d < delays.at + delays.n; d++)
             if (d->leg.voter == voter && d->us * 2 >= delays.at->us)
                 add_delay(all, d);
-    if (longest && (!delays.n || election_us * TRACE_MINOR_SHARE >= sim_gap_length(o->gap)))
-        add_office_end(all, account, longest->from_us);
+    if (longest_election &&
+        (!delays.n || election_us * TRACE_MINOR_SHARE >= sim_gap_length(o->gap)))
+        add_office_end(all, account, longest_election->from_us);
     trace_election_sum sum;
     trace_sum_elections_of(account, &path, &sum);
     for (uint32_t i = 0; i < sum.delays.n; i++)
@@ -262,10 +270,12 @@ static group fate_of_failure(const trace *t, const sim_turn *turn)
     const trace_event *response = trace_turn_response(t, turn);
     if (response && response->kind == SIM_EVENT_RESPONSE)
         return fate_of_response(t, response);
-    return (group){response                      ? UNKNOWN
-                   : trace_turn_timeout(t, turn) ? TIMED_OUT
-                                                 : DOWN,
-                   sim_one(trace_turn_server(t, turn)), .count = 1};
+    group g = {DOWN, sim_one(trace_turn_server(t, turn)), .count = 1};
+    if (response)
+        g.fate = UNKNOWN;
+    else if (trace_turn_timeout(t, turn))
+        g.fate = TIMED_OUT;
+    return g;
 }
 
 /* may_be_new: service may have returned before this request, so a quick success is ordinary. */
@@ -346,23 +356,39 @@ bool trace_outage_tried_others(const trace *t, const trace_outage *o, sim_text *
     return true;
 }
 
+static bool is_failure(fate f)
+{
+    return f != LATE && f != UNREMARKABLE;
+}
+
+/* How many groups are larger than this one, or as large and earlier. */
+static uint32_t rank_of(const group *groups, uint32_t n, uint32_t i)
+{
+    uint32_t rank = 0;
+    for (uint32_t k = 0; k < n; k++)
+        if (groups[k].count > groups[i].count || (groups[k].count == groups[i].count && k < i))
+            rank++;
+    return rank;
+}
+
 void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_max,
                         const bool *committed, sim_text *out)
 {
     group groups[GROUPS_MAX];
     uint32_t n = 0;
     uint64_t total = 0;
-    uint64_t untold = 0; /* failures */
-    uint64_t untold_committed = 0;
-    bool has_failure = false;
+    uint64_t other_failures = 0; /* that no clause has told yet */
+    uint64_t other_committed = 0;
+    bool all_were_late = true; /* so far; until then, service has not returned */
     for (size_t i = 0; i < o->gap->turns_n; i++) {
         group g = fate_of(t, o, &o->client->turns[o->gap->first_turn + i],
-                          has_failure || i + 1 == o->gap->turns_n);
+                          /*may_be_new=*/!all_were_late || i + 1 == o->gap->turns_n);
         g.committed = committed[i];
-        untold_committed += g.committed;
+        other_committed += g.committed;
         total += g.count;
-        untold += g.fate < LATE ? g.count : 0;
-        has_failure |= g.fate != LATE;
+        if (is_failure(g.fate))
+            other_failures += g.count;
+        all_were_late &= g.fate == LATE;
         uint32_t k = 0;
         while (k < n && (groups[k].fate != g.fate || strcmp(trace_or_empty(groups[k].reason),
                                                             trace_or_empty(g.reason)) != 0))
@@ -377,18 +403,16 @@ void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_
     }
     sim_text_put(out, "");
     for (uint32_t i = 0, said = 0; i < n; i++) {
-        uint32_t rank = 0;
-        for (uint32_t k = 0; k < n; k++)
-            rank += groups[k].count + (k < i) > groups[i].count;
-        if (rank >= clauses_max)
+        if (rank_of(groups, n, i) >= clauses_max)
             continue;
         sim_text_put(out, said++ ? "; " : "");
         put_clause(t, o, &groups[i], groups[i].count == total, out);
         put_committed(groups[i].committed, out);
-        untold_committed -= groups[i].committed;
-        untold -= groups[i].fate < LATE ? groups[i].count : 0;
+        other_committed -= groups[i].committed;
+        if (is_failure(groups[i].fate))
+            other_failures -= groups[i].count;
     }
-    if (untold)
-        sim_text_format(out, "; %" PRIu64 " more got no success", untold);
-    put_committed(untold_committed, out);
+    if (other_failures)
+        sim_text_format(out, "; %" PRIu64 " more got no success", other_failures);
+    put_committed(other_committed, out);
 }

@@ -1,6 +1,7 @@
 /* past_faults.c - finds the faults behind an answer that a request already has.  Such a fault
  * may have ended since. */
 #include "traces/waiting/inquiry.h"
+#include "traces/waiting/path_rows.h"
 
 /* Sets *out to the first leg with a fault on the way to the peer.  False: there is none. */
 static bool find_past_fault(const inquiry *q, trace_need need, sim_id peer, trace_delay *out)
@@ -19,16 +20,11 @@ static bool find_past_fault(const inquiry *q, trace_need need, sim_id peer, trac
     return has_fault;
 }
 
-static void name_delay(inquiry *q, trace_delay delay)
-{
-    trace_delays_add(&q->delays, &(trace_delays){{delay}, 1}, /*side_by_side=*/true);
-}
-
 void wait_name_past_fault(inquiry *q, trace_need need, sim_id peer)
 {
     trace_delay delay;
     if (find_past_fault(q, need, peer, &delay))
-        name_delay(q, delay);
+        wait_add_delay(&q->delays, delay);
 }
 
 static bool is_fault_of_node(const trace_delay *delay, sim_id node)
@@ -51,4 +47,57 @@ void wait_name_past_faults_of_quorum(inquiry *q, trace_need need)
     const sim_set deciding = others_suffice ? peers & ~hindered : peers;
     for (sim_id id = 0; (id = sim_next(deciding, id));)
         wait_name_past_fault(q, need, id);
+}
+
+/* ---- the fault that has kept a request waiting ---- */
+
+/* Whether a sentence shows the line, or will when the obstacles are said. */
+static bool is_named(const inquiry *q, uint32_t line)
+{
+    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
+        if (trace_fault_origin(&d->leg.fault)->line == line)
+            return true;
+    return wait_has_cited_line(q, line);
+}
+
+/* The event from which on the request had to fail.  A leader that has been replaced may learn
+ * it much later, and the faults of that time are not the reason. */
+static const trace_event *hopeless_since(const inquiry *q, wait_request r)
+{
+    const trace_event *end = r.response; /* or the first election while it was open */
+    const trace_office *office = trace_latest_office(q->account);
+    for (; office && office->began > r.attempt; office = office->previous)
+        if (office->began < end)
+            end = office->began;
+    const sim_id asked = r.attempt->node_id;
+    const bool was_replaced_before =
+        office && office->leader != asked && wait_elected(q, asked);
+    if (!was_replaced_before)
+        return end;
+    /* Then only what it has met at once counts: before the next command, and at the same time.
+     */
+    end = r.attempt;
+    while (end < r.response && end->kind != SIM_EVENT_COMMAND && end->at_us == r.attempt->at_us)
+        end++;
+    return end;
+}
+
+const char *wait_past_obstacle_words(inquiry *q, wait_request r)
+{
+    trace_path path;
+    trace_path_of_request(q->model, r.attempt, r.response->seq, &path);
+    wait_row row;
+    wait_row_of_obstacle(&path, hopeless_since(q, r), &row);
+    const char *text = "";
+    for (const wait_clause *c = row.clauses; c < row.clauses + row.clauses_n; c++)
+        if (c->leg->fault.set && !is_named(q, trace_fault_origin(&c->leg->fault)->line))
+            text = wait_join(q, text, "; ", wait_clause_words(q, c));
+    trace_path_free(&path);
+    return *text ? wait_in_past(q, text) : "";
+}
+
+const char *wait_past_obstacle(inquiry *q, wait_request r)
+{
+    const char *text = wait_past_obstacle_words(q, r);
+    return *text ? wait_format(q, "; while it was open, %s", text) : "";
 }

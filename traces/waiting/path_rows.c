@@ -1,5 +1,13 @@
-/* path_rows.c - see path_rows.h. */
+/* path_rows.c - sums the legs of a path up into rows (see path_rows.h).
+ *
+ *     spells   at n1 1s (cut), to n2 5ms, n2 redirects 5ms, at n1 1s (cut), election 300ms
+ *     rows     2s at n1 (cut), 300ms election
+ *
+ * sum_up() makes a row of each spell, joins it to an earlier row with the same place and
+ * faults, drops the small rows, and joins more until the rest fits.  All shares here are
+ * heuristics. */
 #include "traces/waiting/path_rows.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -10,26 +18,35 @@ typedef struct table {
     wait_row at[ROWS_MAX];
     uint32_t n;
     sim_set given_up;  /* the nodes at which the client has timed out */
-    sim_id redirector; /* of the present attempt, or 0 */
-    wait_row travel;   /* the ordinary ways of the present attempt, if `us` is not 0 */
-    sim_us barrier_us; /* no row is continued across a stretch that is longer than this */
+    sim_id redirector; /* the node that has sent the present attempt on, or 0 */
+    /* The attempt's time between client and node, if `us` is not 0.  It is set aside until the
+     * next row shows where it belongs. */
+    wait_row travel;
+    sim_us
+        barrier_us; /* no row is continued across another's stretch that is longer than this */
 } table;
+
+static bool is_travel(const trace_path_leg *leg)
+{
+    return leg->kind == TRACE_LEG_TO_NODE || leg->kind == TRACE_LEG_TO_CLIENT;
+}
 
 static void set_place(wait_row *row, const trace_path_leg *leg)
 {
-    static const wait_place_kind places[] = {
-        [TRACE_LEG_TO_NODE] = WAIT_ON_THE_WAY,   [TRACE_LEG_TO_CLIENT] = WAIT_ON_THE_WAY,
-        [TRACE_LEG_ELECTION] = WAIT_IN_ELECTION, [TRACE_LEG_RETRY] = WAIT_AT_CLIENT,
-        [TRACE_LEG_SKIPPED] = WAIT_IN_SKIP,
-    };
     if (leg->purpose == TRACE_FOR_QUORUM) {
         row->place = WAIT_AT_LEADER;
         row->node = leg->leader;
     } else if (leg->purpose == TRACE_FOR_NEWS) {
         row->place = WAIT_AT_FOLLOWER;
         row->node = leg->voter;
-    } else if (places[leg->kind]) {
-        row->place = places[leg->kind];
+    } else if (is_travel(leg)) {
+        row->place = WAIT_ON_THE_WAY;
+    } else if (leg->kind == TRACE_LEG_ELECTION) {
+        row->place = WAIT_IN_ELECTION;
+    } else if (leg->kind == TRACE_LEG_RETRY) {
+        row->place = WAIT_AT_CLIENT;
+    } else if (leg->kind == TRACE_LEG_SKIPPED) {
+        row->place = WAIT_IN_SKIP;
     } else {
         row->place = leg->purpose == TRACE_FOR_FORWARD ? WAIT_IN_FORWARD : WAIT_AT_NODE;
         row->node = leg->node;
@@ -66,20 +83,21 @@ bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
         (a->kind == TRACE_LEG_RETRY) != (b->kind == TRACE_LEG_RETRY))
         return false;
     if (a->kind == TRACE_LEG_RETRY &&
-        (a->outcome != b->outcome || !have_same_answer(a->evidence, b->evidence, true)))
+        (a->outcome != b->outcome ||
+         !have_same_answer(a->evidence, b->evidence, /*with_hint=*/true)))
         return false;
     if (wait_leg_has_lost_answer(a) || wait_leg_has_lost_answer(b))
         return a->evidence == b->evidence;
-    if (!a->fault.set && (a->has_higher_term || b->has_higher_term))
+    if (a->fault.set)
+        return a->fault.kind == b->fault.kind && line_of(&a->fault) == line_of(&b->fault) &&
+               trace_leg_outlasts_fault(a) == trace_leg_outlasts_fault(b);
+    /* Neither has a fault.  A higher term and a detour each have their words, on any leg. */
+    if (a->has_higher_term || b->has_higher_term)
         return a->has_higher_term == b->has_higher_term;
-    if (!a->fault.set && a->is_detour && b->is_detour)
-        return true;
-    if (!a->fault.set)
-        return a->is_detour == b->is_detour &&
-               (a->kind == b->kind || (is_message(a) && is_message(b)) ||
-                (a->kind <= TRACE_LEG_TO_CLIENT && b->kind <= TRACE_LEG_TO_CLIENT));
-    return a->fault.kind == b->fault.kind && line_of(&a->fault) == line_of(&b->fault) &&
-           trace_leg_outlasts_fault(a) == trace_leg_outlasts_fault(b);
+    if (a->is_detour || b->is_detour)
+        return a->is_detour == b->is_detour;
+    return a->kind == b->kind || (is_message(a) && is_message(b)) ||
+           (is_travel(a) && is_travel(b));
 }
 
 bool wait_fault_is_back(const trace_path_leg *leg)
@@ -90,7 +108,7 @@ bool wait_fault_is_back(const trace_path_leg *leg)
 
 const trace_path_leg *wait_clause_leg(const wait_clause *c)
 {
-    enum { AFTER_SHARE = 4 }; /* from which on the time after the fault is the news */
+    enum { AFTER_SHARE = 4 }; /* from a quarter on, the time after the fault matters most */
     return c->after && c->after_us * AFTER_SHARE >= c->us ? c->after : c->leg;
 }
 
@@ -102,66 +120,98 @@ static wait_clause *clause_like(wait_row *row, const trace_path_leg *leg)
     return NULL;
 }
 
-static void add_clause(wait_row *row, wait_clause c)
+/* Voters wait side by side, so a spell counts once, however many of them share the clause.  Its
+ * end tells whether it has been counted. */
+static void add_times(wait_clause *sum, const wait_clause *more)
 {
-    wait_clause *old = clause_like(row, c.leg);
-    if (!old) {
-        if (row->clauses_n < WAIT_CLAUSES_MAX)
-            row->clauses[row->clauses_n++] = c;
+    if (sum->counted_until != more->counted_until) {
+        sum->us += more->us;
+        sum->incidental_us += more->incidental_us;
+        sum->counted_until = more->counted_until;
+    }
+    if (!more->after)
         return;
+    if (sum->after_until != more->after_until) {
+        sum->after_us += more->after_us;
+        sum->after_until = more->after_until;
     }
-    old->nodes |= c.nodes;
-    old->faulty |= c.faulty;
-    old->outward |= c.outward;
-    old->back |= c.back;
-    if (old->counted_until != c.counted_until) { /* voters wait side by side */
-        old->us += c.us;
-        old->incidental_us += c.incidental_us;
-    }
-    old->after_us += old->after_until != c.after_until ? c.after_us : 0;
-    old->after_until = c.after ? c.after_until : old->after_until;
-    old->after = old->after ? old->after : c.after;
-    old->counted_until = c.counted_until;
-    const trace_path_leg *next = old->next_attempt;
-    old->has_later_attempt |=
-        c.has_later_attempt ||
-        (next && c.next_attempt && next->until_us != c.next_attempt->until_us);
-    old->has_both_ways |= c.has_both_ways || (next && c.next_attempt &&
-                                              (next->node == next->leader) !=
-                                                  (c.next_attempt->node == next->leader));
-    if (c.next_attempt && (!next || c.next_attempt->until_us < next->until_us))
-        old->next_attempt = c.next_attempt;
-    old->catching_up |= c.catching_up;
+    if (!sum->after)
+        sum->after = more->after;
 }
 
-static wait_clause clause_of(const trace_spell *s, const trace_path_leg *leg)
+static void add_next_attempts(wait_clause *sum, const wait_clause *more)
 {
+    const trace_path_leg *known = sum->next_attempt;
+    const trace_path_leg *added = more->next_attempt;
+    sum->has_later_attempt |= more->has_later_attempt;
+    sum->has_both_ways |= more->has_both_ways;
+    if (known && added) {
+        sum->has_later_attempt |= known->until_us != added->until_us;
+        sum->has_both_ways |= (known->node == known->leader) != (added->node == known->leader);
+    }
+    if (added && (!known || added->until_us < known->until_us))
+        sum->next_attempt = added;
+}
+
+static void add_clause(wait_row *row, wait_clause added)
+{
+    wait_clause *old = clause_like(row, added.leg);
+    if (!old) {
+        if (row->clauses_n < WAIT_CLAUSES_MAX)
+            row->clauses[row->clauses_n++] = added;
+        return;
+    }
+    old->nodes |= added.nodes;
+    old->faulty |= added.faulty;
+    old->outward |= added.outward;
+    old->back |= added.back;
+    old->catching_up |= added.catching_up;
+    add_times(old, &added);
+    add_next_attempts(old, &added);
+}
+
+/* The node that the leg waits for. */
+static sim_id awaited_node(const trace_path_leg *leg)
+{
+    if (leg->voter)
+        return leg->voter;
+    if (leg->slow_end)
+        return leg->slow_end;
+    return leg->purpose == TRACE_FOR_FORWARD && leg->peer ? leg->peer : leg->node;
+}
+
+/* For one of the obstacles of a spell. */
+static wait_clause clause_of(const trace_spell *spell, const trace_path_leg *leg)
+{
+    wait_clause c = {.leg = leg,
+                     .nodes = sim_one(awaited_node(leg)),
+                     .us = spell->to_us - spell->from_us,
+                     .counted_until = spell->to_us};
+    if (leg->transit == TRACE_TRANSIT_LOST && leg->fault.ended) {
+        c.after = leg;
+        c.after_us = c.us;
+        c.after_until = spell->to_us;
+    }
+    if (leg->until_us)
+        c.next_attempt = leg;
     const bool is_snapshot =
         leg->send && trace_envelope_of(leg->send)->rpc == TRACE_RPC_SNAPSHOT;
-    const sim_id other = leg->slow_end                                    ? leg->slow_end
-                         : leg->purpose == TRACE_FOR_FORWARD && leg->peer ? leg->peer
-                                                                          : leg->node;
-    const sim_set nodes = sim_one(leg->voter ? leg->voter : other);
-    const bool is_after = leg->transit == TRACE_TRANSIT_LOST && leg->fault.ended;
-    return (wait_clause){
-        leg,
-        nodes,
-        s->to_us - s->from_us,
-        s->to_us,
-        is_after ? leg : NULL,
-        is_after ? s->to_us - s->from_us : 0,
-        is_after ? s->to_us : 0,
-        leg->until_us ? leg : NULL,
-        .catching_up =
-            leg->is_detour && (is_snapshot || leg->outcome == TRACE_LEG_REFUSED) ? nodes : 0,
-        .outward = wait_fault_is_back(leg) ? 0 : nodes,
-        .back = wait_fault_is_back(leg) ? nodes : 0,
-        .faulty = leg->fault.set ? sim_one(leg->fault.node) : 0,
-        .incidental_us = s->incidental & sim_one(leg->voter) ? s->to_us - s->from_us : 0};
+    if (leg->is_detour && (is_snapshot || leg->outcome == TRACE_LEG_REFUSED))
+        c.catching_up = c.nodes;
+    if (wait_fault_is_back(leg))
+        c.back = c.nodes;
+    else
+        c.outward = c.nodes;
+    if (leg->fault.set)
+        c.faulty = sim_one(leg->fault.node);
+    if (sim_has(spell->incidental, leg->voter))
+        c.incidental_us = c.us;
+    return c;
 }
 
 /* ---- rows ---- */
 
+/* Whether `a` has a clause for each fault, and for each failed attempt, of `b`. */
 static bool has_faults_of(wait_row *a, const wait_row *b)
 {
     for (const wait_clause *c = b->clauses; c < b->clauses + b->clauses_n; c++)
@@ -175,27 +225,35 @@ static bool have_same_place(const wait_row *a, const wait_row *b)
     return a->place == b->place && a->node == b->node;
 }
 
-static void join(wait_row *row, const wait_row *later)
+/* A stretch is a time in which the row waits without a break.  If the later row begins where
+ * this one ends, it continues the latest stretch. */
+static void join_stretches(wait_row *row, const wait_row *later)
 {
-    row->stretch_from_us =
-        row->to_us == later->from_us ? row->stretch_from_us : later->longest_from_us;
-    const sim_us end_us =
-        row->to_us == later->from_us && later->us == later->to_us - later->from_us
-            ? later->to_us
-            : later->longest_to_us;
+    const bool continues = row->to_us == later->from_us;
+    const bool later_has_no_break = later->us == later->to_us - later->from_us;
+    if (!continues)
+        row->stretch_from_us = later->longest_from_us;
+    const sim_us end_us = continues && later_has_no_break ? later->to_us : later->longest_to_us;
     if (end_us - row->stretch_from_us > row->longest_to_us - row->longest_from_us) {
         row->longest_from_us = row->stretch_from_us;
         row->longest_to_us = end_us;
     }
+}
+
+static void join(wait_row *row, const wait_row *later)
+{
+    join_stretches(row, later);
     row->us += later->us;
-    row->to_us = later->to_us > row->to_us ? later->to_us : row->to_us;
+    row->to_us = sim_max(row->to_us, later->to_us);
     row->timeouts += later->timeouts;
     row->redirectors =
         row->redirectors && later->redirectors ? row->redirectors | later->redirectors : 0;
-    row->last_turn = later->last_turn > row->last_turn ? later->last_turn : row->last_turn;
+    if (later->last_turn > row->last_turn)
+        row->last_turn = later->last_turn;
     row->has_several_attempts |=
         later->has_several_attempts || later->leg->request != row->leg->request;
-    row->behind = row->behind ? row->behind : later->behind;
+    if (!row->behind)
+        row->behind = later->behind;
     row->behind_us += later->behind_us;
     for (uint32_t i = 0; i < later->clauses_n; i++)
         add_clause(row, later->clauses[i]);
@@ -210,16 +268,18 @@ static uint32_t smallest_row(const table *rows)
 {
     uint32_t smallest = 0;
     for (uint32_t i = 1; i < rows->n; i++)
-        smallest = rows->at[i].us < rows->at[smallest].us ? i : smallest;
+        if (rows->at[i].us < rows->at[smallest].us)
+            smallest = i;
     return smallest;
 }
 
-static wait_row row_of(table *rows, const trace_spell *s)
+/* Makes a row of one spell, and notes in the table where the client was sent or gave up. */
+static wait_row read_spell(table *rows, const trace_spell *spell)
 {
-    const trace_path_leg *leg = s->leg;
-    wait_row row = {.leg = leg, .us = s->to_us - s->from_us};
-    row.from_us = row.longest_from_us = row.stretch_from_us = s->from_us;
-    row.to_us = row.longest_to_us = s->to_us;
+    const trace_path_leg *leg = spell->leg;
+    wait_row row = {.leg = leg, .us = spell->to_us - spell->from_us};
+    row.from_us = row.longest_from_us = row.stretch_from_us = spell->from_us;
+    row.to_us = row.longest_to_us = spell->to_us;
     row.turn = row.last_turn = leg->turn;
     set_place(&row, leg);
     if (leg->kind == TRACE_LEG_TO_NODE)
@@ -227,20 +287,21 @@ static wait_row row_of(table *rows, const trace_spell *s)
     row.is_again = row.node && sim_has(rows->given_up, row.node);
     row.redirectors = row.is_again ? sim_one(rows->redirector) : 0;
     if (leg->outcome == TRACE_LEG_TIMED_OUT && leg->kind != TRACE_LEG_RETRY &&
-        s->ended == leg->ended) {
+        spell->ended == leg->ended) {
         row.timeouts = 1;
         rows->given_up |= sim_one(row.node);
         rows->redirector = 0;
     }
-    for (uint32_t i = 0; i < s->obstacles_n; i++)
-        if (!s->can_do_without_faults || !s->obstacles[i]->fault.set)
-            add_clause(&row, clause_of(s, s->obstacles[i]));
-    for (uint32_t i = 0;
-         row.place == WAIT_AT_LEADER && !s->can_do_without_faults && i < s->obstacles_n; i++)
-        row.behind =
-            s->obstacles[i]->behind.set && s->obstacles[i]->transit != TRACE_TRANSIT_LOST
-                ? s->obstacles[i]
-                : row.behind;
+    const bool awaits_faulty_voter =
+        row.place == WAIT_AT_LEADER && !spell->can_do_without_faults;
+    for (uint32_t i = 0; i < spell->obstacles_n; i++) {
+        const trace_path_leg *obstacle = spell->obstacles[i];
+        if (!spell->can_do_without_faults || !obstacle->fault.set)
+            add_clause(&row, clause_of(spell, obstacle));
+        if (awaits_faulty_voter && obstacle->behind.set &&
+            obstacle->transit != TRACE_TRANSIT_LOST)
+            row.behind = obstacle;
+    }
     row.behind_us = row.behind ? row.us : 0;
     return row;
 }
@@ -262,48 +323,55 @@ static void add_row(table *rows, wait_row *added)
     rows->at[rows->n++] = *added;
 }
 
-static void take_travel(table *rows)
+static void add_pending_travel(table *rows)
 {
     if (rows->travel.us)
         add_row(rows, &rows->travel);
     rows->travel = (wait_row){0};
 }
 
-/* The ordinary way to a node that refuses, and back, is a part of that refusal.  It is a part
- * of an election only if no node led when the client set out. */
+/* Whether the travel that is set aside belongs to this row.  The way to a node that refuses,
+ * and back, is a part of that refusal.  It is a part of an election only if no node led when
+ * the client set out. */
+static bool absorbs_travel(const table *rows, const wait_row *row)
+{
+    if (!rows->travel.us)
+        return false;
+    if (row->place == WAIT_IN_ELECTION)
+        return !rows->travel.leg->has_leader;
+    return row->place == WAIT_AT_CLIENT && row->leg->evidence &&
+           row->leg->outcome != TRACE_LEG_TIMED_OUT;
+}
+
 static void take_row(table *rows, wait_row *row)
 {
-    const bool is_travel =
-        row->place == WAIT_ON_THE_WAY && !row->leg->fault.set && !row->timeouts;
-    const bool has_failed = row->place == WAIT_IN_ELECTION
-                                ? rows->travel.us && !rows->travel.leg->has_leader
-                                : row->place == WAIT_AT_CLIENT && row->leg->evidence &&
-                                      row->leg->outcome != TRACE_LEG_TIMED_OUT;
-    if (!row->us && !row->timeouts && !(has_failed && rows->travel.us))
+    if (absorbs_travel(rows, row)) {
+        row->us += rows->travel.us;
+        row->clauses[0].us += rows->travel.us;
+        row->from_us = row->longest_from_us = row->stretch_from_us = rows->travel.from_us;
+        rows->travel.us = 0;
+    }
+    if (!row->us && !row->timeouts)
         return;
-    if (is_travel && rows->travel.us) {
-        join(&rows->travel, row);
-    } else if (is_travel) {
-        rows->travel = *row;
-    } else {
-        if (has_failed && rows->travel.us) {
-            row->us += rows->travel.us;
-            row->clauses->us += rows->travel.us;
-            row->longest_from_us = row->stretch_from_us = rows->travel.from_us;
-            row->from_us = rows->travel.from_us;
-            rows->travel.us = 0;
-        }
-        take_travel(rows);
+    const bool is_ordinary_travel =
+        row->place == WAIT_ON_THE_WAY && !row->leg->fault.set && !row->timeouts;
+    if (!is_ordinary_travel) {
+        add_pending_travel(rows);
         add_row(rows, row);
+    } else if (rows->travel.us) {
+        join(&rows->travel, row);
+    } else {
+        rows->travel = *row;
     }
 }
 
-static bool is_unbroken(const wait_row *row)
+static bool is_mostly_one_stretch(const wait_row *row)
 {
     return (row->longest_to_us - row->longest_from_us) * 4 >= row->us * 3;
 }
 
-/* On a lossy link, for example, the faults of a wait change with every message. */
+/* Joins rows of one place that overlap in time, even if their faults differ.  On a lossy link,
+ * for example, the faults of a wait change with every message. */
 static void join_interleaved(table *rows)
 {
     for (uint32_t i = 0; i < rows->n; i++) {
@@ -312,7 +380,7 @@ static void join_interleaved(table *rows)
             const wait_row *later = &rows->at[k];
             if (row->place != WAIT_AT_CLIENT && have_same_place(row, later) &&
                 row->is_again == later->is_again && later->from_us < row->to_us &&
-                !(is_unbroken(row) && is_unbroken(later))) {
+                !(is_mostly_one_stretch(row) && is_mostly_one_stretch(later))) {
                 join(row, later);
                 remove_row(rows, k--);
             }
@@ -341,6 +409,7 @@ static bool join_smallest(table *rows)
     return second != 0;
 }
 
+/* Whether the row has no fault, no election and no failed attempt. */
 static bool is_ordinary(const wait_row *row)
 {
     bool is_plain =
@@ -380,14 +449,17 @@ static const wait_row *standing_refusal(const table *rows, const trace_path *pat
     for (const trace_path_leg *leg = path->legs; leg < path->legs + path->legs_n; leg++) {
         if (leg->kind != TRACE_LEG_RETRY && leg->kind != TRACE_LEG_ELECTION && !leg->fault.set)
             continue;
-        first = first ? first : leg;
+        if (!first)
+            first = leg;
         last = leg;
     }
-    if (!first || first->kind != TRACE_LEG_RETRY || first->fault.set ||
-        first->outcome != TRACE_LEG_REFUSED || path->is_served ||
-        last->kind != TRACE_LEG_RETRY || last->fault.set ||
+    if (!first || path->is_served)
+        return NULL;
+    const bool are_plain_retries = first->kind == TRACE_LEG_RETRY && !first->fault.set &&
+                                   last->kind == TRACE_LEG_RETRY && !last->fault.set;
+    if (!are_plain_retries || first->outcome != TRACE_LEG_REFUSED ||
         first->evidence->kind != SIM_EVENT_RESPONSE ||
-        !have_same_answer(first->evidence, last->evidence, false))
+        !have_same_answer(first->evidence, last->evidence, /*with_hint=*/false))
         return NULL;
     for (const wait_row *row = rows->at; row < rows->at + rows->n; row++)
         if (row->place == WAIT_AT_CLIENT && wait_legs_are_alike(row->leg, first))
@@ -409,8 +481,12 @@ static void drop_small_rows(table *rows, sim_us whole_us)
     for (uint32_t i = 0; i < rows->n; i++) {
         const wait_row *row = &rows->at[i];
         const bool stays = i == trigger || !is_small(row, whole_us);
-        kept += stays || is_nearly_large(row, whole_us);
-        nearly_us += !stays && is_nearly_large(row, whole_us) ? row->us : 0;
+        if (stays) {
+            kept++;
+        } else if (is_nearly_large(row, whole_us)) {
+            kept++;
+            nearly_us += row->us;
+        }
     }
     const bool keeps_more = kept <= WAIT_ROWS_SHOWN && nearly_us * WAIT_SMALL_SHARE >= whole_us;
     for (uint32_t i = rows->n; rows->n > 1 && i--;)
@@ -427,13 +503,13 @@ static bool sum_up(const trace_path *path, sim_us barrier_us, wait_rows *out)
     wait_row last = {0};
     *out = (wait_rows){0};
     for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
-        wait_row row = row_of(rows, &s);
+        wait_row row = read_spell(rows, &s);
         out->us += row.us;
         out->timeouts += row.timeouts;
         last = row;
         take_row(rows, &row);
     }
-    take_travel(rows);
+    add_pending_travel(rows);
     if (!rows->n && last.leg) /* time has stood still */
         add_row(rows, &last);
     const wait_row *refusal = standing_refusal(rows, path);
@@ -463,16 +539,21 @@ bool wait_row_is_sum(const wait_rows *rows, const wait_row *row)
     return row->to_us - row->from_us > row->us + (rows->us / WAIT_SMALL_SHARE);
 }
 
+/* The first pass joins all rows that are alike, which gives the fewest.  If that has joined
+ * waits across others, the order of events is lost.  A second pass then keeps them apart, and
+ * wins if its rows fit and cover nearly as much of the time. */
 void wait_rows_of(const trace_path *path, wait_rows *out)
 {
-    sum_up(path, UINT64_MAX, out);
-    const sim_us small_us = out->us / WAIT_SMALL_SHARE;
+    sum_up(path, /*barrier_us=*/UINT64_MAX, out);
     bool has_sum = false;
     for (uint32_t i = 0; i < out->n; i++)
         has_sum |= wait_row_is_sum(out, &out->at[i]);
+    if (!has_sum)
+        return;
+    const sim_us small_us = out->us / WAIT_SMALL_SHARE;
     wait_rows in_order;
-    if (has_sum && sum_up(path, small_us, &in_order) &&
-        in_order.rest_us <= out->rest_us + small_us)
+    const bool fits = sum_up(path, /*barrier_us=*/small_us, &in_order);
+    if (fits && in_order.rest_us <= out->rest_us + small_us)
         *out = in_order;
 }
 
@@ -490,7 +571,7 @@ void wait_row_of_obstacle(const trace_path *path, const trace_event *before, wai
         const bool is_end = out->leg && s.leg->kind == TRACE_LEG_STOPPED &&
                             s.leg->fault.kind == TRACE_FAULT_DOWN;
         if (has_fault && !is_end && s.to_us - s.from_us >= out->us)
-            *out = row_of(rows, &s);
+            *out = read_spell(rows, &s);
     }
     free(rows);
 }

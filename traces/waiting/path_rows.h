@@ -26,11 +26,11 @@ typedef enum wait_place_kind {
 } wait_place_kind;
 
 typedef struct wait_clause {
-    const trace_path_leg *leg; /* the first */
-    sim_set nodes;             /* the voters, or else the nodes of its legs */
-    sim_us us, counted_until;
-    const trace_path_leg *after; /* the first leg of a message that its ended fault has lost */
-    sim_us after_us, after_until;
+    const trace_path_leg *leg;    /* the first */
+    sim_set nodes;                /* the voters, or else the nodes of its legs */
+    sim_us us, counted_until;     /* its time; the end of the last spell in that */
+    const trace_path_leg *after;  /* the first leg of a message that its ended fault has lost */
+    sim_us after_us, after_until; /* as `us` and `counted_until`, of such legs */
     const trace_path_leg *next_attempt; /* the leg with the earliest `until_us`, or NULL */
     bool has_later_attempt;
     bool has_both_ways;    /* some attempts are the leader's, and some are its peers' */

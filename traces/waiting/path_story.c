@@ -6,6 +6,10 @@
  * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
  * ought to be replaced, the row goes on with the sum of the campaigns
  * (traces/model/paths/delays.h).
+ *
+ * path_rows.c makes the rows, and leg_words.c words a single clause.  This file chooses which
+ * clauses a row shows, and avoids telling a thing twice.  The shares by which it chooses, such
+ * as is_most_of(), are heuristics.  wait_tell_path(), at the end, is the place to begin.
  */
 #include "traces/model/sites.h"
 #include "traces/waiting/inquiry.h"
@@ -19,14 +23,22 @@ typedef struct teller {
     const trace_event *told; /* the latest end of an office that has been told, or NULL */
     uint64_t timeouts;       /* that have been told */
     const sim_turn *turn;    /* the latest request of the load that has been told, or NULL */
-    trace_election_sum elections;
+    trace_election_sum elections; /* of the path's time without a working leader */
 } teller;
+
+/* Two thirds or more. */
+static bool is_most_of(sim_us us, sim_us whole_us)
+{
+    return us * 3 >= whole_us * 2;
+}
 
 static bool is_shown(const inquiry *q, uint64_t line)
 {
     return wait_shows_line(&q->draft, 1, line) || wait_has_cited_line(q, (uint32_t)line);
 }
 
+/* A fault is told unless it took a small share of the row.  Ordinary work needs half of the row
+ * beside a fault; without one, it needs a third, or to be the longest. */
 static bool is_worth_telling(const wait_row *row, const wait_clause *c)
 {
     bool has_fault = false;
@@ -76,6 +88,7 @@ static inquiry *inquiry_at(const teller *s, uint64_t seq, sim_us from_us)
     return then;
 }
 
+/* An inquiry in the middle of this time. */
 static inquiry *inquiry_amid(const teller *s, sim_us from_us, sim_us to_us)
 {
     const sim_us us = from_us + ((to_us - from_us) / 2);
@@ -95,30 +108,43 @@ static bool ends_within(const inquiry *then, const trace_waiting_line *x, const 
     return false;
 }
 
-/* The sentences of another inquiry that show a new line, or a further node with the fault of an
- * old one, as clauses.  Closes that inquiry.  row: the one under which they stand, or NULL. */
-static const char *news_of(const teller *s, inquiry *then, const wait_row *row)
+/* Whether a sentence of another inquiry adds to the story: a detail of an election, a new line,
+ * or a further node with the fault of an old line. */
+static bool adds_to_story(const teller *s, const inquiry *then, uint32_t position)
+{
+    const trace_waiting_line *sentence = &then->sentences[position];
+    const wait_rank rank = then->ranks[position];
+    if (then->is_about_election && rank == WAIT_DETAIL)
+        return true;
+    for (uint32_t i = 0; i < sentence->shown_n; i++)
+        if (!is_shown(s->q, sentence->shown[i]))
+            return true;
+    if (rank != WAIT_OBSTACLE)
+        return false;
+    for (uint32_t i = 0; i < sentence->events_n; i++) {
+        const trace_event *e = &then->t->events[sentence->events[i] - 1];
+        if (e->line && e->node_id && !is_node_told(s, e))
+            return true;
+    }
+    return false;
+}
+
+/* Returns, as clauses, what another inquiry adds to the story.  row: the one under which they
+ * stand, or NULL. */
+static const char *quote_and_close(const teller *s, inquiry *then, const wait_row *row)
 {
     inquiry *q = s->q;
     wait_say_non_voters(then);
     wait_say_obstacles(then);
     const char *text = "";
-    for (const trace_waiting_line *x = then->sentences; x < then->sentences + then->sentences_n;
-         x++) {
-        bool is_news =
-            then->is_about_election && then->ranks[x - then->sentences] == WAIT_DETAIL;
-        for (uint32_t i = 0; i < x->shown_n; i++)
-            is_news |= !is_shown(q, x->shown[i]);
-        for (uint32_t i = 0;
-             then->ranks[x - then->sentences] == WAIT_OBSTACLE && i < x->events_n; i++) {
-            const trace_event *e = &q->t->events[x->events[i] - 1];
-            is_news |= e->line && e->node_id && !is_node_told(s, e);
-        }
-        if (!is_news)
+    for (uint32_t i = 0; i < then->sentences_n; i++) {
+        const trace_waiting_line *sentence = &then->sentences[i];
+        if (!adds_to_story(s, then, i))
             continue;
-        wait_cite_sentence(q, x);
-        const char *when = row && ends_within(then, x, row) ? "for a while" : "";
-        text = wait_join(q, text, WAIT_AND, wait_join(q, when, ", ", wait_as_clause(q, x)));
+        wait_cite_sentence(q, sentence);
+        const char *when = row && ends_within(then, sentence, row) ? "for a while" : "";
+        text =
+            wait_join(q, text, WAIT_AND, wait_join(q, when, ", ", wait_as_clause(q, sentence)));
     }
     wait_close(then);
     return text;
@@ -140,6 +166,7 @@ static const trace_office *office_before(const inquiry *q, sim_us us)
     return office;
 }
 
+/* "" if the office has not ended, or if its end was told last.  Notes that it is told. */
 static const char *office_end_words(teller *s, const trace_office *office)
 {
     if (!office || !office->ended || office->ended == s->told)
@@ -178,10 +205,11 @@ static const char *electorate_words(const teller *s)
         then->lacking |= d->nodes | d->peers;
     wait_say_member_views(then);
     if (then->leader && !sum->failed)
-        wait_say_quiet_timers(then, then->running & ~sim_one(then->leader), then->changed);
-    return news_of(s, then, NULL);
+        wait_say_quiet_timers(then, then->running & ~sim_one(then->leader), then->calm_since);
+    return quote_and_close(s, then, NULL);
 }
 
+/* Whether a row or a sentence already tells of this delay of the elections. */
 static bool is_delay_told(const teller *s, const trace_delay *d)
 {
     const trace_fault *f = &d->leg.fault;
@@ -224,17 +252,18 @@ static sim_us overlap_us(const inquiry *q, const trace_fault *f, sim_id id, peri
                          period *all)
 {
     sim_us us = 0;
-    const trace_fault *x;
+    const trace_fault *earlier;
     *all = (period){0};
     for (const trace_event *e = q->now;
-         e && (x = trace_model_fault_before(q->model, f->kind, id, f->peer, e));
-         e = trace_event_numbered(q->t, x->set->seq - 1)) {
-        const sim_us first = x->set->at_us > whole.from_us ? x->set->at_us : whole.from_us;
-        const sim_us last =
-            x->ended && x->ended->at_us < whole.to_us ? x->ended->at_us : whole.to_us;
+         e && (earlier = trace_model_fault_before(q->model, f->kind, id, f->peer, e));
+         e = trace_event_numbered(q->t, earlier->set->seq - 1)) {
+        const sim_us first = sim_max(earlier->set->at_us, whole.from_us);
+        const sim_us last = earlier->ended && earlier->ended->at_us < whole.to_us
+                                ? earlier->ended->at_us
+                                : whole.to_us;
         /* A link that gets another latency stays slow. */
         if (last <= first ||
-            (x->set->line != f->set->line && x->kind != TRACE_FAULT_OWN_LATENCY))
+            (earlier->set->line != f->set->line && earlier->kind != TRACE_FAULT_OWN_LATENCY))
             continue;
         *all = (period){first, us ? all->to_us : last};
         us += last - first;
@@ -242,25 +271,38 @@ static sim_us overlap_us(const inquiry *q, const trace_fault *f, sim_id id, peri
     return us;
 }
 
-/* Adds to the words about this fault of these nodes when it was in force.  is_brief: it has
- * delayed only a part of the row. */
+/* The time of the fault as when_words(), if it was in force once, and for all of these nodes
+ * alike.  Else NULL. */
+static const char *common_time_words(inquiry *q, const trace_fault *f, sim_set nodes,
+                                     period whole)
+{
+    const char *common = NULL;
+    for (sim_id id = 0; (id = sim_next(f->peer ? sim_one(f->node) : nodes, id));) {
+        period all;
+        const sim_us us = overlap_us(q, f, id, whole, &all);
+        if (!us || us != all.to_us - all.from_us)
+            return NULL;
+        const char *own = when_words(q, all, whole);
+        if (common && !sim_equals(common, own))
+            return NULL;
+        common = own;
+    }
+    return common ? common : "";
+}
+
+/* Adds to the words about this fault of these nodes when it was in force, or else "for a
+ * while". is_brief: it has delayed only a part of the row. */
 static const char *with_time(inquiry *q, const char *words, const trace_fault *f, sim_set nodes,
                              period whole, bool is_brief)
 {
-    const char *when = NULL;
-    bool is_regular = f->kind < TRACE_FAULT_TYPE_HELD && !trace_fault_slows_writes(f->kind);
-    for (sim_id id = 0;
-         is_regular && (id = sim_next(f->peer ? sim_one(f->node) : nodes, id));) {
-        period all;
-        const sim_us us = overlap_us(q, f, id, whole, &all);
-        const char *own = us ? when_words(q, all, whole) : "";
-        is_regular = us && us == all.to_us - all.from_us && (!when || sim_equals(when, own));
-        is_brief |= !is_regular;
-        when = own;
-    }
-    if (is_regular && when && *when)
+    /* These faults delay single messages or writes, so they get no times. */
+    const bool is_per_item =
+        f->kind == TRACE_FAULT_TYPE_HELD || f->kind == TRACE_FAULT_MESSAGE_HELD ||
+        f->kind == TRACE_FAULT_OF_MESSAGE || trace_fault_slows_writes(f->kind);
+    const char *when = is_per_item ? "" : common_time_words(q, f, nodes, whole);
+    if (when && *when)
         return wait_format(q, "%s%s", words, when);
-    return wait_join(q, is_brief ? "for a while" : "", ", ", words);
+    return wait_join(q, is_brief || !when ? "for a while" : "", ", ", words);
 }
 
 static const char *delay_during(inquiry *q, const trace_delay *d, period whole)
@@ -271,7 +313,8 @@ static const char *delay_during(inquiry *q, const trace_delay *d, period whole)
     bool is_brief = false;
     if (f->peer && (d->leg.purpose == TRACE_FOR_TIMER || wait_leg_is_after_fault(&d->leg)))
         return words; /* they are about single messages */
-    for (sim_id id = 0; !f->peer && (id = sim_next(d->nodes, id));)
+    const sim_set faulty_nodes = f->peer ? 0 : d->nodes;
+    for (sim_id id = 0; (id = sim_next(faulty_nodes, id));)
         is_brief |=
             !is_nearly_all(overlap_us(q, f, id, whole, &all), whole.to_us - whole.from_us);
     return with_time(q, words, f, d->nodes, whole, is_brief);
@@ -297,7 +340,8 @@ static const char *minority_words(inquiry *q, const trace_election_sum *sum)
                        when_words(q, part, (period){sum->first_us, sum->last_us}));
 }
 
-/* Why no node has been elected sooner.  An ordinary election needs no explanation. */
+/* Why no node has been elected sooner: no majority, failed campaigns, faults on their paths,
+ * and at last the members.  An ordinary election gets "". */
 static const char *campaign_words(const teller *s)
 {
     inquiry *q = s->q;
@@ -306,15 +350,16 @@ static const char *campaign_words(const teller *s)
     if (no_voter)
         return no_voter;
     const bool lacks_majority = sum->minority_us * TRACE_MINOR_SHARE > s->rows.us;
-    const bool is_mostly = sum->minority_us * 3 >= sum->us * 2;
+    /* Then it does not matter how the voters have answered. */
+    const bool mostly_lacks_majority = is_most_of(sum->minority_us, sum->us);
     const char *text = lacks_majority ? minority_words(q, sum) : "";
     const char *failures =
         wait_format(q, "%s%s campaigns fail", sum->has_open ? "at least " : "",
                     wait_number(q, sum->failed));
     if (sum->failed > 1)
-        text =
-            wait_join(q, text, WAIT_AND,
-                      wait_join(q, failures, ": ", is_mostly ? "" : wait_vote_outcome(q, sum)));
+        text = wait_join(q, text, WAIT_AND,
+                         wait_join(q, failures, ": ",
+                                   mostly_lacks_majority ? "" : wait_vote_outcome(q, sum)));
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
         if (!is_delay_told(s, d) && !has_ended_by(&d->leg.fault, sum->first_us))
             text = wait_join(q, text, WAIT_AND,
@@ -337,7 +382,7 @@ static const char *campaigns_during(teller s, const wait_row *row)
     trace_delays_keep_major(&s.elections.delays, s.rows.us / 2);
     for (const trace_delay *d = whole.delays.at; d < whole.delays.at + whole.delays.n; d++)
         if (d->leg.to_us > row->from_us && d->leg.from_us < row->to_us)
-            trace_delays_add(&s.elections.delays, &(trace_delays){{*d}, 1}, true);
+            wait_add_delay(&s.elections.delays, *d);
     return campaign_words(&s);
 }
 
@@ -350,7 +395,8 @@ static const wait_row *electing_row(const teller *s)
         if (row->place != WAIT_IN_ELECTION)
             continue;
         us += row->us;
-        best = best && best->us >= row->us ? best : row;
+        if (!best || row->us > best->us)
+            best = row;
     }
     return us * 2 >= s->elections.us || s->elections.us <= election_timeout(s->q) ? best : NULL;
 }
@@ -363,7 +409,7 @@ static void say_no_successor(const teller *s)
                            ? campaign_words(s)
                            : "";
     /* Below a reason, the elections are news only if a further line has held them up. */
-    if (!*text || (q->reason && !wait_has_news(q, &q->draft))) {
+    if (!*text || (q->reason && !wait_shows_new_line(q, &q->draft))) {
         wait_drop_citations(q);
         return;
     }
@@ -372,7 +418,7 @@ static void say_no_successor(const teller *s)
     wait_say(q, WAIT_DETAIL, "for %s, no leader can commit, and no other node takes over",
              wait_time(q, s->elections.us));
     q->draft = cited;
-    wait_say_row(q, UINT64_MAX, text);
+    wait_say_untimed_rows(q, text);
 }
 
 /* The changes of members without which the quorum would not need these voters. */
@@ -384,7 +430,7 @@ static const char *members_words(const teller *s, const wait_row *row, sim_set l
     inquiry *then = inquiry_amid(s, row->longest_from_us, row->longest_to_us);
     then->short_of_voters = row->node;
     then->lacking = lacking;
-    return news_of(s, then, NULL);
+    return quote_and_close(s, then, NULL);
 }
 
 /* ---- requests at a node ---- */
@@ -399,7 +445,8 @@ static bool is_told_before(const teller *s, const wait_row *row, const wait_clau
     return false;
 }
 
-/* A short stop behind a longer fault would not have held the request up much. */
+/* Names the voters that were stopped behind another fault.  A stop counts from a quarter of the
+ * row on, because a short one would not have held the request up much. */
 static const char *hidden_words(const teller *s, const wait_row *row)
 {
     trace_delays found = {.n = 0};
@@ -407,19 +454,17 @@ static const char *hidden_words(const teller *s, const wait_row *row)
     const period whole = {row->from_us, row->to_us};
     period all;
     for (trace_spell spell = {0}; trace_path_next_spell(s->path, &spell);) {
-        for (uint32_t i = 0; spell.from_us >= row->from_us && spell.to_us <= row->to_us &&
-                             i < spell.obstacles_n;
-             i++) {
+        if (spell.from_us < row->from_us || spell.to_us > row->to_us ||
+            spell.to_us == spell.from_us)
+            continue;
+        for (uint32_t i = 0; i < spell.obstacles_n; i++) {
             const trace_fault *f = &spell.obstacles[i]->hidden;
             const trace_event *origin = trace_fault_origin(f);
             if (!f->set || trace_leg_us(spell.obstacles[i]) * WAIT_SMALL_SHARE < row->us ||
-                spell.to_us == spell.from_us ||
                 overlap_us(q, f, f->node, whole, &all) * 4 < row->us || is_node_told(s, origin))
                 continue;
             wait_cite(q, origin);
-            trace_delays_add(&found,
-                             &(trace_delays){{{.leg.fault = *f, .nodes = sim_one(f->node)}}, 1},
-                             true);
+            wait_add_delay(&found, (trace_delay){.leg.fault = *f, .nodes = sim_one(f->node)});
         }
     }
     const char *text = "";
@@ -434,7 +479,7 @@ static const char *clause_during(inquiry *q, const wait_clause *c, const wait_ro
     const char *words = wait_clause_words(q, c);
     if (!leg->fault.set)
         return words;
-    const bool is_brief = c->us * 3 < row->us * 2;
+    const bool is_brief = !is_most_of(c->us, row->us);
     if (wait_leg_is_after_fault(leg))
         return wait_join(q, is_brief ? "for a while" : "", ", ", words);
     return with_time(q, words, &leg->fault, c->faulty | sim_one(leg->fault.node),
@@ -443,39 +488,54 @@ static const char *clause_during(inquiry *q, const wait_clause *c, const wait_ro
                                   !is_nearly_all(c->us, row->us)));
 }
 
-static const char *clauses_of(const teller *s, const wait_row *row)
+/* behind: the leg of a voter whose catching up gets its own clause, or NULL. */
+static bool is_left_out(const teller *s, const wait_row *row, const wait_clause *c,
+                        const trace_path_leg *behind)
 {
-    const trace_path_leg *behind =
-        row->behind && row->behind_us * 2 >= row->us ? row->behind : NULL;
-    inquiry *q = s->q;
+    const trace_fault *f = &c->leg->fault;
+    if (!is_worth_telling(row, c) || (row->is_again && is_told_before(s, row, c)))
+        return true;
+    if (f->set)
+        return wait_reason_shows(s->q, trace_fault_origin(f)->line);
+    return behind && c->nodes == sim_one(behind->voter);
+}
+
+/* is_incidental: takes only the clauses for which another fault alone has mostly left no
+ * quorum, or only the others. */
+static const char *obstacle_words(const teller *s, const wait_row *row,
+                                  const trace_path_leg *behind, bool is_incidental)
+{
     const char *text = "";
-    for (uint32_t i = 0; i < 2 * row->clauses_n; i++) { /* the incidental ones come last */
-        const wait_clause *c = &row->clauses[i < row->clauses_n ? i : i - row->clauses_n];
-        if ((c->incidental_us * 2 > c->us) != (i >= row->clauses_n))
-            continue;
-        const bool is_behind =
-            behind && !c->leg->fault.set && c->nodes == sim_one(behind->voter);
-        if (!is_worth_telling(row, c) || is_behind ||
-            (c->leg->fault.set &&
-             wait_reason_shows(q, trace_fault_origin(&c->leg->fault)->line)) ||
-            (row->is_again && is_told_before(s, row, c)))
+    for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++) {
+        if ((c->incidental_us * 2 > c->us) != is_incidental || is_left_out(s, row, c, behind))
             continue;
         wait_clause told = *c;
         for (uint32_t k = 0; k < row->clauses_n; k++)
             told.is_beside_fault |= row->clauses[k].leg->fault.set != NULL;
-        text = wait_join(q, text, WAIT_AND, clause_during(q, &told, row));
+        text = wait_join(s->q, text, WAIT_AND, clause_during(s->q, &told, row));
     }
-    if (behind)
+    return text;
+}
+
+static const char *clauses_of(const teller *s, const wait_row *row)
+{
+    inquiry *q = s->q;
+    const trace_path_leg *behind = row->behind_us * 2 >= row->us ? row->behind : NULL;
+    const char *text = obstacle_words(s, row, behind, /*is_incidental=*/false);
+    text = wait_join(q, text, WAIT_AND, obstacle_words(s, row, behind, /*is_incidental=*/true));
+    if (behind) {
         text = wait_join(q, text, WAIT_AND, wait_catch_up_words(q, behind, row->to_us));
-    for (const wait_clause *c = row->clauses; !behind && c < row->clauses + row->clauses_n; c++)
-        if (c->catching_up && c->leg->fault.set && sim_count(c->nodes) == 1 &&
-            is_worth_telling(row, c))
-            text = wait_join(q, text, WAIT_AND,
-                             wait_replaced_snapshots(q, sim_next(c->nodes, 0), row->to_us));
+    } else {
+        for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++)
+            if (c->catching_up && c->leg->fault.set && sim_count(c->nodes) == 1 &&
+                is_worth_telling(row, c))
+                text = wait_join(q, text, WAIT_AND,
+                                 wait_replaced_snapshots(q, sim_next(c->nodes, 0), row->to_us));
+    }
     return wait_join(q, text, WAIT_AND, hidden_words(s, row));
 }
 
-static bool has_several(const wait_row *row)
+static bool has_several_requests(const wait_row *row)
 {
     return row->turn != row->last_turn;
 }
@@ -489,7 +549,7 @@ static const char *timeout_words(teller *s, const wait_row *row)
                             : "";
     s->timeouts += row->timeouts;
     if (row->timeouts > 1 ||
-        (row->timeouts && (load ? has_several(row) : row->has_several_attempts)))
+        (row->timeouts && (load ? has_several_requests(row) : row->has_several_attempts)))
         return wait_format(q, WAIT_AND "%s %s%s out%s", wait_number(q, row->timeouts),
                            load ? s->subject->noun : "attempt",
                            row->timeouts > 1 ? "s time" : " times", place);
@@ -506,15 +566,17 @@ static const char *request_words(teller *s, const wait_row *row)
     const bool is_later = before ? row->turn != before : row->is_again;
     /* The row before it may be a sum that reaches further. */
     const bool is_first = row->turn && row->turn == s->path->legs->turn;
-    if (has_several(row))
+    if (has_several_requests(row))
         return wait_format(s->q, "%s%ss", is_later && !is_first ? "further " : "",
                            s->subject->noun);
-    return wait_format(s->q, "%s %s",
-                       !is_later                           ? "the"
-                       : is_first                          ? "the first"
-                       : before && row->turn == before + 1 ? "the next"
-                                                           : "a later",
-                       s->subject->noun);
+    const char *which = "a later";
+    if (!is_later)
+        which = "the";
+    else if (is_first)
+        which = "the first";
+    else if (before && row->turn == before + 1)
+        which = "the next";
+    return wait_format(s->q, "%s %s", which, s->subject->noun);
 }
 
 static const char *waiting_words(teller *s, const wait_row *row)
@@ -522,8 +584,8 @@ static const char *waiting_words(teller *s, const wait_row *row)
     inquiry *q = s->q;
     const char *name = wait_name(q, row->node);
     const char *requests = request_words(s, row);
-    const bool is_plural =
-        s->subject->load ? has_several(row) : row->is_again && row->has_several_attempts;
+    const bool is_plural = s->subject->load ? has_several_requests(row)
+                                            : row->is_again && row->has_several_attempts;
     if (row->place == WAIT_IN_FORWARD)
         return wait_format(q, "%s forwards %s", name, requests);
     if (row->redirectors)
@@ -539,6 +601,7 @@ static const char *node_words(teller *s, const wait_row *row)
     inquiry *q = s->q;
     const char *name = wait_name(q, row->node);
     const char *clauses = clauses_of(s, row);
+    /* "waits on n1: n1 cannot reach n3" becomes "waits on n1, which cannot reach n3". */
     const bool is_subject = row->place != WAIT_AT_FOLLOWER && row->place != WAIT_IN_FORWARD &&
                             !row->redirectors && sim_starts_with(clauses, name) &&
                             clauses[strlen(name)] == ' ' &&
@@ -546,16 +609,19 @@ static const char *node_words(teller *s, const wait_row *row)
     /* A row that goes on in the place of the one before need not name that again. */
     const bool goes_on = row > s->rows.at && row[-1].place == row->place &&
                          row[-1].node == row->node && row[-1].is_again == row->is_again &&
-                         s->turn == row->turn && !has_several(row) && *clauses;
-    const char *text = goes_on      ? clauses
-                       : is_subject ? wait_format(q, "%s, which%s", waiting_words(s, row),
-                                                  clauses + strlen(name))
-                                    : wait_join(q, waiting_words(s, row), ": ", clauses);
+                         s->turn == row->turn && !has_several_requests(row) && *clauses;
+    const char *text;
+    if (goes_on)
+        text = clauses;
+    else if (is_subject)
+        text = wait_format(q, "%s, which%s", waiting_words(s, row), clauses + strlen(name));
+    else
+        text = wait_join(q, waiting_words(s, row), ": ", clauses);
     sim_set lacking = 0;
-    for (const wait_clause *c = row->clauses;
-         row->place == WAIT_AT_LEADER && c < row->clauses + row->clauses_n; c++)
-        lacking |=
-            is_worth_telling(row, c) && (c->leg->fault.set || c->catching_up) ? c->nodes : 0;
+    for (const wait_clause *c = row->clauses; c < row->clauses + row->clauses_n; c++)
+        if (row->place == WAIT_AT_LEADER && is_worth_telling(row, c) &&
+            (c->leg->fault.set || c->catching_up))
+            lacking |= c->nodes;
     text = wait_join(q, text, WAIT_AND, members_words(s, row, lacking));
     return wait_format(q, "%s%s", text, timeout_words(s, row));
 }
@@ -566,10 +632,10 @@ static const char *trip_words(const teller *s, const wait_clause *c)
 {
     inquiry *q = s->q;
     const trace_event *load = s->subject->load;
-    const sim_id own =
-        load ? trace_client_node(q->model, load, sim_next(c->nodes, 0), true, c->leg->began)
-             : 0;
-    return wait_exchanges(q, own, c->nodes, true);
+    const sim_id own = load ? trace_client_node(q->model, load, sim_next(c->nodes, 0),
+                                                /*is_request=*/true, c->leg->began)
+                            : 0;
+    return wait_exchanges(q, own, c->nodes, /*are_needed=*/true);
 }
 
 static const char *client_place(const teller *s)
@@ -603,13 +669,18 @@ static const char *way_words(teller *s, const wait_row *row)
             continue;
         }
         wait_cite(q, c->leg->evidence);
-        const char *clause =
-            !c->nodes ? "has no answer yet"
-            : !f->set ? trip_words(s, c)
-            : f->kind == TRACE_FAULT_CUT
-                ? wait_format(q, "cannot %s %s (cut, %s)", f->node == site ? "reach" : "hear",
-                              names, wait_place(q, f->set))
-                : wait_format(q, "has a slow link with %s (%s)", names, wait_place(q, f->set));
+        const char *clause;
+        if (!c->nodes)
+            clause = "has no answer yet";
+        else if (!f->set)
+            clause = trip_words(s, c);
+        else if (f->kind == TRACE_FAULT_CUT)
+            clause =
+                wait_format(q, "cannot %s %s (cut, %s)", f->node == site ? "reach" : "hear",
+                            names, wait_place(q, f->set));
+        else
+            clause =
+                wait_format(q, "has a slow link with %s (%s)", names, wait_place(q, f->set));
         text = wait_join(q, text, ", and ", clause);
     }
     s->turn = row->last_turn;
@@ -620,8 +691,24 @@ static const char *way_words(teller *s, const wait_row *row)
                        timeout_words(s, row));
 }
 
-/* Why a node that does not lead is of no use to the client. */
-static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then)
+/* The fault of this RETRY leg keeps the leader's calls from the asked node.  So it is worded as
+ * the leg of such a call: "n1 cannot reach n2 (cut, line 4)". */
+static const char *unheard_leader_words(inquiry *q, const trace_path_leg *retry)
+{
+    trace_path_leg call = *retry;
+    call.kind = TRACE_LEG_MESSAGE;
+    call.leader = call.node = retry->peer;
+    call.peer = call.voter = retry->node;
+    const wait_clause clause = {.leg = &call,
+                                .nodes = sim_one(retry->node),
+                                .next_attempt = call.until_us ? &call : NULL};
+    return wait_clause_words(q, &clause);
+}
+
+/* Why a node that does not lead is of no use to the client.  The first of these counts: it is
+ * no member, a fault keeps the leader from it, it has just lost its office, or it knows no
+ * leader. */
+static const char *non_leader_words(teller *s, const wait_clause *c, inquiry *then)
 {
     inquiry *q = s->q;
     const sim_id id = c->leg->node;
@@ -633,21 +720,15 @@ static const char *stranger_words(teller *s, const wait_clause *c, inquiry *then
         wait_drop_citations(then);
         return wait_format(q, "%s is no member%s", wait_name(q, id), since);
     }
-    /* To hear the leader is no help to a load that then follows no redirect. */
+    /* A load without a name follows no redirect.  If it asks only this node, and that knows a
+     * leader in the end, then the fault between the two has cost the load nothing. */
     const trace_event *load = s->subject->load;
-    const bool is_in_vain = load && !load->as->command.load && !s->path->is_served &&
-                            trace_command_nodes(q->t, load) == sim_one(id) && q->leader != id &&
-                            *wait_node(q, id)->leader;
-    if (c->leg->fault.set && !is_in_vain) {
-        trace_path_leg call = *c->leg;
-        call.kind = TRACE_LEG_MESSAGE;
-        call.leader = call.node = c->leg->peer;
-        call.peer = call.voter = id;
-        return wait_clause_words(q,
-                                 &(wait_clause){.leg = &call,
-                                                .nodes = sim_one(id),
-                                                .next_attempt = call.until_us ? &call : NULL});
-    }
+    const bool asks_only_here =
+        load && !load->as->command.load && trace_command_nodes(q->t, load) == sim_one(id);
+    const bool fails_anyway =
+        asks_only_here && !s->path->is_served && q->leader != id && *wait_node(q, id)->leader;
+    if (c->leg->fault.set && !fails_anyway)
+        return unheard_leader_words(q, c->leg);
     if (own && own->ended && own->ended->at_us + election_timeout(q) >= s->path->legs->from_us)
         return office_end_words(s, own);
     if (!leader || leader == id || c->leg->evidence->as->request.leader)
@@ -685,11 +766,11 @@ static const char *refusal_words(teller *s, const wait_row *row)
         !trace_model_options(then->model, id)->lease_reads)
         text = wait_join(q, text, ": ", "the option lease_reads is off");
     else if (!wait_role_is(then, id, SIM_LEADER))
-        text = wait_join(q, text, ": ", stranger_words(s, c, then));
+        text = wait_join(q, text, ": ", non_leader_words(s, c, then));
     else if (then->servers[id].transfer ||
              (!wait_say_failed_write(then, response) && !wait_reaches_quorum(then, id)))
         wait_for_step_down(then, id);
-    return wait_join(q, text, ": ", news_of(s, then, row));
+    return wait_join(q, text, ": ", quote_and_close(s, then, row));
 }
 
 static const char *retry_words(teller *s, const wait_row *row)
@@ -703,7 +784,7 @@ static const char *retry_words(teller *s, const wait_row *row)
     const char *text;
     if (c->leg->outcome == TRACE_LEG_DOWN && down->set)
         text = wait_format(q, "%s find%s %s down (%s)", request_words(s, row),
-                           has_several(row) ? "" : "s", wait_names(q, c->nodes),
+                           has_several_requests(row) ? "" : "s", wait_names(q, c->nodes),
                            wait_place(q, trace_fault_origin(down)));
     else if (answer && answer->kind == SIM_EVENT_RESPONSE &&
              answer->as->request.status != SIM_STATUS_OK)
@@ -711,6 +792,7 @@ static const char *retry_words(teller *s, const wait_row *row)
     else
         return wait_format(q, "%s waits until its next %s is due", s->subject->client,
                            s->subject->noun);
+    /* If the load's line ties it to these nodes, that line is a part of the reason. */
     const sim_set nodes = load ? trace_command_nodes(q->t, load) : 0;
     if (!nodes || (nodes != c->nodes && load->as->command.load) || is_shown(q, load->line))
         return text;
@@ -745,31 +827,41 @@ static const char *row_words(teller *s, const wait_row *row)
     return node_words(s, row);
 }
 
+/* Whether other waits lie within the row, or it fills less than four fifths of its time. */
+static bool has_gaps(const wait_rows *rows, const wait_row *row)
+{
+    return wait_row_is_sum(rows, row) || row->us * 5 < (row->to_us - row->from_us) * 4;
+}
+
 bool wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
 {
-    enum { REST_SHARE = 6 };
+    enum { REST_SHARE = 6 }; /* what no row has gets one above a sixth of the time */
     teller s = {q, subject, .path = path};
     wait_rows_of(path, &s.rows);
     wait_drop_citations(q);
     trace_sum_elections_of(q->account, path, &s.elections);
     const wait_row *electing = electing_row(&s);
-    const bool is_main = s.elections.failed > 1 && !q->reason &&
-                         (s.elections.us - s.elections.minority_us) * 3 >= s.rows.us * 2;
-    if (!electing && is_main)
+    /* Without a row of their own, the elections come before the rows if failed campaigns have
+     * taken most of the time, and else after them. */
+    const bool elections_come_first =
+        s.elections.failed > 1 && !q->reason &&
+        is_most_of(s.elections.us - s.elections.minority_us, s.rows.us);
+    if (!electing && elections_come_first)
         say_no_successor(&s);
     q->delays = s.elections.delays;
     for (const wait_row *row = s.rows.at; row < s.rows.at + s.rows.n; row++) {
-        const bool has_gaps =
-            wait_row_is_sum(&s.rows, row) || row->us * 5 < (row->to_us - row->from_us) * 4;
-        const char *text = wait_join(q, has_gaps ? "on and off" : "", ", ", row_words(&s, row));
-        text = wait_join(q, text, WAIT_AND, row == electing ? campaigns_during(s, row) : "");
+        const char *text = row_words(&s, row);
+        if (has_gaps(&s.rows, row))
+            text = wait_join(q, "on and off", ", ", text);
+        if (row == electing)
+            text = wait_join(q, text, WAIT_AND, campaigns_during(s, row));
         wait_cover(q, row->from_us, row->to_us);
         wait_say_row(q, row->us, text);
     }
     if (s.rows.rest_us * REST_SHARE > s.rows.us)
         wait_say_row(q, s.rows.rest_us,
                      s.rows.is_refused_anyway ? "other waits" : "shorter waits");
-    if (!electing && !is_main)
+    if (!electing && !elections_come_first)
         say_no_successor(&s);
     wait_say_late_replies(q, path);
     if (subject->load && s.rows.timeouts && !s.timeouts)

@@ -1,6 +1,8 @@
 /* refusals.c - compares the reason that an engine gave for a refusal with the trace.
  *
- * The reason is only a word that the engine or its adapter chose, so it is no evidence. */
+ * The reason is only a word that the engine or its adapter chose, so it is no evidence.
+ * After 'not_leader', for example, the trace may confirm it ("n2 was the leader then, in term
+ * 3"), or contradict it ("That is the engine's reason, but n1 was the leader of term 2"). */
 #include "traces/model/elections/leases.h"
 #include "traces/waiting/inquiry.h"
 
@@ -168,8 +170,17 @@ static const char *evidence_not_leader(const refusal *r)
                        wait_name(r->q, leader), wait_node(r->then, leader)->term);
 }
 
-typedef struct reason {
+typedef enum reason_topic { /* of the reasons that get a treatment of their own */
+                            ABOUT_OTHER,
+                            ABOUT_LEADER,
+                            ABOUT_LAG,
+                            ABOUT_FULL_LOG,
+                            ABOUT_LEASE
+} reason_topic;
+
+typedef struct reason { /* it has either `doubt` or `state` */
     const char *name;
+    reason_topic topic;
     const char *(*doubt)(const refusal *r);
     const char *(*state)(const refusal *r);
     const char *(*evidence)(const refusal *r);
@@ -177,16 +188,16 @@ typedef struct reason {
 } reason;
 
 static const reason reasons[] = {
-    {"log_full", .doubt = doubt_log_full, .is_final = true},
-    {"not_leader", .doubt = doubt_not_leader, .evidence = evidence_not_leader},
-    {"no_leader_yet", .doubt = doubt_no_leader},
+    {"log_full", ABOUT_FULL_LOG, .doubt = doubt_log_full, .is_final = true},
+    {"not_leader", ABOUT_LEADER, .doubt = doubt_not_leader, .evidence = evidence_not_leader},
+    {"no_leader_yet", ABOUT_LEADER, .doubt = doubt_no_leader},
     {"transferring", .doubt = doubt_transfer, .evidence = evidence_transfer},
     {"change_in_progress", .doubt = doubt_change, .evidence = evidence_change},
-    {"not_caught_up", .doubt = doubt_lag},
+    {"not_caught_up", ABOUT_LAG, .doubt = doubt_lag},
     {"unknown_node", .state = state_members, .is_final = true},
     {"already_member", .state = state_members, .is_final = true},
     {"last_voter", .state = state_members, .is_final = true},
-    {"no_lease", .state = state_lease},
+    {"no_lease", ABOUT_LEASE, .state = state_lease},
 };
 
 static const reason *reason_named(const char *name)
@@ -197,6 +208,7 @@ static const reason *reason_named(const char *name)
     return NULL;
 }
 
+/* Asks the question about the state after event seq. */
 static const char *ask_at(inquiry *q, wait_request request, uint64_t seq,
                           const char *(*question)(const refusal *r))
 {
@@ -261,47 +273,72 @@ static void say_lag_of_targets(inquiry *q, wait_request r)
             wait_say_lag(q, id, wait_name(q, id));
 }
 
-bool wait_explain_refusal(inquiry *q, wait_request r)
+/* The functions below return what wait_explain_refusal() does. */
+
+/* Only a session's client tries again.  For others, the later events change nothing. */
+static bool is_last_word(wait_request r)
 {
-    assert(r.response);
-    const reason *given = reason_named(trace_answer_words(r.response));
-    if (!given || q->t->foreign) /* a recording may omit what would confirm it */
-        return given && given->is_final;
-    const uint64_t before = r.response->seq - 1;
-    if (given->state) {
-        wait_say(q, WAIT_SUBJECT, "when it answered, %s", ask_at(q, r, before, given->state));
-        if (given->state == state_lease)
-            name_faults_of_lease(q, r.attempt->node_id);
-        q->is_complete = given->is_final;
-        return given->is_final;
-    }
-    if ((given->doubt == doubt_no_leader || given->doubt == doubt_not_leader) &&
-        loses_leader_in_step(q, r.response))
-        return false;
-    /* Only a session's client tries again.  For others, the later events change nothing. */
-    const bool is_last_word = wait_is_answered_at_once(r) && !r.response->as->request.session;
-    /* An engine may report its answer and its new state in either order. */
-    const char *doubt = ask_at(q, r, before, given->doubt);
-    if (doubt && given->doubt == doubt_lag && say_missing_acknowledgments(q, r))
-        return true;
-    if (doubt && ask_at(q, r, wait_end_of_step(q, r.response), given->doubt)) {
-        wait_say(q, WAIT_OMISSION, "that is the engine's reason, but %s", doubt);
-        q->explained = false;
-        return given->is_final || is_last_word;
-    }
-    const char *evidence = !doubt && given->evidence && is_last_word
-                               ? ask_at(q, r, before, given->evidence)
-                               : NULL;
-    if (evidence) {
-        wait_say(q, WAIT_DETAIL, "%s", evidence);
-        q->is_complete = given->doubt == doubt_not_leader;
-        return true;
-    }
-    if (given->doubt == doubt_lag)
+    return wait_is_answered_at_once(r) && !r.response->as->request.session;
+}
+
+/* For a reason that can be neither confirmed nor contradicted. */
+static bool say_state(inquiry *q, wait_request r, const reason *given)
+{
+    wait_say(q, WAIT_SUBJECT, "when it answered, %s",
+             ask_at(q, r, r.response->seq - 1, given->state));
+    if (given->topic == ABOUT_LEASE)
+        name_faults_of_lease(q, r.attempt->node_id);
+    q->is_complete = given->is_final;
+    return given->is_final;
+}
+
+/* For a reason that the trace does not contradict. */
+static bool say_consequences(inquiry *q, wait_request r, const reason *given)
+{
+    if (given->topic == ABOUT_LAG)
         say_lag_of_targets(q, r);
-    if (given->doubt == doubt_log_full)
+    if (given->topic == ABOUT_FULL_LOG)
         wait_say(q, WAIT_DETAIL, "the log of %s is full%s; a snapshot makes room",
                  r.attempt->node,
                  wait_option(q, TRACE_OPTION_log_max, sim_one(r.attempt->node_id)));
     return given->is_final;
+}
+
+/* doubt: what speaks against the reason just before the answer. */
+static bool explain_doubt(inquiry *q, wait_request r, const reason *given, const char *doubt)
+{
+    if (given->topic == ABOUT_LAG && say_missing_acknowledgments(q, r))
+        return true;
+    /* An engine may report its answer and its new state in either order.  So the doubt must
+     * still hold at the end of the step. */
+    if (!ask_at(q, r, wait_end_of_step(q, r.response), given->doubt))
+        return say_consequences(q, r, given);
+    wait_say(q, WAIT_OMISSION, "that is the engine's reason, but %s", doubt);
+    q->explained = false; /* its answer had counted as the cause */
+    return given->is_final || is_last_word(r);
+}
+
+bool wait_explain_refusal(inquiry *q, wait_request r)
+{
+    assert(r.response);
+    const reason *given = reason_named(trace_answer_words(r.response));
+    if (!given)
+        return false;
+    if (q->t->foreign) /* a recording may omit what would confirm it */
+        return given->is_final;
+    if (given->state)
+        return say_state(q, r, given);
+    if (given->topic == ABOUT_LEADER && loses_leader_in_step(q, r.response))
+        return false;
+    const uint64_t before = r.response->seq - 1;
+    const char *doubt = ask_at(q, r, before, given->doubt);
+    if (doubt)
+        return explain_doubt(q, r, given, doubt);
+    const char *evidence =
+        given->evidence && is_last_word(r) ? ask_at(q, r, before, given->evidence) : NULL;
+    if (!evidence)
+        return say_consequences(q, r, given);
+    wait_say(q, WAIT_DETAIL, "%s", evidence);
+    q->is_complete = given->topic == ABOUT_LEADER; /* the client has asked the wrong node */
+    return true;
 }

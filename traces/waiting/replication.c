@@ -1,59 +1,78 @@
-/* replication.c - finds the single message that an entry still waits for.
+/* replication.c - explains what the recent calls do not show about an entry's way to a
+ * follower.
  *
  * replies.c reports the usual fate of the recent calls.  If an engine does not repeat a lost
- * append or acknowledgment, these are accepted heartbeats, and the loss lies far back. */
-#include "sim/base/compare.h"
+ * append or acknowledgment, these are accepted heartbeats, and the loss lies far back.  A
+ * follower may also just be slow to catch up. */
 #include "traces/causes/dependencies.h"
 #include "traces/waiting/inquiry.h"
 
 enum { HEARTBEATS_MIN = 4 }; /* in a row, before they show that the leader sends nothing else */
 enum { BATCHES_MIN = 3 };    /* in a row, before they show that their size sets the pace */
 
+typedef struct acknowledgments { /* of one entry, at its leader */
+    sim_set certain;             /* the leader, and the nodes from which one has arrived */
+    sim_set
+        possible; /* the nodes from which one has arrived, or a reply without a known index */
+    const trace_event *lost[SIM_NODES_MAX + 1]; /* the drop of each node's latest lost one */
+    bool all_accepted; /* no message to the leader, votes aside, was lost, ignored or a refusal
+                        */
+} acknowledgments;
+
+static acknowledgments acknowledgments_of(const inquiry *q, sim_id leader, uint64_t index,
+                                          uint64_t since)
+{
+    acknowledgments found = {.certain = sim_one(leader), .all_accepted = true};
+    for (const trace_event *e = q->t->events + since; e < q->t->events + q->seq; e++) {
+        if (e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_DROP)
+            continue;
+        const trace_envelope *m = trace_envelope_of(e);
+        if (m->head.to != leader || !m->head.from || m->rpc == TRACE_RPC_PRE_VOTE ||
+            m->rpc == TRACE_RPC_VOTE)
+            continue;
+        const bool is_lost = e->kind == SIM_EVENT_DROP;
+        if (is_lost || m->answer == TRACE_NO || e->as->message.ignored)
+            found.all_accepted = false;
+        if (!m->reply || m->rpc == TRACE_RPC_OTHER || m->answer == TRACE_NO)
+            continue;
+        uint64_t confirmed = 0;
+        const bool is_known = trace_model_acknowledged(q->model, e, &confirmed);
+        const bool covers_entry = confirmed >= index;
+        if (is_lost && covers_entry)
+            found.lost[m->head.from] = e;
+        if (!is_lost && covers_entry)
+            found.certain |= sim_one(m->head.from);
+        if (!is_lost && (covers_entry || !is_known))
+            found.possible |= sim_one(m->head.from);
+    }
+    return found;
+}
+
 void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64_t index,
                               uint64_t since)
 {
     if (q->t->foreign) /* a recording may omit events */
         return;
-    const trace_event *lost[SIM_NODES_MAX + 1] = {0};
-    sim_set heard = 0; /* a reply has arrived that acknowledges the entry, or may do so */
-    sim_set sure = sim_one(leader); /* such a reply is known to acknowledge it */
-    bool all_accepted = true;
-    for (const trace_event *e = q->t->events + since; e < q->t->events + q->seq; e++) {
-        if (e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_DROP)
-            continue;
-        const trace_envelope *m = trace_envelope_of(e);
-        if (m->head.to != leader || !m->head.from || (m->rpc && m->rpc < TRACE_RPC_APPEND))
-            continue;
-        const bool is_lost = e->kind == SIM_EVENT_DROP;
-        all_accepted &= !is_lost && m->answer != TRACE_NO && !e->as->message.ignored;
-        if (!m->reply || !m->rpc || m->answer == TRACE_NO)
-            continue;
-        uint64_t confirmed = 0;
-        const bool is_known = trace_model_acknowledged(q->model, e, &confirmed);
-        if (!is_lost && (!is_known || confirmed >= index))
-            heard |= sim_one(m->head.from);
-        else if (is_lost && confirmed >= index)
-            lost[m->head.from] = e;
-        sure |= !is_lost && confirmed >= index ? sim_one(m->head.from) : 0;
-    }
-    if (!wait_lacking_quorum(q, leader, sim_one(leader) & holders, true))
+    const acknowledgments acks = acknowledgments_of(q, leader, index, since);
+    /* The leader is at fault only if it is certain that it has heard a quorum. */
+    const bool could_commit =
+        !wait_lacking_quorum(q, leader, acks.certain & holders, /*to_commit=*/true);
+    if (!wait_lacking_quorum(q, leader, sim_one(leader) & holders, /*to_commit=*/true))
         wait_say(q, WAIT_OMISSION, "%s is a quorum by itself", wait_name(q, leader));
-    else if (all_accepted)
-        wait_say(q,
-                 !wait_lacking_quorum(q, leader, sure & holders, true) ? WAIT_OMISSION
-                                                                       : WAIT_SUBJECT,
+    else if (acks.all_accepted)
+        wait_say(q, could_commit ? WAIT_OMISSION : WAIT_SUBJECT,
                  "no acknowledgment was lost or refused");
-    if (!wait_lacking_quorum(q, leader, heard | sim_one(leader), true))
+    if (!wait_lacking_quorum(q, leader, acks.possible | sim_one(leader), /*to_commit=*/true))
         return;
-    for (sim_id id = 0; (id = sim_next(holders & ~heard, id));)
-        if (lost[id]) {
-            wait_cite(q, lost[id]);
+    for (sim_id id = 0; (id = sim_next(holders & ~acks.possible, id));)
+        if (acks.lost[id]) {
+            wait_cite(q, acks.lost[id]);
             wait_say(
                 q, WAIT_DETAIL,
                 "the %s in which %s acknowledged it%s, and no other acknowledgment of it has "
                 "arrived from %s",
-                trace_envelope_of(lost[id])->type, wait_name(q, id), wait_loss(q, lost[id]),
-                wait_name(q, id));
+                trace_envelope_of(acks.lost[id])->type, wait_name(q, id),
+                wait_loss(q, acks.lost[id]), wait_name(q, id));
         }
 }
 
@@ -63,11 +82,11 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
     const sim_entry_id last = wait_node(then, leader)->last;
     const trace_need need = {TRACE_NEEDS_ENTRY, leader, wait_seq(wait_elected(then, leader)),
                              .index = last.index};
-    const trace_path_leg was = trace_last_leg(q->model, need, peer, then->seq, NULL);
-    if (!need.since || !was.began || wait_node(then, peer)->last.index < last.index)
+    const trace_path_leg leg_then = trace_last_leg(q->model, need, peer, then->seq, NULL);
+    if (!need.since || !leg_then.began || wait_node(then, peer)->last.index < last.index)
         return NULL;
-    const trace_path_leg is = trace_last_leg(q->model, need, peer, q->seq, NULL);
-    const trace_event *reply = was.kind == TRACE_LEG_REPLY ? was.send : NULL;
+    const trace_path_leg leg_now = trace_last_leg(q->model, need, peer, q->seq, NULL);
+    const trace_event *reply = leg_then.kind == TRACE_LEG_REPLY ? leg_then.send : NULL;
     const char *name = wait_name(q, peer);
     const char *why = "none was under way";
     const trace_call_message leg = reply ? wait_message_of(q, reply) : (trace_call_message){0};
@@ -83,9 +102,9 @@ const char *wait_missing_acknowledgment(inquiry *q, const inquiry *then, sim_id 
     else if (wait_node(then, peer)->durable < last.index)
         why = wait_format(q, "%s was still writing it%s", name,
                           wait_option(q, TRACE_OPTION_disk_latency, sim_one(peer)));
-    wait_name_leg(q, &is);
+    wait_name_leg(q, &leg_now);
     return wait_format(q, "%s %s no acknowledgment from %s for entry %s: %s",
-                       wait_name(q, leader), is.began ? "has" : "had", name,
+                       wait_name(q, leader), leg_now.began ? "has" : "had", name,
                        wait_entry(q, last), why);
 }
 
@@ -138,7 +157,7 @@ typedef struct batches {
 static batches full_batches(const inquiry *q, sim_id leader, sim_id peer, uint64_t size)
 {
     batches found = {.are_serial = true};
-    for (const trace_event *e = q->now; e->seq > q->changed && e > q->t->events; e--) {
+    for (const trace_event *e = q->now; e->seq > q->calm_since && e > q->t->events; e--) {
         if (e->kind != SIM_EVENT_APPEND || e->node_id != peer)
             continue;
         const trace_event *delivery = trace_delivery_behind(q->t, e);
@@ -151,7 +170,17 @@ static batches full_batches(const inquiry *q, sim_id leader, sim_id peer, uint64
     return found;
 }
 
-bool wait_say_small_batches(inquiry *q, sim_id leader, sim_id peer)
+/* A fault that was over when the batches began counts only if it has taken longer than they. */
+static void forget_shorter_delays(inquiry *q, sim_us batches_from_us)
+{
+    uint32_t kept = 0;
+    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
+        if (d->us > q->now_us - batches_from_us || d->leg.to_us > batches_from_us)
+            q->delays.at[kept++] = *d;
+    q->delays.n = kept;
+}
+
+bool wait_explain_small_batches(inquiry *q, sim_id leader, sim_id peer)
 {
     const uint64_t size = trace_model_options(q->model, leader)->batch_max;
     const trace_event *latest = q->servers[peer].latest[SIM_EVENT_APPEND];
@@ -171,52 +200,8 @@ bool wait_say_small_batches(inquiry *q, sim_id leader, sim_id peer)
              b.are_serial ? "round trip" : "message",
              wait_option(q, TRACE_OPTION_batch_max, sim_one(leader)),
              wait_option(q, TRACE_OPTION_pipeline_max, sim_one(leader)));
-    uint32_t kept = 0; /* a fault that is over counts only if it has taken more of the time */
-    for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
-        if (d->us > us || d->leg.to_us > b.first_send->at_us)
-            q->delays.at[kept++] = *d;
-    q->delays.n = kept;
+    forget_shorter_delays(q, b.first_send->at_us);
     return true;
-}
-
-const trace_event *wait_lowering_restart(const inquiry *q, sim_id id, uint32_t value,
-                                         uint64_t had)
-{
-    const event_list *lives = events_of(q->model, id, LIST_LIFECYCLE);
-    const trace_event *restart = NULL;
-    bool has_it = false;
-    for (size_t i = 0; i < events_up_to(lives, q->now); i++) {
-        const trace_event *e = lives->at[i];
-        const bool starts = e->kind == SIM_EVENT_RESTART;
-        const trace_node n = trace_node_after(q->past, id, e->seq - !starts);
-        restart = starts && has_it ? e : restart;
-        has_it = wait_value_of(&n, value) >= had;
-        restart = has_it ? NULL : restart;
-    }
-    return wait_value_of(wait_node(q, id), value) < had ? restart : NULL;
-}
-
-const char *wait_shortening_restart(inquiry *q, sim_id id, uint64_t index)
-{
-    const trace_event *restart = wait_lowering_restart(q, id, SIM_STATE_LAST, index);
-    if (!restart)
-        return "";
-    const char *how = restart->as->lifecycle.how;
-    const trace_event *damage =
-        trace_model_fault_at(q->model, TRACE_FAULT_ENTRY_DAMAGED, id, 0, restart - 1).set;
-    const bool is_damaged = damage && damage->as->disk.index == restart->delta->last.index + 1;
-    return wait_format(
-        q, "; it had that index before its restart (%s%s%s)%s", trace_or_empty(how),
-        how ? ", " : "", wait_place(q, restart),
-        is_damaged ? wait_format(q, ", which found damage (%s)", wait_place(q, damage)) : "");
-}
-
-const char *wait_forgetful_restart(inquiry *q, sim_id id, uint64_t index)
-{
-    const trace_event *restart = wait_lowering_restart(q, id, SIM_STATE_COMMIT, index);
-    return restart ? wait_format(q, "; its restart (%s) reset its commit index",
-                                 wait_place(q, restart))
-                   : "";
 }
 
 /* What the node still needs to apply the leader's commit: entries, or only the news of it. */

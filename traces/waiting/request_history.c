@@ -22,7 +22,7 @@ const trace_event *wait_first_stuck_attempt(const inquiry *q, const trace_event 
         if (has_lasting_leader && e->node_id == q->leader &&
             e->seq > wait_seq(wait_elected(q, q->leader)))
             return e;
-        if (!since_change && e->seq > q->changed)
+        if (!since_change && e->seq > q->calm_since)
             since_change = e;
     }
     return since_change ? since_change : latest;

@@ -123,7 +123,7 @@ static bool tell(const trace_model *m, const trace_event *request, const trace_e
         /* To a reason, the path adds another place, or a further line of the scenario. */
         is_told = wait_tell_path(q, &r.subject, &r.path) || !reason;
         for (uint32_t i = 0; i < q->sentences_n; i++)
-            is_told |= wait_has_news(q, &q->sentences[i]);
+            is_told |= wait_shows_new_line(q, &q->sentences[i]);
         wait_pack(q, NULL, out);
         wait_close(q);
     }

@@ -16,10 +16,13 @@ enum {
     EXAMINED_MAX = 32, /* of the latest faults; each takes a pass over the later events */
 };
 
-/* Here, a span has no end that comes after the inquiry's moment. */
+/* In this file, a span has no end that comes after the inquiry's moment. */
+
 static bool has_ended_in_part(const inquiry *q, const trace_fault_span *f)
 {
-    for (size_t i = 0; !f->ended && i < f->parts_n; i++)
+    if (f->ended)
+        return false;
+    for (size_t i = 0; i < f->parts_n; i++)
         if (trace_fault_as_of(&f->parts[i], q->now).ended)
             return true;
     return false;
@@ -102,47 +105,59 @@ static const char *clock_words(inquiry *q, const trace_fault_span *f)
 {
     int64_t amount = 0;
     trace_clock_change(f->command, &amount);
-    return wait_format(q, "%s the timers of %s %s",
-                       f->kind == TRACE_FAULT_CLOCK_SKEWED ? "moved" : "made",
-                       wait_names(q, f->nodes),
-                       f->kind == TRACE_FAULT_CLOCK_SKEWED
-                           ? (amount > 0 ? "to an earlier time" : "to a later time")
-                           : (amount > 0 ? "run fast" : "run slow"));
+    const char *names = wait_names(q, f->nodes);
+    if (f->kind == TRACE_FAULT_CLOCK_SKEWED)
+        return wait_format(q, "moved the timers of %s to %s time", names,
+                           amount > 0 ? "an earlier" : "a later");
+    return wait_format(q, "made the timers of %s run %s", names, amount > 0 ? "fast" : "slow");
+}
+
+/* Whether a delay from `start` to `end` took time, and lasted into the wait.  end: NULL if
+ * none. */
+static bool delays_wait(const inquiry *q, const trace_event *start, const trace_event *end)
+{
+    return !end || (end->at_us != start->at_us && end->seq >= wait_seq(q->began));
+}
+
+/* The leg of this message, if a fault has kept it from the wait; else one without a fault.
+ * reached: the nodes that its sender has reached later, but before the wait. */
+static trace_path_leg leg_of_message(const inquiry *q, const trace_fault_span *f,
+                                     const trace_event *send, sim_set reached)
+{
+    const trace_transit at_first = trace_model_transit(q->model, send, send->seq + 1);
+    const trace_path_leg leg = {
+        .send = send, .fault = at_first.fault, .transit = at_first.state};
+    const trace_path_leg none = {0};
+    if (at_first.state == TRACE_TRANSIT_STALLED && at_first.because < f->command)
+        return none;                          /* an earlier fault has done that */
+    if (at_first.state == TRACE_TRANSIT_LOST) /* it is missed until another one arrives */
+        return sim_has(reached, trace_envelope_of(send)->head.to) ? none : leg;
+    const trace_event *last = trace_model_transit(q->model, send, q->seq).because;
+    const bool has_ended =
+        last && (last->kind == SIM_EVENT_DELIVER || last->kind == SIM_EVENT_DROP);
+    return delays_wait(q, send, has_ended ? last : NULL) ? leg : none;
 }
 
 /* What the fault has done to the latest message or write of the wait that it has met, or NULL.
  */
 static const char *delay_words(inquiry *q, const trace_fault_span *f)
 {
-    sim_set reached[SIM_NODES_MAX + 1] = {0}; /* by each sender, later but before the wait */
+    const bool delays_writes =
+        trace_fault_slows_writes(f->kind) || f->kind == TRACE_FAULT_DISK_HELD;
+    sim_set reached[SIM_NODES_MAX + 1] = {0}; /* by each sender */
     for (const trace_event *e = q->now - 1; e > f->command; e--) {
         trace_path_leg leg = {0};
-        const trace_event *end = NULL;
-        if (e->kind == SIM_EVENT_DELIVER && e->seq < wait_seq(q->began)) {
+        if (e->kind == SIM_EVENT_DELIVER && e->seq < wait_seq(q->began))
             reached[trace_envelope_of(e)->head.from] |= sim_one(e->node_id);
-        } else if (e->kind == SIM_EVENT_SEND) {
-            const trace_transit why = trace_model_transit(q->model, e, e->seq + 1);
-            leg = (trace_path_leg){.send = e, .fault = why.fault, .transit = why.state};
-            end = trace_model_transit(q->model, e, q->seq).because;
-            end = end && (end->kind == SIM_EVENT_DELIVER || end->kind == SIM_EVENT_DROP) ? end
-                                                                                         : NULL;
-            if (why.state == TRACE_TRANSIT_STALLED && why.because < f->command)
-                continue; /* an earlier fault has done that */
-            /* A lost message is missed until another one arrives. */
-            if (why.state == TRACE_TRANSIT_LOST &&
-                sim_has(reached[e->node_id], trace_envelope_of(e)->head.to))
-                continue;
-            end = why.state == TRACE_TRANSIT_LOST ? NULL : end;
-        } else if (trace_disk_op(e) == SIM_DISK_OP_SUBMITTED &&
-                   (trace_fault_slows_writes(f->kind) || f->kind == TRACE_FAULT_DISK_HELD)) {
+        else if (e->kind == SIM_EVENT_SEND)
+            leg = leg_of_message(q, f, e, reached[e->node_id]);
+        else if (delays_writes && trace_disk_op(e) == SIM_DISK_OP_SUBMITTED &&
+                 delays_wait(q, e, event_sequel(q->model, e)))
             leg.fault = trace_model_fault_at(q->model, f->kind, e->node_id, 0, e);
-            end = event_sequel(q->model, e);
+        if (leg.fault.set && leg.fault.set->line == f->command->line) {
+            wait_cite(q, e);
+            return wait_effect_words(q, &leg, sim_one(leg.fault.node));
         }
-        if (!leg.fault.set || leg.fault.set->line != f->command->line ||
-            (end && (end->at_us == e->at_us || end->seq < wait_seq(q->began))))
-            continue;
-        wait_cite(q, e);
-        return wait_effect_words(q, &leg, sim_one(leg.fault.node));
     }
     return NULL;
 }
@@ -153,10 +168,8 @@ static const char *effect_words(inquiry *q, const trace_fault_span *f)
     assert(f->nodes);
     if (f->kind == TRACE_FAULT_CLOCK_SKEWED || f->kind == TRACE_FAULT_CLOCK_DRIFTS)
         return clock_words(q, f);
-    /* That a fault is in force is news only next to a count about its nodes. */
-    const bool is_counted = f->nodes & q->counted;
-    const bool loses = f->kind == TRACE_FAULT_CUT || f->kind == TRACE_FAULT_LOSSY;
-    if (!f->ended && (q->later_seq || q->now->kind == SIM_EVENT_RESPONSE))
+    const bool is_at_answer = q->later_seq || q->now->kind == SIM_EVENT_RESPONSE;
+    if (!f->ended && is_at_answer) /* it may last longer, so only its effect so far is told */
         return delay_words(q, f);
     const effects seen = effects_of(q, f);
     const char *dormant = dormant_words(q, f, seen);
@@ -164,22 +177,28 @@ static const char *effect_words(inquiry *q, const trace_fault_span *f)
         return dormant;
     const char *duration = duration_words(q, f);
     const bool took_time = (f->ended ? f->ended->at_us : q->now_us) > f->command->at_us;
-    if (q->is_about_election && !seen.has_campaign)
-        return wait_format(q, "%s, and no %s", duration,
-                           !took_time ? "time passed meanwhile"
-                           : f->ended ? "election began in that time"
-                                      : "election has begun since");
+    if (q->is_about_election && !seen.has_campaign) {
+        if (!took_time)
+            return wait_format(q, "%s, and no time passed meanwhile", duration);
+        return wait_format(q, "%s, and no election %s", duration,
+                           f->ended ? "began in that time" : "has begun since");
+    }
     if (seen.has_stall)
         return wait_format(q, "%s, and %sstalled TCP connections", duration,
                            f->ended ? "" : "has ");
-    if (!seen.lost &&
-        (!loses || trace_model_options(q->model, 1)->network == SIM_NETWORK_TCP)) {
-        const char *delay = f->ended ? NULL : delay_words(q, f);
-        return delay || f->ended || !is_counted ? delay : duration;
-    }
-    return wait_format(q, "%s, and %s %s lost to it", duration,
-                       seen.lost ? wait_number(q, seen.lost) : "no",
-                       seen.lost > 1 ? "messages were" : "message was");
+    const bool can_lose = (f->kind == TRACE_FAULT_CUT || f->kind == TRACE_FAULT_LOSSY) &&
+                          trace_model_options(q->model, 1)->network != SIM_NETWORK_TCP;
+    if (seen.lost || can_lose)
+        return wait_format(q, "%s, and %s %s lost to it", duration,
+                           seen.lost ? wait_number(q, seen.lost) : "no",
+                           seen.lost > 1 ? "messages were" : "message was");
+    if (f->ended)
+        return NULL;
+    const char *delay = delay_words(q, f);
+    if (delay)
+        return delay;
+    /* That a fault is in force is worth saying only next to a count about its nodes. */
+    return f->nodes & q->counted ? duration : NULL;
 }
 
 /* ---- which faults are named ---- */
@@ -195,12 +214,16 @@ static bool is_cited(const inquiry *q, const trace_fault_span *f)
 static bool falls_short(inquiry *q, const trace_fault_span *f)
 {
     const effects seen = effects_of(q, f);
-    if (!q->sentences_n || dormant_words(q, f, seen))
+    if (!q->sentences_n) /* there is nothing else to say */
         return true;
-    if (q->is_about_election)
-        return !seen.has_campaign && (f->kind != TRACE_FAULT_DOWN ||
-                                      (f->ended && f->ended->at_us > f->command->at_us));
-    return f->kind != TRACE_FAULT_DOWN && !seen.lost;
+    if (dormant_words(q, f, seen))
+        return true;
+    const bool is_crash = f->kind == TRACE_FAULT_DOWN;
+    if (!q->is_about_election)
+        return !is_crash && !seen.lost;
+    /* A crash may be meant to cause an election only if the node was down for a while. */
+    const bool was_down_for_a_while = f->ended && f->ended->at_us > f->command->at_us;
+    return !seen.has_campaign && (!is_crash || was_down_for_a_while);
 }
 
 static bool would_be_on_leg(trace_fault_kind kind)
@@ -209,21 +232,27 @@ static bool would_be_on_leg(trace_fault_kind kind)
     return is->is_of_link || is->blocks || is->waits_for_write;
 }
 
+/* A fault is named if it may be the cause, or if it has not done what its author expected. */
 static bool is_worth_naming(inquiry *q, const trace_fault_span *f, bool expects_effect,
-                            bool has_fault)
+                            bool cites_other_fault)
 {
     if (f->ended && f->ended->seq < wait_seq(q->began))
-        return false;
+        return false; /* it was over before the wait */
     if (f->kind == TRACE_FAULT_DOWN && has_ended_in_part(q, f))
         return false; /* obstacles.c names those of its nodes that are still in the way */
-    if (q->has_path && !(f->nodes & q->counted) && would_be_on_leg(f->kind))
-        return false;
+    const bool is_counted = f->nodes & q->counted;
+    if (q->has_path && !is_counted && would_be_on_leg(f->kind))
+        return false; /* the legs would have shown it, if it mattered */
+    const bool may_still_hinder = !f->ended && !q->is_settled && f->kind != TRACE_FAULT_DOWN;
+    const bool lacks_cause = !cites_other_fault && !q->is_complete;
     /* A count must not accuse a node of what its fault may explain. */
-    if (!f->ended && !q->is_settled && f->kind != TRACE_FAULT_DOWN &&
-        ((!has_fault && !q->is_complete) || f->nodes & q->counted))
+    if (may_still_hinder && (lacks_cause || is_counted))
         return true;
-    return expects_effect &&
-           (has_fault ? dormant_words(q, f, effects_of(q, f)) != NULL : falls_short(q, f));
+    if (!expects_effect)
+        return false;
+    if (cites_other_fault) /* then only one that has not acted at all */
+        return dormant_words(q, f, effects_of(q, f)) != NULL;
+    return falls_short(q, f);
 }
 
 void wait_say_scripted_faults(inquiry *q, bool expects_effect)
@@ -235,7 +264,7 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
         if (wait_has_cited_line(q, trace_fault_origin(&d->leg.fault)->line))
             return;
-    bool has_fault = false;                /* some sentence cites one */
+    bool cites_other_fault = false;
     trace_fault_span latest[EXAMINED_MAX]; /* a ring */
     size_t n = 0;
     for (const trace_fault_span *f = NULL;
@@ -247,16 +276,18 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
         trace_fault_span *known = &latest[n++ % EXAMINED_MAX];
         *known = *f;
         known->ended = wait_seq(f->ended) <= q->seq ? f->ended : NULL;
-        has_fault |= is_cited(q, known);
+        cites_other_fault |= is_cited(q, known);
     }
-    for (size_t i = n, named = 0; i && n - i < EXAMINED_MAX && named < NAMED_MAX;) {
-        const trace_fault_span *f = &latest[--i % EXAMINED_MAX];
-        const char *effect = !is_cited(q, f) && is_worth_naming(q, f, expects_effect, has_fault)
-                                 ? effect_words(q, f)
-                                 : NULL;
-        if (effect)
+    size_t named = 0;
+    for (size_t age = 0; age < sim_min(n, EXAMINED_MAX) && named < NAMED_MAX; age++) {
+        const trace_fault_span *f = &latest[(n - 1 - age) % EXAMINED_MAX];
+        if (is_cited(q, f) || !is_worth_naming(q, f, expects_effect, cites_other_fault))
+            continue;
+        const char *effect = effect_words(q, f);
+        if (effect) {
             wait_say(q, WAIT_SCRIPTED, "%s %s", wait_command_words(q, f->command), effect);
+            named++;
+        }
         wait_drop_citations(q);
-        named += effect != NULL;
     }
 }

@@ -1,4 +1,10 @@
-/* sentences.c - formats the findings of an inquiry and packs them into a few lines. */
+/* sentences.c - formats the findings of an inquiry and packs them into a few lines.
+ *
+ *     wait_say(q, WAIT_OBSTACLE, "%s is down (%s)", name, wait_place(q, crash));
+ *
+ * wait_place() returns "line 6", and notes the event and the line in `q->draft`.  wait_say()
+ * moves these citations into the new sentence, and sorts that in by its rank.  At the end,
+ * wait_pack() joins sentences until they fit, and writes out their points in time. */
 #include "traces/model/reruns.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/waiting/inquiry.h"
@@ -91,25 +97,35 @@ static bool looks_like_another(const inquiry *q, uint64_t us, uint32_t digits)
     return false;
 }
 
+/* Enough to be exact to COARSEST_US, and to tell it from all other points in the paragraph. */
+static uint32_t digits_of_instant(const inquiry *q, uint64_t us)
+{
+    enum { FIRST_DIGITS_MAX = 13 }; /* so that `limit` cannot overflow */
+    uint32_t digits = DIGITS;
+    for (uint64_t limit = COARSEST_US * 1000; us >= limit && digits < FIRST_DIGITS_MAX;
+         limit *= 10)
+        digits++;
+    while (looks_like_another(q, us, digits))
+        digits++;
+    return digits;
+}
+
+/* Copies the text, with its marked times written out. */
 static void put_instants(const inquiry *q, const char *text, bool in_ms, sim_text *out)
 {
     sim_text_set(out, "");
     while (*text) {
         uint64_t us;
         const size_t len = read_instant(text, &us);
-        uint32_t digits = DIGITS;
-        for (uint64_t limit = COARSEST_US * 1000; len && us >= limit && digits < DIGITS_MAX - 6;
-             limit *= 10)
-            digits++;
-        while (len && looks_like_another(q, us, digits))
-            digits++;
-        if (len && in_ms)
+        if (!len) {
+            sim_text_char(out, *text++);
+            continue;
+        }
+        if (in_ms)
             sim_text_format(out, "%" PRIu64 " ms", us / 1000);
-        else if (len)
-            sim_text_us(out, trace_rounded_us(us, digits));
         else
-            sim_text_char(out, *text);
-        text += len ? len : 1;
+            sim_text_us(out, trace_rounded_us(us, digits_of_instant(q, us)));
+        text += len;
     }
 }
 
@@ -131,7 +147,8 @@ static void add_citations(trace_waiting_line *to, const trace_waiting_line *from
 {
     for (uint32_t i = 0; i < from->events_n; i++)
         add_number(to->events, &to->events_n, from->events[i]);
-    to->first_shown = to->first_shown ? to->first_shown : from->first_shown;
+    if (!to->first_shown)
+        to->first_shown = from->first_shown;
     for (uint32_t i = 0; i < from->shown_n; i++)
         add_number(to->shown, &to->shown_n, from->shown[i]);
     for (uint32_t i = 0; i < from->numbered_n; i++)
@@ -172,7 +189,8 @@ const char *wait_event(inquiry *q, uint64_t seq)
 const char *wait_line(inquiry *q, uint32_t line)
 {
     add_number(q->draft.shown, &q->draft.shown_n, line);
-    q->draft.first_shown = q->draft.first_shown ? q->draft.first_shown : line;
+    if (!q->draft.first_shown)
+        q->draft.first_shown = line;
     return wait_format(q, "line %u", line);
 }
 
@@ -210,7 +228,7 @@ const char *wait_places(inquiry *q)
     for (uint32_t i = 0; i < q->draft.events_n; i++)
         add_number(lines.shown, &lines.shown_n,
                    line_of(q, &q->t->events[q->draft.events[i] - 1]));
-    if (!lines.shown[0])
+    if (!lines.shown[0]) /* an event has no line, as in a recording */
         return wait_place(q, &q->t->events[q->draft.events[q->draft.events_n - 1] - 1]);
     wait_cite_sentence(q, &lines);
     sim_text text = sim_text_formatted("line%s ", sim_plural(lines.shown_n));
@@ -245,7 +263,7 @@ bool wait_reason_shows(const inquiry *q, uint64_t line)
     return q->reason && wait_shows_line(q->reason->lines, q->reason->lines_n, line);
 }
 
-bool wait_has_news(const inquiry *q, const trace_waiting_line *sentence)
+bool wait_shows_new_line(const inquiry *q, const trace_waiting_line *sentence)
 {
     for (uint32_t i = 0; i < sentence->shown_n; i++)
         if (!wait_reason_shows(q, sentence->shown[i]))
@@ -315,14 +333,17 @@ static void join_shortest(inquiry *q)
     append(first->text, first->is_row ? "; " : " ");
     append(first->text, second->text + strspn(second->text, " "));
     add_citations(first, second);
-    first->from_us = first->from_us < second->from_us ? first->from_us : second->from_us;
-    first->to_us = first->to_us > second->to_us ? first->to_us : second->to_us;
+    first->from_us = sim_min(first->from_us, second->from_us);
+    first->to_us = sim_max(first->to_us, second->to_us);
     remove_sentence(q, best + 1);
 }
 
+/* The rank among whose sentences this one stands. */
 static wait_rank place_of(wait_rank rank)
 {
-    return rank == WAIT_SYMPTOM ? WAIT_DETAIL : rank == WAIT_OMISSION ? WAIT_SUBJECT : rank;
+    if (rank == WAIT_SYMPTOM)
+        return WAIT_DETAIL;
+    return rank == WAIT_OMISSION ? WAIT_SUBJECT : rank;
 }
 
 void wait_forget_symptoms(inquiry *q)
@@ -343,13 +364,22 @@ void wait_retract(inquiry *q, const char *text)
 static void drop_repeated_ending(const inquiry *q, char *text)
 {
     char *ending = strrchr(text, ';');
-    for (uint32_t i = 0; ending && i < q->sentences_n; i++) {
-        if (sim_equals(strrchr(q->sentences[i].text, ';'), ending) &&
-            sim_starts_with(ending, "; a quorum is")) {
+    if (!ending || !sim_starts_with(ending, "; a quorum is"))
+        return;
+    for (uint32_t i = 0; i < q->sentences_n; i++) {
+        if (sim_equals(strrchr(q->sentences[i].text, ';'), ending)) {
             memcpy(ending, ".", sizeof ".");
             return;
         }
     }
+}
+
+static bool has_sentence(const inquiry *q, const char *text)
+{
+    for (uint32_t i = 0; i < q->sentences_n; i++)
+        if (sim_equals(q->sentences[i].text, text))
+            return true;
+    return false;
 }
 
 static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_row)
@@ -362,10 +392,9 @@ static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_r
     sentence.is_row = is_row;
     q->explained |=
         place_of(rank) != WAIT_SUBJECT && rank != WAIT_SCRIPTED && rank != WAIT_CONTEXT;
-    q->named |= rank == WAIT_OMISSION;
-    for (uint32_t i = 0; !is_row && i < q->sentences_n; i++)
-        if (strcmp(q->sentences[i].text, sentence.text) == 0)
-            return;
+    q->has_omission |= rank == WAIT_OMISSION;
+    if (!is_row && has_sentence(q, sentence.text))
+        return;
     drop_repeated_ending(q, sentence.text);
     if (q->sentences_n == WAIT_SENTENCES_MAX)
         join_shortest(q);
@@ -378,39 +407,66 @@ static void add_sentence(inquiry *q, wait_rank rank, const char *text, bool is_r
     q->ranks[at] = rank;
 }
 
+/* The node whose name is the first word of the text, or 0. */
+static sim_id node_at_start(const inquiry *q, const char *text)
+{
+    size_t len = strcspn(text, " ,");
+    if (len && text[len - 1] == ':')
+        len--;
+    return (sim_id)(trace_node_index(&q->t->header, text, len) + 1);
+}
+
 void wait_say(inquiry *q, wait_rank rank, const char *format, ...)
 {
     sim_text text = {0};
     SIM_TEXT_FORMAT_REST(&text, format);
     sim_text_char(&text, '.');
-    size_t word = strcspn(text.at, " ,");
-    word -= word && text.at[word - 1] == ':';
-    const int subject = trace_node_index(&q->t->header, text.at, word);
-    if (rank == WAIT_COUNTED)
-        q->counted |= subject < 0 ? q->all : sim_one((sim_id)(subject + 1));
-    if (subject < 0 && text.at[0] >= 'a' && text.at[0] <= 'z')
+    const sim_id subject = node_at_start(q, text.at);
+    if (rank == WAIT_COUNTED) /* a count that begins with no node may be about any */
+        q->counted |= subject ? sim_one(subject) : q->all;
+    if (!subject && text.at[0] >= 'a' && text.at[0] <= 'z') /* a name keeps its case */
         text.at[0] = (char)(text.at[0] - 'a' + 'A');
-    add_sentence(q, rank, text.at, false);
+    add_sentence(q, rank, text.at, /*is_row=*/false);
     sim_text_free(&text);
+}
+
+/* Adds a line with the time and the first `len` bytes of the text, and a line for each further
+ * clause.  All have the same citations. */
+static void add_rows(inquiry *q, const char *time, const char *text, size_t len)
+{
+    const trace_waiting_line cited = q->draft;
+    while (*text) {
+        q->draft = cited;
+        add_sentence(q, WAIT_DETAIL, wait_format(q, "  %-6s %.*s", time, (int)len, text),
+                     /*is_row=*/true);
+        text += len;
+        if (*text)
+            text += strlen(WAIT_AND);
+        time = "";
+        len = strcspn(text, WAIT_AND);
+    }
+}
+
+/* The first line of a row takes two clauses, unless one of them already has a second part that
+ * explains it.  As a heuristic, the punctuation tells that. */
+static size_t length_of_first_line(inquiry *q, const char *text)
+{
+    const size_t one = strcspn(text, WAIT_AND);
+    if (!text[one])
+        return one;
+    const size_t two = one + 1 + strcspn(text + one + 1, WAIT_AND);
+    const char *pair = wait_format(q, "%.*s", (int)two, text);
+    return strchr(pair, ':') || strstr(pair, ", which") || strstr(pair, ", but") ? one : two;
 }
 
 void wait_say_row(inquiry *q, sim_us us, const char *text)
 {
-    const trace_waiting_line cited = q->draft;
-    size_t len = strcspn(text, WAIT_AND);
-    const size_t both = text[len] ? len + 1 + strcspn(text + len + 1, WAIT_AND) : len;
-    const char *pair = wait_format(q, "%.*s", (int)both, text);
-    /* A clause may already have a second one that explains it. */
-    len = us == UINT64_MAX || strchr(pair, ':') || strstr(pair, ", which") ||
-                  strstr(pair, ", but")
-              ? len
-              : both;
-    for (const char *time = us == UINT64_MAX ? "" : wait_time(q, us); *text;
-         time = "", len = strcspn(text, WAIT_AND)) {
-        q->draft = cited;
-        add_sentence(q, WAIT_DETAIL, wait_format(q, "  %-6s %.*s", time, (int)len, text), true);
-        text += len + (text[len] != '\0');
-    }
+    add_rows(q, wait_time(q, us), text, length_of_first_line(q, text));
+}
+
+void wait_say_untimed_rows(inquiry *q, const char *text)
+{
+    add_rows(q, "", text, strcspn(text, WAIT_AND));
 }
 
 const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence)
@@ -427,9 +483,9 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
     bool has_rows = false;
     for (uint32_t i = 0; i < q->sentences_n; i++)
         has_rows |= q->sentences[i].is_row;
-    const uint32_t lines_max = q->t->imported ? TRACE_WAITING_LOGGED_MAX
-                               : has_rows     ? TRACE_OUTAGE_LINES_MAX
-                                              : TRACE_WAITING_LINES_MAX;
+    uint32_t lines_max = has_rows ? TRACE_OUTAGE_LINES_MAX : TRACE_WAITING_LINES_MAX;
+    if (q->t->imported)
+        lines_max = TRACE_WAITING_LOGGED_MAX;
     while (q->sentences_n + (doubt != NULL) > lines_max)
         join_shortest(q);
     if (doubt) {
@@ -449,9 +505,9 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
         const char *words = q->sentences[i].text;
         if (q->later_seq && !(doubt && i + 1 == q->sentences_n))
             words = wait_in_past(q, words);
-        put_instants(q, words, false, &text);
+        put_instants(q, words, /*in_ms=*/false, &text);
         append(out->lines[i].text, text.at);
-        put_instants(q, words, true, &text);
+        put_instants(q, words, /*in_ms=*/true, &text);
         append(out->lines[i].in_ms, text.at);
         sim_text_free(&text);
     }
@@ -465,7 +521,9 @@ const char *trace_waiting_heading(const trace_waiting *why)
         return "The request";
     if (why->trail.n && !why->has_failed)
         return "The outage";
-    return why->differs ? "Why it differs" : why->has_failed ? "Why it failed" : "Why it waits";
+    if (why->differs)
+        return "Why it differs";
+    return why->has_failed ? "Why it failed" : "Why it waits";
 }
 
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out)
@@ -484,7 +542,9 @@ void trace_waiting_print_reruns(const trace *t, const trace_waiting *why, sim_te
     const trace_reruns *r = t->reruns;
     uint64_t lines[TRACE_WAITING_EVENTS_MAX];
     uint32_t n = 0;
-    for (uint32_t i = 0; r && i < r->deciding_lines_n; i++) {
+    if (!r)
+        return;
+    for (uint32_t i = 0; i < r->deciding_lines_n; i++) {
         bool is_shown = wait_shows_line(why->lines, why->lines_n, r->deciding_lines[i]);
         for (uint32_t k = 0; k < r->changes_n; k++)
             is_shown |= r->changes[k].line == r->deciding_lines[i];
@@ -495,6 +555,6 @@ void trace_waiting_print_reruns(const trace *t, const trace_waiting *why, sim_te
         sim_text_format(out, "%sline %" PRIu64 "%s",
                         i ? sim_list_separator(i, n) : "\nThe failure also depends on ",
                         lines[i], i + 1 == n ? ".\n" : "");
-    if (r && r->waiting_is_useless && why->advises_wait && !r->changes_n)
+    if (r->waiting_is_useless && why->advises_wait && !r->changes_n)
         sim_text_put(out, "\nIn reruns, neither `settle` nor more time was enough.\n");
 }

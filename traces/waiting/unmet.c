@@ -167,7 +167,7 @@ static bool is_undisturbed_since(const inquiry *q, const trace_event *start)
     for (const trace_event *e = start; e < q->t->events + q->seq; e++)
         if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD)
             return false;
-    return q->changed < start->seq;
+    return q->calm_since < start->seq;
 }
 
 bool trace_unmet_circumstances(const trace *t, const trace_event *e, sim_text *out)
@@ -184,7 +184,7 @@ bool trace_unmet_circumstances(const trace *t, const trace_event *e, sim_text *o
             wait_name(q, q->leader));
     else if (is_undisturbed)
         sim_text_put(out, ", although during the wait all nodes run and no message is lost");
-    else if (leader_stays && q->changed < start->seq && wait_reaches_quorum(q, q->leader))
+    else if (leader_stays && q->calm_since < start->seq && wait_reaches_quorum(q, q->leader))
         sim_text_format(out, ", although %s leads and is connected to a quorum",
                         wait_name(q, q->leader));
     wait_close(q);
