@@ -1,4 +1,13 @@
-/* stack_trace.c - see stack_trace.h. */
+/* stack_trace.c - reads the stack and the message in a failed engine's output (stack_trace.h).
+ *
+ * Nothing says which language has printed the text, so each line is known by its form:
+ *
+ *     C plug-in     at step (raft.c:7)
+ *     Java          at a.Raft.step(Raft.java:7)
+ *     Go binding    a.step (/x/raft.go:7)
+ *     Go runtime    a.step(...), and "/x/raft.go:7 +0x1d" after a tab on the next line
+ *     Python        File "raft.py", line 7, in step
+ *     Rust          thread 'main' panicked at src/raft.rs:7:5: */
 #include "sim/base/stack_trace.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
@@ -20,7 +29,8 @@ static bool starts_with_any(const char *text, const char *starts)
     return false;
 }
 
-/* It goes by the last word, as in "raft_assert" or "(*Logger).Panicf". */
+/* Whether the function merely reports a failure.  This is a heuristic, which goes by the last
+ * word of the name, as in "raft_assert" or "(*Logger).Panicf". */
 static bool only_reports(const char *function)
 {
     static const char *const names[] = {"abort",  "assert", "bug",     "check",       "die",
@@ -35,10 +45,24 @@ static bool only_reports(const char *function)
     return false;
 }
 
-static sim_frame_owner owner_of(const char *function, const char *file)
+/* Whether the frame is in Wavetank's own code for that language.  Python's frames are told by
+ * their file, and the others by their package. */
+static bool is_in_binding(const char *function, const char *file)
 {
     const char *name = sim_file_name(file);
-    const size_t folder = strlen("wavetank/");
+    if (strstr(name, ".py")) {
+        const size_t folder = strlen("wavetank/");
+        const bool is_in_package =
+            (size_t)(name - file) >= folder && sim_starts_with(name - folder, "wavetank/");
+        return is_in_package || starts_with_any(name, "wavetank.py wavetank_asyncio.py ");
+    }
+    return starts_with_any(function,
+                           "wavetank. wavetank/ wavetank:: lab/adapter. lab/hooks. ") ||
+           strstr(function, "/wavetank.") || strstr(function, "/wavetank/goroutines.");
+}
+
+static sim_frame_owner owner_of(const char *function, const char *file)
+{
     if (starts_with_any(function, "runtime. os/signal. testing. java.base/ ") ||
         sim_starts_with(file, "java.base@") ||
         (strstr(file, "/lib/python3") && !strstr(file, "-packages/")))
@@ -46,21 +70,13 @@ static sim_frame_owner owner_of(const char *function, const char *file)
     if (starts_with_any(function, "bytes. container/ encoding/ fmt. internal/ log. maps. math/ "
                                   "reflect. slices. sort. strconv. strings. sync. time. "))
         return SIM_FRAME_STANDARD;
-    const bool is_binding =
-        strstr(name, ".py")
-            ? starts_with_any(name, "wavetank.py wavetank_asyncio.py ") ||
-                  ((size_t)(name - file) >= folder &&
-                   sim_starts_with(name - folder, "wavetank/"))
-            : starts_with_any(function,
-                              "wavetank. wavetank/ wavetank:: lab/adapter. lab/hooks. ") ||
-                  strstr(function, "/wavetank.") || strstr(function, "/wavetank/goroutines.");
-    return is_binding ? SIM_FRAME_BINDING : SIM_FRAME_USER;
+    return is_in_binding(function, file) ? SIM_FRAME_BINDING : SIM_FRAME_USER;
 }
 
 typedef struct reader {
     sim_stack *stack;
     bool of_hang;
-    bool is_in_goroutine; /* in one that is wanted */
+    bool is_in_goroutine; /* in one whose frames are to be read */
     bool is_wrapped;      /* Python's next exception was raised `from` the one before it */
     bool message_follows; /* on the next line */
     uint32_t thread;
@@ -73,9 +89,8 @@ static const char *join(reader *r, const char *one, const char *gap, const char 
     return sim_arena_string(&r->stack->arena, text);
 }
 
-/* `call` is a function, perhaps followed by parentheses.  `place` is a path, and its line
- * follows a colon or a quote.  Go prints the frames of a deferred call above the panic that it
- * handles. */
+/* Inserts a frame at the position `at`.  `call` is a function, perhaps followed by parentheses.
+ * `place` is a path, and its line follows a colon or a quote. */
 static sim_frame *add_frame(reader *r, size_t at, const char *call, const char *place,
                             const char *text)
 {
@@ -93,8 +108,10 @@ static sim_frame *add_frame(reader *r, size_t at, const char *call, const char *
     f.owner = owner_of(f.function, f.file);
     f.only_reports = only_reports(f.function);
     s->at = sim_grow(s->at, &s->capacity, s->n + 1, sizeof f);
-    memmove(s->at + at + 1, s->at + at, (s->n++ - at) * sizeof f);
+    memmove(s->at + at + 1, s->at + at, (s->n - at) * sizeof f);
     s->at[at] = f;
+    s->n++;
+    /* Go prints the frames of a deferred call above the panic that it handles. */
     if (strstr(f.file, "runtime/panic.go") &&
         starts_with_any(f.function, "panic runtime.gopanic "))
         s->origin = s->n;
@@ -109,8 +126,47 @@ static bool is_frame(const char *line)
                     (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
 }
 
-/* Python prints the innermost frame last, except in a dump, and each above its source line.
- * Go's runtime prints a function and then its place.  Java prints the first exception last. */
+/* Python or Java begins another exception of a chain.  Java prints the original one last, so it
+ * replaces the frames so far.  So does Python's, unless it only wraps the one before it. */
+static void begin_exception(reader *r, const char *previous)
+{
+    sim_stack *s = r->stack;
+    r->is_wrapped = sim_starts_with(previous, "The above exception was the direct cause");
+    s->is_partial |= s->n > 0;
+    if (!r->is_wrapped)
+        s->n = s->origin = 0;
+}
+
+/* The heading of a goroutine, or of a thread in Java's dump. */
+static void begin_thread(reader *r, const char *line)
+{
+    r->thread++;
+    /* A shared library serves its calls on the thread of its host. */
+    const bool serves_calls =
+        sim_starts_with(line, "goroutine 1 ") || strstr(line, ", locked to thread");
+    const bool may_block_call = serves_calls || strstr(line, "[runnable");
+    r->is_in_goroutine = strstr(line, "[running") || (r->of_hang && may_block_call);
+}
+
+/* Python prints the innermost frame last, except in the dump of a hang. */
+static void add_python_frame(reader *r, const char *line, const char *after_file)
+{
+    const char *in = strstr(after_file, " in ");
+    const char *function = in ? in + strlen(" in ") : "";
+    add_frame(r, r->of_hang ? r->stack->n : 0, function, line + strlen("File \""), line);
+    if (r->is_wrapped)
+        r->stack->origin++;
+}
+
+static void add_goroutine_frame(reader *r, const char *call, char *place)
+{
+    char *ending = strstr(place, ".go:");
+    ending[strcspn(ending, " ")] = '\0'; /* cuts off the offset, as in " +0x1d" */
+    sim_frame *f = add_frame(r, r->stack->n, call, place, "");
+    f->text = join(r, f->function, " ", place);
+}
+
+/* Takes what the line says about the stack.  is_deeper: it is indented more than `previous`. */
 static void read_line(reader *r, char *line, const char *previous, bool is_deeper)
 {
     sim_stack *s = r->stack;
@@ -118,37 +174,23 @@ static void read_line(reader *r, char *line, const char *previous, bool is_deepe
     const char *python = sim_starts_with(line, "File \"") ? strstr(line, "\", line ") : NULL;
     const char *rust = strstr(line, "panicked at ");
     if (sim_starts_with(line, "Traceback ") || sim_starts_with(line, "Caused by: ")) {
-        r->is_wrapped = sim_starts_with(previous, "The above exception was the direct cause");
-        s->is_partial |= s->n > 0;
-        if (!r->is_wrapped)
-            s->n = s->origin = 0;
+        begin_exception(r, previous);
     } else if (sim_starts_with(line, "goroutine ") || *line == '"') {
-        r->thread++;
-        /* A shared library serves its calls on the thread of its host. */
-        const bool serves_calls =
-            sim_starts_with(line, "goroutine 1 ") || strstr(line, ", locked to thread");
-        r->is_in_goroutine = strstr(line, "[running") ||
-                             (r->of_hang && (strstr(line, "[runnable") || serves_calls));
+        begin_thread(r, line);
     } else if (python) {
-        const char *in = strstr(python, " in ");
-        add_frame(r, r->of_hang ? s->n : 0, in ? in + strlen(" in ") : "",
-                  line + strlen("File \""), line);
-        s->origin += r->is_wrapped;
+        add_python_frame(r, line, python);
     } else if (is_deeper && s->n && sim_starts_with(previous, "File \"")) {
-        s->at[0].text = join(r, previous, ": ", line);
+        s->at[0].text = join(r, previous, ": ", line); /* the source line of a Python frame */
     } else if (rust) {
         add_frame(r, s->n, "", rust + strlen("panicked at "), line);
     } else if (is_frame(frame)) {
-        add_frame(r, s->n, frame + (sim_starts_with(frame, "at ") ? strlen("at ") : 0),
-                  strrchr(frame, '(') + 1, frame);
+        const char *call = sim_starts_with(frame, "at ") ? frame + strlen("at ") : frame;
+        add_frame(r, s->n, call, strrchr(frame, '(') + 1, frame);
     } else if (r->is_in_goroutine && *line == '\t' && strstr(line, ".go:") &&
                !sim_starts_with(previous, "created by ")) {
-        char *number = strstr(frame, ".go:");
-        number[strcspn(number, " ")] = '\0';
-        sim_frame *f = add_frame(r, s->n, previous, frame, "");
-        f->text = join(r, f->function, " ", frame);
-    } else { /* Rust has these without debug information, or in a deep stack */
-        s->is_partial |= sim_starts_with(line, "at ") || strcmp(line, "...") == 0;
+        add_goroutine_frame(r, previous, frame);
+    } else if (sim_starts_with(line, "at ") || strcmp(line, "...") == 0) {
+        s->is_partial = true; /* Rust has these without debug information, or in a deep stack */
     }
 }
 
@@ -163,7 +205,7 @@ static bool names_failure(const char *line)
     return false;
 }
 
-/* `at` is the place of the line in the text. */
+/* Takes what the line says about the failure.  `at` is the place of the line in the text. */
 static void read_words(reader *r, const char *at, size_t indent, const char *whole)
 {
     sim_stack *s = r->stack;
@@ -201,6 +243,9 @@ void sim_stack_read(const char *text, bool of_hang, sim_stack *out)
         memcpy(previous, line, sizeof line);
         previous_indent = indent;
     }
+    /* The message is the last words, unless Go has printed a "panic: " or "fatal error: ". Such
+     * a line alone is not enough if it is indented like a frame, and so has left no last words.
+     */
     if (!*out->message || !*out->last_words)
         memcpy(out->message, out->last_words, sizeof out->message);
 }
