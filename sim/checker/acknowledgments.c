@@ -15,16 +15,21 @@ void sim_check_forged_field(void *claim, const sim_field *field)
     range->last = field->number + field->n - 1;
 }
 
+/* Widens what is_excused() lets pass.  Forged entries may mislead the receiver about any index,
+ * and a forged heartbeat only up to its `prev`. */
 void sim_check_forged(sim_check *c, sim_id to, uint64_t term, sim_claim claim)
 {
     check_node *receiver = &c->at[to];
-    term = check_rank(c, term, (sim_id)c->nodes);
+    /* The highest rank of the term (ranks.c), so that all of its leaders are covered. */
+    const uint64_t rank = check_rank(c, term, (sim_id)c->nodes);
     const bool is_heartbeat = claim.first == claim.last + 1;
     const uint64_t up_to = is_heartbeat ? claim.last : UINT64_MAX;
-    if (receiver->forged_term < receiver->term || receiver->forged_up_to < up_to)
+    /* The limit may fall only when the receiver has left the terms of the earlier forgeries. */
+    const bool earlier_have_expired = receiver->forged_term < receiver->term;
+    if (earlier_have_expired || receiver->forged_up_to < up_to)
         receiver->forged_up_to = up_to;
-    if (receiver->forged_term < term)
-        receiver->forged_term = term;
+    if (receiver->forged_term < rank)
+        receiver->forged_term = rank;
 }
 
 /* Whether the script has misled the follower about this index, or has damaged it on disk. */
@@ -34,8 +39,9 @@ static bool is_excused(const check_node *follower, uint64_t term, uint64_t index
            follower->disk_damaged || index <= follower->lost.index;
 }
 
-/* States the first fact if the node's log ends before the index. */
-static bool ends_before(sim_check *c, sim_id node, uint64_t index)
+/* Whether the node's log ends before the index.  If so, says that as the first of the two facts
+ * of a violation. */
+static bool say_if_log_ends_before(sim_check *c, sim_id node, uint64_t index)
 {
     const check_node *n = &c->at[node];
     const bool log_is_recorded = n->log_seq || !c->without_disks;
@@ -55,8 +61,9 @@ static uint64_t known_term(const sim_check *c, const check_node *n, uint64_t ind
     return at && at->committed ? at->entry.term : 0;
 }
 
-/* States the first fact if the two logs have different entries at the index. */
-static bool entries_differ(sim_check *c, sim_id follower, sim_id leader, uint64_t index)
+/* Whether the two logs have different entries at the index.  If so, says that as the first
+ * fact. */
+static bool say_if_entries_differ(sim_check *c, sim_id follower, sim_id leader, uint64_t index)
 {
     const uint64_t follower_term = known_term(c, &c->at[follower], index);
     const uint64_t leader_term = known_term(c, &c->at[leader], index);
@@ -69,27 +76,38 @@ static bool entries_differ(sim_check *c, sim_id follower, sim_id leader, uint64_
     return true;
 }
 
+/* A busy server can replace entries for a later leader before it ever writes them.  Its waiting
+ * reply to the old leader (the event `seq`) then binds it only to what is on its disk. */
+static void limit_outdated_promise(const sim_check *c, check_node *follower, uint64_t seq,
+                                   uint64_t term, uint64_t index)
+{
+    if (follower->term <= term || follower->reported_last_seq != seq ||
+        index <= follower->synced)
+        return;
+    const bool is_replaced = index > follower->last || known_term(c, follower, index) > term;
+    if (is_replaced)
+        follower->reported_last = follower->synced;
+}
+
+/* In the event `seq`, `node` tells the leader `to` of `term` that their logs match up to
+ * `index`.  False: that is a violation. */
 bool check_acknowledgment(sim_check *c, uint64_t seq, sim_id node, sim_id to, uint64_t term,
                           uint64_t index)
 {
     check_node *follower = &c->at[node];
     const check_node *leader = &c->at[to];
-    /* A busy server can replace the entries for a later leader before it ever writes them. */
-    if (follower->term > term && follower->reported_last_seq == seq &&
-        index > follower->synced &&
-        (index > follower->last || known_term(c, follower, index) > term))
-        follower->reported_last = follower->synced;
+    limit_outdated_promise(c, follower, seq, term, index);
     /* A reply can wait for the disk until one of the two is in a later term.  Their logs may
      * have changed by then. */
     if (leader->role != SIM_LEADER || leader->role_term != term || leader->term != term ||
         follower->term != term || is_excused(follower, term, index))
         return true;
     check_rule rule = RULE_ack_beyond_own_log;
-    if (ends_before(c, to, index))
+    if (say_if_log_ends_before(c, to, index))
         rule = RULE_ack_beyond_leader_log;
-    else if (entries_differ(c, node, to, index))
+    else if (say_if_entries_differ(c, node, to, index))
         rule = RULE_ack_of_other_entry;
-    else if (!ends_before(c, node, index))
+    else if (!say_if_log_ends_before(c, node, index))
         return true;
     check_say_other(c, seq, index,
                     "%s acknowledged that its log matches that of %s up to index %" PRIu64,

@@ -1,14 +1,20 @@
 /* check_fingerprint.c - hashes all that decides the checker's future verdicts.
  *
- * Event numbers are left out, because they only appear in the text of a violation. */
+ * States of a run whose fingerprints are equal count as the same.  Event numbers are left out,
+ * because two ways to one state number their events differently.  Where a verdict depends on
+ * which of two events came first, the result of that comparison is hashed instead.  Some state
+ * is hashed only while it can matter, such as that of a loss. */
 #include "sim/base/fold.h"
 #include "sim/checker/inner.h"
 
 static void fold_entry(uint64_t *hash, const sim_check *c, uint64_t index, const check_entry *e)
 {
-    SIM_FOLD(hash, e->term, e->checksum, e->prev_term, check_node_of(e->written),
-             check_seq_of(e->written) < c->loss.seq ? CHECK_RELEASED
-                                                    : check_entry_standing(c, index, e, 0));
+    /* A loss may have given up any entry that was written before it (losses.c).  All of those
+     * get one value. */
+    const bool precedes_loss = check_seq_of(e->written) < c->loss.seq;
+    const check_standing standing =
+        precedes_loss ? CHECK_RELEASED : check_entry_standing(c, index, e, /*rival=*/0);
+    SIM_FOLD(hash, e->term, e->checksum, e->prev_term, check_node_of(e->written), standing);
 }
 
 static void fold_index(uint64_t *hash, const sim_check *c, uint64_t index)
@@ -20,18 +26,24 @@ static void fold_index(uint64_t *hash, const sim_check *c, uint64_t index)
         fold_entry(hash, c, index, &c->others[i].entry);
 }
 
+/* Hashes what decides whether the leader's term may be led again (reused_terms.c): by the same
+ * node or by another, now or after a restart that is still to come. */
 static uint64_t hash_leader(const sim_check *c, const check_leader *leader)
 {
-    const uint64_t since = check_seq_of(leader->elected);
+    const uint64_t elected = check_seq_of(leader->elected);
     const sim_id node = check_node_of(leader->elected);
     const check_node *n = &c->at[node];
-    const uint64_t released = c->releases_n ? c->releases[c->releases_n - 1].seq : UINT64_MAX;
+    const bool has_sent_nothing = n->sent_seq < elected;
+    const bool is_unheard_sole_voter = leader->needed_no_vote && n->heard_seq < elected;
+    const bool may_have_resumed = c->design.leader_resumes && elected < n->start_seq;
+    /* An operator's recovery excuses only what the leader did before it. */
+    const uint64_t recovery = c->releases_n ? c->releases[c->releases_n - 1].seq : UINT64_MAX;
+    const bool acted_after_recovery =
+        n->heard_seq > recovery || check_seq_of(n->commit_source) > recovery;
     uint64_t hash = 0;
-    SIM_FOLD(&hash, leader->term, node, check_leader_standing(c, leader, node),
-             check_leader_standing(c, leader, 0), n->sent_seq < since,
-             leader->needed_no_vote && n->heard_seq < since,
-             c->design.leader_resumes && since<n->start_seq, n->heard_seq> released ||
-                 check_seq_of(n->commit_source) > released);
+    SIM_FOLD(&hash, leader->term, node, check_leader_standing(c, leader, /*rival=*/node),
+             check_leader_standing(c, leader, /*rival=*/0), has_sent_nothing,
+             is_unheard_sole_voter, may_have_resumed, acted_after_recovery);
     return hash;
 }
 
@@ -97,11 +109,12 @@ uint64_t sim_check_fingerprint(const sim_check *c)
     }
     for (size_t i = 0; i < c->releases_n; i++)
         SIM_FOLD(&hash, c->releases[i].term, c->forcings.last);
-    for (size_t i = 0; c->loss.seq && i < c->backups_n; i++)
-        SIM_FOLD(&hash, c->backups[i].discarded.first, c->backups[i].discarded.last);
-    if (c->loss.seq)
+    if (c->loss.seq) {
+        for (size_t i = 0; i < c->backups_n; i++)
+            SIM_FOLD(&hash, c->backups[i].discarded.first, c->backups[i].discarded.last);
         SIM_FOLD(&hash, c->loss.forgotten, c->loss.regained.index, c->loss.regained.term,
                  c->forcings.has_members, c->loss.committed_then);
+    }
     for (size_t i = 0; i < c->early_answers_n; i++)
         SIM_FOLD(&hash, c->early_answers[i].entry.index, c->early_answers[i].entry.term);
     if (c->decided.index > c->committed)

@@ -3,7 +3,10 @@
  *
  * Having them on disk is no violation, because a leader may overwrite them, or the operator may
  * wipe the node.  It is one when the node leads with them, commits or applies them, answers a
- * client from them, or makes a leader of the recovered cluster count them as its own. */
+ * client from them, or makes a leader of the recovered cluster count them as its own.
+ *
+ * A log with such entries has a mark, check_node.discarded, which losses.c sets. */
+#include "sim/base/compare.h"
 #include "sim/checker/inner.h"
 
 #include <inttypes.h>
@@ -19,6 +22,8 @@ bool check_serves_discarded(sim_check *c, uint64_t seq, sim_id node, const char 
     return check_violated(c, RULE_serves_discarded_entries);
 }
 
+/* The node has appended n entries, from `index` on.  If they include discarded entries of the
+ * leader of its term, it gets that leader's mark. */
 void check_inherit_discarded(sim_check *c, sim_id node, uint64_t index,
                              const sim_entry *entries, uint32_t n)
 {
@@ -27,23 +32,32 @@ void check_inherit_discarded(sim_check *c, sim_id node, uint64_t index,
     if (!known)
         return;
     const check_node *leader = &c->at[check_node_of(known->elected)];
-    const uint64_t first = leader->discarded.first > index ? leader->discarded.first : index;
-    if (follower->discarded.first || !leader->discarded.first || first - index >= n ||
-        first > leader->last ||
-        (first >= leader->base &&
-         check_term_of_rank(c, check_term_at(leader, first)) != entries[first - index].term))
-        return;
+    if (follower->discarded.first || !leader->discarded.first)
+        return; /* it is marked already, or its leader has nothing to pass on */
+    const uint64_t first = sim_max(leader->discarded.first, index);
+    if (first - index >= n)
+        return; /* the append ends before the discarded entries */
+    if (first > leader->last)
+        return; /* the leader has no entry there */
+    /* Inside the leader's snapshot, the terms cannot be compared. */
+    if (first >= leader->base) {
+        const uint64_t leaders_term = check_term_of_rank(c, check_term_at(leader, first));
+        if (leaders_term != entries[first - index].term)
+            return; /* the follower has appended another entry than the leader's */
+    }
     follower->discarded = leader->discarded;
     follower->discarded.first = first;
     follower->discarded.is_inherited = true;
 }
 
-/* Old members that go on among themselves show that when they commit, or answer a client. */
+/* Whether the node's message to `to` acknowledges discarded entries, and that is a violation.
+ * Old members that go on among themselves show that when they commit, or answer a client. */
 bool check_acknowledges_discarded(const sim_check *c, sim_id node, sim_id to, sim_claim claim)
 {
     const check_node *n = &c->at[node];
-    return claim.kind == SIM_CLAIM_HOLDS && check_has_discarded(n, claim.last) &&
-           to <= c->nodes &&
-           (n->discarded.is_inherited ||
-            (c->at[to].role == SIM_LEADER && !c->at[to].discarded.first));
+    if (claim.kind != SIM_CLAIM_HOLDS || !check_has_discarded(n, claim.last) || to > c->nodes)
+        return false;
+    const bool is_to_recovered_leader =
+        c->at[to].role == SIM_LEADER && !c->at[to].discarded.first;
+    return n->discarded.is_inherited || is_to_recovered_leader;
 }

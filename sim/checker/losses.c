@@ -1,18 +1,20 @@
-/* losses.c - takes the entries that an operator has given up out of the history.
+/* losses.c - takes the entries that an operator has given up out of the history, which is the
+ * checker's record of what is committed at each index.
  *
- * The event `loss` says that the history ends at the index `kept`.  The later entries stay
- * known, because old disks still have them, but they are not committed any more.  The restored
- * nodes have forgotten their terms too, so 3@2 may become another entry: see reused_terms.c.
+ * For example, 1..5 are committed, and the cluster is restored from a backup that ends at 3.
  *
- * For that reason a log with discarded entries cannot be recognized by its terms later.  It is
- * marked at the loss, and so is every backup.  The mark ends when the entries are overwritten.
- * discarded.c judges what a marked node does.
+ * 1. The event `loss` says that the history ends at `kept`, here 3.  The entries 4 and 5 stay
+ *    known, because old disks still have them, but they are not committed any more.
+ * 2. The restored nodes have forgotten their terms too, so 4@2 may become another entry (see
+ *    reused_terms.c).  Terms cannot tell later which logs have the discarded entries.  So each
+ *    such log and backup gets a *mark* at the loss (check_discarded), here for 4..5.  The mark
+ *    ends when the entries are overwritten.  discarded.c judges what a marked node does.
+ * 3. A second recovery may start from a marked log.  Its `loss` says that 4 and 5 are
+ * *regained*: they count again.  Other entries may have had their indexes and terms meanwhile,
+ * so the checker *forgets the contents* up to there, and the verdict says so.  The sessions'
+ * requests that are committed later are judged all the same.
  *
- * A second recovery may start from such a log, and then its entries count again.  Others may
- * have had their indexes and terms meanwhile, so the checker forgets the contents up to there.
- * The verdict says so.  The sessions' requests that are committed later are judged all the
- * same.
- */
+ * A log is given by its last entry, `end`, and by `as_of`, an event at which it ended there. */
 #include "sim/checker/losses.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
@@ -23,34 +25,44 @@
 
 /* ---- what a log holds -------------------------------------------------------------------- */
 
-/* The highest committed index of a log that ended there at the event as_of.  An entry that was
- * first written later only has the index and term of the log's own, and sets *is_ambiguous. */
-static uint64_t committed_part(const sim_check *c, sim_entry_id end, uint64_t as_of,
-                               bool *is_ambiguous)
+/* What the history knows of a log. */
+typedef struct traced_log {
+    uint64_t committed; /* the highest committed index that the log holds */
+    /* The known entry with the index and term of one of its entries was first written after
+     * `as_of`, so it is another entry. */
+    bool has_reused_id;
+} traced_log;
+
+/* Follows the log back from its end, by the term that each known entry has before it. */
+static traced_log trace_log(const sim_check *c, sim_entry_id end, uint64_t as_of)
 {
-    uint64_t held = 0;
+    traced_log log = {0};
     for (; end.index; end.index--) {
         const check_entry *e = check_entry_at(c, end.index, end.term);
-        if (!e) /* what is unknown is taken for the same */
-            return held ? held : sim_min(end.index, c->committed);
+        if (!e) { /* what is unknown is taken for the committed entries */
+            if (!log.committed)
+                log.committed = sim_min(end.index, c->committed);
+            break;
+        }
         if (check_seq_of(e->written) > as_of) {
-            held = 0;
-            *is_ambiguous = true;
-        } else if (!held && check_is_committed(c, end)) {
-            held = end.index;
+            log.committed = 0; /* the log can agree with the history only below this entry */
+            log.has_reused_id = true;
+        } else if (!log.committed && check_is_committed(c, end)) {
+            log.committed = end.index;
         }
         end.term = e->prev_term;
     }
-    return held;
+    return log;
 }
 
 static sim_check_holding holding_of(const sim_check *c, const check_discarded *mark,
                                     sim_entry_id end, uint64_t as_of)
 {
-    bool is_ambiguous = false;
     if (mark->first && mark->first <= end.index)
-        return (sim_check_holding){mark->first - 1, sim_min(mark->last, end.index), mark->loss};
-    return (sim_check_holding){.index = committed_part(c, end, as_of, &is_ambiguous)};
+        return (sim_check_holding){.index = mark->first - 1,
+                                   .discarded = sim_min(mark->last, end.index),
+                                   .loss = mark->loss};
+    return (sim_check_holding){.index = trace_log(c, end, as_of).committed};
 }
 
 static check_backup *backup_made_at(const sim_check *c, uint64_t seq)
@@ -92,7 +104,8 @@ sim_set sim_check_forced_out(const sim_check *c)
 {
     sim_set down = 0;
     for (sim_id id = 0; (id = sim_next(c->forcings.left_out, id));)
-        down |= c->at[id].crashed ? sim_one(id) : 0;
+        if (c->at[id].crashed)
+            down |= sim_one(id);
     return down;
 }
 
@@ -107,6 +120,7 @@ uint64_t sim_check_dropped(const sim_check *c, sim_id node)
     return c->at[node].dropped;
 }
 
+/* Whether a client has got `ok` for the entry, and it is no membership change. */
 static bool is_acknowledged_write(const sim_check *c, uint64_t index)
 {
     if (!check_index_at(c, index)->is_acknowledged)
@@ -142,7 +156,8 @@ void check_backup_made(sim_check *c, const sim_event *event)
     size_t i = 0;
     while (i < c->backups_n && c->backups[i].name != name)
         i++;
-    c->backups_n += i == c->backups_n;
+    if (i == c->backups_n) /* otherwise it replaces the backup of that name */
+        c->backups_n++;
     c->backups = sim_pool_grow(c->pool, c->backups, &c->backups_capacity, c->backups_n,
                                sizeof *c->backups);
     c->backups[i] = (check_backup){.name = name,
@@ -154,7 +169,8 @@ void check_backup_made(sim_check *c, const sim_event *event)
 
 /* ---- forgetting the contents ------------------------------------------------------------- */
 
-/* The history will no longer tell which entries after this index were acknowledged. */
+/* Lists the acknowledged writes after this index in c->loss.writes, before the history loses
+ * them.  loss: the event that gives them up, or 0 if they still count. */
 static void set_writes_aside(sim_check *c, uint64_t index, uint64_t loss)
 {
     const uint64_t last = sim_min(c->committed, check_history_end(c) - 1);
@@ -172,8 +188,9 @@ static void forget_contents(sim_check *c)
 {
     uint64_t last = c->committed;
     for (const check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++)
-        last = !n->discarded.first && n->last > last ? n->last : last;
-    set_writes_aside(c, 0, 0);
+        if (!n->discarded.first)
+            last = sim_max(last, n->last);
+    set_writes_aside(c, /*index=*/0, /*loss=*/0);
     check_pages_truncate(&c->history, 0);
     c->history_begin = last + 1;
     c->others_n = 0;
@@ -186,6 +203,7 @@ static void forget_contents(sim_check *c)
 
 /* ---- the loss ---------------------------------------------------------------------------- */
 
+/* Marks a log that holds more than the loss keeps.  An earlier mark is extended downwards. */
 static void mark_log(const sim_check *c, check_discarded *mark, sim_entry_id end,
                      uint64_t as_of, const sim_event *loss)
 {
@@ -203,6 +221,7 @@ static void limit_disk(check_node *n)
     n->synced = sim_min(n->synced, n->discarded.first - 1);
 }
 
+/* Marks all logs and backups, and releases the nodes from holding more than is kept. */
 static void mark_logs(sim_check *c, const sim_event *loss)
 {
     const uint64_t kept = loss->as.loss.kept;
@@ -220,6 +239,7 @@ static void mark_logs(sim_check *c, const sim_event *loss)
     }
 }
 
+/* What clients were told about entries after `kept` no longer binds the cluster. */
 static void discard_answers(sim_check *c, uint64_t kept)
 {
     for (check_newest_request *newest = NULL; (newest = sim_map_next(&c->sessions, newest));)
@@ -232,6 +252,7 @@ static void discard_answers(sim_check *c, uint64_t kept)
     c->answered = sim_min(c->answered, kept);
 }
 
+/* Makes the committed history end at `kept`. */
 static void discard_after(sim_check *c, uint64_t kept)
 {
     for (size_t i = 0; i < c->loss.writes_n; i++)
@@ -247,11 +268,12 @@ static void discard_after(sim_check *c, uint64_t kept)
     while (c->commits_n && c->commits[c->commits_n - 1].first > kept)
         c->commits_n--;
     for (size_t i = 0; i < c->configs_n; i++)
-        c->configs[i].committed &= c->configs[i].index <= kept;
-    if (kept + 1 < c->history_begin)
+        if (c->configs[i].index > kept)
+            c->configs[i].committed = false;
+    if (kept + 1 < c->history_begin) /* the next entry would lie before the history */
         forget_contents(c);
-    for (uint64_t i = kept < c->history_begin ? c->history_begin : kept + 1;
-         i < check_history_end(c); i++) {
+    /* The later entries stay known, but nobody has committed or applied them. */
+    for (uint64_t i = sim_max(c->history_begin, kept + 1); i < check_history_end(c); i++) {
         check_index *at = check_index_at(c, i);
         *at = (check_index){.entry = at->entry, .others = at->others};
     }
@@ -260,6 +282,7 @@ static void discard_after(sim_check *c, uint64_t kept)
         check_library_discard(c, kept);
 }
 
+/* Takes the regained entries out of a mark, if that stems from the loss which is undone. */
 static void regain_log(check_discarded *mark, const sim_event *loss)
 {
     if (!mark->first || mark->loss != loss->as.loss.undoes)
@@ -269,6 +292,7 @@ static void regain_log(check_discarded *mark, const sim_event *loss)
         *mark = (check_discarded){0};
 }
 
+/* A second recovery makes entries count again that an earlier loss has given up. */
 static void regain(sim_check *c, const sim_event *loss)
 {
     for (size_t i = 0; i < c->backups_n; i++)
@@ -301,6 +325,8 @@ void check_loss(sim_check *c, const sim_event *event)
         mark_logs(c, event);
         discard_after(c, event->as.loss.kept);
     }
+    /* UINT64_MAX has no meaning here.  It is left out because the history would have to begin
+     * after it, which overflows. */
     if (event->as.loss.regained > c->committed && event->as.loss.regained < UINT64_MAX)
         regain(c, event);
 }
@@ -322,6 +348,8 @@ sim_entry_id check_last_at_restart(const sim_check *c, const sim_event *restart)
     return is_of_backup ? backup->end : check_rank_on_disk(c, &c->at[restart->node], last);
 }
 
+/* A node that starts from a backup takes over its mark.  A mark beyond the log's end is over.
+ */
 void check_loss_replaces_disk(sim_check *c, const sim_event *restart)
 {
     check_node *n = &c->at[restart->node];
@@ -334,50 +362,69 @@ void check_loss_replaces_disk(sim_check *c, const sim_event *restart)
         n->discarded = (check_discarded){0};
 }
 
-/* The entries that stay were committed before every term that the node can still begin. */
-static void accept(sim_check *c, const sim_event *restart, uint64_t term)
+/* The node restarts in `term`, with `accepting loss`. */
+static void accept_loss(sim_check *c, const sim_event *restart, uint64_t term)
 {
     check_node *n = &c->at[restart->node];
     c->loss.seq = restart->seq;
     for (uint32_t id = 1; id <= c->nodes; id++)
         c->at[id].dropped = 0;
     n->unrecovered_last = sim_min(n->unrecovered_last, c->committed);
-    size_t earlier = c->commits_n;
-    while (earlier && c->commits[earlier - 1].term > term)
-        earlier--;
-    if (earlier < c->commits_n) {
-        c->commits[earlier].term = term;
-        c->commits_n = earlier + 1;
+
+    /* A leader must have the entries that were committed in earlier terms, and the recovered
+     * cluster counts on from `term`.  So commits of later terms are dated back to it: then
+     * every new leader must have the entries that stay. */
+    size_t first_later = c->commits_n;
+    while (first_later && c->commits[first_later - 1].term > term)
+        first_later--;
+    if (first_later < c->commits_n) {
+        c->commits[first_later].term = term;
+        c->commits_n = first_later + 1;
     }
 }
 
+/* The event `loss` has only the index of the last regained entry.  The first log that restarts
+ * with that index shows its term. */
+static void learn_regained_term(sim_check *c, const sim_event *restart)
+{
+    const check_node *n = &c->at[restart->node];
+    sim_entry_id *regained = &c->loss.regained;
+    const bool lacks_term = regained->index && !regained->term;
+    if (lacks_term && n->base <= regained->index && regained->index <= n->last) {
+        regained->term = check_term_at(n, regained->index);
+        c->loss.regained_source = check_source_of(restart->seq, restart->node);
+    }
+}
+
+/* Whether the restarted log has entries that the history cannot compare: it does not know the
+ * last one, or it knows another entry by the index and term of one of them. */
+static bool has_unknown_entries(const sim_check *c, const sim_event *restart)
+{
+    const check_node *n = &c->at[restart->node];
+    const sim_entry_id end = {n->last, check_last_term(n)};
+    if (end.index >= c->history_begin && !check_entry_at(c, end.index, end.term))
+        return true;
+    if (!restart->as.lifecycle.accepts_loss)
+        return false;
+    const check_backup *backup = backup_of(c, restart);
+    return trace_log(c, end, backup ? backup->seq : n->log_seq).has_reused_id;
+}
+
+/* Called at each restart, after the node's log is read.  It starts in `term`. */
 void check_loss_restarts(sim_check *c, const sim_event *restart, uint64_t term)
 {
     check_node *n = &c->at[restart->node];
     if (restart->as.lifecycle.accepts_loss)
-        accept(c, restart, term);
+        accept_loss(c, restart, term);
     if (!c->loss.seq)
-        return;
-    sim_entry_id *regained = &c->loss.regained;
-    if (regained->index && !regained->term && n->base <= regained->index &&
-        regained->index <= n->last) {
-        regained->term = check_term_at(n, regained->index);
-        c->loss.regained_source = check_source_of(restart->seq, restart->node);
-    }
-    /* What it did in the terms that it has forgotten must not hide its deeds in earlier ones.
-     */
+        return; /* the run has had no loss */
+    learn_regained_term(c, restart);
+    /* What it did in terms that it has forgotten must not hide its deeds in earlier ones. */
     n->truncate_term = sim_min(n->truncate_term, term);
     if (!n->reported_vote)
         n->reported_vote_term = 0;
-    if (n->discarded.first) {
+    if (n->discarded.first)
         limit_disk(n);
-        return;
-    }
-    const sim_entry_id end = {n->last, check_last_term(n)};
-    const check_backup *backup = backup_of(c, restart);
-    bool is_unknown = end.index >= c->history_begin && !check_entry_at(c, end.index, end.term);
-    if (restart->as.lifecycle.accepts_loss)
-        (void)committed_part(c, end, backup ? backup->seq : n->log_seq, &is_unknown);
-    if (is_unknown)
+    else if (has_unknown_entries(c, restart))
         forget_contents(c);
 }

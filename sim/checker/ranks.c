@@ -6,9 +6,15 @@
  * Every rule then applies unchanged.  Without the declaration, a rank is the term itself.
  *
  * Events give only terms.  A node's rank follows from its term and vote.  The rank of an entry
- * is that of the leader that wrote it first, and this file finds it again for every copy. */
+ * is that of the leader that wrote it first, and this file finds it again for every copy.
+ *
+ * With three nodes, term 2 of n1 has the rank 2 * 4 + 1 = 9.  Node 0 stands for "no leader
+ * known", so 8 is the lowest rank of that term.  In the checker's own structs, `term` holds a
+ * rank; in a sim_entry or an event, it holds a term. */
+#include "sim/base/compare.h"
 #include "sim/checker/inner.h"
 
+enum { UNKNOWN_LEADER = 0 }; /* as the node of a rank */
 static bool has_term(const sim_check *c, uint64_t rank, uint64_t term)
 {
     return check_term_of_rank(c, rank) == term;
@@ -17,9 +23,12 @@ static bool has_term(const sim_check *c, uint64_t rank, uint64_t term)
 /* The rank at this index in a log that ends at `end`; 0: not known. */
 static uint64_t rank_before(const sim_check *c, sim_entry_id end, uint64_t index)
 {
-    for (const check_entry *e; end.index > index; end.index--, end.term = e->prev_term)
-        if (!(e = check_entry_at(c, end.index, end.term)))
+    while (end.index > index) {
+        const check_entry *e = check_entry_at(c, end.index, end.term);
+        if (!e)
             return 0;
+        end = (sim_entry_id){end.index - 1, e->prev_term};
+    }
     return end.index == index ? end.term : 0;
 }
 
@@ -37,24 +46,28 @@ static uint64_t unknown_rank(const sim_check *c, sim_entry_id entry)
     const check_index *next = check_index_at(c, entry.index + 1);
     return next && has_term(c, next->entry.prev_term, entry.term)
                ? next->entry.prev_term
-               : check_rank(c, entry.term, 0);
+               : check_rank(c, entry.term, UNKNOWN_LEADER);
 }
 
-/* How many known entries equal this one; *highest: the highest of their ranks. */
-static uint32_t count_equal(const sim_check *c, const check_index *at, const sim_entry *e,
-                            uint64_t *highest)
+/* The known entries of one index that have the term and the checksum of a given entry. */
+typedef struct equal_entries {
+    uint32_t count;
+    uint64_t highest_rank;
+} equal_entries;
+
+static equal_entries find_equal(const sim_check *c, const check_index *at, const sim_entry *e)
 {
-    uint32_t count = 0;
+    equal_entries equal = {0};
     const check_entry *known = &at->entry;
-    for (uint32_t next = at->others;;
-         known = &c->others[next].entry, next = c->others[next].next) {
+    for (uint32_t next = at->others;; next = c->others[next].next) {
         if (known->written && has_term(c, known->term, e->term) &&
             known->checksum == e->checksum) {
-            *highest = known->term > *highest ? known->term : *highest;
-            count++;
+            equal.highest_rank = sim_max(equal.highest_rank, known->term);
+            equal.count++;
         }
         if (!next)
-            return count;
+            return equal;
+        known = &c->others[next].entry;
     }
 }
 
@@ -62,20 +75,22 @@ uint64_t check_rank_of_appended(sim_check *c, sim_id node, const sim_entry *e)
 {
     const check_node *n = &c->at[node];
     const uint64_t index = n->last + 1;
-    if (n->term == check_rank(c, e->term, node))
-        return n->term;
+    const uint64_t own_rank = check_rank(c, e->term, node);
+    if (n->term == own_rank)
+        return own_rank; /* the node writes the entry as that term's leader */
     const check_index *at = check_index_at(c, index);
     if (!at && index < c->history_begin)
         return unknown_rank(c, (sim_entry_id){index, e->term});
-    uint64_t equal = check_rank(c, e->term, 0);
-    const uint32_t count = at ? count_equal(c, at, e, &equal) : 0;
-    if (count == 1)
-        return equal;
+    const equal_entries equal = at ? find_equal(c, at, e) : (equal_entries){0};
+    if (equal.count == 1)
+        return equal.highest_rank; /* it is a copy of that one */
     /* Several leaders of a term can put equal no-ops at one index.  A follower has stored its
      * leader as its vote, and gets the entry from that one's log. */
     const uint64_t sent = rank_in_leaders_log(c, n->term, index);
-    const bool fits = has_term(c, sent, e->term) && (!count || check_entry_at(c, index, sent));
-    return fits ? sent : equal;
+    if (has_term(c, sent, e->term) && (!equal.count || check_entry_at(c, index, sent)))
+        return sent;
+    /* Nothing tells which leader has written it, so this is a guess. */
+    return equal.count ? equal.highest_rank : check_rank(c, e->term, UNKNOWN_LEADER);
 }
 
 static bool log_has(const sim_check *c, const check_node *n, sim_entry_id entry)
@@ -112,11 +127,14 @@ sim_entry_id check_rank_on_disk(const sim_check *c, const check_node *n, sim_ent
                                                 : check_rank_logged(c, n, last);
 }
 
+/* A message has the rank of the leader or candidate that it supports. */
 uint64_t check_rank_of_message(const sim_check *c, sim_id node, sim_id to, uint64_t term,
                                sim_claim claim)
 {
-    if (claim.kind == SIM_CLAIM_HOLDS || claim.kind == SIM_CLAIM_VOTE)
-        return check_rank(c, term, claim.kind == SIM_CLAIM_HOLDS ? to : claim.who);
-    const uint64_t own = check_rank(c, term, node);
-    return c->at[node].term == own ? own : check_rank(c, term, 0);
+    if (claim.kind == SIM_CLAIM_HOLDS)
+        return check_rank(c, term, to);
+    if (claim.kind == SIM_CLAIM_VOTE)
+        return check_rank(c, term, claim.who);
+    const uint64_t own_rank = check_rank(c, term, node);
+    return c->at[node].term == own_rank ? own_rank : check_rank(c, term, UNKNOWN_LEADER);
 }

@@ -4,12 +4,15 @@
  * None of these is a violation by itself, so the node is released from what it had promised.
  * What follows is judged as always: a leader that lacks a committed entry, two leaders of a
  * term, or two entries that are committed at one index. */
+#include "sim/base/compare.h"
 #include "sim/checker/inner.h"
 #include "sim/checker/library.h"
 
 #include <inttypes.h>
 #include <string.h>
 
+/* Before the node's log is read.  A *recovery* is a restart from a backup or with forced
+ * members; a wipe is none. */
 void check_recovery_begin(sim_check *c, const sim_event *restart)
 {
     assert(restart->kind == SIM_EVENT_RESTART);
@@ -36,50 +39,65 @@ void check_recovery_begin(sim_check *c, const sim_event *restart)
     }
 }
 
+/* After the node's log is read.  It starts in `term`. */
 void check_recovery_end(sim_check *c, const sim_event *restart, uint64_t term)
 {
     check_node *n = &c->at[restart->node];
     check_loss_restarts(c, restart, term);
     if (restart->as.lifecycle.forced) {
-        c->forcings.left_out = sim_first_nodes(c->nodes) &
-                               ~(restart->state.config.voters | restart->state.config.learners);
-        n->forced.members = restart->state.config;
+        const sim_membership *members = &restart->state.config;
+        n->forced.members = *members;
         n->forced.index = n->last;
         n->forced.committed = c->committed;
+        c->forcings.left_out =
+            sim_first_nodes(c->nodes) & ~(members->voters | members->learners);
         c->forcings.has_members = true;
-    } else if (!restart->as.lifecycle.accepts_loss) {
-        return;
+        c->forcings.last = sim_max(c->forcings.last, n->last);
     }
-    if (restart->as.lifecycle.forced && n->last > c->forcings.last)
-        c->forcings.last = n->last;
-    check_release_terms(c, restart->seq, term);
+    /* Either starts a new cluster, which may use the later terms again (reused_terms.c). */
+    if (restart->as.lifecycle.forced || restart->as.lifecycle.accepts_loss)
+        check_release_terms(c, restart->seq, term);
 }
 
 /* The last committed entry that the node had before its recovery, if it has not got it back. */
 static uint64_t missing_index(const sim_check *c, const check_node *n)
 {
-    const uint64_t had =
-        n->unrecovered_last < c->committed ? n->unrecovered_last : c->committed;
+    const uint64_t had = sim_min(n->unrecovered_last, c->committed);
     return had > n->last ? had : 0;
 }
 
+/* The recovered node whose missing entries the library of `node` can have noticed, or 0. */
+static sim_id find_shortened_log(const sim_check *c, uint64_t seq, sim_id node)
+{
+    /* Its own.  But at its start a library has heard from nobody, so it cannot know of the
+     * loss. */
+    if (seq > c->at[node].start_seq && missing_index(c, &c->at[node]))
+        return node;
+    if (c->at[node].role != SIM_LEADER)
+        return 0;
+    /* A leader can learn of a follower's from any message that it has sent since its recovery.
+     */
+    for (sim_id id = 1; id <= c->nodes; id++)
+        if (missing_index(c, &c->at[id]) && c->at[id].sent_seq > c->at[id].recovery_seq)
+            return id;
+    return 0;
+}
+
+/* A library may stop on purpose when it finds that a log has lost committed entries.  Such a
+ * stop is reported as a result of the recovery, and not as a crash of the library. */
 bool sim_check_library_stops(sim_check *c, uint64_t seq, sim_id node)
 {
     assert(!c->violated);
-    /* At its start a library has heard from nobody, so it cannot know of the loss. */
-    sim_id loser = seq > c->at[node].start_seq && missing_index(c, &c->at[node]) ? node : 0;
-    for (sim_id id = 1; !loser && c->at[node].role == SIM_LEADER && id <= c->nodes; id++)
-        if (missing_index(c, &c->at[id]) && c->at[id].sent_seq > c->at[id].recovery_seq)
-            loser = id;
-    if (!loser)
+    const sim_id shortened = find_shortened_log(c, seq, node);
+    if (!shortened)
         return true;
-    const check_node *n = &c->at[loser];
-    check_say_one(c, n->recovery_seq, loser, missing_index(c, n),
+    const check_node *n = &c->at[shortened];
+    check_say_one(c, n->recovery_seq, shortened, missing_index(c, n),
                   "%s had the committed log up to index %" PRIu64
                   " on its disk, and restarted without all of it",
-                  check_name(c, loser), missing_index(c, n));
+                  check_name(c, shortened), missing_index(c, n));
     check_say_other(c, seq, 0, "the library of %s stopped while the log of %s ended at %s",
-                    check_name(c, node), check_name(c, loser),
+                    check_name(c, node), check_name(c, shortened),
                     check_entry_name(c, n->last, check_last_term(n)));
     return check_violated(c, RULE_stops_over_lost_entries);
 }

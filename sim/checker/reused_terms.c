@@ -19,8 +19,8 @@ static uint64_t elected_at(const check_leader *leader)
 static bool another_log_has_term(const sim_check *c, sim_id node, uint64_t term)
 {
     for (sim_id id = 1; id <= c->nodes; id++)
-        for (size_t i = 0; id != node && i < c->at[id].runs_n; i++)
-            if (c->at[id].runs[i].term == term)
+        for (size_t i = 0; i < c->at[id].runs_n; i++)
+            if (id != node && c->at[id].runs[i].term == term)
                 return true;
     return false;
 }
@@ -38,14 +38,15 @@ static bool was_never_heard(const sim_check *c, const check_leader *leader)
 /* A leader whose first write fails may crash before it has sent anything.  Nothing shows that
  * it was elected, so it can go on as a candidate of that term.  A recording without messages
  * has no sent_seq. */
-static bool left_nothing_behind(const check_node *n, const check_leader *leader, uint64_t saved,
-                                sim_entry_id on_disk)
+static bool left_nothing_behind(const check_node *n, const check_leader *leader,
+                                uint64_t saved_term, sim_entry_id on_disk)
 {
     const uint64_t term = leader->term;
-    const bool has_lost_a_write = saved < term || check_last_term(n) == term;
-    return has_lost_a_write && on_disk.term < term && !n->disk_damaged && n->sent_seq &&
-           n->sent_seq < elected_at(leader) &&
-           check_term_at(n, sim_max(n->commit, n->base)) < term;
+    const bool has_lost_a_write = saved_term < term || check_last_term(n) == term;
+    const bool disk_has_no_entry = on_disk.term < term && !n->disk_damaged;
+    const bool has_sent_nothing = n->sent_seq && n->sent_seq < elected_at(leader);
+    const bool has_committed_nothing = check_term_at(n, sim_max(n->commit, n->base)) < term;
+    return has_lost_a_write && disk_has_no_entry && has_sent_nothing && has_committed_nothing;
 }
 
 /* A node with forced members, or one whose loss is accepted, never hears of the later terms of
@@ -67,6 +68,7 @@ void check_release_terms(sim_check *c, uint64_t seq, uint64_t term)
     c->releases[c->releases_n++] = (check_release){seq, term};
 }
 
+/* A leader's *deeds* are its election, its commits, and its messages that were heard. */
 void check_note_last_deed(const sim_check *c, const check_node *n)
 {
     check_leader *leader = n->role == SIM_LEADER ? check_leader_of(c, n->role_term) : NULL;
@@ -75,22 +77,28 @@ void check_note_last_deed(const sim_check *c, const check_node *n)
             sim_max(n->role_seq, sim_max(n->heard_seq, check_seq_of(n->commit_source)));
 }
 
-void check_review_leaderships(sim_check *c, const sim_event *restart, uint64_t saved,
+/* At a restart, notes which of the node's leaderships it has forgotten, and which of them never
+ * had an effect.  Its disk has the term `saved_term`, and its log there ends at `on_disk`. */
+void check_review_leaderships(sim_check *c, const sim_event *restart, uint64_t saved_term,
                               sim_entry_id on_disk)
 {
     const check_node *n = &c->at[restart->node];
     check_leader *latest = check_leader_of(c, n->led_term);
-    if (latest && check_node_of(latest->elected) == restart->node &&
-        elected_at(latest) > n->start_seq && left_nothing_behind(n, latest, saved, on_disk)) {
+    const bool led_since_start = latest && check_node_of(latest->elected) == restart->node &&
+                                 elected_at(latest) > n->start_seq;
+    if (led_since_start && left_nothing_behind(n, latest, saved_term, on_disk)) {
         latest->void_before = restart->seq;
         latest->was_idle = true;
     }
-    if (saved >= n->term || saved >= n->led_term)
-        return;
+    if (saved_term >= n->term || saved_term >= n->led_term)
+        return; /* it has lost no term that it has led */
     for (check_leader *leader = NULL; (leader = sim_map_next(&c->leaders, leader));) {
-        if (leader->term <= saved || check_node_of(leader->elected) != restart->node ||
-            leader->forgotten_at > elected_at(leader))
+        if (check_node_of(leader->elected) != restart->node)
             continue;
+        if (leader->term <= saved_term)
+            continue; /* its disk remembers this term */
+        if (leader->forgotten_at > elected_at(leader))
+            continue; /* an earlier restart has dealt with it */
         leader->forgotten_at = restart->seq;
         if (was_never_heard(c, leader)) {
             leader->void_before = restart->seq;
@@ -107,14 +115,20 @@ check_standing check_leader_standing(const sim_check *c, const check_leader *lea
     const sim_id node = check_node_of(leader->elected);
     const check_node *n = &c->at[node];
     const uint64_t since = elected_at(leader);
-    if (since < leader->void_before)
-        return !leader->was_idle || rival == node ? CHECK_VOID : CHECK_FORGOTTEN;
+    if (since < leader->void_before) {
+        /* After left_nothing_behind(), only the same node may win the term again: it has had a
+         * majority's votes.  After was_never_heard(), any node may. */
+        const bool is_reserved = leader->was_idle && rival != node;
+        return is_reserved ? CHECK_FORGOTTEN : CHECK_VOID;
+    }
     if (n->role == SIM_LEADER && n->role_seq == since)
-        return CHECK_COUNTS;
+        return CHECK_COUNTS; /* it still leads */
     if (is_released(c, leader->term, leader->last_deed_seq))
-        return CHECK_RELEASED;
-    return since < leader->forgotten_at || is_released(c, leader->term, since) ? CHECK_FORGOTTEN
-                                                                               : CHECK_COUNTS;
+        return CHECK_RELEASED; /* all that it did precedes a recovery */
+    const bool has_outlived_recovery = is_released(c, leader->term, since);
+    if (since < leader->forgotten_at || has_outlived_recovery)
+        return CHECK_FORGOTTEN;
+    return CHECK_COUNTS;
 }
 
 /* A library that loses a term by itself has a bug, which its harm shows best.  So that finding
@@ -148,7 +162,7 @@ check_standing check_entry_standing(const sim_check *c, uint64_t index, const ch
     const bool is_unheard = leader ? seq < leader->void_before : writer_forgot;
     if (is_unheard && !check_another_log_has(c, rival, (sim_entry_id){index, e->term}))
         return CHECK_VOID;
-    return is_unheard || writer_forgot || (leader && seq < leader->forgotten_at)
-               ? CHECK_FORGOTTEN
-               : CHECK_COUNTS;
+    if (is_unheard || writer_forgot || (leader && seq < leader->forgotten_at))
+        return CHECK_FORGOTTEN;
+    return CHECK_COUNTS;
 }

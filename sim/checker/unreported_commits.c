@@ -3,11 +3,15 @@
  * A library's commit index is only a lower bound: its adapter may know no more than what has
  * been applied.  For example, n1 commits 2@1, is deposed, wins term 3, and only then applies
  * that entry.  It looks as if the leader of term 3 had counted the copies of an older entry.
- * What tells the two apart is whether the leader of term 1 had heard from a majority. */
+ * What tells the two apart is whether the leader of term 1 had heard from a majority.
+ *
+ * So check_node.heard has the newest entry that the node's leader may know it to hold, and
+ * sim_check.decided the newest one that a leader may know a majority to hold. */
 #include "sim/checker/inner.h"
 #include "sim/quorum.h"
 
-/* A message that claims nothing may acknowledge all that its sender has stored. */
+/* The highest index that a message can acknowledge.  One that claims nothing may acknowledge
+ * all that its sender has stored. */
 static uint64_t acknowledged_by(const check_node *sender, sim_claim claim)
 {
     if (claim.kind == SIM_CLAIM_HOLDS && claim.last)
@@ -35,12 +39,17 @@ void sim_check_delivered(sim_check *c, const sim_message *m, sim_claim claim)
         check_term_of_rank(c, leader->term) != m->term)
         return;
     const uint64_t index = acknowledged_by(sender, claim);
-    if (index <= c->committed || index <= leader->base || index > leader->last ||
-        check_term_at(leader, index) != leader->term ||
-        (claim.kind != SIM_CLAIM_HOLDS && check_term_at(sender, index) != leader->term) ||
-        (sender->heard.term == leader->term && sender->heard.index >= index))
-        return;
+    if (index <= c->committed)
+        return; /* its commit is known */
+    if (index <= leader->base || index > leader->last ||
+        check_term_at(leader, index) != leader->term)
+        return; /* a leader counts only the entries of its own term (thesis 3.6.2) */
+    if (claim.kind != SIM_CLAIM_HOLDS && check_term_at(sender, index) != leader->term)
+        return; /* the index is only inferred, and the sender has another entry there */
+    if (sender->heard.term == leader->term && sender->heard.index >= index)
+        return; /* the leader has heard as much from this sender before */
     sender->heard = (sim_entry_id){index, leader->term};
+    /* The highest index with a majority is one that some node has acknowledged. */
     for (const check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++)
         if (n->heard.term == leader->term && n->heard.index > c->decided.index &&
             has_heard_quorum(c, m->to, n->heard.index))
@@ -53,6 +62,8 @@ bool check_was_decided(const sim_check *c, const check_node *n, uint64_t index)
            c->decided.index <= n->last && check_term_at(n, c->decided.index) == c->decided.term;
 }
 
+/* The decided index if the node's log has that entry, and its leader no longer leads; else 0.
+ */
 uint64_t sim_check_decided_by_former_leader(const sim_check *c, sim_id node)
 {
     assert(node && node <= c->nodes);
