@@ -1,17 +1,34 @@
-/* service.c - see sim/service.h. */
+/* service.c - keeps the account of what became of each load's intervals (see sim/service.h,
+ * which defines *turn* and *gap*).
+ *
+ * Time passes in two ways.  It *flows* during `advance`, `await` and `never`, and the loads
+ * send their requests.  Otherwise it is *skipped*: `timeout n2` moves the clock to that timer,
+ * and no load runs meanwhile.  Whether the cluster would have served then must be inferred:
+ *
+ *     success at n1 in term 1, 300ms skipped, success at n1 in term 1    unobserved: no outage
+ *     success at n1 in term 1, 300ms skipped, success at n2 in term 2    part of an outage
+ *
+ * So a skip is *undecided* until a later success, and counts as an outage until then.  If the
+ * load has stalled before the skip or stalls after it, it stays an outage. */
 #include "sim/service.h"
+#include "sim/base/compare.h"
 #include "sim/base/fold.h"
 #include "sim/base/lower_bound.h"
+#include "sim/event/kind_bit.h"
 
 #include <assert.h>
 
-#define KIND(name) (UINT64_C(1) << SIM_EVENT_##name)
-const uint64_t sim_service_kinds = KIND(SECTION) | KIND(COMMAND) | KIND(REQUEST) |
-                                   KIND(RESPONSE) | KIND(CLIENT) | KIND(TERM) | KIND(CRASH);
-#undef KIND
+const uint64_t sim_service_kinds =
+    SIM_KIND_BIT(SECTION) | SIM_KIND_BIT(COMMAND) | SIM_KIND_BIT(REQUEST) |
+    SIM_KIND_BIT(RESPONSE) | SIM_KIND_BIT(CLIENT) | SIM_KIND_BIT(TERM) | SIM_KIND_BIT(CRASH);
 
-/* How long a request may wait and still be simply under way; see has_stalled(). */
-enum { PATIENCE_AT_END = 1, PATIENCE_AT_SKIP = 4, PATIENCE_WITHOUT_FAULT = 10 };
+/* How long a request may wait and still be simply under way, as a multiple of an earlier
+ * latency.  These are heuristics; see has_stalled(). */
+enum {
+    PATIENCE_AT_END = 1,  /* after a fault, to call a gap that is still open incomplete */
+    PATIENCE_AT_SKIP = 4, /* after a fault, to count skipped time as an outage */
+    PATIENCE_WITHOUT_FAULT = 10,
+};
 
 typedef struct sim_service_request {
     uint64_t id;
@@ -27,35 +44,65 @@ static sim_us flowed(const sim_service *s)
 
 /* ---- gaps -------------------------------------------------------------------------------- */
 
+static bool is_named(const sim_service_client *c)
+{
+    return *c->name != '\0';
+}
+
 static sim_gap *open_gap(const sim_service_client *c)
 {
     return c->gaps_n && !c->gaps[c->gaps_n - 1].ended_by ? &c->gaps[c->gaps_n - 1] : NULL;
 }
 
-/* A leader that is cut off refuses nothing, so only the length of the wait shows that it does
- * not serve.  After a fault, that wait is compared with the last success.  Without one,
- * latencies vary by chance, and it must be far longer than every earlier one. */
+/* Whether a request has succeeded, and forget_server() has not been called since. */
+static bool has_working_server(const sim_service_client *c)
+{
+    return c->success.node != 0;
+}
+
+/* The load is in trouble, so each gap counts as stalled until the next success. */
+static void forget_server(sim_service_client *c)
+{
+    c->success.node = 0;
+}
+
+/* The next success must not count as one of the same leader; see decide_skip(). */
+static void forget_leader(sim_service_client *c)
+{
+    c->success.term = 0;
+}
+
+/* Whether the open gap shows trouble, and not just a request that is under way.  A leader that
+ * is cut off refuses nothing, so often only the length of the wait shows that. */
 static bool has_stalled(const sim_service *s, const sim_service_client *c, unsigned patience)
 {
     const sim_gap *gap = open_gap(c);
     if (!gap)
         return false;
+    if (gap->failed || !has_working_server(c))
+        return true;
     const sim_us waited = flowed(s) - c->gap_flowed;
+    /* Latencies vary by chance, so without a fault the wait must be far longer than all others.
+     */
+    if (waited / PATIENCE_WITHOUT_FAULT > c->success.took_most)
+        return true;
+    /* After a fault, it is compared with the last success. */
     const bool is_after_fault = c->success.is_disturbed && flowed(s) > c->success.disturbed_at;
-    return gap->failed || !c->success.node ||
-           waited / PATIENCE_WITHOUT_FAULT > c->success.took_most ||
-           (is_after_fault && waited / patience > c->success.took);
+    return is_after_fault && waited / patience > c->success.took;
 }
 
-/* `best` and the result are 1 + the position of a gap, or 0. */
-static size_t longer_gap(const sim_service_client *c, size_t best, size_t at,
-                         bool if_incomplete)
+/* Which gaps compete for being the longest. */
+typedef enum gap_choice { ANY_GAP, INCOMPLETE_GAP } gap_choice;
+
+/* The longer of `best` and the gap at the position `at`.  `best` and the result are 1 + the
+ * position of a gap, or 0 for none. */
+static size_t longer_gap(const sim_service_client *c, size_t best, size_t at, gap_choice choice)
 {
     const sim_gap *gap = &c->gaps[at];
-    const bool counts = gap->is_measured && (gap->is_incomplete || !if_incomplete);
-    return counts && (!best || sim_gap_length(gap) > sim_gap_length(&c->gaps[best - 1]))
-               ? at + 1
-               : best;
+    if (!gap->is_measured || (choice == INCOMPLETE_GAP && !gap->is_incomplete))
+        return best;
+    const bool is_longer = !best || sim_gap_length(gap) > sim_gap_length(&c->gaps[best - 1]);
+    return is_longer ? at + 1 : best;
 }
 
 /* Brings the open gap and the longest ones up to the present. */
@@ -66,38 +113,43 @@ static void update_gaps(const sim_service *s, sim_service_client *c)
         gap->ended = s->now;
         gap->is_incomplete = gap->skipped || has_stalled(s, c, PATIENCE_AT_END);
     }
-    for (; !c->skip.is_undecided && c->settled_n + (gap != NULL) < c->gaps_n; c->settled_n++) {
-        c->longest = longer_gap(c, c->longest, c->settled_n, false);
-        c->incomplete = longer_gap(c, c->incomplete, c->settled_n, true);
+    if (c->skip.is_undecided)
+        return; /* gaps that have ended may still shrink */
+    const size_t ended_n = gap ? c->gaps_n - 1 : c->gaps_n;
+    for (; c->settled_n < ended_n; c->settled_n++) {
+        c->longest = longer_gap(c, c->longest, c->settled_n, ANY_GAP);
+        c->incomplete = longer_gap(c, c->incomplete, c->settled_n, INCOMPLETE_GAP);
     }
 }
 
+/* Ends the open gap without a success, at a `load off` or at the border of a `prepare`. */
 static void cut_gap(const sim_service *s, sim_service_client *c, const sim_event *e)
 {
     sim_gap *gap = open_gap(c);
     if (!gap)
         return;
     if (has_stalled(s, c, PATIENCE_AT_SKIP))
-        c->success.node = 0; /* the next gap goes on with the same trouble */
+        forget_server(c); /* the next gap goes on with the same trouble */
     gap->ended_by = e->seq;
     c->skip.is_undecided = false;
 }
 
-static sim_gap find_gap(const sim_service_client *c, size_t best, bool if_incomplete)
+/* The longest gap.  `best` is that among the settled ones, as in longer_gap(). */
+static sim_gap find_gap(const sim_service_client *c, size_t best, gap_choice choice)
 {
     for (size_t i = c->settled_n; i < c->gaps_n; i++)
-        best = longer_gap(c, best, i, if_incomplete);
+        best = longer_gap(c, best, i, choice);
     return best ? c->gaps[best - 1] : (sim_gap){0};
 }
 
 sim_gap sim_service_longest_gap(const sim_service_client *c)
 {
-    return find_gap(c, c->longest, false);
+    return find_gap(c, c->longest, ANY_GAP);
 }
 
 sim_gap sim_service_incomplete_gap(const sim_service_client *c)
 {
-    return find_gap(c, c->incomplete, true);
+    return find_gap(c, c->incomplete, INCOMPLETE_GAP);
 }
 
 uint64_t sim_service_fingerprint(const sim_service *s)
@@ -134,13 +186,15 @@ static void add_intervals(const sim_service *s, sim_service_client *c, size_t at
         c->gap_flowed = turn->fate == SIM_TURN_SKIPPED ? flowed(s) : c->due - s->skipped;
     }
     sim_gap *gap = &c->gaps[c->gaps_n - 1];
-    gap->first_turn = at < gap->first_turn ? at : gap->first_turn;
+    if (at < gap->first_turn)
+        gap->first_turn = at;
     gap->turns_n = c->turns_n - gap->first_turn;
     const uint64_t measured = s->is_measured ? n : 0;
     turn->intervals += n;
     turn->measured += measured;
     c->intervals += measured;
-    c->under_way += turn->fate == SIM_TURN_UNDER_WAY ? measured : 0;
+    if (turn->fate == SIM_TURN_UNDER_WAY)
+        c->under_way += measured;
     c->due += n * c->every;
     turn->ended = c->due - c->every;
 }
@@ -154,10 +208,11 @@ static void begin_turn(const sim_service *s, sim_service_client *c, sim_turn_fat
         .due = c->due, .command = c->command, .skipped_before = s->skipped, .fate = fate};
     add_intervals(s, c, c->turns_n - 1, n);
     c->gaps[c->gaps_n - 1].failed += fate == SIM_TURN_NO_LEADER;
-    if (*c->name && fate == SIM_TURN_UNDER_WAY)
+    if (is_named(c) && fate == SIM_TURN_UNDER_WAY)
         c->waiting = c->turns_n;
 }
 
+/* Changes a turn's fate, and moves its intervals to the matching totals. */
 static void set_fate(sim_service_client *c, size_t at, sim_turn_fate fate)
 {
     sim_turn *turn = &c->turns[at];
@@ -167,10 +222,14 @@ static void set_fate(sim_service_client *c, size_t at, sim_turn_fate fate)
         gap->failed += fate == SIM_TURN_FAILED;
         gap->failed -= turn->fate == SIM_TURN_FAILED;
     }
-    c->under_way += fate == SIM_TURN_UNDER_WAY ? turn->measured : 0;
-    c->under_way -= turn->fate == SIM_TURN_UNDER_WAY ? turn->measured : 0;
-    c->served += fate == SIM_TURN_SERVED ? turn->measured : 0;
-    c->intervals -= fate == SIM_TURN_UNOBSERVED ? turn->measured : 0;
+    if (turn->fate == SIM_TURN_UNDER_WAY)
+        c->under_way -= turn->measured;
+    if (fate == SIM_TURN_UNDER_WAY)
+        c->under_way += turn->measured;
+    else if (fate == SIM_TURN_SERVED)
+        c->served += turn->measured;
+    else if (fate == SIM_TURN_UNOBSERVED)
+        c->intervals -= turn->measured;
     turn->fate = fate;
 }
 
@@ -187,8 +246,9 @@ static uint64_t intervals_before(const sim_service_client *c, sim_us now)
     return c->every && c->due < now ? ((now - c->due - 1) / c->every) + 1 : 0;
 }
 
-/* Intervals have passed without an event of this load. */
-static void flow(const sim_service *s, sim_service_client *c, sim_us now)
+/* Intervals have passed without an event of this load.  A named load has spent them waiting for
+ * its request.  The load without a name would have had an event if it had found a leader. */
+static void pass_flowing_time(const sim_service *s, sim_service_client *c, sim_us now)
 {
     const uint64_t n = intervals_before(c, now);
     if (!n)
@@ -199,36 +259,48 @@ static void flow(const sim_service *s, sim_service_client *c, sim_us now)
     else if (last && last->fate == SIM_TURN_NO_LEADER && last->command == c->command)
         add_intervals(s, c, c->turns_n - 1, n);
     else
-        begin_turn(s, c, *c->name ? SIM_TURN_UNDER_WAY : SIM_TURN_NO_LEADER, n);
+        begin_turn(s, c, is_named(c) ? SIM_TURN_UNDER_WAY : SIM_TURN_NO_LEADER, n);
 }
 
 /* ---- skipped time ------------------------------------------------------------------------ */
 
-static void skip(const sim_service *s, sim_service_client *c, sim_us now)
+/* The clock jumps from s->now to `now`.  That counts as an outage, unless decide_skip() takes
+ * it back. */
+static void pass_skipped_time(const sim_service *s, sim_service_client *c, sim_us now)
 {
     const uint64_t n = intervals_before(c, now);
-    const size_t first_turn = c->skip.is_undecided ? c->skip.first_turn : c->turns_n;
     c->is_overdue |= n > 0;
-    if (n && !s->ignores_skips)
+    if (s->ignores_skips)
+        return;
+    /* Several skips without a decision between them are decided together. */
+    const size_t first_turn = c->skip.is_undecided ? c->skip.first_turn : c->turns_n;
+    if (n)
         begin_turn(s, c, SIM_TURN_SKIPPED, n);
     sim_gap *gap = open_gap(c);
-    if (!gap || s->ignores_skips)
-        return;
+    if (!gap)
+        return; /* no interval was due, and no request waits */
     c->skip.is_undecided = !has_stalled(s, c, PATIENCE_AT_SKIP);
     c->skip.first_turn = first_turn;
-    gap->skipped += now - (gap->began > s->now ? gap->began : s->now);
-    gap->skipped_by = gap->skipped_by ? gap->skipped_by : s->command;
+    gap->skipped += now - sim_max(gap->began, s->now);
+    if (!gap->skipped_by)
+        gap->skipped_by = s->command;
 }
 
-/* A term has one leader, so two successes in one term have the same.  A request from before the
- * skip proves nothing, because its acknowledgments may have been in flight all that time. */
+/* `node` has served a turn while a skip is undecided. */
 static void decide_skip(const sim_service *s, sim_service_client *c, const sim_turn *served,
                         sim_id node)
 {
-    if (s->terms[node] != c->success.term || has_stalled(s, c, PATIENCE_AT_SKIP))
-        c->skip.is_undecided = false;
-    if (!c->skip.is_undecided || served->skipped_before != s->skipped)
+    /* A term has one leader, so two successes in one term have the same. */
+    const bool has_same_leader = s->terms[node] == c->success.term;
+    if (!has_same_leader || has_stalled(s, c, PATIENCE_AT_SKIP)) {
+        c->skip.is_undecided = false; /* it stays an outage */
         return;
+    }
+    /* A request from before the skip proves nothing, because its acknowledgments may have been
+     * in flight all that time.  A later success decides. */
+    if (served->skipped_before != s->skipped)
+        return;
+    /* The same leader has served before and after, so the time was only unobserved. */
     c->skip.is_undecided = false;
     for (size_t i = c->skip.first_turn; i < c->turns_n; i++)
         if (c->turns[i].fate == SIM_TURN_SKIPPED)
@@ -243,9 +315,14 @@ void sim_service_pass(sim_service *s, sim_us now)
 {
     if (now <= s->now)
         return;
-    for (size_t i = 0; i < s->clients_n; i++)
-        (s->is_flowing ? flow : skip)(s, &s->clients[i], now);
-    s->skipped += s->is_flowing ? 0 : now - s->now;
+    if (s->is_flowing) {
+        for (size_t i = 0; i < s->clients_n; i++)
+            pass_flowing_time(s, &s->clients[i], now);
+    } else {
+        for (size_t i = 0; i < s->clients_n; i++)
+            pass_skipped_time(s, &s->clients[i], now);
+        s->skipped += now - s->now;
+    }
     s->now = now;
     for (size_t i = 0; i < s->clients_n; i++)
         update_gaps(s, &s->clients[i]);
@@ -286,7 +363,8 @@ static void take_success(const sim_service *s, sim_service_client *c, size_t at,
     c->success.took = flowed(s) - began;
     if (c->success.took > c->success.took_most)
         c->success.took_most = c->success.took;
-    c->success.is_disturbed &= began < s->disturbed_at;
+    if (began >= s->disturbed_at) /* the whole request came after the latest fault */
+        c->success.is_disturbed = false;
 }
 
 /* The writes that one interval gives to several nodes are one turn. */
@@ -308,8 +386,9 @@ static void take_write(sim_service *s, sim_service_client *c, const sim_event *e
         .id = e->as.request.id, .client = (size_t)(c - s->clients), .turn = c->turns_n - 1};
 }
 
-/* An event shows that a named load has a request, which may have begun in this instant. */
-static bool find_named_turn(const sim_service *s, sim_service_client *c)
+/* An event shows that a named load has a request, which may have begun in this instant. Returns
+ * whether c->waiting now names its turn. */
+static bool begin_turn_if_due(const sim_service *s, sim_service_client *c)
 {
     if (!c->waiting && c->every && c->due == s->now)
         begin_turn(s, c, SIM_TURN_UNDER_WAY, 1);
@@ -320,11 +399,13 @@ static void take_request(sim_service *s, const sim_event *e)
 {
     for (size_t i = 0; i < s->clients_n; i++) {
         sim_service_client *c = &s->clients[i];
-        if (e->cause != (c->waiting ? c->turns[c->waiting - 1].command : c->command))
+        /* The cause of a load's request is the command `load`. */
+        const uint64_t load = c->waiting ? c->turns[c->waiting - 1].command : c->command;
+        if (e->cause != load)
             continue;
-        if (!*c->name)
+        if (!is_named(c))
             take_write(s, c, e);
-        else if (find_named_turn(s, c) && !c->turns[c->waiting - 1].request)
+        else if (begin_turn_if_due(s, c) && !c->turns[c->waiting - 1].request)
             c->turns[c->waiting - 1].request = e->seq;
     }
 }
@@ -368,10 +449,10 @@ static void take_outcome(const sim_service *s, const sim_event *e)
 {
     const sim_client_outcome outcome = e->as.client.outcome;
     sim_service_client *c = find_client(s, e->as.client.name);
-    if (!c || !find_named_turn(s, c))
+    if (!c || !begin_turn_if_due(s, c))
         return;
     if (outcome == SIM_CLIENT_REQUEST_CUT || outcome == SIM_CLIENT_ANSWER_CUT) {
-        c->success.node = 0; /* it still waits, but in vain */
+        forget_server(c); /* it still waits, but in vain */
         return;
     }
     if (outcome == SIM_CLIENT_SERVED)
@@ -390,7 +471,8 @@ static void end_loads(const sim_service *s, const sim_event *e)
         if (e->as.command.load && strcmp(c->name, e->as.command.load) != 0)
             continue;
         cut_gap(s, c, e);
-        c->every = c->success.term = 0;
+        c->every = 0;
+        forget_leader(c);
     }
 }
 
@@ -413,6 +495,7 @@ static void begin_load(sim_service *s, const sim_event *e)
     c->due = s->now;
 }
 
+/* Notes a crash, or with `crashed` 0 a command that may be a fault.  See has_stalled(). */
 static void disturb(sim_service *s, sim_id crashed)
 {
     s->disturbed_at = flowed(s);
@@ -422,7 +505,7 @@ static void disturb(sim_service *s, sim_id crashed)
             c->success.disturbed_at = flowed(s);
         c->success.is_disturbed = true;
         if (crashed == c->success.node)
-            c->success.term = 0; /* some libraries lead the same term again after a restart */
+            forget_leader(c); /* some libraries lead the same term again after a restart */
     }
 }
 
@@ -442,18 +525,25 @@ static void take_command(sim_service *s, const sim_event *e)
         end_loads(s, e);
     else if (!s->is_flowing && !is_harmless[verb])
         disturb(s, 0);
-    for (size_t i = 0; s->is_flowing && i < s->clients_n; i++) {
+    if (!s->is_flowing)
+        return;
+    for (size_t i = 0; i < s->clients_n; i++) {
         sim_service_client *c = &s->clients[i];
-        c->due = c->is_overdue ? s->now : c->due;
+        if (c->is_overdue)
+            c->due = s->now;
         c->is_overdue = false;
     }
 }
 
+/* No gap reaches from a `prepare` into a measured section, or back. */
 static void take_section(sim_service *s, const sim_event *e)
 {
-    for (size_t i = 0; s->is_measured == e->as.section.prepare && i < s->clients_n; i++)
+    const bool is_measured = !e->as.section.prepare;
+    if (is_measured == s->is_measured)
+        return;
+    for (size_t i = 0; i < s->clients_n; i++)
         cut_gap(s, &s->clients[i], e);
-    s->is_measured = !e->as.section.prepare;
+    s->is_measured = is_measured;
 }
 
 void sim_service_take(sim_service *s, const sim_event *e)
