@@ -2,7 +2,14 @@
  *
  * Only observers see these fields. The digest and the checkers do not, so a run without
  * observers pays nothing for them. Quorums follow from the claims of delivered messages, or
- * from their standard names. Where neither tells what a message says, no quorum is named. */
+ * from their standard names. Where neither tells what a message says, no quorum is named.
+ *
+ * A *claim* is what an engine says that a message means: a vote, or an acknowledgment.  Each
+ * server remembers the newest such *support* from each node.  If n1 commits index 5 after the
+ * `ok` of n2 and its own write, those two events become the `causes` of the commit.
+ *
+ * Branches with SIM_OLD_CLAIMS_MAJORITIES reproduce the fields of an earlier release, so that
+ * its traces still replay. */
 #include "sim/base/compare.h"
 #include "sim/event/emit.h"
 #include "sim/membership.h"
@@ -88,7 +95,8 @@ static bool never_supports(sim_message_kind kind)
     return kind.rpc == SIM_RPC_PRE_VOTE || (kind.rpc != SIM_RPC_OTHER && !kind.reply);
 }
 
-/* A hosted engine need not have claims, or may have them for only some of its messages. */
+/* A hosted engine need not have claims, or may have them for only some of its messages.  Then
+ * the standard fields decide.  A message that has none of them is only possible support. */
 static void remember_unclaimed(const sim *t, const sim_node *node, const sim_event *event)
 {
     sim_annotations *a = node->annotations;
@@ -163,18 +171,20 @@ static bool may_count_others(const sim *t, const sim_node *node, const support *
            all_supporters(t, node, from, index) & ~known & ~sim_one(node->id);
 }
 
-/* Lists the support for an election (index 0) or a commit, oldest first. Too few supporters
- * are listed only if no other node can have been one: then they show a real fault. */
+/* Lists the support for an election (index 0) or a commit in the node's `causes`, oldest first,
+ * and returns its length.  Too few supporters are listed only if no other node can have been
+ * one: then they show a real fault. */
 static uint32_t list_causes(const sim *t, const sim_node *node, const support *from,
                             const support *possible, uint64_t index)
 {
     const sim_membership *members = &node->reported_config;
     const sim_set known = supporters(t, node, from, index);
-    if ((supporters(t, node, possible, index) & ~known ||
-         may_count_others(t, node, from, index, known)) &&
-        !sim_is_quorum(known, members->voters, members->outgoing,
-                       index && t->engine->commits_with_half))
-        return 0;
+    const bool may_have_others = supporters(t, node, possible, index) & ~known ||
+                                 may_count_others(t, node, from, index, known);
+    const bool half_is_enough = index && t->engine->commits_with_half;
+    if (may_have_others &&
+        !sim_is_quorum(known, members->voters, members->outgoing, half_is_enough))
+        return 0; /* the list would be incomplete */
     uint64_t *causes = node->annotations->causes;
     uint32_t n = 0;
     for (sim_id id = 0; (id = sim_next(known, id));) {
@@ -196,7 +206,8 @@ static void add_election(const sim *t, const sim_node *node, sim_event *event)
     a->possible_votes[node->id] = (support){event->seq, term_of(node), 0};
     event->as.role.causes = a->causes;
     event->as.role.causes_n = list_causes(t, node, a->votes, a->possible_votes, 0);
-    /* Every new leader gets this reason, whatever it has counted. */
+    /* Every new leader comes with the reason "elected by a majority", whatever it has counted.
+     * That is cut short if even the possible votes are too few. */
     const sim_set most =
         supporters(t, node, a->votes, 0) | supporters(t, node, a->possible_votes, 0);
     if (sim_equals(event->as.role.why, "elected by a majority") &&
@@ -221,8 +232,8 @@ static void add_waits(const sim *t, const sim_node *node, sim_event *event)
     if (now.who != a->catch_up.who || now.round != a->catch_up.round) {
         event->state.changed |= SIM_STATE_CATCHING_UP | SIM_STATE_ROUND | SIM_STATE_ROUNDS;
         event->state.catching_up = now.who;
-        event->state.round = (uint16_t)(now.round < UINT16_MAX ? now.round : UINT16_MAX);
-        event->state.rounds = (uint16_t)(now.rounds < UINT16_MAX ? now.rounds : UINT16_MAX);
+        event->state.round = (uint16_t)sim_min(now.round, UINT16_MAX);
+        event->state.rounds = (uint16_t)sim_min(now.rounds, UINT16_MAX);
         a->catch_up = now;
     }
 }
@@ -266,6 +277,7 @@ static void add_members(sim *t, sim_arena *arena, sim_event *event)
 
 const char sim_leader_resumes_text[] = "resumes its term after a restart";
 
+/* Whether the vote only records the elected leader of its term, as some libraries do. */
 static bool is_stored_leader(const sim *t, const sim_event *vote)
 {
     const sim_id id = vote->as.vote.candidate;
@@ -281,6 +293,7 @@ static bool has_led_its_term(const sim *t, const sim_node *node)
     const sim_annotations *a = node->annotations;
     if (a->has_led)
         return a->elected_term == term_of(node);
+    /* The earlier release took an `elected_term` of 0 for an election in term 0. */
     return !term_of(node) && sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES);
 }
 
@@ -292,6 +305,56 @@ static void follow_own_copy(const sim *t, const sim_node *node, const sim_event 
         *own = (support){event->seq, own->term, event->state.durable};
 }
 
+static void annotate_vote(const sim *t, const sim_node *node, sim_event *event)
+{
+    sim_annotations *a = node->annotations;
+    event->as.vote.leads = is_stored_leader(t, event);
+    if (event->as.vote.candidate == node->id)
+        a->votes[node->id] = (support){event->seq, event->as.vote.term, 0};
+    else if (t->engine->leaders_ordered_by_node)
+        a->has_led = false; /* a higher node may have displaced it within its term */
+}
+
+static void annotate_lifecycle(const sim *t, const sim_node *node, sim_event *event)
+{
+    sim_annotations *a = node->annotations;
+    sim_event_identify(event->kind, &event->as);
+    if (event->kind == SIM_EVENT_CRASH) /* a wiped server can reuse a term */
+        memset(a->votes, 0, sizeof *a->votes * SUPPORT_LISTS * (t->nodes + 1));
+    else if (event->kind == SIM_EVENT_RESTART && t->engine->leader_resumes)
+        a->acks[node->id] = (support){event->seq, event->state.term, event->state.durable};
+}
+
+/* Adds the fields of the event's kind, and remembers the support that it brings. */
+static void annotate_kind(sim *t, const sim_node *node, sim_event *event)
+{
+    sim_annotations *a = node->annotations;
+    const sim_event_kind kind = event->kind;
+    if (kind == SIM_EVENT_SEND) {
+        if (t->engine->message_reason && !event->as.message.forged)
+            event->as.message.why = t->engine->message_reason(event->as.message.message);
+    } else if (kind == SIM_EVENT_APPEND) {
+        add_members(t, &a->members, event);
+    } else if (kind == SIM_EVENT_DELIVER) {
+        remember_message(t, node, event);
+    } else if (kind == SIM_EVENT_VOTE) {
+        annotate_vote(t, node, event);
+    } else if (kind == SIM_EVENT_DISK && event->state.changed & SIM_STATE_DURABLE) {
+        a->acks[node->id] = (support){event->seq, term_of(node), event->state.durable};
+    } else if (kind == SIM_EVENT_ROLE) {
+        event->as.role.resumed = event->as.role.why == sim_leader_resumes_text;
+        if (event->as.role.to == SIM_LEADER)
+            add_election(t, node, event);
+    } else if (kind == SIM_EVENT_COMMIT && has_led_its_term(t, node)) {
+        event->as.range.causes = a->causes;
+        event->as.range.causes_n =
+            list_causes(t, node, a->acks, a->possible_acks, event->as.range.to);
+    } else if (kind == SIM_EVENT_CRASH || kind == SIM_EVENT_RESTART ||
+               kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_RESUME) {
+        annotate_lifecycle(t, node, event);
+    }
+}
+
 void sim_annotate(sim *t, sim_event *event)
 {
     if (!event->node) {
@@ -300,36 +363,7 @@ void sim_annotate(sim *t, sim_event *event)
     }
     sim_node *node = sim_node_at(t, event->node);
     sim_annotations *a = annotations_of(t, node);
-    if (event->kind == SIM_EVENT_VOTE)
-        event->as.vote.leads = is_stored_leader(t, event);
-    else if (event->kind == SIM_EVENT_ROLE)
-        event->as.role.resumed = event->as.role.why == sim_leader_resumes_text;
-    else if (event->kind >= SIM_EVENT_CRASH && event->kind <= SIM_EVENT_RESUME)
-        sim_event_identify(event->kind, &event->as);
-    if (event->kind == SIM_EVENT_SEND && t->engine->message_reason &&
-        !event->as.message.forged) {
-        event->as.message.why = t->engine->message_reason(event->as.message.message);
-    } else if (event->kind == SIM_EVENT_APPEND) {
-        add_members(t, &a->members, event);
-    } else if (event->kind == SIM_EVENT_DELIVER) {
-        remember_message(t, node, event);
-    } else if (event->kind == SIM_EVENT_VOTE && event->as.vote.candidate == node->id) {
-        a->votes[node->id] = (support){event->seq, event->as.vote.term, 0};
-    } else if (event->kind == SIM_EVENT_VOTE && t->engine->leaders_ordered_by_node) {
-        a->has_led = false;
-    } else if (event->kind == SIM_EVENT_RESTART && t->engine->leader_resumes) {
-        a->acks[node->id] = (support){event->seq, event->state.term, event->state.durable};
-    } else if (event->kind == SIM_EVENT_DISK && event->state.changed & SIM_STATE_DURABLE) {
-        a->acks[node->id] = (support){event->seq, term_of(node), event->state.durable};
-    } else if (event->kind == SIM_EVENT_ROLE && event->as.role.to == SIM_LEADER) {
-        add_election(t, node, event);
-    } else if (event->kind == SIM_EVENT_COMMIT && has_led_its_term(t, node)) {
-        event->as.range.causes = a->causes;
-        event->as.range.causes_n =
-            list_causes(t, node, a->acks, a->possible_acks, event->as.range.to);
-    } else if (event->kind == SIM_EVENT_CRASH) { /* a wiped server can reuse a term */
-        memset(a->votes, 0, sizeof *a->votes * SUPPORT_LISTS * (t->nodes + 1));
-    }
+    annotate_kind(t, node, event);
     if (event->state.changed & SIM_STATE_DURABLE && event->kind != SIM_EVENT_CRASH)
         follow_own_copy(t, node, event);
     if (event->state.changed & SIM_STATE_LAST)
