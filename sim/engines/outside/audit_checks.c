@@ -1,7 +1,12 @@
 /* audit_checks.c - finds the contradictions in the reports of one call (see contradictions.h).
  *
  * Most wrong reports could also be true reports of a wrong library.  So each check asks for a
- * second witness, and its comment says which library it thereby leaves to the checkers. */
+ * second witness, and its comment says which library it thereby leaves to the checkers.
+ *
+ * For example, a call saves term 3, but its state has term 2.  Either the adapter reports one
+ * of them wrongly, or the library has really saved a wrong term.  check_save() notes a
+ * contradiction only if the second can be ruled out.  A note is withdrawn if a later call
+ * explains it. */
 #include "sim/base/memory.h"
 #include "sim/disk_kind.h"
 #include "sim/engines/outside/audit_state.h"
@@ -57,7 +62,9 @@ static uint64_t index_in_log(const audit_node *n, uint64_t checksum, uint64_t te
     return 0;
 }
 
-/* Then a wrong value in a write may be just what the library has asked for. */
+/* Whether the reported writes may be the library's own calls of a storage, as in a plug-in or
+ * with synchronous writes.  Then a wrong value in one may be just what the library asked for.
+ */
 static bool may_call_its_storage(const audit *a)
 {
     return !outside_is_process(&a->real) || sim_disk_kind_of(&a->real, "").writes_at_once;
@@ -118,10 +125,14 @@ static void check_save(audit *a, const audit_call *call)
     if (n->saved_term == n->view.term && n->saved_vote == n->view.vote) {
         a->has_saved_vote |= n->saved_vote != 0;
         audit_withdraw(a, a->has_saved_vote ? NULL : n, CONTRADICTS_SAVE);
-    } else if (a->has_saved_vote ||
-               (n->saved_term == term_before && n->saved_vote == vote_before)) {
         return;
-    } else if (n->saved_term != n->view.term) {
+    }
+    if (a->has_saved_vote)
+        return; /* the adapter has reported a vote rightly, so the difference is the library's
+                 */
+    if (n->saved_term == term_before && n->saved_vote == vote_before)
+        return; /* the call saves nothing new, which may be the library's failure */
+    if (n->saved_term != n->view.term) {
         /* If the library has given its storage a wrong term, its messages have the term of its
          * state. */
         const sim_action *send = next_action(call, NULL, SIM_DO_SEND);
@@ -133,22 +144,27 @@ static void check_save(audit *a, const audit_call *call)
                    n->name, n->saved_term, n->view.term);
     } else if (!may_call_its_storage(a) && !a->real.stores_leader_as_vote &&
                !a->real.leaders_ordered_by_node) {
+        /* Only the votes differ.  The two designs above also store a leader as the vote. */
+        const char *state_vote = "none";
+        if (n->view.vote)
+            state_vote = n->saved_vote ? "another" : "one";
         audit_note(a, n, CONTRADICTS_SAVE,
                    "%s saves %s in term %" PRIu64 ", but its state in the same call has %s",
-                   n->name, n->saved_vote ? "a vote" : "no vote", n->saved_term,
-                   !n->view.vote   ? "none"
-                   : n->saved_vote ? "another"
-                                   : "one");
+                   n->name, n->saved_vote ? "a vote" : "no vote", n->saved_term, state_vote);
     }
 }
 
+/* An adapter that answers each confirmed write with another empty save never comes to rest. */
 static void check_needless_save(audit *a, const audit_call *call)
 {
     enum { ENDLESS = 100 };
     audit_node *n = call->node;
     const sim_action *save = next_action(call, NULL, SIM_DO_HARD_STATE);
-    if (call->confirms_write && save && !save->term && !save->vote && !save->n_bytes &&
-        !n->view.term && !n->last && ++n->empty_saves == ENDLESS)
+    const bool saves_nothing = save && !save->term && !save->vote && !save->n_bytes;
+    if (!call->confirms_write || !saves_nothing || n->view.term || n->last)
+        return;
+    n->empty_saves++;
+    if (n->empty_saves == ENDLESS)
         audit_note(a, n, BREAKS_NEEDLESS_SAVE,
                    "%s is told that its term 0 is durable, and reports no change, but saves it "
                    "again each time",
@@ -182,8 +198,10 @@ static void check_timers(audit *a, const audit_call *call)
     }
     const sim_timer needed =
         n->view.role == SIM_LEADER ? SIM_TIMER_HEARTBEAT : SIM_TIMER_ELECTION;
-    if (n->view.role == SIM_LEADER && was_beating && !n->runs[needed] && !was_waiting &&
-        n->runs[SIM_TIMER_ELECTION] && call->before.role == SIM_LEADER)
+    const bool still_leads = call->before.role == SIM_LEADER && n->view.role == SIM_LEADER;
+    const bool stops_heartbeat = was_beating && !n->runs[SIM_TIMER_HEARTBEAT];
+    const bool starts_election = !was_waiting && n->runs[SIM_TIMER_ELECTION];
+    if (still_leads && stops_heartbeat && starts_election)
         audit_note(
             a, n, CONTRADICTS_FOLLOWER_TIMERS,
             "%s reports that it still leads, but stops its heartbeat timer and starts its "
@@ -251,6 +269,8 @@ static void check_checksums(audit *a, const audit_node *n, const char *does, uin
     }
 }
 
+/* An append that leaves a hole has a false index, if a message of the same call has its first
+ * entry where the log goes on. */
 void audit_check_append(audit *a, const audit_call *call, const sim_action *append)
 {
     const audit_node *n = call->node;
@@ -275,6 +295,8 @@ static bool is_settled_leader(const sim_view *v, sim_id id)
            !v->transferring_to && !v->outgoing && v->commit == v->last.index;
 }
 
+/* A leader with nothing under way has no reason to say not_leader.  If the engine has accepted
+ * any command, the refusal is left to its library. */
 static void check_refusal(audit *a, const audit_call *call)
 {
     const audit_node *n = call->node;
@@ -287,6 +309,7 @@ static void check_refusal(audit *a, const audit_call *call)
                    n->name);
 }
 
+/* What the call says about a proposed command must agree with whether it appends it. */
 static void check_proposal(audit *a, const audit_call *call)
 {
     const audit_node *n = call->node;
@@ -325,6 +348,8 @@ static bool is_own_entry(const audit *a, const audit_call *call)
 static void check_own_entry(audit *a, const audit_call *call)
 {
     audit_node *n = call->node;
+    /* odd_index: the first entry that this leader has appended with another term than its own.
+     */
     if (n->view.role != SIM_LEADER || n->view.term != call->before.term)
         n->odd_index = 0;
     else if (n->last == call->last_before + 1 && !n->odd_index && is_own_entry(a, call) &&
@@ -341,6 +366,8 @@ static void check_own_entry(audit *a, const audit_call *call)
                n->view.term);
 }
 
+/* An entry is committed only when it is durable, which takes a later call, unless the engine's
+ * writes are synchronous. */
 static void check_sole_voter(audit *a, const audit_call *call)
 {
     const audit_node *n = call->node;
@@ -433,6 +460,8 @@ static void check_compact(audit *a, const audit_call *call)
 
 /* ---- messages ---------------------------------------------------------------------------- */
 
+/* A message's claim (the vote or acknowledgment that the checkers take it for) must agree with
+ * its type and its fields. */
 static void check_claim(audit *a, const audit_node *n, const sim_message *m,
                         const description *d)
 {
@@ -490,32 +519,44 @@ static void check_sent_entries(audit *a, const audit_call *call, const descripti
                    n->name, d->first + d->entries_n - 1, newest->term, n->last);
 }
 
+/* A message whose description disagrees with its sender's state is a *suspect*.  The library
+ * may really have sent that.  check_suspect() has the second witness: a receiver that acts on
+ * the sender's state, and not on the description. */
 static void keep_if_suspect(audit *a, const audit_call *call, const sim_message *m,
                             const description *d)
 {
     const audit_node *n = call->node;
     audit_suspect s = {.from = n->id, .to = m->to};
-    if (m->term != n->view.term &&
-        (n->view.role == SIM_LEADER
-             ? sim_is_request(d->kind, SIM_RPC_APPEND)
-             : n->view.role == SIM_CANDIDATE && sim_is_request(d->kind, SIM_RPC_VOTE)))
+
+    /* A request with another term than its sender's. */
+    const bool leads = n->view.role == SIM_LEADER;
+    const bool is_request_of_role =
+        (leads && sim_is_request(d->kind, SIM_RPC_APPEND)) ||
+        (n->view.role == SIM_CANDIDATE && sim_is_request(d->kind, SIM_RPC_VOTE));
+    if (is_request_of_role && m->term != n->view.term)
         s.term = n->view.term;
-    if (d->entries_n && n->view.role == SIM_LEADER) {
+
+    /* A last entry that the leader has at another index, or else nowhere. */
+    if (d->entries_n && leads) {
         const sim_entry *newest = &d->entries[d->entries_n - 1];
-        const audit_entry *said = audit_entry_at(n, s.said_index = d->first + d->entries_n - 1);
-        if (newest->term &&
-            (!said || said->checksum != newest->checksum || said->term != newest->term))
+        s.said_index = d->first + d->entries_n - 1;
+        const audit_entry *own = audit_entry_at(n, s.said_index);
+        const bool is_there =
+            own && own->checksum == newest->checksum && own->term == newest->term;
+        if (!is_there && newest->term)
             s.last =
                 (sim_entry_id){index_in_log(n, newest->checksum, newest->term), newest->term};
-        if (said && !s.last.index && !may_call_its_storage(a) &&
-            (said->checksum != newest->checksum || said->term != newest->term))
-            s.entry = *said;
+        if (!is_there && own && !s.last.index && !may_call_its_storage(a))
+            s.entry = *own;
     }
+
+    /* An acknowledgment of less than the call has appended. */
     if (sim_is_reply(d->kind, SIM_RPC_APPEND) && d->has_match && !d->refuses &&
         n->last > call->last_before && d->match < n->last) {
         s.match = n->last;
         s.said_index = d->match;
     }
+
     if (!s.term && !s.last.index && !s.match && !s.entry.is_known)
         return;
     s.hash = sim_message_hash(&a->real, m);
@@ -640,8 +681,7 @@ static bool reports_applied(const audit *a, const audit_node *n, uint64_t index)
 
 /* A library may hand its state machine a wrong, a damaged or an earlier entry, or one that it
  * has not committed.  It then still passes each committed index once.  So the index is false
- * only if that of the command itself is left out.  After a restart, a library may also have
- * misplaced the entries of its disk. */
+ * only if that of the command itself is left out.  */
 static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
 {
     audit_entry *logged = audit_entry_at(n, r->index);
@@ -658,12 +698,19 @@ static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
         audit_note(a, n, CONTRADICTS_APPLIED,
                    "%s reports an entry as applied at index 0, but has appended its first at 1",
                    n->name);
-    if (n->has_lost_entries || n->has_loaded_entries || !is_command ||
-        (logged && logged->checksum == r->checksum))
+    if (n->has_lost_entries || n->has_loaded_entries)
+        return; /* the library may have misplaced the entries of its disk */
+    if (!is_command || (logged && logged->checksum == r->checksum))
         return;
-    const uint64_t index = index_in_log(n, r->checksum, 0);
-    if (index && index <= n->view.commit && !n->log[index].is_applied &&
-        (index > r->index ? !reports_applied(a, n, index) : r->index > n->view.commit))
+    const uint64_t index = index_in_log(n, r->checksum, 0); /* where the command really is */
+    const bool is_due = index && index <= n->view.commit && !n->log[index].is_applied;
+    /* An index that is too low counts if the right one has no report in this call.  One that is
+     * too high counts if it is not even committed. */
+    bool is_false_index = false;
+    if (is_due)
+        is_false_index =
+            index > r->index ? !reports_applied(a, n, index) : r->index > n->view.commit;
+    if (is_false_index)
         audit_note(a, n, CONTRADICTS_APPLIED,
                    "%s reports a command as applied at index %" PRIu64
                    ", but has appended it at %" PRIu64,

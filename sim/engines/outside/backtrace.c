@@ -16,7 +16,7 @@ typedef struct source {
     sim_text lines;
     char file[LINE_BYTES]; /* of its functions outside sim/outbox.h; empty: it has none */
     bool is_known, has_several_files;
-    bool is_in_outbox; /* its innermost function is */
+    bool is_in_outbox; /* its innermost function is in sim/outbox.h */
 } source;
 
 static void *frames[FRAMES_MAX];
@@ -109,24 +109,37 @@ static bool is_runtime(const char *library)
 
 /* The addresses in the plug-in and its libraries, the innermost first.  Returns their count.
  *
- * The stack has the signal handler, the kernel's trampoline, and the frame that was
- * interrupted.  Only that one has its own address; the callers have those after their calls. */
+ * From its innermost end, the stack has:
+ *
+ *     the signal handler        frames of this program or of the sanitizer; skipped
+ *     the kernel's trampoline   in a library of the runtime; skipped, as all of those are
+ *     the interrupted frame     only this one has its own address
+ *     its callers               they have the addresses after their calls
+ *     Wavetank's call           the end of the plug-in's part */
 static int plugin_frames(const char *out[FRAMES_MAX])
 {
     Dl_info program = {0}, info;
     dladdr(frames, &program);
-    int count = 0, handlers = 0;
+    int count = 0;
+    int handlers_n = 0;
     for (int i = 0; i < frames_n; i++) {
-        const char *address = (const char *)frames[i] - (i != handlers + 1);
-        const bool known = dladdr(address, &info);
-        const bool ours = known && info.dli_fbase == program.dli_fbase;
-        const bool is_guard =
-            i + 1 < frames_n && frames[i + 1] == outside_backtrace_call_returns_to;
-        if (includes_program ? is_guard : ours && count)
+        const bool is_interrupted = i == handlers_n + 1;
+        const char *address = (const char *)frames[i] - (is_interrupted ? 0 : 1);
+        const bool is_known = dladdr(address, &info);
+        const bool is_in_program = is_known && info.dli_fbase == program.dli_fbase;
+        if (includes_program) {
+            /* The engine is linked in, so only the return address tells where Wavetank calls
+             * it. */
+            if (i + 1 < frames_n && frames[i + 1] == outside_backtrace_call_returns_to)
+                break;
+        } else if (is_in_program && count) {
             break;
-        if (i == handlers && (ours || (known && strstr(info.dli_fname, "libasan."))))
-            handlers++;
-        else if (known && (!ours || includes_program) && !is_runtime(info.dli_fname))
+        }
+        if (!is_known)
+            continue;
+        if (i == handlers_n && (is_in_program || strstr(info.dli_fname, "libasan.")))
+            handlers_n++;
+        else if ((!is_in_program || includes_program) && !is_runtime(info.dli_fname))
             out[count++] = address;
     }
     return count;
@@ -223,8 +236,11 @@ bool outside_backtrace_shows_bad_memory(void)
     int caller = 1;
     while (caller < frames_n && !is_in_function(caller - 1, "abort"))
         caller++;
+    if (caller >= frames_n)
+        return false; /* nothing has called abort() */
     if (!is_in_library(caller, "libc.so"))
         return is_in_library(caller, "libasan.") || is_in_library(caller, "libubsan.");
+    /* The C library aborts for a failed assertion, or else for damaged memory. */
     while (is_in_library(caller, "libc.so"))
         caller++;
     return !has_failed_assertion(caller);

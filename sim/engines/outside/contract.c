@@ -1,4 +1,8 @@
-/* contract.c - checks the node IDs, enums and counts of an answer (see contract.h). */
+/* contract.c - checks the node IDs, enums and counts of an answer (see contract.h).
+ *
+ * Each check returns true, or describes the mistake with refuse() and returns false.  So
+ * `return is_right || refuse(...)` is the usual form.  Most mistakes are the adapter's.  Where
+ * the library itself can have asked for the impossible, the refusal also sets `may_be_true`. */
 #include "sim/engines/outside/contract.h"
 
 #include <inttypes.h>
@@ -88,20 +92,30 @@ static bool check_view(outside_call *c, const sim_view *v, sim_catch_up catch_up
 
 /* ---- entries and messages -------------------------------------------------------------- */
 
+/* A senseless entry may be the library's doing, because it may read beyond its log. */
 static bool check_entries(outside_call *c, const char *does, const sim_entry *at, uint32_t n)
 {
     for (uint32_t i = 0; i < n; i++) {
         const sim_entry *e = &at[i];
-        c->may_be_true = true; /* the library may read beyond its log */
-        if (e->kind >= SIM_ENTRY_KIND_COUNT)
+        if (e->kind >= SIM_ENTRY_KIND_COUNT) {
+            c->may_be_true = true;
             return refuse(c, ": sim_entry_kind has no such value", "%s an entry of kind %u",
                           does, e->kind);
-        if (e->kind != SIM_ENTRY_NOOP && e->bytes && (!e->data || e->bytes > OUTSIDE_BYTES_MAX))
+        }
+        if (e->kind != SIM_ENTRY_NOOP && e->bytes &&
+            (!e->data || e->bytes > OUTSIDE_BYTES_MAX)) {
+            c->may_be_true = true;
             return refuse(c, e->data ? negative : ", and its data is NULL",
                           "%s an entry of %u bytes", does, e->bytes);
+        }
     }
-    c->may_be_true = false;
     return true;
+}
+
+/* Whether the value has a pointer or a count, by which the cluster reads further memory. */
+static bool refers_to_memory(sim_value_kind kind)
+{
+    return kind != SIM_VALUE_NUMBER && kind != SIM_VALUE_YESNO && kind != SIM_VALUE_POINT;
 }
 
 static bool check_message_value(outside_call *c, const sim_message *m,
@@ -150,7 +164,7 @@ static bool check_message(outside_call *c, const sim_message *m)
         return false;
     }
     for (const sim_message_value *v = type->values; v->name; v++)
-        if (v->kind >= SIM_VALUE_MEMBERS && !check_message_value(c, m, type, v))
+        if (refers_to_memory(v->kind) && !check_message_value(c, m, type, v))
             return false;
     return true;
 }
@@ -170,9 +184,10 @@ static bool check_timer(outside_call *c, const sim_action *a)
 
 static bool check_append(outside_call *c, const sim_action *a)
 {
-    c->may_be_true = a->n > OUTSIDE_BYTES_MAX / sizeof *a->entries;
-    if (c->may_be_true)
+    if (a->n > OUTSIDE_BYTES_MAX / sizeof *a->entries) {
+        c->may_be_true = true;
         return refuse(c, negative, "appends %u entries", a->n);
+    }
     if (a->total == SIM_UNSAVED && !c->is_program &&
         (c->engine->preempt || outside_call_disk(c).can_block))
         return refuse(c, "", "uses SIM_UNSAVED, which is only for programs,");
@@ -183,10 +198,14 @@ static bool check_append(outside_call *c, const sim_action *a)
 
 static bool check_chunk(outside_call *c, const sim_action *a)
 {
-    c->may_be_true = a->n_bytes > OUTSIDE_BYTES_MAX; /* the library's snapshot may be empty */
-    return !a->n_bytes || (a->bytes && a->n_bytes <= OUTSIDE_BYTES_MAX) ||
-           refuse(c, a->n_bytes > OUTSIDE_BYTES_MAX ? negative : ", and their address is NULL",
-                  "stores %u bytes of a snapshot", a->n_bytes);
+    if (a->n_bytes > OUTSIDE_BYTES_MAX) {
+        c->may_be_true = true; /* the library's snapshot may be empty */
+        return refuse(c, negative, "stores %u bytes of a snapshot", a->n_bytes);
+    }
+    if (a->n_bytes && !a->bytes)
+        return refuse(c, ", and their address is NULL", "stores %u bytes of a snapshot",
+                      a->n_bytes);
+    return true;
 }
 
 static bool check_refusal(outside_call *c, const sim_action *a)
@@ -240,7 +259,8 @@ static bool check_sync(outside_call *c)
                   "reports a sync");
 }
 
-/* Any other stop is a crash of the library, which ends the run. */
+/* A library may halt after a storage error, if it then neither writes nor sends.  Any other
+ * stop is a crash of the library, which ends the run. */
 static bool check_halt(outside_call *c, const sim_actions *todo, uint32_t at)
 {
     bool goes_on = todo->writes > at;
@@ -328,7 +348,9 @@ static bool check_meaning(outside_call *c, const sim_action *a)
                check_node(c, "sends a message whose claim is a vote for", claim.who);
     }
     sim_membership m;
-    for (uint32_t i = 0; a->kind == SIM_DO_APPEND && i < a->n; i++)
+    if (a->kind != SIM_DO_APPEND)
+        return true;
+    for (uint32_t i = 0; i < a->n; i++)
         if (sim_engine_membership(c->engine, &a->entries[i], &m) && !check_membership(c, &m))
             return false;
     return true;

@@ -1,4 +1,8 @@
-/* correction.c - corrects a program's answer before it is read (see correction.h). */
+/* correction.c - corrects a program's answer before it is read (see correction.h).
+ *
+ * For example, a new node reports the commit index -1, where it must be 0.  That first value
+ * gives the offset +1, which is then added to the `commit` of every state.  The parsed JSON is
+ * changed in place, so the code that reads the answer knows nothing of the experiment. */
 #include "sim/engines/outside/correction.h"
 #include "sim/engines/outside/audit.h"
 #include "sim/engines/outside/inner.h"
@@ -46,19 +50,24 @@ static struct {
     } offsets[REPORTS];
 } experiment;
 
-/* `right` is what the value must be if it is the first of its kind, or NULL if that is unknown.
- */
+/* Returns the value with its report's offset.  The first call that knows the `right` value
+ * measures that offset; `right` is NULL where it is unknown. */
 static uint64_t corrected(report r, uint64_t value, const uint64_t *right)
 {
     struct offset *o = &experiment.offsets[r];
     if (!o->is_measured && right) {
         const bool is_off_by_one = value + 1 == *right || value - 1 == *right;
-        *o = (struct offset){true, value, *right, is_off_by_one ? *right - value : 0};
+        *o = (struct offset){.is_measured = true,
+                             .first = value,
+                             .right = *right,
+                             .added = is_off_by_one ? *right - value : 0};
     }
     return value + o->added;
 }
 
-/* Returns the corrected number, or `absent`.  The reader keeps no value of a number below 0. */
+/* Corrects the report's number in `object`, and returns it, or `absent` if there is none.  The
+ * JSON reader makes a negative number a SIM_JSON_OTHER without a value, so that is taken for
+ * -1. */
 static uint64_t correct_number(const sim_json *object, report r, const uint64_t *right,
                                uint64_t absent)
 {
@@ -90,6 +99,7 @@ typedef struct after {
     uint64_t term, commit, last_index;
 } after;
 
+/* The right values are those of a new cluster's first election and first entries. */
 static void correct_message(outside_node *n, const sim_json *send, const after *now)
 {
     if (!sim_json_get(send, "raw")->n) /* then the receiver gets the description */
@@ -118,18 +128,22 @@ void outside_correct(outside_node *n, const sim_json *answer)
         return;
     const sim_view *v = &n->out.view;
     const sim_json *actions = sim_json_get(answer, "do")->first;
-    bool shows_disk = sim_json_same(n->call, "start"); /* unless it writes a first membership */
+    /* A start shows the state of the disk, unless it writes, as for a first membership. */
+    bool shows_disk = sim_json_same(n->call, "start");
     after now = {.last_index = v->last.index};
     for (const sim_json *a = actions; a; a = a->next) {
         shows_disk &= !does(a, "save") && !does(a, "append") && !does(a, "install");
         if (!does(a, "append") && !does(a, "unsaved"))
             continue;
         const uint64_t next = now.last_index + 1;
+        /* A synchronous append is the library's own call of its storage, so a wrong index there
+         * need not be a false report. */
         const uint64_t index = outside_call_disk(&n->checked).writes_at_once
                                    ? sim_json_get(a, "index")->number
                                    : correct_number(a, APPEND_INDEX, &next, 0);
         now.last_index = index + sim_json_get(a, "entries")->n - 1;
     }
+    /* A node that starts on an empty disk must have term 0 and commit index 0. */
     const bool is_new = shows_disk && !v->term && !v->last.index;
     now.term = correct_number(answer, STATE_TERM, is_new ? &v->term : NULL, v->term);
     now.commit = correct_number(answer, STATE_COMMIT, is_new ? &v->commit : NULL, v->commit);

@@ -1,4 +1,8 @@
-/* mixing.c - see mixing.h. */
+/* mixing.c - makes one engine of an old and a new build of a library (see mixing.h).
+ *
+ * The mixed engine begins as a copy of the new build.  Then it loses the calls and modes that
+ * only one build has; those are listed as *unshared*.  A *trait* is one thing that an engine
+ * declares (sim/engine_traits.h). */
 #include "sim/engines/outside/mixing.h"
 #include "sim/base/memory.h"
 #include "sim/engine_traits.h"
@@ -17,17 +21,23 @@ static const uint32_t lacks_of_calls = SIM_LACKS_LEARNERS | SIM_LACKS_JOINT | SI
 
 typedef enum treatment { MUST_BE_EQUAL, NEEDS_BOTH, FOLLOWS_NEW } treatment;
 
+/* The first case that fits decides. */
 static treatment treatment_of(const sim_trait *trait)
 {
-    if (trait->kind == SIM_TRAIT_PROCESS || strncmp(trait->key, "always_", 7) == 0 ||
-        trait->flag == offsetof(sim_engine, unrepeatable))
+    /* How a build is run, and options that it always has on, may differ between nodes. */
+    const bool is_fixed_option = sim_starts_with(trait->key, "always_");
+    const bool is_repeatability = trait->flag == offsetof(sim_engine, unrepeatable);
+    if (trait->kind == SIM_TRAIT_PROCESS || is_fixed_option || is_repeatability)
         return FOLLOWS_NEW;
-    if (trait->kind == SIM_TRAIT_DEVIATION ||
-        trait->function == offsetof(sim_engine, set_slow_disk))
+    /* These change the rules by which all nodes are simulated and judged. */
+    const bool is_slow_disk = trait->function == offsetof(sim_engine, set_slow_disk);
+    if (trait->kind == SIM_TRAIT_DEVIATION || is_slow_disk)
         return MUST_BE_EQUAL;
     if (trait->can)
         return trait->can & optional_abilities ? NEEDS_BOTH : MUST_BE_EQUAL;
-    return trait->function || trait->lacks & lacks_of_calls ? NEEDS_BOTH : FOLLOWS_NEW;
+    /* A call may go to any node.  What is left is an option. */
+    const bool is_call = trait->function || trait->lacks & lacks_of_calls;
+    return is_call ? NEEDS_BOTH : FOLLOWS_NEW;
 }
 
 /* ---- lists of words ---------------------------------------------------------------------- */
@@ -68,15 +78,18 @@ static bool are_equal_types(const sim_engine *a, const sim_engine *b, uint32_t t
     return !v->name && !w->name;
 }
 
-static bool check_tables(const sim_engine *now, const sim_engine *before, sim_error *error)
+static bool check_tables(const sim_engine *new_build, const sim_engine *old_build,
+                         sim_error *error)
 {
-    for (uint32_t type = 0; type < now->type_count || type < before->type_count; type++)
-        if (!are_equal_types(now, before, type))
-            return outside_fail(error,
-                                "a plug-in's messages are structs in memory; give both builds "
-                                "one table, and put the library's bytes into a SIM_VALUE_RAW",
-                                "their tables of messages differ at %s",
-                                sim_message_word(type < now->type_count ? now : before, type));
+    for (uint32_t type = 0; type < new_build->type_count || type < old_build->type_count;
+         type++)
+        if (!are_equal_types(new_build, old_build, type))
+            return outside_fail(
+                error,
+                "a plug-in's messages are structs in memory; give both builds "
+                "one table, and put the library's bytes into a SIM_VALUE_RAW",
+                "their tables of messages differ at %s",
+                sim_message_word(type < new_build->type_count ? new_build : old_build, type));
     return true;
 }
 
@@ -91,20 +104,22 @@ static bool check_binding(const sim_engine *engine, sim_build build, sim_error *
                         sim_build_names[build]);
 }
 
-static bool check_kinds(const sim_engine *now, const sim_engine *before, sim_error *error)
+static bool check_kinds(const sim_engine *new_build, const sim_engine *old_build,
+                        sim_error *error)
 {
-    if (now == &sim_engine_native || before == &sim_engine_native)
-        return outside_fail(
-            error, "give two builds of your own: --engine ./new --against ./old",
-            "the %s build is the built-in Raft", now == &sim_engine_native ? "new" : "old");
-    if (outside_is_process(now) != outside_is_process(before))
+    if (new_build == &sim_engine_native || old_build == &sim_engine_native)
+        return outside_fail(error,
+                            "give two builds of your own: --engine ./new --against ./old",
+                            "the %s build is the built-in Raft",
+                            new_build == &sim_engine_native ? "new" : "old");
+    if (outside_is_process(new_build) != outside_is_process(old_build))
         return outside_fail(error, "build both in the same way",
                             "the %s build is a plug-in in C, and the other speaks the protocol",
-                            outside_is_process(now) ? "old" : "new");
-    if (!outside_is_process(now))
-        return check_tables(now, before, error);
-    return check_binding(now, SIM_BUILD_NEW, error) &&
-           check_binding(before, SIM_BUILD_OLD, error);
+                            outside_is_process(new_build) ? "old" : "new");
+    if (!outside_is_process(new_build))
+        return check_tables(new_build, old_build, error);
+    return check_binding(new_build, SIM_BUILD_NEW, error) &&
+           check_binding(old_build, SIM_BUILD_OLD, error);
 }
 
 static void note_difference(bool differs, const char *name, const char *how, sim_text *out)
@@ -113,23 +128,26 @@ static void note_difference(bool differs, const char *name, const char *how, sim
         sim_text_format(out, "%s'%s'%s", out->len ? ", " : "", name, how);
 }
 
-static bool check_declarations(const sim_engine *now, const sim_engine *before,
+static bool check_declarations(const sim_engine *new_build, const sim_engine *old_build,
                                sim_error *error)
 {
     sim_text names = {0};
     for (const sim_trait *trait = sim_traits; trait->key; trait++) {
-        const bool is_new = sim_trait_is_set(now, trait);
-        note_difference(
-            treatment_of(trait) == MUST_BE_EQUAL && is_new != sim_trait_is_set(before, trait),
-            trait->key,
-            is_new != trait->negated ? " (only the new one)" : " (only the old one)", &names);
+        const bool new_has_it = sim_trait_is_set(new_build, trait);
+        note_difference(treatment_of(trait) == MUST_BE_EQUAL &&
+                            new_has_it != sim_trait_is_set(old_build, trait),
+                        trait->key,
+                        new_has_it != trait->negated ? " (only the new one)"
+                                                     : " (only the old one)",
+                        &names);
     }
-    note_difference(now->members_count != before->members_count, "members_count", "", &names);
-    note_difference(!sim_equals(now->own_files_mode, before->own_files_mode), "own_files_mode",
-                    "", &names);
-    note_difference(now->writes_state_alone != before->writes_state_alone, "writes_state_alone",
-                    "", &names);
-    note_difference((now->can ^ before->can) & SIM_CAN_ARM_AFTER_WRITES,
+    note_difference(new_build->members_count != old_build->members_count, "members_count", "",
+                    &names);
+    note_difference(!sim_equals(new_build->own_files_mode, old_build->own_files_mode),
+                    "own_files_mode", "", &names);
+    note_difference(new_build->writes_state_alone != old_build->writes_state_alone,
+                    "writes_state_alone", "", &names);
+    note_difference((new_build->can ^ old_build->can) & SIM_CAN_ARM_AFTER_WRITES,
                     "SIM_CAN_ARM_AFTER_WRITES", "", &names);
     const bool are_equal = !names.len;
     if (!are_equal)
@@ -142,30 +160,34 @@ static bool check_declarations(const sim_engine *now, const sim_engine *before,
 
 /* ---- the mixed engine -------------------------------------------------------------------- */
 
-static void share_calls(const sim_engine *now, const sim_engine *before, sim_engine *mixed,
-                        word_list *unshared)
+/* Takes from `mixed` the traits that it cannot offer, and adds their names to `unshared`. */
+static void share_calls(const sim_engine *new_build, const sim_engine *old_build,
+                        sim_engine *mixed, word_list *unshared)
 {
     for (const sim_trait *trait = sim_traits; trait->key; trait++) {
-        const bool is_new = sim_trait_is_set(now, trait);
+        const bool new_has_it = sim_trait_is_set(new_build, trait);
         const treatment how = treatment_of(trait);
-        if (is_new == sim_trait_is_set(before, trait) || !sim_trait_is_word(trait) ||
-            (how == FOLLOWS_NEW && is_new))
+        if (new_has_it == sim_trait_is_set(old_build, trait) || !sim_trait_is_word(trait))
+            continue;
+        /* Following the new build keeps what that has, and so loses what only the old one has.
+         */
+        if (how == FOLLOWS_NEW && new_has_it)
             continue;
         assert(how != MUST_BE_EQUAL);
         sim_trait_set(mixed, trait, false);
         mixed->can &= ~trait->can;
         add_word(unshared, trait->key);
     }
-    mixed->app_failed = before->app_failed ? now->app_failed : NULL;
-    mixed->app_mended = before->app_mended ? now->app_mended : NULL;
-    mixed->unrepeatable |= before->unrepeatable;
-    mixed->always_guards_leader |= before->always_guards_leader; /* `elect` must expect it */
+    mixed->app_failed = old_build->app_failed ? new_build->app_failed : NULL;
+    mixed->app_mended = old_build->app_mended ? new_build->app_mended : NULL;
+    mixed->unrepeatable |= old_build->unrepeatable;
+    mixed->always_guards_leader |= old_build->always_guards_leader; /* `elect` must expect it */
 }
 
 /* A node gets these only if its own build has them, or asks for them. */
-static void add_services(const sim_engine *before, sim_engine *mixed)
+static void add_services(const sim_engine *old_build, sim_engine *mixed)
 {
-#define EITHER(name) mixed->name = mixed->name ? mixed->name : before->name
+#define EITHER(name) mixed->name = mixed->name ? mixed->name : old_build->name
     EITHER(installed);
     EITHER(free_shared);
     EITHER(forget);
@@ -187,16 +209,18 @@ static void add_own_modes(const sim_engine *engine, const sim_engine *other,
     }
 }
 
-static void share_words(const sim_engine *now, const sim_engine *before, sim_engine *mixed)
+/* The mixed engine has the modes that both builds have, and the `sometimes` of either. */
+static void share_words(const sim_engine *new_build, const sim_engine *old_build,
+                        sim_engine *mixed)
 {
     word_list modes = {0};
     word_list situations = {0};
-    for (const char *const *mode = now->modes; mode && *mode; mode++)
-        if (has_word(before->modes, *mode))
+    for (const char *const *mode = new_build->modes; mode && *mode; mode++)
+        if (has_word(old_build->modes, *mode))
             add_word(&modes, *mode);
-    for (const char *const *name = now->sometimes; name && *name; name++)
+    for (const char *const *name = new_build->sometimes; name && *name; name++)
         add_word(&situations, *name);
-    for (const char *const *name = before->sometimes; name && *name; name++)
+    for (const char *const *name = old_build->sometimes; name && *name; name++)
         if (!has_word(situations.at, *name) && situations.n < SIM_SOMETIMES_MAX)
             add_word(&situations, *name);
     mixed->modes = modes.at;
@@ -220,13 +244,13 @@ static const char *const *types_unknown_to(const sim_engine *engine, const sim_e
 /* Each build gets a copy of its program, which reads messages by the united table. */
 static bool mix_programs(sim_builds *pair, outside_program *mixed, sim_error *error)
 {
-    const outside_program *before = (const outside_program *)pair->of[SIM_BUILD_OLD];
-    if (!outside_unite_messages(&mixed->engine, &before->engine, error))
+    const outside_program *old_build = (const outside_program *)pair->of[SIM_BUILD_OLD];
+    if (!outside_unite_messages(&mixed->engine, &old_build->engine, error))
         return false;
-    mixed->for_each |= before->for_each;
-    mixed->resets &= before->resets;
+    mixed->for_each |= old_build->for_each;
+    mixed->resets &= old_build->resets;
     mixed->independent_nodes = false;
-    pair->has_own_encoding = mixed->has_own_encoding && before->has_own_encoding;
+    pair->has_own_encoding = mixed->has_own_encoding && old_build->has_own_encoding;
     for (sim_build build = SIM_BUILD_NEW; build <= SIM_BUILD_OLD; build++) {
         outside_program *p = sim_alloc(sizeof *p);
         *p = *(const outside_program *)pair->of[build];
@@ -243,25 +267,29 @@ static bool mix_programs(sim_builds *pair, outside_program *mixed, sim_error *er
     return true;
 }
 
-const sim_builds *outside_mix(const sim_engine *now, const sim_engine *before, sim_error *error)
+const sim_builds *outside_mix(const sim_engine *new_build, const sim_engine *old_build,
+                              sim_error *error)
 {
     static sim_builds pair;
     static outside_program mixed; /* of two plug-ins, only its engine is used */
     assert(!pair.mixed);
-    if (!check_kinds(now, before, error) || !check_declarations(now, before, error))
+    if (!check_kinds(new_build, old_build, error) ||
+        !check_declarations(new_build, old_build, error))
         return NULL;
-    pair = (sim_builds){
-        .mixed = &mixed.engine,
-        .of = {now, before},
-        .unknown_types = {types_unknown_to(now, before), types_unknown_to(before, now)}};
-    mixed = outside_is_process(now) ? *(const outside_program *)now
-                                    : (outside_program){.engine = *now};
+    pair = (sim_builds){.mixed = &mixed.engine,
+                        .of = {new_build, old_build},
+                        .unknown_types = {types_unknown_to(new_build, old_build),
+                                          types_unknown_to(old_build, new_build)}};
+    mixed = outside_is_process(new_build) ? *(const outside_program *)new_build
+                                          : (outside_program){.engine = *new_build};
     word_list unshared = {0};
-    share_calls(now, before, &mixed.engine, &unshared);
-    add_services(before, &mixed.engine);
-    share_words(now, before, &mixed.engine);
-    add_own_modes(now, before, &unshared);
-    add_own_modes(before, now, &unshared);
+    share_calls(new_build, old_build, &mixed.engine, &unshared);
+    add_services(old_build, &mixed.engine);
+    share_words(new_build, old_build, &mixed.engine);
+    add_own_modes(new_build, old_build, &unshared);
+    add_own_modes(old_build, new_build, &unshared);
     pair.unshared = unshared.at;
-    return !outside_is_process(now) || mix_programs(&pair, &mixed, error) ? &pair : NULL;
+    if (outside_is_process(new_build) && !mix_programs(&pair, &mixed, error))
+        return NULL;
+    return &pair;
 }
