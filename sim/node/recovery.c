@@ -9,7 +9,6 @@
  *
  * So the checkers, the conditions and the reports follow it like any other commit. */
 #include "sim/base/compare.h"
-#include "sim/checker/library.h"
 #include "sim/checker/losses.h"
 #include "sim/membership.h"
 #include "sim/node/node.h"
@@ -19,7 +18,8 @@
 
 /* ---- backups ----------------------------------------------------------------------------- */
 
-/* Either store of extras may be NULL, which stands for an empty one. */
+/* Extras are the library's own bytes that a disk keeps beside its entries and its snapshot.
+ * Either store of them may be NULL, which stands for an empty one. */
 static void copy_extras(const sim *t, sim_extras **to, const sim_extras *from)
 {
     if (!*to && from) {
@@ -83,6 +83,8 @@ static bool is_in_log(const sim_disk *d, sim_entry_id entry)
            sim_disk_point(d, entry.index).term == entry.term;
 }
 
+/* Ends the run as a failure of the engine if its force_config() has made something impossible.
+ */
 static void judge_forcing(sim *t, const sim_node *n, const sim_disk *d, sim_set voters,
                           const sim_forcing *made)
 {
@@ -105,7 +107,8 @@ static void judge_forcing(sim *t, const sim_node *n, const sim_disk *d, sim_set 
     sim_text_free(&text);
 }
 
-/* A node may apply entries before they are durable, and its disk then has none or others. */
+/* How far the disk's entries count as applied.  A node may apply entries before they are
+ * durable, and its disk then has none or others. */
 static uint64_t applied_index(const sim *t, const sim_node *n, const sim_disk_backup *backup)
 {
     const uint64_t applied = backup ? backup->disk.applied : n->disk.applied;
@@ -114,10 +117,11 @@ static uint64_t applied_index(const sim *t, const sim_node *n, const sim_disk_ba
     const sim_check_holding held = backup ? sim_check_backup_holds(t->check, backup->seq)
                                           : sim_check_node_holds(t->check, n->id, n->view.last);
     const uint64_t committed = held.discarded ? held.discarded : held.index;
-    return applied < committed ? applied : committed;
+    return sim_min(applied, committed);
 }
 
-/* False: the library refuses, or has failed.  The extra of the result is in the run's arena. */
+/* Calls force_config() on an instance of the engine that exists only for that.  False: the
+ * library refuses, or has failed.  The extra of the result is in the run's arena. */
 static bool ask_library(sim *t, sim_node *n, const sim_disk *d, sim_extras *extras,
                         sim_forcing *made, sim_error *error)
 {
@@ -219,7 +223,8 @@ static void rewrite_disk(sim *t, sim_node *n, const sim_forcing *made, uint64_t 
     sim_disk *d = &n->disk;
     if (made->last.index < n->view.last.index)
         discard_after(t, n, made->last, cause);
-    d->commit = d->commit < made->last.index ? d->commit : made->last.index;
+    d->commit = sim_min(d->commit, made->last.index);
+    /* An empty log can have no snapshot, so the forced members become its first ones. */
     d->first = made->last.index ? (sim_membership){0} : made->members;
     if (!made->last.index || t->violation.invariant)
         return;
@@ -247,19 +252,27 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
 {
     assert(n->lifecycle == SIM_CRASHED && (backup || voters));
     sim_forcing made = {.members.voters = voters, .applied = applied_index(t, n, backup)};
-    if (voters && !ask_library(t, n, backup ? &backup->disk : &n->disk,
-                               backup ? backup->extras : n->extras, &made, error))
-        return t->violation.invariant != NULL;
+    if (voters) {
+        const sim_disk *disk = backup ? &backup->disk : &n->disk;
+        sim_extras *extras = backup ? backup->extras : n->extras;
+        if (!ask_library(t, n, disk, extras, &made, error))
+            return t->violation.invariant !=
+                   NULL; /* only a refusal is an error of the command */
+    }
     t->reuses_entry_ids = true;
     sim_event event = {.kind = SIM_EVENT_RESTART, .node = n->id, .cause = t->command};
-    sim_recovery how = {backup, !backup, voters, voters ? made.last.index : UINT64_MAX};
-    if (n->files) { /* the backup's folder may lack entries that its node had shown */
+    sim_recovery how = {.backup = backup,
+                        .keeps_disk = !backup,
+                        .voters = voters,
+                        .last = voters ? made.last.index : UINT64_MAX};
+    /* The loss is decided before the disk is replaced.  But a backup's folder may lack entries
+     * that its node had shown, so a library with its own files must load it first. */
+    if (n->files) {
         assert(backup && !voters);
         sim_disk_copy(&n->disk, &backup->disk);
         sim_files_replace(t, n, backup);
         sim_node_load(t, n, &event);
-        how.last =
-            n->view.last.index > backup->confirmed ? n->view.last.index : backup->confirmed;
+        how.last = sim_max(n->view.last.index, backup->confirmed);
     }
     event.as.lifecycle.accepts_loss = sim_loss_before_restart(t, n, &how);
     if (backup && !n->files) {
@@ -282,37 +295,4 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
     if (event.as.lifecycle.accepts_loss)
         sim_loss_after_restart(t, n);
     return true;
-}
-
-/* ---- a library that stops ---------------------------------------------------------------- */
-
-/* A deliberate stop: not a hang, a memory fault, a proven mistake of the adapter, or something
- * that the library does not support. */
-static bool is_crash(const sim *t, const sim_action *failed)
-{
-    return t->hosted && !failed->n && !failed->index &&
-           !sim_starts_with(failed->text, SIM_UNSUPPORTED);
-}
-
-void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64_t cause)
-{
-    assert(failed->kind == SIM_DO_FAILED);
-    if (n->files) {
-        t->engine->folders->check_room(n->files->folder, failed->text);
-        sim_files_check(t, n, cause);
-    }
-    if (t->violation.invariant)
-        return;
-    if (!t->is_unjudged && failed->n == SIM_FAILED_OTHER_LOG && n->crash_seq &&
-        !sim_check_other_log(t->check, cause, n->id, n->crash_seq, n->view.last,
-                             n->files ? n->files->wrong_index : 0,
-                             sim_keep_engine_text(t, failed->text))) {
-        sim_violated(t, n->id, cause);
-    } else if (!t->is_unjudged && is_crash(t, failed) &&
-               !sim_check_library_stops(t->check, cause, n->id)) {
-        sim_violated(t, n->id, cause);
-        t->violation.last_words = sim_keep_engine_text(t, failed->text);
-    }
-    if (!t->violation.invariant) /* the library has stopped, even if the run is to go on */
-        sim_node_keep_failure(t, n, failed, cause);
 }
