@@ -1,9 +1,9 @@
 /* accepted_loss.c - decides what a restart with `accepting loss` gives up, and emits the event
  * `loss` for that.  The checkers, the conditions and the reports only follow this event.
  *
- * The history ends where the longest log of the recovered cluster leaves it.  That cluster is
- * the restarted nodes and those that run, but a forced membership shuts out the others.  So
- * wiping one follower of a healthy cluster gives up nothing.
+ * The history (all that is committed) ends where the longest log of the recovered cluster
+ * leaves it.  That cluster is the restarted nodes and those that run, but a forced membership
+ * shuts out the others.  So wiping one follower of a healthy cluster gives up nothing.
  *
  * The longest log need not win, though.  If two of three nodes are wiped, they can elect one of
  * themselves, and the third may as well catch them up.  Then the decision waits: a leader may
@@ -22,6 +22,8 @@
 #include <stdio.h>
 #include <string.h>
 
+/* What the losses have done to an acknowledged write; one for each request.  A loss *names* the
+ * writes that it gives up, in its event. */
 typedef struct sim_removed_write {
     uint64_t removed_at; /* the loss that has taken its entry out of the history, or 0 */
     enum {
@@ -72,7 +74,8 @@ uint64_t sim_writes_on_no_disk(const sim *t)
         return 0;
     uint64_t held = 0;
     for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
-        held = sim_has(forced_out, n->id) ? held : sim_max(held, held_on_disk(t, n));
+        if (!sim_has(forced_out, n->id))
+            held = sim_max(held, held_on_disk(t, n));
     return sim_check_writes_after(t->check, held);
 }
 
@@ -102,7 +105,9 @@ static uint64_t open_request_of(const sim_client *c)
     return ring->first == ring->last ? 0 : ring->at[ring->first & (ring->capacity - 1)];
 }
 
-/* A session is known by its index, which another client may get now. */
+/* A session's number is the index of the entry that opened it.  If that entry is given up,
+ * another client may get the number, so the session ends.  The loss keeps what
+ * resume_sessions() needs. */
 static void end_sessions(sim *t, sim_loss *loss)
 {
     loss->sessions_n = t->clients_n;
@@ -164,15 +169,37 @@ static bool is_attempt(const sim_entry *e, const sim_request_args *args)
     return e->bytes == args->entry_len && memcmp(e->data, args->entry, e->bytes) == 0;
 }
 
-/* Returns its index, or 0. */
+/* The first index after `after` at which the log has an attempt of the request, or 0. */
 static uint64_t find_attempt(survivor log, uint64_t after, const sim_request_args *args)
 {
-    const sim_entry *e;
-    for (uint64_t i = after + 1;
-         log.disk && i <= log.last && (e = sim_disk_written(log.disk, i)); i++)
+    if (!log.disk)
+        return 0;
+    for (uint64_t i = after + 1; i <= log.last; i++) {
+        const sim_entry *e = sim_disk_written(log.disk, i);
+        if (!e)
+            break;
         if (is_attempt(e, args))
             return i;
+    }
     return 0;
+}
+
+/* The loss takes a write's entry out of the history.  It is given up, unless the surviving log
+ * has an earlier attempt that may still take effect. */
+static void remove_write(sim *t, uint64_t id, uint64_t kept, survivor log)
+{
+    sim_removed_write *write = &t->loss.writes[id];
+    sim_request_args *args = sim_request_record(t, id)->args;
+    const bool session_survives = args && args->session <= kept; /* see end_sessions() */
+    const uint64_t copy = session_survives ? find_attempt(log, kept, args) : 0;
+    if (copy && sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES)) {
+        args->took_effect_at = copy;
+        return;
+    }
+    if (!write->removed_at)
+        write->removed_at = t->seq + 1;
+    write->state = copy ? WRITE_HAS_COPY : WRITE_TO_NAME;
+    t->loss.copies_n += copy != 0;
 }
 
 /* Decides what the loss, which will be the next event, does to each write. */
@@ -187,24 +214,18 @@ static void mark_writes(sim *t, const sim_event_data *as, survivor log)
     for (uint64_t id = 1; id <= t->requests_n; id++) {
         sim_removed_write *write = &t->loss.writes[id];
         const uint64_t index = index_of_write(t, id);
-        if (write->removed_at && write->removed_at == as->loss.undoes &&
-            index <= as->loss.regained) {
-            *write = (sim_removed_write){0};
-        } else if (write->removed_at ? write->state == WRITE_HAS_COPY : index > kept) {
-            sim_request_args *args = sim_request_record(t, id)->args;
-            const uint64_t copy =
-                args && args->session <= kept ? find_attempt(log, kept, args) : 0;
-            if (copy && sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES)) {
-                args->took_effect_at = copy;
-                continue;
-            }
-            write->removed_at = write->removed_at ? write->removed_at : t->seq + 1;
-            write->state = copy ? WRITE_HAS_COPY : WRITE_TO_NAME;
-            t->loss.copies_n += copy != 0;
+        if (!write->removed_at) {
+            if (index > kept)
+                remove_write(t, id, kept, log);
+        } else if (write->removed_at == as->loss.undoes && index <= as->loss.regained) {
+            *write = (sim_removed_write){0}; /* its entry is back */
+        } else if (write->state == WRITE_HAS_COPY) {
+            remove_write(t, id, kept, log); /* this loss may take its copy too */
         }
     }
 }
 
+/* Lists the writes that are WRITE_TO_NAME in the event's fields, which settles them. */
 static void name_writes(sim *t, sim_event_data *as)
 {
     uint32_t n = 0;
@@ -284,12 +305,15 @@ static uint64_t held_by_others(const sim *t, const sim_node *n, const sim_recove
 {
     uint64_t most = 0;
     for (const sim_node *other = t->node + 1; other <= t->node + t->nodes; other++) {
-        const bool counts = sim_has(t->loss.restarting, other->id)
-                                ? other != n && how->keeps_disk
-                                : other->lifecycle != SIM_CRASHED &&
-                                      (!how->voters || sim_has(how->voters, other->id));
-        const uint64_t held = counts ? holding_of(t, other).index : 0;
-        most = held > most ? held : most;
+        bool counts;
+        if (sim_has(t->loss.restarting,
+                    other->id)) /* the same command is about to restart it */
+            counts = other != n && how->keeps_disk;
+        else
+            counts = other->lifecycle != SIM_CRASHED &&
+                     (!how->voters || sim_has(how->voters, other->id));
+        if (counts)
+            most = sim_max(most, holding_of(t, other).index);
     }
     return most;
 }
@@ -306,21 +330,26 @@ bool sim_loss_before_restart(sim *t, const sim_node *n, const sim_recovery *how)
         return false;
     }
     sim_proposals_release_failures(t);
-    sim_check_holding own = {0};
-    if (how->backup || how->keeps_disk)
-        own =
-            how->backup ? sim_check_backup_holds(t->check, how->backup->seq) : holding_of(t, n);
-    own.index = own.index < how->last ? own.index : how->last;
-    own.discarded = own.discarded < how->last ? own.discarded : how->last;
-    const uint64_t others = held_by_others(t, n, how);
-    sim_event_data as = {.loss.kept = others > own.index ? others : own.index};
-    if (own.index == as.loss.kept && own.discarded > own.index) {
+    sim_check_holding own = {
+        0}; /* of the log that it will start with; a wiped one has nothing */
+    const sim_disk *disk = NULL;
+    if (how->backup) {
+        own = sim_check_backup_holds(t->check, how->backup->seq);
+        disk = &how->backup->disk;
+    } else if (how->keeps_disk) {
+        own = holding_of(t, n);
+        disk = &n->disk;
+    }
+    own.index = sim_min(own.index, how->last);
+    own.discarded = sim_min(own.discarded, how->last);
+
+    sim_event_data as = {.loss.kept = sim_max(own.index, held_by_others(t, n, how))};
+    const bool is_longest = own.index == as.loss.kept;
+    if (is_longest && own.discarded > own.index) { /* it brings back what was given up before */
         as.loss.regained = own.discarded;
         as.loss.undoes = own.loss;
     }
-    survivor log = {.last = how->last};
-    if (own.index == as.loss.kept && (how->backup || how->keeps_disk))
-        log.disk = how->backup ? &how->backup->disk : &n->disk;
+    const survivor log = {.disk = is_longest ? disk : NULL, .last = how->last};
     if (as.loss.regained || as.loss.kept < sim_check_committed(t->check))
         give_up(t, n, as, log, t->command);
     t->loss.restarting &= ~sim_one(n->id);
@@ -377,16 +406,18 @@ static uint64_t safe_index(const sim *t, const uint64_t *held)
     const sim_set all = sim_first_nodes(t->nodes);
     uint64_t safe = t->loss.committed;
     for (sim_id id = 0; (id = sim_next(all, id));) {
-        sim_set no_longer = 0;
+        sim_set holding_no_more = 0;
         for (sim_id other = 0; (other = sim_next(all, other));)
-            no_longer |= held[other] <= held[id] ? sim_one(other) : 0;
+            if (held[other] <= held[id])
+                holding_no_more |= sim_one(other);
         if (held[id] < safe &&
-            sim_is_quorum(no_longer, t->loss.voters, t->loss.outgoing, false))
+            sim_is_quorum(holding_no_more, t->loss.voters, t->loss.outgoing, false))
             safe = held[id];
     }
     return safe;
 }
 
+/* The decision stays *open* if a majority lacks some committed entries: those after `safe`. */
 void sim_loss_after_restart(sim *t, const sim_node *n)
 {
     uint64_t held[SIM_NODES_MAX + 1] = {0};
@@ -409,6 +440,7 @@ static void protect_restored_entries(sim *t)
     t->loss.safe = sim_max(t->loss.safe, safe_index(t, held));
 }
 
+/* The node becomes leader while the decision is open.  What it lacks is given up now. */
 void sim_loss_before_election(sim *t, const sim_node *n, uint64_t cause)
 {
     assert(t->loss.is_open);
@@ -416,9 +448,13 @@ void sim_loss_before_election(sim *t, const sim_node *n, uint64_t cause)
     if (!sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES))
         protect_restored_entries(t);
     t->loss.is_open = sim_check_committed(t->check) <= t->loss.committed;
-    if (!t->loss.is_open || t->violation.invariant || own.discarded ||
-        own.index < t->loss.safe || own.index >= sim_check_committed(t->check))
+    if (!t->loss.is_open || t->violation.invariant)
         return;
+    /* No recovery excuses a leader with discarded entries, or one that lacks safe ones. */
+    if (own.discarded != 0 || own.index < t->loss.safe)
+        return;
+    if (own.index >= sim_check_committed(t->check))
+        return; /* it lacks nothing */
     give_up(t, n, (sim_event_data){.loss.kept = own.index}, (survivor){&n->disk, UINT64_MAX},
             cause);
     t->loss.committed = own.index;

@@ -16,7 +16,18 @@
  *                        hears the answer at once, as a real client does
  *
  * The client of a success also gets the application's result.  All nodes compute the same, so
- * it is taken from the first that applies the entry, and the response waits for that. */
+ * it is taken from the first that applies the entry, and the response waits for that.
+ *
+ * A success is therefore *held* until it can be judged and answered, and then *released*.  A
+ * proposal has these positions in the log:
+ *
+ *   placed        where the engine says that it has accepted it
+ *   committed     where its entry was first committed; newest_index: where last, if repeated
+ *   named_index   what its success says
+ *   due_index     where a leader could commit it at that success; the verdict waits for that
+ *
+ * t->proposals.followed is the index up to which commits have been looked up.  A run is
+ * *unjudged* when it goes on after a violation, without the checker. */
 #include "sim/checker/library.h"
 #include "sim/node/node.h"
 #include "sim/quorum.h"
@@ -85,7 +96,8 @@ static bool is_unanswered(const sim_proposal *p)
     return p->state == SIM_PROPOSAL_OPEN || p->state == SIM_PROPOSAL_HELD;
 }
 
-/* Leaves room for as many again as still wait, so that a search among them stays short. */
+/* Drops the proposals that are over from the list `open`.  Leaves room for as many again as
+ * still wait, so that a search among them stays short. */
 static void shorten_open(sim *t)
 {
     size_t left = 0;
@@ -185,7 +197,8 @@ static void note_entry_without_author(sim *t, const sim_entry *e, sim_entry_id a
         if (p->checksum != e->checksum || !is_unanswered(p) ||
             (p->placed.index && !sim_same_entry(p->placed, at)))
             continue;
-        p->committed = p->committed.index ? p->committed : at;
+        if (!p->committed.index)
+            p->committed = at;
         p->newest_index = at.index;
         p->is_guessed = true;
     }
@@ -202,8 +215,10 @@ static void note_commit(sim *t, const sim_node *n, uint64_t index, uint64_t seq)
         note_entry_without_author(t, e, at);
         return;
     }
-    p->committed = p->committed.index ? p->committed : at;
-    p->newest_index = index > p->newest_index ? index : p->newest_index;
+    if (!p->committed.index)
+        p->committed = at;
+    if (index > p->newest_index)
+        p->newest_index = index;
     if (p->state == SIM_PROPOSAL_FAILED)
         report_failure_with_effect(t, p, seq);
 }
@@ -215,8 +230,10 @@ static void follow_commit(sim *t, const sim_node *n, uint64_t seq)
     const uint64_t committed = sim_check_committed(t->check);
     while (t->proposals.followed < committed && !t->violation.invariant)
         note_commit(t, n, ++t->proposals.followed, seq);
+    if (!t->is_unjudged)
+        return;
     for (uint64_t index = n->applied + 1;
-         t->is_unjudged && index <= n->view.commit && index <= n->view.last.index; index++)
+         index <= n->view.commit && index <= n->view.last.index; index++)
         note_commit(t, n, index, seq);
 }
 
@@ -245,9 +262,10 @@ static uint64_t committable_index(const sim *t, const sim_proposal *p)
             if (!has_command(e) || e->checksum != p->checksum)
                 continue;
             const sim_proposal *author = author_of(t, e);
-            if ((!author || author == p) &&
-                (i <= decided || (may_count && has_unfinished_change(t, n)) ||
-                 sim_check_committable(t->check, n->id, n->view.last.index) >= i))
+            if (author && author != p)
+                continue; /* an equal command of another proposal */
+            if (i <= decided || (may_count && has_unfinished_change(t, n)) ||
+                sim_check_committable(t->check, n->id, n->view.last.index) >= i)
                 return i;
         }
     }
@@ -326,14 +344,23 @@ static bool has_result(const sim *t, const sim_proposal *p)
     return p->result.is_known && (!n->app_fails || n->applied >= p->committed.index);
 }
 
-static void release(sim *t, sim_proposal *p, uint64_t cause)
+/* Whether the commit that a leader could make at the proposal's success is still to come. */
+static bool awaits_commit(const sim *t, const sim_proposal *p)
+{
+    if (t->is_unjudged) /* `followed` then stands still; see follow_commit() */
+        return p->due_index && !p->committed.index;
+    return t->proposals.followed < p->due_index;
+}
+
+/* Ends a held success, unless it must still wait. */
+static void release_if_ready(sim *t, sim_proposal *p, uint64_t cause)
 {
     assert(p->state == SIM_PROPOSAL_HELD);
     const bool is_pending = sim_request_is_pending(t, request_of(p));
-    const bool is_early = t->is_unjudged ? p->due_index && !p->committed.index
-                                         : t->proposals.followed < p->due_index;
-    if (is_early || (is_true_success(p) && is_pending && !has_result(t, p)))
+    if (awaits_commit(t, p))
         return;
+    if (is_true_success(p) && is_pending && !has_result(t, p))
+        return; /* the client also needs the application's result */
     p->state = SIM_PROPOSAL_OVER;
     t->proposals.held--;
     if (!is_true_success(p))
@@ -346,12 +373,15 @@ static void succeed(sim *t, sim_proposal *p, uint64_t index, uint64_t cause)
 {
     t->proposals.has_success = true;
     p->named_index = index;
-    p->due_index = is_true_success(p) ? 0
-                   : t->is_unjudged   ? index_on_majority(t, p)
-                                      : committable_index(t, p);
+    if (is_true_success(p))
+        p->due_index = 0;
+    else if (t->is_unjudged)
+        p->due_index = index_on_majority(t, p);
+    else
+        p->due_index = committable_index(t, p);
     p->state = SIM_PROPOSAL_HELD;
     t->proposals.held++;
-    release(t, p, cause);
+    release_if_ready(t, p, cause);
 }
 
 /* ---- what the engine says ---------------------------------------------------------------- */
@@ -428,6 +458,7 @@ bool sim_library_only_doubts(const sim *t)
     return t->proposals.has_needless_unknown && !t->proposals.has_success;
 }
 
+/* Makes a proposal whose answer is "unknown" wait for the node's log, if its entry is there. */
 void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo, uint64_t cause)
 {
     assert(t->engine->can & SIM_CAN_WATCH_UNKNOWN);
@@ -458,12 +489,13 @@ bool sim_proposal_is_watched(const sim *t, const sim_node *n, uint64_t id, sim_e
 void sim_proposals_review(sim *t, const sim_node *n, uint64_t cause)
 {
     follow_commit(t, n, cause);
+    /* Counts back to the oldest held proposal, so that the older open ones are not visited. */
     size_t from = t->proposals.open_n;
     for (uint64_t left = t->proposals.held; left;)
         left -= open_at(t, --from)->state == SIM_PROPOSAL_HELD;
     for (; from < t->proposals.open_n && !t->violation.invariant; from++)
         if (open_at(t, from)->state == SIM_PROPOSAL_HELD)
-            release(t, open_at(t, from), cause);
+            release_if_ready(t, open_at(t, from), cause);
 }
 
 /* ---- the application's results ----------------------------------------------------------- */
@@ -500,7 +532,7 @@ static void take_result(sim *t, const sim_node *n, sim_proposal *p, sim_proposal
         p->result.text =
             sim_arena_text(sim_request_texts(t, request_of(p)), result.text, result.len);
     if (p->state == SIM_PROPOSAL_HELD && !t->violation.invariant)
-        release(t, p, cause);
+        release_if_ready(t, p, cause);
 }
 
 void sim_proposal_applied(sim *t, const sim_node *n, uint64_t id, sim_proposal_result result,

@@ -55,10 +55,13 @@ sim_us sim_files_returned_due(const sim_node *n)
     return number ? sim_disk_write(&n->disk, number)->due : 0;
 }
 
+/* Queues the call's syncs, and notes in each SEND which sync it must wait for.  Returns the
+ * node's own copy of the actions, in which the `index` of a SEND is the disk's number of that
+ * sync, or 0. sim_files_send() reads it. */
 const sim_actions *sim_files_begin_step(sim *t, sim_node *n, const sim_actions *todo)
 {
     sim_node_files *files = n->files;
-    if (!files->has_loaded)
+    if (!files->has_loaded) /* else the loading has made the copy */
         sim_files_copy_actions(t, n, todo, 0);
     files->has_loaded = false;
     uint64_t awaited = last_returned(n);
@@ -68,10 +71,12 @@ const sim_actions *sim_files_begin_step(sim *t, sim_node *n, const sim_actions *
             a->index = awaited;
         if (a->kind != SIM_DO_SYNC || !a->ticket) /* one during the start has none */
             continue;
-        if (a->after_writes)
+        const bool has_returned = a->after_writes; /* that is its meaning in a SYNC */
+        if (has_returned) {
             awaited = number_of(n, files->syncs.last);
-        returned += a->after_writes;
-        SIM_RING_PUSH(t->pool, &files->syncs, ((sim_file_sync){a->ticket, a->after_writes}));
+            returned++;
+        }
+        SIM_RING_PUSH(t->pool, &files->syncs, ((sim_file_sync){a->ticket, has_returned}));
     }
     if (returned > files->syncs_in_step_max)
         files->syncs_in_step_max = returned;
@@ -109,6 +114,8 @@ bool sim_files_will_fail(const sim_node *n)
     return last_returned(n) && n->disk.done < n->disk.submitted && sim_storage_will_fail(n);
 }
 
+/* Completes the returned syncs at once if the call shows a new commit or a success.  False:
+ * some remain, because one will fail or the run has ended. */
 bool sim_files_finish_syncs(sim *t, sim_node *n, uint64_t cause)
 {
     bool decides = n->view.commit > sim_check_committed(t->check);
@@ -141,15 +148,23 @@ void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
     if (!files || t->violation.invariant)
         return;
     submit_syncs(t, n, cause);
+    /* The disk acts at once if it is to fail, or if no clock runs that would complete its
+     * syncs. */
     if (sim_files_will_fail(n) || (sim_disk_busy(&n->disk) && !t->timed && !n->disk.held))
         n->due |= SIM_DUE_DISK;
+    /* The library saves a snapshot in its own files, so no write of the disk ends the taking.
+     */
     if (n->taking && !sim_is_unfinished(n))
         sim_snapshot_taken(n, n->taking);
+    /* Only a trace needs the step in which a file has changed, and that costs a reading. */
     if (t->observers_n && !t->watches_no_files && sim_reports_syncs(t))
         t->engine->folders->watch(files->folder, cause);
+
     if (!files->steps)
         files->first_term = n->view.term;
-    if (++files->steps % STEPS_PER_MEASUREMENT == 0)
+    files->steps++;
+    /* A folder may grow beyond its limit without any sync, so it is also read now and then. */
+    if (files->steps % STEPS_PER_MEASUREMENT == 0)
         t->engine->folders->measure(files->folder);
     sim_files_check(t, n, cause);
 }

@@ -10,7 +10,11 @@
  * at the latest after an election timeout (docs/library/engines.md).
  *
  * Where a change counts when it is durable, the others may commit it before this node's disk
- * has it.  Then the doubt ends when the node has learned of its write. */
+ * has it.  Then the doubt ends when the node has learned of its write.
+ *
+ * n->late_change.index is the entry that is in doubt, or 0.  Where changes count when applied,
+ * this file also keeps t->applied_members: the newest members that a node has reported without
+ * doubt. */
 #include "sim/node/node.h"
 
 static bool is_reported(const sim_node *n, const sim_membership *m)
@@ -30,6 +34,8 @@ static uint64_t newest_change(const sim_node *n, uint64_t from)
     return 0;
 }
 
+/* Whether the entry in doubt is not yet on the disk, or the node may not have heard that it is.
+ */
 static bool awaits_write(const sim_node *n)
 {
     const uint64_t index = n->late_change.index;
@@ -38,6 +44,22 @@ static bool awaits_write(const sim_node *n)
                  sim_notifications_left(n) || sim_disk_point(&n->disk, index).term != e->term);
 }
 
+/* Whether the node's members now show the effect of the entry in doubt.  If the entry does not
+ * say what they will be, any change counts.  True also if the log has no such entry. */
+static bool shows_late_change(const sim *t, const sim_node *n,
+                              const sim_membership *old_members)
+{
+    const uint64_t index = n->late_change.index;
+    const sim_entry *e = index >= n->view.first ? sim_disk_written(&n->disk, index) : NULL;
+    if (!e)
+        return true;
+    sim_membership of_entry = *old_members;
+    if (sim_engine_membership(t->engine, e, &of_entry))
+        return is_reported(n, &of_entry);
+    return !is_reported(n, old_members);
+}
+
+/* Begins or ends the doubt after a call. */
 void sim_late_members_review(sim *t, sim_node *n, const sim_view *before)
 {
     if (t->engine->members_count == SIM_MEMBERS_FROM_APPEND)
@@ -54,12 +76,10 @@ void sim_late_members_review(sim *t, sim_node *n, const sim_view *before)
             n->late_change.index = 0;
         return;
     }
-    sim_membership members = {before->voters, before->outgoing, before->learners, false};
-    const bool have_changed = !is_reported(n, &members);
-    const uint64_t index = n->late_change.index;
-    const sim_entry *e = index >= v->first ? sim_disk_written(&n->disk, index) : NULL;
-    if (!e || (sim_engine_membership(t->engine, e, &members) ? is_reported(n, &members)
-                                                             : have_changed))
+    const sim_membership old_members = {
+        .voters = before->voters, .outgoing = before->outgoing, .learners = before->learners};
+    const bool have_changed = !is_reported(n, &old_members);
+    if (shows_late_change(t, n, &old_members))
         n->late_change.index = 0;
     if (have_changed && !n->late_change.index && v->commit >= t->applied_members.commit) {
         t->applied_members.members = n->reported_config;

@@ -15,6 +15,8 @@
 
 #include <assert.h>
 
+enum { NOT_JUDGED = 0 }; /* as the `term` of a change */
+
 static sim_membership members_of(const sim_view *v)
 {
     return (sim_membership){
@@ -72,18 +74,23 @@ static bool has_settled_members(const sim *t, const sim_node *n)
     return !n->view.outgoing && !sim_is_unfinished(n) && !sim_has_late_members(t, n);
 }
 
+/* Notes what is needed to judge the change `id`, which is about to be given to the node.  It is
+ * *open* for the nodes that it names, until it is known to have no further effect. */
 void sim_promise_change(sim *t, const sim_node *n, uint64_t id)
 {
     assert(sim_request_record(t, id)->kind == SIM_REQUEST_CHANGE);
     sim_request_args *change = sim_request_record(t, id)->args;
     const sim_membership *newest = t->last_result.voters ? &t->last_result : &t->first;
     change->before = members_of(&n->view);
-    change->term = n->view.role == SIM_LEADER && has_settled_members(t, n) ? n->view.term : 0;
+    /* Only a leader with settled members shows what the change starts from. */
+    const bool can_be_judged = n->view.role == SIM_LEADER && has_settled_members(t, n);
+    change->term = can_be_judged ? n->view.term : NOT_JUDGED;
     change->last_index = n->view.last.index;
     change->asked_seq = t->seq;
     change->touched = difference(&change->before, newest);
     for (sim_id other = 1; other <= (sim_id)t->nodes; other++)
-        change->touched |= t->node[other].changes.open ? sim_one(other) : 0;
+        if (t->node[other].changes.open)
+            change->touched |= sim_one(other);
     const sim_set named = named_nodes(t, change);
     for (sim_id other = 0; (other = sim_next(named, other));) {
         t->node[other].changes.open++;
@@ -103,6 +110,7 @@ static void close_change(sim *t, const sim_request_args *change)
     }
 }
 
+/* Closes a change that the node has refused at once, without appending anything. */
 void sim_change_given(sim *t, const sim_node *n, uint64_t id)
 {
     const sim_record *r = sim_request_record(t, id);
@@ -141,23 +149,32 @@ static bool has_requested_role(const sim *t, const sim_request_args *change,
     return true;
 }
 
-/* A result that equals the members before is left to the search, which waits for late ones. */
+/* False only if the members `after` are certainly not what the change `id` asked for.
+ * is_confirmed: the engine itself has reported the success. */
 static bool is_requested_result(const sim *t, uint64_t id, const sim_membership *after,
                                 bool is_confirmed)
 {
     const sim_request_args *change = sim_request_record(t, id)->args;
+    /* Leave out the nodes that an earlier or a later change may have altered. */
     sim_set judged = sim_first_nodes(t->nodes) & ~change->touched;
     for (sim_id other = 1; other <= (sim_id)t->nodes; other++)
         if (t->node[other].changes.newest > id)
             judged &= ~sim_one(other);
     const sim_set changed = difference(&change->before, after) & judged;
-    if (!changed || change->what == SIM_CHANGE_LEAVE)
-        return true;
-    if (change->what == SIM_CHANGE_RECONFIGURE) /* libraries differ in the learners that stay */
-        return !((after->voters ^ change->wanted.voters) & judged) ||
-               (!is_confirmed && after->voters == change->before.voters);
-    return after->outgoing || (changed == sim_one(change->who) &&
-                               has_requested_role(t, change, after, is_confirmed));
+    if (!changed)
+        return true; /* that is left to the search, which waits for late results */
+    if (change->what == SIM_CHANGE_LEAVE)
+        return true; /* it names no members */
+    if (change->what ==
+        SIM_CHANGE_RECONFIGURE) { /* libraries differ in the learners that stay */
+        const bool has_wanted_voters = !((after->voters ^ change->wanted.voters) & judged);
+        const bool may_be_under_way = !is_confirmed && after->voters == change->before.voters;
+        return has_wanted_voters || may_be_under_way;
+    }
+    if (after->outgoing)
+        return true; /* a joint configuration is not the result yet */
+    return changed == sim_one(change->who) &&
+           has_requested_role(t, change, after, is_confirmed);
 }
 
 void sim_change_succeeded(sim *t, const sim_node *n, uint64_t id, bool is_confirmed)
@@ -171,9 +188,12 @@ void sim_change_succeeded(sim *t, const sim_node *n, uint64_t id, bool is_confir
     /* Unless its effect shows, it may still come, and look like that of a later change. */
     if (sim_change_is_in_force(n, change) && !after.outgoing)
         close_change(t, change);
-    if (!change->term || change->term != n->view.term || r->node != n->id ||
-        sim_is_unfinished(n) || t->reuses_entry_ids ||
-        is_requested_result(t, id, &after, is_confirmed))
+    const bool has_same_leader = change->term == n->view.term && r->node == n->id;
+    if (change->term == NOT_JUDGED || !has_same_leader)
+        return;
+    if (sim_is_unfinished(n) || t->reuses_entry_ids)
+        return; /* a thread is stopped, a disk was replaced, or a message was forged */
+    if (is_requested_result(t, id, &after, is_confirmed))
         return;
     const sim_check_answer success = {.node = n->id, .request = id, .seq = t->seq};
     if (!sim_check_other_change(t->check, &success, (const char *)r->command, change->asked_seq,
@@ -183,7 +203,8 @@ void sim_change_succeeded(sim *t, const sim_node *n, uint64_t id, bool is_confir
 
 /* ---- snapshots (thesis 5.1) -------------------------------------------------------------- */
 
-/* False: the log does not say. */
+/* The members at this index, by the node's log and its earlier snapshot.  False: they do not
+ * say. */
 static bool logged_members(const sim *t, const sim_node *n, uint64_t index, sim_membership *out)
 {
     const sim_snapshot_data *earlier = n->snapshot_data;
@@ -197,6 +218,7 @@ static bool logged_members(const sim *t, const sim_node *n, uint64_t index, sim_
     return index == base;
 }
 
+/* A snapshot must state the members that the log has at its index. */
 void sim_promise_snapshot(sim *t, const sim_node *n, const sim_action *compact, uint64_t cause)
 {
     assert(compact->kind == SIM_DO_COMPACT);

@@ -59,14 +59,21 @@ static bool term_is_sent(const sim_actions *todo, uint32_t at)
     return false;
 }
 
-/* A thread that stops between the two saves leaves the first one as the last of its call. */
+/* A thread that stops between the two saves leaves the first one as the last of its call.
+ * Whether this save looks like such a first half, compared with the term and vote that events
+ * have shown. */
 static bool may_be_half_written(const sim_node *n, const sim_action *save)
 {
     if (!sim_is_unfinished(n) || !save->vote)
         return false;
-    if (save->term == n->reported_term)
-        return save->vote == n->threads.hidden_vote ||
-               (n->reported_vote && save->vote != n->reported_vote);
+    if (save->term == n->reported_term) {
+        const bool repeats_half = save->vote == n->threads.hidden_vote;
+        /* set_voted_for() came first: the old term has a second vote. */
+        const bool changes_vote = n->reported_vote && save->vote != n->reported_vote;
+        return repeats_half || changes_vote;
+    }
+    /* set_term() came first: the new term has the old vote.  A candidate that votes for itself
+     * again looks the same, but is complete. */
     const bool campaigns = save->vote == n->id && n->view.role == SIM_CANDIDATE;
     return save->term > n->reported_term && save->vote == n->reported_vote && !campaigns;
 }
@@ -77,13 +84,18 @@ sim_save_visibility sim_save_visibility_of(const sim *t, const sim_node *n,
     const sim_action *save = &todo->at[at];
     assert(save->kind == SIM_DO_HARD_STATE);
     const sim_action *last = &todo->at[last_atomic_save(sim_writes_at_once(t, n), todo, at)];
-    if (save->term == last->term && save->vote == last->vote)
-        return may_be_half_written(n, save) && !vote_is_sent(t->engine, todo, at)
-                   ? SIM_SAVE_TERM_ONLY
-                   : SIM_SAVE_VISIBLE;
-    /* The last save reports a term that falls for good. */
-    if (save->term < n->reported_term || (save->term > last->term && !term_is_sent(todo, at)))
-        return SIM_SAVE_HIDDEN;
-    return !save->vote || vote_is_sent(t->engine, todo, at) ? SIM_SAVE_VISIBLE
-                                                            : SIM_SAVE_TERM_ONLY;
+    if (save->term == last->term &&
+        save->vote == last->vote) { /* it is what the disk will have */
+        if (may_be_half_written(n, save) && !vote_is_sent(t->engine, todo, at))
+            return SIM_SAVE_TERM_ONLY;
+        return SIM_SAVE_VISIBLE;
+    }
+    /* `last` overwrites it, so no crash can expose it. */
+    if (save->term < n->reported_term)
+        return SIM_SAVE_HIDDEN; /* if the term falls for good, `last` will show that */
+    if (save->term > last->term && !term_is_sent(todo, at))
+        return SIM_SAVE_HIDDEN; /* the term falls again before any message has it */
+    if (save->vote && !vote_is_sent(t->engine, todo, at))
+        return SIM_SAVE_TERM_ONLY;
+    return SIM_SAVE_VISIBLE;
 }

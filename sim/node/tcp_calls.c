@@ -25,6 +25,7 @@ struct tcp_connection {
     uint64_t reset; /* the event that has closed it; the calls that are left must still fail */
 };
 
+/* The connection whose requests travel on this stream, or NULL. */
 static tcp_connection *connection_of(const tcp_stream *s)
 {
     return s->connection && s->connection->requests == s ? s->connection : NULL;
@@ -52,16 +53,18 @@ static void forget_segments(const tcp_connection *c)
 static void reset_connection(sim *t, tcp_connection *c, sim_connection_why why, uint64_t cause)
 {
     c->is_open = false;
-    if (c->replies->stalled)
+    /* Each stalled stream is reset, and loses its waiting messages.  If none is stalled, open
+     * calls still need the event of a reset as the cause of their failure. */
+    const bool replies_are_stalled = c->replies->stalled != 0;
+    if (replies_are_stalled)
         c->reset = tcp_stream_reset(t, c->replies, why, cause);
-    else if (c->calls_n && !c->requests->stalled)
-        c->reset = tcp_stream_reset(t, c->requests, why, cause);
-    if (c->requests->stalled)
+    if (c->requests->stalled || (c->calls_n && !replies_are_stalled))
         c->reset = tcp_stream_reset(t, c->requests, why, cause);
     forget_segments(c);
     tcp_timer_start(t, &c->deadline, c->requests, t->now);
 }
 
+/* The news of a break has crossed the network; see break_off(). */
 static void take_acknowledgment(sim *t, const tcp_stream *s)
 {
     tcp_connection *c = s->connection;
@@ -84,17 +87,28 @@ static tcp_connection *new_connection(sim *t, sim_id caller, sim_id peer)
     return *first = c;
 }
 
+/* A pipelined call joins the pipeline that is under way.  Otherwise a call takes an idle open
+ * connection, or else dials: on the memory of a closed one, or on a new one. */
 static tcp_connection *take_connection(sim *t, const sim_message *m, bool is_pipelined)
 {
     tcp_connection *idle = NULL, *closed = NULL;
     tcp_connection *c = t->tcp->connections[tcp_pair(t, m->from, m->to)];
-    for (; c && (is_pipelined || !idle); c = c->next) {
+    for (; c; c = c->next) {
         if (is_pipelined && c->is_pipeline && c->is_open && c->calls_n)
             return c;
-        if (!c->calls_n && !c->requests->last && !c->replies->last)
-            *(c->is_open ? &idle : &closed) = c;
+        if (c->calls_n || c->requests->last || c->replies->last)
+            continue; /* it is in use */
+        if (!c->is_open) {
+            closed = c;
+            continue;
+        }
+        idle = c;
+        if (!is_pipelined)
+            break;
     }
-    c = idle ? idle : closed ? closed : new_connection(t, m->from, m->to);
+    c = idle ? idle : closed;
+    if (!c)
+        c = new_connection(t, m->from, m->to);
     forget_segments(c);
     c->requests->needs_dial = !c->is_open;
     c->is_open = true;
@@ -125,7 +139,8 @@ tcp_stream *tcp_call_stream(sim *t, const sim_message *m, sim_call call)
 /* The peer's kernel closes the connection, and that news must cross the network too. */
 static void break_off(sim *t, tcp_connection *c, uint64_t cause)
 {
-    c->broken_by = c->broken_by ? c->broken_by : cause;
+    if (!c->broken_by)
+        c->broken_by = cause;
     tcp_stream_signal(t, c->replies);
 }
 
@@ -133,13 +148,15 @@ void tcp_connection_note(sim *t, tcp_connection *c, const sim_message *m, uint64
 {
     const sim_call part = t->engine->message_call(m);
     open_call *call = c->is_open ? find_call(c, part.number) : NULL;
-    if (call && lost)
+    if (!call)
+        return;
+    if (lost)
         break_off(t, c, lost);
-    else if (call && part.is_reply)
+    else if (part.is_reply)
         remove_call(c, call);
-    else if (call)
+    else
         call->has_arrived = true;
-    if (call && !c->calls_n && !c->requests->stalled && !c->replies->stalled) {
+    if (!c->calls_n && !c->requests->stalled && !c->replies->stalled) { /* it is idle again */
         forget_segments(c);
         c->is_open = !c->broken_by;
     }
@@ -173,32 +190,42 @@ bool tcp_connection_due(sim *t, const tcp_stream *s, const sim_scheduled *e)
         tcp_timer_start(t, &c->deadline, s, c->calls->ends_at);
         return false;
     }
-    t->now = t->now < e->at ? e->at : t->now;
+    if (t->now < e->at)
+        t->now = e->at;
     tcp_connection_end_calls(t, s);
     return true;
 }
 
+/* The peer has crashed.  An idle connection just closes.  One with calls stays open until the
+ * caller hears of the crash. */
 static void lose_peer(sim *t, tcp_connection *c, uint64_t crash)
 {
-    c->is_open = false; /* so that the lost replies are no further breaks */
+    /* The reset loses the waiting replies, and each loss calls tcp_connection_note().  On an
+     * open connection, that would take it for another break. */
+    c->is_open = false;
     if (c->replies->stalled)
         tcp_stream_reset(t, c->replies, SIM_CONNECTION_BY_CRASH, crash);
-    c->is_open = c->calls_n > 0;
+    if (!c->calls_n)
+        return;
+    c->is_open = true;
     /* A request that is still on its way finds out for itself. */
-    if (c->is_open && c->calls->has_arrived)
+    if (c->calls->has_arrived)
         break_off(t, c, crash);
 }
 
 void tcp_connection_node_changed(sim *t, const tcp_stream *s, const sim_node *n)
 {
     tcp_connection *c = connection_of(s);
+    if (!c)
+        return;
     const bool has_crashed = n->lifecycle == SIM_CRASHED;
-    if (c && s->from == n->id && has_crashed) {
+    const bool is_caller = s->from == n->id;
+    if (is_caller && has_crashed) {
         c->calls_n = 0;
         reset_connection(t, c, SIM_CONNECTION_BY_CRASH, n->crash_seq);
-    } else if (c && s->from == n->id && c->calls_n && !c->deadline.seq) {
+    } else if (is_caller && c->calls_n && !c->deadline.seq) {
         tcp_timer_start(t, &c->deadline, s, t->now); /* it has expired during a pause */
-    } else if (c && s->to == n->id && has_crashed && c->is_open) {
+    } else if (s->to == n->id && has_crashed && c->is_open) {
         lose_peer(t, c, n->crash_seq);
     }
 }
