@@ -243,9 +243,8 @@ void sim_stack_read(const char *text, bool of_hang, sim_stack *out)
         memcpy(previous, line, sizeof line);
         previous_indent = indent;
     }
-    /* The message is the last words, unless Go has printed a "panic: " or "fatal error: ". Such
-     * a line alone is not enough if it is indented like a frame, and so has left no last words.
-     */
+    /* The message is the last words, unless Go has printed a "panic: " or "fatal error: ".  But
+     * without any last words, such a line was indented like a frame, and does not count. */
     if (!*out->message || !*out->last_words)
         memcpy(out->message, out->last_words, sizeof out->message);
 }

@@ -9,10 +9,10 @@
  *    reused_terms.c).  Terms cannot tell later which logs have the discarded entries.  So each
  *    such log and backup gets a *mark* at the loss (check_discarded), here for 4..5.  The mark
  *    ends when the entries are overwritten.  discarded.c judges what a marked node does.
- * 3. A second recovery may start from a marked log.  Its `loss` says that 4 and 5 are
- * *regained*: they count again.  Other entries may have had their indexes and terms meanwhile,
- * so the checker *forgets the contents* up to there, and the verdict says so.  The sessions'
- * requests that are committed later are judged all the same.
+ * 3. A second recovery may start from a marked log.  Then 4 and 5 are *regained*: they count
+ *    again.  Other entries may have had their indexes and terms meanwhile, so the checker
+ *    *forgets the contents* up to there, and the verdict says so.  The sessions' requests that
+ *    are committed later are judged all the same.
  *
  * A log is given by its last entry, `end`, and by `as_of`, an event at which it ended there. */
 #include "sim/checker/losses.h"
@@ -348,8 +348,7 @@ sim_entry_id check_last_at_restart(const sim_check *c, const sim_event *restart)
     return is_of_backup ? backup->end : check_rank_on_disk(c, &c->at[restart->node], last);
 }
 
-/* A node that starts from a backup takes over its mark.  A mark beyond the log's end is over.
- */
+/* A node that starts from a backup takes its mark.  A mark beyond the log's end is dropped. */
 void check_loss_replaces_disk(sim_check *c, const sim_event *restart)
 {
     check_node *n = &c->at[restart->node];

@@ -75,8 +75,7 @@ static sim_id find_shortened_log(const sim_check *c, uint64_t seq, sim_id node)
         return node;
     if (c->at[node].role != SIM_LEADER)
         return 0;
-    /* A leader can learn of a follower's from any message that it has sent since its recovery.
-     */
+    /* A leader can learn of a follower's from any message since that one's recovery. */
     for (sim_id id = 1; id <= c->nodes; id++)
         if (missing_index(c, &c->at[id]) && c->at[id].sent_seq > c->at[id].recovery_seq)
             return id;

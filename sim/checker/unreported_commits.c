@@ -62,8 +62,7 @@ bool check_was_decided(const sim_check *c, const check_node *n, uint64_t index)
            c->decided.index <= n->last && check_term_at(n, c->decided.index) == c->decided.term;
 }
 
-/* The decided index if the node's log has that entry, and its leader no longer leads; else 0.
- */
+/* The decided index, if the node has that entry and its leader no longer leads; or 0. */
 uint64_t sim_check_decided_by_former_leader(const sim_check *c, sim_id node)
 {
     assert(node && node <= c->nodes);

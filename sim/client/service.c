@@ -82,8 +82,7 @@ static bool has_stalled(const sim_service *s, const sim_service_client *c, unsig
     if (gap->failed || !has_working_server(c))
         return true;
     const sim_us waited = flowed(s) - c->gap_flowed;
-    /* Latencies vary by chance, so without a fault the wait must be far longer than all others.
-     */
+    /* Latencies vary by chance, so without a fault only a far longer wait counts. */
     if (waited / PATIENCE_WITHOUT_FAULT > c->success.took_most)
         return true;
     /* After a fault, it is compared with the last success. */

@@ -152,8 +152,7 @@ void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
      * syncs. */
     if (sim_files_will_fail(n) || (sim_disk_busy(&n->disk) && !t->timed && !n->disk.held))
         n->due |= SIM_DUE_DISK;
-    /* The library saves a snapshot in its own files, so no write of the disk ends the taking.
-     */
+    /* The library saves a snapshot in its own files, so the taking ends with the call. */
     if (n->taking && !sim_is_unfinished(n))
         sim_snapshot_taken(n, n->taking);
     /* Only a trace needs the step in which a file has changed, and that costs a reading. */

@@ -34,8 +34,7 @@ static uint64_t newest_change(const sim_node *n, uint64_t from)
     return 0;
 }
 
-/* Whether the entry in doubt is not yet on the disk, or the node may not have heard that it is.
- */
+/* Whether the entry in doubt is not on the disk yet, or the node may not know that it is. */
 static bool awaits_write(const sim_node *n)
 {
     const uint64_t index = n->late_change.index;

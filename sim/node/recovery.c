@@ -83,8 +83,7 @@ static bool is_in_log(const sim_disk *d, sim_entry_id entry)
            sim_disk_point(d, entry.index).term == entry.term;
 }
 
-/* Ends the run as a failure of the engine if its force_config() has made something impossible.
- */
+/* Ends the run as a failure of the engine if force_config() has an impossible result. */
 static void judge_forcing(sim *t, const sim_node *n, const sim_disk *d, sim_set voters,
                           const sim_forcing *made)
 {

@@ -63,8 +63,7 @@ static uint64_t index_in_log(const audit_node *n, uint64_t checksum, uint64_t te
 }
 
 /* Whether the reported writes may be the library's own calls of a storage, as in a plug-in or
- * with synchronous writes.  Then a wrong value in one may be just what the library asked for.
- */
+ * with synchronous writes.  Then a wrong value in one may be what the library asked for. */
 static bool may_call_its_storage(const audit *a)
 {
     return !outside_is_process(&a->real) || sim_disk_kind_of(&a->real, "").writes_at_once;
@@ -128,8 +127,7 @@ static void check_save(audit *a, const audit_call *call)
         return;
     }
     if (a->has_saved_vote)
-        return; /* the adapter has reported a vote rightly, so the difference is the library's
-                 */
+        return; /* the adapter has shown that it reports saves rightly */
     if (n->saved_term == term_before && n->saved_vote == vote_before)
         return; /* the call saves nothing new, which may be the library's failure */
     if (n->saved_term != n->view.term) {
@@ -348,8 +346,7 @@ static bool is_own_entry(const audit *a, const audit_call *call)
 static void check_own_entry(audit *a, const audit_call *call)
 {
     audit_node *n = call->node;
-    /* odd_index: the first entry that this leader has appended with another term than its own.
-     */
+    /* odd_index: the first entry that this leader has appended with a wrong term. */
     if (n->view.role != SIM_LEADER || n->view.term != call->before.term)
         n->odd_index = 0;
     else if (n->last == call->last_before + 1 && !n->odd_index && is_own_entry(a, call) &&
@@ -681,7 +678,7 @@ static bool reports_applied(const audit *a, const audit_node *n, uint64_t index)
 
 /* A library may hand its state machine a wrong, a damaged or an earlier entry, or one that it
  * has not committed.  It then still passes each committed index once.  So the index is false
- * only if that of the command itself is left out.  */
+ * only if that of the command itself is left out. */
 static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
 {
     audit_entry *logged = audit_entry_at(n, r->index);

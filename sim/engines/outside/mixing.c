@@ -169,8 +169,7 @@ static void share_calls(const sim_engine *new_build, const sim_engine *old_build
         const treatment how = treatment_of(trait);
         if (new_has_it == sim_trait_is_set(old_build, trait) || !sim_trait_is_word(trait))
             continue;
-        /* Following the new build keeps what that has, and so loses what only the old one has.
-         */
+        /* Following the new build keeps its traits, but loses those of the old one alone. */
         if (how == FOLLOWS_NEW && new_has_it)
             continue;
         assert(how != MUST_BE_EQUAL);

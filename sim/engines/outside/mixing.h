@@ -15,7 +15,7 @@
 
 /* The result lives until the program ends.  NULL: *error names the difference that prevents it.
  */
-const sim_builds *outside_mix(const sim_engine *now, const sim_engine *before,
+const sim_builds *outside_mix(const sim_engine *new_build, const sim_engine *old_build,
                               sim_error *error);
 
 #endif
