@@ -1,62 +1,98 @@
-/* campaign_counts.c - see campaign_counts.h. */
+/* campaign_counts.c - counts elections and failed pre-votes by looking ahead from the timer that
+ * begins each (see campaign_counts.h). */
 #include "traces/model/elections/campaign_counts.h"
 #include "traces/model/elections/election_reader.h"
 
+/* NULL after the event `last`. */
 static const trace_event *event_after(const trace *t, uint64_t last, const trace_event *e)
 {
     return e->seq < last ? &t->events[e->seq] : NULL;
 }
 
-static bool is_vote_request(const trace_event *e)
+static bool sends_request(const trace_event *e, trace_rpc rpc)
 {
-    const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
-    return m && !m->reply && (m->rpc == TRACE_RPC_PRE_VOTE || m->rpc == TRACE_RPC_VOTE);
+    if (e->kind != SIM_EVENT_SEND)
+        return false;
+    const trace_envelope *message = trace_envelope_of(e);
+    return !message->reply && message->rpc == rpc;
 }
 
-bool trace_timer_campaigns(const trace *t, uint64_t last, const trace_event *e,
+static bool takes_role(const trace_event *e, sim_role role)
+{
+    return e->kind == SIM_EVENT_ROLE && e->as->role.to == role;
+}
+
+/* A recording may give no causes, and then the node and the time must do. */
+static bool is_effect_of(const trace_event *e, const trace_event *timer)
+{
+    return e && e->node_id == timer->node_id && e->at_us == timer->at_us &&
+           (e->cause == timer->seq || !e->cause);
+}
+
+bool trace_timer_campaigns(const trace *t, uint64_t last, const trace_event *timer,
                            bool with_new_role)
 {
-    if (e->kind != SIM_EVENT_TIMER)
+    if (timer->kind != SIM_EVENT_TIMER)
         return false;
-    for (const trace_event *x = e; (x = event_after(t, last, x)) && x->node_id == e->node_id &&
-                                   x->at_us == e->at_us && (x->cause == e->seq || !x->cause);)
-        if ((x->kind == SIM_EVENT_ROLE && x->as->role.to != SIM_FOLLOWER) ||
-            (!with_new_role && (x->kind == SIM_EVENT_TERM || is_vote_request(x))))
+    for (const trace_event *e = event_after(t, last, timer); is_effect_of(e, timer);
+         e = event_after(t, last, e)) {
+        if (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_FOLLOWER)
             return true;
+        const bool tries_again = e->kind == SIM_EVENT_TERM ||
+                                 sends_request(e, TRACE_RPC_PRE_VOTE) ||
+                                 sends_request(e, TRACE_RPC_VOTE);
+        if (tries_again && !with_new_role)
+            return true;
+    }
     return false;
 }
 
-static bool is_pre_vote(const trace_event *e)
+static bool shows_pre_vote(const trace_event *e)
 {
-    return e->kind == SIM_EVENT_ROLE
-               ? e->as->role.to == SIM_PRE_CANDIDATE
-               : is_vote_request(e) && trace_envelope_of(e)->rpc == TRACE_RPC_PRE_VOTE;
+    return takes_role(e, SIM_PRE_CANDIDATE) || sends_request(e, TRACE_RPC_PRE_VOTE);
 }
 
-static bool shows_candidate(const trace_event *e)
+static bool shows_election(const trace_event *e)
 {
-    return e->kind == SIM_EVENT_ROLE
-               ? e->as->role.to == SIM_CANDIDATE || e->as->role.to == SIM_LEADER
-               : is_vote_request(e) && trace_envelope_of(e)->rpc == TRACE_RPC_VOTE;
+    return takes_role(e, SIM_CANDIDATE) || takes_role(e, SIM_LEADER) ||
+           sends_request(e, TRACE_RPC_VOTE);
 }
 
-void trace_campaign_count(const trace *t, uint64_t last, trace_campaign_counts *c,
-                          const trace_event *timer)
+typedef enum campaign_outcome { ELECTION, FAILED_PRE_VOTE, OPEN_PRE_VOTE } campaign_outcome;
+
+/* A campaign is an election unless it shows a pre-vote that does not go on to one. */
+static campaign_outcome outcome_of(const trace *t, uint64_t last, const trace_event *timer)
 {
-    bool asks_first = false;
-    const trace_event *e = timer;
-    while ((e = event_after(t, last, e))) {
+    bool has_pre_vote = false;
+    for (const trace_event *e = timer; (e = event_after(t, last, e));) {
         if (e->node_id != timer->node_id)
             continue;
-        asks_first |= is_pre_vote(e);
-        if (shows_candidate(e) || (is_pre_vote(e) && orders_campaign(input_behind(t, e))) ||
-            (asks_first && e->kind == SIM_EVENT_ROLE && !is_pre_vote(e)) ||
-            e->kind == SIM_EVENT_CRASH || trace_timer_campaigns(t, last, e, false))
-            break;
+        /* A command or a TimeoutNow begins another campaign, so this one is over. */
+        if (shows_election(e))
+            return has_pre_vote && orders_campaign(input_behind(t, e)) ? FAILED_PRE_VOTE
+                                                                       : ELECTION;
+        if (shows_pre_vote(e)) {
+            has_pre_vote = true;
+            if (orders_campaign(input_behind(t, e)))
+                return FAILED_PRE_VOTE;
+        } else if (e->kind == SIM_EVENT_ROLE && has_pre_vote) { /* it follows again */
+            return FAILED_PRE_VOTE;
+        } else if (e->kind == SIM_EVENT_CRASH ||
+                   trace_timer_campaigns(t, last, e, /*with_new_role=*/false)) {
+            return has_pre_vote ? FAILED_PRE_VOTE : ELECTION;
+        }
     }
-    const bool elects =
-        !asks_first || (e && shows_candidate(e) && !orders_campaign(input_behind(t, e)));
-    c->elections += elects;
-    c->pre_votes += !elects;
-    c->some_undecided |= !elects && !e;
+    return has_pre_vote ? OPEN_PRE_VOTE : ELECTION;
+}
+
+void trace_campaign_count(const trace *t, uint64_t last, trace_campaign_counts *counts,
+                          const trace_event *timer)
+{
+    const campaign_outcome outcome = outcome_of(t, last, timer);
+    if (outcome == ELECTION)
+        counts->elections++;
+    else
+        counts->pre_votes++;
+    if (outcome == OPEN_PRE_VOTE)
+        counts->some_undecided = true;
 }

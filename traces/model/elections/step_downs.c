@@ -1,6 +1,9 @@
 /* step_downs.c - finds why a leader's office ends (see elections.h).
  *
- * The event of a step-down does not say that for every engine.  hashicorp/raft steps down for a
+ * An office is one node's time as leader.  The "input" of an event is the timer, the delivery or
+ * the command to which its node reacts in that step.
+ *
+ * The event of a step-down does not say why for every engine.  hashicorp/raft steps down for a
  * reply with a higher term without adopting that term, and also as a part of shutting down. */
 #include "sim/pre_vote.h"
 #include "sim/quorum.h"
@@ -17,21 +20,27 @@
 
 static bool brings_term_above(const trace_event *e, uint64_t term)
 {
-    const trace_envelope *m = e && e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
-    return m && !m->term_unknown && m->head.term > term &&
-           sim_carries_begun_term(m->kind, m->answer == TRACE_NO);
+    if (!e || e->kind != SIM_EVENT_DELIVER)
+        return false;
+    const trace_envelope *message = trace_envelope_of(e);
+    return !message->term_unknown && message->head.term > term &&
+           sim_carries_begun_term(message->kind, message->answer == TRACE_NO);
 }
 
 /* The delivery of a term above `term` that has made the node change its role, or NULL.  A node
- * may ignore a candidate (thesis 4.2.3), so a request counts only if the node reacts to it.  A
- * reply counts also if the step-down has had to wait, as for a write. */
+ * may ignore a candidate (thesis 4.2.3), so not every such delivery counts.  The first of these
+ * wins:
+ *   1. the input of the change itself;
+ *   2. since its last change of role, one after which the node has entered a new term;
+ *   3. since then, the oldest reply that it has not ignored, because a step-down may have to wait,
+ *      as for a write.  This does not hold if a timer or `step_down` has caused the change. */
 static const trace_event *deposing_delivery(const trace *t, const trace_event *role,
                                             uint64_t term)
 {
     const trace_event *input = input_behind(t, role);
     if (brings_term_above(input, term))
         return input;
-    const trace_event *reply = NULL;
+    const trace_event *oldest_reply = NULL;
     for (const trace_event *e = role; e-- > t->events;) {
         if (e->node_id != role->node_id)
             continue;
@@ -41,11 +50,11 @@ static const trace_event *deposing_delivery(const trace *t, const trace_event *r
             return input_behind(t, e);
         if (brings_term_above(e, term) && trace_envelope_of(e)->kind.seems_reply &&
             !e->as->message.ignored)
-            reply = e;
+            oldest_reply = e;
     }
     const bool has_other_cause =
         input && (input->kind == SIM_EVENT_TIMER || trace_verb(input) == SIM_VERB_STEP_DOWN);
-    return has_other_cause ? NULL : reply;
+    return has_other_cause ? NULL : oldest_reply;
 }
 
 /* The crash with which the command that has caused the event shuts its node down, or NULL. */
@@ -75,31 +84,52 @@ static uint64_t term_before(const trace *t, const trace_event *event)
 static bool has_storage_error(const trace *t, const trace_event *role)
 {
     const trace_event *input = input_behind(t, role);
-    for (const trace_event *e = input; e && e < t->events + t->events_n; e++) {
-        if (e > role && e->node_id != role->node_id)
+    if (!input)
+        return false;
+    for (const trace_event *e = input; e < t->events + t->events_n; e++) {
+        const bool is_own = e->node_id == role->node_id;
+        if (e > role && !is_own) /* the step is over */
             break;
-        if (e->node_id == role->node_id && trace_is_storage_error(e) &&
-            input_behind(t, e) == input)
+        if (is_own && trace_is_storage_error(e) && input_behind(t, e) == input)
             return true;
     }
     return false;
 }
 
+/* The caller may have a copy of an event.  Returns the one in the trace, or NULL. */
+static const trace_event *original_of(const trace *t, const trace_event *copy)
+{
+    if (!copy->seq || copy->seq > t->events_n)
+        return NULL;
+    const trace_event *original = &t->events[copy->seq - 1];
+    return original->seq == copy->seq ? original : NULL;
+}
+
 const char *trace_role_reason(const trace *t, const trace_event *role)
 {
     assert(role->kind == SIM_EVENT_ROLE);
-    const char *why = trace_or_empty(role->as->role.why);
-    if (role->as->role.to != SIM_FOLLOWER || t->foreign || !role->seq ||
-        role->seq > t->events_n || t->events[role->seq - 1].seq != role->seq)
-        return why;
-    role = &t->events[role->seq - 1]; /* the caller may have a copy */
+    const char *stated = trace_or_empty(role->as->role.why);
+    if (role->as->role.to != SIM_FOLLOWER || t->foreign)
+        return stated;
+    role = original_of(t, role);
+    if (!role)
+        return stated;
     if (shutdown_behind(t, role))
         return "it shuts down";
     if (role->as->role.from != SIM_LEADER)
-        return why;
+        return stated;
     if (deposing_delivery(t, role, term_before(t, role)))
         return "heard a higher term";
-    return has_storage_error(t, role) ? "it had a storage error" : why;
+    return has_storage_error(t, role) ? "it had a storage error" : stated;
+}
+
+/* Whether the change takes the node's vote, removes it as a learner, or makes it one. */
+static bool removes_or_demotes(sim_membership before, sim_membership after, sim_id node)
+{
+    if (sim_has(after.voters, node))
+        return false;
+    return sim_has(before.voters, node) ||
+           sim_has(before.learners, node) != sim_has(after.learners, node);
 }
 
 const trace_event *trace_removal_of(const trace_model *m, uint64_t seq, sim_id node)
@@ -107,18 +137,17 @@ const trace_event *trace_removal_of(const trace_model *m, uint64_t seq, sim_id n
     const trace *t = trace_model_trace(m);
     const event_list *requests = events_of(m, 0, LIST_REQUESTS);
     for (size_t i = requests->n; i--;) {
-        const trace_event *e = requests->at[i];
-        if (e->seq > seq || request_record_of(m, e)->kind != TRACE_REQUEST_CHANGE)
+        const trace_event *request = requests->at[i];
+        if (request->seq > seq || request_record_of(m, request)->kind != TRACE_REQUEST_CHANGE)
             continue;
-        const trace_event *answer = request_record_of(m, e)->outcome;
-        const bool is_refused =
-            answer && answer->cause == e->seq && answer->as->request.status != SIM_STATUS_OK;
-        const sim_membership before = trace_members_at(m, e->node_id, e);
+        const trace_event *answer = request_record_of(m, request)->outcome;
+        const bool is_refused_at_once = answer && answer->cause == request->seq &&
+                                        answer->as->request.status != SIM_STATUS_OK;
+        const sim_membership before = trace_members_at(m, request->node_id, request);
         sim_membership after = before;
-        trace_request_change(t, e, &after);
-        if (!is_refused &&
-            sim_has((before.voters | (before.learners ^ after.learners)) & ~after.voters, node))
-            return e;
+        trace_request_change(t, request, &after);
+        if (!is_refused_at_once && removes_or_demotes(before, after, node))
+            return request;
     }
     return NULL;
 }
@@ -140,39 +169,41 @@ const trace_event *trace_transfer_behind(const trace *t, const trace_event *even
 
 /* ---- the end of an office ---- */
 
-static bool ends(trace_office *o, trace_office_end end, const trace_event *because)
+static void set_end(trace_office *office, trace_office_end end, const trace_event *because)
 {
-    if (because) {
-        o->end = end;
-        o->because = because;
-    }
-    return because != NULL;
+    office->end = end;
+    office->because = because;
 }
 
-static bool ends_by_term(const trace_elections *a, trace_office *o)
+/* If the leader itself has ordered the campaign for that term, the office ends by a transfer. */
+static void end_by_term(const trace_elections *a, trace_office *office,
+                        const trace_event *delivery)
 {
-    const trace_event *delivery = deposing_delivery(a->t, o->ended, o->term);
-    if (!ends(o, TRACE_OFFICE_HIGHER_TERM, delivery))
-        return false;
-    const sim_message *m = &trace_envelope_of(delivery)->head;
+    set_end(office, TRACE_OFFICE_HIGHER_TERM, delivery);
+    const sim_message *message = &trace_envelope_of(delivery)->head;
     if (!trace_send_of(a->t, delivery)->as->message.forged)
-        o->rival = trace_term_origin(a, m->term, m->from);
-    const trace_event *order = o->rival && o->rival->motive == TRACE_MOTIVE_TRANSFER
-                                   ? trace_send_of(a->t, o->rival->trigger)
-                                   : NULL;
-    if (order && order->node_id == o->leader && order > o->began)
-        ends(o, TRACE_OFFICE_TRANSFER, order);
-    return true;
+        office->rival = trace_term_origin(a, message->term, message->from);
+    if (!office->rival || office->rival->motive != TRACE_MOTIVE_TRANSFER)
+        return;
+    const trace_event *order = trace_send_of(a->t, office->rival->trigger);
+    if (order->node_id == office->leader && order > office->began)
+        set_end(office, TRACE_OFFICE_TRANSFER, order);
 }
 
-/* Some libraries step down in the same step in which they hand over, or fail to write. */
-static const trace_event *in_step(const trace *t, const trace_event *role,
-                                  bool (*matches)(const trace_event *))
+/* The first matching event in the step of this change of role, or NULL.  Some libraries step down
+ * in the same step in which they hand over, or fail to write. */
+static const trace_event *find_in_step(const trace *t, const trace_event *role,
+                                       bool (*matches)(const trace_event *))
 {
-    for (const trace_event *e = t->events + role->cause;
-         role->cause && e < t->events + t->events_n && e->node_id == role->node_id; e++)
+    if (!role->cause)
+        return NULL;
+    const trace_event *after_cause = &t->events[role->cause];
+    for (const trace_event *e = after_cause; e < t->events + t->events_n; e++) {
+        if (e->node_id != role->node_id)
+            break;
         if (matches(e) && input_behind(t, e) == input_behind(t, role))
             return e;
+    }
     return NULL;
 }
 
@@ -181,122 +212,174 @@ static bool is_handover(const trace_event *e)
     return is_timeout_now(e, SIM_EVENT_SEND);
 }
 
-static bool ends_by_removal(const trace_elections *a, trace_office *o)
+/* Whether the leader is no voter any more, and no storage error is the nearer reason. */
+static bool is_removed(const trace_elections *a, const trace_office *office)
 {
-    if (a->t->foreign || sim_has(a->nodes[o->leader - 1].members.voters, o->leader) ||
-        in_step(a->t, o->ended, trace_is_storage_error))
-        return false;
-    o->end = TRACE_OFFICE_REMOVED;
-    o->because = trace_removal_of(a->model, o->ended->seq, o->leader);
-    return true;
+    const sim_id leader = office->leader;
+    return !a->t->foreign && !sim_has(a->nodes[leader - 1].members.voters, leader) &&
+           !find_in_step(a->t, office->ended, trace_is_storage_error);
 }
 
-/* Its latest reply from the voter in this office, or else its election. */
-static const trace_event *last_contact(const trace_elections *a, const trace_office *o,
+static bool has_committed_members(const trace_elections *a, sim_id leader)
+{
+    const trace_node *node = &a->nodes[leader - 1];
+    return !node->members.outgoing && !trace_change_after(a->model, leader, node->commit);
+}
+
+static void end_by_removal(const trace_elections *a, trace_office *office)
+{
+    set_end(office, TRACE_OFFICE_REMOVED,
+            trace_removal_of(a->model, office->ended->seq, office->leader));
+}
+
+static sim_set other_voters(const trace_elections *a, sim_id leader)
+{
+    const sim_membership *members = &a->nodes[leader - 1].members;
+    return (members->voters | members->outgoing) & ~sim_one(leader);
+}
+
+static bool is_quorum_with_leader(const trace_elections *a, sim_id leader, sim_set voters)
+{
+    const sim_membership *members = &a->nodes[leader - 1].members;
+    return sim_is_quorum(voters | sim_one(leader), members->voters, members->outgoing,
+                         /*half=*/false);
+}
+
+/* The leader's latest reply from the voter in this office, or else its election.  A message of an
+ * unknown type may be a reply too. */
+static const trace_event *last_contact(const trace_elections *a, const trace_office *office,
                                        sim_id voter)
 {
     const uint32_t replies = TRACE_REPLIES(TRACE_RPC_APPEND) |
                              TRACE_REPLIES(TRACE_RPC_SNAPSHOT) |
                              TRACE_REPLIES(TRACE_RPC_OTHER) | TRACE_REQUESTS(TRACE_RPC_OTHER);
-    const trace_event *heard = trace_model_heard(a->model, o->leader, voter, replies);
-    return heard && heard > o->began ? heard : o->began;
+    const trace_event *heard = trace_model_heard(a->model, office->leader, voter, replies);
+    return heard && heard > office->began ? heard : office->began;
 }
 
-/* The latest event from which on it has heard a quorum. */
-static const trace_event *last_quorum(const trace_elections *a, const trace_office *o)
+/* The voters that the leader has heard in this event or later. */
+static sim_set heard_since(const trace_elections *a, const trace_office *office,
+                           const trace_event *since)
 {
-    const sim_membership *members = &a->nodes[o->leader - 1].members;
-    const sim_set peers = (members->voters | members->outgoing) & ~sim_one(o->leader);
-    const trace_event *latest = o->began;
-    if (sim_is_quorum(sim_one(o->leader), members->voters, members->outgoing, false))
-        return o->ended;
-    for (sim_id id = 0; (id = sim_next(peers, id));) {
-        const trace_event *from = last_contact(a, o, id);
-        sim_set since = sim_one(o->leader);
-        for (sim_id other = 0; from > latest && (other = sim_next(peers, other));)
-            since |= last_contact(a, o, other) >= from ? sim_one(other) : 0;
-        if (sim_is_quorum(since, members->voters, members->outgoing, false))
-            latest = from;
+    const sim_set voters = other_voters(a, office->leader);
+    sim_set heard = 0;
+    for (sim_id id = 0; (id = sim_next(voters, id));)
+        if (last_contact(a, office, id) >= since)
+            heard |= sim_one(id);
+    return heard;
+}
+
+/* The latest event from which on the leader has heard a quorum. */
+static const trace_event *last_quorum(const trace_elections *a, const trace_office *office)
+{
+    const sim_id leader = office->leader;
+    if (is_quorum_with_leader(a, leader, 0)) /* it needs no other voter */
+        return office->ended;
+    const sim_set voters = other_voters(a, leader);
+    const trace_event *latest = office->began;
+    for (sim_id id = 0; (id = sim_next(voters, id));) {
+        const trace_event *contact = last_contact(a, office, id);
+        if (contact > latest && is_quorum_with_leader(a, leader, heard_since(a, office, contact)))
+            latest = contact;
     }
     return latest;
 }
 
-/* Libraries wait between half of the shortest election timeout and the longest (thesis 6.2). */
-static bool ends_without_quorum(trace_elections *a, trace_office *o)
+/* Whether a timer has ended the office, long enough after the last contact with a quorum.
+ * Libraries wait between half of the shortest election timeout and the longest (thesis 6.2). */
+static bool has_lost_quorum(const trace_elections *a, const trace_office *office)
 {
-    const trace_event *input = input_behind(a->t, o->ended);
-    const trace_event *quorum = last_quorum(a, o);
-    if (!input || input->kind != SIM_EVENT_TIMER || a->t->foreign ||
-        2 * (o->ended->at_us - quorum->at_us) <
-            trace_model_options(a->model, o->leader)->election_timeout.low)
+    const trace_event *input = input_behind(a->t, office->ended);
+    if (!input || input->kind != SIM_EVENT_TIMER || a->t->foreign)
         return false;
-    const sim_membership *members = &a->nodes[o->leader - 1].members;
-    const sim_set peers = (members->voters | members->outgoing) & ~sim_one(o->leader);
+    const sim_us silent_us = office->ended->at_us - last_quorum(a, office)->at_us;
+    return 2 * silent_us >= trace_model_options(a->model, office->leader)->election_timeout.low;
+}
+
+static void end_without_quorum(trace_elections *a, trace_office *office)
+{
+    const trace_event *quorum = last_quorum(a, office);
+    const sim_set voters = other_voters(a, office->leader);
     trace_silence *unheard =
-        sim_arena_take(&a->arena, (sim_count(peers) + 1) * sizeof *unheard);
-    for (sim_id id = 0; (id = sim_next(peers, id));)
-        if (last_contact(a, o, id) <= quorum)
-            unheard[o->unheard_n++] = silence_of_voter(a, o, id, quorum);
-    o->unheard = unheard;
-    return ends(o, TRACE_OFFICE_LOST_QUORUM, quorum);
+        sim_arena_take(&a->arena, (sim_count(voters) + 1) * sizeof *unheard);
+    for (sim_id id = 0; (id = sim_next(voters, id));)
+        if (last_contact(a, office, id) <= quorum)
+            unheard[office->unheard_n++] = silence_of_voter(a, office, id, quorum);
+    office->unheard = unheard;
+    set_end(office, TRACE_OFFICE_LOST_QUORUM, quorum);
 }
 
-static void explain_step_down(trace_elections *a, trace_office *o)
+/* The scenario's own orders come first, because they are certain.  A lost quorum comes before a
+ * removal, unless the leader has committed that removal: it then gets no more replies, which is no
+ * fault. */
+static void explain_step_down(trace_elections *a, trace_office *office)
 {
-    const trace_event *input = input_behind(a->t, o->ended);
-    const trace_event *failing =
-        trace_model_fault(a->model, TRACE_FAULT_APP_FAILS, o->leader, 0);
-    /* A leader that has committed its own removal gets no more replies, which is no fault. */
-    const trace_node *n = &a->nodes[o->leader - 1];
-    const bool has_committed_members = !a->t->foreign && !n->members.outgoing &&
-                                       !trace_change_after(a->model, o->leader, n->commit);
-    if (ends(o, TRACE_OFFICE_SHUTDOWN, shutdown_behind(a->t, o->ended)) ||
-        ends(o, TRACE_OFFICE_STEP_DOWN,
-             trace_verb(input) == SIM_VERB_STEP_DOWN ? input : NULL) ||
-        ends_by_term(a, o) || (has_committed_members && ends_by_removal(a, o)) ||
-        ends_without_quorum(a, o) || ends_by_removal(a, o) ||
-        ends(o, TRACE_OFFICE_APP_FAILED, failing) ||
-        ends(o, TRACE_OFFICE_TRANSFER, in_step(a->t, o->ended, is_handover)))
-        return;
-    o->end = TRACE_OFFICE_UNEXPLAINED;
-}
-
-static void explain_stop(const trace_elections *a, trace_office *o)
-{
-    const trace_event *e = o->ended;
-    const trace_fault *down =
-        trace_model_latest_fault(a->model, TRACE_FAULT_DOWN, o->leader, 0);
-    if (e->kind == SIM_EVENT_CRASH && e->as->lifecycle.how_id == SIM_HOW_SHUTDOWN)
-        ends(o, TRACE_OFFICE_SHUTDOWN, e);
+    const trace *t = a->t;
+    const trace_event *input = input_behind(t, office->ended);
+    const trace_event *shutdown = shutdown_behind(t, office->ended);
+    const trace_event *higher_term = deposing_delivery(t, office->ended, office->term);
+    const trace_event *failing_app =
+        trace_model_fault(a->model, TRACE_FAULT_APP_FAILS, office->leader, 0);
+    const trace_event *handover = find_in_step(t, office->ended, is_handover);
+    const bool is_out = is_removed(a, office);
+    const bool is_out_for_good = is_out && has_committed_members(a, office->leader);
+    if (shutdown)
+        set_end(office, TRACE_OFFICE_SHUTDOWN, shutdown);
+    else if (trace_verb(input) == SIM_VERB_STEP_DOWN)
+        set_end(office, TRACE_OFFICE_STEP_DOWN, input);
+    else if (higher_term)
+        end_by_term(a, office, higher_term);
+    else if (!is_out_for_good && has_lost_quorum(a, office))
+        end_without_quorum(a, office);
+    else if (is_out)
+        end_by_removal(a, office);
+    else if (failing_app)
+        set_end(office, TRACE_OFFICE_APP_FAILED, failing_app);
+    else if (handover)
+        set_end(office, TRACE_OFFICE_TRANSFER, handover);
     else
-        ends(o, TRACE_OFFICE_CRASH,
-             down && down->set == e && down->because ? down->because : e);
+        set_end(office, TRACE_OFFICE_UNEXPLAINED, NULL);
 }
 
-static void begin_office(trace_elections *a, elector *s, const trace_event *e)
+/* If a fault, such as a full disk, has stopped the leader, that fault is the reason. */
+static void explain_stop(const trace_elections *a, trace_office *office)
 {
-    trace_office *o = sim_arena_take(&a->arena, sizeof *o);
-    *o = (trace_office){.leader = e->node_id,
-                        .term = a->nodes[e->node_id - 1].term,
-                        .campaign = s->campaign && s->campaign->ended == e ? s->campaign : NULL,
-                        .began = e,
-                        .previous = a->office};
-    a->office = s->shown.office = s->office = o;
+    const trace_event *stop = office->ended;
+    const trace_fault *down =
+        trace_model_latest_fault(a->model, TRACE_FAULT_DOWN, office->leader, 0);
+    if (stop->kind == SIM_EVENT_CRASH && stop->as->lifecycle.how_id == SIM_HOW_SHUTDOWN)
+        set_end(office, TRACE_OFFICE_SHUTDOWN, stop);
+    else if (down && down->set == stop && down->because)
+        set_end(office, TRACE_OFFICE_CRASH, down->because);
+    else
+        set_end(office, TRACE_OFFICE_CRASH, stop);
+}
+
+static void begin_office(trace_elections *a, elector *node, const trace_event *e)
+{
+    const bool has_won_campaign = node->campaign && node->campaign->ended == e;
+    trace_office *office = sim_arena_take(&a->arena, sizeof *office);
+    *office = (trace_office){.leader = e->node_id,
+                             .term = a->nodes[e->node_id - 1].term,
+                             .campaign = has_won_campaign ? node->campaign : NULL,
+                             .began = e,
+                             .previous = a->office};
+    a->office = node->shown.office = node->office = office;
 }
 
 void offices_read(trace_elections *a, const trace_event *e)
 {
-    elector *s = &a->electors[e->node_id];
+    elector *node = &a->electors[e->node_id];
     const bool is_stop = e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART;
     if (!is_stop && e->kind != SIM_EVENT_ROLE)
         return;
-    if (s->office && !s->office->ended) {
-        s->office->ended = e;
+    if (node->office && !node->office->ended) {
+        node->office->ended = e;
         if (is_stop)
-            explain_stop(a, s->office);
+            explain_stop(a, node->office);
         else
-            explain_step_down(a, s->office);
+            explain_step_down(a, node->office);
     }
     if (!is_stop && e->as->role.to == SIM_LEADER)
-        begin_office(a, s, e);
+        begin_office(a, node, e);
 }
