@@ -23,7 +23,7 @@ KEYWORD_SEARCH = rf'\blang_has_word\(|\bstrstr\([^,]*, "(?:\\n| )?(?:{KEYWORDS})
 
 READERS = {
     "scenarios/lang/": "the language",
-    "traces/model/typed_fields.c": "the fallback for what a trace has only as text",
+    "traces/model/typed_": "the fallback for what a trace has only as text",
     "scenarios/search/crash_cause.c": "reads the stack traces that engines print",
     "tools/search/findings.c": "removes the numbers of events from a finding's message",
 }

@@ -1,4 +1,8 @@
-/* commits.c - see commits.h. */
+/* commits.c - finds what the cluster has committed, and whom that has removed (see commits.h).
+ *
+ * It follows all nodes through the trace.  The first whose commit index passes an entry commits
+ * it for the cluster.  Only an operator can take that back, by a recovery that accepts the loss
+ * of all entries after some index.  Those entries are then "given up". */
 #include "traces/model/commits.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
@@ -13,28 +17,34 @@ static uint64_t last_committed(const trace_commits *c)
     return c->n ? c->at[c->n - 1].last : 0;
 }
 
+/* The node's commit index has changed.  Adds the entries that no node has committed before. */
 static void read_entries(trace_commits *c, const trace_model *m, const trace_event *e)
 {
-    const trace_node *n = trace_model_node(m, e->node_id);
-    uint64_t index =
-        last_committed(c) > n->snapshot.index ? last_committed(c) : n->snapshot.index;
-    uint64_t term;
-    while (index++ < n->commit && trace_model_entry(m, e->node_id - 1U, index, &term, NULL)) {
+    const trace_node *node = trace_model_node(m, e->node_id);
+    uint64_t known = last_committed(c);
+    if (known < node->snapshot.index) /* a snapshot does not show the terms of its entries */
+        known = node->snapshot.index;
+    for (uint64_t before = known; before < node->commit; before++) {
+        const uint64_t index = before + 1;
+        uint64_t term;
+        if (!trace_model_entry(m, e->node_id - 1U, index, &term, NULL))
+            return;
         trace_commit *last = c->n ? &c->at[c->n - 1] : NULL;
-        if (last && last->seq == e->seq && last->term == term) {
+        if (last && last->seq == e->seq && last->term == term)
             last->last = index;
-            continue;
-        }
-        SIM_LIST_ADD(c, (trace_commit){e->seq, index, index, term});
+        else
+            SIM_LIST_ADD(c,
+                         (trace_commit){e->seq, .first = index, .last = index, .term = term});
     }
 }
 
-static void give_up(trace_commits *c, const trace_event *loss)
+/* Moves the entries that the loss does not keep to `given_up`. */
+static void give_up_entries(trace_commits *c, const trace_event *loss)
 {
     const uint64_t kept = loss->as->loss.kept;
     while (last_committed(c) > kept) {
         trace_commit *last = &c->at[c->n - 1];
-        trace_given_up gone = {*last, loss->seq};
+        trace_given_up gone = {.entries = *last, .until = loss->seq};
         if (last->first > kept) {
             c->n--;
         } else {
@@ -45,10 +55,15 @@ static void give_up(trace_commits *c, const trace_event *loss)
     }
 }
 
+/* ---- removed members ---- */
+
+/* Configurations are known by the index of their entry.  0 stands for one without a known
+ * entry, such as the first one, or one that an operator has forced on a node at its restart. */
 typedef struct member_survey {
-    uint64_t adopted[SIM_NODES_MAX + 1]; /* the index of each server's configuration, or 0 */
-    uint64_t committed;                  /* the index of the newest committed one */
-    sim_set ever;
+    uint64_t adopted[SIM_NODES_MAX + 1]; /* the one that each node has */
+    uint64_t
+        committed; /* the newest committed one.  With 0, the next that a node commits counts. */
+    sim_set ever;  /* the members of all that have counted */
 } member_survey;
 
 static void add_removal(trace_commits *c, trace_removal removal)
@@ -57,51 +72,71 @@ static void add_removal(trace_commits *c, trace_removal removal)
         SIM_APPEND(c->removals, c->removals_n, c->removals_capacity, removal);
 }
 
-/* A node is a member again if the entry that has removed it is given up. */
-static void give_up_members(trace_commits *c, member_survey *s, const trace_event *loss)
+/* A node is a member again if the entry that has removed it is given up.  So the latest removal
+ * whose entry is kept holds again. */
+static void give_up_members(trace_commits *c, member_survey *survey, const trace_event *loss)
 {
+    const uint64_t kept = loss->as->loss.kept;
     size_t n = c->removals_n;
-    while (n && c->removals[n - 1].index > loss->as->loss.kept)
+    while (n && c->removals[n - 1].index > kept)
         n--;
     trace_removal earlier = n ? c->removals[n - 1] : (trace_removal){0};
     earlier.seq = loss->seq;
-    if (!earlier.index && n < c->removals_n) /* the forced members may have been replaced too */
+    /* Forced members have no index to compare, so they may be lost with the later entries. Then
+     * nobody is claimed to be removed. */
+    if (!earlier.index && n < c->removals_n)
         earlier.removed = 0;
     add_removal(c, earlier);
-    s->committed = s->committed > loss->as->loss.kept ? 0 : s->committed;
-    memset(s->adopted, 0, sizeof s->adopted);
+    if (survey->committed > kept)
+        survey->committed = 0;
+    memset(survey->adopted, 0, sizeof survey->adopted);
 }
 
-/* So it is if a wipe or a restore leaves no node that knows of the removal. */
-static void forget_removals(trace_commits *c, member_survey *s, const trace_model *m,
+/* A node is also a member again if a wipe or a restore leaves no node that knows of its
+ * removal.
+ */
+static void forget_removals(trace_commits *c, member_survey *survey, const trace_model *m,
                             uint64_t seq)
 {
-    trace_removal left = c->removals_n ? c->removals[c->removals_n - 1] : (trace_removal){0};
+    if (!c->removals_n)
+        return;
+    const trace_removal latest = c->removals[c->removals_n - 1];
     uint32_t n;
     const trace_node *nodes = trace_model_nodes(m, &n);
-    sim_set excluded = 0;
+    sim_set still_removed = 0;
     for (uint32_t i = 0; i < n; i++)
-        excluded |= ~trace_all_members(nodes[i].members);
-    if (!(left.removed & ~excluded))
+        still_removed |= latest.removed & ~trace_all_members(nodes[i].members);
+    if (still_removed == latest.removed)
         return;
-    add_removal(c, (trace_removal){seq, left.removed & excluded, left.index});
-    s->committed = 0;
+    add_removal(c, (trace_removal){seq, still_removed, latest.index});
+    survey->committed = 0;
 }
 
-static void read_members(trace_commits *c, member_survey *s, const trace_node *n,
+/* A node's members count for the cluster if it has committed them and they are the newest, or
+ * if an operator has forced them, which needs no commit. */
+static void read_members(trace_commits *c, member_survey *survey, const trace_node *node,
                          const trace_event *e)
 {
-    uint64_t *adopted = &s->adopted[e->node_id];
-    if (e->kind == SIM_EVENT_CONFIG || e->delta->changed & SIM_STATE_CONFIG)
-        *adopted = e->kind == SIM_EVENT_CONFIG ? e->as->config.index : 0;
-    if (e->kind == SIM_EVENT_RESTART && e->as->lifecycle.forced)
-        memset(s->adopted, 0, sizeof s->adopted);
-    else if (*adopted <= s->committed || *adopted > n->commit || !n->members.voters)
+    if (e->kind == SIM_EVENT_CONFIG)
+        survey->adopted[e->node_id] = e->as->config.index;
+    else if (e->delta->changed & SIM_STATE_CONFIG)
+        survey->adopted[e->node_id] = 0;
+    const bool is_forced = e->kind == SIM_EVENT_RESTART && e->as->lifecycle.forced;
+    if (is_forced) /* what the other nodes have is outdated now */
+        memset(survey->adopted, 0, sizeof survey->adopted);
+
+    const uint64_t index = survey->adopted[e->node_id];
+    const bool is_newly_committed =
+        index > survey->committed && index <= node->commit && node->members.voters;
+    if (!is_forced && !is_newly_committed)
         return;
-    s->committed = *adopted;
-    s->ever |= trace_all_members(n->members);
-    add_removal(c, (trace_removal){e->seq, s->ever & ~trace_all_members(n->members), *adopted});
+    const sim_set members = trace_all_members(node->members);
+    survey->committed = index;
+    survey->ever |= members;
+    add_removal(c, (trace_removal){e->seq, survey->ever & ~members, index});
 }
+
+/* ---- the whole ---- */
 
 void trace_commits_find(const trace *t, trace_commits *out)
 {
@@ -114,7 +149,7 @@ void trace_commits_find(const trace *t, trace_commits *out)
         if (!e->node_id)
             continue;
         if (e->kind == SIM_EVENT_LOSS) {
-            give_up(out, e);
+            give_up_entries(out, e);
             give_up_members(out, &members, e);
         }
         if (trace_replaces_disk(e))
@@ -186,13 +221,19 @@ static uint64_t committed_term(const trace_model *m, uint64_t index)
     return term;
 }
 
+/* Of node_states.h.  Where a term is unknown, which 0 stands for, the index decides alone. */
 bool trace_has_entry(const trace_model *m, sim_id id, sim_entry_id entry)
 {
-    const trace_node *n = trace_model_node(m, id);
+    const trace_node *node = trace_model_node(m, id);
+    if (entry.index > node->last.index)
+        return false;
+    if (!entry.term)
+        return true;
     uint64_t term = trace_entry_at(m, id, entry.index).term;
-    const bool is_in_snapshot = !term && entry.index <= n->snapshot.index;
-    /* A snapshot that ends in the entry's term has all earlier entries of that leader. */
-    if (is_in_snapshot && entry.term && entry.term != n->snapshot.term)
+    const bool is_in_snapshot = !term && entry.index <= node->snapshot.index;
+    /* A snapshot that ends in the entry's term has all earlier entries of that leader.  Any
+     * other has what the cluster has committed. */
+    if (is_in_snapshot && entry.term != node->snapshot.term)
         term = committed_term(m, entry.index);
-    return n->last.index >= entry.index && (!term || !entry.term || term == entry.term);
+    return !term || term == entry.term;
 }

@@ -1,5 +1,10 @@
-/* connection_words.c - see connection_words.h. */
+/* connection_words.c - says why TCP stays silent after a heal (see connection_words.h).
+ *
+ * A stalled connection tries again only when its timer expires, however early the link is back.
+ * At the heal, each has an event `waits` with the time of that attempt (see connections.h). The
+ * sentence lists these attempts by time, and joins those of one node in one millisecond. */
 #include "traces/model/connection_words.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
 
@@ -15,7 +20,7 @@ static sim_us attempt_ms(const trace_event *waits)
 
 static sim_us shown_us(sim_us us, uint32_t digits)
 {
-    return digits ? trace_rounded_us(us, digits) : us / US_PER_MS * US_PER_MS;
+    return digits == TRACE_WHOLE_MS ? us / US_PER_MS * US_PER_MS : trace_rounded_us(us, digits);
 }
 
 static void put_time(sim_us us, uint32_t digits, sim_text *out)
@@ -26,24 +31,14 @@ static void put_time(sim_us us, uint32_t digits, sim_text *out)
         sim_text_us(out, shown_us(us, digits));
 }
 
-static void put_heal_of_wait(const trace *t, const trace_event *waits, uint32_t digits,
-                             sim_text *out)
+/* More digits, until the two times look different. */
+static uint32_t digits_to_tell_apart(sim_us one, sim_us other, uint32_t digits)
 {
-    const trace_event *heal = &t->events[waits->cause - 1];
-    sim_text_format(out, "the %s ended at ",
-                    waits->as->connection.why == SIM_CONNECTION_BY_LOSS ? "loss" : "cut");
-    put_time(heal->at_us, digits, out);
-    if (heal->line)
-        sim_text_format(out, " (line %u)", heal->line);
-    sim_text_put(out, ", but ");
-}
-
-static void put_next_attempt(const trace *t, const trace_event *waits, uint32_t digits,
-                             sim_text *out)
-{
-    sim_text_format(out, "%s %s only at ", t->names[waits->as->connection.from],
-                    waits->as->connection.dials ? "reconnects" : "retransmits");
-    put_time(waits->as->connection.retry_us, digits, out);
+    if (digits == TRACE_WHOLE_MS || digits == TRACE_IN_MS || one == other)
+        return digits;
+    while (digits != TRACE_IN_MS && shown_us(one, digits) == shown_us(other, digits))
+        digits++;
+    return digits;
 }
 
 typedef struct attempt { /* of one node at one time */
@@ -52,80 +47,120 @@ typedef struct attempt { /* of one node at one time */
     bool is_overtaken; /* by another connection to them, which carries no data */
 } attempt;
 
+typedef struct attempts {
+    attempt *at;
+    size_t n, capacity;
+} attempts;
+
 static int by_time(const void *one, const void *other)
 {
-    const trace_event *a = ((const attempt *)one)->waits, *b = ((const attempt *)other)->waits;
+    const trace_event *a = ((const attempt *)one)->waits;
+    const trace_event *b = ((const attempt *)other)->waits;
     if (attempt_ms(a) != attempt_ms(b))
-        return attempt_ms(a) < attempt_ms(b) ? -1 : 1;
-    return (a > b) - (a < b);
+        return SIM_COMPARE(attempt_ms(a), attempt_ms(b));
+    return SIM_COMPARE(a, b);
 }
 
-static bool are_alike(const trace_event *a, const trace_event *b)
+static bool are_alike(const attempt *one, const attempt *other)
 {
+    const trace_event *a = one->waits;
+    const trace_event *b = other->waits;
     return a->as->connection.from == b->as->connection.from && attempt_ms(a) == attempt_ms(b) &&
-           a->as->connection.dials == b->as->connection.dials;
+           a->as->connection.dials == b->as->connection.dials &&
+           one->is_overtaken == other->is_overtaken;
 }
 
+/* A link can have several connections, and the one with data is told even if another tries
+ * earlier.  The link is then not silent until this attempt, so the words must differ. */
 static bool is_overtaken(const trace_stalls *all, const trace_stall *told)
 {
-    for (const trace_stall *s = all->at; told->holds_data && s < all->at + all->n; s++)
-        if (s->from == told->from && s->to == told->to && s->waits &&
-            trace_stall_wait(s, UINT64_MAX) && s->waits->cause == told->waits->cause &&
-            attempt_ms(s->waits) < attempt_ms(told->waits))
+    if (!told->holds_data)
+        return false;
+    for (size_t i = 0; i < all->n; i++) {
+        const trace_stall *other = &all->at[i];
+        if (trace_stalls_outlast_one_heal(other, told) &&
+            attempt_ms(other->waits) < attempt_ms(told->waits))
             return true;
+    }
     return false;
 }
 
-/* The caller frees the result. */
-static attempt *attempts_after(const trace_stalls *all, const trace_event *heal, size_t *n)
+static void add_attempt(attempts *found, attempt added)
 {
-    attempt *found = NULL;
-    size_t capacity = 0;
-    for (size_t i = 0; i < all->n; i++) {
-        const trace_stall *s = &all->at[i];
-        if (!s->waits || s->waits->cause != heal->seq || !trace_stall_is_told(all, s))
-            continue;
-        const attempt own = {s->waits, .is_overtaken = is_overtaken(all, s)};
-        size_t k = 0;
-        while (k < *n && !(are_alike(found[k].waits, s->waits) &&
-                           found[k].is_overtaken == own.is_overtaken))
-            k++;
-        if (k == *n) {
-            found = sim_grow(found, &capacity, ++*n, sizeof *found);
-            found[k] = own;
+    for (size_t i = 0; i < found->n; i++) {
+        if (are_alike(&found->at[i], &added)) {
+            found->at[i].peers |= added.peers;
+            return;
         }
-        found[k].peers |= sim_one(s->to);
+    }
+    SIM_LIST_ADD(found, added);
+}
+
+/* The caller frees `at`. */
+static attempts attempts_after(const trace_stalls *all, const trace_event *heal)
+{
+    attempts found = {0};
+    for (size_t i = 0; i < all->n; i++) {
+        const trace_stall *stall = &all->at[i];
+        if (stall->waits && stall->waits->cause == heal->seq && trace_stall_is_told(all, stall))
+            add_attempt(&found,
+                        (attempt){stall->waits, sim_one(stall->to), is_overtaken(all, stall)});
     }
     return found;
+}
+
+/* "the cut ended at 5s (line 9), but " */
+static void put_heal(const trace_event *heal, const trace_event *waits, uint32_t digits,
+                     sim_text *out)
+{
+    sim_text_format(out, "the %s ended at ",
+                    waits->as->connection.why == SIM_CONNECTION_BY_LOSS ? "loss" : "cut");
+    put_time(heal->at_us, digits, out);
+    if (heal->line)
+        sim_text_format(out, " (line %u)", heal->line);
+    sim_text_put(out, ", but ");
+}
+
+/* "n1 retransmits only at 6.6s (to n2 n3)" */
+static void put_attempt(const trace *t, const attempt *next, uint32_t digits, sim_text *out)
+{
+    const sim_event_data *as = next->waits->as;
+    sim_text_format(out, "%s %s only at ", t->names[as->connection.from],
+                    as->connection.dials ? "reconnects" : "retransmits");
+    put_time(as->connection.retry_us, digits, out);
+    sim_text_put(out, next->is_overtaken ? " (with its data to" : " (to");
+    for (sim_id id = 0; (id = sim_next(next->peers, id));)
+        sim_text_format(out, " %s", t->names[id]);
+    sim_text_char(out, ')');
 }
 
 sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, uint32_t digits,
                                sim_text *out)
 {
-    const trace *t = trace_model_trace(m);
-    size_t n = 0;
-    attempt *all = heal->kind == SIM_EVENT_HEAL || trace_verb(heal) == SIM_VERB_LINK
-                       ? attempts_after(trace_model_stalls(m), heal, &n)
-                       : NULL;
-    if (!all)
+    if (heal->kind != SIM_EVENT_HEAL && trace_verb(heal) != SIM_VERB_LINK)
         return 0;
-    qsort(all, n, sizeof *all, by_time);
-    const sim_us first = all->waits->as->connection.retry_us;
-    while (digits && digits != TRACE_IN_MS && first != heal->at_us &&
-           shown_us(first, digits) == shown_us(heal->at_us, digits))
-        digits++;
-    put_heal_of_wait(t, all->waits, digits, out);
-    for (size_t i = 0; i < n; i++) {
-        const bool skips = i == ATTEMPTS_SHOWN - 1 && i + 1 < n;
-        i = skips ? n - 1 : i;
-        sim_text_put(out, skips ? ", …, " : i ? ", " : "");
-        put_next_attempt(t, all[i].waits, digits, out);
-        sim_text_put(out, all[i].is_overtaken ? " (with its data to" : " (to");
-        for (sim_id id = 0; (id = sim_next(all[i].peers, id));)
-            sim_text_format(out, " %s", t->names[id]);
-        sim_text_char(out, ')');
+    const attempts all = attempts_after(trace_model_stalls(m), heal);
+    if (!all.n)
+        return 0;
+    qsort(all.at, all.n, sizeof *all.at, by_time);
+    const trace *t = trace_model_trace(m);
+    const attempt *first = &all.at[0];
+    const attempt *last = &all.at[all.n - 1];
+    digits = digits_to_tell_apart(first->waits->as->connection.retry_us, heal->at_us, digits);
+    put_heal(heal, first->waits, digits, out);
+
+    /* Of too many attempts, the first ones and the last are shown. */
+    const bool omits_some = all.n > ATTEMPTS_SHOWN;
+    const size_t before_last = omits_some ? ATTEMPTS_SHOWN - 1 : all.n - 1;
+    for (size_t i = 0; i < before_last; i++) {
+        put_attempt(t, &all.at[i], digits, out);
+        sim_text_put(out, ", ");
     }
-    const sim_us last = all[n - 1].waits->as->connection.retry_us;
-    free(all);
-    return last;
+    if (omits_some)
+        sim_text_put(out, "…, ");
+    put_attempt(t, last, digits, out);
+
+    const sim_us last_us = last->waits->as->connection.retry_us;
+    free(all.at);
+    return last_us;
 }

@@ -7,10 +7,12 @@
  * retransmits only at 6.6s (to n2 n3), n2 reconnects only at 7s (to n1)".  Returns the time of
  * the last attempt; 0, with nothing appended, if the event leaves no link silent.
  *
- * The times have so many significant digits, or more if the silence would seem to have no
- * length.  With 0 digits, they are whole milliseconds, and TRACE_IN_MS also writes them in that
- * unit. */
-enum { TRACE_IN_MS = 100 };
+ * digits: so many significant digits for each time, or more if the silence would seem to have
+ * no length.  Or one of these two, which give whole milliseconds. */
+enum {
+    TRACE_WHOLE_MS = 0, /* in the unit that fits: "6.6s" */
+    TRACE_IN_MS = 100,  /* always in that unit: "6600 ms" */
+};
 sim_us trace_put_silence_after(const trace_model *m, const trace_event *heal, uint32_t digits,
                                sim_text *out);
 

@@ -1,4 +1,12 @@
-/* connections.c - see connections.h. */
+/* connections.c - collects the stalls of TCP connections from their events (see connections.h).
+ *
+ *     connection n1 -> n2 stalled    the link is cut, so a stall begins
+ *     heal
+ *     connection n1 -> n2 waits      the link is back, but the next attempt is only at 6.6s
+ *     connection n1 -> n2 resumed    the stall ends
+ *
+ * The later events name their stall by the seq of the first.  A library that makes calls has a
+ * connection for each, so one link can have many stalls. */
 #include "traces/model/connections.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
@@ -21,40 +29,57 @@ static size_t oldest_examined(size_t n)
     return n > EXAMINED_MAX ? n - EXAMINED_MAX : 0;
 }
 
+/* A cut in either direction makes the attempt that a stall waits for futile. */
 static void read_cut(const trace_stalls *all, const trace_event *e)
 {
     const sim_set *cut = e->as->links.to;
-    for (size_t i = oldest_examined(all->n); cut && i < all->n; i++) {
-        trace_stall *s = &all->at[i];
-        if (s->waits && !s->ended && !s->cut_again &&
-            (sim_has(cut[s->from - 1], s->to) || sim_has(cut[s->to - 1], s->from)))
-            s->cut_again = e;
+    if (!cut)
+        return;
+    for (size_t i = oldest_examined(all->n); i < all->n; i++) {
+        trace_stall *stall = &all->at[i];
+        const bool is_cut = sim_has(cut[stall->from - 1], stall->to) ||
+                            sim_has(cut[stall->to - 1], stall->from);
+        if (is_cut && stall->waits && !stall->ended && !stall->cut_again)
+            stall->cut_again = e;
     }
 }
 
+/* Whether the stall is that of a single call, which brings entries or a snapshot. */
 static bool holds_data(const trace *t, const trace_event *stalled)
 {
-    const trace_event *send = stalled->as->connection.of_call
-                                  ? trace_message(t, stalled->as->connection.message)
-                                  : NULL;
-    const trace_envelope *m = send ? trace_envelope_of(send) : NULL;
-    return m && !m->reply && (m->rpc == TRACE_RPC_SNAPSHOT || trace_fields_of(m).entries_n);
+    if (!stalled->as->connection.of_call)
+        return false;
+    const trace_event *send = trace_message(t, stalled->as->connection.message);
+    if (!send)
+        return false;
+    const trace_envelope *message = trace_envelope_of(send);
+    return !message->reply &&
+           (message->rpc == TRACE_RPC_SNAPSHOT || trace_fields_of(message).entries_n);
+}
+
+static trace_stall *stall_begun_by(const trace_stalls *all, uint64_t seq)
+{
+    const size_t n = begun_until(all, seq);
+    return n && all->at[n - 1].began->seq == seq ? &all->at[n - 1] : NULL;
 }
 
 static void read_connection(const trace *t, trace_stalls *all, const trace_event *e)
 {
     const sim_event_data *as = e->as;
-    const size_t n = begun_until(all, as->connection.stall);
-    trace_stall *s =
-        n && all->at[n - 1].began->seq == as->connection.stall ? &all->at[n - 1] : NULL;
     if (as->connection.op == SIM_CONNECTION_STALLED) {
         SIM_LIST_ADD(all, (trace_stall){as->connection.from, as->connection.to, .began = e,
                                         .holds_data = holds_data(t, e)});
-    } else if (s && as->connection.op == SIM_CONNECTION_WAITS) {
-        s->waits = e->cause && e->cause < e->seq ? e : NULL;
-        s->cut_again = NULL;
-    } else if (s) {
-        s->ended = e;
+        return;
+    }
+    trace_stall *stall = stall_begun_by(all, as->connection.stall);
+    if (!stall)
+        return;
+    if (as->connection.op == SIM_CONNECTION_WAITS) {
+        const bool names_its_heal = e->cause && e->cause < e->seq;
+        stall->waits = names_its_heal ? e : NULL;
+        stall->cut_again = NULL;
+    } else {
+        stall->ended = e;
     }
 }
 
@@ -70,24 +95,29 @@ void trace_stalls_read(const trace *t, trace_stalls *out)
     }
 }
 
-static bool lasts(const trace_stall *s, uint64_t seq)
+/* Whether the event, which may be NULL, is at seq or before it. */
+static bool has_happened(const trace_event *e, uint64_t seq)
 {
-    return !s->ended || s->ended->seq > seq;
+    return e && e->seq <= seq;
 }
 
-/* is_sure: the stall of a call counts only for the message that has begun it. */
+/* The latest stall on the link of `send` that lasts after event seq, and that began with the
+ * message `id` or an older one.  With `must_hold_it`, the stall of another call does not count,
+ * because that call may have a connection of its own. */
 static const trace_stall *find_stall(const trace_stalls *all, const trace_event *send,
-                                     uint64_t id, uint64_t seq, bool is_sure)
+                                     uint64_t id, uint64_t seq, bool must_hold_it)
 {
     const sim_message *head = &trace_envelope_of(send)->head;
     const size_t n = begun_until(all, seq);
     for (size_t i = n; i-- > oldest_examined(n);) {
-        const trace_stall *s = &all->at[i];
-        if (s->from != head->from || s->to != head->to || !lasts(s, seq))
+        const trace_stall *stall = &all->at[i];
+        if (stall->from != head->from || stall->to != head->to ||
+            has_happened(stall->ended, seq))
             continue;
-        const uint64_t first = s->began->as->connection.message;
-        if (is_sure && s->began->as->connection.of_call ? first == id : first <= id)
-            return s;
+        const uint64_t first_id = stall->began->as->connection.message;
+        const bool is_of_other_call = stall->began->as->connection.of_call && first_id != id;
+        if (first_id <= id && !(must_hold_it && is_of_other_call))
+            return stall;
     }
     return NULL;
 }
@@ -95,13 +125,13 @@ static const trace_stall *find_stall(const trace_stalls *all, const trace_event 
 const trace_stall *trace_stall_of(const trace_stalls *all, const trace_event *send,
                                   uint64_t seq)
 {
-    return find_stall(all, send, send->as->message.id, seq, true);
+    return find_stall(all, send, send->as->message.id, seq, /*must_hold_it=*/true);
 }
 
 const trace_stall *trace_stall_on_link(const trace_stalls *all, const trace_event *send,
                                        uint64_t id, uint64_t seq)
 {
-    return find_stall(all, send, id, seq, false);
+    return find_stall(all, send, id, seq, /*must_hold_it=*/false);
 }
 
 sim_set trace_stalled_peers(const trace_stalls *all, sim_id node, uint64_t seq)
@@ -109,9 +139,13 @@ sim_set trace_stalled_peers(const trace_stalls *all, sim_id node, uint64_t seq)
     const size_t n = begun_until(all, seq);
     sim_set peers = 0;
     for (size_t i = oldest_examined(n); i < n; i++) {
-        const trace_stall *s = &all->at[i];
-        if (lasts(s, seq) && (s->from == node || s->to == node))
-            peers |= sim_one(s->from == node ? s->to : s->from);
+        const trace_stall *stall = &all->at[i];
+        if (has_happened(stall->ended, seq))
+            continue;
+        if (stall->from == node)
+            peers |= sim_one(stall->to);
+        else if (stall->to == node)
+            peers |= sim_one(stall->from);
     }
     return peers;
 }
@@ -119,29 +153,47 @@ sim_set trace_stalled_peers(const trace_stalls *all, sim_id node, uint64_t seq)
 const trace_event *trace_stall_wait(const trace_stall *stall, uint64_t seq)
 {
     const trace_event *waits = stall->waits;
-    if (!waits || waits->seq > seq || (stall->cut_again && stall->cut_again->seq <= seq))
+    if (!has_happened(waits, seq) || has_happened(stall->cut_again, seq))
         return NULL;
-    const trace_event *end = stall->ended && stall->ended->seq <= seq ? stall->ended : NULL;
-    return end && (end->at_us < waits->as->connection.retry_us ||
-                   end->as->connection.why == SIM_CONNECTION_BY_HAND)
-               ? NULL
-               : waits;
+    const trace_event *end = stall->ended;
+    if (!has_happened(end, seq))
+        return waits;
+    /* "It retransmits only at 6.6s" is false if something else has ended the stall. */
+    const bool was_cut_short = end->at_us < waits->as->connection.retry_us ||
+                               end->as->connection.why == SIM_CONNECTION_BY_HAND;
+    return was_cut_short ? NULL : waits;
+}
+
+static const trace_event *final_wait(const trace_stall *stall)
+{
+    return trace_stall_wait(stall, UINT64_MAX);
+}
+
+bool trace_stalls_outlast_one_heal(const trace_stall *a, const trace_stall *b)
+{
+    return a->from == b->from && a->to == b->to && final_wait(a) && final_wait(b) &&
+           a->waits->cause == b->waits->cause;
+}
+
+/* First the one with data, then the one that tries first, then the older one. */
+static bool is_told_before(const trace_stall *a, const trace_stall *b)
+{
+    if (a->holds_data != b->holds_data)
+        return a->holds_data;
+    const sim_us a_us = a->waits->as->connection.retry_us;
+    const sim_us b_us = b->waits->as->connection.retry_us;
+    return a_us != b_us ? a_us < b_us : a < b;
 }
 
 bool trace_stall_is_told(const trace_stalls *all, const trace_stall *stall)
 {
-    const trace_event *waits = trace_stall_wait(stall, UINT64_MAX);
-    const size_t n = waits ? begun_until(all, waits->seq) : 0;
+    if (!final_wait(stall))
+        return false;
+    const size_t n = begun_until(all, stall->waits->seq);
     for (size_t i = oldest_examined(n); i < n; i++) {
-        const trace_stall *s = &all->at[i];
-        const trace_event *other = trace_stall_wait(s, UINT64_MAX);
-        if (other && other->cause == waits->cause && s->from == stall->from &&
-            s->to == stall->to &&
-            (s->holds_data != stall->holds_data
-                 ? s->holds_data
-                 : other->as->connection.retry_us <
-                       waits->as->connection.retry_us + (s < stall)))
+        const trace_stall *rival = &all->at[i];
+        if (trace_stalls_outlast_one_heal(rival, stall) && is_told_before(rival, stall))
             return false;
     }
-    return waits != NULL;
+    return true;
 }

@@ -36,6 +36,8 @@ sim_set trace_stalled_peers(const trace_stalls *all, sim_id node, uint64_t seq);
 /* Its `waits`, if that tells the truth for a reader at event seq; else NULL.  It does not if
  * manual mode or a crash has ended the stall before the attempt, or the link is cut again. */
 const trace_event *trace_stall_wait(const trace_stall *stall, uint64_t seq);
+/* Whether both are on one link, and wait for their next attempts after the same heal. */
+bool trace_stalls_outlast_one_heal(const trace_stall *a, const trace_stall *b);
 /* Of the stalls that outlast one heal on one link, outputs mention only the one that
  * retransmits first.  But a call with data counts before all others, because a heartbeat on
  * another connection does not replace it. */

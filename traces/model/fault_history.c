@@ -1,4 +1,10 @@
-/* fault_history.c - see fault_history.h. */
+/* fault_history.c - orders the faults of a whole run for the questions of fault_history.h.
+ *
+ * A "part" is one occurrence of a fault in one place, which is a node or a link.  A "span"
+ * joins the parts of one command: `isolate n1` is a span with a part for each link of n1.  The
+ * "identity" of a part is its kind and its place, and the entry or the type that it is about.
+ *
+ * The parts arrive unordered, whenever they leave the table of faults (fault_table.h). */
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/fault_table.h"
@@ -26,7 +32,9 @@ static int by_identity_and_time(const void *one, const void *other)
     const trace_fault *b = other;
     if (by_identity(a, b))
         return by_identity(a, b);
-    return a->set != b->set ? SIM_COMPARE(a->set, b->set) : SIM_COMPARE(!b->ended, !a->ended);
+    if (a->set != b->set)
+        return SIM_COMPARE(a->set, b->set);
+    return SIM_COMPARE(a->ended != NULL, b->ended != NULL);
 }
 
 int faults_by_place_and_time(const void *one, const void *other)
@@ -40,12 +48,13 @@ int faults_by_place_and_time(const void *one, const void *other)
     return a->set != b->set ? SIM_COMPARE(a->set, b->set) : by_identity_and_time(a, b);
 }
 
-static const trace_event *command_of(const trace_fault *f)
+/* The command that has set the fault, or else the event that began it. */
+static const trace_event *command_of(const trace_fault *part)
 {
-    const trace_event *e = f->set;
-    if (e->kind == SIM_EVENT_COMMAND || f->because || !e->cause || e->cause >= e->seq)
+    const trace_event *e = part->set;
+    if (e->kind == SIM_EVENT_COMMAND || part->because || !e->cause || e->cause >= e->seq)
         return e;
-    const trace_event *cause = e - (e->seq - e->cause);
+    const trace_event *cause = e - (e->seq - e->cause); /* events lie in one array */
     return cause->kind == SIM_EVENT_COMMAND ? cause : e;
 }
 
@@ -56,13 +65,72 @@ static int by_command(const void *one, const void *other)
     return a != b ? SIM_COMPARE(a, b) : by_identity_and_time(one, other);
 }
 
-/* For the parts that were still in force when their place got the same fault again. */
+/* A part has no end yet if it was still in force when its place got the same fault again.  A
+ * new value, such as another latency, replaces it at once.  Otherwise, as with two cuts, both
+ * end together.  That may depend on a third, so this goes backwards. */
 static void end_repeated_parts(fault_history *h)
 {
     qsort(h->parts, h->parts_n, sizeof *h->parts, by_identity_and_time);
-    for (trace_fault *next = h->parts + h->parts_n - 1; next > h->parts; next--)
-        if (!next[-1].ended && by_identity(next - 1, next) == 0)
-            next[-1].ended = trace_fault_kinds[next->kind].has_value ? next->set : next->ended;
+    for (size_t i = h->parts_n - 1; i > 0; i--) {
+        trace_fault *earlier = &h->parts[i - 1];
+        const trace_fault *later = &h->parts[i];
+        if (earlier->ended || by_identity(earlier, later) != 0)
+            continue;
+        earlier->ended = trace_fault_kinds[later->kind].has_value ? later->set : later->ended;
+    }
+}
+
+/* Whether the later part cuts or holds what the earlier one has cut or held already. */
+static bool changes_nothing(const trace_fault *earlier, const trace_fault *later)
+{
+    const bool is_cut_or_hold = !trace_fault_kinds[later->kind].has_value &&
+                                (later->peer || later->kind == TRACE_FAULT_DISK_HELD);
+    return is_cut_or_hold && by_identity(earlier, later) == 0 && earlier->ended == later->ended;
+}
+
+/* Makes the copy for the questions about one place.  There, a second cut has the event of the
+ * first, so that the first is blamed. */
+static void order_by_place(fault_history *h)
+{
+    const size_t bytes = h->parts_n * sizeof *h->parts;
+    h->by_place = memcpy(sim_alloc(bytes), h->parts, bytes);
+    qsort(h->by_place, h->parts_n, sizeof *h->parts, faults_by_place_and_time);
+    for (size_t i = 1; i < h->parts_n; i++)
+        if (changes_nothing(&h->by_place[i - 1], &h->by_place[i]))
+            h->by_place[i].set = h->by_place[i - 1].set;
+}
+
+static void add_to_span(trace_fault_span *span, const trace_fault *part)
+{
+    if (part->set < span->began)
+        span->began = part->set;
+    if (!part->ended)
+        span->ended = NULL; /* and it stays so */
+    else if (span->ended && part->ended > span->ended)
+        span->ended = part->ended;
+    span->nodes |= sim_one(part->node);
+    span->peers |= sim_one(part->peer);
+    span->parts_n++;
+}
+
+static void join_into_spans(fault_history *h)
+{
+    qsort(h->parts, h->parts_n, sizeof *h->parts, by_command);
+    size_t capacity = 0;
+    trace_fault_span *span = NULL;
+    for (size_t i = 0; i < h->parts_n; i++) {
+        const trace_fault *part = &h->parts[i];
+        if (!span || span->kind != part->kind || span->command != command_of(part)) {
+            h->spans = sim_grow(h->spans, &capacity, h->spans_n + 1, sizeof *span);
+            span = &h->spans[h->spans_n++];
+            *span = (trace_fault_span){.kind = part->kind,
+                                       .command = command_of(part),
+                                       .began = part->set,
+                                       .ended = part->ended,
+                                       .parts = part};
+        }
+        add_to_span(span, part);
+    }
 }
 
 void fault_history_finish(fault_history *h)
@@ -71,31 +139,8 @@ void fault_history_finish(fault_history *h)
     if (!h->parts_n)
         return;
     end_repeated_parts(h);
-    h->by_place = memcpy(sim_alloc(h->parts_n * sizeof *h->parts), h->parts,
-                         h->parts_n * sizeof *h->parts);
-    qsort(h->by_place, h->parts_n, sizeof *h->parts, faults_by_place_and_time);
-    for (trace_fault *next = h->by_place + 1; next < h->by_place + h->parts_n; next++)
-        if (!trace_fault_kinds[next->kind].has_value && by_identity(next - 1, next) == 0 &&
-            next[-1].ended == next->ended &&
-            (next->peer || next->kind == TRACE_FAULT_DISK_HELD))
-            next->set = next[-1].set; /* a second cut or hold changes nothing */
-    qsort(h->parts, h->parts_n, sizeof *h->parts, by_command);
-    size_t capacity = 0;
-    trace_fault_span *f = NULL;
-    for (const trace_fault *part = h->parts; part < h->parts + h->parts_n; part++) {
-        if (!f || f->kind != part->kind || f->command != command_of(part)) {
-            h->spans = sim_grow(h->spans, &capacity, h->spans_n + 1, sizeof *f);
-            f = &h->spans[h->spans_n++];
-            *f = (trace_fault_span){part->kind, command_of(part), part->set, part->ended,
-                                    .parts = part};
-        }
-        f->began = part->set < f->began ? part->set : f->began;
-        if (!part->ended || (f->ended && part->ended > f->ended))
-            f->ended = part->ended;
-        f->nodes |= sim_one(part->node);
-        f->peers |= sim_one(part->peer);
-        f->parts_n++;
-    }
+    order_by_place(h);
+    join_into_spans(h);
 }
 
 void fault_history_free(fault_history *h)

@@ -11,7 +11,8 @@
 
 #include <assert.h>
 
-/* Begins or ends a fault that occurs at most once in a place. */
+/* Begins or ends a fault that occurs at most once in a place.  Here and below, a `peer` of 0
+ * means a fault of the node, and any other one a fault of the link to that peer. */
 static void set_fault(fault_table *table, trace_fault_kind kind, sim_id node, sim_id peer,
                       bool on, const trace_event *e)
 {
@@ -38,7 +39,7 @@ static const trace_event *event_of(const fault_table *table, trace_fault_kind ki
 
 /* ---- crashes and pauses ---- */
 
-/* The fault that has stopped the server, if the event names one. */
+/* The event that set the fault that has stopped the server, if the event names one. */
 static const trace_event *reason_to_stop(const fault_table *table, const trace *t,
                                          const trace_event *e)
 {
@@ -46,17 +47,18 @@ static const trace_event *reason_to_stop(const fault_table *table, const trace *
     const trace_event *cause = e->cause && e->cause < e->seq ? &t->events[e->cause - 1] : NULL;
     if (how == SIM_HOW_STORAGE_ERROR && cause && trace_is_storage_error(cause)) {
         size_t n;
-        const trace_fault *ordered =
+        /* The last of the ordered errors has ended their fault, so it need not be in force. */
+        const trace_fault *errors =
             faults_at(table, trace_fault_of_error(cause), e->node_id, 0, &n);
-        return n && ordered->set < cause ? ordered->set : cause;
+        return n && errors->set < cause ? errors->set : cause;
     }
     if (how == SIM_HOW_DISK_FULL)
         return event_of(table, TRACE_FAULT_DISK_FULL, e->node_id);
     if (how == SIM_HOW_DISK_FAILED)
         return event_of(table, TRACE_FAULT_DISK_FAILS, e->node_id);
-    return how == SIM_HOW_APPLICATION_FAILED
-               ? event_of(table, TRACE_FAULT_APP_FAILS, e->node_id)
-               : NULL;
+    if (how == SIM_HOW_APPLICATION_FAILED)
+        return event_of(table, TRACE_FAULT_APP_FAILS, e->node_id);
+    return NULL;
 }
 
 /* A start finds all damage, and it brings a new application.  The disk behaves as before. */
@@ -65,11 +67,17 @@ static void read_restart(fault_table *table, const trace_event *e)
     static const trace_fault_kind ends[] = {
         TRACE_FAULT_DOWN,          TRACE_FAULT_APP_FAILS,    TRACE_FAULT_REFUSES_START,
         TRACE_FAULT_ENTRY_DAMAGED, TRACE_FAULT_VOTE_DAMAGED, TRACE_FAULT_SNAPSHOT_DAMAGED};
-    if (!fault_in_force(table, TRACE_FAULT_DOWN, e->node_id,
-                        0)) /* a recording lacks the crash */
+    /* A recording may lack the crash. */
+    if (!fault_in_force(table, TRACE_FAULT_DOWN, e->node_id, 0))
         fault_begin(table, (trace_fault){TRACE_FAULT_DOWN, e->node_id, .ended = e});
     for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
         faults_end(table, ends[i], e->node_id, 0, e);
+}
+
+static bool is_lifecycle(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART ||
+           e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_RESUME;
 }
 
 static void read_lifecycle(fault_table *table, const trace *t, const trace_event *e)
@@ -97,33 +105,36 @@ static void read_thread(fault_table *table, const trace_event *e)
         faults_end(table, stop.kind, e->node_id, 0, e);
         return;
     }
-    while (fault_find(table, &stop))
+    while (fault_find(table, &stop)) /* each stopped thread has a number of its own */
         stop.number++;
     fault_begin(table, stop);
 }
 
 /* ---- disks ---- */
 
+/* Whether the write takes this entry off the disk: a snapshot covers it, the log is cut before
+ * it, new entries begin at it or before it, or the durable log now ends before it. */
+static bool replaces_entry(const trace_event *write, uint64_t index)
+{
+    const sim_event_data *as = write->as;
+    return index <= as->disk.snapshot.index ||
+           (as->disk.truncate && index >= as->disk.truncate) ||
+           (as->disk.n && index >= as->disk.index) ||
+           (write->delta->changed & SIM_STATE_DURABLE && index > write->delta->durable);
+}
+
 /* A write repairs the damage of whatever it replaces. */
 static void read_write(fault_table *table, const trace_event *e)
 {
-    const sim_event_data *as = e->as;
-    if (as->disk.hard_state)
+    if (e->as->disk.hard_state)
         faults_end(table, TRACE_FAULT_VOTE_DAMAGED, e->node_id, 0, e);
-    if (as->disk.snapshot.index)
+    if (e->as->disk.snapshot.index)
         faults_end(table, TRACE_FAULT_SNAPSHOT_DAMAGED, e->node_id, 0, e);
     size_t n;
-    trace_fault *entries = faults_at(table, TRACE_FAULT_ENTRY_DAMAGED, e->node_id, 0, &n);
-    for (size_t i = 0; i < n; i++) {
-        const uint64_t index = entries[i].number;
-        const bool is_gone =
-            index <= as->disk.snapshot.index ||
-            (as->disk.truncate && index >= as->disk.truncate) ||
-            (as->disk.n && index >= as->disk.index) ||
-            (e->delta->changed & SIM_STATE_DURABLE && index > e->delta->durable);
-        if (is_gone && !entries[i].ended)
-            entries[i].ended = e;
-    }
+    trace_fault *damaged = faults_at(table, TRACE_FAULT_ENTRY_DAMAGED, e->node_id, 0, &n);
+    for (size_t i = 0; i < n; i++)
+        if (!damaged[i].ended && replaces_entry(e, damaged[i].number))
+            damaged[i].ended = e;
 }
 
 static void read_damage(fault_table *table, const trace_event *e)
@@ -134,10 +145,28 @@ static void read_damage(fault_table *table, const trace_event *e)
         damage.kind = TRACE_FAULT_VOTE_DAMAGED;
     else if (what == SIM_DISK_WHAT_SNAPSHOT)
         damage.kind = TRACE_FAULT_SNAPSHOT_DAMAGED;
-    else if (!(damage.number = e->as->disk.index))
-        return;                      /* a recording that does not say what is damaged */
-    if (!fault_find(table, &damage)) /* more damage changes nothing */
-        fault_begin(table, damage);
+    else if (e->as->disk.index)
+        damage.number = e->as->disk.index;
+    else
+        return; /* a recording that does not say what is damaged */
+    if (fault_find(table, &damage))
+        return; /* more damage changes nothing */
+    fault_begin(table, damage);
+}
+
+/* A disk has one mode at a time, such as slow or full.  `ok` ends it, and all errors too. */
+static void read_disk_mode(fault_table *table, const trace_event *e)
+{
+    const sim_disk_op op = e->as->disk.op_id;
+    for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
+        const sim_disk_op mode = trace_fault_kinds[kind].disk_mode;
+        if (mode)
+            set_fault(table, kind, e->node_id, 0, /*on=*/op == mode, e);
+    }
+    if (op == SIM_DISK_OP_OK) {
+        faults_end(table, TRACE_FAULT_WRITE_ERRORS, e->node_id, 0, e);
+        faults_end(table, TRACE_FAULT_READ_ERRORS, e->node_id, 0, e);
+    }
 }
 
 static void read_disk(fault_table *table, const trace_event *e)
@@ -147,23 +176,19 @@ static void read_disk(fault_table *table, const trace_event *e)
     if (op == SIM_DISK_OP_DURABLE || trace_tear_is_partly_written(e)) {
         read_write(table, e);
     } else if (op == SIM_DISK_OP_HELD || op == SIM_DISK_OP_RELEASED) {
-        const bool reports = e->as->disk.what_id == SIM_DISK_WHAT_PERSISTED;
-        set_fault(table, reports ? TRACE_FAULT_REPORTS_HELD : TRACE_FAULT_DISK_HELD, node, 0,
-                  op == SIM_DISK_OP_HELD, e);
+        const bool is_of_reports = e->as->disk.what_id == SIM_DISK_WHAT_PERSISTED;
+        set_fault(table, is_of_reports ? TRACE_FAULT_REPORTS_HELD : TRACE_FAULT_DISK_HELD, node,
+                  0, /*on=*/op == SIM_DISK_OP_HELD, e);
     } else if (op == SIM_DISK_OP_OK || trace_fault_of_disk_mode(op) != TRACE_FAULT_COUNT) {
-        for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++)
-            if (trace_fault_kinds[kind].disk_mode)
-                set_fault(table, kind, node, 0, op == trace_fault_kinds[kind].disk_mode, e);
-        if (op == SIM_DISK_OP_OK) {
-            faults_end(table, TRACE_FAULT_WRITE_ERRORS, node, 0, e);
-            faults_end(table, TRACE_FAULT_READ_ERRORS, node, 0, e);
-        }
-    } else if (op == SIM_DISK_OP_ERROR || (trace_is_storage_error(e) && !e->as->disk.errors)) {
-        set_fault(table, trace_fault_of_error(e), node, 0, op == SIM_DISK_OP_ERROR, e);
+        read_disk_mode(table, e);
+    } else if (op == SIM_DISK_OP_ERROR) { /* the scenario orders some errors */
+        set_fault(table, trace_fault_of_error(e), node, 0, /*on=*/true, e);
+    } else if (trace_is_storage_error(e) && !e->as->disk.errors) { /* none of them is left */
+        faults_end(table, trace_fault_of_error(e), node, 0, e);
     } else if (op == SIM_DISK_OP_DAMAGED) {
         read_damage(table, e);
     } else if (op == SIM_DISK_OP_CORRUPT && e->as->disk.what) {
-        set_fault(table, TRACE_FAULT_REFUSES_START, node, 0, true, e);
+        set_fault(table, TRACE_FAULT_REFUSES_START, node, 0, /*on=*/true, e);
     }
 }
 
@@ -172,10 +197,10 @@ static void read_disk(fault_table *table, const trace_event *e)
 static void read_links(fault_table *table, const trace *t, const trace_event *e)
 {
     const sim_set *links = e->as->links.to;
-    set_links(table, t, TRACE_FAULT_CUT, links, e->kind == SIM_EVENT_PARTITION, e);
+    set_links(table, t, TRACE_FAULT_CUT, links, /*on=*/e->kind == SIM_EVENT_PARTITION, e);
     if (trace_heals_all(e)) {
-        set_links(table, t, TRACE_FAULT_LOSSY, links, false, e);
-        set_links(table, t, TRACE_FAULT_OWN_LATENCY, links, false, e);
+        set_links(table, t, TRACE_FAULT_LOSSY, links, /*on=*/false, e);
+        set_links(table, t, TRACE_FAULT_OWN_LATENCY, links, /*on=*/false, e);
     }
 }
 
@@ -194,6 +219,8 @@ static void read_link_quality(fault_table *table, const trace *t, const trace_ev
 
 /* ---- held messages ---- */
 
+/* `hold n1 -> n2` is a "rule" for the link, which also holds later messages.  So is the
+ * narrower `hold n1 -> n2 AppendEntries`.  `hold #12` holds only that message. */
 typedef struct hold_command {
     const trace_event *e;
     bool holds;       /* else it releases */
@@ -220,9 +247,11 @@ static bool moves_message(const trace *t, const trace_event *command, sim_id fro
 static trace_fault *narrower_hold(const fault_table *table, const hold_command *c, sim_id from,
                                   sim_id to)
 {
+    if (c->holds)
+        return NULL;
     size_t n;
     trace_fault *holds = faults_at(table, TRACE_FAULT_TYPE_HELD, from, to, &n);
-    for (size_t i = 0; i < n && !c->holds; i++)
+    for (size_t i = 0; i < n; i++)
         if (!holds[i].ended && (!c->type || trace_holds_content_of(&holds[i], c->type)))
             return &holds[i];
     return NULL;
@@ -232,8 +261,9 @@ static bool changes_link(const fault_table *table, const trace *t, const hold_co
                          sim_id from, sim_id to)
 {
     const trace_fault rule = rule_of(c, from, to);
-    return (fault_find(table, &rule) != NULL) != c->holds ||
-           narrower_hold(table, c, from, to) || moves_message(t, c->e, from, to);
+    const bool is_held = fault_find(table, &rule) != NULL;
+    return is_held != c->holds || narrower_hold(table, c, from, to) ||
+           moves_message(t, c->e, from, to);
 }
 
 /* A command takes its links in the order of their ids, and fails at the first that is already
@@ -242,14 +272,17 @@ static void links_before_failure(const fault_table *table, const trace *t,
                                  const hold_command *c, sim_set *links)
 {
     const trace_arrow arrow = trace_parse_arrow(&t->header, trace_command_on(c->e));
-    for (sim_id x = 0; (x = sim_next(arrow.from, x));)
-        for (sim_id y = 0; (y = sim_next(arrow.to & ~sim_one(x), y));) {
-            if (!changes_link(table, t, c, x, y) &&
-                !(arrow.both && changes_link(table, t, c, y, x)))
+    for (sim_id from = 0; (from = sim_next(arrow.from, from));) {
+        for (sim_id to = 0; (to = sim_next(arrow.to & ~sim_one(from), to));) {
+            const bool changes_something = changes_link(table, t, c, from, to) ||
+                                           (arrow.both && changes_link(table, t, c, to, from));
+            if (!changes_something)
                 return;
-            links[x - 1] |= sim_one(y);
-            links[y - 1] |= arrow.both ? sim_one(x) : 0;
+            links[from - 1] |= sim_one(to);
+            if (arrow.both)
+                links[to - 1] |= sim_one(from);
         }
+    }
 }
 
 static void set_hold_rule(fault_table *table, const hold_command *c, sim_id from, sim_id to)
@@ -264,13 +297,17 @@ static void set_hold_rule(fault_table *table, const hold_command *c, sim_id from
         old->ended = c->e;
 }
 
-/* With several links, the command fails at the first one that the message is not on. */
-static bool fails_after_link(const trace *t, const trace_event *command, const sim_message *m)
+/* `hold n1 -> n2 n3 #12` looks for the message on each link in turn, and fails at the first
+ * that it is not on.  So it has held the message before it failed only if that is on its first
+ * link, and another link follows. */
+static bool fails_after_holding(const trace *t, const trace_event *command,
+                                const sim_message *message)
 {
     const trace_arrow arrow = trace_parse_arrow(&t->header, trace_command_on(command));
-    return sim_next(arrow.from, 0) == m->from &&
-           sim_next(arrow.to & ~sim_one(m->from), 0) == m->to &&
-           sim_count(arrow.from | arrow.to) > 2;
+    const sim_id first_from = sim_next(arrow.from, 0);
+    const sim_id first_to = sim_next(arrow.to & ~sim_one(message->from), 0);
+    const bool has_more_links = sim_count(arrow.from | arrow.to) > 2;
+    return first_from == message->from && first_to == message->to && has_more_links;
 }
 
 /* Its release always has an event, so only the hold is read from the command. */
@@ -280,42 +317,66 @@ static void hold_one_message(fault_table *table, const trace *t, flight_list fli
     uint64_t id = 0;
     trace_parse_u64(number, &id);
     for (size_t i = 0; i < flights.n; i++) {
-        const sim_message *m = &trace_envelope_of(flights.at[i].send)->head;
-        const trace_fault hold = {TRACE_FAULT_MESSAGE_HELD, m->from, m->to, id, .set = e};
-        if (flights.at[i].id == id && m->from && m->to && !fault_find(table, &hold) &&
-            (!trace_command_failed(t, e) || fails_after_link(t, e, m))) {
+        const sim_message *message = &trace_envelope_of(flights.at[i].send)->head;
+        if (flights.at[i].id != id || !message->from || !message->to)
+            continue;
+        if (trace_command_failed(t, e) && !fails_after_holding(t, e, message))
+            continue;
+        const trace_fault hold = {TRACE_FAULT_MESSAGE_HELD, message->from, message->to,
+                                  .number = id, .set = e};
+        if (!fault_find(table, &hold)) {
             fault_begin(table, hold);
             table->has_held_message = true;
         }
     }
 }
 
+/* The type or the "#12" that a hold or a release selects, or "".  A command that has `links` is
+ * about whole links. */
+static const char *selected_messages(const trace *t, const trace_event *e)
+{
+    if (e->as->text.links || !trace_command_is_resolved(t, e))
+        return "";
+    return trace_command_messages(t, e);
+}
+
+/* Sets the links whose rule the command has changed. */
+static void find_changed_links(const fault_table *table, const trace *t, const hold_command *c,
+                               sim_set *links)
+{
+    const trace_event *e = c->e;
+    if (!trace_command_is_resolved(t, e)) {
+        /* An old trace does not say who `leader` was.  So a hold claims nothing, and after a
+         * release, no hold is claimed any more. */
+        trace_parse_links(&t->header, c->holds ? "" : "all", links);
+    } else if (trace_command_failed(t, e)) {
+        links_before_failure(table, t, c, links);
+    } else {
+        const char *named = e->as->text.links ? e->as->text.links : trace_command_on(e);
+        const bool names_only_type = c->type && !strstr(named, "->"); /* `hold AppendEntries` */
+        trace_parse_links(&t->header, names_only_type ? "all" : named, links);
+    }
+}
+
 static void read_hold(fault_table *table, const trace *t, flight_list flights,
                       const trace_event *e)
 {
-    const bool is_resolved = trace_command_is_resolved(t, e);
-    const char *selected =
-        e->as->text.links || !is_resolved ? "" : trace_command_messages(t, e);
-    const hold_command c = {e, trace_command_op(e) == SIM_COMMAND_OP_HOLD,
-                            *selected ? selected : NULL};
+    const char *selected = selected_messages(t, e);
+    const hold_command c = {e, .holds = trace_command_op(e) == SIM_COMMAND_OP_HOLD,
+                            .type = *selected ? selected : NULL};
     if (*selected == '#') {
         if (c.holds)
             hold_one_message(table, t, flights, e, selected + 1);
         return;
     }
-    const char *named = e->as->text.links ? e->as->text.links : trace_command_on(e);
     sim_set links[SIM_NODES_MAX] = {0};
-    if (!is_resolved) /* any hold may have ended, so none is claimed */
-        trace_parse_links(&t->header, c.holds ? "" : "all", links);
-    else if (trace_command_failed(t, e))
-        links_before_failure(table, t, &c, links);
-    else
-        trace_parse_links(&t->header, c.type && !strstr(named, "->") ? "all" : named, links);
+    find_changed_links(table, t, &c, links);
     for (sim_id from = 0; (from = sim_next(sim_first_nodes(t->header.nodes_n), from));)
         for (sim_id to = 0; (to = sim_next(links[from - 1], to));)
             set_hold_rule(table, &c, from, to);
 }
 
+/* The hold of a single message ends with its delivery, its drop or its release. */
 static void read_message(fault_table *table, const trace_event *e)
 {
     const bool ends_hold = e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP ||
@@ -331,13 +392,18 @@ static void read_message(fault_table *table, const trace_event *e)
 
 /* ---- applications, no-ops and clocks ---- */
 
+/* The simulator refuses to set what is set already.  It cannot reach the application of a
+ * server that is down, or make that of a paused one fail. */
 static bool can_switch(const fault_table *table, trace_fault_kind kind, sim_id id, bool on)
 {
-    if ((fault_in_force(table, kind, id, 0) != NULL) == on)
+    const bool is_on = fault_in_force(table, kind, id, 0) != NULL;
+    if (is_on == on)
         return false;
-    return kind != TRACE_FAULT_APP_FAILS ||
-           !(fault_in_force(table, TRACE_FAULT_DOWN, id, 0) ||
-             (on && fault_in_force(table, TRACE_FAULT_PAUSED, id, 0)));
+    if (kind != TRACE_FAULT_APP_FAILS)
+        return true;
+    if (fault_in_force(table, TRACE_FAULT_DOWN, id, 0))
+        return false;
+    return !on || !fault_in_force(table, TRACE_FAULT_PAUSED, id, 0);
 }
 
 /* A command takes its servers in the order of their ids, and fails at the first impossible one.
@@ -346,12 +412,14 @@ static void switch_servers(fault_table *table, const trace *t, const trace_event
                            trace_fault_kind kind, bool on)
 {
     const bool fails = trace_command_failed(t, e);
-    const sim_set nodes = on || trace_command_is_resolved(t, e)
-                              ? trace_command_nodes(t, e)
-                              : sim_first_nodes(t->header.nodes_n);
-    for (sim_id id = 0;
-         (id = sim_next(nodes, id)) && (!fails || can_switch(table, kind, id, on));)
+    const bool may_end_any = !on && !trace_command_is_resolved(t, e); /* as with a release */
+    const sim_set nodes =
+        may_end_any ? sim_first_nodes(t->header.nodes_n) : trace_command_nodes(t, e);
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
+        if (fails && !can_switch(table, kind, id, on))
+            return;
         set_fault(table, kind, id, 0, on, e);
+    }
 }
 
 /* Jumps add up, but a rate replaces the previous one. */
@@ -398,7 +466,7 @@ void faults_step(fault_table *table, const trace *t, flight_list flights, const 
         read_message(table, e);
     else if (e->kind == SIM_EVENT_DISK && e->node_id)
         read_disk(table, e);
-    else if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME && e->node_id)
+    else if (is_lifecycle(e) && e->node_id)
         read_lifecycle(table, t, e);
     else if ((e->kind == SIM_EVENT_PREEMPT || e->kind == SIM_EVENT_PROCEED) && e->node_id)
         read_thread(table, e);

@@ -1,5 +1,6 @@
-/* message_fields.c - the only reader of the fields that all engines share (see
- * message_fields.h). */
+/* message_fields.c - the only reader of the fields that all engines share, such as `prev`,
+ * `entries` and `match` (see message_fields.h).  A trace has them by name, among the message's
+ * "own" fields, which are those that its engine declares. */
 #include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
 
@@ -40,7 +41,10 @@ trace_fields trace_fields_of(const trace_envelope *m)
     f.entries_n = entries ? entries->n : 0;
     f.has_range = f.has_prev && f.has_entries;
     f.end = f.prev.index + (f.has_range ? f.entries_n : 0);
-    f.is_bare = m->rpc == TRACE_RPC_APPEND && !f.end && (!f.has_prev || !f.commit);
+    /* A library may fill a heartbeat's fields with zeros.  But `prev 0@0` together with a
+     * commit index is meant as the start of the log. */
+    const bool is_about_log = f.end || (f.has_prev && f.commit);
+    f.is_bare = m->rpc == TRACE_RPC_APPEND && !is_about_log;
     return f;
 }
 
@@ -64,32 +68,65 @@ const trace_value *trace_field_as_given(const trace_envelope *m, trace_field_nam
     return number ? number : trace_own(m, names[name], TRACE_TEXT);
 }
 
+/* The yes or no of a reply.  One of an unknown type may have either usual name for it. */
+static uint8_t answer_of(const trace_envelope *m)
+{
+    const trace_value *answer = trace_own(m, trace_rpc_answers[m->rpc], TRACE_TEXT);
+    if (!answer && m->rpc == TRACE_RPC_OTHER)
+        answer = trace_own(m, "granted", TRACE_TEXT);
+    if (!answer)
+        return TRACE_UNSAID;
+    if (strcmp(answer->text, "yes") == 0)
+        return TRACE_YES;
+    return strcmp(answer->text, "no") == 0 ? TRACE_NO : TRACE_UNSAID;
+}
+
+/* The index up to which a reply accepts a log: its `match`, or the "5@2" of a snapshot. */
+static uint64_t accepted_index(const trace_envelope *reply)
+{
+    const trace_value *held = reply->rpc == TRACE_RPC_APPEND
+                                  ? trace_own(reply, "match", TRACE_NUMBER)
+                                  : trace_own(reply, "last", TRACE_TEXT);
+    if (!held)
+        return 0;
+    uint64_t index = held->number;
+    if (held->text)
+        trace_parse_u64(held->text, &index);
+    return index;
+}
+
+/* A request for a vote shows that its sender has voted for itself.  Of other requests, the
+ * checkers need only the range of the entries, in case the message is forged. */
+static sim_claim claim_of_request(const trace_envelope *request)
+{
+    if (request->rpc == TRACE_RPC_VOTE)
+        return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = request->head.from};
+    const trace_value *prev = trace_own(request, "prev", TRACE_TEXT);
+    const trace_value *entries = trace_own(request, "entries", TRACE_TEXTS);
+    uint64_t before;
+    if (prev && entries && trace_parse_u64(prev->text, &before))
+        return (sim_claim){.first = before + 1, .last = before + entries->n};
+    return (sim_claim){0};
+}
+
+/* Only a yes promises something: a vote, or that the sender holds the log. */
+static sim_claim claim_of_reply(const trace_envelope *reply)
+{
+    if (reply->rpc == TRACE_RPC_OTHER || reply->answer != TRACE_YES)
+        return (sim_claim){0};
+    if (reply->rpc == TRACE_RPC_VOTE)
+        return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = reply->head.to};
+    return (sim_claim){.kind = SIM_CLAIM_HOLDS, .last = accepted_index(reply)};
+}
+
 sim_claim trace_classify(trace_envelope *m)
 {
     m->kind = sim_message_classify(m->type);
+    /* The simulator knows more calls than get an answer, such as TimeoutNow. */
     m->rpc = m->kind.rpc < TRACE_RPC_COUNT ? m->kind.rpc : TRACE_RPC_OTHER;
     m->reply = m->kind.reply;
-    const trace_value *answer = trace_own(m, trace_rpc_answers[m->rpc], TRACE_TEXT);
-    answer = answer || m->rpc ? answer : trace_own(m, "granted", TRACE_TEXT);
-    m->answer = !answer                            ? TRACE_UNSAID
-                : strcmp(answer->text, "yes") == 0 ? TRACE_YES
-                : strcmp(answer->text, "no") == 0  ? TRACE_NO
-                                                   : TRACE_UNSAID;
-    if (m->kind.topic == SIM_RPC_PRE_VOTE)
+    m->answer = answer_of(m);
+    if (m->kind.topic == SIM_RPC_PRE_VOTE) /* its term is one that nobody has entered yet */
         return (sim_claim){.kind = SIM_CLAIM_FUTURE};
-    if (m->rpc == TRACE_RPC_VOTE && (!m->reply || m->answer == TRACE_YES))
-        return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = m->reply ? m->head.to : m->head.from};
-    const trace_value *prev = trace_own(m, "prev", TRACE_TEXT),
-                      *entries = trace_own(m, "entries", TRACE_TEXTS);
-    uint64_t before; /* the checkers need the range of a forged message's entries */
-    if (!m->reply && prev && entries && trace_parse_u64(prev->text, &before))
-        return (sim_claim){.first = before + 1, .last = before + entries->n};
-    if (!m->rpc || !m->reply || m->answer != TRACE_YES)
-        return (sim_claim){0};
-    const trace_value *held = m->rpc == TRACE_RPC_APPEND ? trace_own(m, "match", TRACE_NUMBER)
-                                                         : trace_own(m, "last", TRACE_TEXT);
-    sim_claim claim = {.kind = SIM_CLAIM_HOLDS, .last = held ? held->number : 0};
-    if (held && held->text)
-        trace_parse_u64(held->text, &claim.last);
-    return claim;
+    return m->reply ? claim_of_reply(m) : claim_of_request(m);
 }

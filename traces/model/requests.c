@@ -13,41 +13,50 @@ const char *trace_request_name(const trace_event *e)
     return trace_verb(e) == SIM_VERB_REQUEST ? trace_command_request(e) : "";
 }
 
-void trace_request_update(trace_request *request, const trace_event *e)
+/* A client's command does not have the id yet.  It is higher than that of the name's previous
+ * request, which is enough to ignore the late events of that one. */
+static void read_client_command(trace_request *request)
 {
     sim_request *state = &request->state;
+    *state = (sim_request){.id = state->id + 1, .name = state->name};
+    request->retries = true;
+}
+
+static void read_answer(trace_request *request, const trace_event *response)
+{
+    sim_request *state = &request->state;
+    const sim_event_data *as = response->as;
+    if (as->request.point.index)
+        state->point = as->request.point;
+    state->answer = trace_or_empty(as->request.answer);
+    state->leader = as->request.leader;
+    /* A client gives up only when its session has expired.  Until then, it stays pending. */
+    const bool is_final = !request->retries || as->request.status == SIM_STATUS_OK ||
+                          strcmp(state->answer, "session_expired") == 0;
+    if (is_final)
+        state->status = as->request.status;
+}
+
+void trace_request_update(trace_request *request, const trace_event *e)
+{
     request->exists = true;
     if (e->kind == SIM_EVENT_COMMAND) {
-        /* The new request's id is not known yet, but is higher than the previous one.  This
-         * lower bound shuts out late events of that one.  `node` stays 0 until the first
-         * attempt. */
-        *state = (sim_request){.id = state->id + 1, .name = state->name};
-        request->retries = true;
+        read_client_command(request);
         return;
     }
-    if (e->as->request.id < state->id) /* an older request of the same name */
+    sim_request *state = &request->state;
+    const uint64_t id = e->as->request.id;
+    if (id < state->id) /* an older request of the same name */
         return;
-    const bool begins_without_command = e->as->request.id > state->id && state->node;
-    if (begins_without_command) {
+    /* A client's command would have cleared `node`, so this newer request is no client's. */
+    if (id > state->id && state->node) {
         request->retries = false;
         state->point = (sim_entry_id){0};
     }
-    *state = (sim_request){.id = e->as->request.id,
-                           .name = state->name,
-                           .node = e->node_id,
-                           .point = state->point};
-    if (e->kind == SIM_EVENT_REQUEST) {
+    *state =
+        (sim_request){.id = id, .name = state->name, .node = e->node_id, .point = state->point};
+    if (e->kind == SIM_EVENT_REQUEST)
         request->attempt_seq = e->seq;
-        return;
-    }
-    if (e->as->request.point.index)
-        state->point = e->as->request.point;
-    state->answer = trace_or_empty(e->as->request.answer);
-    state->leader = e->as->request.leader;
-    /* A client with a session tries again until it succeeds, or hears that its session has
-     * expired. Until then, the request stays pending. */
-    const bool is_final = !request->retries || e->as->request.status == SIM_STATUS_OK ||
-                          strcmp(state->answer, "session_expired") == 0;
-    if (is_final)
-        state->status = e->as->request.status;
+    else
+        read_answer(request, e);
 }

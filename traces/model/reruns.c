@@ -1,34 +1,56 @@
-/* reruns.c - the paragraph "What would make it hold". */
+/* reruns.c - prints what reruns have found out about a failed line (see reruns.h):
+ *
+ *     What would make it hold
+ *       without line 3: isolate n3 */
 #include "traces/model/reruns.h"
 
 #include <assert.h>
 
-void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
+static const char ended_early[] = "Not all changes were tried.";
+
+static bool passes_with_built_in_raft(const trace_reruns *reruns)
 {
-    static const char early[] = "Not all changes were tried.";
-    if (reruns && reruns->is_pending)
-        sim_text_char(out, '\0');
-    if (reruns && !reruns->changes_n && reruns->has_ended_early)
-        sim_text_format(out, "\n%s A shorter scenario gets more reruns.\n", early);
-    if (!reruns || !reruns->changes_n)
-        return;
-    assert(reruns->changes_n <= TRACE_REMEDIES_MAX);
-    sim_text_format(out, "\n%sWhat would make it hold%s\n", colour ? "\033[1m" : "",
-                    colour ? "\033[0m" : "");
-    bool engines_differ = false;
-    for (uint32_t i = 0; i < reruns->changes_n; i++) {
-        sim_text_format(out, "  %s\n", reruns->changes[i].text);
-        engines_differ |= reruns->changes[i].kind == TRACE_REMEDY_ENGINE;
-    }
+    for (uint32_t i = 0; i < reruns->changes_n; i++)
+        if (reruns->changes[i].kind == TRACE_REMEDY_ENGINE)
+            return true;
+    return false;
+}
+
+static void put_advice_on_engine(const trace_reruns *reruns, sim_text *out)
+{
     if (*reruns->refuted_edit)
         sim_text_format(out,
                         "\nThis engine still fails %s, although the built-in Raft then passes "
                         "with that difference too. So the two also differ in another way.\n",
                         reruns->refuted_edit);
-    if (engines_differ && reruns->engine_advice == TRACE_ENGINE_MAY_DIFFER)
+    if (!passes_with_built_in_raft(reruns))
+        return;
+    if (reruns->engine_advice == TRACE_ENGINE_MAY_DIFFER)
         sim_text_put(out, "\nSee \"Correct libraries differ\" in docs/writing/mistakes.md.\n");
-    if (engines_differ && reruns->engine_advice == TRACE_ENGINE_IS_SUSPECT)
+    else if (reruns->engine_advice == TRACE_ENGINE_IS_SUSPECT)
         sim_text_put(out, "\nSo suspect the library or its adapter.\n");
+}
+
+void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
+{
+    if (!reruns)
+        return;
+    /* Reruns take time, so `wavetank run` first shows the report up to this paragraph.  The NUL
+     * tells it where to cut (announce() in tools/run/one.c). */
+    if (reruns->is_pending)
+        sim_text_char(out, '\0');
+    if (!reruns->changes_n) {
+        if (reruns->has_ended_early)
+            sim_text_format(out, "\n%s A shorter scenario gets more reruns.\n", ended_early);
+        return;
+    }
+    assert(reruns->changes_n <= TRACE_REMEDIES_MAX);
+    const char *bold = colour ? "\033[1m" : "";
+    const char *plain = colour ? "\033[0m" : "";
+    sim_text_format(out, "\n%sWhat would make it hold%s\n", bold, plain);
+    for (uint32_t i = 0; i < reruns->changes_n; i++)
+        sim_text_format(out, "  %s\n", reruns->changes[i].text);
+    put_advice_on_engine(reruns, out);
     if (reruns->has_ended_early)
-        sim_text_format(out, "\n%s Other changes may work too.\n", early);
+        sim_text_format(out, "\n%s Other changes may work too.\n", ended_early);
 }

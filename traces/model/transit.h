@@ -44,7 +44,10 @@ typedef struct trace_transit {
 /* The delivery, drop or hold of the message itself, as in trace_call_message.end; or NULL. */
 static inline const trace_event *trace_transit_end(trace_transit why)
 {
-    return why.state <= TRACE_TRANSIT_DELAYED ? why.because : NULL;
+    const bool is_own_event =
+        why.state == TRACE_TRANSIT_ARRIVED || why.state == TRACE_TRANSIT_LOST ||
+        why.state == TRACE_TRANSIT_HELD || why.state == TRACE_TRANSIT_DELAYED;
+    return is_own_event ? why.because : NULL;
 }
 
 /* After event seq.  Of a duplicated message, the copy that has come furthest counts. */

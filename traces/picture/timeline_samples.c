@@ -207,7 +207,8 @@ static void take_cuts(timeline *l, const trace_model *model, pixel *now)
 static void take_silence(timeline *l, const trace_model *model, const trace_event *e)
 {
     sim_text text = {0};
-    const sim_us until = l->timed ? trace_put_silence_after(model, e, 0, &text) : 0;
+    const sim_us until =
+        l->timed ? trace_put_silence_after(model, e, TRACE_WHOLE_MS, &text) : 0;
     pixel *p = &l->pixels[pixel_of(l, e)];
     if (until > l->start && until > e->at_us + p->silence_us) {
         const uint64_t end = until - l->start < l->span ? until - l->start : l->span;

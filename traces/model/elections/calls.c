@@ -1,5 +1,5 @@
-/* calls.c - joins each request between two nodes with its reply, and says why a vote was refused
- * (see calls.h).
+/* calls.c - joins each request between two nodes with its reply, and says why a vote was
+ * refused (see calls.h).
  *
  * The send of a request begins a call, and the send of a reply joins one.  Every later event
  * about either message finds the call through its send. */
@@ -16,8 +16,8 @@
 
 struct trace_calls {
     const trace *t;
-    trace_call **by_send; /* by the position of the send of a request or a reply */
-    trace_call **latest;  /* for each link and topic; see place_of() */
+    trace_call **by_send;           /* by the position of the send of a request or a reply */
+    trace_call **latest;            /* for each link and topic; see place_of() */
     bool has_sent[TRACE_RPC_COUNT]; /* any node has sent a message of this kind */
     sim_arena arena;
 };
@@ -56,9 +56,9 @@ const trace_call *trace_latest_call(const trace_calls *calls, sim_id from, sim_i
 
 /* ---- reading ---- */
 
-/* A type of an engine's own has no known `rpc`, so the sender's role decides: a leader sends its
- * log, and a candidate asks for votes.  But if votes have their usual name, a candidate's other
- * messages, such as a forwarded read, ask for none. */
+/* A type of an engine's own has no known `rpc`, so the sender's role decides: a leader sends
+ * its log, and a candidate asks for votes.  But if votes have their usual name, a candidate's
+ * other messages, such as a forwarded read, ask for none. */
 static bool begins_call_by_role(const trace_calls *calls, const trace_node *sender,
                                 trace_call_topic *topic)
 {
@@ -132,8 +132,8 @@ static trace_call *read_reply(trace_calls *calls, const trace_model *model,
     if (is_unpaired && reply->rpc == TRACE_RPC_VOTE && !reply->term_unknown)
         call = call_of_term(calls, call, reply->head.term);
 
-    /* A duplicated request is answered twice, and either reply may bring the vote.  So the second
-     * one gets a copy of the call, which only `by_send` leads to. */
+    /* A duplicated request is answered twice, and either reply may bring the vote.  So the
+     * second one gets a copy of the call, which only `by_send` leads to. */
     if (has_vote_reply(call)) {
         trace_call *copy = sim_arena_take(&calls->arena, sizeof *copy);
         *copy = *call;
@@ -271,8 +271,8 @@ trace_objection trace_call_objection(const trace *t, const trace_call *call)
 
     const trace_envelope *request = trace_envelope_of(call->request.send);
     const bool has_voted = has_voted_for_another(t, call);
-    /* An entry of the request's own term comes from the rival that has won this election, so the
-     * vote for that rival is the reason, and the log only its result. */
+    /* An entry of the request's own term comes from the rival that has won this election, so
+     * the vote for that rival is the reason, and the log only its result. */
     const bool has_entry_of_rival = has_voted && call->voter.last.term == request->head.term;
     if (has_newer_log(t, call) && !has_entry_of_rival)
         return TRACE_OBJECTION_LOG;

@@ -1,5 +1,5 @@
-/* campaign_counts.c - counts elections and failed pre-votes by looking ahead from the timer that
- * begins each (see campaign_counts.h). */
+/* campaign_counts.c - counts elections and failed pre-votes by looking ahead from the timer
+ * that begins each (see campaign_counts.h). */
 #include "traces/model/elections/campaign_counts.h"
 #include "traces/model/elections/election_reader.h"
 

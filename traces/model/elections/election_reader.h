@@ -8,8 +8,8 @@
 #define TRACES_MODEL_ELECTIONS_ELECTION_READER_H
 #include "traces/model/elections/elections.h"
 
-typedef struct elector { /* one node's part in the elections so far */
-    trace_elector shown; /* what callers see of it */
+typedef struct elector {      /* one node's part in the elections so far */
+    trace_elector shown;      /* what callers see of it */
     trace_campaign *campaign; /* the same as in `shown` */
     trace_office *office;
     const trace_campaign **all; /* its campaigns, in order */

@@ -1,8 +1,9 @@
 /* leaderships.c - finds who led when, even from logs that omit much (see leaderships.h).
  *
- * It reads the events in order.  A "claim" is an event that names a leader.  It is direct if the
- * leader's own log has it, and indirect if another server reports it.  A follower has "left"
- * its leader once it campaigns, enters a higher term, or says that it has lost that leader.
+ * It reads the events in order.  A "claim" is an event that names a leader.  It is direct if
+ * the leader's own log has it, and indirect if another server reports it.  A follower has
+ * "left" its leader once it campaigns, enters a higher term, or says that it has lost that
+ * leader.
  *
  *     n1 becomes leader in term 2      a direct claim, which begins a leadership
  *     n2 notes that n1 leads term 2    an indirect claim about the same one
@@ -27,9 +28,9 @@ typedef struct server_history {
     size_t leadership;           /* the number of its latest one */
     const trace_event *seen;     /* its latest own event */
     const trace_event *stopping; /* its note that it shuts down, until it restarts */
-    const trace_event *left;     /* the event with which it has left the newest leader, or NULL */
-    bool only_campaigned;        /* so it may return to that leader without a word */
-    bool is_behind;              /* at `left` it had not reached that leader's term */
+    const trace_event *left; /* the event with which it has left the newest leader, or NULL */
+    bool only_campaigned;    /* so it may return to that leader without a word */
+    bool is_behind;          /* at `left` it had not reached that leader's term */
 } server_history;
 
 /* Leaderships are numbered from 1, because the list moves when it grows.  0 means none. */
@@ -68,8 +69,8 @@ static void end_leadership(const succession *s, trace_leadership *l, trace_endin
         l->handover = NULL;
 }
 
-/* The seq of the latest event of the leader or of a follower that has not left it.  Servers that
- * are down do not count. */
+/* The seq of the latest event of the leader or of a follower that has not left it.  Servers
+ * that are down do not count. */
 static uint64_t last_sign_of_life(const succession *s)
 {
     uint64_t seq = 0;
@@ -287,8 +288,7 @@ static trace_leadership *note_final_term(succession *s, trace_leadership *l, uin
     l->final_term = term;
     if (!continues_previous(s, l, term))
         return l;
-    /* may_be_reelected() has guessed wrongly, so the two become one again. */
-    s->n--;
+    s->n--; /* it was not elected again after all, so the two become one */
     s->newest = s->n;
     s->servers[l->leader].leadership = s->n;
     trace_leadership *previous = numbered(s, s->n);
@@ -297,8 +297,8 @@ static trace_leadership *note_final_term(succession *s, trace_leadership *l, uin
 }
 
 /* The last leadership of the list is new.  It replaces all before it, with two exceptions: one
- * with a lower term than the present leader's is only reported late, and two leaders of one term
- * both lead. */
+ * with a lower term than the present leader's is only reported late, and two leaders of one
+ * term both lead. */
 static void take_office(succession *s)
 {
     trace_leadership *added = numbered(s, s->n);

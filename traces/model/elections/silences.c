@@ -7,8 +7,8 @@
  * that was healed a moment ago is the reason if it has lost a message, and otherwise not.
  *
  * Each function by_…() offers one reason, or TRACE_SILENCE_UNEXPLAINED if that does not apply.
- * Several may apply.  The last two functions rank them, by a heuristic: what certainly stops all
- * messages comes before what only delays them. */
+ * Several may apply.  The last two functions rank them, by a heuristic: what certainly stops
+ * all messages comes before what only delays them. */
 #include "traces/model/elections/election_reader.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/members.h"
@@ -136,8 +136,8 @@ static trace_call_message missing_message(const search *s, const trace_office *o
     return oldest_in_flight;
 }
 
-/* Whether the fault's own words, such as "the link is cut", say what has happened to the message.
- * They do not for a hold, a delay, a single drop, or anything that TCP does. */
+/* Whether the fault's own words, such as "the link is cut", say what has happened to the
+ * message. They do not for a hold, a delay, a single drop, or anything that TCP does. */
 static bool fault_says_it_all(trace_transit why)
 {
     if (!why.fault.set)
@@ -149,7 +149,8 @@ static bool fault_says_it_all(trace_transit why)
     return why.fault.kind != TRACE_FAULT_OF_MESSAGE && !is_lost_by_tcp;
 }
 
-/* The message has not arrived.  The result's `fault` is the one that has acted on it, if any. */
+/* The message has not arrived.  The result's `fault` is the one that has acted on it, if any.
+ */
 static trace_silence by_message(const search *s, trace_call_message missing)
 {
     if (!missing.send)
@@ -169,8 +170,8 @@ static trace_silence by_message(const search *s, trace_call_message missing)
                            .seq = seq};
 }
 
-/* Whether the leader's last call to the follower had ended by the last contact.  A recording may
- * omit calls, so it never shows that. */
+/* Whether the leader's last call to the follower had ended by the last contact.  A recording
+ * may omit calls, so it never shows that. */
 static bool has_sent_nothing(const search *s, sim_id leader, sim_id follower)
 {
     if (s->account->t->foreign)

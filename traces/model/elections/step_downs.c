@@ -1,7 +1,7 @@
 /* step_downs.c - finds why a leader's office ends (see elections.h).
  *
- * An office is one node's time as leader.  The "input" of an event is the timer, the delivery or
- * the command to which its node reacts in that step.
+ * An office is one node's time as leader.  The "input" of an event is the timer, the delivery
+ * or the command to which its node reacts in that step.
  *
  * The event of a step-down does not say why for every engine.  hashicorp/raft steps down for a
  * reply with a higher term without adopting that term, and also as a part of shutting down. */
@@ -32,8 +32,8 @@ static bool brings_term_above(const trace_event *e, uint64_t term)
  * wins:
  *   1. the input of the change itself;
  *   2. since its last change of role, one after which the node has entered a new term;
- *   3. since then, the oldest reply that it has not ignored, because a step-down may have to wait,
- *      as for a write.  This does not hold if a timer or `step_down` has caused the change. */
+ *   3. since then, the oldest reply that it has not ignored, because a step-down may have to
+ * wait, as for a write.  This does not hold if a timer or `step_down` has caused the change. */
 static const trace_event *deposing_delivery(const trace *t, const trace_event *role,
                                             uint64_t term)
 {
@@ -175,7 +175,8 @@ static void set_end(trace_office *office, trace_office_end end, const trace_even
     office->because = because;
 }
 
-/* If the leader itself has ordered the campaign for that term, the office ends by a transfer. */
+/* If the leader itself has ordered the campaign for that term, the office ends by a transfer.
+ */
 static void end_by_term(const trace_elections *a, trace_office *office,
                         const trace_event *delivery)
 {
@@ -190,8 +191,8 @@ static void end_by_term(const trace_elections *a, trace_office *office,
         set_end(office, TRACE_OFFICE_TRANSFER, order);
 }
 
-/* The first matching event in the step of this change of role, or NULL.  Some libraries step down
- * in the same step in which they hand over, or fail to write. */
+/* The first matching event in the step of this change of role, or NULL.  Some libraries step
+ * down in the same step in which they hand over, or fail to write. */
 static const trace_event *find_in_step(const trace *t, const trace_event *role,
                                        bool (*matches)(const trace_event *))
 {
@@ -245,8 +246,8 @@ static bool is_quorum_with_leader(const trace_elections *a, sim_id leader, sim_s
                          /*half=*/false);
 }
 
-/* The leader's latest reply from the voter in this office, or else its election.  A message of an
- * unknown type may be a reply too. */
+/* The leader's latest reply from the voter in this office, or else its election.  A message of
+ * an unknown type may be a reply too. */
 static const trace_event *last_contact(const trace_elections *a, const trace_office *office,
                                        sim_id voter)
 {
@@ -279,7 +280,8 @@ static const trace_event *last_quorum(const trace_elections *a, const trace_offi
     const trace_event *latest = office->began;
     for (sim_id id = 0; (id = sim_next(voters, id));) {
         const trace_event *contact = last_contact(a, office, id);
-        if (contact > latest && is_quorum_with_leader(a, leader, heard_since(a, office, contact)))
+        if (contact > latest &&
+            is_quorum_with_leader(a, leader, heard_since(a, office, contact)))
             latest = contact;
     }
     return latest;
@@ -310,8 +312,8 @@ static void end_without_quorum(trace_elections *a, trace_office *office)
 }
 
 /* The scenario's own orders come first, because they are certain.  A lost quorum comes before a
- * removal, unless the leader has committed that removal: it then gets no more replies, which is no
- * fault. */
+ * removal, unless the leader has committed that removal: it then gets no more replies, which is
+ * no fault. */
 static void explain_step_down(trace_elections *a, trace_office *office)
 {
     const trace *t = a->t;
