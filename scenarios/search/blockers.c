@@ -1,4 +1,13 @@
-/* blockers.c - see blockers.h. */
+/* blockers.c - names the first step of Raft that does not happen in a stuck run (see
+ * blockers.h).
+ *
+ * For example, a write gets no answer.  There is a leader, and its entry is not committed,
+ * because n2 and n3 lack it.  The leader has recently sent n2 snapshots, and n2 has answered.
+ * So the blocker is "the leader sends snapshots again and again".
+ *
+ * The "traffic" has the time at which each kind of message was last sent.  Throughout, `since`
+ * is the middle of the wait, and only what comes after it counts as recent.  search_blocker(),
+ * near the end, has the order of the questions. */
 #include "scenarios/search/blockers.h"
 #include "scenarios/search/verdict.h"
 
@@ -92,7 +101,10 @@ static bool is_candidate(const sim *t, sim_id id)
     return role == SIM_CANDIDATE || role == SIM_PRE_CANDIDATE;
 }
 
+/* ---- reading messages -------------------------------------------------------------------- */
+
 typedef struct search_type_traffic type_traffic;
+typedef struct search_node_traffic node_traffic;
 
 /* A search with --known watches every message, so sim_message_describe() is too slow here. */
 static void look_up_type(const sim_engine *engine, uint8_t number, type_traffic *type)
@@ -114,42 +126,74 @@ static void look_up_type(const sim_engine *engine, uint8_t number, type_traffic 
     }
 }
 
+static const char *value_at(const sim_message *m, uint16_t offset)
+{
+    return (const char *)m + offset;
+}
+
+/* offset: of a yes-or-no value, or 0 if the type lacks it. */
+static bool says_no(const sim_message *m, uint16_t offset)
+{
+    return offset && !*value_at(m, offset);
+}
+
 static bool has_entries(const type_traffic *type, const sim_message *m)
 {
     uint32_t n;
-    memcpy(&n, (const char *)m + type->entries, sizeof n);
+    memcpy(&n, value_at(m, type->entries), sizeof n);
     return type->entries && n;
 }
 
-/* Whether the leader has lowered this follower's next index further, which an election would
- * undo.  The index 0 does not count, because some libraries put it into every heartbeat. */
-static bool backs_off(struct search_node_traffic *to, const type_traffic *type,
-                      const sim_message *m)
+/* Counts it if the leader has lowered this follower's next index further, which an election
+ * would undo.  The index 0 does not count, because some libraries put it into every heartbeat.
+ */
+static void note_back_off(search_traffic *traffic, const type_traffic *type,
+                          const sim_message *m)
 {
+    sim_entry_id *lowest = &traffic->nodes[m->to].lowest;
     sim_entry_id prev;
-    memcpy(&prev, (const char *)m + type->prev, sizeof prev);
-    const bool is_lowest =
-        prev.index && (m->term > to->lowest.term ||
-                       (m->term == to->lowest.term && prev.index < to->lowest.index));
-    to->lowest = is_lowest ? (sim_entry_id){prev.index, m->term} : to->lowest;
-    return is_lowest;
+    memcpy(&prev, value_at(m, type->prev), sizeof prev);
+    const bool is_lower =
+        m->term > lowest->term || (m->term == lowest->term && prev.index < lowest->index);
+    if (prev.index && is_lower) {
+        *lowest = (sim_entry_id){prev.index, m->term};
+        traffic->look.back_offs++;
+    }
 }
 
-static void note_reply(struct search_node_traffic *node, const type_traffic *type,
-                       const sim_message *m, sim_us now)
+static void note_message_of_leader(search_traffic *traffic, const type_traffic *type,
+                                   const sim_message *m, sim_us now)
 {
-    const sim_entry_id highest = node->acknowledged;
-    const bool is_refused = type->ok && !((const char *)m)[type->ok];
-    uint64_t match;
-    memcpy(&match, (const char *)m + type->match, sizeof match);
-    node->answered = now;
-    node->refused = is_refused ? now : node->refused;
-    if (is_refused || !type->match || (type->is_match_optional && !match))
-        return;
-    node->accepted = now;
-    if (m->term > highest.term || (m->term == highest.term && match > highest.index))
-        node->acknowledged = (sim_entry_id){match, m->term};
+    node_traffic *to = &traffic->nodes[m->to];
+    if (type->kind.topic == SIM_RPC_SNAPSHOT)
+        to->snapshot = now;
+    else if (has_entries(type, m))
+        to->entries = now;
+    else
+        to->heartbeat = now;
+    if (type->prev)
+        note_back_off(traffic, type, m);
 }
+
+static void note_message_to_leader(node_traffic *from, const type_traffic *type,
+                                   const sim_message *m, sim_us now)
+{
+    from->answered = now;
+    if (says_no(m, type->ok)) {
+        from->refused = now;
+        return;
+    }
+    uint64_t match;
+    memcpy(&match, value_at(m, type->match), sizeof match);
+    if (!type->match || (type->is_match_optional && !match))
+        return;
+    from->accepted = now;
+    const sim_entry_id highest = from->acknowledged;
+    if (m->term > highest.term || (m->term == highest.term && match > highest.index))
+        from->acknowledged = (sim_entry_id){match, m->term};
+}
+
+/* ---- without a leader -------------------------------------------------------------------- */
 
 /* A sole voter sends no RequestVote, so no message shows its campaigns. */
 static bool has_sole_candidate(const sim *cluster)
@@ -177,26 +221,30 @@ static uint64_t members_index(const sim_view *v)
     return v->config_index > v->snapshot.index ? v->config_index : v->snapshot.index;
 }
 
+/* Whether `own` is a voter by the newer members of `other`, but not by its own.  With the
+ * longer log, it refuses to vote for that one, and it does not campaign itself. */
+static bool is_unaware_voter(sim_id id, const sim_view *own, const sim_view *other)
+{
+    return sim_has(other->voters, id) && !sim_has(own->voters | own->outgoing, id) &&
+           members_index(other) > members_index(own) && other->last.index < own->last.index;
+}
+
 /* No present node can win.  If none is absent, stored findings have the general cause. */
 static const search_blocker_info *deadlock_blocker(const sim *t, sim_set present)
 {
     if (present == sim_first_nodes(sim_nodes(t)))
         return &no_electable_log;
-    for (sim_id id = 0; (id = sim_next(present, id));) {
-        const sim_view *own = sim_view_of(t, id);
-        for (sim_id other = 0; (other = sim_next(present, other));) {
-            const sim_view *v = sim_view_of(t, other);
-            if (sim_has(v->voters & ~own->voters & ~own->outgoing, id) &&
-                members_index(v) > members_index(own) && v->last.index < own->last.index)
+    for (sim_id id = 0; (id = sim_next(present, id));)
+        for (sim_id other = 0; (other = sim_next(present, other));)
+            if (is_unaware_voter(id, sim_view_of(t, id), sim_view_of(t, other)))
                 return &unaware_voter;
-        }
-    }
     return &no_electable_log;
 }
 
+/* ---- with a leader ----------------------------------------------------------------------- */
+
 /* Of a member that lacks entries. */
-static const search_blocker_info *replication_blocker(const struct search_node_traffic *node,
-                                                      sim_us since)
+static const search_blocker_info *replication_blocker(const node_traffic *node, sim_us since)
 {
     const bool answers = node->answered > since;
     if (node->snapshot > since)
@@ -208,27 +256,32 @@ static const search_blocker_info *replication_blocker(const struct search_node_t
     return &no_entries_sent;
 }
 
-/* The members with which the leader can exchange messages, or only its voters. */
-static sim_set reachable_members(const sim *t, sim_id leader, bool only_voters)
+/* Those of the nodes with which the leader can exchange messages. */
+static sim_set reachable_among(const sim *t, sim_id leader, sim_set nodes)
 {
-    const sim_view *l = sim_view_of(t, leader);
-    sim_set members = l->voters | l->outgoing | (only_voters ? 0 : l->learners);
-    const sim_set neighbors = search_neighbors(t, leader);
-    members &= sim_first_nodes(sim_nodes(t));
-    for (sim_id id = 0; (id = sim_next(members, id));)
-        if (sim_lifecycle_of(t, id) != SIM_UP || !sim_has(neighbors, id))
-            members &= ~sim_one(id);
-    return members;
+    sim_set reachable = nodes & sim_first_nodes(sim_nodes(t)) & search_neighbors(t, leader);
+    for (sim_id id = 0; (id = sim_next(reachable, id));)
+        if (sim_lifecycle_of(t, id) != SIM_UP)
+            reachable &= ~sim_one(id);
+    return reachable;
+}
+
+static bool is_quorum(const sim *t, const sim_view *leader, sim_set nodes)
+{
+    return sim_is_quorum(nodes, leader->voters, leader->outgoing,
+                         sim_engine_of(t)->commits_with_half);
 }
 
 /* An older entry commits only with the first one of the leader's term (thesis 3.6.2). */
 static uint64_t first_committable(const sim *t, sim_id leader)
 {
-    const sim_view *l = sim_view_of(t, leader);
-    uint64_t index = l->commit + 1;
-    for (sim_entry e;
-         index < l->last.index && sim_entry_of(t, leader, index, &e) && e.term < l->term;)
-        index++;
+    const sim_view *view = sim_view_of(t, leader);
+    uint64_t index = view->commit + 1;
+    for (; index < view->last.index; index++) {
+        sim_entry entry;
+        if (!sim_entry_of(t, leader, index, &entry) || entry.term >= view->term)
+            break;
+    }
     return index;
 }
 
@@ -236,87 +289,147 @@ static uint64_t first_committable(const sim *t, sim_id leader)
 static const search_blocker_info *commit_blocker(const search_traffic *traffic, const sim *t,
                                                  sim_id leader, sim_set holders, sim_us since)
 {
-    const sim_view *l = sim_view_of(t, leader);
-    sim_set silent = 0, withholding = 0, confirmed = holders & sim_one(leader);
+    const sim_view *view = sim_view_of(t, leader);
+    if (view->last.term <
+        view->term) /* thesis 3.6.2 forbids it to commit the older ones alone */
+        return &no_own_entry;
+    const uint64_t index = first_committable(t, leader);
+    sim_set confirmed = holders & sim_one(leader);
+    bool one_is_silent = false;
+    bool one_withholds = false;
     for (sim_id id = 0; (id = sim_next(holders & ~sim_one(leader), id));) {
-        const struct search_node_traffic *node = &traffic->nodes[id];
-        silent |= node->answered <= since ? sim_one(id) : 0;
-        if (node->acknowledged.term == l->term &&
-            node->acknowledged.index >= first_committable(t, leader))
+        const node_traffic *node = &traffic->nodes[id];
+        if (node->answered <= since)
+            one_is_silent = true;
+        if (node->acknowledged.term == view->term && node->acknowledged.index >= index)
             confirmed |= sim_one(id);
         else if (node->accepted > since) /* a refusal may be right */
-            withholding |= sim_one(id);
+            one_withholds = true;
     }
-    if (l->last.term < l->term) /* thesis 3.6.2 forbids it to commit the older ones alone */
-        return &no_own_entry;
-    if (!sim_is_quorum(confirmed, l->voters, l->outgoing,
-                       sim_engine_of(t)->commits_with_half)) {
-        if (silent)
-            return &holder_silent;
-        if (withholding)
-            return &holder_withholds;
-    }
-    return &no_commit;
+    if (is_quorum(t, view, confirmed))
+        return &no_commit;
+    if (one_is_silent)
+        return &holder_silent;
+    return one_withholds ? &holder_withholds : &no_commit;
 }
 
+/* Whether the member has the leader's entry at this index.  One that still gets snapshots, or
+ * refuses entries, has not confirmed those that it holds, and so does not count. */
+static bool holds_entry(const search_traffic *traffic, const sim *t, sim_id member,
+                        sim_id leader, uint64_t index, sim_us since)
+{
+    const node_traffic *node = &traffic->nodes[member];
+    if (node->snapshot > since || (node->entries > since && node->refused > since))
+        return false;
+    sim_entry own;
+    sim_entry leaders;
+    const bool differs = sim_entry_of(t, member, index, &own) &&
+                         sim_entry_of(t, leader, index, &leaders) && own.term != leaders.term;
+    return sim_view_of(t, member)->last.index >= index && !differs;
+}
+
+/* Follows an entry on its way: it is replicated, committed, known to be, and applied.  For a
+ * write, only the leader must get to the end.  NULL: nothing blocks. */
 static const search_blocker_info *leader_blocker(const search_traffic *traffic, const sim *t,
                                                  sim_id leader, bool all_must_apply,
                                                  sim_us since)
 {
-    const sim_view *l = sim_view_of(t, leader);
-    const bool uncommitted = l->commit < l->last.index;
-    const sim_set members = reachable_members(t, leader, uncommitted);
-    const uint64_t wanted = uncommitted ? first_committable(t, leader) : l->commit;
-    sim_set holders = 0, informed = 0, applied = 0;
+    const sim_view *view = sim_view_of(t, leader);
+    const bool awaits_commit = view->commit < view->last.index; /* then only voters matter */
+    const sim_set members = reachable_among(
+        t, leader, awaits_commit ? view->voters | view->outgoing : search_members(view));
+    /* A busy log may grow to the end, so a member is behind only if it lacks what waits. */
+    const uint64_t awaited = awaits_commit ? first_committable(t, leader) : view->commit;
+    sim_set holders = 0;
+    sim_set uninformed = 0;
+    sim_set unapplied = 0;
     for (sim_id id = 0; (id = sim_next(members, id));) {
-        const sim_view *v = sim_view_of(t, id);
-        if (v->term > l->term)
+        const sim_view *member = sim_view_of(t, id);
+        if (member->term > view->term)
             return &higher_term;
-        /* A busy log may grow to the end, so a member is behind only if it lacks what waits. */
-        sim_entry own, leaders;
-        const bool differs = sim_entry_of(t, id, wanted, &own) &&
-                             sim_entry_of(t, leader, wanted, &leaders) &&
-                             own.term != leaders.term;
-        /* A member that still gets snapshots, or refuses entries, has not confirmed those that
-         * it holds. */
-        const struct search_node_traffic *node = &traffic->nodes[id];
-        const bool is_stalled =
-            node->snapshot > since || (node->entries > since && node->refused > since);
-        const bool holds = v->last.index >= wanted && !differs && !is_stalled;
-        holders |= holds ? sim_one(id) : 0;
-        informed |= v->commit >= l->commit ? sim_one(id) : 0;
-        applied |= sim_applied(t, id) >= v->commit ? sim_one(id) : 0;
+        if (holds_entry(traffic, t, id, leader, awaited, since))
+            holders |= sim_one(id);
+        if (member->commit < view->commit)
+            uninformed |= sim_one(id);
+        if (sim_applied(t, id) < member->commit)
+            unapplied |= sim_one(id);
     }
-    const bool has_quorum =
-        sim_is_quorum(holders, l->voters, l->outgoing, sim_engine_of(t)->commits_with_half);
-    if (uncommitted && has_quorum)
+    const sim_set lacking = members & ~holders;
+    if (awaits_commit && is_quorum(t, view, holders))
         return commit_blocker(traffic, t, leader, holders, since);
-    if ((uncommitted || all_must_apply) && holders != members)
-        return replication_blocker(&traffic->nodes[sim_next(members & ~holders, 0)], since);
-    if (all_must_apply && informed != members)
+    if ((awaits_commit || all_must_apply) && lacking)
+        return replication_blocker(&traffic->nodes[sim_next(lacking, 0)], since);
+    if (all_must_apply && uninformed)
         return &commit_unknown;
-    if ((all_must_apply ? members : members & sim_one(leader)) & ~applied)
+    if (sim_has(unapplied, leader) || (all_must_apply && unapplied))
         return &not_applied;
-    return l->transferring_to ? &open_transfer : NULL;
+    return view->transferring_to ? &open_transfer : NULL;
 }
 
-/* If a leader is stuck for seconds, an election now and then is not what blocks the cluster. */
+/* Without a write, a leader needs only heartbeats to make itself known. */
+static const search_blocker_info *following_blocker(const search_traffic *traffic, const sim *t,
+                                                    sim_id leader, sim_id member, sim_us since)
+{
+    const node_traffic *node = &traffic->nodes[member];
+    if (sim_view_of(t, member)->term > sim_view_of(t, leader)->term)
+        return &higher_term;
+    const bool gets_messages =
+        node->heartbeat > since || node->entries > since || node->snapshot > since;
+    return gets_messages ? NULL : &nothing_sent;
+}
+
+/* ---- during the run ---------------------------------------------------------------------- */
+
+/* If a leader is stuck for seconds, an election now and then is not what blocks the cluster.
+ * The final state may be just after such an election, so the blocker is found while the leader
+ * lasts.
+ */
 static void look_at_leader(search_traffic *traffic, const sim *t, sim_us now)
 {
     struct search_look *look = &traffic->look;
+    const search_blocker_info *of_write =
+        leader_blocker(traffic, t, look->leader, /*all_must_apply=*/false, look->at);
+    const search_blocker_info *of_catch_up =
+        leader_blocker(traffic, t, look->leader, /*all_must_apply=*/true, look->at);
     const uint64_t progress = sim_view_of(t, look->leader)->commit + look->back_offs;
-    for (int all = 0; all < 2; all++) {
-        const search_blocker_info *seen =
-            leader_blocker(traffic, t, look->leader, all, look->at);
-        if (look->at > traffic->elected) {
-            look->lasting[all] =
-                seen == look->seen[all] && progress == look->progress ? seen : NULL;
-            look->compared_at = now;
-        }
-        look->seen[all] = seen;
+    const bool has_earlier_look = look->at > traffic->elected;
+    if (has_earlier_look) {
+        const bool stands_still = progress == look->progress;
+        look->of_write.lasting =
+            stands_still && of_write == look->of_write.seen ? of_write : NULL;
+        look->of_catch_up.lasting =
+            stands_still && of_catch_up == look->of_catch_up.seen ? of_catch_up : NULL;
+        look->compared_at = now;
     }
+    look->of_write.seen = of_write;
+    look->of_catch_up.seen = of_catch_up;
     look->progress = progress;
     look->at = now;
+}
+
+static bool is_time_to_look(const struct search_look *look, const sim *t, const sim_event *e)
+{
+    return e->at >= look->at + SEARCH_SECOND && e->node == look->leader &&
+           (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_TIMER) &&
+           sim_view_of(t, e->node)->role == SIM_LEADER;
+}
+
+/* The roles of the two nodes say what a message is, so this works with any engine's types. */
+static void observe_send(search_traffic *traffic, const sim *t, const sim_event *e)
+{
+    const sim_message *m = e->as.message.message;
+    type_traffic *type = &traffic->types[m->type % (sizeof traffic->types / sizeof *type)];
+    if (type->number_plus_1 != m->type + 1)
+        look_up_type(sim_engine_of(t), m->type, type);
+    search_steps_observe_send(&traffic->steps, t, e, type->kind, says_no(m, type->granted));
+    if (sim_view_of(t, m->from)->role == SIM_LEADER)
+        note_message_of_leader(traffic, type, m, e->at);
+    else if (sim_view_of(t, m->to)->role == SIM_LEADER)
+        note_message_to_leader(&traffic->nodes[m->from], type, m, e->at);
+    else if (type->kind.seems_reply || !is_candidate(t, m->from))
+        traffic->answered_candidate = e->at;
+    else
+        traffic->asked_for_votes = e->at;
 }
 
 void search_traffic_observe(search_traffic *traffic, const sim *cluster, const sim_event *e)
@@ -327,51 +440,22 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
     }
     if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_DELIVER)
         search_steps_observe(&traffic->steps, cluster, e);
-    if (e->at >= traffic->look.at + SEARCH_SECOND && e->node == traffic->look.leader &&
-        (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_TIMER) &&
-        sim_view_of(cluster, e->node)->role == SIM_LEADER)
+    if (is_time_to_look(&traffic->look, cluster, e))
         look_at_leader(traffic, cluster, e->at);
-    if (e->kind != SIM_EVENT_SEND)
-        return;
-    const sim_message *m = e->as.message.message;
-    type_traffic *type = &traffic->types[m->type % (sizeof traffic->types / sizeof *type)];
-    if (type->number_plus_1 != m->type + 1)
-        look_up_type(sim_engine_of(cluster), m->type, type);
-    search_steps_observe_send(&traffic->steps, cluster, e, type->kind,
-                              type->granted && !((const char *)m)[type->granted]);
-    struct search_node_traffic *to = &traffic->nodes[m->to];
-    if (sim_view_of(cluster, m->from)->role == SIM_LEADER) {
-        *(type->kind.topic == SIM_RPC_SNAPSHOT ? &to->snapshot
-          : has_entries(type, m)               ? &to->entries
-                                               : &to->heartbeat) = e->at;
-        traffic->look.back_offs += type->prev && backs_off(to, type, m);
-    } else if (sim_view_of(cluster, m->to)->role == SIM_LEADER) {
-        note_reply(&traffic->nodes[m->from], type, m, e->at);
-    } else if (type->kind.seems_reply || !is_candidate(cluster, m->from)) {
-        traffic->answered_candidate = e->at;
-    } else {
-        traffic->asked_for_votes = e->at;
-    }
+    if (e->kind == SIM_EVENT_SEND)
+        observe_send(traffic, cluster, e);
 }
 
-/* Without a write, a leader needs only heartbeats to make itself known. */
-static const search_blocker_info *following_blocker(const search_traffic *traffic, const sim *t,
-                                                    sim_id leader, sim_id member, sim_us since)
-{
-    const struct search_node_traffic *node = &traffic->nodes[member];
-    if (sim_view_of(t, member)->term > sim_view_of(t, leader)->term)
-        return &higher_term;
-    return node->heartbeat <= since && node->entries <= since && node->snapshot <= since
-               ? &nothing_sent
-               : NULL;
-}
+/* ---- after the wait ---------------------------------------------------------------------- */
 
-/* The middle of the wait. */
+/* The middle of the wait.  If a short wait has failed because one leader has used up the time
+ * that a leader gets, it is the middle of that time. */
 static sim_us recent_since(const sim *cluster, const search_wait *wait)
 {
-    const bool is_brief = wait->leader_time && wait->within < SEARCH_MINUTE &&
-                          search_leader_is_overdue(cluster, wait);
-    return sim_now(cluster) - (is_brief ? wait->leader_time : wait->within) / 2;
+    const bool is_judged_by_leader = wait->leader_time && wait->within < SEARCH_MINUTE &&
+                                     search_leader_is_overdue(cluster, wait);
+    const sim_us length = is_judged_by_leader ? wait->leader_time : wait->within;
+    return sim_now(cluster) - (length / 2);
 }
 
 bool search_has_recent_election(const search_traffic *traffic, const sim *cluster,
@@ -380,22 +464,39 @@ bool search_has_recent_election(const search_traffic *traffic, const sim *cluste
     return traffic->elected > recent_since(cluster, wait);
 }
 
+/* These probes are about who holds the office, or about the effect of a finished change.  The
+ * way of an entry says nothing about them. */
+static bool has_no_blocker(search_verb probe)
+{
+    return probe == MOVE_PROBE_RESIGN || probe == MOVE_PROBE_TRANSFER ||
+           probe == MOVE_PROBE_HANDOVER || probe == MOVE_PROBE_BUSY_HANDOVER ||
+           probe == MOVE_PROBE_STAY || probe == MOVE_PROBE_REJOIN || probe == MOVE_PROBE_EFFECT;
+}
+
+/* After a recent election: the blocker that has recently lasted under one leader, if any. */
+static const search_blocker_info *blocker_despite_elections(const struct search_look *look,
+                                                            search_verb probe, sim_us since)
+{
+    const search_blocker_info *lasting =
+        probe == MOVE_PROBE_CATCH_UP ? look->of_catch_up.lasting : look->of_write.lasting;
+    if (lasting && look->compared_at > since && probe != MOVE_PROBE_FOLLOW)
+        return lasting;
+    return &search_leaders_keep_changing;
+}
+
 const search_blocker_info *search_blocker(const search_traffic *traffic, const sim *cluster,
                                           const search_wait *wait)
 {
     const search_verb probe = wait->probe.verb;
-    if (probe == MOVE_PROBE_RESIGN || probe == MOVE_PROBE_TRANSFER ||
-        probe >= MOVE_PROBE_HANDOVER || search_wait_is_refused(cluster, wait))
+    if (has_no_blocker(probe) || search_wait_is_refused(cluster, wait))
         return NULL;
+    const sim_us since = recent_since(cluster, wait);
+    if (search_has_recent_election(traffic, cluster, wait))
+        return blocker_despite_elections(&traffic->look, probe, since);
+
     const search_majority majority = search_majority_of(cluster);
     const sim_id leader = majority.present ? search_leader_among(cluster, majority.present)
                                            : search_newest_leader(cluster);
-    const sim_us since = recent_since(cluster, wait);
-    const search_blocker_info *lasting = traffic->look.lasting[probe == MOVE_PROBE_CATCH_UP];
-    if (search_has_recent_election(traffic, cluster, wait))
-        return lasting && traffic->look.compared_at > since && probe != MOVE_PROBE_FOLLOW
-                   ? lasting
-                   : &search_leaders_keep_changing;
     if (!leader && majority.present && !search_can_elect(cluster, majority.present))
         return deadlock_blocker(cluster, majority.present);
     if (!leader)
@@ -405,7 +506,8 @@ const search_blocker_info *search_blocker(const search_traffic *traffic, const s
     if (probe == MOVE_PROBE_FOLLOW)
         return following_blocker(traffic, cluster, leader, sim_next(wait->probe.nodes, 0),
                                  since);
-    return leader_blocker(traffic, cluster, leader, probe == MOVE_PROBE_CATCH_UP, since);
+    return leader_blocker(traffic, cluster, leader,
+                          /*all_must_apply=*/probe == MOVE_PROBE_CATCH_UP, since);
 }
 
 void search_put_step(const search_traffic *traffic, const sim *cluster, const search_wait *wait,

@@ -29,13 +29,17 @@ typedef struct search_traffic {
         bool is_match_optional;
     } types[32];
     search_steps steps;
-    /* The latest look at the leader that was elected last.  Each array has the blocker of a
-     * write, and then that of a catch-up.  A blocker lasts if two looks in a row see it. */
+    /* Once a second, the leader that was elected last gets a look: what would block a probe
+     * now? A blocker lasts if two looks in a row see it, and nothing has moved between them. */
     struct search_look {
         sim_id leader;
-        sim_us at, compared_at;
-        uint64_t back_offs, progress; /* progress: its commit index plus back_offs */
-        const struct search_blocker_info *seen[2], *lasting[2];
+        sim_us at;          /* of the latest look, or else of the election */
+        sim_us compared_at; /* of the latest that had an earlier one to compare with */
+        uint64_t back_offs; /* how often a leader has lowered a follower's next index */
+        uint64_t progress;  /* at the latest look: the leader's commit index plus back_offs */
+        struct search_sighting {
+            const struct search_blocker_info *seen, *lasting;
+        } of_write, of_catch_up;
     } look;
 } search_traffic;
 

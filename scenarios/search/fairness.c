@@ -40,24 +40,26 @@ bool search_timing_is_equal(const sim *t)
 /* ---- probes ------------------------------------------------------------------------------ */
 
 /* A random run demands a goal only where a correct Raft must reach it.  Each goal needs options
- * that allow progress, and all but the last need a healthy majority (majority.h).  Besides:
+ * that allow progress, and all but the last need a healthy majority, whose nodes are the
+ * "present" ones (majority.h).  Besides, by the names of the probes after MOVE_PROBE_:
  *
- *   a joint configuration ends    it is committed, and the run has had no `by hand`
- *   all apply all entries         all members are present
- *   a write succeeds              sessions do not expire
- *   a write needs no further one  it is in the log of a leader that stays, and stays a voter
- *   each member answers a write   the leader is idle, and `snapshot_every` is off
- *   each member answers a read    the leader is idle.  Without `follower_reads`, a follower may
- *                                 redirect.  On a slow network, a read may time out.
- *   a membership change succeeds  the leader is idle and stays a voter.  A new voter is present
- *                                 and gets 10 `catch_up_rounds`.
- *   the membership then differs   a single node was added, removed, promoted or demoted
- *   a transfer succeeds           the leader is idle, no client will retry a write, the network
- *                                 is fast, and no message is lost
- *   a transfer under load ends    the target lacks at most one entry
- *   adding an absent node ends    the engine supports `catch_up_rounds`
- *   a leader stays in office      it is idle, and the network is fast
- *   a leader steps down           it hears no quorum, and has `check_quorum`
+ *   FOLLOW        all follow a leader           nothing more
+ *   LEAVE_JOINT   a joint configuration ends    it is committed, and the run has had no `by
+ * hand` CATCH_UP      all apply all entries         all members are present WRITE         a
+ * write succeeds              sessions do not expire FINISH        a write needs no further one
+ * it is in the log of a leader that stays, and stays a voter PROPOSE       each member answers
+ * a write   the leader is idle, and `snapshot_every` is off READ          a leader's read ends
+ * no present node disputes its office ANSWER,       each member answers a read    the leader is
+ * idle.  Without `follower_reads`, a REDIRECT                                    follower may
+ * redirect.  On a slow network, a read may time out. JOIN to       a membership change succeeds
+ * the leader is idle and stays a voter.  A new voter RECONFIGURE is present and gets 10
+ * `catch_up_rounds`. EFFECT        the membership then differs   one node was added, removed,
+ * promoted or demoted HANDOVER,     a transfer succeeds           the leader is idle, no client
+ * will retry a write, BUSY_HANDOVER                               the network is fast, and no
+ * message is lost TRANSFER      a transfer under load ends    the target lacks at most one
+ * entry ADD           adding an absent node ends    the engine supports `catch_up_rounds` STAY,
+ * REJOIN  a leader stays in office      it is idle, and the network is fast RESIGN        a
+ * leader steps down           it hears no quorum, and has `check_quorum`
  *
  * A leader is idle if all present members follow it and have its whole log, it has applied that
  * log, and no message, write, change or transfer is pending.  The network is fast if a
@@ -69,57 +71,101 @@ bool search_timing_is_equal(const sim *t)
  * most 3 ms.  The present nodes follow a leader.  A leader stays in office if all nodes are
  * present, follow it and have its log, and if no fault has come since its election. */
 
+/* Margins after the next heartbeat, in hops.  They are chosen, and no exact bounds. */
+enum {
+    IDLE_HOPS = 2,           /* in which no follower of an idle leader times out */
+    FAST_HOPS = 6,           /* the same on a fast network */
+    TRANSFER_START_HOPS = 4, /* the same when a transfer under load begins */
+    TRANSFER_HOPS = 12,      /* that fit into one election timeout, for that transfer */
+};
+
 /* A starting scenario can set options under which Raft promises no progress, or none within
  * the probes' time limits. */
-static bool options_allow_progress(const sim *t, const sim_options *o)
+static bool options_allow_progress(const sim *t, const sim_options *options)
 {
-    const sim_range timeout = o->election_timeout;
-    return timeout.high <= SEARCH_SECOND && timeout.high >= timeout.low + timeout.low / 2 &&
-           search_hop_time(t, o) + o->heartbeat < timeout.low && !o->log_max;
+    const sim_range timeout = options->election_timeout;
+    const bool avoids_split_votes = timeout.high >= timeout.low + (timeout.low / 2);
+    const bool heartbeat_is_in_time =
+        search_hop_time(t, options) + options->heartbeat < timeout.low;
+    return timeout.high <= SEARCH_SECOND && avoids_split_votes && heartbeat_is_in_time &&
+           !options->log_max;
 }
 
-/* All present nodes agree with this leader, so none is about to depose it. */
+/* A member follows the leader, and has its voters.  Any other node knows that it is no voter.
+ */
+static bool agrees_with(const sim *t, sim_id id, sim_id leader)
+{
+    const sim_view *own = sim_view_of(t, id);
+    const sim_view *leading = sim_view_of(t, leader);
+    if (!sim_has(leading->voters | leading->learners, id))
+        return !sim_has(own->voters | own->outgoing, id);
+    return own->term == leading->term && (id == leader || own->leader == leader) &&
+           own->voters == leading->voters;
+}
+
+/* All present nodes agree with this leader, so none is about to depose it.  Nor does it prepare
+ * its own end, by a change of members or a transfer. */
 static bool is_undisputed(const sim *t, sim_id leader, sim_set present)
 {
-    const sim_view *l = sim_view_of(t, leader);
-    for (sim_id id = 0; (id = sim_next(present, id));) {
-        const sim_view *v = sim_view_of(t, id);
-        const bool is_member = sim_has(l->voters | l->learners, id);
-        if (is_member ? v->term != l->term || (id != leader && v->leader != leader) ||
-                            v->voters != l->voters
-                      : sim_has(v->voters | v->outgoing, id))
+    for (sim_id id = 0; (id = sim_next(present, id));)
+        if (!agrees_with(t, id, leader) || sim_members_are_late(t, id))
             return false;
-        if (sim_members_are_late(t, id))
-            return false;
-    }
-    return l->role == SIM_LEADER && sim_has(present & l->voters, leader) && !l->outgoing &&
-           l->config_index <= l->commit && !l->transferring_to &&
-           !sim_transfer_is_open(t, leader);
+    const sim_view *view = sim_view_of(t, leader);
+    const bool changes_members = view->outgoing || view->config_index > view->commit;
+    return view->role == SIM_LEADER && sim_has(present & view->voters, leader) &&
+           !changes_members && !view->transferring_to && !sim_transfer_is_open(t, leader);
+}
+
+/* The time for one heartbeat interval of the leader, and so many hops. */
+static sim_us heartbeat_and_hops(const sim *t, sim_id leader, uint32_t hops)
+{
+    const sim_options *options = sim_node_options_of(t, leader);
+    return options->heartbeat + (hops * search_hop_time(t, options));
+}
+
+static bool times_out_within(const sim *t, sim_set nodes, sim_us time)
+{
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        if (sim_deadline(t, id, SIM_TIMER_ELECTION) < sim_now(t) + time)
+            return true;
+    return false;
+}
+
+static bool lacks_at_most_one_entry(const sim_view *follower, const sim_view *leader)
+{
+    return follower->last.term == leader->term &&
+           follower->last.index + 1 >= leader->last.index &&
+           follower->last.index >= leader->snapshot.index;
+}
+
+/* Whether a message in flight is delayed, overdue, or slower than any link is now. */
+static bool has_late_message(const sim *t, const sim_options *options)
+{
+    sim_queued_message queued;
+    for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
+        if (queued.delayed || queued.sent + search_hop_time(t, options) < sim_now(t) ||
+            queued.due > queued.sent + sim_slowest_latency(t))
+            return true;
+    return false;
 }
 
 /* A transfer has one election timeout.  It must succeed only if the target lacks few entries,
  * messages are fast, and no other election is about to start. */
 static bool transfer_must_succeed(const sim *t, sim_id leader, sim_id target, sim_set present)
 {
-    const sim_options *o = sim_node_options_of(t, leader);
-    const sim_view *l = sim_view_of(t, leader);
-    const sim_set peers = l->voters & present & ~sim_one(leader);
-    for (sim_id id = 0; (id = sim_next(peers, id));) {
-        const sim_view *v = sim_view_of(t, id);
-        if (sim_deadline(t, id, SIM_TIMER_ELECTION) <
-                sim_now(t) + o->heartbeat + 4 * search_hop_time(t, o) ||
-            v->last.term != l->term || v->last.index + 1 < l->last.index ||
-            v->last.index < l->snapshot.index)
+    const sim_options *options = sim_node_options_of(t, leader);
+    const sim_view *view = sim_view_of(t, leader);
+    const sim_set peers = view->voters & present & ~sim_one(leader);
+    if (!sim_has(peers, target) || options->snapshot_every)
+        return false;
+    for (sim_id id = 0; (id = sim_next(peers, id));)
+        if (!lacks_at_most_one_entry(sim_view_of(t, id), view))
             return false;
-    }
-    sim_queued_message queued;
-    for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
-        if (queued.delayed || queued.sent + search_hop_time(t, o) < sim_now(t) ||
-            queued.due > queued.sent + sim_slowest_latency(t))
-            return false;
-    return sim_has(peers, target) &&
-           sim_deadline(t, leader, SIM_TIMER_HEARTBEAT) > sim_now(t) && !o->snapshot_every &&
-           o->heartbeat + 12 * search_hop_time(t, o) < o->election_timeout.low;
+    if (times_out_within(t, peers, heartbeat_and_hops(t, leader, TRANSFER_START_HOPS)) ||
+        has_late_message(t, options))
+        return false;
+    return sim_deadline(t, leader, SIM_TIMER_HEARTBEAT) > sim_now(t) &&
+           heartbeat_and_hops(t, leader, TRANSFER_HOPS) < options->election_timeout.low;
 }
 
 /* Any other engine may wait for an absent new voter indefinitely. */
@@ -128,14 +174,20 @@ bool search_limits_catch_up(const sim *t)
     return !sim_engine_cannot(sim_engine_of(t), SIM_NEEDS_CATCH_UP_ROUNDS);
 }
 
+static bool has_ordered_links(const sim *t)
+{
+    return sim_engine_of(t)->ordered_links ||
+           sim_options_rule_out(sim_options_of(t), SIM_NEEDS_UNORDERED);
+}
+
 /* On an ordered link, a message that was sent while the link was very slow still holds up all
  * later ones.  A delay of up to a second leaves enough of a probe's time. */
 static bool has_blocked_link(const sim *t)
 {
+    if (!has_ordered_links(t))
+        return false;
     sim_queued_message queued;
-    const bool is_ordered = sim_engine_of(t)->ordered_links ||
-                            sim_options_rule_out(sim_options_of(t), SIM_NEEDS_UNORDERED);
-    for (uint64_t cursor = 0; is_ordered && sim_queue_next(t, &cursor, &queued);)
+    for (uint64_t cursor = 0; sim_queue_next(t, &cursor, &queued);)
         if (queued.due > sim_now(t) + SEARCH_SECOND)
             return true;
     return false;
@@ -144,7 +196,9 @@ static bool has_blocked_link(const sim *t)
 /* The same holds for syncs that have queued up while a disk was slow. */
 static bool has_backlog_of_syncs(const sim *t)
 {
-    for (sim_id id = sim_reports_syncs(t) ? (sim_id)sim_nodes(t) : 0; id; id--)
+    if (!sim_reports_syncs(t))
+        return false;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
         if (sim_returned_syncs_end_at(t, id) > sim_now(t) + SEARCH_SECOND)
             return true;
     return false;
@@ -154,15 +208,15 @@ static bool has_backlog_of_syncs(const sim *t)
  */
 static bool timers_are_far(const sim *t, sim_id leader, sim_set nodes, uint32_t hops)
 {
-    const sim_options *o = sim_node_options_of(t, leader);
-    const sim_us time = o->heartbeat + hops * search_hop_time(t, o);
-    nodes &= sim_view_of(t, leader)->voters & ~sim_one(leader);
-    for (sim_id id = 0; (id = sim_next(nodes, id));)
-        if (sim_deadline(t, id, SIM_TIMER_ELECTION) < sim_now(t) + time)
-            return false;
-    const sim_us beat = sim_deadline(t, leader, SIM_TIMER_HEARTBEAT);
-    return time < o->election_timeout.low && /* and no clock was set back */
-           (beat <= sim_now(t) + o->heartbeat * 5 / 4 || beat == SIM_US_MAX);
+    const sim_options *options = sim_node_options_of(t, leader);
+    const sim_us time = heartbeat_and_hops(t, leader, hops);
+    const sim_set voters = nodes & sim_view_of(t, leader)->voters & ~sim_one(leader);
+    if (time >= options->election_timeout.low || times_out_within(t, voters, time))
+        return false;
+    /* A clock that was set back puts the next heartbeat off.  A quarter more is tolerated. */
+    const sim_us next_heartbeat = sim_deadline(t, leader, SIM_TIMER_HEARTBEAT);
+    const bool is_unarmed = next_heartbeat == SIM_US_MAX;
+    return is_unarmed || next_heartbeat <= sim_now(t) + (options->heartbeat * 5 / 4);
 }
 
 /* A leader that resumes after a restart has heard no quorum yet, although its log is complete.
@@ -174,39 +228,53 @@ static bool may_have_just_resumed(const sim *t, sim_id leader)
                             sim_node_options_of(t, leader)->election_timeout.high;
 }
 
+static bool have_same_last_entry(const sim_view *a, const sim_view *b)
+{
+    return a->last.index == b->last.index && a->last.term == b->last.term;
+}
+
 /* The leader has finished all its work, so it has no reason to refuse a valid request. */
 static bool is_idle(const sim *t, sim_id leader, sim_set present)
 {
     if (!leader || sim_queue_length(t) || !is_undisputed(t, leader, present) ||
         may_have_just_resumed(t, leader))
         return false;
-    const sim_view *l = sim_view_of(t, leader);
-    const sim_us soon = sim_now(t) + 2 * search_hop_time(t, sim_node_options_of(t, leader));
+    const sim_view *view = sim_view_of(t, leader);
+    const sim_us soon =
+        sim_now(t) + (IDLE_HOPS * search_hop_time(t, sim_node_options_of(t, leader)));
     for (sim_id id = 0; (id = sim_next(present, id));) {
-        const sim_view *v = sim_view_of(t, id);
-        if (v->term > l->term || sim_disk_is_busy(t, id) || sim_disk_idle_at(t, id) > soon ||
-            (sim_has(search_members(l), id) &&
-             (v->last.index != l->last.index || v->last.term != l->term)))
+        const sim_view *own = sim_view_of(t, id);
+        if (own->term > view->term || sim_disk_is_busy(t, id) || sim_disk_idle_at(t, id) > soon)
+            return false;
+        const bool has_whole_log =
+            own->last.index == view->last.index && own->last.term == view->term;
+        if (sim_has(search_members(view), id) && !has_whole_log)
             return false;
     }
-    return sim_applied(t, leader) == l->last.index && !sim_change_is_open(t, leader) &&
-           timers_are_far(t, leader, present, 2);
+    return sim_applied(t, leader) == view->last.index && !sim_change_is_open(t, leader) &&
+           timers_are_far(t, leader, present, IDLE_HOPS);
 }
 
 /* A leader that removes itself may never learn the result, so that is not demanded. */
-static bool change_is_valid(const sim *t, const search_move *m, sim_set present)
+static bool change_is_valid(const sim *t, const search_move *change, sim_set present)
 {
-    const sim_view *l = sim_view_of(t, m->node);
-    const bool has_rounds = sim_node_options_of(t, m->node)->catch_up_rounds >= 10;
-    if (m->verb == MOVE_PROBE_RECONFIGURE) /* the events do not show which voters it names */
-        return has_rounds && present == sim_first_nodes(sim_nodes(t));
-    if (m->verb == MOVE_PROBE_DEMOTE || m->verb == MOVE_PROBE_REMOVE)
-        return m->other != m->node &&
-               sim_has(m->verb == MOVE_PROBE_DEMOTE ? l->voters : search_members(l),
-                       m->other) &&
-               sim_has_quorum_of(present, l->voters & ~sim_one(m->other), false);
-    return has_rounds && sim_has(present, m->other) &&
-           sim_has(m->verb == MOVE_PROBE_PROMOTE ? l->learners : ~search_members(l), m->other);
+    const sim_id leader = change->node;
+    const sim_id server = change->other;
+    const sim_view *view = sim_view_of(t, leader);
+    if (change->verb == MOVE_PROBE_DEMOTE || change->verb == MOVE_PROBE_REMOVE) {
+        const sim_set may_go =
+            change->verb == MOVE_PROBE_DEMOTE ? view->voters : search_members(view);
+        return server != leader && sim_has(may_go, server) &&
+               sim_has_quorum_of(present, view->voters & ~sim_one(server), /*half=*/false);
+    }
+    if (sim_node_options_of(t, leader)->catch_up_rounds < 10)
+        return false;
+    if (change->verb ==
+        MOVE_PROBE_RECONFIGURE) /* the events do not show which voters it names */
+        return present == sim_first_nodes(sim_nodes(t));
+    const sim_set may_come =
+        change->verb == MOVE_PROBE_PROMOTE ? view->learners : ~search_members(view);
+    return sim_has(present & may_come, server);
 }
 
 /* A leader that exchanges heartbeats with a quorum keeps its office, whatever the others do
@@ -221,78 +289,99 @@ static bool must_stay(const sim *t, sim_id leader, sim_set joining)
             return false;
     }
     return is_idle(t, leader, neighbors & joining) && is_undisputed(t, leader, joining) &&
-           sim_has_quorum_of(neighbors, sim_view_of(t, leader)->voters, false) &&
-           timers_are_far(t, leader, neighbors, 6);
+           sim_has_quorum_of(neighbors, sim_view_of(t, leader)->voters, /*half=*/false) &&
+           timers_are_far(t, leader, neighbors, FAST_HOPS);
 }
 
 static bool must_leave_joint(const sim *t, sim_id leader)
 {
-    const sim_view *l = leader ? sim_view_of(t, leader) : NULL;
-    return l && l->outgoing && l->config_index <= l->commit && !sim_asked_to_leave_by_hand(t);
+    const sim_view *view = sim_view_of(t, leader);
+    return view->outgoing && view->config_index <= view->commit &&
+           !sim_asked_to_leave_by_hand(t);
+}
+
+/* For a request at any member, which may have to ask its leader. */
+static bool member_must_answer(const sim *t, sim_id member, sim_id leader, sim_set present)
+{
+    return is_idle(t, leader, present) && !sim_transfer_is_open(t, member) &&
+           sim_has(present & search_members(sim_view_of(t, leader)), member);
+}
+
+/* A client's retry could arrive during the transfer, and under load a transfer may fail.  A
+ * target may refuse to campaign until it has applied the latest membership change. */
+static bool must_hand_over(const sim *t, sim_id leader, sim_id target, sim_set present)
+{
+    const sim_view *view = sim_view_of(t, leader);
+    return sim_has(present & view->voters & ~sim_one(leader), target) &&
+           sim_same_members(view, sim_view_of(t, target)) &&
+           timers_are_far(t, leader, present, FAST_HOPS) && !sim_client_is_waiting(t);
+}
+
+/* For the probes whose request goes to an undisputed leader, which is `node`. */
+static bool leader_must_serve(const sim *t, const search_move *probe, sim_id leader,
+                              sim_set present)
+{
+    if (probe->verb == MOVE_PROBE_READ)
+        return true;
+    if (probe->verb == MOVE_PROBE_ADD)
+        return search_limits_catch_up(t) || sim_has(present, probe->other);
+    if (probe->verb == MOVE_PROBE_TRANSFER)
+        return transfer_must_succeed(t, probe->node, probe->other, present);
+    if (search_is_change_probe(probe->verb))
+        return is_idle(t, leader, present) && change_is_valid(t, probe, present);
+    assert(probe->verb == MOVE_PROBE_HANDOVER || probe->verb == MOVE_PROBE_BUSY_HANDOVER);
+    return is_idle(t, leader, present) && must_hand_over(t, leader, probe->other, present);
+}
+
+static bool are_all_present(sim_set nodes, sim_set present)
+{
+    return nodes && !(nodes & ~present);
 }
 
 /* For a cluster in which no link among the present nodes is cut. */
-static bool healed_probe_is_fair(const sim *t, const search_move *m, sim_set present)
+static bool healed_probe_is_fair(const sim *t, const search_move *probe, sim_set present)
 {
-    const search_verb verb = m->verb;
-    const sim_id leader = search_leader_among(t, present);
+    const sim_id leader = search_leader_among(t, present); /* may be 0 */
+    const sim_id asked = probe->node;
+    const search_verb verb = probe->verb;
     if (verb == MOVE_PROBE_FOLLOW)
-        return m->nodes && !(m->nodes & ~present);
+        return are_all_present(probe->nodes, present);
     if (verb == MOVE_PROBE_CATCH_UP)
         return leader && !(search_members(sim_view_of(t, leader)) & ~present);
     if (verb == MOVE_PROBE_LEAVE_JOINT)
-        return must_leave_joint(t, leader);
+        return leader && must_leave_joint(t, leader);
     if (verb == MOVE_PROBE_EFFECT) /* it follows a change that has succeeded */
-        return leader && m->node == leader;
+        return leader && asked == leader;
     if (verb == MOVE_PROBE_FINISH) /* `entry` is that of the write */
-        return leader && m->node == leader && m->entry.term == sim_view_of(t, leader)->term;
+        return leader && asked == leader && probe->entry.term == sim_view_of(t, leader)->term;
     /* A follower that gets its own write within a snapshot cannot recognize it. */
-    if (verb == MOVE_PROBE_PROPOSE && sim_node_options_of(t, m->node)->snapshot_every)
-        return false;
-    if (verb == MOVE_PROBE_ANSWER && m->node != leader &&
-        !(sim_engine_of(t)->can & SIM_CAN_FOLLOWER_READS))
-        return false;
-    if (verb == MOVE_PROBE_ANSWER || verb == MOVE_PROBE_REDIRECT || verb == MOVE_PROBE_PROPOSE)
-        return is_idle(t, leader, present) && !sim_transfer_is_open(t, m->node) &&
-               sim_has(present & search_members(sim_view_of(t, leader)), m->node);
-    if (!is_undisputed(t, m->node, present))
-        return false;
-    if (verb == MOVE_PROBE_READ)
-        return true;
-    if (verb == MOVE_PROBE_ADD)
-        return search_limits_catch_up(t) || sim_has(present, m->other);
-    if (verb == MOVE_PROBE_TRANSFER)
-        return transfer_must_succeed(t, m->node, m->other, present);
-    if (!is_idle(t, leader, present))
-        return false;
-    if (search_is_change_probe(verb))
-        return change_is_valid(t, m, present);
-    assert(verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER);
-    /* A client's retry could arrive during the transfer, and under load a transfer may fail.
-     * A target may refuse to campaign until it has applied the latest membership change. */
-    return sim_has(present & sim_view_of(t, leader)->voters & ~sim_one(leader), m->other) &&
-           sim_same_members(sim_view_of(t, leader), sim_view_of(t, m->other)) &&
-           timers_are_far(t, leader, present, 6) && !sim_client_is_waiting(t);
+    if (verb == MOVE_PROBE_PROPOSE)
+        return !sim_node_options_of(t, asked)->snapshot_every &&
+               member_must_answer(t, asked, leader, present);
+    if (verb == MOVE_PROBE_ANSWER)
+        return (asked == leader || sim_engine_of(t)->can & SIM_CAN_FOLLOWER_READS) &&
+               member_must_answer(t, asked, leader, present);
+    if (verb == MOVE_PROBE_REDIRECT)
+        return member_must_answer(t, asked, leader, present);
+    return is_undisputed(t, asked, present) && leader_must_serve(t, probe, leader, present);
 }
 
 /* The state does not show past faults, so that condition is left to the probe's maker. */
-static bool is_fair_with_own_timers(const sim *t, const search_move *m)
+static bool is_fair_with_own_timers(const sim *t, const search_move *probe)
 {
     const search_majority majority = search_majority_of(t);
     if (!majority.present || majority.has_cuts || has_blocked_link(t) ||
         search_hop_time(t, search_common_options(t)) >
             (sim_us)sim_syncs_in_a_row(t) * SEARCH_OWN_TIMERS_HOP_US)
         return false;
-    if (m->verb == MOVE_PROBE_FOLLOW)
-        return m->nodes && !(m->nodes & ~majority.present);
-    if (m->verb != MOVE_PROBE_STAY || majority.present != sim_first_nodes(sim_nodes(t)))
+    if (probe->verb == MOVE_PROBE_FOLLOW)
+        return are_all_present(probe->nodes, majority.present);
+    if (probe->verb != MOVE_PROBE_STAY || majority.present != sim_first_nodes(sim_nodes(t)))
         return false;
-    const sim_entry_id last = sim_view_of(t, m->node)->last;
     for (sim_id id = 0; (id = sim_next(majority.present, id));)
-        if (sim_view_of(t, id)->last.index != last.index ||
-            sim_view_of(t, id)->last.term != last.term)
+        if (!have_same_last_entry(sim_view_of(t, id), sim_view_of(t, probe->node)))
             return false;
-    return is_undisputed(t, m->node, majority.present);
+    return is_undisputed(t, probe->node, majority.present);
 }
 
 /* A TCP connection is as silent as a cut one until its next retransmission.  Only the probes
@@ -310,50 +399,50 @@ bool search_has_own_timers(const sim *t)
     return *modes && sim_modes_include(modes, SEARCH_OWN_TIMERS_MODE);
 }
 
-static bool probe_is_fair(const sim *t, const search_move *m)
+static bool probe_is_fair(const sim *t, const search_move *probe)
 {
-    const sim_options *o = search_common_options(t);
-    if (!o || !options_allow_progress(t, o) || !connections_recover_in_time(t, m->verb) ||
-        has_backlog_of_syncs(t))
+    const sim_options *options = search_common_options(t);
+    if (!options || !options_allow_progress(t, options) ||
+        !connections_recover_in_time(t, probe->verb) || has_backlog_of_syncs(t))
         return false;
     if (search_has_own_timers(t))
-        return is_fair_with_own_timers(t, m);
-    if (m->verb == MOVE_PROBE_RESIGN)
-        return search_checks_quorum(t, m->node) && search_is_healthy(t, m->node) &&
-               !search_hears_quorum(t, m->node);
+        return is_fair_with_own_timers(t, probe);
+    if (probe->verb == MOVE_PROBE_RESIGN)
+        return search_checks_quorum(t, probe->node) && search_is_healthy(t, probe->node) &&
+               !search_hears_quorum(t, probe->node);
     const search_majority majority = search_majority_of(t);
     if (!majority.present || has_blocked_link(t))
         return false;
-    if (m->verb == MOVE_PROBE_WRITE) /* its session must not expire */
-        return o->sessions_max >= 100 && !o->session_ttl;
-    if (m->verb == MOVE_PROBE_STAY)
-        return must_stay(t, m->node, majority.present);
-    if (m->verb == MOVE_PROBE_REJOIN)
-        return search_tolerates_cuts(t) && sim_has(majority.present, m->node) &&
-               must_stay(t, m->node, sim_first_nodes(sim_nodes(t)));
-    return !majority.has_cuts && healed_probe_is_fair(t, m, majority.present);
+    if (probe->verb == MOVE_PROBE_WRITE) /* its session must not expire */
+        return options->sessions_max >= 100 && !options->session_ttl;
+    if (probe->verb == MOVE_PROBE_STAY)
+        return must_stay(t, probe->node, majority.present);
+    if (probe->verb == MOVE_PROBE_REJOIN)
+        return search_tolerates_cuts(t) && sim_has(majority.present, probe->node) &&
+               must_stay(t, probe->node, sim_first_nodes(sim_nodes(t)));
+    return !majority.has_cuts && healed_probe_is_fair(t, probe, majority.present);
 }
 
 /* ---- faults ------------------------------------------------------------------------------ */
 
-/* A leader may send an empty AppendEntries about any entry of its log to any member. */
-static bool heartbeat_is_legal(const sim *t, const search_move *m)
+/* A leader may send an empty AppendEntries about any entry of its log to any member.  The
+ * move has that entry, and the commit index as its `amount`. */
+static bool heartbeat_is_legal(const sim *t, const search_move *inject)
 {
-    const sim_view *v = sim_view_of(t, m->node);
+    const sim_view *view = sim_view_of(t, inject->node);
     sim_entry entry;
-    return v->role == SIM_LEADER && sim_lifecycle_of(t, m->node) == SIM_UP &&
-           sim_has(v->voters | v->outgoing | v->learners, m->other) &&
-           (uint64_t)m->amount <= v->commit &&
-           sim_entry_of(t, m->node, m->entry.index, &entry) && entry.term == m->entry.term;
+    return view->role == SIM_LEADER && sim_lifecycle_of(t, inject->node) == SIM_UP &&
+           sim_has(view->voters | view->outgoing | view->learners, inject->other) &&
+           (uint64_t)inject->amount <= view->commit &&
+           sim_entry_of(t, inject->node, inject->entry.index, &entry) &&
+           entry.term == inject->entry.term;
 }
 
 bool search_is_fair(const sim *cluster, const search_move *move)
 {
     const search_verb verb = move->verb;
     if (verb == MOVE_INJECT) /* it stands for a heartbeat that was overtaken */
-        return !sim_engine_of(cluster)->ordered_links &&
-               !sim_options_rule_out(sim_options_of(cluster), SIM_NEEDS_UNORDERED) &&
-               heartbeat_is_legal(cluster, move);
+        return !has_ordered_links(cluster) && heartbeat_is_legal(cluster, move);
     if (verb == MOVE_TORN_CRASH) /* without a pending write, it would damage durable data */
         return sim_log_outgrows_disk(cluster, move->node);
     if (verb == MOVE_SKEW_FORWARD || verb == MOVE_SKEW_BACK || verb == MOVE_DRIFT)

@@ -1,298 +1,421 @@
-/* probe_matcher.c - see probe_matcher.h. */
+/* probe_matcher.c - recognizes a probe in the commands of a scenario (see probe_matcher.h).
+ *
+ * A random run knows its probes, but a saved or shrunk scenario has only their lines:
+ *
+ *     add n4 at n1 as probe                 1. a request named "probe" begins one
+ *     await not probe pending within 5s     2. a wait follows at once
+ *     expect probe ok                       3. either that wait or this line fails
+ *
+ * Whether a probe is fair depends on the state at its beginning, but only the failure shows
+ * what the wait was for.  So step 2 also notes which of the probes without a request, such as
+ * `await all applied equal`, would be fair.  Step 3 picks the one that fits the failed
+ * condition.
+ *
+ * Any other command makes the matcher forget the probe.  A few probes have more lines, and
+ * observe_command() lets them go on. */
 #include "scenarios/search/probe_matcher.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/outstanding.h"
 
 #include <string.h>
 
+static const search_move no_probe = {0};
+
 static bool is_fair(const sim *t, search_verb verb, sim_id node, sim_id other)
 {
     return search_is_fair(t, &(search_move){.verb = verb, .node = node, .other = other});
 }
 
-/* ---- requests ---------------------------------------------------------------------------- */
-
-static search_verb read_probe(const sim *t, sim_id node)
+static void forget_probe(search_probe_matcher *m)
 {
-    const bool answers = sim_view_of(t, node)->role == SIM_LEADER ||
-                         sim_engine_of(t)->can & SIM_CAN_FOLLOWER_READS;
-    const search_verb verb = answers ? MOVE_PROBE_ANSWER : MOVE_PROBE_REDIRECT;
-    return is_fair(t, verb, node, 0) ? verb : MOVE_PROBE_READ;
+    *m = (search_probe_matcher){.history = m->history};
 }
 
-/* Only the command's text shows whether it adds a learner, and which voters it wants. */
+/* ---- 1. requests ------------------------------------------------------------------------- */
+
+/* What a read at this node demands: an answer, perhaps a redirection, or else only some end. */
+static search_verb probe_of_read(const sim *t, sim_id node)
+{
+    const bool can_answer = sim_view_of(t, node)->role == SIM_LEADER ||
+                            sim_engine_of(t)->can & SIM_CAN_FOLLOWER_READS;
+    const search_verb strictest = can_answer ? MOVE_PROBE_ANSWER : MOVE_PROBE_REDIRECT;
+    return is_fair(t, strictest, node, 0) ? strictest : MOVE_PROBE_READ;
+}
+
+/* Only the command's text shows whether it adds a learner, and which voters it wants:
+ * "add n4 learner at n1 as probe", "reconfigure n1 n2 n4 at n1 as probe". */
 static search_move with_wanted_members(const sim *t, search_move change, const char *text)
 {
-    for (size_t len; (len = strcspn(text, " ")); text += len + strspn(text + len, " ")) {
-        if (strncmp(text, "at ", len + 1) == 0 || strncmp(text, "as ", len + 1) == 0)
+    while (*text && *text != ' ') {
+        if (sim_starts_with(text, "at ") || sim_starts_with(text, "as "))
             break;
-        if (strncmp(text, "learner ", len + 1) == 0) {
+        if (sim_starts_with(text, "learner ")) {
             change.learners = sim_one(change.other);
             break;
         }
+        const size_t len = strcspn(text, " ");
         const sim_id named = sim_node_named(t, text, len);
         if (named && change.verb == MOVE_PROBE_RECONFIGURE)
             change.nodes |= sim_one(named);
+        text += len + strspn(text + len, " ");
     }
     return change;
 }
 
-/* The probe that the command begins, if that is fair; not a probe if it begins none. */
-static search_move probe_begun_by(const sim *t, const sim_event *e)
+/* The first fair probe for this change of members. */
+static search_move probe_of_change(const sim *t, const sim_event *command)
 {
     static const struct {
         sim_verb command;
-        search_verb verb;
+        search_verb probe;
     } changes[] = {
-        {SIM_VERB_ADD, MOVE_PROBE_JOIN}, /* equally fair for a learner */
-        {SIM_VERB_ADD, MOVE_PROBE_ADD},
-        {SIM_VERB_PROMOTE, MOVE_PROBE_PROMOTE},
-        {SIM_VERB_DEMOTE, MOVE_PROBE_DEMOTE},
-        {SIM_VERB_REMOVE, MOVE_PROBE_REMOVE},
-        {SIM_VERB_RECONFIGURE, MOVE_PROBE_RECONFIGURE},
+        {SIM_VERB_ADD, MOVE_PROBE_JOIN}, /* it succeeds; equally fair for a learner */
+        {SIM_VERB_ADD, MOVE_PROBE_ADD},  /* or at least it ends */
+        {SIM_VERB_PROMOTE, MOVE_PROBE_PROMOTE}, {SIM_VERB_DEMOTE, MOVE_PROBE_DEMOTE},
+        {SIM_VERB_REMOVE, MOVE_PROBE_REMOVE},   {SIM_VERB_RECONFIGURE, MOVE_PROBE_RECONFIGURE},
     };
-    const sim_verb verb = e->as.command.verb_id;
-    const sim_id node = e->as.command.node;
-    const sim_id other = e->as.command.other;
+    /* The command names the server first, and the leader after `at`.  A move has them reversed.
+     */
+    const sim_id server = command->as.command.node;
+    const sim_id leader = command->as.command.other;
+    if (!leader)
+        return no_probe;
+    for (size_t i = 0; i < sizeof changes / sizeof *changes; i++) {
+        const search_move change = {.verb = changes[i].probe, .node = leader, .other = server};
+        if (command->as.command.verb_id == changes[i].command && search_is_fair(t, &change))
+            return with_wanted_members(t, change, command->as.command.head.text);
+    }
+    return no_probe;
+}
+
+/* The probe that a command with a request named "probe" begins, if that is fair. */
+static search_move probe_of_request(const sim *t, const sim_event *command)
+{
+    const sim_verb verb = command->as.command.verb_id;
+    const sim_id node = command->as.command.node;
     if (verb == SIM_VERB_REQUEST && is_fair(t, MOVE_PROBE_WRITE, 0, 0))
         return (search_move){.verb = MOVE_PROBE_WRITE};
     if (verb == SIM_VERB_PROPOSE && node && is_fair(t, MOVE_PROBE_PROPOSE, node, 0))
         return (search_move){.verb = MOVE_PROBE_PROPOSE, .node = node};
-    if (verb == SIM_VERB_READ && node && is_fair(t, read_probe(t, node), node, 0))
-        return (search_move){.verb = read_probe(t, node), .node = node};
-    for (size_t i = 0; other && i < sizeof changes / sizeof *changes; i++) {
-        /* The command names the server first, and the leader after `at`. */
-        const search_move change = {.verb = changes[i].verb, .node = other, .other = node};
-        if (verb == changes[i].command && search_is_fair(t, &change))
-            return with_wanted_members(t, change, e->as.command.head.text);
-    }
-    return (search_move){0};
+    if (verb == SIM_VERB_READ && node && is_fair(t, probe_of_read(t, node), node, 0))
+        return (search_move){.verb = probe_of_read(t, node), .node = node};
+    return probe_of_change(t, command);
 }
 
-/* Which probe a transfer is shows only at its wait, by the load in between. */
-static void begin_transfer(search_probe_matcher *m, const sim *t, sim_id node, sim_id other)
+/* Which probe a transfer is shows only at its wait: with a load in between, it is
+ * MOVE_PROBE_TRANSFER, and without one a handover.  So this notes both, where they are fair. */
+static void begin_transfer(search_probe_matcher *m, const sim *t, sim_id leader, sim_id target)
 {
-    const bool follows_write = m->proposed_to == node && sim_has(m->successors, other);
-    search_move move = {.verb = MOVE_PROBE_TRANSFER, .node = node, .other = other};
-    *m = (search_probe_matcher){.wait = search_wait_begin(t, &move)};
-    m->wait.probe.verb = search_is_fair(t, &move) ? move.verb : MOVE_SETTLE;
-    m->without_load = follows_write                                  ? MOVE_PROBE_BUSY_HANDOVER
-                      : is_fair(t, MOVE_PROBE_HANDOVER, node, other) ? MOVE_PROBE_HANDOVER
-                                                                     : MOVE_SETTLE;
+    const bool follows_proposal = m->proposed_to == leader && sim_has(m->successors, target);
+    const search_move under_load = {
+        .verb = MOVE_PROBE_TRANSFER, .node = leader, .other = target};
+    forget_probe(m);
+    m->wait = search_wait_begin(t, &under_load);
+    if (!search_is_fair(t, &under_load))
+        m->wait.probe.verb = no_probe.verb; /* a handover still needs the two nodes */
+    if (follows_proposal)
+        m->without_load = MOVE_PROBE_BUSY_HANDOVER;
+    else if (is_fair(t, MOVE_PROBE_HANDOVER, leader, target))
+        m->without_load = MOVE_PROBE_HANDOVER;
 }
 
-static void note_proposal(search_probe_matcher *m, const sim *t, sim_id node)
+/* MOVE_PROBE_BUSY_HANDOVER begins with an ordinary proposal, and must be fair before it. */
+static void note_proposal(search_probe_matcher *m, const sim *t, sim_id leader)
 {
-    m->proposed_to = node;
-    for (sim_id id = 1; node && !sim_queue_length(t) && id <= (sim_id)sim_nodes(t); id++)
-        m->successors |= is_fair(t, MOVE_PROBE_BUSY_HANDOVER, node, id) ? sim_one(id) : 0;
+    m->proposed_to = leader;
+    if (!leader || sim_queue_length(t))
+        return; /* it is not idle */
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        if (is_fair(t, MOVE_PROBE_BUSY_HANDOVER, leader, id))
+            m->successors |= sim_one(id);
+}
+
+static bool is_named_probe(const sim_event *command)
+{
+    return sim_equals(command->as.command.request, "probe");
+}
+
+/* Takes a command that continues no probe, and may begin one. */
+static void begin_anew(search_probe_matcher *m, const sim *t, const sim_event *command)
+{
+    const search_move probe = is_named_probe(command) ? probe_of_request(t, command) : no_probe;
+    forget_probe(m);
+    if (search_is_change_probe(probe.verb) && probe.verb != MOVE_PROBE_RECONFIGURE)
+        m->effect = search_effect_probe(t, probe.node);
+    if (search_is_probe(probe.verb))
+        m->wait = search_wait_begin(t, &probe);
+    else if (command->as.command.verb_id == SIM_VERB_PROPOSE)
+        note_proposal(m, t, command->as.command.node);
 }
 
 /* A transfer must succeed under a steady load: proposals and short waits in turn. */
-static bool continues_load(const search_probe_matcher *m, const sim_event *e)
+static bool continues_load(const search_probe_matcher *m, const sim_event *command)
 {
     if (m->wait.probe.verb != MOVE_PROBE_TRANSFER)
         return false;
-    if (m->load % 2)
-        return e->as.command.verb_id == SIM_VERB_ADVANCE &&
-               e->as.command.duration == SEARCH_LOAD_US;
-    return e->as.command.verb_id == SIM_VERB_PROPOSE &&
-           e->as.command.node == m->wait.probe.node;
+    const sim_verb verb = command->as.command.verb_id;
+    if (m->load_commands % 2)
+        return verb == SIM_VERB_ADVANCE && command->as.command.duration == SEARCH_LOAD_US;
+    return verb == SIM_VERB_PROPOSE && command->as.command.node == m->wait.probe.node;
 }
 
-/* ---- waits ------------------------------------------------------------------------------- */
+/* ---- 2. waits ---------------------------------------------------------------------------- */
 
-static void begin_await(search_probe_matcher *m, const sim *t, const sim_event *e)
+/* Settles which probe with a request this wait belongs to, if any. */
+static void choose_awaited_probe(search_probe_matcher *m, const sim *t)
 {
     search_move *probe = &m->wait.probe;
-    if (m->without_load && !m->load)
+    if (m->without_load && !m->load_commands)
         probe->verb = m->without_load;
-    else if (probe->verb == MOVE_PROBE_TRANSFER && m->load != 2 * SEARCH_LOAD_ROUNDS)
-        *probe = (search_move){0};
-    const search_move finish = search_finish_probe(t, m->named);
-    if (!search_is_probe(probe->verb) && search_is_probe(finish.verb) &&
-        search_is_fair(t, &finish)) {
+    else if (probe->verb == MOVE_PROBE_TRANSFER && m->load_commands != 2 * SEARCH_LOAD_ROUNDS)
+        *probe = no_probe;
+    if (search_is_probe(probe->verb))
+        return;
+    /* It may wait for a proposal that was made long before. */
+    const search_move finish = search_finish_probe(t, m->history.proposal);
+    if (search_is_probe(finish.verb) && search_is_fair(t, &finish)) {
         m->wait = search_wait_begin(t, &finish);
-        m->wait.request = m->named;
+        m->wait.request = m->history.proposal;
     }
-    m->line = e->line;
+}
+
+/* Notes which probes without a request are fair now. */
+static void note_plain_probes(search_probe_matcher *m, const sim *t)
+{
     m->plain = search_wait_begin(t, &(search_move){.verb = MOVE_PROBE_CATCH_UP});
-    m->wait.began = e->at;
-    m->wait.within = m->plain.within = e->as.command.duration;
     m->must_catch_up = is_fair(t, MOVE_PROBE_CATCH_UP, 0, 0);
     const sim_set present = search_majority_of(t).present;
     if (search_is_fair(t, &(search_move){.verb = MOVE_PROBE_FOLLOW, .nodes = present}))
         m->must_follow = present;
     if (is_fair(t, MOVE_PROBE_LEAVE_JOINT, 0, 0)) {
-        const sim_view *l = sim_view_of(t, search_leader_among(t, present));
-        m->joint = (search_move){
-            .verb = MOVE_PROBE_LEAVE_JOINT, .nodes = l->voters, .outgoing = l->outgoing};
+        const sim_view *leader = sim_view_of(t, search_leader_among(t, present));
+        m->must_leave_joint = (search_move){.verb = MOVE_PROBE_LEAVE_JOINT,
+                                            .nodes = leader->voters,
+                                            .outgoing = leader->outgoing};
     }
     for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
-        m->must_resign |= is_fair(t, MOVE_PROBE_RESIGN, id, 0) ? sim_one(id) : 0;
+        if (is_fair(t, MOVE_PROBE_RESIGN, id, 0))
+            m->must_resign |= sim_one(id);
 }
 
-static void begin_never(search_probe_matcher *m, const sim *t, const sim_event *e)
+static void begin_await(search_probe_matcher *m, const sim *t, const sim_event *command)
+{
+    choose_awaited_probe(m, t);
+    note_plain_probes(m, t);
+    m->wait_line = command->line;
+    m->wait.began = command->at;
+    m->wait.within = command->as.command.duration;
+    m->plain.within = command->as.command.duration;
+}
+
+/* A `never` can only demand that the leader stays.  MOVE_PROBE_REJOIN has two, with a `heal`
+ * between them, and the second is fair if the whole was fair at the first. */
+static void begin_never(search_probe_matcher *m, const sim *t, const sim_event *command)
 {
     const sim_id leader = search_newest_leader(t);
-    const bool has_rejoined = leader && !m->line && m->must_stay_at_heal == leader;
-    /* A fault may have brought a hidden timer close to its end. */
-    const bool may_time_out =
-        leader && search_has_own_timers(t) && sim_role_since(t, leader) <= m->disturbed;
-    *m = (search_probe_matcher){.line = e->line};
-    if (may_time_out)
+    const bool follows_heal = !m->wait_line && m->must_stay_at_heal == leader;
+    forget_probe(m);
+    m->wait_line = command->line;
+    if (!leader)
         return;
-    if (has_rejoined || (leader && is_fair(t, MOVE_PROBE_STAY, leader, 0)))
+    /* A fault may have brought one of the library's own timers close to its end. */
+    if (search_has_own_timers(t) && sim_role_since(t, leader) <= m->history.disturbed_until)
+        return;
+    if (follows_heal || is_fair(t, MOVE_PROBE_STAY, leader, 0))
         m->must_stay = leader;
-    if (leader && is_fair(t, MOVE_PROBE_REJOIN, leader, 0))
+    if (is_fair(t, MOVE_PROBE_REJOIN, leader, 0))
         m->must_stay_at_heal = leader;
 }
 
-/* Whether the previous wait was for a change that has succeeded. */
+/* Whether the previous command has waited for a change of members that has succeeded. */
 static bool has_changed_members(const search_probe_matcher *m, const sim *t)
 {
+    if (!m->wait_line || !search_is_probe(m->effect.verb) || !search_is_fair(t, &m->effect))
+        return false;
     sim_request change;
-    return m->line && search_is_probe(m->effect.verb) && search_is_fair(t, &m->effect) &&
-           sim_request_of(t, m->wait.request, &change) && change.status == SIM_STATUS_OK;
+    return sim_request_of(t, m->wait.request, &change) && change.status == SIM_STATUS_OK;
 }
 
-static void observe_command(search_probe_matcher *m, const sim *t, const sim_event *e)
+static void begin_await_of_effect(search_probe_matcher *m, const sim *t,
+                                  const sim_event *command)
 {
-    const sim_verb verb = e->as.command.verb_id;
-    const bool is_probe = sim_equals(e->as.command.request, "probe");
+    const search_move effect = m->effect;
+    forget_probe(m);
+    m->wait_line = command->line;
+    m->wait = search_wait_begin(t, &effect);
+    m->wait.within = command->as.command.duration;
+}
+
+static void observe_command(search_probe_matcher *m, const sim *t, const sim_event *command)
+{
+    const sim_verb verb = command->as.command.verb_id;
+
+    /* These three may build on the previous wait. */
     if (verb == SIM_VERB_NEVER) {
-        begin_never(m, t, e);
+        begin_never(m, t, command);
         return;
     }
     if (verb == SIM_VERB_AWAIT && has_changed_members(m, t)) {
-        *m = (search_probe_matcher){.line = e->line, .wait = search_wait_begin(t, &m->effect)};
-        m->wait.within = e->as.command.duration;
+        begin_await_of_effect(m, t, command);
         return;
     }
-    if (m->line || m->must_stay_at_heal)
-        *m = (search_probe_matcher){.named = m->named,
-                                    .must_stay_at_heal =
-                                        verb == SIM_VERB_HEAL ? m->must_stay_at_heal : 0};
-    if (verb == SIM_VERB_AWAIT && e->as.command.duration) {
-        begin_await(m, t, e);
-    } else if (continues_load(m, e)) {
-        m->load++;
-    } else if (is_probe && verb == SIM_VERB_TRANSFER && e->as.command.other) {
-        begin_transfer(m, t, e->as.command.node, e->as.command.other);
-    } else if (!m->must_stay_at_heal) {
-        const search_move move = is_probe ? probe_begun_by(t, e) : (search_move){0};
-        *m = (search_probe_matcher){0};
-        if (search_is_change_probe(move.verb) && move.verb != MOVE_PROBE_RECONFIGURE)
-            m->effect = search_effect_probe(t, move.node);
-        if (search_is_probe(move.verb))
-            m->wait = search_wait_begin(t, &move);
-        else if (verb == SIM_VERB_PROPOSE)
-            note_proposal(m, t, e->as.command.node);
+    if (verb == SIM_VERB_HEAL && m->must_stay_at_heal) {
+        const sim_id leader = m->must_stay_at_heal;
+        forget_probe(m);
+        m->must_stay_at_heal = leader;
+        return;
     }
+
+    /* For all others, a probe is over once it has waited. */
+    if (m->wait_line || m->must_stay_at_heal)
+        forget_probe(m);
+    if (verb == SIM_VERB_AWAIT && command->as.command.duration)
+        begin_await(m, t, command);
+    else if (continues_load(m, command))
+        m->load_commands++;
+    else if (verb == SIM_VERB_TRANSFER && is_named_probe(command) && command->as.command.other)
+        begin_transfer(m, t, command->as.command.node, command->as.command.other);
+    else
+        begin_anew(m, t, command);
 }
 
-/* ---- failures ---------------------------------------------------------------------------- */
+/* ---- 3. failures ------------------------------------------------------------------------- */
+
+/* The first part of a failed condition.  `await not n1 leader` has the subject "leader", is
+ * about n1, and has found that this "holds". */
+typedef struct failure {
+    sim_condition_part part;
+    sim_id node; /* that it is about, or 0 */
+} failure;
+
+static bool has_found(const failure *f, const char *subject, const char *found)
+{
+    return sim_equals(f->part.subject, subject) && sim_equals(f->part.found, found);
+}
+
+static bool is_about_leader(const failure *f)
+{
+    return sim_role_named(f->part.subject) == SIM_LEADER;
+}
+
+/* The subject of any condition on the status of a request is "pending". */
+static bool is_about_probe_request(const failure *f)
+{
+    return sim_equals(f->part.subject, "pending") && sim_equals(f->part.about, "probe");
+}
 
 /* Whether the failed part is what the probe's request has to lead to. */
-static bool request_has_failed(const search_probe_matcher *m, const sim *t,
-                               sim_condition_part part, sim_id node)
+static bool request_has_failed(const search_probe_matcher *m, const sim *t, const failure *f)
 {
-    const search_verb verb = m->wait.probe.verb;
-    if (!search_is_probe(verb) || search_wait_is_over(t, &m->wait))
+    const search_move *probe = &m->wait.probe;
+    if (!search_is_probe(probe->verb) || search_wait_is_over(t, &m->wait))
         return false;
-    if (verb == MOVE_PROBE_HANDOVER || verb == MOVE_PROBE_BUSY_HANDOVER)
-        return sim_role_named(part.subject) == SIM_LEADER &&
-               sim_equals(part.found, "differs") && node == m->wait.probe.other;
-    return sim_equals(part.subject, "pending") && sim_equals(part.about, "probe") &&
-           (sim_equals(part.found, "pending") || sim_equals(part.wanted, "ok"));
+    if (probe->verb == MOVE_PROBE_HANDOVER || probe->verb == MOVE_PROBE_BUSY_HANDOVER)
+        return is_about_leader(f) && sim_equals(f->part.found, "differs") &&
+               f->node == probe->other;
+    return is_about_probe_request(f) &&
+           (sim_equals(f->part.found, "pending") || sim_equals(f->part.wanted, "ok"));
 }
 
-/* The probe without a request whose `await` has this failed part; or not a probe. */
-static search_move plain_probe_of(const search_probe_matcher *m, const sim *t,
-                                  sim_condition_part part, sim_id node)
+/* The fair probe without a request whose `await` fails in this way. */
+static search_move plain_probe_of(const search_probe_matcher *m, const sim *t, const failure *f)
 {
     const sim_id leader = search_newest_leader(t);
-    const bool differs = sim_equals(part.found, "differs");
-    if (sim_equals(part.subject, "applied") && sim_equals(part.wanted, "equal") && differs &&
-        m->must_catch_up)
+    const char *wanted = f->part.wanted;
+    if (has_found(f, "applied", "differs") && sim_equals(wanted, "equal") && m->must_catch_up)
         return (search_move){.verb = MOVE_PROBE_CATCH_UP};
-    if (sim_role_named(part.subject) == SIM_LEADER && sim_equals(part.found, "holds") &&
-        sim_has(m->must_resign, node))
-        return (search_move){.verb = MOVE_PROBE_RESIGN, .node = node};
-    if (sim_equals(part.subject, "follows") && differs && sim_has(m->must_follow, node) &&
-        sim_equals(part.wanted, leader ? sim_name(t, leader) : ""))
-        return (search_move){.verb = MOVE_PROBE_FOLLOW, .nodes = sim_one(node)};
-    if (sim_equals(part.subject, "config") && sim_equals(part.found, "holds") && node == leader)
-        return m->joint;
-    return (search_move){0};
+    if (is_about_leader(f) && sim_equals(f->part.found, "holds") &&
+        sim_has(m->must_resign, f->node))
+        return (search_move){.verb = MOVE_PROBE_RESIGN, .node = f->node};
+    if (has_found(f, "follows", "differs") && sim_has(m->must_follow, f->node) &&
+        sim_equals(wanted, leader ? sim_name(t, leader) : ""))
+        return (search_move){.verb = MOVE_PROBE_FOLLOW, .nodes = sim_one(f->node)};
+    if (has_found(f, "config", "holds") && f->node == leader)
+        return m->must_leave_joint;
+    return no_probe;
 }
 
-static void observe_timeout(search_probe_matcher *m, const sim *t, sim_condition_part part,
-                            sim_id node)
+static void observe_timeout(search_probe_matcher *m, const sim *t, const failure *f)
 {
-    const search_move plain = plain_probe_of(m, t, part, node);
-    if (!request_has_failed(m, t, part, node)) {
+    if (!request_has_failed(m, t, f)) {
+        const search_move plain = plain_probe_of(m, t, f);
         if (!search_is_probe(plain.verb))
             return;
         m->wait = m->plain;
         m->wait.probe = plain;
     }
     m->timed_out = true;
+    /* A fixed wait counts only with its own time.  search_stall_of() judges a variable one. */
     m->failed = search_wait_is_variable(m->wait.probe.verb) ||
                 m->wait.within == search_probe_time(&m->wait.probe);
 }
 
+/* A condition has failed, and the latest command is a wait. */
 static void observe_failure(search_probe_matcher *m, const sim *t, const sim_event *e)
 {
     const sim_condition_part part = {*e->as.expect.subjects, *e->as.expect.about,
                                      *e->as.expect.wanted, *e->as.expect.found};
-    const sim_id node = sim_node_named(t, part.about, strlen(part.about));
-    if (e->line != m->line) { /* an `expect` after the wait */
-        m->failed |= sim_equals(part.subject, "pending") && sim_equals(part.about, "probe") &&
-                     sim_equals(part.wanted, "ok") && search_wait_is_refused(t, &m->wait);
-    } else if (m->must_stay) {
-        m->wait.probe = (search_move){.verb = MOVE_PROBE_STAY, .node = m->must_stay};
-        m->failed = sim_role_named(part.subject) == SIM_LEADER &&
-                    search_wait_is_over(t, &m->wait) && !sim_equals(part.found, "holds");
-    } else if (m->wait.probe.verb == MOVE_PROBE_EFFECT) {
-        m->failed = sim_equals(part.subject, "config") && sim_equals(part.found, "holds") &&
-                    node == m->wait.probe.node && !search_wait_is_over(t, &m->wait) &&
-                    e->at >= m->wait.began + search_probe_time(&m->wait.probe);
-    } else if (m->wait.within && e->as.expect.subjects_n == 1 &&
-               e->at >= m->wait.began + m->wait.within) {
-        observe_timeout(m, t, part, node);
+    const failure f = {part, sim_node_named(t, part.about, strlen(part.about))};
+    search_wait *wait = &m->wait;
+    if (e->line != m->wait_line) { /* `expect probe ok`, after the wait */
+        if (is_about_probe_request(&f) && sim_equals(part.wanted, "ok") &&
+            search_wait_is_refused(t, wait))
+            m->failed = true;
+    } else if (m->must_stay) { /* `never not n1 leader` */
+        wait->probe = (search_move){.verb = MOVE_PROBE_STAY, .node = m->must_stay};
+        m->failed = is_about_leader(&f) && search_wait_is_over(t, wait) &&
+                    !sim_equals(part.found, "holds");
+    } else if (wait->probe.verb == MOVE_PROBE_EFFECT) { /* `await not n1 config …` */
+        m->failed = has_found(&f, "config", "holds") && f.node == wait->probe.node &&
+                    !search_wait_is_over(t, wait) &&
+                    e->at >= wait->began + search_probe_time(&wait->probe);
+    } else if (wait->within && e->as.expect.subjects_n == 1 &&
+               e->at >= wait->began + wait->within) {
+        observe_timeout(m, t, &f);
     }
 }
 
+/* ---- all events -------------------------------------------------------------------------- */
+
 /* Until when a command can keep a leader's messages from coming in time; 0: it cannot. */
-static sim_us disturbs_until(const sim_event *e)
+static sim_us disturbs_until(const sim_event *command)
 {
-    const sim_verb verb = e->as.command.verb_id;
+    const sim_verb verb = command->as.command.verb_id;
     if (verb == SIM_VERB_SKEW || verb == SIM_VERB_DRIFT || verb == SIM_VERB_DELAY)
         return SIM_US_MAX;
     const bool is_harmless = verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT ||
                              verb == SIM_VERB_NEVER || verb == SIM_VERB_LET ||
                              verb == SIM_VERB_PROPOSE;
-    return is_harmless ? 0 : e->at;
+    return is_harmless ? 0 : command->at;
+}
+
+static void add_to_history(struct search_probe_history *history, const sim_event *command)
+{
+    const sim_us until = disturbs_until(command);
+    if (until > history->disturbed_until)
+        history->disturbed_until = until;
+    history->is_proposing = command->as.command.verb_id == SIM_VERB_PROPOSE;
+}
+
+static void observe_probe_request(search_probe_matcher *m, const sim *t, uint64_t id)
+{
+    m->wait.request = id;
+    m->history.proposal = m->history.is_proposing ? id : 0;
+    /* A lease read is no probe, because the lease may have run out.  The command's event does
+     * not show that it is one. */
+    sim_request request;
+    if (sim_request_of(t, id, &request) && request.lease)
+        m->wait.probe = no_probe;
 }
 
 void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim_event *e)
 {
     if (e->kind == SIM_EVENT_COMMAND) {
-        const uint64_t named = m->named;
-        const sim_us disturbed = m->disturbed, until = disturbs_until(e);
         observe_command(m, cluster, e);
-        m->disturbed = until > disturbed ? until : disturbed;
-        m->named = named;
-        m->proposes = e->as.command.verb_id == SIM_VERB_PROPOSE;
+        add_to_history(&m->history, e);
     } else if (e->kind == SIM_EVENT_REQUEST && sim_equals(e->as.request.name, "probe")) {
-        m->wait.request = e->as.request.id;
-        m->named = m->proposes ? e->as.request.id : 0;
-        /* A lease may have run out, which the command's event does not show. */
-        sim_request request;
-        if (sim_request_of(cluster, m->wait.request, &request) && request.lease)
-            m->wait.probe = (search_move){0};
-    } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed && m->line) {
+        observe_probe_request(m, cluster, e->as.request.id);
+    } else if (e->kind == SIM_EVENT_EXPECT && !e->as.expect.passed && m->wait_line) {
         observe_failure(m, cluster, e);
     }
 }

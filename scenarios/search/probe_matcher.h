@@ -6,26 +6,35 @@
 #define SCENARIOS_SEARCH_PROBE_MATCHER_H
 #include "scenarios/search/probes.h"
 
-typedef struct search_probe_matcher { /* zero before the first event */
-    search_wait wait;                 /* has a probe only if a fair one has begun */
-    uint32_t load;                    /* commands since its request */
-    search_verb without_load;         /* the probe of a transfer that gets no load, or 0 */
-    uint64_t named;                   /* the request "probe" if it is a proposal, else 0 */
-    search_move effect;               /* of the change in `wait`, or not a probe */
-    bool proposes;                    /* the latest command is a proposal */
-    sim_us disturbed;                 /* until then, commands may have kept messages away */
-    /* If the latest command is a proposal to an idle leader: */
+/* Zero before the first event.  A search_move or a search_verb that is zero is "no probe". */
+typedef struct search_probe_matcher {
+    struct search_probe_history { /* this part outlasts every command */
+        uint64_t proposal;      /* the latest request named "probe" if it is a proposal, or 0 */
+        bool is_proposing;      /* the latest command is a proposal */
+        sim_us disturbed_until; /* commands may have kept messages away until then */
+    } history;
+
+    /* The rest is forgotten at the first command that does not continue the probe. */
+    search_wait wait;         /* has a probe only if a fair one has begun */
+    uint32_t load_commands;   /* of a transfer: those since its request */
+    search_verb without_load; /* of a transfer: what it is if its wait follows at once */
+    search_move effect; /* of a membership change: the probe that may follow its success */
+
+    /* If the latest command is a proposal: */
     sim_id proposed_to;
     sim_set successors; /* to which that leader must be able to hand over */
-    /* If it is an `await` or a `never`: */
-    uint32_t line;
-    search_wait plain;                   /* what a probe without a request would begin with */
-    bool must_catch_up;                  /* that probe was fair when it began */
-    sim_set must_follow, must_resign;    /* the same, for each node */
-    search_move joint;                   /* the same, as that probe or none */
-    sim_id must_stay, must_stay_at_heal; /* the same; the second outlasts a `heal` */
-    bool failed;                         /* `wait` has failed */
-    bool timed_out;                      /* perhaps in less time than its probe gets */
+
+    /* If it is an `await` or a `never`.  Each `must_` says what was fair to demand then. */
+    uint32_t wait_line; /* 0: it is neither */
+    search_wait plain;  /* what a probe without a request would begin with */
+    bool must_catch_up;
+    sim_set must_follow, must_resign;
+    search_move must_leave_joint;
+    sim_id must_stay;
+    sim_id must_stay_at_heal; /* the only one that outlasts a `heal` */
+
+    bool failed;    /* `wait` has failed */
+    bool timed_out; /* perhaps in less time than its probe gets */
 } search_probe_matcher;
 
 void search_probe_observe(search_probe_matcher *m, const sim *cluster, const sim_event *e);

@@ -25,9 +25,4 @@ void search_write_title(const search_outline *outline, sim_text *out);
  * a finding, those that search_write_story() has made are left out. */
 void search_flatten_with_titles(const scenario *s, bool is_finding, sim_text *out);
 
-/* If the failure happens while time flows, appends the text with an `advance` that ends soon
- * after it, or after `at_least`.  Returns false if that changes nothing. */
-bool search_cut_last_wait(const char *text, const search_verdict *verdict,
-                          const search_outline *outline, sim_us at_least, sim_text *out);
-
 #endif

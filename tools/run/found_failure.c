@@ -1,4 +1,5 @@
 /* found_failure.c - saves and reports a failure that a search of `wavetank run` has found. */
+#include "scenarios/search/shrink/last_wait.h"
 #include "scenarios/search/story.h"
 #include "tools/io/write_scenario.h"
 #include "tools/run/jobs.h"

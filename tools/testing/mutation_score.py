@@ -62,6 +62,7 @@ PARTS = [
     ),
     Part(
         "scenarios/search/verdict.c scenarios/search/fairness.c scenarios/search/blockers.c "
+        "scenarios/search/run_watch.c scenarios/search/failure_cause.c scenarios/search/witness.c "
         "scenarios/search/circling.c scenarios/search/crash_cause.c "
         "scenarios/search/probe_matcher.c scenarios/search/probes.c scenarios/search/majority.c",
         "verdicts",

@@ -1,4 +1,9 @@
-/* plan.c - the table of a random run's phases, and the order in which a run plays them. */
+/* plan.c - the table of a random run's phases, and the order in which a run plays them.
+ *
+ * A "tactic" is a sequence of moves that aims at some situation, such as a leader that is
+ * deposed with entries that only it has.  Every run plays a few drawn tactics, heals the
+ * cluster, and then demands its "goals", such as that a write succeeds.  A "phase" is a part
+ * that only some runs have.  search_generate(), at the end, has the whole order. */
 #include "scenarios/search/generate/plan.h"
 #include "scenarios/search/generate/caller_tactics.h"
 #include "scenarios/search/generate/error_tactics.h"
@@ -120,7 +125,9 @@ static bool transfers_in_thread(const search_generator *g)
 #define BIT(phase) (UINT32_C(1) << (phase))
 
 /* Salts have many bits, so that no row repeats the choices of another for a nearby seed.  Tests
- * and the manual name the lowest seeds, so a new salt should leave their phases as they are. */
+ * and the manual name the lowest seeds, so a new salt should leave their phases as they are.
+ *
+ * The columns: name, one in so many runs, how it is drawn, requirement, salt (see plan.h). */
 const search_phase_row search_phases[PHASE_COUNT] = {
     [PHASE_OWN_TIMERS] = {"own timers", 16, DRAW_BY_SEED, has_own_timers,
                           .excludes = ~BIT(PHASE_OWN_TIMERS),
@@ -174,9 +181,8 @@ bool search_plan_draws(search_generator *g, search_phase phase)
     if (row->draw == DRAW_IN_RUN)
         return search_one_in(g, row->one_in);
     const uint64_t seed = g->run->seed;
-    return (row->draw == DRAW_BY_SEED ? seed : sim_hash_final(seed ^ row->salt)) %
-               row->one_in ==
-           row->remainder;
+    const uint64_t number = row->draw == DRAW_BY_SEED ? seed : sim_hash_final(seed ^ row->salt);
+    return number % row->one_in == row->remainder;
 }
 
 bool search_plan_has(search_generator *g, search_phase phase)
@@ -187,7 +193,9 @@ bool search_plan_has(search_generator *g, search_phase phase)
 
 /* ---- a whole run ------------------------------------------------------------------------- */
 
-/* race_share: how many of four tactics give way to a race; 0: this run stops no thread. */
+/* A "race" stops a thread of the library, and lets other things happen meanwhile.  race_share:
+ * how many of four tactics give way to one.  The others get a race added.  0: this run has
+ * none. */
 static void play_tactic(search_generator *g, search_tactic *play, uint32_t race_share)
 {
     if (!race_share)
@@ -220,6 +228,7 @@ static void play_phase(search_generator *g, search_phase phase, search_tactic *p
         search_plan_play(g, phase, play);
 }
 
+/* Chooses what clients mostly ask for, and how large their writes are. */
 static void draw_work(search_generator *g)
 {
     enum { SMALL_BATCH_BYTES = 288 };
@@ -237,23 +246,42 @@ static void draw_work(search_generator *g)
                           : search_plan_has(g, PHASE_LARGE_WRITES);
 }
 
+/* 1 to 4 tactics, among which a run draws again and again. */
+typedef struct repertoire {
+    search_tactic *at[4];
+    uint32_t n;
+} repertoire;
+
+static repertoire draw_repertoire(search_generator *g, bool timed, bool has_modes)
+{
+    /* Only a run in which time flows has one of these two for certain.  The others draw it too,
+     * and would change without that draw. */
+    search_tactic *for_timed_run =
+        has_modes && search_one_in(g, 2) ? search_timed_outage : search_random_moves;
+    repertoire tactics = {0};
+    const uint32_t wanted = 1 + search_below(g, COUNT(tactics.at));
+    if (timed)
+        tactics.at[tactics.n++] = for_timed_run;
+    while (tactics.n < wanted)
+        tactics.at[tactics.n++] = search_draw_tactic(g);
+    return tactics;
+}
+
 static void play_tactics(search_generator *g, bool timed, bool has_modes)
 {
     g->noise = search_one_in(g, 2) ? 0 : 2U << search_below(g, 4);
-    search_tactic *chosen[4] = {has_modes && search_one_in(g, 2) ? search_timed_outage
-                                                                 : search_random_moves};
-    const uint32_t chosen_n = 1 + search_below(g, COUNT(chosen));
-    for (uint32_t i = timed; i < chosen_n; i++)
-        chosen[i] = search_draw_tactic(g);
+    repertoire tactics = draw_repertoire(g, timed, has_modes);
     g->splits_voters = search_plan_has(g, PHASE_CHANGES_WITHOUT_OVERLAP);
     g->follows_repairs = search_plan_has(g, PHASE_LEAD_AFTER_REPAIR);
-    if (g->follows_repairs && search_one_in(g, 2))
-        chosen[chosen_n - 1] = search_abandoned_tail;
+    if (g->follows_repairs && search_one_in(g, 2)) /* this tactic leaves a log to repair */
+        tactics.at[tactics.n - 1] = search_abandoned_tail;
     const uint32_t race_share = g->has_races ? 2 + search_below(g, 3) : 0;
-    for (uint32_t left = 2 + search_below(g, 2U << search_below(g, 4)); left && !g->over;
-         left--) {
+    const uint32_t spread =
+        2U << search_below(g, 4); /* 2 to 16, so that short runs are common */
+    const uint32_t rounds = 2 + search_below(g, spread);
+    for (uint32_t round = 0; round < rounds && !g->over; round++) {
         play_phase(g, PHASE_STORAGE_ERRORS, search_storage_error);
-        play_tactic(g, chosen[search_below(g, chosen_n)], race_share);
+        play_tactic(g, tactics.at[search_below(g, tactics.n)], race_share);
         if (g->repaired)
             search_plan_play(g, PHASE_LEAD_AFTER_REPAIR, search_lead_after_repair);
         search_upgrade_between_tactics(g);
@@ -261,14 +289,23 @@ static void play_tactics(search_generator *g, bool timed, bool has_modes)
     g->follows_repairs = false;
 }
 
+/* Up to three faults that impair the cluster until they are repaired. */
+static void degrade(search_generator *g)
+{
+    static const search_verb verbs[] = {MOVE_LOSSY_LINK, MOVE_LOSSY_NODE, MOVE_SLOW_LINK,
+                                        MOVE_SET_TIMEOUT};
+    const uint32_t n = search_below(g, 4);
+    for (uint32_t i = 0; i < n; i++)
+        search_add_verb(g, verbs[search_below(g, COUNT(verbs))], 0, 0);
+}
+
 void search_generate(search_generator *g)
 {
-    static const search_verb degradations[] = {MOVE_LOSSY_LINK, MOVE_LOSSY_NODE, MOVE_SLOW_LINK,
-                                               MOVE_SET_TIMEOUT};
     const char *modes = sim_options_of(g->player.cluster)->modes;
     const bool degraded = search_plan_has(g, PHASE_DEGRADED_LINKS);
     const bool has_modes = *modes && strcmp(modes, SEARCH_SHUFFLE_MODE) != 0;
-    /* Latencies and timeouts need time to flow, and in a mode a library may count its ticks. */
+    /* In a timed run, time flows.  The others deliver by hand.  Latencies and timeouts need
+     * time, and in a mode a library may count its ticks. */
     const bool timed = search_one_in(g, degraded || has_modes ? 2 : 5);
     search_draw_mix(g, timed, degraded);
     draw_work(g);
@@ -276,8 +313,8 @@ void search_generate(search_generator *g)
     search_ask_before_elections(g);
     play_phase(g, PHASE_EXPIRING_LEASE, search_expiring_lease);
     play_phase(g, PHASE_CALM_START, calm);
-    for (uint32_t left = degraded ? search_below(g, 4) : 0; left; left--)
-        search_add_verb(g, degradations[search_below(g, COUNT(degradations))], 0, 0);
+    if (degraded)
+        degrade(g);
     play_tactics(g, timed, has_modes);
     play_phase(g, PHASE_LATE_ACKNOWLEDGMENT, search_late_acknowledgment);
     play_phase(g, PHASE_TORN_AND_WRITTEN_AGAIN, search_torn_and_written_again);

@@ -48,7 +48,10 @@ typedef struct search_phase_row {
     bool (*is_possible)(const search_generator *g); /* NULL: always */
     uint64_t salt;      /* DRAW_BY_HASH: equal salts exclude each other */
     uint32_t remainder; /* of the seed or its hash */
-    uint32_t excludes;  /* a bit for each phase */
+    /* A bit for each phase that never meets this one, and why.  It follows from the draws and
+     * the requirements.  Only test/test_plan.c reads it, and checks that all other pairs meet.
+     */
+    uint32_t excludes;
     const char *because;
 } search_phase_row;
 extern const search_phase_row search_phases[PHASE_COUNT];

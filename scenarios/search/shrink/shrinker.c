@@ -5,6 +5,7 @@
 #include "scenarios/search/shrink/shrinker.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/moves.h"
+#include "scenarios/search/shrink/last_wait.h"
 #include "scenarios/search/shrink/shrink_trials.h"
 #include "scenarios/search/shrink/text_cost.h"
 #include "scenarios/search/story.h"
