@@ -78,7 +78,7 @@ PARTS = [
         "conformance/test_conformance.py",
     ),
     Part(
-        "scenarios/search/shrink/shrinker.c",
+        "scenarios/search/shrink/shrinker.c scenarios/search/shrink/shrink_writes.c",
         "shrinker",
         "search shrinker",
         "shrinking/test_shrink.py,shrinking/test_shrink_reason.py,shrinking/test_stories.py,"

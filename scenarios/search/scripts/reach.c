@@ -1,8 +1,14 @@
-/* reach.c - see reach.h.
+/* reach.c - searches for the lines with which a scenario's expectations hold (see reach.h).
  *
- * Most runs go on from where an earlier one has stood: at the start of a stage, or where many
- * parts of its conditions held.  These ways are kept as they are, and many of them, because the
- * shortest way to one stage can rule out the next. */
+ * A "stage" is a row of expectations, before which lines may be added (stages.h).  Each run is
+ * an attempt with random moves (attempt.h).  One that passes all stages is reduced to a few
+ * lines (reduction.h), and those are checked with other seeds.
+ *
+ * Most runs go on from where an earlier one has stood.  Two kinds of "way" lead there:
+ *   - An "arrival" is the lines with which a run has come to the start of a stage.
+ *   - An "approach" goes on into that stage, to where many parts of its conditions have held.
+ * These are kept as they are, and many of them, because the shortest way to one stage can rule
+ * out the next. */
 #include "scenarios/search/scripts/reach.h"
 #include "scenarios/search/scripts/attempt.h"
 #include "scenarios/search/verdict.h"
@@ -15,9 +21,9 @@
 enum {
     ARRIVALS_MAX = 40,
     APPROACHES_MAX = 128,
-    APPROACHES_ALIKE = 3,    /* that are kept with the same parts holding */
-    APPROACH_LINES_MAX = 48, /* after the start of its stage, on average */
-    TOURNAMENT = 4,
+    APPROACHES_ALIKE = 3,     /* that are kept with the same parts holding */
+    APPROACH_LINES_MAX = 48,  /* after the start of its stage, on average */
+    APPROACHES_DRAWN_MAX = 8, /* of which a run takes the best */
     /* The built-in core is fast enough for more results to choose from, and a harder check. */
     RESULTS = 3,
     CORE_RESULTS = 12,
@@ -30,7 +36,7 @@ enum {
 
 typedef struct approach {
     script lines;
-    uint64_t parts;
+    uint64_t parts; /* a bit for each that holds after them */
     bool is_used;
 } approach;
 
@@ -48,7 +54,7 @@ typedef struct durations {
 typedef struct search {
     const reach_options *options;
     reach_result *out;
-    bool is_core;
+    bool is_core;      /* the engine is the built-in one */
     stage_ways **ways; /* for each stage; NULL until a run has waited there */
     reach_attempt attempt;
     sim_random random;
@@ -56,9 +62,11 @@ typedef struct search {
     size_t furthest_step;
     uint32_t results, reductions;
     uint64_t events, runs_max;
-    bool has_held;
-    bool engine_failed;   /* each further failure may take the engine's whole timeout */
-    const char *violated; /* while a failure is reduced: its invariant, or "" */
+    bool has_held;      /* some run has passed all stages */
+    bool engine_failed; /* each further failure may take the engine's whole timeout */
+    /* While a failure is reduced, the goal of a trial is to fail in the same way. */
+    bool reduces_failure;
+    const char *violated; /* its invariant; "" if the engine has failed */
     durations tried;      /* of the steps that the latest trial of a failure has run */
     durations failed;     /* the same for the lines that have shown it last */
 } search;
@@ -75,7 +83,7 @@ static bool meets_goal(search *s, const scenario_outcome *outcome)
 {
     if (is_stopped(s))
         return false;
-    if (!s->violated)
+    if (!s->reduces_failure)
         return outcome->result == SCENARIO_PASSED;
     return reach_is_broken(outcome) &&
            strcmp(s->violated, outcome->violated ? outcome->violated : "") == 0;
@@ -93,38 +101,56 @@ static sim *new_cluster(const search *s, const scenario *filled, uint32_t index)
     return t;
 }
 
+/* Returns the step that has ended the run, or else the number of steps. */
+static size_t run_steps(search *s, const scenario *filled, sim *t, scenario_stepper *stepper)
+{
+    s->tried.n = 0;
+    if (!stepper)
+        return 0;
+    size_t step = 0;
+    for (; step < scenario_steps_n(filled); step++) {
+        const sim_us began = sim_now(t);
+        const bool goes_on = scenario_stepper_run(stepper, step);
+        if (s->reduces_failure)
+            SIM_LIST_ADD(&s->tried, sim_now(t) - began);
+        if (!goes_on)
+            break;
+    }
+    return step;
+}
+
+static void keep_durations_of_failure(search *s)
+{
+    const durations spare = s->failed;
+    s->failed = s->tried;
+    s->tried = spare;
+}
+
+/* Runs the scenario that has the lines in it.  With `idle`, it skips those that are impossible,
+ * and marks them and the unreached ones there.  Without it, all must run (see script_trial_fn).
+ */
 static bool run_filled(search *s, const scenario *filled, const script *lines, uint32_t seed,
                        bool *idle)
 {
     sim *t = new_cluster(s, filled, seed);
     if (!t)
         return false;
+    const bool is_strict = idle == NULL;
     scenario_outcome outcome;
-    scenario_stepper *r =
-        scenario_stepper_new(filled, t, s->options->stop, idle != NULL, &outcome);
-    size_t step = 0;
-    s->tried.n = 0;
-    for (bool goes_on = r != NULL; goes_on && step < scenario_steps_n(filled);
-         step += goes_on) {
-        const sim_us began = sim_now(t);
-        goes_on = scenario_stepper_run(r, step);
-        if (s->violated)
-            SIM_LIST_ADD(&s->tried, sim_now(t) - began);
-    }
+    scenario_stepper *stepper =
+        scenario_stepper_new(filled, t, s->options->stop, !is_strict, &outcome);
+    const size_t last_step = run_steps(s, filled, t, stepper);
     bool meets = meets_goal(s, &outcome);
     for (size_t i = 0; i < lines->n; i++) {
-        const size_t own = reach_step_of(&s->out->stages, lines, i);
-        const bool is_idle = own > step || (outcome.skipped && outcome.skipped[own]);
-        if (idle)
+        const size_t step = reach_step_of(&s->out->stages, lines, i);
+        const bool is_idle = step > last_step || (outcome.skipped && outcome.skipped[step]);
+        if (!is_strict)
             idle[i] = is_idle;
-        else
-            meets &= !is_idle;
+        else if (is_idle)
+            meets = false;
     }
-    if (meets && s->violated && !idle) {
-        const durations spare = s->failed;
-        s->failed = s->tried;
-        s->tried = spare;
-    }
+    if (meets && is_strict && s->reduces_failure)
+        keep_durations_of_failure(s);
     s->events += sim_seq(t);
     scenario_outcome_free(&outcome);
     sim_free(t);
@@ -135,9 +161,10 @@ static bool trial(void *self, const script *lines, uint32_t seed, bool *idle)
 {
     search *s = self;
     scenario *filled = is_stopped(s) ? NULL : reach_stages_fill(&s->out->stages, lines);
-    const bool meets = filled && run_filled(s, filled, lines, seed, idle);
-    if (filled)
-        scenario_free(filled);
+    if (!filled)
+        return false;
+    const bool meets = run_filled(s, filled, lines, seed, idle);
+    scenario_free(filled);
     return meets;
 }
 
@@ -149,8 +176,8 @@ static bool reduce(search *s, script *lines, uint32_t seeds_n)
                             .seeds_n = seeds_n,
                             .trials_left = s->is_core ? CORE_TRIALS : TRIALS,
                             .nodes = sim_first_nodes(scenario_config(stages->scenario)->nodes),
-                            .conditions =
-                                s->violated ? &(script_conditions){0} : &stages->conditions};
+                            .conditions = s->reduces_failure ? &(script_conditions){0}
+                                                             : &stages->conditions};
     return script_reduce(&job, lines);
 }
 
@@ -174,21 +201,24 @@ static bool is_short_enough(const script *lines)
     return true;
 }
 
-/* is_plain: a reduction would not make the lines easier to read. */
-static void take_success(search *s, script *lines, bool is_plain)
+/* A run has passed all stages.  Its lines become the result if they are the best so far, and
+ * hold with other seeds too. */
+static void take_success(search *s, script *lines, bool needs_reduction)
 {
     reach_result *out = s->out;
     s->has_held = true;
-    if (!is_plain && !reduce(s, lines, SCRIPT_SEEDS))
+    if (needs_reduction && !reduce(s, lines, SCRIPT_SEEDS))
         return;
     s->reductions++;
     if (!s->results || script_cost(lines) < script_cost(&out->lines)) {
-        if (!holds_with_seeds(s, lines, is_plain ? 0 : SCRIPT_SEEDS))
+        const uint32_t first_untried_seed = needs_reduction ? SCRIPT_SEEDS : 0;
+        if (!holds_with_seeds(s, lines, first_untried_seed))
             return;
         script_copy(&out->lines, lines);
     }
-    if (!s->results++)
+    if (!s->results)
         s->runs_max = (2 * out->runs) + RUNS_AFTER_RESULT;
+    s->results++;
 }
 
 /* The file must pass once the bug is fixed.  So it is `tolerant`, ends at the failure, and has
@@ -207,7 +237,8 @@ static void write_failure(search *s, const script *lines, bool only_waits, sim_t
         const scenario_step step = scenario_step_at(filled, i);
         const bool is_wait =
             only_waits && step.kind == SCENARIO_STEP_FLOW && step.has_condition;
-        const sim_us wait = i + 1 == s->failed.n ? step.amount : s->failed.at[i];
+        const bool is_failing = i + 1 == s->failed.n; /* that one gets its whole time */
+        const sim_us wait = is_failing ? step.amount : s->failed.at[i];
         if (step.kind == SCENARIO_STEP_OBSERVE || (is_wait && !wait))
             continue;
         script_write_line(&(script_line){.text = is_wait ? "advance " : step.text}, config,
@@ -225,21 +256,22 @@ static void write_failure(search *s, const script *lines, bool only_waits, sim_t
 static void take_failure(search *s, script *lines, const char *violated)
 {
     sim_text *text = &s->out->failure;
+    s->reduces_failure = true;
     s->violated = violated;
-    if (reduce(s, lines, 1)) {
+    if (reduce(s, lines, /*seeds_n=*/1)) {
         search_verdict verdict;
-        write_failure(s, lines, true, text);
+        write_failure(s, lines, /*only_waits=*/true, text);
         search_judge(&(search_trial){.text = text->at}, &verdict);
-        if (verdict.result ==
-            VERDICT_PASSED) { /* `await` can end between two events of a moment */
-            write_failure(s, lines, false, text);
+        /* `await` can end between two events of a moment, and `advance` cannot. */
+        if (verdict.result == VERDICT_PASSED) {
+            write_failure(s, lines, /*only_waits=*/false, text);
             search_judge(&(search_trial){.text = text->at}, &verdict);
         }
         if (verdict.excuse == EXCUSE_TIMER)
             sim_text_clear(text);
         sim_text_set(&s->out->violated, violated);
     }
-    s->violated = NULL;
+    s->reduces_failure = false;
 }
 
 /* ---- ways to go on from ------------------------------------------------------------------ */
@@ -249,7 +281,7 @@ static uint64_t below(search *s, uint64_t n)
     return sim_random_between(&s->random, 0, n - 1);
 }
 
-/* Each way has the same chance to be among those that are kept. */
+/* Each arrival has the same chance to be among those that are kept (reservoir sampling). */
 static void keep_arrival(search *s, const reach_attempt *a)
 {
     if (!s->ways[a->stage])
@@ -261,18 +293,22 @@ static void keep_arrival(search *s, const reach_attempt *a)
         return;
     script *kept = &ways->arrivals[slot];
     script_copy(kept, &a->lines);
-    while (kept->n && kept->at[kept->n - 1].stage == a->stage)
+    while (kept->n &&
+           kept->at[kept->n - 1].stage == a->stage) /* back to the start of the stage */
         kept->n--;
 }
 
+/* The approaches are a hash table by the parts that hold.  A new one takes the slot if it has
+ * the same parts and is hardly longer, or if it has other parts, and at least as many. */
 static void keep_approach(search *s, const reach_attempt *a)
 {
     const uint64_t parts = reach_attempt_parts(a);
     const uint64_t slot = sim_random_key(parts * APPROACHES_ALIKE, below(s, APPROACHES_ALIKE));
     approach *kept = &s->ways[a->stage]->approaches[slot % APPROACHES_MAX];
-    const bool is_better = kept->parts == parts ? a->lines.n <= kept->lines.n + 1
-                                                : sim_count(parts) >= sim_count(kept->parts);
-    if ((kept->is_used && !is_better) || a->lines.n > (a->stage + 1UL) * APPROACH_LINES_MAX)
+    const bool is_as_good = kept->parts == parts ? a->lines.n <= kept->lines.n + 1
+                                                 : sim_count(parts) >= sim_count(kept->parts);
+    const bool is_too_long = a->lines.n > (a->stage + 1UL) * APPROACH_LINES_MAX;
+    if ((kept->is_used && !is_as_good) || is_too_long)
         return;
     script_copy(&kept->lines, &a->lines);
     kept->parts = parts;
@@ -288,47 +324,67 @@ static void watch(void *self, const reach_attempt *a)
     keep_approach(s, a);
 }
 
-/* Mostly the furthest one. */
-static uint32_t draw_stage(search *s)
+static bool one_in(search *s, uint64_t n)
+{
+    return below(s, n) == 0;
+}
+
+/* One of the stages at which a run has waited, and mostly the furthest. */
+static const stage_ways *draw_stage(search *s)
 {
     uint32_t n = 0;
     for (size_t i = 0; i < s->out->stages.n; i++)
-        n += s->ways[i] != NULL;
-    uint64_t skipped = below(s, 3) ? n - 1 : below(s, n);
-    uint32_t stage = 0;
-    while (!s->ways[stage] || skipped--)
-        stage++;
-    return stage;
+        if (s->ways[i])
+            n++;
+    uint64_t to_skip = one_in(s, 3) ? below(s, n) : n - 1;
+    for (size_t stage = 0;; stage++) {
+        if (!s->ways[stage])
+            continue;
+        if (!to_skip)
+            return s->ways[stage];
+        to_skip--;
+    }
 }
 
+/* Of a few random ones, that with the most parts.  NULL if the stage has none. */
 static const approach *draw_approach(search *s, const stage_ways *ways)
 {
     const approach *used[APPROACHES_MAX];
-    const approach *best = NULL;
     size_t n = 0;
     for (size_t i = 0; i < APPROACHES_MAX; i++)
         if (ways->approaches[i].is_used)
             used[n++] = &ways->approaches[i];
-    for (uint64_t round = n ? 1 + below(s, (uint64_t)2 * TOURNAMENT) : 0; round; round--) {
+    if (!n)
+        return NULL;
+    const approach *best = NULL;
+    const uint64_t draws = 1 + below(s, APPROACHES_DRAWN_MAX);
+    for (uint64_t i = 0; i < draws; i++) {
         const approach *drawn = used[below(s, n)];
-        best = !best || sim_count(drawn->parts) > sim_count(best->parts) ? drawn : best;
+        if (!best || sim_count(drawn->parts) > sim_count(best->parts))
+            best = drawn;
     }
     return best;
 }
 
-static void go_to_start(search *s)
+/* Repeats an approach, or sometimes only its beginning, or else an arrival. */
+static void repeat_earlier_way(search *s)
 {
-    const stage_ways *ways = s->ways[draw_stage(s)];
-    const approach *near = below(s, 3) ? draw_approach(s, ways) : NULL;
-    const script *lines =
-        near ? &near->lines
-             : &ways->arrivals[below(s, sim_min(ways->arrivals_seen, ARRIVALS_MAX))];
-    reach_attempt_repeat(&s->attempt, lines,
-                         near && !below(s, 3) ? (size_t)below(s, lines->n + 1) : lines->n);
+    const stage_ways *ways = draw_stage(s);
+    const approach *near = one_in(s, 3) ? NULL : draw_approach(s, ways);
+    if (near) {
+        const size_t all = near->lines.n;
+        const size_t n = one_in(s, 3) ? (size_t)below(s, all + 1) : all;
+        reach_attempt_repeat(&s->attempt, &near->lines, n);
+    } else {
+        const script *lines =
+            &ways->arrivals[below(s, sim_min(ways->arrivals_seen, ARRIVALS_MAX))];
+        reach_attempt_repeat(&s->attempt, lines, lines->n);
+    }
 }
 
 /* ---- the whole --------------------------------------------------------------------------- */
 
+/* Keeps the furthest step of any run, and why it was refused if it is a command. */
 static void note_progress(search *s, const reach_attempt *a)
 {
     if (a->step < s->furthest_step)
@@ -341,6 +397,7 @@ static void note_progress(search *s, const reach_attempt *a)
         sim_text_set(&s->out->refusal, a->outcome.where.text);
 }
 
+/* goes_straight: it only elects the leaders that the stages name, and makes no random move. */
 static void make_attempt(search *s, uint64_t number, bool goes_straight)
 {
     reach_attempt *a = &s->attempt;
@@ -348,20 +405,24 @@ static void make_attempt(search *s, uint64_t number, bool goes_straight)
     if (!reach_attempt_begin(a, &s->options->over, s->options->stop))
         return;
     if (!goes_straight)
-        go_to_start(s);
-    s->watched_stage = a->state == REACH_WAITING && s->ways[a->stage] ? a->stage : UINT32_MAX;
+        repeat_earlier_way(s);
+    /* To be at a stage that has its ways already is no new arrival. */
+    const bool is_at_known_stage = a->state == REACH_WAITING && s->ways[a->stage];
+    s->watched_stage = is_at_known_stage ? a->stage : UINT32_MAX;
     if (goes_straight)
         reach_attempt_go_straight(a);
     else
         reach_attempt_wander(a, &s->random);
     reach_attempt_conclude(a);
     sim_text violated = sim_text_of(a->outcome.violated ? a->outcome.violated : "");
-    s->engine_failed |= a->state == REACH_BROKEN && !a->outcome.violated;
+    if (a->state == REACH_BROKEN && !a->outcome.violated)
+        s->engine_failed = true;
     s->events += sim_seq(a->cluster);
     note_progress(s, a);
     reach_attempt_end(a);
     if (a->state == REACH_PASSED)
-        take_success(s, &a->lines, goes_straight && is_short_enough(&a->lines));
+        take_success(s, &a->lines,
+                     /*needs_reduction=*/!goes_straight || !is_short_enough(&a->lines));
     else if (a->state == REACH_BROKEN && !s->out->failure.len)
         take_failure(s, &a->lines, violated.at);
     sim_text_free(&violated);
@@ -371,10 +432,12 @@ static bool is_over(const search *s)
 {
     const reach_result *out = s->out;
     const uint32_t wanted = s->is_core ? CORE_RESULTS : RESULTS;
-    return is_stopped(s) || (out->failure.len && s->engine_failed) || s->results >= wanted ||
-           s->reductions >= wanted * REDUCTIONS_PER_RESULT ||
-           (s->results && (is_short_enough(&out->lines) || out->runs >= s->runs_max)) ||
-           (s->options->events_max && s->events >= s->options->events_max);
+    const bool is_spent = s->options->events_max && s->events >= s->options->events_max;
+    if (is_stopped(s) || is_spent || (out->failure.len && s->engine_failed))
+        return true;
+    if (s->results >= wanted || s->reductions >= wanted * REDUCTIONS_PER_RESULT)
+        return true;
+    return s->results && (is_short_enough(&out->lines) || out->runs >= s->runs_max);
 }
 
 static uint32_t line_of_step(const scenario *s, size_t step)
@@ -384,15 +447,22 @@ static uint32_t line_of_step(const scenario *s, size_t step)
     return origin.event_line;
 }
 
+static reach_verdict verdict_of(const search *s)
+{
+    if (s->out->failure.len)
+        return REACH_FOUND_FAILURE;
+    if (is_stopped(s))
+        return REACH_STOPPED;
+    if (s->results)
+        return REACH_REACHED;
+    return s->has_held ? REACH_NEEDS_LUCK : REACH_NOT_REACHED;
+}
+
 static void conclude(const search *s)
 {
     reach_result *out = s->out;
     const reach_stages *stages = &out->stages;
-    out->verdict = out->failure.len ? REACH_FOUND_FAILURE
-                   : is_stopped(s)  ? REACH_STOPPED
-                   : s->results     ? REACH_REACHED
-                   : s->has_held    ? REACH_NEEDS_LUCK
-                                    : REACH_NOT_REACHED;
+    out->verdict = verdict_of(s);
     if (out->verdict != REACH_NOT_REACHED)
         return;
     out->first_line = out->last_line = line_of_step(stages->scenario, s->furthest_step);
@@ -419,9 +489,11 @@ static bool find_first_stage(search *s)
 
 static void free_ways(stage_ways *ways)
 {
-    for (size_t i = 0; ways && i < ARRIVALS_MAX; i++)
+    if (!ways)
+        return;
+    for (size_t i = 0; i < ARRIVALS_MAX; i++)
         script_free(&ways->arrivals[i]);
-    for (size_t i = 0; ways && i < APPROACHES_MAX; i++)
+    for (size_t i = 0; i < APPROACHES_MAX; i++)
         script_free(&ways->approaches[i].lines);
     free(ways);
 }
@@ -436,12 +508,12 @@ void reach_search(const scenario *subject, const reach_options *options, reach_r
                 .ways = (stage_ways **)sim_alloc((out->stages.n + 1) * sizeof(void *)),
                 .attempt = {.stages = &out->stages, .watch = watch, .self = &s}};
     if (find_first_stage(&s)) {
-        make_attempt(&s, 0, true);
+        make_attempt(&s, 0, /*goes_straight=*/true);
         for (uint64_t number = options->first_run; !is_over(&s); number++) {
             out->runs++;
             if (options->progress)
                 *options->progress = out->runs;
-            make_attempt(&s, number, false);
+            make_attempt(&s, number, /*goes_straight=*/false);
             if (number == options->last_run)
                 break;
         }

@@ -1,4 +1,13 @@
-/* reduction.c - see reduction.h. */
+/* reduction.c - turns a long script into a few plain lines that meet the same goal (see
+ * reduction.h).
+ *
+ *     timeout n2                                                    becomes
+ *     deliver n2 -> n1 RequestVote    becomes    timeout n2         elect n2
+ *     deliver n1 -> n2 …                         settle
+ *
+ * Each pass makes "candidates" from the best script, and adopts one that costs less and still
+ * meets the goal.  A line is "idle" if a trial has skipped it or has not reached it, and "free"
+ * if it may be changed.  A "stretch" is a row of lines that only move messages. */
 #include "scenarios/search/scripts/reduction.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
@@ -31,7 +40,8 @@ static bool run_trial(reducer *r, uint32_t seed, bool *idle)
     return r->job->trial(r->job->self, &r->candidate, seed, idle);
 }
 
-/* A `settle` that misses its `until` counts as skipped, but has done its work. */
+/* Returns whether the script has changed.  A `settle` that misses its `until` counts as
+ * skipped, but has done its work, so it only loses that part. */
 static bool remove_idle(script *s, const bool *idle)
 {
     size_t kept = 0;
@@ -40,7 +50,8 @@ static bool remove_idle(script *s, const bool *idle)
         script_line line = s->at[i];
         if (idle[i] && !line.is_fixed) {
             has_changed = true;
-            if (line.verb != SCRIPT_SETTLE || !(line.node || line.text))
+            const bool has_until = line.verb == SCRIPT_SETTLE && (line.node || line.text);
+            if (!has_until)
                 continue;
             line.node = 0;
             line.text = NULL;
@@ -51,19 +62,33 @@ static bool remove_idle(script *s, const bool *idle)
     return has_changed;
 }
 
-/* The candidate loses the lines that do nothing. */
-static bool meets_goal(reducer *r)
+/* Runs the candidate with the first seed, and removes its idle lines, until it has none. False:
+ * it misses the goal, or never comes to rest. */
+static bool remove_all_idle(reducer *r)
 {
     bool *idle = sim_alloc(r->candidate.n + 1);
-    bool meets = false;
-    for (int round = 0; round < IDLE_ROUNDS && !meets && run_trial(r, 0, idle); round++) {
-        meets = !remove_idle(&r->candidate, idle);
+    bool is_clean = false;
+    for (int round = 0; round < IDLE_ROUNDS && !is_clean; round++) {
+        if (!run_trial(r, 0, idle))
+            break;
+        const bool has_changed = remove_idle(&r->candidate, idle);
+        is_clean = !has_changed;
         memset(idle, 0, r->candidate.n);
     }
     free(idle);
-    for (uint32_t seed = r->job->seeds_n; meets && seed--;)
-        meets = run_trial(r, seed, NULL);
-    return meets;
+    return is_clean;
+}
+
+/* What is left must meet the goal with each seed, and now no line may be skipped.  So the first
+ * seed runs again, but last, because it is the least likely to fail. */
+static bool meets_goal(reducer *r)
+{
+    if (!remove_all_idle(r))
+        return false;
+    for (uint32_t seed = r->job->seeds_n; seed--;)
+        if (!run_trial(r, seed, NULL))
+            return false;
+    return true;
 }
 
 static uint64_t hash_of(const script *s)
@@ -113,6 +138,7 @@ static bool try_in_place_of(reducer *r, size_t from, size_t to, const script_lin
     return try_candidate(r);
 }
 
+/* Whether these lines exist, may be changed, and are of one stage. */
 static bool are_free(const script *s, size_t from, size_t to)
 {
     for (size_t i = from; i < to; i++)
@@ -125,6 +151,7 @@ static bool are_free(const script *s, size_t from, size_t to)
 
 typedef bool line_test(const script_line *line);
 
+/* A line that only continues what a command has begun. */
 static bool is_effect(const script_line *line)
 {
     return script_moves_message(line) || line->verb == SCRIPT_SYNC;
@@ -148,24 +175,28 @@ static size_t count_lines(const script *s, line_test *belongs)
     return n;
 }
 
-/* Removes those of a group from `from` up to `to`, and all that they have caused. */
+/* A "group" is all lines that pass a test.  This removes those whose number in their group is
+ * from `from` up to `to`, and all that they have caused. */
 static bool try_without(reducer *r, line_test *belongs, size_t from, size_t to)
 {
-    bool *is_gone = sim_alloc(r->ids_n + 1);
+    bool *is_gone = sim_alloc(r->ids_n + 1); /* by id; 0 is the id of none, and stays false */
     r->candidate.n = 0;
-    for (size_t i = 0, place = 0; i < r->best.n; i++) {
+    size_t number = 0;
+    for (size_t i = 0; i < r->best.n; i++) {
         const script_line *line = &r->best.at[i];
-        const bool is_chosen = belongs(line) && place >= from && place < to;
-        place += belongs(line);
-        if (is_chosen || is_gone[line->cause])
-            is_gone[line->id] = line->id != 0;
-        else
+        const bool is_chosen = belongs(line) && number >= from && number < to;
+        if (belongs(line))
+            number++;
+        if (!is_chosen && !is_gone[line->cause])
             script_add(&r->candidate, *line);
+        else if (line->id)
+            is_gone[line->id] = true;
     }
     free(is_gone);
     return try_candidate(r);
 }
 
+/* Tries the whole group, then its halves, and so on, each from the end. */
 static void remove_group(reducer *r, line_test *belongs)
 {
     for (size_t size = count_lines(&r->best, belongs); size; size /= 2) {
@@ -177,6 +208,7 @@ static void remove_group(reducer *r, line_test *belongs)
     }
 }
 
+/* Removes two lines, or else these and all between them. */
 static void remove_pairs(reducer *r)
 {
     for (size_t one = 0; one < r->best.n && r->best.n <= SHORT_LINES; one++) {
@@ -187,7 +219,9 @@ static void remove_pairs(reducer *r)
             script_add_lines(&r->candidate, &r->best, 0, one);
             script_add_lines(&r->candidate, &r->best, one + 1, other);
             script_add_lines(&r->candidate, &r->best, other + 1, r->best.n);
-            if (!try_candidate(r) && are_free(&r->best, one, other + 1))
+            if (try_candidate(r))
+                continue;
+            if (are_free(&r->best, one, other + 1))
                 try_in_place_of(r, one, other + 1, NULL, 0);
         }
     }
@@ -199,7 +233,7 @@ static void remove_pairs(reducer *r)
 static void gather_effects(reducer *r, size_t at)
 {
     const script *s = &r->best;
-    bool *follows = sim_alloc(r->ids_n + 1);
+    bool *follows = sim_alloc(r->ids_n + 1); /* by id: it is the command, or follows from it */
     follows[s->at[at].id] = true;
     r->candidate.n = 0;
     script_add_lines(&r->candidate, s, 0, at + 1);
@@ -242,6 +276,8 @@ static bool try_settle(reducer *r, size_t from, size_t to, script_line settle)
     return to < r->best.n && try_in_place_of(r, from, to, (script_line[]){settle, drop_all}, 2);
 }
 
+/* Tries `settle`, until the leader leads or the condition holds if one is given.  If that
+ * fails, it tries `settle only` with the nodes that take part in these lines. */
 static bool try_settle_until(reducer *r, size_t from, size_t to, sim_id leader,
                              const char *condition)
 {
@@ -265,15 +301,19 @@ static sim_id latest_candidate(const script *s, size_t before)
     return 0;
 }
 
+/* Tries a plain `settle`, one until the latest candidate leads, and one until a goal holds. */
 static bool merge_stretch(reducer *r, size_t from, size_t to)
 {
     const sim_id candidate = latest_candidate(&r->best, from);
-    if (try_settle_until(r, from, to, 0, NULL) ||
-        (candidate && try_settle_until(r, from, to, candidate, NULL)))
+    if (try_settle_until(r, from, to, 0, NULL))
         return true;
-    const script_conditions *all = r->job->conditions;
+    if (candidate && try_settle_until(r, from, to, candidate, NULL))
+        return true;
     const bool ends_stage = !are_free(&r->best, from, to + 1);
-    for (size_t i = 0; ends_stage && i < all->n; i++)
+    if (!ends_stage)
+        return false;
+    const script_conditions *all = r->job->conditions;
+    for (size_t i = 0; i < all->n; i++)
         if (all->at[i].stage == r->best.at[from].stage &&
             try_settle_until(r, from, to, 0, all->at[i].text))
             return true;
@@ -290,40 +330,46 @@ static size_t end_of_stretch(const script *s, size_t from)
 
 static void merge_whole_stretches(reducer *r)
 {
-    for (size_t from = 0; from < r->best.n && r->job->trials_left; from++) {
-        if (is_flow(&r->best.at[from])) {
+    size_t from = 0;
+    while (from < r->best.n && r->job->trials_left) {
+        if (is_flow(&r->best.at[from]))
             merge_stretch(r, from, end_of_stretch(&r->best, from));
-            from = (size_t)sim_max(from + 1, end_of_stretch(&r->best, from)) - 1;
-        }
+        from = (size_t)sim_max(from + 1, end_of_stretch(&r->best, from));
     }
 }
 
-/* An election, for example, may be followed by single deliveries. */
+/* An election, for example, may be followed by single deliveries.  This tries each beginning
+ * and each end of a stretch, the longest first.  Parts in its middle would take too many
+ * trials. */
 static void merge_parts_of_stretches(reducer *r)
 {
     for (size_t from = 0; from < r->best.n && r->job->trials_left; from++) {
         const size_t end = end_of_stretch(&r->best, from);
-        if (end - from > SHORT_LINES)
+        if (end - from > SHORT_LINES || end - from < 2)
             continue;
-        const bool is_first = !from || !is_flow(&r->best.at[from - 1]);
-        for (size_t to = end; to > from + 1; to--)
-            if (merge_stretch(r, from, to) || !is_first)
+        const bool begins_stretch = !from || !is_flow(&r->best.at[from - 1]);
+        const size_t shortest_end = begins_stretch ? from + 2 : end;
+        for (size_t to = end; to >= shortest_end; to--)
+            if (merge_stretch(r, from, to))
                 break;
     }
 }
 
 /* ---- plainer lines ----------------------------------------------------------------------- */
 
+/* If the lines end with a `settle only`, the other nodes may have to be isolated instead. */
 static bool try_election(reducer *r, size_t from, size_t to, sim_id node)
 {
     const script_line elect = {.verb = SCRIPT_ELECT, .node = node};
     const script_line last = r->best.at[to - 1];
     const script_line isolate = {.verb = SCRIPT_ISOLATE, .nodes = r->job->nodes & ~last.nodes};
-    return try_in_place_of(r, from, to, &elect, 1) ||
-           (last.verb == SCRIPT_SETTLE && last.nodes &&
-            try_in_place_of(r, from, to, (script_line[]){isolate, elect}, 2));
+    if (try_in_place_of(r, from, to, &elect, 1))
+        return true;
+    return last.verb == SCRIPT_SETTLE && last.nodes &&
+           try_in_place_of(r, from, to, (script_line[]){isolate, elect}, 2);
 }
 
+/* Tries one `elect` or `converge` in place of these lines. */
 static bool summarize_window(reducer *r, size_t from, size_t to)
 {
     for (size_t i = to; i-- > from;) {
@@ -345,13 +391,17 @@ static void summarize(reducer *r)
                 break;
 }
 
+/* Tries it without its selecting fields or its `until`, without its `only`, and with one node
+ * less.
+ */
 static bool simplify_line(reducer *r, size_t at)
 {
     const script_line line = r->best.at[at];
     script_line plain = line;
     if (is_flow(&line)) {
         plain.text = NULL;
-        plain.node = line.verb == SCRIPT_SETTLE ? 0 : line.node;
+        if (line.verb == SCRIPT_SETTLE)
+            plain.node = 0;
         if (try_in_place_of(r, at, at + 1, &plain, 1))
             return true;
     }
@@ -359,7 +409,9 @@ static bool simplify_line(reducer *r, size_t at)
     plain.nodes = 0;
     if (line.verb == SCRIPT_SETTLE && try_in_place_of(r, at, at + 1, &plain, 1))
         return true;
-    for (sim_id id = 0; sim_count(line.nodes) > 1 && (id = sim_next(line.nodes, id));) {
+    if (sim_count(line.nodes) < 2)
+        return false;
+    for (sim_id id = 0; (id = sim_next(line.nodes, id));) {
         plain.nodes = line.nodes & ~sim_one(id);
         if (try_in_place_of(r, at, at + 1, &plain, 1))
             return true;
@@ -374,7 +426,8 @@ static void simplify_lines(reducer *r)
             continue;
 }
 
-/* A node that has missed an election needs one more timeout to catch up with the term. */
+/* A node that has missed an election needs one more timeout to catch up with the term.  So
+ * this tries to add the node to an earlier `settle only`, in place of that timeout. */
 static void spare_timeouts(reducer *r)
 {
     for (size_t at = 0; at < r->best.n; at++) {
@@ -405,6 +458,7 @@ static void run_passes(reducer *r)
         merge_whole_stretches(r);
         summarize(r);
         simplify_lines(r);
+        /* The costly passes come only while nothing else has helped. */
         if (script_cost(&r->best) == before)
             merge_parts_of_stretches(r);
         if (script_cost(&r->best) == before)

@@ -1,4 +1,8 @@
-/* spelling.c - see spelling.h. */
+/* spelling.c - runs a scenario, and writes down what happens as commands (see spelling.h).
+ *
+ * To "spell out" a command is to replace it with its single steps.  For example, `advance 1s`
+ * may become `timeout n2`, `deliver n2 -> n1 RequestVote` and so on.  Each delivery also notes
+ * the line that has led to its message, so that a reduction can remove the two together. */
 #include "scenarios/search/scripts/spelling.h"
 #include "scenarios/lang/stepper.h"
 #include "sim/base/memory.h"
@@ -26,47 +30,68 @@ typedef struct speller {
     const scenario *scenario;
     sim_arena *arena;
     script *out;
-    bool holds_disks, has_begun, is_lossy;
-    bool spells; /* the current command */
+    bool holds_disks;
+    bool has_begun;   /* a command has come */
+    bool is_lossy;    /* a `link` has set a loss, so `settle` depends on the seed too */
+    bool is_spelling; /* the current command is being spelled out, and not copied */
     volatile bool stop;
     uint64_t newest_request;
-    struct { /* for each event, the line that has led to it */
+    struct { /* by the seq of each event: the id of the line that has led to it, or 0 */
         uint32_t *at;
         size_t n, capacity;
     } causes;
-    struct { /* the oldest first */
+    struct { /* the messages in flight, the oldest first */
         flight *at;
         size_t n, capacity;
     } flights;
 } speller;
 
+/* The place in `causes` of the event that is being read.  It begins as that of the event's
+ * cause.
+ */
+static uint32_t *line_behind_event(const speller *w)
+{
+    return &w->causes.at[w->causes.n - 1];
+}
+
+/* The line stands for the current event, and so leads to all that follows from it. */
 static void add_line(speller *w, script_line line)
 {
     line.id = (uint32_t)w->out->n + 1;
     script_add(w->out, line);
-    w->causes.at[w->causes.n - 1] = line.id;
+    *line_behind_event(w) = line.id;
 }
 
-/* Takes the text, with or without a newline. */
-static void add_text(speller *w, sim_text text, bool is_fixed)
+/* Frees the text, which may end with a newline. */
+static script_line line_of_text(speller *w, sim_text text)
 {
-    text.len -= text.at[text.len - 1] == '\n';
-    add_line(w, (script_line){.text = sim_arena_text(w->arena, text.at, text.len),
-                              .is_fixed = is_fixed});
+    const size_t len = text.at[text.len - 1] == '\n' ? text.len - 1 : text.len;
+    const script_line line = {.text = sim_arena_text(w->arena, text.at, len)};
     sim_text_free(&text);
+    return line;
+}
+
+static void add_text(speller *w, sim_text text)
+{
+    add_line(w, line_of_text(w, text));
 }
 
 /* ---- messages ---------------------------------------------------------------------------- */
 
+/* Keeps the fields by which a command can select a message. */
 static void add_field(void *self, const sim_field *f)
 {
     flight *own = self;
-    field kept = {f->name, f->kind, {.index = f->kind == SIM_FIELD_ENTRIES ? f->n : f->number}};
+    field kept = {.name = f->name, .kind = f->kind};
     if (f->kind == SIM_FIELD_POINT)
         kept.value = f->point;
-    if (own->fields_n < FIELDS_MAX &&
-        (f->kind == SIM_FIELD_NUMBER || f->kind == SIM_FIELD_POINT ||
-         f->kind == SIM_FIELD_YESNO || f->kind == SIM_FIELD_ENTRIES))
+    else if (f->kind == SIM_FIELD_ENTRIES)
+        kept.value.index = f->n;
+    else if (f->kind == SIM_FIELD_NUMBER || f->kind == SIM_FIELD_YESNO)
+        kept.value.index = f->number;
+    else
+        return;
+    if (own->fields_n < FIELDS_MAX)
         own->fields[own->fields_n++] = kept;
 }
 
@@ -77,7 +102,7 @@ static void add_flight(speller *w, const sim_event *e, uint64_t id)
                   .line = {.node = m->from,
                            .to = m->to,
                            .type = (uint8_t)m->type,
-                           .cause = w->causes.at[w->causes.n - 1]}};
+                           .cause = *line_behind_event(w)}};
     add_field(&own, &(sim_field){.name = "term", .number = m->term});
     sim_message_describe(scenario_config(w->scenario)->engine, m, add_field, &own);
     SIM_LIST_ADD(&w->flights, own);
@@ -96,6 +121,8 @@ static int difference(const flight *a, const flight *b)
     return -1;
 }
 
+/* A command takes the oldest message that fits.  Returns the fields that rule out the older
+ * ones, such as " term 3", or NULL if it needs none. */
 static const char *selecting_fields(const speller *w, const flight *own)
 {
     bool is_needed[FIELDS_MAX] = {0};
@@ -119,7 +146,16 @@ static const char *selecting_fields(const speller *w, const flight *own)
     return kept;
 }
 
-/* A cut link loses its messages in manual mode too. */
+/* Whether the script must deliver or drop the message itself.  A cut link loses its messages in
+ * manual mode too, but the script has no lossy links. */
+static bool needs_line(const speller *w, const sim_event *e)
+{
+    if (e->kind == SIM_EVENT_DELIVER)
+        return w->is_spelling;
+    const sim_drop why = e->as.message.drop;
+    return why == SIM_DROP_LOSSY || (why == SIM_DROP_CRASHED && w->is_spelling);
+}
+
 static void end_flight(speller *w, const sim_event *e)
 {
     flight *own = w->flights.at;
@@ -128,12 +164,9 @@ static void end_flight(speller *w, const sim_event *e)
         own++;
     if (own == end)
         return;
-    const bool is_delivery = e->kind == SIM_EVENT_DELIVER;
-    const sim_drop why = e->as.message.drop;
-    if (is_delivery ? w->spells
-                    : why == SIM_DROP_LOSSY || (w->spells && why == SIM_DROP_CRASHED)) {
+    if (needs_line(w, e)) {
         script_line line = own->line;
-        line.verb = is_delivery ? SCRIPT_DELIVER : SCRIPT_DROP;
+        line.verb = e->kind == SIM_EVENT_DELIVER ? SCRIPT_DELIVER : SCRIPT_DROP;
         line.text = selecting_fields(w, own);
         add_line(w, line);
     }
@@ -143,6 +176,32 @@ static void end_flight(speller *w, const sim_event *e)
 
 /* ---- commands ---------------------------------------------------------------------------- */
 
+/* Flowing time always depends on the seed.  A command that only delivers does so if links are
+ * lossy, and with held disks it needs a `sync` between its deliveries. */
+static bool must_be_spelled_out(const speller *w, sim_verb verb)
+{
+    if (verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER)
+        return true;
+    const bool settles =
+        verb == SIM_VERB_SETTLE || verb == SIM_VERB_ELECT || verb == SIM_VERB_CONVERGE;
+    return settles && (w->is_lossy || w->holds_disks);
+}
+
+/* An election gets a verb of its own, because a reduction can merge such lines. */
+static void copy_command(speller *w, const sim_event *e)
+{
+    const sim_verb verb = e->as.command.verb_id;
+    const sim_id node = e->as.command.node;
+    if (verb == SIM_VERB_LET && e->as.command.name && e->as.command.on)
+        add_text(w, sim_text_formatted("let %s = %s", e->as.command.name, e->as.command.on));
+    else if (verb == SIM_VERB_ELECT && node)
+        add_line(w, (script_line){.verb = SCRIPT_ELECT, .node = node});
+    else if (verb == SIM_VERB_TIMEOUT && node)
+        add_line(w, (script_line){.verb = SCRIPT_TIMEOUT, .node = node});
+    else
+        add_text(w, sim_text_of(e->as.command.head.text));
+}
+
 static void take_command(speller *w, const sim_event *e)
 {
     const sim_verb verb = e->as.command.verb_id;
@@ -151,33 +210,23 @@ static void take_command(speller *w, const sim_event *e)
     if (w->holds_disks && !w->has_begun)
         add_line(w, (script_line){.verb = SCRIPT_HOLD_DISKS});
     w->has_begun = true;
-    w->is_lossy |= verb == SIM_VERB_LINK && e->as.command.loss;
-    const bool settles =
-        verb == SIM_VERB_SETTLE || verb == SIM_VERB_ELECT || verb == SIM_VERB_CONVERGE;
-    w->spells = verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER ||
-                (settles && (w->is_lossy || w->holds_disks));
-    const bool names_node =
-        e->as.command.node && (verb == SIM_VERB_ELECT || verb == SIM_VERB_TIMEOUT);
-    w->causes.at[w->causes.n - 1] = 0;
-    if (w->spells || verb == SIM_VERB_LINK || verb == SIM_VERB_LOAD)
-        return;
-    if (verb == SIM_VERB_LET && e->as.command.name && e->as.command.on)
-        add_text(w, sim_text_formatted("let %s = %s", e->as.command.name, e->as.command.on),
-                 false);
-    else if (names_node)
-        add_line(w,
-                 (script_line){.verb = verb == SIM_VERB_ELECT ? SCRIPT_ELECT : SCRIPT_TIMEOUT,
-                               .node = e->as.command.node});
+    if (verb == SIM_VERB_LINK && e->as.command.loss)
+        w->is_lossy = true;
+    w->is_spelling = must_be_spelled_out(w, verb);
+    if (w->is_spelling || verb == SIM_VERB_LINK || verb == SIM_VERB_LOAD)
+        *line_behind_event(w) = 0; /* no line stands for it */
     else
-        add_text(w, sim_text_of(e->as.command.head.text), false);
+        copy_command(w, e);
 }
 
+/* While time flows, a load makes new requests, and a client repeats its own. */
 static void take_request(speller *w, const sim_event *e)
 {
     const char *node = e->node ? scenario_config(w->scenario)->names[e->node - 1] : NULL;
     const bool is_new = e->as.request.id > w->newest_request;
-    w->newest_request = is_new ? e->as.request.id : w->newest_request;
-    if (!w->spells || !node)
+    if (is_new)
+        w->newest_request = e->as.request.id;
+    if (!w->is_spelling || !node)
         return;
     if (is_new && e->as.request.command) {
         sim_text head =
@@ -186,14 +235,14 @@ static void take_request(speller *w, const sim_event *e)
         scenario_write_quoted(
             head.at, sim_arena_text(w->arena, e->as.request.command, e->as.request.command_len),
             &line);
-        add_text(w, line, false);
+        add_text(w, line);
         sim_text_free(&head);
     } else if (!is_new && e->as.request.name) {
-        add_text(w, sim_text_formatted("retry %s to %s", e->as.request.name, node), false);
+        add_text(w, sim_text_formatted("retry %s to %s", e->as.request.name, node));
     }
 }
 
-/* Conditions count events from the start of their section. */
+/* Conditions count events from the start of their section, so no reduction may remove one. */
 static void take_section(speller *w, const sim_event *e)
 {
     uint32_t n = 0;
@@ -204,19 +253,38 @@ static void take_section(speller *w, const sim_event *e)
         sim_text line = {0};
         scenario_write_quoted(sections[i].prepare ? "prepare" : "section", sections[i].title,
                               &line);
-        add_text(w, line, true);
+        script_line heading = line_of_text(w, line);
+        heading.is_fixed = true;
+        add_line(w, heading);
         return;
     }
+}
+
+static void take_timer(speller *w, const sim_event *e)
+{
+    const sim_timer timer = e->as.timer.timer;
+    if (!w->is_spelling || timer == SIM_TIMER_WAKE) /* no command fires a wake-up */
+        return;
+    const script_verb verb = timer == SIM_TIMER_ELECTION ? SCRIPT_TIMEOUT : SCRIPT_HEARTBEAT;
+    add_line(w, (script_line){.verb = verb, .node = e->node});
+}
+
+static void take_disk_event(speller *w, const sim_event *e)
+{
+    if (e->as.disk.op_id == SIM_DISK_OP_DURABLE && w->holds_disks && w->is_spelling)
+        add_line(w, (script_line){
+                        .verb = SCRIPT_SYNC, .node = e->node, .cause = *line_behind_event(w)});
 }
 
 static void observe(void *self, const sim_event *e)
 {
     speller *w = self;
-    w->stop |= w->out->n > LINES_MAX || e->seq > EVENTS_MAX;
+    if (w->out->n > LINES_MAX || e->seq > EVENTS_MAX)
+        w->stop = true;
     while (w->causes.n < e->seq)
         SIM_LIST_ADD(&w->causes, 0);
-    const uint32_t cause = e->cause < e->seq ? w->causes.at[e->cause] : 0;
-    SIM_LIST_ADD(&w->causes, cause);
+    const uint32_t line_behind_cause = e->cause < e->seq ? w->causes.at[e->cause] : 0;
+    SIM_LIST_ADD(&w->causes, line_behind_cause);
     if (e->kind == SIM_EVENT_COMMAND)
         take_command(w, e);
     else if (e->kind == SIM_EVENT_SECTION)
@@ -229,14 +297,10 @@ static void observe(void *self, const sim_event *e)
         end_flight(w, e);
     else if (e->kind == SIM_EVENT_REQUEST)
         take_request(w, e);
-    else if (e->kind == SIM_EVENT_TIMER && w->spells && e->as.timer.timer != SIM_TIMER_WAKE)
-        add_line(w, (script_line){.verb = e->as.timer.timer == SIM_TIMER_ELECTION
-                                              ? SCRIPT_TIMEOUT
-                                              : SCRIPT_HEARTBEAT,
-                                  .node = e->node});
-    else if (e->kind == SIM_EVENT_DISK && e->as.disk.op_id == SIM_DISK_OP_DURABLE &&
-             w->holds_disks && w->spells)
-        add_line(w, (script_line){.verb = SCRIPT_SYNC, .node = e->node, .cause = cause});
+    else if (e->kind == SIM_EVENT_TIMER)
+        take_timer(w, e);
+    else if (e->kind == SIM_EVENT_DISK)
+        take_disk_event(w, e);
 }
 
 bool script_spell(const scenario *s, const scenario_overrides *over, bool holds_disks,

@@ -1,4 +1,12 @@
-/* stages.c - see stages.h. */
+/* stages.c - finds the places at which `wavetank reach` may add lines (see stages.h).
+ *
+ *     elect n1
+ *                           <- lines for stage 0
+ *     expect n2 leader      stage 0
+ *     expect n1 follower    stage 0 too, because both must hold together
+ *     crash n2
+ *                           <- lines for stage 1
+ *     expect n3 leader      stage 1 */
 #include "scenarios/search/scripts/stages.h"
 #include "scenarios/lang/outline.h"
 #include "sim/base/memory.h"
@@ -17,8 +25,7 @@ const char *reach_obstacle(const scenario *s, const scenario_overrides *over)
     sim_modes_resolve(engine, values.modes);
     if (scenario_combinations_n(s))
         return "a scenario that has 'with', because each combination needs its own steps; "
-               "write "
-               "one of the values in its place";
+               "write one of the values in its place";
     if (values.network == SIM_NETWORK_TCP)
         return "with 'option network tcp', where a script cannot lose single messages";
     if (sim_modes_include(values.modes, "own_timers"))
@@ -26,20 +33,28 @@ const char *reach_obstacle(const scenario *s, const scenario_overrides *over)
     return engine->unrepeatable ? "on an engine that is not deterministic" : NULL;
 }
 
+static size_t conditions_of_stage(const script_conditions *all, uint32_t stage)
+{
+    size_t n = 0;
+    while (n < all->n && all->at[all->n - 1 - n].stage == stage) /* they are the last ones */
+        n++;
+    return n;
+}
+
+/* Adds an expectation to the last stage. */
 static void add_step(reach_stages *stages, size_t step)
 {
     const scenario *s = stages->scenario;
-    const uint32_t index = (uint32_t)stages->n - 1;
-    reach_stage *stage = &stages->at[index];
-    script_conditions *all = &stages->conditions;
+    const uint32_t last = (uint32_t)stages->n - 1;
+    reach_stage *stage = &stages->at[last];
     stage->end = step + 1;
     stage->nodes |= scenario_goal_nodes(s, step);
     stage->mentions_snapshots |= scenario_goal_mentions_snapshots(s, step);
     scenario_goal_leaders(s, step, &stage->leaders);
     const char *text = NULL;
     for (uint32_t i = 0; (text = scenario_goal_text(s, step, i, &stages->arena)); i++)
-        if (all->n < CONDITIONS_MAX || all->at[all->n - CONDITIONS_MAX].stage != index)
-            SIM_LIST_ADD(all, (script_condition){index, text});
+        if (conditions_of_stage(&stages->conditions, last) < CONDITIONS_MAX)
+            SIM_LIST_ADD(&stages->conditions, (script_condition){last, text});
 }
 
 sim_set reach_rivals(const reach_stage *stage)
@@ -52,21 +67,32 @@ sim_set reach_rivals(const reach_stage *stage)
     return 0;
 }
 
+static bool continues_last_stage(const reach_stages *stages, size_t step)
+{
+    const scenario *s = stages->scenario;
+    return stages->n && stages->at[stages->n - 1].end == step &&
+           scenario_step_at(s, step - 1).section == scenario_step_at(s, step).section;
+}
+
 void reach_stages_find(const scenario *s, reach_stages *out)
 {
     *out = (reach_stages){.scenario = s};
     scenario_step_cursor cursor = {0};
-    for (uint32_t top = 0; scenario_next_step(s, &cursor); top = cursor.top) {
+    uint32_t previous_top = 0;
+    while (scenario_next_step(s, &cursor)) {
         const size_t step = cursor.next_step - 1;
+        /* All steps of a block have its first line as their `top`.  Lines can be added only
+         * before that, so only its first step can begin a stage. */
+        const bool can_get_lines = cursor.top != previous_top;
+        previous_top = cursor.top;
         if (cursor.emits != SCENARIO_EMITS_EXPECT)
             continue;
-        const bool continues =
-            out->n && out->at[out->n - 1].end == step &&
-            scenario_step_at(s, step - 1).section == scenario_step_at(s, step).section;
-        if (!continues && cursor.top != top)
-            SIM_LIST_ADD(out, (reach_stage){.first = step, .line = cursor.top});
-        if (continues || cursor.top != top)
+        if (continues_last_stage(out, step)) {
             add_step(out, step);
+        } else if (can_get_lines) {
+            SIM_LIST_ADD(out, (reach_stage){.first = step, .line = cursor.top});
+            add_step(out, step);
+        }
     }
 }
 
@@ -87,7 +113,8 @@ bool reach_applies(const scenario *s, const scenario_overrides *over, uint32_t l
         for (size_t step = stages.at[i].first; step < stages.at[i].end; step++) {
             scenario_origin origin;
             scenario_origin_of(s, step, &origin);
-            is_in_stage |= origin.event_line == line;
+            if (origin.event_line == line)
+                is_in_stage = true;
         }
     }
     reach_stages_free(&stages);

@@ -3,7 +3,7 @@
  * A stuck run spends nine tenths of its events on showing that nothing changes: it waits for
  * seconds, or its messages circle a thousand times.  Each candidate that still fails pays that
  * again.  A hasty trial waits for two election timeouts, or 80 deliveries, and predicts
- * the cause from what it has seen by then.
+ * the cause from what it has seen by then.  Its "patience" multiplies both limits.
  *
  * A prediction is never reported.  From time to time, and at the end, the best text gets a
  * whole trial.  If that has another result, the shrinker goes back to the last text that has
@@ -19,53 +19,59 @@ enum {
 };
 
 /* Finds the least patience with which a hasty trial of the best text predicts its cause, in at
- * most half of its events. */
+ * most half of its events.  If there is none, trials stay whole. */
 void shrink_hurry(shrinker *s)
 {
     if (is_hasty(s) || s->verdict.result != VERDICT_STUCK || !shrink_has_budget(s))
         return;
-    const uint64_t events_max = s->events_max;
     shrink_save(s, &s->haste.confirmed);
     s->haste.confirmed_at = s->spent;
+    const uint64_t usual_events_max = s->events_max;
     s->events_max = s->verdict.events / 2;
-    search_verdict verdict = {.result = VERDICT_PASSED};
-    search_outline outline;
-    for (uint32_t patience = s->haste.refuted ? s->haste.refuted * PATIENCE_FACTOR : 1;
-         patience <= PATIENCE_MAX && verdict.result != VERDICT_INVALID;
-         patience *= PATIENCE_FACTOR) {
+    const uint32_t least = s->haste.refuted ? s->haste.refuted * PATIENCE_FACTOR : 1;
+    for (uint32_t patience = least; patience <= PATIENCE_MAX; patience *= PATIENCE_FACTOR) {
+        search_verdict verdict;
+        search_outline outline;
         s->haste.patience = patience;
-        shrink_splice(s, 0, 0, "");
+        shrink_copy_best(s);
         shrink_judge(s, &outline, &verdict);
         if (strcmp(verdict.cause, s->verdict.cause) == 0) {
-            s->verdict.events = verdict.events;
+            s->verdict.events = verdict.events; /* which limits the later trials */
             break;
         }
         s->haste.patience = 0;
+        if (verdict.result == VERDICT_INVALID)
+            break; /* it has passed that half, and more patience would only take longer */
     }
-    s->events_max = events_max;
+    s->events_max = usual_events_max;
 }
 
-/* Afterwards the best text is a confirmed one, and trials are not hasty. */
+/* The predicted text becomes a candidate against the last confirmed one, and gets a whole
+ * trial. Afterwards the best text is a confirmed one, and trials are not hasty.  False: the
+ * prediction was wrong. */
 static bool confirm(shrinker *s)
 {
     assert(is_hasty(s) && !s->spells_out);
     const bool is_changed = strcmp(s->best.text, s->haste.confirmed.text.at) != 0;
-    shrink_splice(s, 0, 0, "");
-    shrink_restore(s, &s->haste.confirmed);
     const uint32_t patience = s->haste.patience;
+    shrink_copy_best(s);
+    shrink_restore(s, &s->haste.confirmed);
     s->haste.patience = 0;
-    if (!is_changed || shrink_adopt_below(s, UINT64_MAX))
+    if (!is_changed)
+        return true;
+    if (shrink_adopt_below(s, UINT64_MAX))
         return true;
     s->haste.refuted = patience;
-    shrink_forget_refusals(s);
+    shrink_forget_refusals(s); /* they are predictions too */
     return false;
 }
 
 void shrink_confirm_if_due(shrinker *s)
 {
-    const shrink_haste *haste = &s->haste;
-    if (!is_hasty(s) || s->spells_out ||
-        s->spent - haste->confirmed_at < HASTY_SHARE * haste->confirmed.verdict.events)
+    if (!is_hasty(s) || s->spells_out) /* a tentative text may yet be taken back */
+        return;
+    const uint64_t spent_in_haste = s->spent - s->haste.confirmed_at;
+    if (spent_in_haste < HASTY_SHARE * s->haste.confirmed.verdict.events)
         return;
     confirm(s);
     shrink_hurry(s);

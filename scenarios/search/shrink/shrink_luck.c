@@ -1,5 +1,9 @@
 /* shrink_luck.c - replaces a run that fails by luck with explicit steps, which need no seed.
  *
+ * For example, a violation in `advance 2s` may need one seed's timeouts.  convert() writes the
+ * run as its single timeouts and deliveries (spelling.h), reduces these to a few lines
+ * (reduction.h), and adopts them if they fail with other seeds too.
+ *
  * That works for a violation, and for a `never` that came to hold.  Any other line fails
  * because something has not happened, and no steps at all would have the same effect. */
 #include "scenarios/lang/goal.h"
@@ -19,7 +23,7 @@ typedef struct conversion {
     const scenario_editor *source;
     uint64_t seed;                     /* of the source */
     const scenario_parsed_line *never; /* that fails there, or NULL */
-    script_conditions conditions;
+    script_conditions conditions;      /* of that `never`, for `settle until` */
     sim_arena arena;
     search_verdict verdict; /* of the latest trial */
 } conversion;
@@ -29,24 +33,24 @@ static bool is_never(const scenario_parsed_line *line)
     return line->head.command && sim_verb_named(line->head.command->name) == SIM_VERB_NEVER;
 }
 
-/* Appends the set-up without a seed, and the lines.  Returns the number of the first of them.
- */
+/* Appends the set-up without a seed, and the lines.  Returns how many lines that set-up has. */
 static uint32_t write_script(const conversion *c, const script *lines, sim_text *out)
 {
-    uint32_t rows = 1;
+    uint32_t setup_n = 0;
     for (size_t i = 0; i < c->source->setup_n; i++) {
         const scenario_parsed_line *line = &c->source->lines[i];
         if (search_sets_seed(line) || line->head.classes & SCENARIO_TOLERATES)
             continue;
         scenario_copy_rows(c->source, i, i + 1, out);
-        rows++;
+        setup_n++;
     }
     sim_text_put(out, "tolerant\n");
+    setup_n++;
     for (size_t i = 0; i < lines->n; i++) {
         script_write_line(&lines->at[i], scenario_config(c->source->parsed), out);
         sim_text_char(out, '\n');
     }
-    return rows + 1;
+    return setup_n;
 }
 
 static bool meets_goal(const conversion *c)
@@ -59,35 +63,49 @@ static bool meets_goal(const conversion *c)
     return c->never ? own->result == VERDICT_PASSED : strcmp(own->cause, original->cause) == 0;
 }
 
-/* A `never` becomes an `expect`, so that only the steps can make its condition hold. */
-static bool trial(void *self, const script *lines, uint32_t index, bool *idle)
+/* Marks the lines that the latest trial has skipped, or has not reached before its violation.
+ * The script begins at `first_line` of the text. */
+static void mark_idle_lines(const conversion *c, const script *lines, uint32_t first_line,
+                            bool *idle)
+{
+    for (size_t i = 0; i < lines->n; i++)
+        idle[i] = !c->never && first_line + i > c->verdict.line;
+    for (uint32_t i = 0; i < c->verdict.skipped_n; i++) {
+        const uint32_t line = c->verdict.skipped[i];
+        if (line >= first_line && line - first_line < lines->n)
+            idle[line - first_line] = true;
+    }
+}
+
+/* A script_trial_fn.  Seed number 0 is the source's own.  A `never` becomes an `expect`, so
+ * that only the steps can make its condition hold. */
+static bool trial(void *self, const script *lines, uint32_t seed_number, bool *idle)
 {
     conversion *c = self;
     shrinker *s = c->shrinker;
     if (!shrink_has_budget(s))
         return false;
     sim_text text = {0};
-    sim_text seeded = {0};
-    const uint32_t first = write_script(c, lines, &text) + 1; /* after the seed's line */
+    const uint32_t setup_n = write_script(c, lines, &text);
     if (c->never) {
         const scenario_part *part = scenario_find_part(c->never, SCENARIO_PART_CONDITION);
         const scenario_span condition = scenario_words(c->never, part->first, part->end);
         sim_text_format(&text, "expect %.*s\n", (int)condition.len, condition.at);
     }
-    search_write_with_seed(text.at, index ? search_other_seed(c->seed, index - 1) : c->seed,
-                           &seeded);
+    sim_text seeded = {0};
+    const uint64_t seed = seed_number ? search_other_seed(c->seed, seed_number - 1) : c->seed;
+    search_write_with_seed(text.at, seed, &seeded);
     shrink_run_trial(
         s,
         &(search_trial){.text = seeded.at, .bugs = s->job->bugs, .events_max = s->events_max},
         &c->verdict);
     sim_text_free(&text);
     sim_text_free(&seeded);
-    for (size_t i = 0; idle && i < lines->n; i++)
-        idle[i] = !c->never && first + i > c->verdict.line;
-    for (uint32_t i = 0; idle && i < c->verdict.skipped_n; i++)
-        if (c->verdict.skipped[i] - first < lines->n)
-            idle[c->verdict.skipped[i] - first] = true;
-    return meets_goal(c) && (idle || !c->verdict.skipped_n);
+    if (!idle)
+        return meets_goal(c) && !c->verdict.skipped_n;
+    const uint32_t lines_before_script = setup_n + 1; /* with that of the seed */
+    mark_idle_lines(c, lines, lines_before_script + 1, idle);
+    return meets_goal(c);
 }
 
 /* The long script may need the seed, although its reduction does not. */
@@ -110,8 +128,7 @@ static bool reduce(conversion *c, script *lines)
     return true;
 }
 
-/* The cause of a failed line says whether a majority is left.  That is no reason for a `never`
- * to fail, so the cause may change in that part. */
+/* Makes the script the best text, or else leaves the shrinker as it was. */
 static bool adopt(conversion *c, const script *lines)
 {
     shrinker *s = c->shrinker;
@@ -120,11 +137,14 @@ static bool adopt(conversion *c, const script *lines)
     sim_text_clear(&s->candidate);
     write_script(c, lines, &s->candidate);
     if (c->never) {
-        scenario_write_variant(c->never, 0, 0, "", &s->candidate);
+        scenario_write_variant(c->never, 0, 0, "", &s->candidate); /* as it is */
         sim_text_char(&s->candidate, '\n');
     }
     search_drop_empty_sections(&s->candidate);
     shrink_forget_refusals(s);
+    /* The cause of a failed line says whether the cluster is healed.  That is no reason for a
+     * `never` to fail, so the cause may change.  A candidate must have the shrinker's cause, so
+     * the shrinker first takes over that of the script. */
     if (c->never)
         shrink_run_trial(s, &(search_trial){.text = s->candidate.at, .bugs = s->job->bugs},
                          &s->verdict);
@@ -138,6 +158,7 @@ static bool adopt(conversion *c, const script *lines)
     return false;
 }
 
+/* Notes the `never` at this line, and the parts of its condition. */
 static void find_never(conversion *c, uint32_t line)
 {
     const scenario *parsed = c->source->parsed;
@@ -145,12 +166,27 @@ static void find_never(conversion *c, uint32_t line)
     for (size_t step = 0; step < scenario_steps_n(parsed) && !c->conditions.n; step++) {
         scenario_origin origin;
         scenario_origin_of(parsed, step, &origin);
+        if (origin.event_line != line)
+            continue;
         const char *text = NULL;
-        for (uint32_t i = 0; origin.event_line == line &&
-                             (text = scenario_goal_text(parsed, step, i, &c->arena));
-             i++)
-            SIM_LIST_ADD(&c->conditions, (script_condition){0, text});
+        for (uint32_t i = 0; (text = scenario_goal_text(parsed, step, i, &c->arena)); i++)
+            SIM_LIST_ADD(&c->conditions, (script_condition){.text = text});
     }
+}
+
+/* holds_disks: see script_spell(). */
+static bool try_script(conversion *c, bool holds_disks)
+{
+    if (!shrink_has_budget(c->shrinker))
+        return false;
+    const scenario_overrides over = search_planting(c->shrinker->job->bugs);
+    script lines = {0};
+    bool is_done = false;
+    if (script_spell(c->source->parsed, &over, holds_disks, &c->arena, &lines) &&
+        reduce(c, &lines))
+        is_done = adopt(c, &lines);
+    script_free(&lines);
+    return is_done;
 }
 
 /* `line` is the one at which the text fails. */
@@ -158,20 +194,15 @@ static bool convert(shrinker *s, const char *text, uint32_t line)
 {
     scenario_editor source = {0};
     scenario_editor_read(&source, text);
-    const scenario_overrides over = search_planting(s->job->bugs);
     conversion c = {
         .shrinker = s, .source = &source, .seed = scenario_config(source.parsed)->seed};
     if (s->verdict.result == VERDICT_UNMET)
         find_never(&c, line);
-    bool is_done = false;
-    script lines = {0};
-    for (int holds_disks = 0; holds_disks < 2 && !is_done && shrink_has_budget(s);
-         holds_disks++) {
-        lines.n = 0;
-        is_done = script_spell(source.parsed, &over, holds_disks, &c.arena, &lines) &&
-                  reduce(&c, &lines) && adopt(&c, &lines);
-    }
-    script_free(&lines);
+    /* In manual mode a write ends at once.  A failure that needs one to be pending also needs
+     * held disks, which make a longer script. */
+    bool is_done = try_script(&c, /*holds_disks=*/false);
+    if (!is_done)
+        is_done = try_script(&c, /*holds_disks=*/true);
     free(c.conditions.at);
     sim_arena_free(&c.arena);
     scenario_editor_free(&source);
@@ -188,12 +219,15 @@ static bool can_convert(const shrinker *s)
            !reach_obstacle(s->best.parsed, &(scenario_overrides){0});
 }
 
-/* The shortest run is the quickest to reduce, but may have lost the easiest way. */
 bool shrink_remove_luck(shrinker *s, uint32_t original_line)
 {
     s->effort = s->spent + s->job->effort;
-    return can_convert(s) && shrink_has_budget(s) &&
-           !shrink_fails_with_other_seeds(s, s->best.text, &s->verdict) &&
-           (convert(s, s->best.text, s->verdict.line) ||
-            convert(s, s->job->text, original_line));
+    if (!can_convert(s) || !shrink_has_budget(s))
+        return false;
+    if (shrink_fails_with_other_seeds(s, s->best.text, &s->verdict))
+        return false; /* it needs no luck */
+    /* The shortest run is the quickest to reduce, but may have lost the easiest way. */
+    if (convert(s, s->best.text, s->verdict.line))
+        return true;
+    return convert(s, s->job->text, original_line);
 }

@@ -1,4 +1,11 @@
-/* shrink_trials.c - see shrink_trials.h. */
+/* shrink_trials.c - runs the shrinker's candidates, and decides which of them becomes the best
+ * text (see shrink_trials.h).
+ *
+ * shrink_adopt_below() asks the cheap questions first:
+ *   1. Was this text refused before, or does it drop a line that must stay?  That needs no run.
+ *   2. Does it fail as the best text does, and what does it cost?  That needs one or two.
+ *   3. Does it keep the grade, the broken rule, the reason, and its independence of the seed?
+ * Only a candidate that is cheap enough gets these further runs. */
 #include "scenarios/search/shrink/shrink_trials.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/generate/random_run.h"
@@ -22,6 +29,11 @@ enum {
     HASTY_TIMEOUTS = 2,
     HASTY_DELIVERIES = 80,
 };
+
+static const uint64_t refused =
+    UINT64_MAX; /* the cost of a text that does not fail as it should */
+
+/* ---- the state --------------------------------------------------------------------------- */
 
 void shrink_free(shrinker *s)
 {
@@ -53,27 +65,40 @@ void shrink_forget_refusals(shrinker *s)
     s->refusals = NULL;
 }
 
+/* The first candidate is the job's text, which has nothing to be compared with. */
+static bool has_best(const shrinker *s)
+{
+    return s->best.text != NULL;
+}
+
+/* ---- trials ------------------------------------------------------------------------------ */
+
 bool shrink_has_budget(const shrinker *s)
 {
-    return s->effort == UINT64_MAX ||
-           (s->spent < s->effort && !(s->job->is_late && s->job->is_late(s->job->self)));
+    if (s->effort == UINT64_MAX)
+        return true;
+    return s->spent < s->effort && !(s->job->is_late && s->job->is_late(s->job->self));
 }
 
 void shrink_run_trial(shrinker *s, const search_trial *trial, search_verdict *out)
 {
     s->job->judge(trial, out);
-    s->spent += out->hung
-                    ? s->job->effort / HANGS_MAX
-                    : out->events / (out->endless ? ENDLESS_DISCOUNT : 1) + EVENTS_PER_TRIAL;
+    if (out->hung)
+        s->spent += s->job->effort / HANGS_MAX;
+    else if (out->endless)
+        s->spent += (out->events / ENDLESS_DISCOUNT) + EVENTS_PER_TRIAL;
+    else
+        s->spent += out->events + EVENTS_PER_TRIAL;
 }
 
-/* The fixed engine runs on past the failure, so its run may be far longer.  A run that has
- * ended its process has an unknown length. */
-static uint64_t events_max_of(const shrinker *s, bool is_fixed)
+/* A candidate should take about as long as the best text.  But the length of a run that has
+ * ended its process is unknown, and that leaves no last line in its outline. */
+static uint64_t events_max_of_candidate(const shrinker *s)
 {
     const uint64_t likely = (2 * s->verdict.events) + EVENTS_SLACK;
-    const bool is_unlike = is_fixed || s->waits_longer || !s->outline.last_line;
-    return is_unlike || s->events_max < likely ? s->events_max : likely;
+    if (s->waits_longer || !s->outline.last_line)
+        return s->events_max;
+    return s->events_max < likely ? s->events_max : likely;
 }
 
 /* Shortens a trial of the candidate (shrink_haste.c).  `text` holds its text afterwards. */
@@ -104,20 +129,28 @@ void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out)
 {
     search_trial trial = {.text = s->candidate.at,
                           .bugs = s->job->bugs,
-                          .without_bugs = !outline,
-                          .events_max = events_max_of(s, !outline),
+                          .events_max = events_max_of_candidate(s),
                           .outline = outline,
-                          .grades = outline && s->job->keeps_grade};
-    sim_text shortened = {0};
+                          .grades = s->job->keeps_grade};
     /* A grade can cost more than its run, and another cause is refused anyway. */
     if (s->verdict.result == VERDICT_STUCK)
         trial.graded_cause = sim_hash_string(s->verdict.cause);
-    if (outline)
-        search_outline_clear(outline);
-    if (outline && is_hasty(s))
+    search_outline_clear(outline);
+    sim_text shortened = {0};
+    if (is_hasty(s))
         hasten(s, &trial, &shortened);
     shrink_run_trial(s, &trial, out);
     sim_text_free(&shortened);
+}
+
+/* The fixed engine runs on past the failure, so its run may be far longer. */
+static void judge_with_fixed_engine(shrinker *s, search_verdict *out)
+{
+    const search_trial trial = {.text = s->candidate.at,
+                                .bugs = s->job->bugs,
+                                .without_bugs = true,
+                                .events_max = s->events_max};
+    shrink_run_trial(s, &trial, out);
 }
 
 bool shrink_fails_with_other_seeds(shrinker *s, const char *text, const search_verdict *verdict)
@@ -140,6 +173,8 @@ bool shrink_fails_with_other_seeds(shrinker *s, const char *text, const search_v
     return fails;
 }
 
+/* ---- what a candidate must keep ---------------------------------------------------------- */
+
 /* Time may flow only in a last `never`, which must fail at once.  A preset would hide steps. */
 static bool candidate_stays_scripted(shrinker *s, const search_outline *outline,
                                      const search_verdict *verdict)
@@ -152,26 +187,26 @@ static bool candidate_stays_scripted(shrinker *s, const search_outline *outline,
     for (const char *line = s->candidate.at; *line; line = strchr(line, '\n') + 1)
         if (scenario_head_of(line).role == SCENARIO_ROLE_WAIT)
             return false;
-    return (verdict->result != VERDICT_UNMET || !outline->last_us) &&
-           shrink_fails_with_other_seeds(s, s->candidate.at, verdict);
+    if (verdict->result == VERDICT_UNMET && outline->last_us)
+        return false;
+    return shrink_fails_with_other_seeds(s, s->candidate.at, verdict);
 }
 
 static bool candidate_keeps_reason(shrinker *s)
 {
+    if (s->proof == REASON_NONE)
+        return true;
+    const search_trial trial = {
+        .text = s->candidate.at, .bugs = s->job->bugs, .keeps_reason = &s->reason};
     search_verdict verdict = {0};
-    if (s->proof)
-        shrink_run_trial(s,
-                         &(search_trial){.text = s->candidate.at,
-                                         .bugs = s->job->bugs,
-                                         .keeps_reason = &s->reason},
-                         &verdict);
+    shrink_run_trial(s, &trial, &verdict);
     return verdict.reason == s->proof;
 }
 
 /* A hasty trial shows neither a grade nor a rule, so these wait for the next whole one. */
 static bool candidate_keeps_bug(shrinker *s, const search_verdict *verdict)
 {
-    if (!s->best.text || is_hasty(s))
+    if (!has_best(s) || is_hasty(s))
         return true;
     if (verdict->grade != s->verdict.grade)
         return false;
@@ -187,12 +222,27 @@ static bool candidate_keeps_bug(shrinker *s, const search_verdict *verdict)
     return traced.guilty.rules & s->job->keeps_rules;
 }
 
+/* Each of these may need further runs, so it stops at the first no. */
+static bool passes_further_trials(shrinker *s, const search_outline *outline,
+                                  const search_verdict *verdict)
+{
+    if (!candidate_keeps_bug(s, verdict))
+        return false;
+    if (!candidate_keeps_reason(s))
+        return false;
+    return candidate_stays_scripted(s, outline, verdict);
+}
+
+/* ---- results ----------------------------------------------------------------------------- */
+
 uint64_t shrink_result_cost(const shrinker *s)
 {
+    enum { RANKS_PER_COST = 8 }; /* so that a duration only decides among similar texts */
     uint64_t cost = s->cost + (s->verdict.misses_no_write ? COST_HIDDEN_HARM : 0);
     for (size_t i = s->best.setup_n; i < s->best.n; i++) {
         const sim_us duration = search_advance_of(line_at(s, i));
-        cost += duration ? COST_HIDDEN_STEPS + search_duration_rank(duration) / 8 : 0;
+        if (duration)
+            cost += COST_HIDDEN_STEPS + (search_duration_rank(duration) / RANKS_PER_COST);
     }
     return cost;
 }
@@ -202,27 +252,35 @@ bool shrink_is_beaten(const shrinker *s)
     return s->job->rival_cost && shrink_result_cost(s) >= s->job->rival_cost;
 }
 
+static void write_story(const shrinker *s, sim_text *story)
+{
+    if (shrink_is_beaten(s)) {
+        sim_text_set(story, "");
+        return;
+    }
+    search_outline outline = s->outline;
+    if (!*outline.failure)
+        search_name_verdict(&outline, &s->verdict);
+    sim_text_clear(story);
+    search_write_story(s->best.text, &outline, story);
+}
+
 void shrink_report(shrinker *s)
 {
     if (s->spells_out || is_hasty(s))
         return;
-    if (s->job->story && shrink_is_beaten(s)) {
-        sim_text_set(s->job->story, "");
-    } else if (s->job->story) {
-        search_outline outline = s->outline;
-        if (!*outline.failure)
-            search_name_verdict(&outline, &s->verdict);
-        sim_text_clear(s->job->story);
-        search_write_story(s->best.text, &outline, s->job->story);
-    }
-    /* No reason was found if messages circle, or if the engine has ended each search for one.
-     */
-    const bool lacks_reason =
+    if (s->job->story)
+        write_story(s, s->job->story);
+    /* A reason may be wanted and not found: if messages circle, or if the engine has ended each
+     * search for one. */
+    const bool wants_reason =
         s->job->keeps_reason && s->verdict.result == VERDICT_UNMET && !s->is_scripted;
-    s->verdict.reason = s->proof || !lacks_reason ? s->proof : REASON_UNVERIFIED;
+    s->verdict.reason = wants_reason && !s->proof ? REASON_UNVERIFIED : s->proof;
     s->verdict.is_scripted = s->is_scripted;
     s->job->improved(s->job->self, s->best.text, &s->verdict, shrink_result_cost(s));
 }
+
+/* ---- adopting a candidate ---------------------------------------------------------------- */
 
 /* Without its low limit, a circle of messages takes a hundred times as long. */
 static bool drops_needed_limit(const shrinker *s)
@@ -231,31 +289,47 @@ static bool drops_needed_limit(const shrinker *s)
            !scenario_find_line(s->candidate.at, SCENARIO_LIMITS_SETTLE);
 }
 
-/* Runs the candidate.  Returns its cost, or UINT64_MAX unless it fails as the best text does.
- */
+static bool fails_like(const search_verdict *own, const search_verdict *best)
+{
+    if (strcmp(own->cause, best->cause) != 0)
+        return false;
+    /* An edit must not bring a fault that Raft need not survive. */
+    if ((own->unfair_line && !best->unfair_line) ||
+        (own->excuse && own->excuse != best->excuse))
+        return false;
+    /* Without `option build old`, for example, an upgrade could turn into a rollback. */
+    if (sim_count(own->rolled_back) > sim_count(best->rolled_back))
+        return false;
+    /* Most lines also fail without a majority, but that is another reason. */
+    return own->quorum >= best->quorum;
+}
+
+/* Runs the candidate.  Returns its cost, or `refused`. */
 static uint64_t cost_of_candidate(shrinker *s, search_outline *outline, search_verdict *verdict)
 {
-    search_verdict fixed = {.result = VERDICT_PASSED};
     shrink_judge(s, outline, verdict);
-    if (verdict->result <= VERDICT_PASSED || (s->shows_harm && verdict->misses_no_write) ||
-        (s->best.text && (strcmp(verdict->cause, s->verdict.cause) != 0 ||
-                          (verdict->unfair_line && !s->verdict.unfair_line) ||
-                          (verdict->excuse && verdict->excuse != s->verdict.excuse))))
-        return UINT64_MAX;
-    /* Without `option build old`, for example, an upgrade could turn into a rollback. */
-    if (s->best.text && sim_count(verdict->rolled_back) > sim_count(s->verdict.rolled_back))
-        return UINT64_MAX;
-    /* Most lines also fail without a majority, but that is another reason. */
-    if (s->best.text && verdict->quorum < s->verdict.quorum)
-        return UINT64_MAX;
-    if (s->planted)
-        shrink_judge(s, NULL, &fixed);
+    const bool fails = verdict->result == VERDICT_UNMET || search_is_finding(verdict->result);
+    if (!fails || (s->shows_harm && verdict->misses_no_write))
+        return refused;
+    if (has_best(s) && !fails_like(verdict, &s->verdict))
+        return refused;
+
+    uint64_t cost = search_text_cost(s->candidate.at);
+    if (verdict->skipped_n)
+        cost += COST_SKIPPED;
     /* An `elect` whose candidate is stopped fails and is skipped, although it has done its
      * part. `timeout` and `settle` tell the reader the truth. */
-    const uint64_t skipping = outline->stops_n ? COST_SKIPPED + COST_COMMAND : COST_SKIPPED;
-    return search_text_cost(s->candidate.at) + (verdict->skipped_n ? skipping : 0) +
-           (fixed.skipped_n > verdict->skipped_n ? COST_SKIPPED_WHEN_FIXED : 0) +
-           (fixed.result == VERDICT_PASSED ? 0 : COST_FAILS_WHEN_FIXED);
+    if (verdict->skipped_n && outline->stops_n)
+        cost += COST_COMMAND;
+    if (s->planted) {
+        search_verdict fixed = {0};
+        judge_with_fixed_engine(s, &fixed);
+        if (fixed.skipped_n > verdict->skipped_n)
+            cost += COST_SKIPPED_WHEN_FIXED;
+        if (fixed.result != VERDICT_PASSED)
+            cost += COST_FAILS_WHEN_FIXED;
+    }
+    return cost;
 }
 
 static bool has_row(const char *text, size_t len, scenario_span row)
@@ -269,7 +343,9 @@ static bool has_row(const char *text, size_t len, scenario_span row)
 /* The options of a starting scenario are a team's settings, so its findings have them too. */
 static bool drops_option_of_start(const shrinker *s)
 {
-    for (size_t i = 0; s->job->starts_n && i < s->best.setup_n; i++) {
+    if (!s->job->starts_n)
+        return false;
+    for (size_t i = 0; i < s->best.setup_n; i++) {
         const scenario_parsed_line *line = line_at(s, i);
         if (line->head.role != SCENARIO_ROLE_OPTION || line->head.classes & SCENARIO_WAIVES ||
             has_row(s->candidate.at, s->candidate.len, line->row))
@@ -287,15 +363,14 @@ bool shrink_adopt_below(shrinker *s, uint64_t limit)
         s->refusals = sim_alloc(REFUSALS * sizeof *s->refusals);
     const uint64_t hash = sim_hash_final(sim_hash_bytes(0, s->candidate.at, s->candidate.len));
     shrink_refusal *refusal = &s->refusals[hash % REFUSALS];
-    if ((refusal->hash == hash && refusal->cost >= limit) || drops_needed_limit(s) ||
-        drops_option_of_start(s))
+    const bool was_refused = refusal->hash == hash && refusal->cost >= limit;
+    if (was_refused || drops_needed_limit(s) || drops_option_of_start(s))
         return false;
     search_verdict verdict;
     search_outline outline;
     uint64_t cost = cost_of_candidate(s, &outline, &verdict);
-    if (cost < limit && !(candidate_keeps_bug(s, &verdict) && candidate_keeps_reason(s) &&
-                          candidate_stays_scripted(s, &outline, &verdict)))
-        cost = UINT64_MAX;
+    if (cost < limit && !passes_further_trials(s, &outline, &verdict))
+        cost = refused;
     if (cost >= limit) {
         *refusal = (shrink_refusal){hash, cost};
         return false;
@@ -312,14 +387,17 @@ bool shrink_try_candidate(shrinker *s)
 {
     if (s->keeps_sections)
         search_drop_empty_sections(&s->candidate);
-    return shrink_has_budget(s) && search_text_cost(s->candidate.at) < s->cost &&
-           shrink_adopt_below(s, s->cost);
+    if (!shrink_has_budget(s) || search_text_cost(s->candidate.at) >= s->cost)
+        return false;
+    return shrink_adopt_below(s, s->cost);
 }
 
 bool shrink_try_same_cost(shrinker *s)
 {
     return shrink_has_budget(s) && shrink_adopt_below(s, s->cost + 1);
 }
+
+/* ---- making candidates ------------------------------------------------------------------- */
 
 bool shrink_is_kept_section(const shrinker *s, size_t at)
 {
@@ -332,6 +410,11 @@ void shrink_splice(shrinker *s, size_t from, size_t to, const char *lines)
     scenario_copy_rows(&s->best, 0, from, &s->candidate);
     sim_text_put(&s->candidate, lines);
     scenario_copy_rows(&s->best, to, s->best.n, &s->candidate);
+}
+
+void shrink_copy_best(shrinker *s)
+{
+    shrink_splice(s, 0, 0, "");
 }
 
 void shrink_reword(shrinker *s, size_t at, uint32_t first, uint32_t end, const char *words)
@@ -356,7 +439,7 @@ void shrink_reword_as_advance(shrinker *s, size_t at, sim_us duration)
 {
     sim_text line = {0};
     search_write_advance(duration, &line);
-    line.at[--line.len] = '\0';
+    line.at[--line.len] = '\0'; /* without its newline */
     shrink_reword(s, at, 0, line_at(s, at)->words_n, line.at);
     sim_text_free(&line);
 }

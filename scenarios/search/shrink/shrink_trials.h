@@ -1,5 +1,10 @@
 /* shrink_trials.h - what the passes of shrinker.c share: the best text so far, candidates that
- * are made from it, and their trials within the budget. */
+ * are made from it, and their trials within the budget.
+ *
+ * A "candidate" is an edited copy of the best text, and a "trial" runs it.  It is "adopted" as
+ * the new best if it fails for the same cause and has a lower "cost", which says how hard a
+ * text is to read (text_cost.h).  The "fixed engine" is the same engine without the planted
+ * bugs. */
 #ifndef SCENARIOS_SEARCH_SHRINK_SHRINK_TRIALS_H
 #define SCENARIOS_SEARCH_SHRINK_SHRINK_TRIALS_H
 #include "scenarios/lang/editor.h"
@@ -8,6 +13,11 @@
 #include "scenarios/search/shrink/shrinker.h"
 
 #include <assert.h>
+
+enum {
+    SHRINK_SHORT_LINES = 16, /* a text up to this length counts as short */
+    SHRINK_LINE_BYTES = 96,
+};
 
 /* A copy of the best text, to which the shrinker can go back. */
 typedef struct shrink_state {
@@ -34,9 +44,10 @@ typedef struct shrinker {
     const search_shrink_job *job;
     scenario_editor best;
     sim_text candidate;
-    search_verdict verdict; /* of best */
-    search_outline outline; /* of best */
-    uint64_t cost, spent, effort;
+    search_verdict verdict;   /* of best */
+    search_outline outline;   /* of best */
+    uint64_t cost;            /* of best */
+    uint64_t spent, effort;   /* events so far, and their limit; UINT64_MAX: there is none */
     uint64_t events_max;      /* of any trial; 0: no limit */
     shrink_refusal *refusals; /* so that no candidate runs twice */
     shrink_haste haste;
@@ -90,7 +101,7 @@ void shrink_forget_refusals(shrinker *s);
 bool shrink_has_budget(const shrinker *s);
 /* Runs it, and charges the budget. */
 void shrink_run_trial(shrinker *s, const search_trial *trial, search_verdict *out);
-/* Without an outline, it runs the fixed engine. */
+/* Runs the candidate, in haste if the shrinker has that. */
 void shrink_judge(shrinker *s, search_outline *outline, search_verdict *out);
 /* Whether the text has the cause of that verdict with each of SCRIPT_OTHER_SEEDS seeds. */
 bool shrink_fails_with_other_seeds(shrinker *s, const char *text,
@@ -104,11 +115,14 @@ bool shrink_is_beaten(const shrinker *s);
 void shrink_report(shrinker *s);
 /* Makes the candidate the best if it has the same cause and costs less than `limit`. */
 bool shrink_adopt_below(shrinker *s, uint64_t limit);
+/* The same below the cost of the best text, if the budget allows a trial. */
 bool shrink_try_candidate(shrinker *s);
 /* For an edit that only saves time. */
 bool shrink_try_same_cost(shrinker *s);
 /* A user's section goes only with its last command. */
 bool shrink_is_kept_section(const shrinker *s, size_t at);
+/* Makes the candidate a copy of the best text. */
+void shrink_copy_best(shrinker *s);
 /* Makes the candidate: the best text with the lines from `from` up to `to` replaced. */
 void shrink_splice(shrinker *s, size_t from, size_t to, const char *lines);
 /* The same with the words of one line from `first` up to `end` replaced. */
@@ -117,6 +131,7 @@ void shrink_reword(shrinker *s, size_t at, uint32_t first, uint32_t end, const c
 void shrink_respell(shrinker *s, size_t at, uint32_t word, scenario_span piece,
                     const char *text);
 void shrink_reword_as_advance(shrinker *s, size_t at, sim_us duration);
+/* Tries the best text with `n` lines replaced. */
 bool shrink_try_replace(shrinker *s, size_t from, size_t n, const char *text);
 
 /* ---- shrink_haste.c ---------------------------------------------------------------------- */
@@ -133,6 +148,12 @@ bool shrink_end_haste(shrinker *s);
 
 /* True: the best text is now a script.  `original_line` is where the job's text fails. */
 bool shrink_remove_luck(shrinker *s, uint32_t original_line);
+
+/* ---- shrink_writes.c --------------------------------------------------------------------- */
+
+void shrink_simplify_load(shrinker *s);
+void shrink_simplify_writes(shrinker *s);
+void shrink_add_missed_write(shrinker *s);
 
 /* ---- shrink_cuts.c ----------------------------------------------------------------------- */
 

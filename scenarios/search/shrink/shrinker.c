@@ -1,10 +1,13 @@
 /* shrinker.c - edits the text of a scenario, and keeps each edit that lowers its cost.
  *
  * An edit need not be valid: the parser rejects those that are not.  The scenario is `tolerant`
- * meanwhile, so removing a command does not invalidate the commands that depend on it. */
+ * meanwhile, so removing a command does not invalidate the commands that depend on it.
+ *
+ * search_shrink(), at the end, has the order of the work.  shrink_trials.h explains "candidate"
+ * and "adopt".  A limit of `s->cost + 1` adopts a candidate that costs no more than the best
+ * text. Positions in the text count from 0, but the lines in a verdict or an outline from 1. */
 #include "scenarios/search/shrink/shrinker.h"
 #include "scenarios/search/flat_text.h"
-#include "scenarios/search/moves.h"
 #include "scenarios/search/shrink/last_wait.h"
 #include "scenarios/search/shrink/shrink_trials.h"
 #include "scenarios/search/shrink/text_cost.h"
@@ -19,9 +22,7 @@
 enum {
     TIME_EFFORT_SHARE = 10, /* of the effort, added for shortening time */
     SLACK_US = 2000000,     /* the last wait keeps this much, so that lines before it can go */
-    SHORT_LINES = 16,
-    LINE_BYTES = 96,
-    MINUTE_EVENTS_MAX = 300000,
+    MINUTE_EVENTS_MAX = 300000, /* that a wait of a minute may add */
 };
 
 static void cut_last_wait(shrinker *s, sim_us at_least)
@@ -33,6 +34,7 @@ static void cut_last_wait(shrinker *s, sim_us at_least)
 
 /* ---- removing lines ---------------------------------------------------------------------- */
 
+/* Removes the lines after the one that fails. */
 static void remove_unreached(shrinker *s)
 {
     const uint32_t line = s->verdict.line;
@@ -62,6 +64,7 @@ static bool is_optional_setup(const shrinker *s, size_t at)
            !has_class(s, at, SCENARIO_NAMES_NODES | SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE);
 }
 
+/* Tries to remove each stretch of n lines. */
 static void remove_stretches_of(shrinker *s, size_t n)
 {
     for (size_t from = s->best.setup_n; from + n <= s->best.n;) {
@@ -83,7 +86,9 @@ static void remove_much(shrinker *s)
     remove_unused(s);
     shrink_cut_unrelated(s);
     shrink_hurry(s); /* the cause may show sooner now */
-    for (size_t n = (s->best.n - s->best.setup_n + 1) / 2; n > 1; n = n > 4 ? n / 2 : n - 1)
+    /* Halves, quarters and so on, and then each length from 4 down to 2. */
+    const size_t half = (s->best.n - s->best.setup_n + 1) / 2;
+    for (size_t n = half; n > 1; n = n > 4 ? n / 2 : n - 1)
         remove_stretches_of(s, n);
 }
 
@@ -136,6 +141,27 @@ static bool try_without_words(shrinker *s, size_t at, uint32_t first, uint32_t e
     return shrink_try_candidate(s);
 }
 
+/* Whether the part is a list of the nodes that the command acts on, as in `crash n1 n2`. */
+static bool is_list_of_targets(const scenario_parsed_line *line, const scenario_part *part)
+{
+    const scenario_part *list = scenario_find_overlap(line, SCENARIO_PART_LIST, part);
+    return part->kind == SCENARIO_PART_TARGET && list && list->first == part->first &&
+           list->end == part->end;
+}
+
+/* Tries to remove each row of neighbors from the list, except the whole list. */
+static bool try_shorter_list(shrinker *s, size_t at, scenario_part list)
+{
+    for (uint32_t first = list.first; first < list.end; first++) {
+        for (uint32_t end = first + 1; end <= list.end && shrink_has_budget(s); end++) {
+            const bool is_whole = first == list.first && end == list.end;
+            if (!is_whole && try_without_words(s, at, first, end))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* Removes an optional part, or some of the nodes that the command acts on. */
 static bool try_fewer_words(shrinker *s, size_t at)
 {
@@ -145,23 +171,18 @@ static bool try_fewer_words(shrinker *s, size_t at)
         if (part.kind == SCENARIO_PART_OPTIONAL &&
             try_without_words(s, at, part.first, part.end))
             return true;
-        const scenario_part *list = scenario_find_overlap(line, SCENARIO_PART_LIST, &part);
-        if (part.kind != SCENARIO_PART_TARGET || !list || list->first != part.first ||
-            list->end != part.end)
-            continue;
-        for (uint32_t first = part.first; first < part.end; first++)
-            for (uint32_t end = first + 1; end <= part.end && shrink_has_budget(s); end++)
-                if (end - first < part.end - part.first && try_without_words(s, at, first, end))
-                    return true;
+        if (is_list_of_targets(line, &part) && try_shorter_list(s, at, part))
+            return true;
     }
     return false;
 }
 
+/* Lowers the N of `repeat N`, in ever smaller steps. */
 static void reduce_rounds(shrinker *s, size_t at)
 {
     uint32_t rounds = line_at(s, at)->head.number;
     for (uint32_t less = rounds / 2; less;) {
-        char number[LINE_BYTES];
+        char number[SHRINK_LINE_BYTES];
         (void)snprintf(number, sizeof number, "%u", rounds - less);
         shrink_reword(s, at, 1, 2, number);
         if (less < rounds && shrink_try_candidate(s))
@@ -171,7 +192,8 @@ static void reduce_rounds(shrinker *s, size_t at)
     }
 }
 
-/* Removes one of several modes or waived rules.  Another pass removes the whole line. */
+/* Removes one word from a quoted list of modes or waived rules.  Another pass removes the whole
+ * line. */
 static bool try_fewer_modes(shrinker *s, size_t at)
 {
     const scenario_part *value = scenario_find_part(line_at(s, at), SCENARIO_PART_VALUE);
@@ -180,15 +202,17 @@ static bool try_fewer_modes(shrinker *s, size_t at)
     const scenario_span modes = scenario_words(line_at(s, at), value->first, value->end);
     if (!memchr(modes.at, ' ', modes.len))
         return false;
-    for (const char *first = modes.at + 1, *mode = first;; mode++) {
+    const char *first = modes.at + 1; /* after the quote */
+    for (const char *mode = first;;) {
         const size_t len = strcspn(mode, " \"");
-        shrink_respell(s, at, value->first, (scenario_span){mode - (mode != first), len + 1},
-                       "");
+        /* The first goes with the blank after it, and any other with the blank before it. */
+        const scenario_span with_blank = {mode == first ? mode : mode - 1, len + 1};
+        shrink_respell(s, at, value->first, with_blank, "");
         if (shrink_try_candidate(s))
             return true;
-        mode += len;
-        if (*mode != ' ')
+        if (mode[len] != ' ')
             return false;
+        mode += len + 1;
     }
 }
 
@@ -196,7 +220,7 @@ static bool try_fewer_modes(shrinker *s, size_t at)
 static bool try_without_a_mode(shrinker *s, size_t at)
 {
     const uint64_t cost = s->cost;
-    s->cost += COST_SKIPPED + COST_SKIPPED_WHEN_FIXED;
+    s->cost += COST_SKIPPED + COST_SKIPPED_WHEN_FIXED; /* the cost that a candidate must beat */
     if (shrink_try_replace(s, at, 1, "") || try_fewer_modes(s, at))
         return true;
     s->cost = cost;
@@ -216,18 +240,34 @@ static void remove_needless_modes(shrinker *s)
     s->effort = effort;
 }
 
+static bool steers_thread(const shrinker *s, size_t at)
+{
+    return has_class(s, at, SCENARIO_STEERS_THREADS);
+}
+
+static bool stops_thread(const shrinker *s, size_t at)
+{
+    return scenario_stops_thread(line_at(s, at)->head);
+}
+
+static bool frees_thread(const shrinker *s, size_t at)
+{
+    return steers_thread(s, at) && role_at(s, at) == SCENARIO_ROLE_REPAIR;
+}
+
 /* A stop in a client's call may only delay that call.  If the line is a request between a
  * `preempt` and a `proceed`, both go, and the request takes the place of the `proceed`. */
 static void delay_request(shrinker *s, size_t at)
 {
-    size_t stop = at, end = at;
-    while (stop && !has_class(s, stop, SCENARIO_STEERS_THREADS))
+    if (role_at(s, at) != SCENARIO_ROLE_REQUEST && role_at(s, at) != SCENARIO_ROLE_ADMIN)
+        return;
+    size_t stop = at;
+    while (stop && !steers_thread(s, stop))
         stop--;
-    while (end < s->best.n && !(has_class(s, end, SCENARIO_STEERS_THREADS) &&
-                                role_at(s, end) == SCENARIO_ROLE_REPAIR))
+    size_t end = at;
+    while (end < s->best.n && !frees_thread(s, end))
         end++;
-    if ((role_at(s, at) != SCENARIO_ROLE_REQUEST && role_at(s, at) != SCENARIO_ROLE_ADMIN) ||
-        !scenario_stops_thread(line_at(s, stop)->head) || end == s->best.n)
+    if (!stops_thread(s, stop) || end == s->best.n)
         return;
     sim_text_clear(&s->candidate);
     scenario_copy_rows(&s->best, 0, stop, &s->candidate);
@@ -243,9 +283,12 @@ static void remove_condition(shrinker *s, size_t at)
 {
     const scenario_part *limit = scenario_find_part(line_at(s, at), SCENARIO_PART_DURATION);
     const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
-    const bool is_failing = at + 1 == s->verdict.line && s->verdict.result <= VERDICT_STUCK;
-    if (role_at(s, at) != SCENARIO_ROLE_CHECKED_WAIT || !limit || s->spells_out ||
-        (is_failing && !s->verdict.endless))
+    if (role_at(s, at) != SCENARIO_ROLE_CHECKED_WAIT || !limit || s->spells_out)
+        return;
+    const bool fails_by_condition =
+        !s->verdict.endless &&
+        (s->verdict.result == VERDICT_UNMET || s->verdict.result == VERDICT_STUCK);
+    if (fails_by_condition && at + 1 == s->verdict.line)
         return;
     if (fact) {
         shrink_reword_as_advance(s, at,
@@ -253,7 +296,7 @@ static void remove_condition(shrinker *s, size_t at)
         if (shrink_try_candidate(s))
             return;
     }
-    shrink_reword(s, at, 0, limit->first, "advance");
+    shrink_reword(s, at, 0, limit->first, "advance"); /* or else with its whole limit */
     shrink_try_candidate(s);
 }
 
@@ -275,42 +318,30 @@ static void simplify_lines(shrinker *s)
 
 /* ---- threads ----------------------------------------------------------------------------- */
 
-static bool try_real_place(shrinker *s, const search_stop *stop)
+static void try_real_place(shrinker *s, const search_stop *stop)
 {
     const size_t at = (size_t)stop->line - 1;
-    if (at >= s->best.n || !scenario_stops_thread(line_at(s, at)->head))
-        return false;
+    if (at >= s->best.n || !stops_thread(s, at))
+        return;
     shrink_reword(s, at, 0, line_at(s, at)->words_n, stop->command);
-    return strcmp(s->candidate.at, s->best.text) != 0 && shrink_adopt_below(s, s->cost + 1);
+    if (strcmp(s->candidate.at, s->best.text) != 0)
+        shrink_adopt_below(s, s->cost + 1);
 }
 
-/* A pick may stop elsewhere once an earlier line is gone, while a real place stays the same.
- * A place by its line alone gets its function and statement too, so that it outlives edits.
- * A line that runs several times may stop at several places, so each line is tried once. */
+/* `preempt n1 pick 7` stands for some place in the library, and may stop elsewhere once an
+ * earlier line is gone.  So it gets the real place at which it has stopped.  A place by its
+ * line alone gets its function and statement too, so that it outlives edits.  A line that runs
+ * several times may stop at several places, so each line is tried once. */
 static void write_real_places(shrinker *s)
 {
     uint32_t tried_line = 0;
     for (uint32_t i = 0; i < s->outline.stops_n; i++) {
-        const search_stop stop = s->outline.stops[i];
-        if (stop.line > tried_line)
+        const search_stop stop = s->outline.stops[i]; /* a copy, as the outline may change */
+        if (stop.line > tried_line) {
             try_real_place(s, &stop);
-        tried_line = stop.line > tried_line ? stop.line : tried_line;
+            tried_line = stop.line;
+        }
     }
-}
-
-static bool steers_thread(const shrinker *s, size_t at)
-{
-    return has_class(s, at, SCENARIO_STEERS_THREADS);
-}
-
-static bool stops_thread(const shrinker *s, size_t at)
-{
-    return scenario_stops_thread(line_at(s, at)->head);
-}
-
-static bool frees_thread(const shrinker *s, size_t at)
-{
-    return steers_thread(s, at) && role_at(s, at) == SCENARIO_ROLE_REPAIR;
 }
 
 /* A reader takes each stop of a finding for needed, so they are tried beyond the budget.
@@ -340,7 +371,8 @@ static unsigned long last_node_in_titles(const shrinker *s)
             const bool is_name =
                 *at == 'n' && !isalnum((unsigned char)at[-1]) && isdigit((unsigned char)at[1]);
             const unsigned long id = is_name ? strtoul(at + 1, NULL, 10) : 0;
-            last = id > last && id <= count_nodes(s) ? id : last;
+            if (id > last && id <= count_nodes(s))
+                last = id;
         }
     }
     return last;
@@ -361,12 +393,12 @@ static void remove_nodes(shrinker *s)
     }
 }
 
-/* ---- the whole --------------------------------------------------------------------------- */
+/* ---- passes in turn ---------------------------------------------------------------------- */
 
 /* The budget is spent.  For a short text, a few more trials show that each line is needed. */
 static search_shrink_end finish_short_text(shrinker *s)
 {
-    if (s->best.n > SHORT_LINES || s->spells_out || s->verdict.hung)
+    if (s->best.n > SHRINK_SHORT_LINES || s->spells_out || s->verdict.hung)
         return SHRINK_AT_LIMIT;
     const uint64_t effort = s->effort;
     s->effort = s->spent + s->job->effort / 2;
@@ -380,31 +412,54 @@ static search_shrink_end finish_short_text(shrinker *s)
     return end;
 }
 
-/* The cheap passes take turns until none of them helps.  Only then come the others, and after a
- * success of those, the cheap ones begin again. */
+typedef void pass(shrinker *s);
+
+/* Returns whether the best text has another cost afterwards. */
+static bool run_pass(shrinker *s, pass *run)
+{
+    const uint64_t before = s->cost;
+    run(s);
+    shrink_confirm_if_due(s);
+    return s->cost != before;
+}
+
+/* They take turns until none of them helps.  False: the budget has ended first. */
+static bool run_cheap_passes(shrinker *s)
+{
+    static pass *const passes[] = {remove_lines, remove_setup, remove_nodes, simplify_lines};
+    const size_t n = sizeof passes / sizeof *passes;
+    size_t in_vain = 0; /* in a row */
+    for (size_t turn = 0; in_vain < n; turn++) {
+        const bool has_helped = run_pass(s, passes[turn % n]);
+        if (!shrink_has_budget(s))
+            return false;
+        in_vain = has_helped ? 0 : in_vain + 1;
+    }
+    return true;
+}
+
+/* The costly passes come only after the cheap ones, which begin again after each success. */
 static search_shrink_end run_passes(shrinker *s)
 {
-    static void (*const passes[])(shrinker *) = {remove_lines,   remove_setup,     remove_nodes,
-                                                 simplify_lines, shrink_summarize, remove_pairs,
-                                                 shrink_guess};
-    enum { CHEAP = 4, ALL = sizeof passes / sizeof *passes };
-    for (size_t turn = 0, in_vain = 0; in_vain < ALL; turn++) {
-        const uint64_t before = s->cost;
-        passes[in_vain < CHEAP ? turn % CHEAP : in_vain](s);
-        shrink_confirm_if_due(s);
-        if (!shrink_has_budget(s))
-            return in_vain >= CHEAP && s->cost == before ? SHRINK_MINIMAL
-                                                         : finish_short_text(s);
-        if (s->cost != before && in_vain >= CHEAP)
-            turn = CHEAP - 1;
-        in_vain = s->cost == before ? in_vain + 1 : 0;
+    static pass *const costly[] = {shrink_summarize, remove_pairs, shrink_guess};
+    const size_t n = sizeof costly / sizeof *costly;
+    bool has_helped = true;
+    while (has_helped) {
+        if (!run_cheap_passes(s))
+            return finish_short_text(s);
+        has_helped = false;
+        for (size_t i = 0; i < n && !has_helped; i++) {
+            has_helped = run_pass(s, costly[i]);
+            if (!shrink_has_budget(s))
+                return has_helped ? finish_short_text(s) : SHRINK_MINIMAL;
+        }
     }
     return SHRINK_FINISHED;
 }
 
 /* ---- less time --------------------------------------------------------------------------- */
 
-/* Finds the shortest round duration by bisection. */
+/* Finds the shortest round duration by bisection, but tries the shortest of all first. */
 static void shorten_advance(shrinker *s, size_t at)
 {
     uint32_t low = 0;
@@ -424,10 +479,10 @@ static void shorten_time(shrinker *s)
     cut_last_wait(s, 0);
     for (size_t i = s->best.setup_n; i < s->best.n; i++) {
         const sim_us duration = search_advance_of(line_at(s, i));
-        const bool is_cut =
+        const bool is_cut_already =
             i + 1 == s->outline.last_line && i + 1 == s->best.n &&
             search_duration_rank(duration) == search_duration_rank(s->outline.last_us);
-        if (duration && !is_cut)
+        if (duration && !is_cut_already)
             shorten_advance(s, i);
     }
     cut_last_wait(s, 0);
@@ -447,7 +502,8 @@ static bool spell_out(shrinker *s, size_t at)
     shrink_save(s, &before);
     const uint64_t to_beat = shrink_result_cost(s);
     s->spells_out = true;
-    if (shrink_adopt_below(s, before.cost + COST_FAILS_WHEN_FIXED / 2))
+    /* It may be much longer for now, but must not begin to fail with the fixed engine. */
+    if (shrink_adopt_below(s, before.cost + (COST_FAILS_WHEN_FIXED / 2)))
         run_passes(s);
     s->spells_out = false;
     const bool is_better = shrink_result_cost(s) < to_beat;
@@ -464,10 +520,15 @@ static void spend_less_time(shrinker *s)
 {
     s->effort = s->spent + s->job->effort / TIME_EFFORT_SHARE;
     shorten_time(s);
-    for (size_t i = s->best.setup_n; i < s->best.n && shrink_has_budget(s); i++) {
-        if (!line_at(s, i)->depth && search_advance_of(line_at(s, i)) && spell_out(s, i)) {
+    size_t at = s->best.setup_n;
+    while (at < s->best.n && shrink_has_budget(s)) {
+        const bool is_plain_advance =
+            !line_at(s, at)->depth && search_advance_of(line_at(s, at));
+        if (is_plain_advance && spell_out(s, at)) {
             shorten_time(s);
-            i = s->best.setup_n - 1;
+            at = s->best.setup_n; /* all lines may have changed */
+        } else {
+            at++;
         }
     }
 }
@@ -488,121 +549,14 @@ static void lengthen_last_wait(shrinker *s)
     shrink_adopt_below(s, s->cost + 1);
 }
 
-/* ---- plain writes ------------------------------------------------------------------------ */
-
-/* The write of a line, in its quotes; empty if it has none.  *word is its position. */
-static scenario_span write_at(const shrinker *s, size_t at, uint32_t *word)
-{
-    const scenario_part *part = scenario_find_part(line_at(s, at), SCENARIO_PART_WRITE);
-    *word = part ? part->first : 0;
-    return scenario_words(line_at(s, at), *word, part ? part->end : 0);
-}
-
-/* Turns the `for` of a load into a `repeat` of one command.  A flat text has no other `for`. */
-static void simplify_load(shrinker *s)
-{
-    static const char variable[] = "$i";
-    for (size_t at = s->best.setup_n; at + 1 < s->best.n; at++) {
-        if (role_at(s, at) != SCENARIO_ROLE_LOOP || line_at(s, at)->head.number)
-            continue;
-        uint32_t word;
-        const scenario_span write = write_at(s, at + 1, &word);
-        const char *use = memmem(write.at, write.len, variable, strlen(variable));
-        if (!use)
-            continue;
-        shrink_respell(s, at + 1, word, (scenario_span){use, strlen(variable)}, "1");
-        scenario_editor plain = {0};
-        scenario_editor_read(&plain, s->candidate.at);
-        char head[LINE_BYTES];
-        (void)snprintf(head, sizeof head, "repeat %d", SEARCH_LOAD_ROUNDS);
-        sim_text_clear(&s->candidate);
-        scenario_write_with_variant(&plain, &plain.lines[at], 0, plain.lines[at].words_n, head,
-                                    &s->candidate);
-        scenario_editor_free(&plain);
-        shrink_adopt_below(s, s->cost + COST_COMMAND);
-        return;
-    }
-}
-
-/* The number of a write that the search has made, unless that is 1.  Else it is empty. */
-static scenario_span amount_at(const shrinker *s, size_t at, uint32_t *word)
-{
-    static const char stem[] = "\"add ";
-    const scenario_span write = write_at(s, at, word);
-    if (!sim_starts_with(write.at, stem))
-        return (scenario_span){0};
-    const char *digits = write.at + strlen(stem);
-    const size_t len = strspn(digits, "0123456789");
-    return (scenario_span){digits, len == 1 && *digits == '1' ? 0 : len};
-}
-
-static bool try_all_writes_as_one(shrinker *s)
-{
-    const char *copied = s->best.text;
-    sim_text_clear(&s->candidate);
-    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
-        uint32_t word;
-        const scenario_span amount = amount_at(s, i, &word);
-        if (!amount.len)
-            continue;
-        sim_text_format(&s->candidate, "%.*s1", (int)(amount.at - copied), copied);
-        copied = amount.at + amount.len;
-    }
-    sim_text_put(&s->candidate, copied);
-    return copied == s->best.text || shrink_try_same_cost(s);
-}
-
-/* The search makes all writes distinct, and some long.  Most findings need neither. */
-static void simplify_writes(shrinker *s)
-{
-    if (s->job->keeps_titles || try_all_writes_as_one(s))
-        return;
-    unsigned distinct = 2;
-    for (size_t i = s->best.setup_n; i < s->best.n; i++) {
-        for (int attempt = 0; attempt < 2; attempt++) {
-            uint32_t word;
-            const scenario_span amount = amount_at(s, i, &word);
-            if (!amount.len)
-                break;
-            char number[LINE_BYTES];
-            (void)snprintf(number, sizeof number, "%u", attempt ? distinct++ : 1);
-            shrink_respell(s, i, word, amount, number);
-            if (shrink_try_same_cost(s))
-                break;
-        }
-    }
-}
-
-/* The shortest stale read often misses only a no-op, so its answer is right by chance.  One
- * write makes it wrong. */
-static void add_missed_write(shrinker *s)
-{
-    static const char *const waits[] = {"", "settle\n"};
-    if (!s->verdict.misses_no_write || s->job->keeps_titles || s->best.n / 2 > SHORT_LINES)
-        return;
-    s->shows_harm = true;
-    for (size_t wait = 0; wait < sizeof waits / sizeof *waits; wait++) {
-        for (size_t at = s->best.n; at-- > s->best.setup_n;) {
-            const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
-            if (!fact || !fact->leader || !count_nodes(s))
-                continue;
-            char lines[LINE_BYTES];
-            (void)snprintf(lines, sizeof lines, "propose n%u \"add 1\"\n%s",
-                           (unsigned)fact->leader, waits[wait]);
-            shrink_splice(s, at, at, lines);
-            if (!shrink_has_budget(s) || shrink_adopt_below(s, s->cost + COST_HIDDEN_HARM))
-                return;
-        }
-    }
-}
-
-/* ---- titles ------------------------------------------------------------------------------ */
+/* ---- for the reader ---------------------------------------------------------------------- */
 
 /* A title that the search gave is made anew.  Up to 0.2.0, that was the name of the verdict. */
 static void remove_generated_title(shrinker *s)
 {
     if (role_at(s, 0) != SCENARIO_ROLE_TITLE)
         return;
+    /* All titles that the search can have given, one on each line. */
     sim_text titles =
         sim_text_formatted("scenario \"%s\"\nscenario \"%.*s\"\n", s->verdict.title,
                            (int)strcspn(s->verdict.title, ","), s->verdict.title);
@@ -617,7 +571,9 @@ static void remove_generated_title(shrinker *s)
     sim_text_free(&titles);
 }
 
-/* A preset runs before the first section, so a failure in it would be in none. */
+/* A preset runs before the first section, so a failure in it would be in none.  If nothing but
+ * the set-up is left, `preset elected n1` becomes `elect n1`, and if need be a heartbeat
+ * follows. */
 static void spell_out_failing_preset(shrinker *s)
 {
     const scenario_parsed_line *preset = scenario_find_class(&s->best, SCENARIO_PRESETS_LEADER);
@@ -692,21 +648,39 @@ static void find_reason(shrinker *s)
                                       .spares_reruns = true},
                       &verdict);
     s->proof = verdict.reason;
-    s->planted &= s->proof != REASON_VERIFIED;
+    if (s->proof == REASON_VERIFIED) /* that steers better than the fixed engine */
+        s->planted = false;
     shrink_adopt_below(s, UINT64_MAX); /* the same text, for its cost and its report */
 }
 
-/* The result needs `tolerant` if a fix of the engine could make a command impossible. */
+static void add_tolerance(shrinker *s)
+{
+    if (scenario_find_class(&s->best, SCENARIO_TOLERATES))
+        return;
+    shrink_splice(s, s->best.setup_n, s->best.setup_n, "tolerant\n");
+    shrink_adopt_below(s, s->cost + 1);
+}
+
+/* A finding must pass once its bug is fixed, so it needs `tolerant` if that fix could make one
+ * of its commands impossible.  With planted bugs, the trial without `tolerant` tests that
+ * itself. */
+static bool may_need_tolerance(const shrinker *s)
+{
+    const bool is_finding = s->verdict.result != VERDICT_UNMET && s->proof != REASON_VERIFIED;
+    return is_finding && !s->planted &&
+           scenario_find_class(&s->best, SCENARIO_DEPENDS_ON_ENGINE);
+}
+
 static void remove_needless_tolerance(shrinker *s)
 {
     const scenario_parsed_line *line = scenario_find_class(&s->best, SCENARIO_TOLERATES);
-    if (line &&
-        (s->planted || s->proof == REASON_VERIFIED || s->verdict.result == VERDICT_UNMET ||
-         !scenario_find_class(&s->best, SCENARIO_DEPENDS_ON_ENGINE))) {
-        shrink_splice(s, line->place.line - 1, line->place.line, "");
-        shrink_adopt_below(s, s->cost + 1);
-    }
+    if (!line || may_need_tolerance(s))
+        return;
+    shrink_splice(s, line->place.line - 1, line->place.line, "");
+    shrink_adopt_below(s, s->cost + 1);
 }
+
+/* ---- the whole --------------------------------------------------------------------------- */
 
 /* All that can be done with hasty trials. */
 static search_shrink_end reduce(shrinker *s)
@@ -721,8 +695,8 @@ static search_shrink_end reduce(shrinker *s)
     spend_less_time(s);
     remove_needless_stops(s);
     s->effort = s->spent + s->job->effort / TIME_EFFORT_SHARE;
-    simplify_load(s);
-    simplify_writes(s);
+    shrink_simplify_load(s);
+    shrink_simplify_writes(s);
     return end;
 }
 
@@ -734,37 +708,42 @@ static void prepare_for_reader(shrinker *s)
     add_guilty_step(s, &guilty);
 }
 
+/* The best text is the job's, and it fails. */
+static search_shrink_end shrink_failing_text(shrinker *s)
+{
+    const search_shrink_job *job = s->job;
+    const uint32_t original_line = s->verdict.line;
+    s->keeps_sections = job->keeps_titles && scenario_has_role(&s->best, SCENARIO_ROLE_SECTION);
+    s->events_max = (4 * s->verdict.events) + 20000; /* an edit may make a run go on for ever */
+    find_reason(s);
+    remove_generated_title(s);
+    add_tolerance(s);
+    remove_unreached(s);
+
+    search_shrink_end end = reduce(s);
+    while (!shrink_end_haste(s)) /* a prediction was wrong, so it has gone back */
+        end = reduce(s);
+    if (job->removes_luck && shrink_remove_luck(s, original_line))
+        end = run_passes(s);
+
+    shrink_add_missed_write(s);
+    s->shows_harm = false;
+    spell_out_failing_preset(s);
+    remove_needless_modes(s);
+    remove_needless_tolerance(s);
+    if (!shrink_is_beaten(s))
+        prepare_for_reader(s);
+    return end;
+}
+
 search_shrink_end search_shrink(const search_shrink_job *job)
 {
     shrinker s = {.job = job, .effort = job->effort};
     s.planted = (job->bugs && *job->bugs) || scenario_find_line(job->text, SCENARIO_PLANTS_BUG);
-    search_shrink_end end = SHRINK_FINISHED;
     sim_text_put(&s.candidate, job->text);
-    if (shrink_adopt_below(&s, UINT64_MAX)) {
-        const uint32_t original_line = s.verdict.line;
-        s.keeps_sections =
-            job->keeps_titles && scenario_has_role(&s.best, SCENARIO_ROLE_SECTION);
-        s.events_max = 4 * s.verdict.events + 20000;
-        find_reason(&s);
-        remove_generated_title(&s);
-        if (!scenario_find_class(&s.best, SCENARIO_TOLERATES)) {
-            shrink_splice(&s, s.best.setup_n, s.best.setup_n, "tolerant\n");
-            shrink_adopt_below(&s, s.cost + 1);
-        }
-        remove_unreached(&s);
-        do
-            end = reduce(&s);
-        while (!shrink_end_haste(&s));
-        if (job->removes_luck && shrink_remove_luck(&s, original_line))
-            end = run_passes(&s);
-        add_missed_write(&s);
-        s.shows_harm = false;
-        spell_out_failing_preset(&s);
-        remove_needless_modes(&s);
-        remove_needless_tolerance(&s);
-        if (!shrink_is_beaten(&s))
-            prepare_for_reader(&s);
-    }
+    search_shrink_end end = SHRINK_FINISHED;
+    if (shrink_adopt_below(&s, UINT64_MAX))
+        end = shrink_failing_text(&s);
     shrink_free(&s);
     return end;
 }
