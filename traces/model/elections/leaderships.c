@@ -39,7 +39,7 @@ typedef struct succession {
     size_t n, capacity;
     size_t newest;            /* the number of the one that the followers are compared with */
     size_t of_other_clusters; /* so many at the front belong to clusters that have ended */
-    uint32_t nodes_n;
+    sim_id nodes_n;
     sim_set voters;
     server_history servers[SIM_NODES_MAX + 1];
 } succession;
@@ -541,7 +541,7 @@ const trace_event *trace_leadership_place(const trace *t, const trace_leadership
 
 trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *n)
 {
-    succession s = {.nodes_n = t->header.nodes_n, .voters = t->members.voters};
+    succession s = {.nodes_n = (sim_id)t->header.nodes_n, .voters = t->members.voters};
     for (uint64_t i = 0; i < seq; i++) {
         const trace_event *e = &t->events[i];
         if (i && t->imported && e->kind == SIM_EVENT_SECTION) /* another cluster begins */
