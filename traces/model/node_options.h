@@ -33,6 +33,8 @@ typedef struct trace_setting {
 const sim_options *trace_model_options(const trace_model *m, sim_id node);
 const trace_setting *trace_model_setting(const trace_model *m, sim_id node,
                                          trace_option_id option);
+/* Whether the built-in core has made the run.  A recording may name any engine. */
+bool trace_is_of_built_in_core(const trace *t);
 /* Whether a node lacks a behavior when its option is off.  A library may have pre-vote or a
  * check of its quorum regardless, and its trace does not say so. */
 bool trace_obeys_options(const trace *t);

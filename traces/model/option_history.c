@@ -175,7 +175,12 @@ void option_history_free(option_history *h)
     sim_arena_free(&h->arena);
 }
 
+bool trace_is_of_built_in_core(const trace *t)
+{
+    return !t->foreign && strcmp(t->header.engine, "native") == 0;
+}
+
 bool trace_obeys_options(const trace *t)
 {
-    return t->foreign || strcmp(t->header.engine, "native") == 0;
+    return t->foreign || trace_is_of_built_in_core(t);
 }

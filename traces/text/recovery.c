@@ -8,6 +8,7 @@
 #include "sim/checker/rules.h"
 #include "sim/membership.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/node_options.h"
 #include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
 #include "traces/model/reruns.h"
@@ -303,7 +304,7 @@ static void put_cost(const account *a, sim_set recovered)
  */
 static bool is_of_plain_core(const trace *t)
 {
-    return !t->foreign && !t->header.bugs_n && strcmp(t->header.engine, "native") == 0;
+    return trace_is_of_built_in_core(t) && !t->header.bugs_n;
 }
 
 static const trace_event *cause_of(const trace *t, const trace_event *e)

@@ -45,7 +45,7 @@ static void read_delivery(const trace_model *model, const trace_event *e, peer_s
 {
     const trace_envelope *m = trace_envelope_of(e);
     const trace *t = trace_model_trace(model);
-    const bool is_built_in = !t->foreign && strcmp(t->header.engine, "native") == 0;
+    const bool is_built_in = trace_is_of_built_in_core(t);
     peer->heard = peer->heard ? peer->heard : e;
     search->may_have_acknowledged |=
         !is_built_in && !m->kind.rpc && m->kind.topic != SIM_RPC_VOTE;

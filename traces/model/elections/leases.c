@@ -231,7 +231,7 @@ trace_lease trace_model_lease(const trace_model *m, sim_id leader)
                    t,
                    leader,
                    n->term,
-                   .by_rounds = !t->foreign && strcmp(t->header.engine, "native") == 0,
+                   .by_rounds = trace_is_of_built_in_core(t),
                    .members = t->members,
                    .lease.kind = TRACE_LEASE_NONE};
     walk_term(&w);
