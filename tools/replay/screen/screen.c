@@ -21,8 +21,13 @@ enum {
     TINY_ROWS = 16,
     TWO_COLUMNS = 110,
     THREE_COLUMNS = 170,
-    DIAGRAM_MIN = 6, /* lines, unless an answer needs them */
-    DIAGRAM_BESIDE_STRIP = 9,
+    DIAGRAM_MIN = 6,          /* lines, unless an answer needs them */
+    DIAGRAM_BESIDE_STRIP = 9, /* lines that the diagram must keep if there is to be a strip */
+    STRIP_LINES = 2,
+    SCRIPT_USUAL = 3,
+    SCRIPT_MAX = 5,  /* for cited lines */
+    EVENT_LINES = 4, /* of the text about the current event */
+    TABLE_MIN = 4,
 };
 
 struct screen {
@@ -34,12 +39,12 @@ struct screen {
     pane whole; /* the last frame */
 };
 
-static int least(int a, int b)
+static int smaller(int a, int b)
 {
     return a < b ? a : b;
 }
 
-static int most(int a, int b)
+static int larger(int a, int b)
 {
     return a > b ? a : b;
 }
@@ -143,7 +148,8 @@ typedef struct room {
     const pane *answer; /* it takes the place of the reason; NULL: there is none */
 } room;
 
-static pane told(view *v, room r, int lines)
+/* The "story" is the text about the current event, or the reason for the failure. */
+static pane story_or_answer(view *v, room r, int lines)
 {
     return r.answer ? *r.answer : story_pane(v, r.width, lines);
 }
@@ -154,45 +160,64 @@ static void lay_out_tiny(view *v, room r, pane *out)
     pane event = pane_new(&v->f, r.width);
     if (v->shows_reason && v->failure->heading)
         pane_add_wrapped(&event, INK_BOLD, row_words(v->teller, &v->row, e->seq), 2);
-    const pane story = told(v, r, most((r.lines - event.n) / 2, 1));
+    const pane story = story_or_answer(v, r, larger((r.lines - event.n) / 2, 1));
     const nodes_table table = nodes_pane(v, r.width, r.lines - event.n - story.n);
     pane_put_below(out, &event);
     pane_put_below(out, event.n || r.answer ? &table.nodes : &story);
     pane_put_below(out, event.n || r.answer ? &story : &table.nodes);
 }
 
+/* The script's lines in one column.  left: the lines that it shares with diagram and strip. */
+static int narrow_script_lines(int cited, int left, int diagram_least)
+{
+    /* It wants the current line and the cited ones, or a sixth of a tall window. */
+    const int wanted = larger(smaller(1 + cited, SCRIPT_MAX), larger(SCRIPT_USUAL, left / 6));
+    const int beside_diagram = smaller(wanted, left - diagram_least);
+    /* For its minimum, it may take one line from a diagram with much evidence, and all but two
+     * from any other. */
+    const int diagram_keeps = diagram_least > DIAGRAM_MIN ? diagram_least - 1 : 2;
+    const int minimum = smaller(smaller(1 + cited, SCRIPT_USUAL), left - diagram_keeps);
+    return larger(beside_diagram, larger(minimum, 1));
+}
+
+/* The table of nodes gets the spare lines, within its minimum and half the window. */
+static nodes_table narrow_table(view *v, room r, int spare)
+{
+    return nodes_pane(v, r.width, larger(smaller(spare, r.lines / 2), TABLE_MIN));
+}
+
+/* The panes get their lines in this order: story, clients, queue and nodes, script, strip.  The
+ * diagram's minimum is set aside first, and it gets what remains.  The shares are heuristics.
+ */
 static void lay_out_narrow(view *v, room r, pane *out)
 {
-    enum { SCRIPT_USUAL = 3, SCRIPT_MAX = 5, EVENT_LINES = 4, TABLE_MIN = 4 };
+    const pane none = pane_new(&v->f, r.width);
     const int cited = v->shows_reason ? (int)v->failure->lines_n : 0;
-    const pane story =
-        told(v, r, v->shows_reason ? r.lines / 3 : most(EVENT_LINES, r.lines / 5));
-    const int diagram_least = most(DIAGRAM_MIN, diagram_essential_lines(v) + 1);
-    const int script_least = least(1 + cited, SCRIPT_USUAL);
+    const int story_lines = v->shows_reason ? r.lines / 3 : larger(EVENT_LINES, r.lines / 5);
+    const pane story = story_or_answer(v, r, story_lines);
+    const int diagram_least = larger(DIAGRAM_MIN, diagram_essential_lines(v) + 1);
+    const int script_least = smaller(1 + cited, SCRIPT_USUAL);
+    int spare = r.lines - story.n - diagram_least - script_least;
+
     pane queue = queue_pane(v, r.width, 1);
     pane clients = clients_pane(v, r.width, r.lines / 8);
-    int spare = r.lines - story.n - diagram_least - script_least;
-    if (diagram_least > DIAGRAM_MIN && spare - clients.n < TABLE_MIN)
-        clients = pane_new(&v->f, r.width);
+    const bool has_much_evidence = diagram_least > DIAGRAM_MIN;
+    if (has_much_evidence && spare - clients.n < TABLE_MIN)
+        clients = none;
     spare -= clients.n;
-    nodes_table table =
-        nodes_pane(v, r.width, most(least(spare - queue.n, r.lines / 2), TABLE_MIN));
+
+    nodes_table table = narrow_table(v, r, spare - queue.n);
     if (v->shows_reason && (table.left_out || spare - queue.n < TABLE_MIN)) {
-        table = nodes_pane(v, r.width, most(least(spare + 1, r.lines / 2), TABLE_MIN));
-        queue = pane_new(&v->f, r.width); /* nothing will be delivered any more */
+        table = narrow_table(v, r, spare + 1); /* with one line of the reserve */
+        queue = none;                          /* nothing will be delivered any more */
     }
+
     int left = r.lines - story.n - queue.n - clients.n - table.nodes.n;
-    const int script_wanted = most(least(1 + cited, SCRIPT_MAX), most(SCRIPT_USUAL, left / 6));
-    const int script_fitting =
-        diagram_least > DIAGRAM_MIN ? left - diagram_least + 1 : left - 2;
-    const pane script = script_pane(v, r.width,
-                                    most(least(script_wanted, left - diagram_least),
-                                         most(least(script_least, script_fitting), 1)),
-                                    false);
+    const pane script = script_pane(v, r.width, narrow_script_lines(cited, left, diagram_least),
+                                    /*has_heading=*/false);
     left -= script.n;
-    const pane strip = left - 2 >= most(DIAGRAM_BESIDE_STRIP, diagram_least)
-                           ? strip_of_leaders(v, r.width)
-                           : pane_new(&v->f, r.width);
+    const bool strip_fits = left - STRIP_LINES >= larger(DIAGRAM_BESIDE_STRIP, diagram_least);
+    const pane strip = strip_fits ? strip_of_leaders(v, r.width) : none;
     pane diagram = diagram_pane(v, r.width, left - strip.n);
     pane_fill(&diagram, left - strip.n);
     const pane order[] = {script, diagram, queue, table.nodes, clients, story, strip};
@@ -203,9 +228,10 @@ static void lay_out_narrow(view *v, room r, pane *out)
 /* The nodes beside their strips, and the clients below them. */
 static pane cluster_pane(view *v, int width, int lines)
 {
-    const int table_width =
-        least(width - 40, most(v->d->trace->sites.n ? 78 : 68, width * 2 / 5));
-    const pane clients = clients_pane(v, width, most(lines / 4, 1));
+    enum { STRIP_WIDTH_MIN = 40, TABLE_WIDTH = 68, TABLE_WIDTH_WITH_SITES = 78 };
+    const int needed = v->d->trace->sites.n ? TABLE_WIDTH_WITH_SITES : TABLE_WIDTH;
+    const int table_width = smaller(width - STRIP_WIDTH_MIN, larger(needed, width * 2 / 5));
+    const pane clients = clients_pane(v, width, larger(lines / 4, 1));
     const nodes_table table = nodes_pane(v, table_width, lines - 1 - clients.n);
     pane left = pane_new(&v->f, table_width);
     pane right = pane_new(&v->f, width - table_width - 2);
@@ -213,6 +239,7 @@ static pane cluster_pane(view *v, int width, int lines)
     pane_put_below(&left, &table.nodes);
     pane_add_heading(&right, INK_BOLD, "The whole run",
                      v->failure->has_failed ? "^ now  ! failure" : "^ now");
+    /* Each line of the table gets its node's strip, unless some line is not about one node. */
     int lanes = 0;
     bool has_each = true;
     while (lanes < (int)v->d->trace->header.nodes_n && lanes + 1 < table.nodes.n)
@@ -232,8 +259,8 @@ static pane third_column(view *v, int width, int lines, bool has_story)
         pane_add_heading(&out, INK_BOLD, "This event", "");
     const pane story = story_pane(v, width, has_story ? lines / 2 : 0);
     pane_put_below(&out, &story);
-    pane_fill(&out,
-              has_story ? most(out.n + 1, lines / 4) : 0); /* so that the rest stays put */
+    if (has_story) /* so that the rest stays put */
+        pane_fill(&out, larger(out.n + 1, lines / 4));
     const pane queue = queue_pane(v, width, (lines - out.n) / 3);
     pane_put_below(&out, &queue);
     pane_fill(&out, out.n + (queue.n > 0));
@@ -242,28 +269,40 @@ static pane third_column(view *v, int width, int lines, bool has_story)
     return out;
 }
 
+/* The width of the column with the script.  A large cluster needs more room for its lifelines.
+ */
+static int script_width(const view *v, int width)
+{
+    if (width >= THREE_COLUMNS)
+        return width / 4;
+    return v->d->trace->header.nodes_n > 5 ? 32 : 40;
+}
+
+/* From the top: the columns with the diagram; the story, unless a third column has it; and the
+ * cluster.  That gets up to two fifths of the lines, and the columns get what remains. */
 static void lay_out_wide(view *v, room r, pane *out)
 {
-    enum { THIRD_WIDTH = 50, EVENT_LINES = 4, QUEUE_LINES = 6 };
+    enum { THIRD_WIDTH = 50, QUEUE_LINES = 6, CLUSTER_MIN = 5 };
     const bool has_third = r.width >= THREE_COLUMNS;
-    pane story = has_third && !r.answer
-                     ? pane_new(&v->f, r.width)
-                     : told(v, r, v->shows_reason ? r.lines / 4 + 1 : EVENT_LINES);
+    pane story = pane_new(&v->f, r.width);
+    if (!has_third || r.answer)
+        story = story_or_answer(v, r, v->shows_reason ? r.lines / 4 + 1 : EVENT_LINES);
     if (!has_third && !r.answer && !v->shows_reason)
         pane_fill(&story, EVENT_LINES); /* so that the diagram does not jump with each key */
-    const pane cluster = cluster_pane(
-        v, r.width, most(least(r.lines * 2 / 5, r.lines - story.n - DIAGRAM_MIN), 5));
+    const int cluster_lines = smaller(r.lines * 2 / 5, r.lines - story.n - DIAGRAM_MIN);
+    const pane cluster = cluster_pane(v, r.width, larger(cluster_lines, CLUSTER_MIN));
     const int lines = r.lines - story.n - cluster.n;
-    const bool is_large = v->d->trace->header.nodes_n > 5;
-    const int side = has_third ? r.width / 4 : is_large ? 32 : 40;
-    const pane queue = queue_pane(v, side, has_third ? 0 : least(QUEUE_LINES, lines / 3));
-    pane left = script_pane(v, side, lines - queue.n, true);
+
+    const int side = script_width(v, r.width);
+    const pane queue = queue_pane(v, side, has_third ? 0 : smaller(QUEUE_LINES, lines / 3));
+    pane left = script_pane(v, side, lines - queue.n, /*has_heading=*/true);
     pane_fill(&left, left.n ? lines - queue.n : 0);
     pane_put_below(&left, &queue);
     const bool has_left = !trace_is_recording(v->d->trace) || left.n;
     pane top = diagram_pane(
         v, r.width - (has_left ? side + 2 : 0) - (has_third ? THIRD_WIDTH + 2 : 0), lines);
-    top = has_left ? pane_beside(&left, &top) : top;
+    if (has_left)
+        top = pane_beside(&left, &top);
     if (has_third) {
         const pane third = third_column(v, THIRD_WIDTH, lines, !r.answer);
         top = pane_beside(&top, &third);
@@ -286,7 +325,8 @@ static pane answer_pane(view *v, int rows, int columns)
         focus += strcspn(focus, "\n") + (strchr(focus, '\n') != NULL);
     pane out = pane_new(&v->f, columns);
     pane_add_wrapped(&out, "", sim_arena_text(&v->f.arena, text, (size_t)(focus - text)), 0);
-    d->scrolled = d->focus ? out.n - (rows / 2) : d->scrolled;
+    if (d->focus)
+        d->scrolled = out.n - (rows / 2);
     d->focus = 0;
     pane_add_wrapped(&out, "", focus, 0);
     return out;
@@ -298,9 +338,9 @@ static void add_page(view *v, pane answer, int rows, pane *out)
     debugger *d = v->d;
     const int lines = answer.n;
     const int hidden = lines - (rows - 1);
-    d->scrolled = most(least(d->scrolled, hidden), 0);
+    d->scrolled = larger(smaller(d->scrolled, hidden), 0);
     answer.lines += d->scrolled;
-    answer.n = least(lines, rows - 1);
+    answer.n = smaller(lines, rows - 1);
     pane_put_below(out, &answer);
     pane_fill(out, rows - 1);
     pane_add(out, 0, INK_DIM,
@@ -330,12 +370,14 @@ static void add_panes(view *v, const pane *answer, int rows, pane *out)
         lay_out_narrow(v, r, out);
     else
         lay_out_wide(v, r, out);
-    out->n = least(out->n, most(rows - 1, 1));
+    out->n = smaller(out->n, larger(rows - 1, 1));
     pane_fill(out, rows - 1);
     if (rows > 1)
         add_footer(v, out);
 }
 
+/* Appends a line without its trailing blanks, and with its color codes only if `colour` is set.
+ */
 static void put_line(const char *line, bool colour, sim_text *out)
 {
     const char *end = line + strlen(line);
@@ -365,7 +407,8 @@ void screen_draw(screen *s, int rows, int columns, sim_text *out)
     v->shows_reason = d->seq == s->failure.seq || d->seq == s->explained_seq;
     s->whole = pane_new(&v->f, columns);
     const pane answer = answer_pane(v, rows, columns);
-    d->paging = d->help || answer.n > most(rows - BESIDE_ANSWER - 1, rows >= 8);
+    const int answer_max = larger(rows - BESIDE_ANSWER - 1, rows >= 8 ? 1 : 0);
+    d->paging = d->help || answer.n > answer_max;
     if (d->paging)
         add_page(v, answer, rows, &s->whole);
     else
