@@ -1,4 +1,20 @@
-/* branch_point.c - finds the text that leads to an event (see branch_point.h). */
+/* branch_point.c - splits a scenario's text at an event of its run, so that the debugger's :do
+ * can insert a command there.
+ *
+ * For the event in which n2 wins its election, the pieces are:
+ *
+ *     before   timeout n2                 head = before + part
+ *     line     settle                     the command in which the event happens
+ *     part     settle until n2 leader     as much of `line` as leads to the event
+ *     after    expect n2 leader           rest = what remains of `line` (settle) + after
+ *
+ * A part is found by trial: a candidate is run after `before`, and is taken if it repeats the
+ * original events and stops at the right one.  A later candidate that fits replaces an earlier
+ * one, and one that does not fit changes nothing.  Only "cluster events" are compared, as
+ * compare_is_of_cluster() defines them.
+ *
+ * Each split_ function chooses the part, appends the remainder of the command to the rest, and
+ * returns false if no text reaches the event. */
 #include "tools/replay/branch_point.h"
 #include "scenarios/lang/stepper.h"
 #include "tools/cmd.h"
@@ -12,19 +28,20 @@
 typedef struct splitter {
     const branch_run *source;
     const trace *trace;
-    uint64_t seq;
+    uint64_t seq;                   /* the event at which to split */
     const char *expected_violation; /* of the whole scenario, or NULL */
     branch_point *point;
 
     /* The command that the event belongs to, or the next one. */
     size_t index; /* the number of commands if there is none */
     scenario_step command;
-    uint64_t first, last; /* its events */
-    bool failed, violates;
+    uint64_t first, last;    /* its events */
+    bool failed;             /* it stops the run, without a violation */
+    bool violates;           /* an invariant is violated when it ends */
     size_t earlier_failures; /* that --keep-going has passed over */
-    bool in_setup;
-    sim_text before, after; /* the text around it */
-    sim_text line;          /* itself, as it is written there */
+    bool in_setup;           /* the event precedes all commands, as a preset's election does */
+    sim_text before, after;  /* the text around it */
+    sim_text line;           /* itself, as it is written there */
 
     /* The line that leads from the start of the command to the point. */
     sim_text part;
@@ -75,6 +92,7 @@ __attribute__((format(printf, 3, 4))) static void add_line(const splitter *s, si
 
 /* ---- the command and the text around it --------------------------------------------- */
 
+/* Runs the scenario again, command by command, until one reaches the event or stops the run. */
 static bool locate_command(splitter *s)
 {
     const scenario *script = s->source->scenario;
@@ -137,6 +155,7 @@ static bool divide_source(splitter *s)
     const size_t indent = strspn(line, " \t"), len = strcspn(line, "\n");
     if (s->command.text && !scenario_step_is_line(&s->command, line))
         return false;
+    /* Cut inside a block, the text before the line does not parse. */
     sim_text_format(&s->before, "%.*s%s", (int)(line - text), text,
                     line > text && line[-1] != '\n' ? "\n" : "");
     if (!parses(&s->before)) {
@@ -158,11 +177,13 @@ static void divide_unrolled(splitter *s)
     scenario_overrides over = s->source->options.over;
     if (over.seed && *over.seed == scenario_config(script)->seed)
         over.seed = NULL;
-    sim_text text = {0}, *out = &s->before;
+    sim_text text = {0};
+    sim_text *out = &s->before; /* becomes `after` once the point is passed */
     scenario_write_quoted("scenario", scenario_title(script), &text);
     scenario_write_setup(script, &over, &text);
     append_literally(out, text.at);
-    out = s->in_setup ? &s->after : out;
+    if (s->in_setup)
+        out = &s->after;
     s->point->indent = 2;
     uint32_t sections_n;
     const scenario_section *sections = scenario_sections(script, &sections_n);
@@ -178,7 +199,8 @@ static void divide_unrolled(splitter *s)
                 break;
             const bool is_current = index == s->index && !s->in_setup;
             add_line(s, is_current ? &s->line : out, "%s", command.text);
-            out = is_current ? &s->after : out;
+            if (is_current)
+                out = &s->after;
         }
     }
     sim_text_free(&text);
@@ -188,7 +210,8 @@ static void divide_unrolled(splitter *s)
 
 /* Runs the lines after the text before the command. True if that repeats the source's cluster
  * events as far as it goes; *end is then the last of them. The caller frees *trial. */
-static bool repeats(splitter *s, const sim_text *lines, branch_run *trial, uint64_t *end)
+static bool run_and_compare(splitter *s, const sim_text *lines, branch_run *trial,
+                            uint64_t *end)
 {
     sim_text text = {0};
     append(&text, &s->before);
@@ -200,15 +223,16 @@ static bool repeats(splitter *s, const sim_text *lines, branch_run *trial, uint6
         return false;
     const compare_position parted = compare_cluster_events(s->trace, trial->result.trace);
     *end = compare_cluster_seq(s->trace, parted.common);
-    if (!parted.seq[1])
+    const uint64_t first_different = parted.seq[1]; /* in the trial; 0: none */
+    if (!first_different)
         return true;
     /* A later `expect violation` defers the early checks, and the text lacks that line. */
     if (s->point->awaited || !s->expected_violation ||
-        trial->result.trace->events[parted.seq[1] - 1].kind != SIM_EVENT_VIOLATION)
+        trial->result.trace->events[first_different - 1].kind != SIM_EVENT_VIOLATION)
         return false;
     s->point->awaited = s->expected_violation;
     branch_run_free(trial);
-    return repeats(s, lines, trial, end);
+    return run_and_compare(s, lines, trial, end);
 }
 
 /* Takes the line as the part if it ends at an event from low to high. Frees the line. */
@@ -218,10 +242,13 @@ static bool try_part(splitter *s, sim_text *line, uint64_t low, uint64_t high)
     uint64_t end = 0;
     const char *awaited = s->point->awaited;
     low = compare_cluster_seq(s->trace, compare_cluster_count(s->trace, low));
-    const bool fits =
-        repeats(s, line, &trial, &end) && end >= low && end <= high &&
-        trial.result.outcome.failures_n == s->earlier_failures &&
-        (trial.result.outcome.ending == SCENARIO_PASSED || trial.result.trace->violated);
+    bool fits = run_and_compare(s, line, &trial, &end);
+    if (fits) {
+        const bool fails_alike =
+            trial.result.outcome.failures_n == s->earlier_failures &&
+            (trial.result.outcome.ending == SCENARIO_PASSED || trial.result.trace->violated);
+        fits = low <= end && end <= high && fails_alike;
+    }
     if (fits) {
         s->end = end;
         s->point->violated = trial.result.trace->violated && !trial.result.outcome.has_gone_on;
@@ -234,6 +261,7 @@ static bool try_part(splitter *s, sim_text *line, uint64_t low, uint64_t high)
     return fits;
 }
 
+/* The part is empty, and the whole command goes to the rest. */
 static bool split_before(splitter *s)
 {
     append(&s->point->rest, &s->line);
@@ -241,6 +269,7 @@ static bool split_before(splitter *s)
     return try_part(s, &(sim_text){0}, reached, UINT64_MAX);
 }
 
+/* The part is the whole command. */
 static bool split_after(splitter *s)
 {
     return try_part(s, &s->line, s->last, s->last);
@@ -248,14 +277,22 @@ static bool split_after(splitter *s)
 
 /* ---- commands of many steps --------------------------------------------------------- */
 
-/* Adds the command with another duration, or only an `advance`. */
-static void add_timed(const splitter *s, sim_text *out, bool only_advance, sim_us us)
+static void add_advance(const splitter *s, sim_text *out, sim_us us)
 {
-    if (only_advance)
-        add_line(s, out, "advance %s", trace_duration(us).text);
-    else
-        add_line(s, out, "%.*s %s", s->command.stem_len, s->command.text,
-                 trace_duration(us).text);
+    add_line(s, out, "advance %s", trace_duration(us).text);
+}
+
+/* Adds the command with another duration.  Its "stem" is its text without the duration, or
+ * without the `until` of a `settle`. */
+static void add_with_duration(const splitter *s, sim_text *out, sim_us us)
+{
+    add_line(s, out, "%.*s %s", s->command.stem_len, s->command.text, trace_duration(us).text);
+}
+
+/* Whether the event is the last one of a command that fails. */
+static bool is_at_failure(const splitter *s)
+{
+    return s->failed && s->seq == s->last;
 }
 
 /* Tries to stop the command at a condition. Frees the condition. */
@@ -271,18 +308,21 @@ static bool try_condition(splitter *s, sim_text *condition, uint64_t low, uint64
     return try_part(s, &line, low, high);
 }
 
-/* A count of events can name any step. */
-static bool stop_by_count(splitter *s)
+/* Stops at a condition such as `event deliver at least 7 times`.  That can name any step, but
+ * reads badly, so the callers then try to replace it.  It counts the latest cluster event of
+ * the command up to the wanted one. */
+static bool try_count(splitter *s)
 {
-    while (s->seq > s->first && !compare_is_of_cluster(event_at(s, s->seq)))
-        s->seq--;
-    const trace_event *target = event_at(s, s->seq);
+    uint64_t counted = s->seq;
+    while (counted > s->first && !compare_is_of_cluster(event_at(s, counted)))
+        counted--;
+    const trace_event *target = event_at(s, counted);
     uint64_t count = 0;
-    for (uint64_t seq = s->seq; seq && event_at(s, seq)->section == target->section; seq--)
+    for (uint64_t seq = counted; seq && event_at(s, seq)->section == target->section; seq--)
         count += event_at(s, seq)->kind == target->kind;
     sim_text condition = sim_text_formatted("event %s at least %" PRIu64 " times",
                                             sim_event_kind_name(target->kind), count);
-    return try_condition(s, &condition, s->seq, s->last);
+    return try_condition(s, &condition, counted, s->last);
 }
 
 static void describe_change(const splitter *s, const trace_event *e, uint32_t field,
@@ -303,12 +343,13 @@ static void describe_change(const splitter *s, const trace_event *e, uint32_t fi
 }
 
 /* Replaces the count by a change of the last step, such as `n2 leader`. */
-static bool stop_by_change(splitter *s)
+static bool try_change(splitter *s)
 {
     static const uint32_t fields[] = {SIM_STATE_ROLE, SIM_STATE_COMMIT, SIM_STATE_LAST,
                                       SIM_STATE_VOTE, SIM_STATE_TERM};
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         const trace_event *e = event_at(s, s->end);
+        /* Search back to the delivery or timer with which the step began. */
         while (e->seq > s->first && !(e->delta->changed & fields[i]) &&
                e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER)
             e--;
@@ -337,60 +378,76 @@ static bool try_deliveries(splitter *s, uint64_t count, uint64_t low, uint64_t h
     return try_part(s, &line, low, high);
 }
 
+/* `deliver 5` becomes `deliver 2` and `deliver 3`. */
 static bool split_deliveries(splitter *s)
 {
     /* A message that is dropped on arrival counts too, so the number may be higher. */
     uint64_t count = deliveries_up_to(s, s->seq);
-    while (!try_deliveries(s, count, s->seq, s->last))
-        if (++count > s->command.amount || count > s->last - s->first || cmd_interrupted)
+    while (!try_deliveries(s, count, s->seq, s->last)) {
+        count++;
+        if (count > s->command.amount || count > s->last - s->first || cmd_interrupted)
             return false;
+    }
     if (count < s->command.amount)
         add_line(s, &s->point->rest, "deliver %" PRIu64, s->command.amount - count);
     return true;
 }
 
+/* `settle` can go on from any step, so the rest begins with the whole command again. */
 static bool split_settle(splitter *s)
 {
-    sim_text line = {0};
-    if (s->failed && s->seq == s->last) {
+    if (is_at_failure(s)) {
+        /* Without its `until`, it may make the same steps and not fail. */
+        sim_text line = {0};
         add_line(s, &line, "%.*s", s->command.stem_len, s->command.text);
-        if (!try_part(s, &line, s->last, s->last))
-            return split_before(s);
-    } else if (!stop_by_count(s)) {
-        return false;
-    } else if (s->end == s->last && !s->failed) {
-        return split_after(s);
-    } else if (!stop_by_change(s)) {
-        try_deliveries(s, deliveries_up_to(s, s->end), s->end, s->end);
-    }
-    append(&s->point->rest, &s->line);
-    return true;
-}
-
-static bool split_time(splitter *s)
-{
-    const bool awaits = s->command.verb == SIM_VERB_AWAIT;
-    const bool never = s->command.verb == SIM_VERB_NEVER;
-    sim_text line = {0};
-    if (s->failed && s->seq == s->last && !never) { /* the rest gets the whole time again */
-        add_timed(s, &line, true, s->command.amount);
         if (!try_part(s, &line, s->last, s->last))
             return split_before(s);
         append(&s->point->rest, &s->line);
         return true;
     }
-    if (!stop_by_count(s))
+    if (!try_count(s))
         return false;
-    if (s->end <= s->first)
-        return split_before(s);
-    if (awaits && s->end == s->last && !s->failed)
+    if (s->end == s->last && !s->failed) /* the event is in its last step */
         return split_after(s);
-    const sim_us elapsed = event_at(s, s->end)->at_us - event_at(s, s->first)->at_us;
-    if (never || !stop_by_change(s)) {
-        add_timed(s, &line, !never, elapsed);
-        try_part(s, &line, s->end, s->end);
+    /* If neither `settle until n2 leader` nor `deliver 3` fits, the count stays. */
+    if (!try_change(s))
+        (void)try_deliveries(s, deliveries_up_to(s, s->end), s->end, s->end);
+    append(&s->point->rest, &s->line);
+    return true;
+}
+
+/* For `advance`, `await` and `never`.  The rest gets the time that is left: `advance 1s` may
+ * become `await n2 leader within 1s` and `advance 700ms`. */
+static bool split_time(splitter *s)
+{
+    const bool is_await = s->command.verb == SIM_VERB_AWAIT;
+    const bool is_never = s->command.verb == SIM_VERB_NEVER;
+    sim_text line = {0};
+    if (is_at_failure(s) && !is_never) {
+        /* The time passes without the demand, and the rest gets the whole time again. */
+        add_advance(s, &line, s->command.amount);
+        if (!try_part(s, &line, s->last, s->last))
+            return split_before(s);
+        append(&s->point->rest, &s->line);
+        return true;
     }
-    add_timed(s, &s->point->rest, false, s->command.amount - elapsed);
+    if (!try_count(s))
+        return false;
+    if (s->end <= s->first) /* nothing has happened in it yet */
+        return split_before(s);
+    if (is_await && s->end == s->last && !s->failed) /* its condition has come true */
+        return split_after(s);
+
+    /* Try to replace the count, which stays if nothing else fits. */
+    const sim_us elapsed = event_at(s, s->end)->at_us - event_at(s, s->first)->at_us;
+    if (is_never) { /* only a shorter `never` goes on checking its condition */
+        add_with_duration(s, &line, elapsed);
+        (void)try_part(s, &line, s->end, s->end);
+    } else if (!try_change(s)) {
+        add_advance(s, &line, elapsed);
+        (void)try_part(s, &line, s->end, s->end);
+    }
+    add_with_duration(s, &s->point->rest, s->command.amount - elapsed);
     return true;
 }
 
@@ -400,8 +457,8 @@ static bool split_expanded(splitter *s, sim_text *lines)
     const uint64_t count = compare_cluster_count(s->trace, s->seq);
     branch_run expanded;
     uint64_t end = 0;
-    bool found =
-        repeats(s, lines, &expanded, &end) && compare_cluster_count(s->trace, end) >= count;
+    bool found = run_and_compare(s, lines, &expanded, &end) &&
+                 compare_cluster_count(s->trace, end) >= count;
     if (found) {
         found = split(&expanded, compare_cluster_seq(expanded.result.trace, count),
                       s->expected_violation, s->point);
@@ -417,7 +474,7 @@ static bool split_rounds(splitter *s)
     const bool elects = s->command.kind == SCENARIO_STEP_ELECT;
     const char *candidate = trace_command_on(event_at(s, s->first));
     sim_text lines = {0};
-    bool has_delivered = false;
+    bool has_delivered = false; /* since the last timer, so a `settle` precedes the next one */
     for (uint64_t seq = s->first + 1; seq <= s->last; seq++) {
         const trace_event *e = event_at(s, seq);
         has_delivered |= elects ? e->kind == SIM_EVENT_DELIVER : e->kind != SIM_EVENT_TIMER;
@@ -433,15 +490,18 @@ static bool split_rounds(splitter *s)
     add_line(s, &lines, "settle");
     if (!split_expanded(s, &lines))
         return false;
-    if (!elects) /* `converge` continues from any state */
+    if (!elects) { /* `converge` continues from any state */
         sim_text_clear(&s->point->rest);
-    if (!elects || (s->failed && s->seq == s->last))
         append(&s->point->rest, &s->line);
-    else
+    } else if (is_at_failure(s)) { /* the rest tries the election again */
+        append(&s->point->rest, &s->line);
+    } else { /* the remaining rounds do not check their outcome, as `elect` did */
         add_line(s, &s->point->rest, "expect %s leader", candidate);
+    }
     return true;
 }
 
+/* A preset leader is replaced by the commands that elect it, which can be split. */
 static bool split_setup(splitter *s)
 {
     sim_text leader = {0}, lines = {0};
@@ -466,17 +526,20 @@ static bool split_command(splitter *s)
                          (s->violates && event_at(s, s->seq)->kind == SIM_EVENT_VIOLATION);
     if (is_over && !s->failed)
         return split_after(s);
-    const bool has_begun = s->seq > s->first;
-    if (s->command.kind == SCENARIO_STEP_SETTLE)
+    const scenario_step_kind kind = s->command.kind;
+    const bool has_begun = s->seq > s->first; /* its first event is the command itself */
+    if (kind == SCENARIO_STEP_SETTLE)
         return has_begun ? split_settle(s) : split_before(s);
-    if (s->command.kind == SCENARIO_STEP_DELIVER_N)
+    if (kind == SCENARIO_STEP_DELIVER_N)
         return has_begun ? split_deliveries(s) : split_before(s);
-    if ((s->command.kind == SCENARIO_STEP_ELECT || s->command.kind == SCENARIO_STEP_CONVERGE) &&
-        (s->seq < s->last || s->failed))
-        return has_begun && compare_is_of_cluster(event_at(s, s->first + 1)) ? split_rounds(s)
-                                                                             : split_before(s);
-    if (s->command.kind == SCENARIO_STEP_FLOW)
+    if (kind == SCENARIO_STEP_FLOW)
         return has_begun ? split_time(s) : split_before(s);
+    const bool has_rounds = kind == SCENARIO_STEP_ELECT || kind == SCENARIO_STEP_CONVERGE;
+    if (has_rounds && (s->seq < s->last || s->failed)) {
+        const bool has_acted = has_begun && compare_is_of_cluster(event_at(s, s->first + 1));
+        return has_acted ? split_rounds(s) : split_before(s);
+    }
+    /* The command is not divided.  One that fails goes to the rest. */
     return s->failed ? split_before(s) : split_after(s);
 }
 

@@ -1,4 +1,7 @@
-/* debugger_commands.c - one function and one table row per command. */
+/* debugger_commands.c - the debugger's commands that begin with a colon, such as :why.
+ *
+ * The table `commands` has a row for each, from which come its help and its completion.  A
+ * command appends its output to d->answer, and returns false if the user has made a mistake. */
 #include "tools/replay/debugger_commands.h"
 #include "scenarios/lang/outline.h"
 #include "sim/base/input.h"
@@ -45,6 +48,8 @@ static bool command_frame(debugger *d, const char *unused)
     return true;
 }
 
+/* Appends "2: VALUE".  The value is printed aside, because a mistake gets no number, and a
+ * value that is indented begins on the next line. */
 static bool show_display(debugger *d, size_t i)
 {
     sim_text before = d->answer;
@@ -74,7 +79,8 @@ static bool command_display(debugger *d, const char *what)
         i++;
     if (!*what) {
         debugger_show_displays(d);
-        sim_text_put(&d->answer, d->answer.len ? "" : "nothing is displayed\n");
+        if (!d->answer.len)
+            sim_text_put(&d->answer, "nothing is displayed\n");
         return true;
     }
     if (i == DEBUGGER_DISPLAYS_MAX) {
@@ -97,7 +103,8 @@ static bool command_undisplay(debugger *d, const char *number)
         return false;
     }
     for (size_t i = 0; i < DEBUGGER_DISPLAYS_MAX; i++)
-        d->displays[i] = !n || i == n - 1 ? NULL : d->displays[i];
+        if (!*number || i == n - 1)
+            d->displays[i] = NULL;
     return command_display(d, "");
 }
 
@@ -165,9 +172,10 @@ static void focus_on_event(debugger *d, const trace_event *e)
     const char *found = NULL;
     for (const char *at = d->answer.at; (at = strstr(at, line.at)); at++)
         found = at;
-    d->focus = found != NULL;
-    for (const char *at = d->answer.at; found && at < found; at++)
-        d->focus += *at == '\n';
+    d->focus = found ? 1 : 0; /* the line of the last match, from 1 */
+    if (found)
+        for (const char *at = d->answer.at; at < found; at++)
+            d->focus += *at == '\n';
     sim_text_free(&line);
 }
 
@@ -180,47 +188,81 @@ static void add_reruns(debugger *d, const trace_reruns *reruns)
     sim_text_free(&paragraph);
 }
 
-/* reruns: about the failure at this event, or NULL. */
-static void explain_event(debugger *d, const trace_reruns *reruns)
+/* Whether the run waits in vain for something.  *why then has the reason. */
+static bool find_wait(const trace *t, const trace_event *e, bool at_failure, trace_waiting *why)
 {
-    trace lent = *d->trace;
-    lent.reruns = reruns;
-    const trace *t = &lent;
-    const trace_event *e = &t->events[d->seq - 1];
-    trace_waiting why = {0};
-    const bool at_failure = trace_is_failure(e) || d->seq == t->events_n;
-    const bool waits = trace_is_failure(e) && e->kind == SIM_EVENT_EXPECT
-                           ? trace_why_it_fails(t, d->seq, &why)
-                       : at_failure ? trace_why_run_fails(t, &why)
-                                    : trace_ends_stuck(t, &why);
-    const bool is_view = !waits && t->imported && why.lines_n; /* of servers without a leader */
-    trace_waiting request;
-    if ((waits || is_view) && at_failure)
-        add_waiting(d, &why);
-    if (waits && at_failure && trace_why_awaited(t, d->seq, &why, &request))
-        trace_waiting_print(&request, d->colour, &d->answer);
+    if (trace_is_failure(e) && e->kind == SIM_EVENT_EXPECT)
+        return trace_why_it_fails(t, e->seq, why);
+    return at_failure ? trace_why_run_fails(t, why) : trace_ends_stuck(t, why);
+}
+
+static void add_causes(debugger *d, const trace *t, const trace_reruns *reruns)
+{
     add_reruns(d, reruns);
     sim_text_put(&d->answer, "Causes\n");
     cause_tree_print(t, d->seq, d->colour, &d->answer);
-    for (uint32_t i = 0; at_failure && i < why.trail.n; i++) {
+}
+
+static void add_request(debugger *d, const trace *t)
+{
+    trace_waiting request;
+    if (trace_why_request(t, d->seq, &request))
+        trace_waiting_print(&request, d->colour, &d->answer);
+}
+
+/* At a failure or at the last event, the reason for a wait comes first, and then the causes. */
+static void explain_failure(debugger *d, const trace *t, const trace_reruns *reruns)
+{
+    const trace_event *e = &t->events[d->seq - 1];
+    trace_waiting why = {0};
+    const bool waits = find_wait(t, e, /*at_failure=*/true, &why);
+    /* Imported logs can end with servers that lack a leader, without proof of a wait. */
+    const bool has_reason = waits || (t->imported && why.lines_n);
+    if (has_reason)
+        add_waiting(d, &why);
+    trace_waiting awaited;
+    if (waits && trace_why_awaited(t, d->seq, &why, &awaited))
+        trace_waiting_print(&awaited, d->colour, &d->answer);
+    add_causes(d, t, reruns);
+    for (uint32_t i = 0; i < why.trail.n; i++) {
         trace_event_line(t, &t->events[why.trail.at[i] - 1], d->colour, &d->answer);
         sim_text_char(&d->answer, '\n');
     }
-    if (!at_failure)
-        debugger_explain_outages(d->outages, d->seq, d->colour, &d->answer);
-    if (!trace_is_failure(e) && !(waits && at_failure && why.request) &&
-        trace_why_request(t, d->seq, &request))
-        trace_waiting_print(&request, d->colour, &d->answer);
-    if (trace_is_failure(e) && !waits && !is_view)
+    const bool has_told_request = waits && why.request;
+    if (!trace_is_failure(e) && !has_told_request)
+        add_request(d, t);
+    if (trace_is_failure(e) && !has_reason)
         focus_on_event(d, e);
-    if (waits && !at_failure && !why.trail.n) {
+}
+
+/* Elsewhere the event's own causes come first, and the end of a stuck run last. */
+static void explain_earlier_event(debugger *d, const trace *t, const trace_reruns *reruns)
+{
+    trace_waiting why = {0};
+    const bool waits = find_wait(t, &t->events[d->seq - 1], /*at_failure=*/false, &why);
+    add_causes(d, t, reruns);
+    debugger_explain_outages(d->outages, d->seq, d->colour, &d->answer);
+    add_request(d, t);
+    const bool is_about_outage_or_bound = why.trail.n > 0;
+    if (waits && !is_about_outage_or_bound) {
         sim_text_format(&d->answer, "\nThe run fails at event %" PRIu64 ".\n",
                         trace_failing_seq(t));
         add_waiting(d, &why);
-    } else if (is_view && !at_failure) {
+    } else if (!waits && t->imported && why.lines_n) {
         sim_text_put(&d->answer, "\nAt the end of the logs:\n");
         add_waiting(d, &why);
     }
+}
+
+/* reruns: about the failure at this event, or NULL. */
+static void explain_event(debugger *d, const trace_reruns *reruns)
+{
+    trace with_reruns = *d->trace;
+    with_reruns.reruns = reruns;
+    if (trace_is_failure(&d->trace->events[d->seq - 1]) || d->seq == d->trace->events_n)
+        explain_failure(d, &with_reruns, reruns);
+    else
+        explain_earlier_event(d, &with_reruns, reruns);
 }
 
 static bool command_why(debugger *d, const char *unused)
@@ -358,12 +400,12 @@ static bool save(debugger *d, const char *argument, bool force)
 
 static bool command_save(debugger *d, const char *argument)
 {
-    return save(d, argument, false);
+    return save(d, argument, /*force=*/false);
 }
 
 static bool command_save_forced(debugger *d, const char *argument)
 {
-    return save(d, argument, true);
+    return save(d, argument, /*force=*/true);
 }
 
 static bool command_debug(debugger *d, const char *argument)
@@ -384,8 +426,12 @@ static bool command_quit(debugger *d, const char *unused)
 
 static bool command_help(debugger *d, const char *topic);
 
-/* What a command does, and what Tab offers for its argument. */
-enum { MOVES = 1, REPEATS = 2, TAKES_CONDITION = 4, TAKES_DETAIL = 8 };
+enum {
+    MOVES = 1,           /* it goes to another event */
+    REPEATS = 2,         /* it is kept in d->repeated, to be given again */
+    TAKES_CONDITION = 4, /* Tab offers nodes and conditions */
+    TAKES_DETAIL = 8,    /* Tab offers a node's fields and details */
+};
 
 static const struct command {
     const char *name;
@@ -595,6 +641,14 @@ static const char *tidy(char *line)
     return line + strspn(line, " \t:");
 }
 
+static bool fits_usage(const struct command *c, const char *arguments)
+{
+    const bool is_optional = *c->arguments == '[';
+    const bool is_wanted = *c->arguments != '\0';
+    const bool is_given = *arguments != '\0';
+    return is_optional || is_wanted == is_given;
+}
+
 void debugger_command(debugger *d, char *line)
 {
     const char *text = tidy(line), *arguments = debugger_next_word(text);
@@ -606,7 +660,7 @@ void debugger_command(debugger *d, char *line)
     d->focus = 0;
     if (!c)
         explain_unknown(d, text);
-    else if (*c->arguments != '[' && !*c->arguments != !*arguments)
+    else if (!fits_usage(c, arguments))
         sim_text_format(&d->answer, "usage: :%s%s%s\n", c->name, *arguments ? "" : " ",
                         c->arguments);
     else
@@ -643,30 +697,34 @@ void debugger_complete(void *self, const char *start, sim_text *out)
     const trace *t = ((const debugger *)self)->trace;
     start += strspn(start, " ");
     const struct command *c = command_of(start);
-    for (size_t i = 0; (!*start || (c && c->run == command_help)) && i < COMMANDS; i++)
-        sim_text_format(out, "%s\n", commands[i].name);
+    if (!*start || (c && c->run == command_help))
+        for (size_t i = 0; i < COMMANDS; i++)
+            sim_text_format(out, "%s\n", commands[i].name);
     if (!c)
         return;
-    const bool is_first = !*debugger_next_word(start), is_do = strcmp(c->name, "do") == 0;
+    const bool is_first_argument = !*debugger_next_word(start);
+    const bool is_do = strcmp(c->name, "do") == 0;
+    /* After its `if`, a watch takes a condition instead of nodes and a field. */
     const bool is_watch = c->run == debugger_watch && !strstr(start, " if ");
     const bool takes_condition =
         c->flags & TAKES_CONDITION || is_do || (c->run == debugger_watch && !is_watch);
-    if (c->run == command_help || (is_do && is_first)) {
+    if (c->run == command_help || (is_do && is_first_argument)) {
         scenario_names(offer_word,
                        &(word_filter){is_do ? "command" : "command condition", out});
         return;
     }
     if (c->run == command_info)
         sim_text_put(out, "breakpoints\ndisplay\nframe\nlocals\n");
-    if (!is_first && (is_watch || c->flags & TAKES_DETAIL))
+    if (!is_first_argument && (is_watch || c->flags & TAKES_DETAIL))
         put_fields(!is_watch, "", "\n", out);
-    if (!is_first && (is_watch || strstr(c->arguments, "POSITION")))
+    if (!is_first_argument && (is_watch || strstr(c->arguments, "POSITION")))
         sim_text_put(out, "if\n");
-    if (!takes_condition && !(is_first && (is_watch || c->run == command_log)))
+    if (!takes_condition && !(is_first_argument && (is_watch || c->run == command_log)))
         return;
     for (uint32_t i = 0; i < t->header.nodes_n; i++)
         sim_text_format(out, "%s\n", t->header.nodes[i]);
-    sim_text_put(out, is_watch ? "all\n" : "");
+    if (is_watch)
+        sim_text_put(out, "all\n");
     if (!takes_condition)
         return;
     scenario_names(

@@ -1,4 +1,8 @@
-/* engine_calls.c - see engine_calls.h. */
+/* engine_calls.c - finds the call into the engine that made an event, for `replay --debug`.
+ *
+ * A trace does not record calls.  So the scenario runs again, and each call is noted with the
+ * number of events before it.  Calls are numbered from 1, and 0 means none.  Most events follow
+ * their call, as a new role follows "timer".  Some precede it, as a request does "propose". */
 #include "tools/replay/engine_calls.h"
 #include "sim/base/memory.h"
 #include "sim/call_watch.h"
@@ -53,7 +57,9 @@ static void note_event(void *self, const sim_event *e)
 {
     (void)self;
     seen.events_n = e->seq;
-    size_t i = e->kind == SIM_EVENT_SEND && !e->as.message.forged ? seen.messages_n : 0;
+    if (e->kind != SIM_EVENT_SEND || e->as.message.forged)
+        return;
+    size_t i = seen.messages_n;
     while (i && seen.messages[i - 1].message != e->as.message.message)
         i--;
     if (i)
@@ -62,12 +68,13 @@ static void note_event(void *self, const sim_event *e)
 
 /* ---- from an event to its call; 0 is none ---- */
 
+/* Whether the name of call i is a substring of `names`, so "receive_more" covers "receive". */
 static bool is_named(size_t i, const char *names)
 {
     return i && i <= seen.calls_n && strstr(names, seen.calls[i].name);
 }
 
-/* node 0: of any node. */
+/* The node's latest call that began before this event.  node 0: of any node. */
 static size_t call_before(uint64_t seq, sim_id node)
 {
     size_t i = seen.calls_n;
@@ -98,6 +105,7 @@ static size_t call_after(const trace *t, const trace_event *e, const char *names
     return i;
 }
 
+/* The node's latest call, unless time has passed or another input has come since. */
 static size_t call_of_effect(const trace *t, const trace_event *e)
 {
     const size_t i = call_before(e->seq, e->node_id);
@@ -182,8 +190,9 @@ static uint64_t guilty_event(const trace *t)
 static bool agrees_up_to(const trace *t, const trace *again, uint64_t seq, sim_text *words)
 {
     trace head = *t;
-    head.events_n =
-        seq - (&t->events[seq - 1] == trace_engine_failure(t) && seq <= again->events_n);
+    head.events_n = seq;
+    if (&t->events[seq - 1] == trace_engine_failure(t) && seq <= again->events_n)
+        head.events_n--;
     head.complete = false;
     sim_text difference = {0};
     const bool agrees =
@@ -198,20 +207,31 @@ static bool agrees_up_to(const trace *t, const trace *again, uint64_t seq, sim_t
     return agrees;
 }
 
+/* The event that best shows what call i is about, or NULL.  A delivery or a timer is the first
+ * event after its call has begun.  Other inputs precede their call, so they are sought back to
+ * the previous call; there a command of the script will do, too. */
+static const trace_event *input_of(const trace *t, size_t i)
+{
+    const uint64_t before = seen.calls[i].events_before;
+    if (is_named(i, "receive_more timer wake call_failed") && before < t->events_n) {
+        const trace_event *next = &t->events[before];
+        return next->kind == SIM_EVENT_COMMAND || call_of(t, next) == i ? next : NULL;
+    }
+    const uint64_t before_previous = i > 1 ? seen.calls[i - 1].events_before : 0;
+    for (uint64_t seq = before; seq > before_previous; seq--) {
+        const trace_event *e = &t->events[seq - 1];
+        if (e->kind == SIM_EVENT_COMMAND || call_of(t, e) == i)
+            return e;
+    }
+    return NULL;
+}
+
+/* wanted: the event to stop at, if this call has made it; else NULL. */
 static void describe(const trace *t, size_t i, const trace_event *wanted, sim_text *out)
 {
     const call *c = &seen.calls[i];
-    const trace_event *shown = NULL;
-    const uint64_t next = c->events_before + 1;
-    if (is_named(i, "receive_more timer wake call_failed") && next <= t->events_n)
-        shown = &t->events[next - 1];
-    for (uint64_t seq = c->events_before; !shown && seq > (i > 1 ? c[-1].events_before : 0);
-         seq--)
-        if (t->events[seq - 1].kind == SIM_EVENT_COMMAND ||
-            call_of(t, &t->events[seq - 1]) == i)
-            shown = &t->events[seq - 1];
-    if (!shown || (shown->kind != SIM_EVENT_COMMAND && call_of(t, shown) != i))
-        shown = wanted;
+    const trace_event *input = input_of(t, i);
+    const trace_event *shown = input ? input : wanted;
     sim_text_format(out, "%s handles the call '%s'", t->names[c->node], c->name);
     if (wanted && shown != wanted)
         sim_text_format(out, ", which makes E%" PRIu64, wanted->seq);
@@ -253,10 +273,14 @@ uint64_t engine_calls_find(const trace *t, branch_run *prepared, uint64_t seq, s
         return 0;
     }
     const trace *again = prepared->result.trace;
-    const uint64_t wanted = seq ? seq : guilty_event(t), failure = trace_failing_seq(t);
-    if (!agrees_up_to(t, again, wanted ? wanted : failure, words))
+    /* Stop at the chosen event, or else at the one that breaks a rule, or else at the failure.
+     */
+    const uint64_t wanted = seq ? seq : guilty_event(t);
+    const uint64_t failure = trace_failing_seq(t);
+    const uint64_t stop = wanted ? wanted : failure;
+    if (!agrees_up_to(t, again, stop, words))
         return 0;
-    const trace_event *e = &again->events[(wanted ? wanted : failure) - 1];
+    const trace_event *e = &again->events[stop - 1];
     size_t i = wanted ? call_of(again, e) : call_before(failure, 0);
     if (!i && !seq) /* a node can be guilty of a step that Wavetank completes for it */
         i = call_before(e->seq, e->node_id);

@@ -1,4 +1,7 @@
-/* sampled_state.c - reads the simulator at the events that change a value. */
+/* sampled_state.c - gives the debugger values that a trace lacks, such as a match index.
+ *
+ * The scenario runs again, and the simulator is read at each event that may change the value.
+ * The run's digest proves that it was the same run. */
 #include "tools/replay/sampled_state.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
@@ -16,8 +19,10 @@ typedef struct sample_list {
 
 struct sampled_state {
     sample_kind kind;
-    sample_list lists[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1]; /* by node and peer */
-    const sim *cluster;                                      /* during the rerun */
+    /* By node, and then by peer for SAMPLE_MATCH, by timer for SAMPLE_DEADLINE, and else at 0.
+     */
+    sample_list lists[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1];
+    const sim *cluster; /* during the rerun */
     sim_arena texts;
     size_t text_bytes;
     bool uses_timer[SIM_TIMER_COUNT]; /* false: the engine may keep it by wake-ups instead */
@@ -56,6 +61,26 @@ static void sample_node(sampled_state *state, sim_id node, uint64_t seq)
     }
 }
 
+/* next: as in sample_deadlines(). */
+static void sample_deadline(sampled_state *state, sim_id id, sim_timer timer,
+                            const sim_event *next)
+{
+    const bool is_next = next && next->node == id;
+    const bool fires =
+        is_next && next->kind == SIM_EVENT_TIMER && next->as.timer.timer == timer;
+    const sim_us due =
+        fires ? sim_now(state->cluster) : sim_deadline(state->cluster, id, timer);
+    state->uses_timer[timer] |= due != SIM_US_MAX;
+    if (is_next && next->kind == SIM_EVENT_CRASH)
+        return;
+    /* The earlier sample of a firing timer stays valid, unless the node may have just armed it.
+     */
+    if (fires && state->rearming != id)
+        return;
+    add_sample(&state->lists[id][timer],
+               (sample){state->seq, .number = state->uses_timer[timer] ? due : SAMPLE_UNKNOWN});
+}
+
 /* Arming a timer has no event, and usually follows the last event of a step.  So the deadlines
  * after an event are read when the next one comes, or at the end (next is NULL).  By then, a
  * timer that fires in the next event is disarmed already, and so are those of a crash. */
@@ -63,18 +88,10 @@ static void sample_deadlines(void *self, const sim_event *next)
 {
     sampled_state *state = self;
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(sim_nodes(state->cluster)), id));)
-        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++) {
-            const bool is_next = next && next->node == id;
-            const bool fires =
-                is_next && next->kind == SIM_EVENT_TIMER && next->as.timer.timer == timer;
-            sim_us due =
-                fires ? sim_now(state->cluster) : sim_deadline(state->cluster, id, timer);
-            state->uses_timer[timer] |= due != SIM_US_MAX;
-            due = state->uses_timer[timer] ? due : SAMPLE_UNKNOWN;
-            if (fires ? state->rearming == id : !(is_next && next->kind == SIM_EVENT_CRASH))
-                add_sample(&state->lists[id][timer], (sample){state->seq, .number = due});
-        }
-    state->seq = next ? next->seq : state->seq;
+        for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
+            sample_deadline(state, id, timer, next);
+    if (next)
+        state->seq = next->seq;
     state->rearming = next && next->kind != SIM_EVENT_RESUME ? next->node : 0;
 }
 
@@ -86,7 +103,9 @@ static void observe(void *self, const sim_event *e)
     const bool changes_match = e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_ROLE ||
                                e->state.changed & (SIM_STATE_CONFIG | SIM_STATE_DURABLE);
     sample_list *own = state->lists[e->node];
-    if (e->kind == SIM_EVENT_RESTART && own->n) /* its new application does not exist yet */
+    /* At a restart the new application does not exist yet.  It will begin as the first one did,
+     * which the sample from before the first event shows. */
+    if (e->kind == SIM_EVENT_RESTART && own->n)
         add_sample(own, (sample){e->seq, .text = own->at[0].text});
     else if ((state->kind == SAMPLE_MATCH ? changes_match : changes_app) && !is_full(state))
         sample_node(state, e->node, e->seq);
@@ -113,8 +132,9 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
             state->uses_timer[timer] = !engine->wake;
         if (of_timers)
             sample_deadlines(state, NULL);
-        for (uint32_t node = 1; !of_timers && node <= sim_nodes(cluster); node++)
-            sample_node(state, (sim_id)node, 0);
+        else
+            for (uint32_t node = 1; node <= sim_nodes(cluster); node++)
+                sample_node(state, (sim_id)node, 0);
         sim_observe(cluster, (sim_observer){of_timers ? sample_deadlines : observe, state});
         scenario_outcome outcome;
         scenario_run_with(source->scenario, cluster, &source->options.over, &cmd_interrupted,

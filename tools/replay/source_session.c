@@ -1,4 +1,8 @@
-/* source_session.c - see source_session.h. */
+/* source_session.c - stops a debugger such as gdb in the engine's call that made an event.
+ *
+ * A first run, in a child process, finds the number of that call.  A second run counts the
+ * calls, and stops at that one.  It runs in a child too, unless the user has started Wavetank
+ * itself under a debugger. */
 #include "tools/replay/source_session.h"
 #include "sim/call_watch.h"
 #include "sim/engines/outside/outside.h"
@@ -19,9 +23,9 @@ static struct session {
     uint64_t seq;
     branch_run run;
     source_debugger kind;
-    bool is_debugged; /* by the user's own debugger */
-    uint64_t calls_left;
-    int input;
+    bool is_debugged;    /* by the user's own debugger */
+    uint64_t calls_left; /* up to and including the wanted one */
+    int input;           /* becomes the standard input of the children */
     int arrival[2]; /* a pipe, which gets the function's address when the run is at the call */
 } session;
 
@@ -72,6 +76,8 @@ static void wait_for_ide(void)
         continue;
 }
 
+/* Called before each call of the engine.  function: its address, or 0 if the engine is a
+ * separate program.  True asks the caller to stop a debugger at this call. */
 static bool count_call(sim_id node, const char *name, uintptr_t function)
 {
     enum { PAUSE_MS = 10 };
@@ -79,19 +85,27 @@ static bool count_call(sim_id node, const char *name, uintptr_t function)
     if (--session.calls_left)
         return false;
     sim_call_watch = NULL;
-    if (function && !session.is_debugged) /* Ctrl-C at the prompt is only for gdb */
-        setpgid(0, 0);
-    if (!session.is_debugged && write(session.arrival[1], &function, sizeof function) < 0)
-        return false;
+    const bool is_program = !function;
+    if (!session.is_debugged) { /* this is the child of run_in_child() */
+        if (!is_program)        /* Ctrl-C at the prompt is only for gdb */
+            setpgid(0, 0);
+        if (write(session.arrival[1], &function, sizeof function) < 0)
+            return false;
+    }
     if (session.kind == SOURCE_IDE) {
         wait_for_ide();
         return true;
     }
-    if (session.is_debugged && !function) /* that debugger cannot follow into a program */
+    if (session.is_debugged && is_program) { /* that debugger cannot follow into a program */
         SIM_STOP_DEBUGGER();
-    while (function && !session.is_debugged && !os_is_debugged())
+        return false;
+    }
+    if (session.is_debugged || is_program) /* the engine is under a debugger already */
+        return true;
+    /* The parent now attaches gdb, and gives it the function's address. */
+    while (!os_is_debugged())
         poll(NULL, 0, PAUSE_MS);
-    return function ? session.is_debugged : !session.is_debugged;
+    return false;
 }
 
 static void raise_trap(void)
@@ -104,7 +118,6 @@ static void ignore_actions(const sim_actions *todo)
     (void)todo;
 }
 
-/* If the user has quit, a program seems to have failed, and a plug-in runs on alone. */
 static void run_to_call(void)
 {
     static const sim_call_watcher watcher = {count_call, ignore_actions};
@@ -114,9 +127,13 @@ static void run_to_call(void)
     outside_begin_debugging(starts_debugger ? source_debugger_run : NULL);
     sim_call_watch = &watcher;
     sim_raise_trap = raise_trap;
-    if (run_scenario(session.run.scenario, &session.run.options, &(scenario_diagnostics){0},
-                     ran) &&
-        (is_attached ? os_is_debugged() : !(starts_debugger && ran->outcome.engine_failed))) {
+    const bool has_run = run_scenario(session.run.scenario, &session.run.options,
+                                      &(scenario_diagnostics){0}, ran);
+    /* A user who has quit the debugger is not told the ending.  A plug-in then runs on alone,
+     * and a program seems to have failed. */
+    const bool has_quit =
+        is_attached ? !os_is_debugged() : starts_debugger && ran->outcome.engine_failed;
+    if (has_run && !has_quit) {
         const char *why = ran->trace->footer.why;
         printf("The run has ended: %s\n", *why ? why : "passed");
     }
@@ -124,6 +141,7 @@ static void run_to_call(void)
     (void)fflush(NULL);
 }
 
+/* Forks, and returns true in the child. */
 static bool start_child(os_child *child)
 {
     if (os_child_start(child, false) != 0)
