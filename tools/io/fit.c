@@ -1,4 +1,8 @@
-/* fit.c - see fit.h. */
+/* fit.c - prints a finished report so that it fits the terminal's width.
+ *
+ * It recognizes four kinds of line by their text.  The table of nodes is split into several
+ * tables, a quoted line of source is cut off, a command is continued with a backslash, and
+ * anything else is wrapped at blanks. */
 #include "tools/io/fit.h"
 #include "sim/base/shell.h"
 #include "sim/os/os.h"
@@ -21,6 +25,7 @@ static int width_of(FILE *to)
     return columns && columns < COLUMNS_MIN ? COLUMNS_MIN : columns;
 }
 
+/* How many bytes of the line fit into so many columns. */
 static size_t fitting(const char *line, int columns)
 {
     return terminal_fitting(line, strcspn(line, "\n"), columns);
@@ -61,6 +66,7 @@ static size_t break_of(const char *line, size_t len, size_t room, bool has_argum
     size_t chosen = 0;
     for (size_t i = strspn(line, " "); i < len && (i <= room || !chosen); i++) {
         const bool begins_word = line[i] != ' ' && (!i || line[i - 1] == ' ');
+        /* A path with blanks begins with its quote, or with a dot, as ./'-a b' does. */
         if (has_arguments && begins_word && strchr("'\".", line[i])) {
             const size_t word = shell_word_length(line + i, len - i);
             i += word ? word - 1 : 0;
@@ -75,19 +81,20 @@ static size_t break_of(const char *line, size_t len, size_t room, bool has_argum
     return chosen ? chosen : len;
 }
 
-static void wrap(const char *line, int width, bool command, FILE *to)
+static void wrap(const char *line, int width, bool is_command_line, FILE *to)
 {
     const size_t blanks = strspn(line, " ");
     const int indent = (blanks < COLUMNS_MIN / 2 ? (int)blanks : 0) + HANGING_INDENT;
     size_t len = strcspn(line, "\n");
-    const bool has_arguments = command || memmem(line, len, " --", 3);
+    const bool has_arguments = is_command_line || memmem(line, len, " --", 3);
     for (int room = width; terminal_fitting(line, len, room) < len; room = width - indent) {
-        const size_t end = break_of(
-            line, len, terminal_fitting(line, len, command ? room - 2 : room), has_arguments);
+        const int columns = is_command_line ? room - (int)strlen(" \\") : room;
+        const size_t end =
+            break_of(line, len, terminal_fitting(line, len, columns), has_arguments);
         const size_t next = end + strspn(line + end, " ");
         if (next >= len)
             break;
-        fprintf(to, "%.*s%s\n%*s", (int)end, line, command ? " \\" : "", indent, "");
+        fprintf(to, "%.*s%s\n%*s", (int)end, line, is_command_line ? " \\" : "", indent, "");
         line += next;
         len -= next;
     }
@@ -101,7 +108,7 @@ static size_t cell_at(const char *row, int column)
     return blank + (row[blank] == ' ');
 }
 
-/* The column of the next heading; COLUMNS_MAX after the last. */
+/* The column of the next heading, which follows two blanks; COLUMNS_MAX after the last. */
 static int next_heading(const char *head, int column)
 {
     for (int i = column + 2; head[i] && head[i] != '\n'; i++)
@@ -114,6 +121,8 @@ static int next_heading(const char *head, int column)
  */
 static const char *split_table(const char *head, int width, FILE *to)
 {
+    /* Each round prints the screen columns of the names, and then those from `from` to `end`.
+     */
     const int names = next_heading(head, 2);
     const char *row = head;
     sim_text line = {0};
@@ -132,7 +141,7 @@ static const char *split_table(const char *head, int width, FILE *to)
                          cell_at(row, end) - cell_at(row, from));
             while (line.len && line.at[line.len - 1] == ' ')
                 line.at[--line.len] = '\0';
-            wrap(line.at, width, false, to);
+            wrap(line.at, width, /*is_command_line=*/false, to);
         }
     }
     sim_text_free(&line);
@@ -150,6 +159,22 @@ static bool is_command(const char *line, size_t len)
     return is_found;
 }
 
+/* The table of nodes begins with the headings "node" and "role", which may be colored. */
+static bool begins_node_table(const char *line)
+{
+    if (!sim_starts_with(after_color(line), "  node  "))
+        return false;
+    const char *second = line + strlen("  node");
+    return sim_starts_with(after_color(second + strspn(second, " ")), "role  ");
+}
+
+/* A diagnostic quotes its source as "  12 | text", with a caret in a line below. */
+static bool is_quoted_source(const char *line)
+{
+    const size_t gutter = strspn(line, " 0123456789");
+    return gutter && line[gutter] == '|';
+}
+
 void fit_print(const char *text, FILE *to)
 {
     const int width = width_of(to);
@@ -158,14 +183,12 @@ void fit_print(const char *text, FILE *to)
         return;
     }
     while (*text) {
-        const size_t gutter = strspn(text, " 0123456789"), len = strcspn(text, "\n");
-        if (sim_starts_with(after_color(text), "  node  ") &&
-            sim_starts_with(after_color(text + 6 + strspn(text + 6, " ")), "role  ")) {
+        const size_t len = strcspn(text, "\n");
+        if (begins_node_table(text)) {
             text = split_table(text, width, to);
             continue;
         }
-        if (gutter && text[gutter] == '|' &&
-            fitting(text, width) < len) /* source, or its caret */
+        if (is_quoted_source(text) && fitting(text, width) < len)
             fprintf(to, "%.*s…%s\n", (int)fitting(text, width - 1), text,
                     memchr(text, '\033', len) ? "\033[0m" : "");
         else

@@ -1,4 +1,9 @@
-/* worker_pool.c - starts, watches and ends worker processes (see worker_pool.h). */
+/* worker_pool.c - starts, watches and ends the child processes in which engines run.
+ *
+ * The parent has three links to each worker: a socket for tasks and replies (the "channel"), a
+ * pipe with all that the worker prints, and shared memory, which shows the engine's current
+ * call even if the worker hangs or dies.  A worker that ends in the middle of a task is "lost".
+ * The "client" is the subcommand that supplies the tasks (see worker_pool.h). */
 #include "tools/io/worker_pool.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/capture.h"
@@ -7,12 +12,11 @@
 #include "sim/engines/outside/output.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/cmd.h"
-#include "tools/io/terminal.h"
+#include "tools/io/pool_parts.h"
 
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdatomic.h>
@@ -32,8 +36,6 @@ enum {
     TICK_MAX_US = 2 * TICK_US,
     GRACE_US = 500 * MS,  /* from the signal that should end a call to SIGKILL */
     EXIT_US = 3 * SECOND, /* that a worker has to end by itself */
-    LOG_FIRST_US = 10 * SECOND,
-    LOG_PAUSE_MAX_US = 60 * SECOND,
 };
 
 typedef struct shared_state {
@@ -75,7 +77,10 @@ static struct {
     bool repeats_task;
 } parent;
 
-static bool progress_shown;
+bool pool_is_in_worker(void)
+{
+    return parent.shared != NULL;
+}
 
 static process *process_of(pool_worker *w)
 {
@@ -198,12 +203,12 @@ bool pool_failure_vanished(void)
 void pool_take_output(sim_text *out)
 {
     leave_if_dismissed();
-    ask_for_output(false, out);
+    ask_for_output(/*only_new=*/false, out);
 }
 
 static void copy_new_output(sim_text *out)
 {
-    ask_for_output(true, out);
+    ask_for_output(/*only_new=*/true, out);
 }
 
 /* A worker must not keep another one's pipes open, or that one would not see them close. */
@@ -360,7 +365,7 @@ void pool_stop(pool_worker *w)
 static bool repeat_task(process *p, pool_message *task, uint64_t limit_us)
 {
     task->is_repeated = true;
-    if (!pool_start(&p->worker, true))
+    if (!pool_start(&p->worker, /*foreign=*/true))
         return false;
     pool_assign(&p->worker, task, limit_us / SECOND);
     return true;
@@ -379,29 +384,30 @@ static outside_culprit culprit_of(const shared_state *shared, const pool_loss *l
     return outside_culprit_of(&shared->watch.evidence, number, outside_is_sanitized());
 }
 
-/* `overdue`: the pool has decided to kill it. */
-static void lose(process *p, bool overdue)
+/* Ends the worker, and finds out what has become of it.  The caller frees the loss's output. */
+static pool_loss end_lost_worker(process *p, bool is_killed)
 {
-    const pool_client *client = p->supervisor->client;
     const outside_watch *watch = &p->shared->watch;
     pool_loss loss = {.pid = p->child.pid};
     loss.status = os_child_end(&p->child);
     if (p->shared->passes_on_loss)
         loss.status = p->shared->child_status;
     const int number = WIFSIGNALED(loss.status) ? WTERMSIG(loss.status) : 0;
+    /* Calls are numbered, and enforce_deadline() notes the one that has taken too long. */
+    const bool is_in_overdue_call =
+        watch->state != OUTSIDE_IDLE && watch->overdue == watch->calls;
     /* SIGALRM itself kills a worker that has no handler for it, as while a library loads. */
-    if (watch->state != OUTSIDE_IDLE && watch->overdue == watch->calls &&
-        (overdue || number == SIGALRM))
+    if (is_in_overdue_call && (is_killed || number == SIGALRM))
         loss.call = watch->function;
-    loss.hung = overdue || loss.call;
-    loss.over_limit = overdue && !loss.call && p->limit_us && p->task_us > p->limit_us;
+    loss.hung = is_killed || loss.call;
+    loss.over_limit = is_killed && !loss.call && p->limit_us && p->task_us > p->limit_us;
     loss.culprit = culprit_of(p->shared, &loss);
     memcpy(loss.last_call, watch->evidence.last_call, sizeof loss.last_call);
     if (loss.call)
         snprintf(loss.reason, sizeof loss.reason,
                  "it was killed because it did not return from %s() within %d s", loss.call,
                  outside_watch_limit_s(watch));
-    else if (overdue)
+    else if (is_killed)
         strcpy(loss.reason, "it was killed at the time limit; see --engine-timeout");
     else if (number)
         snprintf(loss.reason, sizeof loss.reason, "died of signal %d (%s)", number,
@@ -411,8 +417,28 @@ static void lose(process *p, bool overdue)
                  WEXITSTATUS(loss.status));
     sim_text_put(&loss.output, "");
     outside_output_take(&p->output, &loss.output);
-    const bool repeats = p->shared->uses_library && !cmd_interrupted &&
-                         (loss.call || !(overdue || outside_signal_is_external(number)));
+    return loss;
+}
+
+/* A line library that is called directly takes the worker with it when it crashes or hangs.
+ * The task is then repeated with the library in a separate process.  That would not help after
+ * the limit of the whole task, or a signal from outside. */
+static bool should_repeat(const process *p, const pool_loss *loss)
+{
+    if (!p->shared->uses_library || cmd_interrupted)
+        return false;
+    if (loss->hung)
+        return loss->call != NULL;
+    return !outside_signal_is_external(WIFSIGNALED(loss->status) ? WTERMSIG(loss->status) : 0);
+}
+
+/* Repeats the task of a lost worker, or else tells the client.  is_killed: the worker has not
+ * ended by itself, but has taken too long. */
+static void lose(process *p, bool is_killed)
+{
+    const pool_client *client = p->supervisor->client;
+    pool_loss loss = end_lost_worker(p, is_killed);
+    const bool repeats = should_repeat(p, &loss);
     const uint64_t limit_us = p->limit_us;
     pool_message task = p->task;
     p->task = (pool_message){0};
@@ -443,13 +469,16 @@ static void enforce_deadline(process *p, uint64_t passed_us)
         kill(p->child.pid, SIGALRM);
     } else if (p->call_us > (cmd_interrupted ? 0 : allowed_us) + GRACE_US ||
                (p->limit_us && p->task_us > p->limit_us)) {
-        lose(p, true);
+        lose(p, /*is_killed=*/true);
     }
 }
 
 static void answer_about_output(process *p, pool_message *m)
 {
-    (m->only_new ? outside_output_copy_new : outside_output_take)(&p->output, &m->texts[0]);
+    if (m->only_new)
+        outside_output_copy_new(&p->output, &m->texts[0]);
+    else
+        outside_output_take(&p->output, &m->texts[0]);
     p->shared->has_output = p->output.kept.len > 0;
     p->shared->has_new_output = false;
     send_message(p->channel, m);
@@ -460,7 +489,7 @@ static void receive(process *p)
     const pool_client *client = p->supervisor->client;
     pool_message m;
     if (!receive_message(p->channel, &m)) {
-        lose(p, false);
+        lose(p, /*is_killed=*/false);
     } else if (m.about_output) {
         answer_about_output(p, &m);
     } else {
@@ -489,7 +518,7 @@ static void attend(process *p, const struct pollfd files[2], uint64_t tick_us)
     } else if (files[0].revents) {
         receive(p);
     } else if (ended) {
-        lose(p, false);
+        lose(p, /*is_killed=*/false);
     }
     if (p->worker.busy && cmd_interrupted)
         kill(p->child.pid, SIGTERM);
@@ -530,52 +559,6 @@ static void dismiss_workers(supervisor *s)
             await_dismissed(p, until_us);
 }
 
-/* ---- the progress line ------------------------------------------------------------------- */
-
-bool pool_can_show_progress(void)
-{
-    return isatty(STDOUT_FILENO) && !terminal_is_dumb();
-}
-
-void pool_clear_progress(void)
-{
-    if (progress_shown)
-        terminal_clear_line();
-    progress_shown = false;
-}
-
-static void show_progress(const pool_client *client)
-{
-    int rows, columns;
-    sim_text line = sim_text_of("");
-    client->describe(client->self, &line);
-    terminal_size(&rows, &columns);
-    terminal_clear_line();
-    printf("%.*s", (int)terminal_fitting(line.at, strcspn(line.at, "\n"), columns - 1),
-           line.at);
-    fflush(stdout);
-    progress_shown = true;
-    sim_text_free(&line);
-}
-
-/* Logs after 10, 20, 40 and 80 seconds, and then once a minute.  The time counts over all pools
- * of the program, because long work may consist of many short ones. */
-static void log_progress(const pool_client *client)
-{
-    static uint64_t began, due_us = LOG_FIRST_US;
-    began = began ? began : cmd_wall_us();
-    const uint64_t passed_us = cmd_wall_us() - began;
-    if (passed_us < due_us)
-        return;
-    sim_text line = sim_text_of("");
-    client->describe(client->self, &line);
-    if (line.len) {
-        due_us = passed_us + (passed_us < LOG_PAUSE_MAX_US ? passed_us : LOG_PAUSE_MAX_US);
-        cmd_message("still working after %" PRIu64 " s: %s", passed_us / SECOND, line.at);
-    }
-    sim_text_free(&line);
-}
-
 /* ---- the loop ---------------------------------------------------------------------------- */
 
 /* A search must not outlive the test runner that has started it.  At its timeout, `go test`
@@ -609,10 +592,11 @@ static bool schedule_all(supervisor *s, struct pollfd *files)
     const pool_client *client = s->client;
     bool busy = false;
     s->refusal = 0;
-    for (size_t i = 0; client->schedule && i < s->jobs; i++)
-        client->schedule(client->self, &s->processes[i].worker);
     pool_worker *first = &s->processes[0].worker;
-    if (!client->schedule && !s->is_assigned && pool_start(first, client->foreign)) {
+    if (client->schedule) {
+        for (size_t i = 0; i < s->jobs; i++)
+            client->schedule(client->self, &s->processes[i].worker);
+    } else if (!s->is_assigned && pool_start(first, client->foreign)) {
         pool_assign(first, &(pool_message){0}, client->limit_s);
         s->is_assigned = true;
     }
@@ -629,7 +613,8 @@ bool pool_run(const pool_client *client)
 {
     /* A worker takes three descriptors, and this process needs some for its own files. */
     const size_t descriptors = (size_t)sysconf(_SC_OPEN_MAX), most = descriptors / 4 + 1;
-    const size_t jobs = !client->schedule ? 1 : client->jobs < most ? client->jobs : most;
+    const size_t wanted = client->schedule ? client->jobs : 1;
+    const size_t jobs = wanted < most ? wanted : most;
     supervisor s = {
         .client = client, .jobs = jobs, .processes = sim_alloc(jobs * sizeof *s.processes)};
     struct pollfd *files = sim_alloc(2 * jobs * sizeof *files);
@@ -639,10 +624,10 @@ bool pool_run(const pool_client *client)
     const bool watches_reader = client->ends_with_reader && has_one_reader();
     uint64_t ticked = cmd_wall_us(), tick_us = 0;
     while (!must_stop(client) && schedule_all(&s, files)) {
-        if (shows && (tick_us || !progress_shown))
-            show_progress(client);
+        if (shows && (tick_us || !pool_is_progress_shown()))
+            pool_show_progress(client);
         else if (!shows && client->logs_progress)
-            log_progress(client);
+            pool_log_progress(client);
         poll(files, (nfds_t)(2 * jobs), TICK_US / MS);
         /* Before any reply is read: `go test` also deletes the engine, which is no finding. */
         if (watches_reader && !cmd_interrupted && reader_has_ended())
@@ -650,8 +635,11 @@ bool pool_run(const pool_client *client)
         /* A tick counts at most double.  While this process is suspended or cannot print, a
          * worker may be waiting for it, which is no hang. */
         const uint64_t passed = cmd_wall_us() - ticked;
-        tick_us = passed < TICK_US ? 0 : passed < TICK_MAX_US ? passed : TICK_MAX_US;
-        ticked += tick_us ? passed : 0;
+        tick_us = 0;
+        if (passed >= TICK_US) {
+            tick_us = passed < TICK_MAX_US ? passed : TICK_MAX_US;
+            ticked += passed;
+        }
         for (size_t i = 0; i < jobs && !must_stop(client); i++)
             if (s.processes[i].worker.running)
                 attend(&s.processes[i], &files[2 * i], tick_us);
@@ -691,93 +679,6 @@ int pool_report_loss(const pool_loss *loss, const char *during)
     cmd_message("%s", text.at);
     sim_text_free(&text);
     return CMD_SYSTEM;
-}
-
-/* ---- a single call ----------------------------------------------------------------------- */
-
-typedef struct single_call {
-    pool_function function;
-    pool_loss *loss;
-    bool answered;
-} single_call;
-
-static struct {
-    const char *activity, *subject;
-} calls;
-
-void pool_describe_calls(const char *activity, const char *subject)
-{
-    assert(!activity || subject);
-    calls.activity = activity;
-    calls.subject = subject;
-}
-
-static void describe_call(void *self, sim_text *line)
-{
-    (void)self;
-    sim_text_format(line, "%s %s", calls.activity, calls.subject);
-}
-
-static void make_call(void *self, pool_message *task)
-{
-    (void)task;
-    const pool_function *f = &((const single_call *)self)->function;
-    line_library_prefer(f->loads);
-    f->call(f->data);
-    pool_reply(&(pool_message){.head = f->data, .head_bytes = f->bytes});
-    _exit(CMD_OK); /* exit handlers would cost more than most calls */
-}
-
-static void receive_call(void *self, pool_worker *w, pool_message *reply)
-{
-    single_call *call = self;
-    assert(reply->head_bytes == call->function.bytes);
-    memcpy(call->function.data, reply->head, reply->head_bytes);
-    call->answered = true;
-    w->busy = true; /* there is no orderly exit to wait for */
-    pool_stop(w);
-}
-
-static void lose_call(void *self, pool_worker *w, const pool_loss *loss)
-{
-    (void)w;
-    const single_call *call = self;
-    *call->loss = *loss;
-    call->loss->output = (sim_text){0};
-    sim_text_add(&call->loss->output, loss->output.at, loss->output.len);
-}
-
-bool pool_call(pool_function function, pool_loss *loss)
-{
-    assert(!cmd_interrupted); /* the caller could not tell that from a loss */
-    outside_reuse(false);     /* the child must not share a waiting program with this process */
-    function.loads &= !parent.shared;
-    single_call call = {.function = function, .loss = loss};
-    *loss = (pool_loss){0};
-    if (!pool_run(&(pool_client){.self = &call,
-                                 .foreign = true,
-                                 .limit_s = function.limit_s,
-                                 .work = make_call,
-                                 .receive = receive_call,
-                                 .lose = lose_call,
-                                 .repeats_tasks = function.loads,
-                                 .describe = describe_call,
-                                 .hides_line = true,
-                                 .logs_progress = calls.activity && !parent.shared}))
-        exit(pool_report_refusal());
-    return call.answered;
-}
-
-bool pool_survives(void (*call)(void *data), void *data, size_t bytes, bool *hung)
-{
-    pool_loss loss;
-    if (pool_call((pool_function){.call = call, .data = data, .bytes = bytes}, &loss))
-        return true;
-    pool_end_unless_engine_failed(&loss);
-    if (hung)
-        *hung |= loss.hung;
-    sim_text_free(&loss.output);
-    return false;
 }
 
 void pool_end_unless_engine_failed(const pool_loss *loss)
