@@ -1,4 +1,8 @@
-/* import_answer.c - see import_answer.h. */
+/* import_answer.c - the first lines of the report of `wavetank import`: what happened to the
+ * leaders, the main cause, and what to look at next.  It also prints the diagnoses in full.
+ *
+ * A "diagnosis" is a cause with the log lines that prove or suggest it; its `cause` is 0 if
+ * none was found.  s->changes[i] is nonzero if leadership i has ended and has a diagnosis. */
 #include "tools/import/import_answer.h"
 
 #include "sim/base/lower_bound.h"
@@ -15,11 +19,20 @@
 
 enum { PATTERNS_SHOWN = 5, MEMBERS_SHOWN = 5, AFTERMATH_MAX = 8 };
 
+typedef enum urgency { /* a scale */
+                       URGENCY_NO_CAUSE,
+                       URGENCY_MINOR, /* planned, long past, or the effect of another cause */
+                       URGENCY_USUAL,
+                       URGENCY_STILL_WITHOUT_LEADER,
+                       URGENCY_LASTING, /* a misconfiguration or a broken member */
+} urgency;
+
 /* The diagnoses with one cause and server. */
 typedef struct pattern {
-    const trace_diagnosis *example; /* the first proven one, or else the first */
+    const trace_diagnosis
+        *example; /* of the most urgent: the first proven one, or else the first */
     size_t n, proven;
-    int urgency;
+    urgency urgency;
 } pattern;
 
 typedef struct patterns {
@@ -76,26 +89,28 @@ static bool is_long_past(const import_summary *s, const trace_diagnosis *d)
            trouble->at_us > latest->at_us + TRACE_LEAD_UP_US;
 }
 
-/* A cluster that is still without a leader matters most, and a planned change least. */
-static int urgency_of(const import_summary *s, const trace_diagnosis *d)
+static urgency urgency_of(const import_summary *s, const trace_diagnosis *d)
 {
     const trace_leadership *last =
         s->history.leaderships_n ? &s->history.leaderships[s->history.leaderships_n - 1] : NULL;
     if (d->cause == TRACE_CAUSE_UNREACHABLE || d->cause == TRACE_CAUSE_ENDLESS_CANDIDATE)
-        return 1; /* these are usually the effect of any other cause */
+        return URGENCY_MINOR; /* these are usually the effect of any other cause */
     if (trace_is_misconfiguration(d->cause) || trace_is_broken_member(d->cause))
-        return is_long_past(s, d) ? 1 : 4;
-    if (is_about_majority(d) && (!last || d->ended == last || d->evidence[0] > last->began) &&
+        return is_long_past(s, d) ? URGENCY_MINOR : URGENCY_LASTING;
+    const bool is_after_last_leader = !last || d->ended == last || d->evidence[0] > last->began;
+    if (is_about_majority(d) && is_after_last_leader &&
         trace_final_period(&s->history, d->evidence[0]->section))
-        return 3;
-    return d->cause == TRACE_CAUSE_HANDOVER || is_aftermath(s, d) ? 1 : d->cause ? 2 : 0;
+        return URGENCY_STILL_WITHOUT_LEADER;
+    if (d->cause == TRACE_CAUSE_HANDOVER || is_aftermath(s, d))
+        return URGENCY_MINOR;
+    return d->cause ? URGENCY_USUAL : URGENCY_NO_CAUSE;
 }
 
 static int by_importance(const void *a, const void *b)
 {
     const pattern *x = a, *y = b;
     if (x->urgency != y->urgency)
-        return y->urgency - x->urgency;
+        return x->urgency < y->urgency ? 1 : -1;
     if (x->n != y->n)
         return x->n < y->n ? 1 : -1;
     if (is_about_majority(x->example) != is_about_majority(y->example))
@@ -110,10 +125,12 @@ static patterns find_patterns(const import_summary *s)
     for (size_t i = 0; i < s->diagnoses.n; i++) {
         const trace_diagnosis *d = &s->diagnoses.at[i];
         pattern *p = &found.at[(size_t)d->cause * (SIM_NODES_MAX + 1) + d->server];
-        const int urgency = urgency_of(s, d);
-        if (!p->n || urgency > p->urgency ||
-            (urgency == p->urgency && d->proven > p->example->proven))
-            *p = (pattern){d, p->n, p->proven, urgency};
+        const urgency own = urgency_of(s, d);
+        if (!p->n || own > p->urgency ||
+            (own == p->urgency && d->proven && !p->example->proven)) {
+            p->example = d;
+            p->urgency = own;
+        }
         p->n++;
         p->proven += d->proven;
     }
@@ -175,8 +192,12 @@ static void put_changes(const import_summary *s, sim_text *out)
         const bool is_replaced = i + 1 < h->leaderships_n &&
                                  l[1].began->section == l->began->section &&
                                  (trace_was_elected(l + 1) || (l->term && l[1].term > l->term));
-        if (s->changes[i])
-            ++*(l->may_continue && !is_replaced ? &doubtful : &certain);
+        if (!s->changes[i])
+            continue;
+        if (l->may_continue && !is_replaced)
+            doubtful++;
+        else
+            certain++;
     }
     if (certain || doubtful) {
         sim_text_put(out, certain ? "A leadership ended " : "A leadership may have ended ");
@@ -204,13 +225,18 @@ static void put_changes(const import_summary *s, sim_text *out)
 
 static void put_longest_gap(const import_summary *s, import_gaps gaps, sim_text *out)
 {
-    const import_gap *longest = NULL;
-    for (size_t i = 0; i < gaps.n; i++)
-        if (!gaps.at[i].last->open && import_wall_us(gaps.at[i].first->from) &&
-            s->history.leaderships_n &&
-            gaps.at[i].first->from > s->history.leaderships->began &&
-            (!longest || import_gap_us(&gaps.at[i]) > import_gap_us(longest)))
-            longest = &gaps.at[i];
+    if (!s->history.leaderships_n)
+        return;
+    const import_gap *longest =
+        NULL; /* of those that follow the first leader, and have ended */
+    for (size_t i = 0; i < gaps.n; i++) {
+        const import_gap *gap = &gaps.at[i];
+        if (gap->last->open || !import_wall_us(gap->first->from) ||
+            gap->first->from <= s->history.leaderships->began)
+            continue;
+        if (!longest || import_gap_us(gap) > import_gap_us(longest))
+            longest = gap;
+    }
     if (!longest || import_gap_us(longest) < TRACE_STUCK_US)
         return;
     import_put_span(s,
@@ -275,9 +301,10 @@ static void put_main_cause(const import_summary *s, const pattern *p, sim_text *
     const bool is_loss =
         d->cause == TRACE_CAUSE_LOST_LOG || d->cause == TRACE_CAUSE_LOST_ENTRIES;
     const trace_event *cited = is_loss ? trace_last_evidence(d) : d->evidence[0];
-    sim_text_put(out, is_loss    ? "\nEvidence: "
-                      : d->cause ? "\nFirst evidence: "
-                                 : "\nFirst sign: ");
+    if (is_loss)
+        sim_text_put(out, "\nEvidence: ");
+    else
+        sim_text_put(out, d->cause ? "\nFirst evidence: " : "\nFirst sign: ");
     trace_put_evidence(s->t, cited, out);
     import_put_citation(s->t, cited, out);
 }
@@ -309,7 +336,7 @@ static void put_other_causes(patterns found, sim_text *out)
     for (size_t i = 1; i < found.n; i++) {
         const char *name = trace_cause_name(found.at[i].example->cause);
         const bool is_unknown = !found.at[i].example->cause;
-        size_t n = 0, first = i;
+        size_t n = 0, first = i; /* the total for this name is printed at its first pattern */
         for (size_t k = found.n - 1; k; k--) {
             if (strcmp(trace_cause_name(found.at[k].example->cause), name) != 0)
                 continue;
@@ -338,29 +365,37 @@ static const trace_leadership *loss_with_coincidence(const import_summary *s,
     return NULL;
 }
 
-static void put_coincidences(const import_summary *s, const trace_leadership *l, sim_text *out)
+/* Ends the sentence with the time of `end`, and what preceded it. */
+static void put_time_and_incidents(const import_summary *s, const trace_event *end,
+                                   const import_coincidences *found, sim_text *out)
 {
-    const trace_event *end = l ? l->ended : NULL;
-    if (!l && s->history.leaderships_n)
-        return;
-    const import_coincidences found =
-        l ? import_coincidences_of(s, l) : import_coincidences_without_leader(s, &end);
-    if (!found.n)
-        return;
-    if (l)
-        put_section(s->t, &s->diagnoses.at[s->changes[l - s->history.leaderships] - 1], out);
-    sim_text_put(out, "A coincidence, not a proof: ");
-    if (l)
-        sim_text_format(out, "the leadership of %s %sended at ", s->t->names[l->leader],
-                        l->may_continue ? "may have " : "");
-    else
-        sim_text_format(out, "%s was without a leader at ", end->node);
     trace_time_text(s->t, import_wall_us(end), out);
-    for (uint32_t i = 0; i < found.n; i++) {
-        sim_text_put(out, i + 1 < found.n ? ", " : ", and ");
-        import_put_coincidence(s, end, &found.at[i], out);
+    for (uint32_t i = 0; i < found->n; i++) {
+        sim_text_put(out, i + 1 < found->n ? ", " : ", and ");
+        import_put_coincidence(s, end, &found->at[i], out);
     }
     sim_text_put(out, ".\n");
+}
+
+/* l: from loss_with_coincidence(). */
+static void put_coincidences_of(const import_summary *s, const trace_leadership *l,
+                                sim_text *out)
+{
+    const import_coincidences found = import_coincidences_of(s, l);
+    put_section(s->t, &s->diagnoses.at[s->changes[l - s->history.leaderships] - 1], out);
+    sim_text_format(out, "A coincidence, not a proof: the leadership of %s %sended at ",
+                    s->t->names[l->leader], l->may_continue ? "may have " : "");
+    put_time_and_incidents(s, l->ended, &found, out);
+}
+
+static void put_coincidences_without_leader(const import_summary *s, sim_text *out)
+{
+    const trace_event *sign = NULL;
+    const import_coincidences found = import_coincidences_without_leader(s, &sign);
+    if (!found.n)
+        return;
+    sim_text_format(out, "A coincidence, not a proof: %s was without a leader at ", sign->node);
+    put_time_and_incidents(s, sign, &found, out);
 }
 
 /* Whether the majority may have been lost only because it has changed. */
@@ -377,10 +412,13 @@ static bool follows_change_of_members(const import_summary *s, const trace_diagn
 /* The servers that are named in a diagnosis come first, because their logs would show most. */
 static sim_set lacking_logs(const import_summary *s, const trace_diagnosis *d)
 {
-    const sim_set named =
-        d ? (d->server ? sim_one(d->server) : 0) | d->servers | (d->peer ? sim_one(d->peer) : 0)
-          : 0;
-    return named & ~s->t->logged ? named & ~s->t->logged : s->history.lacking_logs;
+    sim_set named = d ? d->servers : 0;
+    if (d && d->server)
+        named |= sim_one(d->server);
+    if (d && d->peer)
+        named |= sim_one(d->peer);
+    const sim_set lacking = named & ~s->t->logged;
+    return lacking ? lacking : s->history.lacking_logs;
 }
 
 static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim_text *out)
@@ -414,6 +452,7 @@ static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim
     }
 }
 
+/* The server says that it cannot campaign, or is no member itself. */
 static bool is_about_own_seat(const trace_event *e)
 {
     return trace_observes(e, SIM_OBSERVED_CANNOT_CAMPAIGN) ||
@@ -465,7 +504,10 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
     sim_text_char(out, '\n');
     if (found.n)
         put_main_cause(s, &found.at[0], out);
-    put_coincidences(s, loss, out);
+    if (loss)
+        put_coincidences_of(s, loss, out);
+    else if (!s->history.leaderships_n)
+        put_coincidences_without_leader(s, out);
     if (found.n) {
         put_broken_members(s, &found, out);
         put_other_causes(found, out);
@@ -540,13 +582,19 @@ void import_put_diagnoses(const import_summary *s, bool all, bool colour, sim_te
     size_t left_out = 0;
     if (found.n && found.at[0].example->cause)
         trace_put_heading("Diagnoses", colour, out);
-    for (size_t i = 0; all && i < s->diagnoses.n; i++)
-        if (s->diagnoses.at[i].cause)
-            put_diagnosis(s->t, &s->diagnoses.at[i], 0, out);
-    for (size_t i = 0; !all && i < found.n && found.at[i].example->cause; i++) {
-        if (i < PATTERNS_SHOWN)
-            put_diagnosis(s->t, found.at[i].example, found.at[i].n - 1, out);
-        left_out += found.at[i].n - (i < PATTERNS_SHOWN);
+    if (all) {
+        for (size_t i = 0; i < s->diagnoses.n; i++)
+            if (s->diagnoses.at[i].cause)
+                put_diagnosis(s->t, &s->diagnoses.at[i], 0, out);
+    } else { /* one example of each of the first patterns; those without a cause are sorted last
+              */
+        for (size_t i = 0; i < found.n && found.at[i].example->cause; i++) {
+            left_out += found.at[i].n;
+            if (i < PATTERNS_SHOWN) {
+                put_diagnosis(s->t, found.at[i].example, found.at[i].n - 1, out);
+                left_out--;
+            }
+        }
     }
     if (left_out)
         sim_text_format(out, "  … %zu more; list them with --all\n", left_out);

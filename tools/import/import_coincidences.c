@@ -1,4 +1,9 @@
-/* import_coincidences.c - see import_coincidences.h. */
+/* import_coincidences.c - finds what happened in the minute before a leadership ended.
+ *
+ * An "incident" is a change of members, a restart or a disk error.  It comes from an event of
+ * the recording, or from a "remark": a log line, or a series of like lines, that is kept beside
+ * it.  Up to three incidents are named as "coincidences", since no line proves them the cause.
+ */
 #include "tools/import/import_coincidences.h"
 
 #include "sim/base/lower_bound.h"
@@ -29,7 +34,8 @@ static import_incident incident_of(const import_summary *s, import_incident_kind
 static void add_events(import_summary *s, size_t *capacity)
 {
     const trace *t = s->t;
-    sim_set lists[SIM_NODES_MAX + 1] = {0}, running = 0;
+    sim_set lists[SIM_NODES_MAX + 1] = {0}; /* the voters that each server has logged last */
+    sim_set running = 0;                    /* the servers that are known to have run */
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
         if (e->kind == SIM_EVENT_SECTION) {
             memset(lists, 0, sizeof lists);
@@ -63,14 +69,17 @@ static void add_remarks(import_summary *s, size_t *capacity)
         import_incident incident = {r->is_disk_error ? IMPORT_DISK_ERROR : IMPORT_MEMBERS,
                                     r->first.wall_us + shift_us, r->server, .remark = r,
                                     .line = r->first};
-        /* A run has a line in every minute, but only its first and last one can be cited. */
+        /* A series without pauses has a line in every minute, so a disk error gets an incident
+         * for each minute.  Only the first and the last line are kept, so those in between cite
+         * the first. */
         const bool is_steady = r->is_disk_error && !r->has_pauses;
-        for (int64_t us = r->first.wall_us;
-             us == r->first.wall_us || (is_steady && us < r->last.wall_us);
-             us += TRACE_LEAD_UP_US) {
-            incident.at_us = us + shift_us;
-            add(s, capacity, incident);
-        }
+        add(s, capacity, incident);
+        if (is_steady)
+            for (int64_t us = r->first.wall_us + TRACE_LEAD_UP_US; us < r->last.wall_us;
+                 us += TRACE_LEAD_UP_US) {
+                incident.at_us = us + shift_us;
+                add(s, capacity, incident);
+            }
         incident.at_us = r->last.wall_us + shift_us;
         incident.line = r->last;
         if (r->last.wall_us > r->first.wall_us)
@@ -111,19 +120,23 @@ static bool precedes_first_leader(const import_summary *s, const import_incident
     return !latest || latest->began->section != incident->event->section;
 }
 
-/* The first election of a new or wholly restarted cluster always follows starts. */
+/* The first election of a new or wholly restarted cluster always follows starts, so those are
+ * no coincidences.  The cluster counts as such if several servers start before its first
+ * leader. A single start counts if the server is new: it has not run, and logs a term of at
+ * most 1. */
 static void ignore_cold_start(import_summary *s)
 {
     sim_set started = 0;
     for (size_t i = 0; i < s->incidents_n; i++)
         if (precedes_first_leader(s, &s->incidents[i]))
             started |= sim_one(s->incidents[i].server);
-    for (import_incident *start = s->incidents; start && start < s->incidents + s->incidents_n;
-         start++)
-        if (precedes_first_leader(s, start))
-            start->is_redundant =
-                sim_count(started) > 1 ||
-                (!start->has_run && start->event->delta->changed & SIM_STATE_TERM);
+    for (size_t i = 0; i < s->incidents_n; i++) {
+        import_incident *start = &s->incidents[i];
+        if (!precedes_first_leader(s, start))
+            continue;
+        const bool is_new = !start->has_run && start->event->delta->changed & SIM_STATE_TERM;
+        start->is_redundant = sim_count(started) > 1 || is_new;
+    }
 }
 
 void import_find_incidents(import_summary *s)
@@ -146,7 +159,9 @@ void import_find_incidents(import_summary *s)
 static bool is_of_group(const import_summary *s, const char *group, uint32_t section)
 {
     const log_result *r = s->result;
-    for (uint32_t i = 0; group && r->group_sections && i < r->groups_n; i++)
+    if (!group || !r->group_sections)
+        return true;
+    for (uint32_t i = 0; i < r->groups_n; i++)
         if (r->groups[i].section == section)
             return strcmp(r->groups[i].name, group) == 0;
     return true;
@@ -198,6 +213,8 @@ static void consider(import_coincidences *found, const import_incident *incident
     for (uint32_t i = 0; i < found->n; i++)
         if (are_same(&found->at[i], incident))
             return;
+    /* A new kind displaces the oldest incident that repeats a kind.  There are three kinds and
+     * three places, so that is the last or the middle one. */
     if (found->n == IMPORT_COINCIDENCES_MAX && !has_kind(found, found->n, incident->kind)) {
         const uint32_t last = --found->n;
         if (!has_kind(found, last, found->at[last].kind))
@@ -263,7 +280,8 @@ void import_put_incident(const import_summary *s, const import_incident *inciden
 {
     const log_remark *r = incident->remark;
     assert(!r != !incident->event);
-    trace_put_printable(r ? r->writer ? r->writer : "a server" : incident->event->node, out);
+    const char *writer = r ? r->writer : incident->event->node;
+    trace_put_printable(writer ? writer : "a server", out);
     if (incident->kind == IMPORT_RESTART) {
         sim_text_put(out, incident->has_run ? " restarted" : " started or restarted");
         return;
@@ -294,7 +312,7 @@ void import_put_coincidence(const import_summary *s, const trace_event *end,
     const bool goes_on = at_us != incident->at_us;
     import_put_incident(s, incident, out);
     import_put_span(s, goes_on ? " again and again, first " : " ",
-                    (uint64_t)(import_corrected_us(s, end) - at_us), false, out);
+                    (uint64_t)(import_corrected_us(s, end) - at_us), /*at_least=*/false, out);
     sim_text_put(out, " earlier (");
     if (incident->event)
         trace_origin_text(s->t, incident->event->origin, out);

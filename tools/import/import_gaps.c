@@ -1,4 +1,8 @@
-/* import_gaps.c - see import_gaps.h. */
+/* import_gaps.c - finds the "gaps" of imported logs: the times without a known leader.
+ *
+ * The history of leaders begins a new "period" whenever other servers follow no leader.  For a
+ * reader, adjacent periods are one gap.  A period is "proven" if the logs show that there was
+ * no leader, and otherwise the leader is only unknown. */
 #include "tools/import/import_gaps.h"
 
 #include "sim/base/memory.h"
@@ -10,20 +14,25 @@ bool import_gap_took_time(const import_summary *summary, const import_gap *gap)
     return import_gap_us(gap) || summary->result->whole_seconds || !origin || !origin->wall_us;
 }
 
-/* A server forgets its leader when it restarts or changes its role. If it does so in the gap
- * and later loses a leader, it has heard from that leader in between. */
+/* Some leaderships are known only from a line such as "lost leader s2".  This finds out whether
+ * one of those lay within the gap.  A server forgets its leader when it restarts or changes its
+ * role.  If it does so in the gap and later loses a leader, it has heard from it in between. */
 static bool led_within(const trace *t, const trace_leadership *l, const import_gap *gap)
 {
-    const trace_event *loss = l->began, *from = gap->first->from;
+    const trace_event *loss =
+        l->began; /* that line, which is the first sign of the leadership */
+    const trace_event *from = gap->first->from;
+    /* The server's campaign may precede the line, and must not count as a change of role. */
     const trace_event *place = trace_leadership_place(t, l);
     if (gap->first->proven || !trace_observes(loss, SIM_OBSERVED_HAD_LEADER) ||
         loss->section != from->section || gap->last->until < place)
         return false;
     for (const trace_event *e = place; e > t->events && e[-1].at_us >= from->at_us;) {
         e--;
-        if (e->node_id == loss->node_id && e->section == loss->section && !trace_witness(e) &&
-            (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_RESTART) &&
-            e->at_us + TRACE_PROMPT_US < loss->at_us)
+        const bool is_own_line =
+            e->node_id == loss->node_id && e->section == loss->section && !trace_witness(e);
+        const bool forgets_leader = e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_RESTART;
+        if (is_own_line && forgets_leader && e->at_us + TRACE_PROMPT_US < loss->at_us)
             return true;
     }
     return false;
@@ -37,6 +46,8 @@ static bool gap_continues(const import_summary *s, const trace_period *p, size_t
     if (p + 1 == h->periods + h->periods_n || p->until != p[1].from || p->proven ||
         p[1].proven || p->growth)
         return false;
+    /* A line that shows the previous leader still in office ends the gap, as does a new leader.
+     */
     const trace_event *shown = next ? h->leaderships[next - 1].shown : NULL;
     if (shown && shown > p->from && shown <= p->until)
         return false;

@@ -1,4 +1,9 @@
-/* import_report.c - the report of `wavetank import` for people. */
+/* import_report.c - the report of `wavetank import` for people.  import_put_report(), at the
+ * end, lists its paragraphs.
+ *
+ * The longest is "Who led when": each leadership with its beginning and end, and between them
+ * the "gaps", in which no leader is known (import_gaps.h).  Everywhere, `all` stands for --all,
+ * which keeps long lists whole. */
 #include "tools/import/import_answer.h"
 #include "tools/import/import_coincidences.h"
 #include "tools/import/import_text.h"
@@ -27,8 +32,10 @@ static void put_overview(const import_summary *s, sim_text *out)
     const log_result *r = s->result;
     const trace_event *first = s->t->events, *last = first;
     for (const trace_event *e = first; e < s->t->events + s->t->events_n; e++) {
-        first = import_wall_us(first) ? first : e;
-        last = import_wall_us(e) > import_wall_us(last) ? e : last;
+        if (!import_wall_us(first))
+            first = e;
+        if (import_wall_us(e) > import_wall_us(last))
+            last = e;
     }
     sim_text_format(out, "Read %" PRIu64 " line%s in %" PRIu32 " file%s", r->lines,
                     sim_plural(r->lines), r->files_n, sim_plural(r->files_n));
@@ -97,34 +104,39 @@ static void put_group(const import_summary *s, const log_group *group, sim_text 
     sim_text_put(out, end ? "\n" : "; not in the recording\n");
 }
 
-/* A shortened list keeps the groups that need attention. */
+/* A shortened list keeps the groups that need attention: those with two leaders or none, and
+ * the first LISTED_MAX whose leader is unknown.  Other groups of the recording are listed only
+ * while the list is shorter than that. */
 static void put_groups(const import_summary *s, bool all, bool colour, sim_text *out)
 {
     const log_result *r = s->result;
-    uint32_t shown = 0, left_out = 0, room = LISTED_MAX, unknown = 0;
+    const bool is_shortened = !all && r->groups_n > LISTED_MAX;
+    uint32_t shown = 0, unrecorded = 0, unknown = 0;
     trace_put_heading("Raft groups", colour, out);
     for (const log_group *g = r->groups; g < r->groups + r->groups_n; g++) {
         const char *end = import_group_end(s, g);
         const bool is_unknown = end && strcmp(end, "leader_unknown") == 0;
         unknown += is_unknown;
-        const bool alarms = g->two_leaders || (end && strcmp(end, "without_leader") == 0) ||
-                            (is_unknown && unknown <= LISTED_MAX);
-        left_out += !end;
-        if (!all && r->groups_n > LISTED_MAX && !alarms && !(end && room))
+        const bool needs_attention = g->two_leaders ||
+                                     (end && strcmp(end, "without_leader") == 0) ||
+                                     (is_unknown && unknown <= LISTED_MAX);
+        const bool is_recorded = end != NULL;
+        unrecorded += !is_recorded;
+        const bool has_room = is_recorded && shown < LISTED_MAX;
+        if (is_shortened && !needs_attention && !has_room)
             continue;
-        room -= room > 0;
         shown++;
         put_group(s, g, out);
     }
     if (shown < r->groups_n)
         sim_text_format(out, "  … %" PRIu32 " more; list them with --all\n",
                         r->groups_n - shown);
-    if (r->group_sections && left_out)
+    if (r->group_sections && unrecorded)
         sim_text_format(out,
                         "  A recording has at most %d servers, so %" PRIu32
                         " group%s checked only "
                         "for two leaders in one term.\n",
-                        SIM_NODES_MAX, left_out, left_out == 1 ? " is" : "s are");
+                        SIM_NODES_MAX, unrecorded, unrecorded == 1 ? " is" : "s are");
     if (r->group_sections)
         sim_text_put(out, "  Each group is judged separately. Select one with --group.\n");
 }
@@ -144,7 +156,7 @@ static void put_servers_without(const import_summary *s, const trace_period *p, 
     trace_put_nodes(s->t, always, SIM_NODES_MAX, out);
     sim_text_put(out, " followed none");
     if (timed && import_wall_us(p->from))
-        import_put_span(s, " for ", trace_period_us(p), false, out);
+        import_put_span(s, " for ", trace_period_us(p), /*at_least=*/false, out);
     if (others) {
         sim_text_put(out, ", as did ");
         trace_put_nodes(s->t, others, SIM_NODES_MAX, out);
@@ -158,22 +170,26 @@ static void put_parts(const import_summary *s, const import_gap *gap, const char
 {
     size_t n = 0;
     for (const trace_period *p = gap->first; p <= gap->last; p++) {
-        if (!p->without || !import_gap_took_time(s, &(import_gap){.first = p, .last = p}) ||
-            (!all && ++n > PARTS_MAX))
+        if (!p->without || !import_gap_took_time(s, &(import_gap){.first = p, .last = p}))
+            continue;
+        n++;
+        if (!all && n > PARTS_MAX)
             continue;
         sim_text_format(out, "%s  ", indent);
-        put_servers_without(s, p, true, out);
+        put_servers_without(s, p, /*timed=*/true, out);
         import_put_citation(s->t, p->from, out);
     }
-    if (n > PARTS_MAX)
+    if (!all && n > PARTS_MAX)
         sim_text_format(out, "%s  … %zu more; list them with --all\n", indent, n - PARTS_MAX);
 }
 
+/* has_details: with the obstacles that the servers logged during the gap. */
 static void put_gap(const import_summary *s, const import_gap *gap, const char *indent,
                     bool all, bool has_details, sim_text *out)
 {
     const trace_period *first = gap->first, *last = gap->last;
     const uint64_t us = import_gap_us(gap);
+    /* If one period fills the gap, its servers are named in the gap's own line. */
     const bool is_uniform = first == last || (us && trace_period_us(first) == us);
     sim_text_format(out, "%s%s", indent, first->proven ? "no leader" : "leader unknown");
     if (import_wall_us(first->from) && (!last->open || us))
@@ -183,13 +199,14 @@ static void put_gap(const import_summary *s, const import_gap *gap, const char *
                                                    : " until the logs end");
     if (is_uniform && first->without) {
         sim_text_put(out, "; ");
-        put_servers_without(s, first, false, out);
+        put_servers_without(s, first, /*timed=*/false, out);
     }
     import_put_citation(s->t, first->from, out);
     if (!is_uniform)
         put_parts(s, gap, indent, all, out);
-    const trace_obstacles seen = import_obstacles_of(s, first, last);
-    for (uint32_t i = 0; has_details && i < seen.n; i++) {
+    const trace_obstacles seen =
+        has_details ? import_obstacles_of(s, first, last) : (trace_obstacles){0};
+    for (uint32_t i = 0; i < seen.n; i++) {
         sim_text_put(out, indent);
         put_note(s->t, "  observed on ", seen.at[i], out);
     }
@@ -210,7 +227,7 @@ static void put_gaps(const import_summary *s, import_gaps gaps, const char *inde
 {
     for (size_t i = 0; i < gaps.n; i++) {
         if (all || gaps.n <= PERIODS_MAX || i < LISTED_FIRST || i >= gaps.n - LISTED_LAST)
-            put_gap(s, &gaps.at[i], indent, all, true, out);
+            put_gap(s, &gaps.at[i], indent, all, /*has_details=*/true, out);
         else if (i == LISTED_FIRST)
             sim_text_format(out, "%s… %zu more periods; list them with --all\n", indent,
                             gaps.n - LISTED_FIRST - LISTED_LAST);
@@ -282,10 +299,29 @@ static void put_skipped_terms(const trace_leadership *l, sim_text *out)
     sim_text_put(out, ", so it may have ended earlier\n");
 }
 
+/* If only other servers show the end, says since when the leader itself had been silent. */
+static void put_silence(const import_summary *s, const trace_leadership *l, sim_text *out)
+{
+    /* A leader that steps down at once was neither paused nor cut off. */
+    const bool was_alive = l->resigned && l->resigned->kind != SIM_EVENT_RESTART &&
+                           l->resigned->at_us - l->ended->at_us < TRACE_PROMPT_US;
+    if (!import_ended_unseen(l) || !l->last_seen || was_alive)
+        return;
+    sim_text_format(out, "    %s had logged nothing about Raft", s->t->names[l->leader]);
+    if (import_wall_us(l->last_seen) && l->last_seen->seq > s->result->recalled_n)
+        import_put_span(s, " for ", l->ended->at_us - l->last_seen->at_us, /*at_least=*/false,
+                        out);
+    else
+        sim_text_put(out, " since this line");
+    import_put_citation(s->t, l->last_seen, out);
+}
+
+/* Three events can describe an end.  Durations count up to l->ended, the first sign of it on
+ * any server.  `cited` is the line that is quoted: the same, or the beginning of a shutdown.
+ * l->resigned is the leader's own step-down, stop or restart, which may come later. */
 static void put_end(const import_summary *s, const trace_leadership *l, sim_text *out)
 {
     const trace *t = s->t;
-    const char *name = t->names[l->leader];
     if (!l->ended || (l->reason == TRACE_CLUSTER_ENDED && t->header.groups)) {
         put_open_end(s, l, l->ended ? l->ended : &t->events[t->events_n - 1], out);
         return;
@@ -295,7 +331,7 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
     if (trace_was_elected(l) && import_wall_us(l->began))
         import_put_span(
             s, l->reason == TRACE_RESTARTED || l->first_skipped ? " within " : " after ",
-            l->ended->at_us - l->began->at_us, false, out);
+            l->ended->at_us - l->began->at_us, /*at_least=*/false, out);
     sim_text_put(out, ": ");
     import_put_ending(t, l, out);
     import_put_citation(t, cited, out);
@@ -312,17 +348,7 @@ static void put_end(const import_summary *s, const trace_leadership *l, sim_text
     for (uint32_t i = 0; i < seen.n; i++)
         if (!is_same_line(seen.at[i], cited))
             put_note(t, "    observed on ", seen.at[i], out);
-    /* A leader that steps down at once was neither paused nor cut off. */
-    const bool was_alive = l->resigned && l->resigned->kind != SIM_EVENT_RESTART &&
-                           l->resigned->at_us - l->ended->at_us < TRACE_PROMPT_US;
-    if (import_ended_unseen(l) && l->last_seen && !was_alive) {
-        sim_text_format(out, "    %s had logged nothing about Raft", name);
-        if (import_wall_us(l->last_seen) && l->last_seen->seq > s->result->recalled_n)
-            import_put_span(s, " for ", l->ended->at_us - l->last_seen->at_us, false, out);
-        else
-            sim_text_put(out, " since this line");
-        import_put_citation(t, l->last_seen, out);
-    }
+    put_silence(s, l, out);
     if (l->resigned && l->resigned > cited && !trace_witness(l->resigned) &&
         !is_same_line(l->resigned, cited))
         put_resignation(t, l, out);
@@ -332,7 +358,7 @@ typedef struct listing { /* how far the list has come */
     const import_summary *s;
     bool all;
     import_gaps gaps;
-    size_t gap;
+    size_t gap;                 /* the next one to pass */
     const trace_event *section; /* the first event whose title is not printed yet */
 } listing;
 
@@ -421,7 +447,8 @@ static void put_counts(const import_summary *s, sim_id id, sim_text *out)
         const char *why = import_logged_reason(s->t, l);
         if (!*why && l->may_continue)
             why = l->reason == TRACE_REPLACED ? "may have been replaced" : "lost a follower";
-        why = *why ? why : endings[l->reason];
+        if (!*why)
+            why = endings[l->reason];
         const uint32_t number = key_number(&counts, why, strlen(why));
         counts.at[number].value++;
         total++;
@@ -470,8 +497,10 @@ static void put_longest(const import_summary *s, import_gaps gaps, bool proven, 
             if (is_counted(s, gap, proven) && (!previous || is_longer(previous, gap)) &&
                 (!longest || is_longer(gap, longest)))
                 longest = gap;
-        if (longest)
-            put_gap(s, previous = longest, "  ", false, false, out);
+        if (longest) {
+            put_gap(s, longest, "  ", /*all=*/false, /*has_details=*/false, out);
+            previous = longest;
+        }
     }
 }
 
@@ -596,8 +625,8 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
     }
     import_put_diagnoses(summary, all, colour, out);
     put_topics(summary, colour, out);
-    put_total_time(summary, gaps, true, colour, out);
-    put_total_time(summary, gaps, false, colour, out);
+    put_total_time(summary, gaps, /*proven=*/true, colour, out);
+    put_total_time(summary, gaps, /*proven=*/false, colour, out);
     free(gaps.at);
     if (summary->why.lines_n)
         trace_waiting_print(&summary->why, colour, out);
@@ -610,7 +639,7 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
     import_put_warnings(summary->result, colour, out);
     if (!summary->path)
         return;
-    trace_put_heading("What next", false, out);
+    trace_put_heading("What next", /*colour=*/false, out);
     sim_text_put(out, "  ");
     import_put_command(summary, "render --timeline", out);
     sim_text_put(out, "\n  ");

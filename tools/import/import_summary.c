@@ -1,4 +1,9 @@
-/* import_summary.c - leaderships, their endings and the gaps between them. */
+/* import_summary.c - collects what `wavetank import` has found in servers' logs, and words how
+ * each leadership ended.
+ *
+ * A "section" of the recording is one Raft group, test or cluster.  A "witness" is another
+ * server whose log reports an event.  An "obstacle" is a logged complaint, such as a slow disk.
+ */
 #include "tools/import/import_summary.h"
 
 #include "sim/base/compare.h"
@@ -94,7 +99,10 @@ static void name_other_groups(import_summary *s)
     uint32_t n = 0;
     for (const log_group *g = r->groups; g < r->groups + r->groups_n; g++) {
         if (!g->section || g->section == explained ||
-            !trace_final_period(&s->history, g->section) || ++n > NAMED_GROUPS_MAX)
+            !trace_final_period(&s->history, g->section))
+            continue;
+        n++;
+        if (n > NAMED_GROUPS_MAX)
             continue;
         sim_text_put(out, n > 1 ? ", " : "Other groups that end without a known leader: ");
         trace_put_printable(g->name, out);
@@ -116,12 +124,12 @@ import_summary import_summarize(const log_result *result, trace *t, const char *
     count_topics(&s);
     import_find_unexplained(&s);
     import_find_incidents(&s);
-    t->source_folder = folder;
+    t->source_folder = folder; /* citations omit it */
     s.end = trace_why_logs_end(t, &s.history, &s.why);
     if (result->group_sections && s.why.lines_n)
         name_other_groups(&s);
     const import_gaps gaps = import_find_gaps(&s);
-    t->source_folder = NULL;
+    t->source_folder = NULL; /* except in the stored answer, which has whole paths */
     import_put_answer(&s, gaps, &s.answer);
     t->source_folder = folder;
     free(gaps.at);
@@ -161,8 +169,10 @@ bool import_is_lower_bound(const import_summary *summary, const trace_period *pe
 {
     const trace_leader_history *h = &summary->history;
     const trace_leadership *before = import_leadership_at(h, period->from);
+    /* The beginning is exact only if the previous leader is seen to end at that time. */
     const bool began_there = before && before->ended && !import_ended_unseen(before) &&
                              before->ended->at_us == period->from->at_us;
+    /* If another period follows at once, the lack of a leader may go on in it. */
     const bool turns_unknown =
         period + 1 < h->periods + h->periods_n && period[1].from == period->until;
     return period->proven && (!began_there || turns_unknown);
@@ -210,8 +220,10 @@ static bool begins_campaign(const trace *t, const trace_event *term)
            term[1].node_id == term->node_id && term[1].as->vote.candidate == term->node_id;
 }
 
-/* Whether a change of role is known to be the step-down itself. Another server shows it only
- * afterwards, and an excerpt may end in the first lines of a restart. */
+/* Whether a change of role is known to be the step-down itself.  It is not if another server or
+ * a campaign shows it, which is only afterwards.  It is if the server logs more.  But its last
+ * line may be the first of a restart; as a heuristic, that counts only if its term is unknown.
+ */
 static bool is_step_down(const trace *t, const trace_event *role)
 {
     if (trace_witness(role) || trace_campaigns(role))
@@ -220,6 +232,34 @@ static bool is_step_down(const trace *t, const trace_event *role)
         if (e->node_id == role->node_id && !trace_witness(e))
             return true;
     return role->origin->term_unknown;
+}
+
+/* For a leader that has stepped down or seen a newer term.  why: its logged reason, or "". */
+static void put_step_down(const trace *t, const trace_leadership *leadership, const char *why,
+                          sim_text *out)
+{
+    const trace_event *e = leadership->ended;
+    const trace_event *cause = e->cause ? &t->events[e->cause - 1] : e;
+    const char *leader = t->names[leadership->leader];
+    if (!*why && leadership->reason == TRACE_STEPPED_DOWN)
+        why = !leadership->indirect && is_step_down(t, e) ? "stepped down"
+                                                          : "was no longer the leader";
+    bool names_sender = cause->kind == SIM_EVENT_DELIVER;
+    if (*why) {
+        sim_text_format(out, "%s %s", leader, why);
+        names_sender = names_sender && trace_envelope_of(cause)->reply &&
+                       strcmp(cause->origin->source, e->origin->source) == 0;
+    } else if (begins_campaign(t, e) || leadership->first_skipped ||
+               (leadership->indirect && cause->kind != SIM_EVENT_DELIVER)) {
+        /* The line shows the higher term, but not the moment at which the leader gave up. */
+        sim_text_format(out, "%s was in the higher term %" PRIu64, leader, e->delta->term);
+        names_sender = false;
+    } else {
+        sim_text_format(out, "%s saw the higher term %" PRIu64, leader, e->delta->term);
+    }
+    if (names_sender)
+        sim_text_format(out, " in a message from %s",
+                        t->names[trace_envelope_of(cause)->head.from]);
 }
 
 void import_put_ending(const trace *t, const trace_leadership *leadership, sim_text *out)
@@ -240,26 +280,7 @@ void import_put_ending(const trace *t, const trace_leadership *leadership, sim_t
     switch (leadership->reason) {
     case TRACE_STEPPED_DOWN:
     case TRACE_SAW_NEWER_TERM:
-        if (!*why && leadership->reason == TRACE_STEPPED_DOWN)
-            why = !leadership->indirect && is_step_down(t, e) ? "stepped down"
-                                                              : "was no longer the leader";
-        if (*why) {
-            sim_text_format(out, "%s %s", leader, why);
-            if (cause->kind == SIM_EVENT_DELIVER && trace_envelope_of(cause)->reply &&
-                strcmp(cause->origin->source, e->origin->source) == 0)
-                sim_text_format(out, " in a message from %s",
-                                t->names[trace_envelope_of(cause)->head.from]);
-            break;
-        }
-        if (begins_campaign(t, e) || leadership->first_skipped ||
-            (leadership->indirect && cause->kind != SIM_EVENT_DELIVER)) {
-            sim_text_format(out, "%s was in the higher term %" PRIu64, leader, e->delta->term);
-            break;
-        }
-        sim_text_format(out, "%s saw the higher term %" PRIu64, leader, e->delta->term);
-        if (cause->kind == SIM_EVENT_DELIVER)
-            sim_text_format(out, " in a message from %s",
-                            t->names[trace_envelope_of(cause)->head.from]);
+        put_step_down(t, leadership, why, out);
         break;
     case TRACE_STOPPED:
         sim_text_format(out, "%s stopped: %s", leader, e->as->lifecycle.how);

@@ -1,4 +1,10 @@
-/* import_unexplained.c - see import_unexplained.h. */
+/* import_unexplained.c - finds the warnings and errors in imported logs that nothing in the
+ * report accounts for, so that the answer does not sound healthier than the logs.
+ *
+ * An "occasion" is a time in which certain lines are to be expected: an election, a diagnosed
+ * fault, or a server's start or removal.  For example, a lost connection to s2 is explained
+ * while s2 restarts.  A "remark" is a line, or a series of like lines.  The rules are
+ * heuristics. */
 #include "tools/import/import_unexplained.h"
 
 #include "sim/base/memory.h"
@@ -32,6 +38,7 @@ typedef struct survey {
 
 /* ---- what happened when ---- */
 
+/* Widens the occasion by MARGIN_US at both ends.  Elections that overlap become one. */
 static void add(survey *v, occasion o)
 {
     v->occasions = sim_grow(v->occasions, &v->capacity, v->n + 1, sizeof o);
@@ -95,7 +102,8 @@ static void add_diagnoses(survey *v)
         if (!d->cause)
             continue;
         const trace_event *last = trace_last_evidence(d);
-        last = d->ended && d->ended->ended > last ? d->ended->ended : last;
+        if (d->ended && d->ended->ended > last)
+            last = d->ended->ended;
         const bool lasts =
             trace_is_misconfiguration(d->cause) || trace_is_broken_member(d->cause);
         add(v, (occasion){DIAGNOSIS, time_of(v, d->evidence[0]),
@@ -135,12 +143,15 @@ static void read_events(survey *v)
         }
         if (trace_observes(e, SIM_OBSERVED_LEADER) || trace_campaigns(e))
             v->seated[id] = e;
-        voters = e->kind == SIM_EVENT_SECTION ? 0 : voters;
+        if (e->kind == SIM_EVENT_SECTION)
+            voters = 0;
     }
 }
 
 /* ---- what accounts for a line ---- */
 
+/* A "sign" is the kind of problem that a line states.  Is this the one that leads to the cause?
+ */
 static bool rests_on_sign(trace_cause cause, sim_sign sign)
 {
     static const sim_sign signs[TRACE_CAUSE_COUNT] = {
@@ -158,14 +169,16 @@ static bool rests_on_sign(trace_cause cause, sim_sign sign)
 
 static bool diagnosis_accounts_for(const trace_diagnosis *d, const log_remark *r)
 {
+    /* Whether a server that the diagnosis names has written the line, or is the line's peer. */
     const bool is_writer = r->server && r->server == d->server;
     const bool is_peer = r->peer && (r->peer == d->server || sim_has(d->servers, r->peer));
-    if (r->subject == LOG_ABOUT_PROBLEM)
+    if (r->subject == LOG_ABOUT_PROBLEM) /* only the very problem that is diagnosed */
         return is_writer && rests_on_sign(d->cause, r->sign);
-    if (r->subject == LOG_ABOUT_CONNECTION)
+    if (r->subject ==
+        LOG_ABOUT_CONNECTION) /* that others cannot reach it excuses no line of its own */
         return is_peer || (is_writer && d->cause != TRACE_CAUSE_UNREACHABLE) ||
                (r->peer && d->cause == TRACE_CAUSE_HANDOVER && r->peer == d->peer);
-    if (r->subject == LOG_ABOUT_ELECTION)
+    if (r->subject == LOG_ABOUT_ELECTION) /* without a majority, everyone's elections fail */
         return is_writer || is_peer || d->cause == TRACE_CAUSE_MAJORITY_DOWN;
     return r->subject == LOG_ABOUT_ROUTINE && r->level == LOG_LEVEL_WARNING;
 }
@@ -175,26 +188,40 @@ static bool is_since(const survey *v, const trace_event *e, int64_t us)
     return e && time_of(v, e) >= us;
 }
 
+/* For the start or removal of a server.  us: the time of the line. */
+static bool absence_accounts_for(const survey *v, const occasion *o, const log_remark *r,
+                                 int64_t us)
+{
+    const bool is_writer = r->server == o->server;
+    if (r->subject == LOG_ABOUT_ROUTINE && is_writer) { /* during its shutdown */
+        const int64_t start_or_removal_us = o->until_us - MARGIN_US;
+        return o->has_stop && us <= start_or_removal_us;
+    }
+    if (r->subject == LOG_ABOUT_ROUTINE) /* others' errors count only after a logged stop */
+        return r->server && (r->level == LOG_LEVEL_WARNING || o->has_stop);
+    if (r->subject != LOG_ABOUT_CONNECTION || !r->peer)
+        return false;
+    if (r->peer == o->server) /* the others miss it */
+        return true;
+    /* A server that starts may miss a peer at first, if it reaches that peer later. */
+    return o->kind == START && is_writer && is_since(v, v->contact[r->server][r->peer], us);
+}
+
 static bool accounts_for(const survey *v, const occasion *o, const log_remark *r, int64_t us)
 {
     if (o->kind == DIAGNOSIS)
         return diagnosis_accounts_for(o->d, r);
     if (o->kind == ELECTION)
         return r->subject == LOG_ABOUT_ELECTION && r->server;
-    if (r->subject == LOG_ABOUT_ROUTINE && r->server == o->server) /* during its shutdown */
-        return o->has_stop && us <= o->until_us - MARGIN_US;
-    if (r->subject == LOG_ABOUT_ROUTINE)
-        return r->server && (r->level == LOG_LEVEL_WARNING || o->has_stop);
-    return r->subject == LOG_ABOUT_CONNECTION && r->peer &&
-           (o->server == r->peer || (o->kind == START && o->server == r->server &&
-                                     is_since(v, v->contact[r->server][r->peer], us)));
+    return absence_accounts_for(v, o, r, us);
 }
 
 /* A line without a stamp may belong to any occasion. */
 static bool is_line_explained(const survey *v, const log_remark *r, log_cited_line line)
 {
     const int64_t us = line.wall_us + v->s->result->servers[r->server].clock_shift_us;
-    if (r->subject == LOG_ABOUT_ITS_SEAT)
+    if (r->subject ==
+        LOG_ABOUT_ITS_SEAT) /* "I am no voter" is past once it follows or campaigns */
         return is_since(v, v->seated[r->server], us);
     for (const occasion *o = v->occasions; o < v->occasions + v->n; o++)
         if ((!line.wall_us || (us >= o->from_us && us <= o->until_us)) &&
@@ -274,7 +301,8 @@ static void add_unexplained(import_summary *s, const log_remark *r)
         return;
     }
     last->count += r->count;
-    last->last = r->last.wall_us >= last->last.wall_us ? r->last : last->last;
+    if (r->last.wall_us >= last->last.wall_us)
+        last->last = r->last;
     last->may_be_more |= r->may_be_more;
 }
 
@@ -326,7 +354,9 @@ bool import_is_quoted(const import_summary *s, const trace_event *e)
 const char *import_level_name(log_level level)
 {
     assert(level >= LOG_LEVEL_WARNING);
-    return level == LOG_LEVEL_FATAL ? "fatal" : level == LOG_LEVEL_ERROR ? "error" : "warning";
+    if (level == LOG_LEVEL_FATAL)
+        return "fatal";
+    return level == LOG_LEVEL_ERROR ? "error" : "warning";
 }
 
 static void put_noun(log_level level, uint64_t n, sim_text *out)
@@ -346,8 +376,11 @@ void import_put_unexplained_total(const import_summary *s, sim_text *out)
     for (log_level level = LOG_LEVEL_FATAL; left; level--) {
         if (!counts[level])
             continue;
-        const char *separator =
-            left == total ? " But " : sim_list_separator(counts[level], left + 1);
+        const char *separator = ", ";
+        if (left == total)
+            separator = " But ";
+        else if (left == counts[level]) /* the last level that has any */
+            separator = " and ";
         sim_text_format(out, "%s%" PRIu64 " ", separator, counts[level]);
         put_noun(level, counts[level], out);
         left -= counts[level];
