@@ -1,4 +1,5 @@
-/* optional.c - the trials of what an engine may offer. */
+/* optional.c - the trials of what an engine may offer, such as reads, snapshots and changes of
+ * members.  Each returns whether the engine passes (see trial.h). */
 #include "sim/disk_kind.h"
 #include "tools/trials/trials.h"
 
@@ -62,6 +63,7 @@ bool try_lease_read(trial *a)
            read_value(a, SIM_READ_LEASE, "a read under the leader's lease");
 }
 
+/* Asks n1 for a change of n4, or for the `wanted` members, and expects it to be answered. */
 static bool change(trial *a, sim_change what, sim_id who, const sim_membership *wanted,
                    const char *words)
 {
@@ -124,26 +126,29 @@ static bool catch_up(trial *a, sim_id leader)
     return trial_heartbeat(a, leader);
 }
 
-/* Whether the library has declined the snapshot, or is still at work, cannot be seen. */
 static bool has_failed(const trial *a, uint64_t request)
 {
     sim_request r;
     return request && sim_request_of(a->t, request, &r) && r.status == SIM_STATUS_FAILED;
 }
 
-static bool takes_no_snapshot(trial *a, uint64_t request)
+/* False if the request for a snapshot has failed, which ends the trial.  Whether the library
+ * has declined the snapshot, or is still at work, cannot be seen. */
+static bool expect_snapshot(trial *a, uint64_t request)
 {
     if (!has_failed(a, request))
+        return true;
+    /* An adapter that reports its library's memory may be unable to take one, through no fault
+     * of its own: that for a course's lab takes none if CommandIndex is not the log's index. */
+    if (sim_disk_kind_in(a->t).shows_memory) {
+        a->is_unsupported = true;
+        sim_text_put(&a->remark, "not judged, because no snapshot was taken");
         return false;
-    if (!sim_disk_kind_in(a->t).shows_memory)
-        return !trial_expect(
-            a, false,
-            "n1 has applied a command, but takes no snapshot when it is asked "
-            "to, neither as a leader nor as a follower: `compact` in the answer to `snapshot`");
-    /* The lab's adapter takes none if CommandIndex is not the log's index. */
-    a->is_unsupported = true;
-    sim_text_put(&a->remark, "not judged, because no snapshot was taken");
-    return true;
+    }
+    return trial_expect(
+        a, false,
+        "n1 has applied a command, but takes no snapshot when it is asked "
+        "to, neither as a leader nor as a follower: `compact` in the answer to `snapshot`");
 }
 
 /* n3 is cut off, so the other two need each other's vote. */
@@ -167,8 +172,10 @@ static bool give_leader_snapshot(trial *a)
         if (!change_leader(a, 1, 2) || !trial_propose(a, 2, "add 0") || !trial_heartbeat(a, 2))
             return false;
         id = trial_snapshot(a, 1);
+        if (!trial_settle(a))
+            return false;
     }
-    return (!has_declined || trial_settle(a)) && !takes_no_snapshot(a, id) &&
+    return expect_snapshot(a, id) &&
            trial_answered(a, id, "a snapshot of n1 (`compact` in the answer to it)") &&
            (!has_declined || change_leader(a, 2, 1));
 }
@@ -249,16 +256,18 @@ static bool applies_all(trial *a, const char *when)
     return true;
 }
 
-/* Lets n2 take and restore a snapshot twice, with a write in between.  If the two states
- * differ, the state machine got a command that the adapter did not report.  Returns false. */
-static bool restore_two_snapshots(trial *a)
+/* Gathers evidence for a trial that has failed.  n2 takes and restores a snapshot twice, with a
+ * write in between.  The audit (sim/engines/outside/audit.h) watches this: if the two states
+ * differ, the state machine got a command that the adapter did not report. */
+static void restore_two_snapshots(trial *a)
 {
-    for (int i = 0; i < 2 && a->engine->snapshot && !sim_violation(a->t); i++)
+    if (!a->engine->snapshot)
+        return;
+    for (int i = 0; i < 2 && !sim_violation(a->t); i++)
         if (!trial_propose(a, 1, "add 1") || !trial_heartbeat(a, 1) || !trial_snapshot(a, 2) ||
             !trial_settle(a) || !trial_do(a, DO_CRASH, 2) || !trial_do(a, DO_RESTART, 2) ||
             !trial_heartbeat(a, 1))
-            break;
-    return false;
+            return;
 }
 
 bool try_applied(trial *a)
@@ -266,8 +275,10 @@ bool try_applied(trial *a)
     if (!trial_lead(a) || !trial_propose(a, 1, "add 5") || !trial_propose(a, 1, "add 2") ||
         !trial_heartbeat(a, 1))
         return false;
-    if (!applies_all(a, "after two commands"))
-        return restore_two_snapshots(a);
+    if (!applies_all(a, "after two commands")) {
+        restore_two_snapshots(a);
+        return false;
+    }
     trial_do(a, DO_CRASH, 2);
     trial_do(a, DO_RESTART, 2);
     if (!trial_heartbeat(a, 1) || !applies_all(a, "after a restart"))

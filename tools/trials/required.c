@@ -1,4 +1,8 @@
-/* required.c - the trials of what every engine must do: elections, replication and restarts. */
+/* required.c - the trials of what every engine must do: elections, replication and restarts.
+ *
+ * Each returns whether the engine passes (see trial.h).  The checkers of Raft's invariants
+ * watch every step, so some trials only set up a situation, and expect nothing themselves.  An
+ * engine's "greeting" is its first message, in which it declares what it has and lacks. */
 #include "scenarios/run/judgment.h"
 #include "sim/disk_kind.h"
 #include "sim/message_kind.h"
@@ -67,10 +71,13 @@ bool try_votes(trial *a)
     if (!trial_boot(a, NULL) || !trial_do(a, DO_TIMEOUT, 1) || !trial_settle(a))
         return trial_expect(a, false, "%s", a->error.text);
     const sim_view *v = trial_view(a, 1);
-    const bool no_op = !(a->engine->lacks & SIM_LACKS_NO_OP);
     /* An adapter that only watches a library's memory cannot know whether it has a no-op. */
-    const bool denies_no_op = !no_op && !sim_disk_kind_in(a->t).shows_memory;
-    if (denies_no_op && v->role == SIM_LEADER && v->last.index == a->booted.last.index + 2)
+    const bool denies_no_op =
+        a->engine->lacks & SIM_LACKS_NO_OP && !sim_disk_kind_in(a->t).shows_memory;
+    /* Wavetank gives the new leader of such an engine one entry in place of the no-op.  So a
+     * second entry is the engine's own. */
+    const uint64_t with_one_entry = a->booted.last.index + 1;
+    if (denies_no_op && v->role == SIM_LEADER && v->last.index == with_one_entry + 1)
         trial_refute(
             a, CONTRADICTS_DEVIATION,
             "the engine declares that it has no `no_op`, but a new leader appends one");
@@ -85,7 +92,7 @@ bool try_votes(trial *a)
            trial_expect(a, v->last.index > a->booted.last.index,
                         "n1 is elected and appends nothing: greet with \"no_op\": false") &&
            trial_expect(
-               a, !denies_no_op || v->last.index == a->booted.last.index + 1, /* substitute */
+               a, !denies_no_op || v->last.index == with_one_entry,
                "n1 is elected and appends an entry, which its greeting (no_op) denies") &&
            (v->commit == v->last.index || trial_heartbeat(a, 1)) &&
            trial_expect(a, v->commit == v->last.index,
@@ -119,12 +126,12 @@ static bool two_candidates(trial *a, bool crash)
 
 bool try_second_vote(trial *a)
 {
-    return two_candidates(a, false);
+    return two_candidates(a, /*crash=*/false);
 }
 
 bool try_vote_kept(trial *a)
 {
-    return two_candidates(a, true);
+    return two_candidates(a, /*crash=*/true);
 }
 
 /* Only here does a commit rest on one disk alone, which shows a synchronous storage.  A new
@@ -146,7 +153,8 @@ bool try_sole_voter(trial *a)
     return trial_settle(a);
 }
 
-/* The same of entries would be seen by the checkers. */
+/* n1 needs n2, whose disk is held.  First n2 must not grant a vote that is not stored.  Then it
+ * must not acknowledge an entry that is not stored, which is left to the checkers. */
 bool try_slow_disk(trial *a)
 {
     if (!trial_boot(a, NULL))
@@ -238,7 +246,8 @@ bool try_crash(trial *a)
     return trial_elect(a, 1, 2) && trial_shows(a, 1, "7") && trial_shows(a, 3, "7");
 }
 
-/* The same with votes for a log that is behind, and a leader that lacks what is committed. */
+/* n3 misses a committed entry, and then stands.  If the others vote for its shorter log, the
+ * checkers see a leader that lacks what is committed. */
 bool try_missed_entry(trial *a)
 {
     if (!trial_lead(a))
@@ -270,6 +279,7 @@ bool try_deposed(trial *a)
         "started its election timer: only n1 can win, and it would never stand");
 }
 
+/* n1 is cut off with an entry that nobody else has, and must replace it by that of n2. */
 bool try_conflict(trial *a)
 {
     if (!trial_lead(a))
@@ -289,14 +299,16 @@ bool try_conflict(trial *a)
     return trial_shows(a, 1, "2");
 }
 
-/* Time flows, nodes crash and are cut off. */
+/* Time flows, with commands to all nodes.  In each of six rounds, one node is down or cut off
+ * for two seconds.  Afterwards all must have the same state. */
 bool try_time(trial *a)
 {
     if (!trial_boot(a, NULL))
         return false;
     for (int i = 0; i < 6; i++) {
         const sim_id who = (sim_id)(i % 3 + 1);
-        if (i % 2)
+        const bool is_cut_off = i % 2 == 1;
+        if (is_cut_off)
             trial_do(a, DO_ISOLATE, who);
         else
             trial_do(a, DO_CRASH, who);
@@ -307,7 +319,7 @@ bool try_time(trial *a)
                 trial_submit(a, id, "add 1");
         }
         trial_heal(a);
-        if (i % 2 == 0)
+        if (!is_cut_off)
             trial_do(a, DO_RESTART, who);
     }
     const bool good = trial_advance(a, 2000000);

@@ -1,4 +1,8 @@
-/* trial.c - the steps that trials are made of (see trial.h). */
+/* trial.c - the steps that the trials of `wavetank check --engine` are made of.
+ *
+ * A trial drives a small cluster by hand, to see whether an engine's adapter does one thing
+ * right.  Its steps are chained with &&, because each returns false at the first thing that is
+ * wrong (see trial.h).  The application is a sum: after "add 5" and "add 2" it shows "7". */
 #include "tools/trials/trial.h"
 #include "sim/engines/outside/audit.h"
 #include "sim/going_on.h"
@@ -65,14 +69,15 @@ void trial_end_run(trial *a, bool has_failed)
         sim_text_clear(&a->remark);
         sim_text_format(&a->remark, "not judged: %s", sim_unsupported(a->t));
     }
-    if (a->t)
+    if (a->t) {
         tally_count_waivers(&a->session->waivers,
                             &(run_caveats){.broken = sim_broken_waivers(a->t)});
-    a->script_fails |= a->t && sim_violation(a->t);
-    a->has_hung |= a->t && sim_engine_hung(a->t);
+        a->script_fails |= sim_violation(a->t) != NULL;
+        a->has_hung |= sim_engine_hung(a->t);
+    }
     sim_free(a->t);
     a->t = NULL;
-    sim_text later = {0};
+    sim_text later = {0}; /* only the trial's first contradiction is kept */
     if (!a->broken_rule.len)
         outside_audit_broken_rule(has_failed, &a->broken_rule);
     outside_audit_end(has_failed, a->contradiction.len ? &later : &a->contradiction);
@@ -92,7 +97,7 @@ bool trial_boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *op
         sim_options_set(&options, option, "on", NULL);
     if (a->mode)
         sim_options_set(&options, "modes", a->mode, NULL);
-    trial_end_run(a, false);
+    trial_end_run(a, /*has_failed=*/false);
     sim_text_clear(&a->script);
     sim_text_format(&a->script, "cluster %" PRIu32 "\n", nodes);
     if (spares)
@@ -123,6 +128,7 @@ bool trial_boot(trial *a, const char *option)
                              : trial_boot_cluster(a, 3, 0, option);
 }
 
+/* A "wake-up" is a call that an engine has asked for at a certain time, for work of its own. */
 enum { MOMENT_US = 5000 };
 
 /* Lets the time pass until the wake-ups that are due in a moment.  False: nothing came of it.
@@ -150,6 +156,7 @@ bool trial_settle(trial *a)
     return trial_expect(a, good, "messages go to and fro without an end: %s", a->error.text);
 }
 
+/* Fires the heartbeat timer, and notes the message's type if it is none of Raft's own. */
 static bool beat(trial *a, sim_id leader)
 {
     const bool is_sent = trial_do(a, DO_HEARTBEAT, leader);
@@ -196,18 +203,25 @@ static bool stand(trial *a, sim_id id)
             trial_do(a, DO_TIMEOUT, id));
 }
 
+/* Fires election timers until the node leads, and delivers the messages after each.  The first
+ * four attempts alternate between the node and `other`, which may refuse its vote until it has
+ * missed the old leader too.  A library that repeats its pre-votes may split the vote that way,
+ * so the last two attempts leave `other` alone. */
 bool trial_elect(trial *a, sim_id id, sim_id other)
 {
-    /* A library that repeats its pre-votes may split the vote, so the last attempts leave the
-     * other node alone. */
-    enum { TURNS = 4, ATTEMPTS = 6 };
+    enum { ALTERNATING = 4, ATTEMPTS = 6 };
     for (int i = 0; i < ATTEMPTS && trial_view(a, id)->role != SIM_LEADER; i++) {
-        if (!(i % 2 && i < TURNS ? forget_leader(a, other) : stand(a, id)))
+        const bool is_others_turn = i % 2 == 1 && i < ALTERNATING;
+        const bool has_fired = is_others_turn ? forget_leader(a, other) : stand(a, id);
+        if (!has_fired)
             break;
-        /* With equal timeouts, the other node would stand and win as soon as time passes. */
+        /* With equal timeouts, the other node would stand and win as soon as time passes.  So
+         * the first attempt then only delivers, whereas trial_settle() also awaits wake-ups. */
         const bool is_due =
             sim_deadline(a->t, other, SIM_TIMER_ELECTION) <= sim_now(a->t) + MOMENT_US;
-        if (!(i == 0 && is_due && trial_deliver_all(a)) && !trial_settle(a))
+        if (i == 0 && is_due && trial_deliver_all(a))
+            continue;
+        if (!trial_settle(a))
             break;
     }
     return trial_expect(
@@ -255,12 +269,14 @@ bool trial_propose(trial *a, sim_id to, const char *command)
     sim_request r;
     if (!trial_settle(a))
         return false;
-    if (id && sim_request_of(a->t, id, &r) && r.status == SIM_STATUS_PENDING &&
-        (!trial_expect(a, await_append(a, to, last, id),
-                       "n%d leads, and neither refuses a command nor appends it to its log",
-                       to) ||
-         !trial_heartbeat(a, to)))
-        return false;
+    if (id && sim_request_of(a->t, id, &r) && r.status == SIM_STATUS_PENDING) {
+        const bool is_taken_up = await_append(a, to, last, id);
+        if (!trial_expect(a, is_taken_up,
+                          "n%d leads, and neither refuses a command nor appends it to its log",
+                          to) ||
+            !trial_heartbeat(a, to))
+            return false;
+    }
     return trial_answered(a, id, "a command to the leader");
 }
 
