@@ -1,4 +1,5 @@
-/* check_trace.c - judges a trace while it is read, so that no event stays in memory. */
+/* check_trace.c - `wavetank check` of a trace or recording: judges it while it is read, so that
+ * no event stays in memory.  judge_file() says when the file must be read more than once. */
 #include "tools/check_trace.h"
 #include "sim/checker/rules.h"
 #include "sim/sim.h"
@@ -17,8 +18,7 @@
 
 /* ---- passes over the file ---------------------------------------------------------------- */
 
-typedef struct pass {
-    const trace *summary; /* from the first pass; NULL during that one */
+typedef struct pass { /* what the passes have found so far */
     trace_judging judging;
     trace_judgement verdict;
     uint64_t seq;        /* of the event that shows the violation, or 0 */
@@ -26,10 +26,11 @@ typedef struct pass {
     sim_text origins[2]; /* of the first fact, and of that event */
     bool failed;         /* an expectation */
     given_up_list losses;
-    sim_text given_up; /* the writes of all losses that are accepted */
-    uint64_t now_us, last_index;
-    uint64_t violation; /* the event with which the run has stored one, or 0 */
-    bool goes_on;       /* commands follow that */
+    sim_text given_up;   /* the writes of all losses that are accepted */
+    uint64_t now_us;     /* of the latest event */
+    uint64_t last_index; /* the highest that any node has appended */
+    uint64_t violation;  /* the event with which the run has stored one, or 0 */
+    bool goes_on;        /* commands follow that */
     struct progress {
         uint64_t commit, commit_us;
         bool campaigns;
@@ -52,18 +53,10 @@ static void follow_progress(pass *p, const sim_event *e)
         p->last_index = e->as.append.index + e->as.append.n - 1;
 }
 
-static void visit(void *self, const trace *t, const trace_record *record)
+/* Notes where the file has the two facts of the violation, once that is known. */
+static void locate_event(void *self, const trace *t, const trace_record *record)
 {
     pass *p = self;
-    if (!p->summary)
-        follow_progress(p, &record->is);
-    if (!p->summary && record->is.kind == SIM_EVENT_LOSS)
-        given_up_list_add(&p->losses, &record->is, &p->given_up);
-    if (!p->summary && record->is.seq == 1 && !trace_is_recording(t))
-        p->judging = trace_judge_begin(t, &p->verdict);
-    if (!p->seq && p->judging.check &&
-        !trace_judge_event(&p->judging, &record->is, record->unknown, &record->origin))
-        p->seq = record->is.seq;
     if (p->seq == record->is.seq) {
         p->file_line = record->file_line;
         sim_text_clear(&p->origins[1]);
@@ -73,29 +66,58 @@ static void visit(void *self, const trace *t, const trace_record *record)
     }
 }
 
-static trace *read_once(const char *path, pass *p, int *code)
+/* Gives the event to the checkers, if they have begun and have found nothing yet. */
+static void judge_event(void *self, const trace *t, const trace_record *record)
+{
+    pass *p = self;
+    if (!p->seq && p->judging.check &&
+        !trace_judge_event(&p->judging, &record->is, record->unknown, &record->origin))
+        p->seq = record->is.seq;
+    locate_event(p, t, record);
+}
+
+/* Collects what the report needs, and judges the event too, unless this is a recording. */
+static void survey_event(void *self, const trace *t, const trace_record *record)
+{
+    pass *p = self;
+    follow_progress(p, &record->is);
+    if (record->is.kind == SIM_EVENT_LOSS)
+        given_up_list_add(&p->losses, &record->is, &p->given_up);
+    if (record->is.seq == 1 && !trace_is_recording(t))
+        p->judging = trace_judge_begin(t, &p->verdict);
+    judge_event(p, t, record);
+}
+
+typedef void visitor(void *self, const trace *t, const trace_record *record);
+
+/* Returns the trace without its events, or NULL. */
+static trace *read_once(const char *path, visitor *visit, pass *p, int *code)
 {
     trace *t = load_visit_trace(path, visit, p, code);
     const uint64_t deferred = p->judging.check ? trace_judge_end(&p->judging) : 0;
-    p->seq = deferred ? deferred : p->seq;
+    if (deferred) /* a violation that the checkers report only at the end */
+        p->seq = deferred;
     p->judging.check = NULL;
     return t;
 }
 
-/* One pass is enough for most traces. The checkers must know beforehand what a recording lacks
- * and which violation a run has stored, so these need a second pass. */
+/* One pass is enough for most traces. */
 static trace *judge_file(const char *path, pass *p, int *code)
 {
-    trace *t = read_once(path, p, code);
-    p->summary = t;
-    if (t && (trace_is_recording(t) || t->violated)) {
+    trace *t = read_once(path, survey_event, p, code);
+    if (!t)
+        return NULL;
+    /* The checkers must know beforehand what a recording lacks, and which violation a run has
+     * stored. */
+    if (trace_is_recording(t) || t->violated) {
         p->seq = p->file_line = 0;
         p->judging = trace_judge_begin(t, &p->verdict);
-        trace_free(read_once(path, p, code));
+        trace_free(read_once(path, judge_event, p, code));
     }
-    if (t && p->seq &&
-        (!p->file_line || t->imported)) /* look for the lines of earlier events */
-        trace_free(read_once(path, p, code));
+    /* Two events had passed before they were known to matter: that of a violation which was
+     * reported only at the end, and the first fact, whose log line an import quotes. */
+    if (p->seq && (!p->file_line || t->imported))
+        trace_free(read_once(path, locate_event, p, code));
     return t;
 }
 
@@ -121,25 +143,25 @@ static void print_not_judged(const char *path, const trace_judgement *j, size_t 
     printf(", because `%.*s` is missing\n", j->lacks[first].len, j->lacks[first].need);
 }
 
-static void print_unsupported(const char *path, const trace_judgement *j)
+static void print_limits_of_logs(const char *path, const trace_judgement *j)
 {
-    sim_text lists[2] = {0}, text = {0};
+    sim_text judged = {0}, not_judged = {0}, text = {0};
     for (size_t i = 0; sim_invariants[i].name; i++) {
-        sim_text *list = &lists[j->lacks[i].need != NULL];
+        sim_text *list = j->lacks[i].need ? &not_judged : &judged;
         if (*sim_invariants[i].needs)
             sim_text_format(list, "%s%s", list->len ? ", " : "", sim_invariants[i].name);
     }
-    sim_text_format(&text, "%s: judged as far as the logs name terms: %s\n", path, lists[0].at);
+    sim_text_format(&text, "%s: judged as far as the logs name terms: %s\n", path, judged.at);
     sim_text_format(&text, "%s: not judged: %s, because logs do not show entries\n", path,
-                    lists[1].at);
+                    not_judged.at);
     if (j->changed_votes)
         sim_text_format(&text,
                         "%s: not judged: %" PRIu64 " vote%s that changed after a restart, "
                         "because no log shows that the first vote arrived\n",
                         path, j->changed_votes, sim_plural(j->changed_votes));
     fit_print(text.at, stdout);
-    sim_text_free(&lists[0]);
-    sim_text_free(&lists[1]);
+    sim_text_free(&judged);
+    sim_text_free(&not_judged);
     sim_text_free(&text);
 }
 
@@ -186,12 +208,13 @@ static void put_harm(const char *path, const trace *summary, sim_text *out)
 {
     enum { EVENTS_MAX = 20000 };
     int code = CMD_OK;
-    trace *t = summary->footer.events <= EVENTS_MAX && !summary->imported
-                   ? load_visit_trace(path, NULL, NULL, &code)
-                   : NULL;
-    if (t)
-        trace_mark_violation(t);
-    for (uint64_t i = 0; t && i < t->events_n; i++) {
+    if (summary->footer.events > EVENTS_MAX || summary->imported)
+        return;
+    trace *t = load_visit_trace(path, NULL, NULL, &code);
+    if (!t)
+        return;
+    trace_mark_violation(t);
+    for (uint64_t i = 0; i < t->events_n; i++) {
         if (t->events[i].kind != SIM_EVENT_VIOLATION)
             continue;
         sim_text sentences = {0};
@@ -232,7 +255,7 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
     const bool expected = t->footer.violations && strcmp(t->footer.result, "passed") == 0;
     load_print_trace_warning(path, &t->warning);
     if (!quiet && t->imported)
-        print_unsupported(path, &p->verdict);
+        print_limits_of_logs(path, &p->verdict);
     else if (!quiet)
         print_lacks(path, t, &p->verdict);
     if (judged_nothing(&p->verdict))

@@ -1,4 +1,8 @@
-/* not_judged.c - see not_judged.h. */
+/* not_judged.c - lists what a clean result does not cover, because the engine leaves it out:
+ *
+ *     not judged: answers, timers, races.
+ *
+ * Each such "part" is a row of one table, and a bit of a not_judged_set. */
 #include "tools/not_judged.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/disk_kind.h"
@@ -43,15 +47,15 @@ static bool is_any_pair(const sim_builds *pair)
     return pair != NULL;
 }
 
-/* A part is left out on some kinds of disk, or without an ability, or else if a need is not
- * met. */
-static const struct {
-    const char *name, *words;
+/* A row sets at most one of the four fields that say when its part is left out. */
+static const struct part {
+    const char *name;  /* in files and JSON */
+    const char *words; /* for people */
     bool (*is_left_out_on)(sim_disk_kind disk);
-    uint64_t ability;
-    sim_need need;
+    uint64_t ability; /* it is left out if the engine does not declare this */
+    sim_need need;    /* or cannot do this; the default, SIM_NEEDS_NOTHING, is always met */
+    bool (*is_left_out_of)(const sim_builds *pair); /* only for not_judged_when_mixed() */
     bool is_limit;                                  /* of Wavetank, so no engine can add it */
-    bool (*is_left_out_of)(const sim_builds *pair); /* it concerns only a mixed cluster */
 } parts[] = {
     {"answers", "answers", .ability = SIM_CAN_ANSWERS},
     {"timers", "timers", .ability = SIM_CAN_TIMERS},
@@ -64,6 +68,7 @@ static const struct {
     {"storage_errors", "storage errors", .need = SIM_NEEDS_STORAGE_ERRORS},
     {"storage", "storage", .is_left_out_on = lacks_files},
     {"unsynced_writes", "unsynced writes", .is_left_out_on = hides_syncs},
+    /* Only not_judged_until_success() leaves this out. */
     {"unsynced_names", "unsynced names (no sync of a directory was reported)",
      .need = SIM_NEEDS_NOTHING},
     {"encoding", "the encoding", .is_left_out_of = has_adapters_encoding},
@@ -82,17 +87,26 @@ static const struct {
 };
 enum { PARTS = sizeof parts / sizeof *parts };
 
+static bool is_left_out(const struct part *part, const sim_engine *engine)
+{
+    if (part->is_left_out_on)
+        return part->is_left_out_on(sim_disk_kind_of(engine, NULL));
+    if (part->ability) {
+        const uint64_t own_timers = search_own_timers_bit(engine) ? SIM_CAN_TIMERS : 0U;
+        return !((engine->can | own_timers) & part->ability);
+    }
+    return sim_engine_cannot(engine, part->need) != NULL;
+}
+
 not_judged_set not_judged_of(const sim_engine *engine)
 {
     assert(engine);
-    not_judged_set set = 0;
-    const uint64_t can = engine->can | (search_own_timers_bit(engine) ? SIM_CAN_TIMERS : 0U);
-    const sim_disk_kind disk = sim_disk_kind_of(engine, NULL);
     /* The built-in core has no threads, and its application and clients are Wavetank's. */
-    for (uint32_t i = 0; i < PARTS && engine != &sim_engine_native; i++)
-        if (parts[i].is_left_out_on ? parts[i].is_left_out_on(disk)
-            : parts[i].ability      ? !(can & parts[i].ability)
-                                    : sim_engine_cannot(engine, parts[i].need) != NULL)
+    if (engine == &sim_engine_native)
+        return 0;
+    not_judged_set set = 0;
+    for (uint32_t i = 0; i < PARTS; i++)
+        if (is_left_out(&parts[i], engine))
             set |= 1U << i;
     return set;
 }
@@ -108,7 +122,9 @@ not_judged_set not_judged_when_mixed(const sim_builds *pair)
 
 static not_judged_set part_named(const char *name)
 {
-    for (uint32_t i = 0; name && i < PARTS; i++)
+    if (!name)
+        return 0;
+    for (uint32_t i = 0; i < PARTS; i++)
         if (strcmp(name, parts[i].name) == 0)
             return 1U << i;
     return 0;
@@ -145,20 +161,18 @@ not_judged_set not_judged_because(const char *unsupported)
 /* Returns whether the list has any. */
 static bool put_list(not_judged_set set, bool of_limits, const char *opening, sim_text *out)
 {
+    const char *separator = of_limits ? "; " : ", ";
     const size_t start = out->len;
     for (uint32_t i = 0; i < PARTS; i++)
         if (set >> i & 1 && parts[i].is_limit == of_limits)
-            sim_text_format(out, "%s%s",
-                            out->len == start ? opening
-                            : of_limits       ? "; "
-                                              : ", ",
+            sim_text_format(out, "%s%s", out->len == start ? opening : separator,
                             parts[i].words);
     return out->len > start;
 }
 
 bool not_judged_put_parts(not_judged_set set, sim_text *out)
 {
-    return put_list(set, false, " ", out);
+    return put_list(set, /*of_limits=*/false, " ", out);
 }
 
 void not_judged_put(not_judged_set set, sim_text *out)
@@ -173,7 +187,7 @@ void not_judged_put(not_judged_set set, sim_text *out)
         sim_text_put(out, "All optional checks ran. docs/reference/not_judged.md says what is "
                           "never judged.");
     sim_text_free(&missing);
-    if (put_list(set, true, " On own files, ", out))
+    if (put_list(set, /*of_limits=*/true, " On own files, ", out))
         sim_text_char(out, '.');
 }
 

@@ -1,4 +1,9 @@
-/* queries.c - see queries.h. */
+/* queries.c - answers an editor's questions about an open scenario: hints, hover, completion
+ * and the list of sections.
+ *
+ * Hover and completion both ask scenario_complete() which "candidates" may stand at a place:
+ * keywords, or kinds of names such as "feature".  "Own names" are those that the scenario
+ * itself gives, as with `let`. */
 #include "tools/lsp/queries.h"
 #include "tools/load.h"
 #include "tools/lsp/transport.h"
@@ -236,7 +241,10 @@ static void offer_with_help(completion *c, const char *label, int kind, const ch
     const char *name = of_bug ? NULL : scenario_help_summary(topic, &summary);
     if (name && strcmp(name, label) != 0)
         sim_text_format(&description, "%s: ", name);
-    sim_text_put(&description, name ? summary.at : of_bug ? of_bug : c->kind);
+    if (name)
+        sim_text_put(&description, summary.at);
+    else
+        sim_text_put(&description, of_bug ? of_bug : c->kind);
     offer(c, label, kind, description.at);
     sim_text_free(&summary);
     sim_text_free(&description);
@@ -289,7 +297,14 @@ static json_t *find_givers(const lsp_document *d, uint32_t number)
     return givers;
 }
 
-/* Outside blocks, lines run in the order of the text, so a later line's name is unknown. */
+static bool is_outside_blocks(const scenario_line *line)
+{
+    return line && line->top == line->number;
+}
+
+/* Outside blocks, lines run in the order of the text.  So a name is not offered if both the
+ * cursor's line and the line that gives it are outside blocks, and that line is no earlier one.
+ * Definitions are offered wherever they stand. */
 static void offer_own_names(completion *c)
 {
     const lsp_document *d = c->query.document;
@@ -303,7 +318,7 @@ static void offer_own_names(completion *c)
         const json_t *place = json_object_get(c->givers, name);
         const scenario_line *giver =
             place ? &d->outline.lines[json_integer_value(place)] : NULL;
-        if (in_order && giver && giver->number >= number && giver->top == giver->number)
+        if (in_order && is_outside_blocks(giver) && giver->number >= number)
             continue;
         sim_text_clear(&description);
         if (giver)
@@ -343,22 +358,30 @@ static bool is_offered(const completion *c, const char *words)
     return found;
 }
 
-/* Editors filter by `filterText`, so `wipe` finds the item `restart n1 wiped`. */
+/* Whether the editor finds the item with this label already: by a guessed word that is no
+ * longer than this one, or, if it has none, by the label itself. */
+static bool is_found_already(const completion *c, const char *label, const char *word)
+{
+    const json_t *item = json_object_get(c->items, label);
+    const char *earlier_word = json_string_value(json_object_get(item, "filterText"));
+    if (earlier_word)
+        return strlen(earlier_word) <= strlen(word);
+    return item && strncmp(label, c->typed, c->typed_len) == 0;
+}
+
+/* A "guess" is a word that people try although the language has another.  Editors filter by
+ * `filterText`, so `wipe` finds the item `restart n1 wiped`, or `wiped` within a line. */
 static void offer_guess(void *self, const scenario_guess *guess)
 {
     completion *c = self;
-    const bool is_first = json_object_get(c->listed, "command") != NULL;
-    const char *text = is_first ? guess->line : guess->instead;
-    if (strncmp(guess->word, c->typed, c->typed_len) != 0 ||
-        (is_first ? !guess->begins_line : !is_offered(c, text)))
-        return;
-    json_t *item = json_object_get(c->items, text);
-    const char *known = json_string_value(json_object_get(item, "filterText"));
-    if (known ? strlen(known) <= strlen(guess->word)
-              : item && strncmp(text, c->typed, c->typed_len) == 0)
+    const bool is_at_command = json_object_get(c->listed, "command") != NULL;
+    const char *text = is_at_command ? guess->line : guess->instead;
+    const bool fits_here = is_at_command ? guess->begins_line : is_offered(c, text);
+    const bool is_being_typed = strncmp(guess->word, c->typed, c->typed_len) == 0;
+    if (!is_being_typed || !fits_here || is_found_already(c, text, guess->word))
         return;
     c->kind = "";
-    offer_with_help(c, text, is_first ? ITEM_FUNCTION : ITEM_KEYWORD, guess->topic);
+    offer_with_help(c, text, is_at_command ? ITEM_FUNCTION : ITEM_KEYWORD, guess->topic);
     json_object_set_new(json_object_get(c->items, text), "filterText",
                         json_string(guess->word));
 }

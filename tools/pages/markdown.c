@@ -1,4 +1,7 @@
-/* markdown.c - see markdown.h. */
+/* markdown.c - converts a user's Markdown to the reStructuredText of the generated pages.
+ *
+ * cmark parses it, and this file walks the tree: `_a_` becomes `*a*`, a heading a rubric, and a
+ * table a list-table.  In a build without cmark, the Markdown is shown as plain text. */
 #include "tools/pages/markdown.h"
 #include "tools/pages/rst.h"
 
@@ -93,7 +96,7 @@ typedef struct paragraph {
     const char *url;  /* of the link that is open, or NULL */
     cmark_node *link; /* that link; an image within it is only text */
     int emphases, strongs;
-    bool after_markup; /* a blank must follow, or else one that vanishes */
+    bool after_markup; /* the latest words in `lines` were styled */
     bool has_lines;    /* it has hard line breaks */
 } paragraph;
 
@@ -118,9 +121,8 @@ static void put_url(const char *url, sim_text *out)
 static void put_quoted(const char *words, sim_text *out)
 {
     for (const char *c = words; *c; c++) {
-        sim_text_put(out, strchr("\\`<:", *c) || (c > words && sim_starts_with(c - 1, "--"))
-                              ? "\\"
-                              : "");
+        if (strchr("\\`<:", *c) || (c > words && sim_starts_with(c - 1, "--")))
+            sim_text_char(out, '\\');
         sim_text_char(out, iscntrl((unsigned char)*c) ? ' ' : *c);
     }
 }
@@ -153,38 +155,63 @@ static char last_of(const sim_text *text)
     return text->len ? text->at[text->len - 1] : '\n';
 }
 
-/* Markup may neither begin nor end with a blank, so those of the words go around it. */
+static bool ends_in_word(const sim_text *text)
+{
+    return !strchr(" \n", last_of(text));
+}
+
+/* In reStructuredText, markup must not touch a word.  So `a**b**c` needs escaped blanks, which
+ * vanish: `a\ **b**\ c`.  Closing punctuation may follow markup directly. */
+static void separate(paragraph *p, const char *words, bool has_blank_before)
+{
+    if (!ends_in_word(&p->lines))
+        return;
+    const bool touches_markup = p->style != PLAIN || p->after_markup;
+    const bool is_punctuation = p->style == PLAIN && strchr(".,;!?)", *words);
+    if (has_blank_before)
+        sim_text_char(&p->lines, ' ');
+    else if (touches_markup && !is_punctuation)
+        sim_text_put(&p->lines, "\\ ");
+}
+
+/* Moves the waiting words to `lines`.  Markup may neither begin nor end with a blank, so those
+ * of the words go around it. */
 static void flush(paragraph *p)
 {
     const bool has_blank_after = last_of(&p->words) == ' ';
     while (last_of(&p->words) == ' ')
         p->words.at[--p->words.len] = '\0';
     const char *words = p->words.len ? p->words.at + strspn(p->words.at, " ") : "";
-    const bool is_joined = !strchr(" \n", last_of(&p->lines));
-    const bool is_ended = *words && strchr(".,;!?)", *words) && p->style == PLAIN;
-    if (*words && is_joined && words != p->words.at)
-        sim_text_char(&p->lines, ' ');
-    else if (*words && is_joined && (p->style != PLAIN || p->after_markup) && !is_ended)
-        sim_text_put(&p->lines, "\\ ");
+    if (*words) {
+        const bool has_blank_before = words != p->words.at;
+        separate(p, words, has_blank_before);
+        p->after_markup = p->style != PLAIN;
+    }
     if (*words && p->style != PLAIN)
         put_styled(p, words, &p->lines);
     else if (last_of(&p->lines) == '\n')
         rst_line(&p->lines, words);
     else
         rst_words(&p->lines, words);
-    p->after_markup = *words ? p->style != PLAIN : p->after_markup;
-    if (has_blank_after && !strchr(" \n", last_of(&p->lines)))
+    if (has_blank_after && ends_in_word(&p->lines))
         sim_text_char(&p->lines, ' ');
     sim_text_clear(&p->words);
 }
 
+static style style_of(const paragraph *p, bool is_code)
+{
+    if (p->url)
+        return LINK;
+    if (is_code)
+        return CODE;
+    if (p->strongs)
+        return STRONG;
+    return p->emphases ? EMPHASIS : PLAIN;
+}
+
 static void add_words(paragraph *p, const char *words, bool is_code)
 {
-    const style now = p->url        ? LINK
-                      : is_code     ? CODE
-                      : p->strongs  ? STRONG
-                      : p->emphases ? EMPHASIS
-                                    : PLAIN;
+    const style now = style_of(p, is_code);
     if (now != p->style)
         flush(p);
     p->style = now;
@@ -194,14 +221,16 @@ static void add_words(paragraph *p, const char *words, bool is_code)
 static void add_break(paragraph *p, bool is_hard)
 {
     if (!is_hard && (p->has_lines || p->url || p->strongs || p->emphases)) {
-        add_words(p, " ", false);
+        add_words(p, " ", /*is_code=*/false);
         return;
     }
     flush(p);
-    sim_text_put(&p->lines, last_of(&p->lines) == '\n' ? "" : "\n");
+    if (last_of(&p->lines) != '\n')
+        sim_text_char(&p->lines, '\n');
 }
 
-/* The site has neither the Markdown files nor their anchors. */
+/* Whether the link leads anywhere.  The site has neither the Markdown files nor their anchors,
+ * so for such a file it sets p->place to the page that was made of it. */
 static bool find_target(paragraph *p, const char *url)
 {
     sim_text file = sim_text_formatted("%.*s", (int)strcspn(url, "#?"), url);
@@ -222,7 +251,7 @@ static void add_link(paragraph *p, cmark_node *node, bool enters)
     if (enters && !p->link && is_safe(url) && find_target(p, url)) {
         p->link = node;
         p->url = url;
-        add_words(p, cmark_node_first_child(node) ? "" : url, false);
+        add_words(p, cmark_node_first_child(node) ? "" : url, /*is_code=*/false);
     } else if (!enters && p->link == node) {
         flush(p);
         p->link = NULL;
@@ -273,7 +302,8 @@ static void put_indented(const sim_text *text, const char *first, const char *ot
         end--;
     sim_text_put(out, first);
     for (size_t i = 0; i < end; i++) {
-        sim_text_put(out, i && text->at[i - 1] == '\n' && text->at[i] != '\n' ? others : "");
+        if (i && text->at[i - 1] == '\n' && text->at[i] != '\n')
+            sim_text_put(out, others);
         sim_text_char(out, text->at[i]);
     }
     sim_text_put(out, "\n\n");
@@ -353,7 +383,8 @@ static void put_part(document *d, sim_text *source, sim_text *out)
     sim_text_free(source);
 }
 
-/* The last cell keeps what a row has too many. */
+/* Each cell is parsed as the heading "# text #", so that its text cannot begin a list or
+ * another block.  The last cell keeps what a row has too many. */
 static void put_row(document *d, const char *c, int columns, sim_text *out)
 {
     c += *c == '|';
@@ -363,7 +394,8 @@ static void put_row(document *d, const char *c, int columns, sim_text *out)
         for (; !strchr("\r\n", *c); c++) {
             if (*c == '|' && (i + 1 < columns || strchr("\r\n", c[strspn(c, "| \t")])))
                 break;
-            c += sim_starts_with(c, "\\|");
+            if (sim_starts_with(c, "\\|")) /* an escaped bar is text */
+                c++;
             sim_text_char(&source, *c);
         }
         c += *c == '|';
@@ -381,24 +413,35 @@ static bool put_table(document *d, cmark_node *block, sim_text *out)
         d->line = next_line(d->line);
     const char *line =
         d->line + strnlen(d->line, (size_t)cmark_node_get_start_column(block) - 1);
-    int left = cmark_node_get_end_line(block) - d->line_number, columns = 0;
+    const int last_number = cmark_node_get_end_line(block);
+
+    /* The head is the line above the one with the dashes. */
+    int number = d->line_number; /* of `line` */
+    int columns = 0;
     sim_text before = {0};
-    for (const char *next; left > 0; left--, line = next) {
-        next = content_of(next_line(line));
+    for (; number < last_number; number++) {
+        const char *next = content_of(next_line(line));
         columns = count_columns(next);
         if (columns)
             break;
         sim_text_add(&before, line, (size_t)(next_line(line) - line));
+        line = next;
     }
     if (columns && before.len)
         put_part(d, &before, out);
     sim_text_free(&before);
-    if (columns)
-        sim_text_format(out, ".. list-table::\n   :header-rows: %d\n\n", left > 1);
-    for (int i = 0; columns && i <= left; i++, line = content_of(next_line(line)))
-        if (i != 1)
+    if (!columns)
+        return false;
+
+    const int dashes_number = number + 1;
+    const bool has_body = dashes_number < last_number;
+    sim_text_format(out, ".. list-table::\n   :header-rows: %d\n\n", has_body);
+    for (; number <= last_number; number++) {
+        if (number != dashes_number)
             put_row(d, line, columns, out);
-    return columns > 0;
+        line = content_of(next_line(line));
+    }
+    return true;
 }
 
 /* ---- nested blocks ---- */

@@ -1,4 +1,9 @@
-/* finding_harm.c - see finding_harm.h.  The put_ functions append clauses, one on each line. */
+/* finding_harm.c - says in one sentence what harm a finding's run shows, for its report.
+ *
+ * The put_ functions append clauses, one on each line, and finding_harm_put() joins them.  A
+ * "probe" is a step of a generated scenario that demands progress, such as a write that must be
+ * answered.  Its "symptom" is what it finds instead, and a "blocker" is what stands in the way.
+ */
 #include "tools/run/finding_harm.h"
 #include "scenarios/search/blockers.h"
 #include "scenarios/search/circling.h"
@@ -45,19 +50,31 @@ static void put_circumstances(const finding_run *f, const second_run *again, sim
         sim_text_put(out, ", although a quorum of the nodes is connected");
 }
 
-/* For a probe that waits for a server's role, or for the whole cluster. */
-static void put_symptom(const finding_run *f, const second_run *again, const char *text,
-                        bool is_late, sim_text *out)
+/* For a probe that waits for a server's role, or for the whole cluster, there are two forms.
+ * This one is "TEXT within 5s, although …; at the end, STATE". */
+static void put_missed_deadline(const finding_run *f, const second_run *again, const char *text,
+                                sim_text *out)
 {
     const trace *t = f->ran->trace;
     sim_text state = {0};
-    sim_text_format(out, "%s%s", text, is_late ? " within " : "\nafter ");
+    sim_text_format(out, "%s within ", text);
     sim_text_us(out, trace_unmet_waited_us(t, f->failure));
-    if (is_late)
-        put_circumstances(f, again, out);
+    put_circumstances(f, again, out);
     if (trace_unmet_state(t, f->failure, &state))
-        sim_text_format(out, "%s%s", is_late ? "\nat the end, " : ", ", state.at);
-    else if (!is_late)
+        sim_text_format(out, "\nat the end, %s", state.at);
+    sim_text_free(&state);
+}
+
+/* The other is "TEXT; after 5s, STATE". */
+static void put_lasting_symptom(const finding_run *f, const char *text, sim_text *out)
+{
+    const trace *t = f->ran->trace;
+    sim_text state = {0};
+    sim_text_format(out, "%s\nafter ", text);
+    sim_text_us(out, trace_unmet_waited_us(t, f->failure));
+    if (trace_unmet_state(t, f->failure, &state))
+        sim_text_format(out, ", %s", state.at);
+    else
         sim_text_format(out, ", the scenario finds \"%s\"", f->failure->as->expect.actual);
     sim_text_free(&state);
 }
@@ -82,10 +99,11 @@ static bool put_failed_probe(const finding_run *f, const second_run *again, sim_
     } else if (trace_unmet_request(t, f->failure, out)) {
         put_circumstances(f, again, out);
     } else if (blocker && search_has_recent_election(&again->traffic, again->cluster, wait)) {
-        put_symptom(f, again, "the cluster does not recover", true, out);
+        put_missed_deadline(f, again, "the cluster does not recover", out);
+    } else if (symptom->late) {
+        put_missed_deadline(f, again, symptom->late, out);
     } else {
-        put_symptom(f, again, symptom->late ? symptom->late : symptom->text, symptom->late,
-                    out);
+        put_lasting_symptom(f, symptom->text, out);
     }
     if (blocker)
         sim_text_format(out, "\n%s", blocker->text);
@@ -112,10 +130,14 @@ static bool put_stuck(const finding_run *f, sim_text *out)
     assert(again.cluster);
     sim_observe(again.cluster, (sim_observer){observe, &again});
     scenario_outcome outcome;
-    scenario_run_with(f->scenario, again.cluster, is_endless ? f->over : NULL, NULL, &outcome);
-    const bool is_stuck =
-        outcome.result == f->ran->outcome.result &&
-        (is_endless ? put_circling(again.cluster, out) : put_failed_probe(f, &again, out));
+    /* The cluster has its overrides already; here they would add --keep-going.  A probe must be
+     * judged where it fails, but the endless part of a run may follow a failure. */
+    const scenario_overrides *over = is_endless ? f->over : NULL;
+    scenario_run_with(f->scenario, again.cluster, over, NULL, &outcome);
+    bool is_stuck = false;
+    if (outcome.result == f->ran->outcome.result)
+        is_stuck =
+            is_endless ? put_circling(again.cluster, out) : put_failed_probe(f, &again, out);
     scenario_outcome_free(&outcome);
     sim_free(again.cluster);
     scenario_diagnostics_free(&mistakes);
@@ -170,8 +192,9 @@ static void put_pass(const finding_run *f, sim_text *out)
     const trace_header *header = &f->ran->trace->header;
     const bool may_be_faulty =
         scenario_config(f->scenario)->engine != &sim_engine_native || header->bugs_n;
-    if (may_be_faulty && !f->is_from_search && f->ran->outcome.expects &&
-        strchr(header->title, ' '))
+    const bool title_is_claim =
+        strchr(header->title, ' '); /* a heuristic: it has several words */
+    if (may_be_faulty && !f->is_from_search && f->ran->outcome.expects && title_is_claim)
         sim_text_format(
             out,
             "the scenario claims: \"%s\"\nthe run shows the behavior that the scenario expects",
@@ -211,6 +234,7 @@ static bool begins_with_name(const trace *t, const char *sentence)
            strncmp(sentence, "Raft ", 5) == 0 || isupper((unsigned char)sentence[1]);
 }
 
+/* Joins the clauses with semicolons.  Only the first begins with a capital, but names stay. */
 void finding_harm_put(const finding_run *f, sim_text *out)
 {
     sim_text lines = {0};

@@ -1,4 +1,8 @@
-/* printing.c - see printing.h. */
+/* printing.c - prints the results of `wavetank run`: a line with each scenario's verdict, its
+ * report, and the totals.
+ *
+ * A "sweep" is one file that runs with many combinations of values; only some get a line.  A
+ * "head" is the beginning of a report, which is printed early, while the rest is worked out. */
 #include "tools/run/printing.h"
 #include "tools/io/fit.h"
 #include "tools/run/annotations.h"
@@ -45,18 +49,24 @@ static void print_verdict(const run_printer *t, size_t i, const run_result *r)
 
 /* Counts a combination of a sweep, and returns whether it gets a line.  The first result of
  * each kind always does, so no violation hides behind ten failed expectations. */
-static bool is_listed(struct run_sweep *s, const run_result *r)
+static bool count_in_sweep(struct run_sweep *s, const run_result *r)
 {
     const size_t earlier = s->counts[r->verdict]++;
     const bool is_first_violation = r->is_violation && !s->has_violation;
     s->has_violation |= r->is_violation;
     s->n++;
-    if (r->verdict == RUN_PASSED)
-        return *r->omissions && !s->caveats++;
+    if (r->verdict == RUN_PASSED) { /* only the first pass with a caveat gets a line */
+        if (!*r->omissions)
+            return false;
+        s->caveats++;
+        return s->caveats == 1;
+    }
     if (r->code == CMD_OK)
         return !earlier;
-    s->unlisted += earlier >= SWEEP_LINES_MAX && !is_first_violation;
-    return earlier < SWEEP_LINES_MAX || is_first_violation;
+    if (earlier < SWEEP_LINES_MAX || is_first_violation)
+        return true;
+    s->unlisted++;
+    return false;
 }
 
 static void end_sweep(run_printer *t, const load_name *last)
@@ -71,8 +81,11 @@ static void end_sweep(run_printer *t, const load_name *last)
         sim_text_format(&line, "; --verbose lists %zu more failure%s", s->unlisted,
                         sim_plural(s->unlisted));
     sim_text_char(&line, '\n');
-    if (s->unlisted ||
-        (!t->quiet && (s->caveats > 1 || (s->n < t->list->n && !t->has_overview))))
+    /* The line says what nothing else shows: failures or caveats that got no line, or this
+     * file's share of the totals.  With --quiet, only the failures count. */
+    const bool has_unlisted_caveats = s->caveats > 1;
+    const bool is_hidden_in_totals = s->n < t->list->n && !t->has_overview;
+    if (s->unlisted || (!t->quiet && (has_unlisted_caveats || is_hidden_in_totals)))
         fit_print(line.at, stdout);
     sim_text_free(&line);
     t->sweep = (struct run_sweep){0};
@@ -80,8 +93,10 @@ static void end_sweep(run_printer *t, const load_name *last)
 
 static bool shows_report(const run_printer *t, const run_result *r)
 {
-    if (t->all_reports || r->verdict == RUN_PASSED)
-        return t->all_reports || !t->quiet;
+    if (t->all_reports)
+        return true;
+    if (r->verdict == RUN_PASSED)
+        return !t->quiet;
     return t->verbose || !(t->has_overview || r->follows_failure);
 }
 
@@ -98,13 +113,33 @@ void run_print_head(void *self, size_t i, const run_result *r)
     sim_text_put(&t->head.report, r->report.at);
 }
 
+/* has_line: the verdict is to be printed even without a report. */
+static void print_verdict_and_report(const run_printer *t, size_t i, const run_result *r,
+                                     bool has_line)
+{
+    if (!r->report.len || !shows_report(t, r)) {
+        if (has_line)
+            print_verdict(t, i, r);
+        return;
+    }
+    /* What run_print_head() has printed is not repeated, except a verdict that has changed. */
+    const bool continues_head =
+        t->head.report.len && sim_starts_with(r->report.at, t->head.report.at);
+    if (!continues_head || r->verdict != t->head.verdict)
+        print_verdict(t, i, r);
+    fit_print(r->report.at + (continues_head ? t->head.report.len : 0), stdout);
+    putchar('\n');
+}
+
 void run_print_result(void *self, size_t i, const run_result *r)
 {
     run_printer *t = self;
-    if (r->is_of_reach)
-        ++*(r->verdict == RUN_PASSED ? &t->reached : &t->not_reached);
-    else
+    if (!r->is_of_reach)
         t->counts[r->verdict]++;
+    else if (r->verdict == RUN_PASSED)
+        t->reached++;
+    else
+        t->not_reached++;
     t->expects += r->expects;
     t->without_reruns += r->lacks_reruns;
     cmd_worsen(&t->code, r->code);
@@ -113,18 +148,12 @@ void run_print_result(void *self, size_t i, const run_result *r)
     pool_clear_progress();
     const load_name *name = &t->list->at[i];
     const bool is_in_sweep = name->is_in_sweep && !t->verbose && !t->all_reports;
-    const bool has_report = r->report.len > 0 && shows_report(t, r);
-    const bool has_line = is_in_sweep
-                              ? is_listed(&t->sweep, r)
-                              : !t->has_overview || r->verdict != RUN_PASSED || *r->omissions;
-    const bool continues =
-        has_report && t->head.report.len && sim_starts_with(r->report.at, t->head.report.at);
-    if (continues ? r->verdict != t->head.verdict : has_line || has_report)
-        print_verdict(t, i, r);
-    if (has_report) {
-        fit_print(r->report.at + (continues ? t->head.report.len : 0), stdout);
-        putchar('\n');
-    }
+    bool has_line;
+    if (is_in_sweep)
+        has_line = count_in_sweep(&t->sweep, r);
+    else /* an overview shows the plain passes */
+        has_line = !t->has_overview || r->verdict != RUN_PASSED || *r->omissions;
+    print_verdict_and_report(t, i, r, has_line);
     run_result_free(&t->head);
     const bool repeats_warnings =
         t->sweep.warnings && strcmp(t->sweep.warnings, trace_or_empty(r->mistakes.at)) == 0;
