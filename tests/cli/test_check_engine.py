@@ -185,6 +185,12 @@ def test_a_follower_may_refuse_pre_votes_until_its_own_timer_expires(t):
     t.wavetank("check", "--engine", engine).expect(0, out=" 0 wrong")
 
 
+def test_a_missing_pre_vote_names_the_term_in_which_the_engine_starts(t):
+    engine = f"{PYTHON} {ROOT}/tests/engines/variant_engine.py first_configuration pre_vote"
+    t.wavetank("check", "--engine", engine).expect(
+        1, out="a pre_candidate of term 1, not candidate of term 2")
+
+
 @pytest.mark.slow
 def test_what_a_node_has_told_binds_it(t):
     needs_good(t)

@@ -216,7 +216,7 @@ if __name__ == "__main__":
         reset=True,
         no_op="no_noop" not in VARIANTS,
         always_guards_leader="guards" in VARIANTS,
-        can=tuple(VARIANTS & {"busy", "lease_read"}),
+        can=tuple(VARIANTS & {"busy", "lease_read", "pre_vote"}),
         settings=tuple(word for word in sys.argv[1:] if "=" in word),
         **dict.fromkeys(VARIANTS & DECLARATIONS, True),
     )

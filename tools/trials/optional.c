@@ -321,9 +321,8 @@ bool try_pre_vote(trial *a)
                trial_view(a, 1)->role == SIM_PRE_CANDIDATE &&
                    trial_view(a, 1)->term == a->booted.term,
                "with pre_vote n1 asks before it starts an election: a pre_candidate of "
-               "term 0, "
-               "not %s of term %" PRIu64,
-               sim_role_name(trial_view(a, 1)->role), trial_view(a, 1)->term) &&
+               "term %" PRIu64 ", not %s of term %" PRIu64,
+               a->booted.term, sim_role_name(trial_view(a, 1)->role), trial_view(a, 1)->term) &&
            trial_settle(a) &&
            trial_expect(a, trial_view(a, 1)->role == SIM_LEADER,
                         "n1 is not elected with pre_vote");
