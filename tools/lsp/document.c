@@ -1,6 +1,7 @@
 /* document.c - see document.h. */
 #include "tools/lsp/document.h"
 #include "sim/base/memory.h"
+#include "tools/io/byte_order_mark.h"
 #include "tools/load.h"
 
 #include <ctype.h>
@@ -90,9 +91,10 @@ static json_int_t walk(const lsp_document *d, uint32_t line, uint32_t column,
     const bool beyond = line > d->lines_n;
     *out = (lsp_place){beyond ? (uint32_t)d->lines_n : line ? line : 1, 1, 0};
     out->offset = d->line_starts[out->line - 1];
-    const bool has_mark = out->line == 1 && strncmp(d->text.at, "\xEF\xBB\xBF", 3) == 0;
-    json_int_t units = has_mark && units_max;
-    out->offset += units ? 3 : 0;
+    const size_t mark_len = out->line == 1 ? byte_order_mark_len(d->text.at) : 0;
+    json_int_t units = mark_len && units_max;
+    if (units)
+        out->offset += mark_len;
     while (out->offset < d->text.len && d->text.at[out->offset] != '\n' &&
            (beyond || (out->column < column && units < units_max))) {
         const size_t bytes =

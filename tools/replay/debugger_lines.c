@@ -2,6 +2,7 @@
 #include "tools/replay/debugger_lines.h"
 #include "scenarios/lang/outline.h"
 #include "scenarios/run/annotated_text.h"
+#include "tools/io/byte_order_mark.h"
 #include "tools/load.h"
 #include "traces/model/server_logs/origin.h"
 
@@ -143,7 +144,7 @@ bool debugger_list_lines(debugger *d, uint64_t line)
     annotate(d);
     const uint32_t current = d->trace->events[d->seq - 1].line;
     const uint64_t middle = line ? line : current;
-    const char *at = d->annotated.at + (strncmp(d->annotated.at, "\xEF\xBB\xBF", 3) ? 0 : 3);
+    const char *at = d->annotated.at + byte_order_mark_len(d->annotated.at);
     uint64_t number = 1;
     sim_text lines = {0}, text = {0}, printable = {0};
     for (; *at && number <= middle + LINES_AROUND; number++) {

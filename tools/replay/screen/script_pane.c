@@ -1,6 +1,7 @@
 /* script_pane.c - the lines of the scenario around the current one.
  *
  * If room is short, the current line stays first, and then those that the reason cites. */
+#include "tools/io/byte_order_mark.h"
 #include "tools/replay/screen/panes.h"
 
 typedef struct script {
@@ -13,7 +14,7 @@ typedef struct script {
 static script split(view *v)
 {
     const char *text = v->d->trace->header.source[0].text;
-    text += sim_starts_with(text, "\xEF\xBB\xBF") ? 3 : 0;
+    text += byte_order_mark_len(text);
     script s = {.n = 1};
     for (const char *at = text; (at = strchr(at, '\n')); at++)
         s.n++;
