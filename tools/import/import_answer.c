@@ -166,7 +166,8 @@ static const trace_event *put_conflict(const import_summary *s, sim_text *out)
     return one;
 }
 
-/* If two servers still lead one term at the end, neither has replaced the other. */
+/* If two servers still lead one term at the end, neither has replaced the other.  This says so,
+ * and returns whether it has. */
 static bool put_split(const import_summary *s, sim_text *out)
 {
     const trace_leader_history *h = &s->history;
@@ -262,19 +263,21 @@ static bool may_have_died(const import_summary *s, const trace_leadership *l)
 static void put_final_state(const import_summary *s, sim_text *out)
 {
     const trace_leader_history *h = &s->history;
+    /* The time without a known leader in which the logs end, or NULL. */
     const trace_period *end = trace_final_period(h, s->t->events[s->t->events_n - 1].section);
     const trace_leadership *last =
         h->leaderships_n ? &h->leaderships[h->leaderships_n - 1] : NULL;
     if (s->end == TRACE_LOGS_STUCK)
         sim_text_put(out, s->result->group_sections ? " A group ends without a leader."
                                                     : " The logs end without a leader.");
-    else if (last && !last->ended && !s->result->group_sections &&
-             (end || may_have_died(s, last)))
+    else if (!last || s->result->group_sections) /* there is no single leader to name */
+        return;
+    else if (!last->ended && (end || may_have_died(s, last)))
         sim_text_format(out, " The last known leader is %s.", s->t->names[last->leader]);
-    else if (end && last && !s->result->group_sections)
-        sim_text_put(out, " At the end, the leader is unknown.");
-    else if (last && !last->ended && !s->result->group_sections)
+    else if (!last->ended)
         sim_text_format(out, " At the end, %s leads.", s->t->names[last->leader]);
+    else if (end)
+        sim_text_put(out, " At the end, the leader is unknown.");
 }
 
 static void put_main_cause(const import_summary *s, const pattern *p, sim_text *out)
@@ -317,10 +320,11 @@ static void put_broken_members(const import_summary *s, patterns *found, sim_tex
     assert(found->n);
     for (size_t i = 1; i < found->n; i++) {
         const trace_diagnosis *d = found->at[i].example;
-        if (!trace_is_broken_member(d->cause) || shown++ >= MEMBERS_SHOWN) {
+        if (!trace_is_broken_member(d->cause) || shown == MEMBERS_SHOWN) {
             found->at[kept++] = found->at[i];
             continue;
         }
+        shown++;
         put_section(s->t, d, out);
         sim_text_format(out, "The logs also %s that ", d->proven ? "prove" : "suggest");
         trace_put_diagnosis(s->t, d, out);
@@ -421,6 +425,7 @@ static sim_set lacking_logs(const import_summary *s, const trace_diagnosis *d)
     return lacking ? lacking : s->history.lacking_logs;
 }
 
+/* Says what to look at, and which logs to add.  d: the main diagnosis, or NULL. */
 static void put_next_step(const import_summary *s, const trace_diagnosis *d, sim_text *out)
 {
     const sim_set lacking = d && d->proven ? 0 : lacking_logs(s, d);

@@ -615,16 +615,18 @@ static void explain_unknown(debugger *d, const char *line)
             return;
         }
     const char *names[COMMANDS];
-    uint32_t begun = 0;
+    bool is_ambiguous = false; /* the word begins some names */
     for (size_t i = 0; i < COMMANDS; i++) {
         names[i] = commands[i].name;
-        if (sim_starts_with(names[i], word))
-            sim_text_format(&d->answer, "%s :%s", begun++ ? "," : "it could be", names[i]);
+        if (!sim_starts_with(names[i], word))
+            continue;
+        sim_text_format(&d->answer, "%s :%s", is_ambiguous ? "," : "it could be", names[i]);
+        is_ambiguous = true;
     }
-    sim_text_format(
-        &d->answer, "%s\n",
-        begun ? ""
-              : cmd_hint_near(sim_text_nearest(word, names, COMMANDS), ":help lists them"));
+    if (!is_ambiguous)
+        sim_text_put(&d->answer, cmd_hint_near(sim_text_nearest(word, names, COMMANDS),
+                                               ":help lists them"));
+    sim_text_char(&d->answer, '\n');
 }
 
 /* Returns the line without outer blanks. Unusual spaces before the first quote become blanks.

@@ -6,6 +6,7 @@
 #include "tools/replay/engine_calls.h"
 #include "sim/base/memory.h"
 #include "sim/call_watch.h"
+#include "sim/event/kind_bit.h"
 #include "tools/replay/compare.h"
 #include "traces/causes/dependencies.h"
 #include "traces/faults.h"
@@ -139,6 +140,15 @@ static size_t call_of_request(const trace *t, const trace_event *e)
     return is_named(i, names) ? i : 0;
 }
 
+static bool changes_raft_state(sim_event_kind kind)
+{
+    const uint64_t kinds = SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(TERM) | SIM_KIND_BIT(VOTE) |
+                           SIM_KIND_BIT(APPEND) | SIM_KIND_BIT(TRUNCATE) |
+                           SIM_KIND_BIT(COMMIT) | SIM_KIND_BIT(APPLY) | SIM_KIND_BIT(SNAPSHOT) |
+                           SIM_KIND_BIT(CONFIG);
+    return kinds >> kind & 1;
+}
+
 static size_t call_of(const trace *t, const trace_event *e)
 {
     const sim_event_kind kind = e->kind;
@@ -159,9 +169,9 @@ static size_t call_of(const trace *t, const trace_event *e)
     if (op == SIM_DISK_OP_DURABLE || op == SIM_DISK_OP_NOTIFIED)
         return call_after(t, e, "persisted written installed");
     const bool is_effect = kind == SIM_EVENT_DELIVER || kind == SIM_EVENT_TIMER ||
-                           (kind >= SIM_EVENT_ROLE && kind <= SIM_EVENT_CONFIG) ||
-                           kind == SIM_EVENT_RESPONSE || kind == SIM_EVENT_PREEMPT ||
-                           op == SIM_DISK_OP_SUBMITTED || trace_is_storage_error(e);
+                           changes_raft_state(kind) || kind == SIM_EVENT_RESPONSE ||
+                           kind == SIM_EVENT_PREEMPT || op == SIM_DISK_OP_SUBMITTED ||
+                           trace_is_storage_error(e);
     return is_effect ? call_of_effect(t, e) : 0;
 }
 

@@ -79,6 +79,7 @@ static void put_lasting_symptom(const finding_run *f, const char *text, sim_text
     sim_text_free(&state);
 }
 
+/* False: the run has not failed at a probe, and nothing is appended. */
 static bool put_failed_probe(const finding_run *f, const second_run *again, sim_text *out)
 {
     const trace *t = f->ran->trace;
@@ -110,6 +111,7 @@ static bool put_failed_probe(const finding_run *f, const second_run *again, sim_
     return true;
 }
 
+/* For a run whose messages never end.  Returns whether the search would call that stuck. */
 static bool put_circling(sim *cluster, sim_text *out)
 {
     search_verdict verdict = {0};

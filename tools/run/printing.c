@@ -24,6 +24,8 @@ static void print_verdict(const run_printer *t, size_t i, const run_result *r)
                      r->verdict == RUN_NOT_RUN || r->verdict == RUN_NOT_APPLICABLE))
         return;
     const bool has_remark = *r->omissions || (r->violated_as_expected && t->list->n == 1);
+    /* On a terminal, the progress line stands for the results about which there is nothing to
+     * say. */
     if (t->line && !r->why.len && !r->report.len && !has_remark &&
         (r->verdict == RUN_PASSED || r->verdict == RUN_NOT_RUN))
         return;
