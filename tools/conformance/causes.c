@@ -1,4 +1,10 @@
-/* causes.c - counts an engine's runs, groups them by cause, and saves generated scenarios. */
+/* causes.c - counts an engine's runs, groups the failed ones by cause, and saves a scenario for
+ * a cause.
+ *
+ * A cause's example is preferably a script: a text that was generated, such as a random run,
+ * and that is shrunk before it is saved.  If only given scenarios have a finding, the example
+ * is a copy of one, its `source`.  That is saved as it is, to serve as a file of --known, and
+ * the report goes on naming the given scenario. */
 #include "scenarios/search/flat_text.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
@@ -42,30 +48,45 @@ static bool is_too_slow(const conformance_engine *e)
     return e->over_budget >= e->completed + HANGS_AHEAD_MAX;
 }
 
-bool conformance_count_runs(const conformance *c, conformance_engine *e)
+/* Whether the engine has been so slow that the remaining runs are not made. */
+static bool is_given_up(const conformance *c, const conformance_engine *e)
 {
-    while (e->counted < c->runs_n && e->hangs < HANGS_MAX && !is_too_slow(e) &&
-           e->hangs < e->completed + HANGS_AHEAD_MAX && e->slow_seeds < SLOW_SEEDS_MAX &&
-           (e->counted < c->seeds_from || e->stuck < e->as_expected + STUCK_AHEAD_MAX)) {
-        const search_verdict *result = &e->runs[e->counted].result;
-        if (e->runs[e->counted].is_over_budget) {
+    const bool hangs_often =
+        e->hangs >= HANGS_MAX || e->hangs >= e->completed + HANGS_AHEAD_MAX;
+    const bool is_at_seeds = e->counted >= c->seeds_from;
+    const bool is_mostly_stuck = e->stuck >= e->as_expected + STUCK_AHEAD_MAX;
+    return hangs_often || is_too_slow(e) || e->slow_seeds >= SLOW_SEEDS_MAX ||
+           (is_at_seeds && is_mostly_stuck);
+}
+
+/* Adds the result of run number e->counted to the counts of is_given_up(). */
+static void count_result(const conformance *c, conformance_engine *e,
+                         const search_verdict *result)
+{
+    /* A mere difference never ends the examination, which would then count as passed. */
+    const bool slow = conformance_is_slow(result);
+    e->hangs += slow && search_is_finding(result->result);
+    e->completed += !slow && result->result != VERDICT_NOT_APPLICABLE;
+    e->as_expected += result->result == VERDICT_PASSED;
+    /* Nor may a known cause end it.  Only hangs do, because each takes a whole timeout. */
+    if (known_file_of(e, result))
+        return;
+    const bool is_stuck = result->result == VERDICT_STUCK;
+    const bool is_seed = e->counted >= c->seeds_from;
+    e->stuck += is_stuck;
+    e->slow_seeds += is_seed && (is_stuck || result->result == VERDICT_CRASH);
+}
+
+bool conformance_count_and_wants_more(const conformance *c, conformance_engine *e)
+{
+    for (; e->counted < c->runs_n && !is_given_up(c, e); e->counted++) {
+        const conformance_run *run = &e->runs[e->counted];
+        if (run->is_over_budget)
             e->over_budget++;
-            e->counted++;
-            continue;
-        }
-        if (result->result == VERDICT_INVALID)
-            return true;
-        /* A mere difference never ends the examination, which would then count as passed. */
-        const bool slow = conformance_is_slow(result);
-        e->hangs += slow && result->result > VERDICT_UNMET;
-        e->completed += !slow && result->result != VERDICT_NOT_APPLICABLE;
-        /* Nor may a known cause end it.  Only hangs do, because each takes a whole timeout. */
-        const search_result grade = known_file_of(e, result) ? VERDICT_UNMET : result->result;
-        e->slow_seeds +=
-            e->counted >= c->seeds_from && (grade == VERDICT_STUCK || grade == VERDICT_CRASH);
-        e->stuck += grade == VERDICT_STUCK;
-        e->as_expected += result->result == VERDICT_PASSED;
-        e->counted++;
+        else if (run->result.result == VERDICT_INVALID)
+            return true; /* it has not arrived yet */
+        else
+            count_result(c, e, &run->result);
     }
     return false;
 }
@@ -91,7 +112,7 @@ conformance_cause *conformance_cause_of(conformance_engine *e, const search_verd
                         is_finding ? known_excess_of(&e->known, result) : (known_excess){0});
     sim_text_free(&cause);
     const size_t i = (size_t)(f - e->findings.at);
-    if (i == e->causes_n) {
+    if (i == e->causes_n) { /* the finding has just been added */
         e->causes = sim_grow(e->causes, &e->causes_capacity, ++e->causes_n, sizeof *e->causes);
         e->causes[i] = (conformance_cause){.result = *result, .finding = i, .first = run};
         e->causes[i].known = known_file_of(e, result);
@@ -115,7 +136,9 @@ finding_example *conformance_script(const conformance_engine *e, const conforman
     return f->examples_n ? f->examples : NULL;
 }
 
-/* For a lab engine, a scenario that needs an earlier part is better than a shorter one. */
+/* Makes this the scenario that the report names for the cause, if it is the shortest so far
+ * that shows a new cause's grade.  For a lab engine, one that needs an earlier part of the lab
+ * is better than a shorter one. */
 static void offer_scenario(const conformance_engine *e, conformance_cause *cause,
                            const conformance_scenario *s, const search_verdict *result)
 {
@@ -124,8 +147,8 @@ static void offer_scenario(const conformance_engine *e, conformance_cause *cause
     const lab_part kept = lab_part_needed(started, &cause->result);
     if (!cause->known && result->grade < cause->result.grade)
         return;
-    if (!cause->shortest ||
-        (offered == kept ? s->commands < cause->commands : offered < kept)) {
+    const bool is_better = offered == kept ? s->commands < cause->commands : offered < kept;
+    if (!cause->shortest || is_better) {
         cause->shortest = s->name.at;
         cause->path = s->path.at;
         cause->commands = s->commands;
@@ -133,10 +156,13 @@ static void offer_scenario(const conformance_engine *e, conformance_cause *cause
     }
 }
 
-/* New findings, known ones, differences. */
-static int group_of(const conformance_cause *cause)
+typedef enum report_section { NEW_FINDINGS, KNOWN_FINDINGS, DIFFERENCES } report_section;
+
+static report_section section_of(const conformance_cause *cause)
 {
-    return !search_is_finding(cause->result.result) ? 2 : cause->known != NULL;
+    if (!search_is_finding(cause->result.result))
+        return DIFFERENCES;
+    return cause->known ? KNOWN_FINDINGS : NEW_FINDINGS;
 }
 
 /* Messages that circle have no grade, and are no less grave than a cluster that is stuck. */
@@ -150,17 +176,19 @@ static int compare_urgency(const void *one, const void *other)
     const conformance_cause *a = one, *b = other;
     const size_t a_runs = a->scenarios_n + a->seeds_n + a->traps_n;
     const size_t b_runs = b->scenarios_n + b->seeds_n + b->traps_n;
-    if (group_of(a) != group_of(b))
-        return group_of(a) - group_of(b);
+    if (section_of(a) != section_of(b))
+        return SIM_COMPARE(section_of(a), section_of(b));
     if (a->result.result != b->result.result)
         return a->result.result > b->result.result ? -1 : 1;
-    if (!a->result.excuse != !b->result.excuse)
-        return a->result.excuse ? -1 : 1;
+    const bool a_is_excused = a->result.excuse != EXCUSE_NONE;
+    const bool b_is_excused = b->result.excuse != EXCUSE_NONE;
+    if (a_is_excused != b_is_excused) /* only a crash or a violation keeps an excuse */
+        return a_is_excused ? -1 : 1;
     if (!a->known && gravity_of(a) != gravity_of(b))
         return gravity_of(a) > gravity_of(b) ? -1 : 1;
     if (a_runs != b_runs)
         return a_runs > b_runs ? -1 : 1;
-    return (a->first > b->first) - (a->first < b->first);
+    return SIM_COMPARE(a->first, b->first);
 }
 
 /* A file of --known that fails with another cause than it records counts as a scenario. */
@@ -188,9 +216,11 @@ static void copy_scenarios(conformance_engine *e)
 {
     for (size_t i = 0; i < e->counted; i++) {
         const conformance_run *run = &e->runs[i];
-        conformance_cause *cause =
-            run->source.len ? conformance_cause_of(e, &run->result, i) : NULL;
-        if (!cause || (conformance_script(e, cause) && !cause->is_copied))
+        if (!run->source.len)
+            continue;
+        conformance_cause *cause = conformance_cause_of(e, &run->result, i);
+        const bool has_generated_script = conformance_script(e, cause) && !cause->is_copied;
+        if (has_generated_script)
             continue;
         cause->is_copied = true;
         finding_add_example(&e->findings.at[cause->finding], run->source.len, run->source.at,
@@ -216,9 +246,10 @@ void conformance_group(const conformance *c, conformance_engine *e)
 {
     for (size_t i = 0; i < e->counted; i++) {
         conformance_run *run = &e->runs[i];
-        if (run->result.result < VERDICT_UNMET)
+        if (run->result.result != VERDICT_UNMET && !search_is_finding(run->result.result))
             continue;
-        if (i >= c->scenarios_n && i < c->seeds_from && !run->script.len) /* it was killed */
+        const bool is_trap = i >= c->scenarios_n && i < c->seeds_from;
+        if (is_trap && !run->script.len) /* its worker was killed before it could send that */
             sim_text_put(&run->script, c->traps.at[i - c->scenarios_n]);
         conformance_cause *cause = conformance_cause_of(e, &run->result, i);
         run->has_cause = true;
@@ -273,7 +304,7 @@ int conformance_save(const conformance *c, conformance_engine *e, conformance_ca
         return code;
     finding_explain_path(f, &c->known_files);
     if (cause->is_copied)
-        return CMD_OK;
+        return CMD_OK; /* the report names the original */
     cause->saved = f->path.at;
     const conformance_scenario saved = {.path = f->path,
                                         .name = f->path,
@@ -285,7 +316,6 @@ int conformance_save(const conformance *c, conformance_engine *e, conformance_ca
     offer_scenario(e, cause, &saved, &of_file);
     return CMD_OK;
 }
-
 conformance_counts conformance_count(const conformance *c, const conformance_engine *e,
                                      const char *feature)
 {
@@ -293,19 +323,21 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
     for (size_t i = 0; i < c->scenarios_n; i++) {
         if (feature && !files_list_has(&c->scenarios[i].features, feature))
             continue;
-        const search_result grade = i < e->counted ? e->runs[i].result.result : VERDICT_INVALID;
-        n.of[grade]++;
-        n.ran += grade >= VERDICT_PASSED;
-        if (grade >= VERDICT_PASSED) {
-            const search_verdict *v = &e->runs[i].result;
-            const bool is_excused = grade == VERDICT_UNMET && v->excuse;
-            n.safe += (grade < VERDICT_CRASH || e->runs[i].is_extra) && !is_excused &&
-                      !v->has_expected_violation;
-            n.intended += v->has_expected_violation;
-            n.excused += is_excused && v->excuse != EXCUSE_DOCUMENTED;
-            n.documented += is_excused && v->excuse == EXCUSE_DOCUMENTED;
-        }
-        n.worst = grade > n.worst ? grade : n.worst;
+        const search_result class = i < e->counted ? e->runs[i].result.result : VERDICT_INVALID;
+        n.of[class]++;
+        if (class > n.worst)
+            n.worst = class;
+        if (class == VERDICT_INVALID || class == VERDICT_NOT_APPLICABLE)
+            continue;
+        const search_verdict *v = &e->runs[i].result;
+        const bool is_harm = class == VERDICT_CRASH || class == VERDICT_VIOLATION;
+        const bool has_own_harm = is_harm && !e->runs[i].is_extra;
+        const bool has_excused_harm = class == VERDICT_UNMET && v->excuse;
+        n.ran++;
+        n.safe += !has_own_harm && !has_excused_harm && !v->has_expected_violation;
+        n.intended += v->has_expected_violation;
+        n.excused += has_excused_harm && v->excuse != EXCUSE_DOCUMENTED;
+        n.documented += has_excused_harm && v->excuse == EXCUSE_DOCUMENTED;
     }
     return n;
 }
@@ -327,7 +359,9 @@ static tally_end end_of(const conformance_run *run)
         return v->excuse == EXCUSE_DOCUMENTED ? TALLY_DOCUMENTED : TALLY_OUTSIDE_MODEL;
     if (v->has_skipped)
         return TALLY_SKIPPED_LINES;
-    return v->endless ? TALLY_CUT_SHORT : v->is_cut ? TALLY_DIVERGED : TALLY_JUDGED;
+    if (v->endless)
+        return TALLY_CUT_SHORT;
+    return v->is_cut ? TALLY_DIVERGED : TALLY_JUDGED;
 }
 
 tally conformance_tally(const conformance *c, const conformance_engine *e)
@@ -359,17 +393,17 @@ bool conformance_judged_nothing(const conformance *c, const conformance_engine *
            !e->is_interrupted;
 }
 
-size_t conformance_causes_in(const conformance_engine *e, search_result grade)
+size_t conformance_causes_in(const conformance_engine *e, search_result class)
 {
     size_t n = 0;
     for (size_t i = 0; i < e->causes_n; i++)
-        n += e->causes[i].result.result == grade;
+        n += e->causes[i].result.result == class;
     return n;
 }
 
 bool conformance_fails(const conformance_engine *e)
 {
-    return e->causes_n && e->causes->result.result > VERDICT_UNMET && !e->causes->known;
+    return e->causes_n && section_of(&e->causes[0]) == NEW_FINDINGS; /* they are sorted */
 }
 
 bool conformance_is_native(const conformance_engine *e)

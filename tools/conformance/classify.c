@@ -64,7 +64,8 @@ bool conformance_is_slow(const search_verdict *result)
 
 bool conformance_keeps_going(const search_verdict *result)
 {
-    return result->result >= VERDICT_CRASH || result->excuse;
+    return result->result == VERDICT_CRASH || result->result == VERDICT_VIOLATION ||
+           result->excuse;
 }
 
 const char *conformance_omissions(const search_verdict *result)
@@ -72,10 +73,10 @@ const char *conformance_omissions(const search_verdict *result)
     return result->result == VERDICT_PASSED && *result->message ? result->message : NULL;
 }
 
-search_verdict conformance_result_of(search_result grade, const char *title,
+search_verdict conformance_result_of(search_result class, const char *title,
                                      const char *message)
 {
-    search_verdict result = {.result = grade};
+    search_verdict result = {.result = class};
     snprintf(result.title, sizeof result.title, "%s", title);
     snprintf(result.cause, sizeof result.cause, "%s", title);
     while (*message) {
@@ -87,6 +88,7 @@ search_verdict conformance_result_of(search_result grade, const char *title,
     return result;
 }
 
+/* An excused finding is named after its excuse, and a failed line after its subject. */
 static const char *difference_title(const search_verdict *v)
 {
     if (search_is_finding(v->result))
@@ -96,22 +98,27 @@ static const char *difference_title(const search_verdict *v)
 
 search_verdict conformance_classify(const search_verdict *verdict)
 {
-    if (verdict->result < VERDICT_PASSED) {
+    if (verdict->result == VERDICT_INVALID || verdict->result == VERDICT_NOT_APPLICABLE) {
         search_verdict skipped = {.result = VERDICT_NOT_APPLICABLE};
         memcpy(skipped.message, verdict->message, sizeof skipped.message);
         return skipped;
     }
     search_verdict result = *verdict;
-    if (verdict->result <= VERDICT_STUCK)
-        result.excuse = EXCUSE_NONE;
     /* A library may stop over a disk that has lost data, but not with a memory fault. */
     const bool is_excused =
         verdict->excuse && !(verdict->faulted && verdict->excuse == EXCUSE_DISK);
-    if (verdict->result == VERDICT_UNMET ||
-        (search_is_finding(verdict->result) && is_excused)) {
+    const bool is_difference =
+        verdict->result == VERDICT_UNMET || (search_is_finding(verdict->result) && is_excused);
+    if (is_difference) {
         result.result = VERDICT_UNMET;
         snprintf(result.title, sizeof result.title, "%s", difference_title(verdict));
         snprintf(result.cause, sizeof result.cause, "%s", result.title);
     }
+    /* conformance_count() takes a difference with an excuse for an unsafe run.  An excused run
+     * that is only stuck is a difference too, but it is safe, so it keeps no excuse. */
+    const bool is_unsafe =
+        verdict->result == VERDICT_CRASH || verdict->result == VERDICT_VIOLATION;
+    if (!is_unsafe)
+        result.excuse = EXCUSE_NONE;
     return result;
 }

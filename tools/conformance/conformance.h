@@ -8,6 +8,9 @@
  *     lab_parts.c       gives a student's solution one verdict for each part of the lab
  *     report_*.c        the outputs
  *
+ * A trap is a scenario of scenarios/bugs without its planted bug: it fails if the engine has
+ * that bug itself.  A run's class is its search_result, and its grade is a search_grade.
+ *
  * Runs are numbered: the scenarios, the traps, then the seeds.  They are counted in that order,
  * so the result does not depend on the number of jobs. */
 #ifndef TOOLS_CONFORMANCE_CONFORMANCE_H
@@ -158,7 +161,7 @@ bool conformance_keeps_going(const search_verdict *result);
 /* Returns the caveats of a scenario that has passed, such as "line 5 never ran", or NULL. */
 const char *conformance_omissions(const search_verdict *result);
 /* Makes a result whose cause is its title.  The message becomes one printable line. */
-search_verdict conformance_result_of(search_result grade, const char *title,
+search_verdict conformance_result_of(search_result class, const char *title,
                                      const char *message);
 /* Turns an excused finding into a difference, and names a difference after its subject.  In the
  * result, `excuse` is set only for a violation or a crash. */
@@ -177,7 +180,7 @@ typedef struct conformance_counts {
 /* Learns the known causes from e->known_runs. */
 void conformance_learn_known(const conformance *c, conformance_engine *e);
 /* Counts the runs that have arrived without a gap.  Returns whether more runs are wanted. */
-bool conformance_count_runs(const conformance *c, conformance_engine *e);
+bool conformance_count_and_wants_more(const conformance *c, conformance_engine *e);
 /* After an interrupt: counts all runs that have arrived. */
 void conformance_count_arrived(const conformance *c, conformance_engine *e);
 /* Returns the engine's cause for a result, and adds it if it is new. */
@@ -204,7 +207,7 @@ not_judged_set conformance_not_judged(const conformance_engine *e);
 /* Whether the engine has started, and none of its runs has a class, not even `differs`. */
 bool conformance_judged_nothing(const conformance *c, const conformance_engine *e);
 /* Counts the engine's causes of a class. */
-size_t conformance_causes_in(const conformance_engine *e, search_result grade);
+size_t conformance_causes_in(const conformance_engine *e, search_result class);
 /* Whether the engine has a cause that is more than a difference, and is not known. */
 bool conformance_fails(const conformance_engine *e);
 /* Whether it is Wavetank's own core. */
@@ -230,7 +233,7 @@ const char *conformance_lab_remark(const conformance_engine *e);
 
 /* Appends "3 scenarios, 12 random runs". */
 void conformance_frequency(const conformance_cause *cause, sim_text *out);
-/* Appends a line for each of: the modes that it needs, its grade, and the file of --known that
+/* Appends a line for each of: the modes that it needs, its class, and the file of --known that
  * shows or hides it. */
 void conformance_circumstances(const conformance_engine *e, const conformance_cause *cause,
                                sim_text *out);

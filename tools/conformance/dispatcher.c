@@ -201,7 +201,7 @@ static void record(dispatcher *d, const job *j, conformance_reply *got, sim_text
         e->runs[index].is_extra = got->details.is_extra;
         take_text(&e->runs[index].script, &texts[TEXT]);
         take_text(&e->runs[index].source, &texts[EXTRA]);
-        if (!conformance_count_runs(d->c, e))
+        if (!conformance_count_and_wants_more(d->c, e))
             give_up_runs(d, q);
     } else if (q->phase == TASK_SHRINK) {
         conformance_cause *cause = &e->causes[index];

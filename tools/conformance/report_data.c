@@ -1,4 +1,5 @@
-/* report_data.c - the result for other programs: JSON and JUnit XML. */
+/* report_data.c - writes the result of `wavetank conformance` for other programs: as JSON, and
+ * as JUnit XML. */
 #include "sim/base/memory.h"
 #include "tools/conformance/conformance.h"
 #include "tools/io/junit.h"
@@ -14,7 +15,7 @@
 static json_t *json_text(const char *text)
 {
     sim_text clean = {0};
-    cmd_clean(text, strlen(text), false, &clean);
+    cmd_clean(text, strlen(text), /*colour=*/false, &clean);
     json_t *value = json_string(clean.len ? clean.at : "");
     sim_text_free(&clean);
     return value;
@@ -37,6 +38,8 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
                           const conformance_cause *cause)
 {
     json_t *scenarios = json_array();
+    /* The shortest scenario comes first, and no scenario twice.  `shortest` points to one of
+     * the other names, so equal pointers tell. */
     if (cause->shortest)
         json_array_append_new(scenarios, json_text(cause->shortest));
     for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++)
@@ -85,6 +88,7 @@ static json_t *json_parts(const lab_result *lab)
     return parts;
 }
 
+/* The caveats of the scenarios that have passed.  `only_lines`: of those that skipped lines. */
 static json_t *json_omissions(const conformance *c, const conformance_engine *e,
                               bool only_lines)
 {
@@ -118,8 +122,8 @@ static json_t *json_engine(const conformance *c, const conformance_engine *e)
     json_object_set_new(object, "runs", json_integer((json_int_t)tally_runs(&ends)));
     json_object_set_new(object, "outcomes", tally_as_json(&ends));
     if (ends.of[TALLY_SKIPPED_LINES])
-        json_object_set_new(object, "skipped_lines", json_omissions(c, e, true));
-    json_object_set_new(object, "caveats", json_omissions(c, e, false));
+        json_object_set_new(object, "skipped_lines", json_omissions(c, e, /*only_lines=*/true));
+    json_object_set_new(object, "caveats", json_omissions(c, e, /*only_lines=*/false));
     if (e->over_budget)
         json_object_set_new(object, "over_budget", json_integer((json_int_t)e->over_budget));
     if (e->is_interrupted)
@@ -144,16 +148,26 @@ void conformance_print_json(const conformance *c)
 
 /* ---- JUnit ------------------------------------------------------------------------------- */
 
-/* With --known, the failed cases go first.  Each case is offered twice, and added once.
- * `cause` is NULL if the result has none that is shown. */
+/* The cases of a suite are added in two passes, so that with --known the failed ones go first.
+ */
+typedef enum case_pass { PASS_FIRST, PASS_REST } case_pass;
+
+static case_pass pass_of(const conformance *c, const junit_case *test)
+{
+    return c->known_files.n && test->outcome == JUNIT_FAILURE ? PASS_FIRST : PASS_REST;
+}
+
+/* Adds the case if it belongs to this pass.  A new finding fails it, a known one skips it, and
+ * a difference passes it.  `cause` is NULL if the result has none that is shown. */
 static void add_case(const conformance *c, const conformance_engine *e, const char *name,
                      const search_verdict *result, const conformance_cause *cause,
-                     bool goes_first, junit_suite *suite)
+                     case_pass pass, junit_suite *suite)
 {
+    const bool has_run =
+        result->result != VERDICT_INVALID && result->result != VERDICT_NOT_APPLICABLE;
     junit_case test = {.group = e->label,
                        .name = name,
-                       .outcome =
-                           result->result < VERDICT_PASSED ? JUNIT_SKIPPED : JUNIT_PASSED,
+                       .outcome = has_run ? JUNIT_PASSED : JUNIT_SKIPPED,
                        .type = conformance_class_names[result->result],
                        .message = result->message,
                        .details = conformance_omissions(result)};
@@ -163,7 +177,7 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
                         result->title, result->message);
         if (result->grade)
             sim_text_format(&message, "; grade: %s", search_grades[result->grade].name);
-        if (result->result > VERDICT_UNMET)
+        if (search_is_finding(result->result))
             test.outcome = cause->known ? JUNIT_SKIPPED : JUNIT_FAILURE;
         else
             sim_text_format(&details, "%s: %s\n", test.type, message.at);
@@ -174,7 +188,7 @@ static void add_case(const conformance *c, const conformance_engine *e, const ch
         test.message = message.at;
         test.details = details.at;
     }
-    if ((c->known_files.n && test.outcome == JUNIT_FAILURE) == goes_first)
+    if (pass_of(c, &test) == pass)
         junit_add(suite, &test);
     sim_text_free(&message);
     sim_text_free(&details);
@@ -190,21 +204,32 @@ shown_cause_of(const conformance *c, const conformance_engine *e, const conforma
     return NULL;
 }
 
-static void add_cases(const conformance *c, const conformance_engine *e, bool goes_first,
+static void add_cases(const conformance *c, const conformance_engine *e, case_pass pass,
                       junit_suite *suite)
 {
     static const conformance_run not_run = {.result.message = "not run"};
     for (size_t i = 0; i < c->scenarios_n; i++) {
-        const bool was_run =
-            i < e->counted && (e->runs[i].result.result || e->runs[i].is_over_budget);
+        const bool was_run = i < e->counted && (e->runs[i].result.result != VERDICT_INVALID ||
+                                                e->runs[i].is_over_budget);
         const conformance_run *run = was_run ? &e->runs[i] : &not_run;
-        add_case(c, e, c->scenarios[i].name.at, &run->result, shown_cause_of(c, e, run),
-                 goes_first, suite);
+        add_case(c, e, c->scenarios[i].name.at, &run->result, shown_cause_of(c, e, run), pass,
+                 suite);
     }
     for (size_t i = 0; i < conformance_causes_shown(c, e); i++)
         if (!e->causes[i].scenarios_n)
-            add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, &e->causes[i],
-                     goes_first, suite);
+            add_case(c, e, e->causes[i].result.cause, &e->causes[i].result, &e->causes[i], pass,
+                     suite);
+}
+
+/* `has_new`: a finding of that part is not known. */
+static junit_outcome outcome_of_part(lab_verdict verdict, bool has_new)
+{
+    if (verdict == LAB_NOT_JUDGED)
+        return JUNIT_ERROR;
+    if (verdict == LAB_PASSED)
+        return JUNIT_PASSED;
+    const bool has_failed = verdict > LAB_PASSED;
+    return has_failed && has_new ? JUNIT_FAILURE : JUNIT_SKIPPED;
 }
 
 static void add_part(const conformance *c, const conformance_engine *e, lab_part part,
@@ -226,11 +251,7 @@ static void add_part(const conformance *c, const conformance_engine *e, lab_part
     }
     junit_add(suite, &(junit_case){.group = e->label,
                                    .name = name.at,
-                                   .outcome = result->verdict == LAB_NOT_JUDGED ? JUNIT_ERROR
-                                              : result->verdict < LAB_PASSED    ? JUNIT_SKIPPED
-                                              : result->verdict == LAB_PASSED   ? JUNIT_PASSED
-                                              : has_new                         ? JUNIT_FAILURE
-                                                                                : JUNIT_SKIPPED,
+                                   .outcome = outcome_of_part(result->verdict, has_new),
                                    .type = lab_verdict_names[result->verdict],
                                    .message = message.at,
                                    .details = details.at});
@@ -246,7 +267,7 @@ static void add_ends(const conformance *c, const conformance_engine *e, junit_su
     if (!conformance_judged_nothing(c, e))
         return;
     sim_text counts = {0};
-    tally_put(&ends, false, "", &counts);
+    tally_put(&ends, /*is_comparison=*/false, "", &counts);
     junit_add(suite, &(junit_case){.group = e->label,
                                    .name = "runs",
                                    .outcome = JUNIT_ERROR,
@@ -260,16 +281,18 @@ static void add_ends(const conformance *c, const conformance_engine *e, junit_su
  * scenario has. */
 void conformance_junit(const conformance *c, sim_text *out)
 {
-    junit_suite *suites = sim_alloc(c->engines_n * sizeof *suites), *suite = suites;
-    for (const conformance_engine *e = c->engines; e < c->engines + c->engines_n;
-         e++, suite++) {
+    junit_suite *suites = sim_alloc(c->engines_n * sizeof *suites);
+    for (size_t i = 0; i < c->engines_n; i++) {
+        const conformance_engine *e = &c->engines[i];
+        junit_suite *suite = &suites[i];
         suite->name = e->label;
-        for (lab_part part = 0; e->lab.is_lab && part < LAB_PARTS; part++)
-            add_part(c, e, part, suite);
-        add_cases(c, e, true, suite);
-        add_cases(c, e, false, suite);
+        if (e->lab.is_lab)
+            for (lab_part part = 0; part < LAB_PARTS; part++)
+                add_part(c, e, part, suite);
+        add_cases(c, e, PASS_FIRST, suite);
+        add_cases(c, e, PASS_REST, suite);
         add_ends(c, e, suite);
     }
-    junit_document(suites, c->engines_n, true, out);
+    junit_document(suites, c->engines_n, /*listed=*/true, out);
     free(suites);
 }

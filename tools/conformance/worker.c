@@ -1,4 +1,10 @@
-/* worker.c - carries out the tasks of one engine in a worker.
+/* worker.c - carries out the tasks of `wavetank conformance` for one engine, in a child
+ * process: it runs a scenario, a trap or a seed, shrinks a failure, or replays and draws one.
+ *
+ * Say a scenario expects a leader after 1 s, and the engine has none.  That alone is only a
+ * difference.  So the worker makes an extra run of the same steps, which gives the cluster
+ * ample time for a write.  If that fails too, the answer is "stuck", with the extra run's
+ * script.
  *
  * A program is reset between runs.  A plug-in gets a new process for each run, so that its
  * static variables and its damage to memory cannot reach the next one. */
@@ -36,16 +42,30 @@ typedef struct task_state {
     /* The answer to the current task. */
     search_verdict result;
     conformance_details details;
-    sim_text text, extra, race;
-    sim_text story; /* of the shrinker's latest text */
-    uint64_t began; /* by cmd_wall_us() */
+    sim_text text;           /* a script; of TASK_START, the name; of TASK_REPLAY, the report */
+    sim_text source;         /* TASK_RUN: see conformance_run.source */
+    sim_text version;        /* TASK_START */
+    sim_text best_story;     /* TASK_SHRINK: `text` with its title and sections */
+    sim_text pictures, race; /* TASK_REPLAY */
+    sim_text story;          /* of the shrinker's latest text */
+    uint64_t began;          /* by cmd_wall_us() */
 } task_state;
 
-/* Whether another run that takes this long would still end in time. */
-static bool has_time_for(const task_state *x, sim_us run_us)
+/* The text that follows `text` in the answer to a task. */
+static sim_text *second_text(task_state *state, conformance_task_kind kind)
 {
-    return cmd_wall_us() - x->began + run_us <
-           time_budget_hurry_us(time_budget_s(x->c->timeout_s));
+    if (kind == TASK_START)
+        return &state->version;
+    if (kind == TASK_SHRINK)
+        return &state->best_story;
+    return kind == TASK_REPLAY ? &state->pictures : &state->source;
+}
+
+/* Whether another run that takes this long would still end in time. */
+static bool has_time_for(const task_state *state, sim_us run_us)
+{
+    return cmd_wall_us() - state->began + run_us <
+           time_budget_hurry_us(time_budget_s(state->c->timeout_s));
 }
 
 static bool is_late(void *self)
@@ -69,48 +89,58 @@ static void call_engine(void (*function)(void *data), void *data, size_t bytes)
 
 static void judge(const search_trial *trial, search_verdict *out)
 {
-    (is_plugin() ? worker_judge_isolated : search_judge)(trial, out);
-    if (outside_is_process(sim_engine_used()))
-        out->events += out->result == VERDICT_CRASH && !out->hung ? RESTART_COST : TRIAL_COST;
+    if (is_plugin())
+        worker_judge_isolated(trial, out);
+    else
+        search_judge(trial, out);
+    if (outside_is_process(sim_engine_used())) {
+        const bool needs_restart = out->result == VERDICT_CRASH && !out->hung;
+        out->events += needs_restart ? RESTART_COST : TRIAL_COST;
+    }
 }
 
-/* Makes the script the answer if it shows more than a difference.  `seen`: the result with
- * which it was generated, if it is the random run in x->played; else 0. */
-static search_result try_script(task_state *x, const char *script, search_result seen)
+/* Plays a generated script, and returns how it ends.  If that is a finding, even an excused
+ * one, the script and its classified verdict become the answer.  `seen`: the result with which
+ * it was generated, if it is the random run in state->played; else VERDICT_INVALID. */
+static search_result try_script(task_state *state, const char *script, search_result seen)
 {
-    static const known_list none; /* only the main process learns the known causes */
-    const failed_seed seed = {.run = x->played,
-                              .seen = seen,
-                              .judge = judge,
-                              .trial = {.text = script, .bugs = x->space.bugs, .grades = true},
-                              .known = seen && x->c->known_files.n ? &none : NULL};
+    /* With --known, a failed seed needs its rules.  An empty list asks for them; only the main
+     * process has the known causes. */
+    static const known_list none;
+    const bool needs_rules = seen != VERDICT_INVALID && state->c->known_files.n;
+    const failed_seed seed = {
+        .run = state->played,
+        .seen = seen,
+        .judge = judge,
+        .trial = {.text = script, .bugs = state->space.bugs, .grades = true},
+        .known = needs_rules ? &none : NULL};
     search_verdict verdict;
     const uint64_t rules = failed_seed_examine(&seed, &verdict);
     verdict.guilty.rules = rules;
-    if (second_look_has_note()) {
+    if (second_look_has_note()) { /* it has failed once, but not again */
         second_look_take(&verdict);
         verdict.took_another_course = false; /* it gets a replay, which may fail again */
-        verdict.result = x->look.seen;
+        verdict.result = state->look.seen;
         search_append_line(verdict.cause, conformance_class_names[verdict.result]);
     }
     if (search_is_finding(verdict.result)) {
-        x->result = conformance_classify(&verdict);
-        sim_text_set(&x->text, script);
-    } else if (x->result.result == VERDICT_PASSED) {
-        x->result.activity = verdict.activity;
-        x->result.caveats = verdict.caveats;
+        state->result = conformance_classify(&verdict);
+        sim_text_set(&state->text, script);
+    } else if (state->result.result == VERDICT_PASSED) {
+        state->result.activity = verdict.activity;
+        state->result.caveats = verdict.caveats;
     }
     return verdict.result;
 }
 
-static void report_course(task_state *x, run_course course)
+static void report_course(task_state *state, run_course course)
 {
-    x->result = search_verdict_of_course(course, CONFORMANCE_NOT_DETERMINISTIC);
+    state->result = search_verdict_of_course(course, CONFORMANCE_NOT_DETERMINISTIC);
 }
 
 /* A scenario's flat text, or else the seed of a random run, that is made again. */
 typedef struct repeated_run {
-    const task_state *x;
+    const task_state *state;
     const search_trial *trial;
     uint64_t seed;
     run_repetition repetition;
@@ -122,13 +152,13 @@ static bool play_again(void *self, uint64_t *digest)
 {
     const repeated_run *r = self;
     search_verdict verdict;
-    if (!has_time_for(r->x, r->run_us))
+    if (!has_time_for(r->state, r->run_us))
         return false;
     if (r->trial)
         search_judge(r->trial, &verdict);
     else
-        search_run_seed(&r->x->space, r->seed, NULL, r->x->played);
-    *digest = r->trial ? verdict.digest : r->x->played->digest;
+        search_run_seed(&r->state->space, r->seed, NULL, r->state->played);
+    *digest = r->trial ? verdict.digest : r->state->played->digest;
     return true;
 }
 
@@ -138,119 +168,159 @@ static void repeat_here(void *data)
     r->course = run_repeats(&r->repetition);
 }
 
-/* If so, that is the result: `run` fails such an engine, and none of its causes may replay.  A
- * plug-in runs at least twice in one child, as in `run`, so that its static variables count. */
-static bool takes_another_course(task_state *x, repeated_run r)
+/* Plays the run again.  If it takes another course, that becomes the answer, and this returns
+ * true: `run` fails such an engine, and none of its causes may replay. */
+static bool report_if_not_repeated(task_state *state, repeated_run again)
 {
     if (!run_must_repeat(sim_engine_used()))
         return false;
-    r.x = x;
-    r.run_us = cmd_wall_us() - x->began;
-    r.course = RUN_COURSE_DIFFERS; /* if the child is lost */
-    r.repetition.play = play_again;
-    r.repetition.self = &r;
-    r.repetition.extra_plays += is_plugin();
-    r.repetition.isolate = outside_isolator(sim_engine_used());
-    call_engine(repeat_here, &r, sizeof r);
-    if (r.course > RUN_COURSE_SAME)
-        report_course(x, r.course);
-    return r.course > RUN_COURSE_SAME;
+    again.state = state;
+    again.run_us = cmd_wall_us() - state->began;
+    again.course = RUN_COURSE_DIFFERS; /* if the child is lost */
+    again.repetition.play = play_again;
+    again.repetition.self = &again;
+    if (is_plugin()) /* it runs twice in one child, as in `run`, so its static variables count
+                      */
+        again.repetition.extra_plays++;
+    again.repetition.isolate = outside_isolator(sim_engine_used());
+    call_engine(repeat_here, &again, sizeof again);
+    if (again.course > RUN_COURSE_SAME)
+        report_course(state, again.course);
+    return again.course > RUN_COURSE_SAME;
 }
 
 /* ---- scenarios --------------------------------------------------------------------------- */
 
-/* A failed expectation does not show that the engine is stuck.  This repeats the scenario up to
- * that line, and then gives the cluster ample time for a write. */
-static void probe_progress(task_state *x, const scenario *s, const char *flat,
-                           const search_verdict *deviation)
+/* Writes the scenario up to its failed line, without its expectations, and then a probe: a wait
+ * for a write, and perhaps for all nodes to catch up.  Set-up lines apply wherever they stand.
+ */
+static void write_probe(const scenario *s, const char *flat, const search_verdict *deviation,
+                        sim_text *out)
 {
     search_lines lines = {0};
-    sim_text script = {0};
     search_lines_split(&lines, flat);
-    for (size_t i = 0; i < lines.n; i++)
-        if (i + 1 < deviation->line
-                ? !(scenario_line_classes(lines.at[i]) & SCENARIO_OBSERVES)
-                : i + 1 > deviation->line && search_line_is_setup(lines.at[i]))
-            search_lines_copy(&lines, i, i + 1, &script);
-    search_move_write(&(search_move){.verb = MOVE_PROBE_WRITE}, scenario_config(s), &script);
-    if (deviation->must_catch_up)
-        search_move_write(&(search_move){.verb = MOVE_PROBE_CATCH_UP}, scenario_config(s),
-                          &script);
-    const search_verdict difference = x->result;
-    const search_result probed = try_script(x, script.at, 0);
-    x->details.is_extra = search_is_finding(x->result.result);
-    x->result.has_expected_violation = difference.has_expected_violation;
-    const bool intended =
-        probed == VERDICT_VIOLATION && scenario_find_line(flat, SCENARIO_EXPECTS_VIOLATION);
-    if (intended || (probed != VERDICT_STUCK && x->result.result <= VERDICT_UNMET)) {
-        x->result = difference;
-        sim_text_clear(&x->text);
+    for (size_t i = 0; i < lines.n; i++) {
+        const size_t line = i + 1;
+        const bool is_earlier_step =
+            line < deviation->line && !(scenario_line_classes(lines.at[i]) & SCENARIO_OBSERVES);
+        const bool is_later_setup = line > deviation->line && search_line_is_setup(lines.at[i]);
+        if (is_earlier_step || is_later_setup)
+            search_lines_copy(&lines, i, i + 1, out);
     }
-    sim_text_free(&script);
+    search_move_write(&(search_move){.verb = MOVE_PROBE_WRITE}, scenario_config(s), out);
+    if (deviation->must_catch_up)
+        search_move_write(&(search_move){.verb = MOVE_PROBE_CATCH_UP}, scenario_config(s), out);
     free(lines.at);
 }
 
-static void examine_scenario(task_state *x, const char *path)
+/* A failed expectation does not show that the engine is stuck, but a probe does.  The answer so
+ * far is the difference.  The probe's failure replaces it if that says more. */
+static void probe_progress(task_state *state, const scenario *s, const char *flat,
+                           const search_verdict *deviation)
+{
+    sim_text script = {0};
+    write_probe(s, flat, deviation, &script);
+    const search_verdict difference = state->result;
+    const search_result probed = try_script(state, script.at, VERDICT_INVALID);
+    const bool has_finding = search_is_finding(state->result.result); /* that nothing excuses */
+    state->details.is_extra = has_finding;
+    state->result.has_expected_violation = difference.has_expected_violation;
+    /* The script has lost the `expect violation` that would allow this. */
+    const bool is_intended =
+        probed == VERDICT_VIOLATION && scenario_find_line(flat, SCENARIO_EXPECTS_VIOLATION);
+    /* An excused standstill counts too, as a difference that is named after its excuse. */
+    const bool says_more = has_finding || probed == VERDICT_STUCK;
+    if (is_intended || !says_more) {
+        state->result = difference;
+        sim_text_clear(&state->text);
+    }
+    sim_text_free(&script);
+}
+
+/* The flat text has other line numbers than the file.  So the words for a run that was not
+ * applicable, or has caveats, come from a run of the file itself. */
+static void explain_with_file(task_state *state, const char *path,
+                              const search_verdict *verdict)
+{
+    search_space space = state->space;
+    space.waived =
+        verdict->caveats.broken; /* the summary names the waivers that were not used */
+    const run_course course =
+        worker_judge_file(path, &space, /*isolate=*/is_plugin(), &state->result);
+    if (course == RUN_COURSE_DIFFERS) {
+        report_course(state, RUN_COURSE_DIFFERS);
+        state->details.is_extra = true;
+    }
+}
+
+static void judge_scenario(task_state *state, const char *path, const scenario *s)
+{
+    sim_text flat = {0};
+    scenario_flatten(s, &flat);
+    /* A scenario that expects a violation gets no waivers, because it may await that rule. */
+    const bool expects_violation = scenario_find_line(flat.at, SCENARIO_EXPECTS_VIOLATION);
+    search_add_waivers(&flat, expects_violation ? 0 : state->space.waived);
+    const search_trial trial = {
+        .text = flat.at, .bugs = state->space.bugs, .keep_going = true, .grades = true};
+    search_verdict verdict;
+    judge(&trial, &verdict);
+    state->result = conformance_classify(&verdict);
+
+    const bool has_ended =
+        (verdict.result == VERDICT_PASSED || verdict.result == VERDICT_UNMET) &&
+        !verdict.endless;
+    const repeated_run again = {
+        .trial = &trial,
+        .repetition = {.digest = verdict.digest,
+                       .extra_plays = (uint32_t)(EXTRA_REPEATS / state->c->scenarios_n)}};
+    bool took_another_course = false;
+    if (has_ended)
+        took_another_course = report_if_not_repeated(state, again);
+
+    if (took_another_course) {
+        state->details.is_extra = true;
+        state->result.has_expected_violation = verdict.has_expected_violation;
+    } else if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless) {
+        probe_progress(state, s, flat.at, &verdict);
+    } else if (search_is_finding(state->result.result)) {
+        sim_text_put(&state->source, flat.at);
+    } else if (verdict.result == VERDICT_NOT_APPLICABLE || verdict.has_caveats) {
+        explain_with_file(state, path, &verdict);
+    }
+    sim_text_free(&flat);
+}
+
+static void examine_scenario(task_state *state, const char *path)
 {
     load file;
     if (!load_scenario(&file, path, NULL)) { /* read_scenarios.c has refused other mistakes */
-        x->result = conformance_result_of(VERDICT_NOT_APPLICABLE, "",
-                                          file.diags.n ? file.diags.at->text : file.error.text);
+        state->result = conformance_result_of(
+            VERDICT_NOT_APPLICABLE, "", file.diags.n ? file.diags.at->text : file.error.text);
     } else if (scenario_config(file.scenario)->engine != sim_engine_used()) {
-        x->result =
+        state->result =
             conformance_result_of(VERDICT_NOT_APPLICABLE, "", "it names another engine");
     } else {
-        sim_text flat = {0};
-        search_verdict verdict;
-        scenario_flatten(file.scenario, &flat);
-        search_space own = x->space;
-        if (scenario_find_line(flat.at,
-                               SCENARIO_EXPECTS_VIOLATION)) /* it may await that rule */
-            own.waived = 0;
-        search_add_waivers(&flat, own.waived);
-        const search_trial trial = {
-            .text = flat.at, .bugs = x->space.bugs, .keep_going = true, .grades = true};
-        judge(&trial, &verdict);
-        x->result = conformance_classify(&verdict);
-        own.waived = verdict.caveats.broken; /* the summary names the others */
-        const bool has_ended =
-            verdict.result == VERDICT_PASSED || verdict.result == VERDICT_UNMET;
-        const repeated_run again = {
-            .trial = &trial,
-            .repetition = {.digest = verdict.digest,
-                           .extra_plays = (uint32_t)(EXTRA_REPEATS / x->c->scenarios_n)}};
-        if (has_ended && !verdict.endless && takes_another_course(x, again)) {
-            x->details.is_extra = true;
-            x->result.has_expected_violation = verdict.has_expected_violation;
-        } else if (verdict.result == VERDICT_UNMET && verdict.must_write && !verdict.endless) {
-            probe_progress(x, file.scenario, flat.at, &verdict);
-        } else if (search_is_finding(x->result.result)) {
-            sim_text_put(&x->extra, flat.at);
-        } else if ((verdict.result == VERDICT_NOT_APPLICABLE || verdict.has_caveats) &&
-                   worker_judge_file(path, &own, is_plugin(), &x->result) ==
-                       RUN_COURSE_DIFFERS) {
-            report_course(x, RUN_COURSE_DIFFERS);
-            x->details.is_extra = true;
-        }
-        sim_text_free(&flat);
+        judge_scenario(state, path, file.scenario);
     }
     load_free(&file);
 }
 
-/* A trap whose failure is outside Raft's model is left out. */
-static void examine_trap(task_state *x, const char *trap)
+static void examine_trap(task_state *state, const char *trap)
 {
-    const search_result ending = try_script(x, trap, 0);
-    if (ending < VERDICT_PASSED || x->result.result == VERDICT_UNMET)
-        x->result.result = VERDICT_NOT_APPLICABLE;
-    else if (ending == VERDICT_UNMET)
-        x->result.is_cut = true;
+    const search_result ending = try_script(state, trap, VERDICT_INVALID);
+    const bool was_played = ending != VERDICT_INVALID && ending != VERDICT_NOT_APPLICABLE;
+    const bool is_excused =
+        state->result.result == VERDICT_UNMET; /* by conformance_classify() */
+    if (!was_played || is_excused)
+        state->result.result = VERDICT_NOT_APPLICABLE;
+    else if (ending == VERDICT_UNMET) /* a line has failed, so the rest was not played */
+        state->result.is_cut = true;
 }
 
 /* ---- random runs ------------------------------------------------------------------------- */
 
 typedef struct seed_call {
-    task_state *x;
+    task_state *state;
     uint64_t seed;
     search_result result;
 } seed_call;
@@ -258,37 +328,40 @@ typedef struct seed_call {
 static void call_seed(void *data)
 {
     seed_call *call = data;
-    const sim_observer observer = {search_activity_observe, &call->x->result.activity};
+    const sim_observer observer = {search_activity_observe, &call->state->result.activity};
     const bool is_lab = lab_started_parts(sim_engine_used()->version) != 0;
-    call->result = search_run_seed(&call->x->space, call->seed, is_lab ? &observer : NULL,
-                                   call->x->played);
+    call->result = search_run_seed(&call->state->space, call->seed, is_lab ? &observer : NULL,
+                                   call->state->played);
 }
 
-static search_result play_seed(task_state *x, uint64_t seed)
+static search_result play_seed(task_state *state, uint64_t seed)
 {
-    seed_call call = {x, seed, VERDICT_CRASH};
+    seed_call call = {state, seed, VERDICT_CRASH}; /* which stays if the process is lost */
     call_engine(call_seed, &call, sizeof call);
     return call.result;
 }
 
-static void examine_seed(task_state *x, uint64_t seed)
+static void examine_seed(task_state *state, uint64_t seed)
 {
-    const search_result played = play_seed(x, seed);
-    const repeated_run again = {.seed = seed, .repetition.digest = x->played->digest};
-    x->result.caveats.has_confirmed = x->played->caveats.has_confirmed;
-    x->result.caveats.has_directory_syncs = x->played->caveats.has_directory_syncs;
-    x->result.caveats.broken = x->played->caveats.broken;
+    const search_result played = play_seed(state, seed);
+    const repeated_run again = {.seed = seed, .repetition.digest = state->played->digest};
+    state->result.caveats.has_confirmed = state->played->caveats.has_confirmed;
+    state->result.caveats.has_directory_syncs = state->played->caveats.has_directory_syncs;
+    state->result.caveats.broken = state->played->caveats.broken;
     if (played == VERDICT_NOT_APPLICABLE)
-        x->result.result = played;
-    if (played == VERDICT_PASSED && seed - x->c->first_seed < CONFORMANCE_REPEATED_SEEDS &&
-        takes_another_course(x, again))
-        search_run_write(&x->space, x->played, &x->text);
+        state->result.result = played;
+    if (played == VERDICT_PASSED && seed - state->c->first_seed < CONFORMANCE_REPEATED_SEEDS) {
+        const bool took_another_course = report_if_not_repeated(state, again);
+        if (took_another_course)
+            search_run_write(&state->space, state->played, &state->text);
+    }
     if (!search_is_finding(played))
         return;
     sim_text script = {0};
-    search_run_write(&x->space, x->played, &script);
-    try_script(x, script.at, played);
-    x->result.endless |= x->result.result == VERDICT_PASSED; /* it was cut short */
+    search_run_write(&state->space, state->played, &script);
+    try_script(state, script.at, played);
+    if (state->result.result == VERDICT_PASSED) /* its text shows no finding */
+        state->result.endless = true;           /* so it counts as cut short */
     sim_text_free(&script);
 }
 
@@ -298,34 +371,34 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
                              uint64_t cost)
 {
     (void)cost;
-    task_state *x = self;
+    task_state *state = self;
     const search_verdict result = conformance_classify(verdict);
-    if (strcmp(result.cause, x->result.cause) != 0)
+    if (strcmp(result.cause, state->result.cause) != 0)
         return;
     if (!result.hung) /* that message names the shortened timeout */
-        memcpy(&x->result, &result, sizeof result); /* gcc 12 wrongly warns about "=" */
-    sim_text_set(&x->text, text);
-    sim_text_set(&x->extra, x->story.at);
+        memcpy(&state->result, &result, sizeof result); /* gcc 12 wrongly warns about "=" */
+    sim_text_set(&state->text, text);
+    sim_text_set(&state->best_story, state->story.at);
 }
 
-static void shrink_script(task_state *x, const char *script, uint64_t rule)
+static void shrink_script(task_state *state, const char *script, uint64_t rule)
 {
-    if (x->result.hung)
-        outside_set(NULL, 1, NULL);
+    if (state->result.hung) /* each trial that still hangs takes a whole timeout */
+        outside_set(NULL, /*seconds=*/1, NULL);
     search_shrink(&(search_shrink_job){
         .text = script,
-        .bugs = x->space.bugs,
+        .bugs = state->space.bugs,
         .judge = judge,
         .effort = SHRINK_EFFORT,
         .improved = keep_improvement,
         .is_late = is_late,
-        .self = x,
-        .story = &x->story,
+        .self = state,
+        .story = &state->story,
         .keeps_grade = true,
         .keeps_rules = rule,
     });
-    sim_text_free(&x->story);
-    outside_set(NULL, (int)x->c->timeout_s, NULL);
+    sim_text_free(&state->story);
+    outside_set(NULL, (int)state->c->timeout_s, NULL);
 }
 
 /* ---- replaying --------------------------------------------------------------------------- */
@@ -342,39 +415,39 @@ static void draw_failure(const run *ran, sim_text *out)
     trace_export_pictures(ran->trace, &options, trace_text_files(out));
 }
 
-static bool confirms(const scenario_outcome *outcome, search_result grade)
+static bool confirms(const scenario_outcome *outcome, search_result class)
 {
-    if (grade == VERDICT_VIOLATION)
+    if (class == VERDICT_VIOLATION)
         return outcome->ending == SCENARIO_VIOLATION;
     return outcome->ending != SCENARIO_PASSED;
 }
 
 /* Does what the printed command does.  The result becomes VERDICT_PASSED if the failure does
  * not recur. */
-static void replay(task_state *x, const char *path)
+static void replay(task_state *state, const char *path)
 {
-    run_options options = {.over = search_planting(x->space.bugs), .record = TRACE_TYPED};
-    options.over.keep_going = conformance_keeps_going(&x->result);
+    run_options options = {.over = search_planting(state->space.bugs), .record = TRACE_TYPED};
+    options.over.keep_going = conformance_keeps_going(&state->result);
     sim_text waiver = {0};
-    waivers_put_override(x->result.caveats.waived, &waiver);
+    waivers_put_override(state->result.caveats.waived, &waiver);
     options.over.options = (const char *const[]){waiver.at};
-    options.over.options_n = x->result.caveats.waived != 0;
+    options.over.options_n = state->result.caveats.waived != 0;
     load file;
     run ran;
     bool confirmed = false;
-    outside_reuse(false);
+    outside_reuse(/*on=*/false);
     if (load_scenario(&file, path, NULL) &&
         run_scenario(file.scenario, &options, &file.diags, &ran)) {
-        confirmed = confirms(&ran.outcome, x->result.result);
+        confirmed = confirms(&ran.outcome, state->result.result);
         if (confirmed) {
-            run_report_short(&ran, false, &x->text);
-            draw_failure(&ran, &x->extra);
-            trace_race_sentences(ran.trace, &x->race);
+            run_report_short(&ran, /*colour=*/false, &state->text);
+            draw_failure(&ran, &state->pictures);
+            trace_race_sentences(ran.trace, &state->race);
         }
         run_free(&ran);
     }
     if (!confirmed)
-        x->result.result = VERDICT_PASSED;
+        state->result.result = VERDICT_PASSED;
     sim_text_free(&waiver);
     load_free(&file);
 }
@@ -382,100 +455,106 @@ static void replay(task_state *x, const char *path)
 /* ---- serving ----------------------------------------------------------------------------- */
 
 /* Without a cause, an engine that hangs after every run would never be given up. */
-static void report_late_hang(task_state *x, const char *call)
+static void report_late_hang(task_state *state, const char *call)
 {
     char message[SEARCH_CAUSE_BYTES];
     snprintf(message, sizeof message,
              "it does not answer the final call '%s', which `run` does not check", call);
-    if (x->result.result <= VERDICT_UNMET)
-        x->result = conformance_result_of(VERDICT_CRASH, "engine hang after a run", message);
-    x->result.hung = true;
+    if (!search_is_finding(state->result.result))
+        state->result =
+            conformance_result_of(VERDICT_CRASH, "engine hang after a run", message);
+    state->result.hung = true;
 }
 
 /* A line library failed in the worker that had this run first, but not in this one. */
-static void report_vanished_failure(task_state *x, size_t index)
+static void report_vanished_failure(task_state *state, size_t index)
 {
-    const conformance *c = x->c;
-    if (x->result.result > VERDICT_UNMET)
+    const conformance *c = state->c;
+    if (search_is_finding(state->result.result))
         return;
-    report_course(x, RUN_COURSE_DIFFERS);
-    x->details.is_extra = index < c->scenarios_n;
-    sim_text_clear(&x->text);
+    report_course(state, RUN_COURSE_DIFFERS);
+    state->details.is_extra = index < c->scenarios_n;
+    sim_text_clear(&state->text);
     if (index >= c->seeds_from)
-        search_run_write(&x->space, x->played, &x->text);
+        search_run_write(&state->space, state->played, &state->text);
     else if (index >= c->scenarios_n)
-        sim_text_put(&x->text, c->traps.at[index - c->scenarios_n]);
+        sim_text_put(&state->text, c->traps.at[index - c->scenarios_n]);
 }
 
-static void carry_out(task_state *x, const conformance_task *task, const char *text)
+static void carry_out(task_state *state, const conformance_task *task, const char *text)
 {
-    const conformance *c = x->c;
+    const conformance *c = state->c;
     const sim_engine *engine = sim_engine_used();
-    x->result =
-        task->kind > TASK_RUN ? task->cause : (search_verdict){.result = VERDICT_PASSED};
+    const bool is_for_cause = task->kind == TASK_SHRINK || task->kind == TASK_REPLAY;
+    state->result = is_for_cause ? task->cause : (search_verdict){.result = VERDICT_PASSED};
     if (task->kind == TASK_START) {
         const char *version =
             engine == &sim_engine_native ? TRACE_PROGRAM_VERSION : engine->version;
-        sim_text_put(&x->text, engine->name);
-        search_name_library(&x->result, engine, NULL);
-        sim_text_put(&x->extra, version ? version : "");
-        x->details.not_judged = not_judged_of(engine);
-        x->details.until_success = not_judged_until_success(engine);
+        sim_text_put(&state->text, engine->name);
+        search_name_library(&state->result, engine, NULL);
+        sim_text_put(&state->version, version ? version : "");
+        state->details.not_judged = not_judged_of(engine);
+        state->details.until_success = not_judged_until_success(engine);
     } else if (task->kind == TASK_KNOWN) {
-        known_run_file(text, &x->space, judge, &x->text, &x->result);
+        known_run_file(text, &state->space, judge, &state->text, &state->result);
     } else if (task->kind == TASK_SHRINK) {
-        shrink_script(x, text, task->new_rule);
+        shrink_script(state, text, task->new_rule);
     } else if (task->kind == TASK_REPLAY) {
-        replay(x, text);
+        replay(state, text);
     } else if (task->index < c->scenarios_n) {
-        examine_scenario(x, c->scenarios[task->index].path.at);
+        examine_scenario(state, c->scenarios[task->index].path.at);
     } else if (task->index >= c->seeds_from) {
-        examine_seed(x, c->first_seed + (task->index - c->seeds_from));
+        examine_seed(state, c->first_seed + (task->index - c->seeds_from));
     } else {
-        examine_trap(x, c->traps.at[task->index - c->scenarios_n]);
+        examine_trap(state, c->traps.at[task->index - c->scenarios_n]);
     }
     if (task->kind == TASK_RUN && pool_failure_vanished())
-        report_vanished_failure(x, task->index);
+        report_vanished_failure(state, task->index);
     const char *unanswered = outside_take_unanswered_call();
     if (unanswered && task->kind != TASK_SHRINK && task->kind != TASK_KNOWN)
-        report_late_hang(x, unanswered);
+        report_late_hang(state, unanswered);
 }
 
 /* If the engine does not start, that is the answer to the task. */
-static bool start_engine(task_state *x, const char *command)
+static bool start_engine(task_state *state, const char *command)
 {
     sim_error error = {0};
-    outside_set(NULL, (int)x->c->timeout_s, NULL);
+    outside_set(NULL, (int)state->c->timeout_s, NULL);
     const sim_engine *engine = outside_use(command, &error);
     if (!engine) {
         sim_text text = sim_text_formatted("%s\n%s", error.text, error.hint);
-        x->result = conformance_result_of(VERDICT_CRASH, CONFORMANCE_NO_START, text.at);
+        state->result = conformance_result_of(VERDICT_CRASH, CONFORMANCE_NO_START, text.at);
         sim_text_free(&text);
         return false;
     }
-    x->played = os_shared_memory(sizeof *x->played);
-    if (!x->played)
+    state->played = os_shared_memory(sizeof *state->played);
+    if (!state->played)
         exit(CMD_SYSTEM);
-    x->space.bugs = engine == &sim_engine_native ? x->c->bugs : NULL;
-    x->space.waived = x->c->waived;
-    outside_reuse(true);
-    second_look_use(&x->look);
+    state->space.bugs = engine == &sim_engine_native ? state->c->bugs : NULL;
+    state->space.waived = state->c->waived;
+    outside_reuse(/*on=*/true);
+    second_look_use(&state->look);
     return true;
 }
 
 void conformance_work(const conformance *c, const conformance_task *task, const char *text)
 {
-    static task_state x; /* of this process */
-    x.c = c;
-    x.details.is_extra = false;
-    x.began = cmd_wall_us();
-    if (x.played || start_engine(&x, c->engines[task->engine].command))
-        carry_out(&x, task, text);
-    conformance_reply reply = {x.result, x.details};
+    static task_state state; /* of this process */
+    state.c = c;
+    state.details.is_extra = false;
+    state.began = cmd_wall_us();
+    bool is_started = state.played != NULL;
+    if (!is_started)
+        is_started = start_engine(&state, c->engines[task->engine].command);
+    if (is_started)
+        carry_out(&state, task, text);
+    sim_text *second = second_text(&state, task->kind);
+    conformance_reply reply = {state.result, state.details};
     POOL_CLEAR_PADDING(&reply);
-    pool_reply(&(pool_message){
-        .head = &reply, .head_bytes = sizeof reply, .texts = {x.text, x.extra, x.race}});
-    sim_text_free(&x.text);
-    sim_text_free(&x.extra);
-    sim_text_free(&x.race);
+    pool_reply(&(pool_message){.head = &reply,
+                               .head_bytes = sizeof reply,
+                               .texts = {state.text, *second, state.race}});
+    sim_text_free(&state.text);
+    sim_text_free(second);
+    sim_text_free(&state.race);
 }
