@@ -1,4 +1,8 @@
-/* campaign_inputs.c - reads the engine, the bugs, starting scenarios and known findings. */
+/* campaign_inputs.c - reads what the command line gives to `fuzz` and `shrink`: the engine and
+ * its planted bugs, the old build, a file to shrink, known findings and starting scenarios.
+ *
+ * A flat text has one command per line (flat_text.h).  A file whose `with` lines list several
+ * values has one combination for each choice (load_combinations()). */
 #include "scenarios/lang/editor.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/generate/race_tactics.h"
@@ -21,6 +25,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* The options of tools/outside.h begin with --engine, and this is their third. */
+static int timeout_option(int engine_option)
+{
+    return engine_option + 2;
+}
+
+/* Appends " --NAME VALUE" for each time that the option was given, quoted for a shell. */
 static void repeat_option(const cmd_args *args, int option, const char *name, sim_text *out)
 {
     const char *values[CMD_GIVEN_MAX];
@@ -28,6 +39,22 @@ static void repeat_option(const cmd_args *args, int option, const char *name, si
         sim_text_format(out, " --%s ", name);
         cmd_shell_word(values[i], out);
     }
+}
+
+/* Notes what a search can and cannot do with this engine, for the summary. */
+static void note_abilities(campaign *c, const sim_engine *used)
+{
+    c->situations = search_situations_of(used);
+    c->lacks_stopping_points = outside_stopping_points(used) && !*outside_stopping_points(used);
+    sim_text why = {0};
+    c->can_debug =
+        used != &sim_engine_native && source_debugger_works(source_debugger_of(used, &why));
+    sim_text_free(&why);
+    c->not_judged = not_judged_of(used);
+    c->until_success = not_judged_until_success(used);
+    c->knows_not_judged = true;
+    for (const char *const *name = used->sometimes; name && *name; name++)
+        snprintf(c->sometimes[c->sometimes_n++], sizeof *c->sometimes, "%s", *name);
 }
 
 int campaign_read_subject(campaign *c, const char *command, const cmd_args *args, int engine,
@@ -49,33 +76,23 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
             return cmd_mistake(NULL, "%s: the engine '%s' has no bug '%s' to plant", command,
                                used->name, bugs.names[i]);
     }
-    const char *timeout = args->value[engine + 2];
+    const char *timeout = args->value[timeout_option(engine)];
     uint64_t timeout_s = 0;
     if (timeout)
         sim_parse_u64(timeout, strlen(timeout), &timeout_s);
     c->budget_s = time_budget_s(timeout_s);
     c->began = cmd_wall_us();
     c->space.bugs = c->bugs;
-    c->situations = search_situations_of(used);
-    c->lacks_stopping_points = outside_stopping_points(used) && !*outside_stopping_points(used);
-    sim_text why = {0};
-    c->can_debug =
-        used != &sim_engine_native && source_debugger_works(source_debugger_of(used, &why));
-    sim_text_free(&why);
-    c->not_judged = not_judged_of(used);
-    c->until_success = not_judged_until_success(used);
-    c->knows_not_judged = true;
-    for (const char *const *name = used->sometimes; name && *name; name++)
-        snprintf(c->sometimes[c->sometimes_n++], sizeof *c->sometimes, "%s", *name);
+    note_abilities(c, used);
     sim_text_put(&c->subject, "");
     repeat_option(args, engine, "engine", &c->subject);
     mixed_builds_put_option(mixed_with, &c->subject);
-    repeat_option(args, engine + 2, "engine-timeout", &c->subject);
+    repeat_option(args, timeout_option(engine), "engine-timeout", &c->subject);
     repeat_option(args, bug, "bug", &c->subject);
     return CMD_OK;
 }
 
-static int begin_mixing(campaign *c)
+static void begin_mixing(campaign *c)
 {
     const sim_builds *pair = sim_builds_of(sim_engine_used());
     builds_compare_mixed(c->bugs);
@@ -83,15 +100,18 @@ static int begin_mixing(campaign *c)
     c->not_judged |= not_judged_when_mixed(pair);
     for (const char *const *name = pair->unshared; name && *name; name++)
         files_list_add(&c->unshared, *name);
-    return CMD_OK;
 }
 
 int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const char *command)
 {
-    const int code = c->space.mixing ? begin_mixing(c) : builds_compare_with(command, c->bugs);
+    int code = CMD_OK;
+    if (c->space.mixing)
+        begin_mixing(c);
+    else
+        code = builds_compare_with(command, c->bugs);
     sim_text_put(&c->old_subject, " --engine ");
     cmd_shell_word(command, &c->old_subject);
-    repeat_option(args, engine + 2, "engine-timeout", &c->old_subject);
+    repeat_option(args, timeout_option(engine), "engine-timeout", &c->old_subject);
     if (code == CMD_OK && !c->space.mixing)
         builds_list_lost(&c->lost);
     const char *given[CMD_GIVEN_MAX];
@@ -109,33 +129,36 @@ static void flatten_with_titles(const scenario *s, sim_text *out)
 {
     uint32_t n;
     const scenario_file *own = scenario_files(s, &n);
-    search_flatten_with_titles(s, strstr(own->text, FILE_CHECKSUM_LINE) != NULL, out);
+    const bool is_generated = strstr(own->text, FILE_CHECKSUM_LINE) != NULL;
+    search_flatten_with_titles(s, is_generated, out);
 }
 
+typedef void flatten_fn(const scenario *s, sim_text *out);
+
 /* With `optional`, a scenario that does not apply to the engine leaves `out` empty. */
-static int read_flat(const char *path, bool optional, bool with_titles, sim_text *out)
+static int read_flat(const char *path, bool optional, flatten_fn *flatten, sim_text *out)
 {
     load file;
     int code = CMD_OK;
     sim_text_put(out, "");
     if (load_scenario(&file, path, NULL))
-        (with_titles ? flatten_with_titles : scenario_flatten)(file.scenario, out);
+        flatten(file.scenario, out);
     else if (!optional || !load_suits_core(path, NULL, load_features(NULL)))
         code = load_print_mistakes(&file);
     load_free(&file);
     return code;
 }
 
+/* Runs the text in a process of its own.  `path` is for messages. */
 static int judge(const campaign *c, const char *path, const char *text, search_verdict *verdict)
 {
     cmd_catch_interrupt();
     pool_describe_calls("running", path);
-    const bool runs = !cmd_interrupted;
-    if (runs)
+    if (!cmd_interrupted)
         worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs, .grades = true},
                               verdict);
     pool_describe_calls(NULL, NULL);
-    if (!runs || cmd_interrupted) {
+    if (cmd_interrupted) {
         *verdict = (search_verdict){0};
         return campaign_report_interrupt(path);
     }
@@ -167,7 +190,7 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
                              search_verdict *verdict)
 {
     sim_text flat = {0};
-    int code = read_flat(path, false, true, &flat);
+    int code = read_flat(path, /*optional=*/false, flatten_with_titles, &flat);
     if (c->seed && flat.len) {
         sim_text seeded = {0};
         search_write_with_seed(flat.at, *c->seed, &seeded);
@@ -180,9 +203,14 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
     *verdict = (search_verdict){.result = VERDICT_PASSED};
     if (text->len)
         code = judge_without_long_circles(c, path, text, verdict);
-    if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED || c->seed)
+    if (code != CMD_OK || cmd_interrupted || verdict->result > VERDICT_PASSED)
         return code;
-    if (worker_judge_file(path, &c->space, true, verdict) == RUN_COURSE_DIFFERS)
+    if (c->seed)
+        return CMD_OK; /* the file has another seed than the text that has passed */
+    /* There is nothing to shrink.  A run of the file itself gives the words of `wavetank run`,
+     * with the file's own line numbers, and shows whether the engine repeats. */
+    const run_course course = worker_judge_file(path, &c->space, /*isolate=*/true, verdict);
+    if (course == RUN_COURSE_DIFFERS)
         *verdict = search_verdict_of_course(RUN_COURSE_DIFFERS, SEARCH_NOT_REPEATABLE);
     return cmd_interrupted ? campaign_report_interrupt(path) : CMD_OK;
 }
@@ -196,14 +224,16 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
     int code = CMD_OK;
     load_combinations(path, NULL, &paths);
     *verdict = (search_verdict){.result = VERDICT_PASSED};
-    for (size_t i = 0; i < paths.n && code == CMD_OK && verdict->result <= VERDICT_PASSED;
-         i++) {
+    for (size_t i = 0; i < paths.n && code == CMD_OK; i++) {
         sim_text_clear(text);
         search_verdict one;
         code = judge_combination(c, paths.at[i], text, &one);
-        if (!i || one.result > verdict->result ||
-            (one.result == verdict->result && !*verdict->message))
+        const bool has_caveats = *verdict->message;
+        if (i == 0 || one.result > verdict->result ||
+            (one.result == verdict->result && !has_caveats))
             *verdict = one;
+        if (verdict->result > VERDICT_PASSED)
+            break;
     }
     files_list_free(&paths);
     return code;
@@ -217,7 +247,7 @@ static int check_known_file(const char *path)
     int code = CMD_OK;
     load_combinations(path, NULL, &paths);
     for (size_t i = 0; i < paths.n && code == CMD_OK; i++)
-        code = read_flat(paths.at[i], true, false, &flat);
+        code = read_flat(paths.at[i], /*optional=*/true, scenario_flatten, &flat);
     sim_text_free(&flat);
     files_list_free(&paths);
     return code;
@@ -244,7 +274,8 @@ static bool sets_build_of_cluster(const char *flat)
     return sets_it;
 }
 
-/* Keeps the set-up and the commands, up to the first `await` or `never` that fails. */
+/* Makes a beginning for random runs of a scenario: its set-up, the line `tolerant`, and its
+ * commands up to the first line that fails. */
 static int make_start(const campaign *c, const char *path, const char *flat, search_start *out)
 {
     search_lines lines = {0};
@@ -253,7 +284,7 @@ static int make_start(const campaign *c, const char *path, const char *flat, sea
                               SCENARIO_NAMES_ENGINE |
                               (c->space.steers_no_thread ? SCENARIO_STEERS_THREADS : 0);
     search_lines_split(&lines, flat);
-    for (size_t i = 0; i <= lines.n; i++) {
+    for (size_t i = 0; i <= lines.n; i++) { /* the end of the text also ends the set-up */
         if (!out->setup_end && !search_line_is_setup(lines.at[i])) {
             if (c->space.mixing && !sets_build_of_cluster(flat))
                 sim_text_put(&out->text, "option build old\n");
@@ -268,6 +299,7 @@ static int make_start(const campaign *c, const char *path, const char *flat, sea
     search_lines_split(&lines, out->text.at);
     if (verdict.result == VERDICT_UNMET || verdict.result == VERDICT_STUCK) {
         const size_t end = (size_t)(lines.at[verdict.line - 1] - out->text.at);
+        /* Cut before the failed line, but keep the set-up. */
         out->text.len = end > out->setup_end ? end : out->setup_end;
     }
     out->fair_end = verdict.unfair_line
@@ -310,7 +342,7 @@ int campaign_read_starts(campaign *c, char **paths, int n)
     for (size_t i = 0; i < list.n && code == CMD_OK; i++) {
         const char *path = list.at[i].path.at;
         sim_text flat = {0};
-        code = read_flat(path, list.n > 1, false, &flat);
+        code = read_flat(path, /*optional=*/list.n > 1, scenario_flatten, &flat);
         search_add_waivers(&flat, space->waived);
         if (flat.len && space->steers_no_thread)
             remove_shuffling(&flat);

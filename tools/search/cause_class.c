@@ -1,4 +1,16 @@
-/* cause_class.c - see cause_class.h. */
+/* cause_class.c - decides whether the new build of a comparison has introduced a cause of
+ * failure, has fixed it, or shares it with the old one.  cause_class.h defines the classes.
+ *
+ * Each build has its own findings, and two words pair them:
+ *
+ *     twin          the other build's finding with the very same cause
+ *     counterpart   the twin, or else the other build's finding with the cause that this one's
+ *                   cross-check has reached there
+ *
+ * Say an edit moves a crash from log.go:324 to log.go:330.  The two findings are no twins,
+ * because a crash's cause has its line.  But the old build plays the new one's scenario, and
+ * crashes at line 324.  So the old finding is the counterpart of the new one, and the report
+ * has one finding, "in both". */
 #include "tools/search/cause_class.h"
 #include "scenarios/search/crash_cause.h"
 #include "sim/base/compare.h"
@@ -30,15 +42,19 @@ const char *cause_class_words(finding_class class)
 
 /* ---- pairs of findings ------------------------------------------------------------------- */
 
-/* Most excesses need a cross-check.  But an outage shows in the grade of the old finding. */
+/* NULL if there is none.  A finding with an excess (known.h) has none, because only a
+ * cross-check can show that excess on the other build.  The exception is an outage, which shows
+ * in the other finding's grade. */
 static const finding *twin_of(const finding_list *list, const finding *f)
 {
     const finding *twin = findings_find(list, f->cause.at, builds_other(f->side));
-    const bool shows_excess =
-        twin && f->excess.above == GRADE_STUCK && twin->grade == GRADE_OUTAGE;
-    return !known_has_excess(f->excess) || shows_excess ? twin : NULL;
+    if (!twin || !known_has_excess(f->excess))
+        return twin;
+    const bool shows_excess = f->excess.above == GRADE_STUCK && twin->grade == GRADE_OUTAGE;
+    return shows_excess ? twin : NULL;
 }
 
+/* The first example with the highest cross_result. */
 static uint32_t deciding_position(const finding *f)
 {
     uint32_t best = 0;
@@ -53,7 +69,7 @@ const cross_check *cause_class_evidence(const finding *f)
     return &f->examples[deciding_position(f)].check;
 }
 
-static bool is_reached(const finding *f)
+static bool is_reached_on_other_build(const finding *f)
 {
     return cause_class_evidence(f)->result == CROSS_REACHED;
 }
@@ -68,44 +84,61 @@ static finding *shared_whole_of(const finding_list *list, const finding *f)
 bool cause_class_is_settled(const finding_list *list, const finding *f, uint32_t position)
 {
     if (f->is_rule_trial && !shared_whole_of(list, f))
-        return true;
+        return true; /* a rule trial matters only while its cause is in both builds */
     if (list->is_mixed)
         return mixed_class_is_settled(f, position);
-    return twin_of(list, f) || (is_reached(f) && deciding_position(f) < position);
+    return twin_of(list, f) ||
+           (is_reached_on_other_build(f) && deciding_position(f) < position);
 }
 
-/* The other build's finding that shows this cause, or NULL. */
+/* NULL if there is none. */
 static const finding *counterpart_of(const finding_list *list, const finding *f)
 {
-    if (twin_of(list, f) || !is_reached(f))
-        return twin_of(list, f);
+    const finding *twin = twin_of(list, f);
+    if (twin || !is_reached_on_other_build(f))
+        return twin;
     return findings_find(list, cause_class_evidence(f)->cause, builds_other(f->side));
 }
 
-/* A new crash can come just before an old one, in the same step.  So the old build's scenario
- * speaks for a crash of the new build only if that has merely moved within its function. */
+/* Whether the old build has the cause of this finding of the new build. */
 static bool old_build_has(const finding_list *list, const finding *f)
 {
+    if (twin_of(list, f) || is_reached_on_other_build(f))
+        return true;
+    /* An old finding's scenario may have reached it on the new build.  But a new crash can come
+     * just before an old one, in the same step.  So that counts only if the crash has merely
+     * moved within its function. */
     for (const finding *old = list->at; old < list->at + list->n; old++)
         if (old->side == BUILD_OLD && counterpart_of(list, old) == f &&
             search_differ_only_in_line(old->cause.at, f->cause.at) &&
             search_functions_agree(&old->examples->site, &f->examples->site))
             return true;
-    return twin_of(list, f) || is_reached(f);
+    return false;
 }
 
 /* The new build's finding under which this one of the old build is reported, or NULL. */
 static const finding *reported_under(const finding_list *list, const finding *old)
 {
-    const finding *found = counterpart_of(list, old);
-    if (found && old_build_has(list, found))
-        return found;
-    found = NULL;
+    const finding *counterpart = counterpart_of(list, old);
+    if (counterpart && old_build_has(list, counterpart))
+        return counterpart;
+    /* Otherwise a new finding that has this one as its counterpart.  Of several, the first by
+     * cause, so that the order of the list does not matter. */
+    const finding *found = NULL;
     for (const finding *f = list->at; f < list->at + list->n; f++)
         if (f->side == BUILD_NEW && counterpart_of(list, f) == old &&
             (!found || strcmp(f->cause.at, found->cause.at) < 0))
             found = f;
     return found;
+}
+
+/* Whether the new build has the cause of this finding of the old build. */
+static bool new_build_has(const finding_list *list, const finding *old)
+{
+    if (reported_under(list, old))
+        return true;
+    /* No seed has shown it on the new build, but the cross-check has. */
+    return is_reached_on_other_build(old) && !counterpart_of(list, old);
 }
 
 finding_class cause_class_of(const finding_list *list, const finding *f)
@@ -116,9 +149,7 @@ finding_class cause_class_of(const finding_list *list, const finding *f)
         return finding_is_better(f) ? CLASS_BETTER : CLASS_WORSE;
     if (cause_is_difference(f->title.at))
         return CLASS_DIFFERENCE;
-    if (f->side == BUILD_NEW
-            ? old_build_has(list, f)
-            : reported_under(list, f) || (is_reached(f) && !counterpart_of(list, f)))
+    if (f->side == BUILD_NEW ? old_build_has(list, f) : new_build_has(list, f))
         return CLASS_IN_BOTH;
     if (cause_class_evidence(f)->result != CROSS_ABSENT)
         return CLASS_UNDECIDED;
@@ -130,38 +161,40 @@ finding_class cause_class_of(const finding_list *list, const finding *f)
 bool cause_class_is_old(const finding *f)
 {
     const mixed_alone alone = cause_class_evidence(f)->mixed.on[SIM_BUILD_OLD];
-    if (f->class == CLASS_UNDECIDED && alone != ALONE_NOT_TRIED)
+    if (f->class == CLASS_UNDECIDED && alone != ALONE_NOT_TRIED) /* in a mixed search */
         return alone == ALONE_SAME_FAILURE || f->runs_on[BUILD_OLD];
     return f->class == CLASS_IN_BOTH || f->class == CLASS_FIXED;
 }
 
-/* The pairs are the seeds with which only one build has the cause.  A seed is none if the old
- * build has not survived up to that point.  Other timers can make an old bug a little more
- * likely, and a long search proves that too.  So the count must also have doubled.  Known files
- * can split a cause into several findings, which count together. */
+/* Whether the new build has an old cause significantly more often.  The sign test compares the
+ * seeds with which only one build has it.  A seed does not count if the old build has not
+ * survived up to that point.  Other timers can make an old bug a little more likely, and a long
+ * search proves that too.  So the count must also have doubled.  Known files can split a cause
+ * into several findings, which count together. */
 static bool is_more_often(const finding_list *list, const finding *f)
 {
     enum { FACTOR = 2 };
-    uint64_t now = 0;
-    uint64_t before = 0;
+    uint64_t new_runs = 0;
+    uint64_t old_runs = 0;
     uint64_t shared = 0;
     for (const finding *part = list->at; part < list->at + list->n; part++) {
         if (strcmp(part->cause.at, f->cause.at) != 0)
             continue;
         const uint64_t old = part->side == BUILD_OLD ? part->runs : part->runs_on[BUILD_OLD];
-        before = old > before ? old : before;
-        now +=
+        old_runs = sim_max(old_runs, old);
+        new_runs +=
             part->runs_on[BUILD_NEW] - sim_min(part->outlived_runs, part->runs_on[BUILD_NEW]);
         shared += part->shared_runs;
     }
-    if (!cause_class_is_old(f) || now < FACTOR * before)
+    if (!cause_class_is_old(f) || new_runs < FACTOR * old_runs)
         return false;
-    shared = shared < before ? shared : before;
-    const sign_test test = {.wins = (uint32_t)(now - shared),
-                            .losses = (uint32_t)(before - shared)};
+    shared = sim_min(shared, old_runs);
+    const sign_test test = {.wins = (uint32_t)(new_runs - shared),
+                            .losses = (uint32_t)(old_runs - shared)};
     return sign_test_evidence(&test) >= SIGN_TEST_PROOF_OF_CAUSE;
 }
 
+/* Whether this difference is, in each of its runs, just an introduced or a fixed failure. */
 static bool only_shows_changed_causes(const finding_list *list, const finding *f)
 {
     for (build_side side = 0; side < BUILDS; side++) {
@@ -180,10 +213,11 @@ static void keep_needed_examples(const finding_list *list, finding *f)
 {
     if (twin_of(list, f))
         finding_keep_first_run(f);
-    else if (is_reached(f))
+    else if (is_reached_on_other_build(f))
         finding_keep_examples(f, deciding_position(f) + 1);
 }
 
+/* A trial that has proved its rule new takes its runs from the whole.  The others go. */
 static void conclude_rule_trials(finding_list *list)
 {
     for (size_t i = list->n; i--;) {
@@ -192,7 +226,7 @@ static void conclude_rule_trials(finding_list *list)
             continue;
         finding *whole = shared_whole_of(list, f);
         if (whole && cause_class_of(list, f) == CLASS_INTRODUCED)
-            whole->runs -= f->runs < whole->runs ? f->runs : whole->runs;
+            whole->runs -= sim_min(f->runs, whole->runs);
         else
             findings_remove(list, i);
     }
@@ -204,8 +238,13 @@ static void conclude_comparison(finding_list *list)
     for (size_t i = 0; i < list->n; i++) {
         finding *f = &list->at[i];
         const finding *under = f->side == BUILD_OLD ? reported_under(list, f) : NULL;
-        f->class = under ? CLASS_NONE : cause_class_of(list, f);
-        list->at[(under ? under : f) - list->at].runs_on[f->side] += f->runs;
+        if (under) {
+            f->class = CLASS_NONE; /* so it is removed below */
+            list->at[under - list->at].runs_on[BUILD_OLD] += f->runs;
+        } else {
+            f->class = cause_class_of(list, f);
+            f->runs_on[f->side] += f->runs;
+        }
     }
     for (size_t i = 0; i < list->n; i++) {
         list->at[i].only_shows_cause = only_shows_changed_causes(list, &list->at[i]);
@@ -215,7 +254,10 @@ static void conclude_comparison(finding_list *list)
 
 void cause_class_conclude(finding_list *list)
 {
-    (list->is_mixed ? mixed_class_conclude : conclude_comparison)(list);
+    if (list->is_mixed)
+        mixed_class_conclude(list);
+    else
+        conclude_comparison(list);
     for (size_t i = 0; i < list->n; i++)
         list->at[i].is_more_often = is_more_often(list, &list->at[i]);
     for (size_t i = list->n; i--;)

@@ -9,9 +9,9 @@
  *     undecided    no cross-check could tell
  *
  * A cause that is in both can hide a second bug.  So a run in which only the new build fails,
- * and whose guilty rule is sampled, also goes to a finding for that rule: a rule trial.  That
- * gets its own cross-check, and stays only if the rule is introduced while the cause is in
- * both.
+ * and whose broken rules were examined (known_examines()), also goes to a finding for the first
+ * of those rules: a rule trial.  That gets its own cross-check, and is reported only if the
+ * rule is introduced while the cause is in both.
  *
  * A cause that one build lacks in the whole search is lacking in each shard too.  So the shards
  * have made all cross-checks that a merge needs.  Their records hold these facts, from which

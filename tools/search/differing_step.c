@@ -1,4 +1,8 @@
-/* differing_step.c - see differing_step.h. */
+/* differing_step.c - given the traces of one scenario on two builds, finds the first step in
+ * which they differ, puts that into words, and lists the step's events for a report.
+ *
+ * A step is one input, such as a message, with all events up to the next input.  Arrays of two
+ * have the new build first. */
 #include "tools/search/differing_step.h"
 #include "tools/replay/compare.h"
 #include "traces/faults.h"
@@ -16,7 +20,10 @@ bool differing_step_exists(const build_run *a, const build_run *b)
     if (a->digest == b->digest) /* the usual case, and far faster to see */
         return false;
     const compare_position at = compare_behavior(a->trace, b->trace, NULL);
-    return (at.seq[0] && (at.seq[1] || !b->is_cut)) || (at.seq[1] && !a->is_cut);
+    if (at.seq[0] && at.seq[1])
+        return true;
+    /* An event that only one run has is a difference unless the other run was cut off. */
+    return (at.seq[0] && !b->is_cut) || (at.seq[1] && !a->is_cut);
 }
 
 /* ---- the step ---------------------------------------------------------------------------- */
@@ -41,16 +48,23 @@ static bool begins_step(const trace_event *e)
 static uint64_t step_of(const trace *t, uint64_t seq)
 {
     uint64_t step = 0;
-    while (seq)
-        step += begins_step(&t->events[--seq]);
+    for (uint64_t i = 0; i < seq; i++)
+        if (begins_step(&t->events[i]))
+            step++;
     return step;
 }
 
+/* NULL for step 0, and if the run has ended before that step. */
 static const trace_event *input_of(const trace *t, uint64_t step)
 {
-    for (uint64_t i = 0; step && i < t->events_n; i++)
-        if (begins_step(&t->events[i]) && !--step)
+    uint64_t inputs = 0;
+    for (uint64_t i = 0; i < t->events_n; i++) {
+        if (!begins_step(&t->events[i]))
+            continue;
+        inputs++;
+        if (inputs == step)
             return &t->events[i];
+    }
     return NULL;
 }
 
@@ -59,11 +73,11 @@ static const trace_event *input_of(const trace *t, uint64_t step)
 static void find_sides(const build_run runs[BUILDS], compare_position at, side out[BUILDS])
 {
     uint64_t steps[BUILDS];
-    for (int i = 0; i < BUILDS; i++)
+    for (build_side i = 0; i < BUILDS; i++)
         steps[i] = at.seq[i] ? step_of(runs[i].trace, at.seq[i]) : UINT64_MAX;
     const uint64_t step = steps[0] < steps[1] ? steps[0] : steps[1];
     assert(step != UINT64_MAX);
-    for (int i = 0; i < BUILDS; i++)
+    for (build_side i = 0; i < BUILDS; i++)
         out[i] = (side){&runs[i], input_of(runs[i].trace, step),
                         steps[i] == step ? &runs[i].trace->events[at.seq[i] - 1] : NULL};
 }
@@ -83,8 +97,8 @@ static side without_common_error(side own, const side *other)
 {
     if (own.differing && trace_is_storage_error(own.differing) && other->differing &&
         !trace_is_storage_error(other->differing) &&
-        find_in_step(other->run->trace, other->differing, true))
-        own.differing = find_in_step(own.run->trace, own.differing, false);
+        find_in_step(other->run->trace, other->differing, /*is_error=*/true))
+        own.differing = find_in_step(own.run->trace, own.differing, /*is_error=*/false);
     return own;
 }
 
@@ -96,20 +110,24 @@ static bool is_same_input(const trace_event *a, const trace_event *b)
            (a->kind != SIM_EVENT_TIMER || a->as->timer.timer == b->as->timer.timer);
 }
 
-/* The side whose event comes first.  Of two inputs at one time, a timer is the odd one. */
+/* The side whose differing event comes first.  At one time, a timer that fires in only one
+ * build counts as first.  Otherwise the new build wins a tie. */
 static const side *earlier_side(const side sides[BUILDS])
 {
-    const trace_event *a = sides[0].differing, *b = sides[1].differing;
-    if (!a || !b)
-        return &sides[!a];
-    if (a->at_us != b->at_us)
-        return &sides[b->at_us < a->at_us];
-    return &sides[b->kind == SIM_EVENT_TIMER && a->kind != SIM_EVENT_TIMER];
+    const trace_event *now = sides[BUILD_NEW].differing, *old = sides[BUILD_OLD].differing;
+    bool is_old_first;
+    if (!now || !old)
+        is_old_first = !now;
+    else if (now->at_us != old->at_us)
+        is_old_first = old->at_us < now->at_us;
+    else
+        is_old_first = old->kind == SIM_EVENT_TIMER && now->kind != SIM_EVENT_TIMER;
+    return &sides[is_old_first ? BUILD_OLD : BUILD_NEW];
 }
 
 /* ---- words ------------------------------------------------------------------------------- */
 
-/* `node` stands for the node of the input. */
+/* Appends the step's input, such as "n2 receives RequestVote".  `node` is the name to use. */
 static void put_input(const side *s, const char *node, sim_text *out)
 {
     const trace_event *e = s->input;
@@ -134,6 +152,7 @@ static void put_input(const side *s, const char *node, sim_text *out)
         sim_text_format(out, "a write of %s ends", node);
 }
 
+/* Appends what the build does where the two part, such as "votes". */
 static void put_deed(const side *s, sim_text *out)
 {
     static const char *const deeds[SIM_EVENT_COUNT] = {
@@ -183,39 +202,43 @@ static void name_lone_input(const side sides[BUILDS], const side *first, sim_tex
     sim_text_put(cause, " in one build only");
     sim_text_format(message, "at %s, ", trace_duration(first->input->at_us).text);
     put_input(first, node_of(first->input), message);
-    sim_text_format(message, " in the %s build, but not in the %s one",
-                    build_names[first - sides], build_names[first == sides]);
+    const build_side own = first == &sides[BUILD_NEW] ? BUILD_NEW : BUILD_OLD;
+    sim_text_format(message, " in the %s build, but not in the %s one", build_names[own],
+                    build_names[builds_other(own)]);
 }
 
+/* Both builds have got the same input, and react differently. */
 static void name_deeds(const side sides[BUILDS], const side *first, sim_text *cause,
                        sim_text *message)
 {
     sim_text deeds[BUILDS] = {0};
     const char *nodes[BUILDS];
     put_input(first, "a node", cause);
-    for (int i = 0; i < BUILDS; i++) {
-        const side own = without_common_error(sides[i], &sides[!i]);
+    for (build_side i = 0; i < BUILDS; i++) {
+        const side own = without_common_error(sides[i], &sides[builds_other(i)]);
         put_deed(&own, &deeds[i]);
         sim_text_format(cause, "; %s: %s", build_names[i], deeds[i].at);
         nodes[i] = node_of(sides[i].differing ? sides[i].differing : first->differing);
     }
-    const bool is_same_node = strcmp(nodes[0], nodes[1]) == 0;
+    const bool is_same_node = strcmp(nodes[BUILD_NEW], nodes[BUILD_OLD]) == 0;
     sim_text_put(message, "when ");
     put_input(first, node_of(first->input), message);
-    sim_text_format(message, ", %s %s", nodes[0], deeds[0].at);
-    if (is_same_node && strcmp(deeds[0].at, deeds[1].at) == 0)
+    sim_text_format(message, ", %s %s", nodes[BUILD_NEW], deeds[BUILD_NEW].at);
+    if (is_same_node && strcmp(deeds[BUILD_NEW].at, deeds[BUILD_OLD].at) == 0)
         sim_text_put(message, " in both builds, but with other values");
     else
         sim_text_format(message, " in the new build, and %s%s%s in the old one",
-                        is_same_node ? "" : nodes[1], is_same_node ? "" : " ", deeds[1].at);
-    for (int i = 0; i < BUILDS; i++)
+                        is_same_node ? "" : nodes[BUILD_OLD], is_same_node ? "" : " ",
+                        deeds[BUILD_OLD].at);
+    for (build_side i = 0; i < BUILDS; i++)
         sim_text_free(&deeds[i]);
 }
 
 static void name_step(const side sides[BUILDS], const side *first, differing_step *out)
 {
     sim_text cause = {0}, message = {0}, summary = {0};
-    if (first->differing == first->input && !is_same_input(sides[0].input, sides[1].input))
+    if (first->differing == first->input &&
+        !is_same_input(sides[BUILD_NEW].input, sides[BUILD_OLD].input))
         name_lone_input(sides, first, &cause, &message);
     else
         name_deeds(sides, first, &cause, &message);
@@ -247,27 +270,41 @@ static void append_line(char to[STEP_TEXT_BYTES], const char *mark, const char *
     sim_text_free(&line);
 }
 
+/* The number of the first event after the side's step. */
+static uint64_t end_of_step(const side *s)
+{
+    const trace *t = s->run->trace;
+    uint64_t end = s->input ? s->input->seq + 1 : 1;
+    while (end <= t->events_n && !begins_step(&t->events[end - 1]))
+        end++;
+    return end;
+}
+
+/* Lists the events of the step, with ">" at the differing one.  Of a long step, it lists the
+ * first event, "…", and the events around the mark.  `has_step`: the run has come so far. */
 static void show_side(const side *s, bool has_step, char out[STEP_TEXT_BYTES])
 {
     const trace *t = s->run->trace;
     const uint64_t first = s->input ? s->input->seq : 1;
-    uint64_t end = has_step && t->events_n ? first + (s->input != NULL) : first;
-    while (has_step && end <= t->events_n && !begins_step(&t->events[end - 1]))
-        end++;
+    const uint64_t end = has_step ? end_of_step(s) : first;
     const uint64_t marked = s->differing ? s->differing->seq : end;
     sim_text line = {0};
-    for (uint64_t seq = first, shown = 0; seq < end; seq++) {
-        if (seq > first && seq + EVENTS_BEFORE_MARK < marked) {
-            seq = marked - EVENTS_BEFORE_MARK;
-            append_line(out, "  ", "…");
+    uint32_t shown = 0;
+    for (uint64_t seq = first; seq < end; seq++) {
+        const bool is_far_before_mark = seq > first && seq + EVENTS_BEFORE_MARK < marked;
+        if (is_far_before_mark) {
+            if (seq == first + 1)
+                append_line(out, "  ", "…");
+            continue;
         }
-        if (shown++ == EVENTS_SHOWN) {
+        if (shown == EVENTS_SHOWN) {
             append_line(out, "  ", "…");
             break;
         }
         sim_text_clear(&line);
-        trace_event_line(t, &t->events[seq - 1], false, &line);
+        trace_event_line(t, &t->events[seq - 1], /*colour=*/false, &line);
         append_line(out, seq == marked ? "> " : "  ", line.at);
+        shown++;
     }
     if (!s->differing)
         append_line(out, "> ", end > t->events_n ? "(the run ends)" : "(the step ends)");
@@ -277,11 +314,13 @@ static void show_side(const side *s, bool has_step, char out[STEP_TEXT_BYTES])
 static void show_step(const side sides[BUILDS], const side *first, const char *values,
                       shown_step *out)
 {
-    for (int i = 0; i < BUILDS; i++) {
-        show_side(&sides[i], sides[i].input || !first->input, out->events[i]);
+    for (build_side i = 0; i < BUILDS; i++) {
+        const bool has_step = sides[i].input || !first->input; /* step 0 has no input */
+        show_side(&sides[i], has_step, out->events[i]);
         out->begins[i] = sides[i].input ? sides[i].input->seq : 0;
     }
-    const trace_event *a = sides[0].differing, *b = sides[1].differing;
+    const trace_event *a = sides[BUILD_NEW].differing, *b = sides[BUILD_OLD].differing;
+    /* Values are listed only for two events of one kind, or two messages of one type. */
     if (!a || !b || a->kind != b->kind ||
         (sim_event_is_message(a->kind) &&
          !trace_same_type(trace_envelope_of(a), trace_envelope_of(b))))
@@ -292,7 +331,8 @@ static void show_step(const side sides[BUILDS], const side *first, const char *v
 
 /* ---- the whole --------------------------------------------------------------------------- */
 
-/* The shrinker removes the skipped lines, and all time and lines after the step. */
+/* Notes the scenario's line at the difference, and the lines that were skipped before it.  The
+ * shrinker removes those, and all time and lines after the step. */
 static void place_in_script(const trace *t, const trace_event *differing, differing_step *out)
 {
     search_verdict *v = &out->verdict;
@@ -300,9 +340,9 @@ static void place_in_script(const trace *t, const trace_event *differing, differ
     for (const trace_event *e = t->events; e < differing; e++) {
         if (e->kind == SIM_EVENT_COMMAND)
             out->into_command = differing->at_us - e->at_us;
-        if (e->kind == SIM_EVENT_NOTE && e->as->text.skipped &&
-            v->skipped_n < SEARCH_SKIPPED_MAX &&
-            (!v->skipped_n || v->skipped[v->skipped_n - 1] < e->line))
+        const bool is_skip = e->kind == SIM_EVENT_NOTE && e->as->text.skipped;
+        const bool is_later_line = !v->skipped_n || v->skipped[v->skipped_n - 1] < e->line;
+        if (is_skip && is_later_line && v->skipped_n < SEARCH_SKIPPED_MAX)
             v->skipped[v->skipped_n++] = e->line;
     }
 }
@@ -310,10 +350,14 @@ static void place_in_script(const trace *t, const trace_event *differing, differ
 static bool fails_in_step(const side *s)
 {
     const trace *t = s->run->trace;
-    for (const trace_event *e = s->differing;
-         e && e < t->events + t->events_n && (e == s->input || !begins_step(e)); e++)
+    if (!s->differing)
+        return false;
+    for (const trace_event *e = s->differing; e < t->events + t->events_n; e++) {
+        if (e != s->input && begins_step(e))
+            break;
         if (e->kind == SIM_EVENT_VIOLATION || e->seq == s->run->failure)
             return true;
+    }
     return false;
 }
 
@@ -328,7 +372,7 @@ void differing_step_find(const build_run runs[BUILDS], differing_step *out)
     name_step(sides, first, out);
     place_in_script(first->run->trace, first->differing, out);
     show_step(sides, first, values.at, &out->shown);
-    for (int i = 0; i < BUILDS; i++)
+    for (build_side i = 0; i < BUILDS; i++)
         out->fails[i] = fails_in_step(&sides[i]);
     out->last_common = first->differing->seq - 1;
     sim_text_free(&values);

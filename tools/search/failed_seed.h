@@ -10,7 +10,7 @@
 /* A random run that has failed while it was generated. */
 typedef struct failed_seed {
     const search_run *run;
-    search_result seen;
+    search_result seen; /* how it ended then; VERDICT_INVALID if it was not generated here */
     build_side side;
     search_judge_fn *judge;
     search_trial trial;      /* with the run's text */
@@ -23,8 +23,9 @@ typedef struct failed_seed {
  * goes on with the two functions below.  `fuzz` and `conformance` examine every failed seed
  * with this. */
 uint64_t failed_seed_examine(const failed_seed *seed, search_verdict *out);
-/* Whether its rules are wanted; see known_examines().  It counts a run that is left out. */
-bool failed_seed_is_examined(const failed_seed *seed, const search_verdict *failure);
+/* Decides whether the run is played again for its rules; see known_examines().  A run that is
+ * left out although a second bug could hide in it is counted in `unexamined`. */
+bool failed_seed_select(const failed_seed *seed, const search_verdict *failure);
 /* Finds the rules that the run breaks.  A known failure gets them, and may then no longer be
  * known.  Returns those of a failure that is not known, for a later search.  They are no part
  * of its report. */

@@ -1,8 +1,15 @@
-/* known.c - see known.h. */
+/* known.c - runs the files of --known, learns which causes they hide, and tells whether a
+ * failure is among those.  known.h has the rules.
+ *
+ * Say a file records "Election Safety", and its run fails with that cause, by breaking rule A.
+ * A seed that fails with this cause by breaking A is then known.  One that breaks rule B has an
+ * excess, and is a new finding.  If the file fails with "Log Matching" instead, that failure is
+ * a surprise, which is new too. */
 #include "tools/search/known.h"
 #include "scenarios/lang/editor.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/flat_text.h"
+#include "sim/base/compare.h"
 #include "sim/base/hash.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
@@ -28,7 +35,7 @@ static sim_text read_source(const char *path)
     return text;
 }
 
-/* The file of a remark passes, but is no test of a fixed bug. */
+/* Leaves out the files of remarks (remarks.h).  They pass, but are no tests of fixed bugs. */
 int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out)
 {
     files_error error;
@@ -48,6 +55,11 @@ int known_find_files(const char *const *folders, uint32_t folders_n, files_list 
     return code;
 }
 
+static bool has_record(const char *source)
+{
+    return cause_record_next(&source, &(cause_record){0});
+}
+
 static bool records_failure(const char *source, const search_verdict *failure)
 {
     for (cause_record record; cause_record_next(&source, &record);)
@@ -58,7 +70,7 @@ static bool records_failure(const char *source, const search_verdict *failure)
 
 /* `shrink` records a failed expectation or command too.  No search fails in that way, so there
  * is nothing to hide, but the record still tells a new failure of the file from the old one. */
-static bool records_own_failure(const char *source, const search_verdict *failure)
+static bool records_unmet_line(const char *source, const search_verdict *failure)
 {
     for (cause_record record; cause_record_next(&source, &record);)
         if (failure->result == VERDICT_UNMET && cause_record_has(&record, failure->cause))
@@ -90,17 +102,17 @@ static void read_flat(const char *path, check_waivers waived, sim_text *out,
     load_free(&file);
 }
 
-/* `conformance` finds causes behind failed expectations, and a user may add an expectation that
- * holds only after the fix.  A failure that the file does not record must also show without the
- * expectations, because it is then shrunk and saved. */
+/* The file has stopped at a failed expectation, and this plays on to find a failure after it.
+ * `conformance` saves such files, and a user may add an expectation that holds only after the
+ * fix.  A failure that the file does not record must also show without the expectations,
+ * because it is then shrunk and saved. */
 static void look_behind_expectations(const char *path, const char *const *bugs,
                                      search_judge_fn *judge, sim_text *text,
                                      search_verdict *verdict)
 {
     sim_text source = read_source(path);
-    const char *rest = source.at;
     search_verdict later = {0};
-    if (cause_record_next(&rest, &(cause_record){0}) && !cmd_interrupted)
+    if (has_record(source.at) && !cmd_interrupted)
         judge(&(search_trial){.text = text->at,
                               .bugs = bugs,
                               .keep_going = true,
@@ -121,25 +133,30 @@ static void look_behind_expectations(const char *path, const char *const *bugs,
     sim_text_free(&source);
 }
 
-/* A traced run costs about four plain ones, and a missed goal ends the longest runs.  So the
- * sample prefers short runs, and thins out in a long search. */
+/* A heuristic.  Finding a run's rules costs about four plain runs, and a missed goal ends the
+ * longest runs.  So the sample prefers short runs, and thins out in a long search: of the runs
+ * with 400 events, it takes one in 13 at first, and one in 52 after seed 1500. */
 static bool is_in_sample(uint64_t seed, uint64_t events)
 {
-    enum { THINNING_SEEDS = 500, THINNING_MAX = 4 };
-    const uint64_t thinning = 1 + ((seed - 1) / THINNING_SEEDS);
-    const uint64_t one_in =
-        (3 + (events / 40)) * (thinning < THINNING_MAX ? thinning : THINNING_MAX);
+    enum { SHORTEST_ONE_IN = 3, EVENTS_PER_STEP = 40, THINNING_SEEDS = 500, THINNING_MAX = 4 };
+    const uint64_t thinning = sim_min(1 + ((seed - 1) / THINNING_SEEDS), THINNING_MAX);
+    const uint64_t one_in = (SHORTEST_ONE_IN + (events / EVENTS_PER_STEP)) * thinning;
     return sim_hash_final(seed - 1) % one_in == 0;
 }
 
-/* A file of an earlier release names no guilty rule, and lists only the rules of a sample
- * (cause_record.h).  Looking at more runs than its own search did would report its bug again. A
- * violation is spared only if the file is surely that old, because its run has a guilty step,
- * or if the file hides all rules anyway. */
+/* Whether the file may come from an earlier release, which listed only the rules of a sample of
+ * runs.  Looking at more runs than its own search did would report its bug again. */
 static bool may_lack_rules(const known_cause *known, const search_verdict *failure)
 {
-    return (known->rules & search_thesis_rules()) == search_thesis_rules() &&
-           (failure->result != VERDICT_VIOLATION || known->has_guilty_step || !known->is_shown);
+    /* Such a file names no guilty rule, so cause_record_read_rules() gives it all of these. */
+    const bool names_no_rule = (known->rules & search_thesis_rules()) == search_thesis_rules();
+    if (!names_no_rule)
+        return false;
+    if (failure->result != VERDICT_VIOLATION)
+        return true;
+    /* A violation needs more.  Either the file is surely old, because today it would name its
+     * guilty step, or it does not show its cause, and so hides all rules anyway. */
+    return known->has_guilty_step || !known->is_shown;
 }
 
 bool known_examines(const known_list *list, uint64_t first_seed, uint64_t seed, uint64_t events,
@@ -149,7 +166,9 @@ bool known_examines(const known_list *list, uint64_t first_seed, uint64_t seed, 
     const known_cause *known = known_find(list, failure);
     const bool is_due =
         failure->result == VERDICT_VIOLATION || seed - first_seed < ALL_EXAMINED_SEEDS;
-    return (is_due && !(known && may_lack_rules(known, failure))) || is_in_sample(seed, events);
+    if (!is_due || (known && may_lack_rules(known, failure)))
+        return is_in_sample(seed, events);
+    return true;
 }
 
 bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn *judge,
@@ -165,15 +184,17 @@ bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn
     return traced.result != VERDICT_CRASH;
 }
 
-/* Makes sure that the failure repeats unless it is the recorded one.  A
- * crash that a recovery excuses, or that a file without a record has, would else be hidden. */
-static void look_again(const char *path, const char *const *bugs, search_judge_fn *judge,
-                       const char *text, search_verdict *verdict)
+/* Plays the text again, and makes the verdict "not repeatable" if it then ends otherwise.  A
+ * crash that a recovery excuses, or that a file without a record has, would else be hidden.  A
+ * recorded failure needs no second play, and a hang gets none. */
+static void confirm_crash_or_violation(const char *path, const char *const *bugs,
+                                       search_judge_fn *judge, const char *text,
+                                       search_verdict *verdict)
 {
     sim_text source = read_source(path);
     search_verdict again = *verdict;
-    if (verdict->result >= VERDICT_CRASH && !verdict->hung &&
-        !records_failure(source.at, verdict) && !cmd_interrupted)
+    if ((verdict->result == VERDICT_CRASH || verdict->result == VERDICT_VIOLATION) &&
+        !verdict->hung && !records_failure(source.at, verdict) && !cmd_interrupted)
         judge(&(search_trial){.text = text, .bugs = bugs, .keep_going = true}, &again);
     if (again.result != verdict->result && !cmd_interrupted)
         *verdict = second_look_verdict(BUILD_NEW, verdict->result);
@@ -203,22 +224,24 @@ void known_run_file(const char *path, const search_space *space, search_judge_fn
             break;
     }
     if (!cause_is_difference(verdict->cause)) /* that is no failure of one build */
-        look_again(path, bugs, judge, text->at, verdict);
+        confirm_crash_or_violation(path, bugs, judge, text->at, verdict);
     files_list_free(&combinations);
 }
 
 /* ---- learning ---------------------------------------------------------------------------- */
 
+/* Whether the run has had a fault outside Raft's model. */
 static bool follows_fault(const search_verdict *verdict)
 {
     return verdict->excuse == EXCUSE_DISK || verdict->excuse == EXCUSE_FORGERY ||
            verdict->may_have_recovered;
 }
 
-/* Marks the causes from `first` on.  The text counts too, because a new bug can end the file's
- * run before its recovery. */
-static void note_fault(known_list *list, size_t first, const char *text,
-                       const search_verdict *verdict)
+/* Lets the causes from `first` on hide only runs with the faults that their file has.  The text
+ * counts too, because a new bug can end the file's run before its recovery.  `verdict` is NULL
+ * if the file has not run. */
+static void note_needed_faults(known_list *list, size_t first, const char *text,
+                               const search_verdict *verdict)
 {
     const bool has_fault =
         (verdict && follows_fault(verdict)) || scenario_find_line(text, SCENARIO_RECOVERS);
@@ -242,6 +265,7 @@ static void note_limits(known_list *list, size_t first, const char *source)
     }
 }
 
+/* `shown` is the failure of the file's run if it has this cause, and else NULL. */
 static void add_cause(known_list *list, const char *path, const cause_record *record,
                       const search_verdict *shown)
 {
@@ -256,6 +280,7 @@ static void add_cause(known_list *list, const char *path, const cause_record *re
     sim_text_put(&added->path, path);
 }
 
+/* Hides the failure's own cause, which has today's words and the current line of a crash. */
 static void add_shown_cause(known_list *list, const char *path, const search_verdict *failure)
 {
     cause_record record = {.site = failure->site};
@@ -312,10 +337,8 @@ static void warn_of_unshown_records(const char *path, size_t records_n)
 bool known_is_surprise(const char *path, const search_verdict *verdict)
 {
     sim_text source = read_source(path);
-    const char *rest = source.at;
     const bool surprises = search_is_finding(verdict->result) && !verdict->excuse &&
-                           cause_record_next(&rest, &(cause_record){0}) &&
-                           !records_failure(source.at, verdict);
+                           has_record(source.at) && !records_failure(source.at, verdict);
     sim_text_free(&source);
     return surprises;
 }
@@ -336,44 +359,65 @@ static bool is_for_mixed_search(const char *text)
     return search_uses_builds(text) && !sim_builds_of(sim_engine_used());
 }
 
+/* Hides the cause of one record.  `verdict` is that of the file's run.  Returns whether the
+ * record is wide: it also fits the failures of other bugs. */
+static bool learn_record(known_list *list, const char *path, const cause_record *record,
+                         const search_verdict *verdict)
+{
+    const bool is_shown =
+        search_is_finding(verdict->result) && cause_record_matches(record, verdict);
+    const search_verdict *shown = is_shown ? verdict : NULL;
+    const bool is_wide =
+        search_cause_is_wide(record->cause) || cause_record_is_split(record, verdict);
+    if (is_shown && !is_wide)
+        add_shown_cause(list, path, verdict);
+    else /* a wide record keeps its words, so that it still hides all that it did */
+        add_cause(list, path, record, shown);
+    if (is_wide && !list->is_quiet)
+        warn_of_wide_record(path, record, shown);
+    return is_wide;
+}
+
+/* Hides the recorded causes: all if the file fails, and those "while this passes" if it passes.
+ */
+static void learn_records(known_list *list, const char *path, const char *source,
+                          const search_verdict *verdict)
+{
+    size_t learned = 0;
+    bool has_wide = false;
+    for (cause_record record; cause_record_next(&source, &record);) {
+        const bool counts = search_is_finding(verdict->result) ||
+                            (record.while_passing && verdict->result == VERDICT_PASSED);
+        if (!counts)
+            continue;
+        const bool is_wide = learn_record(list, path, &record, verdict);
+        has_wide |= is_wide;
+        learned++;
+    }
+    if (has_wide || learned > 1)
+        files_list_add(&list->wide, path);
+    if (learned > 1 && !list->is_quiet)
+        warn_of_unshown_records(path, learned);
+}
+
 void known_learn(known_list *list, const char *path, const char *text,
                  const search_verdict *verdict, const char *engine)
 {
     sim_text source = read_source(path);
-    const bool fails = search_is_finding(verdict->result);
-    const size_t before = list->causes_n;
-    size_t records_n = 0;
-    bool has_wide = false;
-    const char *rest = source.at;
-    for (cause_record record; cause_record_next(&rest, &record); records_n++) {
-        const bool is_shown = fails && cause_record_matches(&record, verdict);
-        if (!fails && !(record.while_passing && verdict->result == VERDICT_PASSED))
-            continue;
-        const bool is_wide =
-            search_cause_is_wide(record.cause) || cause_record_is_split(&record, verdict);
-        if (is_shown && !is_wide)
-            add_shown_cause(list, path, verdict);
-        else
-            add_cause(list, path, &record, is_shown ? verdict : NULL);
-        has_wide |= is_wide;
-        if (is_wide && !list->is_quiet)
-            warn_of_wide_record(path, &record, is_shown ? verdict : NULL);
-    }
-    if (has_wide || list->causes_n > before + 1)
-        files_list_add(&list->wide, path);
-    if (list->causes_n > before + 1 && !list->is_quiet)
-        warn_of_unshown_records(path, list->causes_n - before);
-    if (fails && !records_n && !verdict->took_another_course) {
+    const size_t first_added = list->causes_n;
+    learn_records(list, path, source.at, verdict);
+    if (verdict->took_another_course || known_is_surprise(path, verdict)) {
+        /* The failure does not repeat, or is not the recorded one, so it is new. */
+        add_surprise(list, path, text, verdict);
+    } else if (search_is_finding(verdict->result) && !has_record(source.at)) {
         add_shown_cause(list, path, verdict);
         warn_of_missing_record(path, verdict);
-    } else if (verdict->took_another_course || known_is_surprise(path, verdict)) {
-        add_surprise(list, path, text, verdict);
-    } else if (list->causes_n == before && !records_own_failure(source.at, verdict) &&
+    } else if (list->causes_n == first_added && !records_unmet_line(source.at, verdict) &&
                !is_for_mixed_search(text)) {
         warn_of_no_finding(path, verdict, engine);
     }
-    note_fault(list, before, text, verdict);
-    note_limits(list, before, source.at);
+    note_needed_faults(list, first_added, text, verdict);
+    note_limits(list, first_added, source.at);
     sim_text_free(&source);
 }
 
@@ -381,11 +425,11 @@ void known_trust(known_list *list, const char *path)
 {
     sim_text source = read_source(path);
     const char *rest = source.at;
-    const size_t before = list->causes_n;
+    const size_t first_added = list->causes_n;
     for (cause_record record; cause_record_next(&rest, &record);)
         add_cause(list, path, &record, NULL);
-    note_fault(list, before, source.at, NULL);
-    note_limits(list, before, source.at);
+    note_needed_faults(list, first_added, source.at, NULL);
+    note_limits(list, first_added, source.at);
     sim_text_free(&source);
 }
 
@@ -410,12 +454,16 @@ static bool may_have_moved_to(const known_list *list, const known_cause *known,
            !is_among_surprises(list, failure);
 }
 
-/* Of two files with one cause, the one that needs less counts, then the one that shows it, and
- * then the graver one. */
-static int rank_of(const known_cause *known)
+/* Of two entries that fit a failure, whether `known` is at least as good as `other`. */
+static bool fits_as_well(const known_cause *known, const known_cause *other)
 {
-    const int rank = (2 * !(known->needs_fault || known->needs_error)) + known->is_shown;
-    return (rank * GRADES) + (int)known->grade;
+    const bool needs_nothing = !known->needs_fault && !known->needs_error;
+    const bool other_needs_nothing = !other->needs_fault && !other->needs_error;
+    if (needs_nothing != other_needs_nothing)
+        return needs_nothing;
+    if (known->is_shown != other->is_shown)
+        return known->is_shown;
+    return known->grade >= other->grade;
 }
 
 static bool has_cause_of(const known_list *list, const known_cause *known,
@@ -424,34 +472,43 @@ static bool has_cause_of(const known_list *list, const known_cause *known,
     if ((known->needs_fault && !follows_fault(failure)) ||
         (known->needs_error && !failure->had_storage_error))
         return false;
-    return cause_record_is_split(&known->record, failure) ||
-           (search_functions_agree(&known->record.site, &failure->site) &&
-            (cause_record_has(&known->record, failure->cause) ||
-             may_have_moved_to(list, known, failure)));
+    if (cause_record_is_split(&known->record, failure))
+        return true;
+    if (!search_functions_agree(&known->record.site, &failure->site))
+        return false;
+    return cause_record_has(&known->record, failure->cause) ||
+           may_have_moved_to(list, known, failure);
 }
 
-/* Returns the best entry whose cause and grade fit, or NULL.  MIXED_KINDS: of any kind. */
+/* Returns the best entry whose cause and grade fit, or NULL, and sets the failure's excess over
+ * all entries with its cause.  `kind` selects the entries; MIXED_KINDS takes all. */
 static const known_cause *compare_with_files(const known_list *list,
                                              const search_verdict *failure, mixed_kind kind,
                                              known_excess *excess)
 {
     const known_cause *found = NULL;
-    search_grade milder = GRADE_NONE;
+    search_grade gravest_milder = GRADE_NONE; /* of the entries that are too mild */
     uint64_t new_rules = failure->guilty.rules;
     for (size_t i = 0; i < list->causes_n; i++) {
         const known_cause *known = &list->causes[i];
         if ((kind != MIXED_KINDS && known->kind != kind) || !has_cause_of(list, known, failure))
             continue;
         if (known->grade && known->grade < failure->grade) {
-            milder = known->grade > milder ? known->grade : milder;
+            if (known->grade > gravest_milder)
+                gravest_milder = known->grade;
             continue;
         }
-        new_rules &= known->is_shown ? ~known->rules : 0;
-        if (!found || rank_of(known) >= rank_of(found))
+        if (known->is_shown)
+            new_rules &= ~known->rules;
+        else
+            new_rules = 0; /* its own rules are unknown, so it hides all */
+        if (!found || fits_as_well(known, found))
             found = known;
     }
-    *excess = (known_excess){.above = found ? GRADE_NONE : milder,
-                             .rule = found ? new_rules & ~(new_rules - 1) : 0};
+    if (found)
+        *excess = (known_excess){.rule = known_first_rule(new_rules)};
+    else
+        *excess = (known_excess){.above = gravest_milder};
     return found;
 }
 

@@ -8,8 +8,10 @@
  *     the run                      what is hidden          what is new
  *     fails as recorded            the recorded causes
  *     fails in another way         the recorded causes     this failure
- *     passes                       those "while this passes"; else nothing, for the bug is
- * fixed fails, and has no record     this failure, with a warning
+ *     passes                       see below
+ *     fails, and has no record     this failure, with a warning
+ *
+ * A file that passes hides only its records "while this passes".  Otherwise its bug is fixed.
  *
  * Even a correct library fails after a bad recovery, with the causes of real bugs.  So a file
  * with a recovery or a forged message hides only the failures of runs that have one too.  The
@@ -41,10 +43,10 @@ typedef struct known_cause {
     bool is_shown;      /* its file has just failed with it, so a crash has its current line */
     bool needs_fault;   /* outside Raft's model, such as a recovery; its file has one */
     bool needs_error;   /* of the storage; its file has one */
-    search_grade grade; /* with `is_shown`, these three are those of its file's run */
-    uint64_t rules;
-    bool has_guilty_step;
-    mixed_kind kind; /* in a mixed search: what its file's failure needs */
+    search_grade grade; /* the milder of its run's and its recorded one; GRADE_NONE: no limit */
+    uint64_t rules;     /* those that its run breaks, and those of cause_record_read_rules() */
+    bool has_guilty_step; /* its run has one; only with `is_shown` */
+    mixed_kind kind;      /* in a mixed search: what its file's failure needs */
 } known_cause;
 
 /* What sets a failure apart from the known files of its cause.  Zero: nothing does. */
@@ -56,6 +58,12 @@ typedef struct known_excess {
 static inline bool known_has_excess(known_excess excess)
 {
     return excess.above || excess.rule;
+}
+
+/* The first rule of a set, as a bit; 0 if the set is empty. */
+static inline uint64_t known_first_rule(uint64_t rules)
+{
+    return rules & ~(rules - 1);
 }
 
 /* A file that fails with another cause than it records. */

@@ -1,5 +1,9 @@
-/* library_line.c - see library_line.h.  It takes apart what sim_engine_describe() has written,
- * because the record of a shard has only that text. */
+/* library_line.c - names the library and its common settings once for a list of findings, and
+ * under each finding only what departs from that (see the example in library_line.h).
+ *
+ * Each finding has a description, such as "mine 1.0 with TrailingLogs=0, MaxAppendEntries=64":
+ * a name, and settings with a key and a value.  This file takes that text apart, because the
+ * record of a shard has nothing else. */
 #include "tools/search/library_line.h"
 
 #include <assert.h>
@@ -44,7 +48,8 @@ static bool next_setting(piece *p)
     const char *at = p->at + p->len;
     if (!*at)
         return false;
-    at += strlen(*at == *separator ? separator : opening);
+    const bool follows_setting = *at == separator[0];
+    at += strlen(follows_setting ? separator : opening);
     *p = (piece){at, 0};
     while (at[p->len] && !begins_setting(at + p->len))
         p->len++;
@@ -57,24 +62,33 @@ static piece key_of(piece setting)
     return (piece){setting.at, equals ? (size_t)(equals - setting.at) : setting.len};
 }
 
-/* The first finding of those that count.  Its description is "" if none names a library. */
-static library_use first_named(const library_list *list)
+/* The finding whose library the common line names: the first new one with a description, or
+ * else the first known one with a description.  Without any, its description is "". */
+static library_use reference_of(const library_list *list)
 {
-    library_use first = {.description = "", .known = true};
-    for (size_t i = 0; i < list->n && first.known; i++) {
+    library_use first_known = {.description = "", .known = true};
+    for (size_t i = 0; i < list->n; i++) {
         const library_use f = use_at(list, i);
-        if (*f.description && (!*first.description || !f.known))
-            first = f;
+        if (!*f.description)
+            continue;
+        if (!f.known)
+            return f;
+        if (!*first_known.description)
+            first_known = f;
     }
-    return first;
+    return first_known;
 }
 
-static bool counts(const library_list *list, library_use f)
+/* Whether the common line speaks for this finding: it has the reference's library, and both are
+ * new or both are known. */
+static bool is_covered(const library_list *list, library_use f)
 {
-    const library_use first = first_named(list);
-    return *f.description && f.known == first.known && is_same(name_of(f), name_of(first));
+    const library_use reference = reference_of(list);
+    return *f.description && f.known == reference.known &&
+           is_same(name_of(f), name_of(reference));
 }
 
+/* Whether this setting, with its value, belongs on the common line. */
 static bool is_common(const library_list *list, piece setting)
 {
     size_t all = 0;
@@ -82,7 +96,7 @@ static bool is_common(const library_list *list, piece setting)
     size_t with_value = 0;
     for (size_t i = 0; i < list->n; i++) {
         const library_use f = use_at(list, i);
-        if (!counts(list, f))
+        if (!is_covered(list, f))
             continue;
         all++;
         for (piece own = name_of(f); next_setting(&own);) {
@@ -90,9 +104,11 @@ static bool is_common(const library_list *list, piece setting)
             with_value += is_same(own, setting);
         }
     }
-    /* A known finding cannot say that it departs from the line. */
-    return with_key >= all &&
-           (first_named(list).known ? with_value >= all : 2 * with_value > all);
+    if (with_key < all)
+        return false; /* a finding cannot say that it lacks a setting */
+    if (reference_of(list).known)
+        return with_value >= all; /* a known finding cannot say that it departs at all */
+    return 2 * with_value > all;
 }
 
 /* The value that most findings have for the key of this setting; its length is 0 without one.
@@ -101,7 +117,9 @@ static piece common_value(const library_list *list, piece setting)
 {
     for (size_t i = 0; i < list->n; i++) {
         const library_use f = use_at(list, i);
-        for (piece own = name_of(f); counts(list, f) && next_setting(&own);)
+        if (!is_covered(list, f))
+            continue;
+        for (piece own = name_of(f); next_setting(&own);)
             if (is_same(key_of(own), key_of(setting)) && is_common(list, own))
                 return own;
     }
@@ -113,28 +131,28 @@ void library_line_put_own(const library_list *list, size_t i, sim_text *out)
     const library_use f = use_at(list, i);
     if (f.known || !name_of(f).len)
         return;
-    if (!counts(list, f)) {
+    if (!is_covered(list, f)) {
         sim_text_format(out, "%s\n", name_of(f).at);
         return;
     }
     const size_t start = out->len;
     for (piece own = name_of(f); next_setting(&own);)
         if (!is_common(list, own))
-            sim_text_format(out, "%s%.*s", out->len > start ? separator : opening + 1,
-                            (int)own.len, own.at);
+            sim_text_format(out, "%s%.*s", out->len > start ? separator : "with ", (int)own.len,
+                            own.at);
     if (out->len > start)
         sim_text_char(out, '\n');
 }
 
 void library_line_put_common(const library_list *list, sim_text *out)
 {
-    const library_use first = first_named(list);
-    if (!*first.description)
+    const library_use reference = reference_of(list);
+    if (!*reference.description)
         return;
     sim_text departures = {0};
     for (size_t i = 0; i < list->n; i++)
         library_line_put_own(list, i, &departures);
-    piece own = name_of(first);
+    piece own = name_of(reference);
     sim_text_format(out, "library%s: %.*s",
                     departures.len ? ", unless a finding says otherwise" : "", (int)own.len,
                     own.at);

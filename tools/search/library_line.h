@@ -4,8 +4,7 @@
  *            found/log_matching-04300e.scenario, 9 commands, seen 3 times
  *            with MaxAppendEntries=1
  *     found  no progress: …
- *     library, unless a finding says otherwise: mine 1.0 with TrailingLogs=0,
- * MaxAppendEntries=64
+ *     library, unless a finding says otherwise: mine 1.0 with MaxAppendEntries=64
  *
  * A setting is common if most new findings have it, and the others have another value for it.
  * The settings of a known finding are those of some random run, so they count only if there is

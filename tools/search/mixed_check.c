@@ -1,4 +1,8 @@
-/* mixed_check.c - see mixed_check.h. */
+/* mixed_check.c - a cluster with nodes of two builds has failed; this finds out whether the
+ * failure needs both builds, and whether it needs a rollback from the new build to the old one.
+ *
+ * It plays the same scenario under rules that overrule which build each node runs.  `wanted` is
+ * the verdict of the scenario as it is written. */
 #include "tools/search/mixed_check.h"
 #include "scenarios/search/crash_cause.h"
 #include "sim/builds.h"
@@ -16,7 +20,8 @@ const char *const mixed_alone_keys[ALONE_RESULTS] = {[ALONE_NOT_TRIED] = "not_tr
                                                      [ALONE_OTHER_FAILURE] = "other_failure",
                                                      [ALONE_SAME_FAILURE] = "same_failure"};
 
-/* A crash has another line in another build. */
+/* A failed expectation is the same at the same line, and a finding with the same cause.  A
+ * crash may have another line of the library in another build. */
 static bool is_same_failure(const search_verdict *found, const search_verdict *wanted)
 {
     if (wanted->result == VERDICT_UNMET)
@@ -37,14 +42,17 @@ static mixed_alone play(const mixed_check_job *job, const char *text,
         return ALONE_PASSES;
     if (is_same_failure(&found, wanted))
         return ALONE_SAME_FAILURE;
-    const bool fails =
-        search_is_finding(found.result)
-            ? tally_end_of(&found) == TALLY_FAILED && !paired_run_became_unfair(&found, wanted)
-            : wanted->result == VERDICT_UNMET;
-    return fails ? ALONE_OTHER_FAILURE : ALONE_NO_FINDING;
+    /* Without a finding, this counts as a failure only if the wanted one is no finding either.
+     */
+    if (!search_is_finding(found.result))
+        return wanted->result == VERDICT_UNMET ? ALONE_OTHER_FAILURE : ALONE_NO_FINDING;
+    const bool is_excused =
+        tally_end_of(&found) != TALLY_FAILED || paired_run_became_unfair(&found, wanted);
+    return is_excused ? ALONE_NO_FINDING : ALONE_OTHER_FAILURE;
 }
 
-/* A scenario's own expectation need not hold with other seeds, so only a finding is varied. */
+/* Plays the text under this rule, and then variations of it.  Those count only if they show the
+ * same failure. */
 static mixed_alone play_by_rule(const mixed_check_job *job, sim_build_rule rule,
                                 const search_verdict *wanted)
 {
@@ -55,10 +63,13 @@ static mixed_alone play_by_rule(const mixed_check_job *job, sim_build_rule rule,
     scenario_editor_read(&editor, job->text);
     sim_builds_restrict(rule);
     mixed_alone result = play(job, job->text, wanted, &has_hung);
-    for (int left = search_is_finding(wanted->result) ? VARIATIONS : 0;
-         left && result != ALONE_SAME_FAILURE && !has_hung; left--) {
+    /* A scenario's own expectation need not hold with other seeds, so only a finding is varied.
+     */
+    const int variations = search_is_finding(wanted->result) ? VARIATIONS : 0;
+    for (int i = 0; i < variations && result != ALONE_SAME_FAILURE && !has_hung; i++) {
         cross_check_vary(&editor, &random, &varied);
-        if (play(job, varied.text.at, wanted, &has_hung) == ALONE_SAME_FAILURE)
+        const mixed_alone varied_result = play(job, varied.text.at, wanted, &has_hung);
+        if (varied_result == ALONE_SAME_FAILURE)
             result = ALONE_SAME_FAILURE;
     }
     sim_builds_restrict((sim_build_rule){0});
@@ -67,14 +78,31 @@ static mixed_alone play_by_rule(const mixed_check_job *job, sim_build_rule rule,
     return result;
 }
 
-/* A rollback may only be this text's way to a mixed cluster.  So the nodes that go back are
- * also tried without their upgrade. */
+static bool is_without_failure(mixed_alone result)
+{
+    return result == ALONE_PASSES || result == ALONE_NO_FINDING;
+}
+
+static bool needs_both_builds(const mixed_check *check)
+{
+    return is_without_failure(check->on[SIM_BUILD_NEW]) &&
+           is_without_failure(check->on[SIM_BUILD_OLD]);
+}
+
 static bool needs_rollback(const mixed_check_job *job, const search_verdict *wanted)
 {
+    if (!wanted->rolled_back)
+        return false;
+    /* The report will say that it does not fail without its rollbacks, in any way. */
     const sim_build_rule stay_new = {.forbids_rollback = true};
+    const mixed_alone without_rollback = play_by_rule(job, stay_new, wanted);
+    if (!is_without_failure(without_rollback))
+        return false;
+    /* A rollback may only be this text's way to a mixed cluster.  That is so if the same
+     * failure shows when the nodes that go back are never upgraded. */
     const sim_build_rule stay_old = {.always[SIM_BUILD_OLD] = wanted->rolled_back};
-    return wanted->rolled_back && play_by_rule(job, stay_new, wanted) < ALONE_OTHER_FAILURE &&
-           play_by_rule(job, stay_old, wanted) != ALONE_SAME_FAILURE;
+    const mixed_alone without_upgrade = play_by_rule(job, stay_old, wanted);
+    return without_upgrade != ALONE_SAME_FAILURE;
 }
 
 bool mixed_check_run(const mixed_check_job *job, mixed_check *out)
@@ -87,18 +115,18 @@ bool mixed_check_run(const mixed_check_job *job, mixed_check *out)
     memcpy(out->nodes, wanted.builds, sizeof out->nodes);
     for (size_t build = 0; build < SIM_BUILDS; build++) {
         sim_build_rule alone = {0};
-        alone.always[build] = ~(sim_set)0;
+        alone.always[build] = ~(sim_set)0; /* all nodes */
         out->on[build] = play_by_rule(job, alone, &wanted);
     }
-    out->needs_rollback = mixed_check_kind(out) && needs_rollback(job, &wanted);
+    if (needs_both_builds(out))
+        out->needs_rollback = needs_rollback(job, &wanted);
     return true;
 }
 
 mixed_kind mixed_check_kind(const mixed_check *check)
 {
-    for (size_t build = 0; build < SIM_BUILDS; build++)
-        if (check->on[build] != ALONE_PASSES && check->on[build] != ALONE_NO_FINDING)
-            return MIXED_NEEDS_NEITHER;
+    if (!needs_both_builds(check))
+        return MIXED_NEEDS_NEITHER;
     return check->needs_rollback ? MIXED_NEEDS_ROLLBACK : MIXED_NEEDS_BOTH;
 }
 

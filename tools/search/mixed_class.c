@@ -1,4 +1,9 @@
-/* mixed_class.c - see mixed_class.h. */
+/* mixed_class.c - gives each finding of `fuzz --mixed` its class, such as "only mixed" or
+ * "introduced".  mixed_class.h defines the classes.
+ *
+ * The examples of a finding are played on either build alone (mixed_check.h), and each gets a
+ * class from that.  The example that matters most decides for the finding, and is the only one
+ * that is kept.  A position is an index into finding.examples. */
 #include "tools/search/mixed_class.h"
 
 #include <string.h>
@@ -8,6 +13,7 @@ static const mixed_check *check_of(const finding *f, uint32_t position)
     return &f->examples[position].check.mixed;
 }
 
+/* Whether a file of --known has this cause, with the mixed_kind of this example. */
 static bool is_hidden(const finding *f, uint32_t position)
 {
     return f->known_as[mixed_check_kind(check_of(f, position))].len > 0;
@@ -17,20 +23,26 @@ finding_class mixed_class_of_check(const mixed_check *check)
 {
     const mixed_alone now = check->on[SIM_BUILD_NEW];
     const mixed_alone before = check->on[SIM_BUILD_OLD];
-    if (mixed_check_kind(check))
+    if (mixed_check_kind(check) != MIXED_NEEDS_NEITHER)
         return check->needs_rollback ? CLASS_ONLY_AT_ROLLBACK : CLASS_ONLY_MIXED;
-    if (now == ALONE_SAME_FAILURE && before != ALONE_OTHER_FAILURE)
+    if (now == ALONE_OTHER_FAILURE || before == ALONE_OTHER_FAILURE)
+        return CLASS_UNDECIDED; /* that failure may hide the cause */
+    if (now == ALONE_SAME_FAILURE)
         return before == ALONE_SAME_FAILURE ? CLASS_IN_BOTH : CLASS_INTRODUCED;
-    return before == ALONE_SAME_FAILURE && now != ALONE_OTHER_FAILURE ? CLASS_FIXED
-                                                                      : CLASS_UNDECIDED;
+    return before == ALONE_SAME_FAILURE ? CLASS_FIXED : CLASS_UNDECIDED;
 }
 
 bool mixed_class_is_settled(const finding *f, uint32_t position)
 {
+    if (f->side == BUILD_OLD)
+        return true; /* it is not reported */
+    /* An earlier example has the gravest class, which no later one can beat. */
     for (uint32_t i = 0; i < position; i++)
         if (mixed_check_kind(check_of(f, i)) == MIXED_NEEDS_BOTH && !is_hidden(f, i))
             return true;
-    return f->side == BUILD_OLD || (position && f->examples[position].is_shared);
+    /* A heuristic: if the old build alone fails alike with this seed, the example probably
+     * shows an old bug.  It is examined only if it is the first. */
+    return position > 0 && f->examples[position].is_shared;
 }
 
 /* How many of the examples count.  What was done for the others depends on the jobs. */
@@ -42,6 +54,7 @@ static uint32_t needed_examples(const finding *f)
     return n;
 }
 
+/* The finding of the old build alone with this cause, or NULL. */
 static const finding *baseline_of(const finding_list *list, const finding *f)
 {
     return findings_find_with(list, f->cause.at, BUILD_OLD, f->excess);
@@ -56,28 +69,39 @@ static finding_class class_of_example(const finding_list *list, const finding *f
         for (size_t build = 0; build < SIM_BUILDS; build++)
             has_cause[build] |= check_of(f, i)->on[build] == ALONE_SAME_FAILURE;
     const mixed_check *check = check_of(f, position);
-    return !mixed_check_kind(check) && has_cause[SIM_BUILD_NEW] && has_cause[SIM_BUILD_OLD]
-               ? CLASS_IN_BOTH
-               : mixed_class_of_check(check);
+    if (mixed_check_kind(check) == MIXED_NEEDS_NEITHER && has_cause[SIM_BUILD_NEW] &&
+        has_cause[SIM_BUILD_OLD])
+        return CLASS_IN_BOTH;
+    return mixed_class_of_check(check);
 }
 
-/* The lowest decides.  An example that the search had no time to check comes last. */
-static uint32_t precedence(const finding_list *list, const finding *f, uint32_t position)
+/* False if the search had no time for that. */
+static bool is_checked(const finding *f, uint32_t position)
 {
-    const bool is_checked = check_of(f, position)->on[SIM_BUILD_NEW] != ALONE_NOT_TRIED;
-    return ((2U * !is_checked + is_hidden(f, position)) * FINDING_CLASSES) +
-           class_of_example(list, f, position);
+    return check_of(f, position)->on[SIM_BUILD_NEW] != ALONE_NOT_TRIED;
+}
+
+/* Whether the example at `one` decides rather than that at `other`. */
+static bool matters_more(const finding_list *list, const finding *f, uint32_t one,
+                         uint32_t other)
+{
+    if (is_checked(f, one) != is_checked(f, other))
+        return is_checked(f, one);
+    if (is_hidden(f, one) != is_hidden(f, other))
+        return !is_hidden(f, one);
+    const finding_class one_class = class_of_example(list, f, one);
+    const finding_class other_class = class_of_example(list, f, other);
+    if (one_class != other_class)
+        return one_class < other_class; /* it comes first in the report */
+    return f->examples[one].cost < f->examples[other].cost;
 }
 
 static uint32_t deciding_position(const finding_list *list, const finding *f)
 {
     uint32_t best = 0;
-    for (uint32_t i = 1; i < needed_examples(f); i++) {
-        const uint32_t own = precedence(list, f, i);
-        const uint32_t other = precedence(list, f, best);
-        if (own < other || (own == other && f->examples[i].cost < f->examples[best].cost))
+    for (uint32_t i = 1; i < needed_examples(f); i++)
+        if (matters_more(list, f, i, best))
             best = i;
-    }
     return best;
 }
 
@@ -86,7 +110,8 @@ finding_class mixed_class_of(const finding_list *list, const finding *f)
     return class_of_example(list, f, deciding_position(list, f));
 }
 
-/* A message begins with its symptom, such as "no leader is elected". */
+/* A heuristic: the length of the common beginning of two messages, because a message begins
+ * with its symptom, such as "no leader is elected".  An equal cause beats any length. */
 static size_t similarity(const finding *f, const finding *old)
 {
     const char *own = f->examples->original_message.at;
@@ -96,15 +121,24 @@ static size_t similarity(const finding *f, const finding *old)
     return strcmp(f->cause.at, old->cause.at) == 0 ? SIZE_MAX : len;
 }
 
+/* The lower seed wins a tie. */
+static bool is_more_similar(const finding *f, const finding *one, const finding *other)
+{
+    if (similarity(f, one) != similarity(f, other))
+        return similarity(f, one) > similarity(f, other);
+    return one->first_rank < other->first_rank;
+}
+
 /* An old bug can show with other causes beside new nodes.  That is no excuse, but a hint. */
 static void note_old_failure(const finding_list *list, finding *f)
 {
     const finding *best = NULL;
-    for (const finding *old = list->at; old < list->at + list->n; old++)
-        if (old->side == BUILD_OLD && strcmp(old->title.at, f->title.at) == 0 &&
-            (!best || similarity(f, old) > similarity(f, best) ||
-             (similarity(f, old) == similarity(f, best) && old->first_rank < best->first_rank)))
+    for (const finding *old = list->at; old < list->at + list->n; old++) {
+        if (old->side != BUILD_OLD || strcmp(old->title.at, f->title.at) != 0)
+            continue;
+        if (!best || is_more_similar(f, old, best))
             best = old;
+    }
     if (best)
         sim_text_put(&f->old_failure, best->examples->message.at);
 }

@@ -1,39 +1,57 @@
-/* paired_run.c - see paired_run.h. */
+/* paired_run.c - plays one random run on both builds of a comparison, to learn how each build
+ * ends it, and whether their events differ.
+ *
+ * A random run is generated on the new build: each step is chosen from the cluster's state. The
+ * old build then plays the text of these steps.  If they make no sense there, it generates its
+ * own run from the same seed. */
 #include "tools/search/paired_run.h"
 #include "tools/search/search_worker.h"
 
-/* `seen`: the result of the run's generation on this build, or 0.  That was the first look. */
-static void judge_text(build_side side, bool isolate, search_result seen,
-                       const search_run *played, judged_run *run)
+static search_trial trial_of(build_side side, const judged_run *run)
 {
-    const search_trial trial = {
+    return (search_trial){
         .text = run->text.at, .bugs = builds_bugs(side), .grades = run->grades};
-    search_judge_fn *judge = worker_judge_of(false, isolate);
+}
+
+static bool is_unexcused_finding(const search_verdict *verdict)
+{
+    return search_is_finding(verdict->result) && tally_end_of(verdict) == TALLY_FAILED;
+}
+
+/* Judges the text of a run that has failed with `seen` while this build generated it.  That was
+ * the first look at the failure, and this is the second (second_look.h). */
+static void judge_failed_run(build_side side, bool isolate, search_result seen,
+                             const search_run *played, judged_run *run)
+{
+    const failed_seed seed = {.run = played,
+                              .seen = seen,
+                              .side = side,
+                              .judge = worker_judge_of(/*compares=*/false, isolate),
+                              .trial = trial_of(side, run)};
     builds_use(side);
-    if (search_is_finding(seen)) {
-        failed_seed_examine(
-            &(failed_seed){
-                .run = played, .seen = seen, .side = side, .judge = judge, .trial = trial},
-            &run->verdict);
-        (void)second_look_is_due(side, run->verdict.digest); /* so that no third one follows */
-    } else {
-        second_look_judge(judge, side, &trial, NULL, &run->verdict);
-    }
+    failed_seed_examine(&seed, &run->verdict);
+    /* This call remembers the digest, so that a later play of the run gets no further look. */
+    (void)second_look_is_due(side, run->verdict.digest);
     builds_use(BUILD_NEW);
-    run->fails =
-        search_is_finding(run->verdict.result) && tally_end_of(&run->verdict) == TALLY_FAILED;
+    run->fails = is_unexcused_finding(&run->verdict);
 }
 
 void paired_run_judge_text(build_side side, bool isolate, judged_run *run)
 {
-    judge_text(side, isolate, VERDICT_INVALID, NULL, run);
+    const search_trial trial = trial_of(side, run);
+    search_judge_fn *judge = worker_judge_of(/*compares=*/false, isolate);
+    builds_use(side);
+    second_look_judge(judge, side, &trial, NULL, &run->verdict);
+    builds_use(BUILD_NEW);
+    run->fails = is_unexcused_finding(&run->verdict);
 }
 
 /* A drill that compares builds has no goal.  If its last wait fails, that is only a figure. */
 bool paired_run_is_suspect(const search_run *run, search_result result)
 {
-    return run->drill.purpose == DRILLS_TO_COMPARE ? result > VERDICT_STUCK
-                                                   : search_is_finding(result);
+    if (run->drill.purpose == DRILLS_TO_COMPARE)
+        return result == VERDICT_CRASH || result == VERDICT_VIOLATION;
+    return search_is_finding(result);
 }
 
 void paired_run_judge_seed(build_side side, search_space space, uint64_t seed, judged_run *out)
@@ -46,7 +64,7 @@ void paired_run_judge_seed(build_side side, search_space space, uint64_t seed, j
     out->verdict = (search_verdict){.result = search_run_seed(&space, seed, NULL, &run)};
     if (paired_run_is_suspect(&run, out->verdict.result)) {
         search_run_write(&space, &run, &out->text);
-        judge_text(side, false, out->verdict.result, &run, out);
+        judge_failed_run(side, /*isolate=*/false, out->verdict.result, &run, out);
     }
     builds_use(BUILD_NEW);
     out->verdict.events += run.events;
@@ -57,7 +75,9 @@ bool paired_run_became_unfair(const search_verdict *played, const search_verdict
     return played->excuse && played->excuse != original->excuse;
 }
 
-/* The steps were chosen for the new build.  The goals name its leader, for example. */
+/* Whether the old build's verdict means anything.  The steps were chosen for the new build, and
+ * the goals name its leader, for example.  So on the old build a line may simply not hold, or a
+ * step may be a fault outside Raft's model. */
 static bool suits_old_build(const paired_run *pair)
 {
     const judged_run *old = &pair->on[BUILD_OLD];
@@ -66,39 +86,51 @@ static bool suits_old_build(const paired_run *pair)
     return old->verdict.result != VERDICT_UNMET || old->verdict.endless;
 }
 
+/* Sets pair->on[side] from a play of the run's text. */
 static void judge_on(build_side side, const search_space *space, const search_run *run,
                      paired_run *pair)
 {
     judged_run *own = &pair->on[side];
     search_run_write_limited(space, run, &own->text);
-    const bool has_failed = side == BUILD_NEW && paired_run_is_suspect(run, pair->seen);
     own->grades = true;
-    judge_text(side, pair->isolate, has_failed ? pair->seen : VERDICT_INVALID, run, own);
-    own->fails &= paired_run_is_suspect(run, own->verdict.result);
-    if (side == BUILD_NEW || run->drill.purpose || suits_old_build(pair))
+    if (side == BUILD_NEW && paired_run_is_suspect(run, pair->seen))
+        judge_failed_run(side, pair->isolate, pair->seen, run, own);
+    else
+        paired_run_judge_text(side, pair->isolate, own);
+    if (!paired_run_is_suspect(run, own->verdict.result))
+        own->fails = false;
+}
+
+/* If the run does not suit the old build, the run that the seed generates there replaces it. */
+static void judge_on_old_build(const search_space *space, const search_run *run,
+                               paired_run *pair)
+{
+    judged_run *old = &pair->on[BUILD_OLD];
+    judge_on(BUILD_OLD, space, run, pair);
+    if (run->drill.purpose || suits_old_build(pair))
         return;
-    own->fails = false;
-    if (!pair->isolate) { /* the seed chooses other steps for the old build */
-        search_space plain = *space;
-        plain.drills = DRILLS_NONE;
-        paired_run_judge_seed(side, plain, run->seed, own);
-    }
+    old->fails = false;
+    if (pair->isolate)
+        return; /* a run is generated in this process, which it could end */
+    search_space without_drills = *space;
+    without_drills.drills = DRILLS_NONE;
+    paired_run_judge_seed(BUILD_OLD, without_drills, run->seed, old);
 }
 
 void paired_run_judge_mixed(const search_space *space, const search_run *run, paired_run *pair)
 {
-    search_space whole = *space;
-    whole.stop = NULL;
+    search_space never_stopped = *space;
+    never_stopped.stop = NULL;
     if (pair->isolate || search_is_finding(pair->seen))
         judge_on(BUILD_NEW, space, run, pair);
     if (!pair->isolate)
-        paired_run_judge_seed(BUILD_OLD, whole, run->seed, &pair->on[BUILD_OLD]);
+        paired_run_judge_seed(BUILD_OLD, never_stopped, run->seed, &pair->on[BUILD_OLD]);
 }
 
 void paired_run_judge(const search_space *space, const search_run *run, paired_run *pair)
 {
-    for (build_side side = 0; side < BUILDS; side++)
-        judge_on(side, space, run, pair);
+    judge_on(BUILD_NEW, space, run, pair);
+    judge_on_old_build(space, run, pair);
 }
 
 /* A lost process leaves no digest. */
@@ -108,7 +140,8 @@ static bool fail_with_equal_events(const judged_run on[BUILDS])
            on[BUILD_NEW].verdict.digest == on[BUILD_OLD].verdict.digest;
 }
 
-/* Equal builds play each run once more each, whether it passes or fails. */
+/* If both builds fail with equal digests, their events are equal, which spares the comparison.
+ * A run that the new build passes is judged on the old one only if their events differ. */
 void paired_run_compare(const search_space *space, const search_run *run, bool is_suspect,
                         paired_run *pair)
 {
@@ -125,7 +158,7 @@ void paired_run_compare(const search_space *space, const search_run *run, bool i
                                         .isolate = pair->isolate},
                     &pair->compared);
     if (!is_suspect && search_is_finding(compared->result) && !pair->compared.old_has_passed)
-        judge_on(BUILD_OLD, space, run, pair);
+        judge_on_old_build(space, run, pair);
 }
 
 void paired_run_free(paired_run *pair)

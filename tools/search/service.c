@@ -1,4 +1,14 @@
-/* service.c - see service.h. */
+/* service.c - finds the measures, such as the outage, in which a drill (drill.h) shows the new
+ * build to be worse or better than the old one.
+ *
+ * A pair is the drill's run with one seed on both builds.  A claim, such as "the new build has
+ * the longer outage", is tested by playing pairs until a sign test (sign_test.h) has enough
+ * evidence, or gives up.  A claim that the drill's own seed suggests takes these steps:
+ *
+ *     1. trial seeds show that it is promising
+ *     2. each part of the drill is removed if the claim survives that
+ *     3. other lengths of the fault must not reverse it
+ *     4. fresh seeds prove it */
 #include "tools/search/service.h"
 #include "scenarios/search/story.h"
 #include "sim/base/hash.h"
@@ -35,10 +45,11 @@ typedef struct claim {
     build_side high, low;
 } claim;
 
+/* Numbers the claims from 0 to CLAIMS - 1: for each measure, "worse" and then "better". */
 static claim claim_at(int i)
 {
-    return (claim){(sim_measure_kind)(i / 2), i % 2 ? BUILD_OLD : BUILD_NEW,
-                   i % 2 ? BUILD_NEW : BUILD_OLD};
+    const build_side high = i % 2 ? BUILD_OLD : BUILD_NEW;
+    return (claim){.kind = (sim_measure_kind)(i / 2), .high = high, .low = builds_other(high)};
 }
 
 static const char *direction_of(build_side high)
@@ -62,10 +73,11 @@ typedef struct pair {
     build_measures of[BUILDS];
 } pair;
 
-/* The claims about one drill mostly ask for the same runs. */
+/* Keeps the pairs that it has played, because the claims about one drill mostly ask for the
+ * same ones. */
 typedef struct player {
     const volatile bool *stop;
-    bool has_given_up;
+    bool has_given_up; /* `stop` was set, so the latest pair may be cut short */
     sim_text *failing; /* as in service_client; may be NULL */
     pair *played;
     size_t n, capacity;
@@ -90,28 +102,30 @@ static const pair *play(player *p, const char *text, uint64_t seed)
     return added;
 }
 
-static uint64_t value_of(const pair *x, build_side side, sim_measure_kind kind)
+/* In the units of `floors`. */
+static uint64_t value_of(const pair *runs, build_side side, sim_measure_kind kind)
 {
-    return x->of[side].values[kind].value * (sim_measure_table[kind].is_duration ? 1 : 100);
+    return runs->of[side].values[kind].value * (sim_measure_table[kind].is_duration ? 1 : 100);
 }
 
 /* A `catch_up` of zero only says that there was nothing to catch up on. */
-static bool has_both(const pair *x, sim_measure_kind kind)
+static bool has_both(const pair *runs, sim_measure_kind kind)
 {
-    return x->of[BUILD_NEW].has[kind] && x->of[BUILD_OLD].has[kind] &&
+    return runs->of[BUILD_NEW].has[kind] && runs->of[BUILD_OLD].has[kind] &&
            (kind != SIM_MEASURE_CATCH_UP ||
-            (value_of(x, BUILD_NEW, kind) && value_of(x, BUILD_OLD, kind)));
+            (value_of(runs, BUILD_NEW, kind) && value_of(runs, BUILD_OLD, kind)));
 }
 
+/* By at least the measure's floor, and by at least a tenth. */
 static bool is_above(uint64_t high, uint64_t low, sim_measure_kind kind)
 {
     return high >= low + floors[kind] && high >= low + (low / 10);
 }
 
-static bool supports(const pair *x, claim c)
+static bool supports(const pair *runs, claim c)
 {
-    return has_both(x, c.kind) && !x->of[c.low].values[c.kind].is_lower_bound &&
-           is_above(value_of(x, c.high, c.kind), value_of(x, c.low, c.kind), c.kind);
+    return has_both(runs, c.kind) && !runs->of[c.low].values[c.kind].is_lower_bound &&
+           is_above(value_of(runs, c.high, c.kind), value_of(runs, c.low, c.kind), c.kind);
 }
 
 /* ---- evidence ---------------------------------------------------------------------------- */
@@ -128,19 +142,19 @@ typedef struct evidence {
     totals of[BUILDS];
 } evidence;
 
-static void add_pair(evidence *e, const pair *x, claim c)
+static void add_pair(evidence *e, const pair *runs, claim c)
 {
     e->test.pairs++;
-    e->test.wins += supports(x, c);
-    e->test.losses += supports(x, (claim){c.kind, c.low, c.high});
+    e->test.wins += supports(runs, c);
+    e->test.losses += supports(runs, (claim){c.kind, c.low, c.high});
     for (build_side side = 0; side < BUILDS; side++) {
         totals *t = &e->of[side];
-        t->successes += x->of[side].successes;
-        t->refusals += x->of[side].refusals;
+        t->successes += runs->of[side].successes;
+        t->refusals += runs->of[side].refusals;
         for (sim_measure_kind kind = 0; kind < SIM_MEASURE_COUNT; kind++) {
-            t->sum[kind] += value_of(x, side, kind);
-            t->values[kind] += x->of[side].has[kind];
-            t->lower_bounds[kind] += x->of[side].values[kind].is_lower_bound;
+            t->sum[kind] += value_of(runs, side, kind);
+            t->values[kind] += runs->of[side].has[kind];
+            t->lower_bounds[kind] += runs->of[side].values[kind].is_lower_bound;
         }
     }
 }
@@ -174,17 +188,21 @@ static bool low_does_less(const evidence *e, claim c)
                high->lower_bounds[SIM_MEASURE_CATCH_UP] + by_chance;
 }
 
+/* Whether a claim that most seeds support is worth reporting. */
 static bool matters(const evidence *e, claim c)
 {
     const totals *low = &e->of[c.low];
     const totals *high = &e->of[c.high];
     if (!has_higher_mean(high, low, c.kind) || low_does_less(e, c))
         return false;
+    if (c.high == BUILD_NEW)
+        return true;
     /* `better` may be taken for a permission, so it needs more. */
-    return c.low == BUILD_OLD ||
-           (mean_of(low, c.kind) * 10 <= mean_of(high, c.kind) * 9 &&
-            !low->lower_bounds[c.kind] &&
-            low->sum[SIM_MEASURE_UNSERVED_WRITES] <= high->sum[SIM_MEASURE_UNSERVED_WRITES]);
+    const bool is_tenth_lower = mean_of(low, c.kind) * 10 <= mean_of(high, c.kind) * 9;
+    const bool is_exact = !low->lower_bounds[c.kind];
+    const bool serves_as_many =
+        low->sum[SIM_MEASURE_UNSERVED_WRITES] <= high->sum[SIM_MEASURE_UNSERVED_WRITES];
+    return is_tenth_lower && is_exact && serves_as_many;
 }
 
 /* Plays the seeds from `first` on, and returns whether the evidence has reached `wanted`.  If a
@@ -197,18 +215,24 @@ static bool gather(player *p, const char *text, uint64_t first, claim c, double 
         if (sign_test_evidence(&e->test) >= wanted)
             return matters(e, c);
         assert(e->test.pairs < SEEDS_MAX);
-        const pair *x = play(p, text, first + e->test.pairs);
-        if (!x->of[BUILD_NEW].is_whole || !x->of[BUILD_OLD].is_whole)
+        const pair *runs = play(p, text, first + e->test.pairs);
+        if (!runs->of[BUILD_NEW].is_whole || !runs->of[BUILD_OLD].is_whole)
             break;
-        add_pair(e, x, c);
+        add_pair(e, runs, c);
     }
     return false;
 }
 
-/* The first seed of the proof.  The seeds of the earlier tests come SEEDS_MAX later. */
+/* The first seed of the proof. */
 static uint64_t first_fresh_seed(uint64_t seed)
 {
     return seed < UINT64_MAX - (UINT64_C(2) * SEEDS_MAX) ? seed + 1 : 1;
+}
+
+/* The first seed of the tests before the proof, which share no seed with it. */
+static uint64_t first_trial_seed(uint64_t seed)
+{
+    return first_fresh_seed(seed) + SEEDS_MAX;
 }
 
 /* ---- a drill ----------------------------------------------------------------------------- */
@@ -220,20 +244,35 @@ typedef struct comparison {
     evidence evidence;
 } comparison;
 
-static bool test_drill(comparison *x, const search_run *run, claim c, double wanted)
+static const char *write_drill(comparison *drill_test, const search_run *run)
 {
-    sim_text_clear(&x->text);
-    search_run_write(x->space, run, &x->text);
-    return gather(&x->player, x->text.at,
-                  first_fresh_seed(run->seed) + (wanted < SIGN_TEST_PROOF ? SEEDS_MAX : 0), c,
-                  wanted, &x->evidence);
+    sim_text_clear(&drill_test->text);
+    search_run_write(drill_test->space, run, &drill_test->text);
+    return drill_test->text.at;
 }
 
-static void simplify(comparison *x, search_run *run, claim c)
+/* Whether the trial seeds give this much evidence for the claim. */
+static bool try_claim(comparison *drill_test, const search_run *run, claim c, double wanted)
+{
+    const char *text = write_drill(drill_test, run);
+    return gather(&drill_test->player, text, first_trial_seed(run->seed), c, wanted,
+                  &drill_test->evidence);
+}
+
+static bool prove_claim(comparison *drill_test, const search_run *run, claim c)
+{
+    const char *text = write_drill(drill_test, run);
+    return gather(&drill_test->player, text, first_fresh_seed(run->seed), c, SIGN_TEST_PROOF,
+                  &drill_test->evidence);
+}
+
+static void simplify(comparison *drill_test, search_run *run, claim c)
 {
     for (uint32_t part = 0; part < DRILL_PARTS; part++) {
         search_run simpler = *run;
-        if (search_simplify_drill(&simpler, part) && test_drill(x, &simpler, c, STILL_THERE))
+        if (!search_simplify_drill(&simpler, part))
+            continue;
+        if (try_claim(drill_test, &simpler, c, STILL_THERE))
             *run = simpler;
     }
 }
@@ -244,9 +283,9 @@ static bool is_reversed(player *p, const char *text, uint64_t first, claim c)
 {
     evidence e = {0};
     for (uint64_t i = 0; i < LENGTH_SEEDS && !p->has_given_up; i++) {
-        const pair *x = play(p, text, first + i);
-        if (x->of[BUILD_NEW].is_whole && x->of[BUILD_OLD].is_whole)
-            add_pair(&e, x, c);
+        const pair *runs = play(p, text, first + i);
+        if (runs->of[BUILD_NEW].is_whole && runs->of[BUILD_OLD].is_whole)
+            add_pair(&e, runs, c);
     }
     return e.test.losses > 2 * (e.test.wins + 1) &&
            has_higher_mean(&e.of[c.low], &e.of[c.high], c.kind);
@@ -254,12 +293,13 @@ static bool is_reversed(player *p, const char *text, uint64_t first, claim c)
 
 /* With a back-off, the build whose next attempt happens to follow the repair wins with every
  * seed.  A fault of another length then favors the other build. */
-static bool depends_on_length(comparison *x, search_run run, claim c)
+static bool depends_on_length(comparison *drill_test, search_run run, claim c)
 {
-    while (search_drill_has_fault(&run.drill) && ++run.drill.length < DRILL_LENGTHS) {
-        sim_text_clear(&x->text);
-        search_run_write(x->space, &run, &x->text);
-        if (is_reversed(&x->player, x->text.at, first_fresh_seed(run.seed) + SEEDS_MAX, c))
+    if (!search_drill_has_fault(&run.drill))
+        return false;
+    for (run.drill.length++; run.drill.length < DRILL_LENGTHS; run.drill.length++) {
+        const char *text = write_drill(drill_test, &run);
+        if (is_reversed(&drill_test->player, text, first_trial_seed(run.seed), c))
             return true;
     }
     return false;
@@ -291,14 +331,15 @@ static void put_message(const evidence *e, const search_run *run, claim c, sim_t
                     e->test.losses);
 }
 
-static void report(const comparison *x, const search_run *run, claim c,
+static void report(const comparison *drill_test, const search_run *run, claim c,
                    const service_client *client)
 {
-    service_change change = {.verdict = verdict_of(c),
-                             .seeds = {first_fresh_seed(run->seed), x->evidence.test.pairs},
-                             .text = x->text.at};
+    service_change change = {
+        .verdict = verdict_of(c),
+        .seeds = {first_fresh_seed(run->seed), drill_test->evidence.test.pairs},
+        .text = drill_test->text.at};
     sim_text words = {0};
-    put_message(&x->evidence, run, c, &words);
+    put_message(&drill_test->evidence, run, c, &words);
     search_append_line(change.verdict.message, words.at);
     builds_name(&change.verdict);
     sim_text_clear(&words);
@@ -309,49 +350,56 @@ static void report(const comparison *x, const search_run *run, claim c,
     search_outline_clear(&outline);
     search_name_failure(&outline, words.at);
     sim_text_clear(&words);
-    search_write_story(x->text.at, &outline, &words);
+    search_write_story(drill_test->text.at, &outline, &words);
     change.story = words.at;
     client->report(run->seed, &change);
     sim_text_free(&words);
 }
 
-static void examine(comparison *x, search_run run, claim c, const service_client *client)
+static void examine(comparison *drill_test, search_run run, claim c,
+                    const service_client *client)
 {
     /* A build that needs longer for the timed step would also send more heartbeats meanwhile.
      */
     if (c.kind != SIM_MEASURE_AWAIT)
         search_drop_timed_step(&run);
-    if (!test_drill(x, &run, c, PROMISING))
+    if (!try_claim(drill_test, &run, c, PROMISING))
         return;
     *client->proving = run.seed;
     search_run simple = run;
-    simplify(x, &simple, c);
+    simplify(drill_test, &simple, c);
+    /* The whole drill gets its turn only if the proof fails with the simple one.  A claim that
+     * another length of the fault reverses is dropped altogether. */
     const search_run *const drills[] = {&simple, &run};
     bool is_proved = false;
-    for (size_t i = 0; i < 2 && !is_proved && !depends_on_length(x, *drills[i], c); i++) {
-        is_proved = test_drill(x, drills[i], c, SIGN_TEST_PROOF);
+    for (size_t i = 0; i < sizeof drills / sizeof drills[0] && !is_proved; i++) {
+        if (depends_on_length(drill_test, *drills[i], c))
+            break;
+        is_proved = prove_claim(drill_test, drills[i], c);
         if (is_proved)
-            report(x, drills[i], c, client);
+            report(drill_test, drills[i], c, client);
     }
-    if (is_proved || !x->player.has_given_up)
+    /* If the search was stopped meanwhile, the seed stays, and the summary names it. */
+    const bool was_cut_short = !is_proved && drill_test->player.has_given_up;
+    if (!was_cut_short)
         *client->proving = 0;
 }
 
 void service_compare(const search_space *space, const search_run *run,
                      const service_client *client)
 {
-    comparison x = {.space = space, .player.stop = space->stop};
-    search_run_write(space, run, &x.text);
-    const pair own = *play(&x.player, x.text.at, run->seed);
-    x.player.failing = client->failing;
+    comparison drill_test = {.space = space, .player.stop = space->stop};
+    search_run_write(space, run, &drill_test.text);
+    const pair own = *play(&drill_test.player, drill_test.text.at, run->seed);
+    drill_test.player.failing = client->failing;
     for (int i = 0; i < CLAIMS; i++) {
         const claim c = claim_at(i);
         const search_verdict suspected = verdict_of(c);
         if (supports(&own, c) && client->is_wanted(suspected.cause))
-            examine(&x, *run, c, client);
+            examine(&drill_test, *run, c, client);
     }
-    sim_text_free(&x.text);
-    free(x.player.played);
+    sim_text_free(&drill_test.text);
+    free(drill_test.player.played);
 }
 
 /* ---- a stored scenario ------------------------------------------------------------------- */
@@ -379,9 +427,9 @@ void service_judge(const char *text, uint64_t seed, const char *cause, search_ve
     const claim c = claim_at(claim_with_cause(cause));
     player p = {0};
     evidence e;
-    *out =
-        c.high == BUILD_OLD || gather(&p, text, first_fresh_seed(seed), c, SIGN_TEST_PROOF, &e)
-            ? verdict_of(c)
-            : (search_verdict){.result = VERDICT_PASSED};
+    bool holds = true; /* `better` is taken on trust */
+    if (c.high == BUILD_NEW)
+        holds = gather(&p, text, first_fresh_seed(seed), c, SIGN_TEST_PROOF, &e);
+    *out = holds ? verdict_of(c) : (search_verdict){.result = VERDICT_PASSED};
     free(p.played);
 }
