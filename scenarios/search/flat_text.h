@@ -7,6 +7,7 @@
 #ifndef SCENARIOS_SEARCH_FLAT_TEXT_H
 #define SCENARIOS_SEARCH_FLAT_TEXT_H
 #include "scenarios/lang/editor.h"
+#include "scenarios/run/reruns/reruns.h"
 
 /* Points into a text.  at[n] is the end of the text.  Zero is empty; the owner frees `at`. */
 typedef struct search_lines {
@@ -39,7 +40,7 @@ void search_write_with_seed(const char *text, uint64_t seed, sim_text *out);
 /* The seeds from 1 on, without a text's own. */
 static inline uint64_t search_other_seed(uint64_t own, uint32_t index)
 {
-    return (uint64_t)index + 1 + (own && index + 1 >= own);
+    return rerun_seed_besides(own, index);
 }
 /* Counts the lines that are not set-up. */
 uint32_t search_count_commands(const char *text);

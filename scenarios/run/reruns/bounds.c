@@ -3,8 +3,12 @@
  * Its author has put the fault there on purpose, and asks which settings would survive it.  So
  * the settings get the budget first.  Runs under load are long, and the budget may last for
  * only a few.  The lists of one stage therefore take turns, so that the likeliest change of
- * each is tried before the second one of any. */
+ * each is tried before the second one of any.
+ *
+ * A change that works with the scenario's own seed is then confirmed with other seeds.  It
+ * misses a seed if the bound still fails with that one. */
 #include "scenarios/run/reruns/search.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
 #include <assert.h>
@@ -13,8 +17,8 @@
 
 enum {
     HOLDS_WANTED = 6, /* with other seeds, if the budget is ample */
-    MISSES_MAX = 2,
     AMPLE_RUNS = 40,
+    MISSES_MAX = 2,
     REMOVAL_RUNS = 3, /* the removal of a fault tells the cause, so these are kept for it */
     STAGE_LISTS_MAX = 6,
 };
@@ -24,7 +28,8 @@ static_assert((int)HOLDS_WANTED <= (int)RERUN_SEEDS_MAX, "a change keeps each of
 /* ---- other seeds ------------------------------------------------------------------------- */
 
 /* If the line holds with many seeds anyway, any edit that shifts the random numbers does too.
- */
+ * So, as a heuristic, one miss less is allowed for each third of the seeds with which the
+ * unchanged scenario holds. */
 static uint32_t misses_allowed(const rerun_search *s)
 {
     const uint32_t thirds = s->seeds.tried ? 3 * s->seeds.held / s->seeds.tried : 0;
@@ -39,26 +44,35 @@ static uint64_t confirming_seed(const rerun_search *s, uint32_t index)
                : rerun_other_seed(&s->subject, s->seeds_n + index - s->failing_seeds_n);
 }
 
+/* Confirming must leave one run for each of the likeliest changes that is still to be tried. */
 static bool can_confirm(const rerun_search *s)
 {
     const rerun_subject *x = &s->subject;
-    const uint32_t owed =
+    const uint32_t untried =
         x->changes_tried < RERUN_LIKELIEST ? RERUN_LIKELIEST - x->changes_tried : 0;
-    return rerun_runs_left(x) > owed;
+    return rerun_runs_left(x) > untried;
 }
 
-/* A change that has missed some seeds gives way to one of its rank that misses none. */
+/* For these ranks, which lead the report, the search goes on after a change with misses. */
+static bool seeks_change_without_misses(rerun_rank rank)
+{
+    return rank == RERUN_RANK_HANDOVER || rank == RERUN_RANK_CLIENT ||
+           rank == RERUN_RANK_GUARDS || rank == RERUN_RANK_TIMERS || rank == RERUN_RANK_SEVERAL;
+}
+
+/* A change that has missed some seeds gives way to one of its rank that misses none, and has
+ * held with at least as many.  Returns whether the new change is added. */
 static bool keep_better(rerun_search *s, rerun_change *change)
 {
     const rerun_rank rank = rerun_rank_of(&s->subject, change);
-    for (uint32_t i = 0; rank <= RERUN_RANK_SEVERAL && i < s->out->changes_n; i++) {
-        const rerun_change *earlier = &s->out->changes[i];
-        if (rerun_rank_of(&s->subject, earlier) != rank)
-            continue;
-        if (change->misses || change->seeds_n < earlier->seeds_n)
+    uint32_t rival = 0;
+    while (rival < s->out->changes_n &&
+           rerun_rank_of(&s->subject, &s->out->changes[rival]) != rank)
+        rival++;
+    if (rival < s->out->changes_n && seeks_change_without_misses(rank)) {
+        if (change->misses || change->seeds_n < s->out->changes[rival].seeds_n)
             return false;
-        rerun_drop_found(s, i);
-        break;
+        rerun_drop_found(s, rival);
     }
     rerun_add_found(s, change, (rerun_seed_tally){0});
     return true;
@@ -67,24 +81,33 @@ static bool keep_better(rerun_search *s, rerun_change *change)
 bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
 {
     rerun_subject *x = &s->subject;
+    /* With no other seed that fails, nothing can show that the change helps. */
     const bool is_rare_failure = !s->failing_seeds_n && s->seeds.held >= RERUN_SEEDS_MAX;
     if (is_rare_failure || !rerun_is_harmless(x, change))
         return false;
     const uint32_t wanted = rerun_runs_left(x) >= AMPLE_RUNS ? HOLDS_WANTED : HOLDS_WANTED / 2;
+    const uint32_t misses_max = (uint32_t)sim_min(misses_allowed(s), wanted / 2);
     uint32_t misses = 0;
     change->seeds_n = 0;
-    for (uint32_t i = 0; change->seeds_n < wanted && i < 2 * wanted && can_confirm(s); i++) {
+    for (uint32_t i = 0; i < 2 * wanted; i++) {
+        if (change->seeds_n == wanted || !can_confirm(s))
+            break;
         const uint64_t seed = confirming_seed(s, i);
         const rerun_end end = rerun_try(x, change, seed).end;
+        /* A failure at another line counts only if the unchanged scenario came as far as this
+         * one with that seed. */
+        const bool reached_line_before = i < s->failing_seeds_n;
         if (end == RERUN_HOLDS)
             change->seeds[change->seeds_n++] = seed;
-        /* A seed that fails at another line tells nothing about this one. */
-        misses +=
-            rerun_fails_at_line(end) || (end == RERUN_ELSEWHERE && i < s->failing_seeds_n);
-        if (misses > misses_allowed(s) || 2 * misses > wanted)
+        else if (rerun_fails_at_line(end) || (end == RERUN_ELSEWHERE && reached_line_before))
+            misses++;
+        if (misses > misses_max)
             return false;
     }
-    if ((misses && misses >= change->seeds_n) || !rerun_beats_luck(s, change))
+    /* The loop may have ended early, and the holds must still outnumber the misses. */
+    if (misses && misses >= change->seeds_n)
+        return false;
+    if (!rerun_beats_luck(s, change))
         return false;
     change->misses = misses;
     return keep_better(s, change);
@@ -103,7 +126,7 @@ static bool has_rank(const rerun_search *s, rerun_rank rank)
 {
     for (uint32_t i = 0; i < s->out->changes_n; i++)
         if (rerun_rank_of(&s->subject, &s->out->changes[i]) == rank &&
-            (rank > RERUN_RANK_SEVERAL || !s->out->changes[i].misses))
+            (!seeks_change_without_misses(rank) || !s->out->changes[i].misses))
             return true;
     return false;
 }
@@ -119,6 +142,24 @@ static void list_source(const rerun_subject *x, source from, rerun_candidates *o
     out->n = kept;
 }
 
+static void try_change(rerun_search *s, rerun_change *change, rerun_rank rank)
+{
+    rerun_subject *x = &s->subject;
+    if (has_rank(s, rank) || (change->is_drastic && has_rank(s, RERUN_RANK_TIMERS)))
+        return;
+    const uint64_t reserved_runs = x->changes_tried < RERUN_LIKELIEST ? 0 : REMOVAL_RUNS;
+    if (rerun_runs_left(x) <= reserved_runs) {
+        x->was_denied = true;
+        return;
+    }
+    if (rerun_try_candidate(x, change) != RERUN_HOLDS)
+        return;
+    if (rank == RERUN_RANK_UNSAFE)
+        rerun_note_deciding_line(s, change);
+    else
+        rerun_confirm_for_bound(s, change);
+}
+
 /* Finds at most one change of each rank.  The sources end with an empty one. */
 static void try_stage(rerun_search *s, const source *sources)
 {
@@ -129,22 +170,10 @@ static void try_stage(rerun_search *s, const source *sources)
         assert(n < STAGE_LISTS_MAX);
         list_source(x, sources[n], &lists[n]);
     }
-    for (uint32_t turn = 0; turn < RERUN_CANDIDATES_MAX; turn++) {
-        for (size_t i = 0; i < n; i++) {
-            rerun_change *change = &lists[i].at[turn];
-            if (turn >= lists[i].n || has_rank(s, sources[i].rank) ||
-                (change->is_drastic && has_rank(s, RERUN_RANK_TIMERS)))
-                continue;
-            if (rerun_runs_left(x) <= (x->changes_tried < RERUN_LIKELIEST ? 0 : REMOVAL_RUNS))
-                x->was_denied = true;
-            else if (rerun_try_candidate(x, change) != RERUN_HOLDS)
-                continue;
-            else if (sources[i].rank == RERUN_RANK_UNSAFE)
-                rerun_note_deciding_line(s, change);
-            else
-                rerun_confirm_for_bound(s, change);
-        }
-    }
+    for (uint32_t turn = 0; turn < RERUN_CANDIDATES_MAX; turn++)
+        for (size_t i = 0; i < n; i++)
+            if (turn < lists[i].n)
+                try_change(s, &lists[i].at[turn], sources[i].rank);
     free(lists);
 }
 
@@ -156,6 +185,7 @@ static uint32_t count_edits(const rerun_search *s)
     return n;
 }
 
+/* Such an edit sorts before another seed or engine, unless it does harm (ranking.c). */
 static bool has_only_second_best(const rerun_search *s)
 {
     return count_edits(s) == 1 && rerun_is_second_best(s->out->changes);
@@ -213,7 +243,7 @@ void rerun_try_edits_for_bound(rerun_search *s, bool keeps_faults)
         try_stage(s, world);
     /* More time rarely helps, because a measure only grows. */
     if (!is_about_share(&s->subject))
-        rerun_try_near_waits(s, true);
+        rerun_suggest_near_wait(s);
     if (s->await_holds && !rerun_count_found(s, TRACE_REMEDY_WAIT))
         rerun_try_list(s, rerun_list_await);
 }

@@ -1,4 +1,6 @@
-/* candidates.c - what all lists of changes share, and the removals of faults. */
+/* candidates.c - how a change gets into a list of candidates, and how one is tried.  The list
+ * of the removals of faults is here too; the other lists have their own files (candidates.h).
+ */
 #include "scenarios/run/reruns/candidates.h"
 #include "sim/base/hash.h"
 
@@ -20,13 +22,42 @@ scenario_role rerun_role_of(const rerun_subject *x, size_t step)
 static trace_remedy_kind kind_of(rerun_move move)
 {
     assert(move != RERUN_NO_EDIT);
-    if (move == RERUN_REMOVE)
-        return TRACE_REMEDY_COMMAND;
-    if (move >= RERUN_MORE_OPTIONS && move != RERUN_OTHER_DURATION)
-        return TRACE_REMEDY_OPTION;
-    if (move >= RERUN_ASK_ANOTHER)
+    switch (move) {
+    case RERUN_AWAIT_LEADER:
+    case RERUN_SETTLE:
+    case RERUN_CONVERGE:
+    case RERUN_WAIT_LONGER:
+    case RERUN_AWAIT:
+    case RERUN_LET_TIME_FLOW:
+        return TRACE_REMEDY_WAIT;
+    case RERUN_ASK_ANOTHER:
+    case RERUN_OTHER_THAN:
+    case RERUN_DROP_PART:
+    case RERUN_MORE_SERVERS:
+    case RERUN_CLIENT_TIMEOUT:
+    case RERUN_OTHER_DURATION:
         return TRACE_REMEDY_ARGUMENT;
-    return move >= RERUN_AWAIT_LEADER ? TRACE_REMEDY_WAIT : TRACE_REMEDY_STEP;
+    case RERUN_MORE_OPTIONS:
+    case RERUN_TIMERS:
+    case RERUN_SEVERAL_SETTINGS:
+    case RERUN_OTHER_VALUE:
+    case RERUN_FEWER_OPTIONS:
+    case RERUN_FEWER_GUARDS:
+    case RERUN_OTHER_WORLD:
+        return TRACE_REMEDY_OPTION;
+    case RERUN_REMOVE:
+        return TRACE_REMEDY_COMMAND;
+    case RERUN_NO_EDIT:
+    case RERUN_PORTABLE:
+    case RERUN_END_LOAD:
+    case RERUN_END_BEFORE_NEXT:
+    case RERUN_END_FAULT:
+    case RERUN_HAND_OVER:
+    case RERUN_HEAD_START:
+    case RERUN_ELECT:
+        break;
+    }
+    return TRACE_REMEDY_STEP;
 }
 
 void rerun_add_edit(rerun_change *change, scenario_edit_op op, scenario_place at,
@@ -42,12 +73,14 @@ void rerun_add_edit(rerun_change *change, scenario_edit_op op, scenario_place at
 
 static bool is_same_change(const rerun_change *a, const rerun_change *b)
 {
-    bool is_same = a->override == b->override && a->edits_n == b->edits_n;
-    for (uint32_t i = 0; is_same && i < a->edits_n; i++)
-        is_same = a->edits[i].op == b->edits[i].op &&
-                  scenario_same_place(a->edits[i].at, b->edits[i].at) &&
-                  strcmp(a->edits[i].text, b->edits[i].text) == 0;
-    return is_same;
+    if (a->override != b->override || a->edits_n != b->edits_n)
+        return false;
+    for (uint32_t i = 0; i < a->edits_n; i++)
+        if (a->edits[i].op != b->edits[i].op ||
+            !scenario_same_place(a->edits[i].at, b->edits[i].at) ||
+            strcmp(a->edits[i].text, b->edits[i].text) != 0)
+            return false;
+    return true;
 }
 
 void rerun_offer_change(rerun_candidates *out, rerun_idea idea, const rerun_change *change)
@@ -94,25 +127,35 @@ void rerun_offer_variant(rerun_candidates *out, rerun_idea idea, uint32_t first,
     sim_text_free(&line);
 }
 
-/* Some settings meet a bound by making the service worse.  No election is counted if the
- * timeout outlasts the fault, and an impatient client has short outages but fewer successes.
- * A shorter wait may only end the run before the outage ends. */
+static bool may_trade_service_for_bound(rerun_move move)
+{
+    return move == RERUN_CLIENT_TIMEOUT || move == RERUN_MORE_OPTIONS || move == RERUN_TIMERS ||
+           move == RERUN_SEVERAL_SETTINGS || move == RERUN_OTHER_VALUE ||
+           move == RERUN_FEWER_OPTIONS;
+}
+
+/* Whether the change meets an upper bound only by making the service worse, or by hiding how
+ * bad it is.  The thresholds are heuristics. */
 static bool has_hidden_price(const rerun_subject *x, const rerun_change *change,
                              const rerun_observation *seen)
 {
     enum { OUTAGE_GROWTH_MAX_US = 500 * 1000 };
-    if (x->bound.is_upper && change->move == RERUN_OTHER_DURATION && seen->is_incomplete)
-        return true;
-    if (x->bound.is_upper && x->bound.ignores_failures &&
-        seen->successes < x->unchanged.successes)
-        return true;
-    if (!x->bound.is_upper || change->move < RERUN_CLIENT_TIMEOUT ||
-        change->move > RERUN_FEWER_OPTIONS)
+    if (!x->bound.is_upper)
         return false;
+    /* A shorter wait may only end the run before the outage ends. */
+    if (change->move == RERUN_OTHER_DURATION && seen->is_incomplete)
+        return true;
+    /* A latency improves if the slow requests fail. */
+    if (x->bound.ignores_failures && seen->successes < x->unchanged.successes)
+        return true;
+    if (!may_trade_service_for_bound(change->move))
+        return false;
+    /* No election is counted if the timeout outlasts the fault. */
     if (x->bound.counts_elections)
         return change->move != RERUN_MORE_OPTIONS &&
                (seen->leaderless > x->unchanged.leaderless ||
                 seen->outage > x->unchanged.outage + OUTAGE_GROWTH_MAX_US);
+    /* An impatient client has short outages, but fewer successes.  It may lose a tenth. */
     const bool changes_client =
         change->edits_n && change->edits->op == SCENARIO_REPLACE &&
         rerun_is_load(scenario_editor_line(&x->text, change->edits->at));
@@ -124,14 +167,16 @@ rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change)
     const uint64_t runs = x->cost->runs;
     const rerun_observation seen = rerun_try(x, change, x->seed);
     change->revived = seen.revived & ~x->unchanged.revived;
-    x->changes_tried += x->cost->runs > runs;
+    if (x->cost->runs > runs) /* else it could not run */
+        x->changes_tried++;
     if (seen.end == RERUN_HOLDS && has_hidden_price(x, change, &seen))
-        return RERUN_ELSEWHERE;
+        return RERUN_HOLDS_AT_A_PRICE;
     if (change->move == RERUN_WAIT_LONGER && scenario_same_place(change->edits->at, x->line))
         change->waited_us = seen.waited_us;
     if (change->move != RERUN_REMOVE || !seen.failed_repair.line ||
         scenario_same_place(seen.failed_repair, x->line))
         return seen.end;
+    /* Without `crash n1`, a later `restart n1` fails, so that goes too. */
     assert(change->edits_n == 1);
     change->edits[change->edits_n++] =
         (scenario_edit){.op = SCENARIO_REMOVE, .at = seen.failed_repair};
@@ -140,6 +185,8 @@ rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change)
 
 /* ---- removals ---------------------------------------------------------------------------- */
 
+/* Whether the call, of which this is a step, has only faults, an operator's commands, repairs
+ * and remarks. */
 static bool calls_only_faults(const scenario *s, scenario_place call, size_t step)
 {
     scenario_origin origin;
@@ -167,6 +214,12 @@ static bool is_listed(const rerun_candidates *list, scenario_place at)
     return false;
 }
 
+static void offer_removal(rerun_candidates *out, scenario_place at)
+{
+    const rerun_idea idea = {RERUN_REMOVE, scenario_editor_line(&out->subject->text, at), 0};
+    rerun_offer(out, idea, SCENARIO_REMOVE, at, "");
+}
+
 void rerun_list_removals(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
@@ -176,13 +229,14 @@ void rerun_list_removals(rerun_candidates *out)
         scenario_origin_of(x->s, step, &origin);
         if (!rerun_may_remove(origin.role))
             continue;
-        for (uint32_t i = origin.n; i--;) {
+        /* The lines around the step, from the outermost one.  lines[0] is its own. */
+        for (uint32_t i = origin.n - 1; i > 0; i--) {
             const scenario_place at = origin.lines[i].at;
-            const rerun_idea idea = {RERUN_REMOVE, scenario_editor_line(&x->text, at), 0};
-            if (!i || (origin.lines[i].is_call && !scenario_origin_has(&later, at) &&
-                       !is_listed(out, at) && calls_only_faults(x->s, at, step)))
-                rerun_offer(out, idea, SCENARIO_REMOVE, at, "");
+            if (origin.lines[i].is_call && !scenario_origin_has(&later, at) &&
+                !is_listed(out, at) && calls_only_faults(x->s, at, step))
+                offer_removal(out, at);
         }
+        offer_removal(out, origin.lines[0].at);
         later = origin;
     }
 }

@@ -1,7 +1,8 @@
 /* candidates.h - the changes that are worth a rerun.
  *
  * They follow from the roles and parts of the lines (scenarios/lang/roles.h), so a new command
- * gets its repairs from its row.  Each list has the most likely changes first. */
+ * gets its repairs from its row.  To offer a change is to add it to a list of candidates.  Each
+ * list has the most likely changes first. */
 #ifndef SCENARIOS_RUN_RERUNS_CANDIDATES_H
 #define SCENARIOS_RUN_RERUNS_CANDIDATES_H
 #include "scenarios/lang/stepper.h"
@@ -94,7 +95,7 @@ static inline bool rerun_may_remove(scenario_role role)
 typedef struct rerun_idea {
     rerun_move move;
     const scenario_parsed_line *about; /* only its command counts; or NULL */
-    uint64_t detail;
+    uint64_t detail; /* any number that tells apart ideas with the same move and command */
 } rerun_idea;
 
 static inline bool rerun_is_full(const rerun_candidates *list)

@@ -1,5 +1,8 @@
 /* missing_steps.c - changes that add what the author has forgotten: the end of a fault, an
- * election, deliveries or time. */
+ * election, deliveries or time.  candidates.h says what each list has.
+ *
+ * A fault is ended by an undo from its command's row.  An exact undo names the fault's target,
+ * as `restart n2` does.  A wide one ends all such faults, as `restart all` does. */
 #include "scenarios/run/reruns/candidates.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
@@ -8,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* False for a step that only looks at the cluster, such as an `expect`. */
 static bool moves_cluster(const rerun_subject *x, size_t step)
 {
     return scenario_step_at(x->s, step).kind != SCENARIO_STEP_OBSERVE;
@@ -31,9 +35,11 @@ static void offer_before(rerun_candidates *out, rerun_idea idea, size_t step, co
     scenario_origin_of(x->s, step, &origin);
     if (moved)
         scenario_origin_of(x->s, moved - 1, &before);
-    for (uint32_t i = origin.n; i--;)
-        if (!i || !scenario_origin_has(&before, origin.lines[i].at))
+    /* A call or loop around the step will do only if it has not moved the cluster yet. */
+    for (uint32_t i = origin.n - 1; i > 0; i--)
+        if (!scenario_origin_has(&before, origin.lines[i].at))
             rerun_offer(out, idea, SCENARIO_INSERT, origin.lines[i].at, text);
+    rerun_offer(out, idea, SCENARIO_INSERT, origin.lines[0].at, text);
 }
 
 /* ---- the ends of faults ------------------------------------------------------------------ */
@@ -46,7 +52,7 @@ typedef struct fault {
     const scenario_parsed_line *line;
     scenario_undo undos[SCENARIO_UNDOS_MAX];
     uint32_t undos_n;
-    bool has_company; /* other faults or repairs may make its exact undo the wrong one */
+    bool is_entangled; /* with other faults or repairs, so its exact undo may not fit */
 } fault;
 
 typedef struct faults {
@@ -70,15 +76,15 @@ static const scenario_undo *wide_undo(const fault *f)
     return NULL;
 }
 
+/* Whether one wide undo ends both, or else whether they have the same command. */
 static bool are_alike(const fault *a, const fault *b)
 {
     return wide_undo(a) ? is_undone_by(b, wide_undo(a)->text)
                         : a->line->head.command == b->line->head.command;
 }
 
-/* This only spares reruns.  To end a fault that has ended in other words fails, or does
- * nothing.
- */
+/* Sets f->end.  It compares only texts, and so may miss the end.  That just costs a rerun: to
+ * end a fault that has ended in other words fails, or does nothing. */
 static void find_end(const rerun_subject *x, fault *f)
 {
     const bool needs_each = f->undos_n > 1 && !wide_undo(f); /* a mended disk, and a restart */
@@ -86,7 +92,8 @@ static void find_end(const rerun_subject *x, fault *f)
         const scenario_step step = scenario_step_at(x->s, f->end);
         if (!needs_each && is_undone_by(f, step.text))
             return;
-        f->has_company |= step.role == SCENARIO_ROLE_REPAIR;
+        if (step.role == SCENARIO_ROLE_REPAIR)
+            f->is_entangled = true;
     }
 }
 
@@ -105,18 +112,23 @@ static faults *find_faults(const rerun_subject *x)
         find_end(x, f);
         for (fault *later = all->at; later < f; later++)
             if (f->end > later->step && are_alike(f, later))
-                f->has_company = later->has_company = true;
+                f->is_entangled = later->is_entangled = true;
         all->n++;
     }
     return all;
 }
 
+/* Offers the lines that end the fault before this step.  Exact undos are preferred, but a
+ * selector such as `leader` may mean another node by then. */
 static void offer_undos(rerun_candidates *out, rerun_idea idea, const fault *f, size_t step)
 {
-    const bool is_exact = !f->undos->is_wide && !(f->undos->has_selector && wide_undo(f));
+    const bool offers_exact = !f->undos->is_wide && !(f->undos->has_selector && wide_undo(f));
+    const bool offers_wide = !offers_exact || f->is_entangled;
     for (const scenario_undo *undo = f->undos; undo < f->undos + f->undos_n; undo++) {
-        if (undo->is_wide ? is_exact && !f->has_company : !is_exact)
+        const bool is_offered = undo->is_wide ? offers_wide : offers_exact;
+        if (!is_offered)
             continue;
+        /* With a variable, as in `restart $n`, it is not moved out of the step's block. */
         if (strcmp(undo->as_written, undo->text) != 0)
             rerun_offer(out, idea, SCENARIO_INSERT, rerun_line_of(out->subject, step)->place,
                         undo->as_written);
@@ -128,11 +140,13 @@ static void offer_undos(rerun_candidates *out, rerun_idea idea, const fault *f, 
  * only the faults during which time flows. */
 static bool has_had_effect(const rerun_subject *x, const fault *f, size_t step)
 {
-    const bool needs_time = x->bound.is_bound;
-    for (size_t between = f->step + 1; between < step; between++)
-        if (needs_time ? scenario_step_at(x->s, between).kind == SCENARIO_STEP_FLOW
-                       : rerun_role_of(x, between) != SCENARIO_ROLE_FAULT)
+    for (size_t between = f->step + 1; between < step; between++) {
+        const scenario_step other = scenario_step_at(x->s, between);
+        if (x->bound.is_bound && other.kind == SCENARIO_STEP_FLOW)
             return true;
+        if (!x->bound.is_bound && other.role != SCENARIO_ROLE_FAULT)
+            return true;
+    }
     return false;
 }
 
@@ -200,8 +214,10 @@ void rerun_list_ends(rerun_candidates *out)
             (!moves_cluster(x, step) || rerun_role_of(x, step) == SCENARIO_ROLE_FAULT))
             continue;
         for (const fault *f = all->at; f < all->at + all->n; f++) {
-            if (f->step >= step || f->end != x->step ||
-                !(has_had_effect(x, f, step) || (is_last && takes_node_down(x, f))))
+            const bool lasts_until_failure = f->step < step && f->end == x->step;
+            if (!lasts_until_failure)
+                continue;
+            if (!has_had_effect(x, f, step) && !(is_last && takes_node_down(x, f)))
                 continue;
             offer_restart_of_others(out, f, step);
             offer_undos(out, (rerun_idea){RERUN_END_FAULT, f->line, 0}, f, step);
@@ -240,8 +256,9 @@ void rerun_list_ends_and_deliveries(rerun_candidates *out)
     free(all);
 }
 
-/* In a loop, `transfer leader` may choose the node that stops next.  The shutdown's own
- * argument does not, because a follower refuses the transfer. */
+/* Offers `transfer leader`, and `transfer` with the shutdown's own argument.  In a loop, the
+ * first may choose the node that stops next.  The second does not, because a follower refuses
+ * the transfer. */
 void rerun_list_handovers(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
@@ -265,19 +282,23 @@ void rerun_list_handovers(rerun_candidates *out)
     }
 }
 
-/* Any bound on a measure holds if the load ends early enough. */
+/* Offers `load off` before the last step in which time flows.  The load must have had an
+ * earlier such step to do its work. */
 void rerun_list_load_ends(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
-    size_t wait = SIZE_MAX; /* the last one */
-    bool has_written = false;
+    if (x->bound.is_bound) /* any bound on a measure holds if the load ends early enough */
+        return;
+    size_t last_wait = 0;
+    uint32_t later_waits = 0;
     for (size_t step = x->step + 1; step-- > rerun_first_step(x);) {
         const scenario_step own = scenario_step_at(x->s, step);
         if (own.kind == SCENARIO_STEP_FLOW) {
-            has_written = wait != SIZE_MAX;
-            wait = has_written ? wait : step;
-        } else if (own.verb == SIM_VERB_LOAD && has_written && !x->bound.is_bound) {
-            offer_before(out, (rerun_idea){.move = RERUN_END_LOAD}, wait, "load off");
+            if (!later_waits)
+                last_wait = step;
+            later_waits++;
+        } else if (own.verb == SIM_VERB_LOAD && later_waits >= 2) {
+            offer_before(out, (rerun_idea){.move = RERUN_END_LOAD}, last_wait, "load off");
             return;
         }
     }
@@ -290,7 +311,7 @@ static void offer_election(rerun_candidates *out, size_t step, sim_id node)
     const rerun_subject *x = out->subject;
     const rerun_idea idea = {RERUN_ELECT, rerun_line_of(x, step), 0};
     sim_text line = sim_text_formatted("elect %s", scenario_config(x->s)->names[node - 1]);
-    if (!rerun_moment_at(x, step)->has_had_leader)
+    if (!rerun_moment_at(x, step)->has_had_leader) /* then also as the very first step */
         offer_before(out, idea, 0, line.at);
     offer_before(out, idea, step, line.at);
     sim_text_free(&line);
@@ -319,9 +340,12 @@ void rerun_list_elections(rerun_candidates *out)
         const scenario_parsed_line *line = rerun_line_of(x, step);
         const scenario_role role = line->head.role;
         const bool is_request = role == SCENARIO_ROLE_REQUEST || role == SCENARIO_ROLE_ADMIN;
-        if (!moment->leaderless || role == SCENARIO_ROLE_ELECTION ||
-            role == SCENARIO_ROLE_CHECKED_WAIT || (!is_request && step != x->step))
+        const bool may_bring_leader =
+            role == SCENARIO_ROLE_ELECTION || role == SCENARIO_ROLE_CHECKED_WAIT;
+        const bool needs_leader = is_request || (step == x->step && !may_bring_leader);
+        if (!moment->leaderless || !needs_leader)
             continue;
+        /* The first node of an `expect`, or the one that a request goes to. */
         const bool is_check = role == SCENARIO_ROLE_EXPECT;
         const scenario_part *named =
             is_check ? scenario_find_overlap(line, SCENARIO_PART_NODE,
@@ -364,6 +388,8 @@ void rerun_list_campaigns(rerun_candidates *out)
     }
 }
 
+/* The rivals are candidates at the same time.  Each that has never led gets a first delivery to
+ * each other node that is no rival. */
 static void offer_head_starts(rerun_candidates *out, size_t step, sim_set rivals)
 {
     const rerun_subject *x = out->subject;
@@ -392,6 +418,7 @@ void rerun_list_head_starts(rerun_candidates *out)
 
 /* ---- deliveries and time ----------------------------------------------------------------- */
 
+/* `move` is RERUN_SETTLE or RERUN_CONVERGE.  The command is not offered twice in a row. */
 static void offer_delivery(rerun_candidates *out, size_t step, rerun_move move)
 {
     const rerun_subject *x = out->subject;
@@ -405,10 +432,12 @@ static void offer_longer_waits(rerun_candidates *out, size_t step)
 {
     const rerun_idea idea = {RERUN_WAIT_LONGER, rerun_line_of(out->subject, step), 0};
     const scenario_part *part = scenario_find_part(idea.about, SCENARIO_PART_DURATION);
+    if (!part)
+        return;
     const uint64_t us = scenario_step_at(out->subject->s, step).amount;
     const uint64_t durations[] = {3 * us, 10 * us,
                                   10 * us < RERUN_AMPLE_US ? RERUN_AMPLE_US : 0};
-    for (size_t i = 0; part && i < sizeof durations / sizeof *durations; i++)
+    for (size_t i = 0; i < sizeof durations / sizeof *durations; i++)
         if (durations[i] > us)
             rerun_offer_variant(out, idea, part->first, part->end,
                                 trace_duration(durations[i]).text);
@@ -462,9 +491,10 @@ void rerun_list_pauses(rerun_candidates *out)
     enum { PAUSES_MAX = 8 }; /* each is a long run */
     const rerun_subject *x = out->subject;
     for (size_t step = x->step; step > rerun_first_step(x) && out->n < PAUSES_MAX; step--) {
-        const size_t moved = moves_cluster(x, step) ? after_last_move(x, step) : 0;
-        if (moved && rerun_role_of(x, moved - 1) != SCENARIO_ROLE_WAIT &&
-            scenario_step_at(x->s, step).kind != SCENARIO_STEP_FLOW)
+        if (!moves_cluster(x, step) || scenario_step_at(x->s, step).kind == SCENARIO_STEP_FLOW)
+            continue;
+        const size_t moved = after_last_move(x, step);
+        if (moved && rerun_role_of(x, moved - 1) != SCENARIO_ROLE_WAIT)
             offer_before(out, (rerun_idea){RERUN_LET_TIME_FLOW, rerun_line_of(x, step), 0},
                          step, "advance " RERUN_AMPLE);
     }

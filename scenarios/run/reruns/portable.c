@@ -86,10 +86,7 @@ static void note_election(const scenario *s, size_t step, const sim *t, trial *r
 
 static void play_on(sim *t, trial *r)
 {
-    sim_stop_on(t, &r->stop);
-    sim_advance(t, AFTERMATH_US, &(sim_error){0});
-    if (!r->stop)
-        sim_violation_raise_deferred(t);
+    rerun_play_on(t, AFTERMATH_US, &r->stop);
     r->has_passed = !sim_violation(t) && !sim_failure(t);
 }
 

@@ -1,4 +1,8 @@
-/* ranking.c - the order of the changes that work, and the choice of three for the report. */
+/* ranking.c - the order of the changes that work, and the choice of three for the report.
+ *
+ * The changes are kept sorted, the best advice first.  The report has room for only three, and
+ * prefers different sorts of advice.  Of two waits, an option and a removal, it shows the first
+ * wait, the option and the removal. */
 #include "scenarios/run/reruns/search.h"
 
 #include <assert.h>
@@ -7,6 +11,7 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
 {
     static const rerun_rank ranks[] = {
         [RERUN_NO_EDIT] = RERUN_RANK_NO_EDIT,
+        [RERUN_PORTABLE] = RERUN_RANK_HANDOVER, /* the first rank */
         [RERUN_END_LOAD] = RERUN_RANK_SMALLER_FAULT,
         [RERUN_END_BEFORE_NEXT] = RERUN_RANK_SMALLER_FAULT,
         [RERUN_END_FAULT] = RERUN_RANK_SMALLER_FAULT,
@@ -34,33 +39,54 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
         [RERUN_OTHER_WORLD] = RERUN_RANK_WORLD,
         [RERUN_REMOVE] = RERUN_RANK_NO_FAULT,
     };
-    static_assert(sizeof ranks / sizeof *ranks == RERUN_REMOVE + 1, "each move has a rank");
-    return change->move == RERUN_FEWER_GUARDS && x->bound.is_upper ? RERUN_RANK_UNSAFE
-                                                                   : ranks[change->move];
+    static_assert(sizeof ranks / sizeof *ranks == RERUN_REMOVE + 1, "the last move has a rank");
+    if (change->move == RERUN_FEWER_GUARDS && x->bound.is_upper)
+        return RERUN_RANK_UNSAFE;
+    return ranks[change->move];
+}
+
+/* From the best advice to the worst. */
+typedef enum tier {
+    TIER_USUAL,
+    TIER_CORE_WITHOUT_MODES, /* the built-in core passes, but has run another scenario */
+    TIER_HARMFUL_EDIT,
+} tier;
+
+static tier tier_of(const rerun_subject *x, const rerun_change *change)
+{
+    if (change->move != RERUN_NO_EDIT && rerun_is_harmful(change))
+        return TIER_HARMFUL_EDIT;
+    if (change->kind == TRACE_REMEDY_ENGINE && rerun_core_lacks_modes(x))
+        return TIER_CORE_WITHOUT_MODES;
+    return TIER_USUAL;
+}
+
+static rerun_rank rank_in_report(const rerun_subject *x, const rerun_change *change)
+{
+    return rerun_is_second_best(change) ? RERUN_RANK_SETTING : rerun_rank_of(x, change);
 }
 
 /* A script that fails usually lacks a step, so without a bound the order is that of the moves.
- * That the core differs only without the scenario's modes says least.  An edit that does harm
- * is the last resort. */
-static uint32_t position_of(const rerun_subject *x, const rerun_change *change)
+ * Changes that are equally good stay in the order in which they were found. */
+static bool is_better(const rerun_subject *x, const rerun_change *a, const rerun_change *b)
 {
-    if (change->move != RERUN_NO_EDIT && rerun_is_harmful(change))
-        return RERUN_REMOVE + 2;
-    if (change->kind == TRACE_REMEDY_ENGINE && rerun_core_lacks_modes(x))
-        return RERUN_REMOVE + 1;
-    if (x->bound.is_bound && rerun_is_second_best(change))
-        return RERUN_RANK_SETTING;
-    return x->bound.is_bound ? (uint32_t)rerun_rank_of(x, change) : (uint32_t)change->move;
+    if (tier_of(x, a) != TIER_USUAL || tier_of(x, b) != TIER_USUAL)
+        return tier_of(x, a) < tier_of(x, b);
+    if (x->bound.is_bound)
+        return rank_in_report(x, a) < rank_in_report(x, b);
+    return a->move < b->move;
 }
 
-/* The report prefers changes of different groups. */
-static uint32_t group_of(const rerun_subject *x, const rerun_change *change)
+static bool is_same_sort(const rerun_subject *x, const rerun_change *a, const rerun_change *b)
 {
-    if (change->move == RERUN_NO_EDIT)
-        return change->kind;
+    if (a->move == RERUN_NO_EDIT || b->move == RERUN_NO_EDIT)
+        return a->kind == b->kind;
     if (x->bound.is_bound)
-        return TRACE_REMEDY_STEP + (unsigned)rerun_rank_of(x, change);
-    return change->move == RERUN_OTHER_WORLD ? TRACE_REMEDY_COMMAND + 1 : change->kind;
+        return rerun_rank_of(x, a) == rerun_rank_of(x, b);
+    /* Another latency or network is written as an option, but is no setting of an operator. */
+    if (a->move == RERUN_OTHER_WORLD || b->move == RERUN_OTHER_WORLD)
+        return a->move == b->move;
+    return a->kind == b->kind;
 }
 
 uint32_t rerun_count_found(const rerun_search *s, trace_remedy_kind kind)
@@ -71,8 +97,9 @@ uint32_t rerun_count_found(const rerun_search *s, trace_remedy_kind kind)
     return n;
 }
 
-/* The first change of each group is chosen before any second one.  The report always says that
- * the engines differ, because its other changes may then hide a bug. */
+/* The report is filled in rounds: round 1 has the first change of each sort, round 2 the
+ * second, and so on.  That the engines differ has round 0, because the other changes may then
+ * hide a bug. */
 static uint32_t round_of(const rerun_search *s, uint32_t index)
 {
     const rerun_subject *x = &s->subject;
@@ -81,11 +108,11 @@ static uint32_t round_of(const rerun_search *s, uint32_t index)
         return 0;
     uint32_t round = 1;
     for (const rerun_change *c = s->out->changes; c < own; c++)
-        round += group_of(x, c) == group_of(x, own);
+        round += is_same_sort(x, c, own);
     return round;
 }
 
-static void publish(rerun_search *s)
+static void fill_report(rerun_search *s)
 {
     rerun_result *out = s->out;
     bool is_chosen[RERUN_CHANGES_MAX] = {0};
@@ -110,9 +137,12 @@ void rerun_note_deciding_line(rerun_search *s, const rerun_change *change)
 {
     trace_reruns *report = &s->out->report;
     const scenario_edit *edit = change->edits;
-    if (!change->edits_n || change->move == RERUN_SEVERAL_SETTINGS ||
-        edit->op == SCENARIO_INSERT || edit->at.file ||
-        report->deciding_lines_n == TRACE_DECIDING_LINES_MAX)
+    if (!change->edits_n || report->deciding_lines_n == TRACE_DECIDING_LINES_MAX)
+        return;
+    /* The line must decide alone, exist already, and stand in the main file. */
+    const bool is_in_included_file = edit->at.file != 0;
+    if (change->move == RERUN_SEVERAL_SETTINGS || edit->op == SCENARIO_INSERT ||
+        is_in_included_file)
         return;
     const scenario_role role = scenario_editor_line(&s->subject.text, edit->at)->head.role;
     if (role == SCENARIO_ROLE_FAULT || role == SCENARIO_ROLE_OPTION)
@@ -130,12 +160,13 @@ void rerun_drop_found(rerun_search *s, uint32_t index)
 
 void rerun_add_found(rerun_search *s, rerun_change *change, rerun_seed_tally seeds)
 {
-    rerun_does_harm(&s->subject, change);
+    rerun_does_harm(&s->subject,
+                    change); /* it sets the aftermath, on which the order depends */
     const rerun_subject *x = &s->subject;
     rerun_result *out = s->out;
     assert(out->changes_n < RERUN_CHANGES_MAX);
     uint32_t at = out->changes_n++;
-    for (; at && position_of(x, &out->changes[at - 1]) > position_of(x, change); at--) {
+    for (; at && is_better(x, change, &out->changes[at - 1]); at--) {
         out->changes[at] = out->changes[at - 1];
         s->tallies[at] = s->tallies[at - 1];
     }
@@ -143,5 +174,5 @@ void rerun_add_found(rerun_search *s, rerun_change *change, rerun_seed_tally see
     s->tallies[at] = seeds;
     if (change->move != RERUN_REMOVE) /* rerun_try_removals() notes these */
         rerun_note_deciding_line(s, change);
-    publish(s);
+    fill_report(s);
 }
