@@ -30,7 +30,8 @@ static draft_span nodes_before(const mender *m, const draft *d, uint32_t end)
     uint32_t first = end;
     while (first && draft_is_node(m, d, first - 1))
         first--;
-    first += first + 1 < end && draft_is(d, first, "all"); /* of `drop all n1 -> n2` */
+    if (first + 1 < end && draft_is(d, first, "all")) /* no node in `drop all n1 -> n2` */
+        first++;
     return (draft_span){first, end - first};
 }
 
@@ -42,33 +43,45 @@ static draft_span nodes_after(const mender *m, const draft *d, const char *words
     return (draft_span){0};
 }
 
-draft_direction draft_direction_of(const mender *m, const draft *d)
+/* The direction of a line without an arrow.  Nodes after `from` or `to` have their side.  The
+ * line's first nodes may be bare, without such a word; then the other words tell their side. */
+static draft_direction direction_in_words(const mender *m, const draft *d)
 {
-    for (uint32_t i = 0; i < d->n; i++) {
-        const draft_span left = nodes_before(m, d, i), right = nodes_from(m, d, i + 1);
-        if (left.n && right.n && draft_is(d, i, "-> <-> <-"))
-            return draft_is(d, i, "<-")
-                       ? (draft_direction){right, left, .is_one_way = true}
-                       : (draft_direction){left, right, .is_one_way = draft_is(d, i, "->")};
-    }
-    draft_direction out = {nodes_after(m, d, FROM), nodes_after(m, d, TO), true};
+    draft_span from = nodes_after(m, d, FROM), to = nodes_after(m, d, TO);
     uint32_t first = 0;
     while (first < d->n && (!draft_is_node(m, d, first) || draft_is(d, first, "all")))
         first++;
     const draft_span nodes = nodes_from(m, d, first);
-    const bool is_bare = nodes.n && !is_in(out.from, first) && !is_in(out.to, first);
-    /* As in `n3 denies from n1`, and not in `cut n3 from n1`. */
-    const bool receives = out.from.first > first + nodes.n + 1;
-    if (is_bare && (receives || draft_has(d, INBOUND)) && !out.to.n)
-        out.to = nodes;
-    else if (is_bare && (out.to.n || draft_has(d, OUTBOUND)) && !out.from.n)
-        out.from = nodes;
-    else if (nodes.n == 2 && draft_has(d, ONE_WAY) && !out.from.n && !out.to.n)
-        out = (draft_direction){{first, 1}, {first + 1, 1}, true};
-    else if (is_bare && out.from.n && !out.to.n) /* `cut n1 from n2` is for both directions */
-        return (draft_direction){nodes, out.from, false};
-    out.is_one_way = (out.from.n || out.to.n) && !draft_has(d, "both bidirectional");
-    return out;
+    const bool are_bare = nodes.n && !is_in(from, first) && !is_in(to, first);
+    const uint32_t after_nodes = first + nodes.n;
+    const bool has_word_before_from = from.n && from.first - 1 > after_nodes;
+
+    if (are_bare && !to.n && (has_word_before_from || draft_has(d, INBOUND))) {
+        to = nodes; /* `n3 denies from n1`, `block n3 inbound` */
+    } else if (are_bare && !from.n && (to.n || draft_has(d, OUTBOUND))) {
+        from = nodes; /* `cut n1 to n2`, `block n1 outbound` */
+    } else if (nodes.n == 2 && !from.n && !to.n && draft_has(d, ONE_WAY)) {
+        from = (draft_span){first, 1}; /* `cut n1 n2 one-way` */
+        to = (draft_span){first + 1, 1};
+    } else if (are_bare && from.n && !to.n) {
+        return (draft_direction){nodes, from, .is_one_way = false}; /* `cut n1 from n2` */
+    }
+    return (draft_direction){
+        from, to, .is_one_way = (from.n || to.n) && !draft_has(d, "both bidirectional")};
+}
+
+draft_direction draft_direction_of(const mender *m, const draft *d)
+{
+    for (uint32_t i = 0; i < d->n; i++) {
+        const draft_span left = nodes_before(m, d, i), right = nodes_from(m, d, i + 1);
+        if (!left.n || !right.n)
+            continue;
+        if (draft_is(d, i, "<-"))
+            return (draft_direction){right, left, .is_one_way = true};
+        if (draft_is(d, i, "-> <->"))
+            return (draft_direction){left, right, .is_one_way = draft_is(d, i, "->")};
+    }
+    return direction_in_words(m, d);
 }
 
 static void add_side(mender *m, const draft *d, draft_span side, draft *out)
@@ -80,6 +93,16 @@ static void add_side(mender *m, const draft *d, draft_span side, draft *out)
         draft_append(m, out, "others");
 }
 
+/* Whether the new arrow and its sides say what this word has said. */
+static bool is_said_by_arrow(const draft *d, uint32_t at)
+{
+    if (draft_is(d, at, "all")) /* in `drop all`, it means all messages, and no nodes */
+        return !draft_is(d, 0, "drop duplicate delay corrupt");
+    return draft_is(d, at, "-> <- " FROM " " TO " " INBOUND " " OUTBOUND " " ONE_WAY);
+}
+
+/* The link goes where the first side stood, or before a type of message if that comes earlier.
+ */
 bool draft_with_arrow(mender *m, const draft *d, draft *out)
 {
     const draft_direction way = draft_direction_of(m, d);
@@ -88,17 +111,14 @@ bool draft_with_arrow(mender *m, const draft *d, draft *out)
     out->n = 0;
     for (uint32_t i = 0; i < d->n; i++) {
         const bool is_side = is_in(way.from, i) || is_in(way.to, i);
-        const bool is_type =
-            i && lang_message_called(draft_text(d, i)); /* it follows the link */
+        const bool is_type = i && lang_message_called(draft_text(d, i));
         if ((is_side || is_type) && !has_link) {
             add_side(m, d, way.from, out);
             draft_append(m, out, "->");
             add_side(m, d, way.to, out);
             has_link = true;
         }
-        if (!is_side &&
-            !draft_is(d, i, "-> <- " FROM " " TO " " INBOUND " " OUTBOUND " " ONE_WAY) &&
-            (!draft_is(d, i, "all") || draft_is(d, 0, "drop duplicate delay corrupt")))
+        if (!is_side && !is_said_by_arrow(d, i))
             draft_add(out, d->words[i]);
     }
     return way.is_one_way;

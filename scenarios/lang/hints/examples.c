@@ -1,23 +1,39 @@
-/* examples.c - puts the words of a row's guess into a draft, or the author's into its line. */
+/* examples.c - uses the guesses of the rows (guesses.h) to rewrite a draft, in two ways.
+ *
+ * draft_use_guess() puts the starred words of a guess in the place of a word that leads to it.
+ * draft_fill() goes the other way, and puts the author's words into the line of a guess:
+ *
+ *     the author's line    flaky n1 n2 30%
+ *     the guess's line     link {all} <-> {all} *loss* {20%}
+ *     the result           link n1 <-> n2 loss 30%
+ *
+ * A part in braces is a gap, and the words in it are its example.  A gap takes the author's
+ * unused words of its sort, or else keeps its example.  Each word that is left over is a doubt.
+ */
 #include "scenarios/lang/hints/mending.h"
 
 #include <ctype.h>
 #include <string.h>
 
-/* How many words at this place lead to the guess.  Its own words do so in any spelling. */
-static uint32_t match(const draft *d, uint32_t at, const lang_guess *guess)
+/* How many words at this place lead to the guess: 0, 1 or 2.  Besides those that it lists, its
+ * starred words do so in any spelling, as `snapshot every` does for `snapshot_every`. */
+static uint32_t count_leading(const draft *d, uint32_t at, const lang_guess *guess)
 {
     size_t len;
     const char *own = lang_starred_words(guess, &len);
     const char *word = draft_text(d, at);
     const char *next = draft_text(d, at + 1);
-    const size_t first = own ? strcspn(own, "_*") : 0;
-    if (lang_lists_word(guess->words, word, next) ||
-        (first < len && lang_is_same_word(own, first, word) && /* `snapshot every` */
-         lang_is_same_word(own + first + 1, len - first - 1, next)))
+    if (lang_lists_word(guess->words, word, next))
         return 2;
-    return lang_lists_word(guess->words, word, NULL) ||
-           (own && lang_is_same_word(own, len, word));
+    if (own) {
+        const size_t first_len = strcspn(own, "_*");
+        if (first_len < len && lang_is_same_word(own, first_len, word) &&
+            lang_is_same_word(own + first_len + 1, len - first_len - 1, next))
+            return 2;
+        if (lang_is_same_word(own, len, word))
+            return 1;
+    }
+    return lang_lists_word(guess->words, word, NULL) ? 1 : 0;
 }
 
 /* Two words that begin before the mistake come first: `log length` is not about `log`. */
@@ -30,18 +46,21 @@ bool draft_use_guess(mender *m, const draft *d, const draft_verdict *v, uint32_t
         uint32_t at, n;
     } places[] = {{v->at - 1, 2}, {v->at, 2}, {v->at, 1}, {v->at - 1, 1}};
     for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
-        for (lang_guess_cursor c = {0}; places[i].at && lang_next_guess(&c);) {
+        if (places[i].at == 0) /* the command stays */
+            continue;
+        for (lang_guess_cursor c = {0}; lang_next_guess(&c);) {
             size_t len;
             const char *own = lang_starred_words(c.guess, &len);
-
-            if (!own || match(d, places[i].at, c.guess) != places[i].n ||
+            if (!own || count_leading(d, places[i].at, c.guess) != places[i].n ||
                 !draft_has_room_for(v, &c))
                 continue;
             own = sim_arena_text(&m->arena, own, len);
             if (strcmp(own, draft_text(d, places[i].at)) == 0 && places[i].n == 1)
                 continue;
-            if (choice--)
+            if (choice > 0) { /* an earlier call has had this result */
+                choice--;
                 continue;
+            }
             *out = draft_replace(m, d, places[i].at, places[i].n, own);
             if (places[i].n == 2) /* the "1" of `1 leader` */
                 draft_converts(m, draft_text(d, places[i].at), own);
@@ -49,33 +68,35 @@ bool draft_use_guess(mender *m, const draft *d, const draft_verdict *v, uint32_t
             return true;
         }
     }
+    /* The last result is a type of message under another name. */
     const char *type = lang_message_called(draft_text(d, v->at));
     if (draft_is(d, v->at, "heartbeat heartbeats"))
         type = "AppendEntries entries 0";
-    if (type)
-        *out = draft_replace(m, d, v->at, 1, type);
-    return type && !choice && strcmp(type, draft_text(d, v->at)) != 0;
+    if (!type)
+        return false;
+    *out = draft_replace(m, d, v->at, 1, type);
+    return !choice && strcmp(type, draft_text(d, v->at)) != 0;
 }
 
 /* ---- filling a line ---------------------------------------------------------------------- */
 
-typedef struct filler {
+typedef struct filling {
     mender *mender;
-    const draft *from;
+    const draft *from; /* the author's words */
     const lang_guess *guess;
     bool is_used[DRAFT_WORDS_MAX];
-    uint32_t nodes_left; /* the gaps for nodes that are still to come */
+    uint32_t node_gaps_left;
     draft *out;
-} filler;
+} filling;
 
-static void take(filler *f, uint32_t at)
+static void take(filling *f, uint32_t at)
 {
     draft_add(f->out, f->from->words[at]);
     f->is_used[at] = true;
 }
 
 /* The example's n1 is the cluster's first node, whatever its name. */
-static void add_example(filler *f, const char *text)
+static void add_example(filling *f, const char *text)
 {
     const lang_parser *p = f->mender->parser;
     const uint32_t first = f->out->n;
@@ -92,48 +113,68 @@ static void add_example(filler *f, const char *text)
     }
 }
 
-static bool is_node(const filler *f, uint32_t at)
+static bool is_unused_node(const filling *f, uint32_t at)
 {
     return draft_is_node(f->mender, f->from, at) && !f->is_used[at];
 }
 
-/* With two gaps, the first takes the nodes up to another word, or else one node.  A single node
- * goes to the second gap if the first has a selector that stands for one side. */
-static bool fill_nodes(filler *f, const char *example)
+static void take_nodes(filling *f, uint32_t first, uint32_t end)
 {
-    uint32_t first = 0, end, all = 0;
-    while (first < f->from->n && !is_node(f, first))
-        first++;
-    for (end = first; is_node(f, end);)
-        end++;
-    for (uint32_t i = first; i < f->from->n; i++)
-        all += is_node(f, i);
-    if (--f->nodes_left == 0) {
-        end = f->from->n;
-    } else if (all == 1 && lang_has_word("leader others", example)) {
-        return false;
-    } else if (all == end - first) {
-        end = first + (all > 0);
-        f->out->ignored_n += all > 2; /* where the first side ends is unknown */
-    }
     for (uint32_t i = first; i < end; i++)
-        if (is_node(f, i))
+        if (is_unused_node(f, i))
             take(f, i);
-    return all > 0;
+}
+
+/* Decides which nodes go to this gap, and which are left for a later one, as for the two sides
+ * of a link.  False: it gets none. */
+static bool fill_nodes(filling *f, const char *example)
+{
+    const bool is_last_gap = --f->node_gaps_left == 0;
+    uint32_t nodes_n = 0;
+    for (uint32_t i = 0; i < f->from->n; i++)
+        nodes_n += is_unused_node(f, i);
+    if (!nodes_n)
+        return false;
+    if (is_last_gap) {
+        take_nodes(f, 0, f->from->n);
+        return true;
+    }
+    /* The example is a side by itself, so a single node is meant as the other side. */
+    if (nodes_n == 1 && lang_has_word("leader others", example))
+        return false;
+    uint32_t first = 0;
+    while (!is_unused_node(f, first))
+        first++;
+    uint32_t end = first;
+    while (is_unused_node(f, end))
+        end++;
+    /* In `n1 n2 and n3`, a word parts the sides. */
+    if (end - first < nodes_n) {
+        take_nodes(f, first, end);
+        return true;
+    }
+    /* In `n1 n2`, each side has one node.  With more, it is unknown where the first side ends.
+     */
+    take(f, first);
+    if (nodes_n > 2)
+        f->out->doubts_n++;
+    return true;
 }
 
 /* The scenario's own application if it has this command, or else the first that has. */
-static const sim_app *app_with(const filler *f, const draft_word *text)
+static const sim_app *app_with(const filling *f, const draft_word *text)
 {
     const sim_app *app = f->mender->parser->s->config.app;
-    for (const char *const *name = sim_app_names;
-         app && !lang_app_has_command(app, text->token.text); name++)
+    for (const char *const *name = sim_app_names; app; name++) {
+        if (lang_app_has_command(app, text->token.text))
+            return app;
         app = *name ? sim_app_find(*name) : NULL;
-    return app;
+    }
+    return NULL;
 }
 
 /* Without quotes, a text is known as the command of an application, even in `put k v`. */
-static bool fill_text(filler *f)
+static bool fill_text(filling *f)
 {
     enum { WORDS_BEFORE_MAX = 4 };
     const draft *d = f->from;
@@ -143,8 +184,9 @@ static bool fill_text(filler *f)
             return true;
         }
     }
+    /* It begins among the first words, as late as possible, and ends before a node or keyword.
+     */
     for (uint32_t first = d->n < WORDS_BEFORE_MAX ? d->n : WORDS_BEFORE_MAX; first--;) {
-
         uint32_t end = first + 1;
         while (
             end < d->n && !draft_is_node(f->mender, d, end) &&
@@ -180,7 +222,7 @@ static sort sort_of(const draft *d, uint32_t at)
     return isdigit((unsigned char)*t->text) ? NUMBER : OTHER;
 }
 
-static bool fill_value(filler *f, sort wanted)
+static bool fill_value(filling *f, sort wanted)
 {
     for (uint32_t i = 0; i < f->from->n; i++) {
         if (!f->is_used[i] && sort_of(f->from, i) == wanted) {
@@ -191,51 +233,69 @@ static bool fill_value(filler *f, sort wanted)
     return false;
 }
 
-/* A duration belongs to a later gap, if there is one, and so does the word before it. */
-static bool fill_rest(filler *f, bool is_text, bool leaves_duration)
+/* `{...}` takes all unused words, but none that leads to the guess, unless it stands for a
+ * text. A duration belongs to a later gap, if there is one, and so does a word like `within`
+ * before it. */
+static bool fill_rest(filling *f, const char *gap, const char *example)
 {
     const draft *d = f->from;
+    const bool is_text = *example == '"';
+    const bool has_later_gap = strchr(gap, '{') != NULL;
     const uint32_t before = f->out->n;
     for (uint32_t i = 0; i < d->n; i++) {
-        const bool leads = draft_is(d, i, "within in after for timeout during max") &&
-                           draft_is_duration(d, i + 1);
-        f->is_used[i] |=
-            (leaves_duration && leads) ||
-            (!is_text && draft_is(d, i, f->guess->words) && !draft_is_node(f->mender, d, i));
-        if (!f->is_used[i] && !(leaves_duration && draft_is_duration(d, i)))
+        const bool announces_duration =
+            draft_is(d, i, "within in after for timeout during max") &&
+            draft_is_duration(d, i + 1);
+        const bool leads_to_guess =
+            draft_is(d, i, f->guess->words) && !draft_is_node(f->mender, d, i);
+        if ((has_later_gap && announces_duration) || (!is_text && leads_to_guess))
+            f->is_used[i] = true;
+        if (!f->is_used[i] && !(has_later_gap && draft_is_duration(d, i)))
             take(f, i);
     }
     return f->out->n > before;
 }
 
+/* `gap` points behind the opening brace.  `{}` and a name are for nodes, but `{on}` is a
+ * switch. */
 static bool is_gap_for_nodes(const char *gap)
 {
     return *gap == '}' || (isalpha((unsigned char)*gap) && strncmp(gap, "on}", 3) != 0);
 }
 
-static void fill_gap(filler *f, const char *gap)
+/* For any gap but `{...}`.  False: the author has no words of its sort. */
+static bool fill_with_sort(filling *f, const char *gap, const char *example)
+{
+    if (is_gap_for_nodes(gap))
+        return fill_nodes(f, example);
+    if (*gap == '"')
+        return fill_text(f);
+    draft value = {0};
+    draft_add_text(f->mender, &value, example, strlen(example));
+    return fill_value(f, sort_of(&value, 0));
+}
+
+static void fill_gap(filling *f, const char *gap)
 {
     const bool is_rest = strncmp(gap, "...", 3) == 0;
     const char *start = is_rest ? gap + 3 : gap;
     const char *example = sim_arena_text(&f->mender->arena, start, strcspn(start, "}"));
-    draft value = {0};
-    draft_add_text(f->mender, &value, example, strlen(example));
-    const bool is_filled = is_rest ? fill_rest(f, *example == '"', strchr(gap, '{') != NULL)
-                           : is_gap_for_nodes(gap) ? fill_nodes(f, example)
-                           : *gap == '"'           ? fill_text(f)
-                                                   : fill_value(f, sort_of(&value, 0));
-    if (is_filled)
+    const bool is_filled =
+        is_rest ? fill_rest(f, gap, example) : fill_with_sort(f, gap, example);
+    if (is_filled || !*example)
         return;
-    if (is_rest && *example && f->from->n > f->out->leading_n) {
-        f->out->ignored_n++; /* `run until 5s` is not about the example's `leader` */
+    if (is_rest && f->from->n > f->out->leading_n) {
+        f->out->doubts_n++; /* `run until 5s` is not about the example's `leader` */
         return;
     }
     add_example(f, example);
-    f->out->is_example |= *example && (is_rest || !lang_has_word("leader all others", example));
+    /* A selector in a gap for nodes is a default, and no invented value. */
+    if (is_rest || !lang_has_word("leader all others", example))
+        f->out->is_example = true;
 }
 
 /* The example's backup gives way to one that the author names, or else to the newest one. */
-static bool fill_backup(filler *f)
+static bool fill_backup(filling *f)
 {
     const lang_backup *newest = f->mender->parser->s->backups;
     if (!newest || !f->out->n || !draft_is(f->out, f->out->n - 1, "from"))
@@ -254,8 +314,8 @@ static bool fill_backup(filler *f)
     return true;
 }
 
-/* The example's only voter is the node that it restarts. */
-static bool fill_voter(filler *f)
+/* After `forcing config`, the voters are the nodes that the line restarts. */
+static bool fill_voter(filling *f)
 {
     const draft *out = f->out;
     if (out->n < 4 || !draft_is(out, out->n - 2, "forcing"))
@@ -265,43 +325,64 @@ static bool fill_voter(filler *f)
     return true;
 }
 
-/* The `not` of `never not` covers one condition, and cancels the author's own. */
-static bool cancels_not(filler *f)
+/* The `not` of `never not` covers one condition, and cancels the author's own.  This uses up
+ * the author's, and returns whether there was one. */
+static bool cancel_not(filling *f)
 {
     const draft *d = f->from;
     uint32_t nodes = 0, nots = 0;
     for (uint32_t i = 0; i < d->n; i++) {
-        nodes += is_node(f, i) && !draft_is(d, i, "leader");
-        nodes += draft_is(d, i, "all followers others");
-        nots += draft_is(d, i, "not");
-        f->is_used[i] |= draft_is(d, i, "not");
+        nodes += is_unused_node(f, i) && !draft_is(d, i, "leader");
+        nodes += draft_is(d, i, "all followers others"); /* so that it counts as several */
+        if (draft_is(d, i, "not")) {
+            nots++;
+            f->is_used[i] = true;
+        }
     }
-    f->out->ignored_n += draft_has(d, "and or ,") || nots > 1 || (nots && nodes > 1);
+    if (draft_has(d, "and or ,") || nots > 1 || (nots && nodes > 1))
+        f->out->doubts_n++;
     return nots > 0;
 }
 
-/* The line keeps the direction that the author has written. */
-static void add_literal(filler *f, const char *word)
+/* Adds a word of the guess's line that is no gap. */
+static void add_literal(filling *f, const char *word)
 {
-    if (fill_backup(f) || fill_voter(f) || (strcmp(word, "not") == 0 && cancels_not(f)))
+    if (fill_backup(f) || fill_voter(f))
         return;
-    const bool is_one_way = strcmp(word, "<->") == 0 && draft_has(f->from, "->");
-    add_example(f, is_one_way ? "->" : word);
+    if (strcmp(word, "not") == 0 && cancel_not(f))
+        return;
+    if (strcmp(word, "<->") == 0 && draft_has(f->from, "->")) /* the author's direction stays */
+        word = "->";
+    add_example(f, word);
+    if (f->out->n <= 1) /* that was the command */
+        return;
+    /* If the author has written the same word, it now has its place. */
     for (uint32_t i = 0; i < f->from->n; i++)
-        f->is_used[i] |= draft_is(f->from, i, is_one_way ? "->" : word) && f->out->n > 1 &&
-                         !lang_node_of(f->mender->parser, &f->from->words[i].token);
+        if (draft_is(f->from, i, word) &&
+            !lang_node_of(f->mender->parser, &f->from->words[i].token))
+            f->is_used[i] = true;
 }
 
-static void fill_line(filler *f, const lang_guess *guess)
+/* The length of the gap, the text in quotes or the word that begins here. */
+static size_t length_of_part(const char *at)
+{
+    if (*at == '{')
+        return strcspn(at, "}") + 1;
+    if (*at == '"')
+        return strcspn(at + 1, "\"") + 2;
+    return strcspn(at, " *");
+}
+
+static void fill_line(filling *f, const lang_guess *guess)
 {
     f->guess = guess;
     f->out->note = guess->note;
-    for (const char *gap = guess->line; (gap = strchr(gap, '{'));)
-        f->nodes_left += is_gap_for_nodes(++gap);
-    for (const char *at = guess->line; *(at += strspn(at, " *"));) {
-        const size_t len = *at == '{'   ? strcspn(at, "}") + 1
-                           : *at == '"' ? strcspn(at + 1, "\"") + 2
-                                        : strcspn(at, " *");
+    for (const char *at = guess->line; *at; at++)
+        if (*at == '{' && is_gap_for_nodes(at + 1))
+            f->node_gaps_left++;
+    for (const char *at = guess->line + strspn(guess->line, " *"); *at;
+         at += strspn(at, " *")) {
+        const size_t len = length_of_part(at);
         if (*at == '{')
             fill_gap(f, at + 1);
         else
@@ -310,52 +391,79 @@ static void fill_line(filler *f, const lang_guess *guess)
     }
 }
 
-/* Marks the words that lead to the guess. */
-static bool is_led_to(filler *f, const lang_guess *guess, bool pairs)
+/* The position of the second word of a pair such as `expect+within`, or 0. */
+static uint32_t find_partner(const draft *d, const lang_guess *guess)
 {
-    const draft *d = f->from;
-    uint32_t n = match(d, 0, guess);
-    if (pairs && n < 2)
-        n = 0;
-    for (uint32_t i = 1; pairs && !n && i < d->n; i++) {
-        n = lang_lists_pair(guess->words, draft_text(d, 0), draft_text(d, i)) &&
-            (!draft_is(d, i, "for in after") || draft_is_duration(d, i + 1));
-        f->is_used[i] = n && !draft_is_duration(d, i + 1);
+    for (uint32_t i = 1; i < d->n; i++) {
+        const bool lacks_duration =
+            draft_is(d, i, "for in after") && !draft_is_duration(d, i + 1);
+        if (lang_lists_pair(guess->words, draft_text(d, 0), draft_text(d, i)) &&
+            !lacks_duration)
+            return i;
     }
-    memset(f->is_used, true, n);
-    f->out->leading_n = n;
-    return n > 0;
+    return 0;
 }
 
-bool draft_fill(mender *m, const draft *d, const lang_guess *guess, bool pairs, draft *out)
+/* Uses up the words that lead to the guess.  False: there are none. */
+static bool use_lead(filling *f, const lang_guess *guess, draft_lead lead)
+{
+    const draft *d = f->from;
+    uint32_t leading_n = count_leading(d, 0, guess);
+    if (lead == DRAFT_LEAD_PAIR && leading_n < 2) {
+        const uint32_t partner = find_partner(d, guess);
+        if (!partner)
+            return false;
+        leading_n = 1;
+        if (!draft_is_duration(d, partner + 1)) /* else the two belong together */
+            f->is_used[partner] = true;
+    }
+    for (uint32_t i = 0; i < leading_n; i++)
+        f->is_used[i] = true;
+    f->out->leading_n = leading_n;
+    return leading_n > 0;
+}
+
+/* `… as w`, or after a text also `"add 1" -> w` and `"add 1" = w`. */
+static bool ends_with_name(const draft *d)
+{
+    return d->n > 2 &&
+           draft_is(d, d->n - 2, d->words[d->n - 3].token.quoted ? "as -> =" : "as");
+}
+
+bool draft_fill(mender *m, const draft *d, const lang_guess *guess, draft_lead lead, draft *out)
 {
     *out = (draft){.has_similar_name = d->has_similar_name};
-    filler f = {.mender = m, .from = d, .out = out};
-    if (!is_led_to(&f, guess, pairs))
+    filling f = {.mender = m, .from = d, .out = out};
+    if (!use_lead(&f, guess, lead))
         return false;
-    const bool has_name =
-        d->n > 2 && draft_is(d, d->n - 2, d->words[d->n - 3].token.quoted ? "as -> =" : "as") &&
-        !strstr(guess->line, "{...");
-    if (has_name)
+    /* The author's name goes to the end, unless a gap for the rest takes it along. */
+    const bool keeps_name = ends_with_name(d) && !strstr(guess->line, "{...");
+    if (keeps_name)
         f.is_used[d->n - 2] = f.is_used[d->n - 1] = true;
     fill_line(&f, guess);
-    if (has_name) {
-        out->n -= out->n > 2 && draft_is(out, out->n - 2, "as") ? 2 : 0;
+    if (keeps_name) {
+        if (out->n > 2 && draft_is(out, out->n - 2, "as"))
+            out->n -= 2; /* the example's own name */
         add_example(&f, "as");
         take(&f, d->n - 1);
     }
-    for (uint32_t i = 0; i < d->n; i++)
-        out->ignored_n += !f.is_used[i] && !draft_is_filler(d, i) &&
-                          !draft_is(d, i, "-> <-> all") && !draft_is(d, i, guess->words);
-    out->is_example &= d->n > 1; /* for a single word, each line is as good as another */
+    for (uint32_t i = 0; i < d->n; i++) {
+        const bool may_go = draft_is_filler(d, i) || draft_is(d, i, "-> <-> all") ||
+                            draft_is(d, i, guess->words);
+        if (!f.is_used[i] && !may_go)
+            out->doubts_n++;
+    }
+    if (d->n <= 1) /* for a single word, each line is as good as another */
+        out->is_example = false;
     return true;
 }
 
 draft draft_of_example(mender *m, const lang_guess *guess)
 {
     draft out = {0};
-    fill_line(&(filler){.mender = m, .from = &(draft){0}, .out = &out}, guess);
-    out.n = strstr(guess->line, "{...") ? 1 : out.n;
-    out.ignored_n = 1;
+    fill_line(&(filling){.mender = m, .from = &(draft){0}, .out = &out}, guess);
+    if (strstr(guess->line, "{...")) /* anything may follow, so only the command is known */
+        out.n = 1;
+    out.doubts_n = 1;
     return out;
 }

@@ -1,4 +1,7 @@
-/* habits.c - rewritings that undo the habits of other languages, and belong to no row. */
+/* habits.c - rewritings that undo the habits of other languages, and belong to no row.
+ *
+ * Each is a draft_rule (mending.h), and changes a few words near v->at, where the parser has
+ * stopped.  It need not be sure: a result that does not lead to a valid line is dropped. */
 #include "scenarios/lang/hints/mending.h"
 
 #include <ctype.h>
@@ -6,272 +9,6 @@
 #include <string.h>
 
 static const char digits[] = "0123456789";
-
-/* ---- the first draft --------------------------------------------------------------------- */
-
-/* Splits a word at its punctuation.  A "," stays only where it may part two groups, as in
- * `n1 n2, n3` and `[n1, n2] [n3]`. */
-static void add_pieces(mender *m, const char *word, int *brackets, draft *out)
-{
-    for (const char *at = word + (strncmp(word, "--", 2) == 0 && word[2] ? 2 : 0); *at;) {
-        size_t len = strspn(at, "<>=!");
-        if (strchr("([{", *at)) {
-            if (*brackets && draft_is_node(m, out, out->n - 1)) /* `[[n1], [n2]]` */
-                draft_append(m, out, ",");
-            ++*brackets;
-        } else if (strchr(")]}", *at)) {
-            --*brackets;
-        } else if (strchr(",;", *at) || (*at == '/' && isalpha((unsigned char)at[1]))) {
-            if (!*brackets && (!at[1] || *at != ','))
-                draft_add_text(m, out, ",", 1);
-        } else if (len) {
-            draft_add_text(m, out, at, len == 2 && at[0] == '=' && at[1] == '=' ? 1 : len);
-        } else if (!strchr(":.", *at)) {
-            len = 1;
-            while (at[len] && !strchr("([{}]),;:<>=!", at[len]) &&
-                   !(strchr("./", at[len]) && isalpha((unsigned char)at[len + 1])))
-                len++;
-            draft_add_text(m, out, at, len);
-        }
-        at += len ? len : 1;
-    }
-}
-
-/* Numbers with commas before one unit are no list of plain words.  `1,5s` means 1.5s, `1,500ms`
- * means 1500ms, and `10,20ms` means 10ms and 20ms. */
-static const char *without_number_commas(mender *m, const char *word)
-{
-    const size_t whole = strspn(word, digits);
-    const char *unit = word + strspn(word, "0123456789,");
-    const int unit_len = (int)strcspn(unit, ",;)]}");
-    const bool has_unit = isalpha((unsigned char)*unit) || *unit == '%';
-    if (!whole || word[whole] != ',' || !has_unit || unit[-1] == ',')
-        return word;
-    const char *rest = word + whole + 1;
-    const size_t fraction = strspn(rest, digits);
-    if (rest + fraction == unit && (whole == 1 || fraction == 1)) {
-        const bool is_thousands = fraction == strlen("000") && *word != '0';
-        return lang_format(&m->arena, "%.*s%s%s", (int)whole, word, is_thousands ? "" : ".",
-                           rest);
-    }
-    sim_text list = {0};
-    for (const char *at = word; *at; at++) {
-        if (*at == ',' && at < unit)
-            sim_text_add(&list, unit, (size_t)unit_len);
-        sim_text_char(&list, *at);
-    }
-    return sim_arena_keep(&m->arena, &list);
-}
-
-const char *draft_unit_of(const char *word)
-{
-    static const struct {
-        const char *words, *unit;
-    } units[] = {
-        {"s sec secs second seconds", "s"},   {"ms msec millis millisecond milliseconds", "ms"},
-        {"m min mins minute minutes", "min"}, {"h hr hour hours", "h"},
-        {"us micros microseconds", "us"},     {"% percent pct", "%"},
-    };
-    for (size_t i = 0; i < sizeof units / sizeof *units; i++)
-        if (lang_lists_word(units[i].words, word, NULL))
-            return units[i].unit;
-    return NULL;
-}
-
-/* `5 seconds` and `5sec` become `5s`, and `150-300ms` becomes `150ms..300ms`. */
-static void join_units(mender *m, draft *d)
-{
-    for (uint32_t i = 1; i < d->n; i++) {
-        const char *word = draft_text(d, i);
-        const int len = (int)strspn(word, "0123456789.");
-        const char *dash = strchr(word, '-');
-        const char *unit = draft_unit_of(word[len] ? word + len : draft_text(d, i + 1));
-        if (!isdigit((unsigned char)*word))
-            continue;
-        if (unit) {
-            *d = draft_replace(m, d, i, word[len] ? 1 : 2,
-                               lang_format(&m->arena, "%.*s%s", len, word, unit));
-        } else if (dash && isdigit((unsigned char)dash[1])) {
-            unit = dash == word + len ? dash + 1 + strspn(dash + 1, "0123456789.") : "";
-            *d = draft_replace(
-                m, d, i, 1,
-                lang_format(&m->arena, "%.*s%s..%s", (int)(dash - word), word, unit, dash + 1));
-        }
-    }
-    const bool lists_values = draft_is(d, 0, "with vary sweep matrix");
-    for (uint32_t i = 1; i + 1 < d->n && !lists_values; i++) {
-        const uint32_t last = i + 1 + draft_is(d, i + 1, "to - .. and");
-        if (draft_is_duration(d, i) && draft_is_duration(d, last) && *draft_text(d, i) &&
-            *draft_text(d, last))
-            *d = draft_replace(
-                m, d, i, last + 1 - i,
-                lang_format(&m->arena, "%s..%s", draft_text(d, i), draft_text(d, last)));
-    }
-}
-
-static bool add_half(const char *duration, size_t len, sim_text *out)
-{
-    sim_us us = 0;
-    const bool is_valid = sim_parse_us(duration, len, &us);
-    sim_text_us(out, us / 2);
-    return is_valid;
-}
-
-/* `rtt 70ms` is a latency of 35ms. */
-static void halve_round_trip(mender *m, draft *d)
-{
-    uint32_t name = 0, time = 0;
-    while (name < d->n && !draft_is(d, name, "rtt round round-trip round-trip-time ping"))
-        name++;
-    uint32_t times = 0;
-    for (uint32_t i = 0; i < d->n; i++) {
-        time = draft_is_duration(d, i) ? i : time;
-        times += draft_is_duration(d, i);
-    }
-    const bool is_two_words = draft_is(d, name, "round");
-    if (name == d->n || times != 1 || is_two_words != draft_is(d, name + 1, "trip") ||
-        draft_has(d, "every ->") ||
-        (name && !draft_is(d, 0, "option set link with") && !draft_is_node(m, d, 0)))
-        return;
-    const char *range = draft_text(d, time), *dots = strstr(range, "..");
-    sim_text half = {0};
-    bool is_valid = add_half(range, dots ? (size_t)(dots - range) : strlen(range), &half);
-    if (dots) {
-        sim_text_put(&half, "..");
-        is_valid &= add_half(dots + 2, strlen(dots + 2), &half);
-    }
-    range = sim_arena_keep(&m->arena, &half);
-    if (!is_valid)
-        return;
-    *d = draft_replace(m, d, time, 1, range);
-    *d = draft_replace(m, d, name, 1 + is_two_words, "latency");
-    d->note = "a latency is one way, so it is half of the round trip";
-}
-
-const char *draft_in_ascii(mender *m, const char *word)
-{
-    static const char *const pasted[][2] = {
-        {"↔", " <-> "}, {"→", " -> "}, {"←", " <- "}, {"±", " +- "}, {"µ", "u"}};
-    for (size_t i = 0; i < sizeof pasted / sizeof *pasted; i++)
-        for (const char *at; (at = strstr(word, pasted[i][0]));)
-            word = lang_format(&m->arena, "%.*s%s%s", (int)(at - word), word, pasted[i][1],
-                               at + strlen(pasted[i][0]));
-    return word;
-}
-
-static void use_own_signs(mender *m, draft *d)
-{
-    static const char *const arrows[][2] = {
-        {"<=> <-->", "<->"}, {"--> ->>", "->"}, {"<--", "<-"}};
-    const bool is_repair = draft_is(d, 0, "connect reconnect");
-    for (uint32_t i = 1; i < d->n; i++) {
-        for (size_t k = 0; k < sizeof arrows / sizeof *arrows; k++)
-            if (draft_is(d, i, arrows[k][0]))
-                *d = draft_replace(m, d, i, 1, arrows[k][1]);
-        const char *word = draft_text(d, i), *dash = strchr(word, '-');
-        if (dash && !draft_is_node(m, d, i)) { /* `east-west` */
-            const draft link = draft_replace(
-                m, d, i, 1,
-                lang_format(&m->arena, "%.*s <-> %s", (int)(dash - word), word, dash + 1));
-            if (draft_is_site(m, &link, i) && draft_is_site(m, &link, i + 2))
-                *d = link;
-        }
-        if (is_repair && draft_is(d, i, "to") && draft_is_node(m, d, i - 1))
-            *d = draft_replace(m, d, i, 1, "<->");
-    }
-    for (uint32_t i = 1; i < d->n; i++) {
-        const uint32_t other = draft_is(d, i - 1, "-> <-> <- to")   ? i - 2
-                               : draft_is(d, i + 1, "-> <-> <- to") ? i + 2
-                                                                    : d->n;
-        if (other < d->n && draft_is(d, i, "* any anyone everyone everybody everything"))
-            *d = draft_replace(
-                m, d, i, 1,
-                draft_is_node(m, d, other) && !draft_is(d, other, "all") ? "others" : "all");
-    }
-    /* `all followers` would include the leader, and `as learner` would only name a request. */
-    for (uint32_t i = 1; i < d->n && !draft_is(d, 0, "drop delay duplicate corrupt"); i++)
-        if (lang_lists_word("all-followers all-others as-learner as-voter", draft_text(d, i),
-                            draft_text(d, i + 1)))
-            *d = draft_replace(m, d, i, 1, "");
-    /* `at 5s crash n1` is `crash n1 at 5s`. */
-    if (d->n > 2 && draft_is(d, 0, "at after") && draft_is_duration(d, 1)) {
-        draft_add(d, d->words[0]);
-        draft_add(d, d->words[1]);
-        *d = draft_replace(m, d, 0, 2 + draft_is(d, 2, ","), "");
-    }
-    if (draft_is(d, 1, "nobody noone no-one") &&
-        draft_is(d, 2 + draft_is(d, 2, "is"), "leader"))
-        *d = draft_replace(m, d, 1, 1 + draft_is(d, 2, "is"), "no");
-    if (draft_is(d, 0, "kill") && draft_is(d, 1, "-9"))
-        *d = draft_replace(m, d, 1, 1, "");
-}
-
-/* `leader in east or west` asks twice for the leader, and `no longer` is `not`. */
-static void spell_out_condition(mender *m, draft *d)
-{
-    for (uint32_t i = 1; i < d->n; i++) {
-        if (lang_lists_word("no-longer does-not", draft_text(d, i), draft_text(d, i + 1)))
-            *d = draft_replace(m, d, i, 2, "not");
-        if (draft_is(d, 1, "leader") && !draft_has(d, "not other !=") &&
-            draft_is(d, i - 1, "or") && draft_is_node(m, d, i) &&
-            (i + 1 == d->n || draft_is(d, i + 1, "or within")))
-            *d = draft_replace(m, d, i, 0, "leader");
-    }
-}
-
-/* `write x = 1` is `put x 1`. */
-static void spell_out_assignment(mender *m, draft *d)
-{
-    const uint32_t verb = draft_is(d, 0, "client") || draft_is_node(m, d, 0);
-    if (draft_is(d, verb, "write writes put puts") && draft_is(d, verb + 2, "=") &&
-        !draft_has(d, "every per rate interval timeout latency")) {
-        *d = draft_replace(m, d, verb + 2, 1, "");
-        *d = draft_replace(m, d, verb, 1, "put");
-    }
-}
-
-draft draft_of_line(mender *m)
-{
-    const lang_parser *p = m->parser;
-    draft d = {0};
-    int brackets = 0;
-    for (uint32_t i = 0; i < p->n; i++) {
-        const lang_token *t = &p->tokens[i];
-        const lang_token *source = &p->line->tokens[i];
-        const char *before = i && !t[-1].quoted ? t[-1].text : "";
-        const bool follows_group =
-            *before && !brackets && !draft_is(&d, d.n - 1, ", |") &&
-            (strchr(")]}", before[strlen(before) - 1]) || strchr(before, ','));
-        if (source->dollar) {
-            draft_add(
-                &d, (draft_word){*t, sim_arena_text(&m->arena, p->line->source + source->offset,
-                                                    source->end_offset - source->offset)});
-        } else if (!t->quoted && draft_in_ascii(m, t->text) != t->text) {
-            draft_append(m, &d, draft_in_ascii(m, t->text));
-        } else if (t->quoted || strstr(t->text, "->") || sim_starts_with(t->text, "<-") ||
-                   (!i && !isalpha((unsigned char)*t->text))) {
-            draft_add(&d, (draft_word){*t, NULL});
-        } else {
-            if (follows_group && strcmp(t->text, "|") != 0)
-                draft_add_text(m, &d, ",", 1);
-            add_pieces(m, without_number_commas(m, t->text), &brackets, &d);
-        }
-    }
-    join_units(m, &d);
-    use_own_signs(m, &d);
-    halve_round_trip(m, &d);
-    spell_out_assignment(m, &d);
-    if (draft_is(&d, 0, "expect assert await wait never"))
-        spell_out_condition(m, &d);
-    /* The parser sees only the first value of a draft of `with`, so all are mended here. */
-    for (uint32_t i = d.n; draft_is(&d, 0, "with vary sweep matrix") && i-- > 1;) {
-        if (draft_is(&d, i, ", = | in over and or option"))
-            d = draft_replace(m, &d, i, 1, "");
-        else if (draft_is(&d, i, "true yes false no"))
-            d = draft_replace(m, &d, i, 1, draft_is(&d, i, "true yes") ? "on" : "off");
-    }
-    return d;
-}
 
 /* ---- signs and fillers ------------------------------------------------------------------- */
 
@@ -304,6 +41,22 @@ static bool takes_groups(const draft_verdict *v)
     return v->command && strstr(v->command->forms, " | ");
 }
 
+/* Whether the sign could be meant where the parser has stopped. */
+static bool may_mean_sign(const mender *m, const draft *d, const draft_verdict *v,
+                          const char *sign)
+{
+    if (draft_is(d, v->at, "every each") && isdigit((unsigned char)*draft_text(d, v->at + 1)))
+        return false; /* that is an interval */
+    if (strcmp(sign, "<->") == 0)
+        return draft_is_node(m, d, v->at - 1);
+    if (strcmp(sign, "|") == 0) {
+        /* If another word parts the groups, these only join the nodes of one. */
+        const bool joins_nodes = draft_is(d, v->at, ", and") && draft_has(d, "| from");
+        return takes_groups(v) && !joins_nodes;
+    }
+    return true;
+}
+
 bool draft_use_sign(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                     draft *out)
 {
@@ -312,25 +65,19 @@ bool draft_use_sign(mender *m, const draft *d, const draft_verdict *v, uint32_t 
         *out = draft_replace(m, d, v->at, 2, "or");
         return !choice;
     }
-    if (draft_is(d, v->at - 1, "not") && draft_is_node(m, d, v->at) && !choice--) {
+    if (!v->at)
+        return false;
+    uint32_t results = 0;
+    if (draft_is(d, v->at - 1, "not") && draft_is_node(m, d, v->at) && results++ == choice) {
         *out = draft_replace(m, d, v->at - 1, 1, "other than");
         return true;
     }
-    for (size_t i = 0; v->at && i < sizeof signs / sizeof *signs; i++) {
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
         const bool is_two = lang_lists_word(signs[i].words, word, draft_text(d, v->at + 1));
         if (!is_two && !lang_lists_word(signs[i].words, word, NULL))
             continue;
-        const bool parts_groups = *signs[i].sign == '|';
-        if (parts_groups &&
-            (!takes_groups(v) || (draft_is(d, v->at, ", and") && draft_has(d, "| from"))))
-            continue;
-        if (draft_is(d, v->at, "every each") &&
-            isdigit((unsigned char)*draft_text(d, v->at + 1)))
-            continue;
-        if (*signs[i].sign == '<' && !draft_is_node(m, d, v->at - 1))
-            continue;
-        if (!choice--) {
-            *out = draft_replace(m, d, v->at, 1 + is_two, signs[i].sign);
+        if (may_mean_sign(m, d, v, signs[i].sign) && results++ == choice) {
+            *out = draft_replace(m, d, v->at, is_two ? 2 : 1, signs[i].sign);
             out->sign_at = v->at;
             return true;
         }
@@ -338,6 +85,54 @@ bool draft_use_sign(mender *m, const draft *d, const draft_verdict *v, uint32_t 
     return false;
 }
 
+/* Whether the word at the mistake, which is a filler elsewhere, has a meaning here. */
+static bool is_meant_here(const mender *m, const draft *d, const draft_verdict *v)
+{
+    const uint32_t at = v->at;
+    /* `isolate n1 from n2` is not `isolate n1 n2`.  But `leader in east` is `leader east`. */
+    const bool places_leader = draft_is(d, at - 1, "leader") && draft_is(d, at, "in at on") &&
+                               draft_is_site(m, d, at + 1);
+    if (draft_is(d, at, "from to at on in with by for") && draft_is_node(m, d, at - 1) &&
+        draft_is_node(m, d, at + 1) && !places_leader)
+        return true;
+    /* `to 5s` is a point in time, and `5s` a duration. */
+    if (draft_is(d, at, "to until up-to") && draft_is_duration(d, at + 1))
+        return true;
+    /* The command has that word, so something is missing before it. */
+    if (v->command && lang_has_word(v->command->forms, draft_text(d, at)) &&
+        !draft_is_node(m, d, at - 1))
+        return true;
+    /* Every word of a note or a title is meant, unless a text in quotes follows. */
+    return v->wants_quotes && (at == 1 || draft_is(d, 0, "note")) &&
+           !(d->n > 2 && d->words[2].token.quoted);
+}
+
+static bool may_drop_word_at_mistake(const mender *m, const draft *d, const draft_verdict *v)
+{
+    if (!v->at)
+        return d->n > 1 &&
+               draft_is(d, 0,
+                        "make set node server network net client simulate trigger force do "
+                        "then begin nemesis");
+    const bool is_twice =
+        draft_is(d, v->at, "| all") && draft_is(d, v->at - 1, draft_text(d, v->at));
+    return is_twice || (draft_is_filler(d, v->at) && !is_meant_here(m, d, v));
+}
+
+/* The parser may have taken that word for something else, as in `expect n1 state leader`. */
+static bool may_drop_word_before_mistake(const mender *m, const draft *d,
+                                         const draft_verdict *v)
+{
+    if (v->at < 2)
+        return false;
+    const uint32_t before = v->at - 1;
+    const char *word = draft_text(d, v->at);
+    return draft_is(d, before, "= has at of size nodes servers with") ||
+           (draft_is(d, before, "state all") && lang_condition_named(word, strlen(word))) ||
+           (draft_is(d, before, "leader") && draft_is_node(m, d, v->at));
+}
+
+/* Drops the word at the mistake, or as the next choice the one before it. */
 bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                        draft *out)
 {
@@ -345,47 +140,18 @@ bool draft_drop_filler(mender *m, const draft *d, const draft_verdict *v, uint32
     if (v->command && v->at >= d->n && d->n > 1 &&
         lang_has_word(v->command->forms, draft_text(d, d->n - 1)))
         return false;
-    /* Between nodes, these have a meaning: `isolate n1 from n2` is not `isolate n1 n2`. */
-    const bool places_leader = draft_is(d, v->at - 1, "leader") &&
-                               draft_is(d, v->at, "in at on") && draft_is_site(m, d, v->at + 1);
-    const bool parts_nodes = !places_leader &&
-                             draft_is(d, v->at, "from to at on in with by for") &&
-                             draft_is_node(m, d, v->at - 1) && draft_is_node(m, d, v->at + 1);
-    const bool is_point_in_time =
-        draft_is(d, v->at, "to until up-to") && draft_is_duration(d, v->at + 1);
-    /* The command has that word, so something is missing before it. */
-    const bool is_keyword = v->command &&
-                            lang_has_word(v->command->forms, draft_text(d, v->at)) &&
-                            !draft_is_node(m, d, v->at - 1);
-    const bool is_twice =
-        draft_is(d, v->at, "| all") && draft_is(d, v->at - 1, draft_text(d, v->at));
-    /* Every word of a note or a title is meant. */
-    const bool is_text = v->wants_quotes && (v->at == 1 || draft_is(d, 0, "note")) &&
-                         !(d->n > 2 && d->words[2].token.quoted);
-    const bool drops_own = v->at ? is_twice || (draft_is_filler(d, v->at) && !parts_nodes &&
-                                                !is_keyword && !is_text && !is_point_in_time)
-                                 : d->n > 1 && draft_is(d, 0,
-                                                        "make set node server network net "
-                                                        "client simulate trigger force do "
-                                                        "then begin nemesis");
-    if (drops_own && !choice--) {
-        *out = draft_replace(m, d, v->at, 1, "");
-        return true;
-    }
-    /* The parser has taken this word for something else: `expect n1 state leader`. */
-    const uint32_t before = v->at - 1;
-    const bool is_condition =
-        lang_condition_named(draft_text(d, v->at), strlen(draft_text(d, v->at)));
-    if (choice || v->at < 2 ||
-        !(draft_is(d, before, "= has at of size nodes servers with") ||
-          (draft_is(d, before, "state all") && is_condition) ||
-          (draft_is(d, before, "leader") && draft_is_node(m, d, v->at))))
+    uint32_t places[2], places_n = 0;
+    if (may_drop_word_at_mistake(m, d, v))
+        places[places_n++] = v->at;
+    if (may_drop_word_before_mistake(m, d, v))
+        places[places_n++] = v->at - 1;
+    if (choice >= places_n)
         return false;
-    *out = draft_replace(m, d, before, 1, "");
+    *out = draft_replace(m, d, places[choice], 1, "");
     return true;
 }
 
-/* `start partition` is not about `restart`. */
+/* Drops a general verb before an action.  `start partition` is not about `restart`. */
 bool draft_drop_verb(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                      draft *out)
 {
@@ -465,23 +231,26 @@ bool draft_use_bound(mender *m, const draft *d, const draft_verdict *v, uint32_t
 bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                      draft *out)
 {
-    if (choice || !v->command || v->command->ops->classes & SCENARIO_NAMES_NODES || !v->at ||
-        v->at == d->n || d->has_similar_name || v->wants_quotes || d->words[v->at].token.quoted)
+    if (choice || !v->command || d->has_similar_name)
+        return false;
+    if (v->command->ops->classes & SCENARIO_NAMES_NODES) /* it gives the names */
+        return false;
+    if (!v->at || v->at == d->n || v->wants_quotes || d->words[v->at].token.quoted)
         return false;
     const draft_word word = d->words[v->at];
-    const size_t len = strcspn(word.token.text, digits);
-    const char *stem = sim_arena_text(&m->arena, word.token.text, len);
-    const char *name = lang_format(&m->arena, "n%s", word.token.text + len);
-    if (!len && (draft_is(d, v->at + 1,
-                          "followers nodes servers replicas random times leaders "
-                          "candidates voters learners members messages") ||
-                 (d->n == 3 && draft_is(d, 0, "site"))))
+    const size_t stem_len = strcspn(word.token.text, digits);
+    const char *stem = sim_arena_text(&m->arena, word.token.text, stem_len);
+    const char *name = lang_format(&m->arena, "n%s", word.token.text + stem_len);
+    if (!stem_len && (draft_is(d, v->at + 1,
+                               "followers nodes servers replicas random times leaders "
+                               "candidates voters learners members messages") ||
+                      (d->n == 3 && draft_is(d, 0, "site"))))
         return false; /* that is a count */
-    if (!len && v->at + 1 == d->n &&
+    if (!stem_len && v->at + 1 == d->n &&
         (v->command->ops->role == SCENARIO_ROLE_REQUEST ||
          v->command->ops->role == SCENARIO_ROLE_CHECKED_WAIT))
         return false; /* that is rather the value to write, or the time */
-    if (len && (word.written || !lang_lists_word("n s r node server peer", stem, NULL)))
+    if (stem_len && (word.written || !lang_lists_word("n s r node server peer", stem, NULL)))
         return false;
     *out = draft_replace(m, d, v->at, 1, draft_converts(m, word.token.text, name));
     if (word.written)
@@ -491,6 +260,7 @@ bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t
            lang_node_of(m->parser, &out->words[v->at].token);
 }
 
+/* The name of a variable, without its `$`. */
 bool draft_use_variable(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                         draft *out)
 {
@@ -514,7 +284,8 @@ bool draft_put_nodes_first(mender *m, const draft *d, const draft_verdict *v, ui
     while (draft_is_node(m, d, end) && (end == first || !draft_is(d, end, "leader")))
         end++;
     uint32_t request;
-    end += end == first && lang_request_find(m->parser, draft_text(d, end), &request);
+    if (end == first && lang_request_find(m->parser, draft_text(d, end), &request))
+        end++; /* the name of a request stands there too */
     if (choice || !word || end == first || !isalpha((unsigned char)*draft_text(d, word)) ||
         draft_is_filler(d, word) || draft_is_node(m, d, word) || draft_is_node(m, d, word - 1))
         return false;
@@ -564,7 +335,7 @@ bool draft_drop_quotes(mender *m, const draft *d, const draft_verdict *v, uint32
     const char *text = d->words[v->at].token.text;
     for (size_t len; *(text += strspn(text, " ,")); text += len) {
         len = strcspn(text, " ,");
-        add_pieces(m, sim_arena_text(&m->arena, text, len), &brackets, &inner);
+        draft_add_pieces(m, sim_arena_text(&m->arena, text, len), &brackets, &inner);
     }
     if (!draft_is_node(m, &inner, 0) || inner.is_too_long)
         return false;
@@ -607,6 +378,8 @@ static bool is_used_later(const lang_parser *p, const char *name)
     return false;
 }
 
+/* Adds `within` before a last duration, or `as` before a last name that later lines use.  A
+ * wait or an option that ends too early gets an example of its missing value. */
 bool draft_add_keyword(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                        draft *out)
 {
@@ -651,14 +424,25 @@ bool draft_split_word(mender *m, const draft *d, const draft_verdict *v, uint32_
     return differs && !choice;
 }
 
+/* Whether the command does something to the cluster, and neither waits for it nor looks at it.
+ */
+static bool is_intervention(const lang_ops *ops)
+{
+    return ops->phase == LANG_ACT &&
+           (ops->role == SCENARIO_ROLE_FAULT || ops->role == SCENARIO_ROLE_REPAIR ||
+            ops->role == SCENARIO_ROLE_ADMIN || ops->role == SCENARIO_ROLE_REQUEST ||
+            ops->role == SCENARIO_ROLE_ELECTION);
+}
+
 /* `crash n1 for 2s` and `crash n1 after 2s` take several lines. */
 bool draft_end_fault(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                      draft *out)
 {
     const uint32_t last = d->n - 1;
     const lang_ops *ops = v->command ? v->command->ops : NULL;
-    if (choice || !ops || ops->phase != LANG_ACT || ops->role > SCENARIO_ROLE_ELECTION ||
-        v->at + 2 < d->n || v->at > last || !draft_is_duration(d, last))
+    const bool stops_at_last_two = v->at == last || v->at + 1 == last;
+    if (choice || !ops || !is_intervention(ops) || !stops_at_last_two ||
+        !draft_is_duration(d, last))
         return false;
     const char *time =
         d->words[last].written ? d->words[last].written : d->words[last].token.text;

@@ -12,7 +12,8 @@ static bool is_free_name(const lang_parser *p, const lang_token *t)
            !lang_is_reserved(t->text, false);
 }
 
-/* Later lines may use the names that this one was meant to give. */
+/* Later lines may use the names that this one was meant to give.  `as NAME` names a request or
+ * a backup, and a wrong line may not tell which, so it becomes both. */
 static void give_names(lang_parser *p, const draft *d)
 {
     for (uint32_t i = 1; i + 1 < d->n; i++) {
@@ -39,17 +40,36 @@ void lang_keep_names(lang_parser *p)
     give_names(p, &line);
 }
 
-/* Withdraws the report about the other end of a block whose first or last line is misspelled.
- */
-static void excuse_block(lang_parser *p, bool looks_ahead)
+static bool opens_block(const lang_line *line)
+{
+    return line->match != 0;
+}
+
+static void withdraw_unmatched(lang_parser *p, lang_line *line)
+{
+    line->is_unmatched = false;
+    lang_withdraw(p->diags, line);
+}
+
+/* The line at hand was meant to open a block, so the next `end` without one is no mistake. */
+static void excuse_later_end(lang_parser *p)
 {
     const lang_lines *lines = &p->s->lines[p->line->file - p->s->files];
-    for (size_t i = (size_t)(p->line - lines->at); i < lines->n;
-         i += looks_ahead ? 1 : SIZE_MAX) {
-        lang_line *line = &lines->at[i];
-        if (line->is_unmatched && (line->match == 0) == looks_ahead) {
-            line->is_unmatched = false;
-            lang_withdraw(p->diags, line);
+    for (size_t i = (size_t)(p->line - lines->at); i < lines->n; i++) {
+        if (lines->at[i].is_unmatched && !opens_block(&lines->at[i])) {
+            withdraw_unmatched(p, &lines->at[i]);
+            return;
+        }
+    }
+}
+
+/* The line at hand was meant as `end`, so the last block without one is no mistake. */
+static void excuse_earlier_block(lang_parser *p)
+{
+    const lang_lines *lines = &p->s->lines[p->line->file - p->s->files];
+    for (size_t i = (size_t)(p->line - lines->at) + 1; i--;) {
+        if (lines->at[i].is_unmatched && opens_block(&lines->at[i])) {
+            withdraw_unmatched(p, &lines->at[i]);
             return;
         }
     }
@@ -91,7 +111,10 @@ static const char *adopt_nodes_of_sites(mender *m)
     for (const lang_line *line = p->line; line < lines->at + lines->n; line++) {
         if (line->n && lang_is_word(line->tokens, "cluster"))
             return NULL;
-        for (uint32_t i = 2; i < line->n && lang_is_word(line->tokens, p->tokens->text); i++) {
+        /* The lines that begin like the one at hand, each as `site NAME NODE…`. */
+        if (!line->n || !lang_is_word(line->tokens, p->tokens->text))
+            continue;
+        for (uint32_t i = 2; i < line->n; i++) {
             const char *word = line->tokens[i].text + strspn(line->tokens[i].text, "=:[({");
             draft_add_text(m, &cluster, word, strcspn(word, ",])}"));
         }
@@ -120,6 +143,7 @@ static void keep_sites(mender *m)
         if (!is_free_name(p, &name) || lang_looks_like_node(&name) || draft_is_filler(&d, i))
             continue;
         lang_assume_site(p, &name, nodes);
+        /* Only a line such as `sites east west` names several. */
         if (nodes || !draft_is(&d, 0, "sites regions zones"))
             return;
     }
@@ -136,11 +160,11 @@ static void excuse_later_lines(lang_parser *p, const draft *meant)
     if (row->ops->classes & SCENARIO_NAMES_NODES)
         p->cluster_missed = p->cluster_doubtful = true;
     if (row->ops->phase != LANG_ACT && !p->s->steps_n)
-        p->acted = false;
+        p->acted = false; /* the wrong line was no action, so the set-up goes on */
     if (role == SCENARIO_ROLE_END)
-        excuse_block(p, false);
+        excuse_earlier_block(p);
     if (role == SCENARIO_ROLE_LOOP || role == SCENARIO_ROLE_DEFINITION) {
-        excuse_block(p, true);
+        excuse_later_end(p);
         p->misspelled_block = p->line;
     }
 }
@@ -152,6 +176,7 @@ const char *draft_prepare_later_lines(mender *m, const draft *meant, bool is_pla
     /* One `as` is missing, however often the name is used. */
     if (!m->has_offered && p->unknown_request && is_free_name(p, p->unknown_request))
         lang_request_named(p, p->unknown_request->text);
+    /* Nodes and loads are needed by name.  p->frame is set in a loop or a call. */
     if (m->has_offered && !p->frame && draft_is(meant, 0, "cluster load"))
         adopt(m, meant);
     if (!draft_is(meant, 0, "site") || p->acted || !is_plain)

@@ -131,41 +131,57 @@ static bool adds_node(mender *m, const draft *written, const draft *mended)
 static bool is_same_side(const mender *m, const draft *written, draft_span side,
                          const draft *mended, draft_span other)
 {
-    uint32_t at = other.first;
-    for (uint32_t i = side.first; i < side.first + side.n; i++)
-        if (draft_is_node(m, written, i) &&
-            (at == other.first + other.n ||
-             strcmp(word_at(written, i), word_at(mended, at++)) != 0))
+    if (!side.n)
+        return true;
+    uint32_t matched = 0;
+    for (uint32_t i = side.first; i < side.first + side.n; i++) {
+        if (!draft_is_node(m, written, i)) /* an `and` */
+            continue;
+        if (matched == other.n ||
+            strcmp(word_at(written, i), word_at(mended, other.first + matched)) != 0)
             return false;
-    return !side.n || at == other.first + other.n;
+        matched++;
+    }
+    return matched == other.n;
+}
+
+/* The written line has a direction, and the mended one has no arrow. */
+static bool needs_no_arrow(const draft_direction *meant, const draft *mended)
+{
+    const lang_token *name = &mended->words->token;
+    const scenario_command_info *row = lang_command_named(name->text, name->len);
+    if (!row)
+        return false;
+    if (strstr(row->forms, " | ")) /* it parts nodes in both directions */
+        return !meant->is_one_way;
+    if (strstr(row->forms, "->") || draft_is(mended, 0, "isolate")) /* it is about links */
+        return false;
+    /* Without a link, `from` or `to` is about one node, as in `read x from n2`.  If the author
+     * has named both sides, the mended line must still tell them apart. */
+    return !meant->from.n || !meant->to.n || draft_has(mended, "to from");
 }
 
 static bool keeps_direction(const mender *m, const draft *written, const draft *mended)
 {
     const draft_direction meant = draft_direction_of(m, written);
-    const draft_direction is = draft_direction_of(m, mended);
     if (!meant.from.n && !meant.to.n)
         return true;
-    if (!draft_has(mended, "-> <->")) {
-        const lang_token *name = &mended->words->token;
-        const scenario_command_info *row = lang_command_named(name->text, name->len);
-        if (row && strstr(row->forms, " | ")) /* it parts nodes in both directions */
-            return !meant.is_one_way;
-        /* Without a link, `from` and `to` are about one node, as in `read x from n2`. */
-        return row && !strstr(row->forms, "->") && !draft_is(mended, 0, "isolate") &&
-               (!meant.from.n || !meant.to.n || draft_has(mended, "to from"));
-    }
-    return meant.is_one_way == is.is_one_way &&
-           is_same_side(m, written, meant.from, mended, is.from) &&
-           is_same_side(m, written, meant.to, mended, is.to);
+    if (!draft_has(mended, "-> <->"))
+        return needs_no_arrow(&meant, mended);
+    const draft_direction actual = draft_direction_of(m, mended);
+    return meant.is_one_way == actual.is_one_way &&
+           is_same_side(m, written, meant.from, mended, actual.from) &&
+           is_same_side(m, written, meant.to, mended, actual.to);
 }
 
 /* In `crash leader in west`, the site is no second victim.  `split n1 n2` does not say who
  * stays together. */
 static bool keeps_groups(const mender *m, const draft *written, const draft *mended)
 {
+    if (draft_is(mended, 0, "expect await never"))
+        return true;
     const bool is_one_list = draft_is(mended, 0, "partition") && !draft_has(mended, "|");
-    for (uint32_t i = 1; i + 1 < mended->n && !draft_is(mended, 0, "expect await never"); i++) {
+    for (uint32_t i = 1; i + 1 < mended->n; i++) {
         if (!draft_is_node(m, mended, i) || !draft_is_node(m, mended, i + 1))
             continue;
         const char *first = word_at(mended, i), *second = word_at(mended, i + 1);
@@ -190,6 +206,7 @@ static uint32_t first_group(const mender *m, const draft *d)
     return at;
 }
 
+/* d->n if the draft lacks the word. */
 static uint32_t place_of(const draft *d, const char *word)
 {
     uint32_t at = 0;
@@ -206,16 +223,19 @@ static bool keeps_quantifiers(const mender *m, const draft *written, const draft
     if (group == mended->n || !draft_is(mended, 0, "expect await never settle") ||
         draft_has(mended, "-> <->")) /* one message on any of these links is enough */
         return true;
+    /* A word that says how many of them are meant must not get lost. */
     for (uint32_t i = 0; i < written->n; i++)
         if (draft_is(written, i, "any one some either neither no none only a an") &&
             !draft_has(mended, draft_text(written, i)))
             return false;
+    /* A `not` before the list must have stood before it already.  `n2 n3 not leader` denies it
+     * of each node, but `not n2 n3 leader` only of both together. */
     const uint32_t written_group = place_of(written, word_at(mended, group));
     for (uint32_t i = 0; i < group; i++)
         if (draft_is(mended, i, "not never") &&
             place_of(written, draft_text(mended, i)) >= written_group)
             return false;
-    for (uint32_t i = 0; i < m->parser->n; i++) /* `n2/n3` */
+    for (uint32_t i = 0; i < m->parser->n; i++) /* `n2/n3` may mean either */
         if (!m->parser->tokens[i].quoted && strchr(m->parser->tokens[i].text, '/'))
             return false;
     return true;
@@ -251,8 +271,10 @@ static const struct {
 bool draft_keeps_subject(mender *m, const draft *written, const draft *mended)
 {
     const char *line = draft_line(m, mended);
-    const bool is_condition = draft_is(mended, 0, "expect await never settle");
-    for (uint32_t i = 0; i < written->n && !is_condition; i++) {
+    if (draft_is(mended, 0, "expect await never settle"))
+        return true;
+    /* Only a word that the mended line has lost can change the subject. */
+    for (uint32_t i = 0; i < written->n; i++) {
         if (strstr(line, draft_text(written, i)))
             continue;
         if (draft_is(written, i, "not don't doesn't never"))
@@ -269,7 +291,7 @@ bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended)
 {
     const char *text = lang_format(&m->arena, "%s %s", draft_line(m, mended),
                                    mended->note ? mended->note : "");
-    return !mended->ignored_n && has_all(m, text, written) && !adds_node(m, written, mended) &&
+    return !mended->doubts_n && has_all(m, text, written) && !adds_node(m, written, mended) &&
            keeps_direction(m, written, mended) && keeps_groups(m, written, mended) &&
            keeps_quantifiers(m, written, mended) && draft_keeps_subject(m, written, mended);
 }
@@ -281,26 +303,33 @@ static bool has_any(const char *text, const char *const *words)
     return *words != NULL;
 }
 
+static bool has_place_for_amount(const char *forms)
+{
+    static const char *const placeholders[] = {
+        "N]", "DURATION", "RANGE", "PERCENT", "VALUE", "INDEX", "CONDITION", "\"", NULL};
+    for (const char *at = forms; (at = strstr(at, " N")); at++)
+        if (!isupper((unsigned char)at[2])) /* NODE and NAME are no numbers */
+            return true;
+    return has_any(forms, placeholders);
+}
+
 void draft_say_what_is_lost(const mender *m, const draft *written, sim_text *forms)
 {
     static const char *const of_nodes[] = {"NODE", "A -", "A <", "CONDITION", "SITE", NULL};
-    static const char *const of_amounts[] = {" N",    "N]",    "DURATION",  "RANGE", "PERCENT",
-                                             "VALUE", "INDEX", "CONDITION", "\"",    NULL};
     if (forms->len && forms->at[forms->len - 1] == ')') /* it has a note of its own */
         return;
     bool has_node = false;
-    bool has_amount = false; /* in `elect 4`, the number is meant as a node */
+    bool has_amount = false;
     for (uint32_t i = 1; i < written->n; i++) {
-        has_amount |= i > 1 && is_amount(written, i) && !written->words[i].token.quoted &&
-                      !draft_is(written, i - 1, "=");
-        has_node |= names_nodes(m, written, i);
+        /* Directly after the command, as in `elect 4`, a number is meant as a node. */
+        if (i > 1 && is_amount(written, i) && !written->words[i].token.quoted &&
+            !draft_is(written, i - 1, "="))
+            has_amount = true;
+        if (names_nodes(m, written, i))
+            has_node = true;
     }
-    sim_text places = sim_text_of(forms->at);
-    for (char *at = places.at; (at = strstr(at, " N")); at++)
-        at[1] = isupper((unsigned char)at[2]) ? 'n' : 'N'; /* NODE and NAME are no numbers */
     if (has_node && !has_any(forms->at, of_nodes))
         sim_text_put(forms, " (unlike your line, this is not about particular nodes)");
-    else if (has_amount && !has_any(places.at, of_amounts))
+    else if (has_amount && !has_place_for_amount(forms->at))
         sim_text_put(forms, " (unlike your line, this has no number)");
-    sim_text_free(&places);
 }

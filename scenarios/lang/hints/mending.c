@@ -1,10 +1,26 @@
-/* mending.c - the search for a draft that parses, and the hint that follows from it. */
+/* mending.c - the search for a draft that parses, and the hint that follows from it.
+ *
+ * mend() asks the parser where a draft stops, lets rewrite() change it there, and repeats that
+ * until it parses.  A rewriting that leads nowhere is dropped, and the next one is tried:
+ *
+ *     expect n1 is leader      the parser stops at `is`, which draft_drop_filler() removes
+ *     expect n1 leader         parses, and keeps the meaning, so it is the hint
+ *
+ * `depth` counts the rewritings so far.  If no draft parses, show_examples() looks for a
+ * command that the words are about.  find_hint() chooses between all that and the parser's own
+ * hint. */
 #include "scenarios/lang/hints/mending.h"
 
 #include <assert.h>
 #include <string.h>
 
-enum { TRIALS_MAX = 300, DEPTH_MAX = 8, SHOWN_MAX = 3, LINE_BYTES_MAX = 200 };
+enum {
+    TRIALS_MAX = 300, /* drafts that one search may parse */
+    DEPTH_MAX = 8,
+    GUESS_DEPTH_LIMIT = DEPTH_MAX / 2,
+    SHOWN_MAX = 3, /* lines in one hint */
+    LINE_BYTES_MAX = 200,
+};
 
 /* ---- the search -------------------------------------------------------------------------- */
 
@@ -18,13 +34,19 @@ static bool is_late(const mender *m, const draft *d)
     return row && row->ops->phase == LANG_SETUP && m->parser->acted && m->parser->s->steps_n;
 }
 
-/* Lower is better.  What counts most is that all words have a place, and then that two of them
- * have led to the guess: `wait for` says more than `wait`.  Among lines that leave words out,
- * none is known to be the one that was meant. */
+/* Lower is better.  Each flaw outweighs all later ones together. */
 static uint32_t rank_of(const mender *m, const draft *d)
 {
-    const uint32_t lead = d->leading_n == 2 ? 0 : 4;
-    return d->ignored_n ? 8 + lead : lead + (is_late(m, d) ? 2U : 0U) + d->is_example;
+    enum { HAS_DOUBTS = 8, HAS_WEAK_LEAD = 4, IS_LATE = 2, IS_EXAMPLE = 1 };
+    uint32_t rank =
+        d->leading_n == 2 ? 0 : HAS_WEAK_LEAD; /* `wait for` says more than `wait` */
+    if (d->doubts_n) /* none of these is known to be meant, so finer flaws do not count */
+        return rank + HAS_DOUBTS;
+    if (is_late(m, d))
+        rank += IS_LATE;
+    if (d->is_example)
+        rank += IS_EXAMPLE;
+    return rank;
 }
 
 typedef struct drafts {
@@ -46,26 +68,39 @@ static void keep_best(mender *m, const draft *d, drafts *best)
         best->at[best->n++] = *d;
 }
 
-/* A command that exists is replaced only by a line with a place for all of the author's words.
- */
-static bool fill_lines(mender *m, const draft *d, const draft_verdict *v, bool pairs,
+/* Whether a filled guess may take the place of the draft. */
+static bool may_replace(const mender *m, const draft *d, const draft_verdict *v,
+                        draft_lead lead, const scenario_command_info *row, const draft *filled)
+{
+    if (!v->command) /* `leader removes n3` is not about the guess `leader` */
+        return !filled->doubts_n || !draft_is_node(m, d, 0);
+    /* A command that exists is replaced only by a line with a place for all of its words. */
+    if (filled->doubts_n || d->n == 1)
+        return false;
+    /* It takes a pair of words to turn it into another command with invented values. */
+    return lead == DRAFT_LEAD_PAIR || !filled->is_example || row == v->command;
+}
+
+/* Fills the line of each command's guess that the draft leads to, and keeps the best. */
+static bool fill_lines(mender *m, const draft *d, const draft_verdict *v, draft_lead lead,
                        uint32_t depth, drafts *best)
 {
-    const bool is_command = v->command != NULL;
+    /* Only the name of a command that exists is a weak lead, so one more rewriting must do. */
+    const bool is_weak = v->command && lead == DRAFT_LEAD_START;
+    const uint32_t next_depth = is_weak ? DEPTH_MAX - 1 : depth + 1;
     best->n = 0;
     for (lang_guess_cursor c = {0}; lang_next_guess(&c) && !c.is_condition;) {
         draft filled;
-        if (!draft_fill(m, d, c.guess, pairs, &filled) ||
-            (is_command && (filled.ignored_n || d->n == 1)) ||
-            (filled.ignored_n && draft_is_node(m, d, 0)) || /* `leader removes n3` */
-            (is_command && !pairs && filled.is_example && c.row != v->command))
+        if (!draft_fill(m, d, c.guess, lead, &filled))
             continue;
-        if (mend(m, &filled, is_command && !pairs ? DEPTH_MAX - 1 : depth + 1)) {
+        if (!may_replace(m, d, v, lead, c.row, &filled))
+            continue;
+        if (mend(m, &filled, next_depth)) {
             keep_best(m, &filled, best);
-        } else if (!is_command) {
+        } else if (!v->command) { /* the form of the guess is still worth showing */
             draft example = draft_of_example(m, c.guess);
             example.leading_n = filled.leading_n;
-            example.ignored_n = d->n > filled.leading_n ? d->n - filled.leading_n : 1;
+            example.doubts_n = d->n > filled.leading_n ? d->n - filled.leading_n : 1;
             keep_best(m, &example, best);
         }
     }
@@ -79,9 +114,11 @@ static bool use_similar_name(mender *m, const draft *d, const draft_verdict *v, 
         return false;
     *out = draft_replace(m, d, v->at, 1, v->similar);
     out->has_similar_name = true;
-    return v->at || !is_late(m, out);
+    const bool respells_command = v->at == 0;
+    return !(respells_command && is_late(m, out));
 }
 
+/* Changes a few words at the mistake.  The first rule that leads to a valid line wins. */
 static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
                         drafts *out)
 {
@@ -92,20 +129,24 @@ static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint3
         use_similar_name,    draft_name_node,   draft_split_word,   draft_put_nodes_first,
         draft_put_not_first, draft_add_keyword, draft_add_quotes,   draft_change_command};
     out->n = 1;
-    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
-        for (uint32_t choice = 0; m->trials_left && rules[i](m, d, v, choice, out->at);
-             choice++)
-            if (mend(m, out->at, depth + 1) &&
-                (!v->command || out->at->ignored_n == d->ignored_n))
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
+        for (uint32_t choice = 0; m->trials_left; choice++) {
+            if (!rules[i](m, d, v, choice, out->at))
+                break;
+            if (!mend(m, out->at, depth + 1))
+                continue;
+            /* A line of a command that exists must not lose a word on the way. */
+            if (!v->command || out->at->doubts_n == d->doubts_n)
                 return true;
+        }
+    }
     return false;
 }
 
 static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
                     drafts *out);
 
-/* A verb alone says too little if words are left over, as in `n2 stops responding`.  A sentence
- * without a value sets no option, and writes nothing. */
+/* For a line that has its verb in the middle, such as `n2 crashes`. */
 static bool rewrite_sentence(mender *m, const draft *d, uint32_t depth, drafts *out)
 {
     draft command;
@@ -113,60 +154,100 @@ static bool rewrite_sentence(mender *m, const draft *d, uint32_t depth, drafts *
         return false;
     const draft_verdict v = draft_judge(m, &command);
     *out = (drafts){{command}, 1};
-    return (v.is_valid || rewrite(m, &command, &v, depth + 1, out)) &&
-           (command.leading_n == 2 || !out->at->ignored_n) &&
-           !(out->at->is_example && draft_is(out->at, 0, "option propose"));
+    if (!v.is_valid && !rewrite(m, &command, &v, depth + 1, out))
+        return false;
+    /* A verb alone says too little if words are left over, as in `n2 stops responding`. */
+    if (command.leading_n != 2 && out->at->doubts_n)
+        return false;
+    /* A sentence without a value sets no option, and writes nothing. */
+    return !(out->at->is_example && draft_is(out->at, 0, "option propose"));
 }
 
+/* These rules each know one kind of line, and build it anew from the author's words. */
+static bool apply_line_rules(mender *m, const draft *d, drafts *out)
+{
+    static draft_line_rule *const rules[] = {draft_make_note, draft_make_distance,
+                                             draft_stop_load, draft_make_bound,
+                                             draft_make_load};
+    out->n = 1;
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
+        if (rules[i](m, d, out->at) && draft_judge(m, out->at).is_valid)
+            return true;
+    return false;
+}
+
+/* The rewritings that may choose another command, because more than its first word says so. */
+static bool reread_line(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
+                        drafts *out)
+{
+    if (apply_line_rules(m, d, out))
+        return true;
+    if (!v->command && rewrite_sentence(m, d, depth, out))
+        return true;
+    if (fill_lines(m, d, v, DRAFT_LEAD_PAIR, depth, out))
+        return true;
+    out->n = 1;
+    return draft_drop_verb(m, d, v, /*choice=*/0, out->at) && mend(m, out->at, depth + 1);
+}
+
+/* The first word is no command, so a guess for it is likelier than a small slip. */
+static bool rewrite_unknown_command(mender *m, const draft *d, const draft_verdict *v,
+                                    uint32_t depth, drafts *out)
+{
+    if (!fill_lines(m, d, v, DRAFT_LEAD_START, depth, out))
+        return apply_rules(m, d, v, depth, out);
+    if (!out->at->doubts_n)
+        return true;
+    /* A rule may find a place for all words: `set latency 50ms` is about its second one. */
+    drafts *other = sim_arena_take(&m->arena, sizeof *other);
+    if (apply_rules(m, d, v, depth, other) && !other->at->doubts_n)
+        *out = *other;
+    return true;
+}
+
+/* Finds the best lines for a draft that does not parse.  The order is a heuristic: the way that
+ * has more words as evidence comes first. */
 static bool rewrite(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
                     drafts *out)
 {
-    const bool is_command = v->command != NULL;
-    const bool is_authors = depth == 0 || !is_command;
-    out->n = 1;
-    static draft_line_rule *const line_rules[] = {draft_make_note, draft_make_distance,
-                                                  draft_stop_load, draft_make_bound,
-                                                  draft_make_load};
-    for (size_t i = 0; is_authors && i < sizeof line_rules / sizeof *line_rules; i++)
-        if (line_rules[i](m, d, out->at) && draft_judge(m, out->at).is_valid)
-            return true;
-    if (!is_command && rewrite_sentence(m, d, depth, out))
+    /* A line that earlier rewritings have brought to a command is not read anew. */
+    const bool may_reread = depth == 0 || !v->command;
+    if (may_reread && reread_line(m, d, v, depth, out))
         return true;
-    if (is_authors && fill_lines(m, d, v, true, depth, out))
+    if (!v->command)
+        return rewrite_unknown_command(m, d, v, depth, out);
+    if (apply_rules(m, d, v, depth, out))
         return true;
-    out->n = 1;
-    if (is_authors && draft_drop_verb(m, d, v, 0, out->at) && mend(m, out->at, depth + 1))
-        return true;
-    if (!is_command && fill_lines(m, d, v, false, depth, out)) {
-        /* `set latency 50ms` is about its second word. */
-        drafts *other = sim_arena_take(&m->arena, sizeof *other);
-        if (out->at->ignored_n && apply_rules(m, d, v, depth, other) && !other->at->ignored_n)
-            *out = *other;
-        return true;
-    }
-    return apply_rules(m, d, v, depth, out) ||
-           (is_command && depth < DEPTH_MAX / 2 && fill_lines(m, d, v, false, depth, out));
+    /* The command's name may be a guess too.  That is not tried far from the author's line. */
+    return depth < GUESS_DEPTH_LIMIT && fill_lines(m, d, v, DRAFT_LEAD_START, depth, out);
 }
 
 /* Rewrites the draft until it parses.  False: it never does. */
 static bool mend(mender *m, draft *d, uint32_t depth)
 {
     const draft_verdict v = draft_judge(m, d);
-    if (v.is_valid || depth >= DEPTH_MAX || !m->trials_left || !d->n || d->is_too_long)
-        return v.is_valid;
-    if (d->sign_at && v.at <= d->sign_at)
+    if (v.is_valid)
+        return true;
+    if (depth >= DEPTH_MAX || !m->trials_left || !d->n || d->is_too_long)
+        return false;
+    if (d->sign_at && v.at <= d->sign_at) /* the parser has not got past the new sign */
         return false;
     d->sign_at = 0;
     drafts *found = sim_arena_take(&m->arena, sizeof *found);
     if (!rewrite(m, d, &v, depth, found))
         return false;
+    /* The result may be a whole new line, which must inherit what is known of the old one. */
     const draft before = *d;
     *d = found->at[0];
-    d->ignored_n = d->ignored_n > before.ignored_n ? d->ignored_n : before.ignored_n;
-    d->note = d->note ? d->note : before.note;
+    if (before.doubts_n > d->doubts_n)
+        d->doubts_n = before.doubts_n;
+    if (!d->note)
+        d->note = before.note;
     d->leading_n = before.leading_n;
     return true;
 }
+
+/* ---- examples, if no draft parses -------------------------------------------------------- */
 
 static void keep_example(mender *m, const lang_guess *guess, drafts *out)
 {
@@ -174,6 +255,7 @@ static void keep_example(mender *m, const lang_guess *guess, drafts *out)
     keep_best(m, &example, out);
 }
 
+/* Keeps the example of each guess that the n words at this place lead to.  n is 1 or 2. */
 static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uint32_t at,
                           uint32_t n, drafts *out)
 {
@@ -183,11 +265,14 @@ static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uin
     for (lang_guess_cursor c = {0}; lang_next_guess(&c);) {
         assert(c.row);
         const bool is_own_word = c.row == v->command && lang_has_word(c.row->forms, word);
-        /* If the parser has stopped at a condition, its own hint is about that. */
-        const bool is_meant =
-            named && c.is_condition
-                ? c.guess == named->guesses && at != v->at
-                : lang_lists_word(c.guess->words, word, n == 2 ? draft_text(d, at + 1) : NULL);
+        bool is_meant;
+        /* A condition's own name leads to its first guess.  But if the parser has stopped at
+         * it, the parser's hint is about that condition already. */
+        if (named && c.is_condition)
+            is_meant = c.guess == named->guesses && at != v->at;
+        else
+            is_meant =
+                lang_lists_word(c.guess->words, word, n == 2 ? draft_text(d, at + 1) : NULL);
         if (draft_has_room_for(v, &c) && is_meant && !is_own_word)
             keep_example(m, c.guess, out);
     }
@@ -199,7 +284,8 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
                                       drafts *out)
 {
     draft d = *line;
-    bool is_in_phrase = false; /* as `up` is in `speed up` */
+    bool is_in_phrase =
+        false; /* a word with a meaning came before, as for `up` in `speed up` */
     for (uint32_t i = v->at; !out->n && i < d.n; i++) {
         draft split;
         keep_examples(m, &d, v, i, 2, out);
@@ -212,17 +298,20 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
         const bool is_filler = draft_is_filler(&d, i) && !draft_is(&d, i, "link partition");
         if (row && !v->command && row->ops->phase != LANG_BLOCK && !is_filler) {
             draft named = draft_replace(m, &d, 0, i, "");
-            named.ignored_n = 1;
+            named.doubts_n = 1; /* the words before the command are lost */
             keep_best(m, &named, out);
         } else if (draft_is(&d, i, "clock client latency") ||
                    (!is_filler && (v->command || !is_in_phrase))) {
             keep_examples(m, &d, v, i, 1, out);
         }
-        is_in_phrase |= !is_filler;
+        if (!is_filler)
+            is_in_phrase = true;
     }
 }
 
-/* The author's words fit no line, but one of them is a guess at this place. */
+/* The author's words fit no line, but one of them may be a guess.  The search widens from the
+ * mistake: pairs of words around it, its word without fillers, that word's parts, any later
+ * word. */
 static bool show_examples(mender *m, const draft *d, const draft_verdict *v, drafts *out)
 {
     uint32_t at = v->at;
@@ -235,9 +324,11 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
         keep_examples(m, d, v, v->at - 1, 2, out);
     if (!out->n)
         keep_examples(m, d, v, v->at, 2, out);
-    const bool is_subject = !at && draft_is_node(m, d, 0);
-    for (uint32_t n = 2; n && !out->n && !is_subject; n--)
-        keep_examples(m, d, v, at, n, out);
+    const bool is_subject = !at && draft_is_node(m, d, 0); /* of a sentence */
+    if (!out->n && !is_subject)
+        keep_examples(m, d, v, at, 2, out);
+    if (!out->n && !is_subject)
+        keep_examples(m, d, v, at, 1, out);
     draft split;
     if (!out->n && v->command && draft_split_word(m, d, v, 0, &split)) /* `leader_count` */
         for (uint32_t i = v->at; !out->n && i <= v->at + split.n - d->n; i++)
@@ -265,7 +356,8 @@ static const char *keep_hint(mender *m, const char *lead, sim_text *hint)
 {
     sim_text plain = sim_text_of(lead);
     sim_text_plain(&plain, hint->at, hint->len);
-    plain.len -= plain.at[plain.len - 1] == '\n';
+    if (plain.at[plain.len - 1] == '\n')
+        plain.len--;
     sim_text_free(hint);
     return sim_arena_keep(&m->arena, &plain);
 }
@@ -281,10 +373,12 @@ static const char *offer_lines(mender *m, const draft *written, const drafts *fo
         sim_text_format(&hint, "%s%s", hint.len ? ", or " : "", draft_line(m, d));
         add_notes(m, written, d, &hint);
         is_example |= d->is_example;
-        m->has_offered |= d == found->at;
+        if (d == found->at)
+            m->has_offered = true;
     }
-    return hint.len ? keep_hint(m, is_example ? "write, for instance: " : "write: ", &hint)
-                    : NULL;
+    if (!hint.len)
+        return NULL;
+    return keep_hint(m, is_example ? "write, for instance: " : "write: ", &hint);
 }
 
 static const char *offer_forms(mender *m, const draft *written, const drafts *found)
@@ -304,28 +398,37 @@ static const char *offer_forms(mender *m, const draft *written, const drafts *fo
 static bool find_drafts(mender *m, const draft *d, drafts *out)
 {
     const draft_verdict v = draft_judge(m, d);
-    *out = (drafts){{*d}, v.is_valid};
-    if (v.is_valid || rewrite(m, d, &v, 0, out) || show_examples(m, d, &v, out))
+    if (v.is_valid) {
+        *out = (drafts){{*d}, 1};
+        return true;
+    }
+    if (rewrite(m, d, &v, /*depth=*/0, out) || show_examples(m, d, &v, out))
         return true;
     out->n = 0;
     return false;
 }
 
-/* Tries the line as it is, and then with an arrow for the direction that it has in words. */
+/* The hint from the search, or NULL.  *out gets the drafts that it is about. */
 static const char *offer(mender *m, const draft *written, drafts *out)
 {
     const char *lines = find_drafts(m, written, out) ? offer_lines(m, written, out) : NULL;
+    if (lines)
+        return lines;
+    /* A second search begins with an arrow for the direction that the line has in words. */
+    m->trials_left = TRIALS_MAX;
     drafts *other = sim_arena_take(&m->arena, sizeof *other);
     draft with_arrow;
-    m->trials_left = TRIALS_MAX;
-    if (!lines && draft_with_arrow(m, written, &with_arrow) &&
-        find_drafts(m, &with_arrow, other)) {
+    if (draft_with_arrow(m, written, &with_arrow) && find_drafts(m, &with_arrow, other)) {
         lines = offer_lines(m, written, other);
-        *out = lines || !out->n ? *other : *out;
+        if (lines || !out->n)
+            *out = *other;
+        if (lines)
+            return lines;
     }
-    if (!lines && out->n && !draft_keeps_subject(m, written, out->at))
+    /* No draft keeps the meaning, but the form of its command may help. */
+    if (out->n && !draft_keeps_subject(m, written, out->at))
         out->n = 0;
-    return lines || !out->n ? lines : offer_forms(m, written, out);
+    return out->n ? offer_forms(m, written, out) : NULL;
 }
 
 /* Whether the word is no slip of the pen, but a guess.  `prevote` is a slip for pre_vote. */
@@ -338,55 +441,104 @@ static bool is_guess(const draft_verdict *v, const char *word, const char *name)
     return false;
 }
 
-/* Returns the hint, or NULL if the parser's own is the best.  *out gets the lines. */
+static draft draft_of_tokens(const lang_parser *p)
+{
+    draft d = {0};
+    for (uint32_t i = 0; i < p->n; i++)
+        draft_add(&d, (draft_word){p->tokens[i], NULL});
+    return d;
+}
+
+/* What the parser's "did you mean …?" is worth. */
+typedef struct respelling {
+    bool exists;
+    bool is_plausible; /* the parser gets past the next word with it, or to the line's end */
+    bool is_enough;    /* the line parses with it, and the word was just a slip of the pen */
+    draft line;
+} respelling;
+
+static respelling try_respelling(mender *m, const draft *as_written, const draft_verdict *own)
+{
+    const lang_parser *p = m->parser;
+    if (!p->similar.name || own->at >= p->n || p->similar.column != p->tokens[own->at].column)
+        return (respelling){0};
+    respelling r = {.exists = true,
+                    .line = draft_replace(m, as_written, own->at, 1, p->similar.name)};
+    const draft_verdict again = draft_judge(m, &r.line);
+    const bool gets_further = again.is_valid || again.at > own->at + 1 || again.at == p->n;
+    const bool is_late_command = own->at == 0 && is_late(m, &r.line);
+    r.is_plausible = gets_further && !is_late_command;
+    /* `outage:bob` is two words, and no slip for `outage`. */
+    const char *word = p->tokens[own->at].text;
+    const char *colon = strchr(word, ':');
+    r.is_enough = r.is_plausible && again.is_valid && !(colon && colon[1]) &&
+                  !is_guess(own, word, p->similar.name);
+    return r;
+}
+
+/* In `read x from n2`, the parser takes `x` for an unknown node.  Its list of the nodes alone
+ * does not help there. */
+static bool may_be_no_node(const lang_parser *p, const draft_verdict *own, const char *own_hint)
+{
+    const lang_token *word = p->unknown_node;
+    if (!word || draft_takes_condition(own))
+        return false;
+    if (!lang_is_name(word->text, word->len))
+        return *word->text != '$';
+    return p->n > 2 && !sim_starts_with(own_hint, "did you");
+}
+
+/* Returns the hint: NULL if the parser's own is the best, and "" for none at all.  *out gets
+ * the lines that were probably meant.  The first case that applies wins. */
 static const char *find_hint(mender *m, const char *own_hint, drafts *out)
 {
     const lang_parser *p = m->parser;
-    draft as_written = {0};
-    for (uint32_t i = 0; i < p->n; i++)
-        draft_add(&as_written, (draft_word){p->tokens[i], NULL});
+    const draft as_written = draft_of_tokens(p);
     const draft_verdict own = draft_judge(m, &as_written);
-    if (p->has_final_hint || own.is_valid ||
-        (own.command && !own.at)) /* its place or its engine is at fault */
+
+    /* 1. No other words can help.  If the parser stops at the name of a command that exists,
+     * its place or its engine is at fault. */
+    if (p->has_final_hint || own.is_valid || (own.command && !own.at))
         return NULL;
-    const bool has_similar =
-        p->similar.name && own.at < p->n && p->similar.column == p->tokens[own.at].column;
-    const draft respelled =
-        has_similar ? draft_replace(m, &as_written, own.at, 1, p->similar.name) : as_written;
-    const draft_verdict again = has_similar ? draft_judge(m, &respelled) : own;
-    const bool stands = has_similar &&
-                        (again.is_valid || again.at > own.at + 1 || again.at == p->n) &&
-                        (own.at || !is_late(m, &respelled));
-    /* `outage:bob` is two words, and no slip for `outage`. */
-    const char *colon = stands ? strchr(p->tokens[own.at].text, ':') : NULL;
-    if (stands && again.is_valid && !(colon && colon[1]) &&
-        !is_guess(&own, p->tokens[own.at].text, p->similar.name)) {
-        *out = (drafts){{respelled}, 1};
+
+    /* 2. A slip of the pen, which the parser has named. */
+    const respelling respelled = try_respelling(m, &as_written, &own);
+    if (respelled.is_enough) {
+        *out = (drafts){{respelled.line}, 1};
         return NULL;
     }
+
+    /* 3. A comparison of two nodes, which has a hint of its own; else what the search finds. */
     const draft written = draft_of_line(m);
     m->written = memcpy(sim_arena_take(&m->arena, sizeof written), &written, sizeof written);
-    const char *hint = draft_takes_condition(&own) || draft_is(&written, 0, "assert check wait")
-                           ? draft_explain_comparison(m, &written)
-                           : NULL;
-    hint = hint || !written.n ? hint : offer(m, &written, out);
+    const char *hint = NULL;
+    if (draft_takes_condition(&own) || draft_is(&written, 0, "assert check wait"))
+        hint = draft_explain_comparison(m, &written);
+    if (!hint && written.n)
+        hint = offer(m, &written, out);
     if (hint)
         return hint;
-    *out = (drafts){{respelled}, stands};
-    /* In `read x from n2`, a list of the nodes alone does not help. */
-    const lang_token *word = p->unknown_node;
-    if (!stands && word && !draft_takes_condition(&own) &&
-        (lang_is_name(word->text, word->len) ? p->n > 2 && !sim_starts_with(own_hint, "did you")
-                                             : *word->text != '$')) {
-        const char *nodes = strstr(own_hint, "the cluster is");
-        return lang_format(&m->arena, "%s; %s",
-                           offer_forms(m, &written, &(drafts){{as_written}, 1}),
-                           nodes ? nodes : own_hint);
+
+    /* 4. The parser's respelling, for want of something better. */
+    if (respelled.is_plausible) {
+        *out = (drafts){{respelled.line}, 1};
+        return NULL;
     }
-    return has_similar && !stands ? p->similar.otherwise : NULL;
+    out->n = 0;
+
+    /* 5. The command's form, before the parser's list of the nodes. */
+    if (may_be_no_node(p, &own, own_hint)) {
+        const char *forms = offer_forms(m, &written, &(drafts){{as_written}, 1});
+        const char *nodes = strstr(own_hint, "the cluster is");
+        return lang_format(&m->arena, "%s; %s", forms, nodes ? nodes : own_hint);
+    }
+
+    /* 6. A respelling that does not fit is withdrawn. */
+    return respelled.exists ? p->similar.otherwise : NULL;
 }
 
-/* Odd quotes have a hint of their own. */
+/* Whether the line is worth a search: it is not too long, and has no odd characters outside
+ * texts.  Odd quotes have a hint of their own. */
 static bool is_plain(mender *m)
 {
     const lang_parser *p = m->parser;
@@ -405,25 +557,22 @@ void lang_mend(lang_parser *p, uint32_t first)
     mender m = {.parser = p, .trials_left = TRIALS_MAX};
     drafts *found = sim_arena_take(&m.arena, sizeof *found);
     *found = (drafts){0};
-    const char *hint =
-        is_plain(&m) ? find_hint(&m, mistake->hint ? mistake->hint : "", found) : NULL;
-    if (hint) {
+    const char *hint = NULL;
+    if (is_plain(&m))
+        hint = find_hint(&m, mistake->hint ? mistake->hint : "", found);
+    if (hint)
         mistake->hint = *hint ? sim_arena_string(&p->diags->arena, hint) : NULL;
-    }
     if (hint && found->n) {
-        p->diags->n = p->diags->errors = first + 1;
+        p->diags->n = p->diags->errors =
+            first + 1;                    /* the hint covers the line's other mistakes */
         lang_line_at_hand(p)->bad = true; /* its other rounds would say the same */
     }
-    draft *meant = found->at;
-    if (!found->n)
-        *meant = (draft){0};
-    for (uint32_t i = 0; !found->n && i < p->n; i++)
-        draft_add(meant, (draft_word){p->tokens[i], NULL});
+    const draft meant = found->n ? found->at[0] : draft_of_tokens(p);
     if (m.written && mistake->hint)
         mistake->hint =
-            sim_arena_string(&p->diags->arena, draft_with_advice(&m, meant, mistake->hint));
+            sim_arena_string(&p->diags->arena, draft_with_advice(&m, &meant, mistake->hint));
     m.trials_left = TRIALS_MAX;
-    const char *better = draft_prepare_later_lines(&m, meant, is_plain(&m));
+    const char *better = draft_prepare_later_lines(&m, &meant, is_plain(&m));
     if (better)
         mistake->hint = sim_arena_string(&p->diags->arena, better);
     sim_text_free(&m.conversions);

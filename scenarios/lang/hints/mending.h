@@ -7,7 +7,10 @@
  * rewriting uses a row's guesses (guesses.h), or undoes a habit from other languages, such as a
  * comma.  A draft becomes a hint only if it parses, and keeps the meaning of the author's line
  * (meanings.c).  If it only parses, the hint is the form of its command.  If there is no draft,
- * the parser's own hint stays.  The scenario is refused either way. */
+ * the parser's own hint stays.  The scenario is refused either way.
+ *
+ * A filler is a word that may be dropped, such as `the`.  The line at hand is the one that the
+ * parser is reading.  In hints/, `m` is the mender, `d` a draft, and `v` the verdict on it. */
 #ifndef SCENARIOS_LANG_HINTS_MENDING_H
 #define SCENARIOS_LANG_HINTS_MENDING_H
 #include "scenarios/lang/arguments.h"
@@ -33,12 +36,14 @@ typedef struct draft {
     draft_word words[DRAFT_WORDS_MAX];
     uint32_t n;
     bool is_too_long;
-    const char *note;   /* of a guess that it has used */
-    uint32_t ignored_n; /* words of the author for which a guess had no place */
-    uint32_t leading_n; /* words that have led to the guess */
-    bool is_example;    /* a guess has added a value that the author did not write */
-    bool has_similar_name;
-    uint32_t sign_at; /* the last rewriting has put a sign there, which must fit; or 0 */
+    const char *note; /* of a guess that it has used */
+    /* The reasons to doubt that it is what was meant, such as each word of the author that it
+     * leaves out.  With any, the hint shows at most the form of its command. */
+    uint32_t doubts_n;
+    uint32_t leading_n;    /* the author's first words that have led to the guess: 1 or 2 */
+    bool is_example;       /* a guess has added a value that the author did not write */
+    bool has_similar_name; /* a word has been respelled, which happens at most once */
+    uint32_t sign_at;      /* the last rewriting has put a sign there, which must fit; or 0 */
 } draft;
 
 /* What the parser says to a draft. */
@@ -54,7 +59,7 @@ typedef struct mender {
     lang_parser *parser;
     sim_arena arena;
     const draft *written; /* the author's line, once drafts are sought */
-    uint32_t trials_left;
+    uint32_t trials_left; /* each draft_judge() uses one */
     bool has_offered;     /* the hint has the first draft that was found */
     sim_text conversions; /* of draft_converts(): lines "written mended" */
 } mender;
@@ -84,7 +89,7 @@ bool draft_takes_condition(const draft_verdict *v);
 /* Whether a line of this command, or of an unknown one, could be about the cursor's guess. */
 bool draft_has_room_for(const draft_verdict *v, const lang_guess_cursor *c);
 
-/* habits.c */
+/* first_draft.c */
 
 /* The line at hand, with `n1,n2`, `term(n1)>=2` and `5 seconds` in the words of the language.
  */
@@ -93,6 +98,10 @@ draft draft_of_line(mender *m);
 const char *draft_in_ascii(mender *m, const char *word);
 /* The unit of the language for one in other words, or NULL. */
 const char *draft_unit_of(const char *word);
+/* Appends the word, split at its punctuation.  *brackets counts those that are open. */
+void draft_add_pieces(mender *m, const char *word, int *brackets, draft *out);
+
+/* habits.c */
 
 /* Each of these makes *out from the draft, or returns false if it has nothing to change.  Some
  * have several results, which `choice` counts from 0. */
@@ -175,9 +184,14 @@ const char *draft_difference(const mender *m, const draft *written, const draft 
 
 /* Replaces a guessed word in the middle of the line. */
 draft_rule draft_use_guess;
-/* Fills the line of a guess with the author's words.  False: they do not lead to this guess.
- * With `pairs`, only two words count, such as `add-voter` or `expect+within`. */
-bool draft_fill(mender *m, const draft *d, const lang_guess *guess, bool pairs, draft *out);
+/* What must lead from the author's line to a guess. */
+typedef enum draft_lead {
+    DRAFT_LEAD_PAIR, /* two words, such as `add-voter` or `expect+within` */
+    DRAFT_LEAD_START /* its first word, or its first two */
+} draft_lead;
+/* Fills the line of a guess with the author's words.  False: they do not lead to this guess. */
+bool draft_fill(mender *m, const draft *d, const lang_guess *guess, draft_lead lead,
+                draft *out);
 /* It has no place for the author's words, so only its form is shown. */
 draft draft_of_example(mender *m, const lang_guess *guess);
 
