@@ -1,5 +1,9 @@
 /* combinations.c - the values of the `with` lines, and the names of their combinations.
  *
+ * An axis is one such line, and a label is one of its values with its name.  A combination
+ * takes one value of each axis, and its name joins their labels: `cluster=5,pre_vote=on`.  The
+ * text is parsed anew for each; the requested combination is the one at hand.
+ *
  * Combinations are numbered like the digits of a number, in which the last line varies fastest.
  * A line with every shape is no such digit, because its values depend on the size of the
  * cluster or on its sites, which may vary too.  It varies slowest, so the first combination
@@ -140,7 +144,8 @@ static uint32_t digit_of(const scenario *s, const lang_axis *axis, uint32_t inde
 
 /* ---- every shape ---- */
 
-/* The family of the line's shapes in a cluster with this set-up. */
+/* The family of the line's shapes in a cluster with this set-up.  A family is all that decides
+ * which shapes there are (sim/shapes.h).  Between sites, its `nodes` counts the sites. */
 static sim_shape_family family_in(const lang_axis *axis, const sim_config *c)
 {
     sim_shape_family family = axis->family;
@@ -151,14 +156,19 @@ static sim_shape_family family_in(const lang_axis *axis, const sim_config *c)
     return family;
 }
 
+static uint32_t size_limit_of(sim_shape_family family)
+{
+    if (family.is_of_sites)
+        return family.has_one_way_cuts ? SIM_SHAPE_SITES_MAX - 1 : SIM_SHAPE_SITES_MAX;
+    return family.has_one_way_cuts ? SIM_ONE_WAY_NODES_MAX : SIM_SHAPE_NODES_MAX;
+}
+
 /* Returns 0 after a mistake. */
 static uint32_t list_shapes(lang_parser *p, const lang_axis *axis, sim_shape_family family,
                             sim_shape *out)
 {
     const bool of_sites = family.is_of_sites;
-    const uint32_t limit = of_sites ? SIM_SHAPE_SITES_MAX - family.has_one_way_cuts
-                           : family.has_one_way_cuts ? SIM_ONE_WAY_NODES_MAX
-                                                     : SIM_SHAPE_NODES_MAX;
+    const uint32_t limit = size_limit_of(family);
     const uint32_t n = family.nodes <= limit ? sim_shapes_list(family, out) : 0;
     if (family.nodes > limit)
         lang_mistake_line(
@@ -223,13 +233,13 @@ static void choose_shape(lang_parser *p, lang_axis *axis)
     axis->labels = label;
 }
 
-/* The line that varies the size of the cluster, or else `otherwise`. */
-static const lang_axis *axis_of_size(const lang_parser *p, const lang_axis *otherwise)
+/* The line that varies the size of the cluster, or NULL. */
+static const lang_axis *axis_of_size(const lang_parser *p)
 {
     for (const lang_axis *axis = p->s->axes; axis < p->s->axes + p->s->axes_n; axis++)
         if (axis->values && axis->values[axis->chosen].text == p->cluster_size)
             return axis;
-    return otherwise;
+    return NULL;
 }
 
 static uint32_t size_in(const lang_token *value)
@@ -239,17 +249,20 @@ static uint32_t size_in(const lang_token *value)
                                                                                : 0;
 }
 
-/* The family in one combination of the other lines.  Any of them may move a node to another
- * site, so that combination is parsed. */
+/* The family in one combination of the other lines, which has the number `others`. */
 static sim_shape_family family_of(lang_parser *p, const lang_axis *axis, uint32_t others)
 {
     const scenario *s = p->s;
     sim_shape_family family = family_in(axis, &s->config);
     if (!family.is_of_sites) {
-        const lang_axis *sizes = axis_of_size(p, axis);
-        family.nodes += size_in(&sizes->values[digit_of(s, sizes, others)]) -
-                        size_in(&sizes->values[sizes->chosen]);
+        const lang_axis *sizes = axis_of_size(p);
+        if (sizes) {
+            /* Lines such as `spare` add their nodes to each size. */
+            const uint32_t added = family.nodes - size_in(&sizes->values[sizes->chosen]);
+            family.nodes = size_in(&sizes->values[digit_of(s, sizes, others)]) + added;
+        }
     } else if (s->combinations_n > 1) {
+        /* Any line may move a node to another site, so that combination is parsed. */
         sim_text name = {0};
         for (const lang_axis *other = s->axes; other < s->axes + s->axes_n; other++)
             if (other != axis)
@@ -268,6 +281,8 @@ static bool is_same_family(const sim_shape_family *a, const sim_shape_family *b)
     return a->nodes == b->nodes && memcmp(a->voters, b->voters, sizeof a->voters) == 0;
 }
 
+/* Lists all combinations: each shape with each combination of the other lines whose family has
+ * it.  Those with equal families are listed together, shape by shape. */
 static void combine_shapes(lang_parser *p, const lang_axis *axis)
 {
     scenario *s = p->s;
@@ -290,8 +305,9 @@ static void combine_shapes(lang_parser *p, const lang_axis *axis)
                 if (!is_same_family(&families[first], &families[others]))
                     continue;
                 is_listed[others] = true;
-                if (n++ < SCENARIO_COMBINATIONS_MAX)
-                    all[n - 1] = (lang_shaped){label, others};
+                if (n < SCENARIO_COMBINATIONS_MAX)
+                    all[n] = (lang_shaped){label, others};
+                n++; /* also beyond the limit, for the report */
             }
         }
     }
@@ -314,6 +330,7 @@ const lang_token *lang_use_axis(lang_parser *p, lang_axis *axis)
     return axis->values ? &axis->values[axis->chosen] : NULL;
 }
 
+/* With a requested value it passes, so only a parse without one reports an unused variable. */
 bool lang_may_be_unused(const lang_parser *p, const char *name)
 {
     return p->is_edited || requested_value(p, name);
@@ -324,16 +341,21 @@ void lang_combination_finish(lang_parser *p)
     scenario *s = p->s;
     for (size_t i = 0; i < s->axes_n && !p->diags->errors; i++) {
         lang_axis *axis = &s->axes[i];
-        if (axis->is_variable && !axis->is_used && !lang_may_be_unused(p, axis->name))
+        if (axis->is_variable && !axis->is_used && !lang_may_be_unused(p, axis->name)) {
             lang_mistake_line(p, axis->line, NULL,
                               "use it in a line that runs, or remove this line",
                               "'$%s' of this line is never used", axis->name);
-        else if (lang_use_axis(p, axis) && axis->is_every_shape && p->parse_setup &&
-                 !requested_value(p, axis->name))
+            continue;
+        }
+        const lang_token *value =
+            lang_use_axis(p, axis); /* a shape is chosen at its first use */
+        /* The list of all combinations is needed only if no shape is requested. */
+        if (value && axis->is_every_shape && p->parse_setup && !requested_value(p, axis->name))
             combine_shapes(p, axis);
     }
     if (!*s->combination || !s->axes_n || p->diags->errors)
         return;
+    /* The chosen labels, each with a comma, must make up the whole requested name. */
     size_t matched_bytes = 0;
     for (const lang_axis *axis = s->axes; axis < s->axes + s->axes_n; axis++)
         if (has_label(s->combination, axis->labels[axis->chosen]))
@@ -375,19 +397,21 @@ void scenario_combination_name(const scenario *s, uint32_t index,
         const lang_axis *axis = &s->axes[i];
         if (is_replaced(axis, over))
             continue;
-        if (axis->labels) /* else the line has a mistake */
-            sim_text_format(
-                out, "%s%s", out->len > start ? "," : "",
-                shaped && axis->is_every_shape
-                    ? shaped->label
-                    : axis->labels[digit_of(s, axis, shaped ? shaped->others : index)]);
+        if (!axis->labels) /* the line has a mistake */
+            continue;
+        const uint32_t number = shaped ? shaped->others : index;
+        const char *label = shaped && axis->is_every_shape
+                                ? shaped->label
+                                : axis->labels[digit_of(s, axis, number)];
+        sim_text_format(out, "%s%s", out->len > start ? "," : "", label);
     }
 }
 
 scenario_variable scenario_main_variable(const scenario *s)
 {
+    enum { NONE, WORD, NUMBER, SHAPE }; /* the first variable of the highest rank wins */
     scenario_variable best = {0};
-    int best_rank = 0;
+    int best_rank = NONE;
     for (size_t i = 0; i < s->axes_n; i++) {
         const lang_axis *axis = &s->axes[i];
         if (!axis->is_variable || !axis->values)
@@ -395,7 +419,11 @@ scenario_variable scenario_main_variable(const scenario *s)
         const char *first = axis->values->text;
         const sim_shape shape = sim_shape_named(first);
         const bool is_shape = shape && (s->config.sites.n || !(shape & SIM_SHAPE_OF_SITES));
-        const int rank = is_shape ? 3 : isdigit((unsigned char)*first) ? 2 : 1;
+        int rank = WORD;
+        if (is_shape)
+            rank = SHAPE;
+        else if (isdigit((unsigned char)*first))
+            rank = NUMBER;
         if (rank > best_rank) {
             best =
                 (scenario_variable){axis->labels[axis->chosen], axis->values[axis->chosen].text,

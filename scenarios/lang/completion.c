@@ -1,4 +1,12 @@
-/* completion.c - which words may stand at a place, derived from the forms in the tables. */
+/* completion.c - which words may stand at a place, derived from the forms in the tables.
+ *
+ * The words before the cursor are matched against each form of their command.  After
+ * `link n1 -> n2`, the form `link A -> B loss PERCENT` has used all of them, and asks for
+ * `loss`. So `loss` is offered.  A term is one word of a form: a keyword, or a placeholder in
+ * capitals.
+ *
+ * Each match function takes the readings before its part of the form, and returns those after
+ * it. On the way, it offers what that part wants at the cursor. */
 #include "scenarios/lang/arguments.h"
 #include "scenarios/lang/outline.h"
 
@@ -9,10 +17,12 @@ static void name_clients(const scenario *s, scenario_name_fn *fn, void *self)
 {
     for (size_t i = 0; i < s->steps_n; i++) {
         const char *client = s->steps[i].args->client;
-        size_t earlier = client ? i : 0;
-        while (earlier && !sim_equals(s->steps[earlier - 1].args->client, client))
-            earlier--;
-        if (client && !earlier)
+        if (!client)
+            continue;
+        size_t first = 0;
+        while (!sim_equals(s->steps[first].args->client, client))
+            first++;
+        if (first == i)
             fn(self, "client", client);
     }
 }
@@ -66,7 +76,9 @@ typedef struct matcher {
     const scenario_completer *completer;
     const scenario_word *words;
     uint32_t n;
-    const char *command, *topic;
+    const char *command;  /* its name, or "" */
+    const char *topic;    /* of the help for a keyword: the command, or a condition or option */
+    bool is_in_condition; /* the form at hand is that of a condition */
     char keyword[TERM_BYTES]; /* the last one of the form so far; it tells what NAME means */
     bool any_name;            /* unknown names count as nodes and requests */
     bool reached;             /* a reading has used all words */
@@ -84,7 +96,8 @@ static const char more_forms[] =
 static const char sent_on_any_link[] = "sent [TYPE] [FIELD VALUE]… [[at least|most] N times]";
 static const char ellipsis[] = "…";
 
-static bool is_at_cursor(matcher *m, readings from)
+/* Returns whether one of the readings has used all words, and notes that in m->reached. */
+static bool reach_cursor(matcher *m, readings from)
 {
     const bool is_there = (from >> m->n) & 1;
     m->reached |= is_there;
@@ -174,6 +187,13 @@ static const char *kind_of(const char *placeholder, const char *keyword)
     return *placeholder == '"' ? "text" : "";
 }
 
+static const char *topic_of_keyword(const matcher *m, const char *word)
+{
+    if (strcmp(m->command, "app") == 0) /* each application has its own help */
+        return word;
+    return lang_has_word("all no", word) ? m->command : m->topic; /* several rows have these */
+}
+
 /* term: one keyword or symbol, or several keywords with bars between them. */
 static readings match_keywords(matcher *m, const char *term, readings from)
 {
@@ -182,27 +202,30 @@ static readings match_keywords(matcher *m, const char *term, readings from)
         const size_t len = 1 + strcspn(term + 1, "|");
         const char *word = m->keyword;
         (void)snprintf(m->keyword, sizeof m->keyword, "%.*s", (int)len, term);
-        if (is_at_cursor(m, from) && *word >= 'a' && *word <= 'z')
-            offer(m, "keyword", word,
-                  strcmp(m->command, "app") == 0  ? word
-                  : lang_has_word("all no", word) ? m->command /* several rows have these */
-                                                  : m->topic);
+        if (reach_cursor(m, from) && *word >= 'a' && *word <= 'z')
+            offer(m, "keyword", word, topic_of_keyword(m, word));
         to |= take_word(m, from, is_keyword, word);
         term += len + (term[len] == '|');
     }
     return to;
 }
 
+/* Offers values such as `on` after an option that has them, or anywhere in its `with` line. */
 static void offer_switch_values(matcher *m, readings from)
 {
-    for (const sim_option_info *o = sim_option_table; o->name; o++)
-        for (uint32_t i = 0; strchr(o->kind, '|') && i < m->n; i++)
+    for (const sim_option_info *o = sim_option_table; o->name; o++) {
+        if (!strchr(o->kind, '|'))
+            continue;
+        for (uint32_t i = 0; i < m->n; i++) {
+            const bool is_last = i + 1 == m->n;
             if (strcmp(m->words[i].text, o->name) == 0 &&
-                (i + 1 == m->n || strcmp(m->command, "with") == 0)) {
+                (is_last || strcmp(m->command, "with") == 0)) {
                 m->topic = o->name;
                 match_keywords(m, o->kind, from);
                 m->topic = m->command;
             }
+        }
+    }
 }
 
 static void offer_own_names(const matcher *m)
@@ -234,6 +257,7 @@ static bool offer_fields_of(const matcher *m, const scenario_word *word)
     return false;
 }
 
+/* Offers the fields of the nearest type of message or kind of event before the cursor. */
 static void offer_fields(const matcher *m)
 {
     uint32_t i = m->n - 1;
@@ -247,12 +271,17 @@ static readings match_placeholder(matcher *m, const char *term, readings from)
     const bool several =
         strcmp(term, "NODES") == 0 || strcmp(term, "A") == 0 || strcmp(term, "B") == 0;
     readings to = take_word(m, from, is_of_kind, kind);
-    for (readings last = to; several && last; to |= last)
-        last = take_word(m, last, is_of_kind, kind);
-    if (!is_at_cursor(m, several ? from | to : from))
+    if (several) {
+        readings longer = to;
+        while (longer) {
+            longer = take_word(m, longer, is_of_kind, kind);
+            to |= longer;
+        }
+    }
+    if (!reach_cursor(m, several ? from | to : from))
         return to;
     m->takes_value = true;
-    if (strcmp(term, "VALUE") == 0 && m->topic == m->command)
+    if (strcmp(term, "VALUE") == 0 && !m->is_in_condition)
         offer_switch_values(m, from);
     else if (strcmp(term, "FIELD") == 0)
         offer_fields(m);
@@ -263,10 +292,12 @@ static readings match_placeholder(matcher *m, const char *term, readings from)
     /* Set-up lines are read before any node has a role. */
     if (strcmp(kind, "node") == 0 && !lang_has_word("option spare learner", m->command)) {
         offer(m, "keyword", "leader", m->command);
-        for (const char *const *w = (const char *const[]){"all", "followers", "others", NULL};
-             several && *w; w++)
-            if (strcmp(m->command, "let") != 0 || strcmp(*w, "others") != 0)
-                offer(m, "keyword", *w, m->command);
+        if (several) {
+            offer(m, "keyword", "all", m->command);
+            offer(m, "keyword", "followers", m->command);
+            if (strcmp(m->command, "let") != 0)
+                offer(m, "keyword", "others", m->command);
+        }
     }
     return to;
 }
@@ -293,6 +324,20 @@ static readings match_field(matcher *m, readings from)
     return to | match_sequence(m, &bound, take_word(m, from, is_number_field, ""));
 }
 
+/* A term ends at a blank, a bracket, the form's end or an ellipsis.  A text includes its
+ * quotes. */
+static size_t length_of_term(const char *at)
+{
+    if (*at == '"') {
+        const size_t len = 1 + strcspn(at + 1, "\"\n");
+        return at[len] == '"' ? len + 1 : len;
+    }
+    size_t len = 1;
+    while (at[len] && !strchr(" ]\n", at[len]) && !sim_starts_with(at + len, ellipsis))
+        len++;
+    return len;
+}
+
 /* An optional group, a quoted text or one term. */
 static readings match_element(matcher *m, const char **form, readings from)
 {
@@ -303,8 +348,7 @@ static readings match_element(matcher *m, const char **form, readings from)
         *form += **form == ']';
         return from | to;
     }
-    size_t len = *at == '"' ? 1 + strcspn(at + 1, "\"\n") : 1 + strcspn(at + 1, " ]\n\xE2");
-    len += *at == '"' && at[len] == '"';
+    const size_t len = length_of_term(at);
     char term[TERM_BYTES];
     (void)snprintf(term, sizeof term, "%.*s", (int)len, at);
     *form += len;
@@ -326,6 +370,7 @@ static readings match_sequence(matcher *m, const char **form, readings from)
         if (strncmp(*form, ellipsis, strlen(ellipsis)) != 0)
             continue;
         *form += strlen(ellipsis);
+        /* The element repeats, until that adds no reading. */
         for (readings known = 0; from != known;) {
             const char *again = element;
             known = from;
@@ -351,43 +396,64 @@ static readings match_forms(matcher *m, const char *forms, const char *first, re
     return to;
 }
 
+/* The same for the forms of all conditions. */
 static readings match_rows(matcher *m, const char *first, readings from)
 {
     readings to = 0;
     const scenario_command_info *row;
     for (uint32_t i = 0; from && (row = scenario_row(scenario_conditions, i, NULL)); i++) {
         m->topic = row->name;
+        m->is_in_condition = true;
         to |= match_forms(m, row->forms, first, from);
         if (strcmp(row->name, "sent") == 0)
             to |= match_forms(m, sent_on_any_link, first, from);
     }
     m->topic = m->command;
+    m->is_in_condition = false;
     return to;
 }
 
 /* Several conditions may follow one list of nodes: `n1 leader term 2`. */
+static readings match_node_conditions(matcher *m, readings from)
+{
+    const readings after_nodes = match_placeholder(m, "NODES", from);
+    readings latest = match_rows(m, "NODES", after_nodes);
+    readings after_further =
+        0; /* the first condition is also a whole form, which the caller has */
+    while (latest) {
+        latest = match_rows(m, "NODES", latest);
+        after_further |= latest;
+    }
+    return after_further;
+}
+
+/* Conditions with `and` or `or` between them, each with an optional `not`. */
 static readings match_condition(matcher *m, readings from)
 {
     readings to = 0;
-    for (readings tried = 0; from & ~tried; from |= match_keywords(m, "and|or", to)) {
-        readings start = from & ~tried;
-        tried = from;
+    readings tried = 0;
+    readings start = from;
+    while (start) {
+        tried |= start;
         start |= match_keywords(m, "not", start);
         to |= match_rows(m, "", start);
-        for (readings last = match_rows(m, "NODES", match_placeholder(m, "NODES", start)); last;
-             to |= last)
-            last = match_rows(m, "NODES", last);
+        to |= match_node_conditions(m, start);
+        start = match_keywords(m, "and|or", to) & ~tried;
     }
     return to;
 }
 
 static void match_command(matcher *m, const scenario_command_info *command)
 {
-    const readings after_first = 2;
-    const readings to = command ? match_forms(m, command->forms, command->name, after_first) |
-                                      match_forms(m, more_forms, command->name, after_first)
-                                : match_forms(m, "[WORD]…", "", after_first);
-    is_at_cursor(m, to);
+    const readings after_first = UINT64_C(1) << 1;
+    readings to;
+    if (command) {
+        to = match_forms(m, command->forms, command->name, after_first);
+        to |= match_forms(m, more_forms, command->name, after_first);
+    } else { /* the call of a definition takes any words */
+        to = match_forms(m, "[WORD]…", "", after_first);
+    }
+    reach_cursor(m, to);
 }
 
 /* The parser knows a variable only once it is used, so they are taken from the outline. */
@@ -397,6 +463,7 @@ static void offer_variables(const matcher *m, const scenario_outline *outline)
         if (l->words_n < 3 || strcmp(l->words[0].text, "with") != 0 ||
             is_setting(l->words[1].text))
             continue;
+        /* A shape is offered only directly after `cut`. */
         if (strcmp(l->words[2].text, "every") == 0 &&
             (m->n > 1 || strcmp(m->command, "cut") != 0))
             continue;
@@ -433,8 +500,9 @@ void scenario_complete(const scenario_outline *outline, uint32_t number, uint32_
         return;
     while (line && m.n < line->words_n && is_before(&line->words[m.n], column))
         m.n++;
-    if (m.n > WORDS_MAX || (line && m.n < line->words_n && line->words[m.n].quoted &&
-                            line->words[m.n].column < column))
+    const bool is_in_text = line && m.n < line->words_n && line->words[m.n].quoted &&
+                            line->words[m.n].column < column;
+    if (m.n > WORDS_MAX || is_in_text)
         return;
     if (!m.n) {
         offer(&m, "command", NULL, NULL);

@@ -1,24 +1,23 @@
-/* drill_lines.c - see drill_lines.h. */
+/* drill_lines.c - tells which line of a drill a command is, by comparing it with the lines that
+ * a drill can have.  A drill is the manual's "availability run". */
 #include "scenarios/lang/drill_lines.h"
 #include "scenarios/lang/disturbances.h"
 
 #include <string.h>
 
-/* Whether the command is a request that must succeed, or else a follower's fault or repair. */
-static bool is_disturbance(const char *command, const char *spare, bool is_request)
+/* Whether the command is this disturbance with the suffix, or a line of its repair. */
+static bool is_line_of(const char *command, uint32_t number, const char *suffix,
+                       const char *spare)
 {
-    sim_text lines = {0};
-    sim_text_char(&lines, '\n');
+    const char *node =
+        lang_disturbance_at(number)->target == LANG_TARGET_SPARE ? spare : DRILL_FOLLOWER;
+    if (!node)
+        return false;
+    sim_text lines = sim_text_of("\n");
+    lang_put_disturbance(number, node, &lines);
+    sim_text_format(&lines, "%s\n", suffix);
+    lang_put_repair(number, DRILL_FOLLOWER, &lines);
     sim_text wanted = sim_text_formatted("\n%s\n", command);
-    for (uint32_t number = 1; lang_disturbance_at(number); number++) {
-        const lang_disturbance *d = lang_disturbance_at(number);
-        const char *node = d->target == LANG_TARGET_SPARE ? spare : DRILL_FOLLOWER;
-        if ((is_request ? !d->must_succeed : lang_is_operation(number)) || !node)
-            continue;
-        lang_put_disturbance(number, node, &lines);
-        sim_text_put(&lines, is_request ? " as " DRILL_REQUEST "\n" : "\n");
-        lang_put_repair(number, DRILL_FOLLOWER, &lines);
-    }
     const bool is_listed = strstr(lines.at, wanted.at) != NULL;
     sim_text_free(&lines);
     sim_text_free(&wanted);
@@ -37,7 +36,12 @@ drill_line drill_line_of(const char *text, const char *spare)
     for (size_t line = 0; line < sizeof fixed / sizeof *fixed; line++)
         if (fixed[line] && strcmp(text, fixed[line]) == 0)
             return (drill_line)line;
-    if (is_disturbance(text, spare, true))
-        return DRILL_LINE_REQUEST;
-    return is_disturbance(text, spare, false) ? DRILL_LINE_TROUBLE : DRILL_LINE_OTHER;
+    for (uint32_t number = 1; lang_disturbance_at(number); number++)
+        if (lang_disturbance_at(number)->must_succeed &&
+            is_line_of(text, number, " as " DRILL_REQUEST, spare))
+            return DRILL_LINE_REQUEST;
+    for (uint32_t number = 1; lang_disturbance_at(number); number++)
+        if (!lang_is_operation(number) && is_line_of(text, number, "", spare))
+            return DRILL_LINE_TROUBLE;
+    return DRILL_LINE_OTHER;
 }

@@ -1,5 +1,9 @@
 /* cut_shape.c - `cut L-ab`: lays a shape (sim/shapes.h) around the leader, and `cut A-BC`
- * between sites.  `heal L-ab` ends it. */
+ * between sites.  `heal L-ab` ends it.
+ *
+ * A shape has cuts between places, which its letters name.  To lay it is to give each place a
+ * node: L, the place 0, gets the leader, and a, b and so on get the others.  Between sites, A,
+ * B and so on are the sites, in the order of their lines. */
 #include "scenarios/lang/commands/commands.h"
 
 #include <ctype.h>
@@ -18,27 +22,40 @@ bool lang_next_is_shape(const lang_parser *p)
            !lang_is_nodes(p, lang_peek(p));
 }
 
-/* With the sites B, A and C, the pattern `A-C` is about the first and the third. */
+/* The site whose name is just this letter, as it is or in lower case; or NULL. */
+static const sim_site *site_called(const sim_sites *sites, char letter)
+{
+    const sim_site *site = sim_site_named(sites, (const char[]){letter, '\0'});
+    const char lower[] = {(char)tolower((unsigned char)letter), '\0'};
+    return site ? site : sim_site_named(sites, lower);
+}
+
+static const char *meaning_of_letter(lang_parser *p, char letter)
+{
+    const sim_sites *sites = &p->s->config.sites;
+    if (isupper((unsigned char)letter) && letter - 'A' < (int)sites->n)
+        return lang_format(p->arena, "the site %s", sites->at[letter - 'A'].name);
+    return letter == 'L' ? "the leader" : "a node other than the leader";
+}
+
+/* Warns if a letter is the name of a site, but means something else.  With the sites B, A and
+ * C, the shape `A-C` is about the first and the third. */
 static void warn_of_letters(lang_parser *p, const lang_token *name)
 {
     const sim_sites *sites = &p->s->config.sites;
     for (const char *at = name->text; *at; at++) {
-        const char letter[] = {*at, '\0'}, lower[] = {(char)tolower((unsigned char)*at), '\0'};
-        const sim_site *site = sim_site_named(sites, letter);
-        site = site ? site : sim_site_named(sites, lower);
-        if (!site || site - sites->at == *at - 'A')
+        const sim_site *site = site_called(sites, *at);
+        if (!site)
             continue;
-        const char *meaning =
-            isupper((unsigned char)*at) && *at - 'A' < (int)sites->n
-                ? lang_format(p->arena, "the site %s", sites->at[*at - 'A'].name)
-            : *at == 'L' ? "the leader"
-                         : "a node other than the leader";
+        const char own_letter = (char)('A' + (site - sites->at));
+        if (*at == own_letter)
+            continue;
         lang_warn_in_runs(
             p->diags, (lang_place){p->line, name->column, name->width, p->frame},
             lang_format(p->arena, "to name sites, write an arrow: %s SITE <-> SITE",
                         p->command->name),
             lang_format(p->arena, "in %s, the letter %c means %s, and not the site %s",
-                        lang_q(p, name), *at, meaning, site->name));
+                        lang_q(p, name), *at, meaning_of_letter(p, *at), site->name));
         return;
     }
 }
@@ -68,13 +85,21 @@ bool lang_parse_shape(lang_parser *p, lang_args *out)
 
 /* The order is drawn once, so a shape that returns under the same leader cuts the same links.
  */
-static void place_nodes(lang_run *r, sim_id places[SIM_SHAPE_NODES_MAX])
+static void draw_order(lang_run *r)
 {
-    sim_set left = r->drawn[0] ? 0 : sim_first_nodes(r->s->config.nodes);
+    sim_set left = sim_first_nodes(r->s->config.nodes);
     for (uint32_t i = 0; left && i < SIM_SHAPE_NODES_MAX; i++) {
         r->drawn[i] = sim_choose_node(r->t, left);
         left &= ~sim_one(r->drawn[i]);
     }
+}
+
+/* The nodes take the places in the drawn order.  The leader, if there is one, belongs in the
+ * first place, so it changes places with the node that was drawn first. */
+static void place_nodes(lang_run *r, sim_id places[SIM_SHAPE_NODES_MAX])
+{
+    if (!r->drawn[0])
+        draw_order(r);
     places[0] = lang_leader(r) ? lang_leader(r) : r->drawn[0];
     for (uint32_t i = 1; i < SIM_SHAPE_NODES_MAX; i++)
         places[i] = r->drawn[i] == places[0] ? r->drawn[0] : r->drawn[i];
@@ -90,8 +115,9 @@ static sim_set nodes_at(const lang_run *r, sim_shape shape, const sim_id *places
 static void put_side(const lang_run *r, sim_shape shape, sim_set nodes, sim_text *out)
 {
     const sim_config *c = &r->s->config;
+    const char *const *names_by_id = c->names - 1; /* the first node has the id 1 */
     if (shape & SIM_SHAPE_OF_SITES)
-        sim_sites_put_nodes(&c->sites, c->names - 1, nodes, out);
+        sim_sites_put_nodes(&c->sites, names_by_id, nodes, out);
     else
         lang_put_set(r, nodes, out);
 }
@@ -106,7 +132,8 @@ static void cut_links(lang_run *r, sim_shape shape, uint32_t place, bool is_one_
     const sim_set from = nodes_at(r, shape, r->places, place);
     sim_set to = 0;
     for (uint32_t i = 0; i < SIM_SHAPE_NODES_MAX; i++)
-        to |= targets >> i & 1 ? nodes_at(r, shape, r->places, i) : 0;
+        if (targets >> i & 1)
+            to |= nodes_at(r, shape, r->places, i);
     sim_text_put(lines, "  cut ");
     put_side(r, shape, from, lines);
     sim_text_put(lines, is_one_way ? " -> " : " <-> ");
@@ -117,6 +144,7 @@ static void cut_links(lang_run *r, sim_shape shape, uint32_t place, bool is_one_
             sim_cut(r->t, x, y, !is_one_way);
 }
 
+/* Keeps the places for `heal`, once for each shape and leader. */
 static void remember_places(lang_run *r, sim_shape shape)
 {
     lang_laid_shape **end = &r->laid_shapes;
@@ -139,8 +167,8 @@ bool lang_cut_shape(lang_run *r, const lang_args *a)
     remember_places(r, a->number);
     sim_text_put(&lines, " is\n");
     for (uint32_t from = 0; from < SIM_SHAPE_NODES_MAX; from++) {
-        cut_links(r, a->number, from, false, &lines);
-        cut_links(r, a->number, from, true, &lines);
+        cut_links(r, a->number, from, /*is_one_way=*/false, &lines);
+        cut_links(r, a->number, from, /*is_one_way=*/true, &lines);
     }
     const char *earlier = r->out->cuts ? r->out->cuts : "";
     if (strlen(earlier) < REPORTED_BYTES_MAX && !strstr(earlier, lines.at))
@@ -169,8 +197,10 @@ static bool heal_links(lang_run *r, sim_shape shape, const sim_id *places, bool 
     for (uint32_t from = 0; from < SIM_SHAPE_NODES_MAX; from++) {
         for (uint32_t to = 0; to < SIM_SHAPE_NODES_MAX; to++) {
             const bool both = sim_shape_cuts(shape, to, from);
-            if (sim_shape_cuts(shape, from, to) && !(both && from > to) &&
-                !heal_between(r, nodes_at(r, shape, places, from),
+            const bool is_done = both && from > to; /* with the other direction */
+            if (!sim_shape_cuts(shape, from, to) || is_done)
+                continue;
+            if (!heal_between(r, nodes_at(r, shape, places, from),
                               nodes_at(r, shape, places, to), both, skips_healed))
                 return false;
         }
@@ -190,10 +220,10 @@ bool lang_heal_shape(lang_run *r, const lang_args *a)
             laid = &(*laid)->next;
             continue;
         }
-        if (!heal_links(r, a->number, (*laid)->places, true))
+        if (!heal_links(r, a->number, (*laid)->places, /*skips_healed=*/true))
             return false;
         was_laid = true;
         *laid = (*laid)->next;
     }
-    return was_laid || heal_links(r, a->number, r->places, false);
+    return was_laid || heal_links(r, a->number, r->places, /*skips_healed=*/false);
 }

@@ -16,6 +16,7 @@ static bool is_free_name(lang_parser *p, const lang_token *t)
     return lang_is_free_for_nodes(p, t, "site");
 }
 
+/* The site of this name, or else the next free one, which counts only after count_site(). */
 static sim_site *site_named(lang_parser *p, const lang_token *name)
 {
     sim_sites *all = &p->s->config.sites;
@@ -25,6 +26,14 @@ static sim_site *site_named(lang_parser *p, const lang_token *name)
     sim_site *site = &p->sites[known ? known - 1 : all->n];
     site->name = name->text;
     return site;
+}
+
+static void count_site(lang_parser *p, const sim_site *site)
+{
+    const bool is_first = p->s->config.sites.n == 0;
+    p->s->config.sites.n++;
+    p->s->site_names =
+        is_first ? site->name : lang_format(p->arena, "%s %s", p->s->site_names, site->name);
 }
 
 static bool parse_placed_node(lang_parser *p, sim_site *site)
@@ -40,24 +49,25 @@ static bool parse_placed_node(lang_parser *p, sim_site *site)
         return lang_mistake(p, t, "a node has at most one site", "%s stands at %s already",
                             lang_q(p, t), sim_site_of(all, id)->name);
     if (!site->nodes)
-        p->s->site_names = all->n++
-                               ? lang_format(p->arena, "%s %s", p->s->site_names, site->name)
-                               : site->name;
+        count_site(p, site);
     sim_site_add(site, id);
     return true;
 }
 
+/* This is only for a wrong `site` line, so that later lines report no unknown site.  The
+ * scenario will not run, so any nodes will do, but a site must not be empty. */
 void lang_assume_site(lang_parser *p, const lang_token *name, sim_set nodes)
 {
     sim_sites *all = &p->s->config.sites;
     if (!p->cluster_set || all->n >= p->s->config.nodes)
         return;
     sim_site *site = site_named(p, name);
-    for (sim_id id = 0; (id = sim_next(nodes ? nodes : sim_one((sim_id)(all->n + 1)), id));)
+    if (!nodes) /* the first site gets the first node, and so on */
+        nodes = sim_one((sim_id)(all->n + 1));
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
         if (!sim_site_of(all, id) || !site->nodes)
             sim_site_add(site, id);
-    p->s->site_names =
-        all->n++ ? lang_format(p->arena, "%s %s", p->s->site_names, site->name) : site->name;
+    count_site(p, site);
 }
 
 static bool parse_site(lang_parser *p, lang_args *out)
@@ -101,12 +111,15 @@ static bool parse_sides(lang_parser *p, uint32_t end, lang_distance_line *out)
                        lang_parse_done(p);
     p->n = all;
     p->used_sites = used_sites;
-    if (valid && (out->from.words | out->to.words) & ~(LANG_OTHERS | LANG_ALL))
+    if (!valid)
+        return false;
+    if ((out->from.words | out->to.words) & ~(LANG_OTHERS | LANG_ALL))
         return lang_mistake(p, first, "name sites or nodes, or write 'others'",
                             "a selector cannot be used before the first action");
-    return valid && (!(out->from.words & out->to.words & LANG_OTHERS) ||
-                     lang_mistake(p, first, "for all links, write: option latency RANGE",
-                                  "'others' cannot stand on both sides"));
+    if (out->from.words & out->to.words & LANG_OTHERS)
+        return lang_mistake(p, first, "for all links, write: option latency RANGE",
+                            "'others' cannot stand on both sides");
+    return true;
 }
 
 /* It has the limits of the option.  A distance is a fact, so it is no part that a repair
@@ -134,10 +147,14 @@ bool lang_parse_distance(lang_parser *p)
     while (setting > 1 && !lang_is_option(&p->tokens[setting]))
         setting--;
     const lang_token *name = &p->tokens[setting];
-    if (setting == 1 || !lang_is_word(name, "latency")) {
-        p->has_final_hint =
-            setting > 1 || !lang_has_word("rtt ping delay", p->tokens[p->n - 2].text);
-        return lang_mistake(p, setting == 1 ? &p->tokens[p->n - 1] : name, distance_hint,
+    const bool has_option = setting != 1;
+    if (!has_option || !lang_is_word(name, "latency")) {
+        /* A line that has another word for a latency is left to hints/, which can rewrite it.
+         */
+        const bool has_synonym =
+            !has_option && lang_has_word("rtt ping delay", p->tokens[p->n - 2].text);
+        p->has_final_hint = !has_synonym;
+        return lang_mistake(p, has_option ? name : &p->tokens[p->n - 1], distance_hint,
                             "only 'latency RANGE' can follow a link in 'option'");
     }
     lang_distance_line *line = sim_arena_take(p->arena, sizeof *line);
@@ -204,9 +221,13 @@ void lang_distances_finish(lang_parser *p)
     size_t n = 0;
     for (const lang_distance_line *line = p->distance_lines; line; line = line->next)
         n++;
-    sim_distance *all = n ? sim_arena_take(p->arena, n * sizeof *all) : NULL;
+    if (!n) {
+        c->sites.distances = NULL;
+        return;
+    }
+    sim_distance *all = sim_arena_take(p->arena, n * sizeof *all);
     c->sites.distances = all;
-    for (const lang_distance_line *line = p->distance_lines; all && line; line = line->next) {
+    for (const lang_distance_line *line = p->distance_lines; line; line = line->next) {
         sim_distance d = line->distance;
         d.from = nodes_of_side(c, line->from, line->to);
         d.to = nodes_of_side(c, line->to, line->from);

@@ -42,30 +42,32 @@ static bool parse_client(lang_parser *p, lang_predicate *out)
         return false;
     const lang_load *load = lang_load_named(p->s, t->text);
     out->text = t->text;
-    return !load || out->what->ops->loads & (load->reads ? SIM_READERS : SIM_WRITERS) ||
-           lang_mistake(p, t,
-                        lang_format(p->arena,
-                                    strstr(out->what->forms, "DURATION")
-                                        ? "ask for its '%s_latency'"
-                                        : "ask for its 'unserved_%ss'",
-                                    load->reads ? "read" : "write"),
-                        "%s only %s", lang_q(p, t), load->reads ? "reads" : "writes");
+    if (!load || out->what->ops->loads & (load->reads ? SIM_READERS : SIM_WRITERS))
+        return true;
+    const char *verb = load->reads ? "read" : "write";
+    const char *hint = strstr(out->what->forms, "DURATION")
+                           ? lang_format(p->arena, "ask for its '%s_latency'", verb)
+                           : lang_format(p->arena, "ask for its 'unserved_%ss'", verb);
+    return lang_mistake(p, t, hint, "%s only %ss", lang_q(p, t), verb);
 }
 
+/* Reports a measure without an earlier load of one of these sorts: SIM_WRITERS, SIM_READERS. */
 static bool need_load(lang_parser *p, const lang_token *name, unsigned sorts)
 {
     if (p->dry || (sorts & SIM_WRITERS && p->s->has_writer) ||
         (sorts & SIM_READERS && p->s->has_reader))
         return true;
     const bool reads = sorts == SIM_READERS;
+    const char *which = "";
+    if (reads)
+        which = "that reads ";
+    else if (p->s->has_reader)
+        which = "that writes ";
     return lang_mistake(p, name,
                         lang_format(p->arena,
                                     "write before the fault: load %s\"%s\" every 10ms",
                                     reads ? "alice read " : "", lang_app_example(p, reads)),
-                        "%s needs a 'load' %sin an earlier line", lang_q(p, name),
-                        reads              ? "that reads "
-                        : p->s->has_reader ? "that writes "
-                                           : "");
+                        "%s needs a 'load' %sin an earlier line", lang_q(p, name), which);
 }
 
 static sim_load_total total_of(const lang_run *r, const lang_predicate *t)
@@ -80,31 +82,49 @@ static void put_subject(const lang_predicate *t, const char *client, sim_text *o
         sim_text_format(out, "of %s ", client);
 }
 
+/* A lower bound that has not been reached yet may still hold later. */
 static bool is_short(lang_run *r, const lang_predicate *t)
 {
     return t->at_least && !t->what->ops->cluster_holds(r, t);
 }
 
+/* When a row's `cluster_evidence` is called, the last part is that of its own predicate. */
+static uint32_t own_part(const lang_parts *parts)
+{
+    return parts->n - 1;
+}
+
+/* Names the load that the predicate's part is about, and adds the times of the longest outage.
+ */
 static void add_gap(const sim_load_total *total, const char *about, lang_parts *out)
 {
-    out->about[out->n - 1] = about ? about : "";
+    out->about[own_part(out)] = about ? about : "";
     lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_BEGAN, total->client, "", "holds"},
                   total->longest.began);
     lang_add_part(out, (sim_condition_part){SIM_PART_OUTAGE_ENDED, total->client, "", "holds"},
                   total->longest.ended);
 }
 
-/* More time without service cannot refute `at least`, so only upper bounds get a caveat. */
+/* A bound that has helped the line to pass gets a caveat if nothing was measured, or if service
+ * has not returned.  The second concerns only upper bounds, because more time without service
+ * cannot refute a lower one. */
 void lang_note_bounds(lang_run *r)
 {
     const lang_args *a = r->step->args;
     for (uint32_t i = 0; i < a->condition->n; i++) {
         const lang_predicate *t = a->condition->atoms[i].predicates;
-        const bool must_hold = a->condition->atoms[i].negated == a->passes_unmet;
-        if (!t->what->ops->loads || t->what->ops->cluster_holds(r, t) != must_hold)
+        if (!t->what->ops->loads)
             continue;
+        /* `not` and `never` each turn the wish around. */
+        bool must_hold = !a->condition->atoms[i].negated;
+        if (a->passes_unmet)
+            must_hold = !must_hold;
+        if (t->what->ops->cluster_holds(r, t) != must_hold)
+            continue;
+        /* `never outage at least 1s` is an upper bound too. */
+        const bool is_upper = must_hold ? !t->at_least : t->at_least;
         const sim_load_total total = total_of(r, t);
-        if (!total.intervals || must_hold != t->at_least)
+        if (!total.intervals || is_upper)
             sim_measure_bound(r->t, r->step->trace_line, &total);
     }
 }
@@ -194,8 +214,9 @@ static bool unserved_holds(lang_run *r, const lang_predicate *t)
     /* The share as a count, in two parts so that no product overflows. */
     const uint64_t rest = total.intervals % ALL_PPM * t->number;
     const uint64_t count = (total.intervals / ALL_PPM * t->number) + (rest / ALL_PPM);
+    const uint64_t rounded_up = count + (rest % ALL_PPM != 0);
     return (t->at_least || total.unserved <= count) &&
-           (t->at_most || total.unserved >= count + (rest % ALL_PPM != 0));
+           (t->at_most || total.unserved >= rounded_up);
 }
 
 static void show_unserved(lang_run *r, const lang_predicate *t, sim_text *out)
@@ -216,8 +237,8 @@ static void show_unserved(lang_run *r, const lang_predicate *t, sim_text *out)
 static void add_unserved(lang_run *r, const lang_predicate *t, lang_parts *out)
 {
     const sim_load_total total = total_of(r, t);
-    if (t->is_share)
-        out->wanted[out->n - 1] = "";
+    if (t->is_share) /* its number is in millionths, and no count to reach */
+        out->wanted[own_part(out)] = "";
     add_gap(&total, t->text, out);
 }
 
@@ -240,6 +261,8 @@ static void show_elections(lang_run *r, const lang_predicate *t, sim_text *out)
 }
 
 /* ---- latencies, catching up and messages ------------------------------------------------- */
+
+/* These measures are the details.  They share their functions, and are read by their kind. */
 
 static sim_measure_kind kind_of(const lang_predicate *t)
 {
@@ -274,7 +297,10 @@ static void show_detail(lang_run *r, const lang_predicate *t, sim_text *out)
                                             : "no repair has followed the last fault");
         return;
     }
-    (sim_measure_table[v.kind].is_duration ? sim_text_us : sim_text_u64)(out, v.value);
+    if (sim_measure_table[v.kind].is_duration)
+        sim_text_us(out, v.value);
+    else
+        sim_text_u64(out, v.value);
     sim_text_put(out, v.is_lower_bound ? " and not finished" : "");
 }
 

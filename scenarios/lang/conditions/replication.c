@@ -1,4 +1,8 @@
-/* replication.c - how far an entry has come, and what a leader knows about it. */
+/* replication.c - how far an entry has come, and what a leader knows about it.
+ *
+ * A request that a condition such as `w committed` asks about is followed: the run records its
+ * entry in r->commits when a node commits it.  That record outlasts crashes and snapshots. Only
+ * a recovery that accepts a loss can give the entry up. */
 #include "scenarios/lang/conditions/conditions.h"
 #include "sim/base/memory.h"
 
@@ -7,6 +11,8 @@
 
 /* ---- the entry of a request ------------------------------------------------------------ */
 
+/* Sets out->followed to the request's position among the followed ones, and adds it if it is
+ * new. */
 static bool follow_request(lang_parser *p, lang_predicate *out)
 {
     scenario *s = p->s;
@@ -40,13 +46,17 @@ static void record_commit(lang_run *r, size_t followed, const sim_request *reque
                                              .checksum = checksum_at(r, node, request->point)};
 }
 
+/* A recovery gives up the committed entries after the index `kept`.  It may also bring back, up
+ * to the index `regained`, those that an earlier one had given up in the event `undoes`. */
 void lang_record_loss(lang_run *r, const sim_event *loss)
 {
     for (lang_commit *c = r->commits; c < r->commits + r->s->followed_n; c++) {
-        if (!c->given_up_at && c->entry.index > loss->as.loss.kept)
+        const bool is_lost = !c->given_up_at && c->entry.index > loss->as.loss.kept;
+        const bool is_regained =
+            c->given_up_at == loss->as.loss.undoes && c->entry.index <= loss->as.loss.regained;
+        if (is_lost)
             c->given_up_at = loss->seq;
-        else if (c->given_up_at == loss->as.loss.undoes &&
-                 c->entry.index <= loss->as.loss.regained)
+        else if (is_regained)
             c->given_up_at = 0;
     }
 }
@@ -54,7 +64,9 @@ void lang_record_loss(lang_run *r, const sim_event *loss)
 void lang_record_commits(lang_run *r, sim_id node, uint64_t commit)
 {
     sim_request request;
-    for (size_t i = 0; node && i < r->s->followed_n; i++)
+    if (!node)
+        return;
+    for (size_t i = 0; i < r->s->followed_n; i++)
         if (lang_request_of(r, r->s->followed[i], &request))
             record_commit(r, i, &request, node, commit);
 }
@@ -66,10 +78,11 @@ static bool find_entry(lang_run *r, const lang_predicate *t, sim_entry_id *entry
     *entry = (sim_entry_id){0};
     if (!lang_request_of(r, t->request, &request))
         return false;
-    /* A query may have begun after the commit. */
-    for (uint32_t node = 1; !r->t && node <= r->s->config.nodes; node++)
-        record_commit(r, t->followed, &request, (sim_id)node,
-                      lang_view(r, (sim_id)node)->commit);
+    /* A query of a trace has no cluster, and may have begun after the commit. */
+    if (!r->t)
+        for (uint32_t node = 1; node <= r->s->config.nodes; node++)
+            record_commit(r, t->followed, &request, (sim_id)node,
+                          lang_view(r, (sim_id)node)->commit);
     const lang_commit *commit = &r->commits[t->followed];
     const bool committed = commit->entry.index && commit->request == request.id;
     *entry = committed ? commit->entry : request.point;
@@ -121,9 +134,13 @@ static bool has_entry(lang_run *r, const lang_predicate *t, sim_id node)
     sim_entry_id entry;
     const bool committed = find_entry(r, t, &entry);
     const lang_commit *commit = &r->commits[t->followed];
-    if (commit->given_up_at && checksum_at(r, node, entry) != commit->checksum &&
-        commit->entry.index == entry.index && commit->entry.term == entry.term)
+    /* After a loss, another entry can get the same index and term, so only its checksum tells.
+     */
+    const bool is_given_up = commit->given_up_at && commit->entry.index == entry.index &&
+                             commit->entry.term == entry.term;
+    if (is_given_up && checksum_at(r, node, entry) != commit->checksum)
         return false;
+    /* A snapshot has exactly the committed entries up to its index. */
     return log_holds(r, node, entry) ||
            (committed && entry.index <= lang_view(r, node)->snapshot.index);
 }
