@@ -135,6 +135,11 @@ def test_lines_of_includes_and_calls_are_cited(t: Case) -> None:
     assert changes(t, f"{start}wait_without n3\n{end}")[1] == wanted
 
 
+def test_a_guard_from_the_command_line_can_be_turned_off(t: Case) -> None:
+    text = "cluster 3\nelect n1\ncut n1 <-> n2\nawait n3 term at least 2 within 2s\n"
+    assert "with `option disruption_guard off`" in changes(t, text, "--option", "check_quorum=on")
+
+
 def test_options_of_the_command_line_count(t: Case) -> None:
     found = changes(t, NEVER_DEPOSED, "--option", "check_quorum=on")
     assert found == ["without `--option check_quorum=on`", "without line 3: isolate n1"]
