@@ -99,6 +99,8 @@ const char *scenario_line_new_name(const scenario_line *line)
 {
     if (begins_with(line, "define let"))
         return line->words_n > 1 ? line->words[1].text : NULL;
+    if (begins_with(line, "restart")) /* its `as spare` is no name */
+        return NULL;
     for (uint32_t i = 1; i + 1 < line->words_n; i++)
         if (!line->words[i].quoted && strcmp(line->words[i].text, "as") == 0)
             return line->words[i + 1].text;

@@ -162,6 +162,13 @@ def test_hover_explains_a_word_as_what_it_means_in_its_line(t):
         check(result["contents"]["value"].startswith(HOVERS[line]), f"{line!r}: {result}")
 
 
+def test_a_restart_as_spare_gives_no_name(t):
+    text = 'cluster 3\nelect n1\npropose n1 "add 1" as spare\ncrash n3\n'
+    text += "restart n3 wiped as spare\nexpect spare ok\n"
+    shown = session(t, opened(t, text), ask(t, "hover", 5, 9))[1]["result"]["contents"]["value"]
+    assert "propose" in shown and "restart" not in shown
+
+
 def test_sections_are_symbols(t):
     text = 'cluster 3\nprepare "P"\nelect n1\nsection "S"\n'
     symbols = session(t, opened(t, text), ask(t, "documentSymbol"))[1]["result"]
