@@ -73,15 +73,10 @@ static bool is_late(void *self)
     return !has_time_for(self, 0);
 }
 
-static bool is_plugin(void)
-{
-    return sim_engine_used() != &sim_engine_native && !outside_is_process(sim_engine_used());
-}
-
 /* `data` stays as it is if a plug-in ends its process. */
 static void call_engine(void (*function)(void *data), void *data, size_t bytes)
 {
-    if (is_plugin())
+    if (outside_is_plugin(sim_engine_used()))
         pool_survives(function, data, bytes, NULL);
     else
         function(data);
@@ -89,7 +84,7 @@ static void call_engine(void (*function)(void *data), void *data, size_t bytes)
 
 static void judge(const search_trial *trial, search_verdict *out)
 {
-    if (is_plugin())
+    if (outside_is_plugin(sim_engine_used()))
         worker_judge_isolated(trial, out);
     else
         search_judge(trial, out);
@@ -179,8 +174,8 @@ static bool report_if_not_repeated(task_state *state, repeated_run again)
     again.course = RUN_COURSE_DIFFERS; /* if the child is lost */
     again.repetition.play = play_again;
     again.repetition.self = &again;
-    if (is_plugin()) /* it runs twice in one child, as in `run`, so its static variables count
-                      */
+    /* A plug-in runs twice in one child, as in `run`, so that its static variables count. */
+    if (outside_is_plugin(sim_engine_used()))
         again.repetition.extra_plays++;
     again.repetition.isolate = outside_isolator(sim_engine_used());
     call_engine(repeat_here, &again, sizeof again);
@@ -245,8 +240,8 @@ static void explain_with_file(task_state *state, const char *path,
     search_space space = state->space;
     space.waived =
         verdict->caveats.broken; /* the summary names the waivers that were not used */
-    const run_course course =
-        worker_judge_file(path, &space, /*isolate=*/is_plugin(), &state->result);
+    const run_course course = worker_judge_file(
+        path, &space, /*isolate=*/outside_is_plugin(sim_engine_used()), &state->result);
     if (course == RUN_COURSE_DIFFERS) {
         report_course(state, RUN_COURSE_DIFFERS);
         state->details.is_extra = true;

@@ -60,11 +60,6 @@ void builds_prepare(void)
     os_separate_libraries();
 }
 
-static bool is_plugin(const sim_engine *engine)
-{
-    return engine && engine != &sim_engine_native && !outside_is_process(engine);
-}
-
 int builds_compare_with(const char *command, const char *const *bugs)
 {
     assert(!builds_are_compared() && bugs);
@@ -74,7 +69,7 @@ int builds_compare_with(const char *command, const char *const *bugs)
     const int code = outside_use_option("fuzz", "against", command);
     engines[BUILD_OLD] = code == CMD_OK ? sim_engine_used() : NULL;
     builds_use(BUILD_NEW);
-    if (is_plugin(engines[BUILD_NEW]) && is_plugin(engines[BUILD_OLD]) &&
+    if (outside_is_plugin(engines[BUILD_NEW]) && outside_is_plugin(engines[BUILD_OLD]) &&
         !os_libraries_are_separate())
         cmd_message("fuzz: --against: the plug-ins cannot be loaded apart here, so a shared "
                     "library that both need by one name is not compared");

@@ -10,7 +10,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -150,9 +149,7 @@ int folder_place_make_run(sim_text *path)
 
 void folder_place_watch(void)
 {
-    void *shared =
-        mmap(NULL, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    place.was_full = shared == MAP_FAILED ? NULL : shared;
+    place.was_full = os_shared_memory(sizeof(bool));
 }
 
 void folder_place_note_full(void)

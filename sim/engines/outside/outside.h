@@ -51,6 +51,11 @@ const char *outside_take_unanswered_call(void);
 void outside_limit_exit(int code);
 /* Whether the engine is a program, whose calls are far slower than a plug-in's. */
 bool outside_is_process(const sim_engine *engine);
+/* Whether it is a shared object, which runs in our own process.  NULL is none. */
+static inline bool outside_is_plugin(const sim_engine *engine)
+{
+    return engine && engine != &sim_engine_native && !outside_is_process(engine);
+}
 /* Whether the program of this node has failed by ending with an exit code. */
 bool outside_process_exited(const void *self);
 /* Whether it is a program that declares `reset`, or `independent_nodes`, and Wavetank uses
