@@ -43,23 +43,31 @@ bool search_timing_is_equal(const sim *t)
  * that allow progress, and all but the last need a healthy majority, whose nodes are the
  * "present" ones (majority.h).  Besides, by the names of the probes after MOVE_PROBE_:
  *
- *   FOLLOW        all follow a leader           nothing more
- *   LEAVE_JOINT   a joint configuration ends    it is committed, and the run has had no `by
- * hand` CATCH_UP      all apply all entries         all members are present WRITE         a
- * write succeeds              sessions do not expire FINISH        a write needs no further one
- * it is in the log of a leader that stays, and stays a voter PROPOSE       each member answers
- * a write   the leader is idle, and `snapshot_every` is off READ          a leader's read ends
- * no present node disputes its office ANSWER,       each member answers a read    the leader is
- * idle.  Without `follower_reads`, a REDIRECT                                    follower may
- * redirect.  On a slow network, a read may time out. JOIN to       a membership change succeeds
- * the leader is idle and stays a voter.  A new voter RECONFIGURE is present and gets 10
- * `catch_up_rounds`. EFFECT        the membership then differs   one node was added, removed,
- * promoted or demoted HANDOVER,     a transfer succeeds           the leader is idle, no client
- * will retry a write, BUSY_HANDOVER                               the network is fast, and no
- * message is lost TRANSFER      a transfer under load ends    the target lacks at most one
- * entry ADD           adding an absent node ends    the engine supports `catch_up_rounds` STAY,
- * REJOIN  a leader stays in office      it is idle, and the network is fast RESIGN        a
- * leader steps down           it hears no quorum, and has `check_quorum`
+ *   FOLLOW         all follow a leader           nothing more
+ *   LEAVE_JOINT    a joint configuration ends    it is committed, and the run has had no
+ *                                                `by hand`
+ *   CATCH_UP       all apply all entries         all members are present
+ *   WRITE          a write succeeds              sessions do not expire
+ *   FINISH         a write needs no further one  it is in the log of a leader that stays, and
+ *                                                stays a voter
+ *   PROPOSE        each member answers a write   the leader is idle, and `snapshot_every` is
+ *                                                off
+ *   READ           a leader's read ends          no present node disputes its office
+ *   ANSWER,        each member answers a read    the leader is idle.  Without
+ *   REDIRECT                                     `follower_reads`, a follower may redirect.
+ *                                                On a slow network, a read may time out.
+ *   JOIN to        a membership change succeeds  the leader is idle and stays a voter.  A new
+ *   RECONFIGURE                                  voter is present and gets 10
+ *                                                `catch_up_rounds`.
+ *   EFFECT         the membership then differs   one node was added, removed, promoted or
+ *                                                demoted
+ *   HANDOVER,      a transfer succeeds           the leader is idle, no client will retry a
+ *   BUSY_HANDOVER                                write, the network is fast, and no message
+ *                                                is lost
+ *   TRANSFER       a transfer under load ends    the target lacks at most one entry
+ *   ADD            adding an absent node ends    the engine supports `catch_up_rounds`
+ *   STAY, REJOIN   a leader stays in office      it is idle, and the network is fast
+ *   RESIGN         a leader steps down           it hears no quorum, and has `check_quorum`
  *
  * A leader is idle if all present members follow it and have its whole log, it has applied that
  * log, and no message, write, change or transfer is pending.  The network is fast if a

@@ -1,8 +1,8 @@
 /* reduction.c - turns a long script into a few plain lines that meet the same goal (see
  * reduction.h).
  *
- *     timeout n2                                                    becomes
- *     deliver n2 -> n1 RequestVote    becomes    timeout n2         elect n2
+ *     timeout n2
+ *     deliver n2 -> n1 RequestVote    becomes    timeout n2    and then    elect n2
  *     deliver n1 -> n2 …                         settle
  *
  * Each pass makes "candidates" from the best script, and adopts one that costs less and still

@@ -86,7 +86,7 @@ static void remove_much(shrinker *s)
     remove_unused(s);
     shrink_cut_unrelated(s);
     shrink_hurry(s); /* the cause may show sooner now */
-    /* Halves, quarters and so on, and then each length from 4 down to 2. */
+    /* Halves, quarters and so on.  Once the length is 4 or less, it goes down by one, to 2. */
     const size_t half = (s->best.n - s->best.setup_n + 1) / 2;
     for (size_t n = half; n > 1; n = n > 4 ? n / 2 : n - 1)
         remove_stretches_of(s, n);

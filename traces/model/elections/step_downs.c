@@ -33,7 +33,8 @@ static bool brings_term_above(const trace_event *e, uint64_t term)
  *   1. the input of the change itself;
  *   2. since its last change of role, one after which the node has entered a new term;
  *   3. since then, the oldest reply that it has not ignored, because a step-down may have to
- * wait, as for a write.  This does not hold if a timer or `step_down` has caused the change. */
+ *      wait, as for a write.  This does not hold if a timer or `step_down` has caused the
+ *      change. */
 static const trace_event *deposing_delivery(const trace *t, const trace_event *role,
                                             uint64_t term)
 {

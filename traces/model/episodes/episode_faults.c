@@ -1,8 +1,9 @@
 /* episode_faults.c - tells of faults and their ends, for a summary (episodes.h).
  *
  *     FAULT     one that lasts begins or ends, as with `crash n1` or `heal`; the model says
- * which MESSAGES  the scenario drops, delays, copies or forges single messages ACT anything
- * else that disturbs the run, such as a new option or a storage error
+ *               which
+ *     MESSAGES  the scenario drops, delays, copies or forges single messages
+ *     ACT       anything else that disturbs the run, such as a new option or a storage error
  *
  * Similar events in a row share one episode. */
 #include "traces/model/episodes/episode_survey.h"
