@@ -95,8 +95,9 @@ static bool options_allow_progress(const sim *t, const sim_options *options)
     const bool avoids_split_votes = timeout.high >= timeout.low + (timeout.low / 2);
     const bool heartbeat_is_in_time =
         search_hop_time(t, options) + options->heartbeat < timeout.low;
+    const bool log_can_fill = options->log_max != 0; /* and then it refuses writes */
     return timeout.high <= SEARCH_SECOND && avoids_split_votes && heartbeat_is_in_time &&
-           !options->log_max;
+           !log_can_fill;
 }
 
 /* A member follows the leader, and has its voters.  Any other node knows that it is no voter.
@@ -164,7 +165,10 @@ static bool transfer_must_succeed(const sim *t, sim_id leader, sim_id target, si
     const sim_options *options = sim_node_options_of(t, leader);
     const sim_view *view = sim_view_of(t, leader);
     const sim_set peers = view->voters & present & ~sim_one(leader);
-    if (!sim_has(peers, target) || options->snapshot_every)
+    if (!sim_has(peers, target))
+        return false;
+    if (options
+            ->snapshot_every) /* the load could compact entries that the target still needs */
         return false;
     for (sim_id id = 0; (id = sim_next(peers, id));)
         if (!lacks_at_most_one_entry(sim_view_of(t, id), view))
@@ -286,17 +290,18 @@ static bool change_is_valid(const sim *t, const search_move *change, sim_set pre
 }
 
 /* A leader that exchanges heartbeats with a quorum keeps its office, whatever the others do
- * (thesis 4.2.3 and 9.6).  `joining`: the nodes that will hear it, or that it will hear. */
-static bool must_stay(const sim *t, sim_id leader, sim_set joining)
+ * (thesis 4.2.3 and 9.6).  `involved`: the nodes that are or will be in contact with it.  None
+ * of them may dispute its office, but only its present neighbors need have its whole log. */
+static bool must_stay(const sim *t, sim_id leader, sim_set involved)
 {
     const sim_set neighbors = search_neighbors(t, leader);
-    for (sim_id id = 0; (id = sim_next(joining, id));) {
+    for (sim_id id = 0; (id = sim_next(involved, id));) {
         if (sim_lifecycle_of(t, id) == SIM_CRASHED)
-            joining &= ~sim_one(id);
+            involved &= ~sim_one(id);
         else if (sim_view_of(t, id)->term > sim_view_of(t, leader)->term)
             return false;
     }
-    return is_idle(t, leader, neighbors & joining) && is_undisputed(t, leader, joining) &&
+    return is_idle(t, leader, neighbors & involved) && is_undisputed(t, leader, involved) &&
            sim_has_quorum_of(neighbors, sim_view_of(t, leader)->voters, /*half=*/false) &&
            timers_are_far(t, leader, neighbors, FAST_HOPS);
 }
@@ -374,7 +379,9 @@ static bool healed_probe_is_fair(const sim *t, const search_move *probe, sim_set
     return is_undisputed(t, asked, present) && leader_must_serve(t, probe, leader, present);
 }
 
-/* The state does not show past faults, so that condition is left to the probe's maker. */
+/* The state does not show whether a fault has come since the election, so the probe's maker
+ * must check that.  A hop counts the disk once for each sync in a row, and so does its limit
+ * here. */
 static bool is_fair_with_own_timers(const sim *t, const search_move *probe)
 {
     const search_majority majority = search_majority_of(t);
@@ -421,8 +428,9 @@ static bool probe_is_fair(const sim *t, const search_move *probe)
     const search_majority majority = search_majority_of(t);
     if (!majority.present || has_blocked_link(t))
         return false;
+    enum { AMPLE_SESSIONS = 100 };       /* far more than a random run has clients */
     if (probe->verb == MOVE_PROBE_WRITE) /* its session must not expire */
-        return options->sessions_max >= 100 && !options->session_ttl;
+        return options->sessions_max >= AMPLE_SESSIONS && !options->session_ttl;
     if (probe->verb == MOVE_PROBE_STAY)
         return must_stay(t, probe->node, majority.present);
     if (probe->verb == MOVE_PROBE_REJOIN)

@@ -247,7 +247,8 @@ void search_write_story(const char *text, const search_outline *outline, sim_tex
 /* ---- a scenario's own titles ------------------------------------------------------------- */
 
 /* The clause of the failure, if the sections are those of a story; else NULL.  They are if
- * their labels come in the order of the parts, and the last is that of the failure. */
+ * their labels come in the order of the parts, and the last begins with "Failure: ".  So the
+ * story of a difference is not recognized. */
 static const char *failure_of_story(const scenario *s)
 {
     uint32_t n;

@@ -1,5 +1,5 @@
-/* typed_words.h - splits the text of a command or a condition into words, for the files of this
- * folder.
+/* typed_words.h - splits the text of a command or a condition into words, for the files
+ * typed_*.c.
  *
  *     words word = words_of(&arena, "n2 log \"1@1 2@1\"");    n2, log, "1@1 2@1", and then ""
  *     if (word_is(word[1], "log last"))

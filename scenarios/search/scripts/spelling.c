@@ -46,9 +46,8 @@ typedef struct speller {
     } flights;
 } speller;
 
-/* The place in `causes` of the event that is being read.  It begins as that of the event's
- * cause.
- */
+/* The line that has led to the event that is being read.  At first, it is the one that has led
+ * to the event's cause. */
 static uint32_t *line_behind_event(const speller *w)
 {
     return &w->causes.at[w->causes.n - 1];

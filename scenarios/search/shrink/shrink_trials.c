@@ -4,8 +4,8 @@
  * shrink_adopt_below() asks the cheap questions first:
  *   1. Was this text refused before, or does it drop a line that must stay?  That needs no run.
  *   2. Does it fail as the best text does, and what does it cost?  That needs one or two.
- *   3. Does it keep the grade, the broken rule, the reason, and its independence of the seed?
- * Only a candidate that is cheap enough gets these further runs. */
+ *   3. If it is cheap enough: does it keep its grade, its broken rule, its reason, and its
+ *      independence of the seed?  Those need further runs. */
 #include "scenarios/search/shrink/shrink_trials.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/generate/random_run.h"

@@ -124,8 +124,8 @@ static const trace_event *loss_after(const call *c, const trace_event *loss, boo
     return NULL;
 }
 
-/* Whether a call that is under way at the walk's event is stuck, on a held disk or on its link.
- */
+/* Whether a call that is under way at the walk's event is stuck: on a held disk, on its link,
+ * or at a paused receiver. */
 static bool is_held_up(const path_walk *w, const call *c)
 {
     if (c->arrival && !c->reply)

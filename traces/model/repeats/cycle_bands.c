@@ -1,11 +1,11 @@
 /* cycle_bands.c - makes cycles of the exchanges that repeat (see cycles.h).
  *
  * Here a *round* is one exchange.  The events are read in their order, and each is either shown
- * or counted in a cycle.  Each event that is shown ends all cycles, and a round is counted with
- * what has become of it by then.  For example, n1 sends heartbeats, and n3 answers slowly:
+ * or counted in a cycle.  Each event that is shown closes all cycles, and a round is counted
+ * with what has become of it by then.  For example, n1 sends heartbeats, and n3 answers slowly:
  *
  *     heartbeats 1 to 5                  one cycle of five rounds
- *     a write                            is shown, and ends that cycle
+ *     a write                            is shown, and closes that cycle
  *     n3's answer to heartbeat 5         the *end* of an earlier round
  *
  * An open cycle counts such ends besides its own rounds.  If there is none, they get a cycle of
@@ -48,19 +48,19 @@ typedef struct round_state {
 
 typedef struct reading {
     finder *f;
-    round_state *rounds;  /* like f->exchanges */
-    size_t turn_cycles_n; /* the first cycles, which are known already */
-    showing of_single;    /* for a round that turns out to be single or interrupted */
+    round_state *rounds;     /* like f->exchanges */
+    size_t turn_cycles_n;    /* the first cycles, which are known already */
+    bool keeps_rounds_whole; /* it is one of the first READINGS_FOR_WHOLE_ROUNDS */
     bool has_changed;
-    size_t ended_n;      /* the first cycles have ended, and the others are open */
-    uint64_t open_since; /* the seq of the event that has ended them */
+    size_t closed_n;     /* the first cycles are closed, and the others are open */
+    uint64_t open_since; /* the seq of the event that has closed them */
     uint32_t
         collector; /* the number of the open cycle that counts the ends of earlier rounds */
 } reading;
 
 static bool is_open(const reading *r, uint32_t cycle)
 {
-    return cycle > r->ended_n;
+    return cycle > r->closed_n;
 }
 
 static bool is_of_exchanges(const reading *r, uint32_t cycle)
@@ -74,11 +74,12 @@ static bool collector_has_rounds(const reading *r)
     return r->collector && r->f->out->at[r->collector - 1].kind != TRACE_CYCLE_ENDS;
 }
 
+/* For a round that turns out to be single or interrupted. */
 static void show_in_next_reading(reading *r, round_state *round)
 {
-    if (round->shows < r->of_single)
+    round->will_show = r->keeps_rounds_whole ? SHOWS_PROMPT : SHOWS_BEGINNING;
+    if (round->shows < round->will_show)
         r->has_changed = true;
-    round->will_show = r->of_single;
 }
 
 /* ---- the rounds of a cycle ---- */
@@ -101,7 +102,7 @@ static bool belongs_to(const trace_cycle *c, const exchange *x)
 static void begin_round(reading *r, const exchange *x, round_state *round)
 {
     trace_cycles *out = r->f->out;
-    size_t i = r->ended_n;
+    size_t i = r->closed_n;
     while (i < out->n && !belongs_to(&out->at[i], x))
         i++;
     if (i == out->n)
@@ -116,10 +117,10 @@ static void begin_round(reading *r, const exchange *x, round_state *round)
         r->collector = round->cycle;
 }
 
-/* Notes what has become of the messages of a round that `node` has begun.  `end` is the seq of
- * the first event after its cycle. */
+/* Notes what has become of the messages of a round that `node` has begun.  `until` is the seq
+ * of the first event after its cycle. */
 static void read_in_round(const finder *f, round_state *round, sim_id node,
-                          const trace_event *e, uint64_t end)
+                          const trace_event *e, uint64_t until)
 {
     if (e->kind != SIM_EVENT_SEND && e->kind != SIM_EVENT_DELIVER)
         return;
@@ -129,7 +130,7 @@ static void read_in_round(const finder *f, round_state *round, sim_id node,
         round->owing |= sim_one(e->node_id);
     else if (e->node_id != node)
         round->owing &= ~sim_one(e->node_id);
-    if (e->kind == SIM_EVENT_SEND && (!fate || fate->seq >= end)) {
+    if (e->kind == SIM_EVENT_SEND && (!fate || fate->seq >= until)) {
         if (m->head.from == node)
             round->flying_to |= sim_one(m->head.to);
         if (m->head.to == node)
@@ -205,11 +206,11 @@ static void count_end(reading *r, uint32_t index, const trace_event *e)
 
 /* ---- one reading ---- */
 
-/* Goes through the events of the open cycles, now that their end is known. */
-static void complete_events(reading *r, uint64_t end)
+/* Goes through the events of the open cycles, now that they close. */
+static void complete_events(reading *r, uint64_t until)
 {
     finder *f = r->f;
-    for (uint64_t seq = r->open_since; seq < end; seq++) {
+    for (uint64_t seq = r->open_since; seq < until; seq++) {
         const trace_event *e = event_at(f, seq);
         uint32_t *cycle = &f->out->of[seq - f->out->first];
         if (!is_of_exchanges(r, *cycle))
@@ -219,17 +220,17 @@ static void complete_events(reading *r, uint64_t end)
         if (e->kind == SIM_EVENT_TERM && e->as->term.to > c->term)
             c->term = e->as->term.to;
         if (round->cycle == *cycle)
-            read_in_round(f, round, c->node, e, end);
+            read_in_round(f, round, c->node, e, until);
         else if (c->kind == TRACE_CYCLE_ENDS && c->earlier.rounds < EARLIER_ROUNDS_MIN)
             *cycle = 0; /* so few ends are shown after all */
     }
 }
 
 /* Adds each round of the open cycles to the counts of its cycle. */
-static void complete_rounds(reading *r, uint64_t end)
+static void complete_rounds(reading *r, uint64_t until)
 {
     finder *f = r->f;
-    for (uint64_t seq = r->open_since; seq < end; seq++) {
+    for (uint64_t seq = r->open_since; seq < until; seq++) {
         const uint32_t number = f->notes[seq - f->out->first].exchange;
         if (!number)
             continue;
@@ -239,19 +240,20 @@ static void complete_rounds(reading *r, uint64_t end)
             continue;
         trace_cycle *c = &f->out->at[round->cycle - 1];
         count_round(c, x, round);
+        /* A node that still owes its answer counts as late if it answers late elsewhere. */
         c->late |= round->owing & f->late[c->node];
         if (c->kind != TRACE_CYCLE_TIMER && c->rounds.count < ROUNDS_MIN)
             show_in_next_reading(r, round);
     }
 }
 
-/* `end` is the seq of the event that ends the open cycles. */
-static void end_cycles(reading *r, uint64_t end)
+/* `until` is the seq of the event that closes the open cycles. */
+static void close_cycles(reading *r, uint64_t until)
 {
-    complete_events(r, end);
-    complete_rounds(r, end);
-    r->ended_n = r->f->out->n;
-    r->open_since = end;
+    complete_events(r, until);
+    complete_rounds(r, until);
+    r->closed_n = r->f->out->n;
+    r->open_since = until;
     r->collector = 0;
 }
 
@@ -261,7 +263,7 @@ static bool is_shown(const reading *r, const exchange *x, showing shows, const t
         return false;
     if (shows == SHOWS_ALL || e == x->first || (shows == SHOWS_PROMPT && is_prompt(x, e)))
         return true;
-    /* The rest of the round is counted only where it would interrupt a cycle of other rounds.
+    /* The rest of the round is shown too, unless that would interrupt a cycle of other rounds.
      */
     return !collector_has_rounds(r);
 }
@@ -278,10 +280,10 @@ static uint32_t assign_cycle(reading *r, uint32_t index, const trace_event *e)
         begin_round(r, x, round);
     if (is_open(r, round->cycle))
         return round->cycle;
-    /* The event is an end: its round has begun in a cycle that has ended, or in none.  If a
+    /* The event is an end: its round has begun in a cycle that is closed, or in none.  If a
      * shown event has cut through the prompt part of that round, the next reading shows all of
      * that. */
-    if (round->cycle && is_prompt(x, e) && r->of_single == SHOWS_PROMPT)
+    if (round->cycle && is_prompt(x, e) && r->keeps_rounds_whole)
         show_in_next_reading(r, round);
     count_end(r, index, e);
     return r->collector;
@@ -290,33 +292,33 @@ static uint32_t assign_cycle(reading *r, uint32_t index, const trace_event *e)
 static void read_events(reading *r)
 {
     finder *f = r->f;
-    /* A command that only waits ends the cycles too, but not at once.  First the rounds that
+    /* A command that only waits closes the cycles too, but not at once.  First the rounds that
      * are under way get their prompt events. */
-    bool is_end_due = false;
+    bool is_close_due = false;
     for (const trace_event *e = event_at(f, f->out->first); e; e = event_at(f, e->seq + 1)) {
         const uint32_t number = note_of(f, e)->exchange;
         if (!number)
             continue;
         const bool completes_round =
             is_open(r, r->rounds[number - 1].cycle) && is_prompt(&f->exchanges[number - 1], e);
-        if (is_end_due && !only_waits(e) && !completes_round) {
-            end_cycles(r, e->seq);
-            is_end_due = false;
+        if (is_close_due && !only_waits(e) && !completes_round) {
+            close_cycles(r, e->seq);
+            is_close_due = false;
         }
         uint32_t *cycle = &f->out->of[e->seq - f->out->first];
         if (*cycle && !is_of_exchanges(r, *cycle)) { /* a cycle of turns has it */
-            end_cycles(r, e->seq);
+            close_cycles(r, e->seq);
             continue;
         }
         *cycle = assign_cycle(r, number - 1, e);
         if (*cycle)
             continue;
         if (only_waits(e))
-            is_end_due = true;
+            is_close_due = true;
         else
-            end_cycles(r, e->seq);
+            close_cycles(r, e->seq);
     }
-    end_cycles(r, f->range->last + 1);
+    close_cycles(r, f->range->last + 1);
 }
 
 /* What is shown whatever the cycles are. */
@@ -325,9 +327,10 @@ static void find_shown(const finder *f, round_state *rounds)
     const trace_cycles *out = f->out;
     for (size_t i = 0; i < f->exchanges_n; i++) {
         const exchange *x = &f->exchanges[i];
+        const bool is_in_cycle_of_turns = out->of[x->first->seq - out->first] != 0;
         if (!is_repeat(x) || (x->head && rounds[x->head - 1].shows == SHOWS_ALL))
             rounds[i].shows = SHOWS_ALL;
-        else if (!x->head && out->of[x->first->seq - out->first]) /* it may outlast its turn */
+        else if (!x->head && is_in_cycle_of_turns) /* for its events after that cycle */
             rounds[i].shows = SHOWS_PROMPT;
     }
     /* So is a round that has only just begun when the range ends, with a message in flight. */
@@ -363,9 +366,8 @@ void cycle_bands_find(finder *f)
         reading r = {.f = f,
                      .rounds = rounds,
                      .turn_cycles_n = turn_cycles_n,
-                     .of_single =
-                         readings < READINGS_FOR_WHOLE_ROUNDS ? SHOWS_PROMPT : SHOWS_BEGINNING,
-                     .ended_n = turn_cycles_n,
+                     .keeps_rounds_whole = readings < READINGS_FOR_WHOLE_ROUNDS,
+                     .closed_n = turn_cycles_n,
                      .open_since = f->out->first};
         read_events(&r);
         if (!r.has_changed)

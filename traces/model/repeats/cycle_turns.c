@@ -19,7 +19,9 @@ enum {
 typedef struct turn {
     trace_cycle_kind kind;
     const trace_event *first;
-    bool is_new;    /* it shows something for the first time, so it is no repeat */
+    /* It is no repeat: it shows something new or something that must be shown, or it follows a
+     * loop or retries. */
+    bool is_new;
     bool has_work;  /* it has a step, or at least ends one of an earlier turn */
     uint64_t steps; /* see is_step() */
     uint64_t to_clients, to_servers; /* its answers, as a hash and as a set */

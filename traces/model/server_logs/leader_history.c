@@ -69,7 +69,7 @@ typedef struct sweep {
     /* Their relation to the current leader. Both sets start anew with each leadership. */
     sim_set deserted; /* do not show that it still leads */
     sim_set
-        outdated;    /* have not given it up since its election, so they may follow it unseen */
+        may_follow;  /* have not given it up since its election, so they may follow it unseen */
     sim_set without; /* of the state after the previous line */
 } sweep;
 
@@ -165,7 +165,7 @@ static void begin_campaign(sweep *s, const trace_event *e)
     set_role(s, own, &s->campaigning);
     s->deserted |= own;
     s->refused &= ~own;
-    s->outdated &= ~own;
+    s->may_follow &= ~own;
     put_in(&s->unsure, own, e->kind == SIM_EVENT_ROLE && returns_unseen(s, e));
 }
 
@@ -194,9 +194,13 @@ static void read_note(sweep *s, const trace_event *e)
     if (trace_observes(e, SIM_OBSERVED_NO_LEADER)) {
         if (own & s->leading)
             return;
-        if (e->as->text.lasts)
+        /* Such a note may hold only for an instant.  It says more if the format logs each new
+         * leader, or if it names the lost one. */
+        const bool lasts_until_named = e->as->text.lasts;
+        const bool names_lost_leader = e->as->text.peer != 0;
+        if (lasts_until_named)
             s->awaiting |= own;
-        if (e->as->text.lasts || e->as->text.peer)
+        if (lasts_until_named || names_lost_leader)
             s->deserted |= own;
     } else if (e->delta->changed & SIM_STATE_LEADER && e->delta->leader) {
         s->awaiting &= ~own;
@@ -204,7 +208,8 @@ static void read_note(sweep *s, const trace_event *e)
             set_role(s, own, &s->following);
         put_in(&s->deserted, own, !s->current || s->current->leader != e->delta->leader);
     } else if (trace_observes(e, SIM_OBSERVED_LOG_GREW) && h->periods_n > s->first_period + 1) {
-        /* The log may have grown in an unknown time just before the latest period. */
+        /* The note comes after the growth, in the latest period.  If an unknown time leads
+         * straight into that period, the log may have grown then. */
         trace_period *before = &h->periods[h->periods_n - 2];
         if (before->until == before[1].from && !before->proven && !before->without)
             before->growth = e;
@@ -251,7 +256,7 @@ static void read_term(sweep *s, const trace_event *e)
     s->exact_term |= own;
     if (s->current && s->current->term && server->term > s->current->term) {
         s->deserted |= own;
-        s->outdated &= ~own;
+        s->may_follow &= ~own;
     }
 }
 
@@ -287,7 +292,7 @@ static void begin_leadership(sweep *s, const trace_leadership *l)
         return;
     s->current = l;
     s->deserted = 0;
-    s->outdated = trace_was_elected(l) ? ~(sim_set)0 : 0;
+    s->may_follow = trace_was_elected(l) ? ~(sim_set)0 : 0;
     s->longest_campaign_us = 0;
     for (sim_id id = 0; (id = sim_next(s->logged, id));)
         s->servers[id].campaign = NULL;
@@ -319,7 +324,7 @@ static sim_set following_none(const sweep *s, const trace_event *now, sim_set co
             if (s->servers[id].term == next->term)
                 none |= sim_one(id);
     if (has_leadership(s, now))
-        none &= ~s->outdated;
+        none &= ~s->may_follow;
     return (none & covered & ~s->silent) | s->down;
 }
 
@@ -360,7 +365,7 @@ static bool assumed_voters_follow_none(const sweep *s, sim_set none)
         return false;
     const bool is_winning = next && sim_has(s->campaigning, next->leader) &&
                             (!next->term || s->servers[next->leader].term == next->term);
-    return is_winning ? sim_has_quorum_of(none, named, false) : !(named & ~none);
+    return is_winning ? sim_has_quorum_of(none, named, /*half=*/false) : !(named & ~none);
 }
 
 /* An excerpt may show a leader only by its resignation. Its log has every change of its role,
@@ -376,7 +381,8 @@ static bool is_leader_of_later_line(const sweep *s, const trace_event *now)
            !sim_has(with_role, l->leader) && l->began->at_us - now->at_us <= SILENCE_US_MAX;
 }
 
-/* Whether the server's log has not begun yet, but will begin under the current leader. */
+/* Whether the server's log has not begun yet, but will begin under the current leader: its
+ * first line names that leader without an obstacle, or has that leader's term. */
 static bool begins_under_leader(const sweep *s, sim_id id)
 {
     const trace_event *first = s->servers[id].next;
@@ -400,9 +406,12 @@ static bool leader_is_known(const sweep *s, const trace_event *now, sim_set cove
         return false; /* a majority is about to vote for its successor */
     if (now < l->shown && l->term && !(none & ~s->down))
         return true; /* a term has one leadership, which a later line still shows */
-    if (now >= l->shown && l->ended &&
-        (l->first_skipped || trace_observes(l->ended, SIM_OBSERVED_HAD_LEADER)))
-        return false; /* its successor took over at an unknown time */
+    /* After the last line that shows it, it may have ended at any time if terms are missing, or
+     * if only a later note tells that a server has had another leader. */
+    const bool has_undated_end =
+        l->ended && (l->first_skipped || trace_observes(l->ended, SIM_OBSERVED_HAD_LEADER));
+    if (now >= l->shown && has_undated_end)
+        return false;
     /* Some server must still be there that would have logged the leader's loss. */
     if (covered & ~s->restarting & ~s->deserted & ~s->campaigning & ~s->down)
         return true;
@@ -501,8 +510,10 @@ static void enter_state(sweep *s, const trace_event *now, trace_period state)
     s->in_period = true;
 }
 
-/* Logs never end at the same instant. They end stuck if only the end of a log ends the proof,
- * and the other logs end before that server's next campaign would be overdue. */
+/* Logs never end at the same instant, so a proven period often ends only because one log does.
+ * It lasts if the proof would still hold with that server's last state, and if all logs end
+ * within two intervals between campaigns, before which that server need not have logged
+ * another. */
 static bool lasts_to_the_end(const sweep *s, const trace_period *p, const trace_event *last)
 {
     sim_set covered = 0;
@@ -524,6 +535,8 @@ static void end_periods(sweep *s, const trace_event *last)
     const bool is_instant = trace_period_us(final) == 0;
     if (is_instant) /* lines with equal stamps may be in the wrong order */
         final->proven = false;
+    /* Go back through the unknown periods at the end, to the proven one from which they come.
+     */
     trace_period *stuck = final;
     while (!stuck->proven && follows_period(s, stuck))
         stuck--;
