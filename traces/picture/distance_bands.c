@@ -1,18 +1,30 @@
 /* distance_bands.c - says in a diagram with distant sites where messages take no time.
  *
- * `elect`, `settle` and `deliver` move a message at once, whatever its distance.  The first
- * such delivery gets a band, and so does the first one after it that takes time again. */
+ * `elect`, `settle` and `deliver` move a message at once, whatever its distance.  A band
+ * stands wherever deliveries change from taking time to taking none, or back; a command gets at
+ * most one. */
 #include "traces/picture/distance_bands.h"
 
-/* The message that this event delivers over a link with a distance, or NULL. */
+/* Of the first distance that lists both nodes, or 0.  Unlike sim_distance_of(), it also matches
+ * a message from a node to itself, if both sides of a distance have that node. */
+static sim_us least_latency(const sim_sites *sites, sim_id from, sim_id to)
+{
+    for (const sim_distance *d = sites->distances; d < sites->distances + sites->distances_n;
+         d++)
+        if ((sim_has(d->from, from) && sim_has(d->to, to)) ||
+            (d->is_two_way && sim_has(d->from, to) && sim_has(d->to, from)))
+            return d->latency.low;
+    return 0;
+}
+
+/* The message that this event delivers over a link whose distance always takes time.  NULL
+ * for any other event, and for a forged message. */
 static const message *distant_delivery(const excerpt *s, const trace_event *e)
 {
     const message *x = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
     if (!x || x->forged)
         return NULL;
-    const sim_distance *distance =
-        sim_distance_of(&s->t->sites, message_from(x), message_to(x));
-    return distance && distance->latency.low ? x : NULL;
+    return least_latency(&s->t->sites, message_from(x), message_to(x)) ? x : NULL;
 }
 
 static void add_band(excerpt *s, moment_list *bands, uint64_t seq, const char *words)
