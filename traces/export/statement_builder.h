@@ -25,10 +25,10 @@ typedef struct builder {
     const char *frame;
     bool is_disturbed; /* as in a statement */
     const server_cuts *cuts;
-    uint64_t drawn_us;  /* the end of the latest row that has a statement */
-    bool follows_gap;   /* the row that is being added does */
-    uint64_t folded_us; /* the end of the latest fold */
-    uint64_t divided;   /* a seq: a message from before it was sent above a fold or a fault */
+    uint64_t drawn_us;      /* the end of the latest row that has a statement */
+    bool follows_gap;       /* the row that is being added does */
+    uint64_t folded_us;     /* the end of the latest fold */
+    uint64_t divided;       /* the seq of the latest fold, fault or repair that has a row */
     uint64_t counted_until; /* a seq; earlier pages count the hidden messages before it */
     uint64_t stated_ms;     /* the latest time in a summary */
     sim_text text;          /* of the next statement */

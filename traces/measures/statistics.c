@@ -111,8 +111,8 @@ measure_sample measure_sample_of(const measure_series *series, measure_key key)
         /* A run without a value is worse than any complete one, and its seed is not known. */
         s.has_worst = worst->is_lower_bound || !failed_without_value;
     }
-    s.all_n +=
-        failed_without_value; /* each has the lower bound 0, as sim_alloc() has left it */
+    /* Each of these runs has the lower bound 0, as sim_alloc() has left its place. */
+    s.all_n += failed_without_value;
     assert(s.all_n <= series->runs);
     qsort(s.complete, s.complete_n, sizeof *s.complete, sim_order_of_u64);
     if (s.complete_n == s.all_n)

@@ -70,8 +70,8 @@ static void choose_widths(table *t)
     }
     if (t->m->series_n <= 1)
         return;
-    for (const measure_series *s = t->m->series; s < end;
-         s++) { /* a longer label gets its own line */
+    /* A label that is wider than LABEL_COLUMNS_MAX gets its own line, and does not count. */
+    for (const measure_series *s = t->m->series; s < end; s++) {
         sim_text text = {0};
         put_label_text(t, s->label, &text);
         if ((int)text.len + INDENT > t->label_columns && text.len + INDENT <= LABEL_COLUMNS_MAX)

@@ -267,7 +267,8 @@ static int32_t column_of_alike(const excerpt *s, const uint64_t *history, sim_id
  * those are still too many, the columns are handed out in this order:
  *
  *  1. Each site keeps one for its *rest*: the nodes that get no other.
- *  2. Each node that ever leads gets its own, even beyond `most`, up to LEADER_COLUMNS in all.
+ *  2. Each node that ever leads gets its own, until all columns number `most` or
+ *     LEADER_COLUMNS, whichever is more.
  *  3. The other histories get what is left, from left to right. */
 static void share_columns(excerpt *s, const node_order *order, sim_set shown, uint64_t *links,
                           int32_t most)

@@ -17,7 +17,7 @@
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/page.h"
 
-/* From the top of the page.  Remarks and long titles move all but the first further down. */
+/* From the top of the page.  Long titles and remarks move what is below them further down. */
 enum {
     TITLE_Y = 24 * PX, /* the baselines of the two titles on a screen */
     SECTION_Y = 42 * PX,

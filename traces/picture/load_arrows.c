@@ -4,7 +4,8 @@
  *        ( 40 more writes )
  *     n1 o--- AppendEntries --->| n2  the arrival, from a ring: it was sent earlier
  *
- * load_arrows.h says why. */
+ * load_arrows.h says why.  Before that, a moment that only sends after a short write to disk is
+ * joined to the moment that began the write. */
 #include "traces/picture/load_arrows.h"
 
 static bool is_in_band(moment *m)
@@ -62,9 +63,11 @@ static message *untangle_send(excerpt *s, moment *sender, message *x)
     if (!crosses_band)
         return x;
     message *stub = NULL;
-    if (!x->to->near) { /* a loss beside its sender is only drawn below the band */
+    /* A loss that stood beside its sender needs no stub: it moves to its receiver's lifeline.
+     */
+    if (!x->to->near) {
         stub = new_stub(s, x);
-        stub->resumes = true;
+        stub->resumes = true; /* its arrival has an arrow of its own below the band */
     }
     cut_from_sender(s, x, x->to);
     return stub;
@@ -84,7 +87,8 @@ static void untangle_sends(excerpt *s, moment *m)
     }
 }
 
-/* It has nothing to say, except perhaps that it has waited for its disk. */
+/* Whether a node's moment has nothing to show but the messages that it sends.  It may have one
+ * effect of the kind SEND, which says that these messages have waited for the disk. */
 static bool only_sends(const moment *m)
 {
     return m->kind == MOMENT_NODE && !m->received && !m->marks && !m->script && !m->ignored &&
@@ -118,7 +122,9 @@ static void count_bands_above(const excerpt *s)
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         const moment *shown = moment_shown_in(m);
-        if (shown->kind == MOMENT_FOLD && shown->seq == m->seq)
+        /* Of the moments in a band, only the one with the band's seq stands at its place. */
+        const bool stands_for_band = shown->kind == MOMENT_FOLD && shown->seq == m->seq;
+        if (stands_for_band)
             bands++;
         m->bands_above = bands;
     }

@@ -408,8 +408,8 @@ static bool is_turn_drawn(const excerpt *s, const sim_turn *turn)
         return false; /* it was over before the section */
     const uint64_t first = routine_turn_seq(turn);
     const bool begins_here = first >= s->first && first <= s->last;
-    if (begins_here) { /* if a band counts it, it has no arrows even where its answer is drawn
-                        */
+    if (begins_here) {
+        /* If a band counts it, it has no arrows even where its answer is drawn. */
         const moment *m = moments_of(&s->index, first);
         return !m || is_drawn(m);
     }

@@ -105,8 +105,8 @@ static void mark_open_requests(excerpt *s, moment_list *out)
             continue;
         moment *m = new_mark(s, &s->t->events[s->last - 1], open_words(s, &open[i]));
         notes_add_column(m, i);
-        if (out->n &&
-            out->at[out->n - 1]->at_us > m->at_us) /* time has passed since that event */
+        /* Time may have passed since the last event. */
+        if (out->n && out->at[out->n - 1]->at_us > m->at_us)
             m->at_us = out->at[out->n - 1]->at_us;
         moments_add(out, m);
     }

@@ -39,19 +39,22 @@ static void add_text(layout *l, phrase_list *list, look as, const char *text)
 static bool is_named_by_sender(const moment *m)
 {
     const moment *sender = m->received->from ? moment_shown_in(m->received->from) : NULL;
+    const bool name_has_count = m->count != 1 && !m->near; /* "×3", which that card lacks */
     return sender && sender->broadcasts && !m->received->call && !m->far_from_sender &&
-           !m->marks && !m->ignored && (m->count == 1 || m->near);
+           !m->marks && !m->ignored && !name_has_count;
 }
 
 /* How many of the first pieces of the moment's message its sender's card has said already.
- * message_words() gives the name first.  Then come the fields, but for a loss its fate. */
+ * The first piece of message_words() is the name.  The second has the fields if the message
+ * arrives.  If it is lost, the second says how, which the sender has not said. */
 static uint32_t pieces_said_by_sender(const moment *m, const pieces *words)
 {
+    enum { NAME = 1, NAME_AND_FIELDS = 2 };
     if (!is_named_by_sender(m))
         return 0;
     if (m->kind == MOMENT_NODE)
-        return 2;
-    return words->n > 1 ? 1 : 0; /* a loss keeps its name if it has nothing else to say */
+        return NAME_AND_FIELDS;
+    return words->n > NAME ? NAME : 0; /* a loss that has only its name keeps that */
 }
 
 static void add_message(layout *l, const moment *m, phrase_list *list)
@@ -76,9 +79,8 @@ static int rank_of(const effect *x, const piece *first)
     return look_is_box(first->look) ? RANK_BOX : RANK_OTHER;
 }
 
-/* Adds a phrase for each effect of this rank, but one for a term and its vote: "T1→T2 votes
- * n1".
- */
+/* Adds a phrase for each effect of this rank.  A term and the vote after it share one phrase:
+ * "T1→T2 votes n1". */
 static void add_effects_of_rank(layout *l, const moment *m, int rank, phrase_list *list)
 {
     pieces words = {0};
@@ -121,9 +123,9 @@ const phrase *phrases_of(layout *l, moment *m)
     add_effects(l, m, &list);
     for (const paragraph *p = m->text; p; p = p->next)
         add_text(l, &list, p->look, p->text);
-    /* Narrow columns have no room to repeat "RequestVote T3 last 2@2" at each receiver.
-     * A card that also has a message of its own gets long by this, and does it only if it must.
-     */
+    /* With cards, the sender names a broadcast once: "RequestVote T3 last 2@2" has no room at
+     * each receiver.  A moment that also receives a message would get a long card, so it names
+     * its broadcast only if the columns are very narrow. */
     enum { NARROW = 60 * PX };
     pieces sent = {0};
     if (l->cards && (!m->received || l->lane < NARROW))
@@ -174,7 +176,7 @@ static bool break_after(layout *l, const piece *p, const char *mark, int32_t roo
     const char *first = sim_arena_text(&l->s->arena, p->text, (size_t)(first_end - p->text));
     if (!fits(l, p, first, room) || !fits(l, p, rest, room))
         return false;
-    begin_line(out);
+    begin_line(out); /* the first part does not share a line with the piece before it */
     add_part(out, p, first);
     add_part(out, p, rest);
     out->penalty += COST_BREAK;
@@ -205,7 +207,7 @@ static void break_words(layout *l, const piece *p, int32_t room, wrapped *out)
         add_part(out, p, line);
         text += strspn(text, " \n");
     }
-    begin_line(out);
+    begin_line(out); /* the next piece does not continue the last of these lines */
 }
 
 /* Adds the piece whole if it fits, else in two parts at a natural place, and else by words. */

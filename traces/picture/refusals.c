@@ -82,8 +82,8 @@ static const char *newer_log_words(excerpt *s, const char *words, sim_set server
 
 enum { REASONS_MAX = 4 };
 
-typedef struct reason_list { /* the different reasons of the refusals that one moment receives
-                              */
+/* The different reasons of the refusals that one moment receives. */
+typedef struct reason_list {
     const char *words[REASONS_MAX];
     sim_set servers[REASONS_MAX]; /* that gave each */
     uint32_t n;

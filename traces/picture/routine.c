@@ -120,8 +120,8 @@ static void survey_moments(excerpt *s)
         const bool begins_moment = m->seq == seq;
         if (begins_moment)
             m->load.is_idle = m->load.is_late = is_late(s, m, last_change);
-        if (begins_moment ||
-            e->kind == SIM_EVENT_ROLE) /* a win is in the stage that it begins */
+        /* A win is in the stage that it begins. */
+        if (begins_moment || e->kind == SIM_EVENT_ROLE)
             m->load.stage = stage;
         m->load.catches_up |= appends_missed_entry(s, m, e, stage_began);
         link_answer(s, e);
@@ -252,8 +252,8 @@ static void show_grounds(const excerpt *s, moment *m)
 
 static void show_notable_moments(const excerpt *s)
 {
-    uint32_t caught_up_in[SIM_NODES_MAX + 1] = {
-        0}; /* by node: its last shown catch-up's stage */
+    /* By node: the stage in which its catch-up was last shown. */
+    uint32_t caught_up_in[SIM_NODES_MAX + 1] = {0};
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         if (m->load.part == LOAD_NONE)
@@ -305,7 +305,8 @@ static void keep_all_requests(const excerpt *s)
 }
 
 /* Two things can be routine: what happens while a load runs, and the repeated campaigns of a
- * minority.  The second are looked for in any long section that was simulated. */
+ * minority.  The second are looked for if the loads get bands, and else only in a long
+ * section that was simulated. */
 bool routine_choose(excerpt *s)
 {
     const size_t turns_n = place_turns(s);

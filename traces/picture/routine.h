@@ -53,7 +53,8 @@ static inline bool routine_turn_is_request(const sim_turn *turn)
            turn->fate == SIM_TURN_FAILED;
 }
 
-typedef struct failed_campaign { /* a timer has begun it, and no node wins its term */
+/* A timer has begun it, and it has ended.  For an election, no node wins its term. */
+typedef struct failed_campaign {
     const trace_campaign *of;
     const moment *first; /* in which it begins */
     bool is_counted;     /* by a band, because it only repeats an earlier one */

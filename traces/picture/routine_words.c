@@ -6,7 +6,11 @@
  *
  * A request counts for the band in which it begins, with the outcome that it has in the end.
  * A success is plain "ok" only if it comes within the band's period, or promptly after it and
- * before the next repair.  Otherwise it has "waited". */
+ * before the next repair.  Otherwise it has "waited".
+ *
+ * A band has two ends.  Its *period* ends when its last request is due: `period_end_us` for one
+ * load, and `last_due_us` for all loads.  Its last moment, which may be a later message, is at
+ * `band_end_us`, or `end_us` in `traffic`. */
 #include "traces/model/typed_fields.h"
 #include "traces/picture/routine.h"
 
@@ -49,9 +53,11 @@ static const char *outcome_words(excerpt *s, const sim_turn *turn)
 
 bool routine_is_counted(const moment *m)
 {
-    const sim_turn *earliest = m->shown_in->fold.earliest;
-    return m->load.stage == m->shown_in->load.stage &&
-           (!earliest || m->at_us / 1000 >= earliest->due / 1000);
+    const moment *band = m->shown_in;
+    const sim_turn *first_request = band->fold.earliest;
+    /* In whole milliseconds, as the band prints its period. */
+    const bool is_before_period = first_request && m->at_us / 1000 < first_request->due / 1000;
+    return m->load.stage == band->load.stage && !is_before_period;
 }
 
 const char *routine_period_words(excerpt *s, uint64_t from_us, uint64_t to_us)
@@ -227,9 +233,9 @@ typedef struct campaigns {
 typedef struct traffic { /* all that a band counts besides requests */
     uint64_t messages, hidden, lost, late, refusals, chunks, snapshots, outages;
     campaigns pre_votes, elections; /* that begin in the band */
-    campaigns
-        earlier;    /* counts messages of earlier elections, and the nodes that they change */
-    sim_set missed; /* the receivers of the lost messages */
+    /* Counts messages of earlier elections, and the nodes that they change. */
+    campaigns earlier;
+    sim_set missed;       /* the receivers of the lost messages */
     sim_set catching_up;  /* the nodes that get missed entries */
     uint64_t last_due_us; /* of the requests of all loads */
     uint64_t end_us;      /* of the band's last moment */
@@ -250,7 +256,8 @@ static bool brings_unexplained_term(const traffic *sum, const moment *m)
         return false;
     const failed_campaign *c = m->load.campaign;
     /* A pre-vote has no term of its own, but its messages can reveal a higher one. */
-    const bool brings_term = c->of->term || m->after.term > c->first->after.term;
+    const bool is_pre_vote = c->of->term == 0;
+    const bool brings_term = !is_pre_vote || m->after.term > c->first->after.term;
     return brings_term && m->after.term > sum->elections.highest_term;
 }
 
@@ -281,6 +288,8 @@ static traffic traffic_of(const excerpt *s, const moment *band)
 {
     traffic sum = {0};
     for (const moment *m = band->fold.routine; m; m = m->next_folded) {
+        /* The end, the campaigns and the hidden messages include the stray moments that
+         * routine_is_counted() leaves out of all other counts. */
         sum.end_us = m->at_us;
         if (m->load.campaign)
             count_campaign_step(&sum, m);
@@ -307,12 +316,14 @@ static void add_campaigns(excerpt *s, moment *band, const campaigns *of, const c
                           const char *link)
 {
     sim_arena *a = &s->arena;
-    if (of->n)
-        moment_add_text(s, band, LOOK_VOTE, NULL,
-                        words_join(a, noun ? words_count(a, of->n, noun) : "", link,
-                                   trace_servers_words(a, s->t, of->nodes),
-                                   of->highest_term ? ", up to T" : NULL,
-                                   words_number(a, of->highest_term), NULL));
+    if (!of->n)
+        return;
+    const char *up_to =
+        of->highest_term ? words_join(a, ", up to T", words_number(a, of->highest_term), NULL)
+                         : "";
+    moment_add_text(s, band, LOOK_VOTE, NULL,
+                    words_join(a, noun ? words_count(a, of->n, noun) : "", link,
+                               trace_servers_words(a, s->t, of->nodes), up_to, NULL));
 }
 
 /* How a band without requests begins. */

@@ -133,7 +133,8 @@ static void choose_indexes(const strip *s, panel *p, uint64_t last, uint64_t com
         add_index(p, trace_model_node(s->now, id)->commit, room);
     for (sim_id id = 0; (id = sim_next(servers, id));)
         add_index(p, trace_model_node(s->now, id)->snapshot.index, room);
-    /* A short log is shown whole, and of a long one the newest entries that some server has. */
+    /* Then come all indexes of a short log, or the newest of a long one that are not compacted.
+     */
     const uint64_t left_out =
         last <= SLOTS_MAX ? 0 : sim_max(last - (SLOTS_MAX / 2), compacted);
     for (uint64_t index = last; index > left_out; index--)

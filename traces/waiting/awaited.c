@@ -169,8 +169,8 @@ static void explain_term(inquiry *q, const goal *g)
         return;
     }
     wait_say_forgotten_term(q, g->id);
-    const trace_campaign *ahead =
-        trace_latest_campaign(q->account); /* with a sufficient term */
+    /* The latest campaign with a sufficient term. */
+    const trace_campaign *ahead = trace_latest_campaign(q->account);
     while (ahead && ahead->term < g->number)
         ahead = ahead->previous;
     const sim_set in_pre_vote = nodes_in_pre_vote(q);
@@ -353,7 +353,8 @@ static void explain_violation(inquiry *q, const goal *g)
     q->is_settled = true;
 }
 
-/* How each subject of a condition is explained.  A subject without a row gets no sentence. */
+/* How each subject of a condition is explained.  A subject without a row gets no sentence
+ * from this table; wait_for_part() handles negations and equalities before it. */
 static const struct explanation {
     void (*explain)(inquiry *q, const goal *g);
     const char *count; /* for a counter that may have passed the awaited number: its name */

@@ -47,7 +47,8 @@ static bool is_worth_naming(const inquiry *q, sim_id leader, uint64_t index)
     return trace_kind_at(q->model, leader, index) != SIM_ENTRY_NOOP;
 }
 
-/* The entry to tell of.  While time flows, it is the oldest that holds the wanted one up. */
+/* The entry to tell of: the wanted one, or while time flows the oldest uncommitted one up to it
+ * that is worth naming.  An entry of an older term gives way to the first of the leader's. */
 static uint64_t stuck_index(const inquiry *q, sim_id leader, uint64_t wanted)
 {
     const trace_node *n = wait_node(q, leader);

@@ -5,8 +5,7 @@
  *
  *     no path      Only n1 is left to vote; a quorum is 2 of 3.
  *     no timer     No timer fires while time stands still; try `timeout n1` or `advance`.
- *     no votes     n1 started 1 election: n2 refuses, because its log is ahead (2@1 against
- * 1@1).
+ *     no votes     n1 started 1 election: n2 refuses, because its log is ahead.
  *
  * wait_for_election(), at the end, sorts the candidates into these cases. */
 #include "sim/engine_modes.h"
@@ -263,7 +262,7 @@ static sim_set without_former_candidates(const inquiry *q, sim_set nodes, uint64
 
 /* Says why these voters do not campaign.  Each gets the first reason that applies: something
  * keeps restarting its timer, its timer misbehaves, or it just has not begun yet.
- * has_candidate: another of the nodes in question campaigns, so the last is not worth saying.
+ * has_candidate: another of the nodes in question campaigns, so the third reason is left out.
  */
 static void explain_idle_voters(inquiry *q, sim_set idle, bool has_candidate)
 {
@@ -280,7 +279,7 @@ static void explain_idle_voters(inquiry *q, sim_set idle, bool has_candidate)
         const sim_set faulty = wait_say_faulty_timers(q, unexplained);
         unexplained &= ~faulty;
     }
-    if (!unexplained || !is_stable) /* wait_say_instability() tells of the latter */
+    if (!unexplained || !is_stable) /* wait_say_instability() tells of unstable leaders */
         return;
     if (!q->leader)
         say_last_step_down(q, has_candidate);
@@ -336,7 +335,7 @@ static void name_elections(inquiry *q, sim_set started)
     wait_name_campaigns(q, started);
     if (q->leader)
         return;
-    if (q->t->foreign) /* it has no legs that would show which stopped voters matter */
+    if (q->t->foreign) /* a recording has no legs to show which stopped voters matter */
         wait_blame(q, wait_voters(q, wait_best_informed(q)), WAIT_STOPS);
     else if (office)
         wait_blame(q, sim_one(office->leader), WAIT_STOPS);
@@ -367,9 +366,9 @@ static void explain_no_path(inquiry *q, sim_set candidates)
     wait_say_no_majority(q, candidates);
     wait_say_instability(q);
     wait_drop_citations(q);
+    /* Count now, before another part of the condition moves the wait's beginning. */
     if (!q->leader)
-        wait_count(
-            q); /* now, before another part of the condition moves the wait's beginning */
+        wait_count(q);
 }
 
 /* connected: the candidates with a path to a majority.  started: all that have campaigned. */

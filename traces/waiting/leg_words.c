@@ -22,8 +22,8 @@ const char *wait_node_fault(inquiry *q, const trace_fault *f, sim_set nodes)
 
 typedef struct ends { /* `own` waits for the `others` */
     const char *own, *others;
-    bool is_back;  /* the fault is on the way from the others */
-    bool is_mixed; /* for some of them, it is only on the other way */
+    bool is_back;       /* the fault is on the way from the others */
+    bool has_other_way; /* some of the others are delayed only in the opposite direction */
 } ends;
 
 static ends ends_of(inquiry *q, const wait_clause *c)
@@ -31,13 +31,14 @@ static ends ends_of(inquiry *q, const wait_clause *c)
     const trace_path_leg *leg = c->leg;
     const sim_id own = leg->leader ? leg->leader : leg->node;
     const bool is_back = wait_fault_is_back(leg);
+    const sim_set only_opposite = is_back ? c->outward & ~c->back : c->back & ~c->outward;
     return (ends){wait_name(q, own), wait_names(q, c->nodes), is_back,
-                  (is_back ? c->outward & ~c->back : c->back & ~c->outward) != 0};
+                  .has_other_way = only_opposite != 0};
 }
 
 static const char *way_of(inquiry *q, ends e)
 {
-    if (e.is_mixed)
+    if (e.has_other_way)
         return wait_format(q, "between %s and its peers %s", e.own, e.others);
     return wait_format(q, "from %s to %s", e.is_back ? e.others : e.own,
                        e.is_back ? e.own : e.others);
@@ -63,11 +64,17 @@ static const char *after_fault(inquiry *q, const wait_clause *c, ends e)
     if (!next)
         return wait_format(q, "%s, but TCP is still stalled", fault);
     const bool leader_sends = next->node == next->leader; /* else one of its peers does */
-    const bool is_one_way = !c->has_both_ways;
-    /* Each connection has its own time, and `next` has the earliest. */
-    const bool has_later = is_one_way && c->has_later_attempt && sim_count(c->nodes) > 1;
-    /* The reader knows the peers if an earlier sentence shows the fault. */
-    const bool names_peers = leader_sends && is_one_way &&
+    /* Each stalled connection has its own next attempt, and `next` is the earliest.  If the
+     * leader makes some attempts and its peers others, only `next` is told.  Otherwise:
+     *
+     *     the leader's, at one time       n1 retransmits only at 3.1s (to n2 and n3)
+     *     the leader's, at several times  n1 retransmits only at 3.1s or later (to n2 and n3)
+     *     the peers', at one time         n2 retransmits only at 3.1s
+     *     the peers', at several times    n2 and n3 retransmit only at 3.1s or later */
+    const bool one_side_sends = !c->has_both_ways;
+    const bool has_later = one_side_sends && c->has_later_attempt && sim_count(c->nodes) > 1;
+    /* The first form leaves the peers out if an earlier sentence shows the fault's line. */
+    const bool names_peers = leader_sends && one_side_sends &&
                              (has_later || !wait_has_cited_line(q, leg->fault.set->line));
     const sim_set senders = has_later && !leader_sends ? c->nodes : sim_one(next->node);
     return wait_format(q, "%s, but %s %s%s only at %s%s%s", fault, wait_names(q, senders),
@@ -81,7 +88,8 @@ static const char *cut_words(inquiry *q, const wait_clause *c, ends e)
 {
     const trace_path_leg *leg = c->leg;
     const sim_id own = leg->leader ? leg->leader : leg->node;
-    /* The peers that are cut only in the other direction than the leg of the clause. */
+    /* The peers that are not cut in the direction of the clause's leg.  They get the other
+     * verb: "n1 cannot reach n2, and cannot hear n3". */
     const sim_set other_way =
         c->nodes & ~(e.is_back ? c->back : c->outward) &
         ~trace_peers_with_fault(q->model, &leg->fault, own, c->nodes, e.is_back,
@@ -209,7 +217,8 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
     if (leg->transit == TRACE_TRANSIT_FLYING && leg->send)
         return wait_format(q, "%s %s", wait_name(q, own),
                            wait_exchanges(q, own, c->nodes, !c->is_beside_fault));
-    if (leg->send || leg->voter != leg->leader)
+    const bool awaits_other_node = leg->send || leg->voter != leg->leader;
+    if (awaits_other_node)
         return wait_format(q, "%s %s not replied", names, wait_verb(c->nodes, "has", "have"));
     const request_entry *entry =
         leg->request ? request_entry_of(q->model, leg->request, q->seq) : NULL;
@@ -231,7 +240,10 @@ const char *wait_clause_words(inquiry *q, const wait_clause *clause)
     wait_cite(q, leg->evidence ? leg->evidence : leg->send);
     if (!f->set)
         return ordinary_words(q, c);
-    if (f->peer || (f->ended && leg->transit == TRACE_TRANSIT_LOST))
+    const bool is_of_link = f->peer != 0;
+    /* Once a node's fault is over, "n2 is down" would be false, so the loss is told instead. */
+    const bool is_loss_to_ended_fault = f->ended && leg->transit == TRACE_TRANSIT_LOST;
+    if (is_of_link || is_loss_to_ended_fault)
         return link_fault(q, c);
     return wait_node_fault(q, f, c->faulty | sim_one(f->node));
 }

@@ -379,7 +379,7 @@ void trace_outage_fates(const trace *t, const trace_outage *o, uint32_t clauses_
     uint64_t total = 0;
     uint64_t other_failures = 0; /* that no clause has told yet */
     uint64_t other_committed = 0;
-    bool all_were_late = true; /* so far; until then, service has not returned */
+    bool all_were_late = true; /* of the requests so far */
     for (size_t i = 0; i < o->gap->turns_n; i++) {
         group g = fate_of(t, o, &o->client->turns[o->gap->first_turn + i],
                           /*may_be_new=*/!all_were_late || i + 1 == o->gap->turns_n);

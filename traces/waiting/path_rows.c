@@ -22,8 +22,8 @@ typedef struct table {
     /* The attempt's time between client and node, if `us` is not 0.  It is set aside until the
      * next row shows where it belongs. */
     wait_row travel;
-    sim_us
-        barrier_us; /* no row is continued across another's stretch that is longer than this */
+    /* No row is continued across another row's stretch that is longer than this. */
+    sim_us barrier_us;
 } table;
 
 static bool is_travel(const trace_path_leg *leg)

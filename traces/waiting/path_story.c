@@ -835,7 +835,7 @@ static bool has_gaps(const wait_rows *rows, const wait_row *row)
 
 bool wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *path)
 {
-    enum { REST_SHARE = 6 }; /* what no row has gets one above a sixth of the time */
+    enum { REST_SHARE = 6 }; /* the time outside all rows is told if it exceeds a sixth */
     teller s = {q, subject, .path = path};
     wait_rows_of(path, &s.rows);
     wait_drop_citations(q);

@@ -275,7 +275,8 @@ static void say_lag_of_targets(inquiry *q, wait_request r)
 
 /* The functions below return what wait_explain_refusal() does. */
 
-/* Only a session's client tries again.  For others, the later events change nothing. */
+/* Whether the request was answered at once, and has no session, whose client would try again.
+ * Then later events change nothing. */
 static bool is_last_word(wait_request r)
 {
     return wait_is_answered_at_once(r) && !r.response->as->request.session;

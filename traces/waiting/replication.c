@@ -12,11 +12,11 @@ enum { BATCHES_MIN = 3 };    /* in a row, before they show that their size sets 
 
 typedef struct acknowledgments { /* of one entry, at its leader */
     sim_set certain;             /* the leader, and the nodes from which one has arrived */
-    sim_set
-        possible; /* the nodes from which one has arrived, or a reply without a known index */
+    /* The nodes from which one has arrived, or a reply without a known index. */
+    sim_set possible;
     const trace_event *lost[SIM_NODES_MAX + 1]; /* the drop of each node's latest lost one */
-    bool all_accepted; /* no message to the leader, votes aside, was lost, ignored or a refusal
-                        */
+    /* No message to the leader, votes aside, was lost, ignored or a refusal. */
+    bool all_accepted;
 } acknowledgments;
 
 static acknowledgments acknowledgments_of(const inquiry *q, sim_id leader, uint64_t index,

@@ -256,7 +256,8 @@ static void explain_nodes(inquiry *q, wait_request r, bool is_stopped,
     else if (q->timers_run) /* says who leads instead, or why no node does */
         wait_for_contact(q, q->leader ? q->leader : asked);
 
-    /* The leader's work is nothing to a request that another node has turned down for good. */
+    /* The leader's work does not matter if another node has refused the request with
+     * 'no_leader_yet', and has appended no entry for it. */
     if (is_turned_down && !leads && !r.index &&
         sim_equals(trace_answer_words(r.response), "no_leader_yet"))
         return;

@@ -5,8 +5,9 @@
  *
  * The other parts follow a failure back through the last messages.  That chain can end before
  * it reaches a fault, and where it ends depends on the engine.  This part starts from the
- * faults instead.  It says what each one has done, and does not claim that it is the cause.  It
- * adds nothing when a leg explains the wait. */
+ * faults instead.  It says what each one has done, and does not claim that it is the cause.  If
+ * a sentence already shows a fault that has delayed a leg, no further fault is examined, and
+ * only wait_say_silence_after_heal() may add a sentence. */
 #include "traces/waiting/inquiry.h"
 
 #include <assert.h>
@@ -32,7 +33,8 @@ static bool has_ended_in_part(const inquiry *q, const trace_fault_span *f)
 
 typedef struct effects { /* while it was in force */
     uint64_t lost;
-    bool has_write, has_campaign, has_stall;
+    bool has_write; /* one of its nodes has written or crashed; see dormant_words() */
+    bool has_campaign, has_stall;
 } effects;
 
 static bool is_stalled_by(const trace_fault_span *f, const trace_event *e)
@@ -45,7 +47,7 @@ static bool is_stalled_by(const trace_fault_span *f, const trace_event *e)
 
 static effects effects_of(const inquiry *q, const trace_fault_span *f)
 {
-    /* Ordered errors end with the write that gets the last of them. */
+    /* `disk n1 error write 3` ends with the third failed write, which the loop below omits. */
     effects seen = {.has_write = f->ended && trace_disk_op(f->ended) == SIM_DISK_OP_FAILED};
     const trace_event *end = f->ended ? f->ended : q->t->events + q->seq;
     for (const trace_event *e = f->command; e < end; e++) {
@@ -119,8 +121,10 @@ static bool delays_wait(const inquiry *q, const trace_event *start, const trace_
     return !end || (end->at_us != start->at_us && end->seq >= wait_seq(q->began));
 }
 
-/* The leg of this message, if a fault has kept it from the wait; else one without a fault.
- * reached: the nodes that its sender has reached later, but before the wait. */
+/* The leg of this message, with the fault that it has met when it was sent.  The leg has no
+ * fault if the harm was over before the wait began, or if a delay took no time.
+ * reached: the nodes that got a message from the same sender after this one was sent, and
+ * before the wait began. */
 static trace_path_leg leg_of_message(const inquiry *q, const trace_fault_span *f,
                                      const trace_event *send, sim_set reached)
 {
@@ -211,11 +215,8 @@ static bool is_cited(const inquiry *q, const trace_fault_span *f)
 }
 
 /* Whether the fault has done less than an author may expect of it. */
-static bool falls_short(inquiry *q, const trace_fault_span *f)
+static bool falls_short(inquiry *q, const trace_fault_span *f, effects seen)
 {
-    const effects seen = effects_of(q, f);
-    if (!q->sentences_n) /* there is nothing else to say */
-        return true;
     if (dormant_words(q, f, seen))
         return true;
     const bool is_crash = f->kind == TRACE_FAULT_DOWN;
@@ -250,17 +251,20 @@ static bool is_worth_naming(inquiry *q, const trace_fault_span *f, bool expects_
         return true;
     if (!expects_effect)
         return false;
+    const effects seen = effects_of(q, f);
     if (cites_other_fault) /* then only one that has not acted at all */
-        return dormant_words(q, f, effects_of(q, f)) != NULL;
-    return falls_short(q, f);
+        return dormant_words(q, f, seen) != NULL;
+    const bool has_nothing_else_to_say = q->sentences_n == 0;
+    return has_nothing_else_to_say || falls_short(q, f, seen);
 }
 
 void wait_say_scripted_faults(inquiry *q, bool expects_effect)
 {
     if (q->t->foreign || q->has_overshot)
         return;
-    wait_drop_citations(q);
+    wait_drop_citations(q); /* of earlier words that became no sentence */
     wait_say_silence_after_heal(q);
+    /* If a sentence shows a fault that has delayed a leg, the wait is explained. */
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)
         if (wait_has_cited_line(q, trace_fault_origin(&d->leg.fault)->line))
             return;
@@ -288,6 +292,6 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
             wait_say(q, WAIT_SCRIPTED, "%s %s", wait_command_words(q, f->command), effect);
             named++;
         }
-        wait_drop_citations(q);
+        wait_drop_citations(q); /* so that the next fault does not inherit them */
     }
 }

@@ -99,7 +99,8 @@ trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trac
         if (changing->kind == SIM_EVENT_RESPONSE && changing->cause > fault)
             insert_into_trail(&trail, &t->events[changing->cause - 1]);
     }
-    /* Each sentence adds its latest event, unless that is only the fault's own effect. */
+    /* Each sentence adds its latest event, if that lies between the latest fault and the
+     * failure, and is not that fault's direct effect. */
     for (uint32_t i = why->lines_n; i-- && trail.n + 1 < TRACE_TRAIL_STOPS;) {
         const trace_waiting_line *sentence = &why->lines[i];
         const uint64_t latest =
@@ -207,7 +208,8 @@ void wait_find_outage_trail(const inquiry *q, const trace_outage *o, const trace
         wait_add_leg_to_trail(trail, delayed, fault);
     }
     wait_add_to_trail(trail, fault || office ? fault : load);
-    /* A named fault that has held up the elections for half of the outage is a stop too. */
+    /* A named fault that has held up the elections for half of the outage is a stop too, unless
+     * it came after the fault that has taken the most time. */
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++) {
         const trace_event *origin = trace_fault_origin(&d->leg.fault);
         if (wait_has_cited_line(q, origin->line) && d->us * 2 >= sim_gap_length(o->gap) &&
