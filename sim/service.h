@@ -89,8 +89,8 @@ typedef struct sim_service_client {
         sim_id node;            /* 0: there has been none, or trouble since */
         uint64_t term;
         sim_us took, took_most;
-        bool is_disturbed; /* the scenario has interfered since its request began */
-        sim_us disturbed_at;
+        bool is_disturbed;   /* the scenario has interfered since its request began */
+        sim_us disturbed_at; /* when it first did so, without skipped time */
     } success;
     struct { /* skipped time that may yet turn out to be only unobserved */
         bool is_undecided;
@@ -105,7 +105,8 @@ typedef struct sim_service {
     size_t clients_n, clients_capacity;
 
     /* The rest is private. */
-    sim_us now, skipped, disturbed_at;
+    sim_us now, skipped;
+    sim_us last_disturbed_at; /* the latest possible fault, without skipped time */
     uint64_t seq, command;
     bool is_measured, is_flowing;
     uint64_t terms[SIM_NODES_MAX + 1];

@@ -110,6 +110,7 @@ static void update_gaps(const sim_service *s, sim_service_client *c)
     sim_gap *gap = open_gap(c);
     if (gap) {
         gap->ended = s->now;
+        /* Skipped time counts as an outage until a success takes it back. */
         gap->is_incomplete = gap->skipped || has_stalled(s, c, PATIENCE_AT_END);
     }
     if (c->skip.is_undecided)
@@ -182,10 +183,11 @@ static void add_intervals(const sim_service *s, sim_service_client *c, size_t at
                                          .after = s->seq,
                                          .first_turn = at,
                                          .is_measured = s->is_measured};
+        /* When the gap began, by flowed().  That clock stands still during a skip. */
         c->gap_flowed = turn->fate == SIM_TURN_SKIPPED ? flowed(s) : c->due - s->skipped;
     }
     sim_gap *gap = &c->gaps[c->gaps_n - 1];
-    if (at < gap->first_turn)
+    if (at < gap->first_turn) /* a waiting request is older than the turn that began the gap */
         gap->first_turn = at;
     gap->turns_n = c->turns_n - gap->first_turn;
     const uint64_t measured = s->is_measured ? n : 0;
@@ -289,7 +291,8 @@ static void pass_skipped_time(const sim_service *s, sim_service_client *c, sim_u
 static void decide_skip(const sim_service *s, sim_service_client *c, const sim_turn *served,
                         sim_id node)
 {
-    /* A term has one leader, so two successes in one term have the same. */
+    /* One term is taken for one leader.  That misses a takeover within the term, which an
+     * engine with leaders_ordered_by_node can have. */
     const bool has_same_leader = s->terms[node] == c->success.term;
     if (!has_same_leader || has_stalled(s, c, PATIENCE_AT_SKIP)) {
         c->skip.is_undecided = false; /* it stays an outage */
@@ -362,7 +365,7 @@ static void take_success(const sim_service *s, sim_service_client *c, size_t at,
     c->success.took = flowed(s) - began;
     if (c->success.took > c->success.took_most)
         c->success.took_most = c->success.took;
-    if (began >= s->disturbed_at) /* the whole request came after the latest fault */
+    if (began >= s->last_disturbed_at) /* the whole request came after the latest fault */
         c->success.is_disturbed = false;
 }
 
@@ -375,6 +378,8 @@ static void take_write(sim_service *s, sim_service_client *c, const sim_event *e
         begin_turn(s, c, SIM_TURN_UNDER_WAY, 1);
         c->turns[c->turns_n - 1].request = e->seq;
     } else if (last->fate == SIM_TURN_FAILED) {
+        /* The nodes asked so far have refused at once, but this one may still serve the turn.
+         */
         set_fate(c, c->turns_n - 1, SIM_TURN_UNDER_WAY);
         c->turns[c->turns_n - 1].answer = 0;
     }
@@ -497,14 +502,16 @@ static void begin_load(sim_service *s, const sim_event *e)
 /* Notes a crash, or with `crashed` 0 a command that may be a fault.  See has_stalled(). */
 static void disturb(sim_service *s, sim_id crashed)
 {
-    s->disturbed_at = flowed(s);
+    s->last_disturbed_at = flowed(s);
     for (size_t i = 0; i < s->clients_n; i++) {
         sim_service_client *c = &s->clients[i];
         if (!c->success.is_disturbed)
             c->success.disturbed_at = flowed(s);
         c->success.is_disturbed = true;
+        /* Some libraries lead the same term again after a restart, so a crash of the load's
+         * server ends that leadership.  `crashed` 0 matches a load without a working server. */
         if (crashed == c->success.node)
-            forget_leader(c); /* some libraries lead the same term again after a restart */
+            forget_leader(c);
     }
 }
 

@@ -4,9 +4,9 @@
  * observers pays nothing for them. Quorums follow from the claims of delivered messages, or
  * from their standard names. Where neither tells what a message says, no quorum is named.
  *
- * A *claim* is what an engine says that a message means: a vote, or an acknowledgment.  Each
- * server remembers the newest such *support* from each node.  If n1 commits index 5 after the
- * `ok` of n2 and its own write, those two events become the `causes` of the commit.
+ * A *claim* is what an engine says that a message means, such as a vote or an acknowledgment.
+ * Each server remembers the newest such *support* from each node.  If n1 commits index 5 after
+ * the `ok` of n2 and its own write, those two events become the `causes` of the commit.
  *
  * Branches with SIM_OLD_CLAIMS_MAJORITIES reproduce the fields of an earlier release, so that
  * its traces still replay. */

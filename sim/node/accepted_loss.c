@@ -306,8 +306,7 @@ static uint64_t held_by_others(const sim *t, const sim_node *n, const sim_recove
     uint64_t most = 0;
     for (const sim_node *other = t->node + 1; other <= t->node + t->nodes; other++) {
         bool counts;
-        if (sim_has(t->loss.restarting,
-                    other->id)) /* the same command is about to restart it */
+        if (sim_has(t->loss.restarting, other->id)) /* by the same command */
             counts = other != n && how->keeps_disk;
         else
             counts = other->lifecycle != SIM_CRASHED &&
@@ -330,8 +329,8 @@ bool sim_loss_before_restart(sim *t, const sim_node *n, const sim_recovery *how)
         return false;
     }
     sim_proposals_release_failures(t);
-    sim_check_holding own = {
-        0}; /* of the log that it will start with; a wiped one has nothing */
+    /* What the log holds with which the node will start.  A wiped one holds nothing. */
+    sim_check_holding own = {0};
     const sim_disk *disk = NULL;
     if (how->backup) {
         own = sim_check_backup_holds(t->check, how->backup->seq);

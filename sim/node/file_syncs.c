@@ -148,8 +148,8 @@ void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
     if (!files || t->violation.invariant)
         return;
     submit_syncs(t, n, cause);
-    /* The disk acts at once if it is to fail, or if no clock runs that would complete its
-     * syncs. */
+    /* The disk acts at once if it is to fail.  So does a busy one when no clock runs that would
+     * complete its syncs, unless the scenario holds it. */
     if (sim_files_will_fail(n) || (sim_disk_busy(&n->disk) && !t->timed && !n->disk.held))
         n->due |= SIM_DUE_DISK;
     /* The library saves a snapshot in its own files, so the taking ends with the call. */

@@ -165,8 +165,8 @@ static bool is_requested_result(const sim *t, uint64_t id, const sim_membership 
         return true; /* that is left to the search, which waits for late results */
     if (change->what == SIM_CHANGE_LEAVE)
         return true; /* it names no members */
-    if (change->what ==
-        SIM_CHANGE_RECONFIGURE) { /* libraries differ in the learners that stay */
+    if (change->what == SIM_CHANGE_RECONFIGURE) {
+        /* Only the voters are compared, because libraries differ in the learners that stay. */
         const bool has_wanted_voters = !((after->voters ^ change->wanted.voters) & judged);
         const bool may_be_under_way = !is_confirmed && after->voters == change->before.voters;
         return has_wanted_voters || may_be_under_way;

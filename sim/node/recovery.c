@@ -254,9 +254,9 @@ bool sim_node_recover(sim *t, sim_node *n, const sim_disk_backup *backup, sim_se
     if (voters) {
         const sim_disk *disk = backup ? &backup->disk : &n->disk;
         sim_extras *extras = backup ? backup->extras : n->extras;
+        /* A refusal is an error of the command, but a failure of the library ends the run. */
         if (!ask_library(t, n, disk, extras, &made, error))
-            return t->violation.invariant !=
-                   NULL; /* only a refusal is an error of the command */
+            return t->violation.invariant != NULL;
     }
     t->reuses_entry_ids = true;
     sim_event event = {.kind = SIM_EVENT_RESTART, .node = n->id, .cause = t->command};

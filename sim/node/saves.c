@@ -84,8 +84,8 @@ sim_save_visibility sim_save_visibility_of(const sim *t, const sim_node *n,
     const sim_action *save = &todo->at[at];
     assert(save->kind == SIM_DO_HARD_STATE);
     const sim_action *last = &todo->at[last_atomic_save(sim_writes_at_once(t, n), todo, at)];
-    if (save->term == last->term &&
-        save->vote == last->vote) { /* it is what the disk will have */
+    const bool is_final = save->term == last->term && save->vote == last->vote;
+    if (is_final) { /* the disk will have this term and vote */
         if (may_be_half_written(n, save) && !vote_is_sent(t->engine, todo, at))
             return SIM_SAVE_TERM_ONLY;
         return SIM_SAVE_VISIBLE;

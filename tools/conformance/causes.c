@@ -43,19 +43,21 @@ static const char *known_file_of(const conformance_engine *e, const search_verdi
     return known ? known->path.at : NULL;
 }
 
-static bool is_too_slow(const conformance_engine *e)
+/* A run is over budget if it has not ended in its time. */
+static bool is_often_over_budget(const conformance_engine *e)
 {
     return e->over_budget >= e->completed + HANGS_AHEAD_MAX;
 }
 
-/* Whether the engine has been so slow that the remaining runs are not made. */
+/* Whether the remaining runs are not made, because too many have hung, were over budget or
+ * stuck, or have crashed. */
 static bool is_given_up(const conformance *c, const conformance_engine *e)
 {
     const bool hangs_often =
         e->hangs >= HANGS_MAX || e->hangs >= e->completed + HANGS_AHEAD_MAX;
     const bool is_at_seeds = e->counted >= c->seeds_from;
     const bool is_mostly_stuck = e->stuck >= e->as_expected + STUCK_AHEAD_MAX;
-    return hangs_often || is_too_slow(e) || e->slow_seeds >= SLOW_SEEDS_MAX ||
+    return hangs_often || is_often_over_budget(e) || e->slow_seeds >= SLOW_SEEDS_MAX ||
            (is_at_seeds && is_mostly_stuck);
 }
 
@@ -64,9 +66,9 @@ static void count_result(const conformance *c, conformance_engine *e,
                          const search_verdict *result)
 {
     /* A mere difference never ends the examination, which would then count as passed. */
-    const bool slow = conformance_is_slow(result);
-    e->hangs += slow && search_is_finding(result->result);
-    e->completed += !slow && result->result != VERDICT_NOT_APPLICABLE;
+    const bool has_reached_limit = conformance_is_slow(result); /* of time or of events */
+    e->hangs += has_reached_limit && search_is_finding(result->result);
+    e->completed += !has_reached_limit && result->result != VERDICT_NOT_APPLICABLE;
     e->as_expected += result->result == VERDICT_PASSED;
     /* Nor may a known cause end it.  Only hangs do, because each takes a whole timeout. */
     if (known_file_of(e, result))
@@ -107,6 +109,7 @@ conformance_cause *conformance_cause_of(conformance_engine *e, const search_verd
     const bool is_finding = search_is_finding(result->result);
     sim_text cause = {0};
     known_put_cause(is_finding ? known_find(&e->known, result) : NULL, result, &cause);
+    /* Without a comparison, the engine under test counts as BUILD_NEW. */
     finding *f =
         findings_add_on(&e->findings, cause.at, result->title, BUILD_NEW,
                         is_finding ? known_excess_of(&e->known, result) : (known_excess){0});
@@ -117,9 +120,12 @@ conformance_cause *conformance_cause_of(conformance_engine *e, const search_verd
         e->causes[i] = (conformance_cause){.result = *result, .finding = i, .first = run};
         e->causes[i].known = known_file_of(e, result);
         f->known = e->causes[i].known != NULL;
+        /* A known finding has the grade of its file.  A new one gets that of its runs, below.
+         */
         f->grade = f->known ? known_find(&e->known, result)->grade : GRADE_NONE;
     }
-    if (!f->known && result->grade > f->grade) { /* its scenario must show that grade */
+    /* A new finding's scenario must show its gravest grade, so the milder ones are dropped. */
+    if (!f->known && result->grade > f->grade) {
         f->grade = result->grade;
         finding_keep_examples(f, 0);
         e->causes[i].result = *result;
@@ -136,9 +142,9 @@ finding_example *conformance_script(const conformance_engine *e, const conforman
     return f->examples_n ? f->examples : NULL;
 }
 
-/* Makes this the scenario that the report names for the cause, if it is the shortest so far
- * that shows a new cause's grade.  For a lab engine, one that needs an earlier part of the lab
- * is better than a shorter one. */
+/* Makes this the scenario that the report names for the cause, if it is the shortest so far.
+ * Unless the cause is known, a scenario with a milder grade is refused.  For a lab engine, one
+ * that needs an earlier part of the lab is better than a shorter one. */
 static void offer_scenario(const conformance_engine *e, conformance_cause *cause,
                            const conformance_scenario *s, const search_verdict *result)
 {
@@ -182,7 +188,8 @@ static int compare_urgency(const void *one, const void *other)
         return a->result.result > b->result.result ? -1 : 1;
     const bool a_is_excused = a->result.excuse != EXCUSE_NONE;
     const bool b_is_excused = b->result.excuse != EXCUSE_NONE;
-    if (a_is_excused != b_is_excused) /* only a crash or a violation keeps an excuse */
+    /* Only a crash or a violation keeps an excuse, so such a difference is the graver one. */
+    if (a_is_excused != b_is_excused)
         return a_is_excused ? -1 : 1;
     if (!a->known && gravity_of(a) != gravity_of(b))
         return gravity_of(a) > gravity_of(b) ? -1 : 1;
@@ -231,7 +238,7 @@ static void copy_scenarios(conformance_engine *e)
 /* An examination that was given up, or that has judged nothing, must not count as passed. */
 static void add_slowness(conformance_engine *e)
 {
-    if (!e->over_budget || e->is_interrupted || (e->completed && !is_too_slow(e)))
+    if (!e->over_budget || e->is_interrupted || (e->completed && !is_often_over_budget(e)))
         return;
     size_t first = 0;
     while (!e->runs[first].is_over_budget)
@@ -332,6 +339,7 @@ conformance_counts conformance_count(const conformance *c, const conformance_eng
         const search_verdict *v = &e->runs[i].result;
         const bool is_harm = class == VERDICT_CRASH || class == VERDICT_VIOLATION;
         const bool has_own_harm = is_harm && !e->runs[i].is_extra;
+        /* conformance_classify() has turned an excused crash or violation into a difference. */
         const bool has_excused_harm = class == VERDICT_UNMET && v->excuse;
         n.ran++;
         n.safe += !has_own_harm && !has_excused_harm && !v->has_expected_violation;
@@ -378,6 +386,8 @@ tally conformance_tally(const conformance *c, const conformance_engine *e)
     return ends;
 }
 
+/* A part in `until_success` counts as judged once a run has shown what it needs: a reported
+ * success, or a sync of a directory. */
 not_judged_set conformance_not_judged(const conformance_engine *e)
 {
     not_judged_set left = e->until_success;

@@ -238,8 +238,8 @@ static void explain_with_file(task_state *state, const char *path,
                               const search_verdict *verdict)
 {
     search_space space = state->space;
-    space.waived =
-        verdict->caveats.broken; /* the summary names the waivers that were not used */
+    /* Only the waivers that this run has used.  The summary names the others. */
+    space.waived = verdict->caveats.broken;
     const run_course course = worker_judge_file(
         path, &space, /*isolate=*/outside_is_plugin(sim_engine_used()), &state->result);
     if (course == RUN_COURSE_DIFFERS) {
@@ -304,8 +304,8 @@ static void examine_trap(task_state *state, const char *trap)
 {
     const search_result ending = try_script(state, trap, VERDICT_INVALID);
     const bool was_played = ending != VERDICT_INVALID && ending != VERDICT_NOT_APPLICABLE;
-    const bool is_excused =
-        state->result.result == VERDICT_UNMET; /* by conformance_classify() */
+    /* conformance_classify() has turned an excused finding into a difference. */
+    const bool is_excused = state->result.result == VERDICT_UNMET;
     if (!was_played || is_excused)
         state->result.result = VERDICT_NOT_APPLICABLE;
     else if (ending == VERDICT_UNMET) /* a line has failed, so the rest was not played */

@@ -29,8 +29,8 @@ typedef enum urgency { /* a scale */
 
 /* The diagnoses with one cause and server. */
 typedef struct pattern {
-    const trace_diagnosis
-        *example; /* of the most urgent: the first proven one, or else the first */
+    /* Among the most urgent ones: the first that is proven, or else the first. */
+    const trace_diagnosis *example;
     size_t n, proven;
     urgency urgency;
 } pattern;
@@ -228,8 +228,8 @@ static void put_longest_gap(const import_summary *s, import_gaps gaps, sim_text 
 {
     if (!s->history.leaderships_n)
         return;
-    const import_gap *longest =
-        NULL; /* of those that follow the first leader, and have ended */
+    /* Among the gaps that follow the first leader, and have ended. */
+    const import_gap *longest = NULL;
     for (size_t i = 0; i < gaps.n; i++) {
         const import_gap *gap = &gaps.at[i];
         if (gap->last->open || !import_wall_us(gap->first->from) ||
@@ -591,8 +591,8 @@ void import_put_diagnoses(const import_summary *s, bool all, bool colour, sim_te
         for (size_t i = 0; i < s->diagnoses.n; i++)
             if (s->diagnoses.at[i].cause)
                 put_diagnosis(s->t, &s->diagnoses.at[i], 0, out);
-    } else { /* one example of each of the first patterns; those without a cause are sorted last
-              */
+    } else {
+        /* One example of each of the first patterns.  Those without a cause are sorted last. */
         for (size_t i = 0; i < found.n && found.at[i].example->cause; i++) {
             left_out += found.at[i].n;
             if (i < PATTERNS_SHOWN) {

@@ -19,8 +19,7 @@ bool import_gap_took_time(const import_summary *summary, const import_gap *gap)
  * role.  If it does so in the gap and later loses a leader, it has heard from it in between. */
 static bool led_within(const trace *t, const trace_leadership *l, const import_gap *gap)
 {
-    const trace_event *loss =
-        l->began; /* that line, which is the first sign of the leadership */
+    const trace_event *loss = l->began; /* the line "lost leader" */
     const trace_event *from = gap->first->from;
     /* The server's campaign may precede the line, and must not count as a change of role. */
     const trace_event *place = trace_leadership_place(t, l);

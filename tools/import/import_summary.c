@@ -222,8 +222,8 @@ static bool begins_campaign(const trace *t, const trace_event *term)
 
 /* Whether a change of role is known to be the step-down itself.  It is not if another server or
  * a campaign shows it, which is only afterwards.  It is if the server logs more.  But its last
- * line may be the first of a restart; as a heuristic, that counts only if its term is unknown.
- */
+ * line may be the first of a restart.  As a heuristic, a last line counts as a step-down only
+ * if its term is unknown. */
 static bool is_step_down(const trace *t, const trace_event *role)
 {
     if (trace_witness(role) || trace_campaigns(role))

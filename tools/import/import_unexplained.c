@@ -174,8 +174,8 @@ static bool diagnosis_accounts_for(const trace_diagnosis *d, const log_remark *r
     const bool is_peer = r->peer && (r->peer == d->server || sim_has(d->servers, r->peer));
     if (r->subject == LOG_ABOUT_PROBLEM) /* only the very problem that is diagnosed */
         return is_writer && rests_on_sign(d->cause, r->sign);
-    if (r->subject ==
-        LOG_ABOUT_CONNECTION) /* that others cannot reach it excuses no line of its own */
+    /* That others cannot reach a server does not explain its own lost connections. */
+    if (r->subject == LOG_ABOUT_CONNECTION)
         return is_peer || (is_writer && d->cause != TRACE_CAUSE_UNREACHABLE) ||
                (r->peer && d->cause == TRACE_CAUSE_HANDOVER && r->peer == d->peer);
     if (r->subject == LOG_ABOUT_ELECTION) /* without a majority, everyone's elections fail */
@@ -220,8 +220,8 @@ static bool accounts_for(const survey *v, const occasion *o, const log_remark *r
 static bool is_line_explained(const survey *v, const log_remark *r, log_cited_line line)
 {
     const int64_t us = line.wall_us + v->s->result->servers[r->server].clock_shift_us;
-    if (r->subject ==
-        LOG_ABOUT_ITS_SEAT) /* "I am no voter" is past once it follows or campaigns */
+    /* A server's "I am no voter" is past once it follows or campaigns. */
+    if (r->subject == LOG_ABOUT_ITS_SEAT)
         return is_since(v, v->seated[r->server], us);
     for (const occasion *o = v->occasions; o < v->occasions + v->n; o++)
         if ((!line.wall_us || (us >= o->from_us && us <= o->until_us)) &&

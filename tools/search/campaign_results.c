@@ -72,9 +72,9 @@ static void note_shown_causes(finding *f, const sim_text causes[BUILDS])
 }
 
 /* Tells the user of a new finding at once, because the report comes after all shrinking, which
- * can take ten times as long as the runs.  With --json or --against, only two cases get a line:
- * a shard, which may never print its report, and a hang, whose shrinking takes several
- * timeouts. */
+ * can take ten times as long as the runs.  With --json or --against, or for a mere change of
+ * its grade, only two cases get a line: a shard, which may never print its report, and a hang,
+ * whose shrinking takes several timeouts. */
 static void announce(const campaign *c, const finding *f, const worker_message *found)
 {
     const search_verdict *v = &found->verdict;
@@ -97,7 +97,8 @@ static void note_modes(const campaign *c, finding *f, const search_verdict *fail
 static void set_examples_max(const campaign *c, finding *f, const worker_message *found)
 {
     const search_verdict *v = &found->verdict;
-    /* Otherwise one example is enough: it is not shrunk, or each trial of it is slow. */
+    /* One example is enough if it is not shrunk (not repeatable, or known), or if each trial of
+     * it is slow (a hang, or a process of its own). */
     if (!v->took_another_course && !f->known && !v->hung && !found->isolate)
         f->examples_max = worker_examples_max();
     if (campaign_is_compared_failure(c, f) && f->examples_max > CHECKED_EXAMPLES_MAX)

@@ -50,8 +50,8 @@ static const finding *twin_of(const finding_list *list, const finding *f)
     const finding *twin = findings_find(list, f->cause.at, builds_other(f->side));
     if (!twin || !known_has_excess(f->excess))
         return twin;
-    const bool shows_excess = f->excess.above == GRADE_STUCK && twin->grade == GRADE_OUTAGE;
-    return shows_excess ? twin : NULL;
+    const bool is_outage = f->excess.above == GRADE_STUCK; /* the only grade above that */
+    return is_outage && twin->grade == GRADE_OUTAGE ? twin : NULL;
 }
 
 /* The first example with the highest cross_result. */
@@ -161,7 +161,9 @@ finding_class cause_class_of(const finding_list *list, const finding *f)
 bool cause_class_is_old(const finding *f)
 {
     const mixed_alone alone = cause_class_evidence(f)->mixed.on[SIM_BUILD_OLD];
-    if (f->class == CLASS_UNDECIDED && alone != ALONE_NOT_TRIED) /* in a mixed search */
+    /* An undecided finding of a mixed search is old if the old build alone has its cause: in
+     * the finding's scenario, or with any seed. */
+    if (f->class == CLASS_UNDECIDED && alone != ALONE_NOT_TRIED)
         return alone == ALONE_SAME_FAILURE || f->runs_on[BUILD_OLD];
     return f->class == CLASS_IN_BOTH || f->class == CLASS_FIXED;
 }
@@ -180,6 +182,8 @@ static bool is_more_often(const finding_list *list, const finding *f)
     for (const finding *part = list->at; part < list->at + list->n; part++) {
         if (strcmp(part->cause.at, f->cause.at) != 0)
             continue;
+        /* The old build's runs are those of its own finding, or are noted in one of the new
+         * build.  Several parts can have the same ones, so they are not added up. */
         const uint64_t old = part->side == BUILD_OLD ? part->runs : part->runs_on[BUILD_OLD];
         old_runs = sim_max(old_runs, old);
         new_runs +=
@@ -207,8 +211,8 @@ static bool only_shows_changed_causes(const finding_list *list, const finding *f
     return f->showing_runs && f->showing_runs == f->runs;
 }
 
-/* How much was shrunk before a cause was settled depends on the jobs, so that work is dropped.
- */
+/* How much was shrunk before a cause was settled depends on the timing of the parallel workers.
+ * The report must not, so that work is dropped. */
 static void keep_needed_examples(const finding_list *list, finding *f)
 {
     if (twin_of(list, f))

@@ -259,10 +259,12 @@ void cross_check_run(const cross_check_job *job, cross_check *out)
     *out = (cross_check){.result = CROSS_NOT_REPEATED};
     check.tried.grades = job->excess.above != GRADE_NONE;
     const bool fails_again = fails_on_own_build(&check, job->shrunk, &check.wanted);
-    if (fails_again)
+    if (fails_again) {
         try_other_build(&check);
-    else /* the job does not say how it failed; for VERDICT_STUCK, the note says just "failed"
-          */
+    } else {
+        /* The job does not say how it failed.  For VERDICT_STUCK, the note just says "failed".
+         */
         second_look_note(job->side, job->shrunk, VERDICT_STUCK);
+    }
     sim_text_free(&check.tried.text);
 }

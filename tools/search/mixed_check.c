@@ -42,8 +42,8 @@ static mixed_alone play(const mixed_check_job *job, const char *text,
         return ALONE_PASSES;
     if (is_same_failure(&found, wanted))
         return ALONE_SAME_FAILURE;
-    /* Without a finding, this counts as a failure only if the wanted one is no finding either.
-     */
+    /* The run has not passed, but has no finding: a line has failed, say.  That counts as
+     * another failure only if the wanted one is a failed line too. */
     if (!search_is_finding(found.result))
         return wanted->result == VERDICT_UNMET ? ALONE_OTHER_FAILURE : ALONE_NO_FINDING;
     const bool is_excused =

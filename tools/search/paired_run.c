@@ -83,10 +83,12 @@ static bool suits_old_build(const paired_run *pair)
     const judged_run *old = &pair->on[BUILD_OLD];
     if (old->fails)
         return !paired_run_became_unfair(&old->verdict, &pair->on[BUILD_NEW].verdict);
+    /* A command that passes its limit of events is a result; any other failed line is not. */
     return old->verdict.result != VERDICT_UNMET || old->verdict.endless;
 }
 
-/* Sets pair->on[side] from a play of the run's text. */
+/* Sets pair->on[side] from a play of the run's text.  That gets low limits of events, because
+ * the other build's messages may circle. */
 static void judge_on(build_side side, const search_space *space, const search_run *run,
                      paired_run *pair)
 {
@@ -98,16 +100,18 @@ static void judge_on(build_side side, const search_space *space, const search_ru
     else
         paired_run_judge_text(side, pair->isolate, own);
     if (!paired_run_is_suspect(run, own->verdict.result))
-        own->fails = false;
+        own->fails = false; /* a drill that compares builds may end stuck */
 }
 
-/* If the run does not suit the old build, the run that the seed generates there replaces it. */
+/* If the run does not suit the old build, the run that the seed generates there replaces it.  A
+ * drill is never replaced. */
 static void judge_on_old_build(const search_space *space, const search_run *run,
                                paired_run *pair)
 {
     judged_run *old = &pair->on[BUILD_OLD];
     judge_on(BUILD_OLD, space, run, pair);
-    if (run->drill.purpose || suits_old_build(pair))
+    const bool is_drill = run->drill.purpose != DRILLS_NONE;
+    if (is_drill || suits_old_build(pair))
         return;
     old->fails = false;
     if (pair->isolate)
@@ -119,8 +123,11 @@ static void judge_on_old_build(const search_space *space, const search_run *run,
 
 void paired_run_judge_mixed(const search_space *space, const search_run *run, paired_run *pair)
 {
+    /* The end of the search must not cut the old build's run short. */
     search_space never_stopped = *space;
     never_stopped.stop = NULL;
+    /* With `isolate`, the seed has ended a worker.  So its text is judged in any case, and no
+     * run is generated in this process. */
     if (pair->isolate || search_is_finding(pair->seen))
         judge_on(BUILD_NEW, space, run, pair);
     if (!pair->isolate)

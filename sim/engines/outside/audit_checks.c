@@ -457,7 +457,7 @@ static void check_compact(audit *a, const audit_call *call)
 
 /* ---- messages ---------------------------------------------------------------------------- */
 
-/* A message's claim (the vote or acknowledgment that the checkers take it for) must agree with
+/* A message's claim (what the checkers take it for, such as a vote) must agree with
  * its type and its fields. */
 static void check_claim(audit *a, const audit_node *n, const sim_message *m,
                         const description *d)
@@ -699,7 +699,8 @@ static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
         return; /* the library may have misplaced the entries of its disk */
     if (!is_command || (logged && logged->checksum == r->checksum))
         return;
-    const uint64_t index = index_in_log(n, r->checksum, 0); /* where the command really is */
+    /* The newest entry with the command's checksum, or 0. */
+    const uint64_t index = index_in_log(n, r->checksum, /*term=*/0);
     const bool is_due = index && index <= n->view.commit && !n->log[index].is_applied;
     /* An index that is too low counts if the right one has no report in this call.  One that is
      * too high counts if it is not even committed. */

@@ -12,10 +12,13 @@
 #include <assert.h>
 #include <string.h>
 
-/* A node that has one of these is merely not asked for it. */
+/* The builds may differ in these abilities.  The mixed engine then lacks the ability, so no
+ * node is asked for it. */
 static const uint64_t optional_abilities =
     SIM_CAN_DEMOTE | SIM_CAN_FOLLOWER_READS | SIM_CAN_TIMERS | SIM_CAN_CONCURRENT_SHUTDOWN;
-/* A goal demands that the leader keeps to catch_up_rounds, so that is no mere option. */
+/* Lacking one of these is treated like lacking a call, and not like lacking an option.  That
+ * includes catch_up_rounds, because a goal of the search demands that the leader keeps to it.
+ */
 static const uint32_t lacks_of_calls = SIM_LACKS_LEARNERS | SIM_LACKS_JOINT | SIM_LACKS_FORGED |
                                        SIM_LACKS_LEASE_READ | SIM_LACKS_CATCH_UP_ROUNDS;
 
@@ -97,7 +100,9 @@ static bool check_tables(const sim_engine *new_build, const sim_engine *old_buil
 static bool check_binding(const sim_engine *engine, sim_build build, sim_error *error)
 {
     const outside_program *p = (const outside_program *)engine;
-    return !p->stopping_points || !engine->call_failed || p->has_named_fields ||
+    /* That package is recognized by these two declarations. */
+    const bool uses_goroutines = p->stopping_points && engine->call_failed;
+    return !uses_goroutines || p->has_named_fields ||
            outside_fail(error,
                         "update its binding with 'wavetank new --upgrade', and build it again",
                         "the package goroutines of the %s build lacks 'named_fields'",
@@ -134,11 +139,12 @@ static bool check_declarations(const sim_engine *new_build, const sim_engine *ol
     sim_text names = {0};
     for (const sim_trait *trait = sim_traits; trait->key; trait++) {
         const bool new_has_it = sim_trait_is_set(new_build, trait);
+        /* The message names the key, and a negated trait is set when its key is false. */
+        const bool key_is_true_in_new = new_has_it != trait->negated;
         note_difference(treatment_of(trait) == MUST_BE_EQUAL &&
                             new_has_it != sim_trait_is_set(old_build, trait),
                         trait->key,
-                        new_has_it != trait->negated ? " (only the new one)"
-                                                     : " (only the old one)",
+                        key_is_true_in_new ? " (only the new one)" : " (only the old one)",
                         &names);
     }
     note_difference(new_build->members_count != old_build->members_count, "members_count", "",
@@ -246,9 +252,9 @@ static bool mix_programs(sim_builds *pair, outside_program *mixed, sim_error *er
     const outside_program *old_build = (const outside_program *)pair->of[SIM_BUILD_OLD];
     if (!outside_unite_messages(&mixed->engine, &old_build->engine, error))
         return false;
-    mixed->for_each |= old_build->for_each;
-    mixed->resets &= old_build->resets;
-    mixed->independent_nodes = false;
+    mixed->for_each |= old_build->for_each; /* a process for each node, if either needs that */
+    mixed->resets &= old_build->resets;     /* the call "reset", only if both understand it */
+    mixed->independent_nodes = false;       /* so no answers are remembered (remembered.c) */
     pair->has_own_encoding = mixed->has_own_encoding && old_build->has_own_encoding;
     for (sim_build build = SIM_BUILD_NEW; build <= SIM_BUILD_OLD; build++) {
         outside_program *p = sim_alloc(sizeof *p);

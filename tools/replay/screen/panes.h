@@ -42,7 +42,7 @@ nodes_table nodes_pane(view *v, int width, int lines);
 pane clients_pane(view *v, int width, int lines);
 
 /* strip_pane.c: the whole run.  Its first line has the faults and the current event. */
-pane strip_of_nodes(view *v, int width, const sim_id *ids, int n);
+pane strip_of_nodes(view *v, int width, const sim_id *ids, int n); /* no id may be 0 */
 pane strip_of_leaders(view *v, int width);
 
 /* text_panes.c */
