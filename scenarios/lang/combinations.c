@@ -330,7 +330,8 @@ const lang_token *lang_use_axis(lang_parser *p, lang_axis *axis)
     return axis->values ? &axis->values[axis->chosen] : NULL;
 }
 
-/* With a requested value it passes, so only a parse without one reports an unused variable. */
+/* An unused variable is no mistake in an edited scenario, or if the requested combination gives
+ * it a value. */
 bool lang_may_be_unused(const lang_parser *p, const char *name)
 {
     return p->is_edited || requested_value(p, name);

@@ -22,7 +22,7 @@ enum {
 
 typedef enum state_use {
     USE_NONE,
-    USE_FACT, /* of a violation: any part of the server may be the wrong one */
+    USE_FACT, /* of a violation, or a thread that goes on: any part may matter */
     USE_VOTE,
     USE_ELECTION,
     USE_ROLE,

@@ -291,7 +291,7 @@ static bool find_causes(const trace *t, const trace_event *failure, const trace_
     add_losses(model, failure, d);
     trace_model_free(model);
 
-    /* 4. What is shown with these events.  Its own causes are not followed. */
+    /* 4. Further events to show, such as faults.  Their own causes are not followed. */
     blamed_faults_add(t, d);
     marks_add_symptoms(t, d);
     add_waived_breaches(t, d);

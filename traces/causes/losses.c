@@ -90,7 +90,8 @@ static bool decides_expectation(const loss_search *s, const trace_loss *loss)
            s->d->distance[s->d->step[loss->seq]] == 0;
 }
 
-/* Whatever the facts name.  Raft need not survive the loss of durable data, so that matters
+/* Whether the loss matters even if no fact names what was lost.  It does if it decides the
+ * failed expectation.  And Raft need not survive the loss of durable data, so that matters
  * whenever the server plays a part afterwards. */
 static bool always_matters(const loss_search *s, const trace_loss *loss)
 {

@@ -3,7 +3,7 @@
  * At the delivery, compare_logs() notes how the request fits the log.  At the end of the
  * reaction, the log and the reply are compared with that.  For example, a server whose log ends
  * at 3@1 and that accepts a request after 3@2 is accused of accepting a mismatch.  review.h
- * defines the words, and the legal styles whose names are in capitals. */
+ * defines the words.  A name in capitals is a legal style of tests/engines/styles/style.h. */
 #include "sim/base/compare.h"
 #include "traces/conduct/review.h"
 #include "traces/model/replies.h"
@@ -223,8 +223,8 @@ static void judge_entries(review *r, server *s, const trace_fields *f, uint64_t 
     }
 }
 
-/* A log that this request has changed may go on behind it only with entries that it had before,
- * and only if there was no conflict. */
+/* A log that this request has changed may go on behind the request's last entry only with
+ * entries that it had before, and only if there was no conflict. */
 static void judge_log_end(review *r, server *s, const trace_fields *f, const trace_node *after)
 {
     const reaction *re = &s->reaction;

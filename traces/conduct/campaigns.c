@@ -3,7 +3,8 @@
  * The trace does not show which replies a library has counted, so there are two counts.  To
  * accuse a server of leading without a quorum, we take all votes that it may have (votes_max).
  * To accuse it of staying a candidate, we take only those that it must have (votes_min).
- * review.h defines the words, and the legal styles whose names are in capitals. */
+ * review.h defines the words.  A name in capitals is a legal style of
+ * tests/engines/styles/style.h. */
 #include "sim/base/compare.h"
 #include "sim/message_kind.h"
 #include "sim/quorum.h"
@@ -53,6 +54,8 @@ static void judge_election(review *r, server *s, const trace_event *e)
     assert(e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER);
     const trace_node *n = review_node(r, s->id);
     const uint64_t term = review_term_of_office(s, n);
+    /* Only the votes of the newest term are kept.  If that is a later one, they count in the
+     * server's favor. */
     const sim_set votes = sim_one(s->id) | (s->votes_term >= term ? s->votes_max : 0);
     if (leads_without_election(r, e) || is_quorum(n, votes | s->unreadable))
         return;
@@ -67,7 +70,8 @@ static void judge_election(review *r, server *s, const trace_event *e)
                   sim_count(n->members.voters));
 }
 
-/* The threads of hashicorp/raft may send after their leader has stepped down.  Test:
+/* The threads of hashicorp/raft may send after their leader has stepped down.  And the votes of
+ * a term before votes_term are no longer kept, so it may have won that.  Test:
  * test_rule_excuses.py. */
 static bool may_be_of_earlier_office(const server *s, uint64_t term)
 {
@@ -82,7 +86,8 @@ static bool counts_votes_otherwise(const review *r)
 }
 
 /* Only a leader sends AppendEntries.  But a server may show late that it leads, so this asks
- * only whether it can have won the request's term. */
+ * only whether it can have won the request's term.  Votes of a later term are the matter of
+ * may_be_of_earlier_office(). */
 static void judge_sender(review *r, server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
@@ -203,14 +208,16 @@ static bool repeats_request(const server *s, const trace_event *request)
            !(role && role->as->role.to == SIM_CANDIDATE);
 }
 
-/* A voter that has refused will refuse again, so repeating cannot end a split vote. */
+/* A voter that has refused will refuse again, so repeating cannot end a split vote.  It is
+ * allowed for a while. */
 static void judge_repetition(review *r, server *s, const trace_node *after)
 {
+    enum { PATIENCE_FACTOR = 3 }; /* a heuristic */
     const reaction *re = &s->reaction;
     const sim_us us = re->input->at_us - s->first_request->at_us;
     if (is_timer(re->input, SIM_TIMER_ELECTION) && after->role_id == SIM_CANDIDATE &&
         after->term == trace_envelope_of(s->first_request)->head.term && !s->has_wrong_clock &&
-        !r->has_own_clock && us > 3 * review_patience(r, s))
+        !r->has_own_clock && us > PATIENCE_FACTOR * review_patience(r, s))
         review_accuse(r, s, FIGURE_2_campaign_is_repeated, re->input,
                       "still repeats its RequestVote of term %" PRIu64
                       " after %s, and does not raise its term",
@@ -230,8 +237,9 @@ static void judge_campaign(review *r, server *s, const trace_node *after)
         review_accuse(r, s, FIGURE_2_campaign_raises_term, re->input,
                       "is in term %" PRIu64 ", and campaigns in term %" PRIu64, re->before.term,
                       trace_envelope_of(request)->head.term);
-    if (is_new_campaign && after->role_id == SIM_CANDIDATE &&
-        (request || !reaction_effect(re, SIM_EVENT_SEND)))
+    /* A candidate that sends nothing at all is judged too, for it may have asked nobody. */
+    const bool sends_only_other_messages = !request && reaction_effect(re, SIM_EVENT_SEND);
+    if (is_new_campaign && after->role_id == SIM_CANDIDATE && !sends_only_other_messages)
         judge_requests(r, s, after, request);
 }
 
@@ -295,8 +303,8 @@ static bool may_campaign_later(const review *r)
     return r->changes_members || r->has_own_clock;
 }
 
-/* With pre-vote (thesis 9.6), the election that a timeout starts begins at a quorum of these.
- */
+/* With pre-vote (thesis 9.6), a server must start its election once a quorum has granted it a
+ * pre-vote. */
 static void judge_pre_votes(review *r, server *s, const trace_node *after)
 {
     const reaction *re = &s->reaction;

@@ -3,8 +3,8 @@
  * These rules judge by all that the server has received, so they also hold for a snapshot, for
  * a restart, and for a "late" step.  That is one whose input is unknown, because the library
  * batches or defers inputs, or because a thread was stopped and goes on much later.  Other
- * steps are left to appends.c and replication.c.  review.h defines the words, and the legal
- * styles whose names are in capitals. */
+ * steps are left to appends.c and replication.c.  review.h defines the words.  A name in
+ * capitals is a legal style of tests/engines/styles/style.h. */
 #include "traces/conduct/review.h"
 
 /* Notes the entries that a leader has offered the server. */

@@ -9,7 +9,8 @@
  *     n1 sends n2 a request that follows index 4   closes it
  *     or n2 refuses eight more that follow 5       n1's step at the first refusal is accused
  *
- * review.h defines the words, and the legal styles whose names are in capitals. */
+ * review.h defines the words.  A name in capitals is a legal style of
+ * tests/engines/styles/style.h. */
 #include "sim/base/compare.h"
 #include "traces/conduct/review.h"
 #include "traces/model/transit.h"

@@ -1,6 +1,7 @@
 /* terms.c - checks, in a trace, the rules about terms, which hold for every role and message: a
  * term never falls, is saved before it is sent, and is adopted from any message with a higher
- * one.  review.h defines the words, and the legal styles whose names are in capitals. */
+ * one.  review.h defines the words.  A name in capitals is a legal style of
+ * tests/engines/styles/style.h. */
 #include "sim/base/compare.h"
 #include "sim/checker/rules.h"
 #include "traces/conduct/review.h"

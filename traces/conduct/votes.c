@@ -2,7 +2,8 @@
  *
  * A wrong grant is plain to see.  A refusal has more excuses, above all that a server may
  * "guard" its leader: it turns candidates away while it believes that one leads (thesis 4.2.3).
- * review.h defines the other words, and the legal styles whose names are in capitals. */
+ * review.h defines the other words.  A name in capitals is a legal style of
+ * tests/engines/styles/style.h. */
 #include "sim/base/compare.h"
 #include "traces/conduct/review.h"
 
@@ -168,7 +169,7 @@ static bool either_may_be_no_voter(const server *s)
     return (certain_voters(&s->reaction) & both) != both;
 }
 
-/* Whether guarding explains the refusal of a vote (ALWAYS_GUARDS).  It does not if a server
+/* Whether guarding may explain the refusal of a vote (ALWAYS_GUARDS).  It does not if a server
  * without a known leader has entered the candidate's term, since a guard does not do that. */
 static bool may_have_refused_to_guard(const review *r, const server *s)
 {

@@ -80,17 +80,17 @@ static bool shows_leader(const investigation *in, const trace_event *e)
             (trace_observes(e, SIM_OBSERVED_LEADER) && e->as->text.peer == in->led->leader));
 }
 
-/* Whether this is a refusal by a server that still follows. Without a leader, it would have
- * timed out too.  That only suggests that there is one. */
-static bool is_from_content_follower(const investigation *in, const trace_event *e)
+/* Whether this is a refusal by a server that still follows. Without a leader, that server would
+ * have timed out too. So the refusal suggests a leader, but does not prove it. */
+static bool is_refusal_by_follower(const investigation *in, const trace_event *e)
 {
     const watched_server *s = &in->servers[e->node_id];
     return in->in_office && trace_observes(e, SIM_OBSERVED_REFUSED) && !s->away.campaigns &&
            !s->moved_on && !sim_has(in->never_followed, e->node_id);
 }
 
-/* The event shows that the leader is still in office. So all refusals until now were under it.
- */
+/* The event shows or suggests that the leader is still in office, so all refusals until now
+ * count as under that leader. Only an event that shows it can make a proof. */
 static void confirm_leader(investigation *in, const trace_event *e)
 {
     for (sim_id id = 0; (id = sim_next(in->voters.named & ~sim_one(in->led->leader), id));) {
@@ -120,9 +120,11 @@ static void follow_leadership(investigation *in)
     const trace_leadership *led = in->in_office ? in->led : NULL;
     if (led == in->candidates_led)
         return;
-    for (sim_id id = 0; (id = sim_next(in->voters.named, id));)
-        if (in->candidates_led || in->servers[id].vain.elections > 1)
+    for (sim_id id = 0; (id = sim_next(in->voters.named, id));) {
+        const bool goes_on = !in->candidates_led && in->servers[id].vain.elections <= 1;
+        if (!goes_on)
             end_series(in, id);
+    }
     in->candidates_led = led;
 }
 
@@ -135,7 +137,7 @@ void diagnosis_read_candidates(investigation *in, const trace_event *e)
         count_election(in, e->node_id, e);
     if (refused_candidate(e))
         read_refusal(in, refused_candidate(e), e);
-    if (shows_leader(in, e) || is_from_content_follower(in, e))
+    if (shows_leader(in, e) || is_refusal_by_follower(in, e))
         confirm_leader(in, e);
 }
 

@@ -13,17 +13,18 @@ static void explain_end(investigation *in, const trace_event *at)
 {
     const trace_diagnosis d = diagnosis_of_change(in, at);
     /* A forced server elects itself, whatever has become of the leader. */
-    const size_t forced = d.proven ? 0 : diagnosis_of_forced_successor(in);
-    if (forced)
-        in->change = forced;
+    const size_t place_of_forcing = d.proven ? 0 : diagnosis_of_forced_successor(in);
+    if (place_of_forcing)
+        in->change = place_of_forcing;
     else
         in->change = diagnosis_add(in, d);
     in->found->at[in->change - 1].ended = in->led;
     /* The former leader's next elections may still prove why it lost its quorum. */
     watched_server *leader = &in->servers[in->led->leader];
-    const bool lost_quorum =
+    const bool logged_no_quorum =
         leader->last && trace_observes(leader->last, SIM_OBSERVED_NO_QUORUM);
-    leader->elections.lost_quorum = lost_quorum && !d.proven && !forced ? in->change : 0;
+    const bool awaits_proof = logged_no_quorum && !d.proven && !place_of_forcing;
+    leader->elections.lost_quorum = awaits_proof ? in->change : 0; /* a place */
 }
 
 /* Closes the present leadership, once. If it lasts as long as the logs, there is no end to
@@ -68,8 +69,9 @@ static void add_gap(investigation *in)
         diagnosis_replace(in, in->change, gap);
     } else if (change && (change->cause == TRACE_CAUSE_CUT_OFF ||
                           change->cause == TRACE_CAUSE_MAJORITY_DOWN)) {
-        /* Both say that a majority is missing. The gap wins only if it names servers that are
-         * down, and loses no proof. */
+        /* Both say that a majority is missing, so only one is reported. The gap replaces the
+         * change if it names servers that are down, unless only the change is proven. Otherwise
+         * the gap is dropped. */
         if (gap.cause == TRACE_CAUSE_MAJORITY_DOWN && (gap.proven || !change->proven))
             diagnosis_replace(in, in->change, gap);
     } else {
@@ -151,8 +153,10 @@ static void read_own_event(investigation *in, const trace_event *e)
             s->raised = NULL;
         s->term = e->delta->term;
     }
+    /* A pre-vote leaves the server in the term of its earlier campaign. */
     if (e->kind == SIM_EVENT_ROLE && e->as->role.to != SIM_PRE_CANDIDATE)
         s->raised = e->as->role.to == SIM_CANDIDATE ? e : NULL;
+    /* After either line, the server may be in a term that it has not logged. 0 is unknown. */
     if (e->origin->term_unknown ||
         (trace_observes(e, SIM_OBSERVED_LEADER) && !e->as->text.term))
         s->term = 0;

@@ -41,9 +41,9 @@ static sim_id heir_of(const change *c, const trace_event *order)
     return c->transfer->as->text.peer ? c->transfer->as->text.peer : c->first_absent;
 }
 
-/* A recent transfer explains the end, unless it has failed: the leader lost its quorum or was
- * killed, or the heir had to time out. It is proven if it has a visible effect, or is part of a
- * shutdown. */
+/* A recent transfer explains the end, unless it has failed: the leader lost its quorum or
+ * restarted without a logged stop, or the heir had to time out. It is proven if it has a
+ * visible effect, or is part of a shutdown. */
 static trace_diagnosis handover(const change *c)
 {
     const investigation *in = c->in;
@@ -216,8 +216,8 @@ static trace_diagnosis late_reading(const change *c)
                                                                          : NULL}};
 }
 
-/* The leader reports a delay around its step-down. That is a proof if it was silent until then.
- */
+/* The leader reports a delay around its step-down. That is a proof if a follower has
+ * campaigned, and the leader was silent until its report. */
 static trace_diagnosis logged_stall(const change *c)
 {
     if (!c->stall_note || !c->resigned || c->stall_note->at_us + WAKING_US < c->resigned->at_us)

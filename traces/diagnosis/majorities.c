@@ -30,7 +30,8 @@ static bool leaves_no_majority(const investigation *in, sim_set missing)
     return missing && !diagnosis_is_majority(in, all_voters(in) & ~missing);
 }
 
-/* Whether the server's last completed election reached no majority, and it is still trying. */
+/* Whether the server's last completed election reached no majority, and its latest campaign is
+ * recent. */
 static bool is_stuck(const investigation *in, sim_id id, const trace_event *now)
 {
     const candidacy *c = &in->servers[id].elections;
@@ -112,7 +113,7 @@ static were_down judge_silence(const investigation *in, const candidacy *c, sim_
 }
 
 /* The first failed election of the series, unless one of the servers still logged after it.
- * Then it is the latest. */
+ * Then the result is the latest failed election. */
 static const trace_event *first_election_without(const investigation *in, const candidacy *c,
                                                  sim_set down)
 {
@@ -157,7 +158,7 @@ static void blame_election_on_down_servers(investigation *in, const candidacy *c
     offer(in, d, now);
 }
 
-/* Called just before a start, and when the logs end. */
+/* Called before a start, and when the logs end during a campaign. */
 static void look_for_down_servers(investigation *in, const trace_event *now)
 {
     for (sim_id id = 0; (id = sim_next(in->campaigning, id));)

@@ -97,8 +97,8 @@ static int by_term(const void *a, const void *b)
 }
 
 /* Two majorities share a voter, so a term is won after the previous winner began its campaign.
- * That winner may still learn of its victory later. So the cause of a win is the previous
- * campaign if that took long, and otherwise the previous win. */
+ * That winner may still learn of its victory later. So if the previous winner is another
+ * server, the cause of a win is that campaign if it took long, and otherwise that win. */
 static void chain_elections(causes *c)
 {
     election *won = sim_alloc(c->all.n * sizeof *won);

@@ -299,7 +299,8 @@ static void demote(log_fact *fact)
 }
 
 /* A falling term stays, as a violation, only if nothing else explains it: a start, a copy of an
- * earlier line, or lines that may be out of order. A history gets at most one warning. */
+ * earlier line, a mere mention of a term, or lines that may be out of order. A history gets at
+ * most one warning. */
 static void explain_falling_terms(log_import *import, log_facts history)
 {
     earlier_facts earlier = {.next = history.at};

@@ -21,7 +21,8 @@
 enum { PREFIXES_MAX = 4, STAMP_COLUMN_MAX = 40, HOST_BYTES_MAX = 100 };
 
 static const char prefixes[] =
-    /* journald and syslog */
+    /* journald and syslog: "Mar  1 10:00:01 db1 etcd[42]:", and then the same with a stamp such
+     * as "2025-03-01T10:00:01Z" or "1740823201.5" */
     "^(?:(?<time>[^\\s\\d]{3,5} +\\d\\d? [\\d:.]{8,}+|\\w{3} [\\d-]{10} [\\d:]{8} \\S+|\\[ "
     "*\\d+\\.\\d+\\]) " NO_LEVEL
     "(?<host>[\\w.-]++) (?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\])?:"
@@ -149,7 +150,8 @@ static void remove_host_column(log_line *line)
         return;
     if (is_masked)
         start--;
-    if (only_digits || start < 3 || host.len > HOST_BYTES_MAX)
+    /* A number is no host, and the longest separator must fit before the word. */
+    if (only_digits || start < strlen(" | ") || host.len > HOST_BYTES_MAX)
         return;
     const bool has_bar = memcmp(s + start - 3, " | ", 3) == 0 && !memchr(s, '|', start - 3);
     const bool follows_json = *s == '{' && memcmp(s + start - 2, "} ", 2) == 0;
@@ -158,6 +160,8 @@ static void remove_host_column(log_line *line)
         return;
     const log_span rest = trimmed((log_span){s, has_bar ? start - 3 : start});
     const char last = s[rest.len - 1];
+    /* A heuristic: blanks after a colon or a capital follow a label, as in "state:" or
+     * "STATE". */
     const bool is_aligned_value =
         s[start - 1] == ' ' && (last == ':' || isupper((uint8_t)last));
     if ((ends_with_sentence(rest) && !is_aligned_value) || last == '}') {
@@ -166,7 +170,8 @@ static void remove_host_column(log_line *line)
     }
 }
 
-/* If a JSON object ends the text, writes the text with that object flattened to line->flat. */
+/* If a JSON object ends the text, writes the text with that object flattened to line->flat. If
+ * the object is the line's record, this also takes its time, host and process. */
 static bool flatten(log_line *line, json_log *record)
 {
     const log_span text = line->text;
@@ -183,7 +188,9 @@ static bool flatten(log_line *line, json_log *record)
     if (json_log_length(object) != object.len ||
         !json_log_flatten(object, &line->arena, record, &line->flat))
         return false;
-    if (record->has_message || !before.len) {
+    /* An object without a message that follows other text is only an argument of that text. */
+    const bool is_record = record->has_message || !before.len;
+    if (is_record) {
         set_if_present(record->is_envelope ? &line->outer_time : &line->json_time,
                        (log_span){record->time, strlen(record->time)});
         set_if_present(&line->host, (log_span){record->host, strlen(record->host)});
@@ -257,7 +264,8 @@ static log_stamp stamp_in_field(log_line *line, log_span field)
     return epoch.form || !field.len ? epoch : log_stamp_find(line->stamp, field, &where);
 }
 
-/* The server's own stamp is closer to the event, so the collector's must say more to win. */
+/* The server's own stamp is closer to the event, so the collector's must say more to win: more
+ * of the date, which is a higher `form`, or else a zone. */
 static log_stamp better(log_stamp own, log_stamp outer)
 {
     if (outer.form != own.form)

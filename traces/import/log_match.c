@@ -106,8 +106,8 @@ static bool may_match(const log_matcher *m, const log_rule *rule)
 }
 
 /* Counts the line as not understood, and keeps it as a sample if it is of a new shape. The
- * shape leaves out digits and the letters up to f, so that numbers and hexadecimal IDs make no
- * difference. */
+ * shape leaves out digits, most punctuation and the letters up to f, so that numbers and
+ * hexadecimal IDs make no difference. */
 static void count_not_understood(log_import *import, format_state *state)
 {
     log_line *line = &import->matcher->line;

@@ -91,9 +91,10 @@ static contradiction check_role(const log_labels *labels, conduct *c, const log_
 }
 
 /* Examines a line that does not name its writer, and whose peer is the stream's own server. It
- * seems to be another server's line if it grants that peer a vote, fails to reach it, or times
- * out on it as its leader. With a wrong address, a candidate does receive its own request. But
- * it then has no leader. */
+ * seems to be another server's line if it grants that peer a vote, fails to reach it by its ID,
+ * or times out on it as its leader. With a wrong address, a candidate does receive its own
+ * request, but then has no leader. So a message from that peer counts only if the same line
+ * shows a leader. */
 static contradiction check_peer(const log_labels *labels, const conduct *c,
                                 const log_fact *fact)
 {

@@ -29,7 +29,7 @@ typedef struct server {
     const log_fact *urged; /* its latest TimeoutNow, which starts an election without a timer */
     const log_fact *previous,
         *next;                /* in its own log: the latest fact that was told, and the next */
-    uint64_t input, input_us; /* the seq and time of its latest arrival, timer, start or stop */
+    uint64_t input, input_us; /* the seq and time of its latest arrival, timer or stop */
     bool follows;             /* it has not lost seen_leader */
     bool stopping;            /* it has announced its stop */
     bool wins;                /* its own log has a won election */

@@ -77,7 +77,7 @@ static log_fact fact_of_line(log_import *import, uint8_t format, const log_patte
     return fact;
 }
 
-/* Whether the subject comes from a fact that says more than "a pattern knows this line". */
+/* Whether a pattern knows the line, and its subject is not routine. */
 static bool has_topic(log_subject subject)
 {
     return subject != LOG_ABOUT_UNKNOWN && subject != LOG_ABOUT_ROUTINE;

@@ -140,9 +140,9 @@ static void index_denials(reports *r, log_facts history)
     }
 }
 
-/* Returns whether the report is false, and warns of the first that no reply explains. A report
- * is true if the leader's own log has the win. It is also true if some report does not follow a
- * reply, and the leader's log does not deny it. */
+/* Returns whether the report is false, and warns of the first that the leader's log denies and
+ * no reply explains. A report is true if the leader's own log has the win. It is also true if
+ * some report does not follow a reply, and the leader's log does not deny it. */
 static bool refute_report(reports *r, const log_fact *report, const log_fact *message)
 {
     const uint32_t known = *key_value(&r->terms, report->peer, report->term, 0);

@@ -237,8 +237,8 @@ static uint64_t step_between(const step_printer *p, uint64_t from, uint64_t to)
 }
 
 /* Prints the server's state before the step, and then the step's events from the seq `from` on.
- * One "…" stands for all effects after EFFECTS_MAX, but those that matter most are never cut.
- */
+ * Effects after EFFECTS_MAX are cut, except those that matter most.  If the first beyond that
+ * limit is cut, it is printed as "…". */
 static void put_effects(const step_printer *p, const trace_event *first, uint64_t from)
 {
     sim_text words = {0};

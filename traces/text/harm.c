@@ -567,8 +567,8 @@ static void put_text(harm *report, const char *text)
         else
             sim_text_char(report->out, *at);
     }
-    /* An entry that begins the sentence gets a capital ("The write"), but a node's name never.
-     */
+    /* A fact's entry that begins the sentence gets a capital ("The write"), but a node's name
+     * never. */
     if (text[0] == '%' && isdigit((unsigned char)text[1]))
         report->out->at[start] = (char)toupper((unsigned char)report->out->at[start]);
     sim_text_char(report->out, '\n');

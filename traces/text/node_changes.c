@@ -202,8 +202,8 @@ static bool has_disk_mode(const trace_model *m, sim_id id)
 }
 
 /* The latest event that tells the present state of this kind of disk fault, or NULL.  That is
- * the beginning of a fault in force, or a repair.  "disk ok" is none while another mode is on.
- */
+ * the beginning of a fault in force, or a repair.  "disk ok" counts as a repair only if the
+ * disk has no other mode. */
 static const trace_event *disk_news(const trace_model *m, trace_fault_kind kind, sim_id id)
 {
     size_t n;

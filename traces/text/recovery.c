@@ -2,8 +2,8 @@
  * from a backup, with forced members, or with `accepting loss`.
  *
  * It first tells each recovery, and notes in the `account` whether that has done damage.  If
- * one has, it goes on with the writes that are lost, and with whether the library is at fault.
- * recovery.h has an example. */
+ * one has, it goes on with the writes that are lost.  recovery.h has an example, and says when
+ * a verdict on the library follows. */
 #include "traces/text/recovery.h"
 #include "sim/checker/rules.h"
 #include "sim/membership.h"
@@ -28,7 +28,7 @@ typedef struct account {
     entry_history *h;
     const trace_event *violation;
     sim_text *out;
-    bool shows_damage;    /* a recovery has lost something, or has split the cluster */
+    bool shows_damage;    /* a recovery's loss, commit or split may explain the violation */
     bool discards_commit; /* the library's own tool does */
     bool has_given_up;    /* some acknowledged write */
 } account;
@@ -65,9 +65,9 @@ static void put_line(const account *a, const trace_event *restart)
     sim_text_char(a->out, '\n');
 }
 
-/* Whether the node has got its log back before the violation, and its loss has had no part in
- * an election: it has not voted before that, and never again in a term that it had forgotten.
- */
+/* Whether the node has got its log back before the violation, and the rollback cannot have
+ * changed an election.  That is so if the node has voted only after it had its log again, and
+ * only in higher terms than before the restart.  was: its state before the restart. */
 static bool has_healed(const account *a, const trace_event *restart, const trace_node *was)
 {
     bool has_log = false;
@@ -153,6 +153,7 @@ static void tell_forced_commits(account *a, const trace_event *restart,
     sim_text_put(a->out, "Forcing commits ");
     put_range(first->id, last->id, a->out);
     sim_text_format(a->out, " on %s, without a quorum.\n", restart->node);
+    /* Such a commit takes nothing away, so it is damage only if the violation is about it. */
     a->shows_damage |= commit == a->h->facts[0] || commit == a->h->facts[1];
 }
 
@@ -177,8 +178,9 @@ static void tell_forcing(account *a, const trace_event *restart)
 
 /* ---- a split cluster --------------------------------------------------------------------- */
 
-/* A node that has led since the forcing, with members that cannot have come from it: those that
- * it had then, or others that were forced. */
+/* A node that leads at some time between the forcing and the violation, with other members than
+ * the forced ones; or 0.  A node whose members have changed since the forcing does not count,
+ * because that change may stem from the forced node. */
 static sim_id find_rival(const account *a, const trace_event *forcing, trace_node *rival)
 {
     const trace *t = a->h->t;
@@ -383,8 +385,8 @@ static void put_verdict(const account *a)
         sim_text_put(a->out, doubt);
         return;
     }
-    /* The library is cleared if the core fails alike, if it is the core, or if it does
-     * something legal that the core never does. */
+    /* The library is cleared if the core fails alike, if it is the core without planted bugs,
+     * or if it does one of two legal things that the core never does. */
     const bool core_fails_alike = core && core->result == TRACE_CORE_FAILS_ALIKE;
     const bool is_cleared = core_fails_alike || is_of_plain_core(a->h->t) ||
                             stops_over_lost_entries(a) || resumes_saved_commit(a);
@@ -485,19 +487,20 @@ void recovery_sentences(entry_history *h, const trace_event *violation, sim_text
 {
     assert(violation->kind == SIM_EVENT_VIOLATION);
     const trace_event *end = h->t->events + (violation->seq - 1);
-    size_t left = 0;
+    size_t total = 0;
     for (const trace_event *e = h->t->events; e < end; e++)
-        left += is_recovery_or_accepts_loss(e);
-    if (left > RECOVERIES_SHOWN_MAX)
+        total += is_recovery_or_accepts_loss(e);
+    if (total > RECOVERIES_SHOWN_MAX)
         sim_text_format(out, "These are the last %d of %zu recoveries.\n", RECOVERIES_SHOWN_MAX,
-                        left);
+                        total);
     /* Recoveries that are not shown are taken to have done damage. */
     account a = {.h = h,
                  .violation = violation,
                  .out = out,
-                 .shows_damage = left > RECOVERIES_SHOWN_MAX};
+                 .shows_damage = total > RECOVERIES_SHOWN_MAX};
     const trace_event *shown[RECOVERIES_SHOWN_MAX];
     size_t n = 0;
+    size_t left = total;
     sim_set recovered = 0;
     for (const trace_event *e = h->t->events; e < end; e++) {
         if (!is_recovery_or_accepts_loss(e))

@@ -4,10 +4,12 @@
  *     n3 lacks 2@1, which was committed.
  *     Lost on n3: the acknowledged write "add 5" (2@1, request 'five').
  *
- * The library is cleared only if the trace shows some damage by a recovery, no step breaks a
- * rule of Raft, its own tool has discarded no committed entry, and the built-in core fails in
- * the same way.  A deliberate stop over lost entries needs no such rerun, because the core
- * never stops. */
+ * A verdict on the library follows if a recovery has done damage, if an old member serves
+ * entries that were given up, or if an old leader has outlasted an accepted loss.  The library
+ * is never cleared if a step breaks a rule of Raft, or if its own tool has discarded a
+ * committed entry.  Otherwise it is cleared if the built-in core fails in the same way.  No
+ * such rerun is needed for a run of that core without planted bugs, or for two legal things
+ * that the core never does: to stop over lost entries, and to resume a saved commit index. */
 #ifndef TRACES_TEXT_RECOVERY_H
 #define TRACES_TEXT_RECOVERY_H
 #include "traces/model/requests/entry_history.h"

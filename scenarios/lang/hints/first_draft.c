@@ -10,8 +10,8 @@
 
 static const char digits[] = "0123456789";
 
-/* Up to the next punctuation.  A "." or "/" is that only before a letter, and so not in `1.5s`.
- */
+/* A piece of a word ends before the next punctuation.  A "." or "/" counts only before a
+ * letter, and so not in `1.5s`. */
 static size_t length_of_piece(const char *at)
 {
     size_t len = 1;
@@ -21,7 +21,8 @@ static size_t length_of_piece(const char *at)
     return len;
 }
 
-/* Brackets, colons and dots vanish.  A "," is added where two groups may part. */
+/* Brackets and colons vanish, and so does a dot at the start of a piece.  A "," is added where
+ * two groups may part. */
 void draft_add_pieces(mender *m, const char *word, int *brackets, draft *out)
 {
     const bool is_flag = strncmp(word, "--", 2) == 0 && word[2];
@@ -288,7 +289,7 @@ static void mend_values(mender *m, draft *d)
     }
 }
 
-/* Variables, texts in quotes and words with an arrow are not split. */
+/* Variables, texts in quotes and words with an arrow are not split at their punctuation. */
 static draft split_line(mender *m)
 {
     const lang_parser *p = m->parser;

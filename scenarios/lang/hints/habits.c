@@ -378,8 +378,8 @@ static bool is_used_later(const lang_parser *p, const char *name)
     return false;
 }
 
-/* Adds `within` before a last duration, or `as` before a last name that later lines use.  A
- * wait or an option that ends too early gets an example of its missing value. */
+/* Adds `within` before a last duration, or `as` between a text and a last name that later lines
+ * use.  A wait or an option that ends too early gets an example of its missing value. */
 bool draft_add_keyword(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                        draft *out)
 {
@@ -424,8 +424,7 @@ bool draft_split_word(mender *m, const draft *d, const draft_verdict *v, uint32_
     return differs && !choice;
 }
 
-/* Whether the command does something to the cluster, and neither waits for it nor looks at it.
- */
+/* Whether the command acts on the cluster, unlike a mere wait or check. */
 static bool is_intervention(const lang_ops *ops)
 {
     return ops->phase == LANG_ACT &&

@@ -9,7 +9,7 @@
 static bool is_free_name(const lang_parser *p, const lang_token *t)
 {
     return !t->quoted && lang_is_name(t->text, t->len) && !lang_is_nodes(p, t) &&
-           !lang_is_reserved(t->text, false);
+           !lang_is_reserved(t->text, /*for_node=*/false);
 }
 
 /* Later lines may use the names that this one was meant to give.  `as NAME` names a request or
@@ -26,10 +26,12 @@ static void give_names(lang_parser *p, const draft *d)
         lang_request_named(p, backup->name);
     }
     const lang_token *t = &d->words[1].token;
+    /* `with NAME …` gives a variable, which later lines then need not know. */
     if (draft_is(d, 0, "with") && d->n > 1)
         p->has_broken_with = true;
+    /* `let NAME …` gives a name for a node. */
     if (draft_is(d, 0, "let") && d->n > 2 && is_free_name(p, t))
-        lang_let_add(p, sim_arena_text(p->arena, t->text, t->len), false);
+        lang_let_add(p, sim_arena_text(p->arena, t->text, t->len), /*several=*/false);
 }
 
 void lang_keep_names(lang_parser *p)
@@ -40,6 +42,7 @@ void lang_keep_names(lang_parser *p)
     give_names(p, &line);
 }
 
+/* In a block without an `end`, `match` is the number of lines, and so is not 0 either. */
 static bool opens_block(const lang_line *line)
 {
     return line->match != 0;
@@ -101,8 +104,9 @@ static void adopt(mender *m, const draft *d)
     scenario_diagnostics_free(&unheard);
 }
 
-/* Without a `cluster` line, the `site` lines are meant to name the nodes.  NULL: they do not.
- */
+/* Without a `cluster` line, the `site` lines are meant to name the nodes.  Adopts a `cluster`
+ * line with those nodes, and returns its text.  NULL: a later line is one already, or the nodes
+ * make no valid one. */
 static const char *adopt_nodes_of_sites(mender *m)
 {
     const lang_parser *p = m->parser;
@@ -119,7 +123,8 @@ static const char *adopt_nodes_of_sites(mender *m)
             draft_add_text(m, &cluster, word, strcspn(word, ",])}"));
         }
     }
-    if (cluster.n < 3 || !draft_judge(m, &cluster).is_valid)
+    const uint32_t nodes_n = cluster.n - 1;
+    if (nodes_n < 2 || !draft_judge(m, &cluster).is_valid)
         return NULL;
     adopt(m, &cluster);
     return draft_line(m, &cluster);
@@ -139,7 +144,7 @@ static void keep_sites(mender *m)
         name.quoted = false;
         name.text = sim_arena_text(p->arena, name.text, name.len);
         if (lang_site_of(p, &name))
-            return;
+            return; /* the line is about a known site, so its other words name no new one */
         if (!is_free_name(p, &name) || lang_looks_like_node(&name) || draft_is_filler(&d, i))
             continue;
         lang_assume_site(p, &name, nodes);
@@ -157,6 +162,7 @@ static void excuse_later_lines(lang_parser *p, const draft *meant)
     if (!row)
         return;
     const scenario_role role = row->ops->role;
+    /* Later lines then report neither a missing `cluster` line nor unknown nodes. */
     if (row->ops->classes & SCENARIO_NAMES_NODES)
         p->cluster_missed = p->cluster_doubtful = true;
     if (row->ops->phase != LANG_ACT && !p->s->steps_n)
@@ -173,7 +179,8 @@ const char *draft_prepare_later_lines(mender *m, const draft *meant, bool is_pla
 {
     lang_parser *p = m->parser;
     excuse_later_lines(p, meant);
-    /* One `as` is missing, however often the name is used. */
+    /* If the hint offers no corrected line, an unknown name of a request is taken to lack its
+     * `as NAME`.  It becomes known, so that only its first use is reported. */
     if (!m->has_offered && p->unknown_request && is_free_name(p, p->unknown_request))
         lang_request_named(p, p->unknown_request->text);
     /* Nodes and loads are needed by name.  p->frame is set in a loop or a call. */

@@ -72,7 +72,9 @@ static void keep_best(mender *m, const draft *d, drafts *best)
 static bool may_replace(const mender *m, const draft *d, const draft_verdict *v,
                         draft_lead lead, const scenario_command_info *row, const draft *filled)
 {
-    if (!v->command) /* `leader removes n3` is not about the guess `leader` */
+    /* If the first word is no command, any guess will do.  But a line that begins with a node
+     * needs one without doubts: `leader removes n3` is not about the guess `leader`. */
+    if (!v->command)
         return !filled->doubts_n || !draft_is_node(m, d, 0);
     /* A command that exists is replaced only by a line with a place for all of its words. */
     if (filled->doubts_n || d->n == 1)
@@ -85,10 +87,12 @@ static bool may_replace(const mender *m, const draft *d, const draft_verdict *v,
 static bool fill_lines(mender *m, const draft *d, const draft_verdict *v, draft_lead lead,
                        uint32_t depth, drafts *best)
 {
-    /* Only the name of a command that exists is a weak lead, so one more rewriting must do. */
+    /* If the first word is a command already, it is a weak lead to a guess.  The filled line
+     * then gets at most one more rewriting. */
     const bool is_weak = v->command && lead == DRAFT_LEAD_START;
     const uint32_t next_depth = is_weak ? DEPTH_MAX - 1 : depth + 1;
     best->n = 0;
+    /* The guesses of all commands come before those of the conditions. */
     for (lang_guess_cursor c = {0}; lang_next_guess(&c) && !c.is_condition;) {
         draft filled;
         if (!draft_fill(m, d, c.guess, lead, &filled))
@@ -100,6 +104,7 @@ static bool fill_lines(mender *m, const draft *d, const draft_verdict *v, draft_
         } else if (!v->command) { /* the form of the guess is still worth showing */
             draft example = draft_of_example(m, c.guess);
             example.leading_n = filled.leading_n;
+            /* Each word besides the leading ones is lost, and an example always has a doubt. */
             example.doubts_n = d->n > filled.leading_n ? d->n - filled.leading_n : 1;
             keep_best(m, &example, best);
         }
@@ -264,6 +269,7 @@ static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uin
         n == 1 ? lang_condition_named(word, strlen(word)) : NULL;
     for (lang_guess_cursor c = {0}; lang_next_guess(&c);) {
         assert(c.row);
+        /* A keyword of the line's own command is no sign that another line was meant. */
         const bool is_own_word = c.row == v->command && lang_has_word(c.row->forms, word);
         bool is_meant;
         /* A condition's own name leads to its first guess.  But if the parser has stopped at
@@ -284,8 +290,9 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
                                       drafts *out)
 {
     draft d = *line;
-    bool is_in_phrase =
-        false; /* a word with a meaning came before, as for `up` in `speed up` */
+    /* A word with a meaning came before, as for `up` in `speed up`.  In a line without a
+     * command, most words then lead to no guess by themselves. */
+    bool is_in_phrase = false;
     for (uint32_t i = v->at; !out->n && i < d.n; i++) {
         draft split;
         keep_examples(m, &d, v, i, 2, out);
@@ -295,13 +302,14 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
             d = split;
         const char *word = draft_text(&d, i);
         const scenario_command_info *row = lang_command_named(word, strlen(word));
+        /* These two are commands, and so are no fillers here. */
         const bool is_filler = draft_is_filler(&d, i) && !draft_is(&d, i, "link partition");
+        const bool always_names_topic = draft_is(&d, i, "clock client latency");
         if (row && !v->command && row->ops->phase != LANG_BLOCK && !is_filler) {
             draft named = draft_replace(m, &d, 0, i, "");
             named.doubts_n = 1; /* the words before the command are lost */
             keep_best(m, &named, out);
-        } else if (draft_is(&d, i, "clock client latency") ||
-                   (!is_filler && (v->command || !is_in_phrase))) {
+        } else if (always_names_topic || (!is_filler && (v->command || !is_in_phrase))) {
             keep_examples(m, &d, v, i, 1, out);
         }
         if (!is_filler)
@@ -314,7 +322,7 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
  * word. */
 static bool show_examples(mender *m, const draft *d, const draft_verdict *v, drafts *out)
 {
-    uint32_t at = v->at;
+    uint32_t at = v->at; /* the mistake, or the first word after its fillers */
     while (at && at + 1 < d->n && draft_is_filler(d, at))
         at++;
     out->n = 0;
@@ -330,9 +338,11 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
     if (!out->n && !is_subject)
         keep_examples(m, d, v, at, 1, out);
     draft split;
-    if (!out->n && v->command && draft_split_word(m, d, v, 0, &split)) /* `leader_count` */
-        for (uint32_t i = v->at; !out->n && i <= v->at + split.n - d->n; i++)
+    if (!out->n && v->command && draft_split_word(m, d, v, 0, &split)) { /* `leader_count` */
+        const uint32_t last_part = v->at + split.n - d->n;
+        for (uint32_t i = v->at; !out->n && i <= last_part; i++)
             keep_examples(m, &split, &(draft_verdict){.command = v->command}, i, 1, out);
+    }
     const bool is_unknown_condition =
         draft_takes_condition(v) && v->at == 1 && !v->similar && !m->parser->unknown_request;
     if (!out->n && (!v->command || is_unknown_condition))
@@ -431,7 +441,8 @@ static const char *offer(mender *m, const draft *written, drafts *out)
     return out->n ? offer_forms(m, written, out) : NULL;
 }
 
-/* Whether the word is no slip of the pen, but a guess.  `prevote` is a slip for pre_vote. */
+/* Whether the word is no slip of the pen, but leads to a guess.  name: the parser's respelling.
+ * `prevote` is only a slip for pre_vote, although a guess may list it. */
 static bool is_guess(const draft_verdict *v, const char *word, const char *name)
 {
     for (lang_guess_cursor c = {0}; lang_next_guess(&c);)
@@ -484,8 +495,11 @@ static bool may_be_no_node(const lang_parser *p, const draft_verdict *own, const
     if (!word || draft_takes_condition(own))
         return false;
     if (!lang_is_name(word->text, word->len))
-        return *word->text != '$';
-    return p->n > 2 && !sim_starts_with(own_hint, "did you");
+        return *word->text != '$'; /* a variable may well stand for a node */
+    /* A name is taken for a wrong node if it is the only argument, or is close to a known
+     * one. */
+    const bool has_respelling = sim_starts_with(own_hint, "did you");
+    return p->n > 2 && !has_respelling;
 }
 
 /* Returns the hint: NULL if the parser's own is the best, and "" for none at all.  *out gets

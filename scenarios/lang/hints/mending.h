@@ -40,7 +40,7 @@ typedef struct draft {
     /* The reasons to doubt that it is what was meant, such as each word of the author that it
      * leaves out.  With any, the hint shows at most the form of its command. */
     uint32_t doubts_n;
-    uint32_t leading_n;    /* the author's first words that have led to the guess: 1 or 2 */
+    uint32_t leading_n;    /* the author's words that have led to a guess: 0, 1 or 2 */
     bool is_example;       /* a guess has added a value that the author did not write */
     bool has_similar_name; /* a word has been respelled, which happens at most once */
     uint32_t sign_at;      /* the last rewriting has put a sign there, which must fit; or 0 */

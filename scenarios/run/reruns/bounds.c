@@ -6,7 +6,8 @@
  * each is tried before the second one of any.
  *
  * A change that works with the scenario's own seed is then confirmed with other seeds.  It
- * misses a seed if the bound still fails with that one. */
+ * misses a seed if the bound still fails with that one, or if the change makes another line
+ * fail. */
 #include "scenarios/run/reruns/search.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
@@ -60,8 +61,9 @@ static bool seeks_change_without_misses(rerun_rank rank)
            rank == RERUN_RANK_GUARDS || rank == RERUN_RANK_TIMERS || rank == RERUN_RANK_SEVERAL;
 }
 
-/* A change that has missed some seeds gives way to one of its rank that misses none, and has
- * held with at least as many.  Returns whether the new change is added. */
+/* In the ranks of seeks_change_without_misses(), a second change replaces the first if it
+ * misses no seed and has held with at least as many; otherwise it is dropped.  In other ranks,
+ * it is always added.  Returns whether the new change is added. */
 static bool keep_better(rerun_search *s, rerun_change *change)
 {
     const rerun_rank rank = rerun_rank_of(&s->subject, change);
@@ -94,8 +96,8 @@ bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
             break;
         const uint64_t seed = confirming_seed(s, i);
         const rerun_end end = rerun_try(x, change, seed).end;
-        /* A failure at another line counts only if the unchanged scenario came as far as this
-         * one with that seed. */
+        /* A failure at another line counts only if the unchanged scenario is known to reach the
+         * bound's line with this seed. */
         const bool reached_line_before = i < s->failing_seeds_n;
         if (end == RERUN_HOLDS)
             change->seeds[change->seeds_n++] = seed;
@@ -185,7 +187,8 @@ static uint32_t count_edits(const rerun_search *s)
     return n;
 }
 
-/* Such an edit sorts before another seed or engine, unless it does harm (ranking.c). */
+/* A second-best edit sorts before another seed or engine, unless it does harm (ranking.c).  So
+ * only the first change is looked at. */
 static bool has_only_second_best(const rerun_search *s)
 {
     return count_edits(s) == 1 && rerun_is_second_best(s->out->changes);

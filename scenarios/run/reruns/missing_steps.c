@@ -76,7 +76,7 @@ static const scenario_undo *wide_undo(const fault *f)
     return NULL;
 }
 
-/* Whether one wide undo ends both, or else whether they have the same command. */
+/* Whether a's wide undo ends b too.  If a has none, whether they have the same command. */
 static bool are_alike(const fault *a, const fault *b)
 {
     return wide_undo(a) ? is_undone_by(b, wide_undo(a)->text)
