@@ -5,9 +5,10 @@
  * because n2 and n3 lack it.  The leader has recently sent n2 snapshots, and n2 has answered.
  * So the blocker is "the leader sends snapshots again and again".
  *
- * The "traffic" has the time at which each kind of message was last sent.  Throughout, `since`
- * is the middle of the wait, and only what comes after it counts as recent.  search_blocker(),
- * near the end, has the order of the questions. */
+ * The "traffic" has the time at which each kind of message was last sent.  Only what comes after
+ * `since` counts as recent.  After a wait, that is usually its middle (recent_since()), and during
+ * the run the previous look at the leader.  search_blocker(), near the end, has the order of the
+ * questions. */
 #include "scenarios/search/blockers.h"
 #include "scenarios/search/verdict.h"
 
@@ -144,8 +145,9 @@ static bool has_entries(const type_traffic *type, const sim_message *m)
     return type->entries && n;
 }
 
-/* Counts it if the leader has lowered this follower's next index further, which an election
- * would undo.  The index 0 does not count, because some libraries put it into every heartbeat.
+/* Counts it if the leader has lowered this follower's next index further, which an election would
+ * undo.  The first index of each term counts too.  The index 0 does not count, because some
+ * libraries put it into every heartbeat.
  */
 static void note_back_off(search_traffic *traffic, const type_traffic *type,
                           const sim_message *m)
@@ -414,7 +416,8 @@ static bool is_time_to_look(const struct search_look *look, const sim *t, const 
            sim_view_of(t, e->node)->role == SIM_LEADER;
 }
 
-/* The roles of the two nodes say what a message is, so this works with any engine's types. */
+/* The roles of the two nodes mainly say what a message is, so this works with any engine's
+ * types. */
 static void observe_send(search_traffic *traffic, const sim *t, const sim_event *e)
 {
     const sim_message *m = e->as.message.message;

@@ -29,13 +29,13 @@ typedef struct search_traffic {
         bool is_match_optional;
     } types[32];
     search_steps steps;
-    /* Once a second, the leader that was elected last gets a look: what would block a probe
+    /* At most once a second, the leader that was elected last gets a look: what would block a probe
      * now? A blocker lasts if two looks in a row see it, and nothing has moved between them. */
     struct search_look {
         sim_id leader;
         sim_us at;          /* of the latest look, or else of the election */
         sim_us compared_at; /* of the latest that had an earlier one to compare with */
-        uint64_t back_offs; /* how often a leader has lowered a follower's next index */
+        uint64_t back_offs; /* how often a node's `lowest` has changed */
         uint64_t progress;  /* at the latest look: the leader's commit index plus back_offs */
         struct search_sighting {
             const struct search_blocker_info *seen, *lasting;

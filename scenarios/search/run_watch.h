@@ -52,7 +52,7 @@ typedef struct search_watch {
     sim_us now;                 /* of the previous event */
     sim_set timer_skipped; /* the clock has passed a timer of theirs since they were elected */
     bool forgot_lease;     /* a node heard a leader, restarted, and voted too soon */
-    bool unequal_timing;   /* the nodes' options have differed at some time */
+    bool unequal_timing;   /* search_timing_is_equal() was false at some time */
 } search_watch;
 
 /* ---- run_watch.c ---- */
@@ -72,7 +72,7 @@ void search_describe_violation(search_watch *watch, const sim_violation_info *vi
  * whether it is only slow. */
 void search_describe_stuck(search_watch *watch, const search_symptom *symptom, bool waits_on);
 void search_describe_unmet(search_watch *watch, const scenario_outcome *outcome);
-/* Whether it is a stale read that a lease has answered. */
+/* Whether it is a stale read that a lease may have answered. */
 bool search_is_about_leases(const search_watch *watch, const sim_violation_info *violation);
 
 #endif

@@ -292,7 +292,7 @@ void search_flatten_with_titles(const scenario *s, bool is_finding, sim_text *ou
     size_t step = 0;
     for (size_t at = 0; at < lines.n; at++) {
         if (scenario_head_of(lines.at[at]).role == SCENARIO_ROLE_SECTION)
-            continue; /* each is written anew, before its first step */
+            continue; /* those that stay are written anew, before their first step */
         if (!search_line_is_setup(lines.at[at])) {
             const uint32_t section = scenario_step_at(s, step).section;
             if (section >= next_section && keeps_sections && scenario_names_section(s, section))

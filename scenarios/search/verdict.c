@@ -21,7 +21,7 @@
 
 /* ---- the ending -------------------------------------------------------------------------- */
 
-/* What every verdict has, however the run has ended. */
+/* The facts that are noted for each kind of ending. */
 static void note_facts(search_watch *watch, const scenario_outcome *outcome)
 {
     const sim *t = watch->cluster;

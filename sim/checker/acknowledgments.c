@@ -20,7 +20,8 @@ void sim_check_forged_field(void *claim, const sim_field *field)
 void sim_check_forged(sim_check *c, sim_id to, uint64_t term, sim_claim claim)
 {
     check_node *receiver = &c->at[to];
-    /* The highest rank of the term (ranks.c), so that all of its leaders are covered. */
+    /* The highest rank of the term (ranks.c), so that all of its leaders are covered.  The
+     * receiver's `term` and `forged_term` are ranks too. */
     const uint64_t rank = check_rank(c, term, (sim_id)c->nodes);
     const bool is_heartbeat = claim.first == claim.last + 1;
     const uint64_t up_to = is_heartbeat ? claim.last : UINT64_MAX;
@@ -77,7 +78,9 @@ static bool say_if_entries_differ(sim_check *c, sim_id follower, sim_id leader, 
 }
 
 /* A busy server can replace entries for a later leader before it ever writes them.  Its waiting
- * reply to the old leader (the event `seq`) then binds it only to what is on its disk. */
+ * reply to the old leader (the event `seq`) then binds it only to what is on its disk.
+ * `reported_last` is the highest index that binds it, and `reported_last_seq` the reply that has
+ * named it.  A restart is judged by them (restart.c). */
 static void limit_outdated_promise(const sim_check *c, check_node *follower, uint64_t seq,
                                    uint64_t term, uint64_t index)
 {
@@ -115,5 +118,6 @@ bool check_acknowledgment(sim_check *c, uint64_t seq, sim_id node, sim_id to, ui
     /* A recording may simply omit an append, so any other violation is the better evidence. */
     if (rule == RULE_ack_beyond_own_log && c->without_disks)
         return check_defer(c, node, rule);
+    /* "Early": the rule is broken, but no damage is done yet. */
     return check_violated_early(c, node, rule);
 }

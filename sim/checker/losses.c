@@ -232,6 +232,8 @@ static void mark_logs(sim_check *c, const sim_event *loss)
                  loss);
         if (n->discarded.first)
             limit_disk(n);
+        /* These say what the node counts for, or must still have.  The indexes after `kept` will
+         * get other entries, for which none of that holds. */
         check_limit_lost(c, n, kept);
         n->forced.committed = sim_min(n->forced.committed, kept);
         n->unrecovered_last = sim_min(n->unrecovered_last, kept);
@@ -262,6 +264,8 @@ static void discard_after(sim_check *c, uint64_t kept)
     if (kept < c->loss.regained.index)
         c->loss.regained = (sim_entry_id){0};
     c->committed = kept;
+    /* What leaders may have committed without showing it, and by which earlier members, must not
+     * justify a commit of the new entries at these indexes. */
     c->decided = (sim_entry_id){0};
     c->past_n = 0;
     c->forcings.last = sim_min(c->forcings.last, kept);
@@ -319,6 +323,7 @@ void check_loss(sim_check *c, const sim_event *event)
     assert(event->kind == SIM_EVENT_LOSS);
     if (event->as.loss.kept >= c->committed && !event->as.loss.regained)
         return; /* it only names writes, and excuses nothing */
+    /* Appends, commits and messages look for marks only while this is set. */
     c->unusual = true;
     c->loss.seq = event->seq;
     if (event->as.loss.kept < c->committed) {

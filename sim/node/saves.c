@@ -67,6 +67,8 @@ static bool may_be_half_written(const sim_node *n, const sim_action *save)
     if (!sim_is_unfinished(n) || !save->vote)
         return false;
     if (save->term == n->reported_term) {
+        /* The previous save had this vote too, and was taken for a first half, so no event has
+         * shown it. */
         const bool repeats_half = save->vote == n->threads.hidden_vote;
         /* set_voted_for() came first: the old term has a second vote. */
         const bool changes_vote = n->reported_vote && save->vote != n->reported_vote;

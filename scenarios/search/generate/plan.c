@@ -1,9 +1,10 @@
 /* plan.c - the table of a random run's phases, and the order in which a run plays them.
  *
  * A "tactic" is a sequence of moves that aims at some situation, such as a leader that is
- * deposed with entries that only it has.  Every run plays a few drawn tactics, heals the
+ * deposed with entries that only it has.  A run plays a few drawn tactics, heals the
  * cluster, and then demands its "goals", such as that a write succeeds.  A "phase" is a part
- * that only some runs have.  search_generate(), at the end, has the whole order. */
+ * that only some runs have.  search_generate(), at the end, has the whole order.  Runs with the
+ * library's own timers (own_timers.c) and drills (drill.h) have their own. */
 #include "scenarios/search/generate/plan.h"
 #include "scenarios/search/generate/caller_tactics.h"
 #include "scenarios/search/generate/error_tactics.h"
@@ -125,7 +126,9 @@ static bool transfers_in_thread(const search_generator *g)
 #define BIT(phase) (UINT32_C(1) << (phase))
 
 /* Salts have many bits, so that no row repeats the choices of another for a nearby seed.  Tests
- * and the manual name the lowest seeds, so a new salt should leave their phases as they are.
+ * and the manual name the lowest seeds, so a new salt should leave their phases as they are.  The
+ * seed is XORed with the salt, so UINT64_MAX is a salt like any other.  The two hashed rows without
+ * one share the salt 0, and their remainders keep them apart.
  *
  * The columns: name, one in so many runs, how it is drawn, requirement, salt (see plan.h). */
 const search_phase_row search_phases[PHASE_COUNT] = {
@@ -136,6 +139,8 @@ const search_phase_row search_phases[PHASE_COUNT] = {
     [PHASE_POWER_LOSS] = {"power loss", 2, DRAW_BY_SEED, can_lose_unsynced, .remainder = 1},
     /* Lossy links would thwart the tactics of every run. */
     [PHASE_DEGRADED_LINKS] = {"degraded links", 4, DRAW_BY_HASH},
+    /* Its seeds are even, and those of a power loss odd.  Little is lost by that, because
+     * draw_work() gives large writes to a store on own files whatever the seed. */
     [PHASE_LARGE_WRITES] = {"large writes", 4, DRAW_BY_SEED, can_take_large_writes,
                             .remainder = 2, .excludes = BIT(PHASE_POWER_LOSS),
                             .because = "every run on own files has large writes"},
@@ -228,9 +233,10 @@ static void play_phase(search_generator *g, search_phase phase, search_tactic *p
         search_plan_play(g, phase, play);
 }
 
-/* Chooses what clients mostly ask for, and how large their writes are. */
+/* Chooses what tactics ask of a leader besides proposals, and how large the writes are. */
 static void draw_work(search_generator *g)
 {
+    /* A heuristic: above each limit that random_run.c draws, and far below the default. */
     enum { SMALL_BATCH_BYTES = 288 };
     static const search_verb work[] = {
         MOVE_PROPOSE, MOVE_PROPOSE,     MOVE_REMOVE,   MOVE_REMOVE, MOVE_ADD,
@@ -269,6 +275,7 @@ static repertoire draw_repertoire(search_generator *g, bool timed, bool has_mode
 
 static void play_tactics(search_generator *g, bool timed, bool has_modes)
 {
+    /* In half of the runs, a random move precedes 2, 4, 8 or 16 of 64 steps (steps.h). */
     g->noise = search_one_in(g, 2) ? 0 : 2U << search_below(g, 4);
     repertoire tactics = draw_repertoire(g, timed, has_modes);
     g->splits_voters = search_plan_has(g, PHASE_CHANGES_WITHOUT_OVERLAP);

@@ -46,7 +46,7 @@ typedef struct search_phase_row {
     uint32_t one_in; /* of the runs that meet its requirement */
     search_phase_draw draw;
     bool (*is_possible)(const search_generator *g); /* NULL: always */
-    uint64_t salt;      /* DRAW_BY_HASH: equal salts exclude each other */
+    uint64_t salt;      /* DRAW_BY_HASH: rows with equal salts share one hash */
     uint32_t remainder; /* of the seed or its hash */
     /* A bit for each phase that never meets this one, and why.  It follows from the draws and
      * the requirements.  Only test/test_plan.c reads it, and checks that all other pairs meet.

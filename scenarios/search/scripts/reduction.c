@@ -5,9 +5,10 @@
  *     deliver n2 -> n1 RequestVote    becomes    timeout n2    and then    elect n2
  *     deliver n1 -> n2 …                         settle
  *
- * Each pass makes "candidates" from the best script, and adopts one that costs less and still
- * meets the goal.  A line is "idle" if a trial has skipped it or has not reached it, and "free"
- * if it may be changed.  A "stretch" is a row of lines that only move messages. */
+ * Each pass makes "candidates" from the best script, and adopts one that costs less and still meets
+ * the goal.  Only regroup() also takes one of equal cost.  A line is "idle" if a trial has skipped
+ * it or has not reached it, and "free" if it may be changed.  A "stretch" is a row of lines that
+ * only move messages. */
 #include "scenarios/search/scripts/reduction.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
@@ -301,7 +302,8 @@ static sim_id latest_candidate(const script *s, size_t before)
     return 0;
 }
 
-/* Tries a plain `settle`, one until the latest candidate leads, and one until a goal holds. */
+/* Tries a plain `settle`, one until the latest candidate leads, and at the end of a stage, one
+ * until a condition of that stage holds. */
 static bool merge_stretch(reducer *r, size_t from, size_t to)
 {
     const sim_id candidate = latest_candidate(&r->best, from);

@@ -241,7 +241,7 @@ static void take_request(speller *w, const sim_event *e)
     }
 }
 
-/* Conditions count events from the start of their section, so no reduction may remove one. */
+/* Conditions count events from the start of their section, so its heading must stay. */
 static void take_section(speller *w, const sim_event *e)
 {
     uint32_t n = 0;

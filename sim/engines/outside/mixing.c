@@ -166,7 +166,8 @@ static bool check_declarations(const sim_engine *new_build, const sim_engine *ol
 
 /* ---- the mixed engine -------------------------------------------------------------------- */
 
-/* Takes from `mixed` the traits that it cannot offer, and adds their names to `unshared`. */
+/* Of the capabilities and limits that only one build has, takes those from `mixed` that it cannot
+ * offer, and adds their names to `unshared`. */
 static void share_calls(const sim_engine *new_build, const sim_engine *old_build,
                         sim_engine *mixed, word_list *unshared)
 {
@@ -175,7 +176,8 @@ static void share_calls(const sim_engine *new_build, const sim_engine *old_build
         const treatment how = treatment_of(trait);
         if (new_has_it == sim_trait_is_set(old_build, trait) || !sim_trait_is_word(trait))
             continue;
-        /* Following the new build keeps its traits, but loses those of the old one alone. */
+        /* An option stays if only the new build has it, and is unshared if only the old one has
+         * it. */
         if (how == FOLLOWS_NEW && new_has_it)
             continue;
         assert(how != MUST_BE_EQUAL);
@@ -183,6 +185,7 @@ static void share_calls(const sim_engine *new_build, const sim_engine *old_build
         mixed->can &= ~trait->can;
         add_word(unshared, trait->key);
     }
+    /* These two hooks need both builds, and the two flags after them hold if either has them. */
     mixed->app_failed = old_build->app_failed ? new_build->app_failed : NULL;
     mixed->app_mended = old_build->app_mended ? new_build->app_mended : NULL;
     mixed->unrepeatable |= old_build->unrepeatable;
