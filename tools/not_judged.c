@@ -1,4 +1,4 @@
-/* not_judged.c - lists what a clean result does not cover, because the engine leaves it out:
+/* not_judged.c - lists what a clean result does not cover, such as what the engine leaves out:
  *
  *     not judged: answers, timers, races.
  *

@@ -233,8 +233,8 @@ const char *conformance_lab_remark(const conformance_engine *e);
 
 /* Appends "3 scenarios, 12 random runs". */
 void conformance_frequency(const conformance_cause *cause, sim_text *out);
-/* Appends a line for each of: the modes that it needs, its class, and the file of --known that
- * shows or hides it. */
+/* Appends the lines of finding_describe(), one if the cause did not recur in its replay, and
+ * one for the file of --known that hides it. */
 void conformance_circumstances(const conformance_engine *e, const conformance_cause *cause,
                                sim_text *out);
 /* Appends the shell command that reproduces the cause. */

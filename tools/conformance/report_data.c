@@ -38,8 +38,8 @@ static json_t *json_cause(const conformance *c, const conformance_engine *e,
                           const conformance_cause *cause)
 {
     json_t *scenarios = json_array();
-    /* The shortest scenario comes first, and no scenario twice.  `shortest` points to one of
-     * the other names, so equal pointers tell. */
+    /* The shortest scenario comes first, and no scenario twice.  If `shortest` is one of the
+     * other names, it is the same pointer. */
     if (cause->shortest)
         json_array_append_new(scenarios, json_text(cause->shortest));
     for (size_t i = 0; i < c->scenarios_n && i < e->counted; i++)

@@ -6,8 +6,9 @@
  * ample time for a write.  If that fails too, the answer is "stuck", with the extra run's
  * script.
  *
- * A program is reset between runs.  A plug-in gets a new process for each run, so that its
- * static variables and its damage to memory cannot reach the next one. */
+ * A program is kept between runs if it has `reset`.  A plug-in is judged in a new process each
+ * time, so that its static variables and its damage to memory cannot reach the next run.  Only
+ * TASK_REPLAY runs it in the worker itself. */
 #include "scenarios/search/activity.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/shrink/shrinker.h"

@@ -2,7 +2,10 @@
  * leaders, the main cause, and what to look at next.  It also prints the diagnoses in full.
  *
  * A "diagnosis" is a cause with the log lines that prove or suggest it; its `cause` is 0 if
- * none was found.  s->changes[i] is nonzero if leadership i has ended and has a diagnosis. */
+ * none was found.  s->changes[i] is 1 + the index in s->diagnoses of the diagnosis for the end
+ * of leadership i, or 0 without one.  s->why is the paragraph "Why it waits", so a nonzero
+ * why.lines_n means that the end of the logs needs an explanation.  A "mixture" is a log that
+ * seems to hold several servers; no leader is taken from it. */
 #include "tools/import/import_answer.h"
 
 #include "sim/base/lower_bound.h"
@@ -76,7 +79,8 @@ static bool is_aftermath(const import_summary *s, const trace_diagnosis *d)
     return false;
 }
 
-/* One stray request, long before the first trouble, does not explain that trouble. */
+/* One stray request, long before the first trouble, does not explain that trouble.
+ * TRACE_CAUSE_NONVOTER is exempt: its evidence is that a nonvoter has become the leader. */
 static bool is_long_past(const import_summary *s, const trace_diagnosis *d)
 {
     const trace_event *latest = trace_last_evidence(d);

@@ -1,4 +1,5 @@
-/* import_coincidences.c - finds what happened in the minute before a leadership ended.
+/* import_coincidences.c - finds what happened in the minute before a leadership ended or, in
+ * logs without a leader, before the first sign that one is missing.
  *
  * An "incident" is a change of members, a restart or a disk error.  It comes from an event of
  * the recording, or from a "remark": a log line, or a series of like lines, that is kept beside
@@ -122,8 +123,8 @@ static bool precedes_first_leader(const import_summary *s, const import_incident
 
 /* The first election of a new or wholly restarted cluster always follows starts, so those are
  * no coincidences.  The cluster counts as such if several servers start before its first
- * leader. A single start counts if the server is new: it has not run, and logs a term of at
- * most 1. */
+ * leader. A single start before it is ignored only if the server is new: it has not run, and
+ * logs a term of at most 1. */
 static void ignore_cold_start(import_summary *s)
 {
     sim_set started = 0;

@@ -1,8 +1,9 @@
 /* import_gaps.c - finds the "gaps" of imported logs: the times without a known leader.
  *
- * The history of leaders begins a new "period" whenever other servers follow no leader.  For a
- * reader, adjacent periods are one gap.  A period is "proven" if the logs show that there was
- * no leader, and otherwise the leader is only unknown. */
+ * The history of leaders begins a new "period" whenever other servers follow no leader.  A
+ * period is "proven" if the logs show that there was no leader, and otherwise the leader is
+ * only unknown.  A proven period is a gap by itself; gap_continues() joins adjacent unproven
+ * ones. */
 #include "tools/import/import_gaps.h"
 
 #include "sim/base/memory.h"

@@ -38,7 +38,8 @@ typedef struct survey {
 
 /* ---- what happened when ---- */
 
-/* Widens the occasion by MARGIN_US at both ends.  Elections that overlap become one. */
+/* Widens the occasion by MARGIN_US at both ends.  An election that begins within the one just
+ * added extends that. */
 static void add(survey *v, occasion o)
 {
     v->occasions = sim_grow(v->occasions, &v->capacity, v->n + 1, sizeof o);
@@ -169,7 +170,8 @@ static bool rests_on_sign(trace_cause cause, sim_sign sign)
 
 static bool diagnosis_accounts_for(const trace_diagnosis *d, const log_remark *r)
 {
-    /* Whether a server that the diagnosis names has written the line, or is the line's peer. */
+    /* Whether d->server has written the line, and whether the line's peer is that server or one
+     * of d->servers. */
     const bool is_writer = r->server && r->server == d->server;
     const bool is_peer = r->peer && (r->peer == d->server || sim_has(d->servers, r->peer));
     if (r->subject == LOG_ABOUT_PROBLEM) /* only the very problem that is diagnosed */

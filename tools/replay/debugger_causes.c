@@ -47,7 +47,7 @@ static bool find_reason(const trace *t, const trace_event *e, trace_waiting *why
 }
 
 /* The way of the request says more than the events that a reason cites.  So it is preferred if
- * it leads in a few steps to the reason's only fault. */
+ * it leads in a few steps to the reason's only fault, or if the reason has no trail. */
 static bool prefers_request(const trace *t, const trace_trail *of_request,
                             const trace_trail *of_reason)
 {

@@ -27,7 +27,7 @@ struct sampled_state {
     size_t text_bytes;
     bool uses_timer[SIM_TIMER_COUNT]; /* false: the engine may keep it by wake-ups instead */
     uint64_t seq;                     /* of the latest event */
-    sim_id rearming;                  /* the node that may have armed a timer since, or 0 */
+    sim_id rearming;                  /* its node, which may have armed a timer since, or 0 */
 };
 
 static bool is_full(const sampled_state *state)
@@ -92,6 +92,8 @@ static void sample_deadlines(void *self, const sim_event *next)
             sample_deadline(state, id, timer, next);
     if (next)
         state->seq = next->seq;
+    /* A resume arms no timer.  One that fires right after it may be overdue from the pause, and
+     * its sample must keep that earlier deadline. */
     state->rearming = next && next->kind != SIM_EVENT_RESUME ? next->node : 0;
 }
 
@@ -158,6 +160,8 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
 sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
 {
     const trace *t = branches_trace(b);
+    /* The stored digest cannot verify a branch (b->top), a run that was cut short, or a trace
+     * of another version. */
     if (b->top || !t->complete || strcmp(t->header.program, TRACE_PROGRAM_VERSION) != 0) {
         const branch_run *source = branches_run(b, error);
         return source ? sample_run(source, source->result.trace->footer.digest, kind, error)

@@ -8,7 +8,7 @@
  *     fixed        the other way round
  *     undecided    no cross-check could tell
  *
- * A cause that is in both can hide a second bug.  So a run in which only the new build fails,
+ * A cause that is in both can hide a second bug.  So a run in which only the new build has it,
  * and whose broken rules were examined (known_examines()), also goes to a finding for the first
  * of those rules: a rule trial.  That gets its own cross-check, and is reported only if the
  * rule is introduced while the cause is in both.

@@ -3,7 +3,8 @@
  *
  * The other build plays, until one run reaches the cause: the shrunk scenario; the random run
  * of the same seed; and then rounds, each with a variation of the scenario and a random run
- * that continues it.  If no run does, the first one decides what that means. */
+ * that continues it if it can.  If no run reaches the cause, the first one decides what that
+ * means. */
 #include "tools/search/cross_check.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/flat_text.h"
@@ -19,7 +20,7 @@
 enum {
     ROUNDS_MIN = 4, /* even if the time or the effort is used up */
     ROUNDS_MAX = 400,
-    ORIGINAL_ONE_IN = 4, /* these rounds vary the scenario as it was before shrinking */
+    ORIGINAL_ONE_IN = 4, /* every fourth round varies the scenario as it was before shrinking */
 };
 
 typedef struct checker {

@@ -230,7 +230,8 @@ void known_run_file(const char *path, const search_space *space, search_judge_fn
 
 /* ---- learning ---------------------------------------------------------------------------- */
 
-/* Whether the run has had a fault outside Raft's model. */
+/* Whether the run has had a loss of durable data or a forged message, or may have had a
+ * recovery.  Other faults outside Raft's model, such as those of clocks, do not count. */
 static bool follows_fault(const search_verdict *verdict)
 {
     return verdict->excuse == EXCUSE_DISK || verdict->excuse == EXCUSE_FORGERY ||
@@ -378,8 +379,8 @@ static bool learn_record(known_list *list, const char *path, const cause_record 
     return is_wide;
 }
 
-/* Hides the recorded causes: all if the file fails, and those "while this passes" if it passes.
- */
+/* Hides the recorded causes: all if the run has a finding, and those "while this passes" if it
+ * passes. */
 static void learn_records(known_list *list, const char *path, const char *source,
                           const search_verdict *verdict)
 {

@@ -35,12 +35,15 @@ static inline bool job_has_example(const job *j)
 
 /* The job's example.  NULL if it has none, or if better runs have displaced it. */
 finding_example *scheduler_example_of(const scheduler *all, const job *j);
-/* Books the time of the job's task. */
+/* Marks the job's task as ended, and books its time. */
 void scheduler_end_task(scheduler *all, job *j);
-/* Renews campaign.totals and campaign.elapsed. */
+/* Renews campaign.totals and campaign.elapsed.  It also moves the repeats that the workers have
+ * only counted (worker_slot.known) to the `runs` of the known findings. */
 void scheduler_add_up(const scheduler *all);
 /* Writes the shard's record, and then the scenario file of `changed`, which may be NULL.  In
- * this order, a merge has every finding that the user can have seen, even after SIGKILL. */
+ * this order, a merge has every finding that the user can have seen, even after SIGKILL.  No
+ * file is written here for a rule trial, a finding of the old build, or one that may be
+ * known. */
 void scheduler_save(scheduler *all, finding *changed);
 /* The `receive` and the `lose` of the worker pool.  `self` is the scheduler. */
 void scheduler_receive(void *self, pool_worker *w, pool_message *reply);

@@ -188,7 +188,7 @@ static bool low_does_less(const evidence *e, claim c)
                high->lower_bounds[SIM_MEASURE_CATCH_UP] + by_chance;
 }
 
-/* Whether a claim that most seeds support is worth reporting. */
+/* Whether a claim that has passed its sign test is worth reporting. */
 static bool matters(const evidence *e, claim c)
 {
     const totals *low = &e->of[c.low];

@@ -4,8 +4,8 @@
  * an attempt.  Only the attempt that has come furthest counts; of the others, the merge takes
  * just the findings that it would lack otherwise.
  *
- * `stored` is a part of a record, as shard_record.c writes it.  A function that returns a bool
- * for one returns false if it is damaged. */
+ * `stored` is a part of a record, as shard_record.c writes it.  A function that merges one and
+ * returns a bool returns false if it is damaged. */
 #include "scenarios/lang/scenario.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"

@@ -18,7 +18,8 @@ bool worker_report_note(uint64_t seed, bool is_counted);
 bool worker_count_if_harmless(const search_verdict *verdict, campaign_totals *totals);
 /* Counts the slot's run as one that needs something that the engine lacks. */
 void worker_count_unsupported(worker_slot *slot);
-/* The counter of the runs with this cause that this process has offered as examples. */
+/* The counter of the runs with this cause that this process has offered as examples.  Failures
+ * are counted only with --for. */
 uint32_t *worker_examined_runs(const char *cause);
 failed_seed worker_failed_seed(const campaign *c, worker_slot *slot, const char *text,
                                bool isolate);
@@ -44,7 +45,7 @@ void worker_show_step(const char *story, bool isolate, worker_message *message);
 
 /* ---- worker_effort.c ---- */
 
-/* The events that the shrinking of one example may take. */
+/* The events that the shrinking of one example may take in a search. */
 uint64_t worker_effort(bool isolate);
 
 /* ---- worker_examples.c: shrinking and cross-checks ---- */

@@ -63,7 +63,7 @@ bool try_lease_read(trial *a)
            read_value(a, SIM_READ_LEASE, "a read under the leader's lease");
 }
 
-/* Asks n1 for a change of n4, or for the `wanted` members, and expects it to be answered. */
+/* Asks n1 for a change of n4, or for the `wanted` members, and expects it to succeed. */
 static bool change(trial *a, sim_change what, sim_id who, const sim_membership *wanted,
                    const char *words)
 {

@@ -2,7 +2,10 @@
  *
  * Each returns whether the engine passes (see trial.h).  The checkers of Raft's invariants
  * watch every step, so some trials only set up a situation, and expect nothing themselves.  An
- * engine's "greeting" is its first message, in which it declares what it has and lacks. */
+ * engine's "greeting" is its first message, in which it declares what it has and lacks.
+ *
+ * trial_expect() notes what is wrong, and false from it ends the trial.  trial_refute() notes
+ * that the greeting is untrue.  The trial then goes on, but fails, and no later one is made. */
 #include "scenarios/run/judgment.h"
 #include "sim/disk_kind.h"
 #include "sim/message_kind.h"
@@ -187,6 +190,7 @@ bool try_heartbeat(trial *a)
     const uint64_t term = trial_view(a, 1)->term;
     if (!trial_expect(a, trial_advance(a, 2000000), "%s", a->error.text))
         return false;
+    /* a->heartbeat is the name of the heartbeat's type if that is none of Raft's, or NULL. */
     const bool lasts = trial_view(a, 1)->role == SIM_LEADER && trial_view(a, 1)->term == term;
     return trial_expect(
                a, lasts || !a->heartbeat,

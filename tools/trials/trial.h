@@ -40,7 +40,7 @@ typedef struct trial {
     bool script_fails;      /* by a violation, a failure of the engine or a difference */
     bool is_unsupported, has_hung;
     bool has_led;          /* n1, when the run reached something unsupported */
-    const char *heartbeat; /* the type of the latest one, if that is no AppendEntries */
+    const char *heartbeat; /* the latest one's type if it is none of Raft's, or NULL */
     const char *mode;      /* that is on, or NULL */
     sim_view booted;       /* of n1: its log may begin with the first configuration */
 } trial;
