@@ -5,10 +5,10 @@
  * because n2 and n3 lack it.  The leader has recently sent n2 snapshots, and n2 has answered.
  * So the blocker is "the leader sends snapshots again and again".
  *
- * The "traffic" has the time at which each kind of message was last sent.  Only what comes after
- * `since` counts as recent.  After a wait, that is usually its middle (recent_since()), and during
- * the run the previous look at the leader.  search_blocker(), near the end, has the order of the
- * questions. */
+ * The "traffic" has the time at which each kind of message was last sent.  Only what comes
+ * after `since` counts as recent.  After a wait, that is usually its middle (recent_since()),
+ * and during the run the previous look at the leader.  search_blocker(), near the end, has the
+ * order of the questions. */
 #include "scenarios/search/blockers.h"
 #include "scenarios/search/verdict.h"
 
@@ -145,10 +145,9 @@ static bool has_entries(const type_traffic *type, const sim_message *m)
     return type->entries && n;
 }
 
-/* Counts it if the leader has lowered this follower's next index further, which an election would
- * undo.  The first index of each term counts too.  The index 0 does not count, because some
- * libraries put it into every heartbeat.
- */
+/* Counts it if the leader has lowered this follower's next index further, which an election
+ * would undo.  The first index of each term counts too.  The index 0 does not count, because
+ * some libraries put it into every heartbeat. */
 static void note_back_off(search_traffic *traffic, const type_traffic *type,
                           const sim_message *m)
 {

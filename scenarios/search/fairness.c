@@ -41,8 +41,8 @@ bool search_timing_is_equal(const sim *t)
 
 /* A random run demands a goal only where a correct Raft must reach it.  Each goal needs options
  * that allow progress, and all but the last need a healthy majority, whose nodes are the
- * "present" ones (majority.h).  These are the main further conditions, by the names of the probes
- * after MOVE_PROBE_:
+ * "present" ones (majority.h).  These are the main further conditions, by the names of the
+ * probes after MOVE_PROBE_:
  *
  *   FOLLOW         all follow a leader           nothing more
  *   LEAVE_JOINT    a joint configuration ends    it is committed, and the run has had no

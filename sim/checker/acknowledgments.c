@@ -79,8 +79,8 @@ static bool say_if_entries_differ(sim_check *c, sim_id follower, sim_id leader, 
 
 /* A busy server can replace entries for a later leader before it ever writes them.  Its waiting
  * reply to the old leader (the event `seq`) then binds it only to what is on its disk.
- * `reported_last` is the highest index that binds it, and `reported_last_seq` the reply that has
- * named it.  A restart is judged by them (restart.c). */
+ * `reported_last` is the highest index that binds it, and `reported_last_seq` the reply that
+ * has named it.  A restart is judged by them (restart.c). */
 static void limit_outdated_promise(const sim_check *c, check_node *follower, uint64_t seq,
                                    uint64_t term, uint64_t index)
 {

@@ -232,8 +232,8 @@ static void mark_logs(sim_check *c, const sim_event *loss)
                  loss);
         if (n->discarded.first)
             limit_disk(n);
-        /* These say what the node counts for, or must still have.  The indexes after `kept` will
-         * get other entries, for which none of that holds. */
+        /* These say what the node counts for, or must still have.  The indexes after `kept`
+         * will get other entries, for which none of that holds. */
         check_limit_lost(c, n, kept);
         n->forced.committed = sim_min(n->forced.committed, kept);
         n->unrecovered_last = sim_min(n->unrecovered_last, kept);
@@ -264,8 +264,8 @@ static void discard_after(sim_check *c, uint64_t kept)
     if (kept < c->loss.regained.index)
         c->loss.regained = (sim_entry_id){0};
     c->committed = kept;
-    /* What leaders may have committed without showing it, and by which earlier members, must not
-     * justify a commit of the new entries at these indexes. */
+    /* What leaders may have committed without showing it, and by which earlier members, must
+     * not justify a commit of the new entries at these indexes. */
     c->decided = (sim_entry_id){0};
     c->past_n = 0;
     c->forcings.last = sim_min(c->forcings.last, kept);

@@ -206,7 +206,7 @@ static void add_election(const sim *t, const sim_node *node, sim_event *event)
     a->possible_votes[node->id] = (support){event->seq, term_of(node), 0};
     event->as.role.causes = a->causes;
     event->as.role.causes_n = list_causes(t, node, a->votes, a->possible_votes, 0);
-    /* Every new leader comes with the reason "elected by a majority", whatever it has counted.
+    /* An elected leader comes with the reason "elected by a majority", whatever it has counted.
      * That is cut short if even the possible votes are too few. */
     const sim_set most =
         supporters(t, node, a->votes, 0) | supporters(t, node, a->possible_votes, 0);

@@ -439,7 +439,8 @@ static void protect_restored_entries(sim *t)
     t->loss.safe = sim_max(t->loss.safe, safe_index(t, held));
 }
 
-/* The node becomes leader while the decision is open.  What it lacks is given up now. */
+/* The node becomes leader while the decision is open.  What it lacks is given up now, if the
+ * recovery excuses that. */
 void sim_loss_before_election(sim *t, const sim_node *n, uint64_t cause)
 {
     assert(t->loss.is_open);

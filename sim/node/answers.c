@@ -96,8 +96,8 @@ static bool is_unanswered(const sim_proposal *p)
     return p->state == SIM_PROPOSAL_OPEN || p->state == SIM_PROPOSAL_HELD;
 }
 
-/* Drops the proposals that are over from the list `open`.  Leaves room for as many again as
- * still wait, so that a search among them stays short. */
+/* Drops the proposals that no longer wait from the list `open`.  Leaves room for as many again
+ * as still wait, so that a search among them stays short. */
 static void shorten_open(sim *t)
 {
     size_t left = 0;

@@ -13,6 +13,7 @@ static uint32_t last_atomic_save(bool is_synchronous, const sim_actions *todo, u
 {
     uint32_t last = at;
     bool log_changed = false;
+    /* No action from the position `writes` on writes anything. */
     for (uint32_t i = 0; i < todo->writes; i++) {
         const sim_action_kind kind = todo->at[i].kind;
         const bool replaces = kind == SIM_DO_TRUNCATE || kind == SIM_DO_SNAPSHOT_INSTALL ||

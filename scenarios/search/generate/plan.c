@@ -126,9 +126,9 @@ static bool transfers_in_thread(const search_generator *g)
 #define BIT(phase) (UINT32_C(1) << (phase))
 
 /* Salts have many bits, so that no row repeats the choices of another for a nearby seed.  Tests
- * and the manual name the lowest seeds, so a new salt should leave their phases as they are.  The
- * seed is XORed with the salt, so UINT64_MAX is a salt like any other.  The two hashed rows without
- * one share the salt 0, and their remainders keep them apart.
+ * and the manual name the lowest seeds, so a new salt should leave their phases as they are.
+ * The seed is XORed with the salt, so UINT64_MAX is a salt like any other.  The two hashed rows
+ * without one share the salt 0, and their remainders keep them apart.
  *
  * The columns: name, one in so many runs, how it is drawn, requirement, salt (see plan.h). */
 const search_phase_row search_phases[PHASE_COUNT] = {

@@ -1,8 +1,8 @@
 /* reach.c - searches for the lines with which a scenario's expectations hold (see reach.h).
  *
- * A "stage" is a row of expectations, before which lines may be added (stages.h).  Each run is an
- * attempt (attempt.h), which after a first, direct one makes random moves.  One that passes all
- * stages is reduced to a few lines (reduction.h), and those are checked with other seeds.
+ * A "stage" is a row of expectations, before which lines may be added (stages.h).  Each run is
+ * an attempt (attempt.h), and all but the first make random moves.  One that passes
+ * all stages is reduced to a few lines (reduction.h), and those are checked with other seeds.
  *
  * Most runs go on from where an earlier one has stood.  Two kinds of "way" lead there:
  *   - An "arrival" is the lines with which a run has come to the start of a stage.

@@ -5,10 +5,10 @@
  *     deliver n2 -> n1 RequestVote    becomes    timeout n2    and then    elect n2
  *     deliver n1 -> n2 …                         settle
  *
- * Each pass makes "candidates" from the best script, and adopts one that costs less and still meets
- * the goal.  Only regroup() also takes one of equal cost.  A line is "idle" if a trial has skipped
- * it or has not reached it, and "free" if it may be changed.  A "stretch" is a row of lines that
- * only move messages. */
+ * Each pass makes "candidates" from the best script, and adopts one that costs less and still
+ * meets the goal.  Only regroup() also takes one of equal cost.  A line is "idle" if a trial
+ * has skipped it or has not reached it, and "free" if it may be changed.  A "stretch" is a row
+ * of lines that only move messages. */
 #include "scenarios/search/scripts/reduction.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"

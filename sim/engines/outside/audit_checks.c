@@ -1,12 +1,12 @@
 /* audit_checks.c - finds the contradictions in the reports of one call (see contradictions.h).
  *
- * Most wrong reports could also be true reports of a wrong library.  So each check asks for a
- * second witness, and its comment says which library it thereby leaves to the checkers.
+ * Most wrong reports could also be true reports of a wrong library.  So many checks ask for a
+ * second witness, and their comments say which library they thereby leave to the checkers.
  *
  * For example, a call saves term 3, but its state has term 2.  Either the adapter reports one
  * of them wrongly, or the library has really saved a wrong term.  check_save() notes a
- * contradiction only if the second can be ruled out.  A note is withdrawn if a later call
- * explains it. */
+ * contradiction only if the second can be ruled out.  Some notes are withdrawn if a later call
+ * explains them. */
 #include "sim/base/memory.h"
 #include "sim/disk_kind.h"
 #include "sim/engines/outside/audit_state.h"
@@ -363,8 +363,8 @@ static void check_own_entry(audit *a, const audit_call *call)
                n->view.term);
 }
 
-/* An entry is committed only when it is durable, which takes a later call, unless the engine's
- * writes are synchronous. */
+/* A sole voter may commit an entry only when it is durable, which takes a later call, unless
+ * the engine's writes are synchronous. */
 static void check_sole_voter(audit *a, const audit_call *call)
 {
     const audit_node *n = call->node;
@@ -677,8 +677,8 @@ static bool reports_applied(const audit *a, const audit_node *n, uint64_t index)
 }
 
 /* A library may hand its state machine a wrong, a damaged or an earlier entry, or one that it
- * has not committed.  It then still passes each committed index once.  So the index is false
- * only if that of the command itself is left out. */
+ * has not committed.  It then still passes each committed index once.  So a command at another
+ * index than its own is not enough to call the report false. */
 static void check_applied(audit *a, audit_node *n, const sim_library_report *r)
 {
     audit_entry *logged = audit_entry_at(n, r->index);

@@ -259,8 +259,9 @@ static bool check_sync(outside_call *c)
                   "reports a sync");
 }
 
-/* A library may halt after a storage error, if it then neither writes nor sends.  Any other
- * stop is a crash of the library, which ends the run. */
+/* A library may halt after a storage error, if it then neither writes nor sends.  A halt
+ * without such an error is the library's own stop if it gives a reason.  Any other is a mistake
+ * in the answer. */
 static bool check_halt(outside_call *c, const sim_actions *todo, uint32_t at)
 {
     bool goes_on = todo->writes > at;

@@ -166,8 +166,8 @@ static bool check_declarations(const sim_engine *new_build, const sim_engine *ol
 
 /* ---- the mixed engine -------------------------------------------------------------------- */
 
-/* Of the capabilities and limits that only one build has, takes those from `mixed` that it cannot
- * offer, and adds their names to `unshared`. */
+/* Of the capabilities and limits that only one build has, takes those from `mixed` that it
+ * cannot offer, and adds their names to `unshared`. */
 static void share_calls(const sim_engine *new_build, const sim_engine *old_build,
                         sim_engine *mixed, word_list *unshared)
 {
@@ -185,7 +185,8 @@ static void share_calls(const sim_engine *new_build, const sim_engine *old_build
         mixed->can &= ~trait->can;
         add_word(unshared, trait->key);
     }
-    /* These two hooks need both builds, and the two flags after them hold if either has them. */
+    /* These two hooks need both builds, and the two flags after them hold if either has
+     * them. */
     mixed->app_failed = old_build->app_failed ? new_build->app_failed : NULL;
     mixed->app_mended = old_build->app_mended ? new_build->app_mended : NULL;
     mixed->unrepeatable |= old_build->unrepeatable;

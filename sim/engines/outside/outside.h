@@ -51,7 +51,7 @@ const char *outside_take_unanswered_call(void);
 void outside_limit_exit(int code);
 /* Whether the engine is a program, whose calls are far slower than a plug-in's. */
 bool outside_is_process(const sim_engine *engine);
-/* Whether it is a shared object, which runs in our own process.  NULL is none. */
+/* Whether it is a plug-in, loaded or linked in, and so no program.  NULL is none. */
 static inline bool outside_is_plugin(const sim_engine *engine)
 {
     return engine && engine != &sim_engine_native && !outside_is_process(engine);
