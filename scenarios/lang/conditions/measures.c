@@ -105,9 +105,9 @@ static void add_gap(const sim_load_total *total, const char *about, lang_parts *
                   total->longest.ended);
 }
 
-/* A bound that has helped the line to pass gets a caveat if nothing was measured, or if service
- * has not returned.  The second concerns only upper bounds, because more time without service
- * cannot refute a lower one. */
+/* A bound on a load's measure that has helped the line to pass gets a caveat if nothing was
+ * measured.  An upper one also gets one if service has not returned, or if a loss or a hold has
+ * spared its client.  More time without service could not refute a lower one. */
 void lang_note_bounds(lang_run *r)
 {
     const lang_args *a = r->step->args;

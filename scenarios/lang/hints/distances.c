@@ -47,7 +47,7 @@ static bool sets_up_site(const mender *m, const draft *d, const distance_words *
 
 static bool is_about_distance(const mender *m, const draft *d, const distance_words *words)
 {
-    if (!words->sides_n || draft_has(d, "link")) /* that is the fault */
+    if (!words->sides_n || draft_has(d, "link")) /* `link` is the command for a fault */
         return false;
     if (words->sides_n == 1 && !draft_has(d, LATENCIES)) /* `option n1 heartbeat 30ms` */
         return false;

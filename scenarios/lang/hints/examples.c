@@ -8,8 +8,8 @@
  *     the result           link n1 <-> n2 loss 30%
  *
  * A part in braces is a gap, and the words in it are its example.  A gap takes the author's
- * unused words of its sort, or else keeps its example.  Each word that is left over is a doubt.
- */
+ * unused words of its sort, or else keeps its example.  A word that is left over is a doubt,
+ * unless it is a filler, an arrow, `all`, or a word that leads to the guess. */
 #include "scenarios/lang/hints/mending.h"
 
 #include <ctype.h>

@@ -209,8 +209,8 @@ static void use_own_arrows(mender *m, draft *d)
     }
 }
 
-/* Beside an arrow, `*` or `anyone` is `others` if the other side names nodes, and else `all`.
- */
+/* Beside an arrow or `to`, `*` or `anyone` is `others` if the other side names nodes, and else
+ * `all`. */
 static void replace_wildcards(mender *m, draft *d)
 {
     for (uint32_t i = 1; i < d->n; i++) {

@@ -1,7 +1,7 @@
 /* habits.c - rewritings that undo the habits of other languages, and belong to no row.
  *
- * Each is a draft_rule (mending.h), and changes a few words near v->at, where the parser has
- * stopped.  It need not be sure: a result that does not lead to a valid line is dropped. */
+ * Each is a draft_rule (mending.h).  Most change a few words near v->at, where the parser has
+ * stopped.  A rule need not be sure: a result that does not lead to a valid line is dropped. */
 #include "scenarios/lang/hints/mending.h"
 
 #include <ctype.h>
@@ -260,7 +260,7 @@ bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t
            lang_node_of(m->parser, &out->words[v->at].token);
 }
 
-/* The name of a variable, without its `$`. */
+/* Adds the missing `$` to the name of a variable: `crash n` becomes `crash $n`. */
 bool draft_use_variable(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                         draft *out)
 {
@@ -424,7 +424,8 @@ bool draft_split_word(mender *m, const draft *d, const draft_verdict *v, uint32_
     return differs && !choice;
 }
 
-/* Whether the command acts on the cluster, unlike a mere wait or check. */
+/* Whether the command is a fault, a repair, an operator's or a client's request, or starts an
+ * election. */
 static bool is_intervention(const lang_ops *ops)
 {
     return ops->phase == LANG_ACT &&

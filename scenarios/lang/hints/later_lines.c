@@ -26,7 +26,7 @@ static void give_names(lang_parser *p, const draft *d)
         lang_request_named(p, backup->name);
     }
     const lang_token *t = &d->words[1].token;
-    /* `with NAME …` gives a variable, which later lines then need not know. */
+    /* After a wrong `with NAME …`, later lines report no unknown variable. */
     if (draft_is(d, 0, "with") && d->n > 1)
         p->has_broken_with = true;
     /* `let NAME …` gives a name for a node. */
@@ -106,7 +106,7 @@ static void adopt(mender *m, const draft *d)
 
 /* Without a `cluster` line, the `site` lines are meant to name the nodes.  Adopts a `cluster`
  * line with those nodes, and returns its text.  NULL: a later line is one already, or the nodes
- * make no valid one. */
+ * are fewer than two or make no valid one. */
 static const char *adopt_nodes_of_sites(mender *m)
 {
     const lang_parser *p = m->parser;

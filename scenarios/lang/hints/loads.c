@@ -305,7 +305,8 @@ bool draft_make_load(mender *m, const draft *d, draft *out)
         out->note = "only a load can stand at a site";
         return draft_is_site(m, out, out->n - 1);
     }
-    /* Otherwise it takes a part that only a load has, or that command with a text. */
+    /* Otherwise the line needs a number of clients or a place, or must be `load` with a
+     * text. */
     return load.clients || has_site || (draft_is(d, 0, "load") && load.has_command);
 }
 

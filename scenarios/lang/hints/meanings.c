@@ -145,7 +145,7 @@ static bool is_same_side(const mender *m, const draft *written, draft_span side,
     return matched == other.n;
 }
 
-/* The written line has a direction, and the mended one has no arrow. */
+/* Whether a mended line without an arrow can still say the direction that was written. */
 static bool needs_no_arrow(const draft_direction *meant, const draft *mended)
 {
     const lang_token *name = &mended->words->token;

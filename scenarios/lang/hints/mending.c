@@ -3,7 +3,7 @@
  * mend() asks the parser where a draft stops, lets rewrite() change it there, and repeats that
  * until it parses.  A rewriting that leads nowhere is dropped, and the next one is tried:
  *
- *     expect n1 is leader      the parser stops at `is`, which draft_drop_filler() removes
+ *     expect n1 still leader   the parser stops at `still`, which draft_drop_filler() drops
  *     expect n1 leader         parses, and keeps the meaning, so it is the hint
  *
  * `depth` counts the rewritings so far.  If no draft parses, show_examples() looks for a
@@ -76,7 +76,8 @@ static bool may_replace(const mender *m, const draft *d, const draft_verdict *v,
      * needs one without doubts: `leader removes n3` is not about the guess `leader`. */
     if (!v->command)
         return !filled->doubts_n || !draft_is_node(m, d, 0);
-    /* A command that exists is replaced only by a line with a place for all of its words. */
+    /* A command that exists is replaced only by a line without doubts, and not if it stands
+     * alone. */
     if (filled->doubts_n || d->n == 1)
         return false;
     /* It takes a pair of words to turn it into another command with invented values. */
@@ -123,7 +124,8 @@ static bool use_similar_name(mender *m, const draft *d, const draft_verdict *v, 
     return !(respells_command && is_late(m, out));
 }
 
-/* Changes a few words at the mistake.  The first rule that leads to a valid line wins. */
+/* Changes a few words, mostly at the mistake.  The first rule that leads to a valid line
+ * wins. */
 static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
                         drafts *out)
 {
@@ -140,7 +142,7 @@ static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint3
                 break;
             if (!mend(m, out->at, depth + 1))
                 continue;
-            /* A line of a command that exists must not lose a word on the way. */
+            /* A line of a command that exists must not gain a doubt on the way. */
             if (!v->command || out->at->doubts_n == d->doubts_n)
                 return true;
         }

@@ -3,7 +3,7 @@
  *     assert n1 is leader      write: expect n1 leader
  *     loss 30%                 write: link all <-> all loss 30%
  *
- * A draft of the line is rewritten, one word at a time, at the place where the parser stops.  A
+ * A draft of the line is rewritten step by step, mostly at the place where the parser stops.  A
  * rewriting uses a row's guesses (guesses.h), or undoes a habit from other languages, such as a
  * comma.  A draft becomes a hint only if it parses, and keeps the meaning of the author's line
  * (meanings.c).  If it only parses, the hint is the form of its command.  If there is no draft,
@@ -37,12 +37,13 @@ typedef struct draft {
     uint32_t n;
     bool is_too_long;
     const char *note; /* of a guess that it has used */
-    /* The reasons to doubt that it is what was meant, such as each word of the author that it
-     * leaves out.  With any, the hint shows at most the form of its command. */
+    /* The reasons to doubt that it is what was meant, such as a word of the author, other than
+     * a filler, that it leaves out.  With any, the hint shows at most the form of its
+     * command. */
     uint32_t doubts_n;
     uint32_t leading_n;    /* the author's words that have led to a guess: 0, 1 or 2 */
     bool is_example;       /* a guess has added a value that the author did not write */
-    bool has_similar_name; /* a word has been respelled, which happens at most once */
+    bool has_similar_name; /* no further respelling: it has had one, or got another command */
     uint32_t sign_at;      /* the last rewriting has put a sign there, which must fit; or 0 */
 } draft;
 

@@ -6,8 +6,8 @@
  * each is tried before the second one of any.
  *
  * A change that works with the scenario's own seed is then confirmed with other seeds.  It
- * misses a seed if the bound still fails with that one, or if the change makes another line
- * fail. */
+ * misses a seed if the bound fails with that one, or if another line fails where the unchanged
+ * scenario had failed at the bound. */
 #include "scenarios/run/reruns/search.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
@@ -96,8 +96,8 @@ bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
             break;
         const uint64_t seed = confirming_seed(s, i);
         const rerun_end end = rerun_try(x, change, seed).end;
-        /* A failure at another line counts only if the unchanged scenario is known to reach the
-         * bound's line with this seed. */
+        /* A failure at another line counts only if the unchanged scenario has failed at the
+         * bound's line with this seed, and so had reached it. */
         const bool reached_line_before = i < s->failing_seeds_n;
         if (end == RERUN_HOLDS)
             change->seeds[change->seeds_n++] = seed;

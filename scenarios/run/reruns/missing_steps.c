@@ -128,7 +128,7 @@ static void offer_undos(rerun_candidates *out, rerun_idea idea, const fault *f, 
         const bool is_offered = undo->is_wide ? offers_wide : offers_exact;
         if (!is_offered)
             continue;
-        /* With a variable, as in `restart $n`, it is not moved out of the step's block. */
+        /* The form with a variable, as in `restart $n`, must stay in the step's block. */
         if (strcmp(undo->as_written, undo->text) != 0)
             rerun_offer(out, idea, SCENARIO_INSERT, rerun_line_of(out->subject, step)->place,
                         undo->as_written);
@@ -287,7 +287,7 @@ void rerun_list_handovers(rerun_candidates *out)
 void rerun_list_load_ends(rerun_candidates *out)
 {
     const rerun_subject *x = out->subject;
-    if (x->bound.is_bound) /* any bound on a measure holds if the load ends early enough */
+    if (x->bound.is_bound) /* a bound could hold just because the load ends early */
         return;
     size_t last_wait = 0;
     uint32_t later_waits = 0;
@@ -418,7 +418,8 @@ void rerun_list_head_starts(rerun_candidates *out)
 
 /* ---- deliveries and time ----------------------------------------------------------------- */
 
-/* `move` is RERUN_SETTLE or RERUN_CONVERGE.  The command is not offered twice in a row. */
+/* `move` is RERUN_SETTLE or RERUN_CONVERGE.  It is not offered if the last step that has moved
+ * the cluster is that same command. */
 static void offer_delivery(rerun_candidates *out, size_t step, rerun_move move)
 {
     const rerun_subject *x = out->subject;

@@ -2,7 +2,12 @@
  *
  * The changes are kept sorted, the best advice first.  The report has room for only three, and
  * prefers different sorts of advice.  Of two waits, an option and a removal, it shows the first
- * wait, the option and the removal. */
+ * wait, the option and the removal.
+ *
+ * A change's move is the idea behind it, such as "end a fault".  Usually the changes are sorted
+ * by their moves (reruns.h).  If the failed line is a bound on a measure, such as
+ * `expect outage at most 1s`, they are sorted by their ranks instead (search.h).  Guards are
+ * the options pre_vote, check_quorum and disruption_guard. */
 #include "scenarios/run/reruns/search.h"
 
 #include <assert.h>
@@ -11,7 +16,8 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
 {
     static const rerun_rank ranks[] = {
         [RERUN_NO_EDIT] = RERUN_RANK_NO_EDIT,
-        [RERUN_PORTABLE] = RERUN_RANK_HANDOVER, /* the first rank */
+        /* It is no handover, but as the best of the edits it shares the first rank. */
+        [RERUN_PORTABLE] = RERUN_RANK_HANDOVER,
         [RERUN_END_LOAD] = RERUN_RANK_SMALLER_FAULT,
         [RERUN_END_BEFORE_NEXT] = RERUN_RANK_SMALLER_FAULT,
         [RERUN_END_FAULT] = RERUN_RANK_SMALLER_FAULT,
@@ -40,6 +46,7 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
         [RERUN_REMOVE] = RERUN_RANK_NO_FAULT,
     };
     static_assert(sizeof ranks / sizeof *ranks == RERUN_REMOVE + 1, "the last move has a rank");
+    /* To turn a guard off is no advice for meeting an upper bound, such as `at most 1s`. */
     if (change->move == RERUN_FEWER_GUARDS && x->bound.is_upper)
         return RERUN_RANK_UNSAFE;
     return ranks[change->move];
@@ -48,7 +55,7 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
 /* From the best advice to the worst. */
 typedef enum tier {
     TIER_USUAL,
-    TIER_CORE_WITHOUT_MODES, /* the built-in core passes, but has run another scenario */
+    TIER_CORE_WITHOUT_MODES, /* the built-in core passes, but without the library's modes */
     TIER_HARMFUL_EDIT,
 } tier;
 
@@ -61,6 +68,8 @@ static tier tier_of(const rerun_subject *x, const rerun_change *change)
     return TIER_USUAL;
 }
 
+/* A change of timers is second best if it has missed a seed, or cuts the election timeout to a
+ * tenth or less.  It then falls behind a change of several settings. */
 static rerun_rank rank_in_report(const rerun_subject *x, const rerun_change *change)
 {
     return rerun_is_second_best(change) ? RERUN_RANK_SETTING : rerun_rank_of(x, change);
@@ -139,7 +148,8 @@ void rerun_note_deciding_line(rerun_search *s, const rerun_change *change)
     const scenario_edit *edit = change->edits;
     if (!change->edits_n || report->deciding_lines_n == TRACE_DECIDING_LINES_MAX)
         return;
-    /* The line must decide alone, exist already, and stand in the main file. */
+    /* The line must exist already, in the main file.  RERUN_SEVERAL_SETTINGS has no single line
+     * that decides. */
     const bool is_in_included_file = edit->at.file != 0;
     if (change->move == RERUN_SEVERAL_SETTINGS || edit->op == SCENARIO_INSERT ||
         is_in_included_file)

@@ -57,9 +57,13 @@ static bool meets_goal(const conversion *c)
 {
     const search_verdict *original = &c->shrinker->verdict;
     const search_verdict *own = &c->verdict;
+    /* The script must not bring a fault that Raft need not survive.  `unfair_line` says that
+     * the run has any such fault, and `excuse` why this very failure may not be the engine's
+     * fault. */
     if ((own->unfair_line && !original->unfair_line) ||
         (own->excuse && own->excuse != original->excuse))
         return false;
+    /* A `never` has become an `expect` of its condition (see trial()), which must pass. */
     return c->never ? own->result == VERDICT_PASSED : strcmp(own->cause, original->cause) == 0;
 }
 
@@ -101,6 +105,7 @@ static bool trial(void *self, const script *lines, uint32_t seed_number, bool *i
         &c->verdict);
     sim_text_free(&text);
     sim_text_free(&seeded);
+    /* With `idle` NULL, the script must work as it is, with no line skipped. */
     if (!idle)
         return meets_goal(c) && !c->verdict.skipped_n;
     const uint32_t lines_before_script = setup_n + 1; /* with that of the seed */
@@ -128,7 +133,7 @@ static bool reduce(conversion *c, script *lines)
     return true;
 }
 
-/* Makes the script the best text, or else leaves the shrinker as it was. */
+/* Makes the script the best text.  False: the best text and its verdict stay as they were. */
 static bool adopt(conversion *c, const script *lines)
 {
     shrinker *s = c->shrinker;
@@ -141,14 +146,19 @@ static bool adopt(conversion *c, const script *lines)
         sim_text_char(&s->candidate, '\n');
     }
     search_drop_empty_sections(&s->candidate);
+    /* The shrinker remembers which candidates it has refused.  A script is judged by other
+     * rules, so those answers no longer apply. */
     shrink_forget_refusals(s);
     /* The cause of a failed line says whether the cluster is healed.  That is no reason for a
      * `never` to fail, so the cause may change.  A candidate must have the shrinker's cause, so
-     * the shrinker first takes over that of the script. */
+     * this run overwrites the shrinker's verdict with the script's.  Only the result must stay
+     * the same.  `before` is put back if the script is refused. */
     if (c->never)
         shrink_run_trial(s, &(search_trial){.text = s->candidate.at, .bugs = s->job->bugs},
                          &s->verdict);
-    s->proof = REASON_NONE; /* the repairs of a timed run do not apply to its steps */
+    /* From now on, candidates need not keep the reason (reason.h).  It consists of the repairs
+     * of the timed run, which do not apply to its steps. */
+    s->proof = REASON_NONE;
     s->is_scripted = true;
     if (s->verdict.result == before.result && shrink_adopt_below(s, UINT64_MAX))
         return true;

@@ -1,10 +1,10 @@
 /* shrink_trials.h - what the passes of shrinker.c share: the best text so far, candidates that
  * are made from it, and their trials within the budget.
  *
- * A "candidate" is an edited copy of the best text, and a "trial" runs it.  It is "adopted" as
- * the new best if it fails for the same cause and has a lower "cost", which says how hard a
- * text is to read (text_cost.h).  The "fixed engine" is the same engine without the planted
- * bugs. */
+ * A "candidate" is an edited copy of the best text, and a "trial" runs it.  As a rule, it is
+ * "adopted" as the new best if it fails for the same cause and has a lower "cost", which says
+ * how hard a text is to read (text_cost.h).  The "fixed engine" is the same engine without the
+ * planted bugs. */
 #ifndef SCENARIOS_SEARCH_SHRINK_SHRINK_TRIALS_H
 #define SCENARIOS_SEARCH_SHRINK_SHRINK_TRIALS_H
 #include "scenarios/lang/editor.h"

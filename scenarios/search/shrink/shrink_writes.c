@@ -57,7 +57,7 @@ static scenario_span amount_at(const shrinker *s, size_t at, uint32_t *word)
     return (scenario_span){digits, is_one ? 0 : len};
 }
 
-/* Whether all writes are "add 1" afterwards. */
+/* Whether each write of the form "add N" is "add 1" afterwards. */
 static bool try_all_writes_as_one(shrinker *s)
 {
     const char *copied = s->best.text;

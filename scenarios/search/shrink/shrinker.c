@@ -1,4 +1,4 @@
-/* shrinker.c - edits the text of a scenario, and keeps each edit that lowers its cost.
+/* shrinker.c - edits the text of a failing scenario, to lower its cost and keep its failure.
  *
  * An edit need not be valid: the parser rejects those that are not.  The scenario is `tolerant`
  * meanwhile, so removing a command does not invalidate the commands that depend on it.
@@ -64,7 +64,7 @@ static bool is_optional_setup(const shrinker *s, size_t at)
            !has_class(s, at, SCENARIO_NAMES_NODES | SCENARIO_TOLERATES | SCENARIO_NAMES_ENGINE);
 }
 
-/* Tries to remove each stretch of n lines. */
+/* Divides the lines after the set-up into stretches of n, and tries to remove each. */
 static void remove_stretches_of(shrinker *s, size_t n)
 {
     for (size_t from = s->best.setup_n; from + n <= s->best.n;) {
