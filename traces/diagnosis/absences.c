@@ -46,6 +46,12 @@ static bool is_only_one_away(const investigation *in, sim_id id)
     return other_runs;
 }
 
+/* Whether is_only_one_away() has held at each campaign of the absence so far. */
+static bool has_campaigned_alone(const absence *a)
+{
+    return a->before_others == a->campaigns;
+}
+
 static void count_campaign(investigation *in, sim_id id, const trace_event *e)
 {
     absence *a = &in->servers[id].away;
@@ -54,8 +60,7 @@ static void count_campaign(investigation *in, sim_id id, const trace_event *e)
     if (!a->first)
         a->first = e;
     a->latest = e;
-    const bool was_alone_so_far = a->before_others == a->campaigns;
-    if (was_alone_so_far && is_only_one_away(in, id))
+    if (has_campaigned_alone(a) && is_only_one_away(in, id))
         a->before_others++;
     a->campaigns++;
 }
@@ -189,13 +194,13 @@ static bool returns_to_leader(const investigation *in, const trace_event *e)
            !sim_has(in->campaigning, e->node_id) && !in->servers[e->node_id].moved_on;
 }
 
-/* A broken link that ends no leadership is reported if it is proven, or if no other server left
- * during the whole absence. */
+/* A broken link that ends no leadership is reported if it is proven, or if this server was the
+ * only one away at each of its campaigns. */
 static void end_absence(investigation *in, sim_id id)
 {
     absence *a = &in->servers[id].away;
     const trace_diagnosis link = diagnosis_of_link(in, id);
-    if (link.proven || (link.cause && a->before_others == a->campaigns))
+    if (link.proven || (link.cause && has_campaigned_alone(a)))
         diagnosis_add(in, link);
     *a = (absence){0};
 }

@@ -39,7 +39,8 @@ static bool is_outdated(const builder *b, const moment *m, const message *x)
         const bool was_down = then && then->down;
         return x->call->is_answer && (now->paused || now->down) && !was_down;
     }
-    const bool is_old = m->at_us >= x->send->at_us + SILENCE_US && x->send->seq < b->divided;
+    const bool has_divider_between = x->send->seq < b->divided; /* a fold, fault or repair */
+    const bool is_old = m->at_us >= x->send->at_us + SILENCE_US && has_divider_between;
     if (is_old && !x->held && !x->delayed) /* those two have their own words */
         return true;
     if (b->s->columns[column].n > 1)
@@ -338,9 +339,9 @@ static void add_note(builder *b, const moment *m, size_t row_start)
         return;
     const statement *before = b->out->n > row_start ? &b->out->at[b->out->n - 1] : NULL;
     const bool stands_again = m->effects && m->effects->again;
-    const bool elects =
+    const bool changes_leadership = /* a campaign, a victory or a step-down */
         note.role && (note.look != LOOK_FOLLOWER || b->now[m->column].role_id == SIM_LEADER);
-    note.time = note.fault || elects || stands_again ? time_of(b->s, m) : NULL;
+    note.time = note.fault || changes_leadership || stands_again ? time_of(b->s, m) : NULL;
     note.beside = before && before->kind == STATEMENT_NOTE && before->to < note.to;
     builder_add(b, note, NOTE_COLUMNS + 8);
 }

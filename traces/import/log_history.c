@@ -205,7 +205,7 @@ static void remove_copies(log_import *import, log_facts piece, uint32_t index,
             continue;
         fact->kind = FACT_REMOVED;
         if (fact == piece.at || fact->line != fact[-1].line)
-            log_discount_lines(import, 1U + fact->replaced);
+            log_discount_lines(import, 1U + fact->replaced); /* with the lines it repeats */
     }
 }
 
@@ -338,7 +338,7 @@ static void explain_falling_terms(log_import *import, log_facts history)
 /* A server that becomes leader has won its latest campaign. */
 static void complete_leader_terms(log_facts history)
 {
-    const log_fact *campaign = NULL;
+    const log_fact *campaign = NULL; /* or a victory or a new term, which also name its term */
     for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
         if (fact->kind == FACT_LEADER && !fact->has_term && campaign && campaign->has_term &&
             fact->at_us - campaign->at_us <= CAMPAIGN_US_MAX) {

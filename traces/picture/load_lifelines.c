@@ -148,12 +148,15 @@ static void merge_insertions(drawing *d)
             take_earlier_lines(added, stands_for_band ? m->shown_in : m);
             moments_add(&out, added);
         }
-        if (is_drawn(m) && !is_unused(m))
+        if (is_drawn(m) && is_unused(m)) { /* it is taken out */
+            fold_add_script(&waiting, m);
+            continue;
+        }
+        if (is_drawn(m))
             fold_prepend_script(m, &waiting);
         else if (is_unused(m) || waiting.script) /* later lines must not pass waiting ones */
             fold_add_script(&waiting, m);
-        if (!is_drawn(m) || !is_unused(m))
-            moments_add(&out, m);
+        moments_add(&out, m);
     }
     for (; next < d->added_n; next++)
         moments_add(&out, d->added[next].m);

@@ -48,6 +48,12 @@ static void say_snapshot(inquiry *q, sim_id id)
         wait_say(q, WAIT_DETAIL, "%s has neither taken nor received a snapshot", n->name);
 }
 
+static bool appends_index(const trace_event *append, uint64_t index)
+{
+    const uint64_t first = append->as->append.index;
+    return index >= first && index - first < append->as->append.n;
+}
+
 /* A broken follower can make up an entry. */
 static bool is_from_leader(const inquiry *q, sim_entry_id entry)
 {
@@ -56,7 +62,7 @@ static bool is_from_leader(const inquiry *q, sim_entry_id entry)
         for (size_t i = events_up_to(appends, o->began - 1);
              o->term == entry.term && i < events_up_to(appends, o->ended ? o->ended : q->now);
              i++)
-            if (entry.index - appends->at[i]->as->append.index < appends->at[i]->as->append.n)
+            if (appends_index(appends->at[i], entry.index))
                 return true;
     }
     return false;
@@ -113,8 +119,8 @@ static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
                 : wait_format(q, " (%s)", join(q, ids[kind], (uint32_t)counts[kind])));
     }
     if (n)
-        wait_say(q, WAIT_DETAIL, "%sp to index %" PRIu64 ", the log of %s has %s",
-                 first > 1 ? "after its snapshot and u" : "u", up_to, wait_name(q, id),
+        wait_say(q, WAIT_DETAIL, "%s to index %" PRIu64 ", the log of %s has %s",
+                 first > 1 ? "after its snapshot and up" : "up", up_to, wait_name(q, id),
                  join(q, items, n));
 }
 
@@ -138,7 +144,7 @@ static const trace_event *arrival_of(const inquiry *q, sim_id id, sim_entry_id e
     const trace_event *e = event_append_of(q->model, id, entry.index, q->now);
     const trace_event *delivery = wait_seq(e) > wait_seq(q->servers[id].new_disk) &&
                                           trace_has_entry(q->model, id, entry) &&
-                                          entry.index - e->as->append.index < e->as->append.n
+                                          appends_index(e, entry.index)
                                       ? trace_delivery_behind(q->t, e)
                                       : NULL;
     if (!delivery || trace_envelope_of(delivery)->reply)
@@ -224,7 +230,7 @@ static void say_commands(inquiry *q, sim_id id, const char *verb)
                 command_words(q, id, trace_entry_at(q->model, id, index));
     }
     if (index > n->snapshot.index)
-        return;
+        return; /* an entry after the snapshot is of an unknown kind, so the count is unknown */
     const uint32_t listed = count < LISTED_MAX ? (uint32_t)count : LISTED_MAX;
     const char *before_list = count > listed ? ", the last ones " : ": ";
     wait_say(q, WAIT_DETAIL, "%s %s applied %s%s command%s%s%s", n->name, verb,

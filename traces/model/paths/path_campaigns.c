@@ -210,8 +210,8 @@ static void add_campaign(const vacancy *v, const trace_campaign *c)
 
     trace_delays delays = {.n = 0};
     answers met = {0};
-    sim_set delayed = 0;
-    sim_set willing = sim_one(c->node);
+    sim_set delayed = 0;                /* voters that a fault has held up */
+    sim_set willing = sim_one(c->node); /* of the others, those for which is_willing() holds */
     for (sim_id id = 0; (id = sim_next(trace_voters(members), id));) {
         trace_path path = {0};
         path_walk w = walk_from(v, from, &path);
@@ -317,6 +317,7 @@ static void add_vacancy(vacancy *v, sim_id lost_leader)
     const sim_membership members = trace_members_at(m, lost_leader, v->first);
     v->is_brief = us <= 2 * trace_shortest_timeout(m).high && v->last->kind == SIM_EVENT_ROLE;
 
+    /* With a prompt winner, the sum of all campaigns is kept apart, in `beside_winner`. */
     vacancy of_all = *v;
     const trace_campaign *winner = prompt_winner(v, trace_voters(members));
     if (winner) { /* the faults of the other candidates have then delayed nothing */

@@ -231,14 +231,14 @@ void walk_message(path_walk *w, const trace_event *send, const trace_event *unti
             walk_earlier(next_change(w, receiver, end), next_about(w, send));
         trace_transit why = trace_model_transit(w->m, send, w->at->seq);
         /* Two flights get no leg of their own, but take the state that follows them.  One is an
-         * ordinary flight that ends in a loss.  The other takes no time, because a hold or a
-         * stall keeps the message in the very next event. */
+         * ordinary flight that ends in a loss.  The other takes no time, because the very next
+         * event changes it, as a hold or a stall does. */
         const bool ends_lost = why.state == TRACE_TRANSIT_FLYING && next == last.because &&
                                last.state == TRACE_TRANSIT_LOST &&
                                (!why.fault.set || next->at_us == w->at_us);
-        const bool is_kept_at_once =
+        const bool changes_at_once =
             w->at == send && next == send + 1 && next < end && next->at_us == send->at_us;
-        if (ends_lost || is_kept_at_once)
+        if (ends_lost || changes_at_once)
             why = trace_model_transit(w->m, send, next->seq);
         walk_add(w, leg_of_message(w, send, why), next);
     }

@@ -89,7 +89,7 @@ static uint64_t needed_index(const path_walk *w, const attempt *a, sim_id leader
     /* A read needs a committed entry of the leader's term (thesis 6.4). */
     if (a->request->as->request.linearizable)
         return first_of_term;
-    /* A write that has no entry yet waits behind those that the leader has. */
+    /* A write whose entry the leader has not appended by `until` waits behind its last one. */
     const uint64_t last = last_index_of(event_up_to(appends, until));
     const uint64_t index = a->index && a->index < last ? a->index : last;
     /* An entry of an earlier term is committed only with one of this term (thesis 3.6.2). */
@@ -329,8 +329,9 @@ void trace_path_of_late_commit(const trace_model *m, sim_id leader, sim_id follo
         walk_earlier(trace_event_numbered(t, trace_events_until(t, commit_us)), until);
     /* Without the faults' delay, would the commit have preceded this last call before it? */
     const trace_event *call = event_up_to(events_on(m, leader, follower, LIST_CALLS), commit);
+    const sim_us undelayed_commit_us = commit_us > delay_us ? commit_us - delay_us : 0;
     const bool has_missed_call =
-        call && call->at_us > out->legs->from_us && call->at_us + delay_us >= commit_us;
+        call && call->at_us > out->legs->from_us && undelayed_commit_us <= call->at_us;
     if (!has_missed_call)
         out->legs_n = 0;
 }

@@ -183,9 +183,10 @@ static bool delays(const survey *s, const trace_outage *o, const trace_fault_spa
     if (!is->only_slows)
         return is->can_delay;
     /* A latency with which the client has been served, or has begun, is just its network. */
+    const bool has_been_served = s->served_request != 0;
     const bool is_new = f->began->seq > s->served_request;
     if (is->is_of_link)
-        return is_new && s->served_request;
+        return is_new && has_been_served;
     /* A node that was slow before counts only if the load has missed several intervals. */
     uint64_t intervals = 0;
     for (size_t i = 0; i < o->gap->turns_n; i++)
