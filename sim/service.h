@@ -90,7 +90,7 @@ typedef struct sim_service_client {
         uint64_t term;
         sim_us took, took_most;
         bool is_disturbed;   /* the scenario has interfered since its request began */
-        sim_us disturbed_at; /* when it first did so, without skipped time */
+        sim_us disturbed_at; /* when is_disturbed last became true, without skipped time */
     } success;
     struct { /* skipped time that may yet turn out to be only unobserved */
         bool is_undecided;

@@ -227,7 +227,8 @@ static void begin_never(search_probe_matcher *m, const sim *t, const sim_event *
         m->must_stay_at_heal = leader;
 }
 
-/* Whether the previous command has waited for a change of members that has succeeded. */
+/* Whether the previous command has waited for a probe that changes one member, the change has
+ * succeeded, and it is fair to demand its effect. */
 static bool has_changed_members(const search_probe_matcher *m, const sim *t)
 {
     if (!m->wait_line || !search_is_probe(m->effect.verb) || !search_is_fair(t, &m->effect))

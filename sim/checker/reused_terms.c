@@ -68,7 +68,8 @@ void check_release_terms(sim_check *c, uint64_t seq, uint64_t term)
     c->releases[c->releases_n++] = (check_release){seq, term};
 }
 
-/* A leader's *deeds* are its election, its commits, and its messages that were heard. */
+/* A leader's *deeds* are its election, its commits, its messages that have arrived, and its
+ * `ok`s to clients after a commit. */
 void check_note_last_deed(const sim_check *c, const check_node *n)
 {
     check_leader *leader = n->role == SIM_LEADER ? check_leader_of(c, n->role_term) : NULL;

@@ -121,7 +121,7 @@ static int difference(const flight *a, const flight *b)
 }
 
 /* A command takes the oldest message that fits.  Returns the fields that rule out the older
- * ones, such as " term 3", or NULL if it needs none. */
+ * ones, such as " term 3", or NULL if it needs none or no field can. */
 static const char *selecting_fields(const speller *w, const flight *own)
 {
     bool is_needed[FIELDS_MAX] = {0};
