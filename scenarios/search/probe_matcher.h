@@ -20,11 +20,12 @@ typedef struct search_probe_matcher {
     search_verb without_load; /* of a transfer: what it is if its wait follows at once */
     search_move effect; /* of a membership change: the probe that may follow its success */
 
-    /* If the latest command is a proposal: */
+    /* If the latest command is a proposal that neither begins a probe nor is its load: */
     sim_id proposed_to;
     sim_set successors; /* to which that leader must be able to hand over */
 
-    /* If it is an `await` or a `never`.  Each `must_` says what was fair to demand then. */
+    /* If the latest command is an `await` or a `never`.  Each `must_` says what was fair to
+     * demand then. */
     uint32_t wait_line; /* 0: it is neither */
     search_wait plain;  /* what a probe without a request would begin with */
     bool must_catch_up;

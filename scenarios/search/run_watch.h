@@ -17,7 +17,7 @@ enum { SEARCH_READS_KEPT = 64 };
 
 typedef struct search_node_history {
     uint64_t restart_seq;     /* of its latest restart */
-    uint64_t leader_seq;      /* of its latest message from a leader */
+    uint64_t leader_seq;      /* of the latest delivery from a node that led at that time */
     sim_us leader_at;         /* the time of that */
     sim_set heard_since_read; /* the senders of its messages since its latest read */
 } search_node_history;
@@ -30,7 +30,7 @@ typedef struct search_watch {
     bool has_failed_line; /* an expectation has failed */
     bool is_over;         /* further events only serve to find the grade */
     uint64_t inputs;      /* see search_crash_site */
-    sim_set has_run_new;  /* the nodes that have stopped or started with the new build */
+    sim_set has_run_new;  /* the nodes that have crashed or restarted with the new build */
     search_activity activity;
 
     /* For a stall: */
@@ -68,8 +68,8 @@ void search_watch_failed_line(search_watch *watch);
 /* ---- failure_cause.c; each fills the watch's verdict ---- */
 
 void search_describe_violation(search_watch *watch, const sim_violation_info *violation);
-/* For the probe in `probes.wait`.  waits_on: after a short wait, the cluster runs on, to see
- * whether it is only slow. */
+/* For the probe in `probes.wait`.  waits_on: if the wait was shorter than a minute and the
+ * symptom has a `late` form, the cluster runs on, to see whether it is only slow. */
 void search_describe_stuck(search_watch *watch, const search_symptom *symptom, bool waits_on);
 void search_describe_unmet(search_watch *watch, const scenario_outcome *outcome);
 /* Whether it is a stale read that a lease may have answered. */

@@ -1,8 +1,9 @@
 /* reach.c - searches for the lines with which a scenario's expectations hold (see reach.h).
  *
  * A "stage" is a row of expectations, before which lines may be added (stages.h).  Each run is
- * an attempt (attempt.h), and all but the first make random moves.  One that passes
- * all stages is reduced to a few lines (reduction.h), and those are checked with other seeds.
+ * an attempt (attempt.h), which makes random moves.  Two come before those: one finds the first
+ * stage that fails, and one only elects leaders.  The lines of a run that passes all stages are
+ * reduced as needed (reduction.h), and checked with other seeds.
  *
  * Most runs go on from where an earlier one has stood.  Two kinds of "way" lead there:
  *   - An "arrival" is the lines with which a run has come to the start of a stage.
@@ -298,8 +299,9 @@ static void keep_arrival(search *s, const reach_attempt *a)
         kept->n--;
 }
 
-/* The approaches are a hash table by the parts that hold.  A new one takes the slot if it has
- * the same parts and is hardly longer, or if it has other parts, and at least as many. */
+/* The approaches are a hash table by the parts that hold.  A new one replaces another if it has
+ * the same parts and at most one line more, or if it has other parts, and at least as many.
+ * One that is too long is never kept. */
 static void keep_approach(search *s, const reach_attempt *a)
 {
     const uint64_t parts = reach_attempt_parts(a);

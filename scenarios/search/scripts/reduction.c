@@ -63,8 +63,8 @@ static bool remove_idle(script *s, const bool *idle)
     return has_changed;
 }
 
-/* Runs the candidate with the first seed, and removes its idle lines, until it has none. False:
- * it misses the goal, or never comes to rest. */
+/* Runs the candidate with the first seed, and removes its idle lines, until only fixed ones are
+ * idle.  False: it misses the goal, the trials are used up, or IDLE_ROUNDS are not enough. */
 static bool remove_all_idle(reducer *r)
 {
     bool *idle = sim_alloc(r->candidate.n + 1);
@@ -278,7 +278,7 @@ static bool try_settle(reducer *r, size_t from, size_t to, script_line settle)
 }
 
 /* Tries `settle`, until the leader leads or the condition holds if one is given.  If that
- * fails, it tries `settle only` with the nodes that take part in these lines. */
+ * fails, it tries `settle only` with the nodes between which these lines deliver. */
 static bool try_settle_until(reducer *r, size_t from, size_t to, sim_id leader,
                              const char *condition)
 {
@@ -340,9 +340,9 @@ static void merge_whole_stretches(reducer *r)
     }
 }
 
-/* An election, for example, may be followed by single deliveries.  This tries each beginning
- * and each end of a stretch, the longest first.  Parts in its middle would take too many
- * trials. */
+/* An election, for example, may be followed by single deliveries.  This tries the beginnings
+ * and the ends of a stretch, the longest first.  Of one with more than SHORT_LINES lines, it
+ * tries only ends up to that length.  Parts in the middle would take too many trials. */
 static void merge_parts_of_stretches(reducer *r)
 {
     for (size_t from = 0; from < r->best.n && r->job->trials_left; from++) {

@@ -31,7 +31,7 @@ typedef struct speller {
     sim_arena *arena;
     script *out;
     bool holds_disks;
-    bool has_begun;   /* a command has come */
+    bool has_begun;   /* a command other than `option` has come */
     bool is_lossy;    /* a `link` has set a loss, so `settle` depends on the seed too */
     bool is_spelling; /* the current command is being spelled out, and not copied */
     volatile bool stop;

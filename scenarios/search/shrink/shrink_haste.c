@@ -7,7 +7,8 @@
  *
  * A prediction is never reported.  From time to time, and at the end, the best text gets a
  * whole trial.  If that has another result, the shrinker goes back to the last text that has
- * stood one, and goes on with three times the patience. */
+ * stood one, and goes on with at least three times the patience, or beyond PATIENCE_MAX with
+ * whole trials. */
 #include "scenarios/search/shrink/shrink_trials.h"
 
 #include <string.h>
@@ -18,8 +19,8 @@ enum {
     HASTY_SHARE = 8, /* hasty trials may cost this many whole ones before the next of those */
 };
 
-/* Finds the least patience with which a hasty trial of the best text predicts its cause, in at
- * most half of its events.  If there is none, trials stay whole. */
+/* Finds the least patience, above a refuted one, with which a hasty trial of the best text
+ * predicts its cause, in at most half of its events.  If there is none, trials stay whole. */
 void shrink_hurry(shrinker *s)
 {
     if (is_hasty(s) || s->verdict.result != VERDICT_STUCK || !shrink_has_budget(s))
@@ -48,7 +49,7 @@ void shrink_hurry(shrinker *s)
 
 /* The predicted text becomes a candidate against the last confirmed one, and gets a whole
  * trial. Afterwards the best text is a confirmed one, and trials are not hasty.  False: the
- * prediction was wrong. */
+ * predicted text was refused, perhaps only for its grade or its rule. */
 static bool confirm(shrinker *s)
 {
     assert(is_hasty(s) && !s->spells_out);

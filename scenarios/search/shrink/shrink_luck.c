@@ -4,8 +4,9 @@
  * run as its single timeouts and deliveries (spelling.h), reduces these to a few lines
  * (reduction.h), and adopts them if they fail with other seeds too.
  *
- * That works for a violation, and for a `never` that came to hold.  Any other line fails
- * because something has not happened, and no steps at all would have the same effect. */
+ * That is done only for a violation, and for a `never` that came to hold.  An `await`, for
+ * example, fails because something has not happened, which a script without any steps would
+ * show too. */
 #include "scenarios/lang/goal.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/scripts/spelling.h"
