@@ -56,8 +56,9 @@ static bool is_chosen_to_wait_on(const sim *t)
 }
 
 /* Waiting on tells a slow recovery from no progress, but can take longer than the run itself.
- * So the stall is first described without it.  If that cause is known, only a sample of the
- * runs waits on, and is described again. */
+ * So the stall is first described without it.  Then the run waits on and is described again.
+ * But if that cause would be known even with the gravest grade, only a sample of the runs does
+ * so. */
 static void describe_stall(search_witness *witness, const search_wait *missed)
 {
     search_watch *watch = &witness->watch;

@@ -40,8 +40,8 @@ static bool is_excused(const check_node *follower, uint64_t term, uint64_t index
            follower->disk_damaged || index <= follower->lost.index;
 }
 
-/* Whether the node's log ends before the index.  If so, says that as the first of the two facts
- * of a violation. */
+/* Whether the node's log is known to end before the index.  If so, says that as the first of
+ * the two facts of a violation. */
 static bool say_if_log_ends_before(sim_check *c, sim_id node, uint64_t index)
 {
     const check_node *n = &c->at[node];
@@ -62,8 +62,8 @@ static uint64_t known_term(const sim_check *c, const check_node *n, uint64_t ind
     return at && at->committed ? at->entry.term : 0;
 }
 
-/* Whether the two logs have different entries at the index.  If so, says that as the first
- * fact. */
+/* Whether the two logs are known to have different entries at the index.  If so, says that as
+ * the first fact. */
 static bool say_if_entries_differ(sim_check *c, sim_id follower, sim_id leader, uint64_t index)
 {
     const uint64_t follower_term = known_term(c, &c->at[follower], index);

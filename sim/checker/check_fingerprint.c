@@ -1,4 +1,4 @@
-/* check_fingerprint.c - hashes all that decides the checker's future verdicts.
+/* check_fingerprint.c - hashes what the checker remembers, as a part of a state's fingerprint.
  *
  * States of a run whose fingerprints are equal count as the same.  Event numbers are left out,
  * because two ways to one state number their events differently.  Where a verdict depends on

@@ -5,7 +5,8 @@
  * wipe the node.  It is one when the node leads with them, commits or applies them, answers a
  * client from them, or makes a leader of the recovered cluster count them as its own.
  *
- * A log with such entries has a mark, check_node.discarded, which losses.c sets. */
+ * A log with such entries has a mark, check_node.discarded, which losses.c sets, and which a
+ * follower can inherit from its leader. */
 #include "sim/base/compare.h"
 #include "sim/checker/inner.h"
 

@@ -11,8 +11,8 @@
  *    ends when the entries are overwritten.  discarded.c judges what a marked node does.
  * 3. A second recovery may start from a marked log.  Then 4 and 5 are *regained*: they count
  *    again.  Other entries may have had their indexes and terms meanwhile, so the checker
- *    *forgets the contents* up to there, and the verdict says so.  The sessions' requests that
- *    are committed later are judged all the same.
+ *    *forgets the contents* at least up to there, and the verdict says so.  The sessions'
+ *    requests that are committed later are judged all the same.
  *
  * A log is given by its last entry, `end`, and by `as_of`, an event at which it ended there. */
 #include "sim/checker/losses.h"
@@ -221,7 +221,8 @@ static void limit_disk(check_node *n)
     n->synced = sim_min(n->synced, n->discarded.first - 1);
 }
 
-/* Marks all logs and backups, and releases the nodes from holding more than is kept. */
+/* Marks the logs and backups that hold more than is kept, and releases the nodes from holding
+ * it. */
 static void mark_logs(sim_check *c, const sim_event *loss)
 {
     const uint64_t kept = loss->as.loss.kept;
@@ -401,7 +402,8 @@ static void learn_regained_term(sim_check *c, const sim_event *restart)
 }
 
 /* Whether the restarted log has entries that the history cannot compare: it does not know the
- * last one, or it knows another entry by the index and term of one of them. */
+ * last one, or the restart accepts a loss and the history knows another entry by the index and
+ * term of one of them. */
 static bool has_unknown_entries(const sim_check *c, const sim_event *restart)
 {
     const check_node *n = &c->at[restart->node];

@@ -127,7 +127,8 @@ sim_entry_id check_rank_on_disk(const sim_check *c, const check_node *n, sim_ent
                                                 : check_rank_logged(c, n, last);
 }
 
-/* A message has the rank of the leader or candidate that it supports. */
+/* A message has the rank of the leader or candidate that it acknowledges or votes for, or that
+ * sends it.  Any other has the lowest rank of its term. */
 uint64_t check_rank_of_message(const sim_check *c, sim_id node, sim_id to, uint64_t term,
                                sim_claim claim)
 {

@@ -331,7 +331,8 @@ static void try_real_place(shrinker *s, const search_stop *stop)
 /* `preempt n1 pick 7` stands for some place in the library, and may stop elsewhere once an
  * earlier line is gone.  So it gets the real place at which it has stopped.  A place by its
  * line alone gets its function and statement too, so that it outlives edits.  A line that runs
- * several times may stop at several places, so each line is tried once. */
+ * several times may stop at several places, so a stop is tried only if its line comes after all
+ * that were tried. */
 static void write_real_places(shrinker *s)
 {
     uint32_t tried_line = 0;
@@ -721,7 +722,7 @@ static search_shrink_end shrink_failing_text(shrinker *s)
     remove_unreached(s);
 
     search_shrink_end end = reduce(s);
-    while (!shrink_end_haste(s)) /* a prediction was wrong, so it has gone back */
+    while (!shrink_end_haste(s)) /* a whole trial has refused the text, so it has gone back */
         end = reduce(s);
     if (job->removes_luck && shrink_remove_luck(s, original_line))
         end = run_passes(s);
