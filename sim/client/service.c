@@ -279,7 +279,7 @@ static void pass_skipped_time(const sim_service *s, sim_service_client *c, sim_u
         begin_turn(s, c, SIM_TURN_SKIPPED, n);
     sim_gap *gap = open_gap(c);
     if (!gap)
-        return; /* no interval was due, and no request waits */
+        return; /* no interval has been due since the previous gap */
     c->skip.is_undecided = !has_stalled(s, c, PATIENCE_AT_SKIP);
     c->skip.first_turn = first_turn;
     gap->skipped += now - sim_max(gap->began, s->now);

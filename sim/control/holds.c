@@ -108,8 +108,8 @@ static uint8_t released_bits(const sim *t, const sim_filter *f, bool has_ended_r
         return SIM_HELD_TYPE | SIM_HELD_CONTENT; /* its own hold and the narrower ones */
     if (t->network.content && has_ended_rule)
         return own; /* it undoes a hold of this very content */
-    /* It names a link, or it picks messages by their number or their content.  These go on,
-     * whatever has held them. */
+    /* It names only links, or it picks messages by their number or their content.  These go on,
+     * whichever kind of hold has stopped them. */
     return SIM_HELD_BY_SCRIPT;
 }
 
