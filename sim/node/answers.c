@@ -458,7 +458,8 @@ bool sim_library_only_doubts(const sim *t)
     return t->proposals.has_needless_unknown && !t->proposals.has_success;
 }
 
-/* Makes a proposal whose answer is "unknown" wait for the node's log, if its entry is there. */
+/* Makes a proposal whose answer is "unknown" wait for the node's log, if its client still
+ * waits, and its entry is in that log and not applied yet. */
 void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo, uint64_t cause)
 {
     assert(t->engine->can & SIM_CAN_WATCH_UNKNOWN);

@@ -114,8 +114,9 @@ bool sim_files_will_fail(const sim_node *n)
     return last_returned(n) && n->disk.done < n->disk.submitted && sim_storage_will_fail(n);
 }
 
-/* Completes the returned syncs at once if the call shows a new commit or a success.  False:
- * some remain, because one will fail or the run has ended. */
+/* Completes the returned syncs at once if the call shows a success, or a commit that no node
+ * has shown before.  An unjudged run skips this.  False: some remain, because one will fail or
+ * the run has ended. */
 bool sim_files_finish_syncs(sim *t, sim_node *n, uint64_t cause)
 {
     bool decides = n->view.commit > sim_check_committed(t->check);

@@ -6,8 +6,9 @@
  * base a goal on them.
  *
  * Waiting for a new membership is not enough, because the library may reject the change, and
- * then none comes.  So the doubt also ends when the library reports the entry as applied, and
- * at the latest after an election timeout (docs/library/engines.md).
+ * then none comes.  So the doubt also ends when the library reports the entry as applied, or
+ * else after an election timeout, once the wake-up that was due by then has happened
+ * (docs/library/engines.md).
  *
  * Where a change counts when it is durable, the others may commit it before this node's disk
  * has it.  Then the doubt ends when the node has learned of its write.

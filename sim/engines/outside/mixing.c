@@ -1,8 +1,9 @@
 /* mixing.c - makes one engine of an old and a new build of a library (see mixing.h).
  *
  * The mixed engine begins as a copy of the new build.  Then it loses the calls and modes that
- * only one build has; those are listed as *unshared*.  A *trait* is one thing that an engine
- * declares (sim/engine_traits.h). */
+ * only one build has; those are listed as *unshared*.  The hooks in add_services() are an
+ * exception: it has those of either build.  A *trait* is one thing that an engine declares
+ * (sim/engine_traits.h). */
 #include "sim/engines/outside/mixing.h"
 #include "sim/base/memory.h"
 #include "sim/engine_traits.h"
