@@ -1,5 +1,6 @@
-/* check_trace.c - `wavetank check` of a trace or recording: judges it while it is read, so that
- * no event stays in memory.  judge_file() says when the file must be read more than once. */
+/* check_trace.c - `wavetank check` of a trace or recording: judges it while it is read, without
+ * keeping its events.  judge_file() says when that takes more than one pass.  Only put_harm()
+ * and explain_end() load the events. */
 #include "tools/check_trace.h"
 #include "sim/checker/rules.h"
 #include "sim/sim.h"

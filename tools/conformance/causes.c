@@ -2,9 +2,9 @@
  * a cause.
  *
  * A cause's example is preferably a script: a text that was generated, such as a random run,
- * and that is shrunk before it is saved.  If only given scenarios have a finding, the example
- * is a copy of one, its `source`.  That is saved as it is, to serve as a file of --known, and
- * the report goes on naming the given scenario. */
+ * and that is usually shrunk before it is saved.  If a finding has no script, the example is a
+ * copy of a given scenario, its `source`.  That is saved as it is, to serve as a file of
+ * --known, and the report goes on naming the given scenario. */
 #include "scenarios/search/flat_text.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"

@@ -2,9 +2,9 @@
  * process: it runs a scenario, a trap or a seed, shrinks a failure, or replays and draws one.
  *
  * Say a scenario expects a leader after 1 s, and the engine has none.  That alone is only a
- * difference.  So the worker makes an extra run of the same steps, which gives the cluster
- * ample time for a write.  If that fails too, the answer is "stuck", with the extra run's
- * script.
+ * difference.  So if Raft promises a write in that state, the worker makes an extra run of the
+ * same steps, which gives the cluster ample time for one.  If that fails too, the answer is
+ * "stuck", with the extra run's script.
  *
  * A program is kept between runs if it has `reset`.  A plug-in is judged in a new process each
  * time, so that its static variables and its damage to memory cannot reach the next run.  Only
@@ -164,8 +164,9 @@ static void repeat_here(void *data)
     r->course = run_repeats(&r->repetition);
 }
 
-/* Plays the run again.  If it takes another course, that becomes the answer, and this returns
- * true: `run` fails such an engine, and none of its causes may replay. */
+/* Plays the run again if the engine must repeat its runs.  If it takes another course, that
+ * becomes the answer, and this returns true: `run` fails such an engine, and its causes might
+ * not replay. */
 static bool report_if_not_repeated(task_state *state, repeated_run again)
 {
     if (!run_must_repeat(sim_engine_used()))
@@ -175,7 +176,7 @@ static bool report_if_not_repeated(task_state *state, repeated_run again)
     again.course = RUN_COURSE_DIFFERS; /* if the child is lost */
     again.repetition.play = play_again;
     again.repetition.self = &again;
-    /* A plug-in runs twice in one child, as in `run`, so that its static variables count. */
+    /* A plug-in runs at least twice in one child, so that its static variables count. */
     if (outside_is_plugin(sim_engine_used()))
         again.repetition.extra_plays++;
     again.repetition.isolate = outside_isolator(sim_engine_used());

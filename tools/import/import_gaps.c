@@ -1,9 +1,9 @@
 /* import_gaps.c - finds the "gaps" of imported logs: the times without a known leader.
  *
- * The history of leaders begins a new "period" whenever other servers follow no leader.  A
- * period is "proven" if the logs show that there was no leader, and otherwise the leader is
- * only unknown.  A proven period is a gap by itself; gap_continues() joins adjacent unproven
- * ones. */
+ * The history of leaders divides such a time into "periods" (leader_history.h).  A period is
+ * "proven" if the logs show that there was no leader, and otherwise the leader is only unknown.
+ * A proven period is a gap by itself; gap_continues() decides which adjacent unproven ones are
+ * joined. */
 #include "tools/import/import_gaps.h"
 
 #include "sim/base/memory.h"

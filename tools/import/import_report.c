@@ -299,7 +299,7 @@ static void put_skipped_terms(const trace_leadership *l, sim_text *out)
     sim_text_put(out, ", so it may have ended earlier\n");
 }
 
-/* If only other servers show the end, says since when the leader itself had been silent. */
+/* If the leader may have failed before the logs show it, says since when it had been silent. */
 static void put_silence(const import_summary *s, const trace_leadership *l, sim_text *out)
 {
     /* A leader that steps down at once was neither paused nor cut off. */
