@@ -52,7 +52,7 @@ static const struct part {
     const char *name;  /* in files and JSON */
     const char *words; /* for people */
     bool (*is_left_out_on)(sim_disk_kind disk);
-    uint64_t ability; /* it is left out if the engine does not declare this */
+    uint64_t ability; /* it is left out if the engine lacks this (own timers count) */
     sim_need need;    /* or cannot do this; the default, SIM_NEEDS_NOTHING, is always met */
     bool (*is_left_out_of)(const sim_builds *pair); /* only for not_judged_when_mixed() */
     bool is_limit;                                  /* of Wavetank, so no engine can add it */

@@ -309,8 +309,8 @@ static bool try_condition(splitter *s, sim_text *condition, uint64_t low, uint64
 }
 
 /* Stops at a condition such as `event deliver at least 7 times`.  That can name any step, but
- * reads badly, so the callers then try to replace it.  It counts the latest cluster event of
- * the command up to the wanted one. */
+ * reads badly, so the callers then try to replace it.  The kind that it counts is that of the
+ * command's latest cluster event up to the wanted one. */
 static bool try_count(splitter *s)
 {
     uint64_t counted = s->seq;
@@ -393,7 +393,7 @@ static bool split_deliveries(splitter *s)
     return true;
 }
 
-/* `settle` can go on from any step, so the rest begins with the whole command again. */
+/* `settle` can go on from any step, so what remains of it is the whole command again. */
 static bool split_settle(splitter *s)
 {
     if (is_at_failure(s)) {

@@ -2,7 +2,7 @@
  *
  * Usually that is the event's direct cause.  But nothing causes an answer that fails to come.
  * So from a failed wait, a slow request or an outage, `c` follows a "trail": a short list of
- * events, from the explanation of that wait, which leads back to a fault.
+ * events, from the explanation of that wait, which usually leads back to a fault.
  *
  *     failed expectation  ->  lost AppendEntries  ->  the command `partition`
  *

@@ -10,7 +10,7 @@ struct debugger_outages {
     trace_outages all;
 
     trace_trail trail;  /* that `c` follows at present */
-    uint64_t start;     /* the failure, answer or beginning of an outage from which it leads */
+    uint64_t start;     /* the event from which it leads back, such as a failure */
     bool is_only_cited; /* the trail has events that a reason mentions, and no causes */
 };
 

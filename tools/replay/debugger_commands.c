@@ -1,7 +1,8 @@
 /* debugger_commands.c - the debugger's commands that begin with a colon, such as :why.
  *
  * The table `commands` has a row for each, from which come its help and its completion.  A
- * command appends its output to d->answer, and returns false if the user has made a mistake. */
+ * command appends its output to d->answer, and returns false if it has failed, as after a
+ * mistake of the user. */
 #include "tools/replay/debugger_commands.h"
 #include "scenarios/lang/outline.h"
 #include "sim/base/input.h"
@@ -188,7 +189,8 @@ static void add_reruns(debugger *d, const trace_reruns *reruns)
     sim_text_free(&paragraph);
 }
 
-/* Whether the run waits in vain for something.  *why then has the reason. */
+/* Puts into *why the reason for `e` if that is a failed expectation, and else for the run's
+ * failure (`at_failure`) or its stuck end.  Returns whether there is one. */
 static bool find_wait(const trace *t, const trace_event *e, bool at_failure, trace_waiting *why)
 {
     if (trace_is_failure(e) && e->kind == SIM_EVENT_EXPECT)

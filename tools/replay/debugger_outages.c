@@ -1,5 +1,5 @@
 /* debugger_outages.c - tells the debugger's user of the outages that go on at an event: the
- * times in which a client gets no answers. */
+ * times in which no request of a client succeeds. */
 #include "tools/replay/debugger_outages.h"
 #include "sim/base/memory.h"
 #include "tools/replay/debugger_causes.h"

@@ -106,7 +106,8 @@ static size_t call_after(const trace *t, const trace_event *e, const char *names
     return i;
 }
 
-/* The node's latest call, unless time has passed or another input has come since. */
+/* The node's latest call.  0 if that is "create" or a "wake" without effect, or if time has
+ * passed or another input has come since. */
 static size_t call_of_effect(const trace *t, const trace_event *e)
 {
     const size_t i = call_before(e->seq, e->node_id);
