@@ -50,7 +50,7 @@ static void put_circumstances(const finding_run *f, const second_run *again, sim
         sim_text_put(out, ", although a quorum of the nodes is connected");
 }
 
-/* For a probe that waits for a server's role, or for the whole cluster, there are two forms.
+/* A failed probe that is not described by its request has one of two forms.
  * This one is "TEXT within 5s, although …; at the end, STATE". */
 static void put_missed_deadline(const finding_run *f, const second_run *again, const char *text,
                                 sim_text *out)

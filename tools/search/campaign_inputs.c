@@ -275,7 +275,8 @@ static bool sets_build_of_cluster(const char *flat)
 }
 
 /* Makes a beginning for random runs of a scenario: its set-up, the line `tolerant`, and its
- * commands up to the first line that fails, without the classes of lines in `left_out`. */
+ * commands, without the classes of lines in `left_out`.  It ends before a line that is unmet or
+ * stuck; a crash or a violation does not shorten it. */
 static int make_start(const campaign *c, const char *path, const char *flat, search_start *out)
 {
     search_lines lines = {0};

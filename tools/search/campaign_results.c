@@ -250,8 +250,8 @@ static void report_own_loss(scheduler *all, const pool_worker *w, const pool_los
         all->code = pool_report_loss(loss, during);
 }
 
-/* After the first loss, the task is offered again, with one process for each trial.  After a
- * loss in spite of that, it is given up. */
+/* The lost task is offered again, with one process for each trial.  If its example was isolated
+ * already, it is given up. */
 static void retry_isolated(finding_example *e, worker_message_kind task)
 {
     const bool gives_up = e->isolate;
