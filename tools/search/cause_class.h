@@ -10,8 +10,9 @@
  *
  * A cause that is in both can hide a second bug.  So a run in which only the new build has it,
  * and whose broken rules were examined (known_examines()), also goes to a finding for the first
- * of those rules: a rule trial.  That gets its own cross-check, and is reported only if the
- * rule is introduced while the cause is in both.
+ * of those rules: a rule trial.  It is left out if files of --known have the cause.  It gets
+ * its own cross-check, and is reported only if the rule is introduced while the cause is in
+ * both.
  *
  * A cause that one build lacks in the whole search is lacking in each shard too.  So the shards
  * have made all cross-checks that a merge needs.  Their records hold these facts, from which

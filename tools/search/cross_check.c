@@ -3,8 +3,8 @@
  *
  * The other build plays, until one run reaches the cause: the shrunk scenario; the random run
  * of the same seed; and then rounds, each with a variation of the scenario and a random run
- * that continues it if it can.  If no run reaches the cause, the first one decides what that
- * means. */
+ * that continues it if it can.  The random runs are left out with `isolate`, and a hang ends
+ * the check.  If no run reaches the cause, the first one decides what that means. */
 #include "tools/search/cross_check.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/flat_text.h"

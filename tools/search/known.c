@@ -102,10 +102,10 @@ static void read_flat(const char *path, check_waivers waived, sim_text *out,
     load_free(&file);
 }
 
-/* The file has stopped at a failed expectation, and this plays on to find a failure after it.
- * `conformance` saves such files, and a user may add an expectation that holds only after the
- * fix.  A failure that the file does not record must also show without the expectations,
- * because it is then shrunk and saved. */
+/* The file has stopped at a failed expectation.  If it records a cause, this plays on to find a
+ * failure after that.  `conformance` saves such files, and a user may add an expectation that
+ * holds only after the fix.  A failure that the file does not record must also show without the
+ * expectations, because it is then shrunk and saved. */
 static void look_behind_expectations(const char *path, const char *const *bugs,
                                      search_judge_fn *judge, sim_text *text,
                                      search_verdict *verdict)
@@ -481,8 +481,9 @@ static bool has_cause_of(const known_list *list, const known_cause *known,
            may_have_moved_to(list, known, failure);
 }
 
-/* Returns the best entry whose cause and grade fit, or NULL, and sets the failure's excess over
- * all entries with its cause.  `kind` selects the entries; MIXED_KINDS takes all. */
+/* Returns the best entry whose cause and grade fit, or NULL.  The failure's excess is a rule
+ * that none of those entries has, or, if no entry fits, the gravest grade of those that are
+ * too mild.  `kind` selects the entries; MIXED_KINDS takes all. */
 static const known_cause *compare_with_files(const known_list *list,
                                              const search_verdict *failure, mixed_kind kind,
                                              known_excess *excess)

@@ -51,8 +51,8 @@ static mixed_alone play(const mixed_check_job *job, const char *text,
     return is_excused ? ALONE_NO_FINDING : ALONE_OTHER_FAILURE;
 }
 
-/* Plays the text under this rule, and then variations of it.  Those count only if they show the
- * same failure. */
+/* Plays the text under this rule, and for a finding then variations of it.  Those count only if
+ * they show the same failure. */
 static mixed_alone play_by_rule(const mixed_check_job *job, sim_build_rule rule,
                                 const search_verdict *wanted)
 {

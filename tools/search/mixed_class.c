@@ -75,7 +75,7 @@ static finding_class class_of_example(const finding_list *list, const finding *f
     return mixed_class_of_check(check);
 }
 
-/* False if the search had no time for that. */
+/* False if it has had no mixed check, or did not fail again in that. */
 static bool is_checked(const finding *f, uint32_t position)
 {
     return check_of(f, position)->on[SIM_BUILD_NEW] != ALONE_NOT_TRIED;

@@ -2,8 +2,8 @@
  * ends it, and whether their events differ.
  *
  * A random run is generated on the new build: each step is chosen from the cluster's state. The
- * old build then plays the text of these steps.  If they make no sense there, it generates its
- * own run from the same seed. */
+ * old build then plays the text of these steps.  If they make no sense there, it usually
+ * generates its own run from the same seed; see judge_on_old_build(). */
 #include "tools/search/paired_run.h"
 #include "tools/search/search_worker.h"
 
