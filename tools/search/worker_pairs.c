@@ -197,8 +197,9 @@ static void measure_drill(const campaign *c, worker_slot *slot)
     sim_text_free(&further.text);
 }
 
-/* Reports all results of the seed.  It counts as `end`, or as failed if a build has turned out
- * not to be repeatable. */
+/* Reports all results of the seed.  It counts as `end`, but as failed if a build has turned out
+ * not to be repeatable, and as unsupported instead of judged if it needs what the engine
+ * lacks. */
 static void report_pair(const campaign *c, worker_slot *slot, paired_run *pair,
                         paired_run *plain, tally_end end)
 {

@@ -4,7 +4,7 @@
 #include "tools/search/paired_run.h"
 #include "tools/search/search_worker.h"
 
-/* ---- worker_failures.c: the failed runs of one build, and all replies ---- */
+/* ---- worker_failures.c: the failed runs of one build, and common replies ---- */
 
 /* Sends a result to the main process. */
 void worker_reply(worker_message message, const char *text, const char *story);
@@ -35,12 +35,13 @@ void worker_report_failure(const campaign *c, worker_slot *slot, bool isolate);
 
 /* Plays the slot's run on the old build too, and reports and counts the outcome. */
 void worker_compare_run(const campaign *c, worker_slot *slot, bool isolate);
-/* Reports the failure of each build in `own`.  `other` is the seed's second run, or all zero.
+/* Reports the failure of each build in `own`.  `other` is the seed's other run, or all zero.
  * `is_lone`: see finding.lone_runs. */
 void worker_report_paired_failures(const campaign *c, worker_slot *slot, paired_run *own,
                                    const paired_run *other, bool is_lone);
-/* Sets message->step from a run of the story.  A story has sections, which are events too, so
- * the numbers of the plain text's events would be wrong for the saved file. */
+/* Sets message->step from a run of the story, if that has the message's cause.  A story has
+ * sections, which are events too, so the numbers of the plain text's events would be wrong for
+ * the saved file. */
 void worker_show_step(const char *story, bool isolate, worker_message *message);
 
 /* ---- worker_effort.c ---- */
