@@ -6,8 +6,8 @@
  *
  * Combinations are numbered like the digits of a number, in which the last line varies fastest.
  * A line with every shape is no such digit, because its values depend on the size of the
- * cluster or on its sites, which may vary too.  Among the combinations with the same shapes, it
- * varies slowest, so the first of these that fails has the fewest cuts. */
+ * cluster or on its sites, which may vary too.  Among the combinations with the same family of
+ * shapes, it varies slowest, so the first of these that fails has the fewest cuts. */
 #include "scenarios/lang/arguments.h"
 #include "sim/base/memory.h"
 

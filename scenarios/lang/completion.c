@@ -5,8 +5,8 @@
  * `loss`. So `loss` is offered.  A term is one word of a form: a keyword, or a placeholder in
  * capitals.
  *
- * Each match function takes the readings before its part of the form, and returns those after
- * it. On the way, it offers what that part wants at the cursor. */
+ * The match function for a part of a form takes the readings before that part, and returns
+ * those after it.  On the way, it offers what that part wants at the cursor. */
 #include "scenarios/lang/arguments.h"
 #include "scenarios/lang/outline.h"
 
@@ -324,8 +324,8 @@ static readings match_field(matcher *m, readings from)
     return to | match_sequence(m, &bound, take_word(m, from, is_number_field, ""));
 }
 
-/* A term ends at a blank, a bracket, the form's end or an ellipsis.  A text includes its
- * quotes. */
+/* A term ends at a blank, a closing bracket, the form's end or an ellipsis.  A text includes
+ * its quotes. */
 static size_t length_of_term(const char *at)
 {
     if (*at == '"') {
@@ -463,7 +463,7 @@ static void offer_variables(const matcher *m, const scenario_outline *outline)
         if (l->words_n < 3 || strcmp(l->words[0].text, "with") != 0 ||
             is_setting(l->words[1].text))
             continue;
-        /* A shape is offered only directly after `cut`. */
+        /* The variable of a line with every shape is offered only directly after `cut`. */
         if (strcmp(l->words[2].text, "every") == 0 &&
             (m->n > 1 || strcmp(m->command, "cut") != 0))
             continue;

@@ -1,11 +1,11 @@
 /* held_messages.c - parses which messages `hold`, `release` and `hide` are about.
  *
- * A link comes first, and then a type, an id or fields: `hold n1 -> n2 AppendEntries`.  With a
- * type or an id, the link may be left out. */
+ * A link comes first, and then a type or an id: `hold n1 -> n2 AppendEntries`.  With a type or
+ * an id, the link may be left out.  Fields need a type before them. */
 #include "scenarios/lang/commands/commands.h"
 
-/* A word with a capital is taken for a type even if it is none, so that it is reported as one.
- */
+/* Once the cluster is known, a word that begins with a capital and names no nodes is taken for
+ * a type even if it is none, so that it is reported as one. */
 static bool starts_type_or_id(const lang_parser *p, const lang_token *t)
 {
     if (t->quoted)

@@ -101,8 +101,8 @@ static bool is_said_by_arrow(const draft *d, uint32_t at)
     return draft_is(d, at, "-> <- " FROM " " TO " " INBOUND " " OUTBOUND " " ONE_WAY);
 }
 
-/* The link goes where the first side stood, or before a type of message if that comes earlier.
- */
+/* The link goes where the first side stood, or before an earlier word that
+ * lang_message_called() knows as a type of message. */
 bool draft_with_arrow(mender *m, const draft *d, draft *out)
 {
     const draft_direction way = draft_direction_of(m, d);

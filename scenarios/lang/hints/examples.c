@@ -233,9 +233,9 @@ static bool fill_value(filling *f, sort wanted)
     return false;
 }
 
-/* `{...}` takes all unused words, but none that leads to the guess, unless it stands for a
- * text. A duration belongs to a later gap, if there is one, and so does a word like `within`
- * before it. */
+/* `{...}` takes all unused words, but none that the guess lists, unless that is a node or the
+ * gap stands for a text.  A duration belongs to a later gap, if there is one, and so does a
+ * word like `within` before it. */
 static bool fill_rest(filling *f, const char *gap, const char *example)
 {
     const draft *d = f->from;

@@ -260,7 +260,8 @@ bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t
            lang_node_of(m->parser, &out->words[v->at].token);
 }
 
-/* Adds the missing `$` to the name of a variable: `crash n` becomes `crash $n`. */
+/* Adds the missing `$` to a variable of a `for` or a definition: `crash n` becomes
+ * `crash $n`. */
 bool draft_use_variable(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                         draft *out)
 {
@@ -379,7 +380,8 @@ static bool is_used_later(const lang_parser *p, const char *name)
 }
 
 /* Adds `within` before a last duration, or `as` between a text and a last name that later lines
- * use.  A wait or an option that ends too early gets an example of its missing value. */
+ * use.  An `await`, a `never` or an option that ends too early gets an example of its missing
+ * value. */
 bool draft_add_keyword(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                        draft *out)
 {

@@ -183,7 +183,8 @@ const char *draft_prepare_later_lines(mender *m, const draft *meant, bool is_pla
      * `as NAME`.  It becomes known, so that only its first use is reported. */
     if (!m->has_offered && p->unknown_request && is_free_name(p, p->unknown_request))
         lang_request_named(p, p->unknown_request->text);
-    /* Nodes and loads are needed by name.  p->frame is set in a loop or a call. */
+    /* Nodes and loads are needed by name.  p->frame is set in a `for`, a call or an included
+     * file. */
     if (m->has_offered && !p->frame && draft_is(meant, 0, "cluster load"))
         adopt(m, meant);
     if (!draft_is(meant, 0, "site") || p->acted || !is_plain)
