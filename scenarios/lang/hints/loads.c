@@ -385,7 +385,7 @@ static const char *take_limit(mender *m, draft *d, bool of_duration, bool of_ava
             amount = lang_format(&m->arena, "%" PRIu64, count - 1);
     }
     draft_converts(m, written, amount);
-    if (is.is_exact) /* only a count is meant exactly */
+    if (is.is_exact) /* a time or an availability is not meant exactly */
         return of_duration || of_availability ? lang_format(&m->arena, "at most %s", amount)
                                               : amount;
     if (of_availability) /* at least 99% served are at most 1% unserved */

@@ -304,7 +304,7 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
             d = split;
         const char *word = draft_text(&d, i);
         const scenario_command_info *row = lang_command_named(word, strlen(word));
-        /* These two are commands, and so are no fillers here. */
+        /* These two fillers count as commands here. */
         const bool is_filler = draft_is_filler(&d, i) && !draft_is(&d, i, "link partition");
         const bool always_names_topic = draft_is(&d, i, "clock client latency");
         if (row && !v->command && row->ops->phase != LANG_BLOCK && !is_filler) {
@@ -465,8 +465,10 @@ static draft draft_of_tokens(const lang_parser *p)
 /* What the parser's "did you mean …?" is worth. */
 typedef struct respelling {
     bool exists;
-    bool is_plausible; /* the parser gets past the next word with it, or to the line's end */
-    bool is_enough;    /* the line parses with it, and the word was just a slip of the pen */
+    /* The parser gets past the next word with it, or to the line's end.  A respelled command is
+     * not plausible if it is set-up that comes too late. */
+    bool is_plausible;
+    bool is_enough; /* the line parses with it, and the word was just a slip of the pen */
     draft line;
 } respelling;
 
@@ -512,8 +514,8 @@ static const char *find_hint(mender *m, const char *own_hint, drafts *out)
     const draft as_written = draft_of_tokens(p);
     const draft_verdict own = draft_judge(m, &as_written);
 
-    /* 1. No other words can help.  If the parser stops at the name of a command that exists,
-     * its place or its engine is at fault. */
+    /* 1. No other words can help.  The parser has said so, or the line is valid by itself, or
+     * the parser stops at the name of a command that exists, as when the engine lacks it. */
     if (p->has_final_hint || own.is_valid || (own.command && !own.at))
         return NULL;
 

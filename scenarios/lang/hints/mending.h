@@ -6,8 +6,8 @@
  * A draft of the line is rewritten step by step, mostly at the place where the parser stops.  A
  * rewriting uses a row's guesses (guesses.h), or undoes a habit from other languages, such as a
  * comma.  A draft becomes a hint only if it parses, and keeps the meaning of the author's line
- * (meanings.c).  If it only parses, the hint is the form of its command.  If there is no draft,
- * the parser's own hint stays.  The scenario is refused either way.
+ * (meanings.c).  If it only parses, the hint is at most the form of its command.  find_hint()
+ * decides when the parser's own hint stays.  The scenario is refused either way.
  *
  * A filler is a word that may be dropped, such as `the`.  The line at hand is the one that the
  * parser is reading.  In hints/, `m` is the mender, `d` a draft, and `v` the verdict on it. */
@@ -41,9 +41,9 @@ typedef struct draft {
      * a filler, that it leaves out.  With any, the hint shows at most the form of its
      * command. */
     uint32_t doubts_n;
-    uint32_t leading_n;    /* the author's words that have led to a guess: 0, 1 or 2 */
+    uint32_t leading_n;    /* words at the line's start that have led to a guess: 0, 1 or 2 */
     bool is_example;       /* a guess has added a value that the author did not write */
-    bool has_similar_name; /* no further respelling: it has had one, or got another command */
+    bool has_similar_name; /* use_similar_name() or draft_change_command() has changed it */
     uint32_t sign_at;      /* the last rewriting has put a sign there, which must fit; or 0 */
 } draft;
 

@@ -6,8 +6,8 @@
  * each is tried before the second one of any.
  *
  * A change that works with the scenario's own seed is then confirmed with other seeds.  It
- * misses a seed if the bound fails with that one, or if another line fails where the unchanged
- * scenario had failed at the bound. */
+ * misses a seed if the bound fails with that one, or if the run fails at another line or
+ * invariant where the unchanged scenario had failed at the bound. */
 #include "scenarios/run/reruns/search.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
@@ -83,7 +83,8 @@ static bool keep_better(rerun_search *s, rerun_change *change)
 bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
 {
     rerun_subject *x = &s->subject;
-    /* With no other seed that fails, nothing can show that the change helps. */
+    /* If enough other seeds hold and none fails at the line, nothing can show that the change
+     * helps. */
     const bool is_rare_failure = !s->failing_seeds_n && s->seeds.held >= RERUN_SEEDS_MAX;
     if (is_rare_failure || !rerun_is_harmless(x, change))
         return false;
