@@ -475,7 +475,8 @@ static bool has_no_blocker(search_verb probe)
            probe == MOVE_PROBE_STAY || probe == MOVE_PROBE_REJOIN || probe == MOVE_PROBE_EFFECT;
 }
 
-/* After a recent election: the blocker that has recently lasted under one leader, if any. */
+/* After a recent election: the blocker that has recently lasted under one leader.  Without one,
+ * and always for MOVE_PROBE_FOLLOW, the leaders keep changing. */
 static const search_blocker_info *blocker_despite_elections(const struct search_look *look,
                                                             search_verb probe, sim_us since)
 {

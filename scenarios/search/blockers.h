@@ -30,8 +30,7 @@ typedef struct search_traffic {
     } types[32];
     search_steps steps;
     /* At most once a second, the leader that was elected last gets a look: what would block a
-     * probe now? A blocker lasts if two looks in a row see it, and nothing has moved between
-     * them. */
+     * probe now? A blocker lasts if two looks in a row see it, with the same `progress`. */
     struct search_look {
         sim_id leader;
         sim_us at;          /* of the latest look, or else of the election */

@@ -20,7 +20,7 @@ typedef struct rerun_search {
         rerun_cost cost;
     } luck;
     bool await_holds;       /* the failed `expect`, as an `await` */
-    uint64_t reserved_runs; /* of the budget, which rerun_try_list() must leave */
+    uint64_t reserved_runs; /* of RERUN_RUNS_MAX, which rerun_try_list() must leave */
     rerun_candidates list;
 } rerun_search;
 
@@ -66,8 +66,9 @@ void rerun_note_deciding_line(rerun_search *s, const rerun_change *change);
 
 /* Notes the lines whose removal works, and if `suggests` is set, offers that. */
 void rerun_try_removals(rerun_search *s, bool suggests);
-/* Tries the waits at the failed line, and offers the first that is confirmed.  An `expect` that
- * works as an `await` is only noted, in `await_holds`. */
+/* Tries the waits at the failed line, and offers the first that is confirmed, or else a longer
+ * `within` that works.  An `expect` that works as an `await` is only noted, in
+ * `await_holds`. */
 void rerun_suggest_near_wait(rerun_search *s);
 /* Stops at the first change of the list that works.  Returns whether there is one. */
 bool rerun_try_list(rerun_search *s, rerun_lister *lister);
