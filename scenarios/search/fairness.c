@@ -41,10 +41,10 @@ bool search_timing_is_equal(const sim *t)
 
 /* A random run demands a goal only where a correct Raft must reach it.  Each goal needs options
  * that allow progress, and all but the last need a healthy majority, whose nodes are the
- * "present" ones (majority.h).  These are the main further conditions, by the names of the
- * probes after MOVE_PROBE_:
+ * "present" ones (majority.h).  Only WRITE, STAY, REJOIN and RESIGN allow cuts among those.
+ * These are the main further conditions, by the names of the probes after MOVE_PROBE_:
  *
- *   FOLLOW         all follow a leader           nothing more
+ *   FOLLOW         some nodes follow a leader    they are present
  *   LEAVE_JOINT    a joint configuration ends    it is committed, and the run has had no
  *                                                `by hand`
  *   CATCH_UP       all apply all entries         all members are present
@@ -65,9 +65,12 @@ bool search_timing_is_equal(const sim *t)
  *   HANDOVER,      a transfer succeeds           the leader is idle, no client will retry a
  *   BUSY_HANDOVER                                write, the network is fast, and no message
  *                                                is lost
- *   TRANSFER       a transfer under load ends    the target lacks at most one entry
+ *   TRANSFER       a transfer under load         no present voter lacks more than one entry
+ *                  succeeds, unless the engine
+ *                  may abort it
  *   ADD            adding an absent node ends    the engine supports `catch_up_rounds`
- *   STAY, REJOIN   a leader stays in office      it is idle, and the network is fast
+ *   STAY, REJOIN   a leader stays in office      it is idle, and the network is fast.  REJOIN
+ *                                                needs pre-vote and check-quorum.
  *   RESIGN         a leader steps down           it hears no quorum, and has `check_quorum`
  *
  * A leader is idle if all present members follow it and have its whole log, it has applied that
@@ -77,8 +80,9 @@ bool search_timing_is_equal(const sim *t)
  * counts once for each sync that a step has made without waiting.
  *
  * With the library's own timers (own_timers.h), only two goals are fair, and a hop must take at
- * most 3 ms.  The present nodes follow a leader.  A leader stays in office if all nodes are
- * present, follow it and have its log, and if no fault has come since its election. */
+ * most 3 ms for each time that the disk counts.  The present nodes follow a leader.  A leader
+ * stays in office if all nodes are present, follow it and have its log, and if no fault has
+ * come since its election. */
 
 /* Margins after the next heartbeat, in hops.  They are chosen, and no exact bounds. */
 enum {

@@ -260,8 +260,8 @@ typedef struct repertoire {
 
 static repertoire draw_repertoire(search_generator *g, bool timed, bool has_modes)
 {
-    /* Only a run in which time flows has one of these two for certain.  The others draw it too,
-     * and would change without that draw. */
+    /* Only a timed run uses this choice.  The others with modes draw it too, and would change
+     * without that draw. */
     search_tactic *for_timed_run =
         has_modes && search_one_in(g, 2) ? search_timed_outage : search_random_moves;
     repertoire tactics = {0};
