@@ -61,3 +61,14 @@ def test_the_help_has_a_legend(t):
     shown = t.wavetank("help", "notation").expect(0).out
     rows = re.findall(r"^  (.+?)  +(.+)$", shown, re.M)
     assert {"E66", "#7", "W3", "R1", "3@2", ">"} <= dict(rows).keys()
+
+
+@pytest.mark.parametrize("number, ending", [
+    (11, "R11 … "), (12, "R11 R12 … "), (14, "R11 … R14 … "), (16, "R11 … R16 ")])
+def test_an_ellipsis_stands_wherever_effects_of_a_step_are_left_out(t, number, ending):
+    writes = "".join(f'propose n1 "add 1" as w{i}\n' for i in range(1, 17))
+    t.scenario("a.scenario", f"cluster 3\nelect n1\n{writes}drop all\nheartbeat n1\nsettle\n"
+                             f"expect w{number} failed\n")
+    report = t.wavetank("run", "--verbose", "a.scenario").expect(1).out
+    effects = re.search(r"(?s)commit 2\.\.17 \(supported[^\n]*(.*?)\n\n", report)[1]
+    assert "".join(x + " " for x in re.findall(r"R\d+|…", effects)).endswith(ending)

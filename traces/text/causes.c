@@ -237,8 +237,8 @@ static uint64_t step_between(const step_printer *p, uint64_t from, uint64_t to)
 }
 
 /* Prints the server's state before the step, and then the step's events from the seq `from` on.
- * Effects after EFFECTS_MAX are cut, except those that matter most.  If the first beyond that
- * limit is cut, it is printed as "…". */
+ * Effects after EFFECTS_MAX are cut, except those that matter most.  One "…" stands for the cut
+ * effects that follow each other. */
 static void put_effects(const step_printer *p, const trace_event *first, uint64_t from)
 {
     sim_text words = {0};
@@ -249,6 +249,7 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
 
     uint32_t position = 0;               /* of the effect, from 1 */
     const trace_event *previous = first; /* the last event that was printed */
+    bool previous_is_cut = false;
     for (uint64_t seq = from; seq && seq <= p->d->failure; seq = p->d->next[seq]) {
         const trace_event *e = &p->t->events[seq - 1];
         if (!is_printed(p, e))
@@ -256,8 +257,8 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
         position++;
         const bool matters_most = is_named(p->d, seq) || e->kind == SIM_EVENT_PREEMPT;
         const bool is_cut = position > EFFECTS_MAX && !matters_most;
-        if (is_cut && position != EFFECTS_MAX + 1)
-            continue; /* only the first beyond the limit becomes the "…" */
+        if (is_cut && previous_is_cut)
+            continue;
         sim_text_clear(&words);
         const uint64_t between = step_between(p, previous->seq, seq);
         if (between)
@@ -270,6 +271,7 @@ static void put_effects(const step_printer *p, const trace_event *first, uint64_
             put_effect(p, e, &words);
         put_wrapped(&words, position > 1 ? ";" : "", &column, p->out);
         previous = e;
+        previous_is_cut = is_cut;
     }
     sim_text_free(&words);
 }
