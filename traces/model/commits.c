@@ -60,10 +60,10 @@ static void give_up_entries(trace_commits *c, const trace_event *loss)
 /* Configurations are known by the index of their entry.  0 stands for one without a known
  * entry, such as the first one, or one that an operator has forced on a node at its restart. */
 typedef struct member_survey {
-    uint64_t adopted[SIM_NODES_MAX + 1]; /* the one that each node has */
+    uint64_t adopted[SIM_NODES_MAX + 1]; /* each node's; a recovery can reset all to 0 */
     uint64_t
         committed; /* the newest committed one.  With 0, the next that a node commits counts. */
-    sim_set ever;  /* the members of all that have counted */
+    sim_set ever;  /* the first members, and those of all that have counted */
 } member_survey;
 
 static void add_removal(trace_commits *c, trace_removal removal)

@@ -2,7 +2,8 @@
  *
  * A stalled connection tries again only when its timer expires, however early the link is back.
  * At the heal, each has an event `waits` with the time of that attempt (see connections.h). The
- * sentence lists these attempts by time, and joins those of one node in one millisecond. */
+ * sentence takes one attempt for each link, orders them by time, and joins like ones of one
+ * node in one millisecond. */
 #include "traces/model/connection_words.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
@@ -31,7 +32,7 @@ static void put_time(sim_us us, uint32_t digits, sim_text *out)
         sim_text_us(out, shown_us(us, digits));
 }
 
-/* More digits, until the two times look different. */
+/* More digits, until the two times look different.  Whole milliseconds stay as they are. */
 static uint32_t digits_to_tell_apart(sim_us one, sim_us other, uint32_t digits)
 {
     if (digits == TRACE_WHOLE_MS || digits == TRACE_IN_MS || one == other)

@@ -5,8 +5,8 @@
  *     connection n1 -> n2 waits      the link is back, but the next attempt is only at 6.6s
  *     connection n1 -> n2 resumed    the stall ends
  *
- * The later events name their stall by the seq of the first.  A library that makes calls has a
- * connection for each, so one link can have many stalls. */
+ * The later events name their stall by the seq of the first.  A library that makes calls can
+ * have a connection for each, so one link can have many stalls. */
 #include "traces/model/connections.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
@@ -44,7 +44,8 @@ static void read_cut(const trace_stalls *all, const trace_event *e)
     }
 }
 
-/* Whether the stall is that of a single call, which brings entries or a snapshot. */
+/* Whether the stall is that of a call or a pipeline, and its first message is a request with
+ * entries or a snapshot. */
 static bool holds_data(const trace *t, const trace_event *stalled)
 {
     if (!stalled->as->connection.of_call)

@@ -116,7 +116,8 @@ static bool has_vote_reply(const trace_call *call)
 /* Returns the call that gets this reply, or NULL.
  *
  * A reply whose request is unknown still shows that its sender answers.  So it is kept with the
- * latest call that has arrived, as "unpaired", and no sentence may compare the two. */
+ * latest call that has arrived, or with the one that call_of_term() finds.  It is "unpaired"
+ * there, and no sentence may compare the two. */
 static trace_call *read_reply(trace_calls *calls, const trace_model *model,
                               const trace_event *send)
 {
@@ -249,7 +250,7 @@ static bool answers_earlier_request(const trace_call *call)
     return !reply->term_unknown && reply->head.term < call->voter.term;
 }
 
-/* The voter's own reason, if the rest of the trace can back it up. */
+/* The voter's own reason.  That it has a leader counts only if the trace shows one. */
 static trace_objection stated_objection(const trace_call *call, const char *why)
 {
     const trace_objection stated = trace_reason_objection(why);

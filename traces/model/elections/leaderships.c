@@ -84,7 +84,8 @@ static uint64_t last_sign_of_life(const succession *s)
 }
 
 /* A killed leader logs no end.  So the newest leadership ends with the first follower that has
- * left it after the last sign of life, if there is one. */
+ * left it after the last sign of life, if there is one.  One that `is_behind` does not
+ * count. */
 static void end_if_silent(const succession *s)
 {
     const uint64_t alive_until = last_sign_of_life(s);
@@ -344,7 +345,8 @@ static void take_back_end(trace_leadership *l, const trace_event *e)
         l->handover = NULL;
 }
 
-/* A further claim about the newest leadership shows that it goes on. */
+/* Takes a further claim about the newest leadership.  That can undo an end that only followers
+ * have shown. */
 static void confirm_newest(succession *s, trace_leadership *l, const claim *c)
 {
     const trace_event *e = c->event;
@@ -483,7 +485,7 @@ static bool only_mentions_term(const trace_event *first, const trace_event *end)
     return e < end && have_same_line(e, first);
 }
 
-/* The highest term that any server has entered before the leadership's end. */
+/* The leadership's term, or the highest that a server has entered during it. */
 static uint64_t highest_term_during(const trace_leadership *l)
 {
     uint64_t highest = l->term;

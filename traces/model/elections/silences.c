@@ -4,7 +4,7 @@
  * answer may be "n1 has crashed (line 7)", or "its latest AppendEntries was dropped".
  *
  * The fault may be over when the timer expires, so the faults in force are not enough.  A cut
- * that was healed a moment ago is the reason if it has lost a message, and otherwise not.
+ * that was healed a moment ago is the reason only if it has lost or stalled a message.
  *
  * Each function by_…() offers one reason, or TRACE_SILENCE_UNEXPLAINED if that does not apply.
  * Several may apply.  The last two functions rank them, by a heuristic: what certainly stops
@@ -18,8 +18,10 @@ enum { CALLS_MAX = 32 }; /* the latest ones, which are examined */
 
 typedef struct search {
     const trace_elections *account;
-    const trace_event *since; /* the last contact */
-    sim_id peer;              /* the node that is not heard */
+    /* The "last contact": of a follower with its leader, or of a leader with a quorum.  It is
+     * the leader's election if there was none since. */
+    const trace_event *since;
+    sim_id peer; /* the node that is not heard */
 } search;
 
 static trace_silence silence_with(const search *s, trace_silence_cause cause)
@@ -159,7 +161,7 @@ static trace_silence by_message(const search *s, trace_call_message missing)
     uint64_t seq = trace_model_seq(model);
     trace_transit why = trace_model_transit(model, missing.send, seq);
     if (!why.fault.set && trace_is_sent_into_stall(model, missing.send)) {
-        seq = missing.send->seq + 1; /* it has only just left the stall, which is to blame */
+        seq = missing.send->seq + 1; /* the stall is to blame, though it may have left it */
         why = trace_model_transit(model, missing.send, seq);
     }
     return (trace_silence){.cause = fault_says_it_all(why) ? TRACE_SILENCE_FAULT
