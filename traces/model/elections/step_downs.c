@@ -247,8 +247,8 @@ static bool is_quorum_with_leader(const trace_elections *a, sim_id leader, sim_s
                          /*half=*/false);
 }
 
-/* The leader's latest reply from the voter in this office, or else its election.  A message of
- * an unknown type may be a reply too. */
+/* The voter's latest reply to an append or a snapshot that has reached the leader in this
+ * office, or else the election.  A message of an unknown type may be a reply too. */
 static const trace_event *last_contact(const trace_elections *a, const trace_office *office,
                                        sim_id voter)
 {
@@ -312,9 +312,9 @@ static void end_without_quorum(trace_elections *a, trace_office *office)
     set_end(office, TRACE_OFFICE_LOST_QUORUM, quorum);
 }
 
-/* The scenario's own orders come first, because they are certain.  A lost quorum comes before a
- * removal, unless the leader has committed that removal: it then gets no more replies, which is
- * no fault. */
+/* A shutdown and `step_down` come first, because they are certain.  A lost quorum comes before
+ * a removal, unless the leader has committed that removal: it then gets no more replies, which
+ * is no fault. */
 static void explain_step_down(trace_elections *a, trace_office *office)
 {
     const trace *t = a->t;

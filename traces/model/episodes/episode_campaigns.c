@@ -89,7 +89,8 @@ static bool is_awaited(const episode_survey *s, const trace_call *call, bool has
     return !end || end->kind == SIM_EVENT_HOLD || is_storing_vote(s, call);
 }
 
-/* Notes why this request has not brought a vote, unless it has. */
+/* Notes why this request has not brought a vote, unless it has.  A pre-vote does not count if
+ * the campaign has gone on to an election. */
 static void read_call(const episode_survey *s, const trace_call *call, campaign_result *result)
 {
     const trace_campaign *c = call->campaign;
@@ -103,8 +104,9 @@ static void read_call(const episode_survey *s, const trace_call *call, campaign_
     if (c->ended && call->request.send > c->ended)
         return; /* the request has waited for the disk until too late */
 
-    /* A refusal is the reason only if the voter was asked in time.  Otherwise the candidate
-     * has met silence, whatever the voter says later. */
+    /* A refusal is the reason only if the voter was asked in time, or if the campaign has ended
+     * at a refusal and this one has arrived too.  Otherwise the candidate has met silence,
+     * whatever the voter says later. */
     const bool has_reply = trace_message_arrived(call->reply);
     const bool is_answered_in_time =
         has_reply && (is_before_end(c, call->reply.end) || ends_at_refusal(s->t, c));
@@ -135,8 +137,8 @@ void episode_list_led_terms(episode_survey *s)
  * its own episode, and others join one that is still open; else a new one is added. */
 static size_t find_or_add_episode(episode_survey *s, const trace_campaign *c)
 {
-    /* To keep the order of the story, the campaign moves above nothing that its node has done
-     * since, and above no snapshot that the scenario has ordered. */
+    /* To keep the order of the story, the campaign moves above neither its node's `acted` and
+     * `snapshot_or_answer`, nor a snapshot that the scenario has ordered. */
     const size_t own_latest =
         episode_later(s->acted[c->node], s->electors[c->node].snapshot_or_answer);
     const size_t earliest = episode_later(own_latest, s->ordered_snapshot);

@@ -7,10 +7,10 @@
  *     n3 restarts.
  *     n1 sends the entry to n3.     n3's copy must follow the restart, so it is a REPAIR
  *
- * A copy belongs to its write unless a later episode has to precede it.  That is an episode of
- * the receiver, such as its restart or its snapshot, or one of the sender or the link from
- * before the message left, such as a heal.  A message that was held, or that waited for a TCP
- * connection, leaves only when that ends.
+ * A copy from the writer belongs to its write unless a later episode has to precede it.  That
+ * is the `copy_barrier`, such as an election; an episode of the receiver, such as its restart;
+ * or one of the sender or the link from before the message left, such as a heal.  A message
+ * that was held, or that waited for a TCP connection, leaves only when that ends.
  *
  * Entries that a node removes are a REPAIR too.  Snapshots have episodes of their own. */
 #include "sim/base/compare.h"
@@ -175,7 +175,8 @@ static trace_episode *find_or_add_repair(episode_survey *s, const trace_event *a
     return NULL;
 }
 
-/* Each entry that a follower appends joins its write if it can, and else a repair. */
+/* Each entry that a follower appends joins its write if it can, and else a repair.  One that
+ * the node has made itself does neither, and a no-op may be left out too. */
 static void read_copies(episode_survey *s, const trace_event *e)
 {
     const sim_id node = e->node_id;
@@ -259,8 +260,8 @@ static void read_removal(episode_survey *s, const trace_event *e, sim_entry_id f
 /* ---- snapshots ---- */
 
 /* Tells that a snapshot has arrived at a node, or that the node has installed it.  A log may go
- * on between the two, so the arrival keeps an episode of its own if the node does anything
- * meanwhile. */
+ * on between the two, so the arrival keeps an episode of its own if a turning point or another
+ * episode of the node (see `acted`) comes between them. */
 static void read_install(episode_survey *s, const trace_event *e, bool has_only_arrived)
 {
     follower *f = &s->copies->followers[e->node_id];
@@ -326,7 +327,7 @@ sim_entry_id episode_first_removed(const episode_survey *s, const trace_event *e
                                                            first.index, &first.term, NULL);
     if (e->kind == SIM_EVENT_TRUNCATE)
         return first;
-    /* An append removes entries too, if it overwrites one of another term. */
+    /* An append removes entries too, if its first overwrites one of another term. */
     const bool overwrites = is_in_log && first.term != e->as->append.entries[0].term;
     return overwrites ? first : (sim_entry_id){0};
 }

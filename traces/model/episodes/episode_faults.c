@@ -3,7 +3,7 @@
  *     FAULT     one that lasts begins or ends, as with `crash n1` or `heal`; the model says
  *               which
  *     MESSAGES  the scenario drops, delays, copies or forges single messages
- *     ACT       anything else that disturbs the run, such as a new option or a storage error
+ *     ACT       some other disturbances, such as a new option, a backup or a storage error
  *
  * Similar events in a row share one episode. */
 #include "traces/model/episodes/episode_survey.h"
@@ -155,7 +155,7 @@ static bool read_lasting_fault(episode_survey *s, const trace_event *e)
 
 /* ---- single messages ---- */
 
-/* Whether the scenario does something to this single message. */
+/* Whether the scenario drops, delays, copies, forges or releases this single message. */
 static bool is_tampering(const episode_survey *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_HOLD && e->as->message.released) {
@@ -250,7 +250,7 @@ static void read_disk(episode_survey *s, const trace_event *e)
         return;
     }
     if (e->as->disk.write || op == SIM_DISK_OP_NOTIFIED)
-        return; /* the ordinary course of a write */
+        return; /* the course of a single write has no episode */
     const bool is_told = read_lasting_fault(s, e);
     if (!is_told && (op == SIM_DISK_OP_BACKUP || op == SIM_DISK_OP_CORRUPT))
         add_act(s, e);

@@ -9,10 +9,10 @@
  * Usually it passes only the failed campaigns of other nodes, and automatic snapshots.
  *
  * That is not enough for a steady client.  Its writes at two nodes alternate, and so do new
- * writes and the answers to old ones.  Writes and the reads of loads are *traffic*, and a
- * *stretch* is a series of traffic and of what goes on beside it.  It is *busy* if it would
- * keep many episodes.  There writes pass each other too, as long as each log keeps the order of
- * its entries, and each write the order of its episodes.  What was passed is marked as
+ * writes and the answers to old ones.  All writes, and the reads of named loads, are *traffic*,
+ * and a *stretch* is a series of traffic and of what goes on beside it.  It is *busy* if it
+ * would keep many episodes.  There writes pass each other too, as long as each log keeps the
+ * order of its entries, and each write the order of its episodes.  What was passed is marked as
  * happening meanwhile.  In a run with a `load`, or with very many writes, every stretch is
  * busy. */
 #include "sim/base/memory.h"

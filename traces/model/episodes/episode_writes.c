@@ -293,7 +293,7 @@ static void tell_answer(episode_survey *s, followed_request *request, const trac
     told->asked.tries_again = request_is_retried(s->model, e);
     if (!told->asked.last.append)
         told->node = e->node_id;
-    /* The reads of loads are folded, so their order among the writes is not told. */
+    /* The reads of named loads are folded, so their order among the writes is not told. */
     if (!told->asked.loads || told->asked.kind != TRACE_REQUEST_READ)
         note_answer(s, place, request->record->kind, e);
 }
