@@ -1,8 +1,9 @@
 /* fault_history.c - orders the faults of a whole run for the questions of fault_history.h.
  *
  * A "part" is one occurrence of a fault in one place, which is a node or a link.  A "span"
- * joins the parts of one command: `isolate n1` is a span with a part for each link of n1.  The
- * "identity" of a part is its kind and its place, and the entry or the type that it is about.
+ * joins the parts of one kind and one command: `isolate n1` is a span with a part for each link
+ * of n1.  The "identity" of a part is its kind and its place, and the entry, thread, message or
+ * type that it is about.
  *
  * The parts arrive unordered, whenever they leave the table of faults (fault_table.h). */
 #include "sim/base/compare.h"

@@ -1,6 +1,6 @@
-/* message_fields.c - the only reader of the fields that all engines share, such as `prev`,
- * `entries` and `match` (see message_fields.h).  A trace has them by name, among the message's
- * "own" fields, which are those that its engine declares. */
+/* message_fields.c - reads the fields that engines have in common, such as `prev`, `entries`
+ * and `match` (see message_fields.h).  A trace has them by name, among the message's "own"
+ * fields, which are those that its engine declares. */
 #include "traces/model/message_fields.h"
 #include "traces/model/rules.h"
 
@@ -126,7 +126,7 @@ sim_claim trace_classify(trace_envelope *m)
     m->rpc = m->kind.rpc < TRACE_RPC_COUNT ? m->kind.rpc : TRACE_RPC_OTHER;
     m->reply = m->kind.reply;
     m->answer = answer_of(m);
-    if (m->kind.topic == SIM_RPC_PRE_VOTE) /* its term is one that nobody has entered yet */
+    if (m->kind.topic == SIM_RPC_PRE_VOTE) /* nobody may have entered its term yet */
         return (sim_claim){.kind = SIM_CLAIM_FUTURE};
     return m->reply ? claim_of_reply(m) : claim_of_request(m);
 }

@@ -12,8 +12,9 @@ void *moments_of(const moment_index *index, uint64_t seq)
     return is_known ? index->of[seq - index->first] : NULL;
 }
 
-/* The event joins the moment of its cause, or without one the node's latest.  A command has a
- * row of its own in a table, so no moment reaches across it. */
+/* The event can join the moment of its cause, or without one the node's latest, if that has its
+ * node and its time.  A command has a row of its own in a table, so no moment reaches across
+ * it. */
 static moment_head *find_in_table(const moment_index *index, const trace_event *e, sim_id node)
 {
     if (e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_PAUSE || e->kind == SIM_EVENT_RESUME)

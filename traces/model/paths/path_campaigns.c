@@ -2,8 +2,8 @@
  *
  * A *vacancy* is a time without a working leader.  In it, the voters first wait for their
  * timers, and then campaign.  Each timer, and each campaign's exchange with each voter, gets a
- * path (paths.h).  The faults on these paths count only if the unhindered voters are no
- * majority.
+ * path (paths.h).  The faults on these paths count only if the other, willing voters are no
+ * majority, or if the candidate itself is delayed.
  *
  * For example, the leader n1 of five nodes crashes, and n2 campaigns.  If only n3 has a slow
  * disk, that has delayed nothing, because n2, n4 and n5 suffice.  If n4 has one too, both
@@ -189,8 +189,8 @@ static bool is_willing(const vacancy *v, const trace_call *call, bool has_failed
     return has_failed ? outcome == TRACE_LEG_DONE : outcome != TRACE_LEG_REFUSED;
 }
 
-/* Counts the campaign, and adds its delays unless it had a majority of willing voters anyway.
- */
+/* Counts the campaign, and adds its delays unless it had a majority of willing voters anyway,
+ * and the candidate was not delayed. */
 static void add_campaign(const vacancy *v, const trace_campaign *c)
 {
     const trace_event *from = c->began > v->first ? c->began : v->first;

@@ -107,7 +107,8 @@ void trace_path_free(trace_path *path)
     *path = (trace_path){0};
 }
 
-/* The next event at which a fault of the node begins or ends, or else `until`. */
+/* The next event at which a fault or a TCP stall begins or ends on the node or its links, or
+ * else `until`. */
 static const trace_event *next_change(const path_walk *w, sim_id node, const trace_event *until)
 {
     return walk_earlier(event_after(events_of(w->m, node, LIST_CHANGES), w->at), until);

@@ -136,8 +136,9 @@ static bool is_held_up(const path_walk *w, const call *c)
            TRACE_TRANSIT_FLYING;
 }
 
-/* The position of the first call that can still matter at the walk's event.  It goes back as
- * far as the leader's election or an accepted call. */
+/* The position of the first call that can still matter at the walk's event.  It goes back to
+ * the leader's election, or to the latest call that was accepted, lost or is stuck.  Bare
+ * heartbeats do not stop it. */
 static size_t first_call(const path_walk *w, const event_list *calls)
 {
     const trace_event *elected = walk_office(w, w->context.leader, w->at);
@@ -211,7 +212,8 @@ static bool asks_for(path_round round, const trace_event *send)
     return !fields.is_bare && fields.end >= round.index;
 }
 
-/* The send of the request that this reply answers, or NULL. */
+/* The send of the request that this reply answers, or NULL.  If the model has not paired the
+ * two, the reply's causes decide. */
 static const trace_event *request_of(const path_walk *w, const trace_event *reply)
 {
     const trace_event *arrival = trace_model_request(w->m, reply);
@@ -591,8 +593,8 @@ static void walk_vote(path_walk *w, const trace_call *vote, const trace_event *u
         w->path->legs[w->path->legs_n - 1].outcome = outcome;
 }
 
-/* The campaign's request to this voter for a pre-vote, or else for a vote; or NULL.  If it was
- * repeated, it is the latest one that has a reply, or else the first. */
+/* The campaign's request to this voter for a vote, or with `is_pre_vote` for a pre-vote; or
+ * NULL.  If it was repeated, it is the latest one that has a reply, or else the first. */
 static const trace_call *call_to(const trace_campaign *c, sim_id voter, bool is_pre_vote)
 {
     const trace_call *found = NULL;

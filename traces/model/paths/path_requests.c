@@ -86,7 +86,7 @@ static uint64_t needed_index(const path_walk *w, const attempt *a, sim_id leader
     const event_list *appends = events_of(w->m, leader, LIST_APPENDS);
     const trace_event *append = event_after(appends, walk_office(w, leader, w->at));
     const uint64_t first_of_term = append && append <= until ? append->as->append.index : 0;
-    /* A read needs a committed entry of the leader's term (thesis 6.4). */
+    /* A linearizable read needs a committed entry of the leader's term (thesis 6.4). */
     if (a->request->as->request.linearizable)
         return first_of_term;
     /* A write whose entry the leader has not appended by `until` waits behind its last one. */
@@ -138,7 +138,7 @@ static bool may_forward(const trace_event *e, sim_id node)
 /* The same, in a later step than the request's own.  The cause of such a message does not name
  * the request, so this is a heuristic: it must come before the request is served, result from
  * no request directly, and have a type such as "ReadIndex" if and only if the request is a
- * read. */
+ * linearizable read. */
 static bool may_forward_late(const path_walk *w, const attempt *a, const trace_event *e)
 {
     return a->served && e < a->served && may_forward(e, a->request->node_id) &&
