@@ -8,11 +8,12 @@
  *     a write                            is shown, and closes that cycle
  *     n3's answer to heartbeat 5         the *end* of an earlier round
  *
- * An open cycle counts such ends besides its own rounds.  If there is none, they get a cycle of
- * the kind ENDS, or are shown if they are too few.
+ * The first open cycle that sends requests counts such ends besides its own rounds.  If there
+ * is none, they get a cycle of the kind ENDS, or are shown if they are too few.
  *
- * Whether an event is shown depends on the cycles too, since a single round is none.  So the
- * *reading* is repeated, and shows more each time, until nothing changes.
+ * Whether an event is shown depends on the cycles too, since a single round is none, unless it
+ * is an idle timer.  So the *reading* is repeated, and shows more each time, until nothing
+ * changes.
  *
  * As in trace_cycles.of, a cycle's *number* is 1 + its index, and 0 is none. */
 #include "traces/model/repeats/cycle_finder.h"
@@ -282,7 +283,7 @@ static uint32_t assign_cycle(reading *r, uint32_t index, const trace_event *e)
         return round->cycle;
     /* The event is an end: its round has begun in a cycle that is closed, or in none.  If a
      * shown event has cut through the prompt part of that round, the next reading shows all of
-     * that. */
+     * that, as long as rounds are kept whole. */
     if (round->cycle && is_prompt(x, e) && r->keeps_rounds_whole)
         show_in_next_reading(r, round);
     count_end(r, index, e);

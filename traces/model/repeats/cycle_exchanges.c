@@ -1,11 +1,11 @@
 /* cycle_exchanges.c - divides the events into exchanges (cycles.h), and notes for each whether
  * it repeats.
  *
- * An event joins the exchange of its cause.  So a heartbeat timer, its requests, their
- * deliveries and the replies are one exchange.  That is *new* if one of its events has a form
- * that has not been seen since the last crash, cut or the like.  It is *kept* if it has
- * anything that the *label* of a cycle, the sentence that stands for its rounds, could not say.
- */
+ * As a rule, an event joins the exchange of its cause, but a timer or a command begins one.  So
+ * a heartbeat timer, its requests, their deliveries and the replies are one exchange.  That is
+ * *new* if one of its events has a form that has not been seen since the last crash, cut or the
+ * like.  It is *kept* if it has anything that the *label* of a cycle, the sentence that stands
+ * for its rounds, could not say. */
 #include "sim/membership.h"
 #include "traces/faults.h"
 #include "traces/model/message_fields.h"
@@ -23,8 +23,8 @@ static uint64_t mix_value(uint64_t hash, const trace_value *v)
                           v->n ? v->texts[0] : NULL);
 }
 
-/* Of a message's fields, only its positions in the log count.  An engine's other fields may be
- * counters or times, which differ in every round. */
+/* Of a message's fields, only its yes or no and its positions in the log count.  An engine's
+ * other fields may be counters or times, which differ in every round. */
 static uint64_t message_form(const trace_event *send)
 {
     static const char *const positions[] = {"prev",   "last", "commit",  "match",

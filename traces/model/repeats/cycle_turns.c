@@ -115,7 +115,8 @@ static void read_line(finder *f, turn_reader *r, const trace_event *e)
     r->has_retried = false;
 }
 
-/* Whether a client repeats its request, or a node begins an election. */
+/* Whether a client repeats its request, or a node's timer makes it take a role in a campaign.
+ * A candidate that only tries again does not count. */
 static bool is_retry(const finder *f, const turn_reader *r, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_REQUEST)
@@ -188,8 +189,9 @@ static const char *turn_detail(const trace_event *e)
     return NULL;
 }
 
-/* Adds a response or a reply to the turn's answers.  The first yes or no to an append makes the
- * turn new, and so does the first to any other call. */
+/* Adds a response or a reply to the turn's answers.  The first yes to an append makes the turn
+ * new, and so does the first no.  The same holds for all other calls together, except
+ * snapshots. */
 static void read_answer(forms *seen, turn *now, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_RESPONSE)

@@ -19,7 +19,8 @@
 typedef struct trace_client_request {
     uint64_t id;
     uint64_t first, latest; /* the seqs of its REQUEST events */
-    /* 1 + the position of its client's newest open request when it began; 0: there was none. */
+    /* 1 + the position of its client's newest open request when it last went on top (see
+     * take_request_event()); 0: there was none. */
     size_t below;
     uint8_t client; /* its position in trace_clients.at */
     bool is_open;
@@ -243,8 +244,8 @@ static void put_open_turn(const trace_clients *all, const sim_turn *turn,
                         all->t->names[latest->as->client.server]);
 }
 
-/* Describes the latest turn that has begun by `now`.  Returns what trace_client_state() does.
- */
+/* Describes the latest turn that has begun by `now` and was not skipped.  Returns what
+ * trace_client_state() does. */
 static uint64_t put_load_state(const trace_clients *all, const sim_service_client *load,
                                const trace_event *now, const trace_event *latest, sim_text *out)
 {

@@ -6,7 +6,8 @@
  * crashed follower of three delays no request.  The wait must be unusually long, and as a rule
  * the nodes that no fault hinders, the *sound* ones, must be no quorum.
  *
- * For each outage, it also looks for a working leader that the client has not reached. */
+ * For each outage, except one of stale reads, it also looks for a working leader that the
+ * client has not reached. */
 #include "traces/model/requests/outages.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
@@ -256,7 +257,8 @@ static sim_set blocked_throughout(const survey *s, const trace_outage *o, sim_id
     return blocked;
 }
 
-/* Whether a gap without a failed request is an outage.  It moves the survey on to this gap. */
+/* Whether a gap without a failed request is an outage.  It moves the survey on, so the gaps
+ * must come in order. */
 static bool waits_on_fault(survey *s, const trace_outage *o)
 {
     read_successes(s, o);

@@ -124,7 +124,7 @@ const uint8_t *request_command_in(const sim_entry *content, uint32_t *bytes)
 }
 
 /* Whether the entry has the request's command.  A request with a session begins with its
- * client's name, so only its end is compared. */
+ * client's name, so only its end is compared.  Any change fits any configuration entry. */
 static bool asks_for(const table_row *r, const sim_entry *entry)
 {
     if (r->record.kind == TRACE_REQUEST_CHANGE || entry->kind == SIM_ENTRY_CONFIG)
