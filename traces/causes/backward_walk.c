@@ -1,9 +1,10 @@
 /* backward_walk.c - follows events into the past, and gives their causes a distance.
  *
  * Every dependency points to an earlier event, so one backward pass finds the shortest distance
- * of each event from the failure. A message adds 1. A piece of state adds what the table `uses`
- * says: a vote, for example, is 2 away from the last change of its server's log.  These numbers
- * are a heuristic, which ranks the steps for a report that has no room for all. */
+ * of each event from the failure. A cause in another step, such as the send of a message, adds
+ * 1, unless step_only_relays(). A piece of state adds what the table `uses` says: a vote, for
+ * example, is 2 away from the last change of its server's log. These numbers are a heuristic,
+ * which ranks the steps for a report that has no room for all. */
 #include "traces/causes/backward_walk.h"
 #include "traces/causes/blamed_faults.h"
 #include "traces/model/event_lists.h"

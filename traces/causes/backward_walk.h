@@ -7,8 +7,8 @@
  * needs the failure, the facts and the steps of `d`. */
 void walk_backward(trace_model *model, trace_dependencies *d);
 
-/* Whether the step takes a reply, and does nothing but send, if anything. The steps on both
- * sides of it say the same, so it adds no distance and is the first to be left out. */
+/* Whether the step takes a reply, and does nothing but send, if anything. Such a step adds no
+ * distance to its causes, and a report leaves it out sooner. */
 bool step_only_relays(const trace *t, const trace_dependencies *d, uint64_t step);
 
 #endif

@@ -45,7 +45,7 @@ typedef struct fault_history {
     trace_model *model;
     server_history at[SIM_NODES_MAX + 1];
     sim_id elected;          /* the winner of the last election */
-    uint64_t first_selected; /* the seq of the first selected event of any server */
+    uint64_t first_selected; /* the first event of a server that the pass finds selected */
 } fault_history;
 
 static bool is_selected(const fault_history *h, uint64_t seq)
@@ -279,8 +279,8 @@ static void blame_stall(fault_history *h, const trace_event *send)
     blame(h, why.fault.set->seq, distance_of(h, send->cause) + MISSED_MESSAGE);
 }
 
-/* A clock has no events. Its faults can only explain what is decided by time: a lease.  So they
- * count if the violation's second fact is the answer to a client. */
+/* A clock has no events. Its faults can break a lease, so they count if the violation's second
+ * fact is the answer to a client. */
 static bool moves_clock_of_read(const fault_history *h, const trace_event *e)
 {
     const uint64_t second_fact = h->d->facts[1];

@@ -1,8 +1,8 @@
 /* concerns.c - lists what a failure is about, so that a step that breaks a rule can be compared
  * with it (concerns.h has an example).
  *
- * The functions add_*() list what may have produced a wrong value.  The functions wait_*() list
- * the first thing that is missing on the way to a wanted one. */
+ * The functions add_*() take the failure apart, and list what may have produced a wrong value.
+ * The functions wait_*() list the first thing that is missing on the way to a wanted one. */
 #include "traces/causes/concerns.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
@@ -393,8 +393,8 @@ static void add_index(finder *f, sim_id id, uint32_t field, uint64_t wanted, boo
     wait_for_entry(f, id, field, wanted);
 }
 
-/* `n2 term 3`, `n2 candidate`, or a condition on its vote.  Later terms count too, because the
- * node's term may have fallen. */
+/* `n2 term 3`, `n2 candidate`, a condition on its vote, or a leader that is not wanted. Later
+ * terms count too, because the node's term may have fallen. */
 static void add_term_or_vote(finder *f, sim_id id, uint32_t field, uint64_t wanted)
 {
     const uint64_t term = trace_model_node(f->model, id)->term;

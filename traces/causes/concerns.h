@@ -17,7 +17,8 @@ typedef struct concern_range {
     uint64_t min, max; /* max 0: no limit */
 } concern_range;
 
-/* One kind of breach that would explain the failure.  A breach must fit every field. */
+/* One kind of breach that would explain the failure. A breach must fit every field, but
+ * `voters` only if it names any itself. */
 typedef struct concern {
     uint32_t topics; /* a bit for each trace_topic */
     sim_set whose;   /* has trace_breach.whose */

@@ -74,7 +74,8 @@ static void start_at_compaction(const trace *t, const trace_event *violation,
 }
 
 /* Starts at the facts of a violation, or at the event that gave a failed expectation its actual
- * value.  Returns false if there is no such event. */
+ * value; for a request with retries, at the attempt with which the wait began. Returns false if
+ * there is no such event. */
 static bool start_at_failure(const trace *t, const trace_event *e, const trace_waiting *why,
                              trace_dependencies *d)
 {
@@ -170,7 +171,8 @@ static bool was_stopped(const trace *t)
     return t->complete && *trace_or_empty(t->footer.why);
 }
 
-/* Whether the run ends in a wait, which `why` then explains. */
+/* Whether `why` explains the run's first failure or, without one, its end: a wait, a command
+ * that has failed, or logs that may end without a leader. */
 static bool explain_final_wait(const trace *t, trace_waiting *why)
 {
     if (t->imported)

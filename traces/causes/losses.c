@@ -257,7 +257,8 @@ static bool lost_promise_matters(const loss_search *s, const trace_loss *loss)
     if (violates(s, "monotonic term"))
         return loss->loses_term && is_of_fact;
 
-    /* Otherwise it must be a term of the facts, and the server must play a part afterwards. */
+    /* Otherwise it must be a term of the facts or of their entries, and the server must play a
+     * part afterwards. */
     bool is_term_of_facts = false;
     for (int i = 0; i < 2; i++)
         is_term_of_facts |= loss->term == s->terms[i] || loss->term == s->entries[i].term;

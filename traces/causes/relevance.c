@@ -17,7 +17,7 @@ static void find_horizons(const trace *t, const trace_dependencies *d, uint64_t 
     for (size_t id = 0; id <= SIM_NODES_MAX; id++)
         horizon[id] = is_violation ? 0 : d->failure;
     if (!is_violation)
-        return; /* a wait depends on what has not happened, so no chain of messages limits it */
+        return; /* it may depend on what has not happened, so no chain of messages limits it */
 
     /* A server reaches a violation by a step that is near it, or by a message that arrives
      * before its receiver's horizon. */

@@ -1,9 +1,10 @@
 /* appends.c - checks, in a trace, what a server does with an AppendEntries that it receives.
  *
  * At the delivery, compare_logs() notes how the request fits the log.  At the end of the
- * reaction, the log and the reply are compared with that.  For example, a server whose log ends
- * at 3@1 and that accepts a request after 3@2 is accused of accepting a mismatch.  review.h
- * defines the words.  A name in capitals is a legal style of tests/engines/styles/style.h. */
+ * reaction, the log and the reply are compared with that. For example, a server whose log ends
+ * at an uncommitted 3@1 and that accepts a request after 3@2 is accused of accepting a
+ * mismatch. review.h defines the words. A name in capitals is a legal style of
+ * tests/engines/styles/style.h. */
 #include "sim/base/compare.h"
 #include "traces/conduct/review.h"
 #include "traces/model/replies.h"
@@ -151,7 +152,7 @@ static void judge_stale(review *r, server *s, const trace_fields *f, const trace
     }
 }
 
-/* The first index at which the log is known to differ from the request, or 0. */
+/* The index of a `prev` that does not match, else that of the first conflict, or 0. */
 static uint64_t first_difference(const reaction *re, const trace_fields *f)
 {
     return re->fit == FIT_DIFFERS ? f->prev.index : re->conflict.index;
@@ -269,8 +270,8 @@ static bool may_acknowledge_more(const review *r, const server *s, uint64_t matc
 static bool may_acknowledge_less(const review *r, const server *s, const trace_fields *f,
                                  uint64_t match)
 {
-    /* If the request begins below its commit index, it may answer with that index, as etcd raft
-     * does. */
+    /* If the request begins below the server's commit index or snapshot, any answer passes.
+     * etcd raft then answers with its commit index, which it may not have reported yet. */
     const trace_node *before = &s->reaction.before;
     const bool names_commit = may_be_commit_index(r, s, match) && f->prev.index < match;
     if (names_commit || f->prev.index < before->commit ||
@@ -298,7 +299,7 @@ static void judge_match(review *r, server *s, const trace_fields *f, uint64_t ma
     breach_set_entries(b, s->id, sim_min(match, f->end) + 1, sim_max(match, f->end));
 }
 
-/* The index up to which the reply says that the logs agree.  0 for a refusal, or no reply. */
+/* The index up to which the reply says that the logs agree. 0 unless it is a yes. */
 static uint64_t acknowledged_by(const trace_event *reply, const trace_fields *request)
 {
     if (!is_yes(reply))
@@ -332,7 +333,7 @@ static void judge_acceptance(review *r, server *s, const trace_fields *f,
 
 /* A server may turn away a leader that is not among its voters, one whose term it knows to be
  * over (LATE_SAVE), or one that another design of elections does not accept (LEADER_AS_VOTE).
- */
+ * It may also report that it ignores the message. */
 static bool may_ignore_leader(const review *r, const server *s)
 {
     const reaction *re = &s->reaction;
