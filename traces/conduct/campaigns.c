@@ -331,8 +331,8 @@ static bool is_campaign_ordered(const server *s)
     return !is_own_idea || (s->transfer && s->transfer >= s->campaign);
 }
 
-/* A candidate need not follow a leader that is not among its voters, or one that its design
- * ranks lower (LEADER_AS_VOTE). */
+/* A candidate need not follow a leader that is not among its voters, or any leader in another
+ * design of elections (LEADER_AS_VOTE). */
 static bool may_reject_leader(const review *r, const trace_node *after, sim_id leader)
 {
     return r->has_other_votes || !sim_has(trace_voters(after->members), leader);

@@ -134,8 +134,8 @@ static void judge_late_match(review *r, server *s, const trace_event *e)
                        entry.index + e->as->append.n - 1);
 }
 
-/* A request has no entry of a later term than its own.  That can happen if a stopped thread's
- * request shares its entries with a log that a later leader has since overwritten. */
+/* A request must have no entry of a later term than its own. It can get one if a stopped
+ * thread's request shares its entries with a log that a later leader has since overwritten. */
 static void judge_late_request(review *r, server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);

@@ -423,8 +423,9 @@ static bool has_slow_heartbeat(const review *r, const server *s, sim_us limit_us
     return 2 * trace_model_options(r->model, s->id)->heartbeat > limit_us;
 }
 
-/* A leader must send each peer something within an election timeout.  stalled: the peers to
- * which its TCP connection is stalled. */
+/* A leader must send each peer something within an election timeout, or within
+ * review_patience() if it has its own clock. stalled: the peers to which its TCP connection is
+ * stalled. */
 static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
 {
     progress *p = &s->peers[id];

@@ -9,10 +9,10 @@
  * without the votes of a majority.  This holds in every design.
  *
  * By a reaction.  That is an input with all that the server does until its next input.  If it
- * had no write pending at the start, and the engine is never seen to put inputs aside, then
- * those effects belong to that input alone.  If it also has none pending at the end, the
- * reaction is complete, and what is missing from it was omitted: the deciding vote made no
- * leader.
+ * had no write pending at the start, the input is in no `busy` batch, and the engine is never
+ * seen to put inputs aside, then those effects belong to that input alone. If it also has none
+ * pending at the end, the reaction is complete, and what is missing from it was omitted: the
+ * deciding vote made no leader.
  *
  * By a duty.  A commit or an apply may be reported late, and a heartbeat is due only in time. A
  * duty remembers the step in which it arose.  That step is accused once the server has had
@@ -21,14 +21,14 @@
  * A server's "office" is its time as the leader of one term.  A library "shows" or "reports" a
  * change when the trace gets an event for it, which may be later than the change itself.
  *
- * Each excuse is a named predicate.  Its comment gives the legal behavior and its test.  A name
- * in capitals is a style of tests/engines/styles/style.h, and "habit" refers to
- * tests/engines/habit_engine.py.  bench/false_breaches.c judges random runs, also those of the
- * styles.  An excuse that names no test is a precaution, which no known run needs.
+ * Most excuses are named predicates, whose comment gives the legal behavior and its test. A
+ * name in capitals is a style of tests/engines/styles/style.h, and "habit" refers to
+ * tests/engines/habit_engine.py. bench/false_breaches.c judges random runs, also those of the
+ * styles. An excuse that names no test is a precaution, which no known run needs.
  *
  * A server with a stopped thread, or with a handler that has not returned, is judged only by
- * history.  A storage error excuses what the server then omits, and its stepping down, but not
- * what it confirms. */
+ * history. A storage error excuses what the server omits in that step or an earlier one, and
+ * its stepping down until it restarts, but not what it confirms. */
 #ifndef TRACES_CONDUCT_REVIEW_H
 #define TRACES_CONDUCT_REVIEW_H
 #include "sim/checker/rules.h"
@@ -139,7 +139,7 @@ typedef struct server {
     /* Its elections. */
     const trace_event
         *campaign;       /* the input on which it last voted for itself; NULL: unknown */
-    uint64_t sent_term;  /* of its latest RequestVote */
+    uint64_t sent_term;  /* of its latest RequestVote since its boot */
     uint64_t votes_term; /* of votes_min and votes_max */
     const trace_event *first_request;  /* for votes, of the highest term since its start */
     sim_set votes_min, votes_max;      /* that it has certainly and possibly counted */

@@ -1,7 +1,7 @@
-/* terms.c - checks, in a trace, the rules about terms, which hold for every role and message: a
- * term never falls, is saved before it is sent, and is adopted from any message with a higher
- * one.  review.h defines the words.  A name in capitals is a legal style of
- * tests/engines/styles/style.h. */
+/* terms.c - checks, in a trace, the rules about terms, which hold for every role, and for each
+ * message that has_real_term(): a term never falls, is saved before it is sent, and is adopted
+ * from a message with a higher one. review.h defines the words. A name in capitals is a legal
+ * style of tests/engines/styles/style.h. */
 #include "sim/base/compare.h"
 #include "sim/checker/rules.h"
 #include "traces/conduct/review.h"
@@ -55,8 +55,9 @@ static sim_role role_that_asks(const trace_envelope *m)
 }
 
 /* A server may ignore a node that is not among its voters, a candidate while it believes in a
- * leader, and a reply that it no longer waits for.  Some libraries look at a heartbeat's reply
- * only to renew their lease.  Test: random runs of the core. */
+ * leader, a reply that it no longer waits for, and whatever it reports as ignored. Some
+ * libraries look at a heartbeat's reply only to renew their lease. Test: random runs of the
+ * core. */
 static bool must_heed_term(const reaction *re)
 {
     const trace_envelope *m = re->message;
