@@ -205,7 +205,8 @@ static void end_absence(investigation *in, sim_id id)
     *a = (absence){0};
 }
 
-/* Whether the server enters a term above the leader's. If that is unknown, any rise counts. */
+/* Whether the server enters a term above the leader's. If that is unknown, any rise from a
+ * known term counts. */
 static bool moves_on(const trace_leadership *l, const trace_event *e)
 {
     if (e->kind != SIM_EVENT_TERM)

@@ -16,7 +16,7 @@ typedef struct change {
     const trace_leadership *led;
     const trace_event *at; /* the leader's own end, the next leadership, or the last event */
     sim_id leader;
-    /* From the followers' own logs. */
+    /* From the followers' own logs, apart from the bystanders() of change_evidence.c. */
     sim_set absent;          /* they campaign */
     sim_set loyal;           /* they ran, and followed the leader until `at` */
     sim_id first_absent;     /* the one that campaigned first, or 0 */

@@ -1,6 +1,7 @@
 /* diagnoses.c - finds out why the cluster of an imported recording changed its leader, or had
  * none. This file reads each cluster's events once, in order. It tracks the present leadership
- * and each server's own log, and passes every event to the rules (see investigation.h). */
+ * and each server's own log, and passes the servers' events to the rules (see
+ * investigation.h). */
 #include "sim/base/memory.h"
 #include "traces/diagnosis/investigation.h"
 

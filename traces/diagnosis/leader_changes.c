@@ -401,8 +401,9 @@ static trace_diagnosis disruption(const change *c)
         return (trace_diagnosis){0};
     const bool proven =
         stepped_down && voters_have_majority(&in->voters, c->loyal | sim_one(c->leader));
-    /* Two weaker signs. Without the leader's log, other followers stayed through several of its
-     * campaigns. With it, the leader stepped down although it had not lost its majority. */
+    /* Two weaker signs, if this follower has campaigned several times, and no other that still
+     * followed received its first request. Without the leader's log, the others stayed
+     * meanwhile. With it, the leader stepped down although it had not lost its majority. */
     const bool others_waited =
         a->before_others > 1 && !a->first_receivers && !sim_has(in->logged, c->leader);
     const bool is_alone =

@@ -1,7 +1,7 @@
 /* majorities.c - finds the elections that fail because their candidate reaches no majority.
  *
  * Such a candidate may be the only server that is cut off, and a healthy cluster logs nothing.
- * Its log alone therefore names no cause. That needs more: the missing servers stop or start
+ * Its log alone therefore proves no cause. That needs more: the missing servers stop or start
  * again, a majority fails in the same way, or the candidate had led until it lost its quorum.
  *
  * For example, n1 asks n2 and n3 for their votes, gets no answer, and campaigns again. If n2
@@ -223,8 +223,8 @@ static void find_deaf_leader(investigation *in, sim_id id)
 }
 
 /* A failed election explains the gap in two cases. Refused connections suggest that a majority
- * is down. Or so many servers are stuck that the rest is no majority, which is proven if each
- * of them has reported its failed connections. */
+ * is down. Or so many servers are stuck that the rest is no majority, which is proven if the
+ * voters are known, and each of them has reported its failed connections. */
 static void offer_failed_election(investigation *in, sim_id id, const trace_event *now)
 {
     const watched_server *s = &in->servers[id];

@@ -50,7 +50,8 @@ const char *builder_filtered(excerpt *s, const char *text);
 /* Without lines, a comma parts what a node has done. */
 void builder_begin_line(builder *b);
 /* "leader T2, elected by n1 n2". The second piece follows a blank if the first is `named`, as a
- * message or a role is. A piece that does not fit `columns` begins a new line. */
+ * message or a role is. A piece that would follow a comma begins a new line if it does not fit
+ * `columns`. */
 void builder_put_pieces(builder *b, const pieces *p, bool named, size_t columns);
 /* The whole sentences that fit the paragraph's lines, or else the beginning of the first. */
 const char *builder_few_lines(builder *b, const paragraph *p);
