@@ -203,8 +203,8 @@ static bool is_won_again(const log_fact *fact, const log_fact *old)
     return fact->kind == FACT_LEADER || fact->peer != old_leader;
 }
 
-/* A generation begins if a server that lost its data sees a term being won a second time, and
- * most others have lost their data too. */
+/* A generation begins if a server that lost its data sees an election that cannot follow the
+ * one that it has forgotten, and more servers have lost their data than go on with it. */
 static uint32_t number_generations(log_import *import, log_facts cluster)
 {
     lifetime lives[LOG_SERVER_SLOTS];

@@ -15,8 +15,8 @@ static bool is_known_not_to_lead(const server *s)
 }
 
 /* Whether the fact's peer may be told as another leader than the latest. A server that is not
- * certainly another may be that leader under a second name. That no longer matters a second
- * after its own log has shown the end of its leadership. */
+ * certainly another may be that leader under a second name. That no longer matters if that
+ * leader has its own log, and has been in another role for a second. */
 static bool differs_from_leader(const narrator *n, const log_fact *fact)
 {
     const server *leader = &n->servers[n->leader];
@@ -62,7 +62,8 @@ static bool is_credible(const narrator *n, const log_fact *fact)
     return s->seen_leader == n->leader && !s->follows && !latest->previous;
 }
 
-/* A report with a term proves a win. Tells that once, unless the winner's own log has it. */
+/* A report with a term proves a win. Tells that once, unless the winner's own log has it, or
+ * the winner cannot be in that term now. */
 static void tell_reported_win(narrator *n, uint32_t winner, uint64_t term)
 {
     uint32_t *is_told = key_value(&n->winners, winner, term, 0);

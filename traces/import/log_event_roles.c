@@ -77,7 +77,7 @@ bool narrator_can_be_in(const narrator *n, uint32_t id, uint64_t term)
         return false; /* it is about to log the end of its leadership itself */
     if (s->stop || term < s->term)
         return false;
-    /* Its own log must not go on in a lower term, unless it starts again first. */
+    /* Its own log must not go on in a lower term, unless its next fact is a start. */
     return narrator_is_in_term(s, term) || !s->next || term <= s->next->next_term ||
            s->next->kind == FACT_START;
 }

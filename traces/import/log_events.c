@@ -1,9 +1,9 @@
 /* log_events.c - turns the ordered facts of a cluster into the events of a recording.
  *
- * tell() has one case for each kind of fact. "n1 is a candidate in term 5", for example,
- * becomes three events: n1 enters term 5, votes for itself, and takes the role. The rest of the
- * file limits the events to the period between --since and --until. In the text of a note, \1
- * stands for the peer's name. */
+ * tell() has a case for each kind of fact that can become events. For example,
+ * "n1 is a candidate in term 5" becomes three events: n1 enters term 5, votes for itself, and
+ * takes the role. The rest of the file limits the events to the period between --since and
+ * --until. In the text of a note, \1 stands for the peer's name. */
 #include "traces/import/log_narrator.h"
 
 #include "traces/import/log_notes.h"
