@@ -1,4 +1,4 @@
-/* log_facts.h - the state of an import, and its stages in the order in which they run.
+/* log_facts.h - the state of an import, and the stages that log_import.c runs on it.
  *
  * Reading leaves an array of facts. Each later stage completes, reorders or removes facts. A
  * stage that has to guess marks the fact, so that no violation can rest on the guess.
@@ -43,7 +43,7 @@ typedef struct log_fact {
     bool has_term, pre, lasts, already, asks_all;
     bool guessed_server; /* its line does not name it, and its stream may hold several */
     bool is_repeat;      /* of an earlier fact of its part; from log_fact_store.c */
-    bool has_caused;     /* log_causes.c has paired it with an effect by their times */
+    bool has_caused;     /* log_causes.c has paired it with an effect by time; not a win */
     bool is_only_vote;   /* of a campaign that times out; from log_identify() */
     uint8_t sharer; /* of a problem: the member with the peer's address; from log_identify() */
     bool is_alone;  /* in its line; set just before its events are written */
@@ -80,8 +80,8 @@ typedef struct log_file {
     bool has_json; /* some of its facts come from JSON records */
 } log_file;
 
-/* The lines of a stream that come from one process. A part ends where the process ID changes,
- * the server starts after a stop, or the time jumps back. */
+/* The lines of a stream that come from one process. Each process ID has its own part, which
+ * ends where the server starts after a stop, or the time jumps back. */
 typedef struct log_part {
     uint32_t file, stream;
     const char *host, *program, *process; /* "" if unknown */

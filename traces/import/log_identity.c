@@ -3,7 +3,8 @@
  *
  * log_labels.c has joined the labels that lines link. One server may still appear twice, say as
  * "n1" in its own log and as "10.0.0.1:8300" in the others. Two nodes that nothing tells apart
- * are possible twins. Three rules join twins by what they do; the others get a warning. */
+ * are possible twins. Three rules join twins by what they do; the first few others get a
+ * warning. */
 #include "traces/import/log_labels.h"
 #include "traces/import/log_names.h"
 

@@ -52,7 +52,8 @@ static void take_term_from_change(log_fact *loss, role_change change)
         loss->term = campaigns ? change.role->term - 1 : 0;
 }
 
-/* A line about a lost leader has no term. Gives it the term in which that leader led. */
+/* A line about a lost leader has no term. Gives it the term in which that leader led, if the
+ * lines around it show that. */
 static void date_lost_leaders(log_facts history)
 {
     log_fact *const end = history.at + history.n;

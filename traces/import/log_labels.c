@@ -247,7 +247,7 @@ static void name_own_labels(log_labels *labels)
 }
 
 /* Notes what the fact calls its own server. Another label of the same sort is a second server,
- * except for a new address after a restart, if the input has several streams. */
+ * except for a new address after a restart, if the Raft lines come from several places. */
 static void hear_author(const log_labels *labels, log_author *author, const log_fact *fact)
 {
     author->restarted |= fact->kind == FACT_START;
@@ -413,8 +413,8 @@ static uint32_t choose_server(const log_labels *labels, log_fact *fact, bool *cl
     /* The user has said whose stream this is. */
     if (stream->author.labels[LABEL_GIVEN])
         return stream->author.labels[LABEL_GIVEN];
-    /* Nothing shows a second server in the stream. That is a guess if it is the only stream,
-     * which may be a merger of all logs. */
+    /* Nothing shows a second server in the stream. That is a guess if all Raft lines come from
+     * one place, which may be a merger of all logs. */
     const bool is_place_shared = labels->at[stream->place].writer == LOG_SEVERAL_WRITERS;
     if (!stream->author.second && (author || !is_place_shared)) {
         fact->guessed_server = !labels->split;
@@ -440,7 +440,7 @@ static uint32_t choose_server(const log_labels *labels, log_fact *fact, bool *cl
 typedef struct orphans {
     const log_fact *first, *last;
     size_t lines;
-    bool matter; /* some are about more than connections or problems */
+    bool matter; /* some show a start, or a protocol step other than FACT_LEADING */
 } orphans;
 
 static void count_orphan(orphans *left_out, const log_fact *fact)

@@ -4,7 +4,8 @@
  *     Mar  1 10:00:01 db1 etcd[42]: raft: 8e became leader at term 2
  *
  * has the host "db1", the program "etcd", the process "42" and the collector's time. Patterns
- * see only the text from "raft:" on. */
+ * see the text from "raft:" on. A user's format that finds nothing in that also gets the whole
+ * line. */
 #include "traces/import/log_line.h"
 
 #include "sim/base/input.h"
@@ -128,9 +129,9 @@ static bool ends_with_sentence(log_span text)
     return gaps >= 3;
 }
 
-/* A host column is one word after a tab, a bar or several blanks. It follows a sentence or
- * JSON, which distinguishes it from the last field of a tabular log. People who publish a log
- * often mask that word, as in "<host-1>".
+/* A host column is one word after a tab, a bar, several blanks, or a JSON record and one blank.
+ * It follows a sentence or JSON, which distinguishes it from the last field of a tabular log.
+ * People who publish a log often mask that word, as in "<host-1>".
  *
  *     8e became leader at term 2 | db1      has the host db1
  *     {"msg":"elected"} db1                 has the host db1

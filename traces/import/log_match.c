@@ -3,8 +3,8 @@
  * Most lines have no keyword and cost one pass. For the others, a second pass finds the rules
  * whose literal text occurs, and only their patterns run. For example, "8e became leader at
  * term 2" is tried on a pattern with the literal " became leader at term ", but not on one with
- * " cast MsgVote for ". Every format reads the line, because the best one is chosen at the end.
- */
+ * " cast MsgVote for ". Each format that has a keyword in the line, or has no keywords, reads
+ * it, because the best one is chosen at the end. */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_matcher.h"
@@ -197,7 +197,7 @@ static bool apply_format(log_import *import, uint8_t number)
     log_matcher *m = import->matcher;
     const log_format *format = import->options.formats[number];
     format_state *state = &m->formats[number];
-    const bool is_early = !m->has_raft_facts; /* no Raft fact precedes the line */
+    const bool is_early = !m->has_raft_facts; /* no format has found a Raft fact yet */
     attempt result;
     if (!apply_rules(import, number, &result))
         return false;
@@ -277,8 +277,9 @@ static bool apply_formats(log_import *import)
     return true;
 }
 
-/* Whether the line has a format's keyword. Many requests and traces have the word "raft", so
- * that alone counts only in a warning or worse. Also marks the keywords that occur. */
+/* Whether the line has a format's keyword, or some format has no keywords. Many requests and
+ * traces have the word "raft", so that alone counts only in a warning or worse. Also marks the
+ * keywords that occur. */
 static bool scan_for_keywords(log_import *import, log_span line)
 {
     log_matcher *m = import->matcher;
