@@ -10,7 +10,7 @@
 
 enum { REACTION_US = 5000 }; /* an input this recent is taken for the cause of an event */
 #define ALREADY_LEADER                                                                         \
-    "was already leader" /* the reason for a role without a logged election */
+    "was already leader" /* for a leadership that began before its log or the period */
 
 typedef enum role { UNKNOWN, FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER } role;
 
@@ -76,11 +76,12 @@ void narrator_follow_in(narrator *n, uint32_t id, uint64_t term);
 void narrator_vote(narrator *n, uint32_t id, uint32_t candidate);
 /* Makes the server the latest leader, without an event. Term 0 is unknown. */
 void narrator_change_leader(narrator *n, uint32_t id, uint64_t term);
-/* take_role always writes an event. tell_role does so only if the fact is a change. */
+/* take_role always writes a role event. tell_role does so only if the fact is a change. */
 void narrator_take_role(narrator *n, uint32_t id, role to, const char *why);
 void narrator_tell_role(narrator *n, const log_fact *fact, role to);
 /* For a line that only a leader writes. If the server has no role yet, its log begins after the
- * election, and it becomes the leader. has_term: the fact's term is the server's own. */
+ * election, and it becomes the leader, unless it cannot be in that term, or may be the known
+ * leader under another name. has_term: the fact's term is the server's own. */
 void narrator_find_leading(narrator *n, const log_fact *fact, bool has_term);
 void narrator_start(narrator *n, const log_fact *fact, bool has_term);
 void narrator_stop(narrator *n, const log_fact *fact);

@@ -29,8 +29,8 @@ static bool is_report(const log_fact *fact)
     return fact->kind == FACT_SEES_LEADER && fact->has_term && fact->peer != fact->server;
 }
 
-/* The server's latest received message after this fact, given the one before it. A line that
- * says that the server has no leader resets it to NULL. */
+/* The server's latest received message after this fact, given the one before it. A
+ * FACT_LOST_LEADER with `lasts` resets it to NULL. */
 static const log_fact *latest_message(const log_fact *fact, const log_fact *message)
 {
     if (fact->kind == FACT_LOST_LEADER && fact->lasts)

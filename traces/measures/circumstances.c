@@ -41,7 +41,7 @@ static const char *name_of(const measurement *m, const measure_series *s, unsign
     return s->engine;
 }
 
-/* A sentence that is true of all runs needs no names. */
+/* A sentence needs no names if it is true of some run in each series. */
 static void put_circumstance(const measurement *m, unsigned bit, const char *sentence,
                              sim_text *out)
 {

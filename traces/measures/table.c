@@ -116,7 +116,8 @@ static void put_figures(table *t, const measure_sample *sample, sim_measure_kind
     sim_text_char(t->out, '\n');
 }
 
-/* Writes the rows of one measure, and adds to `commands` the one that replays its worst run. */
+/* Writes the rows of one measure, and with several seeds, adds to `commands` the one that
+ * replays the worst run of the series with the highest value. */
 static void put_measure(table *t, measure_key key, sim_text *commands)
 {
     const measurement *m = t->m;
