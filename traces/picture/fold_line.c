@@ -1,9 +1,9 @@
 /* fold_line.c - makes the moments that go across all columns, and moves lines of the scenario
  * from one moment to another.
  *
- * A diagram quotes each line of the scenario in its margin, beside the next moment.  If that
- * moment is folded, its lines move to the band, where the repeats of a loop are counted:
- * `4× propose n1 as w2 … w5`. */
+ * A diagram quotes the lines of the scenario in its margin, beside the next moment.  If that
+ * moment is folded, its lines as a rule move to the band, where the repeats of a loop are
+ * counted: `4× propose n1 as w2 … w5`. */
 #include "traces/picture/fold_line.h"
 
 #include <stdlib.h>

@@ -46,7 +46,7 @@ static bool needs_stub(const excerpt *s, const moment *sender, const message *x)
     if (sender->marks)
         return true; /* its moment is evidence of the failure */
     if (x->call || x->followed)
-        return true; /* it is a client's call, or routine.c has chosen it */
+        return true; /* it is a client's call, or routine*.c has chosen to follow it */
     /* A drawn candidate keeps its requests for votes. */
     return message_look(x->send) == LOOK_VOTE && !message_answers(x);
 }

@@ -10,7 +10,7 @@
  * An arrow needs a moment at each end.  Where the trace has no event for one, a new moment is
  * made.  These are collected first, and merged into the section's list at the end.  A *call* is
  * such an arrow: a request or its answer.  Two kinds of clients have them: named loads, and the
- * clients of the script in a figure (figure.h). */
+ * clients of the script in a figure (figure.h) or a section that loses an answer. */
 #include "traces/picture/load_lifelines.h"
 
 #include "sim/base/compare.h"

@@ -164,7 +164,7 @@ static void begin_line(wrapped *out)
         out->line_starts |= 1U << out->all.n;
 }
 
-/* Breaks after the first `mark`, if the rest then fits: "client asks:", and below it what.
+/* Breaks after the first `mark`, if both parts then fit: "client asks:", and below it what.
  * Returns whether it has added the two parts. */
 static bool break_after(layout *l, const piece *p, const char *mark, int32_t room, wrapped *out)
 {
