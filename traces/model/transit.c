@@ -297,7 +297,7 @@ static bool may_have_left(const question *q, const trace_stall *stall)
            end->at_us - q->now->at_us <= trace_normal_latency(q->m, q->from, q->to).high;
 }
 
-/* The stall that has this message for certain, or NULL. */
+/* The stall that has certainly taken this message, or NULL.  It may have left it again. */
 static const trace_stall *own_stall(const question *q)
 {
     const trace_stalls *all = trace_model_stalls(q->m);

@@ -101,7 +101,8 @@ sim_command_op trace_command_op(const trace_event *command)
     return SIM_COMMAND_OP_OTHER;
 }
 
-/* A text is resolved if none of its words can be a selector, such as `leader`. */
+/* A text is resolved if it has only nodes, types, numbers of messages and a few fixed words.
+ * Any other word may be a selector, such as `leader`. */
 bool trace_command_is_resolved(const trace *t, const trace_event *command)
 {
     if (is_typed(command) || command->as->text.links || command->as->text.nodes)
@@ -146,8 +147,8 @@ void trace_complete_load(const trace *t, const trace_event *command, sim_event_d
     }
 }
 
-/* When the last command ends, if it is an `advance` or a `never` that has run to its end; or 0.
- */
+/* When the last command ends, if it is an `advance` or a `never` and the run has passed; or
+ * 0. */
 static sim_us end_of_final_wait(const trace *t)
 {
     const trace_event *command = trace_last_command(t);

@@ -2,7 +2,7 @@
  *
  * Traces of 0.2.0 and earlier have only the texts of these events, and so do runs that are
  * driven from C.  A few other facts are text in every trace.  These functions then recover the
- * fields from the text.  No other code does.  They are in the files typed_*.c. */
+ * fields from the text.  New code should ask them.  They are in the files typed_*.c. */
 #ifndef TRACES_MODEL_TYPED_FIELDS_H
 #define TRACES_MODEL_TYPED_FIELDS_H
 #include "traces/trace.h"

@@ -2,8 +2,9 @@
  *
  * The order keeps the sides of partitions and the sites together (order.h).  If the page has no
  * room for all nodes, those that fare alike share a column: of 32 nodes, the leader n1 may get
- * its own, and all followers the column "n2…n32".  To find them, all that happens to a node is
- * hashed into its *history*.  Clients get columns too, beside the nodes at which they stand. */
+ * its own, and all followers the column "n2…n32".  To find them, a node's roles, terms, stops,
+ * requests, logs and cut links are hashed into its *history*.  Clients get columns too, beside
+ * the nodes at which they stand. */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/model/builds.h"

@@ -5,7 +5,7 @@
 /* Texts. */
 #define CSS_TITLE      "h" /* 16 pixels */
 #define CSS_LONG_TITLE "m" /* 13 pixels */
-#define CSS_NAME       "n" /* of a node; 14 pixels */
+#define CSS_NAME       "n" /* of a node or a client; 14 pixels */
 #define CSS_BOLD       "b"
 #define CSS_DIM        "d"
 #define CSS_TINY       "u"
@@ -14,7 +14,7 @@
 #define CSS_IN_SIGN    "x"   /* in the box of a summary's sign */
 #define CSS_IN_RING    "z x" /* white, on the ring of evidence */
 
-/* Colors of texts and lines. */
+/* Colors of texts, and except for CSS_CLIENT also of lines. */
 #define CSS_RED    "r"
 #define CSS_GREEN  "g"
 #define CSS_BLUE   "a"

@@ -15,8 +15,10 @@
  *   - it is in a term whose winner has not won yet;
  *   - the logs of all voters show that only servers of lower terms lead, or none.
  *
- * That a follower has voted or lost its leader proves nothing about the time after that line,
- * because most libraries begin to follow a leader without logging it. */
+ * A long silence in its log can void that, and so can a leader that it may follow unseen (see
+ * following_none()).  That a follower has voted or lost its leader otherwise proves nothing
+ * about the time after that line, because most libraries begin to follow a leader without
+ * logging it. */
 #include "traces/model/server_logs/leader_history.h"
 
 #include "sim/base/lower_bound.h"
@@ -69,7 +71,7 @@ typedef struct sweep {
     /* Their relation to the current leader. Both sets start anew with each leadership. */
     sim_set deserted; /* do not show that it still leads */
     sim_set
-        may_follow;  /* have not given it up since its election, so they may follow it unseen */
+        may_follow;  /* may follow it unseen: no campaign or higher term since it was elected */
     sim_set without; /* of the state after the previous line */
 } sweep;
 
