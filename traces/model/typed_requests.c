@@ -1,7 +1,7 @@
 /* typed_requests.c - what a request asks for, and what an entry is (see typed_fields.h).
  *
- * Both are mostly read from text.  A request has its `command`, such as "add n4 as learner",
- * and an entry has its kind and its content, such as `command "add 1"`. */
+ * Both are mostly read from text.  A request has its `command`, such as "add n4 learner", and
+ * an entry has its kind and its content, such as `command "add 1"`. */
 #include "traces/model/typed_words.h"
 
 #include <string.h>
