@@ -43,7 +43,7 @@ static size_t place_turns(excerpt *s)
 }
 
 /* Makes the moments routine from each `load` command of this client until its last request has
- * ended and the next one would be due. */
+ * ended and the next one would be due, judging by the time between its last two. */
 static void make_load_routine(excerpt *s, const sim_service_client *c)
 {
     size_t at = 0;
@@ -159,7 +159,8 @@ static load_part part_of_effect(const excerpt *s, const trace_event *e, load_par
     return LOAD_KEPT; /* such as a fault, a win, a truncation or a change of members */
 }
 
-/* Whether a line of the script has asked for the moment, or has tampered with its message. */
+/* Whether a `heartbeat` or `snapshot` command has caused the moment, or the script has dropped,
+ * forged or delayed its message. */
 static bool is_scripted(const excerpt *s, const moment *m)
 {
     const trace_event *e = m->head.first;
@@ -167,7 +168,8 @@ static bool is_scripted(const excerpt *s, const moment *m)
     return moment_is_tampered(m) || verb == SIM_VERB_HEARTBEAT || verb == SIM_VERB_SNAPSHOT;
 }
 
-/* Whether it receives a message about votes, or asks for a vote that matters. */
+/* Whether it receives a message about votes, or sends such a request; TimeoutNow is one too.
+ * An idle moment does not count, nor does a request whose arrival is idle. */
 static bool takes_part_in_vote(const moment *m)
 {
     if (m->load.is_idle)

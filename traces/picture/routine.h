@@ -10,11 +10,12 @@
  * is left.
  *
  * Drawn are faults, elections, changes of members, repairs of a log and the evidence of a
- * failure.  Of each outage, the first request, the longest one and the success that ends it are
+ * failure.  Of an outage, the first request, the longest one and the success that ends it are
  * drawn, with the messages on their paths (traces/model/paths.h).  So is one request of the
- * steady service. A *stage* lasts from one fault, repair or new leader to the next, and has its
- * own bands.  They also count the failed campaigns that repeat an earlier one.  While no
- * load runs, only these are routine, and only if they get votes.  Otherwise they are cycles.
+ * steady service.  Of many outages in one stage, some are only counted.  A *stage* lasts from
+ * one fault, repair or new leader to the next, and has its own bands.  They also count the
+ * failed campaigns that repeat an earlier one.  While no load runs, only these are routine, and
+ * only if they get votes.  Otherwise they are cycles.
  *
  *     routine.c        chooses the moments that are drawn, with the files of routine_choice.h
  *     routine_bands.c  puts the others into bands
@@ -60,16 +61,17 @@ typedef struct failed_campaign {
     bool is_counted;     /* by a band, because it only repeats an earlier one */
 } failed_campaign;
 
-/* Whether the moment is part of a failed campaign that is counted, or comes after the end of
- * one that is drawn. */
+/* Whether the moment is part of a failed campaign that is counted, or is a part of a drawn one
+ * that comes after its end. */
 static inline bool routine_counts_campaign(const moment *m)
 {
     const failed_campaign *c = m->load.campaign;
     return c && (c->is_counted || m->seq > c->of->ended->seq);
 }
 
-/* Whether the event is a fault, a repair, a new leader, or a command that changes the load,
- * adds a node or changes a setting. */
+/* Whether the event is a fault or a repair of a node, a link or a disk, a new leader, or a
+ * command: `load`, `add`, or one of script_is_setting() other than `let`.  A dropped message or
+ * a stopped thread begins no stage. */
 static inline bool routine_begins_stage(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_COMMAND) {

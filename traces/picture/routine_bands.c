@@ -12,8 +12,9 @@
  *         3 messages      no band here; the stage has none below, so they count for that above
  *
  * So only some stretches get a band of their own.  The others count for the next band of their
- * stage, or else for its last.  But a request never counts for a band beyond an end of a drawn
- * outage of its load. */
+ * stage, or else for its last; if it has none, for one of a later stage.  But a request counts
+ * only for a band of its stage.  Nor does it count for one beyond an end of a drawn outage of
+ * its load, unless it is served beyond that end. */
 #include "traces/picture/routine.h"
 
 #include "sim/base/compare.h"
@@ -41,7 +42,7 @@ typedef struct stretch {
     moment *own;       /* stands at its place */
     moment *preferred; /* counts its moments, as far as it may */
     moment *above;     /* the nearest one above it in its stage */
-    moment *below;     /* the nearest one below it, in any stage */
+    moment *below;     /* the nearest one below it in any stage, before add_missing_bands() */
 } stretch;
 
 typedef struct stretches {
@@ -193,8 +194,8 @@ static void add_bands_of_stage(excerpt *s, stretch *stage, size_t n, bool is_las
 
 /* ---- which band counts a moment ---- */
 
-/* The seqs that no request of this client may cross on the way to its band: 0, the beginning
- * and the end of each drawn outage, and UINT64_MAX. */
+/* The seqs that divide the requests of this client among the bands: 0, the beginning and the
+ * end of each drawn outage, and UINT64_MAX. */
 static const uint64_t *outage_borders(excerpt *s, const sim_service_client *c)
 {
     uint64_t *borders = sim_arena_take(&s->arena, 2 * (s->outages.n + 1) * sizeof *borders);
@@ -315,7 +316,7 @@ static void fold_stretch(excerpt *s, const stretch *x)
     }
 }
 
-/* Tells each band the first and the last index that its moments commit. */
+/* Tells each band the range of indexes that its counted moments are the first to commit. */
 static void find_committed_ranges(const excerpt *s)
 {
     for (size_t i = 0; i < s->commits.n; i++) {

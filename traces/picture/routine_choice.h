@@ -16,13 +16,15 @@
 
 /* It never lowers the part, and leaves a moment with LOAD_NONE alone. */
 void routine_show(moment *m, load_part part);
-/* Shows the moment and the rest of the exchange whose message it receives. */
+/* Shows the moment, and the exchange that it ends if it receives an answer.  Its own answer is
+ * shown only if that leaves in the same stage, and passes is_worth_showing(). */
 void routine_show_exchange(const excerpt *s, moment *m, load_part part);
 /* The same, and the first exchange that the moment begins with each node. */
 void routine_show_with_sends(const excerpt *s, moment *m, load_part part);
 /* The sending of this request, or of the one that this reply answers; NULL if unknown. */
 const trace_event *routine_request_of(const excerpt *s, const trace_event *send);
-/* The moment in which the request has arrived that this reply answers; NULL if unknown. */
+/* The moment in which the request has arrived that this reply answers; NULL if that is unknown,
+ * or not in the section. */
 moment *routine_request_arrival(const excerpt *s, const trace_event *reply);
 
 /* ---- routine_campaigns.c.  The moments must have their stages. ---- */

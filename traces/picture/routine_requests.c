@@ -2,8 +2,9 @@
  * messages out of the bands; see routine_choice.h.
  *
  * A request is shown with its path (traces/model/paths.h): the messages for which it has
- * waited.  If it has failed or was slow, it also gets messages of the voters that did not help.
- * So a write at a leader that is cut off has its AppendEntries, which end at the cut. */
+ * waited.  One in trouble, such as the first of an outage, also gets messages of the voters
+ * that did not help.  So a write at a leader that is cut off has its AppendEntries, which end
+ * at the cut. */
 #include "traces/picture/routine_choice.h"
 
 #include "traces/model/event_times.h"
@@ -376,8 +377,9 @@ static void show_outages(const excerpt *s, const sim_service_client *c)
 
 /* ---- all loads ---- */
 
-/* Shows how a load is served at first.  Several requests at once are a tangle, so only the
- * first load of the section that writes, or else the first that reads, is an example. */
+/* Shows how a load is served at first.  Several requests at once are a tangle, so there is one
+ * example.  Of the loads whose first request is in the section and is served, it is the first
+ * that writes, or else the first that reads. */
 static void show_example(const excerpt *s)
 {
     const sim_service_client *best = NULL;

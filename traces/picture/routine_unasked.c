@@ -32,7 +32,7 @@ static moment *new_band(excerpt *s, uint64_t seq, uint64_t writes, uint64_t from
     return band;
 }
 
-/* *seq is an event before the series, and moves on to the last one before each band. */
+/* *seq only moves forward, to the last event before each band. */
 static void add_bands_of_series(excerpt *s, const sim_turn *series, uint64_t *seq,
                                 moment_list *bands)
 {

@@ -5,8 +5,8 @@
  *     n3 gets missed entries, 12 messages to n1 lost
  *
  * A request counts for the band in which it begins, with the outcome that it has in the end.
- * A success is plain "ok" only if it comes within the band's period, or promptly after it and
- * before the next repair.  Otherwise it has "waited".
+ * A success is plain "ok" only if it comes within the band's period, or if the request is quick
+ * and no fault ends while it is under way.  Otherwise it has "waited".
  *
  * A band has two ends.  Its *period* ends when its last request is due: `period_end_us` for one
  * load, and `last_due_us` for all loads.  Its last moment, which may be a later message, is at
@@ -102,7 +102,7 @@ typedef struct tally { /* the requests of one load in one band */
     uint64_t period_end_us;    /* when `last` was due; it is known before they are counted */
     uint64_t n, failed;
     /* Each request is either among `waited`, or counts for one outcome. */
-    delayed waited;                           /* served after the period, and not promptly */
+    delayed waited;                           /* served after the period, and has_waited() */
     const char *outcomes[OUTCOMES_NAMED + 1]; /* the last one is for all others */
     uint64_t counts[OUTCOMES_NAMED + 1];
     delayed ended_later; /* those with an outcome that came after the band's last moment */
@@ -230,7 +230,7 @@ typedef struct campaigns {
     sim_set nodes;
 } campaigns;
 
-typedef struct traffic { /* all that a band counts besides requests */
+typedef struct traffic { /* what a band counts besides requests and commits */
     uint64_t messages, hidden, lost, late, refusals, chunks, snapshots, outages;
     campaigns pre_votes, elections; /* that begin in the band */
     /* Counts messages of earlier elections, and the nodes that they change. */
