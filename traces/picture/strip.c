@@ -99,7 +99,8 @@ static int32_t place_slots(panel *p)
     return x;
 }
 
-/* Gives the index a slot, unless it has one, or the slots would then be wider than `room`. */
+/* Gives the index a slot, unless it is 0 or has one, or the slots would then be more than
+ * SLOTS_MAX or wider than `room`. */
 static void add_index(panel *p, uint64_t index, int32_t room)
 {
     int32_t at = 0;
@@ -476,7 +477,7 @@ bool trace_export_logs(const trace *t, const trace_picture_options *options, tra
     s.sheet.width = sheet_width(&s.sheet, STRIP_WIDTH);
     s.left = SHEET_EDGE + sheet_names_width(&s.sheet) + PADDING;
     find_panels(&s);
-    int32_t width = STRIP_WIDTH_MIN; /* the sheet shrinks to its widest line of panels */
+    int32_t width = STRIP_WIDTH_MIN; /* a sheet of no fixed width fits its widest line */
     for (size_t i = 0; i < s.panels_n;)
         i = fitting_panels(&s, i, &width);
     s.sheet.width = sheet_width(&s.sheet, (width + PX - 1) / PX * PX);

@@ -54,8 +54,9 @@ static int32_t name_px(const layout *l)
     return l->compact ? 10 : 11;
 }
 
-/* The lifelines get `share` percent of the width, or more if their names need it, up to 55.  So
- * with a share of 0, they get only what the names need. */
+/* The lifelines get `share` percent of the width, but each at most SLIDE_LANE_MAX or
+ * SCREEN_LANE_MAX.  They get more if their names need it, up to 55 percent.  So with a share of
+ * 0, they get only what the names need. */
 static void place_columns(layout *l, int32_t share)
 {
     enum { LANE_MIN = 22 * PX, SLIDE_LANE_MAX = 52 * PX, SCREEN_LANE_MAX = 84 * PX };
@@ -442,7 +443,8 @@ static void draw_stubs(page *p, const summary_row *row, const char *css, const c
     }
 }
 
-/* One line on this side of the hub (-1 left, 1 right), with a head or a dot at each peer. */
+/* One line on this side of the hub (-1 left, 1 right), with a head, a cross or a dot at each
+ * peer. */
 static void draw_side(page *p, const summary_row *row, const char *css, const char *line_css,
                       int32_t side, int32_t y)
 {

@@ -451,7 +451,8 @@ static page_lanes plan_lanes(const timeline *l, int32_t top, int32_t servers_lef
     return plan;
 }
 
-/* `above` and `below` are the servers of the neighboring lanes, or 0. */
+/* `above` and `below` are the servers of the neighboring lanes, or 0.  `below` may be on the
+ * next page. */
 static void draw_server(timeline *l, sim_id id, sim_id above, sim_id below, int32_t y,
                         int32_t lane)
 {

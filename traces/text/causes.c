@@ -1,9 +1,9 @@
 /* causes.c - prints the steps that a failure depends on (see traces/causes/dependencies.h).
  *
  * A step is what one server did for one input.  Its first line has that input, after a `>` if
- * the step is marked.  The next lines have the server's state before it, in brackets, and its
- * effects.  If the step is guilty, two lines with `!` say what it did, and which rule it broke.
- */
+ * the step is marked and `blames` is set.  The next lines have the server's state before it, in
+ * brackets, and its effects.  If the step is guilty, two lines with `!` say what it did, and
+ * which rule it broke. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
 #include "traces/faults.h"
@@ -74,7 +74,7 @@ static bool write_ends_in_step(const step_printer *p, const trace_event *submiss
     return false;
 }
 
-/* Leaves out the effects that another effect, or the delivery of a message, says anyway. */
+/* Leaves out the effects that another effect says anyway, and the sends that explain little. */
 static bool is_printed(const step_printer *p, const trace_event *e)
 {
     if (is_named(p->d, e->seq))
@@ -90,7 +90,8 @@ static bool is_printed(const step_printer *p, const trace_event *e)
         return e->as->apply.session || !e->cause ||
                p->t->events[e->cause - 1].kind != SIM_EVENT_COMMIT;
     /* A send that promises something stays, because it matters whether the disk was done by
-     * then. */
+     * then: any reply, and a request for a vote whose delivery is printed.  So do the sends of
+     * a step that handles the awaited request. */
     if (e->kind == SIM_EVENT_SEND)
         return trace_envelope_of(e)->reply || trace_handles_request(p->d, p->d->step[e->seq]) ||
                (trace_envelope_of(e)->rpc == TRACE_RPC_VOTE && is_delivery_printed(p, e)) ||
@@ -236,9 +237,9 @@ static uint64_t step_between(const step_printer *p, uint64_t from, uint64_t to)
     return found;
 }
 
-/* Prints the server's state before the step, and then the step's events from the seq `from` on.
- * Effects after EFFECTS_MAX are cut, except those that matter most.  One "…" stands for the cut
- * effects that follow each other. */
+/* Prints the server's state before the step, and then the step's events from the seq `from` up
+ * to the failure.  Effects after EFFECTS_MAX are cut, except those that matter most.  One "…"
+ * stands for the cut effects that follow each other. */
 static void put_effects(const step_printer *p, const trace_event *first, uint64_t from)
 {
     sim_text words = {0};
