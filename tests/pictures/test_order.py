@@ -6,6 +6,7 @@ import os
 import random
 import re
 from collections import Counter
+from pathlib import Path
 
 import pytest
 import text_checks
@@ -312,3 +313,12 @@ def test_rounds_that_overlap_without_end_are_counted(t):
     script = "cluster 5; option heartbeat 10ms; option latency 4ms..9ms; elect n1; advance 2s"
     for words in as_text(t, script):
         assert words.count(" | ") < 150
+
+
+def test_a_line_that_moves_nothing_stays_above_the_check_that_follows_it(t):
+    script = 'propose n1 "add 5" as w; pause n2 n3; settle; expect w pending; resume n2'
+    read(t, LED + script)
+    (page,) = Path(t.folder).glob("out/svg/*.svg")
+    texts = re.findall(r' y="([\d.]+)"[^>]*>([^<]+)<', page.read_text())
+    y = {text: float(at) for at, text in texts}
+    assert y["pause n2 n3"] < y["settle"] <= y["✓ w pending"] < y["resume n2"]

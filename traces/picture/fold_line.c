@@ -96,3 +96,14 @@ void fold_prepend_script(moment *to, moment *earlier)
     fold_add_script(earlier, to);
     fold_add_script(to, earlier);
 }
+
+void fold_take_earlier_script(moment *to, moment *from)
+{
+    script_line **end = &from->script;
+    while (*end && (*end)->e->seq <= to->seq)
+        end = &(*end)->next;
+    script_line *later = *end;
+    *end = NULL;
+    fold_add_script(to, from);
+    from->script = later;
+}

@@ -5,5 +5,7 @@
 
 /* Like fold_add_script(), but the lines of `earlier` come before those that `to` has. */
 void fold_prepend_script(moment *to, moment *earlier);
+/* Moves those lines of the script from `from` to `to` that ran before `to`. */
+void fold_take_earlier_script(moment *to, moment *from);
 
 #endif

@@ -110,18 +110,6 @@ static int by_place(const void *one, const void *other)
     return SIM_COMPARE(a->order, b->order);
 }
 
-/* Moves those lines of the script from `from` to `to` that ran before `to`. */
-static void take_earlier_lines(moment *to, moment *from)
-{
-    script_line **end = &from->script;
-    while (*end && (*end)->e->seq <= to->seq)
-        end = &(*end)->next;
-    script_line *later = *end;
-    *end = NULL;
-    fold_add_script(to, from);
-    from->script = later;
-}
-
 /* Whether it stands for an event of a client that has got neither an arrow nor words. */
 static bool is_unused(const moment *m)
 {
@@ -145,7 +133,7 @@ static void merge_insertions(drawing *d)
         for (; next < d->added_n && d->added[next].follows < m->seq; next++) {
             moment *added = d->added[next].m;
             fold_add_script(added, &waiting);
-            take_earlier_lines(added, stands_for_band ? m->shown_in : m);
+            fold_take_earlier_script(added, stands_for_band ? m->shown_in : m);
             moments_add(&out, added);
         }
         if (is_drawn(m) && is_unused(m)) { /* it is taken out */
