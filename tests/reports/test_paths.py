@@ -326,6 +326,18 @@ def test_a_reason_names_the_faults_on_the_path(t, script, named, unnamed, words)
     assert all(x in told for x in words), told
 
 
+@pytest.mark.parametrize(
+    ("ending", "when"),
+    [("heal", ""), ("crash n1", "for a while, "), ("heal; crash n1", "for a while, ")],
+)
+def test_followers_hear_a_leader_only_for_a_while_if_it_crashes(t, ending, when):
+    script = (
+        'cluster 3; elect n1; load alice "add 1" every 20ms; advance 300ms; cut n2 n3 -> n1; '
+        f"advance 1s; {ending}; advance 1s; expect outage at most 500ms"
+    )
+    assert f"takes over.; {when}n2 and n3 still hear n1" in reason(t, script)
+
+
 def test_the_summary_blames_the_crash_for_the_outage_of_a_far_client(t):
     t.wavetank("run", "--summary", "--text", write(t, FAR_CLIENT)).expect(
         1, out="caused by the crash of n1 (line 7)"

@@ -88,13 +88,18 @@ static inquiry *inquiry_at(const teller *s, uint64_t seq, sim_us from_us)
     return then;
 }
 
-/* An inquiry in the middle of this time. */
-static inquiry *inquiry_amid(const teller *s, sim_us from_us, sim_us to_us)
+/* The same at a time, which can lie between two events. */
+static inquiry *inquiry_at_time(const teller *s, sim_us us, sim_us from_us)
 {
-    const sim_us us = from_us + ((to_us - from_us) / 2);
     inquiry *then = inquiry_at(s, trace_events_until(s->q->t, us), from_us);
     then->now_us = us;
     return then;
+}
+
+/* An inquiry in the middle of this time. */
+static inquiry *inquiry_amid(const teller *s, sim_us from_us, sim_us to_us)
+{
+    return inquiry_at_time(s, from_us + ((to_us - from_us) / 2), from_us);
 }
 
 /* Whether the sentence, which is about the start of the row, names a fault that ends in it. */
@@ -155,6 +160,11 @@ static sim_us election_timeout(const inquiry *q)
     return trace_shortest_timeout(q->model).high;
 }
 
+static bool is_nearly_all(sim_us us, sim_us whole_us)
+{
+    return us >= whole_us - (whole_us * 2 / WAIT_SMALL_SHARE);
+}
+
 /* ---- elections ---- */
 
 /* The latest office that has ended by this time, or NULL. */
@@ -194,6 +204,28 @@ static const char *election_words(teller *s, const wait_row *row)
     return wait_join(q, wait_format(q, "no node leads%s", option), ": ", text);
 }
 
+static void say_quiet_followers(inquiry *then)
+{
+    if (then->leader)
+        wait_say_quiet_timers(then, then->running & ~sim_one(then->leader), then->calm_since);
+}
+
+/* For followers that hear a leader in the middle of the longest time without a working one.
+ * Whether that time is nearly all of such times, and some still hear it shortly before the end.
+ */
+static bool followers_stay_content(const teller *s)
+{
+    const trace_election_sum *sum = &s->elections;
+    if (!is_nearly_all(sum->to_us - sum->from_us, sum->us))
+        return false;
+    const sim_us slack_us = (sum->to_us - sum->from_us) * 2 / WAIT_SMALL_SHARE;
+    inquiry *late = inquiry_at_time(s, sum->to_us - slack_us, sum->from_us);
+    say_quiet_followers(late);
+    const bool stay = late->has_content_followers;
+    wait_close(late);
+    return stay;
+}
+
 /* Whether the nodes differ about the members, or need a voter that a change has added. */
 static const char *electorate_words(const teller *s)
 {
@@ -204,9 +236,10 @@ static const char *electorate_words(const teller *s)
     for (const trace_delay *d = sum->delays.at; d < sum->delays.at + sum->delays.n; d++)
         then->lacking |= d->nodes | d->peers;
     wait_say_member_views(then);
-    if (then->leader && !sum->failed)
-        wait_say_quiet_timers(then, then->running & ~sim_one(then->leader), then->calm_since);
-    return quote_and_close(s, then, NULL);
+    if (!sum->failed)
+        say_quiet_followers(then);
+    const bool is_brief = then->has_content_followers && !followers_stay_content(s);
+    return wait_join(s->q, is_brief ? "for a while" : "", ", ", quote_and_close(s, then, NULL));
 }
 
 /* Whether a row or a sentence already tells of this delay of the elections. */
@@ -228,11 +261,6 @@ static bool is_delay_told(const teller *s, const trace_delay *d)
 typedef struct period {
     sim_us from_us, to_us;
 } period;
-
-static bool is_nearly_all(sim_us us, sim_us whole_us)
-{
-    return us >= whole_us - (whole_us * 2 / WAIT_SMALL_SHARE);
-}
 
 /* " until 2.5s" or the like.  "": the part is the whole, or nearly so. */
 static const char *when_words(inquiry *q, period part, period whole)
