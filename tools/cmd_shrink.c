@@ -106,7 +106,7 @@ static void warn_of_titles(const finding *f)
     scenario_editor_read(&result, finding_best_example(f)->text.at);
     if (scenario_has_role(&result, SCENARIO_ROLE_TITLE) ||
         scenario_has_role(&result, SCENARIO_ROLE_SECTION))
-        cmd_message("the titles in %s are the original's, and may describe lines that are gone",
+        cmd_message("%s keeps the original's titles, which may describe lines that are gone",
                     f->path.at);
     scenario_editor_free(&result);
 }

@@ -185,7 +185,7 @@ def test_shrink_says_that_kept_titles_are_the_originals(t, title_line, warns):
     needs_bugs(t)
     path = t.write("x.scenario", f"{title_line}\n{LOST_VOTE}")
     result = t.wavetank("shrink", "--bug", "vote_not_durable", path).expect(1)
-    assert ("titles in found/x-shrunk.scenario are the original's" in result.err) == warns
+    assert ("found/x-shrunk.scenario keeps the original's titles" in result.err) == warns
 
 
 @pytest.mark.slow
