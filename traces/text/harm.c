@@ -169,7 +169,8 @@ static bool is_only_behind(const harm *report, sim_id node, sim_entry_id entry)
 }
 
 /* Of two entries at one index, each node is without the other's.  Names those that are
- * acknowledged writes.  fate: "lost" or "missing". */
+ * acknowledged writes, unless the node without it is only behind.  fate: "lost" or
+ * "missing". */
 static void put_missing_writes(const harm *report, const history_entry entries[2],
                                const sim_id nodes[2], const char *fate)
 {

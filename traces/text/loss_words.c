@@ -34,7 +34,8 @@ static void put_lost(const trace *t, const trace_loss *loss, sim_text *out)
     }
 }
 
-/* Words that stand beside their event, as in a picture, say "here".  Others give its number. */
+/* Words that stand beside their event, as in a picture, omit its number.  Others give it,
+ * unless the loss is that of a wiped, damaged or replaced disk. */
 typedef enum placement { BESIDE_EVENT, AWAY_FROM_EVENT } placement;
 
 /* "n1 loses 4@1 here", "n1 loses 4@1 at event 125" or "n1 lost 4@1 with its disk" */
@@ -120,7 +121,8 @@ static void put_cause(const trace *t, const trace_loss *loss, sim_text *out)
     }
 }
 
-/* Whether the crash itself shows the loss, and not only the restart. */
+/* Whether the crash itself shows the loss, and not only the restart.  A torn write does not
+ * count. */
 static bool is_lost_at_crash(const trace *t, const trace_loss *loss)
 {
     return loss->cause == TRACE_LOSS_CRASH &&

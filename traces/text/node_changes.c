@@ -33,7 +33,8 @@ static bool ends_at_restart(const sim_event_data *as)
            (as->disk.op_id == SIM_DISK_OP_CORRUPT && as->disk.what);
 }
 
-/* The lowest index at which the event changes its node's log, or 0. */
+/* The lowest index at which the event changes its node's log, or 0.  For a snapshot that moves
+ * the log's end, it is the snapshot's last index. */
 static uint64_t first_index_written(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_SNAPSHOT && e->delta->changed & SIM_STATE_LAST)
@@ -167,7 +168,7 @@ static uint32_t shown_of(const trace_node *was, const trace_node *is,
              bit_if(!sim_membership_equal(&was->members, &is->members), SIM_STATE_CONFIG);
     if (shown)
         return shown;
-    /* A new leader is named only by a node that has nothing else to show. */
+    /* A new leader is named only by a node that shows none of the changes above. */
     return bit_if(strcmp(was->leader, is->leader) != 0, SIM_STATE_LEADER);
 }
 

@@ -1,9 +1,9 @@
 /* recovery.c - the paragraph of a violation's report on the recoveries before it: the restarts
  * from a backup, with forced members, or with `accepting loss`.
  *
- * It first tells each recovery, and notes in the `account` whether that has done damage.  If
- * one has, it goes on with the writes that are lost.  recovery.h has an example, and says when
- * a verdict on the library follows. */
+ * It first tells the last few recoveries, and notes in the `account` whether they have done
+ * damage.  If one has, it goes on with the writes that are lost.  recovery.h has an example,
+ * and says when a verdict on the library follows. */
 #include "traces/text/recovery.h"
 #include "sim/checker/rules.h"
 #include "sim/membership.h"
@@ -67,7 +67,8 @@ static void put_line(const account *a, const trace_event *restart)
 
 /* Whether the node has got its log back before the violation, and the rollback cannot have
  * changed an election.  That is so if the node has voted only after it had its log again, and
- * only in higher terms than before the restart.  was: its state before the restart. */
+ * only in higher terms than before the restart.  It stops looking at a later restart that
+ * lowers the term again.  was: its state before the restart. */
 static bool has_healed(const account *a, const trace_event *restart, const trace_node *was)
 {
     bool has_log = false;

@@ -4,8 +4,8 @@
  *     await n3 leader         n3 must win an election                    wait_for_leadership()
  *     expect n1 follower      if n1 leads, it must step down             wait_for_step_down()
  *
- * The table `explanations` has a function for each subject of a condition.  Such a function
- * only chooses; the wait_for_ functions find the reason and say it. */
+ * The table `explanations` has a function for most subjects of a condition.  Such a function
+ * mainly chooses which of the wait_for_ functions finds the reason and says it. */
 #include "traces/model/rules.h"
 #include "traces/waiting/inquiry.h"
 
@@ -21,8 +21,8 @@ static sim_id furthest_behind(const inquiry *q, sim_set nodes, uint32_t stage)
     return furthest;
 }
 
-/* Explains the first member that has something to wait for, beginning with the one that is
- * furthest behind in this stage. */
+/* Explains the first running member that has something to wait for, beginning with the one that
+ * is furthest behind in this stage. */
 static void explain_laggard(inquiry *q, uint32_t stage)
 {
     if (!q->leader) {

@@ -2,8 +2,8 @@
  *
  *     Entry 2@1 is durable only on n1; a quorum is 2 of 3.
  *
- * That sentence comes first.  If too few voters have the entry, the rest is about the way to
- * the others.  If enough have it, the rest is about their acknowledgments. */
+ * That sentence says who has the entry.  If too few voters have the entry, the rest is about
+ * the way to the others.  If enough have it, the rest is about their acknowledgments. */
 #include "traces/model/hindrances.h"
 #include "traces/waiting/inquiry.h"
 
@@ -132,7 +132,7 @@ static void explain_voters(inquiry *q, trace_need need, const copies *c)
     q->lacking |= awaited;
     bool needs_more_copies = true;
     if (c->is_on_quorum) {
-        /* Further copies matter only if the leader does not hear those that have one. */
+        /* Ordinary writes are told only if the leader does not hear those that have a copy. */
         needs_more_copies = wait_for_replies(q, need, awaited & (c->durable | sim_one(leader)));
         wait_for_replies(q, need, awaited & ~c->durable);
     } else {

@@ -483,8 +483,9 @@ static bool has_objection(const inquiry *q, const trace_call *call, trace_object
             trace_log_is_ahead(call->voter.last, trace_event_fields(call->request.send).last));
 }
 
-/* The latest request of its present series of campaigns that some voter has refused for this
- * reason, or NULL. */
+/* A request of its latest series of campaigns that a voter has refused for this reason, or
+ * NULL.  Of each voter, it examines the latest request, or the one before if that has no reply.
+ * The first such voter counts. */
 static const trace_call *refused_call(const inquiry *q, sim_id id, trace_objection objection)
 {
     for (sim_id voter = 0; (voter = sim_next(q->all, voter));) {
