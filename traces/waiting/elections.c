@@ -67,7 +67,8 @@ static bool may_vote_all_the_same(const inquiry *q, const trace_campaign *c, sim
 }
 
 /* The nodes whose answer no fault keeps from the candidate, whether it is yes or no: those that
- * it reaches, and those that have answered before they were cut off. */
+ * it reaches and whose disk is not held, and other voters that have answered already or may
+ * still do so. */
 static sim_set possible_votes(const inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
@@ -116,8 +117,8 @@ static void say_sole_candidate(inquiry *q, sim_id id)
              wait_name(q, id), wait_option(q, TRACE_OPTION_disk_latency, sim_one(id)));
 }
 
-/* Whether the candidate has the votes of a quorum, and waits for no write.  Its own vote counts
- * only when its disk has it. */
+/* Whether the candidate has the votes of a quorum of several nodes, and waits for no write.
+ * Its own vote counts only when its disk has it. */
 static bool has_unused_votes(const inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
@@ -261,9 +262,9 @@ static sim_set without_former_candidates(const inquiry *q, sim_set nodes, uint64
 }
 
 /* Says why these voters do not campaign.  Each gets the first reason that applies: something
- * keeps restarting its timer, its timer misbehaves, or it just has not begun yet.
- * has_candidate: another of the nodes in question campaigns, so the third reason is left out.
- */
+ * keeps restarting its timer, its timer misbehaves while no node leads, or it just has not
+ * begun yet.  has_candidate: another of the nodes in question campaigns, so the third reason is
+ * left out. */
 static void explain_idle_voters(inquiry *q, sim_set idle, bool has_candidate)
 {
     const bool is_stable = q->step_downs < WAIT_UNSTABLE_STEP_DOWNS;

@@ -10,7 +10,7 @@
  *                 that return words cite what they mention: wait_place(), wait_option(), ...
  *     name        to note a fault that has delayed a leg, for wait_say_obstacles()
  *     blame       the same for a fault that is merely in force
- *     omission    a server has not done what was its turn, although no fault hinders it
+ *     omission    a server has not done what was its turn; a fault may still explain that
  *     stage       one of a node's indexes: SIM_STATE_LAST, _DURABLE, _COMMIT or _APPLIED
  *     news        the leader's notice to a follower that an entry is committed
  *     lacking     of voters: those whose reply is still needed
@@ -123,7 +123,7 @@ typedef struct inquiry {
     bool endless;               /* time stands still, and the run gave up delivering messages */
     const trace_event *command; /* the latest */
     const trace_office *step_down; /* the latest office that a leader has left */
-    uint64_t calm_since;           /* the seq of the last fault or repair, or 0 */
+    uint64_t calm_since;           /* the seq of the last is_fault_or_repair() event, or 0 */
     uint64_t step_downs;           /* since then */
     uint64_t longest_trip_us;
     const wait_counts *counts; /* see wait_count() */
@@ -300,7 +300,8 @@ void wait_begin_with_entry(inquiry *q, sim_id id, uint32_t stage, uint64_t index
 void wait_for_part(inquiry *q, const trace_part *part, sim_set nodes);
 /* Without a condition: for an open request, a missing leader, or a member that is behind. */
 void wait_for_cluster(inquiry *q);
-/* As wait_for_request(), and also names a fault that has ended before the answer. */
+/* As wait_for_request().  For an answered request that has needed a quorum, it also names the
+ * fault that has kept it waiting, unless `blocked` is set. */
 void wait_for_outcome(inquiry *q, wait_request request);
 /* Whether a condition with this subject is about a role, a term or a leader. */
 bool wait_is_about_election(trace_subject subject);
@@ -321,10 +322,11 @@ bool wait_conclude(inquiry *q, wait_verdict verdict, trace_waiting *out);
 
 /* ---- needed_replies.c ---- */
 
-/* Why the caller, which leads, lacks what it needs from the peers.  False: they have accepted
- * all of its calls. */
+/* Why the caller, which leads, lacks what it needs from the peers.  False: it has found no
+ * fault that hinders them, no fate of a call to tell, and no peer without a call. */
 bool wait_for_replies(inquiry *q, trace_need need, sim_set peers);
-/* The voters whose replies, or whose own write, the caller still waits for. */
+/* The voters whose replies, or whose own write, the caller still waits for.  Hindered voters
+ * are left out if the others are a quorum. */
 sim_set wait_awaited_voters(const inquiry *q, trace_need need);
 /* Whether time flows, and at most one interval of heartbeats has passed since that event. */
 bool wait_is_before_heartbeat(const inquiry *q, sim_id leader, const trace_event *since);

@@ -73,7 +73,7 @@ static bool is_before_last_leader(const outage *o, const trace_event *e)
            e->at_us + TRACE_PROMPT_US < began->at_us;
 }
 
-/* Whenever a line shows that the server has had a leader, what came before is forgotten. */
+/* When the server may have found a leader, or is elected, what came before is forgotten. */
 static void read_event(outage *o, const trace_event *e)
 {
     logged_server *s = &o->servers[e->node_id];

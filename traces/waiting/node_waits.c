@@ -79,8 +79,8 @@ static const trace_event *unused_news(const inquiry *q, sim_id id, uint64_t inde
     const trace_event *write = trace_model_unconfirmed(q->model, id).oldest;
     if (!write)
         return NULL;
-    /* A call that was sent more than the longest trip before the write has arrived before it.
-     */
+    /* A call that was sent more than the longest trip before the write cannot have arrived
+     * during it. */
     for (const trace_call *call = wait_latest_call(q, q->leader, id, TRACE_CALL_LOG);
          call && call->request.send->at_us + q->longest_trip_us >= write->at_us;
          call = call->previous) {

@@ -60,8 +60,8 @@ static bool is_named(const inquiry *q, uint32_t line)
     return wait_has_cited_line(q, line);
 }
 
-/* The event from which on the request had to fail.  A leader that has been replaced may learn
- * it much later, and the faults of that time are not the reason. */
+/* The event from which on the request is taken to be bound to fail.  A leader that has been
+ * replaced may learn it much later, and the faults of that time are not the reason. */
 static const trace_event *hopeless_since(const inquiry *q, wait_request r)
 {
     const trace_event *end = r.response; /* or the first election while it was open */

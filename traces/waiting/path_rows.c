@@ -371,7 +371,8 @@ static bool is_mostly_one_stretch(const wait_row *row)
 }
 
 /* Joins rows of one place that overlap in time, even if their faults differ.  On a lossy link,
- * for example, the faults of a wait change with every message. */
+ * for example, the faults of a wait change with every message.  Rows at the client stay apart,
+ * and so do two that are each mostly one stretch. */
 static void join_interleaved(table *rows)
 {
     for (uint32_t i = 0; i < rows->n; i++) {

@@ -318,8 +318,9 @@ static const char *common_time_words(inquiry *q, const trace_fault *f, sim_set n
     return common ? common : "";
 }
 
-/* Adds to the words about this fault of these nodes when it was in force, or else "for a
- * while". is_brief: it has delayed only a part of the row. */
+/* Adds to the words about this fault of these nodes when it was in force, unless that is nearly
+ * the whole time.  It adds "for a while" if there is no single such time, or if it gives none
+ * and `is_brief` is set: the fault has delayed only a part of the row. */
 static const char *with_time(inquiry *q, const char *words, const trace_fault *f, sim_set nodes,
                              period whole, bool is_brief)
 {
@@ -870,7 +871,7 @@ bool wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
     trace_sum_elections_of(q->account, path, &s.elections);
     const wait_row *electing = electing_row(&s);
     /* Without a row of their own, the elections come before the rows if failed campaigns have
-     * taken most of the time, and else after them. */
+     * taken most of the time and no reason stands above, and else after them. */
     const bool elections_come_first =
         s.elections.failed > 1 && !q->reason &&
         is_most_of(s.elections.us - s.elections.minority_us, s.rows.us);
