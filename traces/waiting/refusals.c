@@ -273,7 +273,8 @@ static void say_lag_of_targets(inquiry *q, wait_request r)
             wait_say_lag(q, id, wait_name(q, id));
 }
 
-/* The functions below return what wait_explain_refusal() does. */
+/* say_state(), say_consequences() and explain_doubt() return what wait_explain_refusal()
+ * does. */
 
 /* Whether the request was answered at once, and has no session, whose client would try again.
  * Then later events change nothing. */

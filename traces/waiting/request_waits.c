@@ -140,7 +140,7 @@ static void explain_read(inquiry *q, sim_id id, wait_request r, const trace_even
 static void explain_leader(inquiry *q, sim_id id, wait_request r, const trace_event *arrival)
 {
     const trace_node *n = wait_node(q, id);
-    /* The nodes that a transfer or a change of members is about. */
+    /* The nodes that must catch up for a transfer or a change of members. */
     const sim_set targets =
         trace_request_targets(q->t, r.attempt, wait_voters(q, r.attempt->node_id));
     if (wait_say_no_voter_left(q, id))
@@ -220,8 +220,9 @@ static bool explain_way_of_read(inquiry *q, wait_request r, wait_read *read)
     return is_explained;
 }
 
-/* Tells how the asked node has lost its office since the request.  True: the answer is in the
- * past and another node led by then, so what that one had under way could not change it. */
+/* Tells why the asked node has stepped down since the request, unless leaders are unstable.
+ * True: it has lost its office, the answer is in the past, and another node led by then, so
+ * what that one had under way could not change it. */
 static bool explain_lost_office(inquiry *q, wait_request r, bool leads)
 {
     const sim_id asked = r.attempt->node_id;

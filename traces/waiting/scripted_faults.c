@@ -1,4 +1,5 @@
-/* scripted_faults.c - names the scenario's faults that no other sentence has cited.
+/* scripted_faults.c - names up to two of the scenario's faults that no other sentence has
+ * cited.
  *
  *     `isolate e` (line 3) lasted 2s, and 76 messages were lost to it.
  *     `disk n3 fail` (line 3) acts at the next write, and n3 has written nothing since.
@@ -233,7 +234,8 @@ static bool would_be_on_leg(trace_fault_kind kind)
     return is->is_of_link || is->blocks || is->waits_for_write;
 }
 
-/* A fault is named if it may be the cause, or if it has not done what its author expected. */
+/* A fault is named if it may be the cause.  With `expects_effect`, it is also named if it has
+ * not done what its author expected, or if there is no other sentence. */
 static bool is_worth_naming(inquiry *q, const trace_fault_span *f, bool expects_effect,
                             bool cites_other_fault)
 {

@@ -99,8 +99,8 @@ trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trac
         if (changing->kind == SIM_EVENT_RESPONSE && changing->cause > fault)
             insert_into_trail(&trail, &t->events[changing->cause - 1]);
     }
-    /* Each sentence adds its latest event, if that lies between the latest fault and the
-     * failure, and is not that fault's direct effect. */
+    /* While there is room, each sentence adds its latest event, if that lies between the latest
+     * fault and the failure, and is not that fault's direct effect. */
     for (uint32_t i = why->lines_n; i-- && trail.n + 1 < TRACE_TRAIL_STOPS;) {
         const trace_waiting_line *sentence = &why->lines[i];
         const uint64_t latest =
@@ -173,10 +173,10 @@ static const trace_path_leg *first_delayed_leg(const trace_delays *delays,
     return first;
 }
 
-/* The trail leads to the fault that has taken the most time, or else to the first that the
- * story names.  It goes through the end of an office if the story tells one, or else through
- * the leg that the fault has delayed.  It begins within the outage, as early as the fault
- * shows. */
+/* The trail leads to the fault of main_fault(), or else to the first that the story names.
+ * Unless those are two faults, it goes through the end of an office if a row tells one.
+ * Otherwise it goes through the leg that the fault has delayed.  It begins within the outage,
+ * as early as the fault shows. */
 void wait_find_outage_trail(const inquiry *q, const trace_outage *o, const trace_path *path,
                             const trace_event *load, trace_trail *trail)
 {
