@@ -398,7 +398,7 @@ void scenario_combination_name(const scenario *s, uint32_t index,
         const lang_axis *axis = &s->axes[i];
         if (is_replaced(axis, over))
             continue;
-        if (!axis->labels) /* the line has a mistake */
+        if (!axis->labels) /* only after a mistake */
             continue;
         const uint32_t number = shaped ? shaped->others : index;
         const char *label = shaped && axis->is_every_shape

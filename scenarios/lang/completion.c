@@ -2,8 +2,8 @@
  *
  * The words before the cursor are matched against each form of their command.  After
  * `link n1 -> n2`, the form `link A -> B loss PERCENT` has used all of them, and asks for
- * `loss`. So `loss` is offered.  A term is one word of a form: a keyword, or a placeholder in
- * capitals.
+ * `loss`. So `loss` is offered.  A term is one word of a form: a keyword, a symbol, or a
+ * placeholder such as `PERCENT` or `"text"`.
  *
  * The match function for a part of a form takes the readings before that part, and returns
  * those after it.  On the way, it offers what that part wants at the cursor. */

@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-/* Whether the command is this disturbance with the suffix, or a line of its repair. */
+/* Whether the command is a line of this disturbance, or its repair.  The suffix follows the
+ * last line of the disturbance. */
 static bool is_line_of(const char *command, uint32_t number, const char *suffix,
                        const char *spare)
 {

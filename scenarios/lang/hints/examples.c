@@ -8,15 +8,17 @@
  *     the result           link n1 <-> n2 loss 30%
  *
  * A part in braces is a gap, and the words in it are its example.  A gap takes the author's
- * unused words of its sort, or else keeps its example.  A word that is left over is a doubt,
- * unless it is a filler, an arrow, `all`, or a word that leads to the guess. */
+ * unused words of its sort, or else keeps its example; fill_gap() has an exception for `{...}`.
+ * A word that is left over is a doubt, unless it is a filler, `->`, `<->`, `all`, or a word
+ * that leads to the guess. */
 #include "scenarios/lang/hints/mending.h"
 
 #include <ctype.h>
 #include <string.h>
 
 /* How many words at this place lead to the guess: 0, 1 or 2.  Besides those that it lists, its
- * starred words do so in any spelling, as `snapshot every` does for `snapshot_every`. */
+ * starred words do so, also if they are split at the first `_`: `snapshot every` leads to
+ * `snapshot_every`. */
 static uint32_t count_leading(const draft *d, uint32_t at, const lang_guess *guess)
 {
     size_t len;
@@ -263,7 +265,7 @@ static bool is_gap_for_nodes(const char *gap)
     return *gap == '}' || (isalpha((unsigned char)*gap) && strncmp(gap, "on}", 3) != 0);
 }
 
-/* For any gap but `{...}`.  False: the author has no words of its sort. */
+/* For any gap but `{...}`.  False: it gets none of the author's words. */
 static bool fill_with_sort(filling *f, const char *gap, const char *example)
 {
     if (is_gap_for_nodes(gap))

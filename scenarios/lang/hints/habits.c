@@ -102,7 +102,8 @@ static bool is_meant_here(const mender *m, const draft *d, const draft_verdict *
     if (v->command && lang_has_word(v->command->forms, draft_text(d, at)) &&
         !draft_is_node(m, d, at - 1))
         return true;
-    /* Every word of a note or a title is meant, unless a text in quotes follows. */
+    /* Where the text of a note or a title should begin, the word belongs to that text, unless
+     * the line's third word is in quotes. */
     return v->wants_quotes && (at == 1 || draft_is(d, 0, "note")) &&
            !(d->n > 2 && d->words[2].token.quoted);
 }

@@ -135,7 +135,7 @@ static bool is_same_side(const mender *m, const draft *written, draft_span side,
         return true;
     uint32_t matched = 0;
     for (uint32_t i = side.first; i < side.first + side.n; i++) {
-        if (!draft_is_node(m, written, i)) /* an `and` */
+        if (!draft_is_node(m, written, i)) /* an `and` or a comma */
             continue;
         if (matched == other.n ||
             strcmp(word_at(written, i), word_at(mended, other.first + matched)) != 0)

@@ -6,9 +6,9 @@
  *     expect n1 still leader   the parser stops at `still`, which draft_drop_filler() drops
  *     expect n1 leader         parses, and keeps the meaning, so it is the hint
  *
- * `depth` counts the rewritings so far.  If no draft parses, show_examples() looks for a
- * command that the words are about.  find_hint() chooses between all that and the parser's own
- * hint. */
+ * `depth` grows with each rewriting, and limits the search.  If no draft parses,
+ * show_examples() looks for a command that the words are about.  find_hint() chooses between
+ * all that and the parser's own hint. */
 #include "scenarios/lang/hints/mending.h"
 
 #include <assert.h>
@@ -18,7 +18,7 @@ enum {
     TRIALS_MAX = 300, /* drafts that one search may parse */
     DEPTH_MAX = 8,
     GUESS_DEPTH_LIMIT = DEPTH_MAX / 2,
-    SHOWN_MAX = 3, /* lines in one hint */
+    SHOWN_MAX = 3, /* drafts in one hint */
     LINE_BYTES_MAX = 200,
 };
 
@@ -124,8 +124,7 @@ static bool use_similar_name(mender *m, const draft *d, const draft_verdict *v, 
     return !(respells_command && is_late(m, out));
 }
 
-/* Changes a few words, mostly at the mistake.  The first rule that leads to a valid line
- * wins. */
+/* Tries the rules in their order.  Each changes a few words, mostly at the mistake. */
 static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint32_t depth,
                         drafts *out)
 {
@@ -205,7 +204,7 @@ static bool rewrite_unknown_command(mender *m, const draft *d, const draft_verdi
         return apply_rules(m, d, v, depth, out);
     if (!out->at->doubts_n)
         return true;
-    /* A rule may find a place for all words: `set latency 50ms` is about its second one. */
+    /* The guess has doubts, but a rule may find a line without any. */
     drafts *other = sim_arena_take(&m->arena, sizeof *other);
     if (apply_rules(m, d, v, depth, other) && !other->at->doubts_n)
         *out = *other;
@@ -262,7 +261,7 @@ static void keep_example(mender *m, const lang_guess *guess, drafts *out)
     keep_best(m, &example, out);
 }
 
-/* Keeps the example of each guess that the n words at this place lead to.  n is 1 or 2. */
+/* Looks for examples among the guesses that the n words at this place lead to.  n is 1 or 2. */
 static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uint32_t at,
                           uint32_t n, drafts *out)
 {
@@ -320,8 +319,8 @@ static void keep_examples_of_any_word(mender *m, const draft *line, const draft_
 }
 
 /* The author's words fit no line, but one of them may be a guess.  The search widens from the
- * mistake: pairs of words around it, its word without fillers, that word's parts, any later
- * word. */
+ * mistake: pairs of words around it, its word or the first after its fillers, the parts of its
+ * word, and for an unknown command or condition any later word. */
 static bool show_examples(mender *m, const draft *d, const draft_verdict *v, drafts *out)
 {
     uint32_t at = v->at; /* the mistake, or the first word after its fillers */
