@@ -132,7 +132,7 @@ static const char *value_at(const sim_message *m, uint16_t offset)
     return (const char *)m + offset;
 }
 
-/* offset: of a yes-or-no value, or 0 if the type lacks it. */
+/* offset: of a yes-or-no value, or 0 if the type lacks it or has it only as optional. */
 static bool says_no(const sim_message *m, uint16_t offset)
 {
     return offset && !*value_at(m, offset);
@@ -222,8 +222,8 @@ static uint64_t members_index(const sim_view *v)
     return v->config_index > v->snapshot.index ? v->config_index : v->snapshot.index;
 }
 
-/* Whether `own` is a voter by the newer members of `other`, but not by its own.  With the
- * longer log, it refuses to vote for that one, and it does not campaign itself. */
+/* Whether `own` is a voter by the newer members of `other`, but not by its own, and has the
+ * longer log.  Then it refuses to vote for that one, and it does not campaign itself. */
 static bool is_unaware_voter(sim_id id, const sim_view *own, const sim_view *other)
 {
     return sim_has(other->voters, id) && !sim_has(own->voters | own->outgoing, id) &&
@@ -257,7 +257,7 @@ static const search_blocker_info *replication_blocker(const node_traffic *node, 
     return &no_entries_sent;
 }
 
-/* Those of the nodes with which the leader can exchange messages. */
+/* Those of the nodes with which the leader can exchange messages.  That includes the leader. */
 static sim_set reachable_among(const sim *t, sim_id leader, sim_set nodes)
 {
     sim_set reachable = nodes & sim_first_nodes(sim_nodes(t)) & search_neighbors(t, leader);

@@ -73,11 +73,11 @@ bool search_timing_is_equal(const sim *t)
  *                                                needs pre-vote and check-quorum.
  *   RESIGN         a leader steps down           it hears no quorum, and has `check_quorum`
  *
- * A leader is idle if all present members follow it and have its whole log, it has applied that
- * log, and no message, write, change or transfer is pending.  The network is fast if a
+ * A leader is idle only if all present members follow it and have its whole log, it has applied
+ * that log, and no message, write, change or transfer is pending.  The network is fast if a
  * heartbeat interval and six hops are shorter than the shortest election timeout.  A hop is the
- * sum of the highest latency of any link, `disk_latency` and `persisted_latency`.  The disk
- * counts once for each sync that a step has made without waiting.
+ * sum of the highest normal latency of any link, `disk_latency` and `persisted_latency`.  The
+ * disk counts once for each sync that a step has made without waiting.
  *
  * With the library's own timers (own_timers.h), only two goals are fair, and a hop must take at
  * most 3 ms for each time that the disk counts.  The present nodes follow a leader.  A leader
@@ -117,8 +117,8 @@ static bool agrees_with(const sim *t, sim_id id, sim_id leader)
            own->voters == leading->voters;
 }
 
-/* All present nodes agree with this leader, so none is about to depose it.  Nor does it prepare
- * its own end, by a change of members or a transfer. */
+/* All present nodes agree with this leader, and it does not prepare its own end by a change of
+ * members or a transfer. */
 static bool is_undisputed(const sim *t, sim_id leader, sim_set present)
 {
     for (sim_id id = 0; (id = sim_next(present, id));)
@@ -152,7 +152,8 @@ static bool lacks_at_most_one_entry(const sim_view *follower, const sim_view *le
            follower->last.index >= leader->snapshot.index;
 }
 
-/* Whether a message in flight is delayed, overdue, or slower than any link is now. */
+/* Whether a message in flight is delayed, older than a hop, or slower than the normal latency
+ * of every link. */
 static bool has_late_message(const sim *t, const sim_options *options)
 {
     sim_queued_message queued;
@@ -295,8 +296,9 @@ static bool change_is_valid(const sim *t, const search_move *change, sim_set pre
 }
 
 /* A leader that exchanges heartbeats with a quorum keeps its office, whatever the others do
- * (thesis 4.2.3 and 9.6).  `involved`: the nodes that are or will be in contact with it.  None
- * of them may dispute its office, but only its present neighbors need have its whole log. */
+ * (thesis 4.2.3 and 9.6).  `involved`: the nodes that are or will be in contact with it.
+ * Unless they have crashed, none of them may dispute its office, but only its neighbors among
+ * them need have its whole log. */
 static bool must_stay(const sim *t, sim_id leader, sim_set involved)
 {
     const sim_set neighbors = search_neighbors(t, leader);

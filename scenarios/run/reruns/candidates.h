@@ -1,8 +1,8 @@
 /* candidates.h - the changes that are worth a rerun.
  *
  * Most follow from the roles and parts of the lines (scenarios/lang/roles.h), so a new command
- * gets its repairs from its row.  To offer a change is to add it to a list of candidates.  A
- * list is tried from its start, so likelier changes belong first. */
+ * gets its repairs from its row.  In this header, to offer a change is to add it to a list of
+ * candidates.  A list is tried from its start, so likelier changes belong first. */
 #ifndef SCENARIOS_RUN_RERUNS_CANDIDATES_H
 #define SCENARIOS_RUN_RERUNS_CANDIDATES_H
 #include "scenarios/lang/stepper.h"

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* False for a step that only looks at the cluster, such as an `expect`. */
+/* False for `expect`, `note`, `show` and `hide`. */
 static bool moves_cluster(const rerun_subject *x, size_t step)
 {
     return scenario_step_at(x->s, step).kind != SCENARIO_STEP_OBSERVE;
@@ -388,8 +388,8 @@ void rerun_list_campaigns(rerun_candidates *out)
     }
 }
 
-/* The rivals are candidates at the same time.  Each that has never led gets a first delivery to
- * each other node that is no rival. */
+/* The rivals are candidates at the same time.  Each that never leads in the unchanged run gets
+ * a first delivery to each other node that is no rival. */
 static void offer_head_starts(rerun_candidates *out, size_t step, sim_set rivals)
 {
     const rerun_subject *x = out->subject;
