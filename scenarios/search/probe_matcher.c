@@ -179,7 +179,7 @@ static void choose_awaited_probe(search_probe_matcher *m, const sim *t)
     }
 }
 
-/* Notes which probes without a request are fair now. */
+/* Of the probes that are one `await` and need no earlier line, notes which are fair now. */
 static void note_plain_probes(search_probe_matcher *m, const sim *t)
 {
     m->plain = search_wait_begin(t, &(search_move){.verb = MOVE_PROBE_CATCH_UP});
@@ -402,8 +402,8 @@ static void observe_probe_request(search_probe_matcher *m, const sim *t, uint64_
 {
     m->wait.request = id;
     m->history.proposal = m->history.is_proposing ? id : 0;
-    /* A lease read is no probe, because the lease may have run out.  The command's event does
-     * not show that it is one. */
+    /* A lease read is no probe, because the lease may have run out.  The command's event
+     * shows that only in its text. */
     sim_request request;
     if (sim_request_of(t, id, &request) && request.lease)
         m->wait.probe = no_probe;

@@ -37,7 +37,8 @@ static void read_heartbeat_field(void *self, const sim_field *field)
         heartbeat->has_other_content = true;
 }
 
-/* Whether the forged message is a heartbeat that its sender could have sent. */
+/* Whether the forged message is a heartbeat that its sender could have sent, and that could
+ * arrive this late.  On ordered links, none is. */
 static bool is_legal_heartbeat(const sim *t, const sim_message *message)
 {
     const sim_engine *engine = sim_engine_of(t);

@@ -139,8 +139,8 @@ const search_phase_row search_phases[PHASE_COUNT] = {
     [PHASE_POWER_LOSS] = {"power loss", 2, DRAW_BY_SEED, can_lose_unsynced, .remainder = 1},
     /* Lossy links would thwart the tactics of every run. */
     [PHASE_DEGRADED_LINKS] = {"degraded links", 4, DRAW_BY_HASH},
-    /* Its seeds are even, and those of a power loss odd.  Little is lost by that, because
-     * draw_work() gives large writes to a store on own files whatever the seed. */
+    /* Its seeds are even, and those of a power loss odd.  Little is lost by that, because a
+     * store on own files can get large writes without this phase (draw_work()). */
     [PHASE_LARGE_WRITES] = {"large writes", 4, DRAW_BY_SEED, can_take_large_writes,
                             .remainder = 2, .excludes = BIT(PHASE_POWER_LOSS),
                             .because = "every run on own files has large writes"},

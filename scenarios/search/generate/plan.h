@@ -48,9 +48,9 @@ typedef struct search_phase_row {
     bool (*is_possible)(const search_generator *g); /* NULL: always */
     uint64_t salt;      /* DRAW_BY_HASH: rows with equal salts share one hash */
     uint32_t remainder; /* of the seed or its hash */
-    /* A bit for each phase that never meets this one, and why.  It follows from the draws and
-     * the requirements.  Only test/test_plan.c reads it, and checks that all other pairs meet.
-     */
+    /* Bits for phases that never meet this one, and why.  Such a pair is listed in only one of
+     * its rows, and follows from the draws and the requirements.  Only test/test_plan.c reads
+     * this, and checks that all other pairs meet. */
     uint32_t excludes;
     const char *because;
 } search_phase_row;

@@ -2,8 +2,8 @@
  *
  * A "stage" is a row of expectations, before which lines may be added (stages.h).  Each run is
  * an attempt (attempt.h), which makes random moves.  Two come before those: one finds the first
- * stage that fails, and one only elects leaders.  The lines of a run that passes all stages are
- * reduced as needed (reduction.h), and checked with other seeds.
+ * stage that fails, and one elects the leaders that the stages name.  The lines of a run that
+ * passes all stages are reduced as needed (reduction.h), and checked with other seeds.
  *
  * Most runs go on from where an earlier one has stood.  Two kinds of "way" lead there:
  *   - An "arrival" is the lines with which a run has come to the start of a stage.
@@ -399,7 +399,7 @@ static void note_progress(search *s, const reach_attempt *a)
         sim_text_set(&s->out->refusal, a->outcome.where.text);
 }
 
-/* goes_straight: it only elects the leaders that the stages name, and makes no random move. */
+/* goes_straight: it makes no random move, but elects the leaders that the stages name. */
 static void make_attempt(search *s, uint64_t number, bool goes_straight)
 {
     reach_attempt *a = &s->attempt;

@@ -302,8 +302,8 @@ static sim_id latest_candidate(const script *s, size_t before)
     return 0;
 }
 
-/* Tries a plain `settle`, one until the latest candidate leads, and at the end of a stage, one
- * until a condition of that stage holds. */
+/* Tries a plain `settle`, one until the latest candidate leads, and at the end of a stage or
+ * before a fixed line, one until a condition of that stage holds. */
 static bool merge_stretch(reducer *r, size_t from, size_t to)
 {
     const sim_id candidate = latest_candidate(&r->best, from);

@@ -77,7 +77,7 @@ static void add_text(speller *w, sim_text text)
 
 /* ---- messages ---------------------------------------------------------------------------- */
 
-/* Keeps the fields by which a command can select a message. */
+/* Keeps numbers, points, yes or no, and counts of entries, to select the message by them. */
 static void add_field(void *self, const sim_field *f)
 {
     flight *own = self;
@@ -175,8 +175,8 @@ static void end_flight(speller *w, const sim_event *e)
 
 /* ---- commands ---------------------------------------------------------------------------- */
 
-/* Flowing time always depends on the seed.  A command that only delivers does so if links are
- * lossy, and with held disks it needs a `sync` between its deliveries. */
+/* Flowing time always depends on the seed.  `settle`, `elect` and `converge` do so if links are
+ * lossy, and with held disks they need a `sync` between their deliveries. */
 static bool must_be_spelled_out(const speller *w, sim_verb verb)
 {
     if (verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER)
