@@ -50,7 +50,8 @@ static const search_symptom *symptom_of_stall(const search_watch *watch,
     return search_probe_symptom(&watch->probes, watch->cluster);
 }
 
-/* A command has passed its limit of events.  That is a finding if its messages only circle. */
+/* A command has passed its limit of events.  That is a finding if healthy nodes answer each
+ * other without end. */
 static void judge_endless_command(search_watch *watch)
 {
     if (watch->trial->is_hasty)
@@ -62,7 +63,7 @@ static void judge_endless_command(search_watch *watch)
 }
 
 /* A crash, a violation and a missed goal all make some line fail too, so a failed line comes
- * last. A run that was stopped stays VERDICT_INVALID. */
+ * last.  A run that was stopped before any of these stays VERDICT_INVALID. */
 static void describe_ending(search_watch *watch, const scenario_outcome *outcome)
 {
     const sim *t = watch->cluster;

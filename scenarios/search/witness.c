@@ -1,8 +1,9 @@
 /* witness.c - names the cause of a random run while that is played (see verdict.h).
  *
- * Its only use is to recognize a known cause cheaply.  So it skips all work that could not turn
- * a known cause into a new one.  Where it cannot be sure, it leaves its verdict
- * VERDICT_INVALID, and the run goes to search_judge(). */
+ * Its only use is to recognize a known cause cheaply.  So a known stall gets no grade if that
+ * cannot matter, and then only a sample of such runs waits on.  For some runs, such as the
+ * first stale read under a lease, it leaves its verdict VERDICT_INVALID, and they go to
+ * search_judge(). */
 #include "scenarios/search/circling.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/grade.h"

@@ -10,7 +10,7 @@
 static void fold_entry(uint64_t *hash, const sim_check *c, uint64_t index, const check_entry *e)
 {
     /* A loss may have given up any entry that was written before it (losses.c).  All of those
-     * get one value. */
+     * are hashed as released. */
     const bool precedes_loss = check_seq_of(e->written) < c->loss.seq;
     const check_standing standing =
         precedes_loss ? CHECK_RELEASED : check_entry_standing(c, index, e, /*rival=*/0);

@@ -26,7 +26,7 @@ const uint64_t sim_service_kinds =
  * latency.  These are heuristics; see has_stalled(). */
 enum {
     PATIENCE_AT_END = 1,  /* after a fault, to call a gap that is still open incomplete */
-    PATIENCE_AT_SKIP = 4, /* after a fault, to count skipped time as an outage */
+    PATIENCE_AT_SKIP = 4, /* after a fault, to count a skip as an outage, and in cut_gap() */
     PATIENCE_WITHOUT_FAULT = 10,
 };
 

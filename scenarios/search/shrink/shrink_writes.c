@@ -85,7 +85,7 @@ static bool try_amount(shrinker *s, size_t at, unsigned amount)
 }
 
 /* The search makes all writes distinct, and some long.  Most findings need neither.  A write
- * that cannot be "add 1" gets the next small number. */
+ * that cannot be "add 1" is tried with the next small number. */
 void shrink_simplify_writes(shrinker *s)
 {
     if (s->job->keeps_titles || try_all_writes_as_one(s))
