@@ -96,7 +96,7 @@ static bool never_supports(sim_message_kind kind)
 }
 
 /* A hosted engine need not have claims, or may have them for only some of its messages.  Then
- * the standard fields decide.  A message that has none of them is only possible support. */
+ * the standard fields decide.  A message that lacks them is at most possible support. */
 static void remember_unclaimed(const sim *t, const sim_node *node, const sim_event *event)
 {
     sim_annotations *a = node->annotations;

@@ -13,9 +13,9 @@
  * Where a change counts when it is durable, the others may commit it before this node's disk
  * has it.  Then the doubt ends when the node has learned of its write.
  *
- * n->late_change.index is the entry that is in doubt, or 0.  Where changes count when applied,
- * this file also keeps t->applied_members: the newest members that a node has reported without
- * doubt. */
+ * n->late_change.index is the entry that is in doubt, or 0.  It stays set when the timeout has
+ * passed, so ask sim_has_late_members().  Where changes count when applied, this file also
+ * keeps t->applied_members: the newest members that a node has reported without doubt. */
 #include "sim/node/node.h"
 
 static bool is_reported(const sim_node *n, const sim_membership *m)

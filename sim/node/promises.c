@@ -192,7 +192,7 @@ void sim_change_succeeded(sim *t, const sim_node *n, uint64_t id, bool is_confir
     if (change->term == NOT_JUDGED || !has_same_leader)
         return;
     if (sim_is_unfinished(n) || t->reuses_entry_ids)
-        return; /* a thread is stopped, or the run has had a forgery, a wipe or a recovery */
+        return; /* a thread is stopped or writes, or there was a forgery, wipe or recovery */
     if (is_requested_result(t, id, &after, is_confirmed))
         return;
     const sim_check_answer success = {.node = n->id, .request = id, .seq = t->seq};

@@ -88,7 +88,8 @@ search_verdict conformance_result_of(search_result class, const char *title,
     return result;
 }
 
-/* An excused finding is named after its excuse, and a failed line after its subject. */
+/* An excused finding is named after its excuse, and a failed line after its subject, unless it
+ * has reached its limit of events. */
 static const char *difference_title(const search_verdict *v)
 {
     if (search_is_finding(v->result))

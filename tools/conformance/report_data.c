@@ -158,7 +158,8 @@ static case_pass pass_of(const conformance *c, const junit_case *test)
 }
 
 /* Adds the case if it belongs to this pass.  A new finding fails it, a known one skips it, and
- * a difference passes it.  `cause` is NULL if the result has none that is shown. */
+ * a difference passes it.  `cause` is NULL if the result has none that is shown, and then any
+ * case that has run passes. */
 static void add_case(const conformance *c, const conformance_engine *e, const char *name,
                      const search_verdict *result, const conformance_cause *cause,
                      case_pass pass, junit_suite *suite)
