@@ -3,8 +3,8 @@
  *
  * Say a scenario expects a leader after 1 s, and the engine has none.  That alone is only a
  * difference.  So if Raft promises a write in that state, the worker makes an extra run of the
- * same steps, which gives the cluster ample time for one.  If that fails too, the answer is
- * "stuck", with the extra run's script.
+ * same steps, which gives the cluster ample time for one.  If none succeeds and nothing excuses
+ * that, the answer is "stuck", with the extra run's script.
  *
  * A program is kept between runs if it has `reset`.  A plug-in is judged in a new process each
  * time, so that its static variables and its damage to memory cannot reach the next run.  Only
@@ -165,8 +165,8 @@ static void repeat_here(void *data)
 }
 
 /* Plays the run again if the engine must repeat its runs.  If it takes another course, that
- * becomes the answer, and this returns true: `run` fails such an engine, and its causes might
- * not replay. */
+ * becomes the answer, and this returns true: the engine's causes might not replay.  `run` fails
+ * it too, but only warns if the runs repeat when each has a new process. */
 static bool report_if_not_repeated(task_state *state, repeated_run again)
 {
     if (!run_must_repeat(sim_engine_used()))
@@ -254,7 +254,7 @@ static void judge_scenario(task_state *state, const char *path, const scenario *
 {
     sim_text flat = {0};
     scenario_flatten(s, &flat);
-    /* A scenario that expects a violation gets no waivers, because it may await that rule. */
+    /* --waive is not applied to a scenario that expects a violation: it may await that rule. */
     const bool expects_violation = scenario_find_line(flat.at, SCENARIO_EXPECTS_VIOLATION);
     search_add_waivers(&flat, expects_violation ? 0 : state->space.waived);
     const search_trial trial = {

@@ -123,8 +123,8 @@ static bool precedes_first_leader(const import_summary *s, const import_incident
 
 /* The first election of a new or wholly restarted cluster always follows starts, so those are
  * no coincidences.  The cluster counts as such if several servers start before its first
- * leader. A single start before it is ignored only if the server is new: it has not run, and
- * logs a term of at most 1. */
+ * leader; those of all sections are counted together.  If only one does, its start is ignored
+ * only if the server is new: it has not run, and logs a term of at most 1. */
 static void ignore_cold_start(import_summary *s)
 {
     sim_set started = 0;

@@ -183,13 +183,13 @@ static void put_parts(const import_summary *s, const import_gap *gap, const char
         sim_text_format(out, "%s  … %zu more; list them with --all\n", indent, n - PARTS_MAX);
 }
 
-/* has_details: with the obstacles that the servers logged during the gap. */
+/* has_details: with the obstacles that import_obstacles_of() finds for the gap. */
 static void put_gap(const import_summary *s, const import_gap *gap, const char *indent,
                     bool all, bool has_details, sim_text *out)
 {
     const trace_period *first = gap->first, *last = gap->last;
     const uint64_t us = import_gap_us(gap);
-    /* If one period fills the gap, its servers are named in the gap's own line. */
+    /* If the first period fills the gap, its servers are named in the gap's own line. */
     const bool is_uniform = first == last || (us && trace_period_us(first) == us);
     sim_text_format(out, "%s%s", indent, first->proven ? "no leader" : "leader unknown");
     if (import_wall_us(first->from) && (!last->open || us))

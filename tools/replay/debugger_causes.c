@@ -61,7 +61,7 @@ static bool prefers_request(const trace *t, const trace_trail *of_request,
 }
 
 /* The first of these that exists wins:
- * 1. the trail that comes with the reason, which has one if it is about an outage or a bound;
+ * 1. the reason's own trail, which only a reason about an outage or a bound can have;
  * 2. the way of the event's request, or the way through the reason's events to its faults;
  * 3. the events that the reason cites, although they lead to no fault. */
 void debugger_begin_trail(debugger_outages *d, uint64_t seq)

@@ -1,5 +1,5 @@
 /* debugger_outages.c - tells the debugger's user of the outages that go on at an event: the
- * times in which no request of a client succeeds. */
+ * times in which a client's load is not served, as outages.h defines them. */
 #include "tools/replay/debugger_outages.h"
 #include "sim/base/memory.h"
 #include "tools/replay/debugger_causes.h"

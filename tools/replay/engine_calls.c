@@ -220,7 +220,7 @@ static bool agrees_up_to(const trace *t, const trace *again, uint64_t seq, sim_t
 
 /* The event that best shows what call i is about, or NULL.  A delivery or a timer is the first
  * event after its call has begun.  Other inputs precede their call, so they are sought back to
- * the previous call; there a command of the script will do, too. */
+ * the previous call.  In both cases, a command of the script will do, too. */
 static const trace_event *input_of(const trace *t, size_t i)
 {
     const uint64_t before = seen.calls[i].events_before;
