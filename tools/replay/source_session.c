@@ -25,7 +25,7 @@ static struct session {
     source_debugger kind;
     bool is_debugged;    /* by the user's own debugger */
     uint64_t calls_left; /* up to and including the wanted one */
-    int input;           /* becomes the standard input of the children */
+    int input;           /* becomes the standard input in start_child() */
     int arrival[2]; /* a pipe, which gets the function's address when the run is at the call */
 } session;
 

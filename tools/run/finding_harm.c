@@ -50,8 +50,7 @@ static void put_circumstances(const finding_run *f, const second_run *again, sim
         sim_text_put(out, ", although a quorum of the nodes is connected");
 }
 
-/* A failed probe that is not described by its request has one of two forms.
- * This one is "TEXT within 5s, although …; at the end, STATE". */
+/* Appends "TEXT within 5s, although …; at the end, STATE". */
 static void put_missed_deadline(const finding_run *f, const second_run *again, const char *text,
                                 sim_text *out)
 {
@@ -65,7 +64,7 @@ static void put_missed_deadline(const finding_run *f, const second_run *again, c
     sim_text_free(&state);
 }
 
-/* The other is "TEXT; after 5s, STATE". */
+/* Appends "TEXT; after 5s, STATE". */
 static void put_lasting_symptom(const finding_run *f, const char *text, sim_text *out)
 {
     const trace *t = f->ran->trace;

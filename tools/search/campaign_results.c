@@ -97,8 +97,8 @@ static void note_modes(const campaign *c, finding *f, const search_verdict *fail
 static void set_examples_max(const campaign *c, finding *f, const worker_message *found)
 {
     const search_verdict *v = &found->verdict;
-    /* One example is enough if it is not shrunk (not repeatable, or known), or if each trial of
-     * it is slow (a hang, or a process of its own). */
+    /* One example is enough if the failure is known or not repeatable, or if each trial of it
+     * is slow (a hang, or a process of its own). */
     if (!v->took_another_course && !f->known && !v->hung && !found->isolate)
         f->examples_max = worker_examples_max();
     if (campaign_is_compared_failure(c, f) && f->examples_max > CHECKED_EXAMPLES_MAX)
@@ -115,7 +115,7 @@ static void count_for_comparison(finding *f, const worker_message *found)
         f->own_seed = found->seed;
 }
 
-/* Makes the run an example of its finding, unless that has enough better ones. */
+/* Makes the run an example of its finding, unless that is graver or has enough better ones. */
 static void offer_example(const campaign *c, finding *f, const worker_message *found,
                           const sim_text *texts)
 {
@@ -149,7 +149,7 @@ static void record_failure(scheduler *all, const worker_message *found, const si
     finding *f = campaign_add_finding(c, v, found->side);
     const search_grade grade_before = f->grade;
     /* Which uncounted runs are made depends on the jobs.  So one serves only while the finding
-     * has no other example, and the first counted run replaces it. */
+     * has no other example, and the first counted run replaces it if that is repeatable. */
     if (found->is_uncounted && f->examples_n)
         return;
     earlier_file_read(c, f);
@@ -194,8 +194,8 @@ static void record_rule_trial(scheduler *all, const worker_message *found, const
         e->isolate = found->isolate;
 }
 
-/* Records that the new build is worse or better in a measure.  service.c has simplified the
- * scenario already. */
+/* Records that the new build is worse or better in a measure.  The scenario is not shrunk,
+ * because service.c has already tried to simplify it. */
 static void record_change(scheduler *all, const worker_message *found, const char *text,
                           const char *story)
 {

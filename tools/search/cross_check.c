@@ -35,7 +35,7 @@ typedef struct checker {
 
 /* ---- the same cause ---------------------------------------------------------------------- */
 
-/* Whether these are one crash at two lines of a function. */
+/* Whether these are one crash at two lines, which are not known to be in two functions. */
 static bool has_moved(const search_verdict *a, const search_verdict *b)
 {
     return search_differ_only_in_line(a->cause, b->cause) &&
@@ -134,7 +134,8 @@ static bool try_seed(checker *check, search_start *start, uint64_t seed)
 
 /* ---- variations -------------------------------------------------------------------------- */
 
-/* Parses the text as a flat one, with the low limit that a random run has for a `settle`. */
+/* Parses the text as a flat one.  Unless it limits `settle` itself, it gets the low limit of a
+ * random run. */
 static void read_without_blocks(const checker *check, const char *text, scenario_editor *out)
 {
     sim_text limited = {0};

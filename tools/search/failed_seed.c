@@ -6,7 +6,7 @@
 
 /* Whether the verdict of the second play contradicts the result `seen` of the first.
  *
- * A stuck run has repeated if its line fails again, even if the judge calls that only
+ * A stuck run has repeated if any line fails again, even if the judge calls that only
  * VERDICT_UNMET.  The run may be endless, or be a drill in which Raft promises no progress. And
  * of a wait for several nodes, the judge sees only the first that fails it, which may be
  * excused. */

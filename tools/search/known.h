@@ -12,6 +12,7 @@
  *     fails, and has no record     this failure, with a warning
  *
  * A file that passes hides only its records "while this passes".  Otherwise its bug is fixed.
+ * A failed expectation alone hides nothing, and a failure that has an excuse is not new.
  *
  * Even a correct library fails after a bad recovery, with the causes of real bugs.  So a file
  * with a recovery or a forged message hides only the failures of runs that have one too.  The
