@@ -54,7 +54,8 @@ static uint32_t needed_examples(const finding *f)
     return n;
 }
 
-/* The finding of the old build alone with this cause, or NULL. */
+/* The finding of the old build alone with this cause, or NULL.  It is NULL too if `f` has an
+ * excess (known.h), because the old build's findings have none. */
 static const finding *baseline_of(const finding_list *list, const finding *f)
 {
     return findings_find_with(list, f->cause.at, BUILD_OLD, f->excess);

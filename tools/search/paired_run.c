@@ -87,8 +87,8 @@ static bool suits_old_build(const paired_run *pair)
     return old->verdict.result != VERDICT_UNMET || old->verdict.endless;
 }
 
-/* Sets pair->on[side] from a play of the run's text.  That gets low limits of events, because
- * the other build's messages may circle. */
+/* Sets pair->on[side] from a play of the run's text.  Unless it continues a starting scenario,
+ * that gets low limits of events, because the other build's messages may circle. */
 static void judge_on(build_side side, const search_space *space, const search_run *run,
                      paired_run *pair)
 {

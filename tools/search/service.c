@@ -251,7 +251,7 @@ static const char *write_drill(comparison *drill_test, const search_run *run)
     return drill_test->text.at;
 }
 
-/* Whether the trial seeds give this much evidence for the claim. */
+/* Whether the trial seeds give this much evidence for the claim, and the change matters(). */
 static bool try_claim(comparison *drill_test, const search_run *run, claim c, double wanted)
 {
     const char *text = write_drill(drill_test, run);

@@ -210,7 +210,8 @@ static bool all_have_storage_errors(const json_t *examples)
     return true;
 }
 
-/* The failure that a stored finding stands for, as far as known_find() needs it. */
+/* The failure that a stored finding stands for, for known_find().  It has no excuse and no
+ * storage error, so a file that needs one of these does not hide it. */
 static search_verdict failure_of(const json_t *stored, const char *cause, const char *title)
 {
     search_verdict failure = {.grade = grade_of(stored)};

@@ -258,7 +258,7 @@ static bool applies_all(trial *a, const char *when)
 
 /* Gathers evidence for a trial that has failed.  n2 takes and restores a snapshot twice, with a
  * write in between.  The audit (sim/engines/outside/audit.h) watches this: if the two states
- * differ, the state machine got a command that the adapter did not report. */
+ * differ although no node has reported a command as applied, that report is missing. */
 static void restore_two_snapshots(trial *a)
 {
     if (!a->engine->snapshot)
