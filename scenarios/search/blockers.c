@@ -509,8 +509,12 @@ const search_blocker_info *search_blocker(const search_traffic *traffic, const s
     if (probe == MOVE_PROBE_FOLLOW)
         return following_blocker(traffic, cluster, leader, sim_next(wait->probe.nodes, 0),
                                  since);
-    return leader_blocker(traffic, cluster, leader,
-                          /*all_must_apply=*/probe == MOVE_PROBE_CATCH_UP, since);
+    const search_blocker_info *blocker = leader_blocker(
+        traffic, cluster, leader, /*all_must_apply=*/probe == MOVE_PROBE_CATCH_UP, since);
+    /* A voter that can reach the leader has nothing to answer if it does not hear it. */
+    const bool lacks_answers =
+        !is_quorum(cluster, sim_view_of(cluster, leader), search_neighbors(cluster, leader));
+    return !blocker && majority.has_cuts && lacks_answers ? &deaf_leader : blocker;
 }
 
 void search_put_step(const search_traffic *traffic, const sim *cluster, const search_wait *wait,

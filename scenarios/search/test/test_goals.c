@@ -431,6 +431,16 @@ START_TEST(only_what_raft_promises_is_demanded)
 }
 END_TEST
 
+/* n2 reaches the leader, but has nothing to answer. */
+START_TEST(a_leader_that_no_quorum_can_answer_is_blamed_for_staying)
+{
+    use_engine(NO_CHECK_QUORUM);
+    ck_assert_str_eq(
+        judge(PAIRED "cut n3 -> n1\ncut n1 -> n2\n" WRITE("1min")).cause,
+        "no progress, while some links are cut: a leader that hears no quorum stays in office");
+}
+END_TEST
+
 START_TEST(runs_await_a_write_without_another_one)
 {
     static search_run run;
@@ -534,6 +544,7 @@ int main(void)
     TCase *all = tcase_create("all");
     tcase_add_loop_test(suite_slow_cases(suite), each_goal_finds_its_fault, 0, COUNT(faults));
     tcase_add_loop_test(all, only_what_raft_promises_is_demanded, 0, COUNT(failures));
+    tcase_add_test(all, a_leader_that_no_quorum_can_answer_is_blamed_for_staying);
     tcase_add_test(all, runs_await_a_write_without_another_one);
     tcase_add_test(all, a_shrunk_stale_read_misses_a_write);
     tcase_add_test(all, a_follower_may_redirect_unless_the_engine_declares_its_reads);
