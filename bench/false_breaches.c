@@ -20,11 +20,16 @@ typedef struct totals {
     uint64_t runs, events, accused_runs;
 } totals;
 
+static bool is_hashicorp(void)
+{
+    return strcmp(sim_engine_used()->name, "hashicorp") == 0;
+}
+
 /* hashicorp/raft has real races, and real faults after a storage error (docs/findings.md).  So
  * a rule that it breaks after one of these may be a true finding. */
 static uint64_t events_to_judge(const trace *t)
 {
-    const bool has_faults = strcmp(sim_engine_used()->name, "hashicorp") == 0;
+    const bool has_faults = is_hashicorp();
     for (uint64_t n = 0; n < t->events_n; n++) {
         if (t->events[n].kind == SIM_EVENT_PROCEED)
             return n;
@@ -32,6 +37,22 @@ static uint64_t events_to_judge(const trace *t)
             return t->events[n].cause - 1; /* without the step that has got the error */
     }
     return t->events_n;
+}
+
+/* sim/engines/hashicorp/found/remarks/candidate_follows_leader.scenario shows this one. */
+static bool is_documented(const trace *t, const trace_breach *breach)
+{
+    return is_hashicorp() && strcmp(breach->rule->name, "candidate_follows_leader") == 0 &&
+           trace_envelope_of(&t->events[breach->seq - 1])->rpc == TRACE_RPC_SNAPSHOT;
+}
+
+/* The first breach that is not documented, or NULL. */
+static const trace_breach *first_accusation(const trace *t, const trace_breaches *found)
+{
+    for (size_t i = 0; i < found->n; i++)
+        if (!is_documented(t, &found->at[i]))
+            return &found->at[i];
+    return NULL;
 }
 
 /* The beginning of a scenario may be invalid, if a line of it needs a later one. */
@@ -55,10 +76,11 @@ static void judge_text(uint64_t seed, const sim_text *text, bool is_whole, total
         trace_breaches_find(ran.trace, events, &found);
     sum->runs++;
     sum->events += ran.trace->events_n;
-    if (found.n)
-        printf("seed %" PRIu64 ", E%" PRIu64 ", %s: %s\n", seed, found.at->seq,
-               found.at->rule->name, found.at->deed);
-    if (found.n && !sum->accused_runs++)
+    const trace_breach *breach = first_accusation(ran.trace, &found);
+    if (breach)
+        printf("seed %" PRIu64 ", E%" PRIu64 ", %s: %s\n", seed, breach->seq,
+               breach->rule->name, breach->deed);
+    if (breach && !sum->accused_runs++)
         fputs(text->at, stderr);
     trace_breaches_free(&found);
     run_free(&ran);
