@@ -159,11 +159,11 @@ static void follow_request(const walk *w, const trace_event *response, uint32_t 
     }
 }
 
-/* A membership comes from the node that first put it into force, however it has traveled. */
+/* A membership comes from the node that first put it into force. */
 static void follow_membership(const walk *w, const trace_event *e, uint32_t distance)
 {
     if (!e->as->config.index)
-        return; /* it comes from no entry */
+        return; /* it names no entry, as when it comes from a snapshot */
     uint64_t first = e->seq;
     for (sim_id id = 1; id <= w->t->header.nodes_n; id++) {
         uint64_t seq = first;
@@ -238,7 +238,7 @@ static bool appends_index(const trace_event *append, uint64_t index)
            index - append->as->append.index < append->as->append.n;
 }
 
-/* Whether the event appends, before the failure, at an index that one of the facts names. */
+/* Whether the event appends, before the failure, at an index of d->evidence. */
 static bool writes_evidence(const walk *w, const trace_event *e)
 {
     return e->kind == SIM_EVENT_APPEND && e->seq < w->d->failure &&

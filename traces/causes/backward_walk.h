@@ -3,8 +3,8 @@
 #define TRACES_CAUSES_BACKWARD_WALK_H
 #include "traces/causes/dependencies.h"
 
-/* Starts at each event that has a distance, so it can run again after more have got one.  It
- * needs the failure, the facts and the steps of `d`. */
+/* Starts at each event that has a distance and is no failure, so it can run again after more
+ * have got one.  It needs the failure, the facts, the evidence and the steps of `d`. */
 void walk_backward(trace_model *model, trace_dependencies *d);
 
 /* Whether the step takes a reply, and does nothing but send, if anything. Such a step adds no

@@ -45,7 +45,7 @@ typedef struct fault_history {
     trace_model *model;
     server_history at[SIM_NODES_MAX + 1];
     sim_id elected;          /* the winner of the last election */
-    uint64_t first_selected; /* the first event of a server that the pass finds selected */
+    uint64_t first_selected; /* the first event of any server that the pass finds selected */
 } fault_history;
 
 static bool is_selected(const fault_history *h, uint64_t seq)
@@ -165,7 +165,7 @@ static void blame_write_fault(const fault_history *h, const write_fault *fault)
 }
 
 /* Notes which write faults are in force, and blames one that has just ended, if it has met a
- * write. */
+ * write and a selected event. */
 static void follow_write_faults(fault_history *h, sim_id id)
 {
     for (trace_fault_kind kind = 0; kind < TRACE_FAULT_COUNT; kind++) {
@@ -229,7 +229,7 @@ static void blame_faults(fault_history *h, const trace_event *e)
     }
 }
 
-/* Whether the message has the entry that the violation's first fact names. */
+/* Whether the message has an entry at the index that the violation's first fact names. */
 static bool carries_evidence(const fault_history *h, const trace_event *e)
 {
     const trace_fields f = trace_event_fields(e);
@@ -302,7 +302,7 @@ void blamed_faults_add(const trace *t, trace_dependencies *d)
             blame_healing(h, e);
         trace_model_step(h->model);
         remember_history(h, e);
-        /* In imported logs, such a fault can end without a disk event. */
+        /* In imported logs, a write fault can end without a disk event. */
         if (e->node_id && (e->kind == SIM_EVENT_DISK || t->imported))
             follow_write_faults(h, e->node_id);
         const uint64_t step = d->step[e->seq];

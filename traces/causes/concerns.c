@@ -230,7 +230,7 @@ static void wait_for_copy(finder *f, const trace_contacts *known, sim_id id)
     wait_in_office(f, TOPIC(NO_COPY) | TOPIC(ENTRY), id, has, /*needs=*/0);
 }
 
-/* The leader has not committed this index.  Either it ignores a quorum, or copies are missing
+/* The leader has not committed this index.  It may ignore a quorum, or copies may be missing
  * that it could make. */
 static void wait_for_quorum(finder *f, const trace_contacts *known, uint64_t index)
 {
@@ -358,14 +358,14 @@ static sim_id node_named(const finder *f, const char *name)
 }
 
 /* `n1 leader`, `leader n1`, `leader`, `leader other than n1`, or `n2 follows n1`.  about: the
- * node with which the condition begins, or 0. */
+ * node with which the condition begins, or else the present leader, or 0. */
 static void add_wanted_leader(finder *f, const trace_part *part, sim_id about)
 {
     const bool follows = trace_field_asked(part) == SIM_STATE_LEADER;
     const bool is_own_role = !follows && !*part->wanted;
     const sim_id wanted = is_own_role ? about : node_named(f, part->wanted); /* 0: any node */
     if (follows && f->leader && (!wanted || wanted == f->leader)) {
-        /* The right node leads, and the follower does not know it. */
+        /* There is a leader, and no other is wanted.  The follower may not have heard it. */
         if (sim_has(partners_of(f, f->leader), about))
             wait_in_office(f, TOPIC(NO_HEARTBEAT) | TOPIC(TERM), about, /*has=*/0, /*needs=*/0);
     } else if (wanted && was_deposed(f, wanted)) {
@@ -375,8 +375,8 @@ static void add_wanted_leader(finder *f, const trace_part *part, sim_id about)
     }
 }
 
-/* `n2 commit 5`, and the same for the last, durable and applied index.  wanted 0: the condition
- * has no plain number. */
+/* `n2 commit 5`, and the same for the last, durable and applied index.  wanted 0: there is no
+ * index to reach, as with `at most`. */
 static void add_index(finder *f, sim_id id, uint32_t field, uint64_t wanted, bool is_unwanted)
 {
     const trace_node *n = trace_model_node(f->model, id);

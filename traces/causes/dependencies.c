@@ -35,7 +35,7 @@ static void read_facts(const trace_event *violation, trace_dependencies *d)
     d->facts[1] = violation->as->violation.other_seq;
     for (int i = 0; i < 2; i++)
         d->evidence[i] = trace_violation_index(violation, i);
-    /* A lower second index names no entry of interest.  It only says where a server stopped. */
+    /* A lower second index is left out.  It often says only where a server's log ends. */
     if (d->evidence[1] < d->evidence[0])
         d->evidence[1] = 0;
 }
@@ -171,8 +171,8 @@ static bool was_stopped(const trace *t)
     return t->complete && *trace_or_empty(t->footer.why);
 }
 
-/* Whether `why` explains the run's first failure or, without one, its end: a wait, a command
- * that has failed, or logs that may end without a leader. */
+/* Whether `why` explains a wait, a command that has failed, or imported logs that may end
+ * without a leader. */
 static bool explain_final_wait(const trace *t, trace_waiting *why)
 {
     if (t->imported)
@@ -209,7 +209,7 @@ static void allocate_distances(const trace *t, trace_dependencies *d)
     d->distance = memset(sim_alloc(n), TRACE_UNRELATED, n);
 }
 
-/* Without its waiver, such a breach would have ended the run, so its step is always shown. */
+/* Without its waiver, a breach would have ended the run, so reports prefer its step. */
 static void add_waived_breaches(const trace *t, trace_dependencies *d)
 {
     if (!trace_waivers(t))
@@ -343,7 +343,7 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
         return;
     allocate_distances(t, out);
 
-    /* If the run has gone on after a violation, that is the cause of all later failures. */
+    /* If the run has gone on after a violation, all later failures are blamed on that. */
     const trace_event *passed = trace_passed_violation(t);
     const uint64_t last = passed ? passed->seq : t->events_n;
     const trace_event *violation = NULL; /* the first */

@@ -5,14 +5,15 @@
  *     bool strong = trace_depends_on(&d, e->seq);
  *     trace_dependencies_free(&d);
  *
- * Reports, the debugger, pages and pictures all show this one result. It follows messages and
+ * Reports, the debugger, pages and pictures all ask here.  The search follows messages and
  * quorums, the steps that wrote or destroyed the state that those steps used, and the faults
  * that touched them. It reads only events, so it works for every engine and for stored traces.
  * It does not prove that an event was necessary. Memory is linear in the events.
  *
  * A step is what one server did for one input. It is named by the seq of its first event.
  * The facts of a violation are the two events that contradict each other, such as two elections
- * in one term.  Its evidence is the log indexes that they name. */
+ * in one term.  Its evidence is the log indexes that they name, without the second if that is
+ * lower. */
 #ifndef TRACES_CAUSES_DEPENDENCIES_H
 #define TRACES_CAUSES_DEPENDENCIES_H
 #include "sim/checker/waivers.h"
@@ -75,7 +76,7 @@ typedef struct trace_dependencies {
     uint64_t end;          /* the seq at which the run first failed or is stuck; else 0 */
     uint64_t failure;      /* that the rest is about: the first violation, else `end` */
     uint64_t facts[2];     /* the seq of the first violation's facts; 0: none */
-    uint64_t evidence[2];  /* the log index that each of these facts names; 0: none */
+    uint64_t evidence[2];  /* by fact: its log index (see above); 0: none */
     uint64_t compaction;   /* a snapshot behind which a restart has lost all entries, or 0 */
     trace_waiting waiting; /* at `end`; it has no lines unless the run is stuck */
     trace_loss losses[TRACE_LOSSES_MAX]; /* of what the failure is about, oldest first */

@@ -2,8 +2,8 @@
  *
  * One pass goes backward, and collects the "influential" servers: those whose state can still
  * reach the failure, or decide whether a later line can be carried out.  For example, if n5 is
- * isolated to the end and nothing later depends on it, `snapshot n5` is idle. idle_lines.h
- * lists all cases. */
+ * isolated to the end and nothing later depends on it, `snapshot n5` is idle.  See
+ * idle_lines.h. */
 #include "traces/causes/idle_lines.h"
 #include "sim/base/memory.h"
 #include "traces/model/typed_fields.h"

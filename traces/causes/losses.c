@@ -90,9 +90,8 @@ static bool decides_expectation(const loss_search *s, const trace_loss *loss)
            s->d->distance[s->d->step[loss->seq]] == 0;
 }
 
-/* Whether the loss matters even if no fact names what was lost.  It does if it decides the
- * failed expectation.  And Raft need not survive the loss of durable data, so that matters
- * whenever the server plays a part afterwards. */
+/* Two reasons to keep a loss that no fact names: it decides the failed expectation, or it takes
+ * durable data from a server that plays a part afterwards.  Raft need not survive that. */
 static bool always_matters(const loss_search *s, const trace_loss *loss)
 {
     return decides_expectation(s, loss) ||
@@ -143,8 +142,8 @@ static sim_entry_id lost_evidence(const loss_search *s, const trace_loss *loss)
     return (sim_entry_id){0};
 }
 
-/* The newest membership entry that a node of the facts has lost, if the violation can come from
- * wrong members.  Index 0: none. */
+/* The newest membership entry that a node of the facts has lost, if "Election Safety" or "known
+ * learners" is violated.  Index 0: none. */
 static sim_entry_id lost_membership(const loss_search *s, const trace_loss *loss)
 {
     const bool is_about_members =
@@ -264,8 +263,8 @@ static bool lost_promise_matters(const loss_search *s, const trace_loss *loss)
         is_term_of_facts |= loss->term == s->terms[i] || loss->term == s->entries[i].term;
     if (!is_term_of_facts || r->last_part < loss->seq)
         return false;
-    /* A crash may take a promise that no other server has heard of.  That is named only if the
-     * server itself has a part in a violation of Election Safety. */
+    /* A crash may take a promise that no other server has heard of.  That can still explain the
+     * server's own part in a violation of Election Safety. */
     if (loss->cause == TRACE_LOSS_CRASH && !r->told)
         return is_of_fact && violates(s, "Election Safety");
     return true;
@@ -340,7 +339,7 @@ static void compare(loss_search *s, const trace_event *e)
 {
     trace_model_seek(s->before, e->seq - 1);
     trace_loss loss = {.seq = e->seq, .cause = cause_of(s, e), .node = e->node_id};
-    /* A tear is the event after its crash. */
+    /* For a torn write, cause_of() has found the tear in the next event. */
     trace_model_seek(s->after, loss.cause == TRACE_LOSS_TORN_WRITE ? e->seq + 1 : e->seq);
     if (can_take_promises(s, e)) {
         trace_loss promise = loss;

@@ -17,7 +17,7 @@ static uint32_t rank_of(const trace *t, const trace_dependencies *d, uint64_t se
     if (d->step[seq] != seq || d->distance[seq] >= DISTANCE_FAR || trace_is_failure(e))
         return NOT_LISTED;
     if (e->kind == SIM_EVENT_COMMAND && seq < t->events_n && e[1].cause == seq)
-        return NOT_LISTED; /* it is shown with the step that it has caused */
+        return NOT_LISTED; /* the step that it has caused stands for it */
     if (trace_handles_request(d, seq))
         return RANK_NEAREST;
     uint32_t rank = RANK_NEAREST + d->distance[seq];

@@ -66,7 +66,7 @@ static bool is_further(const trace_dependencies *d, const trace_breach *b,
     /* The other rules build on those of Figure 2, so their breach may be a mere consequence. */
     if (b->rule->is_in_figure_2 != other->rule->is_in_figure_2)
         return b->rule->is_in_figure_2;
-    /* Elections repeat, so time does not order omissions.  Their topics do: a missing commit is
+    /* Elections repeat, so omissions are ordered by topic before time: a missing commit is
      * further than a missing vote, and any omission is further than a wrong deed. */
     if (b->topic != other->topic &&
         (trace_topic_is_omission(b->topic) || trace_topic_is_omission(other->topic)))

@@ -270,7 +270,7 @@ static bool may_acknowledge_more(const review *r, const server *s, uint64_t matc
 static bool may_acknowledge_less(const review *r, const server *s, const trace_fields *f,
                                  uint64_t match)
 {
-    /* If the request begins below the server's commit index or snapshot, any answer passes.
+    /* If the request begins below the server's commit index or snapshot, a lower index passes.
      * etcd raft then answers with its commit index, which it may not have reported yet. */
     const trace_node *before = &s->reaction.before;
     const bool names_commit = may_be_commit_index(r, s, match) && f->prev.index < match;

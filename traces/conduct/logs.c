@@ -1,10 +1,10 @@
 /* logs.c - checks the changes of a server's log that cannot be compared with one AppendEntries.
  *
- * These rules judge by all that the server has received, so they also hold for a snapshot, for
- * a restart, and for a "late" step.  That is one whose input is unknown, because the library
- * batches or defers inputs, or because a thread was stopped and goes on much later.  Other
- * steps are left to appends.c and replication.c.  review.h defines the words.  A name in
- * capitals is a legal style of tests/engines/styles/style.h. */
+ * Such a change comes from a snapshot, a restart or a "late" step.  That is one whose input is
+ * unknown, for example because the library batches or defers inputs, or because a thread was
+ * stopped and goes on much later.  For ordinary steps, see appends.c and replication.c.
+ * review.h defines the words.  A name in capitals is a legal style of
+ * tests/engines/styles/style.h. */
 #include "traces/conduct/review.h"
 
 /* Notes the entries that a leader has offered the server. */
@@ -155,8 +155,8 @@ static void judge_late_request(review *r, server *s, const trace_event *send)
     }
 }
 
-/* A promise is an acknowledgment, or a leader's commit: both say that the server has saved the
- * entries up to this index. */
+/* A promise is an acknowledgment, or a leader's commit: both are taken to mean that the server
+ * has saved the entries up to this index. */
 static uint64_t promised_by(const trace_event *e)
 {
     return e->kind == SIM_EVENT_COMMIT ? e->as->range.to : trace_event_fields(e).match;
