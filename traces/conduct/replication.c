@@ -1,9 +1,9 @@
 /* replication.c - checks, in a trace, a leader's log and what the leader sends to the others.
  *
- * A request that is sent is compared with the leader's log at once.  A request that is missing
- * is harder to see, because a leader may send late.  So the leader has four duties to each peer
- * (`progress` in review.h), which its requests close, and which are held against it if they
- * stay open.  For example:
+ * A request that is sent is compared with the leader's log at the end of the reaction.  A
+ * request that is missing is harder to see, because a leader may send late.  So the leader has
+ * duties to each peer (`progress` in review.h), which are held against it if they stay open.
+ * For example:
  *
  *     n2 refuses a request that follows index 5    opens the duty `retry`, with index 5
  *     n1 sends n2 a request that follows index 4   closes it
@@ -66,8 +66,8 @@ static void note_request(server *s, const trace_event *send)
             p->retry = (duty){0};
         return;
     }
-    /* The trace does not show what any other request brings, so that counts in the leader's
-     * favor.  But an AppendEntries with a commit index and no `prev` is only a heartbeat. */
+    /* Any other request may bring what the follower lacks, so it counts in the leader's favor.
+     * But an AppendEntries with a commit index and no `prev` is only a heartbeat. */
     const bool is_only_heartbeat = is_append && f.has_commit && !f.has_prev;
     if (!is_only_heartbeat)
         p->entries = p->retry = (duty){0};
@@ -122,7 +122,8 @@ static bool may_stay_at(const reaction *re, const progress *p, uint64_t prev)
     return prev <= trace_fields_of(re->message).match || prev <= p->acknowledged_max;
 }
 
-/* Opens the duty to retry, if the logs do differ, and the leader does not step back at once. */
+/* Opens the duty to retry, if the logs do differ, unless the leader steps back at once or has
+ * an excuse. */
 static void note_refusal(const review *r, server *s)
 {
     const reaction *re = &s->reaction;

@@ -8,11 +8,12 @@
  * By history.  What a server does must follow from all that it has ever received: no leader
  * without the votes of a majority.  This holds in every design.
  *
- * By a reaction.  That is an input with all that the server does until its next input.  If it
- * had no write pending at the start, the input is in no `busy` batch, and the engine is never
- * seen to put inputs aside, then those effects belong to that input alone. If it also has none
- * pending at the end, the reaction is complete, and what is missing from it was omitted: the
- * deciding vote made no leader.
+ * By a reaction.  That is an input with all that the server does until its next input.  If
+ * nothing hindered it at the start, such as a pending write, the input is in no `busy` batch,
+ * and the engine is never seen to put inputs aside, then those effects belong to that input
+ * alone.  If nothing hinders it at the end either, and the run does not break off there, the
+ * reaction is complete, and what is missing from it was omitted: the deciding vote made no
+ * leader.
  *
  * By a duty.  A commit or an apply may be reported late, and a heartbeat is due only in time. A
  * duty remembers the step in which it arose.  That step is accused once the server has had
@@ -24,11 +25,11 @@
  * Most excuses are named predicates, whose comment gives the legal behavior and its test. A
  * name in capitals is a style of tests/engines/styles/style.h, and "habit" refers to
  * tests/engines/habit_engine.py. bench/false_breaches.c judges random runs, also those of the
- * styles. An excuse that names no test is a precaution, which no known run needs.
+ * styles.
  *
  * A server with a stopped thread, or with a handler that has not returned, is judged only by
- * history. A storage error excuses what the server omits in that step or an earlier one, and
- * its stepping down until it restarts, but not what it confirms. */
+ * history. A storage error excuses what the server omits in that step, its open duties, and its
+ * stepping down until it restarts, but not what it confirms. */
 #ifndef TRACES_CONDUCT_REVIEW_H
 #define TRACES_CONDUCT_REVIEW_H
 #include "sim/checker/rules.h"
@@ -80,7 +81,7 @@ typedef struct progress {
     uint64_t sent;                               /* the highest index of any request */
     const trace_event *last_sent;
     bool is_answered;   /* last_sent is */
-    bool is_installing; /* it has been sent a snapshot, and has acknowledged no index since */
+    bool is_installing; /* it has been sent a snapshot, and no yes since has had a `match` */
     const trace_event *idle_timer; /* the first heartbeat timer since last_sent */
     duty heartbeat;                /* to send it any request */
     duty entries;                  /* to send it the new entries, from `index` on */
@@ -133,7 +134,7 @@ typedef struct server {
     uint64_t unreadable_up_to[SIM_NODES_MAX + 1];
     uint64_t asked_in[SIM_NODES_MAX + 1]; /* by candidate: the highest term */
     calls calls[SIM_NODES_MAX + 1];       /* by peer */
-    const trace_event *contact;           /* the latest message that may be a leader's */
+    const trace_event *contact;           /* see start_of_guard() in votes.c */
     event_list timer_restarts;            /* inputs that had to restart its election timer */
 
     /* Its elections. */

@@ -120,8 +120,8 @@ static bool may_resign_on_message(const reaction *re)
          * candidate may give up when voters refuse. */
         return sends || (is_current && m->answer != TRACE_YES);
     }
-    /* A server that leaves the request unanswered may have resigned for a reason of its own,
-     * such as a lease that has run out.  And a leader's request ends a campaign. */
+    /* A server that sends nothing may have resigned for a reason of its own, such as a lease
+     * that has run out.  And a leader's request ends a campaign. */
     return !sends || (is_current && m->rpc != TRACE_RPC_VOTE);
 }
 

@@ -12,7 +12,8 @@ static sim_id vote_of(const review *r, const trace_node *n)
     return (sim_id)(trace_node_of(r->t, n->vote) + 1);
 }
 
-/* The server's latest contact with a leader, or its boot if that is later; or NULL. */
+/* The latest of the server's boot, its own step-down as leader, and the arrival of a message
+ * that may be a leader's; or NULL. */
 static const trace_event *start_of_guard(const server *s)
 {
     return s->contact > s->boot ? s->contact : s->boot;
@@ -197,8 +198,8 @@ static bool owes_vote(const review *r, const server *s, sim_id earlier_vote)
            !re->input->as->message.ignored;
 }
 
-/* Unlike may_guard_at_delivery(), this also judges a library with its own clock.  That may
- * guard for longer than the options say (habit rests), so the limit is twice the timeout. */
+/* Unlike may_guard_at_delivery(), this also judges a library with its own clock.  The limit of
+ * twice the timeout is a heuristic. */
 static bool may_guard_against_pre_vote(const review *r, const server *s)
 {
     const reaction *re = &s->reaction;

@@ -24,15 +24,15 @@ static bool has_left(const investigation *in, sim_id id)
     return in->servers[id].away.campaigns && sim_has(in->logged, id);
 }
 
-/* Whether the server has followed the present leader, as far as its log shows. */
+/* Whether the server may have followed the present leader: no line shows the opposite. */
 static bool has_joined(const investigation *in, sim_id id)
 {
     const uint64_t term = in->servers[id].term;
     return !sim_has(in->never_followed, id) && !(term && term < in->led->term);
 }
 
-/* Whether no other server has left the leader, and at least one would have logged that: it is
- * between two lines of its log, and is not down. */
+/* Whether no other server with a log has left the leader or moved on, and at least one would
+ * have logged that: it is between two lines of its log, and is not down. */
 static bool is_only_one_away(const investigation *in, sim_id id)
 {
     bool other_runs = false;
@@ -122,7 +122,7 @@ static void read_request_at_leader(absence *a, const trace_event *arrival)
         a->answered = true;
 }
 
-/* A follower that receives the first request and a later one, and has still not left, shows
+/* A follower that receives the first request and a later one, and has still not left, suggests
  * that the leader was heard in between. */
 static void read_request_at_follower(const investigation *in, absence *a,
                                      const trace_event *arrival)
@@ -183,8 +183,8 @@ static void read_arrival(investigation *in, const trace_event *e)
         in->timeout_now = e;
 }
 
-/* Whether a server that is still in the leader's term gives up its pre-vote, or names the
- * leader. */
+/* Whether a server that has not moved on gives up its pre-vote, or names the leader while it
+ * does not campaign. */
 static bool returns_to_leader(const investigation *in, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_ROLE)
@@ -194,8 +194,8 @@ static bool returns_to_leader(const investigation *in, const trace_event *e)
            !sim_has(in->campaigning, e->node_id) && !in->servers[e->node_id].moved_on;
 }
 
-/* A broken link that ends no leadership is reported if it is proven, or if this server was the
- * only one away at each of its campaigns. */
+/* The server has returned or restarted. Its broken link is reported if it is proven, or if this
+ * server was the only one away at each of its campaigns. */
 static void end_absence(investigation *in, sim_id id)
 {
     absence *a = &in->servers[id].away;

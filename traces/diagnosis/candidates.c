@@ -80,8 +80,8 @@ static bool shows_leader(const investigation *in, const trace_event *e)
             (trace_observes(e, SIM_OBSERVED_LEADER) && e->as->text.peer == in->led->leader));
 }
 
-/* Whether this is a refusal by a server that still follows. Without a leader, that server would
- * have timed out too. So the refusal suggests a leader, but does not prove it. */
+/* Whether this is the note of a refusal by a server that still follows. Without a leader, that
+ * server would have timed out too. So the refusal suggests a leader, but does not prove it. */
 static bool is_refusal_by_follower(const investigation *in, const trace_event *e)
 {
     const watched_server *s = &in->servers[e->node_id];

@@ -5,7 +5,8 @@
 enum { MOMENT_US = 1000 };
 
 /* A follower that has long been cut off is a bystander when the leader fails later, and others
- * leave too. Long means more than two campaigns whose requests reached nobody. */
+ * leave too. This needs the leader's log. Long means more than two campaigns, of which none
+ * promptly reached a follower, and the first did not reach the leader. */
 static sim_set bystanders(const change *c)
 {
     const investigation *in = c->in;
@@ -150,8 +151,8 @@ static const trace_event *first_leader_event(const change *c)
     return last ? last : c->resigned;
 }
 
-/* Reads the leader's log through its leadership, and a little further: a stalled server logs
- * the cause only when it wakes up. A start or a campaign begins another story. */
+/* Reads the leader's log to the end of its leadership, and a little further: a stalled server
+ * logs the cause only when it wakes up. A start or a campaign begins another story. */
 static void read_leader(change *c)
 {
     latest_requests requests[SIM_NODES_MAX + 1] = {{0}};

@@ -17,7 +17,7 @@ typedef struct change {
     const trace_event *at; /* the leader's own end, the next leadership, or the last event */
     sim_id leader;
     /* From the followers' own logs, apart from the bystanders() of change_evidence.c. */
-    sim_set absent;          /* they campaign */
+    sim_set absent;          /* they have campaigned, and not returned or restarted */
     sim_set loyal;           /* they ran, and followed the leader until `at` */
     sim_id first_absent;     /* the one that campaigned first, or 0 */
     const trace_event *left; /* the first sign that a follower has left, or NULL */

@@ -57,8 +57,8 @@ static bool is_part_of_gap(const trace_diagnosis *change, const trace_diagnosis 
            (change->cause == TRACE_CAUSE_STOP && sim_has(gap->servers, change->server));
 }
 
-/* Reports why no leader followed the last one. A leader that fails together with its majority
- * is one incident. A leader that was shut down before the others failed is two. */
+/* Reports why no leader followed the last one. That may replace the diagnosis of the leader's
+ * end, but a proven stop of the leader stays an incident of its own. */
 static void add_gap(investigation *in)
 {
     const trace_diagnosis *change = in->change ? &in->found->at[in->change - 1] : NULL;
@@ -91,8 +91,8 @@ static const trace_leadership *next_in_office(const investigation *in,
     return l < end && l->began < in->end ? l : NULL;
 }
 
-/* Whether the leader seems to be a quorum by itself. Without a list of voters, that is so if
- * its win directly follows its own campaign, with no vote in between. */
+/* Whether the leader seems to have needed no other vote: the logged quorum is 1, or no list of
+ * voters has been read yet, and its win directly follows its own campaign. */
 static bool won_alone(const investigation *in)
 {
     const trace_event *won = in->led->began;

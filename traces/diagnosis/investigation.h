@@ -2,8 +2,9 @@
  *
  * diagnoses.c reads the events once, in order. absences.c keeps what the followers have done
  * under the present leader, and when that leadership is over, change_evidence.c and
- * leader_changes.c name the cause. majorities.c, configuration.c and members.c follow what does
- * not depend on a leadership, and candidates.c the elections that change nothing.
+ * leader_changes.c name the cause. majorities.c follows the elections that reach no majority,
+ * and may replace that cause. candidates.c follows the elections that change nothing, and
+ * configuration.c and members.c find servers that are misconfigured or broken.
  *
  * An event is a server's own if it comes from that server's log, and a note is an event that
  * only reports something. A follower has left the leader once it campaigns. It has moved on
@@ -96,7 +97,7 @@ typedef struct watched_server {
     const trace_event *raised;      /* its campaign for the term that it is still in, or NULL */
     const trace_event *timeout;     /* its latest one */
     const trace_event *moved_on;    /* it has entered a term above the present leader's */
-    const trace_event *missing;     /* the latest report that it cannot be reached */
+    const trace_event *missing;     /* a report that it cannot be reached; see majorities.c */
     const trace_event *nonvoter; /* its note that it is one, unless it has had a leader since */
     uint64_t term;               /* by its own log; 0: unknown */
     sim_set unreachable, refusing;        /* by its own reports; `refusing` seem to be down */
@@ -149,7 +150,7 @@ static inline bool diagnosis_is_after(const trace_event *later, const trace_even
            later->at_us > earlier->at_us + us + (whole_seconds ? 1000000 : 0);
 }
 
-/* Whether `later` follows `earlier` by more than a prompt reaction takes. */
+/* Whether the stamps show that `later` came too long after `earlier` for a prompt reaction. */
 static inline bool diagnosis_is_well_after(const trace_event *later, const trace_event *earlier)
 {
     return diagnosis_is_after(later, earlier, TRACE_PROMPT_US);

@@ -260,7 +260,7 @@ static trace_diagnosis repeated_timeouts(const change *c)
                              sim_count(c->absent) > 1 || c->led->may_continue;
         if (!d.cause || !matters || c->at->at_us - a->latest->at_us > RELATED_US)
             continue;
-        /* If others have left too, a mere suggestion needs the leader's own log. */
+        /* If others have left too, a mere suggestion needs a later request at the leader. */
         const bool others_left = (c->absent & ~sim_one(id)) != 0;
         if (!d.proven && others_left && !a->at_leader.later)
             continue;

@@ -1,8 +1,9 @@
 /* majorities.c - finds the elections that fail because their candidate reaches no majority.
  *
  * Such a candidate may be the only server that is cut off, and a healthy cluster logs nothing.
- * Its log alone therefore proves no cause. That needs more: the missing servers stop or start
- * again, a majority fails in the same way, or the candidate had led until it lost its quorum.
+ * Its failed elections alone therefore prove no cause. That needs more: the missing servers
+ * stop or start again, so many fail in the same way that the rest is no majority, or the
+ * candidate had led until it lost its quorum.
  *
  * For example, n1 asks n2 and n3 for their votes, gets no answer, and campaigns again. If n2
  * and n3 have logged their stops, a majority is down. Such a finding is offered as the
@@ -109,7 +110,7 @@ static were_down judge_silence(const investigation *in, const candidacy *c, sim_
             return DID_NOT_MATTER;
         e = diagnosis_next_own(in, e);
     }
-    return MAY_HAVE_BEEN_DOWN; /* its log ends or starts anew too early to tell */
+    return MAY_HAVE_BEEN_DOWN; /* the lines that were read do not tell */
 }
 
 /* The first failed election of the series, unless one of the servers still logged after it.
@@ -172,8 +173,7 @@ static void look_for_down_servers(investigation *in, const trace_event *now)
 
 /* ---- elections ---- */
 
-/* Cites the latest report that each server is missing. The first place is left for the
- * election. */
+/* Cites a report that each server is missing. evidence[0] is left for the election. */
 static void cite_reports(const investigation *in, sim_set servers, trace_diagnosis *d)
 {
     size_t n = 1;
@@ -222,9 +222,9 @@ static void find_deaf_leader(investigation *in, sim_id id)
             .evidence = {old->ended->resigned, c->unanswered, c->heard}});
 }
 
-/* A failed election explains the gap in two cases. Refused connections suggest that a majority
- * is down. Or so many servers are stuck that the rest is no majority, which is proven if the
- * voters are known, and each of them has reported its failed connections. */
+/* Offers a failed election as the gap in two cases. Refused connections suggest that a majority
+ * is down. Or several servers are stuck, and the rest is no majority. That is proven if the
+ * voters are known, and each stuck server has reported its failed connections. */
 static void offer_failed_election(investigation *in, sim_id id, const trace_event *now)
 {
     const watched_server *s = &in->servers[id];

@@ -62,7 +62,7 @@ static void compare_terms(investigation *in, const trace_event *e)
     member_record *m = &in->servers[e->node_id].member;
     const uint64_t term = e->delta->term;
     /* A lower term is a loss only if the higher one was durable. Term 0 means that all data is
-     * gone, so any earlier term counts. */
+     * gone, so the higher term need not have been durable. */
     const trace_event *higher = term ? m->kept : m->entered;
     assert(m->start);
     if (!higher || higher->delta->term <= term || higher->delta->term <= FIRST_TERM)
@@ -111,8 +111,8 @@ static void read_term(investigation *in, const trace_event *e)
 
 /* ---- a forced membership ---- */
 
-/* The server logs it before its start, and maybe more than once. So the first note makes the
- * diagnosis, and the start that follows it is added as the second piece of evidence. */
+/* A server may log it before its start, and more than once. So the first note makes the
+ * diagnosis, and a start that soon follows is added as the second piece of evidence. */
 static void read_forcing(investigation *in, const trace_event *e)
 {
     member_record *m = &in->servers[e->node_id].member;
