@@ -72,6 +72,14 @@ def test_the_report_names_the_syncs_on_both_sides_of_the_crash(t, count, sentenc
     assert f"fell into sync {count + 1} of the step" in words(r) and sentence in words(r), r.story()
 
 
+def test_a_crash_that_resets_a_connection_still_names_its_syncs(t):
+    stalled = 'cluster 3; option network tcp; elect n1; propose n1 "add 1"; settle; cut n1 -> n2;'
+    script = stalled + "heartbeat n1; hold disk n1; snapshot n1; sync n1 2; crash n1; restart n1"
+    report = words(run(t, script, order="SLNC").expect(1))
+    assert '"op":"reset"' in t.read(TRACE)
+    assert "fell into sync 3 of the step" in report
+
+
 def test_the_example_of_the_manual(t):
     page = t.read(f"{ROOT}/docs/reference/storage.md")
     blocks = page.split("between two syncs\n")[1].split("```")

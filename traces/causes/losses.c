@@ -11,6 +11,7 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
+#include "traces/model/connections.h"
 #include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
@@ -315,6 +316,13 @@ static const trace_event *damage_before(const loss_search *s, const trace_event 
     return trace_model_fault(s->before, TRACE_FAULT_ENTRY_DAMAGED, restart->node_id, 0);
 }
 
+/* The event in which the crash tears a write, or NULL. */
+static const trace_event *tear_of(const trace *t, const trace_event *crash)
+{
+    const trace_event *e = trace_after_resets(t, crash);
+    return e < t->events + t->events_n && trace_disk_op(e) == SIM_DISK_OP_TORN ? e : NULL;
+}
+
 static trace_loss_cause cause_of(const loss_search *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_RESTART) {
@@ -325,9 +333,7 @@ static trace_loss_cause cause_of(const loss_search *s, const trace_event *e)
         return damage_before(s, e) ? TRACE_LOSS_DAMAGE : TRACE_LOSS_CRASH;
     }
     if (e->kind == SIM_EVENT_CRASH)
-        return e->seq < s->t->events_n && trace_disk_op(e + 1) == SIM_DISK_OP_TORN
-                   ? TRACE_LOSS_TORN_WRITE
-                   : TRACE_LOSS_CRASH;
+        return tear_of(s->t, e) ? TRACE_LOSS_TORN_WRITE : TRACE_LOSS_CRASH;
     if (e->kind == SIM_EVENT_TRUNCATE)
         return trace_is_forced(s->t, e) ? TRACE_LOSS_FORCING : TRACE_LOSS_TRUNCATION;
     if (e->kind == SIM_EVENT_APPEND)
@@ -339,8 +345,8 @@ static void compare(loss_search *s, const trace_event *e)
 {
     trace_model_seek(s->before, e->seq - 1);
     trace_loss loss = {.seq = e->seq, .cause = cause_of(s, e), .node = e->node_id};
-    /* For a torn write, cause_of() has found the tear in the next event. */
-    trace_model_seek(s->after, loss.cause == TRACE_LOSS_TORN_WRITE ? e->seq + 1 : e->seq);
+    const trace_event *last = loss.cause == TRACE_LOSS_TORN_WRITE ? tear_of(s->t, e) : e;
+    trace_model_seek(s->after, last->seq);
     if (can_take_promises(s, e)) {
         trace_loss promise = loss;
         if (loss.cause == TRACE_LOSS_DAMAGE || loss.cause == TRACE_LOSS_TORN_WRITE)

@@ -198,3 +198,12 @@ bool trace_stall_is_told(const trace_stalls *all, const trace_stall *stall)
     }
     return true;
 }
+
+const trace_event *trace_after_resets(const trace *t, const trace_event *crash)
+{
+    const trace_event *end = t->events + t->events_n;
+    const trace_event *e = crash + 1;
+    while (e < end && (e->kind == SIM_EVENT_CONNECTION || e->kind == SIM_EVENT_DROP))
+        e++;
+    return e;
+}

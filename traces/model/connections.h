@@ -43,4 +43,8 @@ bool trace_stalls_outlast_one_heal(const trace_stall *a, const trace_stall *b);
  * another connection does not replace it. */
 bool trace_stall_is_told(const trace_stalls *all, const trace_stall *stall);
 
+/* A crash first resets its node's connections, and only then come the events of its disk.
+ * Returns the first event after those resets and their drops, or the end of t->events. */
+const trace_event *trace_after_resets(const trace *t, const trace_event *crash);
+
 #endif

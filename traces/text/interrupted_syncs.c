@@ -11,6 +11,7 @@
  * Here a thread has waited for sync 1 before it began sync 2.  Otherwise E40 causes both. */
 #include "traces/text/interrupted_syncs.h"
 #include "sim/folders.h"
+#include "traces/model/connections.h"
 #include "traces/text/line_number.h"
 #include "traces/text/notation.h"
 
@@ -70,7 +71,8 @@ static interruption read_interruption(const trace *t, const trace_event *crash)
 {
     interruption found = {0};
     uint64_t first_lost = 0; /* the number of its write */
-    for (const trace_event *e = crash + 1; e < t->events + t->events_n; e++) {
+    for (const trace_event *e = trace_after_resets(t, crash); e < t->events + t->events_n;
+         e++) {
         if (e->cause != crash->seq)
             break;
         if (is_sync(e, crash->node_id) && trace_disk_op(e) == SIM_DISK_OP_LOST) {
