@@ -87,7 +87,7 @@ static joint joint_before(const builder *b, const pieces *p, uint32_t i, bool na
 
 void builder_put_pieces(builder *b, const pieces *p, bool named, size_t columns)
 {
-    size_t used = 0; /* of the line; a blank counts like a comma */
+    size_t used = 0; /* by these pieces in the line; a blank counts like a comma */
     for (uint32_t i = 0; i < p->n; i++) {
         const char *text = p->at[i].text;
         size_t len = strlen(text);

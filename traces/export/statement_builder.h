@@ -28,7 +28,7 @@ typedef struct builder {
     uint64_t drawn_us;      /* the end of the latest row that has a statement */
     bool follows_gap;       /* the row that is being added does */
     uint64_t folded_us;     /* the end of the latest fold */
-    uint64_t divided;       /* the seq of the latest fold, fault or repair that has a row */
+    uint64_t divided;       /* a seq: of the latest row with a `fault`, or a fold's end */
     uint64_t counted_until; /* a seq; earlier pages count the hidden messages before it */
     uint64_t stated_ms;     /* the latest time in a summary */
     sim_text text;          /* of the next statement */

@@ -1,5 +1,5 @@
 /* statement_rows.c - turns one row of the diagram model into statements (statements.h): first
- * an arrow for each message that arrives, and then a note for what each node does.
+ * the arrows of its messages, and then a note for what each node does.
  *
  *     n1 -> n2 : RequestVote T2 last 1@1
  *     note over n2 : T1→T2, votes n1
@@ -26,8 +26,8 @@ static const char *time_of(excerpt *s, const moment *m)
 
 /* ---- arrows ---- */
 
-/* Whether the arrow must say "sent earlier", because the sender's lifeline at this row no
- * longer shows the state in which the message left. */
+/* Whether the message counts as "sent earlier", because the sender's lifeline at this row may
+ * no longer show the state in which the message left. */
 static bool is_outdated(const builder *b, const moment *m, const message *x)
 {
     const int32_t column = message_from_column(b->s, x);
@@ -39,7 +39,7 @@ static bool is_outdated(const builder *b, const moment *m, const message *x)
         const bool was_down = then && then->down;
         return x->call->is_answer && (now->paused || now->down) && !was_down;
     }
-    const bool has_divider_between = x->send->seq < b->divided; /* a fold, fault or repair */
+    const bool has_divider_between = x->send->seq < b->divided; /* such as a fold or a fault */
     const bool is_old = m->at_us >= x->send->at_us + SILENCE_US && has_divider_between;
     if (is_old && !x->held && !x->delayed) /* those two have their own words */
         return true;
@@ -266,7 +266,7 @@ static bool is_fault_or_repair(sim_event_kind kind)
            kind == SIM_EVENT_PROCEED || kind == SIM_EVENT_LOSS;
 }
 
-/* Says all that a node does in the moment, a line each.  Returns the same as put_facts(). */
+/* Says what a node does in the moment.  Returns the same as put_facts(). */
 static uint32_t put_effects(builder *b, const moment *m, statement *note)
 {
     excerpt *s = b->s;
@@ -339,7 +339,7 @@ static void add_note(builder *b, const moment *m, size_t row_start)
         return;
     const statement *before = b->out->n > row_start ? &b->out->at[b->out->n - 1] : NULL;
     const bool stands_again = m->effects && m->effects->again;
-    const bool changes_leadership = /* a campaign, a victory or a step-down */
+    const bool changes_leadership = /* such as a campaign, a victory or a step-down */
         note.role && (note.look != LOOK_FOLLOWER || b->now[m->column].role_id == SIM_LEADER);
     note.time = note.fault || changes_leadership || stands_again ? time_of(b->s, m) : NULL;
     note.beside = before && before->kind == STATEMENT_NOTE && before->to < note.to;

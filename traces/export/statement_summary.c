@@ -1,6 +1,6 @@
 /* statement_summary.c - the rows of a summary (picture/summary.h) as statements for PlantUML
- * and Mermaid.  A row's sentence becomes the label of an arrow if its node, the *hub*, has sent
- * to or heard from peers, and else a note.  A bar on a lifeline shows that its node leads. */
+ * and Mermaid.  A row's sentence becomes a note, or the label of an arrow between one node, the
+ * *hub*, and its peers.  A bar on a lifeline shows that its node leads. */
 #include "traces/export/statement_builder.h"
 
 #include "traces/picture/summary.h"
@@ -55,8 +55,8 @@ static void put_peers(builder *b, const summary_row *row, int32_t hub, int32_t e
 }
 
 /* An arrow cannot have several heads.  One to the farthest peer takes the collected sentence,
- * which names them all, and a second one shows those on the other side.  Returns false, and
- * leaves the sentence, if the hub or all peers lack a column of their own. */
+ * and a second one shows the peers on the other side.  Returns false, and leaves the sentence,
+ * if the hub has no column, or no peer is in another column. */
 static bool add_summary_arrows(builder *b, const summary_row *row)
 {
     const int32_t hub = b->s->column_of[row->arrows.hub];
@@ -85,7 +85,7 @@ static statement_kind kind_across(const summary_row *row)
     return row->kind == ROW_LINKS ? STATEMENT_LINKS : STATEMENT_BAND;
 }
 
-/* The kind of band whose color such a row gets. */
+/* The kind of band that such a row is most like. */
 static moment_kind band_like(const summary_row *row)
 {
     if (row->kind == ROW_FAILURE)

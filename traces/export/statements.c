@@ -1,9 +1,10 @@
 /* statements.c - turns a section of the diagram model into the list of statements that the
  * writers of PlantUML, Mermaid and text print (statements.h).
  *
- * The list begins and ends with the logs.  Between them, each row of the model adds its arrows
- * and notes (statement_rows.c), after a silence if time has passed.  A fold of repeated rounds
- * becomes a loop around one round.  While links are cut, the statements stand in a *frame*. */
+ * Between the logs at the start and those at the end, each row of the model adds its arrows and
+ * notes (statement_rows.c), after a silence if enough time has passed.  A fold of repeated
+ * rounds becomes a loop around one round, or a band.  While links are cut, the statements stand
+ * in a *frame*. */
 #include "traces/export/statement_builder.h"
 
 #include "sim/base/compare.h"
@@ -212,9 +213,9 @@ static void enclose_in_loop(builder *b, size_t first, size_t end, bool pale)
     out->has_loops = true;
 }
 
-/* A fold becomes a loop that holds the first of its rounds, or a band if it has no round to
- * show. If the round before says the same, the loop goes around that one, so that it is drawn
- * once:
+/* A fold becomes a loop that holds the first of its rounds, or a band if it has no short round
+ * to show. If the round before says the same, the loop goes around that one, so that it is
+ * drawn once:
  *
  *     A B  loop(A B)    becomes    loop "once, then …" (A B)
  *

@@ -2,8 +2,8 @@
  *
  * The search hashes the four bytes at every second position. A word that occurs begins either
  * at such a position or one byte before it. So the table `near` has the hash of each word's
- * bytes 0 to 3, and that of its bytes 1 to 4: "lead" and "eade" for "leader". Words are
- * compared only where `near` has a hit, at that position and the one before it. */
+ * bytes 0 to 3, and that of its bytes 1 to 4: "lead" and "eade" for "leader". Where `near` has
+ * a hit, the words are compared at that position and the one before it. */
 #include "traces/import/keyword_filter.h"
 
 #include <assert.h>

@@ -190,9 +190,9 @@ static bool waits(const causes *c, const log_fact *fact)
     if (!cause)
         return false;
     if (fact->has_term && !fact->pre)
-        return true; /* the term identifies the cause */
+        return true; /* with a term, the pairing is trusted */
     if (fact->stamp.whole_seconds)
-        return true; /* within a second, the causes are all that orders the logs */
+        return true; /* the stamps cannot order the facts of one second */
     /* Causes that only the time identifies can be wrong, and then wait for each other while the
      * other logs run ahead. So the fact does not wait for a log that is held up itself. */
     return !unmerged_cause(c, c->histories[cause->server].at);

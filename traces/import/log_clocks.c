@@ -127,8 +127,8 @@ static int by_value(const void *a, const void *b)
     return SIM_COMPARE(*(const int64_t *)a, *(const int64_t *)b);
 }
 
-/* Returns the shift from `low` to `high` on which most guesses agree to within a second, and of
- * equally good ones the smallest. Without such guesses, it is the smallest that the bounds
+/* Returns the shift from `low` to `high` on which most usable guesses agree to within a second,
+ * and of equally good ones the smallest. Unless two agree, it is the smallest that the bounds
  * allow. */
 static int64_t best_guess(clocks *c, int64_t low, int64_t high, bool zone_is_known)
 {
@@ -243,7 +243,7 @@ static bool shows_term_of_peer(const log_fact *fact)
  * log would leave the same lines. */
 void log_doubt_clocks(log_import *import, log_facts cluster)
 {
-    /* For each server, the fact of another log that shows its highest term so far. */
+    /* For each server, the fact of another log that shows its highest term since its start. */
     const log_fact *shown[LOG_SERVER_SLOTS] = {0};
     for (const log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
         const log_fact *early = shown[fact->server], *known = shown[fact->peer];

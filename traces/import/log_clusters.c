@@ -1,5 +1,5 @@
 /* log_clusters.c - separates clusters whose terms have nothing to do with each other. Judged
- * together, they would have two leaders in one term. There are two cases:
+ * together, they could have two leaders in one term. There are two cases:
  *
  *   - The logs have unconnected groups of servers.
  *   - The same servers were wiped and formed a cluster again, which is a new generation. For
@@ -94,13 +94,14 @@ static uint32_t number_unconnected_groups(log_import *import, log_facts cluster)
 /* ---- a cluster that was wiped and made again ---- */
 
 /* One server's history, while all histories are visited in the order of time. A birth is a
- * start without data. */
+ * start whose next known term is 0 or 1, so that the server seems to have no data. */
 typedef struct lifetime {
     log_fact *begin;      /* its first fact in its latest generation */
     log_fact *next, *end; /* the facts that are not visited yet */
-    log_fact *past_birth; /* its latest visited restart that may have been a birth, or NULL */
+    log_fact *past_birth; /* a visited restart that may have been a birth, or NULL */
     log_fact *next_birth; /* where the search for an unvisited birth goes on */
-    /* The newest election at its certain birth, until it next names a leader with a term. */
+    /* The newest election at its certain birth, until it next names a leader with a term, or
+     * enters a new generation. */
     const log_fact *forgotten;
     bool has_run; /* in this generation, so a further start is a restart */
 } lifetime;
@@ -131,7 +132,7 @@ static bool precedes(const log_fact *a, const log_fact *b)
     return a->at_us != b->at_us ? a->at_us < b->at_us : a->order < b->order;
 }
 
-/* Whether more servers lose their data around this birth than go on with it. Otherwise it is
+/* Whether more servers have a birth of their own than go on with their data. Otherwise it is
  * still the same cluster. A server whose log begins after the birth counts for neither side.
  * One without a birth counts only if it is in this generation, and logs after the birth. */
 static bool most_are_wiped(lifetime *lives, size_t n, const log_fact *birth,
@@ -149,8 +150,8 @@ static bool most_are_wiped(lifetime *lives, size_t n, const log_fact *birth,
     return wiped > going_on;
 }
 
-/* Marks each server's first fact in the new generation. A server that has kept its data stays
- * in the old one. */
+/* Marks each server's first fact in the new generation. A server that has logged before this
+ * birth, and has none of its own, stays in the old one. */
 static void begin_generation(lifetime *lives, size_t n, const log_fact *birth,
                              uint32_t generation)
 {
@@ -178,7 +179,7 @@ static lifetime *earliest(lifetime *lives, size_t n)
     return first;
 }
 
-/* `newest` is the election with the highest term in this generation, or NULL. */
+/* `newest` is the election with the highest term since this generation began, or NULL. */
 static void note_restart(lifetime *life, log_fact *start, const log_fact *newest)
 {
     if (!life->has_run || !newest)
@@ -203,8 +204,8 @@ static bool is_won_again(const log_fact *fact, const log_fact *old)
     return fact->kind == FACT_LEADER || fact->peer != old_leader;
 }
 
-/* A generation begins if a server that lost its data sees an election that cannot follow the
- * one that it has forgotten, and more servers have lost their data than go on with it. */
+/* A generation begins if the first election that a server sees after its birth cannot follow
+ * the one that it has forgotten, and more servers have lost their data than go on with it. */
 static uint32_t number_generations(log_import *import, log_facts cluster)
 {
     lifetime lives[LOG_SERVER_SLOTS];

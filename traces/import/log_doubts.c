@@ -10,14 +10,13 @@ enum { ELECTORATE = 0 }; /* in place of a voter: its choice is the leader of the
 typedef struct doubts {
     log_import *import;
     log_facts cluster;
-    /* By voter and term: the server that the first statement names, and that fact's position.
-     */
+    /* By voter and term: the server that the first checked fact names, and its position. */
     key_table first_choices, first_positions;
     bool warned;
 } doubts;
 
-/* The fact says that `voter` chose this server in its term. Removes the fact if an earlier one
- * names another choice, and the contradiction is in doubt. */
+/* The fact says that `voter` chose this server in its term. Removes the fact if the first
+ * checked one names another choice, and the contradiction is in doubt. */
 static void check_choice(doubts *d, log_fact *fact, uint32_t voter, uint32_t choice)
 {
     uint32_t *known = key_value(&d->first_choices, voter, fact->term, 0);
@@ -41,7 +40,7 @@ static void check_choice(doubts *d, log_fact *fact, uint32_t voter, uint32_t cho
                              !(servers[choice].aliases_n && servers[first_choice].aliases_n);
     if (distinct && !guessed && !may_be_copy)
         return; /* a real violation */
-    /* Votes for two names that may be one server are removed without a warning. */
+    /* Of two votes for names that may be one server, this one is removed without a warning. */
     if ((distinct || voter == ELECTORATE) && !d->warned) {
         log_warn(d->import,
                  "%s may contradict %s, but the identity of a server is ambiguous, so the line "

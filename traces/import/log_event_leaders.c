@@ -79,7 +79,8 @@ static void tell_reported_win(narrator *n, uint32_t winner, uint64_t term)
         narrator_take_role(n, winner, LEADER, "");
 }
 
-/* The report also shows that its writer follows in that term, unless its next fact says so. */
+/* The report also shows that its writer follows in that term. That is left to the writer's next
+ * fact if it says the same. */
 static void follow_reported_leader(narrator *n, const log_fact *fact)
 {
     const log_fact *next = n->servers[fact->server].next;

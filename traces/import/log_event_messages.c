@@ -99,8 +99,8 @@ static bool claim_bare_arrival(narrator *n, const log_fact *fact, message reques
     return true;
 }
 
-/* Tells the voter's side: the request's arrival, the vote and the reply. A real vote happens
- * once in a term, however many lines mention it. */
+/* Tells the voter's side: the request's arrival, the vote and the reply. A real vote is told
+ * once, however many lines mention it with its term. */
 static void answer(narrator *n, const log_fact *fact, message request)
 {
     const message reply = reply_to(request, fact);
@@ -189,7 +189,8 @@ void narrator_tell_own_message(narrator *n, const log_fact *fact)
     }
 }
 
-/* Tells the size of the quorum, unless an earlier note or the list of voters implies it. */
+/* Tells the size of the quorum, unless the latest note, or else the list of voters, gives it.
+ */
 void narrator_tell_quorum(narrator *n, const log_fact *fact, uint64_t votes)
 {
     const sim_set voters = n->servers[fact->server].voters;

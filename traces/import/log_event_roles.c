@@ -77,7 +77,7 @@ bool narrator_can_be_in(const narrator *n, uint32_t id, uint64_t term)
         return false; /* it is about to log the end of its leadership itself */
     if (s->stop || term < s->term)
         return false;
-    /* Its own log must not go on in a lower term, unless its next fact is a start. */
+    /* It cannot enter a term if its own log goes on in a lower one, unless it starts next. */
     return narrator_is_in_term(s, term) || !s->next || term <= s->next->next_term ||
            s->next->kind == FACT_START;
 }
@@ -134,7 +134,7 @@ void narrator_tell_role(narrator *n, const log_fact *fact, role to)
     server *s = &n->servers[fact->server];
     if (to == LEADER && s->role == LEADER && !fact->has_term &&
         s->role_source->server == fact->server)
-        return; /* its own log has shown this win already */
+        return; /* its own log has shown this leadership already */
     const bool is_change = s->role != to || renews_role(s, fact);
     if (fact->has_term)
         narrator_enter_term(n, fact->server, fact->term);

@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { UNTIMED_LINE_US = 1000 }; /* between the facts of logs without stamps */
+enum { UNTIMED_LINE_US = 1000 }; /* between facts, if none of them has a stamp */
 
 /* The first list is told also if the header has it, because it holds only from its line on. */
 static void tell_voters(narrator *n, const log_fact *fact)
@@ -275,7 +275,7 @@ static void open_period(narrator *n, log_facts cluster, const log_fact *fact,
 /* The facts before --since are told too, but muted, so that they only set the state. */
 static void tell_period(narrator *n, log_facts cluster)
 {
-    int64_t now_us = INT64_MIN; /* the latest time of a fact; it never goes back */
+    int64_t now_us = INT64_MIN; /* by the logs' clocks; it never goes back */
     n->w->muted = true;
     for (const log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
         n->servers[fact->server].previous = fact;

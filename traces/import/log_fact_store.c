@@ -1,8 +1,8 @@
 /* log_fact_store.c - gives each fact of the current line its time and its place in the input,
  * and adds it to the import's facts.
  *
- * A server may log the same complaint many times a second. While it logs nothing that changes
- * its state, only the first complaint stays, and the last repeat in every ten seconds. */
+ * A server may log the same complaint many times a second. While it logs nothing else, only the
+ * first complaint stays, and the last repeat in every ten seconds. */
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_matcher.h"
@@ -65,7 +65,7 @@ static bool may_be_repeat(uint8_t kind)
            kind == FACT_CLUSTER || kind == FACT_TROUBLE || kind == FACT_CANNOT_CAMPAIGN;
 }
 
-/* The entry of the matcher's `repeats` for the facts that say the same as this one. */
+/* The entry of the matcher's `repeats` for the latest fact that this one may repeat. */
 static uint32_t *latest_alike(log_matcher *m, const log_fact *fact)
 {
     const uint8_t kind = fact->kind;

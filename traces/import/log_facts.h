@@ -1,7 +1,7 @@
 /* log_facts.h - the state of an import, and the stages that log_import.c runs on it.
  *
  * Reading leaves an array of facts. Each later stage completes, reorders or removes facts. A
- * stage that has to guess marks the fact, so that no violation can rest on the guess.
+ * fact whose writer is a guess is marked, so that later stages can doubt it.
  *
  *   fact     one thing that a line states about its writer: "is the leader in term 5"
  *   label    a word for a server: an ID, a name or an address
@@ -110,7 +110,7 @@ struct log_import {
     key_table labels; /* the value has a bit for each sort that a line has declared */
     key_table texts, streams, links, groups;
     sim_set distinct[LOG_SERVER_SLOTS]; /* the servers that are certainly not this one */
-    sim_set logged;                     /* the servers with lines of their own */
+    sim_set logged;                     /* the servers with facts; if none has any, with runs */
     uint8_t stamp_form;                 /* the most complete one */
 };
 

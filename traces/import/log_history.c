@@ -33,7 +33,7 @@ typedef struct earlier_facts {
     const log_fact *next; /* the first that is not entered yet */
 } earlier_facts;
 
-/* Whether the fact is a copy of an earlier one. Ask in the order of the history. */
+/* Whether the fact looks like a copy of an earlier one. Ask in the order of the history. */
 static bool has_earlier_copy(earlier_facts *earlier, const log_fact *fact)
 {
     for (; earlier->next < fact; earlier->next++)
@@ -338,7 +338,7 @@ static void explain_falling_terms(log_import *import, log_facts history)
 /* A server that becomes leader has won its latest campaign. */
 static void complete_leader_terms(log_facts history)
 {
-    const log_fact *campaign = NULL; /* or a victory or a new term, which also name its term */
+    const log_fact *campaign = NULL; /* or a victory or a FACT_TERM, which also give its term */
     for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
         if (fact->kind == FACT_LEADER && !fact->has_term && campaign && campaign->has_term &&
             fact->at_us - campaign->at_us <= CAMPAIGN_US_MAX) {
@@ -356,7 +356,7 @@ static void complete_leader_terms(log_facts history)
 }
 
 /* A server announces its stop, and may then still vote or hand over its leadership. So the stop
- * moves behind the last such fact of the shutdown. */
+ * moves behind the last protocol step of the shutdown. */
 static void postpone_stops(log_facts history)
 {
     for (size_t i = 0, end; i < history.n; i = end) {
