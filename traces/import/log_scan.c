@@ -1,5 +1,5 @@
-/* log_scan.c - splits a log into lines of UTF-8, in a buffer of fixed size, and passes each to
- * log_match_line(). It also notices input that is no plain text.
+/* log_scan.c - splits a log into lines of UTF-8, in a buffer of fixed size, and passes them to
+ * log_match_line(). It skips lines that are too long, and notices input that is no plain text.
  *
  * Each take_ function returns false if reading must stop: the import is refused, or the rest of
  * an optional file is left out. */

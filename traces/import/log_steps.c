@@ -67,8 +67,8 @@ static log_span fill_field(log_matcher *m, const log_step *step, int field)
     return (log_span){trace_or_empty(m->value.at), m->value.len};
 }
 
-/* Returns the field's label, and notes in the fact whether it touches an end of the line.
- * Returns 0 for a word that names no particular server. */
+/* Returns the field's label, and notes in the fact whether it ends the line, or as the
+ * `server`, begins it. Returns 0 for a word that names no particular server. */
 static uint32_t read_label(log_import *import, const log_step *step, int field, log_fact *fact)
 {
     static const char *const wildcards[] = {"0.0.0.0:", "[::]:", ":"};
@@ -89,8 +89,8 @@ static uint32_t read_label(log_import *import, const log_step *step, int field, 
 
 /* ---- facts ---- */
 
-/* A `self` or `alias` step says that its ID, name and address are one server. Links each of
- * these labels to the first one. Returns whether the step has a label at all. */
+/* A `self` or `alias` step says that its ID, name and address are one server. Links these
+ * labels. False: the step has no usable one. */
 static bool keep_identity(log_import *import, const log_step *step, log_fact fact)
 {
     static const int fields[] = {

@@ -97,7 +97,7 @@ static void convert_number(const json_t *from, sim_json *to)
         to->kind = SIM_JSON_OTHER;
 }
 
-/* Copies jansson's tree into the arena, as the tree that the scanner would have made. */
+/* Copies jansson's tree into the arena, as a tree of sim_json. */
 static sim_json *convert(json_t *from, sim_arena *arena)
 {
     static const sim_json_kind kinds[] = {

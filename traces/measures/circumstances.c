@@ -1,5 +1,5 @@
 /* circumstances.c - the sentences below a table of measurements that say how far to trust it,
- * such as "etcd: The disk was instant."  Each run has recorded them as SIM_MEASURED_ bits. */
+ * such as "etcd: The disk was instant."  Most stand for a SIM_MEASURED_ bit of some run. */
 #include "traces/measures/statistics.h"
 
 #include <ctype.h>

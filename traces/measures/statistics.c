@@ -108,7 +108,7 @@ measure_sample measure_sample_of(const measure_series *series, measure_key key)
     }
     if (worst) {
         s.worst_seed = worst->seed;
-        /* A run without a value is worse than any complete one, and its seed is not known. */
+        /* A failed run without a value is worse than any complete one. Its seed is unknown. */
         s.has_worst = worst->is_lower_bound || !failed_without_value;
     }
     /* Each of these runs has the lower bound 0, as sim_alloc() has left its place. */
@@ -231,7 +231,7 @@ void measure_outages_free(const measurement *m, measure_outage *all)
     free(all);
 }
 
-/* Whether the series differ in a shape of the network, and each shape can be drawn. */
+/* Whether there are several series, and each has a shape of the network that can be drawn. */
 bool measure_has_shapes(const measurement *m)
 {
     for (size_t i = 0; i < m->series_n; i++) {

@@ -117,7 +117,7 @@ static void put_figures(table *t, const measure_sample *sample, sim_measure_kind
 }
 
 /* Writes the rows of one measure, and with several seeds, adds to `commands` the one that
- * replays the worst run of the series with the highest value. */
+ * replays a worst run. Of the series whose worst seed is known, the highest value wins. */
 static void put_measure(table *t, measure_key key, sim_text *commands)
 {
     const measurement *m = t->m;

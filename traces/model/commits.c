@@ -92,9 +92,7 @@ static void give_up_members(trace_commits *c, member_survey *survey, const trace
     memset(survey->adopted, 0, sizeof survey->adopted);
 }
 
-/* A node is also a member again if a wipe or a restore leaves no node that knows of its
- * removal.
- */
+/* A node is also a member again if, after a wipe or a restore, all nodes list it as one. */
 static void forget_removals(trace_commits *c, member_survey *survey, const trace_model *m,
                             uint64_t seq)
 {

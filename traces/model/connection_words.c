@@ -1,9 +1,9 @@
 /* connection_words.c - says why TCP stays silent after a heal (see connection_words.h).
  *
- * A stalled connection tries again only when its timer expires, however early the link is back.
- * At the heal, each has an event `waits` with the time of that attempt (see connections.h). The
- * sentence takes one attempt for each link, orders them by time, and joins like ones of one
- * node in one millisecond. */
+ * A stalled connection waits for its timer before it tries again, however early the link is
+ * back. Its event `waits` has the time of that attempt (see connections.h). The sentence takes
+ * one attempt for each link, orders them by time, and joins like ones of one node in one
+ * millisecond. */
 #include "traces/model/connection_words.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"

@@ -29,7 +29,7 @@ static size_t oldest_examined(size_t n)
     return n > EXAMINED_MAX ? n - EXAMINED_MAX : 0;
 }
 
-/* A cut in either direction makes the attempt that a stall waits for futile. */
+/* During a cut in either direction, the attempt that a stall waits for gets no answer. */
 static void read_cut(const trace_stalls *all, const trace_event *e)
 {
     const sim_set *cut = e->as->links.to;
@@ -159,7 +159,7 @@ const trace_event *trace_stall_wait(const trace_stall *stall, uint64_t seq)
     const trace_event *end = stall->ended;
     if (!has_happened(end, seq))
         return waits;
-    /* "It retransmits only at 6.6s" is false if something else has ended the stall. */
+    /* "It retransmits only at 6.6s" is false if something else has ended the stall first. */
     const bool was_cut_short = end->at_us < waits->as->connection.retry_us ||
                                end->as->connection.why == SIM_CONNECTION_BY_HAND;
     return was_cut_short ? NULL : waits;

@@ -116,8 +116,8 @@ static bool has_vote_reply(const trace_call *call)
 /* Returns the call that gets this reply, or NULL.
  *
  * A reply whose request is unknown still shows that its sender answers.  So it is kept with the
- * latest call that has arrived, or with the one that call_of_term() finds.  It is "unpaired"
- * there, and no sentence may compare the two. */
+ * latest call of its kind that has arrived, or with the one that call_of_term() finds.  It is
+ * "unpaired" there: it may answer another request. */
 static trace_call *read_reply(trace_calls *calls, const trace_model *model,
                               const trace_event *send)
 {
@@ -272,8 +272,8 @@ trace_objection trace_call_objection(const trace *t, const trace_call *call)
 
     const trace_envelope *request = trace_envelope_of(call->request.send);
     const bool has_voted = has_voted_for_another(t, call);
-    /* An entry of the request's own term comes from the rival that has won this election, so
-     * the vote for that rival is the reason, and the log only its result. */
+    /* An entry of the request's own term comes from the winner of this election.  The newer log
+     * is then only a result of the election, so the vote is the reason. */
     const bool has_entry_of_rival = has_voted && call->voter.last.term == request->head.term;
     if (has_newer_log(t, call) && !has_entry_of_rival)
         return TRACE_OBJECTION_LOG;

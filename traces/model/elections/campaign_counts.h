@@ -14,8 +14,8 @@ typedef struct trace_campaign_counts {
 
 /* Both read no event after the seq `last`. */
 
-/* Whether the event is a timer at which a server campaigns. A candidate that tries again
- * changes no role.  With `with_new_role`, such a timer does not count. */
+/* Whether the event is a timer at which a server campaigns. A candidate that tries again may
+ * keep its role.  With `with_new_role`, such a timer does not count. */
 bool trace_timer_campaigns(const trace *t, uint64_t last, const trace_event *timer,
                            bool with_new_role);
 /* Adds the campaign that begins with this timer. A pre-vote counts as an election only if its

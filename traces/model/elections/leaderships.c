@@ -56,7 +56,7 @@ static trace_leadership *newest_of(const succession *s)
 
 /* ---- how a leadership ends ---- */
 
-/* Only its first end counts. */
+/* Does nothing if it has an end already. */
 static void end_leadership(const succession *s, trace_leadership *l, trace_ending reason,
                            const trace_event *e)
 {

@@ -83,7 +83,7 @@ bool trace_field_is_shown(const trace_envelope *message, const trace_value *fiel
     return strcmp(field->name, left_at_zero) != 0;
 }
 
-/* A recording's text may hold any bytes, so each that cannot be printed becomes "?". */
+/* A recording's text may hold any bytes, so what cannot be printed becomes "?". */
 static void put_printable(const char *text, sim_text *out)
 {
     while (*text) {

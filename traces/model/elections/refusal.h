@@ -6,9 +6,8 @@
 #include "traces/trace.h"
 
 /* Appends "the request followed 5@2, but the receiver had 5@1 there": the request's value, then
- * the receiver's before the delivery.  Appends nothing if either is unknown.  Returns whether
- * the trace proves that it is an append whose refusal Raft demands.  Other requests are not
- * judged. */
+ * the receiver's before the delivery.  It may append nothing.  Returns whether the trace proves
+ * that it is an append whose refusal Raft demands.  Other requests are not judged. */
 bool trace_refusal_compared(const trace *t, const trace_event *delivery, sim_text *out);
 /* Appends "conflict 4@1, hint 3": the reply's fields, other than its answer, that say
  * something. */

@@ -7,8 +7,7 @@
  * that was healed a moment ago is the reason only if it has lost or stalled a message.
  *
  * Each function by_…() offers one reason, or TRACE_SILENCE_UNEXPLAINED if that does not apply.
- * Several may apply.  The last two functions rank them, by a heuristic: what certainly stops
- * all messages comes before what only delays them. */
+ * Several may apply.  The last two functions rank them, by a heuristic. */
 #include "traces/model/elections/election_reader.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/members.h"
@@ -18,7 +17,7 @@ enum { CALLS_MAX = 32 }; /* the latest ones, which are examined */
 
 typedef struct search {
     const trace_elections *account;
-    /* The "last contact": of a follower with its leader, or of a leader with a quorum.  It is
+    /* The "last contact": of a follower with a leader, or of a leader with a quorum.  It is
      * the leader's election if there was none since. */
     const trace_event *since;
     sim_id peer; /* the node that is not heard */
@@ -172,8 +171,8 @@ static trace_silence by_message(const search *s, trace_call_message missing)
                            .seq = seq};
 }
 
-/* Whether the leader's last call to the follower had ended by the last contact.  A recording
- * may omit calls, so it never shows that. */
+/* Whether the leader's last request to the follower, if any, was delivered, dropped or held by
+ * the last contact.  A recording may omit calls, so it never shows that. */
 static bool has_sent_nothing(const search *s, sim_id leader, sim_id follower)
 {
     if (s->account->t->foreign)

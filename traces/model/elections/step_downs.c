@@ -31,7 +31,7 @@ static bool brings_term_above(const trace_event *e, uint64_t term)
  * may ignore a candidate (thesis 4.2.3), so not every such delivery counts.  The first of these
  * wins:
  *   1. the input of the change itself;
- *   2. since its last change of role, one after which the node has entered a new term;
+ *   2. since its last change of role, one that has made the node enter a new term;
  *   3. since then, the oldest reply that it has not ignored, because a step-down may have to
  *      wait, as for a write.  This does not hold if a timer or `step_down` has caused the
  *      change. */
@@ -192,8 +192,9 @@ static void end_by_term(const trace_elections *a, trace_office *office,
         set_end(office, TRACE_OFFICE_TRANSFER, order);
 }
 
-/* The first matching event in the step of this change of role, or NULL.  Some libraries step
- * down in the same step in which they hand over, or fail to write. */
+/* The first matching event in the step of this change of role, or NULL.  The search runs from
+ * its cause to the first event of another node.  Some libraries step down in the same step in
+ * which they hand over, or fail to write. */
 static const trace_event *find_in_step(const trace *t, const trace_event *role,
                                        bool (*matches)(const trace_event *))
 {
@@ -214,7 +215,8 @@ static bool is_handover(const trace_event *e)
     return is_timeout_now(e, SIM_EVENT_SEND);
 }
 
-/* Whether the leader is no voter any more, and no storage error is the nearer reason. */
+/* Whether the newest voters lack the leader, and no storage error is the nearer reason.  False
+ * in a recording. */
 static bool is_removed(const trace_elections *a, const trace_office *office)
 {
     const sim_id leader = office->leader;
@@ -289,7 +291,8 @@ static const trace_event *last_quorum(const trace_elections *a, const trace_offi
 }
 
 /* Whether a timer has ended the office, long enough after the last contact with a quorum.
- * Libraries wait between half of the shortest election timeout and the longest (thesis 6.2). */
+ * Libraries wait between half of the shortest election timeout and the longest (thesis 6.2).
+ * False in a recording. */
 static bool has_lost_quorum(const trace_elections *a, const trace_office *office)
 {
     const trace_event *input = input_behind(a->t, office->ended);
