@@ -162,8 +162,8 @@ static void describe_nodes(census *c)
 /* Which logs in different places are taken to be from different servers. */
 typedef enum separation { ALL_SEPARATE_LOGS, OVERLAPPING_LOGS } separation;
 
-/* The nodes that may be the same server as this one. Separate logs tell two nodes apart. So
- * does a contact between them, or two labels of the same sort, such as two IDs. */
+/* The nodes that may be the same server as this one. Two nodes are told apart by separate logs
+ * (see `separation`), by talks_to_peer(), or by labels of the same sort, such as two IDs. */
 static sim_set possible_twins(const census *c, sim_id id, separation rule)
 {
     const node *a = &c->nodes[id];

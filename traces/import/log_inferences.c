@@ -52,8 +52,8 @@ static void take_term_from_change(log_fact *loss, role_change change)
         loss->term = campaigns ? change.role->term - 1 : 0;
 }
 
-/* A line about a lost leader has no term. Gives it the term in which that leader led, if the
- * lines around it show that. */
+/* A FACT_LOST_LEADER is read without a term. Gives it the term in which that leader led, if the
+ * facts around it show that. */
 static void date_lost_leaders(log_facts history)
 {
     log_fact *const end = history.at + history.n;
@@ -83,7 +83,7 @@ static void date_lost_leaders(log_facts history)
 static void find_growth(log_facts history)
 {
     log_fact *request =
-        NULL; /* the latest with a last index, unless a leader has shown up since */
+        NULL; /* the latest with a last index, unless it has won or seen a leader since */
     bool returned = false; /* to the role of a follower, since that request */
     for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
         if (fact->kind == FACT_LEADER || fact->kind == FACT_SEES_LEADER)

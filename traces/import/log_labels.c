@@ -247,7 +247,8 @@ static void name_own_labels(log_labels *labels)
 }
 
 /* Notes what the fact calls its own server. Another label of the same sort is a second server,
- * except for a new address after a restart, if the Raft lines come from several places. */
+ * unless --server has joined the two. If the Raft lines come from several places, a server may
+ * also have a new address after a restart. */
 static void hear_author(const log_labels *labels, log_author *author, const log_fact *fact)
 {
     author->restarted |= fact->kind == FACT_START;
@@ -266,7 +267,7 @@ static void hear_author(const log_labels *labels, log_author *author, const log_
 }
 
 /* The author of the fact's stream, or of its part if the stream has several servers one after
- * the other. NULL if their lines are interleaved. */
+ * the other. NULL if it has several and is `interleaved`. */
 static const log_author *author_of(const log_labels *labels, const log_fact *fact)
 {
     const log_stream *stream = log_stream_of(labels, fact);
@@ -345,7 +346,7 @@ static void join_links(log_labels *labels)
 
 /* ---- lines that do not name their server ---- */
 
-/* The author's first label that is not contested, or 0. `author` may be NULL. */
+/* A label of the author that is not contested, or 0. `author` may be NULL. */
 static uint32_t label_of_author(const log_labels *labels, const log_author *author)
 {
     if (!author)

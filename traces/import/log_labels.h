@@ -32,7 +32,7 @@ typedef struct log_stream {
     uint32_t part;         /* its first */
     uint32_t place, title; /* labels: of its stem and program, and of the stem's last word */
     size_t facts_n;
-    bool interleaved; /* even one of its parts has lines of several servers */
+    bool interleaved; /* one of its parts has several servers, or its file is reversed */
     bool is_mixture;  /* its lines name no second server, but contradict each other */
 } log_stream;
 

@@ -151,7 +151,7 @@ static void remove_host_column(log_line *line)
         return;
     if (is_masked)
         start--;
-    /* A number is no host, and the longest separator must fit before the word. */
+    /* Digits alone are no host, and the longest separator must fit before the word. */
     if (only_digits || start < strlen(" | ") || host.len > HOST_BYTES_MAX)
         return;
     const bool has_bar = memcmp(s + start - 3, " | ", 3) == 0 && !memchr(s, '|', start - 3);
@@ -171,8 +171,9 @@ static void remove_host_column(log_line *line)
     }
 }
 
-/* If a JSON object ends the text, writes the text with that object flattened to line->flat. If
- * the object is the line's record, this also takes its time, host and process. */
+/* Writes the text to line->flat, with its JSON object flattened. The object must begin a word
+ * or follow a colon, and reach from the first '{' to the end. If it is the line's record, this
+ * also takes its time, host and process. */
 static bool flatten(log_line *line, json_log *record)
 {
     const log_span text = line->text;

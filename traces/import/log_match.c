@@ -1,10 +1,10 @@
 /* log_match.c - finds the rules of each format that match a line, and runs their steps.
  *
- * Most lines have no keyword and cost one pass. For the others, a second pass finds the rules
- * whose literal text occurs, and only their patterns run. For example, "8e became leader at
- * term 2" is tried on a pattern with the literal " became leader at term ", but not on one with
- * " cast MsgVote for ". Each format that has a keyword in the line, or has no keywords, reads
- * it, because the best one is chosen at the end. */
+ * Most lines have no keyword and cost one pass. For the others, a second pass looks for the
+ * rules' literal texts, and a rule whose text is missing is skipped. For example, "8e became
+ * leader at term 2" is tried on a pattern with the literal " became leader at term ", but not
+ * on one with " cast MsgVote for ". Each format that has a keyword in the line, or has no
+ * keywords, reads it, because the best one is chosen at the end. */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_matcher.h"
@@ -105,7 +105,7 @@ static bool may_match(const log_matcher *m, const log_rule *rule)
     return !rule->literal || rule->literal_in == m->serial;
 }
 
-/* Counts the line as not understood, and keeps it as a sample if it is of a new shape. The
+/* Counts the line as not understood. The first few of different shapes become samples. The
  * shape leaves out digits, most punctuation and the letters up to f, so that numbers and
  * hexadecimal IDs make no difference. */
 static void count_not_understood(log_import *import, format_state *state)
@@ -190,7 +190,7 @@ static bool apply_rules_to_whole_line(log_import *import, uint8_t number, attemp
     return accepted;
 }
 
-/* Makes the line's facts and remarks in one format, and counts the line in that format's tally.
+/* Makes the line's facts and remarks in one format, and updates that format's tally.
  * False: the import is refused. */
 static bool apply_format(log_import *import, uint8_t number)
 {

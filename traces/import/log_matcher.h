@@ -26,8 +26,10 @@ typedef struct reading {    /* what one format makes of the current line */
     const log_rule *rule;   /* the latest that matched, or NULL */
     const log_rule *source; /* of `telling` */
     log_subject subject;
-    bool has_fact;     /* so the matcher's `telling` is set */
-    bool is_raft_line; /* by a `raft-line` pattern, or because the format has none */
+    bool has_fact; /* so the matcher's `telling` is set */
+    /* By a `raft-line` pattern, or because the format has none. After the first Raft fact, it
+     * stays false for a line that is understood. */
+    bool is_raft_line;
 } reading;
 
 typedef struct log_matcher {
@@ -56,7 +58,7 @@ typedef struct log_matcher {
     bool value_begins_line, value_ends_line;
     bool value_runs_into_date; /* "term 52025-03-01": the line had no newline */
     key_table parts;           /* by stream and process: the number of the current part */
-    key_table repeats;         /* 1 + the position of the latest fact that says the same */
+    key_table repeats;         /* by latest_alike()'s key: 1 + the latest fact's position */
     /* For the limit on the patterns' time. The bytes count from the reading of the clock. */
     int64_t clock_us, excess_us, scanned_bytes, examined_bytes;
 } log_matcher;

@@ -57,8 +57,8 @@ static const log_fact *beside(const log_labels *labels, const log_fact *fact, ui
 }
 
 /* A leader has no election timeout. To get one, it must step down and then wait for it. But the
- * step-down may be missing from the log, or a leader's line may be late. So one line of a
- * leader and one timeout are not enough. The windows of time are heuristics. */
+ * step-down may be missing from the log, or a leader's line may be late. So it is not enough
+ * that a timeout follows a leader's line. The windows of time are heuristics. */
 static contradiction check_role(const log_labels *labels, conduct *c, const log_fact *fact)
 {
     static const char what[] = "lead and time out at once";
@@ -252,7 +252,7 @@ void log_remove_mixtures(log_labels *labels)
     if (!has_unnamed_lines(import->facts))
         return;
     conduct *conducts = sim_alloc((import->parts_n + 1) * sizeof *conducts);
-    bool returns = false; /* the time goes back within a stream */
+    bool returns = false; /* two facts in a row have the same stream, and go back in time */
     const log_fact *previous = NULL;
     for (size_t i = 0; i < import->facts.n; i++) {
         const log_fact *fact = &import->facts.at[i];

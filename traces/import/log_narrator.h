@@ -2,8 +2,8 @@
  * recording. To tell a fact is to write its events and to update this state.
  *
  * One log can tell of another server: a vote that arrived was sent, whether or not the sender's
- * log shows it. Such an event names the writer of the line as its witness. It changes a
- * server's state only where that server's own log does not say otherwise. */
+ * log shows it. Such an event names the writer of the line as its witness. It changes the
+ * other server's term, vote or role only if narrator_can_be_in() allows the term. */
 #ifndef TRACES_IMPORT_LOG_NARRATOR_H
 #define TRACES_IMPORT_LOG_NARRATOR_H
 #include "traces/import/log_events.h"
@@ -21,15 +21,15 @@ typedef struct server {
     uint64_t campaign;          /* the term that it last campaigned for, or 0 */
     uint64_t log_end;           /* in its latest request for a vote, or 0 */
     int64_t retired_us;         /* when it last stopped leading, or 0 */
-    uint32_t vote;              /* in its term, or 0 */
-    uint32_t seen_leader;       /* the latest that it has named or been, or 0 */
+    uint32_t vote;              /* in its term; 0: none is known */
+    uint32_t seen_leader;       /* its latest known leader since its start, or itself, or 0 */
     sim_set voters, unanswered; /* unanswered: peers that its campaign could not reach */
     const log_fact *role_source, *term_source; /* the facts that have set these */
     const log_fact *stop;                      /* NULL unless it is down */
     const log_fact *urged; /* its latest TimeoutNow, which starts an election without a timer */
     const log_fact *previous,
         *next;                /* in its own log: the latest fact that was told, and the next */
-    uint64_t input, input_us; /* the seq and time of its latest arrival, timer or stop */
+    uint64_t input, input_us; /* its latest arrival, timer or stop; seq 0: it is no cause */
     bool follows;             /* it has not lost seen_leader */
     bool stopping;            /* it has announced its stop */
     bool wins;                /* its own log has a won election */
@@ -79,9 +79,9 @@ void narrator_change_leader(narrator *n, uint32_t id, uint64_t term);
 /* take_role always writes a role event. tell_role does so only if the fact is a change. */
 void narrator_take_role(narrator *n, uint32_t id, role to, const char *why);
 void narrator_tell_role(narrator *n, const log_fact *fact, role to);
-/* For a line that only a leader writes. If the server has no role yet, its log begins after the
- * election, and it becomes the leader, unless it cannot be in that term, or may be the known
- * leader under another name. has_term: the fact's term is the server's own. */
+/* The fact shows that its server leads, or has just led. If it has no role yet, its log begins
+ * after the election, and it becomes the leader, unless it cannot be in that term, or may be
+ * the known leader under another name. has_term: the fact's term is the server's own. */
 void narrator_find_leading(narrator *n, const log_fact *fact, bool has_term);
 void narrator_start(narrator *n, const log_fact *fact, bool has_term);
 void narrator_stop(narrator *n, const log_fact *fact);
@@ -92,7 +92,7 @@ void narrator_stop(narrator *n, const log_fact *fact);
 void narrator_tell_request(narrator *n, const log_fact *fact);
 void narrator_tell_answer(narrator *n, const log_fact *fact);
 void narrator_hear_answer(narrator *n, const log_fact *fact);
-/* It sends or receives any other message. */
+/* It sends or receives a message of the type that the fact names. */
 void narrator_tell_message(narrator *n, const log_fact *fact);
 /* Any of these, with itself as the peer. */
 void narrator_tell_own_message(narrator *n, const log_fact *fact);

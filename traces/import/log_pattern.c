@@ -187,8 +187,8 @@ static bool is_unusual(const char *source)
            strstr(source, "(*") || (strstr(source, "[:") && strstr(source, ":]"));
 }
 
-/* Whether a backslash and this letter are a complete escape, such as \d or \b. Others may take
- * the following characters as their argument, as \x41 does. */
+/* Whether a backslash and this letter are known to be a complete escape, such as \d or \b.
+ * Others may take the following characters as their argument, as \x41 does. */
 static bool is_short_escape(char letter)
 {
     return strchr("bBdDsSwWAzZhKt", letter) != NULL;

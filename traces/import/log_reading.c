@@ -1,9 +1,9 @@
 /* log_reading.c - decides what a line is about, and whether it becomes a remark: a line that
  * the report may quote, whether or not a pattern understands it.
  *
- *     [WARN] raft: failed to contact n2       a remark about a connection
- *     [ERROR] raft: some unknown complaint    a remark with an unknown subject
- *     [WARN] http: request too large          no remark, because it is not about Raft
+ *     [WARN] raft: Failed to contact n2 in 1s   a remark about a connection
+ *     [ERROR] raft: some unknown complaint      a remark with an unknown subject
+ *     [WARN] http: request too large            no remark, because it is not about Raft
  *
  * log_remarks.c collects similar remarks into runs. */
 #include "sim/base/hash.h"
@@ -83,14 +83,14 @@ static bool has_topic(log_subject subject)
     return subject != LOG_ABOUT_UNKNOWN && subject != LOG_ABOUT_ROUTINE;
 }
 
-/* Lines with the same shape are quoted once, and counted. */
+/* A hash that is the same for similar lines. */
 static uint64_t shape_of_remark(log_matcher *m, const log_counted_line *line, log_span group)
 {
     const log_span text = {line->fact->text, strlen(line->fact->text)};
     /* Different changes of members must stay apart, so the exact text and group count. */
     if (line->subject == LOG_ABOUT_MEMBERS)
         return hash_of(hash_of(0, text), group);
-    /* The lines from keep_placeholder() all count as the same. */
+    /* The lines from keep_placeholder() all have the same shape. */
     if (line->level <= LOG_LEVEL_INFO)
         return 0;
     /* A known complaint is identified by its rule and the words of its fact. */

@@ -1,14 +1,14 @@
 /* log_remarks.c - counts similar warnings and errors, so that the report quotes each once.
  *
- * The shape of a line is a hash of its words without numbers. Lines are of one kind if they
- * have the same shape, level, subject, server, peer and origin. A run is the lines of one kind
- * up to a pause of more than a minute:
+ * The shape of a line is a hash that similar lines share (see log_reading.c). Lines are of one
+ * kind if they have the same shape, level, subject, server, peer and origin. A run is the lines
+ * of one kind up to a pause of more than a minute:
  *
  *     10:00:01 dial 10.0.0.2 failed     begins a run
  *     10:00:02 dial 10.0.0.2 failed     is counted in it
  *     10:05:00 dial 10.0.0.2 failed     begins another run of the same kind
  *
- * When servers and clocks are known, each run becomes a log_remark of the result. */
+ * When servers and clocks are known, the result's remarks are made from the runs. */
 #include "traces/import/log_remarks.h"
 
 #include "sim/base/compare.h"
@@ -255,8 +255,8 @@ static int by_kind_and_time(const void *a, const void *b)
                                           : SIM_COMPARE(x->first.line, y->first.line);
 }
 
-/* Alike runs of one server that overlap in time come from overlapping files. Merges `next` into
- * `kept` if they do, and returns whether it did. */
+/* Alike runs of one server that overlap in time are taken for copies from overlapping files.
+ * Merges `next` into `kept` in that case, and returns whether it did. */
 static bool absorb_copy(log_remark *kept, const log_remark *next)
 {
     const bool is_inside = next->last.wall_us <= kept->last.wall_us;

@@ -201,9 +201,9 @@ static void remove_line_if_cut(log_import *import, log_facts file, uint64_t line
 }
 
 /* Log viewers and `journalctl -r` put the newest line first. This heuristic compares each fact
- * with the previous one of its stream and server: more than two thirds of the steps must go
- * back. One or two steps back could also be joined files or a clock, so then the file must end
- * before it begins. */
+ * with the previous one of its stream and server: more than twice as many steps must go back as
+ * forward. One or two steps back could also be joined files or a clock, so then the file must
+ * end before it begins. */
 static bool is_newest_first(const log_import *import, log_facts file)
 {
     key_table latest = {0};

@@ -73,7 +73,8 @@ static bool index_reports(reports *r, log_facts history)
     return lacks_win;
 }
 
-/* A server's history since it last stated its term. */
+/* A server's history since it last stated its term. A candidate's mere mention of its present
+ * term does not count. */
 typedef struct since_term {
     const log_fact *stated; /* that fact; NULL if there is none, or the server has led since */
     sim_set asked, granted; /* its real requests for votes, and the votes that it got */
