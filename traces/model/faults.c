@@ -340,7 +340,7 @@ static const char *selected_messages(const trace *t, const trace_event *e)
     return trace_command_messages(t, e);
 }
 
-/* Sets the links whose rule the command has changed. */
+/* Sets the links on which the hold or the release has been carried out. */
 static void find_changed_links(const fault_table *table, const trace *t, const hold_command *c,
                                sim_set *links)
 {

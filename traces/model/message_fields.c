@@ -109,7 +109,7 @@ static sim_claim claim_of_request(const trace_envelope *request)
     return (sim_claim){0};
 }
 
-/* Only a yes promises something: a vote, or that the sender holds the log. */
+/* Beyond its term, only a yes promises something: a vote, or that the sender holds the log. */
 static sim_claim claim_of_reply(const trace_envelope *reply)
 {
     if (reply->rpc == TRACE_RPC_OTHER || reply->answer != TRACE_YES)

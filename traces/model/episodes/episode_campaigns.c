@@ -105,8 +105,7 @@ static void read_call(const episode_survey *s, const trace_call *call, campaign_
         return; /* the request has waited for the disk until too late */
 
     /* A refusal is the reason only if the voter was asked in time, or if the campaign has ended
-     * at a refusal and this one has arrived too.  Otherwise the candidate has met silence,
-     * whatever the voter says later. */
+     * at a refusal and this one has arrived too. */
     const bool has_reply = trace_message_arrived(call->reply);
     const bool is_answered_in_time =
         has_reply && (is_before_end(c, call->reply.end) || ends_at_refusal(s->t, c));

@@ -9,8 +9,9 @@
  *
  * A copy from the writer belongs to its write unless a later episode has to precede it.  That
  * is the `copy_barrier`, such as an election; an episode of the receiver, such as its restart;
- * or one of the sender or the link from before the message left, such as a heal.  A message
- * that was held, or that waited for a TCP connection, leaves only when that ends.
+ * or one of the sender or the link from before the message left, such as a heal.  The sender's
+ * other writes do not count.  For the link, a message that was held, or that waited for a TCP
+ * connection, leaves only when that ends.
  *
  * Entries that a node removes are a REPAIR too.  Snapshots have episodes of their own. */
 #include "sim/base/compare.h"
@@ -63,7 +64,8 @@ static void read_message(episode_survey *s, const trace_event *e)
         f->deliveries[f->deliveries_n++ % DELIVERIES_KEPT] = e;
 }
 
-/* False only if the message cannot contain the entry.  Term 0 stands for any at that index. */
+/* Whether the message may contain the entry.  Term 0 stands for any at that index.  An
+ * AppendEntries without `prev` counts as empty. */
 static bool may_carry(const trace_event *delivery, sim_entry_id id)
 {
     const trace_envelope *m = trace_envelope_of(delivery);
@@ -176,7 +178,7 @@ static trace_episode *find_or_add_repair(episode_survey *s, const trace_event *a
 }
 
 /* Each entry that a follower appends joins its write if it can, and else a repair.  One that
- * the node has made itself does neither, and a no-op may be left out too. */
+ * the node has made itself does neither, and find_or_add_repair() may leave out others. */
 static void read_copies(episode_survey *s, const trace_event *e)
 {
     const sim_id node = e->node_id;

@@ -5,7 +5,7 @@
  *     MESSAGES  the scenario drops, delays, copies or forges single messages
  *     ACT       some other disturbances, such as a new option, a backup or a storage error
  *
- * Similar events in a row share one episode. */
+ * Several events in a row can share one episode, as those of `crash all` do. */
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/typed_fields.h"
 
@@ -45,7 +45,7 @@ typedef struct fault_change { /* the faults of one kind that an event begins, or
     bool ends;
     sim_set nodes;                /* that have them; of links, the senders */
     sim_set links[SIM_NODES_MAX]; /* [id - 1] has the receivers of that sender */
-    const char *type;             /* of the messages that they concern, or NULL */
+    const char *type;             /* of the messages that the last of them holds, or NULL */
 } fault_change;
 
 /* Adds what the event changes on the link to `peer`, or with peer 0 on the node itself. */
@@ -159,7 +159,7 @@ static bool read_lasting_fault(episode_survey *s, const trace_event *e)
 static bool is_tampering(const episode_survey *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_HOLD && e->as->message.released) {
-        /* `release #7` names a message.  Any other release is told as the end of its hold. */
+        /* `release #7` names a message.  The end of a wider hold is told at its command. */
         const trace_event *command = e->cause ? &s->t->events[e->cause - 1] : NULL;
         return command && trace_command_messages(s->t, command)[0] == '#';
     }

@@ -12,9 +12,9 @@
  * writes and the answers to old ones.  All writes, and the reads of named loads, are *traffic*,
  * and a *stretch* is a series of traffic and of what goes on beside it.  It is *busy* if it
  * would keep many episodes.  There writes pass each other too, as long as each log keeps the
- * order of its entries, and each write the order of its episodes.  What was passed is marked as
- * happening meanwhile.  In a run with a `load`, or with very many writes, every stretch is
- * busy. */
+ * order of its entries, and each write the order of its episodes.  A write that was passed is
+ * marked as happening meanwhile.  In a run with a `load`, or with very many writes, every
+ * stretch is busy. */
 #include "sim/base/memory.h"
 #include "traces/model/episodes/episode_survey.h"
 
@@ -225,7 +225,7 @@ static bool may_pass(const trace_episode *moving, const trace_episode *above, bo
 {
     const bool is_apart = !share_a_node(moving, above);
     const bool is_traffic_without_entry = is_traffic(moving) && !appends(moving);
-    /* In a busy stretch, a candidate's answers may pass its campaigns, but not its entries. */
+    /* In a busy stretch, a candidate's answers may pass its campaigns.  Its entries may not. */
     if (above->kind == TRACE_EPISODE_CAMPAIGNS)
         return is_apart || (is_busy && is_traffic_without_entry);
     if (is_recurring_install(moving))
@@ -235,7 +235,7 @@ static bool may_pass(const trace_episode *moving, const trace_episode *above, bo
     /* Writes bring these about, so they would split every long series of writes. */
     if (is_automatic_snapshot(above))
         return is_apart || is_traffic(moving);
-    /* In a busy stretch, only the order of the entries in each log is kept. */
+    /* In a busy stretch, traffic may be passed if each log keeps the order of its entries. */
     if (is_busy && is_traffic(above))
         return is_apart || !appends(above) || is_traffic_without_entry;
     return false;
@@ -309,7 +309,8 @@ static bool tells_loss(const trace_episode *x)
 }
 
 /* An outcome stands apart from its write to keep the order of answers, which a busy stretch
- * does not show.  So it goes back into the write's episode, unless either tells of a loss. */
+ * does not show.  So it goes back into the write's episode, if that is in the stretch and
+ * neither tells of a loss. */
 static void merge_outcome(trace_episodes *all, stretch busy, trace_episode *outcome)
 {
     /* An answer may follow a commit that has gone back already. */

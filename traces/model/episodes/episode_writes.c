@@ -1,7 +1,7 @@
 /* episode_writes.c - tells of requests and of what becomes of their entries, for a summary
  * (episodes.h).
  *
- * A request begins a REQUEST episode.  Its entry, commit and answer go into the same episode if
+ * A request begins a REQUEST episode.  Its commit and its answer go into the same episode if
  * the order of the story allows it.  Otherwise the request goes on in an OUTCOME:
  *
  *     n1 writes "add 1".            REQUEST
@@ -26,7 +26,7 @@
 
 typedef struct log_slot { /* an index at which some node appends during the run */
     uint64_t index;
-    followed_entry *entries; /* that leaders have written there, the newest first */
+    followed_entry *entries; /* those that are followed there, the newest first */
 } log_slot;
 
 typedef struct write_survey {
@@ -35,7 +35,8 @@ typedef struct write_survey {
     size_t slots_n;
     size_t slots_used;  /* the later ones have had no entry yet */
     uint64_t committed; /* the highest index so far */
-    /* The latest places that tell these things.  They limit how far up an outcome may move. */
+    /* The latest places that tell these things.  They limit how far up an outcome may move.
+     * Some answers do not count, such as those to the reads of named loads. */
     size_t answer_or_commit;
     size_t answer_to_non_write;
     size_t answered_by[SIM_NODES_MAX + 1];  /* an answer of this node */
@@ -193,7 +194,7 @@ static void tell_loss(episode_survey *s, followed_entry *entry, const trace_even
     followed_request *request = entry->request;
     size_t *place = latest_place(entry);
     const bool is_acknowledged = request && request->is_acknowledged;
-    /* A loss never shares an episode with the append, the commit or the success. */
+    /* A loss does not join the episode of the append, the commit or the success. */
     if (*place == entry->written || entry->fate == TRACE_FATE_COMMITTED || is_acknowledged ||
         !takes_outcome(s, *place, e))
         *place = add_outcome(s, *place, e);
@@ -386,8 +387,8 @@ static bool changes_members(const episode_survey *s, const trace_episode_request
 }
 
 /* The entry that leaves a joint configuration belongs to the change that has entered it.
- * Returns that request, if the configuration is joint and the request has had no success yet;
- * else NULL. */
+ * Returns the request of the latest committed change, if the configuration is joint and that
+ * request has had no success yet; else NULL. */
 static followed_request *joint_request_before(const episode_survey *s, uint64_t index)
 {
     if (!s->before.members.outgoing)
@@ -467,7 +468,7 @@ static void read_new_entry(episode_survey *s, const trace_event *e, uint32_t ite
     request->entries_left++;
 }
 
-/* Only a leader writes new entries.  episode_copies.c reads the other appends. */
+/* Finds the new entries in a leader's append.  episode_copies.c reads the other appends. */
 static void read_append(episode_survey *s, const trace_event *e)
 {
     const bool is_preset = !e->cause && !trace_is_recording(s->t);

@@ -189,8 +189,8 @@ static bool is_willing(const vacancy *v, const trace_call *call, bool has_failed
     return has_failed ? outcome == TRACE_LEG_DONE : outcome != TRACE_LEG_REFUSED;
 }
 
-/* Counts the campaign, and adds its delays unless it had a majority of willing voters anyway,
- * and the candidate was not delayed. */
+/* Counts the campaign if it has failed.  Adds its delays if the candidate was delayed, or if
+ * the willing voters are no majority. */
 static void add_campaign(const vacancy *v, const trace_campaign *c)
 {
     const trace_event *from = c->began > v->first ? c->began : v->first;
@@ -211,7 +211,7 @@ static void add_campaign(const vacancy *v, const trace_campaign *c)
     trace_delays delays = {.n = 0};
     answers met = {0};
     sim_set delayed = 0;                /* voters that a fault has held up */
-    sim_set willing = sim_one(c->node); /* of the others, those for which is_willing() holds */
+    sim_set willing = sim_one(c->node); /* and undelayed voters for which is_willing() holds */
     for (sim_id id = 0; (id = sim_next(trace_voters(members), id));) {
         trace_path path = {0};
         path_walk w = walk_from(v, from, &path);
@@ -397,7 +397,7 @@ void trace_sum_elections(const trace_elections *a, const trace_event *first,
                          const trace_event *last, trace_election_sum *out)
 {
     *out = (trace_election_sum){.first_us = first->at_us, .last_us = last->at_us};
-    vacancy v = {.elections = a, .sum = out}; /* `first` is NULL while a leader works */
+    vacancy v = {.elections = a, .sum = out}; /* `v.first` is NULL while a leader works */
     for (path_walk w = walk_from(&v, first, NULL); w.at < last;) {
         const bool works = has_working_leader(&w);
         const trace_event *next = next_change(&w, last);
