@@ -35,8 +35,8 @@ void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
 {
     if (!reruns)
         return;
-    /* Reruns take time, so `wavetank run` first shows the report up to this paragraph.  The NUL
-     * tells it where to cut (announce() in tools/run/one.c). */
+    /* Reruns take time, so `wavetank run` shows the beginning of the report before them.  It
+     * cuts the report at the first NUL (announce() in tools/run/one.c). */
     if (reruns->is_pending)
         sim_text_char(out, '\0');
     if (!reruns->changes_n) {

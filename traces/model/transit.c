@@ -214,8 +214,8 @@ static const trace_event *final_end(const question *q)
     return state_of_copy(q->m, q->send, q->id, last_event(q->t)).end;
 }
 
-/* Whether the message would have arrived before this event if nothing had kept it, even if it
- * needed a handshake first. */
+/* Whether the message would surely have arrived before this event if nothing had kept it, even
+ * if it needed a handshake first. */
 static bool is_overdue_at(const question *q, const trace_event *e)
 {
     const sim_us forth_us = trace_normal_latency(q->m, q->from, q->to).high;
@@ -274,8 +274,8 @@ static trace_transit behind_hold(const question *q)
 
 /* ---- TCP: whether a message is in a stall ---- */
 
-/* A retransmission has no event.  It sends the oldest messages on their way, and the stall goes
- * on until they are acknowledged.  So a message of a stall may have left it already. */
+/* A retransmission sends the oldest messages on their way.  If others still wait, the stall
+ * goes on, and no event shows it.  So a message of a stall may have left it already. */
 static bool may_have_left(const question *q, const trace_stall *stall)
 {
     if (link_has(q, TRACE_FAULT_CUT, q->now) || stalled_in(q, stall).until_us)

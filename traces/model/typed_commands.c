@@ -1,8 +1,8 @@
 /* typed_commands.c - what a command of a trace means (see typed_fields.h).
  *
  * A command that has a `verb` also has typed fields, such as `on` for its nodes.  One without
- * has only its text, such as "drop n1 -> n2 AppendEntries", in the words of release 0.2.0.  So
- * a new command needs no change here. */
+ * is mostly read from its text, such as "drop n1 -> n2 AppendEntries", in the words of release
+ * 0.2.0. */
 #include "sim/options.h"
 #include "traces/model/typed_words.h"
 

@@ -3,7 +3,7 @@
  *
  * Such a trace has two texts for an expectation: its condition, and the actual value.
  *
- *     condition    n1 up and leader term 1 commit at least 5
+ *     condition    n2 up and leader term 1 commit at least 5
  *     actual       n1 term 1 commit 1
  *     part         subject "commit", about "n1", wanted "5", found "differs"
  *
@@ -150,7 +150,7 @@ static bool has_found_none(words actual)
     return word_is(*actual, "no") || word_is(actual[1], "0") || word_is(actual[2], "0");
 }
 
-/* Adds nothing if `actual` is clearly the value of another clause. */
+/* `actual` may be the value of another clause.  Only some kinds of clause can tell that. */
 static void add_clause(const trace *t, words clause, words actual, bool holds, trace_parts *out)
 {
     for (; word_is(*clause, "no not"); clause++)

@@ -1,8 +1,8 @@
 /* typed_failures.c - what a violation is about, and why a run has failed (see typed_fields.h).
  *
  * A violation states two "facts" that contradict each other, each as a sentence such as "n1
- * committed 3@2 (event 40)".  If it has a `rule`, it also has typed fields.  An older one has
- * only these sentences. */
+ * committed 3@2 (event 40)".  If it has a `rule`, it also has their indexes as fields.  An
+ * older one has them only in these sentences. */
 #include "traces/model/rules.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"

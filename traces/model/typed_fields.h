@@ -1,8 +1,9 @@
 /* typed_fields.h - what a command, an expectation or a violation means, in any trace.
  *
- * Traces of 0.2.0 and earlier have only the texts of these events, and so do runs that are
- * driven from C.  A few other facts are text in every trace.  These functions then recover the
- * fields from the text.  New code should ask them.  They are in the files typed_*.c. */
+ * Traces of 0.2.0 and earlier have little more than the texts of these events, and so do runs
+ * that are driven from C.  A few other facts are text in every trace.  These functions then
+ * recover the fields from the text.  New code should ask them.  They are in the files
+ * typed_*.c. */
 #ifndef TRACES_MODEL_TYPED_FIELDS_H
 #define TRACES_MODEL_TYPED_FIELDS_H
 #include "traces/trace.h"

@@ -3,8 +3,8 @@
  * The order keeps the sides of partitions and the sites together (order.h).  If the page has no
  * room for all nodes, those that fare alike share a column: of 32 nodes, the leader n1 may get
  * its own, and all followers the column "n2…n32".  To find them, a node's roles, terms, stops,
- * requests, logs and cut links are hashed into its *history*.  Clients get columns too, beside
- * the nodes at which they stand. */
+ * requests, logs and cut links are hashed into its *history*.  Clients get columns too (see
+ * client_place()). */
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/model/builds.h"
@@ -332,7 +332,7 @@ void excerpt_find_columns(excerpt *s)
 }
 
 enum {                       /* left of all nodes, in this order */
-       PLACE_NOWHERE = -2,   /* the client stands at no node and no site */
+       PLACE_NOWHERE = -2,   /* `beside` is empty, as in a run without sites or distances */
        PLACE_NOT_SHOWN = -1, /* neither its nodes nor their site have a column */
 };
 

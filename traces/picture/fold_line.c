@@ -1,5 +1,5 @@
-/* fold_line.c - makes the moments that go across all columns, and moves lines of the scenario
- * from one moment to another.
+/* fold_line.c - makes moments that go across all columns, and moves lines of the scenario from
+ * one moment to another.
  *
  * A diagram quotes the lines of the scenario in its margin, beside the next moment.  If that
  * moment is folded, its lines as a rule move to the band, where the repeats of a loop are

@@ -1,4 +1,4 @@
-/* heading.c - all that stands above and below the lifelines on a page of an SVG diagram.
+/* heading.c - the head and the foot of a page of an SVG diagram.
  *
  *     The title of the run                                            the head
  *     The title of the section       section 2 of 3 · events 40–99
@@ -279,7 +279,7 @@ typedef struct column_head { /* the name above one lifeline, and where it stands
     int32_t column;
     const char *name;
     int32_t size_px;
-    int32_t x, y;     /* the middle of the name's baseline */
+    int32_t x, y;     /* of the lifeline, and of the name's baseline */
     int32_t role_top; /* unless the head is flat */
 } column_head;
 

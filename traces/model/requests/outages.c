@@ -78,7 +78,7 @@ static const trace_event *event_at_beginning(const trace *t, const sim_service_c
     return trace_event_numbered(t, last);
 }
 
-/* The gap's first request, if that arrives early enough to stand for its beginning; else NULL.
+/* The request of the gap's first turn, if it arrives in the first part of the gap; else NULL.
  */
 static const trace_event *opening_request(const trace *t, const sim_service_client *client,
                                           const sim_gap *gap)
@@ -368,7 +368,7 @@ static void read_turn(const trace *t, const trace_outage *o, const sim_turn *tur
         reached->nodes |= sim_one(unanswered->node_id);
 }
 
-/* Looks for the first turn that ends without a success, although there is a leader with a
+/* Looks for the first turn that fails or is still under way, although there is a leader with a
  * quorum that the client has not reached. */
 static void find_unreached_leader(const survey *s, trace_outage *o)
 {

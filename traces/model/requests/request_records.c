@@ -166,8 +166,8 @@ static const char *text_of(const request_entry *x)
 
 enum { RETRIED_SOUGHT_MAX = 256 }; /* of the latest requests that were retried */
 
-/* A retried request that has an entry with this text already, or NULL.  All entries of a
- * request have the same text, which includes its session and its number. */
+/* A retried request whose newest entry has this text, or NULL.  The text includes the session
+ * and the request's number. */
 static table_row *retried_with_text(const request_table *table, const char *text)
 {
     table_row *r = table->retried;

@@ -2,17 +2,18 @@
  * its logs do not show one.
  *
  * The events are read once. After each line, the cluster is in one of three states: a leader is
- * known, a majority provably follows none, or neither is known. Each unbroken time in one of
- * the last two states becomes a period. For example, if the leader n1 stops and n2 campaigns,
- * two of three voters follow no leader, and a proven period lasts from then until n2 wins.
+ * known, a majority provably follows none, or neither is known. The times in the last two
+ * states become periods. For example, if the leader n1 stops and n2 campaigns, two of three
+ * voters follow no leader, and a proven period lasts from then until n2 wins.
  *
  * A server's state is known only between two of its own lines. After its last line it may do
- * anything, unless that line is a recent stop. Within its log, it follows no leader while
+ * anything, unless that line is a stop (see expire_stops()). Within its log, it follows no
+ * leader while
  *
  *   - it campaigns or is down, because every format logs the end of these states, unless that
  *     line may be late (see returns_unseen);
  *   - it has lost its leader, in a format that logs each new one;
- *   - it is in a term whose winner has not won yet;
+ *   - it is in a term whose winner still campaigns;
  *   - the logs of all voters show that only servers of lower terms lead, or none.
  *
  * A long silence in its log can void that, and so can a leader that it may follow unseen (see
@@ -69,10 +70,9 @@ typedef struct sweep {
     sim_set refused;    /* got a refusal in their latest campaign */
     sim_set unsure;     /* their campaign may have ended before the line that says so */
     /* Their relation to the current leader. Both sets start anew with each leadership. */
-    sim_set deserted; /* do not show that it still leads */
-    sim_set
-        may_follow;  /* may follow it unseen: no campaign or higher term since it was elected */
-    sim_set without; /* of the state after the previous line */
+    sim_set deserted;   /* have left it, for example by a campaign or a stop */
+    sim_set may_follow; /* may follow it unseen; empty unless its election is logged */
+    sim_set without;    /* of the state after the previous line */
 } sweep;
 
 static void put_in(sim_set *set, sim_set servers, bool inside)
@@ -210,8 +210,8 @@ static void read_note(sweep *s, const trace_event *e)
             set_role(s, own, &s->following);
         put_in(&s->deserted, own, !s->current || s->current->leader != e->delta->leader);
     } else if (trace_observes(e, SIM_OBSERVED_LOG_GREW) && h->periods_n > s->first_period + 1) {
-        /* The note comes after the growth, in the latest period.  If an unknown time leads
-         * straight into that period, the log may have grown then. */
+        /* The note comes after the growth.  If an unknown time leads straight into the latest
+         * period, the log may have grown then. */
         trace_period *before = &h->periods[h->periods_n - 2];
         if (before->until == before[1].from && !before->proven && !before->without)
             before->growth = e;
@@ -485,7 +485,8 @@ static void pass_time(trace_period *p, sim_set without)
     p->sometimes_without |= without;
 }
 
-/* Extends the latest period up to `now`. If the state differs, ends it and begins another. */
+/* Extends the current period up to `now`. If the state differs, ends it, and begins another
+ * unless a leader is known. */
 static void enter_state(sweep *s, const trace_event *now, trace_period state)
 {
     trace_leader_history *h = s->history;
@@ -512,10 +513,9 @@ static void enter_state(sweep *s, const trace_event *now, trace_period state)
     s->in_period = true;
 }
 
-/* Logs never end at the same instant, so a proven period often ends only because one log does.
- * It lasts if the proof would still hold with that server's last state, and if all logs end
- * within two intervals between campaigns, before which that server need not have logged
- * another. */
+/* Logs rarely end together, so a proven period often ends only because one log does. It lasts
+ * if the proof would still hold with that server's last state, and if all logs end within two
+ * intervals between campaigns, before which that server need not have logged another. */
 static bool lasts_to_the_end(const sweep *s, const trace_period *p, const trace_event *last)
 {
     sim_set covered = 0;
@@ -591,8 +591,7 @@ static void read_cluster(sweep *s, const trace *t, const trace_event *first)
         if (e < last && e->node_id && ends_line(e))
             enter_state(s, e, state_after(s, e, s->covered));
     }
-    /* No log has a next line now. The state is known only of those that write at the last
-     * instant. */
+    /* No log has a next line now. Those that write at the last instant count as covered. */
     sim_set final_writers = 0;
     for (sim_id id = 0; (id = sim_next(s->logged, id));)
         if (s->servers[id].last->at_us == last->at_us)
