@@ -13,8 +13,8 @@ const char *trace_request_name(const trace_event *e)
     return trace_verb(e) == SIM_VERB_REQUEST ? trace_command_request(e) : "";
 }
 
-/* A client's command does not have the id yet.  It is higher than that of the name's previous
- * request, which is enough to ignore the late events of that one. */
+/* A client's command does not have the id yet.  One above the name's previous id stands in for
+ * it, so that late events with that previous id are ignored. */
 static void read_client_command(trace_request *request)
 {
     sim_request *state = &request->state;
@@ -48,7 +48,7 @@ void trace_request_update(trace_request *request, const trace_event *e)
     const uint64_t id = e->as->request.id;
     if (id < state->id) /* an older request of the same name */
         return;
-    /* A client's command would have cleared `node`, so this newer request is no client's. */
+    /* A client's command would have cleared `node`, so this request counts as no client's. */
     if (id > state->id && state->node) {
         request->retries = false;
         state->point = (sim_entry_id){0};

@@ -169,8 +169,8 @@ bool walk_reply_is_late(const path_walk *w, const trace_event *send)
            walk_office(w, e->node_id, e);
 }
 
-/* A message may also be on its way to a voter that is down or paused.  That stop becomes the
- * leg's fault where a better link would not have helped.  Otherwise it is noted as hidden. */
+/* A message may also be on its way to a voter that is down or paused.  That stop may replace
+ * a slow or lossy link as the leg's fault.  Otherwise it is noted as hidden. */
 static void add_stop_of_receiver(const path_walk *w, trace_path_leg *leg)
 {
     const trace_fault stop = walk_stop_of(w, w->context.voter, w->at);
@@ -293,7 +293,7 @@ static const trace_event *unreported_write(const path_walk *w, sim_id node, trac
         return NULL;
     if (report)
         return report > w->at ? write : NULL;
-    /* The trace has no report.  It is missing only if reports were held at that time. */
+    /* A report that comes at once has no event.  So assume that, unless a hold has kept it. */
     return held.set && held.set < durable ? write : NULL;
 }
 

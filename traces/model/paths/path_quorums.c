@@ -3,8 +3,8 @@
  *
  * A *call* is a request with its reply.  The *final* call to a voter is the one whose reply
  * brings the acknowledgment, and it is found backward from that reply.  All before it is the
- * detour. There the leader waits for the oldest call that is under way.  If none is, the last
- * loss still counts, because the leader has not made up for it.  For example, n1 needs n2 for
+ * detour.  There the leader waits for the oldest call that is under way.  If none is, the last
+ * loss still counts, until the leader has made up for it.  For example, n1 needs n2 for
  * entry 5:
  *
  *     0 ms    n1 sends the entry, and a cut takes it     detour: MESSAGE, lost
@@ -509,8 +509,8 @@ static const trace_event *deposing_message(const path_walk *w, sim_id leader,
     return arrival && arrival->kind == SIM_EVENT_DELIVER ? trace_send_of(w->t, arrival) : NULL;
 }
 
-/* The first event at which the leader has a successor, and the message that deposes it at
- * `until` waits only for TCP to recover from a fault that has ended; or else `until`. */
+/* An event at which the leader has a successor, and the message that deposes it at `until`
+ * waits only for TCP to recover from a fault that has ended; `until` if none is found. */
 static const trace_event *stalled_since(const path_walk *w, sim_id leader,
                                         const trace_event *deposal, const trace_event *until)
 {
@@ -533,8 +533,8 @@ void walk_quorum(path_walk *w, path_round round, const trace_event *until)
     const event_list *changes = events_of(w->m, round.leader, LIST_MEMBERS);
     w->context = (trace_path_leg){
         .request = outer.request, .purpose = TRACE_FOR_QUORUM, .leader = round.leader};
-    /* A leader that has a successor gets no quorum any more.  If TCP holds up the message that
-     * deposes it, that message is what the request waits for. */
+    /* If the leader has a successor, and TCP still holds up the message that deposes it after a
+     * fault has ended, the request waits for that message. */
     const trace_event *deposal = deposing_message(w, round.leader, until);
     const trace_event *end = deposal ? stalled_since(w, round.leader, deposal, until) : until;
     bool has_quorum = false;

@@ -1,8 +1,9 @@
 /* cycle_bands.c - makes cycles of the exchanges that repeat (see cycles.h).
  *
  * Here a *round* is one exchange.  The events are read in their order, and each is either shown
- * or counted in a cycle.  Each event that is shown closes all cycles, and a round is counted
- * with what has become of it by then.  For example, n1 sends heartbeats, and n3 answers slowly:
+ * or counted in a cycle.  As a rule, an event that is shown closes all cycles, and a round is
+ * counted with what has become of it by then.  For example, n1 sends heartbeats, and n3 answers
+ * slowly:
  *
  *     heartbeats 1 to 5                  one cycle of five rounds
  *     a write                            is shown, and closes that cycle
@@ -264,8 +265,7 @@ static bool is_shown(const reading *r, const exchange *x, showing shows, const t
         return false;
     if (shows == SHOWS_ALL || e == x->first || (shows == SHOWS_PROMPT && is_prompt(x, e)))
         return true;
-    /* The rest of the round is shown too, unless that would interrupt a cycle of other rounds.
-     */
+    /* The rest of the round is shown too, unless an open cycle with requests can count it. */
     return !collector_has_rounds(r);
 }
 

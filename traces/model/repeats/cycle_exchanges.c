@@ -273,8 +273,8 @@ static bool begins_tail(const finder *f, const exchange *x, const trace_event *e
     return f->unrepeatable > x->first->seq && !is_prompt(x, e) && !continues_broadcast(f, e);
 }
 
-/* Puts the event into the exchange that it continues, or else into a new one, and returns that.
- */
+/* Puts the event into the exchange that it continues, unless it begins a tail or another new
+ * one.  Returns its exchange. */
 static exchange *join_exchange(finder *f, const trace_event *e, bool was_seen)
 {
     event_note *note = note_of(f, e);

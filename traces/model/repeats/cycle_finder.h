@@ -46,7 +46,7 @@ typedef struct exchange {
     uint32_t head;  /* of a tail: 1 + the index of the exchange that it continues; else 0 */
     uint64_t types; /* as in trace_cycle */
     sim_set members, asked; /* of the node that begins it: its cluster, and whom it asks */
-    sim_set stalled;        /* the peers whose message enters a stalled TCP connection */
+    sim_set stalled;        /* the peers to or from which a message enters a TCP stall */
     sim_set paused;         /* the nodes that are sent a message while they are paused */
     sim_set late;           /* as in trace_cycle */
     uint32_t events, requests;

@@ -19,8 +19,7 @@ enum {
 typedef struct turn {
     trace_cycle_kind kind;
     const trace_event *first;
-    /* It is no repeat: it shows something new or something that must be shown, or it follows a
-     * loop or retries. */
+    /* It is no repeat, for example because it has something new or something to be shown. */
     bool is_new;
     bool has_work;  /* it has a step, or at least ends one of an earlier turn */
     uint64_t steps; /* see is_step() */
@@ -189,9 +188,9 @@ static const char *turn_detail(const trace_event *e)
     return NULL;
 }
 
-/* Adds a response or a reply to the turn's answers.  The first yes to an append makes the turn
- * new, and so does the first no.  The same holds for all other calls together, except
- * snapshots. */
+/* Adds a response, or a reply other than a yes, to the turn's answers.  The first yes to an
+ * append makes the turn new, and so does the first no.  The same holds for all other calls
+ * together.  Replies to snapshots are ignored. */
 static void read_answer(forms *seen, turn *now, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_RESPONSE)
@@ -209,7 +208,7 @@ static void read_answer(forms *seen, turn *now, const trace_event *e)
         now->is_new = true;
 }
 
-/* Whether the event is an input to the cluster.  The steps measure how long a turn is. */
+/* The steps measure how long a turn is. */
 static bool is_step(const trace_event *e)
 {
     return e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP ||

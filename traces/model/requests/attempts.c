@@ -118,8 +118,7 @@ bool trace_next_attempt(const trace_model *m, const sim_service_client *client,
             attempt->fate = TRACE_ATTEMPT_ANSWERED;
             return true;
         }
-        if (!is_request) { /* the client's verdict, after which the turn has no further attempt
-                            */
+        if (!is_request) { /* a CLIENT event, after which the turn has no further attempt */
             read_end(t, e, attempt);
             attempt->read_until = last;
             return attempt->node != 0;
@@ -129,6 +128,6 @@ bool trace_next_attempt(const trace_model *m, const sim_service_client *client,
         attempt->request = e;
         attempt->response = record ? record->outcome : NULL;
     }
-    /* Without a verdict, a request that was found stays UNANSWERED. */
+    /* Without a CLIENT event, a request that was found stays UNANSWERED. */
     return attempt->request != NULL;
 }
