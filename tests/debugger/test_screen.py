@@ -248,6 +248,13 @@ settle
     ]
 
 
+def test_a_request_that_has_waited_for_its_session_belongs_to_its_client(t):
+    requests = 'request ann "add 1"\nrequest ann "add 2"\nrequest bob "add 3"\n'
+    path = t.write("a.scenario", f"cluster 3\nelect n1\n{requests}settle\n")
+    result = t.wavetank("replay", "--step", path, stdin=">\n:print ann\n:print bob\n")
+    result.expect(0, out=["ann asked add 2; n1 answered", "bob asked add 3; n1 answered"])
+
+
 def test_a_row_names_a_client_once(t):
     frame = shown(t, 'cluster 3\nelect n1\nrequest ann "add 2"\nsettle\n', SIZES[2], ">")
     assert "n1: ann asks: add 2" in frame and "ann told: 2" in frame, frame

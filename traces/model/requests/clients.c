@@ -19,9 +19,9 @@
 typedef struct trace_client_request {
     uint64_t id;
     uint64_t first, latest; /* the seqs of its REQUEST events */
-    /* 1 + the position of its client's newest open request when it last went on top (see
+    /* The `first` of its client's newest open request when it last went on top (see
      * take_request_event()); 0: there was none. */
-    size_t below;
+    uint64_t below;
     uint8_t client; /* its position in trace_clients.at */
     bool is_open;
 } request;
@@ -83,14 +83,20 @@ static size_t find_or_add_owner(trace_clients *all, const trace_event *first_att
     return find_or_add_client(all, TRACE_SCRIPT_CLIENT, strlen(TRACE_SCRIPT_CLIENT));
 }
 
+/* Keeps the list sorted by id.  A request that waits for an earlier one of its session can have
+ * its first attempt after requests with higher ids. */
 static void add_request_if_new(trace_clients *all, const trace_event *attempt)
 {
-    const uint64_t id = attempt->as->request.id;
-    if (all->requests_n && id <= all->requests[all->requests_n - 1].id)
+    if (request_of(all, attempt))
         return;
-    const uint8_t client = (uint8_t)find_or_add_owner(all, attempt);
-    SIM_APPEND(all->requests, all->requests_n, all->requests_capacity,
-               (request){.id = id, .first = attempt->seq, .client = client});
+    const request added = {.id = attempt->as->request.id,
+                           .first = attempt->seq,
+                           .client = (uint8_t)find_or_add_owner(all, attempt)};
+    SIM_APPEND(all->requests, all->requests_n, all->requests_capacity, added);
+    size_t at = all->requests_n - 1;
+    for (; at && all->requests[at - 1].id > added.id; at--)
+        all->requests[at] = all->requests[at - 1];
+    all->requests[at] = added;
 }
 
 /* Adds the client's step for a REQUEST or a RESPONSE.  Its open requests form a stack, linked
@@ -114,7 +120,7 @@ static void take_request_event(trace_clients *all, const trace_event *e)
         r->is_open = true;
         r->latest = e->seq;
         if (!top || top->id < r->id) { /* the retry of an older request does not go on top */
-            r->below = top ? (size_t)(top - all->requests) + 1 : 0;
+            r->below = top ? top->first : 0;
             top = r;
         }
     } else if (r->is_open) {
@@ -122,7 +128,7 @@ static void take_request_event(trace_clients *all, const trace_event *e)
         open_n--;
     }
     while (top && !top->is_open)
-        top = top->below ? &all->requests[top->below - 1] : NULL;
+        top = top->below ? request_of(all, &all->t->events[top->below - 1]) : NULL;
     if (top)
         SIM_LIST_ADD(client,
                      (trace_client_step){.seq = e->seq, .shown = top->latest, .open = open_n});
