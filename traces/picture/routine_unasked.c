@@ -1,9 +1,9 @@
 /* routine_unasked.c - the bands for writes that found no leader: "12 writes, 900 ms to 1450 ms:
  * no leader".
  *
- * The load without a name sends nothing while no node leads.  Such writes have no event and no
- * moment.  The model has one turn for a whole series of them, which gets a band in each stage.
- */
+ * A load without a name and without `to` sends nothing while no node leads.  Such writes have
+ * no event and no moment.  The model has one turn for a whole series of them, which gets a band
+ * in each stage. */
 #include "traces/picture/routine.h"
 
 /* How many of the `left` writes, from the one that is due at `due_us` on, come before the next
@@ -43,7 +43,7 @@ static void add_bands_of_series(excerpt *s, const sim_turn *series, uint64_t *se
         while (*seq <= s->last && *seq < s->t->events_n && s->t->events[*seq].at_us <= due_us)
             ++*seq;
         if (*seq > s->last)
-            return; /* the rest is due in a later section */
+            return; /* the rest is due after the excerpt */
         const uint64_t n =
             writes_in_stage(s, series, series->intervals - done, due_us, every_us, *seq);
         if (*seq >= s->first)

@@ -233,7 +233,7 @@ typedef struct campaigns {
 typedef struct traffic { /* what a band counts besides requests and commits */
     uint64_t messages, hidden, lost, late, refusals, chunks, snapshots, outages;
     campaigns pre_votes, elections; /* that begin in the band */
-    /* Counts messages of earlier elections, and the nodes that they change. */
+    /* The messages of earlier elections that have an effect, and their receivers. */
     campaigns earlier;
     sim_set missed;       /* the receivers of the lost messages */
     sim_set catching_up;  /* the nodes that get missed entries */
@@ -248,8 +248,8 @@ static void count_campaign(campaigns *to, const moment *m, uint64_t term)
     to->highest_term = sim_max(to->highest_term, term);
 }
 
-/* Whether a message of a failed campaign takes its receiver to a term that the band's own
- * elections so far do not explain. */
+/* Whether a message of a failed campaign has an effect, and leaves its receiver in a term that
+ * the band's own elections so far do not explain. */
 static bool brings_unexplained_term(const traffic *sum, const moment *m)
 {
     if (!m->effects || !m->received)
@@ -289,7 +289,7 @@ static traffic traffic_of(const excerpt *s, const moment *band)
     traffic sum = {0};
     for (const moment *m = band->fold.routine; m; m = m->next_folded) {
         /* The end, the campaigns and the hidden messages include the stray moments that
-         * routine_is_counted() leaves out of all other counts. */
+         * routine_is_counted() leaves out of the counts below. */
         sum.end_us = m->at_us;
         if (m->load.campaign)
             count_campaign_step(&sum, m);

@@ -13,7 +13,7 @@ enum {
     CLOCK_WIDTH = 86 * PX, /* for imported logs */
     GUTTER = 7 * PX,       /* between the lifelines and the sentences */
     SIGN_HEIGHT = 11 * PX,
-    BAR_HALF = 5 * PX,       /* from the middle of a lifeline to the tip of an inward arrow */
+    BAR_HALF = 5 * PX,       /* from a lifeline without a box to an inward arrow's tip */
     DOT_RADIUS = 7 * PX / 2, /* of a sign */
     RING_RADIUS = 6 * PX,
     PEER_RADIUS = 5 * PX / 2, /* of the dot at which an inward arrow begins */
@@ -84,8 +84,8 @@ static const char *skip_blanks(const char *text)
     return text + strspn(text, " \n");
 }
 
-/* Takes from *rest as many words as fit the room that is left in a line.  If the first word
- * does not fit, an empty line takes a part of it, and any other line returns NULL. */
+/* Takes from *rest as many words as fit the room that is left in a line.  Only an empty line
+ * may end within a word.  Any other line then takes nothing, and gets NULL. */
 static const char *take_words(layout *l, const piece *p, const char **rest, int32_t room,
                               bool is_line_empty)
 {

@@ -21,7 +21,7 @@ static void add_period(timeline *l, const trace_period *p)
     if (from > to)
         return;
     const leader_gap gap = p->proven ? LEADER_NONE : LEADER_UNKNOWN;
-    /* A period that has no end also fills the pixel of the final state, at full height. */
+    /* An open period at the end of the axis has full height, and fills the last pixel too. */
     const bool to_the_end = p->open && to == l->last;
     const uint64_t length =
         to_the_end ? pixel_span(l) : position_of(l, to) - position_of(l, from);
@@ -61,8 +61,8 @@ static void add_leadership(timeline *l, const trace_leadership *led, const trace
     if (!led->ended)
         return;
     lane_change *end = &l->changes[led->ended->seq];
-    /* It is certainly deposed only if its own log has shown it as leader all along, and the
-     * history rules out that it goes on. */
+    /* It is certainly deposed only if its own log shows it as leader and has not fallen silent,
+     * and the history rules out that it goes on. */
     const bool is_deposed = !led->indirect && !silent && !led->may_continue;
     const bool logs_own_end = led->resigned && !trace_witness(led->resigned) &&
                               led->resigned->kind != SIM_EVENT_RESTART;

@@ -220,7 +220,8 @@ static bool is_commanded(const trace *t, const trace_event *e)
     return e->cause && t->events[e->cause - 1].kind == SIM_EVENT_COMMAND;
 }
 
-/* The event on the first line of a step: its input, or else the command that has caused it. */
+/* The event on the first line of a step: its first one.  If that is no input and a command has
+ * caused it, the command. */
 static const trace_event *head_of(const trace *t, uint64_t step)
 {
     const trace_event *first = &t->events[step - 1];

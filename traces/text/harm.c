@@ -276,8 +276,8 @@ static bool rebuild_state(const harm *report, int fact, sim_text *out)
     return is_known;
 }
 
-/* Names the first index at which the two nodes have applied different commands.  False: none.
- */
+/* Names the first index at which the two nodes have applied different commands.  False: none is
+ * known. */
 static bool put_first_applied_difference(harm *report)
 {
     const history_list *applied = report->history.applied;
@@ -713,7 +713,7 @@ void trace_harm_briefly(const trace *t, const trace_event *violation, sim_text *
         return;
     harm report;
     read_harm(&report, t, violation, out);
-    if (!names_entries(check_rules[rule].harm)) /* otherwise the harm itself names the loss */
+    if (!names_entries(check_rules[rule].harm)) /* otherwise it may name the loss itself */
         put_recovered_losses(&report);
     put_template(&report, rule);
     history_free(&report.history);
