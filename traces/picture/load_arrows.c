@@ -47,7 +47,7 @@ static bool needs_stub(const excerpt *s, const moment *sender, const message *x)
         return true; /* its moment is evidence of the failure */
     if (x->call || x->followed)
         return true; /* it is a client's call, or routine*.c has chosen to follow it */
-    /* A drawn candidate keeps its requests for votes. */
+    /* It is a request for a vote, or a TimeoutNow. */
     return message_look(x->send) == LOOK_VOTE && !message_answers(x);
 }
 

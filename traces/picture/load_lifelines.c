@@ -7,10 +7,10 @@
  *       |     | client told: 7          |            |
  *       o     |                         o<--ok: 7----|      the client's event gets the answer
  *
- * An arrow needs a moment at each end.  Where the trace has no event for one, a new moment is
- * made.  These are collected first, and merged into the section's list at the end.  A *call* is
- * such an arrow: a request or its answer.  Two kinds of clients have them: named loads, and the
- * clients of the script in a figure (figure.h) or a section that loses an answer. */
+ * New moments stand for the ends of arrows that have no event in the trace.  They are collected
+ * first, and merged into the section's list at the end.  A *call* is such an arrow: a request
+ * or its answer.  Two kinds of clients have them: named loads, and the clients of the script in
+ * a figure (figure.h) or a section that loses an answer. */
 #include "traces/picture/load_lifelines.h"
 
 #include "sim/base/compare.h"
@@ -86,8 +86,8 @@ static moment *insert_after(drawing *d, moment_kind kind, const moment *like, ui
     return m;
 }
 
-/* The moment in which the load sends the request that `arrival` shows, or NULL if that was in
- * an earlier section. */
+/* The moment in which the load sends the request that `arrival` shows, or NULL if that was
+ * before this picture begins. */
 static moment *insert_departure(drawing *d, const moment *arrival)
 {
     const uint64_t sent_us = d->turn->due;
@@ -116,7 +116,7 @@ static bool is_unused(const moment *m)
     return m->kind == MOMENT_LOAD && !m->received && !m->text;
 }
 
-/* Merges the new moments into the section's list, and takes the unused ones out.
+/* Merges the new moments into the section's list, and takes its unused moments out.
  *
  * A line of the script stands beside the first row after it.  So a new moment takes the earlier
  * lines of the row below it, and an unused moment leaves its lines to the next drawn one. */
@@ -241,7 +241,7 @@ static const char *for_request_words(excerpt *s, const char *command)
     return words_join(&s->arena, "for ", quoted_words(s, command), NULL);
 }
 
-/* Turns a moment into the place at which a call is lost. */
+/* Turns a moment into the place at which a call is lost, or stays on its way. */
 static void make_loss(moment *m, int32_t column, const char *reason)
 {
     m->kind = MOMENT_LOSS;
@@ -404,7 +404,7 @@ static bool is_turn_drawn(const excerpt *s, const sim_turn *turn)
         const moment *m = moments_of(&s->index, first);
         return !m || is_drawn(m);
     }
-    if (first && first < s->first) /* only its answer can be here, or in a band */
+    if (first && first < s->first) /* it has begun before this picture */
         return !s->has_routine || is_drawn(moments_of(&s->index, turn->answer));
     /* It has no event yet, but may be on its way.  Among bands, only one that never gets an
      * event and begins an outage is drawn. */
@@ -451,7 +451,6 @@ static void draw_figure_request(drawing *d, moment *m, const trace_event *reques
     moment *from = find_redirect(d, request);
     if (!from)
         from = insert_before(d, MOMENT_LOAD, m);
-    /* A node that has crashed only later in this moment has got the request. */
     const bool was_down = m->after.down && m->after.seq <= request->seq + 1;
     if (was_down)
         make_loss(m, m->column, "node is down");
@@ -528,7 +527,7 @@ static void draw_figure_clients(drawing *d)
 
 /* ---- all clients ---- */
 
-/* Removes the effects that arrows have replaced, such as "client asks: add 1". */
+/* Removes the effects of the clients that have a lifeline, such as "client asks: add 1". */
 static void remove_client_effects(excerpt *s, moment *m)
 {
     m->effects_last = NULL;

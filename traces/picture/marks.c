@@ -61,7 +61,7 @@ static int32_t column_of_open(excerpt *s, const trace_event *e)
         return load_lifelines_script_column(s, client);
     const trace_event *load = excerpt_load_of(s, e);
     const moment *m = moments_of(&s->index, e->seq);
-    if (load && (!m || m->shown_in)) /* its band tells what becomes of it */
+    if (load && (!m || m->shown_in)) /* its node is not shown, or a band counts it */
         return EVERYWHERE;
     if (load && load->as->command.load) /* a named load, which may have given up */
         return load_lifelines_waiting_column(s, e);

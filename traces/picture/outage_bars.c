@@ -12,7 +12,7 @@ typedef struct walk {
     uint64_t seq, at_us;
     bool is_at_client; /* that event stands on the client's own lifeline */
     size_t outage;     /* in s->outages: the first that may still get a bar */
-    bool has_bar;      /* that outage has begun in a row above */
+    bool has_bar;      /* that outage has begun */
 } walk;
 
 /* Within the instant in which it begins, a bar begins at its event or at the client's own row.

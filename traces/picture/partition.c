@@ -191,8 +191,8 @@ static int32_t draw_link_graph(const layout *l, page *p, const server_cuts *cuts
     return height;
 }
 
-/* A dashed line across the page: green for a heal, and red for a cut that nothing else shows.
- */
+/* A dashed line across the page: green for a heal, and red for a cut that has no box and no
+ * ribbon. */
 static void draw_change_line(page *p, const moment *m)
 {
     const layout *l = p->l;

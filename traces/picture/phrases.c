@@ -92,7 +92,7 @@ static void add_effects_of_rank(layout *l, const moment *m, int rank, phrase_lis
             continue;
         }
         if (x->e->kind == SIM_EVENT_TERM && x->next && x->next->e->kind == SIM_EVENT_VOTE)
-            continue; /* a vote always has words, so the next round adds both */
+            continue; /* its words wait for those of the vote */
         add_phrase(l, list, words.at, words.n);
         words.n = 0;
     }

@@ -1,8 +1,8 @@
 /* refusals.c - the few words with which a diagram says why a node has refused an append or
  * denied a vote: "stale term", "log ends at 1@1", or "n2: it has voted for itself".
  *
- * A reason has two sources.  The engine may give its own words with the reply.  And when a
- * request arrives, the diagram works out an *objection* from the receiver's state. */
+ * The engine may give its own reason with the reply.  And when a request arrives, the diagram
+ * works out an *objection* from the receiver's state. */
 #include "traces/picture/refusals.h"
 
 #include "traces/model/message_fields.h"
@@ -117,7 +117,7 @@ static void collect_reasons(excerpt *s, const moment *m, reason_list *list)
     }
 }
 
-/* The formats of text need no names, because each sender has its own arrow there. */
+/* The formats of text put no names before a reason, because each column has its own arrow. */
 static const char *reason_words(excerpt *s, const reason_list *list, uint32_t i)
 {
     const char *newer = newer_log_words(s, list->words[i], list->servers[i]);

@@ -72,7 +72,8 @@ static bool appends_missed_entry(const excerpt *s, const moment *m, const trace_
 }
 
 /* Whether the moment's message changes nothing, because it is ignored, or is about the votes of
- * a campaign that is over.  `last_change` has, by node, its latest new role, term or crash. */
+ * a pre-vote or an election that is over.  `last_change` has, by node, its latest new role,
+ * term or crash. */
 static bool is_late(const excerpt *s, const moment *m, const uint64_t *last_change)
 {
     const message *x = m->received;

@@ -13,17 +13,17 @@
  * failure.  Of an outage, the first request, the longest one and the success that ends it are
  * drawn, with the messages on their paths (traces/model/paths.h).  So is one request of the
  * steady service.  Of many outages in one stage, some are only counted.  A *stage* lasts from
- * one fault, repair or new leader to the next, and has its own bands.  They also count the
- * failed campaigns that repeat an earlier one.  While no load runs, only these are routine, and
- * only if they get votes.  Otherwise they are cycles.
+ * one change, such as a fault, a repair or a new leader, to the next.  A band counts requests
+ * of one stage.  Bands also count the failed campaigns that repeat an earlier one.  While no
+ * load runs, only these are routine, and only in a section where they keep getting votes.
+ * Otherwise they are cycles.
  *
  *     routine.c        chooses the moments that are drawn, with the files of routine_choice.h
  *     routine_bands.c  puts the others into bands
  *     routine_words.c  counts what a band stands for
  *     routine_unasked.c  adds the bands for writes that found no leader
  *
- * A band never crosses the beginning or the end of an outage's bar.  It gives the final
- * outcomes of its requests, even those that came after its period.
+ * A band gives the final outcomes of its requests, even those that came after its period.
  *
  * What became of a request is known only to the model (traces/model/requests/outages.h). */
 #ifndef TRACES_PICTURE_ROUTINE_H
@@ -41,7 +41,7 @@ static inline uint64_t routine_turn_seq(const sim_turn *turn)
     return turn->request ? turn->request : turn->answer;
 }
 
-/* The moment in which it begins, or NULL if that is not in the section. */
+/* The moment of its first event, or NULL if this picture has none. */
 static inline moment *routine_turn_moment(const excerpt *s, const sim_turn *turn)
 {
     return moments_of(&s->index, routine_turn_seq(turn));
@@ -54,7 +54,7 @@ static inline bool routine_turn_is_request(const sim_turn *turn)
            turn->fate == SIM_TURN_FAILED;
 }
 
-/* A timer has begun it, and it has ended.  For an election, no node wins its term. */
+/* A timer has begun it, and it has ended.  For an election, no node goes on to win its term. */
 typedef struct failed_campaign {
     const trace_campaign *of;
     const moment *first; /* in which it begins */
@@ -71,7 +71,8 @@ static inline bool routine_counts_campaign(const moment *m)
 
 /* Whether the event is a fault or a repair of a node, a link or a disk, a new leader, or a
  * command: `load`, `add`, or one of script_is_setting() other than `let`.  A dropped message or
- * a stopped thread begins no stage. */
+ * a stopped thread begins no stage.  A disk event begins one if it has no write's number, so a
+ * backup does too. */
 static inline bool routine_begins_stage(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_COMMAND) {

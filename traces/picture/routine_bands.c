@@ -11,10 +11,10 @@
  *     n3 asks for votes
  *         3 messages      no band here; the stage has none below, so they count for that above
  *
- * So only some stretches get a band of their own.  The others count for the next band of their
- * stage, or else for its last; if it has none, for one of a later stage.  But a request counts
- * only for a band of its stage.  Nor does it count for one beyond an end of a drawn outage of
- * its load, unless it is served beyond that end. */
+ * So only some stretches get a band of their own.  The others go into the next band of their
+ * stage, or else into its last; if it has none, a band of a later stage hides them.  But a
+ * request counts only for a band of its stage.  It also avoids a band beyond an end of a drawn
+ * outage of its load, unless it is served beyond that end. */
 #include "traces/picture/routine.h"
 
 #include "sim/base/compare.h"
@@ -40,7 +40,7 @@ typedef struct stretch {
     bool campaigns;  /* a role or a term changes in it, which only a band here can explain */
     /* Each of these bands may be NULL. */
     moment *own;       /* stands at its place */
-    moment *preferred; /* counts its moments, as far as it may */
+    moment *preferred; /* takes its moments, as far as it may */
     moment *above;     /* the nearest one above it in its stage */
     moment *below;     /* the nearest one below it in any stage, before add_missing_bands() */
 } stretch;
@@ -282,8 +282,8 @@ static bool all_moments_have_band(const excerpt *s, const stretch *x)
     return true;
 }
 
-/* Adds a band wherever a request can count for none nearby.  It sets `above` on the way,
- * because a new band may serve the next stretch too. */
+/* Gives a stretch without a band its own, if one of its requests can count for none nearby.  It
+ * sets `above` on the way, because a new band may serve the next stretch too. */
 static void add_missing_bands(excerpt *s, stretches *all)
 {
     for (size_t i = 0; i < all->n; i++) {

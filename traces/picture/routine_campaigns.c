@@ -17,7 +17,7 @@ static sim_id winner_of(const excerpt *s, uint64_t term, const trace_event *afte
 }
 
 /* If an election has a winner, only the grants to that node decide it.  Any other message about
- * its votes is idle, unless it changes its receiver or is evidence. */
+ * its votes that arrives is idle, unless it changes its receiver or is evidence. */
 static bool is_idle_vote(const excerpt *s, const moment *m)
 {
     if (!m->received || m->effects || m->marks || m->kind != MOMENT_NODE)
@@ -36,8 +36,7 @@ static bool is_idle_vote(const excerpt *s, const moment *m)
 
 /* ---- the moments of a failed campaign ---- */
 
-/* Whether the moment in which a failed pre-vote ends only makes its node a follower again.  It
- * is then counted or drawn with that pre-vote. */
+/* Whether the moment in which a failed pre-vote ends belongs to that pre-vote. */
 static bool only_ends_pre_vote(const excerpt *s, const failed_campaign *c, const moment *end)
 {
     if (c->of->term || end->load.campaign)

@@ -24,7 +24,7 @@ void routine_show_with_sends(const excerpt *s, moment *m, load_part part);
 /* The sending of this request, or of the one that this reply answers; NULL if unknown. */
 const trace_event *routine_request_of(const excerpt *s, const trace_event *send);
 /* The moment in which the request has arrived that this reply answers; NULL if that is unknown,
- * or not in the section. */
+ * or not on this picture. */
 moment *routine_request_arrival(const excerpt *s, const trace_event *reply);
 
 /* ---- routine_campaigns.c.  The moments must have their stages. ---- */

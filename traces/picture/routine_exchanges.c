@@ -24,8 +24,8 @@ void routine_show(moment *m, load_part part)
         m->load.part = part;
 }
 
-/* Gives the message an arrow, and returns whether its arrival is shown too.  One that comes
- * late, or outlasts its stage as one to a paused node does, is only drawn in flight. */
+/* Gives the message an arrow, and returns whether it has shown the arrival too.  It does not if
+ * the message comes late, or outlasts its stage as one to a paused node does. */
 static bool follow_message(message *x, load_part part)
 {
     x->followed = true;

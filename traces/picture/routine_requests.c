@@ -22,8 +22,7 @@ typedef enum path_detail {
     PATH_WITH_OBSTACLES, /* also its detours, and the voters that did not help */
 } path_detail;
 
-/* Shows the message of a leg, if it has one.  It stays in flight if the leg ends before it
- * arrives. */
+/* Shows the message of a leg, if it has one, and its arrival unless the leg ends before it. */
 static void show_leg(const excerpt *s, const trace_path_leg *leg, load_part part)
 {
     message *x = leg->send ? excerpt_message(s, leg->send) : NULL;
@@ -72,8 +71,8 @@ static bool is_missing(const excerpt *s, const message *x, const trace_event *un
            trace_model_transit(s->model, x->send, until->seq).state != TRACE_TRANSIT_ARRIVED;
 }
 
-/* Shows the messages with which a request leaves its node, if they or their answers have not
- * arrived by event `until`.  Returns the other voters. */
+/* Shows the messages with which a request leaves its node, if they or their answers are lost or
+ * still on their way at event `until`.  Returns the other voters. */
 static sim_set show_own_messages(const excerpt *s, const trace_event *request, sim_set voters,
                                  const trace_event *until, load_part part)
 {
@@ -378,8 +377,8 @@ static void show_outages(const excerpt *s, const sim_service_client *c)
 /* ---- all loads ---- */
 
 /* Shows how a load is served at first.  Several requests at once are a tangle, so there is one
- * example.  Of the loads whose first request is in the section and is served, it is the first
- * that writes, or else the first that reads. */
+ * example.  Of the loads whose first turn is in the section and is served, it is the first that
+ * writes, or else the first that reads. */
 static void show_example(const excerpt *s)
 {
     const sim_service_client *best = NULL;
