@@ -174,7 +174,7 @@ void trace_loss_account(const trace *t, const trace_loss *loss, sim_text *out)
     put_sentence(t, loss, AWAY_FROM_EVENT, out);
 }
 
-/* Whether a line of the scenario has failed, and not an invariant. */
+/* Whether the failure is no violation: a line has failed, or the run is stuck or stopped. */
 static bool is_about_line(const trace *t, const trace_dependencies *d)
 {
     return d->failure && t->events[d->failure - 1].kind != SIM_EVENT_VIOLATION;

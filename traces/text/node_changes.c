@@ -33,8 +33,8 @@ static bool ends_at_restart(const sim_event_data *as)
            (as->disk.op_id == SIM_DISK_OP_CORRUPT && as->disk.what);
 }
 
-/* The lowest index at which the event changes its node's log, or 0.  For a snapshot that moves
- * the log's end, it is the snapshot's last index. */
+/* The first index of an append or a truncation, or the last one of a snapshot that moves the
+ * log's end.  0 for other events. */
 static uint64_t first_index_written(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_SNAPSHOT && e->delta->changed & SIM_STATE_LAST)
@@ -44,8 +44,8 @@ static uint64_t first_index_written(const trace_event *e)
     return e->kind == SIM_EVENT_APPEND ? e->as->append.index : 0;
 }
 
-/* Whether the event is about the disk itself, as when that is held, slow, full or damaged, and
- * not about one write or one file. */
+/* Whether the event is about the disk itself, as when that is held, slow, full or damaged.  A
+ * storage error that names no write counts too. */
 static bool changes_disk(const trace_event *e)
 {
     return e->kind == SIM_EVENT_DISK && !e->as->disk.write && !e->as->disk.file &&
@@ -203,8 +203,8 @@ static bool has_disk_mode(const trace_model *m, sim_id id)
 }
 
 /* The latest event that tells the present state of this kind of disk fault, or NULL.  That is
- * the beginning of a fault in force, or a repair.  "disk ok" counts as a repair only if the
- * disk has no other mode. */
+ * the beginning of a fault in force, or the "released" or "disk ok" that has ended one.  "disk
+ * ok" counts only if the disk has no other mode. */
 static const trace_event *disk_news(const trace_model *m, trace_fault_kind kind, sim_id id)
 {
     size_t n;

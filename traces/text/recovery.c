@@ -67,8 +67,8 @@ static void put_line(const account *a, const trace_event *restart)
 
 /* Whether the node has got its log back before the violation, and the rollback cannot have
  * changed an election.  That is so if the node has voted only after it had its log again, and
- * only in higher terms than before the restart.  It stops looking at a later restart that
- * lowers the term again.  was: its state before the restart. */
+ * only in higher terms than before the restart.  Once it has the log, another restart below
+ * that term ends the search.  was: its state before the restart. */
 static bool has_healed(const account *a, const trace_event *restart, const trace_node *was)
 {
     bool has_log = false;

@@ -162,7 +162,7 @@ static void put_nodes_clause(const trace *t, sim_set nodes, const char *words, s
     }
 }
 
-/* A fault that commands begin and end.  A restart that ends it is reported by itself. */
+/* A fault that commands begin and end.  A crash that ends it is reported by itself. */
 static void put_switch(const trace_settings *s, trace_fault_kind kind, const char *on,
                        const char *off, sim_text *out)
 {
@@ -322,7 +322,8 @@ static bool selects_by_content(const char *messages)
     return strchr(messages, ' ') != NULL;
 }
 
-/* Whether a hold of only a part of these messages has ended in the range. */
+/* Whether a narrower hold was in force at the range's start, and is not at its end.  For a
+ * type, only holds by content count as narrower. */
 static bool ends_narrower_hold(const trace_settings *s, const char *messages, sim_id from,
                                sim_id to)
 {

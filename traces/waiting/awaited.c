@@ -63,7 +63,8 @@ typedef struct goal {
     uint32_t stage;  /* as in `explanations` */
 } goal;
 
-/* The latest request for a change of members.  Without one, its `attempt` is NULL. */
+/* The latest request for a change of members, or the earlier one that it repeats (see
+ * wait_original_request()).  Without one, its `attempt` is NULL. */
 static wait_request latest_change(const inquiry *q)
 {
     wait_request r = wait_request_before(q, q->seq + 1);
@@ -76,7 +77,7 @@ static wait_request latest_change(const inquiry *q)
 static wait_request request_holding_up_members(const inquiry *q, wait_request change)
 {
     if (change.attempt && change.status != SIM_STATUS_OK && change.status != SIM_STATUS_FAILED)
-        return change; /* it can still take effect */
+        return change; /* it has no final answer */
     const wait_request open = wait_find_request(q, NULL);
     if (!open.attempt ||
         request_record_of(q->model, open.attempt)->kind == TRACE_REQUEST_CHANGE)
@@ -149,7 +150,8 @@ static void explain_leader(inquiry *q, const goal *g)
         wait_for_election(q, q->all);
 }
 
-/* The running nodes whose present campaign has not got beyond its pre-vote. */
+/* The running nodes that have campaigned since they last had a leader, and whose latest
+ * campaign has not got beyond its pre-vote. */
 static sim_set nodes_in_pre_vote(const inquiry *q)
 {
     sim_set nodes = 0;
@@ -159,7 +161,7 @@ static sim_set nodes_in_pre_vote(const inquiry *q)
     return nodes;
 }
 
-/* A node gets a higher term from a leader, from a candidate, or by its own election. */
+/* A term that the node lacks has yet to reach it, or needs a new election. */
 static void explain_term(inquiry *q, const goal *g)
 {
     if (wait_node(q, g->id)->term >= g->number) {
@@ -406,7 +408,7 @@ bool wait_is_about_election(trace_subject subject)
 }
 
 /* Of several nodes that must reach an index or a state, the one that is furthest from it.  It
- * is the goal's own node unless a running member is further behind. */
+ * is the goal's own node, unless that is a running member and another is further behind. */
 static sim_id furthest_from_goal(const inquiry *q, const goal *g, sim_set nodes)
 {
     const uint32_t stage =
@@ -430,7 +432,7 @@ static void explain_negation(inquiry *q, const goal *g)
     }
 }
 
-/* The logs or the states of the nodes should be equal. */
+/* The nodes should have equal logs, states or applied indexes. */
 static void explain_inequality(inquiry *q, const trace_part *part)
 {
     explain_laggard(q,

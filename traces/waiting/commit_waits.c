@@ -48,7 +48,8 @@ static bool is_worth_naming(const inquiry *q, sim_id leader, uint64_t index)
 }
 
 /* The entry to tell of: the wanted one, or while time flows the oldest uncommitted one up to it
- * that is worth naming.  An entry of an older term gives way to the first of the leader's. */
+ * that is worth naming.  An entry of an older term gives way to the first of the leader's
+ * term, or else to its last entry. */
 static uint64_t stuck_index(const inquiry *q, sim_id leader, uint64_t wanted)
 {
     const trace_node *n = wait_node(q, leader);
@@ -132,7 +133,7 @@ static void explain_voters(inquiry *q, trace_need need, const copies *c)
     q->lacking |= awaited;
     bool needs_more_copies = true;
     if (c->is_on_quorum) {
-        /* Ordinary writes are told only if the leader does not hear those that have a copy. */
+        /* Ordinary writes are told only if something holds up the copies' acknowledgments. */
         needs_more_copies = wait_for_replies(q, need, awaited & (c->durable | sim_one(leader)));
         wait_for_replies(q, need, awaited & ~c->durable);
     } else {

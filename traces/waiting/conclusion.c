@@ -158,7 +158,7 @@ static void write_paragraph(inquiry *q, wait_verdict verdict, trace_waiting *out
     wait_say_non_voters(q);
     if (!q->t->imported)
         say_failed_request(q);
-    if (q->sentences_n) /* else differences.c takes over */
+    if (q->sentences_n) /* else differences.c explains a failed expectation */
         wait_say_scripted_faults(q, /*expects_effect=*/q->is_about_election || is_guess);
     /* A stopped thread is named, but explains nothing. */
     const bool is_found = has_cause || (q->delays.n && !q->has_stopped_thread);

@@ -68,7 +68,8 @@ static bool is_from_leader(const inquiry *q, sim_entry_id entry)
     return false;
 }
 
-/* Counts the entries of each kind up to this index.  Says nothing if a kind is unknown. */
+/* Counts the entries of each kind after the snapshot, up to this index.  Says nothing if a kind
+ * is unknown. */
 static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
 {
     enum {
@@ -529,7 +530,7 @@ static void explain_request(inquiry **q, const trace_part *part)
     } else if (is_ok) { /* it should not have succeeded */
         move_to_answer(q, r);
         say_success(*q, r, part);
-    } else if (r.attempt && !wants_ok) { /* it has not succeeded, but in another way */
+    } else if (r.attempt && !wants_ok) { /* it has failed, or is pending */
         move_to_answer(q, r);
         wait_for_request(*q, r);
         wait_say_obstacles(*q);

@@ -465,7 +465,7 @@ void wait_say_past_attempts(inquiry *q, sim_id id)
     const trace_campaign *c = s->campaign;
     if (!c || !c->ended || c->won || q->t->foreign)
         return;
-    /* A present series of campaigns is told by elections.c, and a campaign that ended before
+    /* A present series of campaigns is left to elections.c, and a campaign that ended before
      * the last leader began to campaign is too old. */
     const bool is_in_series = s->campaigns != 0;
     const bool is_recent =

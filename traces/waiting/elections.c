@@ -52,7 +52,7 @@ static const trace_call *refused_request(const inquiry *q, sim_id id, sim_id vot
 }
 
 /* Whether an open campaign has this vote, or can still get it, although the voter is now out of
- * reach.  Only a first campaign gets the benefit of the doubt for what is under way. */
+ * reach.  The candidate's own vote, and what is under way, count only in a first campaign. */
 static bool may_vote_all_the_same(const inquiry *q, const trace_campaign *c, sim_id voter)
 {
     const bool is_first = c->count == 1;
@@ -81,8 +81,8 @@ static sim_set possible_votes(const inquiry *q, sim_id id)
     return votes;
 }
 
-/* What has become of its vote requests since it last had a leader; "" if nothing is known
- * against them. */
+/* What has become of its recent vote requests to the voters of possible_votes(); "" if nothing
+ * is known against them. */
 static const char *election_result(inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
@@ -249,8 +249,8 @@ static void say_last_step_down(inquiry *q, bool has_candidate)
         wait_say_office_end(q, last);
 }
 
-/* Leaves out the nodes whose campaign is told elsewhere: any while there is a leader, and else
- * one that began after event `since` and has not won. */
+/* While there is a leader, this leaves out the nodes that have ever campaigned.  Otherwise it
+ * leaves out those whose latest campaign began after event `since` and has not won. */
 static sim_set without_former_candidates(const inquiry *q, sim_set nodes, uint64_t since)
 {
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
@@ -261,7 +261,7 @@ static sim_set without_former_candidates(const inquiry *q, sim_set nodes, uint64
     return nodes;
 }
 
-/* Says why these voters do not campaign.  Each gets the first reason that applies: something
+/* Says why these voters do not campaign.  Each gets at most one reason, in order: something
  * keeps restarting its timer, its timer misbehaves while no node leads, or it just has not
  * begun yet.  has_candidate: another of the nodes in question campaigns, so the third reason is
  * left out. */
@@ -280,7 +280,7 @@ static void explain_idle_voters(inquiry *q, sim_set idle, bool has_candidate)
         const sim_set faulty = wait_say_faulty_timers(q, unexplained);
         unexplained &= ~faulty;
     }
-    if (!unexplained || !is_stable) /* wait_say_instability() tells of unstable leaders */
+    if (!unexplained || !is_stable)
         return;
     if (!q->leader)
         say_last_step_down(q, has_candidate);
@@ -336,7 +336,7 @@ static void name_elections(inquiry *q, sim_set started)
     wait_name_campaigns(q, started);
     if (q->leader)
         return;
-    if (q->t->foreign) /* a recording has no legs to show which stopped voters matter */
+    if (q->t->foreign) /* a recording may not show which stopped voters matter */
         wait_blame(q, wait_voters(q, wait_best_informed(q)), WAIT_STOPS);
     else if (office)
         wait_blame(q, sim_one(office->leader), WAIT_STOPS);
@@ -372,7 +372,8 @@ static void explain_no_path(inquiry *q, sim_set candidates)
         wait_count(q);
 }
 
-/* connected: the candidates with a path to a majority.  started: all that have campaigned. */
+/* connected: the candidates with a path to a majority.  started: all candidates that have
+ * campaigned since they last had a leader. */
 static void explain_timers_and_votes(inquiry *q, sim_set connected, sim_set started)
 {
     const sim_set campaigning = connected & started;
@@ -409,7 +410,7 @@ void wait_for_election(inquiry *q, sim_set nodes)
         explain_timers_and_votes(q, connected, started);
         return;
     }
-    if (!q->leader) /* no election can succeed, so no further fault needs to be searched for */
+    if (!q->leader) /* none of them can win, so no further obstacle needs to be searched for */
         q->has_path = true;
     const bool are_too_few = explain_too_few(q, informed);
     if (!are_too_few)

@@ -19,7 +19,8 @@
  *
  * traces/model/paths.h defines path, leg, spell and detour.
  *
- * Arrays are indexed by sim_id. All texts live in the inquiry's arena. */
+ * Arrays of servers are indexed by sim_id, except `nodes`.  The texts that functions return
+ * last as long as the inquiry. */
 #ifndef TRACES_WAITING_INQUIRY_H
 #define TRACES_WAITING_INQUIRY_H
 #include "sim/base/compare.h"
@@ -322,11 +323,12 @@ bool wait_conclude(inquiry *q, wait_verdict verdict, trace_waiting *out);
 
 /* ---- needed_replies.c ---- */
 
-/* Why the caller, which leads, lacks what it needs from the peers.  False: it has found no
- * fault that hinders them, no fate of a call to tell, and no peer without a call. */
+/* Why the caller, which leads, lacks what it needs from the peers.  False: no peer is
+ * hindered, and it says nothing of the calls.  It may still have noted a fault of a disk. */
 bool wait_for_replies(inquiry *q, trace_need need, sim_set peers);
 /* The voters whose replies, or whose own write, the caller still waits for.  Hindered voters
- * are left out if the others are a quorum. */
+ * are left out if the others are a quorum.  Once a quorum has replied, only the caller is left,
+ * if it is a voter. */
 sim_set wait_awaited_voters(const inquiry *q, trace_need need);
 /* Whether time flows, and at most one interval of heartbeats has passed since that event. */
 bool wait_is_before_heartbeat(const inquiry *q, sim_id leader, const trace_event *since);
@@ -482,8 +484,9 @@ void wait_name_past_fault(inquiry *q, trace_need need, sim_id peer);
  * if the rest is a quorum, so then only the leader's own faults are named. */
 void wait_name_past_faults_of_quorum(inquiry *q, trace_need need);
 
-/* The fault that kept this answered request waiting longest, which need not be why it failed.
- * "": there is none, or it has been named. */
+/* The faults that kept this answered request waiting longest, which need not be why it failed.
+ * Delays that begin after the next leader's election do not count.  "": there are none, or they
+ * have been named. */
 const char *wait_past_obstacle_words(inquiry *q, wait_request r);
 /* The same after "; while it was open, ". */
 const char *wait_past_obstacle(inquiry *q, wait_request r);

@@ -241,7 +241,7 @@ const char *wait_clause_words(inquiry *q, const wait_clause *clause)
     if (!f->set)
         return ordinary_words(q, c);
     const bool is_of_link = f->peer != 0;
-    /* Once a node's fault is over, "n2 is down" would be false, so the loss is told instead. */
+    /* If a node's fault has lost the message and is over, the loss is told, not the fault. */
     const bool is_loss_to_ended_fault = f->ended && leg->transit == TRACE_TRANSIT_LOST;
     if (is_of_link || is_loss_to_ended_fault)
         return link_fault(q, c);
