@@ -257,7 +257,7 @@ static sim_shape_family family_of(lang_parser *p, const lang_axis *axis, uint32_
     if (!family.is_of_sites) {
         const lang_axis *sizes = axis_of_size(p);
         if (sizes) {
-            /* Lines such as `spare` add their nodes to each size. */
+            /* This assumes that lines such as `spare` add as many nodes to each size. */
             const uint32_t added = family.nodes - size_in(&sizes->values[sizes->chosen]);
             family.nodes = size_in(&sizes->values[digit_of(s, sizes, others)]) + added;
         }

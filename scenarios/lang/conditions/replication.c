@@ -140,7 +140,7 @@ static bool has_entry(lang_run *r, const lang_predicate *t, sim_id node)
                              commit->entry.term == entry.term;
     if (is_given_up && checksum_at(r, node, entry) != commit->checksum)
         return false;
-    /* A snapshot has exactly the committed entries up to its index. */
+    /* A committed entry counts as part of any snapshot that reaches its index. */
     return log_holds(r, node, entry) ||
            (committed && entry.index <= lang_view(r, node)->snapshot.index);
 }

@@ -16,9 +16,9 @@
 #include <ctype.h>
 #include <string.h>
 
-/* How many words at this place lead to the guess: 0, 1 or 2.  Besides those that it lists, its
- * starred words do so, also if they are split at the first `_`: `snapshot every` leads to
- * `snapshot_every`. */
+/* How many words at this place lead to the guess: 0, 1 or 2.  Besides those that it lists, a
+ * single word between its stars does so, also if it is split at the first `_`: `snapshot every`
+ * leads to `snapshot_every`. */
 static uint32_t count_leading(const draft *d, uint32_t at, const lang_guess *guess)
 {
     size_t len;

@@ -289,7 +289,7 @@ static void mend_values(mender *m, draft *d)
     }
 }
 
-/* Variables, texts in quotes and words with an arrow are not split at their punctuation. */
+/* Variables, texts in quotes and words with `->` are not split at their punctuation. */
 static draft split_line(mender *m)
 {
     const lang_parser *p = m->parser;

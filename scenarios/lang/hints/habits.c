@@ -381,8 +381,7 @@ static bool is_used_later(const lang_parser *p, const char *name)
 }
 
 /* Adds `within` before a last duration, or `as` between a text and a last name that later lines
- * use.  An `await`, a `never` or an option that ends too early gets an example of its missing
- * value. */
+ * use.  An `await` or a `never` that ends too early gets `within 2s`, and an option `on`. */
 bool draft_add_keyword(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                        draft *out)
 {

@@ -162,7 +162,7 @@ static void excuse_later_lines(lang_parser *p, const draft *meant)
     if (!row)
         return;
     const scenario_role role = row->ops->role;
-    /* Later lines then report neither a missing `cluster` line nor unknown nodes. */
+    /* While there is no cluster, later lines report neither that nor unknown nodes. */
     if (row->ops->classes & SCENARIO_NAMES_NODES)
         p->cluster_missed = p->cluster_doubtful = true;
     if (row->ops->phase != LANG_ACT && !p->s->steps_n)

@@ -123,8 +123,8 @@ static quantity quantity_of(const char *number)
     return *unit == 'k' ? (quantity){1000 * value, unit + 1} : (quantity){value, unit};
 }
 
-/* Returns the word to put after `every`, or NULL if the line names no pace.  The parser judges
- * that word, so it need not be a duration.
+/* Returns the word to put after `every`, or NULL if it finds no pace.  The parser judges that
+ * word, so it need not be a duration.
  *
  *     every 50ms, 20 per second, 20 rps     50ms
  *     load 50ms                             50ms, as it is; only if `is_load`
