@@ -115,11 +115,9 @@ static void add_delay(causes *all, const trace_delay *d)
         add_fault(all, &f);
 }
 
-/* Adds the causes in five steps, roughly in the order of time.  A handover, and the end of an
- * office, count if they came before the longest delay: they have begun the outage, however
- * short they were.  Then come the faults that took at least half as long as the longest, the
- * end of the office before the longest election unless elections were a minor part, and the
- * faults that have delayed the campaigns. */
+/* Adds the causes, roughly in the order of time.  A handover, and the end of an office, count
+ * if they came before the longest delay: they have begun the outage, however short they
+ * were. */
 static void find_causes(const trace_elections *account, const trace_outage *o, causes *all)
 {
     const trace_model *m = trace_elections_model(account);

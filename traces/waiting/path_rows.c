@@ -1,10 +1,10 @@
 /* path_rows.c - sums the legs of a path up into rows (see path_rows.h).
  *
- *     spells   at n1 1s (cut), to n2 5ms, n2 redirects 5ms, at n1 1s (cut), election 300ms
+ *     spells   at n1 1s (cut), at n1 1s (cut), election 300ms, to n2 5ms
  *     rows     2s at n1 (cut), 300ms election
  *
- * sum_up() makes a row of each spell, joins it to an earlier row with the same place and
- * faults, drops the small rows, and joins more until the rest fits.  All shares here are
+ * sum_up() makes a row of each spell, joins it to an earlier row that is alike, and drops the
+ * small rows.  Then it joins or drops more until the rest fits.  All shares here are
  * heuristics. */
 #include "traces/waiting/path_rows.h"
 #include "sim/base/compare.h"
@@ -19,10 +19,10 @@ typedef struct table {
     uint32_t n;
     sim_set given_up;  /* the nodes at which the client has timed out */
     sim_id redirector; /* the node that has sent the present attempt on, or 0 */
-    /* The attempt's time between client and node, if `us` is not 0.  It is set aside until the
-     * next row shows where it belongs. */
+    /* Ordinary time between client and node, if `us` is not 0.  It is set aside until the next
+     * row shows where it belongs. */
     wait_row travel;
-    /* No row is continued across another row's stretch that is longer than this. */
+    /* add_row() looks back no further than a row with a stretch that is longer than this. */
     sim_us barrier_us;
 } table;
 
@@ -91,7 +91,7 @@ bool wait_legs_are_alike(const trace_path_leg *a, const trace_path_leg *b)
     if (a->fault.set)
         return a->fault.kind == b->fault.kind && line_of(&a->fault) == line_of(&b->fault) &&
                trace_leg_outlasts_fault(a) == trace_leg_outlasts_fault(b);
-    /* Neither has a fault.  A higher term and a detour each have their words, on any leg. */
+    /* Neither has a fault.  With a higher term or a detour, the kind of leg does not matter. */
     if (a->has_higher_term || b->has_higher_term)
         return a->has_higher_term == b->has_higher_term;
     if (a->is_detour || b->is_detour)
@@ -170,7 +170,7 @@ static void add_clause(wait_row *row, wait_clause added)
     add_next_attempts(old, &added);
 }
 
-/* The node that the leg waits for. */
+/* The node that the leg adds to `nodes` of its clause. */
 static sim_id awaited_node(const trace_path_leg *leg)
 {
     if (leg->voter)
@@ -410,7 +410,7 @@ static bool join_smallest(table *rows)
     return second != 0;
 }
 
-/* Whether the row has no fault, no election and no failed attempt. */
+/* Whether the row has no fault, and is neither an election nor the wait after a failure. */
 static bool is_ordinary(const wait_row *row)
 {
     bool is_plain =
@@ -541,8 +541,8 @@ bool wait_row_is_sum(const wait_rows *rows, const wait_row *row)
 }
 
 /* The first pass joins all rows that are alike, which gives the fewest.  If that has joined
- * waits across others, the order of events is lost.  A second pass then keeps them apart, and
- * wins if its rows fit and cover nearly as much of the time. */
+ * waits across others, the order of events is lost.  A second pass then tries to keep them
+ * apart, and wins if its rows fit and cover nearly as much of the time. */
 void wait_rows_of(const trace_path *path, wait_rows *out)
 {
     sum_up(path, /*barrier_us=*/UINT64_MAX, out);

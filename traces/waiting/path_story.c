@@ -1,11 +1,10 @@
 /* path_story.c - lists the legs of a path that took the time, one row for each.
  *
- *       2s  the write waits on n1, which cannot reach n3 (cut, line 10), until its timeout
+ *       2s  the write waits on n1, which cannot reach n3 (cut, line 10)
  *     150ms no node leads: n1 crashed (line 12)
  *
- * A row names only the faults of its legs.  Where the request waits for a leader, or its leader
- * ought to be replaced, the row goes on with the sum of the campaigns
- * (traces/model/paths/delays.h).
+ * The sum of the campaigns (traces/model/paths/delays.h) follows the longest row of an
+ * election, or has a sentence of its own.
  *
  * path_rows.c makes the rows, and leg_words.c words a single clause.  This file chooses which
  * clauses a row shows, and avoids telling a thing twice.  The shares by which it chooses, such
@@ -299,8 +298,8 @@ static sim_us overlap_us(const inquiry *q, const trace_fault *f, sim_id id, peri
     return us;
 }
 
-/* The time of the fault as when_words(), if it was in force once, and for all of these nodes
- * alike.  Else NULL. */
+/* The time of the fault as when_words(), if it was in force once within `whole`, and for all of
+ * these nodes alike.  Else NULL.  For the fault of a link, only that link counts. */
 static const char *common_time_words(inquiry *q, const trace_fault *f, sim_set nodes,
                                      period whole)
 {
@@ -474,7 +473,7 @@ static bool is_told_before(const teller *s, const wait_row *row, const wait_clau
     return false;
 }
 
-/* Names the voters that were stopped behind another fault.  A stop counts from a quarter of the
+/* Words the stops that were hidden behind another fault.  A stop counts from a quarter of the
  * row on, because a short one would not have held the request up much. */
 static const char *hidden_words(const teller *s, const wait_row *row)
 {
@@ -749,8 +748,8 @@ static const char *non_leader_words(teller *s, const wait_clause *c, inquiry *th
         wait_drop_citations(then);
         return wait_format(q, "%s is no member%s", wait_name(q, id), since);
     }
-    /* A load without a name follows no redirect.  If it asks only this node, and that knows a
-     * leader in the end, then the fault between the two has cost the load nothing. */
+    /* A load without a name follows no redirect.  If it asks only this node, and still fails
+     * when that follows a leader, then the fault between the two has cost the load nothing. */
     const trace_event *load = s->subject->load;
     const bool asks_only_here =
         load && !load->as->command.load && trace_command_nodes(q->t, load) == sim_one(id);
@@ -856,7 +855,8 @@ static const char *row_words(teller *s, const wait_row *row)
     return node_words(s, row);
 }
 
-/* Whether other waits lie within the row, or it fills less than four fifths of its time. */
+/* Whether other waits of some length lie within the row, or it fills less than four fifths of
+ * its time. */
 static bool has_gaps(const wait_rows *rows, const wait_row *row)
 {
     return wait_row_is_sum(rows, row) || row->us * 5 < (row->to_us - row->from_us) * 4;
@@ -870,8 +870,7 @@ bool wait_tell_path(inquiry *q, const wait_subject *subject, const trace_path *p
     wait_drop_citations(q);
     trace_sum_elections_of(q->account, path, &s.elections);
     const wait_row *electing = electing_row(&s);
-    /* Without a row of their own, the elections come before the rows if failed campaigns have
-     * taken most of the time and no reason stands above, and else after them. */
+    /* Without a row of their own, the elections are told before or after the rows. */
     const bool elections_come_first =
         s.elections.failed > 1 && !q->reason &&
         is_most_of(s.elections.us - s.elections.minority_us, s.rows.us);

@@ -276,8 +276,8 @@ static void say_lag_of_targets(inquiry *q, wait_request r)
 /* say_state(), say_consequences() and explain_doubt() return what wait_explain_refusal()
  * does. */
 
-/* Whether the request was answered at once, and has no session, whose client would try again.
- * Then later events change nothing. */
+/* Whether the request was answered at once, and the answer names no session.  A client with a
+ * session would try again. */
 static bool is_last_word(wait_request r)
 {
     return wait_is_answered_at_once(r) && !r.response->as->request.session;

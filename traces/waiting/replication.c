@@ -12,10 +12,11 @@ enum { BATCHES_MIN = 3 };    /* in a row, before they show that their size sets 
 
 typedef struct acknowledgments { /* of one entry, at its leader */
     sim_set certain;             /* the leader, and the nodes from which one has arrived */
-    /* The nodes from which one has arrived, or a reply without a known index. */
+    /* The nodes from which one has arrived, or an accepting reply without a known index. */
     sim_set possible;
     const trace_event *lost[SIM_NODES_MAX + 1]; /* the drop of each node's latest lost one */
-    /* No message to the leader, votes aside, was lost, ignored or a refusal. */
+    /* Since the append, no message to the leader, votes aside, was lost, ignored or a
+     * refusal. */
     bool all_accepted;
 } acknowledgments;
 
@@ -170,7 +171,8 @@ static batches full_batches(const inquiry *q, sim_id leader, sim_id peer, uint64
     return found;
 }
 
-/* A fault that was over when the batches began counts only if it has taken longer than they. */
+/* A delay whose first leg was over when the batches began counts only if it has taken longer
+ * than they. */
 static void forget_shorter_delays(inquiry *q, sim_us batches_from_us)
 {
     uint32_t kept = 0;

@@ -53,8 +53,8 @@ bool wait_explain_lost_quorum(inquiry *q, sim_id leader)
 
 /* ---- a transfer of leadership, or the catch-up of a new member ---- */
 
-/* The latest request of the leader's office that has begun this work for the target, or NULL.
- * report: the event in which the leader tells of the work. */
+/* The latest request in the leader's office that asks for this work for the target, or NULL.
+ * report: the event in which the leader tells of the work; the search goes back from there. */
 static const trace_event *request_behind(const inquiry *q, const trace_event *report,
                                          sim_id target, bool is_transfer)
 {
@@ -149,7 +149,8 @@ bool wait_explain_administration(inquiry *q, sim_id leader)
 
 /* ---- a node that should lead ---- */
 
-/* Explains why a campaign of this node is not to be expected at all.  False: it is. */
+/* Explains the cases that come before the node's own campaign: no voter is left, the node is
+ * stopped, the leader is handing over, or the node is no voter.  False: none applies. */
 static bool explain_no_campaign(inquiry *q, sim_id id)
 {
     const sim_id informed = wait_best_informed(q);

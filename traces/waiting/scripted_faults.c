@@ -18,7 +18,8 @@ enum {
     EXAMINED_MAX = 32, /* of the latest faults; each takes a pass over the later events */
 };
 
-/* In this file, a span has no end that comes after the inquiry's moment. */
+/* wait_say_scripted_faults() clears a span's `ended` if that comes after the inquiry's moment.
+ * Its parts keep their later ends. */
 
 static bool has_ended_in_part(const inquiry *q, const trace_fault_span *f)
 {
@@ -234,8 +235,8 @@ static bool would_be_on_leg(trace_fault_kind kind)
     return is->is_of_link || is->blocks || is->waits_for_write;
 }
 
-/* A fault is named if it may be the cause.  With `expects_effect`, it is also named if it has
- * not done what its author expected, or if there is no other sentence. */
+/* The first three cases rule a fault out.  Any other is named if it may be the cause.  With
+ * `expects_effect`, it can also be named for doing less than its author expected. */
 static bool is_worth_naming(inquiry *q, const trace_fault_span *f, bool expects_effect,
                             bool cites_other_fault)
 {

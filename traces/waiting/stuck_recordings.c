@@ -27,8 +27,8 @@ static bool explain_election(inquiry *q)
     return most_campaigns > ORDINARY_CAMPAIGNS_MAX || has_lasted_long || q->blocked;
 }
 
-/* The first running member that has long lacked a committed entry, and appends nothing; or 0.
- */
+/* If the leader's latest commit is old: the first running member that lacks a committed entry,
+ * and has long appended nothing.  Else 0. */
 static sim_id stuck_follower(const inquiry *q)
 {
     if (!is_old(q, q->servers[q->leader].latest[SIM_EVENT_COMMIT]))
@@ -83,8 +83,9 @@ static bool explain_work_of_leader(inquiry *q)
     return explain_election(q);
 }
 
-/* Of the periods without a leader in which the logs end, the one to explain; or NULL.  The
- * first proven one wins, then the last with a server that lacks a leader, then the first. */
+/* Of the periods without a known leader in which the logs end, the one to explain; or NULL.
+ * The first proven one wins, then the last with a server that lacks a leader, then the
+ * first. */
 static const trace_period *worst_open_period(const trace *t,
                                              const trace_leader_history *history)
 {

@@ -1,12 +1,11 @@
 /* trails.c - finds the trail of a failure: the events at which the debugger stops on its way
  * back to the fault, the latest first.  For example: n1 steps down, a higher term reaches n1,
- * n3 campaigns, `cut n1 n3`.  A trail follows the sentences, so it ends at a fault that they
- * name. */
+ * n3 campaigns, `cut n1 n3`. */
 #include "traces/reason.h"
 #include "traces/waiting/inquiry.h"
 #include "traces/waiting/path_rows.h"
 
-/* Whether the command can disturb the cluster, although it leaves no fault in force. */
+/* Whether a trail counts the command as a fault, although it leaves none in force. */
 static bool disturbs(const trace_event *e)
 {
     static const bool verbs[SIM_VERB_COUNT] = {
@@ -72,7 +71,8 @@ trace_trail trace_trail_of_reason(const trace_model *m, uint64_t seq, const trac
     enum { FAULTS_MAX = 4 };
     const trace *t = trace_model_trace(m);
     const trace_event *e = trace_event_numbered(t, seq);
-    /* The last event that has changed what the expectation asks about. */
+    /* The last event that has changed what the expectation asks of its first node or
+     * request. */
     const uint64_t change = trace_reason(t, e);
     /* If a crash has decided it and no time has passed since, no other fault has had an effect.
      */
@@ -154,7 +154,7 @@ static const trace_event *own_beginning(const trace *t, const trace_outage *o)
         return o->began;
     const sim_turn_fate fate = o->client->turns[o->gap->first_turn].fate;
     if (fate != SIM_TURN_UNDER_WAY && fate != SIM_TURN_SERVED && fate != SIM_TURN_FAILED)
-        return o->began; /* the client has asked no node */
+        return o->began; /* the first turn has asked no node */
     for (const trace_event *e = o->began; e < o->last; e++)
         if (trace_is_event_of(t, e, o->client))
             return e;
@@ -209,7 +209,7 @@ void wait_find_outage_trail(const inquiry *q, const trace_outage *o, const trace
     }
     wait_add_to_trail(trail, fault || office ? fault : load);
     /* A named fault that has held up the elections for half of the outage is a stop too, unless
-     * it came after the fault that has taken the most time. */
+     * it came after that of main_fault(). */
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++) {
         const trace_event *origin = trace_fault_origin(&d->leg.fault);
         if (wait_has_cited_line(q, origin->line) && d->us * 2 >= sim_gap_length(o->gap) &&
