@@ -223,7 +223,7 @@ static uint64_t members_index(const sim_view *v)
 }
 
 /* Whether `own` is a voter by the newer members of `other`, but not by its own, and has the
- * longer log.  Then it refuses to vote for that one, and it does not campaign itself. */
+ * longer log.  That is taken to mean that it neither votes for that one nor campaigns. */
 static bool is_unaware_voter(sim_id id, const sim_view *own, const sim_view *other)
 {
     return sim_has(other->voters, id) && !sim_has(own->voters | own->outgoing, id) &&
@@ -257,7 +257,7 @@ static const search_blocker_info *replication_blocker(const node_traffic *node, 
     return &no_entries_sent;
 }
 
-/* Those of the nodes with which the leader can exchange messages.  That includes the leader. */
+/* Those of the nodes with which the leader can exchange messages.  It may be one of them. */
 static sim_set reachable_among(const sim *t, sim_id leader, sim_set nodes)
 {
     sim_set reachable = nodes & sim_first_nodes(sim_nodes(t)) & search_neighbors(t, leader);
@@ -330,7 +330,7 @@ static bool holds_entry(const search_traffic *traffic, const sim *t, sim_id memb
 }
 
 /* Follows an entry on its way: it is replicated, committed, known to be, and applied.  For a
- * write, only the leader must get to the end.  NULL: nothing blocks. */
+ * write, only the leader must get to the end.  NULL: no blocker was found. */
 static const search_blocker_info *leader_blocker(const search_traffic *traffic, const sim *t,
                                                  sim_id leader, bool all_must_apply,
                                                  sim_us since)
@@ -451,7 +451,7 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
 /* ---- after the wait ---------------------------------------------------------------------- */
 
 /* The middle of the wait.  If a short wait has failed because one leader has used up the time
- * that a leader gets, it is the middle of that time. */
+ * that a leader gets, it is half of that time ago. */
 static sim_us recent_since(const sim *cluster, const search_wait *wait)
 {
     const bool is_judged_by_leader = wait->leader_time && wait->within < SEARCH_MINUTE &&

@@ -33,7 +33,7 @@ typedef struct search_traffic {
      * probe now? A blocker lasts if two looks in a row see it, with the same `progress`. */
     struct search_look {
         sim_id leader;
-        sim_us at;          /* of the latest look, or else of the election */
+        sim_us at;          /* of the latest look or election */
         sim_us compared_at; /* of the latest that had an earlier one to compare with */
         uint64_t back_offs; /* how often a node's `lowest` has changed */
         uint64_t progress;  /* at the latest look: the leader's commit index plus back_offs */

@@ -69,22 +69,23 @@ bool search_timing_is_equal(const sim *t)
  *                  succeeds, unless the engine
  *                  may abort it
  *   ADD            adding an absent node ends    the engine supports `catch_up_rounds`
- *   STAY, REJOIN   a leader stays in office      it is idle, and the network is fast.  REJOIN
- *                                                needs pre-vote and check-quorum.
+ *   STAY, REJOIN   a leader stays in office      it is idle, counting only the nodes that are
+ *                                                linked to it both ways, and the network is
+ *                                                fast.  REJOIN needs pre-vote and check-quorum.
  *   RESIGN         a leader steps down           it hears no quorum, and has `check_quorum`
  *
  * A leader is idle only if all present members follow it and have its whole log, it has applied
- * that log, and no message, write, change or transfer is pending.  The network is fast if a
- * heartbeat interval and six hops are shorter than the shortest election timeout.  A hop is the
- * sum of the highest normal latency of any link, `disk_latency` and `persisted_latency`.  The
- * disk counts once for each sync that a step has made without waiting.
+ * that log, and no message, disk write, change or transfer is pending.  The network is fast if
+ * a heartbeat interval and six hops are shorter than the shortest election timeout.  A hop is
+ * the sum of the highest normal latency of any link, `disk_latency` and `persisted_latency`.
+ * If one step has made several syncs without waiting, the disk counts once for each.
  *
  * With the library's own timers (own_timers.h), only two goals are fair, and a hop must take at
  * most 3 ms for each time that the disk counts.  The present nodes follow a leader.  A leader
  * stays in office if all nodes are present, follow it and have its log, and if no fault has
  * come since its election. */
 
-/* Margins after the next heartbeat, in hops.  They are chosen, and no exact bounds. */
+/* Margins beyond one heartbeat interval, in hops.  They are chosen, and no exact bounds. */
 enum {
     IDLE_HOPS = 2,           /* in which no follower of an idle leader times out */
     FAST_HOPS = 6,           /* the same on a fast network */
@@ -295,10 +296,9 @@ static bool change_is_valid(const sim *t, const search_move *change, sim_set pre
     return sim_has(present & may_come, server);
 }
 
-/* A leader that exchanges heartbeats with a quorum keeps its office, whatever the others do
- * (thesis 4.2.3 and 9.6).  `involved`: the nodes that are or will be in contact with it.
- * Unless they have crashed, none of them may dispute its office, but only its neighbors among
- * them need have its whole log. */
+/* A leader that exchanges heartbeats with a quorum must keep its office (thesis 4.2.3 and 9.6).
+ * `involved`: the nodes that are or will be in contact with it.  Unless they have crashed, none
+ * of them may dispute its office, but only its neighbors among them need have its whole log. */
 static bool must_stay(const sim *t, sim_id leader, sim_set involved)
 {
     const sim_set neighbors = search_neighbors(t, leader);

@@ -187,7 +187,7 @@ const char *draft_difference(const mender *m, const draft *written, const draft 
 draft_rule draft_use_guess;
 /* What must lead from the author's line to a guess. */
 typedef enum draft_lead {
-    DRAFT_LEAD_PAIR, /* two words, listed like `add-voter` or `expect+within` */
+    DRAFT_LEAD_PAIR, /* two words, as for `add-voter` or `expect+within` */
     DRAFT_LEAD_START /* its first word, or its first two */
 } draft_lead;
 /* Fills the line of a guess with the author's words.  False: they do not lead to this guess. */

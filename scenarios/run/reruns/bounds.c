@@ -107,7 +107,7 @@ bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
         if (misses > misses_max)
             return false;
     }
-    /* The loop may have ended early, and the holds must still outnumber the misses. */
+    /* The loop may have ended early.  If there are misses, the holds must outnumber them. */
     if (misses && misses >= change->seeds_n)
         return false;
     if (!rerun_beats_luck(s, change))

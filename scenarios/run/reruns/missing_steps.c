@@ -83,8 +83,7 @@ static bool are_alike(const fault *a, const fault *b)
                         : a->line->head.command == b->line->head.command;
 }
 
-/* Sets f->end.  It compares only texts, and so may miss the end.  That just costs a rerun: to
- * end a fault that has ended in other words fails, or does nothing. */
+/* Sets f->end.  It compares only texts, and so may miss the end, which costs reruns. */
 static void find_end(const rerun_subject *x, fault *f)
 {
     const bool needs_each = f->undos_n > 1 && !wide_undo(f); /* a mended disk, and a restart */
@@ -419,7 +418,7 @@ void rerun_list_head_starts(rerun_candidates *out)
 /* ---- deliveries and time ----------------------------------------------------------------- */
 
 /* `move` is RERUN_SETTLE or RERUN_CONVERGE.  It is not offered if the last step that has moved
- * the cluster is that same command. */
+ * the cluster has the same text. */
 static void offer_delivery(rerun_candidates *out, size_t step, rerun_move move)
 {
     const rerun_subject *x = out->subject;

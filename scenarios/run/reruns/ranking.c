@@ -68,8 +68,8 @@ static tier tier_of(const rerun_subject *x, const rerun_change *change)
     return TIER_USUAL;
 }
 
-/* A change of timers is second best if it has missed a seed, or cuts the election timeout to a
- * tenth or less.  It then falls behind a change of several settings. */
+/* A change of timers is second best if it has missed a seed, or cuts the cluster's election
+ * timeout to a tenth or less.  It then falls behind a change of several settings. */
 static rerun_rank rank_in_report(const rerun_subject *x, const rerun_change *change)
 {
     return rerun_is_second_best(change) ? RERUN_RANK_SETTING : rerun_rank_of(x, change);

@@ -20,7 +20,7 @@ typedef struct rerun_search {
         rerun_cost cost;
     } luck;
     bool await_holds;       /* the failed `expect`, as an `await` */
-    uint64_t reserved_runs; /* of RERUN_RUNS_MAX, which rerun_try_list() must leave */
+    uint64_t reserved_runs; /* with so few runs left, rerun_try_list() stops */
     rerun_candidates list;
 } rerun_search;
 
