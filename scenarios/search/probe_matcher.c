@@ -42,7 +42,7 @@ static search_verb probe_of_read(const sim *t, sim_id node)
     return is_fair(t, strictest, node, 0) ? strictest : MOVE_PROBE_READ;
 }
 
-/* Only the command's text shows whether it adds a learner, and which voters it wants:
+/* Reads from the command's text whether it adds a learner, and which voters it wants:
  * "add n4 learner at n1 as probe", "reconfigure n1 n2 n4 at n1 as probe". */
 static search_move with_wanted_members(const sim *t, search_move change, const char *text)
 {

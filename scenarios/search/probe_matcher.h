@@ -26,7 +26,7 @@ typedef struct search_probe_matcher {
 
     /* If the latest command is an `await` or a `never`.  Each `must_` says what was fair to
      * demand then. */
-    uint32_t wait_line; /* 0: it is neither */
+    uint32_t wait_line; /* 0: it is neither, or an `await` with `within 0ms` */
     search_wait plain;  /* what a probe without a request would begin with */
     bool must_catch_up;
     sim_set must_follow, must_resign;

@@ -49,8 +49,7 @@ typedef struct search_phase_row {
     uint64_t salt;      /* DRAW_BY_HASH: rows with equal salts share one hash */
     uint32_t remainder; /* of the seed or its hash */
     /* Bits for phases that never meet this one, and why.  Such a pair is listed in only one of
-     * its rows, and follows from the draws and the requirements.  Only test/test_plan.c reads
-     * this, and checks that all other pairs meet. */
+     * its rows.  Only test/test_plan.c reads this, and checks that all other pairs meet. */
     uint32_t excludes;
     const char *because;
 } search_phase_row;

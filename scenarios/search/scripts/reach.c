@@ -102,7 +102,7 @@ static sim *new_cluster(const search *s, const scenario *filled, uint32_t index)
     return t;
 }
 
-/* Returns the step that has ended the run, or else the number of steps. */
+/* Returns the step that has ended the run (0 for the set-up), or else the number of steps. */
 static size_t run_steps(search *s, const scenario *filled, sim *t, scenario_stepper *stepper)
 {
     s->tried.n = 0;

@@ -177,7 +177,7 @@ static size_t count_lines(const script *s, line_test *belongs)
 }
 
 /* A "group" is all lines that pass a test.  This removes those whose number in their group is
- * from `from` up to `to`, and all that they have caused. */
+ * from `from` up to `to`, and the lines whose `cause` leads back to them. */
 static bool try_without(reducer *r, line_test *belongs, size_t from, size_t to)
 {
     bool *is_gone = sim_alloc(r->ids_n + 1); /* by id; 0 is the id of none, and stays false */
