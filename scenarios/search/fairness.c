@@ -288,8 +288,7 @@ static bool change_is_valid(const sim *t, const search_move *change, sim_set pre
     }
     if (sim_node_options_of(t, leader)->catch_up_rounds < 10)
         return false;
-    if (change->verb ==
-        MOVE_PROBE_RECONFIGURE) /* the events do not show which voters it names */
+    if (change->verb == MOVE_PROBE_RECONFIGURE) /* it may name any node as a voter */
         return present == sim_first_nodes(sim_nodes(t));
     const sim_set may_come =
         change->verb == MOVE_PROBE_PROMOTE ? view->learners : ~search_members(view);
