@@ -81,7 +81,7 @@ static bool have_same_subject(const search_phrase *a, const search_phrase *b)
 }
 
 /* "n1 is elected and gets a command, n2 crashes".  Of too many phrases, it takes the faults.
- * False: nothing of note happens in these lines. */
+ * False: the outline has no phrase for these lines. */
 static bool write_phrases(const search_outline *outline, uint32_t first, uint32_t end,
                           sim_text *out)
 {

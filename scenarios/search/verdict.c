@@ -38,8 +38,8 @@ static void note_facts(search_watch *watch, const scenario_outcome *outcome)
     v->endless = run_ending_of(outcome) == RUN_END_NO_PROGRESS;
 }
 
-/* NULL unless a fair probe has failed.  A run that has gone on after a violation is not judged.
- */
+/* NULL unless a fair probe has failed, or in a hasty trial has timed out.  Also NULL if the run
+ * has gone on after a violation. */
 static const search_symptom *symptom_of_stall(const search_watch *watch,
                                               const scenario_outcome *outcome)
 {
@@ -206,7 +206,7 @@ static void judge_once(const search_trial *trial, search_verdict *out)
     scenario_free(s);
 }
 
-/* Whether the same cause comes without the lines that endanger leases. */
+/* Whether the same cause comes without the lines that endanger leases, and has no excuse. */
 static bool fails_without_lease_faults(const search_trial *trial, const search_verdict *verdict)
 {
     sim_text text = sim_text_of(trial->text);

@@ -1,9 +1,9 @@
 /* witness.c - names the cause of a random run while that is played (see verdict.h).
  *
- * Its only use is to recognize a known cause cheaply.  So a known stall gets no grade if that
- * cannot matter, and then only a sample of such runs waits on.  For some runs, such as the
- * first stale read under a lease, it leaves its verdict VERDICT_INVALID, and they go to
- * search_judge(). */
+ * It cheaply recognizes a cause that is known, or that has enough examples already.  A known
+ * stall gets no grade if that cannot matter, and then only a sample of such runs waits on.  For
+ * some runs, such as the first stale read under a lease, it leaves its verdict VERDICT_INVALID,
+ * and they go to search_judge(). */
 #include "scenarios/search/circling.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/grade.h"

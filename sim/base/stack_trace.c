@@ -126,8 +126,8 @@ static bool is_frame(const char *line)
                     (strstr(open, ".go:") && line + strcspn(line, " ") + 1 == open));
 }
 
-/* Python or Java begins another exception of a chain.  Java prints the original one last, so it
- * replaces the frames so far.  So does Python's, unless it only wraps the one before it. */
+/* A Python traceback or a Java cause begins, and replaces the frames so far.  Java prints the
+ * original exception last.  A Python exception that only wraps the one before it keeps them. */
 static void begin_exception(reader *r, const char *previous)
 {
     sim_stack *s = r->stack;

@@ -1,9 +1,9 @@
 /* check_fingerprint.c - hashes what the checker remembers, as a part of a state's fingerprint.
  *
  * States of a run whose fingerprints are equal count as the same.  Event numbers are left out,
- * because two ways to one state number their events differently.  Where a verdict depends on
- * which of two events came first, the result of that comparison is hashed instead.  Some state
- * is hashed only while it can matter, such as that of a loss. */
+ * because two ways to one state number their events differently.  For some pairs of events,
+ * it hashes which came first, because a verdict depends on that.  Some state is hashed only
+ * while it can matter, such as that of a loss. */
 #include "sim/base/fold.h"
 #include "sim/checker/inner.h"
 

@@ -2,9 +2,10 @@
  * up.
  *
  * Having them on disk is no violation, because a leader may overwrite them, or the operator may
- * wipe the node.  It is one when the node leads with them, commits or applies them, has them in
- * a snapshot, or answers a client from them.  So is acknowledging them to a leader of the
- * recovered cluster, or to any node if it has inherited them.
+ * wipe the node.  It is one when the node becomes leader with them, commits or applies them, or
+ * answers a client from them, and when it takes, installs or starts on a snapshot of them.  So
+ * is acknowledging them to a leader of the recovered cluster, or to any node if it has
+ * inherited them.
  *
  * A log with such entries has a mark, check_node.discarded, which losses.c sets, and which a
  * follower can inherit from its leader. */

@@ -378,7 +378,7 @@ static void accept_loss(sim_check *c, const sim_event *restart, uint64_t term)
 
     /* A leader must have the entries that were committed in earlier terms, and the recovered
      * cluster counts on from `term`.  So commits of later terms are dated back to it: then
-     * every new leader must have the entries that stay. */
+     * every leader of a higher term must have the entries that stay. */
     size_t first_later = c->commits_n;
     while (first_later && c->commits[first_later - 1].term > term)
         first_later--;
@@ -401,9 +401,9 @@ static void learn_regained_term(sim_check *c, const sim_event *restart)
     }
 }
 
-/* Whether the restarted log has entries that the history cannot compare: it does not know the
- * last one, or the restart accepts a loss and the history knows another entry by the index and
- * term of one of them. */
+/* Whether the restarted log ends with an unknown entry at or after `history_begin`.  If the
+ * restart accepts a loss, it is also true if the history knows another entry by the index and
+ * term of one in that log. */
 static bool has_unknown_entries(const sim_check *c, const sim_event *restart)
 {
     const check_node *n = &c->at[restart->node];

@@ -3,13 +3,13 @@
  * In that design the pair of term and node does all that a term does in the thesis: it orders
  * votes, it has at most one leader, and it identifies an entry.  So the checker numbers the
  * pairs in their order, calls that number a rank, and keeps ranks wherever it would keep terms.
- * Every rule then applies unchanged.  Without the declaration, a rank is the term itself.
+ * Most rules then apply unchanged.  Without the declaration, a rank is the term itself.
  *
  * Events give only terms.  A node's rank follows from its term and vote.  The rank of an entry
- * is that of the leader that wrote it first, and this file finds it again for every copy.
+ * is that of the leader that wrote it first, and this file finds or guesses it for each copy.
  *
  * With three nodes, term 2 of n1 has the rank 2 * 4 + 1 = 9.  Node 0 stands for "no leader
- * known", so 8 is the lowest rank of that term.  In the checker's own structs, `term` holds a
+ * known", so 8 is the lowest rank of that term.  In the structs of inner.h, `term` holds a
  * rank; in a sim_entry or an event, it holds a term. */
 #include "sim/base/compare.h"
 #include "sim/checker/inner.h"

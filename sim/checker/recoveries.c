@@ -82,8 +82,8 @@ static sim_id find_shortened_log(const sim_check *c, uint64_t seq, sim_id node)
     return 0;
 }
 
-/* A library may stop on purpose when it finds that a log has lost committed entries.  Such a
- * stop is reported as a result of the recovery, and not as a crash of the library. */
+/* A library may stop on purpose when it finds that a recovery has taken committed entries from
+ * a log.  Such a stop is reported as a result of the recovery, not as the library's crash. */
 bool sim_check_library_stops(sim_check *c, uint64_t seq, sim_id node)
 {
     assert(!c->violated);

@@ -32,7 +32,7 @@ typedef struct speller {
     script *out;
     bool holds_disks;
     bool has_begun;   /* a command other than `option` has come */
-    bool is_lossy;    /* a `link` has set a loss, so `settle` depends on the seed too */
+    bool is_lossy;    /* some `link` has set a loss rate, even the 0% of `ok` */
     bool is_spelling; /* the current command is being spelled out, and not copied */
     volatile bool stop;
     uint64_t newest_request;

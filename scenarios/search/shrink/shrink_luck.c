@@ -157,8 +157,8 @@ static bool adopt(conversion *c, const script *lines)
     if (c->never)
         shrink_run_trial(s, &(search_trial){.text = s->candidate.at, .bugs = s->job->bugs},
                          &s->verdict);
-    /* From now on, candidates need not keep the reason (reason.h).  It consists of the repairs
-     * of the timed run, which do not apply to its steps. */
+    /* From now on, candidates need not keep the reason (reason.h).  That was found for the
+     * timed run, and does not apply to its steps. */
     s->proof = REASON_NONE;
     s->is_scripted = true;
     if (s->verdict.result == before.result && shrink_adopt_below(s, UINT64_MAX))

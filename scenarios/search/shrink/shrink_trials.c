@@ -5,7 +5,7 @@
  *   1. Was this text refused before, or does it drop a line that must stay?  That needs no run.
  *   2. Does it fail as the best text does, and what does it cost?  That needs one or two.
  *   3. If it is cheap enough: does it keep its grade, its broken rule, its reason, and its
- *      independence of the seed?  Those need further runs. */
+ *      independence of the seed?  All but the grade may need further runs. */
 #include "scenarios/search/shrink/shrink_trials.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/generate/random_run.h"
@@ -271,8 +271,7 @@ void shrink_report(shrinker *s)
         return;
     if (s->job->story)
         write_story(s, s->job->story);
-    /* A reason may be wanted and not found: if messages circle, or if the engine has ended each
-     * search for one. */
+    /* A reason may be wanted but unknown, as when a command has passed its limit of events. */
     const bool wants_reason =
         s->job->keeps_reason && s->verdict.result == VERDICT_UNMET && !s->is_scripted;
     s->verdict.reason = wants_reason && !s->proof ? REASON_UNVERIFIED : s->proof;

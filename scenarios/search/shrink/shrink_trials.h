@@ -47,7 +47,7 @@ typedef struct shrinker {
     search_verdict verdict;   /* of best */
     search_outline outline;   /* of best */
     uint64_t cost;            /* of best */
-    uint64_t spent, effort;   /* events so far, and their limit; UINT64_MAX: there is none */
+    uint64_t spent, effort;   /* events charged so far, and their limit; UINT64_MAX: none */
     uint64_t events_max;      /* of any trial; 0: no limit */
     shrink_refusal *refusals; /* so that no candidate runs twice */
     shrink_haste haste;

@@ -84,8 +84,8 @@ static bool try_amount(shrinker *s, size_t at, unsigned amount)
     return shrink_try_same_cost(s);
 }
 
-/* The search makes all writes distinct, and some long.  Most findings need neither.  A write
- * that cannot be "add 1" is tried with the next small number. */
+/* The search makes writes distinct, and some long.  Most findings need neither.  A write that
+ * cannot be "add 1" is tried with the next small number. */
 void shrink_simplify_writes(shrinker *s)
 {
     if (s->job->keeps_titles || try_all_writes_as_one(s))

@@ -557,7 +557,7 @@ static void remove_generated_title(shrinker *s)
 {
     if (role_at(s, 0) != SCENARIO_ROLE_TITLE)
         return;
-    /* All titles that the search can have given, one on each line. */
+    /* Titles that the search may have given, one on each line. */
     sim_text titles =
         sim_text_formatted("scenario \"%s\"\nscenario \"%.*s\"\n", s->verdict.title,
                            (int)strcspn(s->verdict.title, ","), s->verdict.title);
