@@ -92,7 +92,7 @@ void check_review_leaderships(sim_check *c, const sim_event *restart, uint64_t s
         latest->was_idle = true;
     }
     if (saved_term >= n->term || saved_term >= n->led_term)
-        return; /* it has lost no term that it has led */
+        return; /* this restart loses no term that it has led */
     for (check_leader *leader = NULL; (leader = sim_map_next(&c->leaders, leader));) {
         if (check_node_of(leader->elected) != restart->node)
             continue;

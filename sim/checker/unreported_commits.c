@@ -5,8 +5,9 @@
  * that entry.  It looks as if the leader of term 3 had counted the copies of an older entry.
  * What tells the two apart is whether the leader of term 1 had heard from a majority.
  *
- * So check_node.heard has the newest entry that the node's leader may know it to hold, and
- * sim_check.decided the newest one that a leader may know a majority to hold. */
+ * So each message that may acknowledge a leader's uncommitted entry is noted in the sender's
+ * check_node.heard.  sim_check.decided is the newest such entry that a leader may know a
+ * majority to hold. */
 #include "sim/checker/inner.h"
 #include "sim/quorum.h"
 

@@ -93,8 +93,8 @@ static bool has_stalled(const sim_service *s, const sim_service_client *c, unsig
 /* Which gaps compete for being the longest. */
 typedef enum gap_choice { ANY_GAP, INCOMPLETE_GAP } gap_choice;
 
-/* The longer of `best` and the gap at the position `at`.  `best` and the result are 1 + the
- * position of a gap, or 0 for none. */
+/* The longer of `best` and the gap at the position `at`, if that is measured and fits `choice`.
+ * `best` and the result are 1 + the position of a gap, or 0 for none. */
 static size_t longer_gap(const sim_service_client *c, size_t best, size_t at, gap_choice choice)
 {
     const sim_gap *gap = &c->gaps[at];
@@ -265,8 +265,8 @@ static void pass_flowing_time(const sim_service *s, sim_service_client *c, sim_u
 
 /* ---- skipped time ------------------------------------------------------------------------ */
 
-/* The clock jumps from s->now to `now`.  That counts as an outage, unless decide_skip() takes
- * it back. */
+/* The clock jumps from s->now to `now`.  Once an interval is due, that time counts as an
+ * outage, unless decide_skip() takes it back. */
 static void pass_skipped_time(const sim_service *s, sim_service_client *c, sim_us now)
 {
     const uint64_t n = intervals_before(c, now);

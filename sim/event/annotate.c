@@ -2,11 +2,12 @@
  *
  * Only observers see these fields. The digest and the checkers do not, so a run without
  * observers pays nothing for them. Quorums follow from the claims of delivered messages, or
- * from their standard names. Where neither tells what a message says, no quorum is named.
+ * from their standard names. A quorum that depends on any other message is not named.
  *
  * A *claim* is what an engine says that a message means, such as a vote or an acknowledgment.
- * Each server remembers the newest such *support* from each node.  If n1 commits index 5 after
- * the `ok` of n2 and its own write, those two events become the `causes` of the commit.
+ * Until it crashes, a server remembers the highest such *support* from each node, and the event
+ * that first brought it.  If n1 commits index 5 after the `ok` of n2 and its own write, those
+ * two events become the `causes` of the commit.
  *
  * Branches with SIM_OLD_CLAIMS_MAJORITIES reproduce the fields of an earlier release, so that
  * its traces still replay. */
@@ -173,7 +174,7 @@ static bool may_count_others(const sim *t, const sim_node *node, const support *
 
 /* Lists the support for an election (index 0) or a commit in the node's `causes`, oldest first,
  * and returns its length.  Too few supporters are listed only if no other node can have been
- * one: then they show a real fault. */
+ * one. */
 static uint32_t list_causes(const sim *t, const sim_node *node, const support *from,
                             const support *possible, uint64_t index)
 {
@@ -184,7 +185,7 @@ static uint32_t list_causes(const sim *t, const sim_node *node, const support *f
     const bool half_is_enough = index && t->engine->commits_with_half;
     if (may_have_others &&
         !sim_is_quorum(known, members->voters, members->outgoing, half_is_enough))
-        return 0; /* the list would be incomplete */
+        return 0; /* the list may be incomplete */
     uint64_t *causes = node->annotations->causes;
     uint32_t n = 0;
     for (sim_id id = 0; (id = sim_next(known, id));) {
@@ -277,7 +278,8 @@ static void add_members(sim *t, sim_arena *arena, sim_event *event)
 
 const char sim_leader_resumes_text[] = "resumes its term after a restart";
 
-/* Whether the vote only records the elected leader of its term, as some libraries do. */
+/* Some libraries store their leader as the vote.  Whether the engine is one of them, and this
+ * vote is for another node that has already won the term. */
 static bool is_stored_leader(const sim *t, const sim_event *vote)
 {
     const sim_id id = vote->as.vote.candidate;

@@ -7,11 +7,13 @@
  *
  * The longest log need not win, though.  If two of three nodes are wiped, they can elect one of
  * themselves, and the third may as well catch them up.  Then the decision waits: a leader may
- * lack what a majority has lacked ever since the recovery, until the cluster commits again.
+ * lack what a majority has lacked ever since the recovery, until the cluster commits again or
+ * has another recovery.
  *
- * A session's write can be in the surviving log as an earlier attempt, which was never
- * committed. That decision waits too.  The write is saved when such a copy takes effect.  It is
- * given up when a leader goes on without one, or when the run ends. */
+ * A session's write can be in the log of the restarted node or the new leader as an earlier
+ * attempt, which was never committed.  If that log survives, this decision waits too.  The
+ * write is saved when such a copy takes effect.  It is given up when a leader goes on without
+ * one, or when the run ends. */
 #include "sim/accepted_loss.h"
 #include "sim/base/compare.h"
 #include "sim/checker/losses.h"
@@ -184,8 +186,8 @@ static uint64_t find_attempt(survivor log, uint64_t after, const sim_request_arg
     return 0;
 }
 
-/* The loss takes a write's entry out of the history.  It is given up, unless the surviving log
- * has an earlier attempt that may still take effect. */
+/* The loss takes a write's entry out of the history.  It is given up, unless `log` has an
+ * earlier attempt that may still take effect. */
 static void remove_write(sim *t, uint64_t id, uint64_t kept, survivor log)
 {
     sim_removed_write *write = &t->loss.writes[id];

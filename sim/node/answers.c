@@ -9,9 +9,10 @@
  * session.  When an index is first committed, we look up whose entry it is.  That does not
  * depend on which node appended it, so a forwarded write needs nothing special.  Then:
  *
- *   a success            needs its entry committed by then, at the index that it names
- *   a definite failure   must never have its entry committed
- *   unknown              promises nothing; with SIM_CAN_WATCH_UNKNOWN, the request then waits
+ *   a success            needs its entry committed at the index that it names; at the time of
+ *                        the answer, it is enough that a leader could commit it
+ *   a definite failure   must not have its entry committed, except after an accepted loss
+ *   unknown              promises nothing; with SIM_CAN_WATCH_UNKNOWN, the request may wait
  *                        for the node's log, as if the engine gave no answers, but a named load
  *                        hears the answer at once, as a real client does
  *

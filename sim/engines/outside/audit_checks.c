@@ -346,7 +346,7 @@ static bool is_own_entry(const audit *a, const audit_call *call)
 static void check_own_entry(audit *a, const audit_call *call)
 {
     audit_node *n = call->node;
-    /* odd_index: the first entry that this leader has appended with a wrong term. */
+    /* odd_index: this leader's first is_own_entry() with a wrong term, if appended alone. */
     if (n->view.role != SIM_LEADER || n->view.term != call->before.term)
         n->odd_index = 0;
     else if (n->last == call->last_before + 1 && !n->odd_index && is_own_entry(a, call) &&

@@ -257,9 +257,10 @@ static bool mix_programs(sim_builds *pair, outside_program *mixed, sim_error *er
     const outside_program *old_build = (const outside_program *)pair->of[SIM_BUILD_OLD];
     if (!outside_unite_messages(&mixed->engine, &old_build->engine, error))
         return false;
-    mixed->for_each |= old_build->for_each; /* a process for each node, if either needs that */
-    mixed->resets &= old_build->resets;     /* the call "reset", only if both understand it */
-    mixed->independent_nodes = false;       /* so no answers are remembered (remembered.c) */
+    /* outside_resets() reads these two.  A build's processes follow its own declarations. */
+    mixed->for_each |= old_build->for_each;
+    mixed->resets &= old_build->resets;
+    mixed->independent_nodes = false; /* so no answers are remembered (remembered.c) */
     pair->has_own_encoding = mixed->has_own_encoding && old_build->has_own_encoding;
     for (sim_build build = SIM_BUILD_NEW; build <= SIM_BUILD_OLD; build++) {
         outside_program *p = sim_alloc(sizeof *p);
