@@ -149,11 +149,12 @@ void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
     if (!files || t->violation.invariant)
         return;
     submit_syncs(t, n, cause);
-    /* The disk acts at once if it is to fail.  So does a busy one when no clock runs that would
-     * complete its syncs, unless the scenario holds it. */
+    /* The disk acts at once if it is to fail and a pending sync has already returned.  So does
+     * a busy one when no clock runs that would complete its syncs, unless it is held. */
     if (sim_files_will_fail(n) || (sim_disk_busy(&n->disk) && !t->timed && !n->disk.held))
         n->due |= SIM_DUE_DISK;
-    /* The library saves a snapshot in its own files, so the taking ends with the call. */
+    /* The library saves a snapshot in its own files, so the taking ends as soon as no thread is
+     * stopped or waits for the disk. */
     if (n->taking && !sim_is_unfinished(n))
         sim_snapshot_taken(n, n->taking);
     /* Only a trace needs the step in which a file has changed, and that costs a reading. */

@@ -75,7 +75,8 @@ static bool has_settled_members(const sim *t, const sim_node *n)
 }
 
 /* Notes what is needed to judge the change `id`, which is about to be given to the node.  It is
- * *open* for the nodes that it names, until it is known to have no further effect. */
+ * *open* until it is known to have no further effect: for the one node that it names, or else
+ * for all nodes. */
 void sim_promise_change(sim *t, const sim_node *n, uint64_t id)
 {
     assert(sim_request_record(t, id)->kind == SIM_REQUEST_CHANGE);

@@ -64,7 +64,7 @@ static void reset_connection(sim *t, tcp_connection *c, sim_connection_why why, 
     tcp_timer_start(t, &c->deadline, c->requests, t->now);
 }
 
-/* The news of a break has crossed the network; see break_off(). */
+/* Resets a broken connection once the news of that has reached the caller; see break_off(). */
 static void take_acknowledgment(sim *t, const tcp_stream *s)
 {
     tcp_connection *c = s->connection;

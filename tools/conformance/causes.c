@@ -66,7 +66,7 @@ static void count_result(const conformance *c, conformance_engine *e,
                          const search_verdict *result)
 {
     /* A mere difference never ends the examination, which would then count as passed. */
-    const bool has_reached_limit = conformance_is_slow(result); /* of time or of events */
+    const bool has_reached_limit = conformance_is_slow(result);
     e->hangs += has_reached_limit && search_is_finding(result->result);
     e->completed += !has_reached_limit && result->result != VERDICT_NOT_APPLICABLE;
     e->as_expected += result->result == VERDICT_PASSED;
@@ -256,7 +256,7 @@ void conformance_group(const conformance *c, conformance_engine *e)
         if (run->result.result != VERDICT_UNMET && !search_is_finding(run->result.result))
             continue;
         const bool is_trap = i >= c->scenarios_n && i < c->seeds_from;
-        if (is_trap && !run->script.len) /* its worker was killed before it could send that */
+        if (is_trap && !run->script.len) /* as when its worker was killed */
             sim_text_put(&run->script, c->traps.at[i - c->scenarios_n]);
         conformance_cause *cause = conformance_cause_of(e, &run->result, i);
         run->has_cause = true;

@@ -189,8 +189,7 @@ static bool report_if_not_repeated(task_state *state, repeated_run again)
 /* ---- scenarios --------------------------------------------------------------------------- */
 
 /* Writes the scenario up to its failed line, without its expectations, and then a probe: a wait
- * for a write, and perhaps for all nodes to catch up.  Set-up lines apply wherever they stand.
- */
+ * for a write, and perhaps for all nodes to catch up. */
 static void write_probe(const scenario *s, const char *flat, const search_verdict *deviation,
                         sim_text *out)
 {

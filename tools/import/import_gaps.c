@@ -46,8 +46,8 @@ static bool gap_continues(const import_summary *s, const trace_period *p, size_t
     if (p + 1 == h->periods + h->periods_n || p->until != p[1].from || p->proven ||
         p[1].proven || p->growth)
         return false;
-    /* A line that shows the previous leader still in office ends the gap, as does a new leader.
-     */
+    /* The last line that shows the previous leader in office ends the gap, as does a new
+     * leader. */
     const trace_event *shown = next ? h->leaderships[next - 1].shown : NULL;
     if (shown && shown > p->from && shown <= p->until)
         return false;

@@ -316,8 +316,8 @@ static void put_silence(const import_summary *s, const trace_leadership *l, sim_
     import_put_citation(s->t, l->last_seen, out);
 }
 
-/* Three events can describe an end.  Durations count up to l->ended, the first sign of it on
- * any server.  `cited` is the line that is quoted: the same, or the beginning of a shutdown.
+/* Three events can describe an end.  Durations count up to l->ended, which may be in another
+ * server's log.  `cited` is the line that is quoted: the same, or the beginning of a shutdown.
  * l->resigned is the leader's own step-down, stop or restart, which may come later. */
 static void put_end(const import_summary *s, const trace_leadership *l, sim_text *out)
 {

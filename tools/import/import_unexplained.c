@@ -199,7 +199,7 @@ static bool absence_accounts_for(const survey *v, const occasion *o, const log_r
         const int64_t start_or_removal_us = o->until_us - MARGIN_US;
         return o->has_stop && us <= start_or_removal_us;
     }
-    if (r->subject == LOG_ABOUT_ROUTINE) /* others' errors count only after a logged stop */
+    if (r->subject == LOG_ABOUT_ROUTINE) /* only a logged stop explains others' errors */
         return r->server && (r->level == LOG_LEVEL_WARNING || o->has_stop);
     if (r->subject != LOG_ABOUT_CONNECTION || !r->peer)
         return false;
