@@ -159,7 +159,7 @@ static bool is_command(const char *line, size_t len)
     return is_found;
 }
 
-/* The table of nodes begins with the headings "node" and "role", which may be colored. */
+/* The table of nodes begins with the headings "node" and "role". */
 static bool begins_node_table(const char *line)
 {
     if (!sim_starts_with(after_color(line), "  node  "))

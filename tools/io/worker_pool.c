@@ -1,9 +1,9 @@
 /* worker_pool.c - starts, watches and ends the child processes in which engines run.
  *
  * The parent has three links to each worker: a socket for tasks and replies (the "channel"), a
- * pipe with all that the worker prints, and shared memory, which shows the engine's current
- * call even if the worker hangs or dies.  A worker that ends in the middle of a task is "lost".
- * The "client" is the subcommand that supplies the tasks (see worker_pool.h). */
+ * pipe with all that the worker prints, and shared memory, which shows a plug-in's current call
+ * even if the worker hangs or dies.  A worker that ends in the middle of a task is "lost".  The
+ * "client" is the subcommand that supplies the tasks (see worker_pool.h). */
 #include "tools/io/worker_pool.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/capture.h"

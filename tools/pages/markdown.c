@@ -229,8 +229,8 @@ static void add_break(paragraph *p, bool is_hard)
         sim_text_char(&p->lines, '\n');
 }
 
-/* Whether the link leads anywhere.  The site has neither the Markdown files nor their anchors,
- * so for such a file it sets p->place to the page that was made of it. */
+/* The site has neither the Markdown files nor their anchors, so for such a file this sets
+ * p->place to the page that was made of it.  False: there is none, or the URL names no file. */
 static bool find_target(paragraph *p, const char *url)
 {
     sim_text file = sim_text_formatted("%.*s", (int)strcspn(url, "#?"), url);

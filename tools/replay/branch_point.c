@@ -36,7 +36,7 @@ typedef struct splitter {
     size_t index; /* the number of commands if there is none */
     scenario_step command;
     uint64_t first, last;    /* its events */
-    bool failed;             /* it stops the run, without a violation */
+    bool failed;             /* it fails, without a violation */
     bool violates;           /* an invariant is violated when it ends */
     size_t earlier_failures; /* that --keep-going has passed over */
     bool in_setup;           /* the event precedes all commands, as a preset's election does */
@@ -474,7 +474,7 @@ static bool split_rounds(splitter *s)
     const bool elects = s->command.kind == SCENARIO_STEP_ELECT;
     const char *candidate = trace_command_on(event_at(s, s->first));
     sim_text lines = {0};
-    bool has_delivered = false; /* since the last timer, so a `settle` precedes the next one */
+    bool has_delivered = false; /* a `settle` must precede the next timer */
     for (uint64_t seq = s->first + 1; seq <= s->last; seq++) {
         const trace_event *e = event_at(s, seq);
         has_delivered |= elects ? e->kind == SIM_EVENT_DELIVER : e->kind != SIM_EVENT_TIMER;

@@ -36,7 +36,8 @@ static trace_trail cited_events(const trace *t, const trace_event *e, const trac
     return (trace_trail){.at = {latest}, .n = 1};
 }
 
-/* Fills *why if the event is an expectation or a last command that fails for a known reason. */
+/* Seeks the reason why an expectation or the last command fails, and puts it into *why.  For a
+ * command, a reason that is only a wait does not count. */
 static bool find_reason(const trace *t, const trace_event *e, trace_waiting *why)
 {
     if (!e || t->foreign)

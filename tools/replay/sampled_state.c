@@ -1,7 +1,7 @@
 /* sampled_state.c - gives the debugger values that a trace lacks, such as a match index.
  *
- * The scenario runs again, and the simulator is read at each event that may change the value.
- * The run's digest proves that it was the same run. */
+ * The scenario runs again, and the simulator is read along the way.  The run's digest proves
+ * that it was the same run. */
 #include "tools/replay/sampled_state.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
@@ -105,8 +105,8 @@ static void observe(void *self, const sim_event *e)
     const bool changes_match = e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_ROLE ||
                                e->state.changed & (SIM_STATE_CONFIG | SIM_STATE_DURABLE);
     sample_list *own = state->lists[e->node];
-    /* At a restart the new application does not exist yet.  It will begin as the first one did,
-     * which the sample from before the first event shows. */
+    /* At a restart the new application does not exist yet.  The sample from before the first
+     * event stands in for it.  If a snapshot is restored, that is a later event. */
     if (e->kind == SIM_EVENT_RESTART && own->n)
         add_sample(own, (sample){e->seq, .text = own->at[0].text});
     else if ((state->kind == SAMPLE_MATCH ? changes_match : changes_app) && !is_full(state))

@@ -76,8 +76,8 @@ static void wait_for_ide(void)
         continue;
 }
 
-/* Called before each call of the engine.  function: its address, or 0 if the engine is a
- * separate program.  True asks the caller to stop a debugger at this call. */
+/* Called before a call that gives the engine an input.  function: its address, or 0 if the
+ * engine is a separate program.  True asks the caller to stop a debugger at this call. */
 static bool count_call(sim_id node, const char *name, uintptr_t function)
 {
     enum { PAUSE_MS = 10 };

@@ -170,7 +170,7 @@ static void lay_out_tiny(view *v, room r, pane *out)
 /* The script's lines in one column.  left: the lines that it shares with diagram and strip. */
 static int narrow_script_lines(int cited, int left, int diagram_least)
 {
-    /* It wants the current line and the cited ones, or a sixth of a tall window. */
+    /* It wants the current line and the cited ones, or in a tall window a sixth of `left`. */
     const int wanted = larger(smaller(1 + cited, SCRIPT_MAX), larger(SCRIPT_USUAL, left / 6));
     const int beside_diagram = smaller(wanted, left - diagram_least);
     /* For its minimum, it may take one line from a diagram with much evidence, and all but two
@@ -187,8 +187,7 @@ static nodes_table narrow_table(view *v, room r, int spare)
 }
 
 /* The panes get their lines in this order: story, clients, queue and nodes, script, strip.  The
- * diagram's minimum is set aside first, and it gets what remains.  The shares are heuristics.
- */
+ * diagram gets what remains.  The shares are heuristics. */
 static void lay_out_narrow(view *v, room r, pane *out)
 {
     const pane none = pane_new(&v->f, r.width);
