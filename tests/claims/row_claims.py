@@ -766,6 +766,22 @@ def cuts(c, alone, rest, text):
 
 
 @summary(
+    "row: flapping",
+    rf"links are cut and healed <k> times: {LINKS}(?: \(<k> pre-votes? of <row> fails?\))?",
+)
+def flapping(c, rounds, text, pre_votes, nodes):
+    """Later rows may have more rounds, so summary_claims.py checks the exact numbers."""
+
+    def cuts_of(link):
+        return [f for f in c.run.faults("cut", *link) if own(c)["seq"] <= f.began < f.ended < NEVER]
+
+    sends = with_own(c, "send", type="PreVote")
+    asked = {(e["from"], e["at_us"]) for e in sends if e["from"] in (nodes or ())}
+    is_flapping = all(len(cuts_of(link)) >= rounds for link in stated_links(c, text))
+    return is_flapping and len(asked) >= (pre_votes or 0)
+
+
+@summary(
     "row: held messages", rf"(a message|messages|[A-Z][^→↔]*?) {LINKS} (?:is|are) (held|released)"
 )
 def held_messages(c, what, text, verb):
