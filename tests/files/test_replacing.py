@@ -4,6 +4,7 @@ Scenarios have more rules; see test_edited_scenarios.py.
 """
 
 import os
+import re
 import select
 import stat
 import struct
@@ -195,6 +196,11 @@ def expect_refusal(t, output, path, content):
     check(path.read_bytes() == before, f"{before[:200]} is lost\n{result.story()}")
 
 
+def outdated(path):
+    """Other bytes that still count as Wavetank's own.  A picture with a checksum would not."""
+    return re.sub(rb"<!-- Once you edit .*? -->", b"", path.read_bytes()) + b"\n"
+
+
 def kind_of(sample):
     return sample.name.partition("-")[0]
 
@@ -225,7 +231,7 @@ def test_output_of_another_kind_is_refused(t):
 def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
     for output, path in each_output(t):
         attempt(t, output).expect(0)
-        old = path.read_bytes() + b"\n"
+        old = outdated(path)
         path.write_bytes(old)
         path.chmod(0o662)
         with path.open("rb") as reader:
@@ -297,7 +303,7 @@ def test_a_link_stays_and_the_rules_apply_to_its_target(t):
         expect_refusal(t, output, target, "my notes\n")
         target.unlink()
         attempt(t, output).expect(0)
-        old = target.read_bytes() + b"\n"
+        old = outdated(target)
         target.write_bytes(old)
         with target.open("rb") as reader:
             attempt(t, output).expect(0)

@@ -80,7 +80,7 @@ FORBIDDEN = [
     (
         "library_applies_twice",
         [on("n1", ALL[0], commit=2), on("n1", ALL[0])],
-        ["it then got index 2 again", '"add 1" (2@1, request 1) takes effect twice'],
+        ["it then got index 2 again", '"add 1" (2@1, request 1) twice.'],
     ),
     (
         "library_applies_twice",

@@ -65,13 +65,10 @@ def test_unknown_supporters_are_left_out(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_commit_without_a_majority_is_shown(t):
-    """The step is marked only if the messages show that nobody has acknowledged the entry.  A
-    Ballot without a claim might be such an acknowledgment."""
-    marked = "<br/>n1 breaks a rule here"
-    for name, edits, mark in (
-        ("standard", [NO_CLAIMS], marked),
-        ("own", [NO_CLAIMS, *OWN_NAMES], ""),
-    ):
+    """The step is marked, because the messages show that no node has acknowledged the entry.  A
+    Ballot without a claim may mean anything, but it has arrived before the entry existed."""
+    mark = "<br/>n1 breaks a rule here"
+    for name, edits in ("standard", [NO_CLAIMS]), ("own", [NO_CLAIMS, *OWN_NAMES]):
         text = report(t, build(t, COMMITS_ALONE, *edits, name=name), WRITE, 1)
         check(re.search(rf"commits 1(, |<br/>)supported by n1{mark}$", text, re.M), text)
 

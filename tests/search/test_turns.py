@@ -86,6 +86,7 @@ def test_a_cause_that_has_its_examples_is_only_counted(t):
         with start(t, "-j1", "--seeds=5..9", *options, stall_s=0) as search:
             finding = json.loads(search.communicate()[0].splitlines()[0])
         results.append((finding, t.read(finding["file"]), len(t.lines("runs"))))
+        shutil.rmtree(t.path("found"))  # or the next search would keep that file
     (finding, text, runs), (timed_finding, timed_text, timed_runs) = results
     assert (finding, text) == (timed_finding, timed_text)
     assert runs - timed_runs == finding["runs"] - 2 > 0
