@@ -78,7 +78,7 @@ static void put_lasting_symptom(const finding_run *f, const char *text, sim_text
     sim_text_free(&state);
 }
 
-/* False: the run has not failed at a probe, and nothing is appended. */
+/* False: no failed probe shows that the cluster is stuck, and nothing is appended. */
 static bool put_failed_probe(const finding_run *f, const second_run *again, sim_text *out)
 {
     const trace *t = f->ran->trace;

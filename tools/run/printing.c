@@ -1,8 +1,9 @@
 /* printing.c - prints the results of `wavetank run`: a line with each scenario's verdict, its
  * report, and the totals.
  *
- * A "sweep" is one file that runs with many combinations of values; only some get a line.  A
- * "head" is the beginning of a report, which is printed early, while the rest is worked out. */
+ * A "sweep" is one file that runs with many combinations of values; by default, only some get
+ * a line.  A "head" is the beginning of a report, which is printed early, while the rest is
+ * worked out. */
 #include "tools/run/printing.h"
 #include "tools/io/fit.h"
 #include "tools/run/annotations.h"
@@ -57,7 +58,7 @@ static bool count_in_sweep(struct run_sweep *s, const run_result *r)
     const bool is_first_violation = r->is_violation && !s->has_violation;
     s->has_violation |= r->is_violation;
     s->n++;
-    if (r->verdict == RUN_PASSED) { /* only the first pass with a caveat gets a line */
+    if (r->verdict == RUN_PASSED) { /* one line with a caveat is enough */
         if (!*r->omissions)
             return false;
         s->caveats++;
@@ -124,7 +125,7 @@ static void print_verdict_and_report(const run_printer *t, size_t i, const run_r
             print_verdict(t, i, r);
         return;
     }
-    /* What run_print_head() has printed is not repeated, except a verdict that has changed. */
+    /* If the report begins with the head, that is not printed again.  A changed verdict is. */
     const bool continues_head =
         t->head.report.len && sim_starts_with(r->report.at, t->head.report.at);
     if (!continues_head || r->verdict != t->head.verdict)

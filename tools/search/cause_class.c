@@ -43,8 +43,8 @@ const char *cause_class_words(finding_class class)
 /* ---- pairs of findings ------------------------------------------------------------------- */
 
 /* NULL if there is none.  A finding with an excess (known.h) has none, because only a
- * cross-check can show that excess on the other build.  The exception is an outage, which shows
- * in the other finding's grade. */
+ * cross-check can show that excess on the other build.  The exception is an outage whose cause
+ * is known as stuck: that shows in the other finding's grade. */
 static const finding *twin_of(const finding_list *list, const finding *f)
 {
     const finding *twin = findings_find(list, f->cause.at, builds_other(f->side));
@@ -162,7 +162,7 @@ bool cause_class_is_old(const finding *f)
 {
     const mixed_alone alone = cause_class_evidence(f)->mixed.on[SIM_BUILD_OLD];
     /* An undecided finding of a mixed search is old if the old build alone has its cause: in
-     * the finding's scenario, or with any seed. */
+     * the finding's scenario or, if the finding has no excess, with any seed. */
     if (f->class == CLASS_UNDECIDED && alone != ALONE_NOT_TRIED)
         return alone == ALONE_SAME_FAILURE || f->runs_on[BUILD_OLD];
     return f->class == CLASS_IN_BOTH || f->class == CLASS_FIXED;
@@ -171,8 +171,8 @@ bool cause_class_is_old(const finding *f)
 /* Whether the new build has an old cause significantly more often.  The sign test compares the
  * seeds with which only one build has it.  A seed does not count if the old build has not
  * survived up to that point.  Other timers can make an old bug a little more likely, and a long
- * search proves that too.  So the count must also have doubled.  Known files can split a cause
- * into several findings, which count together. */
+ * search proves that too.  So the count must also have doubled.  Findings that differ only in
+ * their excess (known.h) count together. */
 static bool is_more_often(const finding_list *list, const finding *f)
 {
     enum { FACTOR = 2 };

@@ -8,6 +8,8 @@
  *     fixed        the other way round
  *     undecided    no cross-check could tell
  *
+ * If a finding has an excess (known.h), the other build must show that too.
+ *
  * A cause that is in both can hide a second bug.  So a run in which only the new build has it,
  * and whose broken rules were examined (known_examines()), also goes to a finding for the first
  * of those rules: a rule trial.  It is left out if files of --known have the cause.  It gets
@@ -15,8 +17,8 @@
  * both.
  *
  * A cause that one build lacks in the whole search is lacking in each shard too.  So the shards
- * have made all cross-checks that a merge needs.  Their records hold these facts, from which
- * the merge derives the classes again. */
+ * have cross-checked it.  Their records hold these facts, from which the merge derives the
+ * classes again. */
 #ifndef TOOLS_SEARCH_CAUSE_CLASS_H
 #define TOOLS_SEARCH_CAUSE_CLASS_H
 #include "tools/search/findings.h"

@@ -98,8 +98,8 @@ static bool shows_excess(checker *check)
     return breaks_rule && is_grave_enough;
 }
 
-/* Counts the latest run.  If it has reached the cause, this sets the result and returns true,
- * as the two functions below do. */
+/* Counts the latest run.  If it has the cause and the job's excess, this sets the result and
+ * returns true, as the two functions below do. */
 static bool count_run(checker *check, bool is_shrunk)
 {
     check->out->runs++;

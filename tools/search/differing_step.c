@@ -332,7 +332,7 @@ static void show_step(const side sides[BUILDS], const side *first, const char *v
 /* ---- the whole --------------------------------------------------------------------------- */
 
 /* Notes the scenario's line at the difference, and the lines that were skipped before it.  The
- * shrinker removes those, and all time and lines after the step. */
+ * shrinker tries to remove those, and what follows the difference. */
 static void place_in_script(const trace *t, const trace_event *differing, differing_step *out)
 {
     search_verdict *v = &out->verdict;

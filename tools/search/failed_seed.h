@@ -10,7 +10,7 @@
 /* A random run that has failed while it was generated. */
 typedef struct failed_seed {
     const search_run *run;
-    search_result seen; /* how it ended then; VERDICT_INVALID if it was not generated here */
+    search_result seen; /* how it ended then, for failed_seed_examine(); or VERDICT_INVALID */
     build_side side;
     search_judge_fn *judge;
     search_trial trial;      /* with the run's text */

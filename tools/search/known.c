@@ -35,7 +35,8 @@ static sim_text read_source(const char *path)
     return text;
 }
 
-/* Leaves out the files of remarks (remarks.h).  They pass, but are no tests of fixed bugs. */
+/* Leaves out the files of remarks (remarks.h) that have "remarks" in their path.  They pass,
+ * but are no tests of fixed bugs. */
 int known_find_files(const char *const *folders, uint32_t folders_n, files_list *out)
 {
     files_error error;
@@ -184,9 +185,9 @@ bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn
     return traced.result != VERDICT_CRASH;
 }
 
-/* Plays the text again, and makes the verdict "not repeatable" if it then ends otherwise.  A
- * crash that a recovery excuses, or that a file without a record has, would else be hidden.  A
- * recorded failure needs no second play, and a hang gets none. */
+/* Plays the text again, and makes the verdict "not repeatable" if it then has another
+ * search_result.  A crash that a recovery excuses, or that a file without a record has, would
+ * else be hidden.  A recorded failure needs no second play, and a hang gets none. */
 static void confirm_crash_or_violation(const char *path, const char *const *bugs,
                                        search_judge_fn *judge, const char *text,
                                        search_verdict *verdict)
@@ -230,7 +231,7 @@ void known_run_file(const char *path, const search_space *space, search_judge_fn
 
 /* ---- learning ---------------------------------------------------------------------------- */
 
-/* Whether the run has had a loss of durable data or a forged message, or may have had a
+/* Whether the run's excuse is a loss of durable data or a forged message, or it may have had a
  * recovery.  Other faults outside Raft's model, such as those of clocks, do not count. */
 static bool follows_fault(const search_verdict *verdict)
 {
@@ -238,9 +239,9 @@ static bool follows_fault(const search_verdict *verdict)
            verdict->may_have_recovered;
 }
 
-/* Lets the causes from `first` on hide only runs with the faults that their file has.  The text
- * counts too, because a new bug can end the file's run before its recovery.  `verdict` is NULL
- * if the file has not run. */
+/* Notes in the causes from `first` on whether their file has a fault (see follows_fault()) or a
+ * storage error.  The text counts too, because a new bug can end the file's run before its
+ * recovery.  `verdict` is NULL if the file has not run. */
 static void note_needed_faults(known_list *list, size_t first, const char *text,
                                const search_verdict *verdict)
 {

@@ -15,16 +15,17 @@
  * A failed expectation alone hides nothing, and a failure that has an excuse is not new.
  *
  * Even a correct library fails after a bad recovery, with the causes of real bugs.  So a file
- * with a recovery or a forged message hides only the failures of runs that have one too.  The
- * same holds for a storage error, after which a library may fail in a way that it never should
- * without one.
+ * with a recovery, another loss of durable data or a forged message hides only the failures of
+ * runs that have one of these too.  The same holds for a storage error, after which a library
+ * may fail in a way that it never should without one.
  *
  * Two bugs can have one cause.  So a file also hides no failure that has an excess over it: one
  * that is graver than the file, or one whose guilty step breaks a rule that no such file
  * breaks. Both come from the file's run, and a file that does not show its cause hides all
  * rules.  A new bug can make that run graver too, so a grade that the file records is the
  * limit.  The further rules that a file lists count as its own, so the findings of a search
- * make the same search pass.
+ * make the same search pass.  A file that names no guilty rule also hides all rules that are
+ * not in Figure 2.
  *
  * A record that names only a symptom, or that shares its file with others, can hide other bugs
  * too.  It counts all the same, with a warning.
@@ -41,12 +42,13 @@
 typedef struct known_cause {
     cause_record record;
     sim_text path;
-    bool is_shown;      /* its file has just failed with it, so a crash has its current line */
-    bool needs_fault;   /* outside Raft's model, such as a recovery; its file has one */
-    bool needs_error;   /* of the storage; its file has one */
+    bool is_shown;    /* its file has just failed with it, so a crash has its current line */
+    bool needs_fault; /* outside Raft's model, such as a recovery; its file has one */
+    bool needs_error; /* of the storage; its file has one */
+    /* For the next three, the file's run counts only with `is_shown`. */
     search_grade grade; /* the milder of its run's and its recorded one; GRADE_NONE: no limit */
     uint64_t rules;     /* those that its run breaks, and those of cause_record_read_rules() */
-    bool has_guilty_step; /* its run has one; only with `is_shown` */
+    bool has_guilty_step; /* its run has one */
     mixed_kind kind;      /* in a mixed search: what its file's failure needs */
 } known_cause;
 
