@@ -1,9 +1,9 @@
 /* paired_run.c - plays one random run on both builds of a comparison, to learn how each build
  * ends it, and whether their events differ.
  *
- * A random run is generated on the new build: each step is chosen from the cluster's state. The
- * old build then plays the text of these steps.  If they make no sense there, it usually
- * generates its own run from the same seed; see judge_on_old_build(). */
+ * A random run is generated on the new build, and the old build then plays the text of its
+ * steps.  If they make no sense there, it usually generates its own run from the same seed; see
+ * judge_on_old_build(). */
 #include "tools/search/paired_run.h"
 #include "tools/search/search_worker.h"
 
@@ -83,7 +83,7 @@ static bool suits_old_build(const paired_run *pair)
     const judged_run *old = &pair->on[BUILD_OLD];
     if (old->fails)
         return !paired_run_became_unfair(&old->verdict, &pair->on[BUILD_NEW].verdict);
-    /* A command that passes its limit of events is a result; any other failed line is not. */
+    /* VERDICT_UNMET means something only if a command has passed its limit of events. */
     return old->verdict.result != VERDICT_UNMET || old->verdict.endless;
 }
 
@@ -103,8 +103,8 @@ static void judge_on(build_side side, const search_space *space, const search_ru
         own->fails = false; /* a drill that compares builds may end stuck */
 }
 
-/* If the run does not suit the old build, the run that the seed generates there replaces it.  A
- * drill is never replaced. */
+/* If the run does not suit the old build, the run that the seed generates there replaces it,
+ * except for a drill and with `isolate`. */
 static void judge_on_old_build(const search_space *space, const search_run *run,
                                paired_run *pair)
 {
@@ -148,7 +148,7 @@ static bool fail_with_equal_events(const judged_run on[BUILDS])
 }
 
 /* If both builds fail with equal digests, their events are equal, which spares the comparison.
- * A run that the new build passes is judged on the old one only if their events differ. */
+ * Unless `is_suspect`, the run is judged on the old build only if the events differ. */
 void paired_run_compare(const search_space *space, const search_run *run, bool is_suspect,
                         paired_run *pair)
 {

@@ -379,7 +379,7 @@ static void examine(comparison *drill_test, search_run run, claim c,
         if (is_proved)
             report(drill_test, drills[i], c, client);
     }
-    /* If the search was stopped meanwhile, the seed stays, and the summary names it. */
+    /* If the stop has cut the proof short, the seed stays, for campaign.unconfirmed_seed. */
     const bool was_cut_short = !is_proved && drill_test->player.has_given_up;
     if (!was_cut_short)
         *client->proving = 0;

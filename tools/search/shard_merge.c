@@ -236,16 +236,16 @@ static bool may_be_known_today(const campaign *c, const json_t *stored,
     if (!c->known.causes_n)
         return false;
     if (campaign_compares(c) || shard_is_not_repeatable(stored))
-        return false; /* one run on one build would not show it again */
+        return false; /* one run on one build may not show it again */
     if (known_find(&c->known, failure) || known_has_excess(known_excess_of(&c->known, failure)))
-        return false; /* a file has the stored cause, which is therefore current */
-    /* If an earlier record has had this cause, it has been decided already. */
+        return false; /* a file has the stored cause */
+    /* If the merge has a finding with this cause, that has been decided already. */
     return !findings_find(&c->findings, shard_text_of(stored, "cause"), BUILD_NEW);
 }
 
-/* Finds or adds the finding for a stored one.  Records of earlier releases have other causes,
- * which would match no file of --known.  The engine is at hand when there are such files, so a
- * run of the first example shows what the cause is today. */
+/* Finds or adds the finding for a stored one.  A record of an earlier release can have another
+ * cause, which matches no file of --known.  The engine is at hand when there are such files, so
+ * a run of the first example shows what the cause is today. */
 static finding *add_with_current_cause(campaign *c, const json_t *stored, const char *cause,
                                        const char *title)
 {
@@ -286,8 +286,8 @@ static void merge_comparison(const campaign *c, finding *f, const json_t *stored
                    json_object_get(json_object_get(stored, "shows"), build_names[side]));
 }
 
-/* Shards may have had different files of --known.  A file of one shard hides the runs of the
- * others too, unless they are graver.  `file` is the one that has hidden the finding in this
+/* Shards may have had different files of --known.  A file of one shard can hide the runs of the
+ * others too, depending on their grades.  `file` is the one that has hidden the finding in this
  * shard, or "", and `grade` is the finding's there. */
 static void merge_known_file(const campaign *c, finding *f, const char *file,
                              search_grade grade)
@@ -302,7 +302,7 @@ static void merge_known_file(const campaign *c, finding *f, const char *file,
         return;
     }
     if (c->known.causes_n)
-        return; /* the merge's own files have decided */
+        return; /* with files of its own, the merge lets a known finding stay known */
     if (f->known && f->grade != GRADE_NONE && grade > f->grade) {
         f->known = false;
         f->grade = GRADE_NONE; /* its examples will set it */

@@ -141,7 +141,7 @@ void worker_reply_with_run(const campaign *c, const worker_slot *slot,
     sim_text_free(&text);
 }
 
-/* Only the slot's first run of a known cause is sent; see worker_slot.known. */
+/* Sends the run, or only counts it if worker_slot.known has its cause already. */
 static void report_known(const campaign *c, worker_slot *slot, const worker_message *found)
 {
     sim_text cause = {0};

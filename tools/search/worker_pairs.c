@@ -197,9 +197,8 @@ static void measure_drill(const campaign *c, worker_slot *slot)
     sim_text_free(&further.text);
 }
 
-/* Reports all results of the seed.  It counts as `end`, but as failed if a build has turned out
- * not to be repeatable, and as unsupported instead of judged if it needs what the engine
- * lacks. */
+/* Reports all results of the seed.  It counts as `end`, but as failed if its own run does not
+ * repeat, and as unsupported instead of judged if it needs what the engine lacks. */
 static void report_pair(const campaign *c, worker_slot *slot, paired_run *pair,
                         paired_run *plain, tally_end end)
 {
@@ -225,7 +224,7 @@ static void report_pair(const campaign *c, worker_slot *slot, paired_run *pair,
     const bool is_lone = end == TALLY_FAILED && !slot->has_differed;
     worker_report_paired_failures(c, slot, pair, plain, is_lone);
     /* The plain run is not compared, so its first difference may well be a known one.  Its
-     * failure is lone only if the old build cannot play it at all. */
+     * failure is lone only if the run needs something that the old build lacks. */
     const bool is_plain_lone = !pair->on[BUILD_NEW].fails &&
                                plain->on[BUILD_OLD].verdict.result == VERDICT_NOT_APPLICABLE;
     worker_report_paired_failures(c, slot, plain, pair, is_plain_lone);

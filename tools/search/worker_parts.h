@@ -25,8 +25,8 @@ failed_seed worker_failed_seed(const campaign *c, worker_slot *slot, const char 
                                bool isolate);
 /* The witness (verdict.h) that is to watch the next run, or NULL. */
 search_witness *worker_witness(const campaign *c);
-/* Reports or counts the slot's failed run from what the witness has seen.  That is enough if
- * its cause is known, or has all its examples.  False: it needs worker_report_failure(). */
+/* Reports or counts the slot's failed run from what the witness has seen, but only if its cause
+ * is known or has all its examples.  False: it needs worker_report_failure(). */
 bool worker_report_witnessed(const campaign *c, worker_slot *slot);
 /* Plays the slot's failed run again for its verdict, and reports or counts it. */
 void worker_report_failure(const campaign *c, worker_slot *slot, bool isolate);
@@ -46,7 +46,7 @@ void worker_show_step(const char *story, bool isolate, worker_message *message);
 
 /* ---- worker_effort.c ---- */
 
-/* The events that the shrinking of one example may take in a search. */
+/* The search_shrink_job.effort for one example in a search. */
 uint64_t worker_effort(bool isolate);
 
 /* ---- worker_examples.c: shrinking and cross-checks ---- */
