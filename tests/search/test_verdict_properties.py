@@ -155,3 +155,5 @@ def test_the_known_file_of_one_shard_hides_no_graver_run_of_another(t, kind):
     for *shards, code in (mild, [], 0), (mild, [finding(cause)], 1), ([finding(cause)], mild, 1):
         write_shards(t, kind, *shards)
         t.wavetank("fuzz", "--merge", "shards").expect(code)
+        t.scenario("known/other.scenario", f"{TEXT}# Cause for --known while this passes: other\n")
+        t.wavetank("fuzz", "--merge", "shards", "--known=known").expect(code)

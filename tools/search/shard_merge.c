@@ -286,8 +286,16 @@ static void merge_comparison(const campaign *c, finding *f, const json_t *stored
                    json_object_get(json_object_get(stored, "shows"), build_names[side]));
 }
 
-/* Shards may have had different files of --known.  A file of one shard can hide the runs of the
- * others too, depending on their grades.  `file` is the one that has hidden the finding in this
+static bool is_file_of_merge(const campaign *c, const char *path)
+{
+    for (size_t i = 0; i < c->known.causes_n; i++)
+        if (sim_equals(c->known.causes[i].path.at, path))
+            return true;
+    return false;
+}
+
+/* Shards may have had different files of --known.  A file of one shard hides the runs of the
+ * others too, unless they are graver.  `file` is the one that has hidden the finding in this
  * shard, or "", and `grade` is the finding's there. */
 static void merge_known_file(const campaign *c, finding *f, const char *file,
                              search_grade grade)
@@ -301,8 +309,8 @@ static void merge_known_file(const campaign *c, finding *f, const char *file,
         }
         return;
     }
-    if (c->known.causes_n)
-        return; /* with files of its own, the merge lets a known finding stay known */
+    if (is_file_of_merge(c, trace_or_empty(f->path.at)))
+        return; /* the merge has judged these runs by its own files already */
     if (f->known && f->grade != GRADE_NONE && grade > f->grade) {
         f->known = false;
         f->grade = GRADE_NONE; /* its examples will set it */
