@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
+from screen import Screen
 
 EXAMPLE = """cluster 3
 elect n1              # n1 leader T1 last 1@1 commit 1
@@ -228,6 +229,13 @@ heal
     for source in (text, wanted):
         found = annotate(t, source, code=1)
         check(found == wanted, found)
+
+
+def test_a_terminal_gets_whole_lines_without_a_byte_order_mark(t):
+    t.write("x.scenario", "\ufeffcluster 3\r\nelect n1")
+    code, shown = Screen(t, 24, 80, "run", "--annotate", "x.scenario").end()
+    lines = "cluster 3\r\nelect n1    # n1 leader T1 last 1@1 commit 1\r\n"  # the terminal adds \r
+    check(code == 0 and shown.endswith(lines) and "\ufeff" not in shown, shown)
 
 
 def test_files_keep_their_bytes_and_their_events(t):

@@ -13,6 +13,15 @@ HINTS = {
     "client bob writes every 50ms": 'load bob "add 1" every 50ms',
     "cy reads every 10 ms at n2": 'load cy read "get" every 10ms at n2',
     'propose n1 "add 2" every 1s': 'load "add 2" every 1s to n1',
+    "client bob writes every 50ms for 2s": (
+        'load bob "add 1" every 50ms'
+        " (to end it, write 'advance 2s' and 'load bob off')"
+    ),
+    'load "add 1" every 50ms for 2s': (
+        'load "add 1" every 50ms'
+        " (to end it, write 'advance 2s' and 'load off')"
+    ),
+    'load bob "add 1" 5ms per second': 'load "command" every DURATION',  # 5ms is no count
 }
 
 

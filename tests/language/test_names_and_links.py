@@ -120,6 +120,14 @@ expect no event drop to n3 and no event drop from n2""").expect(0)
                "expect queue 2").expect(0)
 
 
+def test_a_node_may_have_the_name_of_a_links_setting(t):
+    start = "cluster a loss latency; elect a; "
+    slowed = events(t, start + "link a -> loss latency 50ms; heartbeat a")
+    check([e["on"] for e in slowed if e.get("latency") == "50ms"] == ["a -> loss"], slowed)
+    run(t, start + "link a -> latency loss 100%; heartbeat a; "
+                   "expect message a -> loss and no message a -> latency").expect(0)
+
+
 def test_a_link_has_its_own_latency_until_it_is_reset(t):
     all_events = events(t, """cluster 3; elect n1; link n1 -> n2 latency 50ms..60ms
 link n1 -> n2 loss 0%; advance 1s; heal; advance 1s""")

@@ -144,6 +144,14 @@ def test_each_of_several_shapes_is_healed_where_it_was_cut(t, lines):
     assert "heal;" in lines or cuts_in(t, "x", "heal") == cuts_in(t, "x")
 
 
+def test_a_shape_that_was_never_cut_heals_a_part_of_the_latest_one(t):
+    story = "cluster 5\nelect n1\ncut L-ab\nelect n3\nheal L-a\n"
+    t.wavetank("run", t.write("x.scenario", story)).expect(0)
+    healed = cuts_in(t, "x", "heal")
+    assert len(healed) == 2 and healed < cuts_in(t, "x")
+    t.wavetank("run", t.write("x.scenario", story + "heal L-a\n")).expect(1, out="not cut")
+
+
 @pytest.mark.slow
 def test_only_the_simplest_failure_is_reported_and_it_meets_every_tool(t):
     t.write("x.scenario", STORY)
