@@ -114,3 +114,15 @@ def test_a_branch_can_begin_after_a_check_that_the_scenario_defers(t):
     script = f'g {commit}\n:do note "here"\n:resume\n'
     result = t.wavetank("replay", "--step", str(path), stdin=script)
     result.expect(0, out=["note: here", "Leader Completeness"], not_out="diverges")
+
+
+def test_a_message_that_is_dropped_on_arrival_counts_in_a_divided_deliver(t):
+    text = "cluster 5\ntimeout n1\ncrash n2\ndeliver 4\n"
+    t.wavetank("run", "-q", t.scenario("x.scenario", text)).expect(0)
+    path = "out/json/x.trace.jsonl"
+    first = next(e["seq"] for e in events_of(t, path) if e["kind"] == "deliver")
+    script = f'g {first}\n:do note "here"\n:resume\n:save saved.scenario\n'
+    t.wavetank("replay", "--step", path, stdin=script).expect(0)
+    assert re.findall(r"deliver \d+|here", t.read("saved.scenario")) == [
+        "deliver 2", "here", "deliver 2",
+    ]  # fmt: skip

@@ -528,3 +528,18 @@ def test_the_command_line_has_history_and_completion(t):
     ):
         shown = frame(t, 80, keys, trace)
         check(wanted in shown, shown)
+
+
+@pytest.mark.slow
+def test_log_and_watch_complete_a_node_as_their_first_argument(t):
+    if b"el_gets" not in Path(PROGRAM).read_bytes():
+        pytest.skip("built without libedit")
+    trace = traced(t, "cluster anna bert carl\nelect bert\n")
+    for keys, wanted in (
+        (":log be\t\r", "Log of bert"),
+        (":watch ca\tterm\r", "watch 1: carl term"),
+        (":log bert ca\t\r", "there is no node 'bert ca'"),
+        (":save ca\t\r", "saved ca\n"),
+    ):
+        shown = frame(t, 80, keys, trace)
+        check(wanted in shown, shown)

@@ -185,6 +185,17 @@ def test_under_a_debugger_it_stops_there_and_starts_none(t, plugin):
 
 
 @pytest.mark.slow
+def test_under_a_debugger_it_stops_before_the_call_of_a_program(t):
+    need("gdb")
+    delivery = at(events_of(t, PYTHON, VOTE), kind="deliver", node="n3")
+    arguments = PROGRAM, "replay", "--debug", delivery, "--engine", PYTHON, "story.scenario"
+    commands = "-ex=run", "-ex=continue"
+    done = t.wavetank("-batch", *commands, "--args", *arguments, program="gdb")
+    done.expect(0, out="exited normally", not_out="(Pdb)")
+    assert done.out.count("SIGTRAP") == 1, done.story()
+
+
+@pytest.mark.slow
 def test_the_command_debug_returns_also_on_a_branch(t):
     delivery = at(events_of(t, PYTHON, VOTE), kind="deliver")
     commands = ":debug\np 6 * 7\nquit\n:do timeout n3\n:debug\n:frame\n"

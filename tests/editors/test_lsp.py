@@ -25,6 +25,12 @@ def test_effects_and_failures_have_utf16_positions(t):
     check(not os.listdir(t.folder), "a file was written")
 
 
+def test_a_byte_order_mark_is_one_unit_of_the_first_line(t):
+    (plain,) = session(t, opened(t, "cluster 3 oops!\n"))
+    (marked,) = session(t, opened(t, "\ufeffcluster 3 oops!\n"))
+    check([p[:2] for p in problems(plain) + problems(marked)] == [(0, 10), (0, 11)], marked)
+
+
 @pytest.mark.slow
 def test_half_typed_lines_keep_the_earlier_hints(t):
     line = 'propose n1 "add 1" as w'
