@@ -73,6 +73,26 @@ def test_another_change_is_a_violation(t: Case, command: str, learners: str) -> 
     assert broken_rule(t) == "other_change_succeeds"
 
 
+@pytest.mark.parametrize(
+    ("voters", "learners", "code"),
+    [
+        ("n1 n2", "n3", 0),
+        ("n1 n2", "", 0),  # libraries differ in the learners that stay
+        ("n1 n3", "n2", 1),
+    ],
+)
+def test_a_reconfiguration_is_judged_by_its_voters(
+    t: Case, voters: str, learners: str, code: int
+) -> None:
+    after = {"voters": voters.split(), "learners": learners.split()}
+    entry = config(1) | {"members": after}
+    steps = [*LEADS, step("n1", append(2, entry), command="reconfigure n1 n2", members=after)]
+    steps += [step(n, save(1), append(1, noop(1), entry), members=after) for n in ("n2", "n3")]
+    steps += [step("n1", {"do": "done", "ticket": 1}, commit=2)]
+    play(t, steps, can=[*CAN, "joint"], synchronous_writes=True).expect(code)
+    assert not code or broken_rule(t) == "other_change_succeeds"
+
+
 @pytest.mark.parametrize("answer", [{}, {"refused": "timeout"}], ids=["pending", "unknown"])
 def test_a_change_that_is_still_open_may_show_in_the_result_of_another(
     t: Case, answer: dict[str, str]
