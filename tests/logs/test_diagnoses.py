@@ -293,6 +293,55 @@ def test_the_most_frequent_cause_comes_first_and_the_others_are_counted(t):
     check(t.wavetank("import", "--all", *files).out.count("  suggested: ") == 3, out)
 
 
+def diagnoses_of(t, lines, servers="abc"):
+    return imported(t, *write_story(t, lines, servers))["diagnoses"]
+
+
+def pre_votes(server, *seconds):
+    """It gives up half a second after the last one."""
+    yield from ((second, f"{server} became pre-candidate at term 4") for second in seconds)
+    yield seconds[-1] + 0.5, f"{server} became follower at term 4"
+
+
+@pytest.mark.parametrize(("second", "expected"), [(5.1, ["broken_link b"]), (10.9, [])])
+def test_a_broken_link_is_suggested_only_if_no_other_follower_was_away(t, second, expected):
+    ignored = f"c {VOTER} ignored MsgPreVote from b {LOG} at term 4: lease is on"
+    lines = [*BEGINNING, *pre_votes("b", 10.1, 11.1), (10.102, ignored), (11.102, ignored)]
+    lines += [*start(0.1, "d", 4), *pre_votes("d", second)]
+    assert [*map(in_short, diagnoses_of(t, lines, "abcd"))] == expected
+
+
+@pytest.mark.parametrize("reaches_leader", [False, True])
+def test_after_others_have_left_a_broken_link_needs_the_log_of_the_leader(t, reaches_leader):
+    lines = [*BEGINNING, *campaigns("b", 2), *ignores(10.102, "c", "b"), *ignores(11.102, "c", "b")]
+    lines += [*election(11.5, "c", 7, "b"), *higher_term(11.6, "a", "MsgApp", "c", 7)]
+    if reaches_leader:
+        lines += ignores(11.102, "a", "b")
+    assert [*map(in_short, diagnoses_of(t, lines))] == ["broken_link b"] * reaches_leader
+
+
+@pytest.mark.parametrize(("second", "is_stalled"), [(10.15, True), (12, False), (14.05, True)])
+def test_a_leader_that_is_heard_in_the_middle_of_its_silence_has_not_stalled(t, second, is_stalled):
+    found = diagnoses_of(t, [*BEGINNING, *STORIES["pause"], (second, STALE)])
+    assert [*map(in_short, found)] == ["leader_stalled a"] * is_stalled
+
+
+@pytest.mark.parametrize(("second", "is_cited"), [(8.1, False), (14.09, True)])
+def test_a_stall_cites_only_a_complaint_after_the_first_timeout(t, second, is_cited):
+    complaint = (second, "a failed to send out heartbeat on time")
+    (found,) = diagnoses_of(t, [*BEGINNING, *STORIES["pause, two time out"], complaint])
+    assert in_short(found) == "leader_stalled a!"
+    assert ("a: sends heartbeats late" in [x["text"] for x in found["evidence"]]) == is_cited
+
+
+@pytest.mark.parametrize(("second", "expected"), [(1.1, []), (100.1, ["no_majority a"])])
+def test_a_cluster_that_is_starting_up_may_lack_a_majority(t, second, expected):
+    lines = [*start(0.1, "b", 4), *campaigns("b", 3, second), *election(second + 3, "b", 8, "a")]
+    refused = "b failed to dial {} on stream Message (connection refused)"
+    lines += [(second + 0.1, refused.format(peer)) for peer in "ac"]
+    assert [*map(in_short, diagnoses_of(t, lines, "b"))] == expected
+
+
 def test_a_broken_link_is_named_although_the_leader_stays(t):
     lines = [(10.1 + i, "b became pre-candidate at term 4") for i in range(3)]
     pre_vote = f"a {VOTER} ignored MsgPreVote from b {LOG} at term 4: lease is on"

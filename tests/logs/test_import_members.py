@@ -222,3 +222,17 @@ def test_an_address_is_shared_only_within_one_list(t: Case) -> None:
     replaced = line.format(1, f"{own} {old}") + line.format(5, f"{own} {new}")
     assert not found(t, t.write("x.log", replaced))
     assert found(t, t.write("x.log", line.format(1, f"{own} {old} {new}"))) == ["shared_address b!"]
+
+
+@pytest.mark.parametrize(("second", "cited"), [("b", [[1, 2]]), ("d", [[1], [2]])])
+def test_each_pair_with_one_address_has_one_diagnosis(t: Case, second: str, cited: list) -> None:
+    line = '2025-03-01T02:30:0{}Z [INFO] raft: initial configuration: index=1 servers="[{}]"\n'
+    member = "{{Suffrage:Voter ID:{} Address:192.0.2.{}:8300}}".format
+    text = "".join(
+        line.format(i, f"{member('a', 1)} {member(name, 2)} {member('c', 2)}")
+        for i, name in enumerate(["b", second])
+    )
+    diagnoses = imported(t, t.write("x.log", text))["diagnoses"]
+    assert {d["cause"] for d in diagnoses} == {"shared_address"}
+    sources = [[x["at"]["source"] for x in d["evidence"]] for d in diagnoses]
+    assert sources == [[f"x.log:{number}" for number in lines] for lines in cited]
