@@ -130,3 +130,9 @@ def test_a_search_can_start_from_a_scenario_with_a_bound(t):
     script = f'cluster 3; prepare "p"; elect n1; section "s"; {LOAD}; crash n1'
     run(t, f"{script}; await elections at least 1 within 2s").expect(0)
     t.wavetank("fuzz", "--seeds=1..2", "x.scenario").expect(0, out="2 judged")
+
+
+def test_a_bound_on_latency_is_judged_in_every_order(t):
+    script = f"{SERVING}; load off; heartbeat n1; settle; expect write_latency at most"
+    run(t, f"{script} 50ms", "--every-order").expect(0, out="holds in every order")
+    run(t, f"{script} 1ms", "--every-order").expect(1, out="write_latency")

@@ -165,6 +165,28 @@ def test_a_repair_that_no_other_seed_confirms_says_so(t: Case) -> None:
     assert found == ["with `settle` before line 5 (shown only for this seed)"]
 
 
+@pytest.mark.slow
+def test_a_repair_must_not_break_an_earlier_line_with_other_seeds(t: Case) -> None:
+    """Shorter timers meet the bound, but with many seeds they let the other node win."""
+    crash = CRASH.replace("elect n1", "preset elected n1")
+    bound = "expect outage at most 500ms"
+    assert "election_timeout" in changes(t, f"{crash}; {bound}", "--seed=3")[0]
+    found = changes(t, f"{crash}; expect n2 leader; {bound}", "--seed=3")
+    assert not [change for change in found if "election_timeout" in change]
+
+
+@needs_etcd
+@pytest.mark.slow
+def test_a_mode_that_causes_the_failure_is_named_before_the_engine(t: Case) -> None:
+    start = 'cluster 3; option modes "forwarding"; elect n1'
+    forwarded = f'{start}; propose n2 "add 1" as w; settle; expect not w ok'
+    core = 'on the built-in Raft, where the modes "forwarding" must go too'
+    without = 'without line 2: option modes "forwarding"'
+    assert changes(t, forwarded, "--engine", ETCD) == [without, core]
+    removed = f"{start}; remove n1; settle; expect n1 not leader"  # it stays in any usual mode
+    assert changes(t, removed, "--engine", ETCD) == [core]
+
+
 @needs_etcd
 @pytest.mark.slow
 @pytest.mark.parametrize("check", ["expect outage at most 500ms", "expect n3 applied at least 9"])
