@@ -107,6 +107,14 @@ def test_a_leader_resumes_its_term(t):
 
 
 @pytest.mark.slow
+def test_a_leader_resumes_its_term_in_every_order(t):
+    t.scenario("x.scenario", f"cluster 2\nelect n1\n{REBOOT}settle\nexpect n1 leader term 1\n")
+    options = "run", "--every-order", "x.scenario"
+    t.wavetank(*options, *engine(RESUMES)).expect(0, out="holds in every order")
+    t.wavetank(*options, *engine(f"{RESUMES} undeclared")).expect(1, out="Election Safety")
+
+
+@pytest.mark.slow
 @pytest.mark.long
 def test_bugs_of_a_resumed_leader_are_found(t):
     loser = "cluster 3\ntimeout n1\nisolate n1\nelect n2\n" + REBOOT

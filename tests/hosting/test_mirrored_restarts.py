@@ -70,6 +70,26 @@ def test_shifted_entries_are_another_log(t):
     assert "n1 restarted with another log than it had" in said
 
 
+def test_a_loaded_entry_without_its_command_is_another_log(t):
+    said = report(t, 'log[:-1] + [Entry(1, b"")] * len(log[-1:])', RESTARTS, 1)
+    assert "n1 restarted with another log than it had" in said
+    assert "which nobody has proposed" in said
+
+
+def test_a_loaded_snapshot_that_nobody_took_is_another_log(t):
+    install = 'answer.fields["do"].append({"do": "install", "members": {}, "data": "x"})'
+    source = ENGINE.format(root=ROOT, loads="log").replace(
+        "        self.shown = list(self.log)\n",
+        "        self.shown = list(self.log)\n"
+        f"        if self.term and not leads: {install}\n",
+    )
+    t.write("alone.py", source)
+    t.scenario("x.scenario", "cluster 1\n" + RESTARTS)
+    r = t.wavetank("run", "--engine", f"{sys.executable} -S alone.py", "x.scenario").expect(1)
+    said = " ".join(r.out.split())
+    assert "n1 restarted with another log than it had" in said and "nobody has taken" in said
+
+
 def test_missing_entries_were_lost_in_the_restart(t):
     said = report(t, "log[:1]", RESTARTS, 1)
     assert "Entries 2 to 3 were lost in the restart" in said and "truncates its log" not in said
