@@ -83,7 +83,7 @@ static bool may_carry(const trace_event *delivery, sim_entry_id id)
 /* The newest of the kept deliveries that may carry the entry, or NULL. */
 static const trace_event *recent_carrier(const follower *f, sim_entry_id id)
 {
-    const size_t kept = sim_min(f->deliveries_n, DELIVERIES_KEPT);
+    const size_t kept = (size_t)sim_min(f->deliveries_n, DELIVERIES_KEPT);
     for (size_t age = 1; age <= kept; age++) {
         const trace_event *delivery = f->deliveries[(f->deliveries_n - age) % DELIVERIES_KEPT];
         if (may_carry(delivery, id))

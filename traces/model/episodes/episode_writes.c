@@ -451,7 +451,7 @@ static void read_new_entry(episode_survey *s, const trace_event *e, uint32_t ite
                               .kind = is_change ? TRACE_REQUEST_CHANGE : TRACE_REQUEST_WRITE,
                               .next = w->slots[slot].entries};
     w->slots[slot].entries = entry;
-    w->slots_used = sim_max(w->slots_used, slot + 1);
+    w->slots_used = (size_t)sim_max(w->slots_used, slot + 1);
 
     const size_t place = tell_entry(s, entry);
     entry->written = entry->told = place;
