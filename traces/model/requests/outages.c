@@ -83,8 +83,6 @@ static const trace_event *event_at_beginning(const trace *t, const sim_service_c
 static const trace_event *opening_request(const trace *t, const sim_service_client *client,
                                           const sim_gap *gap)
 {
-    if (!gap->turns_n)
-        return NULL;
     const trace_event *request =
         trace_event_numbered(t, client->turns[gap->first_turn].request);
     const sim_us latest_us = gap->began + (sim_gap_length(gap) / TRAVEL_SHARE);
