@@ -255,6 +255,12 @@ def test_a_request_that_has_waited_for_its_session_belongs_to_its_client(t):
     result.expect(0, out=["ann asked add 2; n1 answered", "bob asked add 3; n1 answered"])
 
 
+def test_a_crashed_node_is_not_said_to_answer(t):
+    text = 'cluster 3\nelect n1\nisolate n1\npropose n1 "add 1"\ncrash n1\n'
+    result = t.wavetank("replay", "--step", t.write("a.scenario", text), stdin=">\n:print client\n")
+    result.expect(0, out="client asked add 1; the request to n1 ended at 235ms: timeout\n")
+
+
 def test_a_row_names_a_client_once(t):
     frame = shown(t, 'cluster 3\nelect n1\nrequest ann "add 2"\nsettle\n', SIZES[2], ">")
     assert "n1: ann asks: add 2" in frame and "ann told: 2" in frame, frame

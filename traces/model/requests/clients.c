@@ -197,8 +197,16 @@ static void put_time(const char *words, sim_us at, sim_text *out)
 /* "asked add 1; n2 answered at 1.2s: ok, 7" */
 static void put_answer(const trace_clients *all, const trace_event *e, sim_us at, sim_text *out)
 {
-    sim_text_format(out, "asked%s%s; %s", request_of(all, e) ? " " : "",
-                    request_of(all, e) ? command_of(all, e) : "", e->node);
+    sim_text_format(out, "asked%s%s; ", request_of(all, e) ? " " : "",
+                    request_of(all, e) ? command_of(all, e) : "");
+    if (e->as->request.status == SIM_STATUS_TIMEOUT) { /* the node may have crashed */
+        const char *why = trace_or_empty(e->as->request.answer);
+        sim_text_format(out, "the request to %s", e->node);
+        put_time(" ended at ", at, out);
+        sim_text_format(out, ": %s", *why ? why : sim_status_name(SIM_STATUS_TIMEOUT));
+        return;
+    }
+    sim_text_put(out, e->node);
     put_time(" answered at ", at, out);
     sim_text_format(out, ": %s", sim_status_name(e->as->request.status));
     if (e->as->request.status == SIM_STATUS_REDIRECT && e->as->request.leader)
