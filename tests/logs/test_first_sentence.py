@@ -33,3 +33,17 @@ def test_a_wiped_server_that_wins_the_term_of_a_live_leader_is_a_split(t):
     assert "both a1 and b2 lead term 2" in said and "no later change" not in said
     rebuilt = [line.replace("b2", "a1") for line in lines[2:4]]
     assert "contradict" not in answer(t, *lines[:3], *rebuilt, *lines[3:])
+
+
+def test_the_first_proven_incident_stands_for_its_repeated_cause(t):
+    def restarts(term):
+        return [
+            f"newRaft a1 [peers: [], term: {term}, commit: 5, applied: 0, lastindex: 5, "
+            f"lastterm: {term}]",
+            f"a1 became candidate at term {term + 1}",
+            f"a1 became leader at term {term + 1}",
+        ]
+
+    said = answer(t, "a1 became leader at term 2", *restarts(2), "raft.161: stop", *restarts(3))
+    assert "The logs prove that the leader a1 was stopped." in said
+    assert "twice, of which the logs prove 1" in said and "a1 stopped (a.txt:5" in said
