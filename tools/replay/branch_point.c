@@ -435,7 +435,8 @@ static bool split_time(splitter *s)
         return false;
     if (s->end <= s->first) /* nothing has happened in it yet */
         return split_before(s);
-    if (is_await && s->end == s->last && !s->failed) /* its condition has come true */
+    /* In its last step, its condition has come true, or a violation has ended it. */
+    if (is_await && s->end == s->last && !s->failed)
         return split_after(s);
 
     /* Try to replace the count, which stays if nothing else fits. */
