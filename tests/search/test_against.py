@@ -56,6 +56,28 @@ def test_a_difference_is_shrunk_and_shown_in_both_builds(t: Case) -> None:
 
 
 @pytest.mark.slow
+def test_a_long_step_shows_its_input_and_the_events_before_the_difference(t: Case) -> None:
+    skips_n9 = "    r->io->send(r->program, &m);", "if (m.to == 9 && m.term == 1) return;"
+    builds = "--engine", plugin(t, "new", "-g", edit=skips_n9), "--against", plugin(t, "old", "-g")
+    start = t.scenario("start.scenario", "cluster 9\ntimeout n1\n")
+    (finding,) = differences(fuzz(t, *builds, "--seeds=1..1", start)[0])
+    first, gap, *requests = finding["old"]["step"]
+    assert "disk durable" in first and gap == "  …"
+    assert [line[0] + line[-2:] for line in requests] == [" n4", " n5", " n6", " n7", " n8", ">n9"]
+
+
+@pytest.mark.slow
+def test_a_timer_of_the_old_build_comes_before_another_event_at_the_same_time(t: Case) -> None:
+    timer = "if (role == SIM_CANDIDATE) sim_outbox_timer(&s->out, SIM_TIMER_HEARTBEAT, 100, 100);"
+    old = plugin(t, "old", "-g", "old.c", edit=("    sim_outbox_term(", timer))
+    start = t.scenario("x.scenario", "cluster 2\noption latency 100us\ntimeout n1\nadvance 1ms\n")
+    builds = "--engine", plugin(t, "new", "-g"), "--against", old
+    (finding,) = differences(fuzz(t, *builds, "--seeds=1..1", start)[0])
+    assert finding["cause"] == "difference: the heartbeat timer of a node fires in one build only"
+    assert finding["message"].endswith("in the old build, but not in the new one")
+
+
+@pytest.mark.slow
 @pytest.mark.usefixtures("planted_bugs")
 def test_a_known_difference_hides_no_other(t: Case) -> None:
     fuzz(t, *SECOND_VOTE, SEEDS, "--found=accepted")

@@ -356,3 +356,11 @@ def test_a_refused_step_down_after_a_jump_of_the_clock_leaves_the_run_repeatable
     needs_bugs(t)
     result = t.wavetank("fuzz", "--bug", "half_is_quorum", "--seeds", "5062..5062")
     assert "not repeatable" not in result.out
+
+
+@pytest.mark.slow
+def test_a_message_loses_an_event_number_that_is_cut_off_but_no_other_words(t):
+    t.write("dying.py", DYING)
+    t.write("stack.txt", "thread 'main' (7) panicked at log.rs:6:1:\nfull (event queue) (event 12")
+    (finding,), _ = fuzz(t, "--engine", f"{sys.executable} -S dying.py", "--seeds=1..1")
+    assert finding["message"].endswith(": full (event queue)")
