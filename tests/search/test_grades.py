@@ -78,6 +78,21 @@ def test_a_transient_file_hides_no_outage(t):
     fuzz(t, *search, code=0)
 
 
+def test_an_outage_is_introduced_if_the_old_build_has_its_cause_only_as_transient(t):
+    """Both flaws end with the first term, so that no variation makes the old one graver."""
+    transient = "if (r->term == 1 && r->last == 2) return;"
+    lasting = "if (r->term == 1 && r->last > 1 && r->servers_n == 5) return;"
+    old = plugin(t, "old", "-g", flaw=(COUNTS, transient))
+    new = plugin(t, "new", "-g", flaw=(COUNTS, transient + lasting))
+    t.wavetank("shrink", "--engine", old, "--found=known", t.scenario("x.scenario", WRITE))
+    t.scenario("known/five.scenario", WRITE.replace("cluster 3", "cluster 5") + OTHER_RECORD)
+    gate = "fuzz", "--engine", new, "--known=known", "--seeds=1..1", "--allow-differences"
+    t.wavetank(*gate, "--against", old).expect(
+        1, out=["introduced  no progress", "grade: outage", "known, but only as transient"]
+    )
+    t.wavetank(*gate, "--against", new).expect(0, out="in both     no progress")
+
+
 def test_a_finding_has_the_gravest_grade_of_its_runs_for_any_shards(t):
     """The seed 81 is only stuck, and later seeds with five nodes are outages."""
     search = "--engine", plugin(t, "mine", "-g", flaw=WORSE_WITH_FIVE), "--seeds=81..100"
@@ -87,6 +102,18 @@ def test_a_finding_has_the_gravest_grade_of_its_runs_for_any_shards(t):
     for shard in 1, 2, 3:
         t.wavetank("fuzz", *search, f"--shard={shard}/3", f"--found=shards/{shard}")
     assert fuzz(t, "--merge", "shards")[0] == [whole]
+
+
+def test_a_record_without_a_grade_hides_the_outage_of_an_earlier_attempt(t):
+    search = "--engine", flawed(t, "outage"), "--seeds=1..4", "--shard=1/1"
+    (outage,), _ = fuzz(t, *search, "--found=shards/earlier")
+    path = "shards/earlier/shard-1-of-1.json"
+    t.write(path, json.dumps(json.loads(t.read(path)) | {"complete": False}))
+    record = f"# Cause for --known while this passes: {outage['cause']}\n"
+    t.write("known/a.scenario", f"cluster 1\n{record}")
+    fuzz(t, *search, "--known=known", "--found=shards/later", code=0)
+    (merged,), _ = fuzz(t, "--merge", "shards", code=0)
+    assert merged["known"] and merged["runs"] == outage["runs"]
 
 
 def test_graver_findings_come_first(t):

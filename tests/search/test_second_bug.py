@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from harness import needs_bugs
-from test_causes import fuzz, plugin
+from test_causes import ON_VOTE, fuzz, plugin
 from test_known import ON_REPLY, RECORD, STALLS
 
 pytestmark = pytest.mark.slow
@@ -84,6 +84,15 @@ def test_an_old_build_that_fails_later_excuses_nothing(t):
     t.wavetank("fuzz", "--engine", new, "--against", old, "--seeds=1..30", GATE, start).expect(
         1, out="1 more often"
     )
+
+
+def test_a_failure_of_another_kind_may_hide_a_cause_only_if_it_comes_no_later(t):
+    """At the same request, the crash leaves fewer events than the violation."""
+    crashes = build(t, "crashes", (ON_VOTE, "abort();"))
+    commits = build(t, "commits", (ON_VOTE, "r->commit = 9;"))
+    for new, old, wanted in (crashes, commits, "introduced"), (commits, crashes, "undecided"):
+        findings, _ = fuzz(t, "--engine", new, "--against", old, "--seeds=2..2", GATE)
+        assert [finding["class"] for finding in findings if finding["fails"]] == [wanted]
 
 
 def test_the_summary_of_a_comparison_says_which_failures_it_counts(t):

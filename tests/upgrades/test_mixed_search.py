@@ -17,6 +17,7 @@ OLD_BUG = (
     "    const raft_snapshot kept =",
     "    s->stored += disk->snapshot.last.index == 3;\n    const raft_snapshot kept =",
 )
+EXITS = ("raft.c", "r->role = RAFT_LEADER;", "r->role = RAFT_LEADER; if (r->id == 2) _Exit(3);")
 
 
 @pytest.fixture(scope="module")
@@ -26,6 +27,7 @@ def engines(tmp_path_factory):
     recipes = {
         "plain": ("c", []),
         "buggy": ("c", [OLD_BUG]),
+        "exits": ("c", [EXITS]),
         "header": ("c_snapshot_header", []),
         "strict": ("c_snapshot_header", [STRICT]),
         "strict_buggy": ("c_snapshot_header", [STRICT, OLD_BUG]),
@@ -54,6 +56,14 @@ def test_a_build_mixes_with_itself(t, engines):
         "the encoding, the stored format, the transport's handshakes, the application's commands"
     )
     assert "difference" not in done.out
+
+
+def test_a_mixed_run_counts_as_judged_if_only_the_old_build_alone_ends_the_process(t, engines):
+    """After one such end, the library runs in another process.  So each seed has its search."""
+    for seed in range(1, 9):
+        _, summary = search(t, 0, *engines("plain", "exits"), "--mixed", f"--seeds={seed}..{seed}")
+        failed = sum(fixed["runs_on"]["mixed"] for fixed in summary["fixed"])
+        assert summary["outcomes"] == {"judged": 1 - failed, "failed": failed, "not_judged": {}}
 
 
 def test_a_rollback_is_only_tried_on_request(t, engines):
