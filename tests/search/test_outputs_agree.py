@@ -85,3 +85,25 @@ def test_fuzz(t, known):
     assert junit_cases(t, "skipped") == files[True]
     assert len(re.findall(r"(?m)^found ", shown.out)) == summary["new"] == len(files[False])
     assert len(re.findall(r"(?m)^known ", shown.out)) == summary["known"] == len(files[True])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("second", ["with_error", "plain"])
+def test_a_file_with_a_storage_error_hides_an_older_record_only_if_all_examples_have_one(t, second):
+    """A record of an earlier release has another cause, so the merge runs its first example."""
+    known = write_scenarios(t, ["with_error"])
+    t.wavetank("fuzz", *BUGS, "--seeds=1..4", "--shard=1/1", "--found=shard").expect(1)
+    path = "shard/shard-1-of-1.json"
+    record = json.loads(t.read(path))
+    finding = record["findings"][0]
+    examples = [
+        finding["examples"][0] | {"seed": str(seed), "text": SCENARIOS[name]}
+        for seed, name in enumerate(("with_error", second), 1)
+    ]
+    record["findings"] = [finding | {"cause": "an earlier wording", "examples": examples}]
+    t.write(path, json.dumps(record))
+    is_hidden = second == "with_error"
+    shown = t.wavetank("fuzz", "--merge", "shard", "--json", *BUGS, *known)
+    merged = json.loads(shown.expect(int(not is_hidden)).out.splitlines()[0])
+    assert merged["known"] == is_hidden
+    assert (merged["cause"] == "an earlier wording") != is_hidden
