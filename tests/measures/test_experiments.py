@@ -63,6 +63,18 @@ def test_verbose_has_each_table_and_the_index_has_each_outage(t):
             assert text.count("(passed), outage") == 2
 
 
+def test_long_labels_have_only_their_values(t):
+    varied = "with pre_vote on off\nwith election_timeout 150ms..300ms 200ms..400ms\n"
+    out = t.wavetank("run", "--measure", t.write("x.scenario", varied + STORY)).expect(0).out
+    rows = out.split("\noutage\n")[1].splitlines()[:4]
+    assert [row.rsplit(maxsplit=1)[0] for row in rows] == [
+        "  on, 150ms..300ms",
+        "  on, 200ms..400ms",
+        "  off, 150ms..300ms",
+        "  off, 200ms..400ms",
+    ]
+
+
 def test_the_outage_is_plotted_against_a_varied_duration(t):
     t.write("x.scenario", "with length 140ms 60ms 80ms\n" + STORY.replace("120ms", "$length"))
     t.wavetank("run", "--measure", "x.scenario").expect(0, "x@length=80ms ")

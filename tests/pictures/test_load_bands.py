@@ -404,3 +404,17 @@ def test_a_band_of_more_writes_follows_the_first_such_write(t):
     draw(t, text + "crash n1\nadvance 1s\n", "--mermaid")
     diagram = t.read("out/mermaid/a_1.mmd")
     assert diagram.index("load_1 -x n1 : add 1 node is down") < diagram.index("found the node down")
+
+
+def test_a_chunk_that_a_band_counts_has_no_arrow_too(t):
+    """With `hide`, each message is drawn or counted once.  The 12 chunks have 4 bytes each."""
+    t.write(
+        "a.scenario",
+        "cluster 3\noption snapshot_chunk 4\nhide RequestVote\nelect n1\ncrash n3\n"
+        'load bob "add 1" every 400ms\nadvance 500ms\nsnapshot n1\nrestart n3\nadvance 500ms\n',
+    )
+    t.wavetank("run", "a.scenario").expect(0)
+    out = t.wavetank("render", "--text", TRACE).expect(0).out
+    drawn = set(re.findall(r"InstallSnapshot \S+ bytes (\d+)", out))
+    counted = [int(n) for n in re.findall(r"(\d+) more chunks", out)]
+    assert counted and len(drawn) + sum(counted) == 12

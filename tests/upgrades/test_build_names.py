@@ -99,6 +99,16 @@ section "Upgrade"
 """
 
 
+def test_a_shared_column_has_nodes_of_one_build_and_names_it_while_that_holds(t, builds):
+    setup = "cluster 15\noption build old\noption n14 n15 build new\nelect n1\n"
+    swap = "restart n14 with build old\nrestart n15 with build new\n"
+    t.scenario("u.scenario", f'{setup}{swap}section "Later"\nheartbeat n1\nsettle\n')
+    old = builds[3]
+    t.wavetank("run", "--engine", old, "--against", old, "--svg", "u.scenario").expect(0)
+    heads = [re.findall(r">(n\d+…n\d+[^<]*)<", t.read(f"out/svg/u_{n}.svg")) for n in (1, 2)]
+    assert heads == [["n2…n13 (old)", "n14…n15 (new)"], ["n2…n13 (old)", "n14…n15"]]
+
+
 @pytest.fixture
 def rolling(t, builds):
     """The options for a run of u.scenario, which has its own feature."""
