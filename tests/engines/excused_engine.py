@@ -18,6 +18,7 @@ repeats_late      at the first reply after its commit, a leader sends its first 
 retries_same      after a refusal, a leader repeats its request
 hints_high        a refusal names the end of the log
 rests_learner     any change makes n3 a learner, to which the leader then sends nothing
+hides_entries     a request does not show its entries, and a reply does not show `match`
 
 These are bugs, of which a second step must not be accused:
 
@@ -33,6 +34,9 @@ if "insists" in VARIANTS:
     GREETING.update(can=["campaign"])
 if "rests_learner" in VARIANTS:
     GREETING.update(can=["change", "learners", "demote"])
+if "hides_entries" in VARIANTS:
+    del GREETING["messages"]["AppendEntries"]["entries"]
+    del GREETING["messages"]["AppendEntriesReply"]["match"]
 DEMOTED = {"voters": ["n1", "n2"], "learners": ["n3"]}
 
 
@@ -55,6 +59,8 @@ class Server(habit_engine.Server):
             shown = shown | {"prev": f"{hidden['index']}@{self.term}"}
         if "hints_high" in VARIANTS and shown.get("ok") is False:
             shown = shown | {"match": len(self.log) - 1}
+        if "hides_entries" in VARIANTS:
+            hidden |= {name: shown.pop(name) for name in ("entries", "match") if name in shown}
         super().send(to, kind, shown, **hidden)
         if kind == "AppendEntries" and not self.old_request:
             self.old_request = self.actions[-1]

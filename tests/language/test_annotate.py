@@ -185,6 +185,13 @@ def test_a_release_by_number_names_the_message_that_it_frees(t):
     assert found.endswith("# released #1; 2 in flight\n")
 
 
+def test_a_release_of_a_type_ends_only_the_narrower_holds_of_that_type(t):
+    votes, appends = "n1 -> n2 RequestVote", "n1 -> n2 AppendEntries"
+    block = f"repeat 1\nhold {votes}\nrelease {votes}\nrelease {appends}\nend\n"
+    found = annotate(t, f"cluster 3\nhold {appends} entries 1\n{block}")
+    assert found.splitlines()[2].endswith(f"# released {appends}")
+
+
 def test_cuts_and_heals_do_not_hide_other_faults(t):
     expect_effects(
         t,

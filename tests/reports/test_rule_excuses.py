@@ -97,6 +97,11 @@ def test_such_a_report_names_a_behavior_that_has_no_excuse(t):
     done.expect(1, out="tries no earlier index")
 
 
+def test_a_request_that_shows_prev_but_no_entries_may_bring_the_whole_log(t):
+    script = f"cluster 2; elect n1; {WRITE}; advance 1s; expect n2 commit 2"
+    report(t, script, *engine("hides_entries")).expect(1, not_out="Raft's rule")
+
+
 def test_a_request_that_begins_in_a_snapshot_may_be_refused(t):
     script = """cluster 2; elect n1; heartbeat n1; settle; snapshot n2; heartbeat n1
         deliver n1 -> n2; expect message n2 -> n1 AppendEntriesReply ok no; expect n1 term 999"""
