@@ -18,6 +18,9 @@ OLD_BUG = (
     "    s->stored += disk->snapshot.last.index == 3;\n    const raft_snapshot kept =",
 )
 EXITS = ("raft.c", "r->role = RAFT_LEADER;", "r->role = RAFT_LEADER; if (r->id == 2) _Exit(3);")
+# Both builds fail if n3 wins the first election, but they draw other timeouts from one seed.
+RARE_BUG = ("raft.c", "r->leader = r->id;", "r->commit += r->id == 3 && r->term == 1 ? 99 : 0;")
+EXTRA_DRAW = ("raft.c", "r->durable = r->last;", "r->durable = r->last; r->io->wait(r->program);")
 
 
 @pytest.fixture(scope="module")
@@ -28,6 +31,8 @@ def engines(tmp_path_factory):
         "plain": ("c", []),
         "buggy": ("c", [OLD_BUG]),
         "exits": ("c", [EXITS]),
+        "rare": ("c", [RARE_BUG]),
+        "rare_redrawn": ("c", [RARE_BUG, EXTRA_DRAW]),
         "header": ("c_snapshot_header", []),
         "strict": ("c_snapshot_header", [STRICT]),
         "strict_buggy": ("c_snapshot_header", [STRICT, OLD_BUG]),
@@ -64,6 +69,17 @@ def test_a_mixed_run_counts_as_judged_if_only_the_old_build_alone_ends_the_proce
         _, summary = search(t, 0, *engines("plain", "exits"), "--mixed", f"--seeds={seed}..{seed}")
         failed = sum(fixed["runs_on"]["mixed"] for fixed in summary["fixed"])
         assert summary["outcomes"] == {"judged": 1 - failed, "failed": failed, "not_judged": {}}
+
+
+def test_a_bug_that_each_build_shows_only_with_other_seeds_is_in_both(t, engines):
+    _, *pair = engines("rare_redrawn", "rare")
+    alone = t.scenario("alone.scenario", "cluster 3\nseed 3\nadvance 400ms\n")
+    for build in pair[1], pair[3]:
+        t.wavetank("run", "--engine", build, alone).expect(0)
+    mixed = t.scenario("mixed.scenario", "cluster 3\nseed 3\noption n1 build old\nadvance 400ms\n")
+    t.wavetank("run", *pair, "--report", mixed).expect(1)
+    report = t.read("out/report/mixed.md")
+    assert re.search(r"Class:\*\* in both \(.*; fails on either build alone\)", report), report
 
 
 def test_a_rollback_is_only_tried_on_request(t, engines):
