@@ -554,3 +554,11 @@ def test_the_debugger_does_not_call_a_run_with_a_lost_request_stuck(t):
         "converge; expect w ok"
     )
     assert "The run fails at event" in debug(t, script, ":why\n")
+
+
+def test_a_refusal_does_not_repeat_the_crashes_that_a_row_above_has_named(t):
+    script = 'cluster 3; option log_max 4; elect n1; load bob "add 1" every 50ms; advance 100ms; '
+    script += "crash n2 n3; advance 3s; expect outage at most 100ms"
+    t.wavetank("run", t.write("x.scenario", script.replace("; ", "\n"))).expect(
+        1, out=["waits on n1: n2 and n3 are down (line 6)\n", "n1 answers 'log_full'\n  For 3s"]
+    )
