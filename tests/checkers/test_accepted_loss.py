@@ -293,6 +293,13 @@ def test_the_term_of_an_old_leader_that_still_runs_is_not_free(t: Case, script: 
     t.wavetank("check", TRACE).expect(1, err="Election Safety is violated")
 
 
+def test_a_snapshot_that_was_given_up_does_not_have_a_later_write(t: Case) -> None:
+    script = f"""{TEN}; propose n1 "add 10"; converge; snapshot n3; crash all; {RESTORE}
+        await n1 leader within 2s; propose n1 "add 2" as new; settle
+        expect new ok and n1 last 4@2 and n3 snapshot 4@1; expect n1 has new and not n3 has new"""
+    run(t, script).expect(0)
+
+
 def test_the_restored_node_must_not_get_the_writes_back_from_an_old_leader(t: Case) -> None:
     script = f"{TEN}; crash n2; restart n2 from nightly forcing config n2 accepting loss; converge"
     run(t, script).expect(1, out="n2 still has them")

@@ -140,9 +140,11 @@ static bool has_entry(lang_run *r, const lang_predicate *t, sim_id node)
                              commit->entry.term == entry.term;
     if (is_given_up && checksum_at(r, node, entry) != commit->checksum)
         return false;
-    /* A committed entry counts as part of any snapshot that reaches its index. */
+    /* A committed entry counts as part of a snapshot that reaches its index and its term.  One
+     * of a lower term is left over from before a loss. */
+    const sim_entry_id snapshot = lang_view(r, node)->snapshot;
     return log_holds(r, node, entry) ||
-           (committed && entry.index <= lang_view(r, node)->snapshot.index);
+           (committed && entry.index <= snapshot.index && entry.term <= snapshot.term);
 }
 
 static void show_has(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
