@@ -244,6 +244,15 @@ wavetank.run(wavetank.About("stops", "1", main.MESSAGES), Server)
 
 
 @pytest.mark.slow
+def test_a_recovery_that_is_not_shown_still_counts_against_the_library(t: Case) -> None:
+    later = "backup n3 as b; " + "restart n3 from b; crash n3; " * 6
+    script = f"{FIVE}; {FORCE_N2}; {later}elect n2"
+    lines = recovery(run(t, script, *forcing_engine("discards")))
+    assert lines[0] == "These are the last 6 of 7 recoveries."
+    assert lines[-1].startswith("The library's own tool has discarded a committed entry")
+
+
+@pytest.mark.slow
 @pytest.mark.long
 def test_a_library_may_discard_entries(t: Case) -> None:
     open_write = f'{FIVE}; isolate n1; propose n1 "add 1"; crash all; restart n1 forcing config n1'

@@ -484,6 +484,16 @@ void recovery_advice(entry_history *h, const trace_event *violation, sim_text *o
 
 /* ---- all together ------------------------------------------------------------------------ */
 
+/* For a recovery that is not shown.  `a` is a copy, whose sentences are thrown away. */
+static bool forcing_discards_commit(account a, const trace_event *restart)
+{
+    sim_text unused = {0};
+    a.out = &unused;
+    tell_forcing(&a, restart);
+    sim_text_free(&unused);
+    return a.discards_commit;
+}
+
 void recovery_sentences(entry_history *h, const trace_event *violation, sim_text *out)
 {
     assert(violation->kind == SIM_EVENT_VIOLATION);
@@ -507,8 +517,10 @@ void recovery_sentences(entry_history *h, const trace_event *violation, sim_text
         if (!is_recovery_or_accepts_loss(e))
             continue;
         recovered |= sim_one(e->node_id);
-        if (left-- > RECOVERIES_SHOWN_MAX)
+        if (left-- > RECOVERIES_SHOWN_MAX) {
+            a.discards_commit |= e->as->lifecycle.forced && forcing_discards_commit(a, e);
             continue;
+        }
         const bool has_same_line = n && e->cause && shown[n - 1]->cause == e->cause;
         if (!has_same_line)
             put_line(&a, e);

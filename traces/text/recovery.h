@@ -5,12 +5,13 @@
  *     Lost on n3: the acknowledged write "add 5" (2@1, request 'five').
  *
  * A verdict on the library follows if a recovery has done damage, if an old member serves
- * entries that were given up, or if an old leader has outlasted an accepted loss.  The library
- * is not cleared if a step breaks a rule of Raft, or if its own tool has discarded a committed
- * entry in one of the recoveries shown.  Otherwise it is cleared if the built-in core fails in
- * the same way.  No such rerun is needed for a run of that core without planted bugs, or for
- * two legal things that the core never does: to stop over lost entries, and to resume a saved
- * commit index. */
+ * entries that were given up, or if a term has two leaders, of which the first has led since
+ * before the last recovery, which accepted a loss.
+ *
+ * The library is not cleared if a step breaks a rule of Raft, or if its own tool has discarded
+ * a committed entry.  Otherwise it is cleared if the built-in core fails in the same way.  No
+ * such rerun is needed for a run of that core without planted bugs, or for two legal things
+ * that the core never does: to stop over lost entries, and to resume a saved commit index. */
 #ifndef TRACES_TEXT_RECOVERY_H
 #define TRACES_TEXT_RECOVERY_H
 #include "traces/model/requests/entry_history.h"
