@@ -338,6 +338,15 @@ def test_followers_hear_a_leader_only_for_a_while_if_it_crashes(t, ending, when)
     assert f"takes over.; {when}n2 and n3 still hear n1" in reason(t, script)
 
 
+def test_stale_reads_do_not_wait_for_a_leader(t):
+    script = (
+        'cluster 3; elect n1; load r read "get" stale every 300ms to n2 timeout 100ms at n3; '
+        "advance 700ms; crash n1; isolate n2; advance 2s; expect outage of r at most 400ms"
+    )
+    told = reason(t, script)
+    assert "cannot reach n2 (cut, line 6)" in told and "no node leads" not in told
+
+
 def test_the_summary_blames_the_crash_for_the_outage_of_a_far_client(t):
     t.wavetank("run", "--summary", "--text", write(t, FAR_CLIENT)).expect(
         1, out="caused by the crash of n1 (line 7)"
