@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT, check, needs_bugs
+from recorded import message, record
 
 
 def events_of(t, *lines):
@@ -103,3 +104,18 @@ def test_a_leader_shows_what_it_waits_for(t):
     check(got == [("n4", 1, 10), ("", 0, 0)], got)
     got = changes(events, "transferring")
     check(got == [("n2",), ("",), ("n3",), ("",)], got)
+
+
+def test_an_entry_that_a_recording_omits_is_not_said_to_be_in_a_snapshot(t):
+    state = {"role": "follower", "term": 7, "last": "100@7", "commit": 100}
+    events = [(node, "note", {"text": "runs", "state": state}) for node in "abc"]
+    events += [("a", "role", {"to": "leader"}), ("a", "append", {"entries": ["101@7 noop"]})]
+    for number, peer in enumerate("bc" * 20):
+        request = {"term": 7, "prev": "100@7", "entries": ["101@7 noop"]}
+        events += message(2 * number + 1, "a", peer, "AppendEntries", **request)
+        refusal = {"term": 7, "ok": "no", "cause": len(events)}
+        events += message(2 * number + 2, peer, "a", "AppendEntriesReply", **refusal)
+    events.append(("b", "commit", {"from": 100, "to": 100}))
+    timed = [(node, kind, {"at_us": i * 400000, **x}) for i, (node, kind, x) in enumerate(events)]
+    result = t.wavetank("check", record(t, timed))
+    assert "followed 100@7, and the receiver's entry there is not recorded" in result.out

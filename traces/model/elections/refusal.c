@@ -21,9 +21,13 @@ static void put_consistency_check(const trace_model *model, sim_id node, sim_ent
         return;
     }
     sim_entry_id own = prev; /* every log has the place before its first entry */
-    if (prev.index && !trace_model_entry(model, node - 1U, prev.index, &own.term, NULL))
+    const bool is_known =
+        !prev.index || trace_model_entry(model, node - 1U, prev.index, &own.term, NULL);
+    if (!is_known && prev.index <= receiver->snapshot.index)
         sim_text_format(out, "and the receiver's snapshot ended at %s",
                         trace_entry(receiver->snapshot).text);
+    else if (!is_known)
+        sim_text_put(out, "and the receiver's entry there is not recorded");
     else if (own.term != prev.term)
         sim_text_format(out, "but the receiver had %s there", trace_entry(own).text);
     else
