@@ -19,6 +19,7 @@ retries_same      after a refusal, a leader repeats its request
 hints_high        a refusal names the end of the log
 rests_learner     any change makes n3 a learner, to which the leader then sends nothing
 hides_entries     a request does not show its entries, and a reply does not show `match`
+hides_prev        a request does not show `prev`
 
 These are bugs, of which a second step must not be accused:
 
@@ -37,6 +38,8 @@ if "rests_learner" in VARIANTS:
 if "hides_entries" in VARIANTS:
     del GREETING["messages"]["AppendEntries"]["entries"]
     del GREETING["messages"]["AppendEntriesReply"]["match"]
+if "hides_prev" in VARIANTS:
+    del GREETING["messages"]["AppendEntries"]["prev"]
 DEMOTED = {"voters": ["n1", "n2"], "learners": ["n3"]}
 
 
@@ -61,6 +64,8 @@ class Server(habit_engine.Server):
             shown = shown | {"match": len(self.log) - 1}
         if "hides_entries" in VARIANTS:
             hidden |= {name: shown.pop(name) for name in ("entries", "match") if name in shown}
+        if "hides_prev" in VARIANTS and kind == "AppendEntries":
+            hidden["prev"] = shown.pop("prev")
         super().send(to, kind, shown, **hidden)
         if kind == "AppendEntries" and not self.old_request:
             self.old_request = self.actions[-1]

@@ -102,6 +102,11 @@ def test_a_request_that_shows_prev_but_no_entries_may_bring_the_whole_log(t):
     report(t, script, *engine("hides_entries")).expect(1, not_out="Raft's rule")
 
 
+def test_a_request_without_prev_is_no_bare_heartbeat_if_none_shows_it(t):
+    script = f"cluster 2; elect n1; heartbeat n1; settle; {WRITE}; advance 2s; expect n2 commit 2"
+    report(t, script, *engine("hides_entries hides_prev")).expect(1, not_out="Raft's rule")
+
+
 def test_a_request_that_begins_in_a_snapshot_may_be_refused(t):
     script = """cluster 2; elect n1; heartbeat n1; settle; snapshot n2; heartbeat n1
         deliver n1 -> n2; expect message n2 -> n1 AppendEntriesReply ok no; expect n1 term 999"""

@@ -41,8 +41,14 @@ static void take_office(const review *r, server *s, const trace_event *e)
     }
 }
 
+/* For an AppendEntries.  A missing `prev` says nothing if no request of the run shows one. */
+static bool is_only_heartbeat(const review *r, const trace_fields *f)
+{
+    return r->shows_prev && f->has_commit && !f->has_prev;
+}
+
 /* Closes the duties that this request may fulfill. */
-static void note_request(server *s, const trace_event *send)
+static void note_request(const review *r, server *s, const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
     const trace_fields f = trace_fields_of(m);
@@ -66,18 +72,17 @@ static void note_request(server *s, const trace_event *send)
             p->retry = (duty){0};
         return;
     }
-    /* Any other request may bring what the follower lacks, so it counts in the leader's favor.
-     * But an AppendEntries with a commit index and no `prev` is only a heartbeat. */
-    const bool is_only_heartbeat = is_append && f.has_commit && !f.has_prev;
-    if (!is_only_heartbeat)
+    /* Any other request, except a heartbeat, may bring what the follower lacks, so it counts in
+     * the leader's favor. */
+    if (!is_append || !is_only_heartbeat(r, &f))
         p->entries = p->retry = (duty){0};
 }
 
 /* The highest index that the reply of this reaction can acknowledge.  last: of the leader's
  * log.
  */
-static uint64_t highest_acknowledged(const reaction *re, const trace_envelope *reply,
-                                     uint64_t last)
+static uint64_t highest_acknowledged(const review *r, const reaction *re,
+                                     const trace_envelope *reply, uint64_t last)
 {
     const trace_fields f = trace_fields_of(reply);
     if (f.has_match)
@@ -86,17 +91,17 @@ static uint64_t highest_acknowledged(const reaction *re, const trace_envelope *r
         return last;
     /* A plain "yes" acknowledges what the request had. */
     const trace_fields asked = trace_event_fields(re->request);
-    const bool is_only_heartbeat = asked.has_commit && !asked.has_prev;
-    return asked.has_range || is_only_heartbeat ? asked.end : last;
+    return asked.has_range || is_only_heartbeat(r, &asked) ? asked.end : last;
 }
 
 /* Takes a reply that is no refusal.  The leader may have counted any such reply, but must have
  * counted only one that it awaits, and that names an index of its log. */
-static void note_acceptance(server *s, progress *p, const trace_envelope *m, uint64_t last)
+static void note_acceptance(const review *r, server *s, progress *p, const trace_envelope *m,
+                            uint64_t last)
 {
     const reaction *re = &s->reaction;
     const uint64_t match = trace_fields_of(m).match;
-    p->acknowledged_max = sim_max(p->acknowledged_max, highest_acknowledged(re, m, last));
+    p->acknowledged_max = sim_max(p->acknowledged_max, highest_acknowledged(r, re, m, last));
     if (m->answer != TRACE_YES || !match)
         return;
     p->retry = (duty){0};
@@ -185,7 +190,7 @@ static void note_reply(review *r, server *s, const trace_event *e)
     if (m->answer == TRACE_NO)
         p->entries = (duty){0}; /* it may first look for the index at which the logs match */
     else
-        note_acceptance(s, p, m, n->last.index);
+        note_acceptance(r, s, p, m, n->last.index);
 
     /* Count the answered requests that have left a duty open. */
     if (!re->is_awaited || p->is_installing)
@@ -233,7 +238,7 @@ static void on_event(review *r, server *s, const trace_event *e)
     if (!leads(r, s))
         return;
     if (e->kind == SIM_EVENT_SEND && !trace_envelope_of(e)->reply)
-        note_request(s, e);
+        note_request(r, s, e);
     if (e->kind == SIM_EVENT_DELIVER && answers_replication(trace_envelope_of(e)))
         note_reply(r, s, e);
     if (e->kind == SIM_EVENT_APPEND)

@@ -203,6 +203,7 @@ typedef struct review {
     uint64_t decided;   /* the same for a leader that has not shown its commit yet */
     bool has_own_clock; /* it asks for wake-ups, so the options need not be its timeouts */
     bool defers_inputs; /* it has been seen to handle an input in a later call */
+    bool shows_prev;    /* some request has that field */
     bool reports_applies;
     bool has_other_votes;                         /* it declares another design of elections */
     bool changes_members;                         /* some server has had a membership entry */
