@@ -438,8 +438,10 @@ static void fold_member(log_fact *fact, log_fact *list, const log_fact *previous
     } else if (is_listed) {
         fact->kind = FACT_REMOVED;
     } else { /* a voter on its own makes a new list: the previous one, and this voter */
-        const bool extends = list && list->cluster == fact->cluster;
-        fact->voters = extends ? list->voters | voter : voter;
+        /* With `flag ? list->voters | voter : voter`, gcc 14.2 would read a NULL list. */
+        fact->voters = voter;
+        if (list && list->cluster == fact->cluster)
+            fact->voters |= list->voters;
         fact->kind = FACT_MEMBERS;
     }
 }
