@@ -56,6 +56,7 @@ struct lang_run {
     uint64_t *counts;              /* by counter */
     size_t counters, counters_end; /* those of the section at hand */
     lang_commit *commits;          /* parallel to the scenario's `followed` */
+    bool has_accepted_loss;
     sim_text scratch;
     sim_text targets; /* of the command that is being emitted */
     sim_set *lets;    /* parallel to the scenario's; empty: the name has no nodes yet */

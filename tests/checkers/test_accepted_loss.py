@@ -300,6 +300,14 @@ def test_a_snapshot_that_was_given_up_does_not_have_a_later_write(t: Case) -> No
     run(t, script).expect(0)
 
 
+def test_an_entry_that_was_given_up_is_not_the_later_write_in_its_place(t: Case) -> None:
+    script = f"""cluster 3; elect n1; backup n1 as nightly; elect n2; propose n2 "add 10" as ten
+        converge; crash all; {RESTORE}; await n1 leader within 2s; propose n1 "add 2" as new; settle
+        expect new ok and n1 last 3@2 and n3 last 3@2
+        expect n1 has new and not n3 has new; expect n3 has ten and not n1 has ten"""
+    run(t, script).expect(0)
+
+
 def test_the_restored_node_must_not_get_the_writes_back_from_an_old_leader(t: Case) -> None:
     script = f"{TEN}; crash n2; restart n2 from nightly forcing config n2 accepting loss; converge"
     run(t, script).expect(1, out="n2 still has them")

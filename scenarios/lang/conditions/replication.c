@@ -50,6 +50,7 @@ static void record_commit(lang_run *r, size_t followed, const sim_request *reque
  * to the index `regained`, those that an earlier one had given up in the event `undoes`. */
 void lang_record_loss(lang_run *r, const sim_event *loss)
 {
+    r->has_accepted_loss = true;
     for (lang_commit *c = r->commits; c < r->commits + r->s->followed_n; c++) {
         const bool is_lost = !c->given_up_at && c->entry.index > loss->as.loss.kept;
         const bool is_regained =
@@ -134,17 +135,14 @@ static bool has_entry(lang_run *r, const lang_predicate *t, sim_id node)
     sim_entry_id entry;
     const bool committed = find_entry(r, t, &entry);
     const lang_commit *commit = &r->commits[t->followed];
-    /* After a loss, another entry can get the same index and term, so only its checksum tells.
-     */
-    const bool is_given_up = commit->given_up_at && commit->entry.index == entry.index &&
-                             commit->entry.term == entry.term;
-    if (is_given_up && checksum_at(r, node, entry) != commit->checksum)
-        return false;
+    /* After a loss, two entries can have the same index and term, so the checksum decides. */
+    const bool may_have_twin = r->has_accepted_loss && sim_same_entry(commit->entry, entry);
+    if (log_holds(r, node, entry))
+        return !may_have_twin || checksum_at(r, node, entry) == commit->checksum;
     /* A committed entry counts as part of a snapshot that reaches its index and its term.  One
      * of a lower term is left over from before a loss. */
     const sim_entry_id snapshot = lang_view(r, node)->snapshot;
-    return log_holds(r, node, entry) ||
-           (committed && entry.index <= snapshot.index && entry.term <= snapshot.term);
+    return committed && entry.index <= snapshot.index && entry.term <= snapshot.term;
 }
 
 static void show_has(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
