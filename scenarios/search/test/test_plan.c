@@ -41,11 +41,26 @@ static void ignore_errors(void *self, sim_storage_errors pending)
     (void)self, (void)pending;
 }
 
+/* The core leaves these fields undefined, but they are read from an engine with threads. */
+static const sim_actions *outbox(void *core)
+{
+    const sim_actions *actions = sim_engine_native.outbox(core);
+    for (uint32_t i = 0; i < actions->n; i++) {
+        sim_action *a = (sim_action *)&actions->at[i];
+        if (a->kind == SIM_DO_APPEND)
+            a->total = 0;
+        if (a->kind == SIM_DO_TRUNCATE)
+            a->n = 0;
+    }
+    return actions;
+}
+
 static void use_stand_in(void)
 {
     static sim_engine engine;
     engine = sim_engine_native;
     engine.name = "stand-in";
+    engine.outbox = outbox;
     engine.preempt = ignore_stop;
     engine.proceed = sim_engine_native.app_mended;
     engine.storage_errors = ignore_errors;
