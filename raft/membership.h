@@ -1,2 +1,0 @@
-/* membership.h - another path to raft/configuration.h (docs/compatibility.md). */
-#include "raft/configuration.h"

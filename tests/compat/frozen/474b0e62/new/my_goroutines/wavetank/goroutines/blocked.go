@@ -1,1 +1,0 @@
-../../../../../2c681fd/new/my_goroutines/wavetank/goroutines/blocked.go

@@ -1,1 +1,0 @@
-../../../../a45fecb/lab/anna/wavetank/library_entry.go

@@ -1,1 +1,0 @@
-../../../a45fecb/new/my_python/test_engine.py

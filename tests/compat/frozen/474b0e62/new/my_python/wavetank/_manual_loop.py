@@ -1,1 +1,0 @@
-../../../../a45fecb/new/my_python/wavetank/_manual_loop.py

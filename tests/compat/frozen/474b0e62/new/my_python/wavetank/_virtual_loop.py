@@ -1,1 +1,0 @@
-../../../../a45fecb/new/my_python/wavetank/_virtual_loop.py

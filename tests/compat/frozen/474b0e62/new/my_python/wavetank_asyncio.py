@@ -1,1 +1,0 @@
-../../../a45fecb/new/my_python/wavetank_asyncio.py

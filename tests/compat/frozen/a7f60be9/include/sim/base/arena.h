@@ -1,1 +1,0 @@
-../../../../5853071/include/sim/base/arena.h

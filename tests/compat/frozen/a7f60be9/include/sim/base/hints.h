@@ -1,1 +1,0 @@
-../../../../c5ea910/plugin/include/sim/base/hints.h
