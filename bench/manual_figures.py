@@ -38,7 +38,7 @@ PAGES = ("README.md", "docs/performance.md", "bench/README.md")
 GENERATED = re.compile(r"^(<!-- figures: (.+) -->\n)((?:.+\n)+)", re.MULTILINE)
 NUMBER = re.compile(r"\b\d(?:[\d,.]*\d)?(?: of \d+)?\b")
 # What decides whether a mutant is found.
-SEARCH = ("scenarios/search", "tools/search", "sim/checker", "sim/engines/etcd/*.go",
+SEARCH = ("scenarios/search", "tools/wavetank/fuzz", "sim/checker", "sim/engines/etcd/*.go",
           "sim/engines/hashicorp/*.go")  # fmt: skip
 Figure = dict[str, Any]
 Figures = dict[str, Figure]

@@ -18,11 +18,11 @@ def traces(folder):
 @pytest.mark.slow
 @pytest.mark.usefixtures("planted_bugs")
 def test_the_catalogue_has_the_same_traces(t):
-    wasm = BUILD / "tools/web/wavetank.wasm"
+    wasm = BUILD / "tools/wavetank/page/wavetank.wasm"
     if not (wasm.exists() and shutil.which("node")):
         pytest.skip("it needs Node.js, and Wavetank as WebAssembly")
     t.wavetank("run", "--quiet", "--out", t.path("native"), "scenarios", cwd=ROOT).expect(0)
-    subprocess.run(["node", "tools/web/catalogue.mjs", wasm, "scenarios", t.path("wasm")],
+    subprocess.run(["node", "tools/wavetank/page/catalogue.mjs", wasm, "scenarios", t.path("wasm")],
                    cwd=ROOT, check=True)
     native, web = (traces(Path(t.path(name))) for name in ("native", "wasm"))
     assert len(native) > 200
@@ -30,7 +30,7 @@ def test_the_catalogue_has_the_same_traces(t):
 
 
 def test_a_page_does_not_reveal_where_it_was_built():
-    wasm = BUILD / "tools/web/wavetank.wasm"
+    wasm = BUILD / "tools/wavetank/page/wavetank.wasm"
     if not wasm.exists():
         pytest.skip("it needs Wavetank as WebAssembly")
     check_none(re.findall(rb"(?<=\0)/[ -~]+/\w+\.[ch](?=\0)", wasm.read_bytes()))

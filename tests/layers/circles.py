@@ -66,7 +66,7 @@ def test_no_circle_among_the_files_of(name):
     check_no_circle({file: used for file, used in graph.items() if not file.startswith("raft_")})
 
 
-@pytest.mark.parametrize("folder", ["tools/run", "tools/search"])
+@pytest.mark.parametrize("folder", ["tools/wavetank/run", "tools/wavetank/fuzz"])
 def test_no_circle_among_the_files_of_the_program_in(folder):
     (program,) = (target["filename"][0] for target in introspection("targets")
                   if target["name"] == "wavetank" and target["type"] == "executable")

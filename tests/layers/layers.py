@@ -173,7 +173,7 @@ PLANTED = [
     ("scenarios/lang/planted.c", "#include <jansson.h>", "JSON lives in"),
     ("scenarios/run/planted.c", "#include <unistd.h>", "no files, clocks"),
     ("scenarios/run/planted.c", "#include <jansson.h>", "JSON lives in"),
-    ("scenarios/run/planted.c", '#include "tools/cmd.h"', "scenarios/run/ must not know tools/"),
+    ("scenarios/run/planted.c", '#include "tools/wavetank/cli/cmd.h"', "scenarios/run/ must not know tools/"),
     ("traces/planted.c", '#include "scenarios/run/run.h"', "traces/ must not know scenarios/run/"),
     ("features/planted.c", "#include <time.h>", "no files, clocks"),
     ("tools/planted.c", '#include "raft/raft.h"', "tools/ must not know raft/"),

@@ -12,7 +12,7 @@ OWNERS = {
     r'\btrace_own\([^;]*?"(?:prev|match|entries|last)"': {"traces/model/message_fields.c"},
     r"= \w+->as->command\.options\b": {"traces/model/option_history.c"},
     # The second file sets the options of a new run, and reads no trace.
-    r"\bsim_options_set\(": {"traces/model/option_history.c", "tools/trials/trial.c"},
+    r"\bsim_options_set\(": {"traces/model/option_history.c", "tools/wavetank/check/trial.c"},
     # A function that tells by an event whether it is a fault, or such a list of kinds.
     r"\b\w*(?:is_fault|shows_fault|fault_role_of)\(const trace_event \*\w+\)\n"
     r"|(?:== SIM_EVENT_|KIND\()PAUSE\b[^;]*(?:== SIM_EVENT_|KIND\()PARTITION\b": {

@@ -25,7 +25,7 @@ READERS = {
     "scenarios/lang/": "the language",
     "traces/model/typed_": "the fallback for what a trace has only as text",
     "scenarios/search/crash_cause.c": "reads the stack traces that engines print",
-    "tools/search/findings.c": "removes the numbers of events from a finding's message",
+    "tools/wavetank/fuzz/findings.c": "removes the numbers of events from a finding's message",
 }
 
 

@@ -80,7 +80,7 @@ def test_no_figure_comes_from_a_shorter_run_an_edited_tree_or_another_check(t):
 def test_a_sample_gives_no_higher_score_once_the_search_has_changed(t):
     m = Manual(t)
     m.measure("'score.a', '5', sample='seed 1'")
-    m.commit("mkdir -p tools/search; echo better >tools/search/search.c")
+    m.commit("mkdir -p tools/wavetank/fuzz; echo better >tools/wavetank/fuzz/search.c")
     m.measure("'score.a', '6', sample='seed 1'")
     assert "6 is left out, because the search has changed since seed 1 was run" in m.write()
     assert m.shows("5")

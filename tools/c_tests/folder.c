@@ -3,7 +3,7 @@
 #include "sim/base/compare.h"
 #include "sim/os/os.h"
 #include "tools/c_tests/inner.h"
-#include "tools/io/files.h"
+#include "tools/wavetank/io/files.h"
 
 #include <dirent.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #include "sim/base/shell.h"
 #include "sim/os/os.h"
 #include "tools/c_tests/inner.h"
-#include "tools/io/write.h"
+#include "tools/wavetank/io/write.h"
 #include "traces/waiting/waiting.h"
 
 #include <assert.h>

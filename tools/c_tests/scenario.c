@@ -7,7 +7,7 @@
 #include "scenarios/run/reruns/reruns.h"
 #include "sim/engines/outside/audit.h"
 #include "tools/c_tests/inner.h"
-#include "tools/load.h"
+#include "tools/wavetank/load/load.h"
 
 #include <assert.h>
 #include <string.h>

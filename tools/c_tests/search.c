@@ -4,7 +4,7 @@
  * it gets its own process group: at Ctrl-C, Check kills the whole group of a test at once. */
 #include "sim/os/os.h"
 #include "tools/c_tests/inner.h"
-#include "tools/io/files.h"
+#include "tools/wavetank/io/files.h"
 
 #include <assert.h>
 #include <dlfcn.h>

@@ -239,7 +239,7 @@ def playground(shop: Workshop) -> bytes:
     browser = import_module("browser")
     if not browser.find():
         raise Missing("Chromium is not installed")
-    if not (shop.program.parent / "tools/web/wavetank.wasm").exists():
+    if not (shop.program.parent / "tools/wavetank/page/wavetank.wasm").exists():
         raise Missing("this build has no WebAssembly module; ./tools/page builds it")
     shop.wavetank("page", "--out", "playground.html")
     with browser.Browser(shop.folder / "profile") as window:

@@ -24,5 +24,5 @@ build_tests() { # FOLDER OPTION…
 }
 
 build_webassembly() { # FOLDER
-    if grep -q wavetank.wasm "$1/build.ninja"; then compile "$1" tools/web/wavetank.wasm; fi
+    if grep -q wavetank.wasm "$1/build.ninja"; then compile "$1" tools/wavetank/page/wavetank.wasm; fi
 }

@@ -72,7 +72,7 @@ PARTS = [
         "search/test_known.py,search/test_known.py -k line_moves",
     ),
     Part(
-        "tools/conformance/classify.c",
+        "tools/wavetank/conformance/classify.c",
         "verdicts",
         "conformance/test_verdicts.py",
         "conformance/test_conformance.py",

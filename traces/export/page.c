@@ -1,4 +1,4 @@
-/* page.c - a run as tools/web/explorer.js shows it: its pictures, every event in a few
+/* page.c - a run as tools/wavetank/page/explorer.js shows it: its pictures, every event in a few
  * words, and what each node was after each event that changed it.
  *
  * One JSON object.  The page formats nothing and rebuilds nothing: it looks up.  The program
@@ -346,7 +346,7 @@ static void put_nodes(trace_out *o, const trace *t)
     trace_model_free(m);
 }
 
-/* ---- traffic: rows [seq, kind, values…] for tools/web/traffic.mjs ----------------------- */
+/* ---- traffic: rows [seq, kind, values…] for tools/wavetank/page/traffic.mjs ----------------------- */
 
 /* Ends the previous row. */
 static void next_row(trace_out *o, const trace_event *e, const char *kind)

@@ -1,4 +1,4 @@
-/* page_course.c - the low timeline of a page, as data for tools/web/course.mjs.
+/* page_course.c - the low timeline of a page, as data for tools/wavetank/page/course.mjs.
  *
  *     "course": {"ticks": [[us, text], …],
  *                "lanes": [{"name": "alice", "kind": "outage",

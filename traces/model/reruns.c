@@ -36,7 +36,7 @@ void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
     if (!reruns)
         return;
     /* Reruns take time, so `wavetank run` shows the beginning of the report before them.  It
-     * cuts the report at the first NUL (announce() in tools/run/one.c). */
+     * cuts the report at the first NUL (announce() in tools/wavetank/run/one.c). */
     if (reruns->is_pending)
         sim_text_char(out, '\0');
     if (!reruns->changes_n) {

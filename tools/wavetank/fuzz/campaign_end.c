@@ -1,0 +1,100 @@
+/* campaign_end.c - ends a campaign: saves its findings, and chooses the exit code. */
+#include "tools/wavetank/fuzz/campaign.h"
+#include "tools/wavetank/fuzz/cause_class.h"
+#include "tools/wavetank/fuzz/finding_order.h"
+
+#include <inttypes.h>
+
+/* Any example counts, because with more time it might have become the best one. */
+static bool ran_out_of_time(const finding *f)
+{
+    for (uint32_t i = 0; i < f->examples_n; i++)
+        if (f->examples[i].out_of_time)
+            return true;
+    return false;
+}
+
+int campaign_write_finding(const campaign *c, finding *f)
+{
+    if (f->known)
+        return CMD_OK;
+    const finding_example *e = finding_best_example(f);
+    sim_text remarks = sim_text_of("");
+    if (e->is_from_file)
+        sim_text_put(&remarks, "\nFound by wavetank fuzz in a file of --known.");
+    else if (c->searches)
+        sim_text_format(&remarks, "\n" CAMPAIGN_FOUND_WITH_SEED "%" PRIu64 ".",
+                        e->is_earlier ? f->earlier.seed : e->rank);
+    if (campaign_allows_difference(c, f) && !e->shrunk)
+        sim_text_put(&remarks, "\nIt was not shrunk, because --allow-differences allows it.");
+    else if (campaign_is_difference(c, f) && ran_out_of_time(f))
+        sim_text_put(&remarks, "\n" CAMPAIGN_NOT_FULLY_SHRUNK "ran out of time.");
+    else if (campaign_is_difference(c, f))
+        sim_text_put(&remarks,
+                     e->shrunk ? "" : "\n" CAMPAIGN_NOT_FULLY_SHRUNK "was cut short.");
+    else if (ran_out_of_time(f))
+        sim_text_put(&remarks, "\n" CAMPAIGN_NOT_FULLY_SHRUNK
+                               "ran out of time; wavetank shrink continues it.");
+    else if (e->at_limit)
+        sim_text_format(&remarks, "\n" CAMPAIGN_NOT_FULLY_SHRUNK "reached its limit%s.",
+                        c->searches ? "; wavetank shrink has a higher one" : "");
+    else if (!e->shrunk && f->class == CLASS_IN_BOTH)
+        sim_text_put(&remarks, "\nBoth builds have this cause; wavetank shrink shortens it.");
+    else if (!e->shrunk)
+        sim_text_put(&remarks, "\n" CAMPAIGN_NOT_FULLY_SHRUNK
+                               "was cut short; wavetank shrink continues it.");
+    if (campaign_mixes(c) && f->class) {
+        sim_text_format(&remarks, "\n%s: ", cause_class_words(f->class));
+        mixed_check_put(&e->check.mixed, &remarks);
+    }
+    if (e->reason == REASON_UNVERIFIED)
+        sim_text_format(&remarks, "\n%s", campaign_unverified_note);
+    if (e->is_scripted)
+        sim_text_format(&remarks, "\n%s", campaign_scripted_note);
+    const int code = finding_write(f, c->folder, remarks.at, &c->known_files);
+    sim_text_free(&remarks);
+    if (code != CMD_OK && c->searches && !e->is_from_file)
+        cmd_message("seed %" PRIu64 " fails: %s: %s", e->rank, f->title.at, e->message.at);
+    return code;
+}
+
+static int report_nothing_judged(const campaign *c)
+{
+    if (!campaign_compares(c) || campaign_mixes(c) || campaign_differing_runs(c))
+        return cmd_mistake("the summary gives the reasons", "fuzz: no run was judged");
+    return cmd_mistake(c->totals.ends.of[TALLY_NOT_COMPARED]
+                           ? "both builds must declare the same capabilities and modes, and "
+                             "must not end their process; a search without --against says more"
+                           : "both builds fail in every run; search without --against",
+                       "fuzz: --against: no run could be compared to its end");
+}
+
+int campaign_report(campaign *c, const char *junit)
+{
+    c->totals.ends.waived |= c->space.waived;
+    int code = c->lost.n && !c->allows_differences ? CMD_FAILED : CMD_OK;
+    if (campaign_compares(c))
+        cause_class_conclude(&c->findings);
+    c->has_same_builds &=
+        !campaign_differing_runs(c); /* they have loaded different libraries */
+    findings_sort(&c->findings);
+    for (size_t i = 0; i < c->findings.n; i++) {
+        cmd_worsen(&code, campaign_fails_for(c, &c->findings.at[i]) ? CMD_FAILED : CMD_OK);
+        cmd_worsen(&code, campaign_write_finding(c, &c->findings.at[i]));
+        finding_explain_path(&c->findings.at[i], &c->known_files);
+    }
+    remarks_write(&c->remarks, c->folder);
+    if (junit)
+        cmd_worsen(&code, campaign_write_junit(c, junit));
+    if (campaign_judged_nothing(c))
+        cmd_worsen(&code, report_nothing_judged(c));
+    if (cmd_interrupted) {
+        cmd_message("interrupted; all findings so far are kept");
+        code = CMD_INTERRUPTED;
+    }
+    if (c->json)
+        campaign_print_json(c, code);
+    else
+        campaign_print_text(c, code);
+    return code;
+}

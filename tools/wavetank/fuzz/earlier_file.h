@@ -1,0 +1,28 @@
+/* earlier_file.h - lets a search keep the file that an earlier search has shrunk for a finding.
+ *
+ * A maintainer fixes one bug and searches again.  Most other findings come back, and shrinking
+ * them anew would take most of the time.  So a saved file stays if it is unedited, was fully
+ * shrunk, and still fails with the finding's cause and grade.
+ *
+ * The main process reads the file, before it saves the finding's first run in its place.  A
+ * worker runs it, because only workers load an engine. */
+#ifndef TOOLS_SEARCH_EARLIER_FILE_H
+#define TOOLS_SEARCH_EARLIER_FILE_H
+#include "tools/wavetank/fuzz/campaign.h"
+
+/* Sets f->earlier if there is such a file.  Call it before the finding is written. */
+void earlier_file_read(const campaign *c, finding *f);
+
+typedef struct earlier_file_trial {
+    const char *story; /* finding.earlier.story */
+    const char *title, *cause;
+    search_grade grade;
+    uint64_t guilty_rule; /* as in finding_earlier */
+    search_judge_fn *judge;
+} earlier_file_trial;
+
+/* Whether the file still shows the finding.  If so, it sets the verdict and the flat text. */
+bool earlier_file_still_fails(const campaign *c, const earlier_file_trial *trial,
+                              search_verdict *verdict, sim_text *flat);
+
+#endif

@@ -1,0 +1,221 @@
+/* outside.c - engines from the command line (see outside.h). */
+#include "tools/wavetank/load/outside.h"
+#include "sim/engines/outside/line_library.h"
+#include "sim/engines/outside/outside.h"
+#include "tools/wavetank/load/bundled_libraries.h"
+#include "tools/wavetank/io/files.h"
+#include "tools/wavetank/io/program_path.h"
+#include "tools/wavetank/io/worker_pool.h"
+#include "tools/wavetank/load/load.h"
+#include <assert.h>
+#include <string.h>
+
+static const char *nearest(const char *name)
+{
+    return sim_text_nearest(name, sim_engine_names, sim_count_words(sim_engine_names));
+}
+
+static bool is_program(const char *name)
+{
+    sim_text path = {0};
+    const bool exists = files_find_program(name, &path);
+    sim_text_free(&path);
+    return exists;
+}
+
+const char *outside_resolved(const char *what)
+{
+    const bundled_library *library = bundled_library_named(what);
+    const char *adapter = library && !is_program(what) ? bundled_adapter(library) : NULL;
+    return adapter ? adapter : what;
+}
+
+bool outside_names_plugin(const char *what)
+{
+    const char *file = outside_resolved(what);
+    return files_ends_in(file, ".so") && !line_library_is(file);
+}
+
+/* The engine `what` could not be loaded.  If it is called like a bundled library, that one's
+ * adapter was probably meant: "etcd" may have started etcd's server, and "build/engines/craft"
+ * lacks its ending. */
+static void point_to_bundled_adapter(const char *what, sim_error *error)
+{
+    const char *slash = strrchr(what, '/');
+    const bundled_library *library = bundled_library_named(slash ? slash + 1 : what);
+    if (!library || (slash && is_program(what)))
+        return;
+    const char *adapter = bundled_adapter(library);
+    sim_text hint = {0};
+    if (adapter) {
+        sim_text_format(&hint, "the bundled adapter of %s is --engine ", library->name);
+        cmd_shell_word(adapter, &hint);
+    } else {
+        sim_text_format(&hint,
+                        "to build the bundled adapter, run `./tools/engines %s` in Wavetank's "
+                        "source folder",
+                        library->name);
+    }
+    snprintf(error->hint, sizeof error->hint, "%s", hint.at);
+    sim_text_free(&hint);
+}
+
+/* A name that is nearly one of ours was hardly meant as a command. */
+static const sim_engine *find(const char *what, sim_error *error)
+{
+    const sim_engine *known = sim_engine_find(what);
+    const char *near = known ? NULL : nearest(what);
+    if (near)
+        return outside_fail(error, cmd_hint_near(near, NULL), "there is no engine '%s'", what);
+    if (known)
+        return known;
+    what = outside_resolved(what);
+    const sim_engine *engine = outside_names_plugin(what)   ? outside_plugin(what, error)
+                               : files_ends_in(what, ".so") ? outside_line_library(what, error)
+                                                            : outside_process(what, error);
+    if (!engine)
+        point_to_bundled_adapter(what, error);
+    return engine;
+}
+
+const sim_engine *outside_use(const char *what, sim_error *error)
+{
+    const sim_engine *e = find(what, error);
+    if (e && !sim_engine_use(e))
+        return outside_fail(error, "a scenario finds it by its name: give it another",
+                            "%s: there is an engine '%s' already", what, e->name);
+    return e;
+}
+
+void outside_switch(const sim_engine *engine)
+{
+    const sim_engine *used = sim_engine_used();
+    if (used == engine)
+        return;
+    sim_engine_use(&sim_engine_native);
+    if (used != &sim_engine_native)
+        sim_engine_forget(used);
+    const bool is_known = sim_engine_use(engine);
+    assert(is_known); /* its name was free when it was loaded */
+}
+
+int outside_read_settings(const char *command, const cmd_args *args, int option)
+{
+    const char *log = args->value[option + 1], *timeout = args->value[option + 2];
+    uint64_t timeout_s = OUTSIDE_TIMEOUT_S;
+    sim_error error;
+    if (timeout && !cmd_number("engine-timeout", timeout, 1, 1000000, &timeout_s))
+        return CMD_USAGE;
+    const int code = cmd_check_output(log, FILE_ENGINE_LOG);
+    if (code != CMD_OK)
+        return code;
+    if (outside_set(log, (int)timeout_s, &error))
+        return CMD_OK;
+    cmd_message("%s: --engine-log: cannot write %s", command, error.text);
+    return CMD_SYSTEM;
+}
+
+static void load_plugin(void *path)
+{
+    sim_error ignored; /* loading it again reports it */
+    outside_plugin(outside_resolved(*(const char **)path), &ignored);
+}
+
+/* A plug-in can hang or die while it is loaded, so a worker tries that first. */
+static bool survives_loading(const char *what, sim_error *error)
+{
+    pool_loss loss;
+    if (!outside_names_plugin(what) ||
+        pool_call((pool_function){.call = load_plugin, .data = &what}, &loss))
+        return true;
+    if (loss.culprit != OUTSIDE_BY_EITHER) /* then its table is unreadable, and was just read */
+        pool_end_unless_engine_failed(&loss);
+    const size_t shown =
+        loss.output.len < sizeof error->text / 2 ? loss.output.len : sizeof error->text / 2;
+    outside_fail(error, "a constructor of the library runs when it is loaded", "%s: %s %s%s%s",
+                 what, loss.hung ? "engine hang:" : "while it was loaded, the process",
+                 loss.reason, shown ? "\n" : "", loss.output.at + loss.output.len - shown);
+    sim_text_free(&loss.output);
+    return false;
+}
+
+int outside_use_option(const char *command, const char *option, const char *what)
+{
+    sim_error error = {0};
+    if (survives_loading(what, &error) && outside_use(what, &error))
+        return CMD_OK;
+    return cmd_mistake(error.hint[0] ? error.hint : NULL, "%s: --%s: %s", command, option,
+                       error.text);
+}
+
+static struct {
+    const char *what;
+    const sim_engine *engine;
+} loaded[CMD_GIVEN_MAX];
+static uint32_t loaded_n;
+
+static bool runs_any(const sim_engine *engine, const load_list *list)
+{
+    bool runs = false;
+    for (size_t i = 0; i < list->n && !runs; i++) {
+        load file;
+        (void)load_scenario(&file, list->at[i].path.at, NULL);
+        const sim_engine *own = file.scenario ? scenario_config(file.scenario)->engine : NULL;
+        runs = own && strcmp(own->name, engine->name) == 0;
+        load_free(&file);
+    }
+    return runs;
+}
+
+void outside_warn_of_unused(const load_list *list)
+{
+    for (uint32_t i = 0; loaded_n > 1 && list->n && i < loaded_n; i++)
+        if (!runs_any(loaded[i].engine, list))
+            cmd_message("warning: no scenario runs on the engine '%s' (--engine %s)\n"
+                        "  A scenario without an `engine` line uses the last --engine. "
+                        "`run --measure` runs it on each.",
+                        loaded[i].engine->name, loaded[i].what);
+}
+
+int outside_given(const char *command, const cmd_args *args, int option)
+{
+    int code = outside_read_settings(command, args, option);
+    const char *given[CMD_GIVEN_MAX];
+    const uint32_t n = cmd_values(args, option, given);
+    for (loaded_n = 0; loaded_n < n && code == CMD_OK; loaded_n++) {
+        code = outside_use_option(command, "engine", given[loaded_n]);
+        loaded[loaded_n].what = given[loaded_n];
+        loaded[loaded_n].engine = sim_engine_used();
+    }
+    return code;
+}
+
+void outside_put_given(const cmd_args *args, int option, sim_text *out)
+{
+    const char *given[CMD_GIVEN_MAX];
+    const uint32_t n = cmd_values(args, option, given);
+    for (uint32_t i = 0; i < n; i++) {
+        sim_text_put(out, " --engine ");
+        cmd_shell_word(given[i], out);
+    }
+}
+
+bool outside_of_trace(const char *path, const trace_header *header)
+{
+    sim_text name = {0};
+    const size_t len = strcspn(header->engine, " "); /* "craft 0.15" */
+    sim_text_add(&name, header->engine, len);
+    const char *version = header->engine + len + (header->engine[len] == ' ');
+    const sim_engine *e = sim_engine_find(name.at);
+    const char *here = e && e->version ? e->version : "";
+    if (!e)
+        cmd_mistake("give it with --engine; --at and --step work without it",
+                    "%s was made with the engine '%s'%s%s", path, name.at, *version ? " " : "",
+                    version);
+    else if (strcmp(here, version) != 0)
+        cmd_message("%s was made with version %s of the engine '%s', this is %s: a difference "
+                    "may come from that",
+                    path, version, name.at, here);
+    sim_text_free(&name);
+    return e && sim_engine_use(e);
+}

@@ -1,0 +1,53 @@
+/* outside.h - `--engine WHAT`: whose Raft runs.  Other people's are named here alone, never by
+ * a scenario, a trace or a link: those know the names that were given. */
+#ifndef TOOLS_OUTSIDE_H
+#define TOOLS_OUTSIDE_H
+#include "sim/sim.h"
+#include "tools/wavetank/cli/cmd.h"
+#include "traces/trace.h"
+
+/* The rows of the options, for every subcommand that runs or reads scenarios; at is the first.
+ */
+/* clang-format off */
+#define OUTSIDE_OPTIONS(at)                                                                    \
+    [at] = {                                                                                   \
+        .name = "engine", .value = "WHAT",                                                     \
+        .help = "run your own Raft: a plug-in ./mine.so, a command, or a name; repeatable",    \
+    },                                                                                         \
+    [(at) + 1] = {                                                                             \
+        .name = "engine-log", .value = "FILE",                                                 \
+        .help = "log the exchange with the engine's command to this file",            \
+    },                                                                                         \
+    [(at) + 2] = {                                                                             \
+        .name = "engine-timeout", .value = "N",                                                \
+        .help = "seconds to wait for each answer from the engine (default: 10)",        \
+    }
+/* clang-format on */
+
+/* What a value of --engine stands for.  The name of a bundled library gives its adapter, if that
+ * is built and the PATH has no program of that name.  Any other value stands for itself. */
+const char *outside_resolved(const char *what);
+/* Whether the value of --engine is the path of a plug-in. */
+bool outside_names_plugin(const char *what);
+/* Finds, loads or starts one engine, and makes it the one in use.  NULL: *error says why not. */
+const sim_engine *outside_use(const char *what, sim_error *error);
+/* The same for the value of an option.  Returns an exit code, and has reported any problem. */
+int outside_use_option(const char *command, const char *option, const char *what);
+/* Makes known all that were given, option being the place of the first row; the last one is the
+ * engine of whatever names none.  CMD_OK, or how to end: something was wrong, and reported. */
+int outside_given(const char *command, const cmd_args *args, int option);
+/* After that: warns of each given engine on which none of these scenarios will run. */
+struct load_list;
+void outside_warn_of_unused(const struct load_list *list);
+/* Appends " --engine ./mine.so --engine native", or nothing. */
+void outside_put_given(const cmd_args *args, int option, sim_text *out);
+/* The engine that the trace was made with is the one in use now; false: it is not there, and
+ * that was reported. */
+bool outside_of_trace(const char *path, const trace_header *header);
+
+/* The part of outside_given() that reads --engine-log and --engine-timeout. */
+int outside_read_settings(const char *command, const cmd_args *args, int option);
+/* Uses this engine, and frees the name of the one before it.  So two builds can share a name. */
+void outside_switch(const sim_engine *engine);
+
+#endif

@@ -1,0 +1,800 @@
+// page.js - one page for two uses: to write a scenario and see it run, and to step through a run.
+//
+// Everything that is known about a run comes from trace_export_page() in C, either stored in the
+// page or made anew by the worker; here it is looked up and shown.  Texts of a scenario or a trace
+// become textContent; only the pictures are markup, and their texts were escaped where they were
+// drawn.  template.py puts the texts WORKER and WELCOME, the modules, editor.js and explorer.js
+// before this.
+
+const EVENTS_MAX = 50000; // a run that does not end by itself ends here; the catalogue's have 11,000
+const PATIENCE_MS = 10000; // after which the worker is ended
+const RUN_MS_MAX = 5000; // a run stops by itself before that, so that it can be shown
+const SLOW_MS = 100; // a run that takes longer waits until one stops typing,
+const PAUSE_MS = 250; // for so long
+// The commands of docs/tutorial/first_scenario.md; those that only describe come last.
+const TUTORIAL = 'cluster elect partition propose settle expect heal heartbeat converge scenario prepare section'.split(' ');
+const ROW = 20; // pixels, of the list of events
+
+const $ = id => document.getElementById(id);
+const make = (tag, css, text) => {
+    const x = document.createElement(tag);
+    if (css) x.className = css;
+    if (text !== undefined) x.textContent = text;
+    return x;
+};
+const plural = (n, noun) => `${n} ${noun}${n === 1 ? '' : 's'}`;
+
+// ---- texts that are packed: in the page, and in a link ------------------------------------------
+
+function bytesOf(text) {
+    const letters = atob(text);
+    const bytes = new Uint8Array(letters.length);
+    for (let i = 0; i < letters.length; i++) bytes[i] = letters.charCodeAt(i);
+    return bytes;
+}
+// As tools/wavetank/io/pack.c writes it.
+function bytesOfBase85(text) {
+    const view = new DataView(new ArrayBuffer(Math.ceil(text.length / 5) * 4));
+    for (let i = 0; i < text.length; i += 5) {
+        let bits = 0;
+        for (let k = i; k < i + 5; k++)
+            bits = bits * 85 + (k >= text.length ? 84 : text[k] === '~' ? 25 : text.charCodeAt(k) - 35);
+        view.setUint32((i / 5) * 4, bits);
+    }
+    return new Uint8Array(view.buffer, 0, Math.floor((text.length * 4) / 5));
+}
+const pipe = (bytes, through) => new Response(new Blob([bytes]).stream().pipeThrough(through));
+function unpack(id, decode) {
+    return pipe(decode($(id).textContent), new DecompressionStream('gzip'));
+}
+async function linkOf(text) {
+    const packed = await pipe(text, new CompressionStream('deflate-raw')).arrayBuffer();
+    const letters = btoa(Array.from(new Uint8Array(packed), b => String.fromCharCode(b)).join(''));
+    return '#s=' + letters.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
+}
+async function textOfLink(hash) {
+    const packed = bytesOf(hash.slice(3).replaceAll('-', '+').replaceAll('_', '/'));
+    return pipe(packed, new DecompressionStream('deflate-raw')).text();
+}
+
+// ---- the worker ---------------------------------------------------------------------------------
+
+let module = null;
+let worker;
+let busy = true;
+let waiting = null;
+let id = 0;
+let timer;
+let pausing;
+let started = 0; // when the run at hand began; 0: there is none
+let lasted = 0; // the last one, in ms
+let inWorker = null; // the stored run that the worker has read, if it has run nothing since
+let ranJob = null; // or else the job whose run the worker has
+let shownJob = null; // the job of the run that is shown
+let wantsReruns = false; // of the failed run that is shown
+let isRerunning = false;
+let words = new Map();
+let commands = []; // of the language
+
+const newWorker = () => new Worker(URL.createObjectURL(new Blob([WORKER], { type: 'text/javascript' })));
+function startWorker() {
+    worker = newWorker();
+    worker.onmessage = ({ data }) => {
+        if (data.help !== undefined) return showHelp(data.help);
+        clearTimeout(timer);
+        busy = false;
+        if (started && data.answer) lasted = performance.now() - started;
+        started = 0;
+        if (data.words) learn(data.words);
+        else if (data.trap) restart('crashed', data.trap);
+        else if (data.id === id && data.reply) showReply(data.reply);
+        else if (data.id === id && data.selected) takeSelection(data.selected);
+        else if (data.id === id && data.reruns) showReruns(data.reruns);
+        else if (data.id === id && data.drawn) showRedrawn(data.drawn.run);
+        else if (data.id === id) show(data.answer);
+        runNext();
+    };
+    busy = true;
+    started = 0;
+    inWorker = ranJob = null;
+    isRerunning = false;
+    worker.postMessage({ module });
+}
+function restartWorker() {
+    clearTimeout(timer);
+    worker.terminate();
+    startWorker();
+}
+function restart(result, why) {
+    if (selector.wishes.length && shownText === $('text').value) notify(`The selection cannot be drawn: ${why}`);
+    else if (!isRerunning) say(result, why, 'bad'); // the result that is shown stays true
+    selector.wishes = [];
+    restartWorker();
+}
+// A run that could not stop by itself is lost with its worker, so a shorter part of it runs again.
+function giveUp(job) {
+    if (job.text && job.eventsMax >= 100) waiting ??= { ...job, eventsMax: Math.floor(job.eventsMax / 20), isLate: true };
+    restart('stopped', `it takes more than ${PATIENCE_MS / 1000} seconds`);
+}
+const markOutdated = () => ($('outdated').hidden = !$('result').textContent);
+// After a key: at once, or when runs take long after a pause; what runs now is out of date then.
+function runSoon() {
+    markOutdated();
+    clearTimeout(pausing);
+    if (started) lasted = Math.max(lasted, performance.now() - started);
+    if (lasted < SLOW_MS) return run();
+    if (started) restartWorker();
+    waiting = null;
+    pausing = setTimeout(run, PAUSE_MS);
+}
+const bugsOf = text => [...(subject.bugs ?? []), ...hiddenBug(text)].join(' ');
+const coreRemark = () => /^(native|$)/.test(subject.engine ?? '') ? '' : `on the built-in Raft, not ${subject.engine}: `;
+function measure() {
+    const [own, text] = [newWorker(), $('text').value];
+    own.postMessage({ module });
+    showMeasures($('measures'), own, { text, bugs: bugsOf(text), overrides: subject.overrides?.join(' ') }, pictureStyle, coreRemark());
+}
+function run() {
+    if (!module) return;
+    markOutdated();
+    clearTimeout(pausing);
+    wantsReruns = false;
+    const text = $('text').value;
+    const seed = /^\s*(with\s+)?seed\s/m.test(text) ? '' : (subject.seed ?? '');
+    const bugs = bugsOf(text);
+    const stored = subject.events?.words.length ?? 0; // a longer one may be changed, too
+    const eventsMax = Math.max(EVENTS_MAX, 2 * stored);
+    const settings = { combination, overrides: subject.overrides?.join(' '), keepGoing: subject.keep_going };
+    waiting = { id: ++id, text, seed, bugs, ...settings, eventsMax, msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
+    runNext();
+}
+function runForWidth() {
+    linkedSelections = [...linkedSelections, ...selector.names().map(what => ({ what }))];
+    run();
+}
+// On a phone they are drawn for its width; elsewhere they grow and shrink with the window.
+const widthOfPictures = () =>
+    matchMedia('(max-width: 860px)').matches ? Math.max(400, Math.min(900, innerWidth - 8)) : 900;
+// The pictures of a stored run are drawn for a desk.
+function redrawStored() {
+    const width = widthOfPictures();
+    if (!module || !subject.trace || width === (subject.width ?? 900)) return;
+    subject.width = width;
+    waiting = { id, stored: subject.trace, combination, width };
+    runNext();
+}
+function showRedrawn(run) {
+    if (!run || shown !== subject) return;
+    redraw(run);
+}
+function redraw({ pictures, summary, plantuml, mermaid, reason, course, events: { moment } }) {
+    const again = [...selector.names().map(what => ({ what, stays: true })), ...selector.wishes];
+    const [before, wasFollowing, wasAtTop] = [at, following, !$('main').scrollTop];
+    Object.assign(shown, { pictures, summary, plantuml, mermaid, reason, course, events: { ...shown.events, moment } });
+    showReason(shown);
+    // showRun() puts the caret on the failed line, but the author may be typing by now.
+    const { selectionStart, selectionEnd, selectionDirection } = $('text');
+    showRun(shown, true);
+    if (document.activeElement === $('text')) $('text').setSelectionRange(selectionStart, selectionEnd, selectionDirection);
+    if (!wasFollowing) go(before);
+    if (wasAtTop && summary) $('main').scrollTop = 0;
+    selector.want(...again);
+}
+function runNext() {
+    if (busy) return;
+    waiting ??= nextSelection() ?? nextCommand() ?? nextReruns();
+    if (!waiting) return;
+    busy = true;
+    started = performance.now();
+    isRerunning = !!waiting.reruns;
+    if (!waiting.command && !waiting.select && !isRerunning) inWorker = null;
+    if (waiting.text !== undefined || waiting.stored) ranJob = waiting.stored ? null : waiting;
+    worker.postMessage(waiting);
+    timer = setTimeout(giveUp, PATIENCE_MS, waiting);
+    waiting = null;
+}
+function learn({ names, bugs, commands: rows }) {
+    if (commands.length) return; // a worker that took over
+    const css = { command: 'command', bug: 'bug' };
+    words = new Map(names.map(([kind, name]) => [name, css[kind] ?? 'word']));
+    for (const [, name] of rows) words.set(name, 'command');
+    knownBugs = bugs;
+    const describes = ([group]) => group === rows[0][0]; // a beginner looks for the others
+    const first = TUTORIAL.map(name => ['From the tutorial', ...rows.find(row => row[1] === name).slice(1)]);
+    const others = rows.filter(([, name]) => !TUTORIAL.includes(name));
+    commands = [...first, ...others.filter(row => !describes(row)), ...others.filter(describes)];
+    helped = null;
+    colour();
+    help();
+    if (waiting && !waiting.stored) run(); // now that it is known which bug is hidden
+}
+
+// ---- what is shown ------------------------------------------------------------------------------
+
+let documents = []; // { path, title, text }, and all that is known of its run when that is stored
+let subject = {}; // the one at hand
+let shown = null; // the run that the pictures show
+let shownText = ''; // the scenario of that run
+let linkedSelections = []; // of the address; they wait for the run
+let marks = new Map(); // of lines: what stands behind them
+let combination = ''; // of the `with` lines; '': the first that fails
+
+// `linked` has what a link adds: the combination, and the selections.
+function open(chosen, linked = new URLSearchParams()) {
+    subject = chosen;
+    linkedSelections = wishesOfLink(linked);
+    combination = linked.get('with') ?? /@([^@/]*?)(\.scenario)?$/.exec(subject.path ?? '')?.[1] ?? '';
+    $('text').value = subject.text;
+    $('text').readOnly = !module;
+    marks = new Map();
+    id++; // an answer that is on its way belongs to the previous scenario
+    withheld = playFrom = null;
+    wantsReruns = false;
+    typingLine = 0;
+    earlierTexts = [];
+    typedCommands = [];
+    session++;
+    waiting = null;
+    say('', 'running…', '');
+    clearRun();
+    findGap();
+    showGoal(false);
+    for (const name of ['reported', 'combination', 'reason', 'harm', 'changes', 'command', 'reply']) $(name).hidden = true;
+    $('moves').hidden = !module || !subject.text;
+    $('plant').hidden = $('measure').hidden = $('moves').hidden || !!gap;
+    const start = gap ? gap.before.length : 0;
+    $('text').setSelectionRange(start, start);
+    lineAtHand = caret().line;
+    nameShown();
+    colour();
+    chooseTab(subject.text ? 'scenario' : 'events');
+    $('tab_scenario').hidden = !subject.text;
+    $('main').scrollTop = $('edit').scrollTop = 0;
+    if (subject.events) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value });
+    else run();
+    if (subject.events) redrawStored();
+    runNext();
+    help();
+}
+function say(result, why, css) {
+    $('outdated').hidden = true;
+    $('result').textContent = result;
+    $('result').className = css;
+    $('why').textContent = why;
+    $('status').title = why;
+}
+// What the command line says by `wavetank help` stands below the scenario here.
+const hintHere = hint => hint.replace(/'wavetank help \w+' lists/, 'the help below lists');
+function markEffects(run, effects) {
+    for (const line of heldLines(run)) if (!marks.has(line)) mark(line, { css: 'good', text: '✓' });
+    for (const [line, kind, text] of effects ?? []) mark(line, { css: 'effect ' + kind, text });
+}
+function show(answer) {
+    const { mistakes, run, unmet, beginning } = answer;
+    const errors = mistakes.filter(m => !m.warning);
+    withheld = typingLine === caret().line && errors.some(m => m.line === typingLine) ? answer : null;
+    if (withheld) return say('', 'typing…', '');
+    if (run) [shownText, shownJob] = [answer.text, ranJob];
+    if (run) $('command').hidden = run === subject && !(module && subject.trace);
+    $('reply').hidden = true;
+    showReason(run);
+    $('harm').hidden = !run?.harm;
+    $('harm_heading').textContent = run?.evidence === 'rule' ? 'The risk:' : 'The harm:';
+    $('harm_text').textContent = run?.harm ?? '';
+    $('changes').hidden = true;
+    wantsReruns = run?.result === 'failed' && !gap && (run !== subject || !!subject.trace);
+    marks = new Map();
+    for (const m of mistakes)
+        mark(m.line, {
+            ...m,
+            css: m.warning ? 'warn' : 'bad',
+            text: m.text + (m.hint ? ' — ' + hintHere(m.hint) : ''),
+        });
+    $('pictures').classList.toggle('old', !run);
+    if (run) {
+        const [, line, why] = /^line (\d+): ([^]*)/.exec(run.why) ?? [];
+        if (line) marks.set(+line, [{ css: 'bad', text: why }]);
+        if (unmet) marks.set(unmet.line, [{ css: 'goal', text: 'goal: ' + unmet.why }]);
+    }
+    if (run ?? beginning) markEffects(run ?? beginning, (beginning ?? answer).effects);
+    if (errors.length)
+        say(
+            'mistakes',
+            `${plural(errors.length, 'mistake')}: line ${errors[0].line}: ${errors[0].text}`,
+            'bad',
+        );
+    else if (unmet) say('not solved yet', unmet.why, 'goal');
+    else sayResult(run, answer.isLate);
+    showGoal(run?.result === 'passed' && !unmet);
+    showCombinations(answer);
+    if (run && run !== subject) $('why').prepend(coreRemark());
+    $('report').textContent = answer.report ?? '';
+    $('reported').hidden = !answer.report;
+    if (answer.report && run?.result === 'passed') $('reported').open = true; // the output of `show`
+    colour();
+    if (run) showRun(run, !shown);
+    if (run) selector.want(...linkedSelections.splice(0));
+    if (run && playFrom !== null) playAction();
+    playFrom = null;
+    const start = typed;
+    typed = 0;
+    requestAnimationFrame(() =>
+        setTimeout(() => {
+            // when it is on the screen
+            performance.mark('shown');
+            if (start) performance.measure('from key to picture', { start });
+        }),
+    );
+}
+function showReason(run) {
+    $('reason').hidden = !run?.reason;
+    [$('reason_heading').textContent, $('reason_text').textContent] = run?.reason ?? ['', ''];
+    $('reason').className = run?.reason?.[2] ?? '';
+}
+// The stored run, if it is shown and the worker has to read it first.
+function storedForWorker() {
+    const stored = shown === subject && inWorker !== subject ? subject.trace : undefined;
+    if (stored) inWorker = subject;
+    return stored;
+}
+function askForSelection() {
+    if (busy && isRerunning) {
+        restartWorker(); // reruns take seconds, and can begin again afterwards
+        wantsReruns = true;
+    }
+    runNext();
+}
+function nextSelection() {
+    if (!selector.wishes.length) return null;
+    const job = { id, select: selector.wishes[0].what, stored: storedForWorker(), combination, width: widthOfPictures() };
+    if (shown === subject || ranJob === shownJob) return job;
+    ranJob = shownJob; // the worker has lost this run, and repeats it up to the same event
+    const eventsMax = shown.result === 'cut short' ? shown.events.words.length : shownJob.eventsMax;
+    return { ...job, again: { ...shownJob, eventsMax, msMax: Infinity } };
+}
+function takeSelection(answer) {
+    if (answer.isUnread) inWorker = null;
+    selector.take(answer);
+}
+function nextReruns() {
+    if (!wantsReruns) return null;
+    wantsReruns = false;
+    return { id, reruns: true, stored: storedForWorker(), combination };
+}
+function showReruns({ changes = [], report, isUnread }) {
+    if (isUnread) inWorker = null;
+    $('changes_text').textContent = changes.join('\n');
+    $('changes').hidden = !changes.length;
+    if (report) $('report').textContent = report;
+    const moment = moments[at - 1];
+    const showsSummary = shown.summary && !selector.excerpt && !$('main').scrollTop;
+    if (changes.length && moment && !showsSummary) reveal(moment); // the pictures have less room now
+}
+function showCombinations(answer) {
+    const results = new Map((answer.combinations ?? []).map((name, i) => [name, answer.results[i] || 'unfinished']));
+    const names = [...results.keys()];
+    const count = (...wanted) => [...results.values()].filter(result => wanted.includes(result)).length;
+    const others = ['unfinished', 'not applicable'];
+    const failed = names.length - count('passed', ...others);
+    const total = [failed ? `${failed} of ${names.length} failed` : `${count('passed')} of ${names.length} passed`,
+        ...others.filter(result => count(result)).map(result => `${count(result)} ${result}`)].join(', ');
+    const select = $('combination');
+    select.hidden = names.length < 2;
+    select.replaceChildren(new Option(total, ''), ...names.map(name => new Option(`${name}: ${results.get(name)}`, name)));
+    select.value = names.includes(combination) ? combination : '';
+    select.onchange = () => {
+        combination = select.value;
+        run();
+    };
+    if (!select.hidden && !select.value) $('why').prepend(`${answer.combination}: `);
+}
+// Lines of which an expectation held.
+const heldLines = ({ events }) => new Set(events.line.filter((_, i) => events.weight[i] === HELD));
+function sayResult(run, isLate) {
+    const { result, why, events } = run;
+    const held = run.expectations;
+    const counted =
+        (held ? plural(held, 'expectation') + ' ✓, ' : '') + plural(events.words.length, 'event');
+    const all = `${events.words.length.toLocaleString('en')} events`;
+    const [violation] = run.traffic.find(row => row[1] === 'violation') ?? [];
+    const acts = run.traffic.filter(row => row[1] === 'command').map(row => row[0]);
+    const line = events.line[acts.findLast(seq => seq < violation) - 1];
+    const goesOn = line && acts.some(seq => seq > violation);
+    const unchecked = goesOn ? `; invariants were not checked after the violation in line ${line}` : '';
+    if (result === 'passed' && violation && !gap) say('violation reproduced', counted + unchecked, 'warn');
+    else if (result === 'passed') say(gap ? 'solved' : 'passed', counted, 'good');
+    else if (result === 'cut short' && isLate) say('stopped', `it takes too long for the page; its first ${all} are shown`, 'bad');
+    else if (result === 'cut short') say('stopped', `it did not end within ${all}, which are shown`, 'bad');
+    else if (!result) say('recorded', counted, 'good');
+    else if (gap && result === 'failed') say('not solved yet', why, 'warn');
+    else say(result === 'error' ? 'no progress' : result, why, 'bad');
+}
+function mark(line, m) {
+    marks.set(line, [...(marks.get(line) ?? []), m]);
+}
+
+// ---- the debugger's commands --------------------------------------------------------------------
+
+let typedCommands = []; // each waits for the one before it, which may move to another event
+let session = 0; // counts the scenarios that were opened: each begins without breakpoints
+
+function focusCommand() {
+    if (!$('command').hidden) $('command').focus();
+    else if (shown) notify('This page has no debugger for this run. Use wavetank replay --step.');
+}
+function runCommand(command) {
+    if (shown !== subject && !canAct()) return;
+    following = false;
+    typedCommands.push(command);
+    runNext();
+}
+function nextCommand() {
+    if (shownText !== $('text').value) typedCommands = [];
+    if (!typedCommands.length) return null;
+    return { id, command: typedCommands.shift(), seq: at, session, stored: storedForWorker(), combination };
+}
+function showReply({ text, seq, focus, isUnread }) {
+    const lines = text.trimEnd().replace(/^ {2}= 'wavetank (help \w+)'/gm, '  = :$1').split(/(?<=\n)/);
+    const reply = $('reply');
+    reply.replaceChildren(...lines.map(line => make('span', '', line)));
+    reply.hidden = !text;
+    const wanted = reply.children[focus - 1];
+    reply.scrollTop = wanted ? wanted.offsetTop + wanted.offsetHeight - reply.clientHeight + 6 : 0;
+    if (isUnread) inWorker = null;
+    if (seq !== at) go(seq, true);
+}
+
+// ---- actions: the ring and the menus ------------------------------------------------------------
+
+let playFrom = null; // the last event before the action whose run is awaited
+let noticeTimer;
+const showMenu = (anchor, menu) => openMenu($('menu'), anchor.getBoundingClientRect(), menu);
+
+function notify(text) {
+    $('notice').textContent = text;
+    clearTimeout(noticeTimer);
+    noticeTimer = setTimeout(() => ($('notice').textContent = ''), 2500);
+}
+// New lines go to the end of the scenario or of the gap, or before a line that stops the run.
+function stage() {
+    const text = $('text').value;
+    const lines = shown.events.line;
+    const isEditable = line => !gap || (line >= gap.before.split('\n').length && line <= goalLine());
+    const before = line => (traffic.commands.find(seq => lines[seq - 1] === line) ?? lines.length + 1) - 1;
+    const end = (gap ? text.slice(0, -gap.behind.length) : text).trimEnd().split('\n').length + 1;
+    const stop = traffic.violation ? lines[failureBehind(0) - 1] : +/^line (\d+)/.exec(shown.why)?.[1];
+    const line = stop < end && isEditable(stop) ? stop : end;
+    const at = before(line === end ? lines.find(later => later >= end) : line);
+    const write = (added, where) => {
+        playFrom = where === line ? at : before(where);
+        replaceText(insertLines(text, where, added));
+        notify(`Line ${where}: ${added.replaceAll('\n', '; ')}`);
+    };
+    return { text, line, at, lines, servers: serversAt(at), traffic, isEditable, write, go };
+}
+function playAction() {
+    const to = shown.result === 'passed' && !traffic.violation ? stage().at : at;
+    if (matchMedia('(prefers-reduced-motion: reduce)').matches) go(to);
+    else play(playFrom, to, 12);
+}
+// Says why if the answer is no.
+function canAct() {
+    if ($('moves').hidden) notify('This is a stored run. It cannot be changed here.');
+    else if (!shown || shownText !== $('text').value) notify('The scenario has a mistake, or is still running.');
+    else return true;
+    return false;
+}
+function offerActions(element) {
+    if (!element || !canAct()) return;
+    const { part } = element.dataset;
+    const anchor = element.getBoundingClientRect();
+    const now = stage();
+    const menu = menuOf(now, part);
+    stopPlaying();
+    if (!part.startsWith('message')) go(now.at);
+    if (shown.result !== 'passed' || traffic.violation) menu.note ||= `The action goes before line ${now.line}.`;
+    focusPart($('ring'), part); // the dialog returns the focus there
+    openMenu($('menu'), anchor, menu);
+}
+function offerBugs() {
+    const text = $('text').value;
+    const items = knownBugs.map(([label, summary]) => ({
+        label,
+        hint: bugLine(label).test(text) ? '✓ planted; choose it again to remove it' : summary,
+        act: () => replaceText(toggleBug(text, label)),
+    }));
+    showMenu($('plant'), { title: 'Plant a bug', items });
+}
+function offerClusters() {
+    const start = async size => {
+        await leave(-1);
+        open({ text: `scenario "My scenario"\ncluster ${size}\n` });
+        keep();
+    };
+    const items = [3, 4, 5, 7].map(size => ({ label: `${size} nodes`, act: () => start(size) }));
+    showMenu($('new'), { title: 'New scenario', items });
+}
+function offerExports() {
+    if (!shown) return notify('There is no run to export.');
+    const name = shown.title.toLowerCase().match(/[\p{L}\d]+/gu)?.slice(0, 8).join('_') ?? 'run';
+    const { excerpt } = selector;
+    const drawn = excerpt ?? shown;
+    const section = traffic.sectionAt(at) in drawn.mermaid ? traffic.sectionAt(at) : Object.keys(drawn.mermaid)[0];
+    const pictures = { diagram: drawn.figures ?? drawn.pictures, timeline: shown.timeline }[view];
+    const svg = () => (pictures ? stackPictures(pictures, pictureStyle + styleOfRequest()) : standalone($(view)));
+    const copy = async (text, ending) => {
+        try {
+            await navigator.clipboard.writeText(text);
+            notify('Copied');
+        } catch {
+            download(`${name}_${section}.${ending}`, text);
+            notify('The clipboard is not available, so the diagram was downloaded.');
+        }
+    };
+    const copying = (format, text, ending) =>
+        text && { label: `Copy as ${format}`, hint: `section ${section}, ${excerpt?.name ?? 'at the slider'}`, act: () => copy(text, ending) };
+    const text = $('text').value;
+    const items = [
+        { label: 'Download as SVG', hint: (view === 'diagram' && excerpt?.name) || `the ${view}`, act: () => download(`${name}.svg`, svg()) },
+        shown.summary && {
+            label: 'Download the summary',
+            hint: 'the whole run, as SVG',
+            act: () => download(`${name}_summary.svg`, stackPictures(shown.summary, pictureStyle)),
+        },
+        copying('PlantUML', drawn.plantuml[section], 'puml'),
+        copying('Mermaid', drawn.mermaid[section], 'mmd'),
+        text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, text) },
+    ];
+    showMenu($('export'), { title: 'Export', items: items.filter(Boolean) });
+}
+
+// ---- keys and clicks ----------------------------------------------------------------------------
+
+function step(by, wanted = () => true) {
+    const here = placeOf(listed, seq => seq, at);
+    const isListed = listed[here] === at;
+    for (let i = here + (by > 0 || isListed ? by : 0); i >= 0 && i < listed.length; i += by)
+        if (wanted(shown.events.weight[listed[i] - 1])) return go(listed[i]);
+}
+function goToFault() {
+    const seq = faultOrFailure(at);
+    if (selector.excerpt && !moments[seq - 1]) selector.clear();
+    go(seq, true);
+}
+const isChange = weight => weight === CHANGE || weight === FAILURE;
+const keys = {
+    ArrowRight: () => step(1),
+    ArrowDown: () => step(1),
+    ArrowLeft: () => step(-1),
+    ArrowUp: () => step(-1),
+    Home: () => go(1, true),
+    End: () => go(shown.events.words.length, true),
+    j: () => stepRow(1),
+    k: () => stepRow(-1),
+    ']': () => stepRow(1),
+    '[': () => stepRow(-1),
+    n: () => step(1, isChange),
+    p: () => step(-1, isChange),
+    c: () => shown.events.cause[at - 1] && go(shown.events.cause[at - 1], true),
+    b: () => back.length && go(back.pop()),
+    f: () => failureBehind(at) && goToFault(),
+    F: () => failureBehind(at) && go(failureBehind(at), true),
+    0: () => only !== null && filter(only),
+    ' ': togglePlaying,
+    o: () => selector.stepOutage(1, shown.events.at_us[at - 1]),
+    O: () => selector.stepOutage(-1, shown.events.at_us[at - 1]),
+    q: () => selector.stepRequest(1, at),
+    Q: () => selector.stepRequest(-1, at),
+    m: () => selector.markInterval(at),
+    w: () => selector.clear(),
+    ShiftArrowRight: () => stepTime(1),
+    ShiftArrowLeft: () => stepTime(-1),
+};
+function enter(tab, name) {
+    chooseTab(tab);
+    if (name === 'ring') focusPart($('ring'), 'server 0');
+    else $(name).focus();
+}
+// These work without events.
+const pageKeys = {
+    '?': () => $('keys').showModal(),
+    d: () => enter('diagram', 'main'),
+    r: () => enter('ring', 'ring'),
+    l: () => enter('logs', 'main'),
+    v: () => enter('events', 'list'),
+    e: () => enter('scenario', 'text'),
+    E: () => panels.left.toggle(),
+    H: () => panels.help.toggle(),
+    T: () => panels.nodes.toggle(),
+    u: undo,
+    ':': focusCommand,
+};
+function press(key) {
+    if (pageKeys[key]) pageKeys[key]();
+    else if (!shown?.events.words.length) return false;
+    else if (keys[key]) keys[key]();
+    else if (/^[1-9]$/.test(key) && shown.nodes[key - 1]) filter(shown.nodes[key - 1]);
+    else return false;
+    return true;
+}
+let browsing = false; // arrows move through the closed list of scenarios, which keeps the focus
+function keyDown(e) {
+    const { target, key } = e;
+    if (e.ctrlKey || e.metaKey || e.altKey || document.querySelector('dialog[open]')) return;
+    if (target === $('text') || target === $('command')) {
+        if (key === 'Escape') $('main').focus();
+        if (key === 'Escape' && target === $('command')) $('reply').hidden = true;
+    } else if (target.tagName === 'SELECT' && key !== '?') {
+        browsing = /^(Arrow|Page|Home|End)/.test(key);
+        if (module && /^\S$/.test(key)) enter('scenario', 'text'); // a letter would choose another scenario
+    } else if (target.role === 'tab' && /^Arrow(Left|Right)$/.test(key)) {
+        const tabs = [...target.parentNode.children].filter(tab => !tab.hidden);
+        const other = tabs.at((tabs.indexOf(target) + (key === 'ArrowLeft' ? -1 : 1)) % tabs.length);
+        other.click();
+        other.focus();
+    } else if (target.dataset.part && (key === 'Enter' || key === ' ')) {
+        e.preventDefault();
+        offerActions(target);
+    } else {
+        const isNative = key === ' ' ? target.matches('button, summary') : target === $('slider') && key.length > 1;
+        const movesInTime = e.shiftKey && shown?.course && keys['Shift' + key];
+        if (!isNative && press(movesInTime ? 'Shift' + key : key)) e.preventDefault();
+    }
+}
+function listen() {
+    $('text').addEventListener('input', startTyping);
+    $('text').addEventListener('blur', stopTyping);
+    document.addEventListener('selectionchange', () => document.activeElement === $('text') && followCaret());
+    document.addEventListener('keydown', keyDown);
+    $('ring').onpointerdown = stopPlaying; // a redrawing before the release would lose the click
+    $('ring').onclick = e => offerActions(e.target.closest('[data-part]'));
+    for (const button of document.querySelectorAll('[data-write]'))
+        button.onclick = () => {
+            if (!canAct()) return;
+            const { write, line } = stage();
+            write(button.dataset.write, line);
+        };
+    $('undo').onclick = undo;
+    attachCommandLine($('command'), runCommand);
+    $('new').onclick = offerClusters;
+    $('measure').onclick = measure;
+    $('plant').onclick = offerBugs;
+    $('export').onclick = offerExports;
+    $('show_keys').onclick = pageKeys['?'];
+    $('keys').onclick = () => $('keys').close();
+    for (const button of document.querySelectorAll('[data-key]'))
+        button.onclick = () => press(button.dataset.key);
+    for (const tab of document.querySelectorAll('[role=tab]')) tab.onclick = () => chooseTab(tab.id.slice(4));
+    $('slider').oninput = () => go(+$('slider').value);
+    $('list').addEventListener('scroll', () => showList());
+    $('main').addEventListener('scroll', followView);
+    $('pictures').addEventListener('scroll', () => shown && showNames());
+    addEventListener('scroll', mountVisible);
+    new ResizeObserver(() => {
+        mountVisible();
+        if (shown) showNames();
+    }).observe($('main'));
+    let width = widthOfPictures();
+    addEventListener('resize', () => {
+        if (width !== (width = widthOfPictures())) (shown === subject ? redrawStored : runForWidth)();
+        followView();
+        showList();
+    });
+    $('view_diagram').onclick = e => {
+        const line = +e.target.closest('g[data-line]')?.dataset.line;
+        const g = e.target.closest('g[data-seq]');
+        if (g) go(+g.dataset.seq, true);
+        if (g) selector.offerRequest(+(g.dataset.from ?? g.dataset.seq));
+        const at = line || (g && shown.events.line[g.dataset.seq - 1]);
+        if (at) putCaret(at);
+    };
+    $('documents').onpointerdown = () => (browsing = false);
+    $('documents').onchange = () => choose(+$('documents').value, !browsing);
+    $('share').onclick = async () => {
+        await keep(true);
+        try {
+            await navigator.clipboard.writeText(location.href);
+            $('share').textContent = 'Copied';
+        } catch {
+            // not allowed here
+            $('share').textContent = 'See the address bar';
+        }
+        setTimeout(() => ($('share').textContent = 'Copy link'), 2500);
+    };
+    addEventListener('popstate', openAddress);
+}
+
+// ---- the address: which scenario, or as a link what one has written -----------------------------
+
+// A reload keeps what was written, and from another scenario the browser's way back leads to it.
+let keeping;
+function keepSoon() {
+    clearTimeout(keeping);
+    keeping = setTimeout(keep, 250);
+}
+// A stored run is named, and not copied, if its scenario would give another run or none.
+async function keep(isShared = false) {
+    clearTimeout(keeping);
+    nameShown();
+    const written = subject;
+    const isStored = isShared && shown === subject && (!module || !subject.text || !!coreRemark());
+    const run = isStored ? `#run=${documents.indexOf(subject)}` : await linkOf($('text').value);
+    const more = isShared ? [combination && `with=${encodeURIComponent(combination)}`, ...selector.names()] : [];
+    if (written === subject) history.replaceState(history.state ?? 0, '', [run, ...more].filter(Boolean).join('&'));
+}
+async function leave(next) {
+    if ($('text').value !== subject.text) await keep();
+    history.pushState(next, '', location.pathname + location.search);
+}
+async function choose(next, focus) {
+    await leave(next);
+    open(documents[next]);
+    // On a touch screen the focus would bring up a keyboard that hides the goal.
+    if (gap && focus && !matchMedia('(pointer: coarse)').matches) $('text').focus({ preventScroll: true });
+}
+async function openAddress() {
+    const isNew = history.state < 0 && location.hash; // it inherits no seed and no bugs
+    const stored = isNew ? { text: '' } : (documents[history.state] ?? documents[0]);
+    const linked = new URLSearchParams(location.hash.slice(1));
+    if (!location.hash.startsWith('#s=') || !module) return open(documents[linked.get('run')] ?? stored, linked);
+    const text = await textOfLink(location.hash.split('&')[0]).catch(() => BROKEN_LINK);
+    open({ text, seed: stored.seed, bugs: stored.bugs, overrides: stored.overrides, keep_going: stored.keep_going, engine: stored.engine }, linked);
+}
+const BROKEN_LINK = '# A part of this link is missing. Ask for it again, or choose a scenario above.\n';
+
+// ---- light and dark -----------------------------------------------------------------------------
+
+const sheet = new CSSStyleSheet();
+let pictureStyle = '';
+const darkWanted = matchMedia('(prefers-color-scheme: dark)');
+function theme(styles, name) {
+    document.documentElement.dataset.theme = name;
+    pictureStyle = styles[name];
+    sheet.replaceSync(pictureStyle);
+}
+
+// The list on top shows what is open: one of its own, or what was made of it.
+function nameShown() {
+    const text = $('text').value;
+    let at = text === subject.text ? documents.indexOf(subject) : -1;
+    if (at < 0 && text) at = documents.findIndex(d => d.text === text);
+    const [, title] = /^\s*scenario\s+"([^"\n]+)/m.exec(text) ?? [];
+    $('own').textContent = (title ?? 'Your scenario') + ' (edited)';
+    $('documents').value = at < 0 ? '' : at;
+}
+function fillDocuments() {
+    const groups = new Map();
+    documents.forEach(({ path, title }, i) => {
+        const [group] = path.includes('/') ? path.split('/') : [''];
+        const option = make('option', '', title || path);
+        option.value = i;
+        if (!groups.has(group)) {
+            const to = group ? make('optgroup') : $('documents');
+            if (group) to.label = group.replaceAll('_', ' ');
+            groups.set(group, to);
+            if (group) $('documents').append(to);
+        }
+        groups.get(group).append(option);
+    });
+}
+
+(async () => {
+    const compiled = $('wasm').textContent && unpack('wasm', bytesOfBase85).arrayBuffer().then(WebAssembly.compile);
+    const data = await unpack('data', bytesOf).json();
+    document.adoptedStyleSheets = [sheet];
+    theme(data.styles, darkWanted.matches ? 'dark' : 'light');
+    darkWanted.onchange = () => theme(data.styles, darkWanted.matches ? 'dark' : 'light');
+    $('theme').onclick = () =>
+        theme(data.styles, document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark');
+    documents = data.documents;
+    if (compiled) {
+        if (data.catalogue) documents.unshift({ path: '', title: 'A first look', text: WELCOME });
+        module = await compiled;
+        startWorker();
+    }
+    $('share').hidden = !module && !documents.some(run => run.course);
+    fillDocuments();
+    listen();
+    chooseTab(view);
+    await openAddress();
+})().catch(problem => say('cannot start', `this browser lacks a feature that the playground needs: ${problem}`, 'bad'));

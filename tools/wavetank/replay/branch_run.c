@@ -1,0 +1,154 @@
+/* branch_run.c - runs scenarios for the debugger, without printing (see branch_run.h). */
+#include "tools/wavetank/replay/branch_run.h"
+#include "sim/builds.h"
+#include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/load/load.h"
+#include "tools/wavetank/replay/compare.h"
+#include "traces/judge.h"
+
+#include <string.h>
+
+void branch_describe_mistake(const scenario_diagnostic *mistake, sim_text *out)
+{
+    sim_text_format(out, "%s\n", mistake->text);
+    if (mistake->source && mistake->caret)
+        sim_text_format(out, "  %s\n  %*s\n", mistake->source, (int)mistake->caret, "^");
+    if (mistake->hint)
+        sim_text_format(out, "  = %s\n", mistake->hint);
+}
+
+static bool run_parsed(branch_run *out, scenario_diagnostics *mistakes, sim_text *error)
+{
+    out->options.record = TRACE_TYPED;
+    out->options.stop = &cmd_interrupted;
+    if (!mistakes->errors &&
+        run_scenario(out->scenario, &out->options, mistakes, &out->result) &&
+        out->result.outcome.result != SCENARIO_STOPPED)
+        return true;
+    if (error && mistakes->errors)
+        branch_describe_mistake(&mistakes->at[0], error);
+    branch_run_free(out);
+    return false;
+}
+
+bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
+                     bool is_head, branch_run *out, sim_text *error)
+{
+    scenario_diagnostics mistakes = {0};
+    *out = (branch_run){.options = {.awaited = awaited,
+                                    .over = {.keep_going = parent->options.over.keep_going,
+                                             .is_head = is_head}}};
+    out->scenario = scenario_parse(parent->result.trace->header.scenario, text, strlen(text),
+                                   NULL, &(scenario_features){0}, &mistakes);
+    const bool has_run = run_parsed(out, &mistakes, error);
+    scenario_diagnostics_free(&mistakes);
+    return has_run;
+}
+
+static bool use_engine(const trace_header *header, sim_text *error)
+{
+    if (header->against && !sim_builds_of(sim_engine_used())) {
+        sim_text_format(error,
+                        "this needs the trace's builds '%s' and '%s'\n  = give them with "
+                        "--engine and --against\n",
+                        header->engine, header->against);
+        return false;
+    }
+    sim_text name =
+        sim_text_formatted("%.*s", (int)strcspn(header->engine, " "), header->engine);
+    const sim_engine *engine = sim_engine_find(name.at);
+    sim_text_free(&name);
+    if (engine && sim_engine_use(engine))
+        return true;
+    sim_text_format(error, "this needs the trace's engine '%s'\n  = give it with --engine\n",
+                    header->engine);
+    return false;
+}
+
+const char *branch_run_missed_violation(const trace *stored)
+{
+    trace_judgement today;
+    if (!(sim_old_behaviors_of(stored->header.program) >> SIM_OLD_MISSES_VIOLATIONS & 1) ||
+        trace_judge(stored, &today))
+        return NULL;
+    const bool is_stored =
+        stored->violated && strcmp(stored->violated, today.found.invariant) == 0;
+    return is_stored ? NULL : today.found.invariant;
+}
+
+scenario_overrides branch_run_overrides(const trace *stored)
+{
+    const trace_header *header = &stored->header;
+    sim_old_behaviors behaviors = sim_old_behaviors_of(header->program);
+    if (!branch_run_missed_violation(stored))
+        behaviors &= ~(1U << SIM_OLD_MISSES_VIOLATIONS);
+    return (scenario_overrides){.seed = &header->seed,
+                                .bugs = header->bugs,
+                                .bugs_n = header->bugs_n,
+                                .options = header->overrides,
+                                .options_n = header->overrides_n,
+                                .keep_going = header->keep_going,
+                                .old_behaviors = behaviors};
+}
+
+bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
+{
+    const trace_header *header = &stored->header;
+    if (trace_is_recording(stored)) {
+        sim_text_put(error,
+                     "this needs the trace's scenario, and a recording has no scenario\n");
+        return false;
+    }
+    if (!use_engine(header, error))
+        return false;
+    load parsed;
+    load_from_header(&parsed, header);
+    *out =
+        (branch_run){.scenario = parsed.scenario, .options.over = branch_run_overrides(stored)};
+    parsed.scenario = NULL;
+    if (strcmp(header->program, TRACE_PROGRAM_VERSION) != 0)
+        out->options.awaited = stored->violated;
+    const bool valid = !parsed.diags.errors;
+    if (!valid) {
+        sim_text_put(error, "the trace's scenario cannot be run: ");
+        branch_describe_mistake(&parsed.diags.at[0], error);
+        branch_run_free(out);
+    }
+    load_free(&parsed);
+    return valid;
+}
+
+bool branch_run_again(const trace *stored, branch_run *out, sim_text *error)
+{
+    scenario_diagnostics mistakes = {0};
+    sim_text difference = {0};
+    const bool same = branch_run_prepare(stored, out, error) &&
+                      run_parsed(out, &mistakes, error) &&
+                      compare_traces(&(compare_side){"the trace", stored},
+                                     &(compare_side){"this run", out->result.trace}, true,
+                                     false, &difference);
+    if (difference.len) {
+        sim_text_format(error, "the rerun diverges: %s", difference.at);
+        branch_run_free(out);
+    }
+    sim_text_free(&difference);
+    scenario_diagnostics_free(&mistakes);
+    return same;
+}
+
+sim *branch_run_cluster(const branch_run *source)
+{
+    scenario_diagnostics mistakes = {0};
+    sim *cluster = scenario_cluster(source->scenario, &source->options.over, &mistakes);
+    scenario_diagnostics_free(&mistakes);
+    if (cluster)
+        sim_violation_await(cluster, source->options.awaited);
+    return cluster;
+}
+
+void branch_run_free(branch_run *source)
+{
+    run_free(&source->result);
+    scenario_free(source->scenario);
+    *source = (branch_run){0};
+}

@@ -1,0 +1,33 @@
+/* sampled_state.h - values that a trace does not contain, sampled during a rerun. */
+#ifndef TOOLS_REPLAY_SAMPLED_STATE_H
+#define TOOLS_REPLAY_SAMPLED_STATE_H
+#include "tools/wavetank/replay/branches.h"
+
+typedef enum sample_kind {
+    SAMPLE_APP,      /* text: what the application shows */
+    SAMPLE_SESSIONS, /* number */
+    SAMPLE_MATCH,    /* number: a leader's match index for a peer */
+    /* number: when a timer is due, in virtual time; SIM_US_MAX: it is not armed.  The "peer" is
+     * the sim_timer. */
+    SAMPLE_DEADLINE,
+    SAMPLE_KINDS
+} sample_kind;
+#define SAMPLE_UNKNOWN                                                                         \
+    (SIM_US_MAX - 1) /* the deadline of an engine that keeps its own timers */
+
+typedef struct sample {
+    uint64_t seq; /* valid from this event on */
+    const char *text;
+    uint64_t number;
+} sample;
+
+typedef struct sampled_state sampled_state;
+
+/* Reruns the current trace. NULL if that fails; error then explains it. */
+sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error);
+/* The value after event seq.  peer is 0 for the kinds that have none. */
+sample sampled_state_at(sampled_state *state, sim_id node, sim_id peer, uint64_t seq);
+/* NULL is fine. */
+void sampled_state_free(sampled_state *state);
+
+#endif

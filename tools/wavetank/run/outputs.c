@@ -1,0 +1,555 @@
+/* outputs.c - what can be made of a trace, a row each, and how it gets to its place. */
+#include "tools/wavetank/run/outputs.h"
+#include "sim/base/compare.h"
+#include "tools/wavetank/io/plantuml.h"
+#include "tools/wavetank/io/png.h"
+#include "tools/wavetank/cli/ticker.h"
+#include "tools/wavetank/page/page.h"
+#include "traces/export/summary_text.h"
+#include "traces/text/cells.h"
+#include <dirent.h>
+#include <string.h>
+
+enum { PATHS_SHOWN = 24 };
+
+/* ---- what there is ---------------------------------------------------------------------- */
+
+const outputs_export outputs_metadata = {"metadata", ".json", FILE_METADATA,
+                                         .whole = trace_export_metadata, .typed = true},
+                     outputs_svg = {"svg",         ".svg",
+                                    FILE_SVG,      .draw = trace_export_pictures,
+                                    .typed = true},
+                     outputs_logs = {"logs",        ".svg",
+                                     FILE_SVG,      .draw = trace_export_logs,
+                                     .paged = true, .typed = true},
+                     outputs_timeline = {"timeline",    ".svg",
+                                         FILE_SVG,      .draw = trace_export_timeline,
+                                         .paged = true, .typed = true},
+                     outputs_plantuml = {"plantuml",    ".puml",
+                                         FILE_PLANTUML, .draw = trace_export_plantuml_with,
+                                         .typed = true};
+static const outputs_export
+    png = {"png", ".png", FILE_PNG, .convert = png_draw, .from = &outputs_svg},
+    html = {"html",        ".html",         FILE_PAGE, .whole = page_of_trace,
+            .typed = true},
+    csv = {"csv", ".csv", FILE_CSV, .whole = trace_export_csv, .typed = true},
+    digest_csv = {"digest_csv", ".csv", FILE_DIGEST_CSV, .whole = trace_export_digest_csv,
+                  .typed = true},
+    plantuml_svg = {"plantuml", ".svg", FILE_PLANTUML_SVG, .convert = plantuml_draw,
+                    .from = &outputs_plantuml},
+    mermaid = {"mermaid",     ".mmd",          FILE_MERMAID, .draw = trace_export_mermaid_with,
+               .typed = true},
+    shiviz = {"shiviz", ".log", FILE_SHIVIZ, .whole = trace_export_shiviz, .typed = true},
+    chrome = {"chrome", ".json", FILE_CHROME, .whole = trace_export_chrome, .typed = true};
+
+/* With --summary, each of these takes the place of its sequence diagrams. */
+static const outputs_export
+    summary = {"summary",     ".svg",        FILE_SVG,         .draw = trace_export_pictures,
+               .paged = true, .typed = true, .summarizes = &outputs_svg},
+    summary_png = {"summary",        ".png",        FILE_PNG,          .convert = png_draw,
+                   .from = &summary, .paged = true, .summarizes = &png},
+    summary_plantuml = {"summary",        ".puml",
+                        FILE_PLANTUML,    .draw = trace_export_plantuml_with,
+                        .paged = true,    .typed = true,
+                        .summarizes = &outputs_plantuml},
+    summary_plantuml_svg = {"summary",
+                            ".puml.svg",
+                            FILE_PLANTUML_SVG,
+                            .convert = plantuml_draw_apart,
+                            .from = &summary_plantuml,
+                            .paged = true,
+                            .summarizes = &plantuml_svg},
+    summary_mermaid = {
+        "summary",     ".mmd",        FILE_MERMAID,     .draw = trace_export_mermaid_with,
+        .paged = true, .typed = true, .summarizes = &mermaid};
+static const outputs_export *const summaries[] = {
+    &summary, &summary_png, &summary_plantuml, &summary_plantuml_svg, &summary_mermaid, NULL};
+
+const cmd_option outputs_options[] = {
+    {"svg", 0, NULL, "draw a picture of each section", .makes = &outputs_svg},
+    {"png", 0, NULL, "draw the pictures, and convert them to PNG with rsvg-convert",
+     .makes = &png},
+    {"summary", 0, NULL,
+     "draw the whole run in one sequence diagram; also with --png, --plantuml or --mermaid",
+     .makes = &summary},
+    {"logs", 0, NULL, "draw all logs after each section in one picture",
+     .makes = &outputs_logs},
+    {"timeline", 0, NULL, "draw roles, commit index, latencies and outages over time",
+     .makes = &outputs_timeline},
+    {"html", 0, NULL, "write a page to step through the run", .makes = &html},
+    {"csv", 0, NULL, "write a table of every event", .makes = &csv},
+    {"digest-csv", 0, NULL,
+     "write a shorter table, whose only message events are sends and "
+     "deliveries",
+     .makes = &digest_csv},
+    {"plantuml", 0, NULL, "write a PlantUML diagram of each section",
+     .makes = &outputs_plantuml},
+    {"plantuml-svg", 0, NULL, "write the PlantUML diagrams, and render each as SVG",
+     .makes = &plantuml_svg},
+    {"mermaid", 0, NULL, "write a Mermaid diagram of each section", .makes = &mermaid},
+    {"shiviz", 0, NULL, "write a log with vector clocks, for ShiViz", .makes = &shiviz},
+    {"chrome", 0, NULL, "write Chrome's trace events, for Perfetto", .makes = &chrome},
+    {0},
+};
+
+enum { ALL, FOR, THEME, TEXT, ASCII };
+const cmd_option outputs_picture_options[] = {
+    [ALL] = {"all", 0, NULL,
+             "draw what `hide` leaves out, and do not fade the events that did not lead to the "
+             "failure"},
+    [FOR] = {"for", 0, "MEDIUM", "size pictures for a slide (16:9) or a paper (85 mm column)"},
+    [THEME] = {"theme", 0, "NAME", "light, dark, or auto, which follows the reader's browser"},
+    [TEXT] = {"text", 0, NULL,
+              "print the sequence diagrams as text; with --summary, print a line for each "
+              "election, write and fault"},
+    [ASCII] = {"ascii", 0, NULL, "like --text, but only with ASCII characters"},
+    {.more = outputs_options},
+};
+
+/* ---- what is asked for ------------------------------------------------------------------ */
+
+static uint32_t place_of(const outputs *o, const outputs_export *is)
+{
+    uint32_t i = 0;
+    while (i < o->n && o->wanted[i] != is)
+        i++;
+    return i;
+}
+
+void outputs_want(outputs *o, const outputs_export *is)
+{
+    if (is->from)
+        outputs_want(o, is->from);
+    if (place_of(o, is) == o->n)
+        o->wanted[o->n++] = is;
+}
+
+static bool read_medium(const char *name, trace_picture_medium *medium)
+{
+    *medium = strcmp(name, "slide") == 0   ? TRACE_PICTURE_SLIDE
+              : strcmp(name, "paper") == 0 ? TRACE_PICTURE_PAPER
+                                           : TRACE_PICTURE_SCREEN;
+    if (!*medium)
+        cmd_mistake("it is slide or paper", "--for: there is no '%s'", name);
+    return *medium;
+}
+
+static bool read_theme(const char *name, trace_picture_theme *theme)
+{
+    static const char *const names[] = {[TRACE_PICTURE_AUTO] = "auto",
+                                        [TRACE_PICTURE_LIGHT] = "light",
+                                        [TRACE_PICTURE_DARK] = "dark"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (strcmp(name, names[i]) == 0) {
+            *theme = (trace_picture_theme)i;
+            return true;
+        }
+    }
+    cmd_mistake("it is light, dark or auto", "--theme: there is no '%s'", name);
+    return false;
+}
+
+static const outputs_export *summary_of(const outputs_export *is)
+{
+    for (const outputs_export *const *x = summaries; *x; x++)
+        if ((*x)->summarizes == is)
+            return *x;
+    return is;
+}
+
+/* The SVG is wanted only if no other option has chosen a format. */
+static void want_summaries(outputs *o)
+{
+    const outputs asked = *o;
+    bool has_format = o->text;
+    o->n = 0;
+    for (uint32_t i = 0; i < asked.n; i++)
+        has_format |= summary_of(asked.wanted[i]) != asked.wanted[i];
+    for (uint32_t i = 0; i < asked.n; i++)
+        if (asked.wanted[i] != &summary || !has_format)
+            outputs_want(o, summary_of(asked.wanted[i]));
+}
+
+bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
+{
+    uint32_t i = 0;
+    for (const cmd_option *row = options; row->name; row = cmd_option_next(row), i++) {
+        if (!args->value[i])
+            continue;
+        if (row->makes)
+            outputs_want(o, row->makes);
+        o->picture.all |= row == &outputs_picture_options[ALL];
+        o->format.ascii |= row == &outputs_picture_options[ASCII];
+        o->text |= row == &outputs_picture_options[TEXT] || o->format.ascii;
+        if (row == &outputs_picture_options[FOR] &&
+            !read_medium(args->value[i], &o->picture.medium))
+            return false;
+        if (row == &outputs_picture_options[THEME] &&
+            !read_theme(args->value[i], &o->picture.theme))
+            return false;
+    }
+    o->summary = place_of(o, &summary) < o->n;
+    if (o->summary)
+        want_summaries(o);
+    if (!o->n && !o->text && (o->picture.all || o->picture.medium || o->picture.theme))
+        outputs_want(o, &outputs_svg);
+    return true;
+}
+
+void outputs_put_text(const outputs *o, trace *t, sim_text *out)
+{
+    if (!o->summary) {
+        trace_put_text_diagrams(t, &o->picture, o->format, out);
+        return;
+    }
+    trace_summary rows;
+    sim_text text = sim_text_of("");
+    sim_arena arena = {0};
+    trace_picture_options picture = o->picture;
+    picture.ascii = o->format.ascii;
+    trace_summary_find(t, &picture, &rows);
+    trace_summary_print(t, &rows, &text);
+    sim_text_put(out, o->format.ascii ? cells_plain(&arena, text.at, true) : text.at);
+    trace_summary_free(&rows);
+    sim_arena_free(&arena);
+    sim_text_free(&text);
+}
+
+/* Of what was made into something else, that is shown alone. */
+static bool is_shown(const outputs *o, uint32_t place)
+{
+    for (uint32_t i = 0; i < o->n; i++) {
+        if (o->wanted[i]->from == o->wanted[place] && o->written[i].n)
+            return false;
+    }
+    return true;
+}
+
+static void print_paths(const outputs *o, const char *out, size_t traces_n)
+{
+    size_t n = 0;
+    for (uint32_t i = 0; i < o->n; i++)
+        n += is_shown(o, i) ? o->written[i].n : 0;
+    if (n > PATHS_SHOWN) {
+        printf("%zu files of %zu traces below %s\n", n, traces_n, out);
+        return;
+    }
+    for (uint32_t i = 0; i < o->n; i++) {
+        for (size_t k = 0; k < o->written[i].n && is_shown(o, i); k++)
+            puts(o->written[i].at[k]);
+    }
+}
+
+int outputs_finish(outputs *o, const char *out, size_t traces_n, bool quiet)
+{
+    int code = CMD_OK;
+    for (uint32_t i = 0; i < o->n && !cmd_interrupted; i++) {
+        const outputs_export *is = o->wanted[i];
+        const files_list *from = is->from ? &o->written[place_of(o, is->from)] : NULL;
+        if (from && from->n)
+            cmd_worsen(&code, is->convert(out, from, &o->written[i]));
+    }
+    if (!quiet)
+        print_paths(o, out, traces_n);
+    return code;
+}
+
+void outputs_free(outputs *o)
+{
+    for (uint32_t i = 0; i < o->n; i++)
+        files_list_free(&o->written[i]);
+    *o = (outputs){0};
+}
+
+/* ---- files ----------------------------------------------------------------------------- */
+
+void outputs_path(const char *out, const char *kind, const char *name, const char *suffix,
+                  sim_text *path)
+{
+    sim_text_clear(path);
+    files_join(path, out, kind);
+    sim_text_char(path, '/');
+    sim_text_put(path, name);
+    sim_text_put(path, suffix);
+}
+
+static void cut_end(sim_text *name, const char *suffix)
+{
+    if (!files_ends_in(name->at, suffix))
+        return;
+    name->len -= strlen(suffix);
+    name->at[name->len] = '\0';
+}
+
+void outputs_name(const trace *t, const char *path, sim_text *name)
+{
+    path = strcmp(path, "-") == 0 ? "stdin" : path;
+    const char *from = *t->header.scenario ? t->header.scenario : sim_file_name(path);
+    while (*from) {
+        size_t len = strcspn(from, "/");
+        bool up = (len == 1 && from[0] == '.') || (len == 2 && strncmp(from, "..", 2) == 0);
+        if (len && !up) {
+            sim_text_put(name, name->len ? "/" : "");
+            sim_text_add(name, from, len);
+        }
+        from += len + (from[len] == '/');
+    }
+    sim_text_put(name, name->len ? "" : "trace");
+    cut_end(name, ".scenario");
+    cut_end(name, ".jsonl");
+    cut_end(name, ".trace");
+}
+
+static bool write_whole(const char *path, const outputs_export *is, const trace *t,
+                        files_error *error)
+{
+    files_stream stream;
+    if (!files_stream_open(&stream, path, is->file)) {
+        *error = stream.error;
+        return false;
+    }
+    ticker_start("writing", path, NULL);
+    bool made = is->whole(t, files_stream_sink(&stream));
+    ticker_stop();
+    if (made)
+        files_stream_close(&stream);
+    else
+        files_stream_discard(&stream);
+    *error = stream.error;
+    if (!made && !stream.failed)
+        snprintf(error->text, sizeof error->text, "cannot write %.900s", path);
+    return made && !stream.failed;
+}
+
+/* ---- diagrams: one file for each section ------------------------------------------------ */
+
+typedef struct diagrams {
+    const char *out, *name;
+    const outputs_export *is;
+    files_stream stream;
+    files_error error;
+    sim_text path;
+    files_list *written;
+} diagrams;
+
+static bool diagram_open(void *self, const char *suffix, trace_sink *sink)
+{
+    diagrams *d = self;
+    if (cmd_interrupted) /* no error: who interrupts knows */
+        return false;
+    sim_text ending = {0};
+    if (!d->is->paged || strcmp(suffix, "1") != 0)
+        sim_text_format(&ending, "%s%s", d->is->paged ? ".page" : "_", suffix);
+    sim_text_put(&ending, d->is->ending);
+    outputs_path(d->out, d->is->kind, d->name, ending.at, &d->path);
+    sim_text_free(&ending);
+    bool good = files_stream_open(&d->stream, d->path.at, d->is->file);
+    if (good)
+        *sink = files_stream_sink(&d->stream);
+    else
+        d->error = d->stream.error;
+    return good;
+}
+
+static bool diagram_close(void *self)
+{
+    diagrams *d = self;
+    bool good = files_stream_close(&d->stream);
+    if (good)
+        files_list_add(d->written, d->path.at);
+    else
+        d->error = d->stream.error;
+    return good;
+}
+
+/* NAME_2.svg, and NAME_2-3.svg, which is its third page; NAME_2_3.svg is of a scenario NAME_2.
+ */
+static bool is_old_diagram(const char *file, const char *base, size_t base_len,
+                           const char *suffix)
+{
+    return strncmp(file, base, base_len) == 0 && file[base_len] == '_' &&
+           files_ends_in(file, suffix) &&
+           strspn(file + base_len + 1, "-0123456789") ==
+               strlen(file + base_len + 1) - strlen(suffix);
+}
+
+/* Whether the file exists from which another program draws NAME + suffix, such as "_2.png". */
+static bool has_source(const char *out, const char *name, const char *suffix,
+                       const outputs_export *is)
+{
+    sim_text path = {0};
+    outputs_path(out, is->from->kind, name, suffix, &path);
+    cut_end(&path, is->ending);
+    sim_text_put(&path, is->from->ending);
+    const bool exists = files_exists(path.at);
+    sim_text_free(&path);
+    return exists;
+}
+
+static bool remove_file(const char *path, const outputs_export *is, files_list *removed)
+{
+    const bool is_gone = files_remove(path, is->file);
+    if (is_gone && removed)
+        files_list_add(removed, path);
+    return is_gone;
+}
+
+/* Removes OUT/KIND/NAME_N + ending, whatever N: a section that is gone must not leave its
+ * diagram behind.  Those of `current` stay, or for a converted export, those with a source.
+ * With `trace_path`, those stay that are not older than that file. */
+static void remove_old(const char *out, const char *name, const outputs_export *is,
+                       const files_list *current, const char *trace_path, files_list *removed)
+{
+    sim_text folder = {0}, path = {0};
+    outputs_path(out, is->kind, name, "", &folder);
+    char *slash = strrchr(folder.at, '/');
+    const char *base = slash + 1;
+    size_t base_len = strlen(base);
+    *slash = '\0';
+    DIR *at = opendir(folder.at);
+    for (struct dirent *e; at && (e = readdir(at));) {
+        if (!is_old_diagram(e->d_name, base, base_len, is->ending))
+            continue;
+        sim_text_clear(&path);
+        files_join(&path, folder.at, e->d_name);
+        if (trace_path ? files_is_older(path.at, trace_path)
+            : current  ? !files_list_has(current, path.at)
+                       : !has_source(out, name, e->d_name + base_len, is))
+            remove_file(path.at, is, removed);
+    }
+    if (at)
+        closedir(at);
+    sim_text_free(&folder);
+    sim_text_free(&path);
+}
+
+static void remove_pages_from(const char *out, const char *name, const outputs_export *is,
+                              size_t number, files_list *removed)
+{
+    sim_text path = {0};
+    do {
+        outputs_path(out, is->kind, name, ".page", &path);
+        sim_text_format(&path, "%zu%s", number++, is->ending);
+    } while (remove_file(path.at, is, removed));
+    sim_text_free(&path);
+}
+
+static bool write_sections(const char *out, const char *name, const trace *t,
+                           const outputs_export *is, const trace_picture_options *options,
+                           files_list *written, files_list *removed, files_error *error)
+{
+    const size_t before = written->n;
+    diagrams d = {.out = out, .name = name, .is = is, .written = written};
+    const trace_files files = {diagram_open, diagram_close, &d};
+    ticker_start("drawing", name, NULL);
+    trace_picture_options chosen = options ? *options : (trace_picture_options){0};
+    chosen.summary = is->summarizes != NULL;
+    const bool good = is->draw(t, &chosen, files);
+    ticker_stop();
+    const size_t n = written->n - before;
+    if (good && is->paged)
+        remove_pages_from(out, name, is, n ? n + 1 : 2, removed);
+    else if (good && (!options || (!options->section && !options->first)))
+        remove_old(out, name, is, &(files_list){.at = n ? &written->at[before] : NULL, .n = n},
+                   NULL, removed);
+    *error = d.error;
+    sim_text_free(&d.path);
+    return good;
+}
+
+/* ---- all of them ------------------------------------------------------------------------- */
+
+bool outputs_write(const char *out, const char *name, const trace *t, const outputs_export *is,
+                   files_list *written, files_error *error)
+{
+    return outputs_write_with(out, name, t, is, NULL, written, NULL, error);
+}
+
+bool outputs_write_with(const char *out, const char *name, const trace *t,
+                        const outputs_export *is, const trace_picture_options *options,
+                        files_list *written, files_list *removed, files_error *error)
+{
+    if (is->convert && is->paged) /* those that still exist are about to be made again */
+        remove_pages_from(out, name, is, 2, NULL);
+    else if (is->convert)
+        remove_old(out, name, is, NULL, NULL, removed);
+    if (is->convert)
+        return true; /* its turn comes with outputs_finish() */
+    if (!is->typed)
+        trace_name_values((trace *)t); /* only adds a view of the same values */
+    if (is->draw)
+        return write_sections(out, name, t, is, options, written, removed, error);
+    sim_text path = {0};
+    outputs_path(out, is->kind, name, is->ending, &path);
+    bool good = write_whole(path.at, is, t, error);
+    if (good)
+        files_list_add(written, path.at);
+    sim_text_free(&path);
+    return good;
+}
+
+/* With `trace_path`, only if it is older than that.  Diagrams in text stay, because
+ * nothing tells whether the user has changed them. */
+static void remove_whole(const char *out, const char *name, const outputs_export *is,
+                         const char *trace_path, files_list *removed)
+{
+    if (is->file == FILE_PLANTUML || is->file == FILE_MERMAID)
+        return;
+    sim_text path = {0};
+    outputs_path(out, is->kind, name, is->ending, &path);
+    if ((is->draw || is->convert) && !is->paged)
+        remove_old(out, name, is, &(files_list){0}, trace_path, removed);
+    if ((is->whole || is->paged) && (!trace_path || files_is_older(path.at, trace_path))) {
+        remove_file(path.at, is, removed);
+        if (is->paged)
+            remove_pages_from(out, name, is, 2, removed);
+    }
+    sim_text_free(&path);
+}
+
+void outputs_remove(const char *out, const char *name, const outputs *renewed,
+                    files_list *removed)
+{
+    if (!renewed)
+        remove_whole(out, name, &outputs_metadata, NULL, removed);
+    for (const cmd_option *o = outputs_options; o->name; o++)
+        if (!renewed || place_of(renewed, o->makes) == renewed->n)
+            remove_whole(out, name, o->makes, NULL, removed);
+    for (const outputs_export *const *x = summaries; *x; x++)
+        if (!renewed || place_of(renewed, *x) == renewed->n)
+            remove_whole(out, name, *x, NULL, removed);
+}
+
+void outputs_remove_older(const char *out, const char *name, const char *trace_path,
+                          files_list *removed)
+{
+    remove_whole(out, name, &outputs_metadata, trace_path, removed);
+    for (const cmd_option *o = outputs_options; o->name; o++)
+        remove_whole(out, name, o->makes, trace_path, removed);
+    for (const outputs_export *const *x = summaries; *x; x++)
+        remove_whole(out, name, *x, trace_path, removed);
+}
+
+void outputs_say_removed(files_list *removed, sim_text *out)
+{
+    SIM_SORT(removed->at, removed->n, sim_order_of_strings);
+    if (removed->n)
+        sim_text_put(out, "wavetank: removed what an earlier run has left:");
+    for (size_t i = 0; i < removed->n && i < PATHS_SHOWN; i++) {
+        sim_text_char(out, ' ');
+        cmd_shell_word(removed->at[i], out);
+    }
+    if (removed->n > PATHS_SHOWN)
+        sim_text_format(out, " and %zu more", removed->n - PATHS_SHOWN);
+    if (removed->n)
+        sim_text_char(out, '\n');
+    files_list_free(removed);
+}
+
+void outputs_print_removed(files_list *removed)
+{
+    sim_text line = sim_text_of("");
+    outputs_say_removed(removed, &line);
+    (void)fputs(line.at, stderr);
+    sim_text_free(&line);
+}
