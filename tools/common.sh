@@ -144,7 +144,7 @@ compile() {
 
 # configure_product : calls configure for build/.  tools/demo and a plain tools/test share that
 # folder, so the second of them compiles no file of the product again.  A new folder gets the levels
-# of optimization that build fastest (see meson.build), and one that is there keeps its own.
+# of optimization that build fastest (tools/install/compiler), and an existing one keeps its own.
 configure_product() {
     if [ -f build/build.ninja ]; then
         configure build

@@ -25,7 +25,7 @@ def test_the_picture_has_the_files_of_its_source():
     )
 
 
-@pytest.mark.parametrize("folder", ["tests", "bench", "tools"])
+@pytest.mark.parametrize("folder", ["tests", "bench", "tools", "tools/wavetank"])
 def test_the_readme_names_exactly_the_folders(folder):
     tables = re.findall(r"(?m)^\|.*", Path(ROOT, folder, "README.md").read_text("utf-8"))
     named = set(re.findall(r"`(\w+)/`(?=,| \|)", "\n".join(tables)))

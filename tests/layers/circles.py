@@ -1,7 +1,7 @@
 """circles.py - the files of a folder use each other in one direction only.
 
 Reads from each library which file defines what, and which file uses it, and says which files use
-each other in a circle.  The folders of traces/ and of its model are
+each other in a circle.  The folders of traces/, of its model and of the program are
 checked in the same way.
 """
 import re
@@ -66,14 +66,32 @@ def test_no_circle_among_the_files_of(name):
     check_no_circle({file: used for file, used in graph.items() if not file.startswith("raft_")})
 
 
-@pytest.mark.parametrize("folder", ["tools/wavetank/run", "tools/wavetank/fuzz"])
-def test_no_circle_among_the_files_of_the_program_in(folder):
+def program_objects(folder):
     (program,) = (target["filename"][0] for target in introspection("targets")
                   if target["name"] == "wavetank" and target["type"] == "executable")
     # The sources name the objects, because the build folder also keeps those of deleted files.
-    objects = [Path(program + ".p", f"{folder.replace('/', '_')}_{source.name}.o")
-               for source in Path(ROOT, folder).glob("*.c")]
-    check_no_circle(uses(symbols_of(*objects)))
+    return [Path(program + ".p", "_".join(source.relative_to(ROOT).parts) + ".o")
+            for source in Path(ROOT, folder).rglob("*.c")]
+
+
+@pytest.mark.parametrize("folder", ["tools/wavetank/run", "tools/wavetank/fuzz"])
+def test_no_circle_among_the_files_of_the_program_in(folder):
+    check_no_circle(uses(symbols_of(*program_objects(folder))))
+
+
+def test_a_folder_of_the_program_uses_only_those_below_it_in_its_readme():
+    table = Path(ROOT, "tools/wavetank/README.md").read_text("utf-8")
+    rows = [re.findall(r"`(\w+)/`", cell) for cell in re.findall(r"(?m)^\| (`.*?) \|", table)]
+    row_of = {folder: number for number, row in enumerate(rows) for folder in row}
+    symbols = []
+    for folder in row_of:
+        # The playground's own files, and those that tests in C share, have no object there.
+        objects = [x for x in program_objects(f"tools/wavetank/{folder}") if x.exists()]
+        symbols += [(folder, *rest) for _, *rest in symbols_of(*objects)]
+    graph = uses(symbols)
+    assert {"fuzz", "replay"} <= graph["run"]
+    check_none(f"{folder}/ uses {other}/" for folder, used in graph.items() for other in used
+               if row_of[other] < row_of[folder])
 
 
 @pytest.mark.slow

@@ -10,7 +10,7 @@ import pytest
 from harness import PROGRAM, ROOT, Result, check
 
 GOOD = "test('good', find_program('true'), suite: 'some')\n"
-MESON_BUILD = Path(ROOT, "meson.build").read_text(encoding="utf-8")
+MESON_BUILD = Path(ROOT, "tests/found/meson.build").read_text(encoding="utf-8")
 SETUPS = "".join(re.findall(r"add_test_setup\(.*?\)\n", MESON_BUILD, re.S))
 
 

@@ -92,7 +92,7 @@ def bless(keys: set[Key], figures: dict[Key, Figure], old: dict[Key, Threshold])
             percent = old[key].percent
         else:
             continue
-        lines.append(f"{key[0]:27} {key[1]:8} {percent:3}{' optional' * optional}")
+        lines.append(f"{key[0]:29} {key[1]:8} {percent:3}{' optional' * optional}")
     THRESHOLDS.write_text("\n".join(lines) + "\n", encoding="utf-8")
 
 
@@ -107,13 +107,13 @@ def main() -> int:
     verdicts = []
     for key in sorted(required | set(thresholds)):
         verdict, explanation = judge(figures.get(key), thresholds.get(key))
-        print(f"{verdict:8} {key[0]:27} {key[1]:8} {explanation}")
+        print(f"{verdict:8} {key[0]:29} {key[1]:8} {explanation}")
         verdicts.append(verdict)
     if len(sys.argv) > 2:
         fast = read_figures(Path(sys.argv[2]))[TOTAL, "lines"]
         share = Figure(fast.covered, figures[TOTAL, "lines"].covered)
         verdict, explanation = judge(share, Threshold(FAST_PERCENT))
-        print(f"{verdict:8} {'fast cases, of all reached':27} {'lines':8} {explanation}")
+        print(f"{verdict:8} {'fast cases, of all reached':29} {'lines':8} {explanation}")
         verdicts.append(verdict)
     return 1 if "failed" in verdicts else 0
 

@@ -5,8 +5,8 @@
 #include "sim/engines/outside/audit.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/check/check_engine.h"
-#include "tools/wavetank/conformance/lab_parts.h"
 #include "tools/wavetank/io/worker_pool.h"
+#include "tools/wavetank/load/lab_version.h"
 #include "tools/wavetank/load/outside.h"
 
 #include <stdio.h>

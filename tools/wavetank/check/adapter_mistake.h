@@ -5,8 +5,8 @@
  * makes the short trials of `check --engine`, and repeats the findings' scenarios under the
  * audit (sim/engines/outside/audit.h).  Whatever else these trials find is not mentioned,
  * because the findings say it better.  A search without findings pays nothing. */
-#ifndef TOOLS_ADAPTER_MISTAKE_H
-#define TOOLS_ADAPTER_MISTAKE_H
+#ifndef TOOLS_CHECK_ADAPTER_MISTAKE_H
+#define TOOLS_CHECK_ADAPTER_MISTAKE_H
 #include "sim/base/text.h"
 #include "sim/engine.h"
 

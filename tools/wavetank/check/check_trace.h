@@ -1,6 +1,6 @@
 /* check_trace.h - `wavetank check` for one trace or recording. */
-#ifndef TOOLS_CHECK_TRACE_H
-#define TOOLS_CHECK_TRACE_H
+#ifndef TOOLS_CHECK_CHECK_TRACE_H
+#define TOOLS_CHECK_CHECK_TRACE_H
 #include <stdbool.h>
 
 /* Prints the verdict and what was not judged. Returns the exit code. */

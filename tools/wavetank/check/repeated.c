@@ -8,8 +8,8 @@
 #include "sim/base/memory.h"
 #include "sim/engines/outside/audit.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/check/trials.h"
+#include "tools/wavetank/cli/cmd.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

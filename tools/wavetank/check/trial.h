@@ -5,11 +5,11 @@
  * Each trial has a cluster of its own: n1, n2 and n3 are members, and n4 may become one where
  * the engine can change that.  A step returns false at the first thing that is wrong, and
  * leaves it in the trial, in words for whoever writes the engine. */
-#ifndef TOOLS_TRIALS_TRIAL_H
-#define TOOLS_TRIALS_TRIAL_H
+#ifndef TOOLS_CHECK_TRIAL_H
+#define TOOLS_CHECK_TRIAL_H
 #include "sim/engines/outside/contradictions.h"
 #include "sim/sim.h"
-#include "tools/wavetank/fuzz/tally.h"
+#include "tools/wavetank/load/tally.h"
 
 /* What the trials of one engine share. */
 typedef struct session {

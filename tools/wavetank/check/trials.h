@@ -1,7 +1,8 @@
-/* trials.h - the trials of `wavetank check --engine`.  The table in tools/wavetank/check/check_engine.c says
- * what each shows, and when it is made.  Each returns whether the engine has passed it. */
-#ifndef TOOLS_TRIALS_TRIALS_H
-#define TOOLS_TRIALS_TRIALS_H
+/* trials.h - the trials of `wavetank check --engine`.  The table in
+ * tools/wavetank/check/check_engine.c says what each shows, and when it is made.  Each returns
+ * whether the engine has passed it. */
+#ifndef TOOLS_CHECK_TRIALS_H
+#define TOOLS_CHECK_TRIALS_H
 #include "tools/wavetank/check/trial.h"
 
 /* required.c */

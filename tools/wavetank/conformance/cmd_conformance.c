@@ -3,9 +3,9 @@
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/check/adapter_mistake.h"
-#include "tools/wavetank/load/bugs.h"
 #include "tools/wavetank/conformance/conformance.h"
 #include "tools/wavetank/fuzz/time_budget.h"
+#include "tools/wavetank/load/bugs.h"
 #include "tools/wavetank/load/waivers.h"
 
 #include <stdlib.h>

@@ -18,11 +18,11 @@
 #include "scenarios/search/verdict.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/conformance/lab_parts.h"
-#include "tools/wavetank/io/files.h"
-#include "tools/wavetank/load/not_judged.h"
 #include "tools/wavetank/fuzz/findings.h"
 #include "tools/wavetank/fuzz/known.h"
-#include "tools/wavetank/fuzz/tally.h"
+#include "tools/wavetank/io/files.h"
+#include "tools/wavetank/load/not_judged.h"
+#include "tools/wavetank/load/tally.h"
 
 /* The classes of the report.  VERDICT_INVALID stands for a run that has not been made, and
  * VERDICT_UNMET for a difference. */

@@ -3,9 +3,9 @@
  * An engine passes through the kinds of task in order.  A worker serves one engine. */
 #include "sim/base/memory.h"
 #include "tools/wavetank/conformance/conformance.h"
-#include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/fuzz/search_worker.h"
 #include "tools/wavetank/fuzz/time_budget.h"
+#include "tools/wavetank/load/outside.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -1,7 +1,5 @@
 /* lab_parts.h - a verdict for each part of the 6.5840 Raft lab (docs/teaching/lab.md).
  *
- * A lab engine is one whose version lists its started parts, such as "3A 3B".
- *
  * A failed run belongs to the last started part that it needs: 3B if it appends an entry, 3C if
  * it restarts a node or has a prepared disk, and 3D if it uses a snapshot.  A cause belongs to
  * the earliest part of any of its runs.  In JUnit, `not judged` is an error, and `undecided`,
@@ -9,14 +7,7 @@
 #ifndef TOOLS_CONFORMANCE_LAB_PARTS_H
 #define TOOLS_CONFORMANCE_LAB_PARTS_H
 #include "scenarios/search/verdict.h"
-
-typedef enum lab_part {
-    LAB_ELECTIONS,
-    LAB_REPLICATION,
-    LAB_PERSISTENCE,
-    LAB_SNAPSHOTS,
-    LAB_PARTS /* of a cause: unknown */
-} lab_part;
+#include "tools/wavetank/load/lab_version.h"
 
 typedef enum lab_verdict {
     LAB_NOT_JUDGED, /* there is no engine */
@@ -43,7 +34,6 @@ typedef struct lab_result {
     lab_part_result parts[LAB_PARTS];
 } lab_result;
 
-extern const char *const lab_part_names[LAB_PARTS]; /* "3A" */
 extern const char *const lab_part_topics[LAB_PARTS];
 extern const char *const lab_verdict_names[LAB_VERDICTS];
 
@@ -51,8 +41,6 @@ extern const char *const lab_verdict_names[LAB_VERDICTS];
     "\"passed\" means that these runs found no fault. Wavetank does not try a solution's own " \
     "timeouts, data races or RPC counts, so run the lab's tests too."
 
-/* Returns a bit for each part that a version lists; 0 if it is not a lab engine's. */
-unsigned lab_started_parts(const char *version);
 /* Returns the last of the started parts that a failed run needs, or LAB_PARTS. */
 lab_part lab_part_needed(unsigned started, const search_verdict *run);
 

@@ -2,10 +2,10 @@
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/conformance/conformance.h"
-#include "tools/wavetank/io/fit.h"
-#include "tools/wavetank/io/terminal.h"
 #include "tools/wavetank/fuzz/library_line.h"
 #include "tools/wavetank/fuzz/time_budget.h"
+#include "tools/wavetank/io/fit.h"
+#include "tools/wavetank/io/terminal.h"
 #include "tools/wavetank/load/waivers.h"
 
 #include <inttypes.h>

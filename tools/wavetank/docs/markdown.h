@@ -4,8 +4,8 @@
  *
  * cmark parses it.  Only the elements of its tree become markup, so HTML and directives of
  * reStructuredText stay text.  In a program that was built without cmark, everything does. */
-#ifndef TOOLS_PAGES_MARKDOWN_H
-#define TOOLS_PAGES_MARKDOWN_H
+#ifndef TOOLS_DOCS_MARKDOWN_H
+#define TOOLS_DOCS_MARKDOWN_H
 #include "sim/base/text.h"
 
 extern const bool markdown_is_available;

@@ -4,8 +4,8 @@
  *     elections/?*        raft/elections
  *     legend              "my docs"
  */
-#ifndef TOOLS_PAGES_PAGE_MAP_H
-#define TOOLS_PAGES_PAGE_MAP_H
+#ifndef TOOLS_DOCS_PAGE_MAP_H
+#define TOOLS_DOCS_PAGE_MAP_H
 #include "tools/wavetank/io/files.h"
 
 typedef struct page_map {

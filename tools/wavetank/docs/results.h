@@ -1,7 +1,7 @@
 /* results.h - what a run has shown, as the parts with which its page begins.  They need only
  * the trace, so a stored one gives the same page.  Each appends whole blocks, or nothing. */
-#ifndef TOOLS_PAGES_RESULTS_H
-#define TOOLS_PAGES_RESULTS_H
+#ifndef TOOLS_DOCS_RESULTS_H
+#define TOOLS_DOCS_RESULTS_H
 #include "traces/trace.h"
 
 /* The result, the engine with its version, and a warning unless it has passed. */

@@ -2,8 +2,8 @@
 #include "tools/wavetank/fuzz/build_runs.h"
 #include "scenarios/run/run.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/wavetank/io/worker_pool.h"
 #include "tools/wavetank/fuzz/second_look.h"
+#include "tools/wavetank/io/worker_pool.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* build_runs.h - recorded and measured runs on one of the two builds of builds.h. */
-#ifndef TOOLS_SEARCH_BUILD_RUNS_H
-#define TOOLS_SEARCH_BUILD_RUNS_H
+#ifndef TOOLS_FUZZ_BUILD_RUNS_H
+#define TOOLS_FUZZ_BUILD_RUNS_H
 #include "sim/measures.h"
 #include "tools/wavetank/fuzz/builds.h"
 

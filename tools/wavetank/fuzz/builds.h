@@ -7,8 +7,8 @@
  * A mixed search compares two clusters of one mixed engine instead.  BUILD_NEW then stands for
  * the builds that the scenario gives its nodes, and BUILD_OLD for the old build on all of them.
  */
-#ifndef TOOLS_SEARCH_BUILDS_H
-#define TOOLS_SEARCH_BUILDS_H
+#ifndef TOOLS_FUZZ_BUILDS_H
+#define TOOLS_FUZZ_BUILDS_H
 #include "scenarios/search/outline.h"
 #include "tools/wavetank/io/files.h"
 #include "traces/trace.h"

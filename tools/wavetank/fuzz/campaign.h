@@ -6,16 +6,16 @@
  *
  * Functions that return an int return an exit code, and have reported any problem.  The
  * campaign owns all its texts and arrays until campaign_free(). */
-#ifndef TOOLS_SEARCH_CAMPAIGN_H
-#define TOOLS_SEARCH_CAMPAIGN_H
+#ifndef TOOLS_FUZZ_CAMPAIGN_H
+#define TOOLS_FUZZ_CAMPAIGN_H
 #include "scenarios/search/generate/random_run.h"
 #include "scenarios/search/verdict.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/load/not_judged.h"
 #include "tools/wavetank/fuzz/findings.h"
 #include "tools/wavetank/fuzz/known.h"
 #include "tools/wavetank/fuzz/remarks.h"
-#include "tools/wavetank/fuzz/tally.h"
+#include "tools/wavetank/load/not_judged.h"
+#include "tools/wavetank/load/tally.h"
 
 enum { CAMPAIGN_SHARDS_MAX = 100000 };
 

@@ -12,14 +12,14 @@
 #include "sim/builds.h"
 #include "sim/engine_modes.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/wavetank/load/bugs.h"
+#include "tools/wavetank/fuzz/search_worker.h"
+#include "tools/wavetank/fuzz/time_budget.h"
 #include "tools/wavetank/io/file_kind.h"
+#include "tools/wavetank/load/bugs.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/load/mixed_builds.h"
 #include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/replay/source_debuggers.h"
-#include "tools/wavetank/fuzz/search_worker.h"
-#include "tools/wavetank/fuzz/time_budget.h"
 #include "traces/model/node_options.h"
 
 #include <stdlib.h>

@@ -1,14 +1,14 @@
 /* campaign_report.c - presents a campaign as text, JSON Lines and JUnit XML. */
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/situations.h"
-#include "tools/wavetank/io/files.h"
-#include "tools/wavetank/io/junit.h"
 #include "tools/wavetank/fuzz/builds.h"
 #include "tools/wavetank/fuzz/campaign.h"
 #include "tools/wavetank/fuzz/cause_class.h"
 #include "tools/wavetank/fuzz/documented.h"
 #include "tools/wavetank/fuzz/finding_order.h"
 #include "tools/wavetank/fuzz/library_line.h"
+#include "tools/wavetank/io/files.h"
+#include "tools/wavetank/io/junit.h"
 #include "tools/wavetank/load/waivers.h"
 
 #include <inttypes.h>

@@ -19,8 +19,8 @@
  * A cause that one build lacks in the whole search is lacking in each shard too.  So the shards
  * have cross-checked it.  Their records hold these facts, from which the merge derives the
  * classes again. */
-#ifndef TOOLS_SEARCH_CAUSE_CLASS_H
-#define TOOLS_SEARCH_CAUSE_CLASS_H
+#ifndef TOOLS_FUZZ_CAUSE_CLASS_H
+#define TOOLS_FUZZ_CAUSE_CLASS_H
 #include "tools/wavetank/fuzz/findings.h"
 
 /* For JSON, as "in_both", and for people, as "in both". */

@@ -12,8 +12,8 @@
  * the others that it has seen with the cause:
  *
  *     # Further rules for --known: committed_is_applied request_shows_the_commit */
-#ifndef TOOLS_SEARCH_CAUSE_RECORD_H
-#define TOOLS_SEARCH_CAUSE_RECORD_H
+#ifndef TOOLS_FUZZ_CAUSE_RECORD_H
+#define TOOLS_FUZZ_CAUSE_RECORD_H
 #include "scenarios/search/verdict.h"
 
 typedef struct cause_record {

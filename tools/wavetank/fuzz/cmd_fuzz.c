@@ -1,8 +1,8 @@
 /* cmd_fuzz.c - `wavetank fuzz`: searches for failures with random runs. */
 #include "sim/os/os.h"
 #include "tools/wavetank/check/adapter_mistake.h"
-#include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/fuzz/campaign.h"
+#include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/load/waivers.h"
 
 #include <string.h>

@@ -1,14 +1,14 @@
 /* cmd_shrink.c - `wavetank shrink`: shortens a failing scenario. */
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/scripts/reduction.h"
-#include "tools/wavetank/io/files.h"
-#include "tools/wavetank/load/load.h"
-#include "tools/wavetank/load/mixed_builds.h"
-#include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/fuzz/campaign.h"
 #include "tools/wavetank/fuzz/cause_record.h"
 #include "tools/wavetank/fuzz/process_judges.h"
 #include "tools/wavetank/fuzz/service.h"
+#include "tools/wavetank/io/files.h"
+#include "tools/wavetank/load/load.h"
+#include "tools/wavetank/load/mixed_builds.h"
+#include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/load/waivers.h"
 
 #include <inttypes.h>

@@ -4,8 +4,8 @@
  * called introduced or fixed, the other build plays its shrunk scenario: as it is, with other
  * seeds and waits, and with random continuations.  Unless the job is late, the result depends
  * only on the job and the builds. */
-#ifndef TOOLS_SEARCH_CROSS_CHECK_H
-#define TOOLS_SEARCH_CROSS_CHECK_H
+#ifndef TOOLS_FUZZ_CROSS_CHECK_H
+#define TOOLS_FUZZ_CROSS_CHECK_H
 #include "scenarios/lang/editor.h"
 #include "scenarios/search/generate/random_run.h"
 #include "sim/base/random.h"

@@ -2,8 +2,8 @@
 #include "tools/wavetank/fuzz/difference.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/io/worker_pool.h"
 #include "tools/wavetank/fuzz/second_look.h"
+#include "tools/wavetank/io/worker_pool.h"
 
 #include <assert.h>
 #include <stdio.h>

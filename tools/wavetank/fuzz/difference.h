@@ -3,8 +3,8 @@
  * The verdict is VERDICT_PASSED if they do, even if both fail.  It is VERDICT_NOT_APPLICABLE if
  * they act alike as far as both can go, and a finding if they differ.  So the search, the
  * shrinker and --known work as for any other finding. */
-#ifndef TOOLS_SEARCH_DIFFERENCE_H
-#define TOOLS_SEARCH_DIFFERENCE_H
+#ifndef TOOLS_FUZZ_DIFFERENCE_H
+#define TOOLS_FUZZ_DIFFERENCE_H
 #include "tools/wavetank/fuzz/differing_step.h"
 
 typedef struct difference_trial {

@@ -6,8 +6,8 @@
  *     difference: a node receives RequestVote; new: votes; old: sends RequestVoteReply
  *
  * Users' files record these causes for --known, so their words must not change. */
-#ifndef TOOLS_SEARCH_DIFFERING_STEP_H
-#define TOOLS_SEARCH_DIFFERING_STEP_H
+#ifndef TOOLS_FUZZ_DIFFERING_STEP_H
+#define TOOLS_FUZZ_DIFFERING_STEP_H
 #include "tools/wavetank/fuzz/build_runs.h"
 
 enum { STEP_TEXT_BYTES = 1600 };

@@ -2,10 +2,10 @@
 #include "tools/wavetank/fuzz/documented.h"
 #include "scenarios/lang/editor.h"
 #include "sim/base/word_matching.h"
-#include "tools/wavetank/load/bundled_libraries.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/load/load.h"
 #include "tools/wavetank/fuzz/cause_record.h"
+#include "tools/wavetank/load/bundled_libraries.h"
+#include "tools/wavetank/load/load.h"
 
 #include <limits.h>
 #include <string.h>

@@ -7,8 +7,8 @@
  * They are the files of sim/engines/NAME/found, which an installation has too.  A cause names
  * only a symptom, and a fork can report the same version.  So nothing may say that a failure is
  * such a bug, and no verdict depends on this. */
-#ifndef TOOLS_SEARCH_DOCUMENTED_H
-#define TOOLS_SEARCH_DOCUMENTED_H
+#ifndef TOOLS_FUZZ_DOCUMENTED_H
+#define TOOLS_FUZZ_DOCUMENTED_H
 #include "tools/wavetank/io/files.h"
 
 typedef struct documented_bugs { /* zero: there are none */

@@ -1,8 +1,8 @@
 /* earlier_file.c - see earlier_file.h. */
 #include "tools/wavetank/fuzz/earlier_file.h"
 #include "scenarios/search/flat_text.h"
-#include "tools/wavetank/io/write_scenario.h"
 #include "tools/wavetank/fuzz/second_look.h"
+#include "tools/wavetank/io/write_scenario.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,8 +6,8 @@
  *
  * The main process reads the file, before it saves the finding's first run in its place.  A
  * worker runs it, because only workers load an engine. */
-#ifndef TOOLS_SEARCH_EARLIER_FILE_H
-#define TOOLS_SEARCH_EARLIER_FILE_H
+#ifndef TOOLS_FUZZ_EARLIER_FILE_H
+#define TOOLS_FUZZ_EARLIER_FILE_H
 #include "tools/wavetank/fuzz/campaign.h"
 
 /* Sets f->earlier if there is such a file.  Call it before the finding is written. */

@@ -2,7 +2,7 @@
  * that it breaks.  The rules tell a second bug from a known one with the same cause (known.h).
  */
 #include "tools/wavetank/fuzz/failed_seed.h"
-#include "tools/wavetank/fuzz/tally.h"
+#include "tools/wavetank/load/tally.h"
 
 /* Whether the verdict of the second play contradicts the result `seen` of the first.
  *

@@ -1,8 +1,8 @@
 /* failed_seed.h - finds the verdict and the broken rules of a random run that has failed.
  *
  * Each play gets a second look (second_look.h). */
-#ifndef TOOLS_SEARCH_FAILED_SEED_H
-#define TOOLS_SEARCH_FAILED_SEED_H
+#ifndef TOOLS_FUZZ_FAILED_SEED_H
+#define TOOLS_FUZZ_FAILED_SEED_H
 #include "scenarios/search/generate/random_run.h"
 #include "tools/wavetank/fuzz/known.h"
 #include "tools/wavetank/fuzz/second_look.h"

@@ -1,6 +1,6 @@
 /* finding_order.h - which findings matter most.  They are shrunk first, and listed first. */
-#ifndef TOOLS_SEARCH_FINDING_ORDER_H
-#define TOOLS_SEARCH_FINDING_ORDER_H
+#ifndef TOOLS_FUZZ_FINDING_ORDER_H
+#define TOOLS_FUZZ_FINDING_ORDER_H
 #include "tools/wavetank/fuzz/findings.h"
 
 /* Whether `one` is graver than `other`: a violation of safety is graver than a crash, and that

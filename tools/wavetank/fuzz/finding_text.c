@@ -4,9 +4,9 @@
 #include "sim/base/hash.h"
 #include "sim/base/word_matching.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/io/write_scenario.h"
 #include "tools/wavetank/fuzz/cause_record.h"
 #include "tools/wavetank/fuzz/findings.h"
+#include "tools/wavetank/io/write_scenario.h"
 #include "traces/conduct/breaches.h"
 
 #include <ctype.h>

@@ -5,12 +5,12 @@
  * old build of a comparison fails with the same seed and the same cause.
  *
  * The list owns all texts until findings_free(). */
-#ifndef TOOLS_SEARCH_FINDINGS_H
-#define TOOLS_SEARCH_FINDINGS_H
+#ifndef TOOLS_FUZZ_FINDINGS_H
+#define TOOLS_FUZZ_FINDINGS_H
 #include "scenarios/search/verdict.h"
-#include "tools/wavetank/io/files.h"
 #include "tools/wavetank/fuzz/cross_check.h"
 #include "tools/wavetank/fuzz/differing_step.h"
+#include "tools/wavetank/io/files.h"
 
 enum { FINDING_EXAMPLES_MAX = 8, FINDING_COST_NOT_SHRUNK = INT32_MAX };
 

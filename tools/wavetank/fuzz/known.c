@@ -16,9 +16,9 @@
 #include "sim/builds.h"
 #include "sim/checker/waivers.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/load/load.h"
 #include "tools/wavetank/fuzz/remarks.h"
 #include "tools/wavetank/fuzz/second_look.h"
+#include "tools/wavetank/load/load.h"
 
 #include <assert.h>
 #include <stdlib.h>

@@ -32,12 +32,12 @@
  *
  * Running and learning are separate steps, because `conformance` runs an engine only in its
  * workers.  The list owns all its texts until known_free(). */
-#ifndef TOOLS_SEARCH_KNOWN_H
-#define TOOLS_SEARCH_KNOWN_H
+#ifndef TOOLS_FUZZ_KNOWN_H
+#define TOOLS_FUZZ_KNOWN_H
 #include "scenarios/search/generate/random_run.h"
-#include "tools/wavetank/io/files.h"
 #include "tools/wavetank/fuzz/cause_record.h"
 #include "tools/wavetank/fuzz/mixed_check.h"
+#include "tools/wavetank/io/files.h"
 
 typedef struct known_cause {
     cause_record record;

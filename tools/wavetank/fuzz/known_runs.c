@@ -6,11 +6,11 @@
 #include "sim/base/memory.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/wavetank/load/load.h"
 #include "tools/wavetank/fuzz/difference.h"
 #include "tools/wavetank/fuzz/paired_run.h"
 #include "tools/wavetank/fuzz/search_worker.h"
 #include "tools/wavetank/fuzz/service.h"
+#include "tools/wavetank/load/load.h"
 
 #include <assert.h>
 

@@ -10,8 +10,8 @@
  * A setting is common if most new findings have it, and the others have another value for it.
  * The settings of a known finding are those of some random run, so they count only if there is
  * no new one, and are never shown under it. */
-#ifndef TOOLS_SEARCH_LIBRARY_LINE_H
-#define TOOLS_SEARCH_LIBRARY_LINE_H
+#ifndef TOOLS_FUZZ_LIBRARY_LINE_H
+#define TOOLS_FUZZ_LIBRARY_LINE_H
 #include "sim/base/text.h"
 
 typedef struct library_use { /* by one finding */

@@ -3,8 +3,8 @@
  * The text stays the same, with all its restarts, and sim_builds_restrict() decides the builds.
  * Another build has other timing, so an old bug could seem to need a mixed cluster.  Each build
  * therefore also plays the text with other seeds and waits. */
-#ifndef TOOLS_SEARCH_MIXED_CHECK_H
-#define TOOLS_SEARCH_MIXED_CHECK_H
+#ifndef TOOLS_FUZZ_MIXED_CHECK_H
+#define TOOLS_FUZZ_MIXED_CHECK_H
 #include "scenarios/search/verdict.h"
 
 typedef enum mixed_alone {

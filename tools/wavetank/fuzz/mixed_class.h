@@ -14,8 +14,8 @@
  * An old bug can have the cause of a mixed one.  So a cause has up to three examples,
  * preferably from seeds with which the old build alone does not have it.  The gravest class
  * that no file of --known hides is that of the finding. */
-#ifndef TOOLS_SEARCH_MIXED_CLASS_H
-#define TOOLS_SEARCH_MIXED_CLASS_H
+#ifndef TOOLS_FUZZ_MIXED_CLASS_H
+#define TOOLS_FUZZ_MIXED_CLASS_H
 #include "tools/wavetank/fuzz/findings.h"
 
 finding_class mixed_class_of_check(const mixed_check *check);

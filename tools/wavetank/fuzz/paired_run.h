@@ -2,8 +2,8 @@
  *
  * The run was generated on the new build, and is only played on the old one.  The result
  * depends on nothing but the run.  These functions are for workers. */
-#ifndef TOOLS_SEARCH_PAIRED_RUN_H
-#define TOOLS_SEARCH_PAIRED_RUN_H
+#ifndef TOOLS_FUZZ_PAIRED_RUN_H
+#define TOOLS_FUZZ_PAIRED_RUN_H
 #include "scenarios/search/generate/random_run.h"
 #include "tools/wavetank/fuzz/difference.h"
 

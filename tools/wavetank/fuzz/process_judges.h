@@ -1,6 +1,6 @@
 /* process_judges.h - judges a scenario on one build, also if the engine ends its process. */
-#ifndef TOOLS_SEARCH_PROCESS_JUDGES_H
-#define TOOLS_SEARCH_PROCESS_JUDGES_H
+#ifndef TOOLS_FUZZ_PROCESS_JUDGES_H
+#define TOOLS_FUZZ_PROCESS_JUDGES_H
 #include "scenarios/search/verdict.h"
 #include "tools/wavetank/io/worker_pool.h"
 

@@ -8,8 +8,8 @@
  * affect the result.
  *
  * The list owns its texts until remarks_free(). */
-#ifndef TOOLS_SEARCH_REMARKS_H
-#define TOOLS_SEARCH_REMARKS_H
+#ifndef TOOLS_FUZZ_REMARKS_H
+#define TOOLS_FUZZ_REMARKS_H
 #include "scenarios/search/verdict.h"
 #include "tools/wavetank/io/files.h"
 #include "traces/trace.h"

@@ -2,8 +2,8 @@
  *
  * campaign.c decides what each worker does next.  campaign_results.c records what comes back.
  */
-#ifndef TOOLS_SEARCH_SCHEDULER_H
-#define TOOLS_SEARCH_SCHEDULER_H
+#ifndef TOOLS_FUZZ_SCHEDULER_H
+#define TOOLS_FUZZ_SCHEDULER_H
 #include "tools/wavetank/fuzz/search_worker.h"
 
 /* What one of the --jobs workers is doing.  It outlives a worker that is killed. */

@@ -2,12 +2,12 @@
  *
  * The main process never calls the engine, so no crash can lose a finding.  It sends a worker
  * one task at a time, and the worker answers with any number of results and then DONE. */
-#ifndef TOOLS_SEARCH_SEARCH_WORKER_H
-#define TOOLS_SEARCH_SEARCH_WORKER_H
-#include "tools/wavetank/io/worker_pool.h"
+#ifndef TOOLS_FUZZ_SEARCH_WORKER_H
+#define TOOLS_FUZZ_SEARCH_WORKER_H
 #include "tools/wavetank/fuzz/campaign.h"
 #include "tools/wavetank/fuzz/failed_seed.h"
 #include "tools/wavetank/fuzz/process_judges.h"
+#include "tools/wavetank/io/worker_pool.h"
 
 #include <stdatomic.h>
 

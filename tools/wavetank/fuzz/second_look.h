@@ -7,8 +7,8 @@
  *
  * The state is in shared memory, because a play can end its process.  These functions are for
  * workers, and do nothing before second_look_use(). */
-#ifndef TOOLS_SEARCH_SECOND_LOOK_H
-#define TOOLS_SEARCH_SECOND_LOOK_H
+#ifndef TOOLS_FUZZ_SECOND_LOOK_H
+#define TOOLS_FUZZ_SECOND_LOOK_H
 #include "scenarios/search/verdict.h"
 #include "tools/wavetank/fuzz/builds.h"
 

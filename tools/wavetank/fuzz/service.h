@@ -7,8 +7,8 @@
  *
  * The cause has only the direction and the measure, so that one change gives a few lines.  Each
  * is examined as if there were no other, so the result depends on the drill's seed alone. */
-#ifndef TOOLS_SEARCH_SERVICE_H
-#define TOOLS_SEARCH_SERVICE_H
+#ifndef TOOLS_FUZZ_SERVICE_H
+#define TOOLS_FUZZ_SERVICE_H
 #include "scenarios/search/generate/random_run.h"
 #include "tools/wavetank/fuzz/findings.h"
 

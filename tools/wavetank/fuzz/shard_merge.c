@@ -10,9 +10,9 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/engine_settings.h"
-#include "tools/wavetank/io/files.h"
 #include "tools/wavetank/fuzz/search_worker.h"
 #include "tools/wavetank/fuzz/shard_record.h"
+#include "tools/wavetank/io/files.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,9 +6,9 @@
  * are not repeatable stay even then. */
 #include "tools/wavetank/fuzz/shard_record.h"
 #include "sim/base/hash.h"
-#include "tools/wavetank/io/files.h"
 #include "tools/wavetank/fuzz/cause_class.h"
 #include "tools/wavetank/fuzz/search_worker.h"
+#include "tools/wavetank/io/files.h"
 
 #include <inttypes.h>
 #include <jansson.h>

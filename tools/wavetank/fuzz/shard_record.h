@@ -1,6 +1,6 @@
 /* shard_record.h - the format of shard-I-of-N.json, for its writer and for the merge. */
-#ifndef TOOLS_SEARCH_SHARD_RECORD_H
-#define TOOLS_SEARCH_SHARD_RECORD_H
+#ifndef TOOLS_FUZZ_SHARD_RECORD_H
+#define TOOLS_FUZZ_SHARD_RECORD_H
 #include "tools/wavetank/fuzz/campaign.h"
 
 #include <jansson.h>

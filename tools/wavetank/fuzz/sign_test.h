@@ -3,8 +3,8 @@
  * Three gamblers share one coin, and each bets a fixed part of all they have on every pair.  If
  * wins are no more likely than losses, the chance that they ever own N coins is at most 1/N
  * (Ville's inequality).  So the test may stop whenever it likes. */
-#ifndef TOOLS_SEARCH_SIGN_TEST_H
-#define TOOLS_SEARCH_SIGN_TEST_H
+#ifndef TOOLS_FUZZ_SIGN_TEST_H
+#define TOOLS_FUZZ_SIGN_TEST_H
 #include <stdbool.h>
 #include <stdint.h>
 

@@ -4,8 +4,8 @@
  * every machine.  But an engine that needs 10 ms for each call would spend hours within them.
  * So the shrinking of one example, and each run of `conformance`, also get this much time on
  * the clock.  Work that reaches it is reported as unfinished, and never as a failure. */
-#ifndef TOOLS_SEARCH_TIME_BUDGET_H
-#define TOOLS_SEARCH_TIME_BUDGET_H
+#ifndef TOOLS_FUZZ_TIME_BUDGET_H
+#define TOOLS_FUZZ_TIME_BUDGET_H
 #include "sim/engines/outside/outside.h"
 
 /* A minute, or more if the user has raised --engine-timeout. */

@@ -1,7 +1,7 @@
 /* worker_judges.c - chooses a judge, and judges a user's file (see search_worker.h). */
-#include "tools/wavetank/load/load.h"
 #include "tools/wavetank/fuzz/difference.h"
 #include "tools/wavetank/fuzz/search_worker.h"
+#include "tools/wavetank/load/load.h"
 #include "tools/wavetank/load/waivers.h"
 
 #include <string.h>

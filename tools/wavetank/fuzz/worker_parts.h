@@ -1,6 +1,6 @@
 /* worker_parts.h - what the files of a search's worker (search_worker.h) share. */
-#ifndef TOOLS_SEARCH_WORKER_PARTS_H
-#define TOOLS_SEARCH_WORKER_PARTS_H
+#ifndef TOOLS_FUZZ_WORKER_PARTS_H
+#define TOOLS_FUZZ_WORKER_PARTS_H
 #include "tools/wavetank/fuzz/paired_run.h"
 #include "tools/wavetank/fuzz/search_worker.h"
 

@@ -1,11 +1,11 @@
 /* import_run.c - reads the options and the logs, writes the recording, prints the report. */
 #include "tools/wavetank/import/import_run.h"
 
+#include "tools/wavetank/cli/ticker.h"
 #include "tools/wavetank/import/import_summary.h"
 #include "tools/wavetank/import/log_files.h"
 #include "tools/wavetank/io/fit.h"
 #include "tools/wavetank/load/load.h"
-#include "tools/wavetank/cli/ticker.h"
 #include "traces/model/server_logs/origin.h"
 
 #include <stdio.h>

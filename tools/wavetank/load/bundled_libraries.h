@@ -4,8 +4,8 @@
  *     const bundled_library *etcd = bundled_library_named("etcd");
  *     const char *engine = bundled_adapter(etcd);    // "…/build/engines/etcd", or NULL
  */
-#ifndef TOOLS_BUNDLED_LIBRARIES_H
-#define TOOLS_BUNDLED_LIBRARIES_H
+#ifndef TOOLS_LOAD_BUNDLED_LIBRARIES_H
+#define TOOLS_LOAD_BUNDLED_LIBRARIES_H
 #include <stdbool.h>
 
 typedef struct bundled_library {

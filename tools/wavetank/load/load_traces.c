@@ -1,9 +1,9 @@
 /* load_traces.c - reads traces from files and from standard input (see load.h). */
 #include "sim/base/input.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/cli/ticker.h"
 #include "tools/wavetank/io/pack.h"
 #include "tools/wavetank/load/load.h"
-#include "tools/wavetank/cli/ticker.h"
 #include "traces/judge.h"
 
 #include <inttypes.h>

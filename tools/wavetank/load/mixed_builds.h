@@ -1,6 +1,6 @@
 /* mixed_builds.h - `--against WHAT` for a cluster in which two builds run (sim/builds.h). */
-#ifndef TOOLS_MIXED_BUILDS_H
-#define TOOLS_MIXED_BUILDS_H
+#ifndef TOOLS_LOAD_MIXED_BUILDS_H
+#define TOOLS_LOAD_MIXED_BUILDS_H
 #include "sim/builds.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "traces/trace.h"

@@ -4,8 +4,8 @@
  *
  * `fuzz`, `conformance` and `check --engine` print this, so that "0 new findings" claims no
  * more than was checked. */
-#ifndef TOOLS_NOT_JUDGED_H
-#define TOOLS_NOT_JUDGED_H
+#ifndef TOOLS_LOAD_NOT_JUDGED_H
+#define TOOLS_LOAD_NOT_JUDGED_H
 #include "scenarios/run/judgment.h"
 #include "sim/base/text.h"
 #include "sim/builds.h"

@@ -1,6 +1,6 @@
 /* waivers.h - `--waive ID` on the command line, and `wavetank help ID`. */
-#ifndef TOOLS_WAIVERS_H
-#define TOOLS_WAIVERS_H
+#ifndef TOOLS_LOAD_WAIVERS_H
+#define TOOLS_LOAD_WAIVERS_H
 #include "sim/checker/waivers.h"
 #include "tools/wavetank/cli/cmd.h"
 

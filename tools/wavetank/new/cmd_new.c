@@ -2,7 +2,7 @@
 #include "sim/os/os.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/new/lab_solution.h"
-#include "tools/wavetank/libdir.h"
+#include "tools/wavetank/new/libdir.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/new/binding.h"
 #include "tools/wavetank/new/upgrade.h"

@@ -1,8 +1,8 @@
 /* lab_solution.h - a student's solution, as given to `wavetank new --engine lab`.
  *
  * The Go program in sim/engines/lab/builder reads the solution. This module only starts it. */
-#ifndef TOOLS_LAB_LAB_SOLUTION_H
-#define TOOLS_LAB_LAB_SOLUTION_H
+#ifndef TOOLS_NEW_LAB_SOLUTION_H
+#define TOOLS_NEW_LAB_SOLUTION_H
 #include "tools/wavetank/cli/cmd.h"
 
 typedef struct lab_solution {

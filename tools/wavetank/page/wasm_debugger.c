@@ -1,9 +1,9 @@
 /* wasm_debugger.c - see wasm_debugger.h. */
 #include "tools/wavetank/page/wasm_debugger.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/io/isolated_reruns.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/replay/debugger_commands.h"
-#include "tools/wavetank/run/isolated_reruns.h"
 
 #include <assert.h>
 #include <string.h>
@@ -12,7 +12,8 @@ static run last_run;
 static sim_text last_combination;
 static debugger session;
 
-/* ---- what the debugger needs of tools/wavetank/cli/cmd.c and tools/wavetank/load/load.c, without a system ---------- */
+/* ---- what the debugger needs of tools/wavetank/cli/cmd.c and tools/wavetank/load/load.c,
+ * without a system ---------- */
 
 volatile bool cmd_interrupted;
 

@@ -1,6 +1,6 @@
 /* wasm_debugger.h - the commands of `replay --step`, on the web page's last run. */
-#ifndef TOOLS_WEB_WASM_DEBUGGER_H
-#define TOOLS_WEB_WASM_DEBUGGER_H
+#ifndef TOOLS_PAGE_WASM_DEBUGGER_H
+#define TOOLS_PAGE_WASM_DEBUGGER_H
 #include "scenarios/run/reruns/reruns.h"
 #include "scenarios/run/run.h"
 

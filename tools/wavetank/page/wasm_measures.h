@@ -2,8 +2,8 @@
  * time.
  *
  * A worker makes one measurement and then ends, so nothing here is freed. */
-#ifndef TOOLS_WEB_WASM_MEASURES_H
-#define TOOLS_WEB_WASM_MEASURES_H
+#ifndef TOOLS_PAGE_WASM_MEASURES_H
+#define TOOLS_PAGE_WASM_MEASURES_H
 #include "scenarios/lang/scenario.h"
 
 /* Runs every combination with the next seed.  Each call gets the same text and overrides.

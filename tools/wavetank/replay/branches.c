@@ -2,9 +2,9 @@
 #include "tools/wavetank/replay/branches.h"
 #include "sim/base/memory.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/io/isolated_reruns.h"
 #include "tools/wavetank/replay/branch_point.h"
 #include "tools/wavetank/replay/compare.h"
-#include "tools/wavetank/run/isolated_reruns.h"
 #include "traces/model/violations.h"
 
 #include <stdlib.h>

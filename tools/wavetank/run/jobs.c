@@ -11,7 +11,7 @@
 #include "tools/wavetank/io/unfinished.h"
 #include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/run/each_seed.h"
-#include "tools/wavetank/run/isolated_reruns.h"
+#include "tools/wavetank/io/isolated_reruns.h"
 #include "tools/wavetank/run/measure.h"
 #include "tools/wavetank/run/preface.h"
 #include "tools/wavetank/run/sweep.h"

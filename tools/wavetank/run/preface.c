@@ -5,9 +5,9 @@
 #include "sim/builds.h"
 #include "sim/engine_settings.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/wavetank/run/finding_report.h"
 #include "tools/wavetank/fuzz/documented.h"
 #include "tools/wavetank/fuzz/process_judges.h"
+#include "tools/wavetank/run/finding_report.h"
 
 #include <inttypes.h>
 

@@ -1,6 +1,6 @@
 /* settings.c - spells the settings of a run as the options that repeat it (see jobs.h). */
-#include "tools/wavetank/run/jobs.h"
 #include "tools/wavetank/load/waivers.h"
+#include "tools/wavetank/run/jobs.h"
 
 #include <inttypes.h>
 

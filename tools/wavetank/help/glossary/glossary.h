@@ -1,8 +1,8 @@
 /* glossary.h - the terms of Wavetank, for `wavetank help TERM`.
  *
  * Their only source is docs/reference/glossary.md, which embed.py turns into the table. */
-#ifndef TOOLS_GLOSSARY_GLOSSARY_H
-#define TOOLS_GLOSSARY_GLOSSARY_H
+#ifndef TOOLS_HELP_GLOSSARY_GLOSSARY_H
+#define TOOLS_HELP_GLOSSARY_GLOSSARY_H
 #include "sim/base/text.h"
 
 #include <stdbool.h>

@@ -1,9 +1,9 @@
 /* pane.c - see pane.h. */
 #include "tools/wavetank/replay/screen/pane.h"
 
-#include "tools/wavetank/load/bugs.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/io/terminal.h"
+#include "tools/wavetank/load/bugs.h"
 #include "traces/text/cells.h"
 
 enum { GAP = 2 };

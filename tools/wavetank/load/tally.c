@@ -1,5 +1,5 @@
 /* tally.c - see tally.h. */
-#include "tools/wavetank/fuzz/tally.h"
+#include "tools/wavetank/load/tally.h"
 #include "sim/going_on.h"
 
 #include <inttypes.h>

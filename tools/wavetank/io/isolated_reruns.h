@@ -3,8 +3,8 @@
  * A changed scenario can make an engine crash or hang where the original did not.  That ends
  * only the reruns, and the changes that were found until then are kept.  What the engine prints
  * there is discarded, and --engine-log gets none of it. */
-#ifndef TOOLS_RUN_ISOLATED_RERUNS_H
-#define TOOLS_RUN_ISOLATED_RERUNS_H
+#ifndef TOOLS_IO_ISOLATED_RERUNS_H
+#define TOOLS_IO_ISOLATED_RERUNS_H
 #include "scenarios/run/reruns/reruns.h"
 
 /* Like rerun_find(), with a budget that grows for long runs under load.  It finds nothing if no

@@ -5,8 +5,8 @@
  *
  * A run is counted under exactly one ending, so the counts add up to the runs.  The text, the
  * JSON, JUnit's properties and a shard's record are all made from one tally. */
-#ifndef TOOLS_SEARCH_TALLY_H
-#define TOOLS_SEARCH_TALLY_H
+#ifndef TOOLS_LOAD_TALLY_H
+#define TOOLS_LOAD_TALLY_H
 #include "scenarios/search/verdict.h"
 #include "sim/checker/waivers.h"
 #include "tools/wavetank/io/junit.h"

@@ -1,10 +1,10 @@
 /* isolated_reruns.c - see isolated_reruns.h. */
-#include "tools/wavetank/run/isolated_reruns.h"
+#include "tools/wavetank/io/isolated_reruns.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/io/worker_pool.h"
 #include "tools/wavetank/cli/ticker.h"
+#include "tools/wavetank/io/worker_pool.h"
 
 #include <sys/mman.h>
 #include <unistd.h>
