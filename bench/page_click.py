@@ -21,7 +21,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
 from bench.figure_record import record, rounded  # noqa: E402
-from tests.cli import browser  # noqa: E402
+from tests.support import browser  # noqa: E402
 
 TARGET_MS = 500
 SCENARIO = HERE / "waits" / "failing.scenario"

@@ -15,9 +15,9 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT), str(ROOT / "tests/support")]
+sys.path[:0] = [str(ROOT), str(ROOT / "tests/support")]
 
-from tests.search.recorded_causes import RECORD, failing_form, files_of  # noqa: E402
+from tests.support.recorded_causes import RECORD, failing_form, files_of  # noqa: E402
 
 ENGINES = {
     "craft": "{}/craft.so",

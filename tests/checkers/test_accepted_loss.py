@@ -8,10 +8,11 @@ from pathlib import Path
 
 import pytest
 import random_recoveries
-from harness import ROOT, Case, Result, built, check, needs_bugs
+from harness import ROOT, Case, built, check, needs_bugs
 from hosted_library import built_engine
 from lsp_session import ask, opened, session
-from test_recovery import CLEARED, FIVE, LAGGING, TRACE, recovery, run, write
+from recovery_runs import CLEARED, FIVE, LAGGING, TRACE, given_up, recovery
+from short_scripts import run, write
 
 # The backup has "add 1" as 2@1, and lacks "add 10" at 3@1.
 TEN = """cluster 3; elect n1; propose n1 "add 1"; converge; backup n1 as nightly
@@ -22,10 +23,6 @@ REBUILT = f"""{RESTORED}; restart n2 wiped; add n2 as joined; await joined ok wi
     await n2 state "1" within 1s"""
 ALL_RESTORED = f"{TEN}; crash all; restart all from nightly accepting loss"
 LOST_TEN = "Given up at line 9: the acknowledged write \"add 10\" (3@1, request 'ten')."
-
-
-def given_up(result: Result) -> list[str]:
-    return re.findall(r'Given up at line \d+: the acknowledged write "(.*)"', result.expect(0).out)
 
 
 def events_of(t: Case, path: str = TRACE) -> list[dict]:

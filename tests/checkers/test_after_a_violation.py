@@ -2,8 +2,8 @@
 the checker no longer knows what is committed."""
 
 import pytest
+from engine_answers import DONE, PROPOSE, WRITE, refuse
 from scripted import append, noop, run_script, save, step
-from test_answers import DONE, PROPOSE, WRITE, refuse
 
 # n2 leads the term of n1, and all that follows happens on n1.
 VIOLATED = [

@@ -6,14 +6,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from engine_answers import DONE, PROPOSE, WRITE, refuse
 from go_projects import go, replace
 from harness import ROOT, Case, Result
 from scripted import append, noop, play, save, step
 
 Step = tuple[str, dict[str, Any]] | str
-WRITE = {"term": 1, "data": "1 add 5"}
-PROPOSE = 'propose n1 "add 5" as write'
-DONE = {"do": "done", "ticket": 1}
 # n1 is the only voter, so it can commit by itself.
 LEADS: list[Step] = [
     "cluster 2",
@@ -22,10 +20,6 @@ LEADS: list[Step] = [
 ]
 APPENDS = step("n1", append(2, WRITE), command=PROPOSE)
 COMMITS = step("n1", commit=2)
-
-
-def refuse(why: str) -> dict[str, Any]:
-    return {"do": "refuse", "ticket": 1, "why": why}
 
 
 def answering(t: Case, *steps: Step) -> Result:

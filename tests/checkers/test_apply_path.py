@@ -1,17 +1,13 @@
 """A library with a wrong apply path or a failed assertion gets its cause in every search."""
 
 import json
-import shutil
-import subprocess
-from pathlib import Path
 
 import pytest
-from harness import ROOT, check
+from c_templates import RESTORE, replaced_plugin
+from harness import check
 from scripted import play
 
-TEMPLATE = Path(ROOT, "sim/engines/new/c")
 APPLY = "r->io->apply(r->program, r->applied, &r->log[r->applied]);"
-RESTORE = "r->io->restore(r->program, &r->snapshot);"
 OLDER_DATA = """{ raft_snapshot *kept = &r->snapshot;
     if (kept->index)
         r->io->restore(r->program, &(raft_snapshot){s->index, 0, kept->data, kept->bytes});
@@ -50,19 +46,6 @@ expect all applied equal
 """
 
 
-def plugin(t, name, changes=None):
-    if not shutil.which("cc"):
-        pytest.skip("cc is not installed")
-    texts = {file: (TEMPLATE / file).read_text() for file in ("raft.c", "my_raft.c")}
-    for old, new in (changes or {}).items():
-        (file,) = (file for file, text in texts.items() if old in text)
-        texts[file] = texts[file].replace(old, new)
-    sources = [t.write(f"{name}/{file}", text) for file, text in texts.items()]
-    flags = ["-shared", "-fPIC", f"-I{ROOT}", f"-I{TEMPLATE}", "-o", f"{name}.so"]
-    subprocess.run(["cc", *flags, *sources], cwd=t.folder, check=True)
-    return f"./{name}.so"
-
-
 def conformance(t, engine, *options):
     t.scenario("own.scenario", CATCH_UP)
     return t.wavetank("conformance", engine, "--scenarios", "own.scenario", *options)
@@ -77,7 +60,7 @@ def fuzz(t, *arguments):
 @pytest.mark.slow
 @pytest.mark.long
 def test_the_template_is_not_accused(t):
-    shown = conformance(t, plugin(t, "right"), "--seeds", "1..200", "--json").expect(0)
+    shown = conformance(t, replaced_plugin(t, "right"), "--seeds", "1..200", "--json").expect(0)
     (result,) = json.loads(shown.out)["engines"]
     check(result["apply_path_judged"] and result["as_expected"] == 1, result)
 
@@ -87,7 +70,8 @@ def test_the_template_is_not_accused(t):
 def test_each_break_is_a_safety_cause_of_conformance(t):
     summaries = set()
     for name, (changes, _) in BREAKS.items():
-        shown = conformance(t, plugin(t, name, changes), "--seeds", "none", "--json").expect(1)
+        engine = replaced_plugin(t, name, changes)
+        shown = conformance(t, engine, "--seeds", "none", "--json").expect(1)
         (cause,) = json.loads(shown.out)["engines"][0]["causes"]
         check(cause["class"] == "safety" and "state machine" in cause["summary"], (name, cause))
         check("did not recur" not in cause["summary"], cause)
@@ -98,10 +82,10 @@ def test_each_break_is_a_safety_cause_of_conformance(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_search_shrinks_each_break_and_the_repair_passes(t):
-    right = plugin(t, "right")
+    right = replaced_plugin(t, "right")
     for name in ("twice", "skips", "loses_state"):
         changes, cause = BREAKS[name]
-        engine = plugin(t, name, changes)
+        engine = replaced_plugin(t, name, changes)
         findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..100", "--found", f"found/{name}")
         (finding,) = (f for f in findings if cause in f["cause"])
         check(finding["commands"] <= 10, finding)
@@ -112,7 +96,8 @@ def test_a_search_shrinks_each_break_and_the_repair_passes(t):
 
 @pytest.mark.slow
 def test_a_state_machine_that_lags_forever_is_stuck(t):
-    engine = plugin(t, "lags", {"r->applied < r->commit &&": "r->applied + 1 < r->commit &&"})
+    changes = {"r->applied < r->commit &&": "r->applied + 1 < r->commit &&"}
+    engine = replaced_plugin(t, "lags", changes)
     findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..60")
     check(["never gets a committed command" in f["cause"] for f in findings] == [True], findings)
     t.wavetank("run", "--engine", engine, findings[0]["file"]).expect(1, out="state machine lacks")
@@ -122,7 +107,7 @@ def test_a_state_machine_that_lags_forever_is_stuck(t):
 @pytest.mark.slow
 def test_conformance_says_what_it_has_not_judged(t):
     silent = {".can = SIM_CAN_APPLIED,": "", APPLY: "", RESTORE: ""}
-    engine, sentence = plugin(t, "silent", silent), "the apply path"
+    engine, sentence = replaced_plugin(t, "silent", silent), "the apply path"
     shown = conformance(t, engine, "--seeds", "none").expect(0)
     check(sentence in " ".join(shown.out.split()), shown.out)
     check(sentence in t.read("out/conformance.html"), "the page does not say it")
@@ -135,9 +120,9 @@ def test_conformance_says_what_it_has_not_judged(t):
 def test_reports_cannot_get_lost(t):
     t.scenario("x.scenario", CATCH_UP)
     lacking = {".reports = reports,": ""}
-    refused = t.wavetank("run", "--engine", plugin(t, "a", lacking), "x.scenario")
+    refused = t.wavetank("run", "--engine", replaced_plugin(t, "a", lacking), "x.scenario")
     refused.expect(2, err="its engine has no 'reports'")
-    engine = plugin(t, "b", lacking | {".can = SIM_CAN_APPLIED,": ""})
+    engine = replaced_plugin(t, "b", lacking | {".can = SIM_CAN_APPLIED,": ""})
     t.wavetank("run", "--engine", engine, "x.scenario").expect(1, out="has no function 'reports'")
 
 
@@ -145,7 +130,7 @@ def test_reports_cannot_get_lost(t):
 def test_each_assertion_is_a_cause(t):
     asserts = """sim_outbox_always(&s->out, "rule 1", s->config.id != 1 || !s->raft->commit, "one");
         sim_outbox_always(&s->out, "rule 2", s->config.id != 2 || !s->raft->commit, NULL);"""
-    engine = plugin(t, "asserts", {END: asserts + END})
+    engine = replaced_plugin(t, "asserts", {END: asserts + END})
     findings, _ = fuzz(t, "--engine", engine, "--seeds", "1..40")
     causes = sorted(f["cause"] for f in findings)
     check(causes == [f"assertion: does not hold: rule {i}" for i in (1, 2)], causes)
@@ -157,7 +142,8 @@ def test_each_assertion_is_a_cause(t):
 
 @pytest.mark.slow
 def test_an_assertion_may_fail_before_the_first_event(t):
-    engine = plugin(t, "boots", {END: 'sim_outbox_always(&s->out, "up", false, "why");' + END})
+    changes = {END: 'sim_outbox_always(&s->out, "up", false, "why");' + END}
+    engine = replaced_plugin(t, "boots", changes)
     for text in ("cluster 3\nelect n1\n", 'cluster 3\npreset log n1 "1@1"\nelect n1\n'):
         result = t.wavetank("run", "--engine", engine, t.scenario("x.scenario", text))
         result.expect(1, out=['"assertion" violated', 'n1 at start: "up" does not hold: why'])
@@ -168,7 +154,7 @@ def test_an_assertion_may_fail_before_the_first_event(t):
 def test_situations_add_up_across_workers_and_shards(t):
     listed = '.sometimes = (const char *const[]){"five servers", "never", NULL},'
     reach = 'if (s->raft->servers_n == 5) sim_outbox_sometimes(&s->out, "five servers");'
-    engine = "--engine", plugin(t, "mine", {ENGINE: ENGINE + listed, END: reach + END})
+    engine = "--engine", replaced_plugin(t, "mine", {ENGINE: ENGINE + listed, END: reach + END})
     _, summary = fuzz(t, *engine, "--seeds", "1..60", "-j2")
     check({"five servers", "never"} & set(summary["never_reached"]) == {"never"}, summary)
     missed = set()
@@ -184,12 +170,12 @@ def test_situations_add_up_across_workers_and_shards(t):
 @pytest.mark.slow
 def test_every_order_finds_a_command_that_is_applied_twice(t):
     if_n3_is_first = "if (r->role == RAFT_LEADER && r->match[2] < r->applied) "
-    engine = plugin(t, "race", {APPLY: APPLY + if_n3_is_first + APPLY})
+    engine = replaced_plugin(t, "race", {APPLY: APPLY + if_n3_is_first + APPLY})
     scenario = t.scenario(
         "x.scenario", 'cluster 3\npreset elected n1\npropose n1 "add 1"\nsettle\n'
     )
     t.wavetank("run", "--engine", engine, scenario).expect(0)
-    t.wavetank("run", "--every-order", "--engine", plugin(t, "right"), scenario).expect(0)
+    t.wavetank("run", "--every-order", "--engine", replaced_plugin(t, "right"), scenario).expect(0)
     t.wavetank("run", "--every-order", "--engine", engine, scenario).expect(1, out="applied")
 
 

@@ -4,7 +4,7 @@ sim/test/check_excuses.c has those that need only events."""
 import pytest
 from harness import Case
 from scripted import append, noop, play, save, step
-from test_recovery import run
+from short_scripts import run
 
 
 @pytest.mark.parametrize(("recovered", "code"), [("n2 n3", 0), ("n3", 1)])

@@ -4,11 +4,11 @@ also after a long run, a snapshot and a restart."""
 import re
 
 import pytest
+from c_templates import RESTORE, replaced_plugin
 from harness import ROOT, Case, Result, violated
 from hosted_library import built_engine
-from test_accepted_loss import given_up
-from test_apply_path import RESTORE, plugin
-from test_recovery import TRACE, run
+from recovery_runs import TRACE, given_up
+from short_scripts import run
 
 LONG_PAST = """repeat 1100; propose leader "add 0"; settle; end; converge; snapshot all
     crash all; restart all; elect {leader}; converge"""
@@ -187,7 +187,7 @@ INSTALLED = """cluster 3; elect n1; crash n3; propose n1 "add 1"; converge; snap
 @pytest.mark.slow
 def test_a_pass_names_the_state_machine_that_lacks_its_snapshot(t: Case) -> None:
     words = "but the state machine of n3 has not restored its snapshot at the end"
-    right, broken = plugin(t, "right"), plugin(t, "broken", {RESTORE: ""})
+    right, broken = replaced_plugin(t, "right"), replaced_plugin(t, "broken", {RESTORE: ""})
     for script in INSTALLED, f"{INSTALLED}; crash n3; restart n3; converge":
         run(t, script, "--engine", right).expect(0, not_out="but")
         run(t, script, "--engine", broken).expect(0, out=words)

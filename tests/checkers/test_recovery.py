@@ -4,40 +4,21 @@ from __future__ import annotations
 
 import json
 import random
-import re
 import sys
 from pathlib import Path
 
 import pytest
+from c_templates import plugin
 from harness import ROOT, Case, Result, check, needs_bugs, violated
 from hosted_library import built_engine
 from lsp_session import ask, opened, session
-from test_causes import plugin
+from recovery_runs import CLEARED, FIVE, LAGGING, TRACE, recovery
+from short_scripts import run, write
 
-TRACE = "out/json/x.trace.jsonl"
-FIVE = 'cluster 3; elect n1; propose n1 "add 5" as five; converge'
-LAGGING = 'cluster 3; elect n1; converge; isolate n3; propose n1 "add 5" as five; settle'
 FORCE_N2 = "crash all; restart n2 forcing config n2"
-CLEARED = "Raft promises no safety after such a recovery, so this shows no fault of the library."
 OLD_BACKUP = """cluster 3; elect n1; converge; backup n3 as monday; elect n2
     propose n2 "add 5" as five; converge; crash n3; restart n3 from monday
     expect n3 term 1 and not n3 has five; await n3 state "5" within 2s"""
-
-
-def write(t: Case, script: str, name: str = "x") -> str:
-    """A semicolon ends a line."""
-    lines = [line.strip() for line in re.split("[;\n]", script)]
-    return t.write(f"{name}.scenario", "\n".join([*lines, ""]))
-
-
-def run(t: Case, script: str, *options: str) -> Result:
-    return t.wavetank("run", *options, write(t, script))
-
-
-def recovery(result: Result) -> list[str]:
-    found = re.search(r"^The recovery\n((?:  .*\n)+)", result.expect(1).out, re.MULTILINE)
-    assert found, result.story()
-    return [line.strip() for line in found[1].splitlines()]
 
 
 def forcing_engine(style: str) -> tuple[str, str]:

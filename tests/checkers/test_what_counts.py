@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 from harness import ROOT, Case, violated
 from hosted_library import built_engine
-from test_recovery import TRACE, run, write
+from recovery_runs import TRACE
+from short_scripts import run, write
 
 WRITES = 'cluster 3; elect n1; propose n1 "add 1" as first; converge'
 SECOND_LEADER = """cluster 3; isolate n3; BEFORE; elect n1; propose n1 "add 5" as five; settle

@@ -7,15 +7,14 @@ import sys
 from pathlib import Path
 
 sys.path += [
-    str(Path(__file__).resolve().parents[1] / x)
-    for x in ("support", "cli", "pictures", "second_opinion")
+    str(Path(__file__).resolve().parents[1] / x) for x in ("support", "pictures", "second_opinion")
 ]
 
 import operator_runs
 import random_scenarios
 import random_stories
+from random_figures import shaped
 from site_checks import random_story
-from test_figure_truth import shaped
 
 GOALS = [
     "leader",

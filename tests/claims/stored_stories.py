@@ -3,12 +3,12 @@
 import re
 from pathlib import Path
 
-from test_deciding_facts import REASONS as DECIDED
-from test_differences import ORIGINS
-from test_election_reasons import REASONS
-from test_scripted_lines import ON_THE_CORE
-from test_stored_reasons import CASES
-from test_true_clauses import HELD_THEN_CUT, STORIES
+from deciding_fact_stories import REASONS as DECIDED
+from difference_stories import ORIGINS
+from election_stories import REASONS
+from scripted_line_stories import ON_THE_CORE
+from stored_reason_stories import CASES
+from true_clause_stories import HELD_THEN_CUT, STORIES
 
 TESTS = Path(__file__).resolve().parents[1]
 

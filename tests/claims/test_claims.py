@@ -12,6 +12,7 @@ import swapped_names
 import templates
 import unnamed_faults
 from build_folder import PROGRAM, built
+from false_claims import kinds_that_fail
 from harness import check_none
 from hosted_library import built_engine
 from stored_stories import library_stories, stored_stories
@@ -23,15 +24,6 @@ CUT = 'cluster 3\nelect n1\ncut n2 n3 -> n1\npropose n1 "add 1" as w\nawait w ok
 def trace(t):
     t.wavetank("run", t.write("x.scenario", CUT)).expect(1)
     return t.path("out/json/x.trace.jsonl")
-
-
-def kinds_that_fail(trace, old, new):
-    (paragraphs,) = checker.paragraphs_of(built("tests/print_claims"), [trace])
-    lines = [line for x in paragraphs for line in x["lines"] if old in line["text"]]
-    assert lines
-    for line in lines:
-        line["text"] = line["text"].replace(old, new)
-    return {x.kind for _, _, x in checker.claims_of(trace, paragraphs) if not x.holds}
 
 
 def test_a_claim_is_shown_with_its_kind_values_period_and_events(trace):

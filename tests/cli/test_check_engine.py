@@ -6,8 +6,8 @@ import sys
 import pytest
 from build_folder import built
 from harness import ROOT, check
+from python_templates import GOOD, another, needs_good
 
-GOOD = os.path.join(ROOT, "sim/engines/examples/python/main.py")
 MISTAKEN = "tests/mistaken.so"  # a plug-in that makes the mistake that $MISTAKE names
 
 # Runs the starting point for Python, and changes its answers on their way.
@@ -84,11 +84,6 @@ MISTAKES_OF_BEGINNERS = [
 ]
 
 
-def needs_good(_):
-    if not os.path.exists(GOOD):
-        pytest.skip("there is no starting point for Python")
-
-
 @pytest.mark.slow
 def test_a_good_one_passes(t):
     needs_good(t)
@@ -110,21 +105,6 @@ def test_one_that_only_boots_has_no_messages_yet(t):
             BETWEEN % (GOOD, "if call['call'] == 'hello': answer['messages'] = {}"))
     r = t.wavetank("check", "--engine", f"{PYTHON} between.py")
     r.expect(1, out=["ok      start", "RequestVote"])
-
-
-def another(t, was, becomes):
-    """The starting point with one thing changed."""
-    needs_good(t)
-    found = 0
-    binding = [f"wavetank/{name}.py" for name in ("__init__", "_own_files", "_storage_errors")]
-    for name in ("main.py", "raft.py", "machine.py", *binding):
-        source = "../../sdk/python/" + name if name in binding else name
-        with open(os.path.join(os.path.dirname(GOOD), source), encoding="utf-8") as f:
-            text = f.read()
-        found += text.count(was)
-        t.write("another/" + name, text.replace(was, becomes))
-    check(found == 1, f"{was!r} stands there {found} times")
-    return t.path("another/main.py")
 
 
 @pytest.mark.slow

@@ -3,11 +3,11 @@ import base64
 import os
 import re
 import shutil
-import subprocess
 import zlib
 
 import pytest
 from harness import ROOT, check
+from sphinx_build import sphinx
 
 SPLIT = """scenario "A leader *alone* | `commits` nothing_"
 about \"\"\"
@@ -32,17 +32,6 @@ section "n1 is alone: `a` *b* c_"
 
 def make(t, *more, code=0, **texts):
     return t.wavetank("docs", "scenarios", "--out", "o", *more).expect(code, **texts)
-
-
-def sphinx(t, source, site, builder="html"):
-    """Warnings are errors; the only settings are those of Sphinx itself.  The builder `dummy` reads and
-    links all pages, and writes none."""
-    program = shutil.which("sphinx-build")
-    if not program:
-        pytest.skip("sphinx-build is not installed (Debian: python3-sphinx)")
-    done = subprocess.run([program, "-q", "-C", "-W", "--keep-going", "-b", builder, t.path(source),
-                           t.path(site)], capture_output=True, text=True, check=False)
-    check(done.returncode == 0, done.stdout + done.stderr)
 
 
 def write_two(t):

@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from test_docs import sphinx
+from sphinx_build import sphinx
 
 BUILT_IN = "network_partition.leader_isolation"
 MARKDOWN = """# A `cut` costs **more**

@@ -1,67 +1,22 @@
 """The web page that the program writes: what stands in the file, and what a person does with it
 by keys and clicks in a browser."""
-import contextlib
 import json
 import os
 import re
 import shutil
 import subprocess
 import sys
-import tempfile
-import time
 import xml.etree.ElementTree as xml
 
-import browser
 import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
 from page_data import data_of
+from playground_page import close_the_browser  # noqa: F401 (the fixture closes the shared browser)
+from playground_page import AT_REST, RESULT, WASM, act, ask, downloaded, needs_wasm, playground, window
 
-WASM = os.path.join(os.path.dirname(PROGRAM), "tools", "web", "wavetank.wasm")
 RECORDING = os.path.join(ROOT, "docs", "examples", "recording.trace.jsonl")
-shared = None
-closing = contextlib.ExitStack()
 
 
-@pytest.fixture(scope="module", autouse=True)
-def close_the_browser():
-    global shared  # pylint: disable=global-statement
-    with closing:
-        yield
-    shared = None
-
-
-def window():
-    """One browser for all tests, as wide as a desk."""
-    global shared  # pylint: disable=global-statement
-    if not browser.find():
-        pytest.skip("Chromium is not installed")
-    if not shared:
-        profile = tempfile.mkdtemp(prefix="wavetank-browser-")
-        closing.callback(shutil.rmtree, profile, ignore_errors=True)
-        shared = closing.enter_context(browser.Browser(profile))
-    shared.size(1500, 1000)
-    shared.prefers("light")
-    shared.problems.clear()
-    return shared
-
-
-def needs_wasm():
-    if not os.path.exists(WASM):
-        pytest.skip("Wavetank was not built as WebAssembly")
-
-
-def playground(t, text=None):
-    """A page in which scenarios run: with this one, or with the catalogue."""
-    needs_wasm()
-    b = window()
-    names = [t.scenario("a.scenario", text)] if text else []
-    t.wavetank("page", "--quiet", "--out", "page.html", *names).expect(0)
-    b.open(t.path("page.html"))
-    b.wait(RESULT)
-    return b
-
-
-RESULT = "document.querySelector('#result').textContent"
 ELECTS = "cluster 3\ntimeout n1\nsettle\nexpect n1 leader\n"
 
 
@@ -79,16 +34,6 @@ def row(b, node):
     """What the table says of a node: role, term, vote, commit, log."""
     return b.value(f"Array.from(document.querySelectorAll('#nodes tr')[{node}].cells, "
                    "c => c.textContent).slice(1)")
-
-
-def ask(b, command):
-    """The answer to a command of the debugger."""
-    b.value("$('main').focus()")
-    b.press(":")
-    b.type(command)
-    b.press("Enter")
-    b.wait("!busy")
-    return b.value("$('reply').textContent")
 
 
 # ---- the file -----------------------------------------------------------------------------------
@@ -804,8 +749,6 @@ def test_only_the_diagram_has_dashed_entries(t):
 
 # ---- the ring and the menus ---------------------------------------------------------------------
 
-AT_REST = "shown && shownText === $('text').value && !playing && !document.getAnimations().length"
-
 
 def ring(t, text=None):
     b = playground(t, text)
@@ -829,14 +772,6 @@ def test_the_ring_keeps_each_site_together(t):
     places = b.value("[...document.querySelectorAll('.server circle')]"
                      ".map(c => [c.cx, c.cy].map(v => Math.sign(Math.round(v.baseVal.value)) + 1))")
     assert places == [[1, 0], [1, 2], [2, 1], [0, 1]]  # top, bottom, right, left
-
-
-def act(b, target, *labels):
-    """Clicks a button or a part of the ring, and then these items of its menus."""
-    b.click(target if target[0] in "#[" else f"[data-part='{target}']")
-    for label in labels:
-        b.click(f"#menu [data-label^='{label}']")
-    b.wait(AT_REST)
 
 
 def labels(b, selector):
@@ -865,18 +800,6 @@ def test_the_ring_offers_only_what_tcp_allows(t, number, verbs):
     b.click(f"[data-part='message {number}']")
     offered = b.value("[...document.querySelectorAll('#menu [data-label]')].map(x => x.dataset.label)")
     assert [label for label in offered if "#" in label] == [f"{verb} #{number}" for verb in verbs]
-
-
-def downloaded(t, b, label, ending):
-    folder = tempfile.mkdtemp(dir=t.folder)
-    b.call("Page.setDownloadBehavior", behavior="allow", downloadPath=folder)
-    act(b, "#export", label)
-    for _ in range(browser.PATIENCE_S * 20):
-        names = os.listdir(folder)
-        if len(names) == 1 and names[0].endswith(ending):
-            return os.path.join(folder, names[0])
-        time.sleep(0.05)
-    raise TimeoutError(f"no download: {names} {b.problems}")
 
 
 @pytest.mark.slow

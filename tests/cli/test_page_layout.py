@@ -5,14 +5,14 @@ import statistics
 
 import pytest
 from harness import ROOT
-from test_page import (  # noqa: F401 (the fixture closes the shared browser)
+from page_outage import CUT, SHOP
+from playground_page import (
     RESULT,
-    close_the_browser,
+    close_the_browser,  # noqa: F401 (the fixture closes the shared browser)
     needs_wasm,
     playground,
     window,
 )
-from test_page_timeline import CUT, SHOP
 
 pytestmark = pytest.mark.slow
 FIVE = CUT.replace("cluster 3", "cluster 5").replace(

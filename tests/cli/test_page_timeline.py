@@ -7,31 +7,19 @@ from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT
-from test_page import (  # noqa: F401 (the fixture closes the shared browser)
+from page_data import data_of
+from page_outage import CUT, SHOP
+from playground_page import (
     RESULT,
     act,
     ask,
-    close_the_browser,
-    data_of,
+    close_the_browser,  # noqa: F401 (the fixture closes the shared browser)
     downloaded,
     needs_wasm,
     playground,
     window,
 )
 
-CUT = """scenario "Cut"
-cluster 3
-elect n1
-load shop "add 1" every 50ms timeout 300ms
-load audit read "get" every 100ms
-advance 300ms
-isolate n1
-advance 900ms
-heal
-advance 600ms
-expect outage of shop at most 100ms
-"""
-SHOP = '[aria-label^="outage of shop"]'
 REASON = "$('reason').innerText"
 PICTURES = "boxes.map(box => box.svg).join('')"
 SMALLEST_TEXT = """(() => {

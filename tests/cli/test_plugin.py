@@ -1,37 +1,10 @@
 """Plug-ins: --engine ./mine.so, and the starting point in C."""
 import re
 import shlex
-import shutil
-import subprocess
 
 import pytest
 from harness import PROGRAM, ROUGH, check
-
-
-def run(t, folder, command):
-    done = subprocess.run(command, shell=True, cwd=t.path(folder), capture_output=True, text=True,
-                          env=t.environment(), check=False)
-    check(done.returncode == 0, f"$ {command}\n{done.stdout}{done.stderr}")
-    return done.stdout
-
-
-def needs_compiler():
-    if not shutil.which("cc") or not shutil.which("make"):
-        pytest.skip("cc and make are not both installed")
-
-
-def build(t, name, old="", new=""):
-    """A plug-in of the starting point for C, in which something is other than it should be."""
-    needs_compiler()
-    t.wavetank("new", "--engine", "c", name).expect(0)
-    found = False
-    for file in (f"{name}.c", "raft.c"):
-        text = t.read(f"{name}/{file}")
-        found = found or old in text
-        t.write(f"{name}/{file}", text.replace(old, new, 1) if old else text)
-    check(found, f"{old!r} stands nowhere")
-    run(t, name, "make CFLAGS=")
-    return f"{name}/{name}.so"
+from c_templates import build_plugin, needs_compiler, shell
 
 
 @pytest.mark.slow
@@ -39,7 +12,7 @@ def test_from_nothing_to_a_picture_of_an_election(t):
     """What `new` tells to type."""
     needs_compiler()
     typed = re.findall(r"^    (.*)$", t.wavetank("new", "--engine", "c", "mine").expect(0).out, re.M)
-    out = run(t, ".", f"set -e; wavetank() {{ {shlex.quote(PROGRAM)} \"$@\"; }}\n" + "\n".join(typed))
+    out = shell(t, ".", f"set -e; wavetank() {{ {shlex.quote(PROGRAM)} \"$@\"; }}\n" + "\n".join(typed))
     check("1 passed, 0 failed" in out, out)
     check("n1 is elected" in t.read("mine/out/svg/first_1.svg"), "the election has no picture")
 
@@ -55,7 +28,7 @@ def test_a_starting_point_has_a_name_and_overwrites_nothing(t):
 @pytest.mark.slow
 def test_a_plug_in_lives_through_rough_weather(t):
     t.scenario("rough.scenario", ROUGH)
-    plug_in = build(t, "mine")
+    plug_in = build_plugin(t, "mine")
     for seed in range(1, 6):
         t.wavetank("run", "--no-trace", "--seed", str(seed), "--engine", plug_in,
                    "rough.scenario").expect(0, out="1 passed")
@@ -85,7 +58,7 @@ const sim_engine wavetank_engine = {
 
 @pytest.mark.slow
 def test_optional_calls_reach_the_server_of_a_plug_in(t):
-    plug_in = build(t, "mine", "const sim_engine wavetank_engine = {", OPTIONAL_CALLS)
+    plug_in = build_plugin(t, "mine", "const sim_engine wavetank_engine = {", OPTIONAL_CALLS)
     t.scenario("all/disk.scenario", "cluster 3\nhold disk n1\n")
     t.scenario("all/calls.scenario", """cluster 3
 elect n1
@@ -103,7 +76,7 @@ expect violation "monotonic term"
 @pytest.mark.slow
 def test_a_trace_names_its_engine_and_replay_asks_for_it(t):
     t.scenario("x.scenario", "cluster 3\nelect n1\n")
-    plug_in = build(t, "mine")
+    plug_in = build_plugin(t, "mine")
     t.wavetank("run", "--engine", plug_in, "x.scenario").expect(0)
     trace = "out/json/x.trace.jsonl"
     check('"engine":"mine 0.1"' in t.lines(trace)[0], t.lines(trace)[0][:300])
@@ -119,7 +92,7 @@ def test_a_trace_names_its_engine_and_replay_asks_for_it(t):
 @pytest.mark.slow
 def test_a_scenario_names_an_engine_that_was_given(t):
     t.scenario("x.scenario", "cluster 3\nengine mine\nelect n1\n")
-    plug_in = build(t, "mine")
+    plug_in = build_plugin(t, "mine")
     t.wavetank("run", "x.scenario").expect(2, err=["there is no engine 'mine'", "native"])
     t.wavetank("run", "--engine", plug_in, "--engine", "native", "x.scenario").expect(0)
     t.wavetank("run", "--engine", plug_in, "--engine", plug_in, "x.scenario").expect(
@@ -134,17 +107,17 @@ def test_what_is_no_plug_in_is_told(t):
     refuse("./mine.so", "mine.so", "No such file")
     t.write("text.so", "this is no library")
     refuse("text.so", "text.so")
-    refuse(build(t, "no_engine", "sim_engine wavetank_engine", "sim_engine engine"),
+    refuse(build_plugin(t, "no_engine", "sim_engine wavetank_engine", "sim_engine engine"),
            "is no plug-in: it exports no wavetank_engine")
-    refuse(build(t, "no_version", "wavetank_engine_version", "version"),
+    refuse(build_plugin(t, "no_version", "wavetank_engine_version", "version"),
            "exports no wavetank_engine_version")
-    refuse(build(t, "old", "= SIM_ENGINE_VERSION", "= 0"), "another version of the interface",
+    refuse(build_plugin(t, "old", "= SIM_ENGINE_VERSION", "= 0"), "another version of the interface",
            "build it again")
-    refuse(build(t, "no_timer", "    .timer = timer,\n"), "its engine has no 'timer'")
-    refuse(build(t, "no_types", "sizeof types / sizeof *types", "0"), "its engine has no 'types'")
-    refuse(build(t, "misnamed", '"match"', '"id"'),
+    refuse(build_plugin(t, "no_timer", "    .timer = timer,\n"), "its engine has no 'timer'")
+    refuse(build_plugin(t, "no_types", "sizeof types / sizeof *types", "0"), "its engine has no 'types'")
+    refuse(build_plugin(t, "misnamed", '"match"', '"id"'),
            "a value of AppendEntriesReply cannot be called 'id': that name has a meaning of its own")
-    refuse(build(t, "open_end", "roles[s->raft->role]",
+    refuse(build_plugin(t, "open_end", "roles[s->raft->role]",
                  "({ sim_role nobody_has_this(void); nobody_has_this(); })"),
            "undefined symbol: nobody_has_this")
 
@@ -161,7 +134,7 @@ def test_a_plug_in_that_breaks_ends_its_own_scenario(t):
             ("ends", "exit(3);", ["the engine's process ended with code 3"]),
             ("hangs", "for (;;) pause();",
              ["the engine 'hangs' did not return from propose() within 1 s"])):
-        plug_in = build(t, name, begin, "#include <assert.h>\n#include <stdio.h>\n"
+        plug_in = build_plugin(t, name, begin, "#include <assert.h>\n#include <stdio.h>\n"
                         "#include <unistd.h>\n" + begin +
                         f'    fputs("its last words\\n", stderr);\n    {trouble}\n')
         r = t.wavetank("run", "-j1", "--engine-timeout", "1", "--engine", plug_in, "a.scenario",
@@ -183,7 +156,7 @@ def test_what_a_plug_in_leaves_wrongly_is_told(t):
              "sends a RequestVote to node 99 in timer() of n1: there are 1 to 3"),
             ("small", "sizeof *out + m->n * sizeof(sim_entry)", "sizeof *out - 1",
              "sends a RequestVote of ")):
-        t.wavetank("check", "--engine", build(t, name, was, becomes)).expect(
+        t.wavetank("check", "--engine", build_plugin(t, name, was, becomes)).expect(
             1, out=f"the engine '{name}' {told}")
 
 
@@ -194,14 +167,14 @@ def test_an_impossible_timer_is_the_plug_ins_mistake(t):
              "asks for a timer of at least 300001 and at most 300000 us in start() of n1"),
             ("third", "&s->out, SIM_TIMER_ELECTION,", "&s->out, (sim_timer)7,",
              "names the timer 7 in start() of n1")):
-        t.wavetank("check", "--engine", build(t, name, was, becomes)).expect(
+        t.wavetank("check", "--engine", build_plugin(t, name, was, becomes)).expect(
             1, out=f"the engine '{name}' {told}")
 
 
 @pytest.mark.slow
 def test_what_a_plug_in_prints_comes_out(t):
     t.scenario("a.scenario", "cluster 3\nelect n1\n")
-    plug_in = build(t, "talks", "static void save(raft *r, uint64_t term, int vote)\n{\n",
+    plug_in = build_plugin(t, "talks", "static void save(raft *r, uint64_t term, int vote)\n{\n",
                     "#include <stdio.h>\nstatic void save(raft *r, uint64_t term, int vote)\n{\n"
                     '    printf("%d votes\\n", r->id);\n')
     t.wavetank("run", "--tap", "--engine", plug_in, "a.scenario").expect(0, out="\n# 1 votes\n")

@@ -4,38 +4,14 @@ screen, in the trace, in the table and in the diagram."""
 import csv
 import io
 import json
-import os
 import re
 import shlex
 
 import pytest
-from harness import ROOT, check, golden
+from harness import check, golden
+from planted_violations import VOTES, unwanted
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
-
-BUGS = os.path.join(ROOT, "scenarios/bugs")
-VOTES = '''scenario "Two candidates"
-cluster 3
-bug vote_twice
-section "Votes"
-  timeout n1
-  timeout n2
-  settle
-'''
-
-
-def unwanted(t):
-    """The scenarios of planted bugs, without the line that lets them pass."""
-    names = []
-    for name in sorted(os.listdir(BUGS)):
-        with open(os.path.join(BUGS, name), encoding="utf-8") as f:
-            text = f.read()
-        cut = re.sub(r"^ *expect violation .*\n", "", text, flags=re.M)
-        if cut != text:
-            t.write("scenarios/" + name, cut)
-            names.append(name.removesuffix(".scenario"))
-    check(len(names) > 40, names)
-    return names
 
 
 def reports(t):

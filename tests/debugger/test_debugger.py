@@ -5,10 +5,10 @@ import re
 from pathlib import Path
 
 import pytest
+from debugger_runs import frame, places, step, traced
 from harness import PROGRAM, check, golden, needs_bugs, without_ansi
 from recorded import record
 from screen import Screen
-from screens import last_frame
 
 HEALTHY = """scenario "Two leaders"
 cluster 3
@@ -31,19 +31,6 @@ settle until n1 leader
 expect n3 follows nobody
 """
 BUGGY = "cluster 3\nbug vote_twice\ntimeout n1\ntimeout n2\nsettle\n"
-
-
-def traced(t, text, *options, name="a"):
-    t.wavetank("run", "-q", *options, t.write(f"{name}.scenario", text))
-    return f"out/json/{name}.trace.jsonl"
-
-
-def step(t, trace, *lines):
-    return t.wavetank("replay", "--step", trace, stdin="".join(f"{line}\n" for line in lines))
-
-
-def places(result):
-    return [int(seq) for seq in re.findall(r"^event (\d+) of", result.out, re.M)]
 
 
 def transcript(t, name, trace, script, code=0):
@@ -357,10 +344,6 @@ def test_piped_commands_may_come_from_any_editor(t):
     for line in ("\ufeff:until n1 leader\r", " : until\u00a0n1\tleader ", "until n1 leader"):
         check(places(step(t, trace, line, ":quit", "n").expect(0)) == plain, line)
     step(t, trace, ":\0w\0h\0y\0").expect(2, err="UTF-16")
-
-
-def frame(t, columns, keys, *args):
-    return last_frame(t, (columns, 24), keys, *args)
 
 
 @pytest.mark.slow

@@ -13,9 +13,9 @@ import time
 
 import pytest
 from harness import PROGRAM, golden, needs_bugs
+from rule_mistakes import mistaken_engine  # noqa: F401 (the fixture `engine`)
 from screen import Screen
 from screens import SIZES, WHEEL_DOWN, WHEEL_UP, click, frames, last_frame, lines_of, raw_frames
-from test_broken_rules import engine  # noqa: F401
 from text_checks import width_of
 
 STUCK = """scenario "A write survives the loss of one node"
@@ -122,7 +122,7 @@ def test_the_guilty_step_is_marked_and_stays_in_view(t, size):
 
 
 @pytest.mark.slow
-def test_so_is_that_of_a_failed_wait(t, engine):  # noqa: F811
+def test_so_is_that_of_a_failed_wait(t, engine):
     path = t.write("a.scenario", "cluster 2\nawait n1 follows leader within 3s\n")
     t.wavetank("run", "--engine", engine, path, env={"MISTAKE": "quorum_elects"}).expect(1)
     frame = last_frame(t, SIZES[0], "", "out/json/a.trace.jsonl")

@@ -7,8 +7,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from debugger_runs import frame, places, step, traced
 from harness import ROOT
-from test_debugger import frame, places, step, traced
 
 SPLIT = """cluster 5
 elect n1

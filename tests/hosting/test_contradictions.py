@@ -4,16 +4,16 @@ import json
 import os
 import re
 import shlex
-import shutil
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from build_folder import sanitizers
+from c_templates import c_engine
 from harness import ROOT
+from python_templates import edited_example
+from template_edits import TEMPLATES
 
-TEMPLATES = Path(ROOT, "sim/engines/new")
 RESTART = "cluster 3\nelect n1\ncrash n2\nrestart n2\n"
 ONE_WRITE = 'cluster 3\nelect n1\npropose n1 "add 5"\nsettle\n'
 APPLIED_TOO_LOW = (
@@ -21,31 +21,6 @@ APPLIED_TOO_LOW = (
     "sim_outbox_applied(&s->out, command ? index - 1 : index,",
 )
 VOTES_TWICE = (" && (!r->vote || r->vote == m->from)", "")
-
-
-def edited(t, files, edits):
-    """Writes the files into the test's folder.  Each edit applies at exactly one place."""
-    texts = {name: path.read_text() for name, path in files.items()}
-    for old, new in edits:
-        assert sum(text.count(old) for text in texts.values()) == 1, old
-        texts = {name: text.replace(old, new) for name, text in texts.items()}
-    for name, text in texts.items():
-        t.write(name, text)
-
-
-def c_engine(t, *edits, flags=()):
-    edited(t, {name: TEMPLATES / "c" / name for name in ("my_raft.c", "raft.c", "raft.h")}, edits)
-    compiler = ["cc", "-g", "-w", "-shared", "-fPIC", f"-I{ROOT}", *flags]
-    subprocess.run([*compiler, "-o", "mine.so", "my_raft.c", "raft.c"], cwd=t.folder, check=True)
-    return "./mine.so"
-
-
-def python_engine(t, *edits):
-    folder = TEMPLATES / "../examples/python"
-    files = {name: folder / name for name in ("main.py", "raft.py", "machine.py")}
-    edited(t, files, edits)
-    shutil.copytree(TEMPLATES / "../sdk/python/wavetank", t.path("wavetank"), dirs_exist_ok=True)
-    return shlex.join([sys.executable, "-S", "main.py"])
 
 
 def rows(table, fast=()):
@@ -323,7 +298,7 @@ def test_a_mistake_of_a_plugin(t, request, old, new, says, place):
 @pytest.mark.parametrize(("old", "new", "says", "place"), rows(IN_PYTHON, fast=FAST_IN_PYTHON))
 @pytest.mark.slow
 def test_a_mistake_of_a_program(t, old, new, says, place):
-    expect_contradiction(t, python_engine(t, (old, new)), says, place)
+    expect_contradiction(t, edited_example(t, (old, new)), says, place)
 
 
 # Each resembles one of the mistakes, but the adapter reports just what the library does.
@@ -436,7 +411,7 @@ def test_a_broken_rule_is_named_without_blaming_the_adapter(t, old, new, says):
 
 @pytest.mark.slow
 def test_saving_in_every_answer_is_a_broken_rule(t):
-    t.wavetank("check", "--engine", python_engine(t, ("if ready.save_state:", "if True:"))).expect(
+    t.wavetank("check", "--engine", edited_example(t, ("if ready.save_state:", "if True:"))).expect(
         1, out="n1 is told that its term 0 is durable, and reports no", not_out="contradiction"
     )
 
@@ -461,7 +436,8 @@ PROGRAM_BUGS = {
 @pytest.mark.slow
 @pytest.mark.parametrize(("old", "new"), rows(PROGRAM_BUGS, fast=["starts with commit -1"]))
 def test_a_bug_of_a_programs_library_is_no_contradiction(t, old, new):
-    t.wavetank("check", "--engine", python_engine(t, (old, new))).expect(1, not_out="contradiction")
+    engine = edited_example(t, (old, new))
+    t.wavetank("check", "--engine", engine).expect(1, not_out="contradiction")
 
 
 def replay_of(t, done):
@@ -494,7 +470,7 @@ def test_a_trial_that_only_misses_its_goal_is_replayed_with_annotations(t):
 @pytest.mark.long
 def test_an_exception_precedes_the_protocol(t):
     timeout = '        """No leader was heard for an election timeout."""\n'
-    engine = python_engine(t, (timeout, "        1 / 0\n"))
+    engine = edited_example(t, (timeout, "        1 / 0\n"))
     done = t.wavetank("check", "--engine", engine).expect(1, not_out="contradiction")
     assert done.out.index("ZeroDivisionError") < done.out.index('> {"call"')
     replay_of(t, done).expect(1, out="ZeroDivisionError")
@@ -509,7 +485,7 @@ def test_a_command_that_is_lost_in_a_programs_bytes_is_no_contradiction(t):
         "        got.__dict__['entries'] = [raft.Entry(e.term, b'') for e in got.entries]\n"
         "        self.raft.receive(got)"
     )
-    engine = python_engine(t, (receive, lossy))
+    engine = edited_example(t, (receive, lossy))
     t.wavetank("check", "--engine", engine).expect(1, out="Log Matching", not_out="contradiction")
 
 
@@ -558,7 +534,7 @@ def test_a_search_that_has_found_a_hang_makes_no_further_trials(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_clue_is_told_only_if_its_run_fails(t):
-    engine = python_engine(t, ('"match": message.index', '"match": message.term'))
+    engine = edited_example(t, ('"match": message.index', '"match": message.term'))
     words = ["run", "--engine", engine, "a.scenario"]
     t.scenario("a.scenario", ONE_WRITE)
     t.wavetank(*words).expect(0, not_out="contradiction")
@@ -570,7 +546,7 @@ def test_a_clue_is_told_only_if_its_run_fails(t):
 @pytest.mark.long
 def test_a_message_is_described_with_an_entry_that_its_sender_lacks(t):
     blank = 'wavetank.Entry(0, b"", "noop") for e in message.entries'
-    engine = python_engine(t, ("entry_of(e) for e in message.entries", blank))
+    engine = edited_example(t, ("entry_of(e) for e in message.entries", blank))
     t.scenario("a.scenario", ONE_WRITE + "expect n1 follower\n")
     t.wavetank("run", "--engine", engine, "a.scenario").expect(
         1, out="with another entry than its sender has at 1@1, but n2 appends that of the sender"
@@ -630,7 +606,7 @@ def test_the_first_message_with_other_bytes_is_named(t):
     random_raw = (
         "pickle.dumps(message) + __import__('os').urandom(4 * (message.type == 'AppendEntries')),"
     )
-    engine = python_engine(t, ("pickle.dumps(message),", random_raw))
+    engine = edited_example(t, ("pickle.dumps(message),", random_raw))
     done = t.wavetank("run", "--engine", engine, t.scenario("a.scenario", "cluster 2\nelect n1\n"))
     done.expect(1, not_out="footer")
     assert re.search(r"but other raw bytes\n.*n1.*AppendEntries", done.out), done.story()
@@ -639,7 +615,7 @@ def test_the_first_message_with_other_bytes_is_named(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_followers_that_never_apply_in_one_mode_fail_the_check(t):
-    engine = python_engine(
+    engine = edited_example(
         t,
         ("self.members = node.members", "self.members, self.modes = node.members, node.modes"),
         ("if entry.data:", 'if entry.data and (self.raft.role == "leader" or not self.modes):'),
@@ -658,7 +634,7 @@ COUNT = (
 @pytest.mark.slow
 @pytest.mark.long
 def test_nodes_that_share_a_variable_are_not_independent(t):
-    engine = python_engine(
+    engine = edited_example(
         t,
         SHARED,
         COUNT,
@@ -671,14 +647,14 @@ def test_nodes_that_share_a_variable_are_not_independent(t):
 @pytest.mark.slow
 def test_a_search_of_every_order_names_what_it_assumes(t):
     t.scenario("a.scenario", "cluster 2\ntimeout n1\nsettle\n")
-    t.wavetank("run", "--every-order", "--engine", python_engine(t), "a.scenario").expect(
+    t.wavetank("run", "--every-order", "--engine", edited_example(t), "a.scenario").expect(
         0, out="assuming that the nodes share no state (independent_nodes)"
     )
 
 
 @pytest.mark.slow
 def test_start_names_a_learner_but_not_what_a_spare_will_be(t):
-    engine = python_engine(t, ('can=("applied",)', 'can=("applied", "change", "learners")'))
+    engine = edited_example(t, ('can=("applied",)', 'can=("applied", "change", "learners")'))
     t.scenario("a.scenario", "cluster 3\nlearner n2\nspare n3\nexpect n1 follower\n")
     t.wavetank("run", "--engine", engine, "--engine-log", "log", "a.scenario").expect(0)
     assert '"members":{"voters":["n1"],"learners":["n2"]}' in t.read("log")

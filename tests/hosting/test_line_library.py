@@ -11,27 +11,13 @@ from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT, check
+from line_library import LIBRARY, RARE, TEMPLATE, build, call
 
-TEMPLATE = shlex.join([sys.executable, "-B", f"{ROOT}/sim/engines/new/python/main.py"])
 FIRST = f"{ROOT}/sim/engines/new/first.scenario"
-LIBRARY = "./relay.so"
 AS_PROGRAM = shlex.join([PROGRAM, "(library host)", LIBRARY]) + " "
-RARE = '"type":"RequestVoteReply"'
 ELECTION = "cluster 3\nelect n1\n"
 STALL = "no progress: elections fail again and again"
 LOG = "a line of the log"
-
-
-def build(t):
-    if not os.path.exists("/proc/self/cmdline"):
-        pytest.skip("the test library reads /proc")
-    source = f"{ROOT}/tests/engines/relay_library.c"
-    flags = ["-shared", "-fPIC", "-D_GNU_SOURCE"]
-    subprocess.run(["cc", *flags, "-o", t.path(LIBRARY), source], check=True)
-
-
-def call(t, *args, fault="", at=RARE):
-    return t.wavetank(*args, env={"RELAY_ENGINE": TEMPLATE, "RELAY_FAULT": fault, "RELAY_AT": at})
 
 
 def search(t, engine, found, **fault):

@@ -5,13 +5,11 @@ import os
 import re
 
 import pytest
-from harness import ROOT, built
+from harness import ROOT
+from own_files_store import CRASHES_IN_AN_APPEND, ENGINE, TRACE, VOTES_TWICE, WRITES, run, words
 
-ENGINE = ("--engine", built("tests/engines/own_files/own_files.so"))
-WRITES = 'cluster 3\ntimeout n1\nsettle\npropose n1 "add 1"\nsettle\n'
 RESTARTS = WRITES + "crash n2\nrestart n2\nsettle\n"
 CRASHES_IN_A_SYNC = "cluster 3\nhold disk n1\ntimeout n1\ncrash n1\nrestart n1\n"
-CRASHES_IN_AN_APPEND = WRITES + 'hold disk n2\npropose n1 "add 2"\nsettle\ncrash n2\nrestart n2\n'
 REPLACES = WRITES + """isolate n1
 propose n1 "add 2"
 elect n2
@@ -20,24 +18,6 @@ converge
 crash n1
 restart n1
 """
-VOTES_TWICE = """cluster 3
-timeout n1
-timeout n3
-deliver n1 -> n2
-crash n2
-restart n2
-deliver n3 -> n2
-"""
-TRACE = "out/json/x.trace.jsonl"
-
-
-def words(text):
-    return " ".join(text.split())
-
-
-def run(t, script, *options, bug=""):
-    t.scenario("x.scenario", script)
-    return t.wavetank("run", *ENGINE, *options, "x.scenario", env={"STORE_BUG": bug})
 
 
 def test_the_report_says_what_the_manual_shows(t):

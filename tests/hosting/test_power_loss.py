@@ -5,12 +5,12 @@ import shlex
 import sys
 from pathlib import Path
 
+import own_files_store as store
 import pytest
-import test_own_files as store
 from harness import ROOT, built
+from own_files_store import words
+from own_folders import RESTART, events, run
 from storage_ways import WRONG, variables
-from test_own_files import words
-from test_own_folders import RESTART, events, run
 
 ON = "option power_loss on\n"
 CLEAR = "[os.remove(name) for name in os.listdir()]; put('a', 'old'); sync('a')"

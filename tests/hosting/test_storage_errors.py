@@ -1,12 +1,10 @@
 """`disk … error` in scenarios: on the built-in core, in plug-ins and through the protocol."""
 
 import json
-import shlex
-import sys
 
 import pytest
 from build_folder import built
-from harness import ROOT
+from python_engines import python_engine
 
 LED = "cluster 3; elect n1; converge; "
 WRITE = 'propose n1 "add 1" as w; settle; '
@@ -16,10 +14,6 @@ FACES = ["plugin", "program"]
 
 def scenario(t, script):
     return t.scenario("x.scenario", script.replace("; ", "\n") + "\n")
-
-
-def python_engine(name, *words):
-    return shlex.join([sys.executable, "-B", f"{ROOT}/tests/engines/{name}.py", *words])
 
 
 def styled(t, face, styles, script, *options):

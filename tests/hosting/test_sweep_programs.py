@@ -3,8 +3,8 @@
 import re
 
 import pytest
-from test_causes import plugin
-from test_line_library import LIBRARY, build, call
+from c_templates import plugin
+from line_library import LIBRARY, build, call
 
 # It notes its starts, and the `start` of each run.  $FAULT may change the answer to that call.
 ENGINE = """#!/bin/sh

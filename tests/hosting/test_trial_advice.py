@@ -1,7 +1,8 @@
 """`check --engine` names what an adapter has to change, and keeps a plug-in's log out of sight."""
 
 import pytest
-from test_contradictions import c_engine, python_engine
+from c_templates import c_engine
+from python_templates import edited_example
 
 ELECTS = "void raft_elect(raft *r)\n{\n"
 HEADERS = ("#include <string.h>", "#include <stdio.h>\n#include <string.h>\n#include <unistd.h>")
@@ -12,7 +13,7 @@ pytestmark = pytest.mark.slow
 
 def test_a_follower_that_asks_for_pre_votes_is_told_its_role(t):
     asks = '        return self._send("n2", "PreVote")\n'
-    engine = python_engine(
+    engine = edited_example(
         t,
         ("        self._enter(self.term + 1,", asks + "        self._enter(self.term + 1,"),
         ('    "RequestVote": {', '    "PreVote": {},\n    "RequestVote": {'),
@@ -70,6 +71,6 @@ def test_trials_and_runs_that_reach_something_unsupported_are_named(t):
 
 @pytest.mark.parametrize("byte", [r"\0", r"\xff"])
 def test_data_that_is_no_text_is_judged_as_data(t, byte):
-    engine = python_engine(t, ("self.raft.propose(data)", f'self.raft.propose(data + b"{byte}")'))
+    engine = edited_example(t, ("self.raft.propose(data)", f'self.raft.propose(data + b"{byte}")'))
     scenario = t.scenario("a.scenario", 'cluster 1\nelect n1\npropose n1 "add 1"\n')
     t.wavetank("run", "--engine", engine, scenario).expect(1, out="where '1 add 1' was proposed")

@@ -5,9 +5,8 @@ See docs/reference/not_judged.md#derived-values."""
 import pytest
 from harness import check
 from lab_variants import build, replaced, write
-from test_broken_rules import listed
-from test_evidence import marks
-from test_lab_races import solution
+from lab_with_locks import solution
+from report_parts import listed, marks
 
 # $FAULT chooses among these edits, so that one build serves all.
 EDITS = [

@@ -5,46 +5,15 @@ here.  Each form is filled with words, and is put into the first scenario in whi
 """
 
 import re
-import subprocess
 from collections.abc import Iterator
-from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
-from build_folder import PROGRAM
+from command_forms import OPTIONAL, TABLE, Row, choices
 from harness import Case
 from rerun_changes import Files, changes_in
 from threaded import PLACE, STATEMENT, engine
-
-
-@dataclass
-class Row:
-    name: str
-    forms: list[str]
-    example: list[str]
-
-
-def read_table() -> dict[str, Row]:
-    command = [PROGRAM, "help", "--reference"]
-    page = subprocess.run(command, capture_output=True, encoding="utf-8", check=True).stdout
-    commands = page.partition("\n## Conditions")[0]
-    entry = r"^#+ `(\w+)`\n\n.*\n\n((?:    .*\n)+)(?s:.*?)```scenario\n((?s:.*?))```"
-    rows = {}
-    for name, forms, example in re.findall(entry, commands, re.M):
-        starts = re.split(rf"\n(?={name}\b)", re.sub(r"(?m)^    ", "", forms).rstrip("\n"))
-        rows[name] = Row(name, starts, example.splitlines())
-    return rows
-
-
-TABLE = read_table()
-OPTIONAL = r" ?\[([^][]*)\]…?"
-
-
-def choices(form: str) -> list[str]:
-    """One form for each side of `a|b`."""
-    found = re.search(r"\w+(?:\|\w+)+", form)
-    return [form.replace(found[0], word) for word in found[0].split("|")] if found else [form]
 
 
 def spellings(form: str) -> list[str]:

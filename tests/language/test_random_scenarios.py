@@ -5,8 +5,8 @@ import subprocess
 
 import pytest
 from build_folder import built
+from command_forms import OPTIONAL, TABLE, choices
 from random_scenarios import stuck, under_load, with_outage, with_writes
-from test_every_form import OPTIONAL, TABLE, choices
 
 SHAPES = with_writes, under_load, with_outage, stuck
 # Repairs are in the rows of faults, and a named place belongs to the source of one library.

@@ -2,7 +2,7 @@
 
 import pytest
 from invented_logs import imported
-from test_import_unexplained import KAFKA, KEEPER, LEADS, REFUSED, TIKV, stamp, vault
+from log_lines import KAFKA, KEEPER, LEADS, REFUSED, TIKV, stamp, vault
 
 
 def etcd(*lines):

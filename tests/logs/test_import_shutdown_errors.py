@@ -1,7 +1,7 @@
 """A server's shutdown explains its own routine errors, up to its next start."""
 
 import pytest
-from test_import_unexplained import LEADS, unexplained, vault
+from log_lines import LEADS, unexplained, vault
 
 START = "INFO", "initial configuration: index=1 servers=[]"
 ERROR = "ERROR", 'failed to accept connection: error="use of closed network connection"'

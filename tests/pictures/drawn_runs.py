@@ -6,13 +6,13 @@ import random
 
 import operator_runs
 import random_failures
+import random_loads
 import random_scenarios
+import random_sites
 import random_stories
 import site_checks
 import summary_claims
-import test_distances
-import test_random_loads
-from test_figure_truth import shaped
+from random_figures import shaped
 
 SET_UP = {
     "sites": [
@@ -119,9 +119,9 @@ GENERATORS = {
     "under load": plain(lambda seed: random_scenarios.under_load(seed).text()),
     "outages": plain(lambda seed: random_scenarios.with_outage(seed).text()),
     "failures": plain(lambda seed: random_failures.scenario(seed, "native").text()),
-    "failures at sites": plain(test_distances.at_sites),
+    "failures at sites": plain(random_sites.at_sites),
     "stories at sites": plain(lambda seed: site_checks.random_story(seed).text()),
-    "loads": plain(test_random_loads.random_scenario),
+    "loads": plain(random_loads.random_scenario),
     "summaries": plain(summary_claims.random_scenario),
     "after violations": plain(random_stories.after_violation),
     "lost answers": plain(random_stories.lost_answers),

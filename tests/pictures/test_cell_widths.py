@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from test_text_diagrams import text_of
+from text_diagrams import text_of
 
 
 @pytest.mark.parametrize(

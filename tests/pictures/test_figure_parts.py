@@ -10,8 +10,8 @@ import real_parsers
 from figure_checks import Run, plain_text
 from harness import ROOT, check_none, needs_bugs
 from label_geometry import read_arrow, rectangle, runs_through
+from run_judges import judge, rules_of
 from svg_checks import SVG, look_at
-from test_every_generator import judge, rules_of
 
 TRACE = "out/json/a.trace.jsonl"
 WRITE = """cluster 3

@@ -5,8 +5,8 @@ import random
 import pytest
 from harness import check_none
 from hosted_library import built_engine
-from test_load_lifelines import TRACE
-from test_load_truth import check
+from load_checks import check
+from load_pictures import TRACE
 
 pytestmark = pytest.mark.slow
 

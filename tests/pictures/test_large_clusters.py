@@ -10,12 +10,12 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
+from fold_checks import Run
 from harness import check_none
 from label_claims import of_kind, words_in
 from outage_checks import LONG_GAP_US
 from seed_ranges import for_the_long_check
 from svg_checks import SVG
-from test_folded_labels import Run
 
 FAULTS = [
     ("isolate {a}", "heal"),

@@ -2,22 +2,17 @@
 
 LOAD_SEEDS chooses other random runs, and LOAD_ENGINE a library for them."""
 
-import json
-import os
 import re
 from collections import Counter
 
 import pytest
 from arrow_checks import SVG, Page, check_arrows, ends_of, fate_of
 from harness import check_none
+from load_pictures import ENGINE, FIRST_SEED, LAST_SEED, LED, MINORITY, TRACE, draw, events_of
 from load_runs import CLIENTS
 from random_scenarios import under_load, with_outage
 from svg_checks import look_at, pictures, words_of
 
-FIRST_SEED, LAST_SEED = map(int, os.environ.get("LOAD_SEEDS", "1..12").split(".."))
-ENGINE = os.environ.get("LOAD_ENGINE", "native")
-TRACE = "out/json/a.trace.jsonl"
-LED = "cluster 3\npreset elected n1\n"
 LOSSY = """cluster 3
 option network tcp
 option pre_vote on
@@ -27,33 +22,6 @@ load app "add 1" every 50ms
 link n1 <-> n2 n3 loss 20%
 advance 5s
 """
-MINORITY = """cluster 5
-option network tcp
-elect n1
-load alice "add 1" every 100ms timeout 2s
-load bob "add 1" every 100ms at n1
-load carol read "get" every 50ms
-advance 1s
-section "Partition"
-partition n1 n2 | n3 n4 n5
-advance 10s
-section "Heal"
-heal
-advance 8s
-"""
-
-
-def draw(t, text, *options):
-    t.wavetank("run", "-q", "--svg", *options, t.write("a.scenario", text)).expect(0)
-    return pages(t)
-
-
-def pages(t):
-    return sorted(pictures(t.path("out/svg")), key=lambda path: path.replace(".svg", "-1"))
-
-
-def events_of(t):
-    return list(map(json.loads, t.lines(TRACE)))[1:-1]
 
 
 def calls_of(t, paths):

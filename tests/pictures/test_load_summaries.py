@@ -7,21 +7,21 @@ from collections import Counter
 
 import pytest
 from harness import check_none
+from load_pictures import (
+    ENGINE,
+    FIRST_SEED,
+    LAST_SEED,
+    LED,
+    MINORITY,
+    TRACE,
+    events_of,
+    outages,
+    rows,
+)
 from random_scenarios import under_load, with_outage
-from summary_rules import printed_rows
-from test_load_lifelines import ENGINE, FIRST_SEED, LAST_SEED, LED, MINORITY, TRACE, events_of
 
 SUCCESSES = r'(?:\b(\d+)(?:×| [a-z ]+s) )?"[^:]*?" of .*?[:;] (ok|(the last )?returns)'
 APP = 'load app "add 1" every 20ms\nadvance 200ms\n'
-
-
-def rows(t, text, *options):
-    result = t.wavetank("run", "--summary", "--text", *options, t.write("a.scenario", text))
-    return [words for _, words in printed_rows(result.expect(0).out)]
-
-
-def outages(said):
-    return [row for row in said if row.startswith("outage")]
 
 
 def test_three_clients_in_a_partition(t):

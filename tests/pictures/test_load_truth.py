@@ -6,16 +6,15 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
+from band_checks import campaign_claims
+from fold_checks import Run
 from harness import check_none, needs_bugs
 from hosted_library import built_engine
-from outage_checks import Diagram, rules_of
+from load_checks import check
+from load_pictures import ENGINE, TRACE, draw, outages, pages, rows
 from random_scenarios import under_load, with_outage
 from seed_ranges import for_the_long_check
 from svg_checks import look_at, words_of
-from test_folded_labels import Run
-from test_load_bands import campaign_claims
-from test_load_lifelines import ENGINE, TRACE, draw, pages
-from test_load_summaries import outages, rows
 
 FIVE = "cluster 5\noption pre_vote on\npreset elected n1\n"
 WRITES = 'load web "add 1" every 100ms\n'
@@ -30,18 +29,6 @@ LOSSY = (
 LIBRARIES = [pytest.param(x, marks=pytest.mark.long) for x in ("etcd", "hashicorp", "tikv")]
 FEW = 1, 2, 3, 4, 135, 144
 MANY = for_the_long_check(range(5, 205))
-
-
-def check(t, text, engine=ENGINE):
-    """Returns what is wrong, and how often each rule was applied."""
-    command = "run", "-q", "--svg", "--html", "--engine", engine, t.write("a.scenario", text)
-    t.wavetank(*command, env={"PATH": t.folder}).expect(0)  # without gzip
-    run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
-    summary = t.wavetank("render", "--summary", "--text", TRACE).expect(0).out
-    paths = sorted(pages(t), key=lambda x: list(map(int, re.findall(r"\d+", Path(x).name))))
-    found = list(rules_of(Diagram(paths, run), summary))
-    wrong = [f"{rule}: {about}" for rule, holds, about in found if not holds]
-    return wrong, Counter(rule for rule, _, _ in found)
 
 
 @pytest.mark.slow

@@ -7,6 +7,8 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import check_none
+from load_checks import check as check_outages
+from load_pictures import TRACE
 from page_data import data_of
 from seed_ranges import for_the_long_check
 from site_checks import (
@@ -19,8 +21,6 @@ from site_checks import (
     word_faults,
 )
 from svg_checks import SVG, look_at
-from test_load_lifelines import TRACE
-from test_load_truth import check as check_outages
 
 THREE = """cluster e1 e2 w1 w2 t1
 site east e1 e2

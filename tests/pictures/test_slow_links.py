@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from test_order import LED, as_text, read
+from ordered_diagrams import LED, as_text, read
 
 SLOW = "cluster 3; option election_timeout 1s..2s; preset elected n1; link n1 <-> others latency "
 

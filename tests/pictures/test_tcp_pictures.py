@@ -6,9 +6,10 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
+from band_checks import claims_of
+from fold_checks import Run
+from load_pictures import TRACE, draw_words
 from svg_checks import words_of
-from test_folded_labels import Run
-from test_load_bands import TRACE, claims_of, draw
 
 START = "cluster 3\noption network tcp\noption pre_vote on\n"
 LOAD = 'load "add 1" every 50ms\n'
@@ -27,7 +28,7 @@ def connections(t):
 
 @pytest.mark.parametrize("load", ["", LOAD], ids=["idle", "load"])
 def test_every_picture_explains_the_silence(t, load):
-    pages = draw(t, scenario(load, CUT), "--plantuml", "--mermaid", "--timeline")
+    pages = draw_words(t, scenario(load, CUT), "--plantuml", "--mermaid", "--timeline")
     assert len(pages) <= 2
     retry_us = min(e["retry_us"] for e in connections(t) if e["op"] == "waits")
     texts = [" ".join(pages), words_of(t.path("out/timeline/a.svg"))]
@@ -52,7 +53,7 @@ def test_the_counts_of_bands_are_true(t, fault, option):
 
 @pytest.mark.parametrize("end", ["", "heal\nadvance 2s\n"], ids=["cut", "healed"])
 def test_stalled_heartbeats_fold_and_are_not_called_acknowledged(t, end):
-    pages = draw(t, scenario("isolate n3\nadvance 2s\n", end))
+    pages = draw_words(t, scenario("isolate n3\nadvance 2s\n", end))
     during = " ".join(pages).split("healed")[0]
     assert len(pages) <= 2 and "stalled on the link with n3" in during
     assert "all acknowledged" not in during
@@ -61,7 +62,7 @@ def test_stalled_heartbeats_fold_and_are_not_called_acknowledged(t, end):
 def test_a_fold_does_not_show_the_state_in_which_its_messages_arrive(t):
     writes = 'propose leader "add 1"\nadvance 200ms\n' * 12
     text = scenario("isolate n1\nadvance 2s\n", writes, "heal\nadvance 4s\n")
-    draw(t, text, "--plantuml")
+    draw_words(t, text, "--plantuml")
     during = t.read("out/plantuml/a_1.puml").split("healed")[0]
     assert set(re.findall(r"hnote over n1 \S+ : (\w+ T\d)", during.split("newpage")[1])) == {
         "leader T1"
@@ -70,7 +71,7 @@ def test_a_fold_does_not_show_the_state_in_which_its_messages_arrive(t):
 
 def test_the_exports_name_resets(t):
     text = scenario(LOAD, CUT, option="option reconnect_after 1s\n")
-    draw(t, text, "--csv", "--chrome", "--shiviz")
+    draw_words(t, text, "--csv", "--chrome", "--shiviz")
     for folder in "csv", "chrome", "shiviz":
         text = "".join(x.read_text() for x in Path(t.path(f"out/{folder}")).iterdir())
         assert "tcp n1 -> n3 reset" in text

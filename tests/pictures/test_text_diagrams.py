@@ -6,8 +6,8 @@ import re
 import pytest
 from harness import ROOT, check_none, golden, needs_bugs
 from text_checks import line_rules, read_diagrams, width_of
+from text_diagrams import TRACE, text_of
 
-TRACE = "out/json/a.trace.jsonl"
 NODES = ["n1", "n2", "n3"]
 MINORITY = """cluster 3
 app kv
@@ -53,11 +53,6 @@ restart n3
 deliver n2 -> n3
 settle
 """
-
-
-def text_of(t, scenario, *options):
-    t.wavetank("run", "-q", t.write("a.scenario", scenario))
-    return t.wavetank("render", "--text", *options, TRACE).expect(0).out
 
 
 def faults_of(text, columns=80):

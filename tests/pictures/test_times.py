@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from test_load_lifelines import TRACE
+from load_pictures import TRACE
 
 OUTAGE = (
     'cluster 3\noption election_timeout 1s..2s\npreset elected n1\nload web "add 1" every 100ms\n'

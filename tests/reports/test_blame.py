@@ -5,8 +5,8 @@ import sys
 
 import pytest
 from harness import ROOT, check
-from test_broken_rules import BYSTANDERS, guilty, listed
-from test_evidence import template
+from python_templates import template
+from report_parts import BYSTANDERS, guilty, listed
 from threaded import SOURCE, engine, place_of
 
 EXAMPLE = f"{ROOT}/sim/engines/examples/python"

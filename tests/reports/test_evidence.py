@@ -2,34 +2,21 @@
 
 import json
 import re
-import shlex
-import sys
 
 import pytest
-from harness import ROOT, check
-from test_broken_rules import BYSTANDERS
+from harness import check
+from python_engines import habit_engine, habit_run
+from python_templates import template
+from report_parts import BYSTANDERS, marks
 
 HABITS = ["hides_commit", "pulls", "asks_few", "goes_on", "times_alike", "rests", "drains"]
-
-
-def engine(*habits):
-    return shlex.join([sys.executable, "-S", f"{ROOT}/tests/engines/habit_engine.py", *habits])
-
-
-def run(t, text, *habits):
-    return t.wavetank("run", "--engine", engine(*habits), t.scenario("a.scenario", text))
-
-
-def marks(done):
-    return [line.strip()[2:] for line in done.out.splitlines()
-            if line.strip().startswith("! ") and "Raft's rule" not in line]
 
 
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("habits", [*HABITS, " ".join(HABITS)])
 def test_a_legal_habit_is_never_accused(t, habits):
-    command = engine(*habits.split())
+    command = habit_engine(*habits.split())
     t.wavetank("check", "--engine", command).expect(0, out=" 0 wrong")
     t.wavetank("fuzz", "--engine", command, "--seeds", "1..300").expect(0, out="0 new findings")
 
@@ -54,7 +41,7 @@ expect n1 commit 2
 @pytest.mark.parametrize("style", ["", "pulls"])
 @pytest.mark.slow
 def test_a_commit_that_shows_only_in_a_later_term_is_no_counting_of_copies(t, style):
-    done = run(t, APPLIED_LATE, "hides_commit", style)
+    done = habit_run(t, APPLIED_LATE, "hides_commit", style)
     done.expect(0, out="1 passed")
     t.wavetank("check", "out/json/a.trace.jsonl").expect(0)
 
@@ -71,7 +58,7 @@ expect n1 leader term 1
 
 
 def test_a_leadership_that_left_nothing_does_not_count(t):
-    run(t, CAMPAIGN_GOES_ON, "goes_on").expect(0, out="1 passed")
+    habit_run(t, CAMPAIGN_GOES_ON, "goes_on").expect(0, out="1 passed")
     t.wavetank("check", "out/json/a.trace.jsonl").expect(0)
 
 
@@ -86,24 +73,24 @@ def test_a_leadership_that_has_sent_its_entry_counts(t):
         release disk n1
         restart n1
         settle"""
-    run(t, text, "goes_on", "sends_unwritten").expect(1, out="leader of term 1 once more")
+    habit_run(t, text, "goes_on", "sends_unwritten").expect(1, out="leader of term 1 once more")
 
 
 def test_elect_works_if_a_pre_candidate_rests_at_its_timeout(t):
-    run(t, "cluster 3\nelect n1\ncrash n1\nelect n2\n", "rests").expect(0, out="1 passed")
+    habit_run(t, "cluster 3\nelect n1\ncrash n1\nelect n2\n", "rests").expect(0, out="1 passed")
 
 
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_trial_elects_its_node_although_the_other_timer_expires_at_the_same_time(t):
-    t.wavetank("check", "--engine", engine("rests", "times_alike")).expect(0, out=" 0 wrong")
+    t.wavetank("check", "--engine", habit_engine("rests", "times_alike")).expect(0, out=" 0 wrong")
 
 
 @pytest.mark.slow
 def test_a_leader_whose_followers_pull_is_not_accused_of_silence(t):
     text = ('cluster 3\nelect n1\npause n2\ncrash n3\npropose n1 "add 1" as w\n'
             "await w ok within 2s\n")
-    done = run(t, text, "pulls").expect(1, not_out="AppendEntries")
+    done = habit_run(t, text, "pulls").expect(1, not_out="AppendEntries")
     why = done.out.split("Why it waits")[1].split("\n\n")[0]
     check("n2 is paused" in why and "n3 is down" in why, done.out)
 
@@ -123,7 +110,7 @@ settle
 
 @pytest.mark.parametrize("habit", ["asks_few", "pulls"])
 def test_only_the_vote_for_the_outdated_log_is_marked(t, habit):
-    done = run(t, OUTDATED_WINNER, "blind", habit).expect(1, out="Leader Completeness")
+    done = habit_run(t, OUTDATED_WINNER, "blind", habit).expect(1, out="Leader Completeness")
     check([mark.split(",")[0] for mark in marks(done)] == ["n1 votes for n3"], done.out)
     separate = f"{BYSTANDERS}\n  E5: n1 campaigns in term 1, and does not ask n3."
     check((separate in done.out) == (habit == "asks_few"), done.out)
@@ -140,14 +127,14 @@ def test_an_unsaved_vote_does_not_explain_a_wait_without_a_majority(t, restart):
 @pytest.mark.long
 def test_an_election_that_has_ended_well_does_not_explain_a_later_wait(t):
     text = 'cluster 3\nelect n1\npause n3\npropose n1 "add 1"\nawait all commit 2 within 2s\n'
-    done = run(t, text, "asks_few").expect(1, out=BYSTANDERS)
+    done = habit_run(t, text, "asks_few").expect(1, out=BYSTANDERS)
     check(not marks(done), done.out)
 
 
 @pytest.mark.slow
 def test_an_election_does_not_explain_messages_that_circle(t):
     text = "cluster 3\noption settle_limit 600\ntimeout n1\nsettle\n"
-    done = run(t, text, "asks_few", "echoes").expect(3, out="went round")
+    done = habit_run(t, text, "asks_few", "echoes").expect(3, out="went round")
     check(not marks(done), done.out)
 
 
@@ -155,7 +142,7 @@ def test_an_election_does_not_explain_messages_that_circle(t):
 @pytest.mark.parametrize("ending", ["settle", "advance 1min"])
 def test_the_first_round_of_a_circle_is_marked_without_a_rule(t, ending):
     text = f"cluster 3\noption settle_limit 600\noption advance_limit 600\ntimeout n1\n{ending}\n"
-    done = run(t, text, "echoes").expect(3, out="went round")
+    done = habit_run(t, text, "echoes").expect(3, out="went round")
     steps = [int(seq) for seq in re.findall(r"(?m)^  > E(\d+)", done.out)]
     check(len(steps) == 3 and max(steps) < 100 and not marks(done), done.out)
 
@@ -164,22 +151,14 @@ def test_the_first_round_of_a_circle_is_marked_without_a_rule(t, ending):
 def test_an_election_does_not_explain_a_request_that_newer_ones_overtake(t):
     text = ('cluster 3\nelect n1\npropose n1 "add 1" as w\npropose n1 "add 2"\n'
             "await w ok within 20ms\n")
-    done = run(t, text, "asks_few", "swallows").expect(1, out=BYSTANDERS)
+    done = habit_run(t, text, "asks_few", "swallows").expect(1, out=BYSTANDERS)
     check(not [mark for mark in marks(done) if "campaigns" in mark], done.out)
 
 
 @pytest.mark.slow
 def test_an_omission_explains_the_election_that_it_prevents(t):
-    done = run(t, "cluster 3\ncrash n2\ntimeout n1\nsettle\nexpect n1 leader\n", "asks_few")
+    done = habit_run(t, "cluster 3\ncrash n2\ntimeout n1\nsettle\nexpect n1 leader\n", "asks_few")
     check(marks(done.expect(1)) == ["n1 campaigns in term 1, and does not ask n3."], done.out)
-
-
-def template(t, *edits):
-    t.wavetank("new", "--engine", "python", "mine").expect(0)
-    for path, old, new in edits:
-        check(old in t.read(f"mine/{path}"), old)
-        t.write(f"mine/{path}", t.read(f"mine/{path}").replace(old, new, 1))
-    return ("run", "--engine", "python3 mine/main.py")
 
 
 @pytest.mark.slow
@@ -261,7 +240,7 @@ DEPOSED = "cluster 3\nelect n1\nisolate n1\nelect n2\nheal\nheartbeat n2\nsettle
 
 def test_a_handler_that_has_not_returned_breaks_no_rule(t):
     waits = ["A handler of n1 has not returned", ": drain (habit_engine.py)"]
-    done = run(t, DEPOSED + "expect n1 follower\n", "drains")
+    done = habit_run(t, DEPOSED + "expect n1 follower\n", "drains")
     done.expect(1, out=waits, not_out=["Raft's rule", BYSTANDERS])
     at = done.out.split("--at ")[1].split()[0]
     stored = t.wavetank("replay", "--at", at, "out/json/a.trace.jsonl")
@@ -270,5 +249,5 @@ def test_a_handler_that_has_not_returned_breaks_no_rule(t):
 
 @pytest.mark.parametrize("ending", ["await n1 follower within 1s", "crash n1"])
 def test_a_handler_that_has_ended_is_not_mentioned(t, ending):
-    done = run(t, f"{DEPOSED}{ending}\nexpect n1 paused\n", "drains")
+    done = habit_run(t, f"{DEPOSED}{ending}\nexpect n1 paused\n", "drains")
     done.expect(1, out="n1 paused", not_out=["has not returned", "Raft's rule", BYSTANDERS])

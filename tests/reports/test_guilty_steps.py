@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from harness import PROGRAM, ROOT, built, check, needs_bugs
-from page_data import data_of
+from page_data import page_run
 from svg_checks import words_of
 
 sys.path.insert(0, os.path.join(ROOT, "bench"))
@@ -40,11 +40,6 @@ advance 1min
 def planted(name):
     text = Path(ROOT, f"scenarios/bugs/{name}.scenario").read_text(encoding="utf-8")
     return re.sub(r"^ *expect violation .*\n", "", text, flags=re.MULTILINE)
-
-
-def page_run(path):
-    """The data of the page's only run."""
-    return data_of(path.read_text())["documents"][0]
 
 
 def page_events(path):

@@ -1,6 +1,5 @@
 """Violations and refusals are described by their commands, answers and compared values."""
 
-import json
 import os
 import re
 import shutil
@@ -8,40 +7,11 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from harm_reports import TRACE, append, checked_harm, harm, record, run
 from harness import ROOT, check, golden, needs_bugs
 from stuck_runs import paragraph
 
-TRACE = "out/json/x.trace.jsonl"
 DEPOSED = Path(ROOT, "scenarios/bugs/deposed_appends.scenario").read_text("utf-8")
-
-
-def harm(report):
-    found = re.search(r"^The (?:harm|risk)\n((?:  .*\n)+)", report, re.MULTILINE)
-    check(found, report)
-    return [line.strip() for line in found[1].splitlines()]
-
-
-def run(t, text, *options):
-    t.write("x.scenario", re.sub(r"(?m)^ *expect violation .*\n", "", text))
-    return t.wavetank("run", "x.scenario", *options).expect(1).out
-
-
-def record(t, events):
-    lines = [{"format": "wavetank-trace/1", "nodes": ["a", "b", "c"]}]
-    lines += [
-        {"seq": seq, "kind": kind, "node": node, **fields}
-        for seq, (node, kind, fields) in enumerate(events, 1)
-    ]
-    return t.write("r.trace.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
-
-
-def checked_harm(t, events):
-    """The notes of `check`, without the last, which suggests commands."""
-    return re.findall(r"(?m)^ += (.*)", t.wavetank("check", record(t, events)).expect(1).err)[:-1]
-
-
-def append(node, *entries):
-    return node, "append", {"entries": entries}
 
 
 def conflict(t, one, other):

@@ -1,22 +1,15 @@
 """The heading of an explanation says whether something waits, has failed, or only differs."""
 
-import re
 
 import pytest
-from test_storage_errors import python_engine
+from python_engines import python_engine
+from report_parts import explanation
 
 REFUSED = 'elect n1; propose n2 "add 1" as p; converge; '
 SURVIVES = 'elect n1; propose n1 "add 1" as p; deliver n1 -> n2; crash n1; elect n2; converge; '
 FORCED = 'elect n1; isolate n1; propose n1 "add 1" as p; crash all; restart n1 forcing config n1; '
 IN_SNAPSHOT = "Why it differs: n1 has applied a snapshot up to 2, and then no command."
 NOT_LEADER = "Request 'p' to n2 returned 'not_leader'. n1 was the leader then, in term 1."
-
-
-def explanation(t, script, *options):
-    t.scenario("x.scenario", f"cluster 3; {script}\n".replace("; ", "\n"))
-    report = t.wavetank("run", *options, "x.scenario").expect(1).out
-    heading, *lines = re.search(r"^Why it \w+\n(?:  .*\n)+", report, re.MULTILINE)[0].splitlines()
-    return f"{heading}: {' '.join(line.strip() for line in lines)}"
 
 
 @pytest.mark.parametrize("line", ["expect p ok", "expect n1 commit 2", 'await n1 last 2 within 1s'])

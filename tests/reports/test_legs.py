@@ -3,7 +3,8 @@
 import re
 
 import pytest
-from test_paths import debug, reason, visited, write
+from path_reasons import debug, reason, visited
+from short_scripts import write
 
 START = 'cluster 3; preset elected n1; load alice "add 1" every 100ms timeout 1s; advance 1s'
 BOUND = "expect outage at most 500ms"

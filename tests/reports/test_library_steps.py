@@ -1,13 +1,12 @@
 """A library is accused of what it has done, and of nothing else."""
 
-import shlex
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from harness import ROOT
+from python_templates import run_edited
 
 pytestmark = pytest.mark.slow
 
@@ -16,14 +15,6 @@ OLD_SNAPSHOT = """cluster 3; isolate n3; elect n1; heal; propose n1 "add 1"; set
     snapshot n1; deliver n3 -> n1; propose n1 "add 1"; settle only n1 n2; heartbeat n1
     repeat 4; deliver n1 -> n3 AppendEntries; end
     expect n3 commit 3; deliver n1 -> n3 InstallSnapshot; settle; expect n3 commit 3 applied 3"""
-
-
-def run_edited(t, edit, script):
-    if not t.exists("lib"):
-        t.wavetank("new", "--engine", "python", "lib").expect(0)
-        shutil.copy(Path(ROOT, "tests/engines/edited_template.py"), t.path("lib"))
-    engine = shlex.join([sys.executable, "lib/edited_template.py", edit])
-    return t.wavetank("run", "--engine", engine, t.write("x.scenario", script.replace(";", "\n")))
 
 
 def test_an_older_snapshot_is_wrong_only_if_later_entries_are_applied(t):

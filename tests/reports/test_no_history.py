@@ -3,8 +3,8 @@
 import re
 
 import pytest
+from harm_reports import TRACE, append, checked_harm, harm, run
 from harness import needs_bugs
-from test_harm import TRACE, append, checked_harm, harm, run
 
 ACKNOWLEDGES_WHAT_IT_NEVER_GOT = """cluster 3
 bug heartbeat_unchecked

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 from build_folder import PROGRAM
-from harness import ROOT
+from path_reasons import debug, engine_options, reason, visited
+from short_scripts import write
 from upgrade_builds import template
 
 LOAD = 'load "add 1" every 50ms'
@@ -48,35 +49,6 @@ BLOCKED_CALL = (
     'let f = any follower; load vault "add 1" every 500ms; isolate f; advance 4s; heal; load off; '
     "await logs equal within 500ms"
 )
-
-
-def write(t, script):
-    return t.write("x.scenario", script.replace("; ", "\n") + "\n")
-
-
-def engine_options(engine):
-    if engine == "native":
-        return []
-    if not (path := Path(ROOT, "build/engines", engine)).exists():
-        pytest.skip(f"tools/engines has not built {engine}")
-    return ["--engine", str(path)]
-
-
-def debug(t, script, keys, engine="native"):
-    words = ["replay", "--step", *engine_options(engine), write(t, script)]
-    return t.wavetank(*words, stdin=keys).expect(0).out
-
-
-def reason_lines(t, script, engine="native"):
-    """As the events alone give it, without reruns."""
-    last = re.findall(r"^event (\d+) of", debug(t, script, "f\n", engine), re.MULTILINE)[-1]
-    out = t.wavetank("replay", *engine_options(engine), "--at", last, "x.scenario").out
-    return re.search(r"^Why it \w+\n((?:  .*\n)+)", out, re.MULTILINE)[1]
-
-
-def reason(t, script, engine="native"):
-    """The same, with all clauses of a row in one line."""
-    return re.sub(r"\n {11}", "; ", reason_lines(t, script, engine))
 
 
 def cited(text):
@@ -443,10 +415,6 @@ def test_only_a_bound_loses_the_pair_of_values(t):
 
 
 # ---- the debugger ----
-
-
-def visited(out):
-    return re.findall(r"^E\d+ +\S+ +\S+ +(.*)", out, re.MULTILINE)
 
 
 def test_why_shows_the_path_of_an_open_request_so_far(t):

@@ -8,7 +8,7 @@ import pytest
 from build_folder import built
 from harness import check_none
 from hosted_library import built_engine
-from test_check_engine import another
+from python_templates import another
 
 WRITE = 'propose n1 "add 1"'
 FAULT_AFTER_ANSWER = (

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from harness import ROOT, needs_bugs
 from hosted_library import built_engine
-from test_evidence import marks
-from test_library_steps import run_edited
+from python_templates import run_edited
+from report_parts import marks
 
 pytestmark = pytest.mark.slow
 

@@ -1,7 +1,7 @@
 """A repair that is offered lasts, and is one that an operator would choose."""
 
 import pytest
-from test_paths import engine_options
+from path_reasons import engine_options
 
 
 def repairs(t, script, *options):

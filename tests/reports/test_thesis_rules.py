@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT, needs_bugs
-from test_evidence import marks, run
+from python_engines import habit_run
+from report_parts import marks
 
 TABLE = Path(ROOT, "traces/conduct/thesis_rules.h").read_text("utf-8")
 RULES = dict(re.findall(r'X\((\w+), "thesis \d[^"]+", \w+,[\s\\]+"(.*?)"\)', TABLE))
@@ -91,8 +92,8 @@ def test_a_finding_of_a_real_library_is_marked(t, name):
 @pytest.mark.parametrize("rule", PRE_VOTES)
 def test_a_wrong_answer_to_a_pre_vote_is_marked(t, rule):
     bug, story = PRE_VOTES[rule]
-    run(t, f"cluster 3\n{story}\n", "rests").expect(0)
-    done = run(t, f"cluster 3\n{story}\n", "rests", bug).expect(1)
+    habit_run(t, f"cluster 3\n{story}\n", "rests").expect(0)
+    done = habit_run(t, f"cluster 3\n{story}\n", "rests", bug).expect(1)
     assert [mark[2] for mark in MARK.findall(done.out)] == [RULES[rule]], done.out
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 from harness import Case
+from rerun_cases import changes
 from rerun_changes import changes_in
-from test_reruns import changes
 
 LED = "cluster 3\nelect n1\n"
 WRITE = 'propose n1 "add 1" as w\n'

@@ -2,101 +2,24 @@
 
 import re
 import subprocess
-import sys
 
 import pytest
 from harness import Case
 from lsp_session import opened, session
+from python_templates import WAITS_FOR_ALL, python_library
+from rerun_cases import (
+    CASES,
+    DEAF_LEADER,
+    DISRUPTION,
+    ITS_CHANGES,
+    NEVER_DEPOSED,
+    ONE_IS_MISSING,
+    changes,
+)
 from rerun_changes import HEADING, changes_in, reports_in
 
-DISRUPTION = """\
-cluster 3
-elect n1
-isolate n3
-advance 2s
-heal
-advance 1s
-expect n1 leader term 1
-"""
-ITS_CHANGES = ["with `option pre_vote on`", "without line 3: isolate n3"]
-WRITE = 'cluster 3\nelect n1\npropose n1 "add 1" as w\n'
-DEAF_LEADER = "cluster 3\nelect n1\ncut n2 n3 -> n1\nawait leader other than n1 within 3s\n"
-NEVER_DEPOSED = "cluster 3\nelect n1\nisolate n1\nnever n1 follower within 1s\n"
 # It fails on every engine, and n3 learns of the second commit only in a rerun.
 CUT_OFF = 'cluster 3\nelect n1\nisolate n3\npropose n1 "add 1"\nconverge\nexpect n3 commit 2\n'
-
-
-def changes(t: Case, text: str, *arguments: str) -> list[str]:
-    t.write("x.scenario", text)
-    return changes_in(t.wavetank("run", *arguments, "x.scenario").expect(1).out)
-
-
-CASES = {
-    "a fault and an option": (DISRUPTION, ITS_CHANGES),
-    "a leader that hears nobody": (DEAF_LEADER, ["with `option check_quorum on`"]),
-    "a missing settle": (WRITE + "expect w ok\n", ["with `settle` before line 4"]),
-    "a late commit": (WRITE + "settle\nexpect n2 commit 2\n", ["with `converge` before line 5"]),
-    "a wait at an earlier line": (
-        "cluster 3\nspare n4 n5\nelect n1\nadd n4 as a\nadd n5 as b\nsettle\nexpect b ok\n",
-        ["with `settle` before line 5", "without line 4: add n4 as a"],
-    ),
-    "a short await": (
-        "cluster 3\n  await leader within 100ms  # too soon\n",
-        ["with `await leader within 300ms` in place of line 2: it holds after 237ms"],
-    ),
-    "a short advance": (
-        "cluster 3\nadvance 10ms\nexpect leader\n", ["with `advance 2s` in place of line 2"]
-    ),
-    "no time passes": (
-        "cluster 3\nexpect leader\n", ["with `await leader within 2s` in place of line 2"]
-    ),
-    "a fault with its repair": (
-        WRITE + 'converge\ncrash n2\nrestart n2\nexpect n2 state "1"\n',
-        ["with `converge` before line 7",
-         "without line 5: crash n2, and without line 6: restart n2"],
-    ),
-    "a wiped disk": (
-        WRITE + "converge\ncrash n2\nisolate n1\nrestart n2 wiped\nexpect n2 last 2@1\n",
-        ["with `restart n2` in place of line 7",
-         "without line 5: crash n2, and without line 7: restart n2 wiped"],
-    ),
-    "elect": (
-        "cluster 3\ncrash n3\nhold disk n2\nelect n1\n",
-        ["with `restart n3` before line 4", "without line 3: hold disk n2",
-         "without line 2: crash n3"],
-    ),
-    "converge": (
-        "cluster 3\nelect n1\npause n1\nconverge\n",
-        ["with `await leader other than n1 within 2s` before line 4", "without line 3: pause n1"],
-    ),
-    "never": (
-        "option check_quorum on\n" + NEVER_DEPOSED,
-        ["without line 1: option check_quorum on", "without line 4: isolate n1"],
-    ),
-    "an option that is turned off": (
-        "option check_quorum off\n" + DEAF_LEADER,
-        ["with `option check_quorum on` in place of line 1"],
-    ),
-    "a combination": (
-        "with check_quorum on off\n" + DEAF_LEADER,
-        ["with `option check_quorum on` in place of line 1"],
-    ),
-    "every round of a loop": (
-        'cluster 3\nelect n1\nfor i in 2..4\n  propose n1 "add 1"\n  expect n1 commit $i\nend\n',
-        ["with `settle` before line 5"],
-    ),
-    "a line that fails again in a later round": (
-        WRITE + "for i in 2 9\n  expect n1 commit $i\nend\n", []
-    ),
-    "a later line may still fail": (
-        WRITE + "expect w ok\nexpect n1 term 7\n", ["with `settle` before line 4"]
-    ),
-    "an earlier line must still hold": (
-        "cluster 3\nelect n1\ncrash n1\nexpect no leader\nexpect n1 leader\n", []
-    ),
-    "a wrong value": (WRITE + 'converge\nexpect n1 state "2"\n', []),
-    "a request is never removed": (WRITE + 'converge\nexpect n1 state "0"\n', []),
-}  # fmt: skip
 
 
 @pytest.mark.parametrize("name", CASES)
@@ -180,19 +103,6 @@ def test_a_fault_without_an_effect_is_no_change(t: Case) -> None:
 
 
 # ---- other engines -------------------------------------------------------------------------------
-
-WAITS_FOR_ALL = """
-_count_matches = Raft._count_matches
-Raft._count_matches = lambda self: (
-    _count_matches(self) if all(m == self._last() for m in self.match.values()) else None)
-"""
-ONE_IS_MISSING = 'cluster 3\nelect n1\nisolate n3\npropose n1 "add 5" as w\nsettle\nexpect w ok\n'
-
-
-def python_library(t: Case, name: str, more: str) -> list[str]:
-    t.wavetank("new", "--engine", "python", name).expect(0)
-    t.write(f"{name}/raft.py", t.read(f"{name}/raft.py") + more)
-    return ["--engine", f"{sys.executable} -S {name}/main.py"]
 
 
 @pytest.mark.slow

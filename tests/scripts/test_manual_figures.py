@@ -8,7 +8,10 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT
-from test_long_checks import Checkout, pytestmark  # noqa: F401
+from stand_in_checks import (
+    Checkout,
+    pytestmark,  # noqa: F401 (it marks every case)
+)
 
 sys.path.append(ROOT)
 from bench.figure_record import record, rounded

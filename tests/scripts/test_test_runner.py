@@ -307,7 +307,7 @@ int main(void)
 
 def python_tests(t, cases, name="test_example.py"):
     """Writes one test file with our configuration, and returns the Meson test that runs it."""
-    for path in (".pytest.ini", "tests/conftest.py", "tests/cli/harness.py",
+    for path in (".pytest.ini", "tests/conftest.py", "tests/support/harness.py",
                  "tests/support/build_folder.py"):
         t.write(path, Path(ROOT, path).read_bytes())
     t.write(f"tests/cli/{name}", cases)

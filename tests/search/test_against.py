@@ -9,9 +9,9 @@ from xml.etree import ElementTree
 
 import pytest
 import threaded
+from c_templates import ON_VOTE, plugin
 from harness import ROOT, Case
-from test_causes import ON_VOTE, plugin
-from test_time_limits import engine
+from python_engines import edited_engine
 
 Json = dict[str, Any]
 SEEDS = "--seeds=1..4"
@@ -108,13 +108,14 @@ def test_an_old_build_that_does_not_start_is_a_mistake(t: Case) -> None:
 @pytest.mark.slow
 @pytest.mark.long
 def test_logs_versions_encodings_and_the_place_of_a_crash_are_ignored(t: Case) -> None:
-    new = engine("logs", "encodes_otherwise", "crashes_elsewhere")
+    new = edited_engine("logs", "encodes_otherwise", "crashes_elsewhere")
     t.scenario(
         "start.scenario",
         'cluster 3\nelect n1\nisolate n3\npropose n1 "add 1"\nsettle\nsnapshot n1\nheal\n'
         "heartbeat n1\nsettle\n",
     )
-    words = ("--engine", new, "--against", engine("crashes"), "--seeds=1..4", "start.scenario")
+    old = edited_engine("crashes")
+    words = ("--engine", new, "--against", old, "--seeds=1..4", "start.scenario")
     findings, summary = fuzz(t, *words, code=2)  # no run gets past the crash
     assert not findings and summary["failed_alike"] and not summary["not_compared"]
 
@@ -131,7 +132,7 @@ def test_logs_versions_encodings_and_the_place_of_a_crash_are_ignored(t: Case) -
     ],
 )
 def test_a_harmless_or_fatal_edit_is_a_short_difference(t: Case, edit: str, words: str) -> None:
-    findings, _ = compare(t, engine(edit), engine(), 12)
+    findings, _ = compare(t, edited_engine(edit), edited_engine(), 12)
     others = [finding["class"] for finding in findings if finding["title"] != "difference"]
     assert others == ["introduced"] * (edit == "crashes")
     assert any(words in f["message"] and f["commands"] <= 10 for f in findings), findings
@@ -141,7 +142,7 @@ def test_a_harmless_or_fatal_edit_is_a_short_difference(t: Case, edit: str, word
 @pytest.mark.long
 @pytest.mark.parametrize(("new", "old"), [("random", ""), ("", "hash_order")])
 def test_an_engine_that_differs_from_itself_is_not_repeatable(t: Case, new: str, old: str) -> None:
-    findings, _ = compare(t, engine(new), engine(old), 3)
+    findings, _ = compare(t, edited_engine(new), edited_engine(old), 3)
     causes = [finding["cause"] for finding in findings]
     assert causes == [f"not repeatable: the {'new' if new else 'old'} build"]
 
@@ -157,20 +158,21 @@ def test_no_thread_is_stopped(t: Case) -> None:
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_crash_is_named_although_the_state_differs_first(t: Case) -> None:
-    findings = differences(compare(t, engine("crashes_at_new_leader"), engine(), 3)[0])
+    crashing = edited_engine("crashes_at_new_leader")
+    findings = differences(compare(t, crashing, edited_engine(), 3)[0])
     assert findings and all("fails in the new build" in f["message"] for f in findings), findings
 
 
 @pytest.mark.slow
 def test_a_lost_capability_is_named(t: Case) -> None:
-    builds = ("--engine", engine("no_snapshots"), "--against", engine())
+    builds = ("--engine", edited_engine("no_snapshots"), "--against", edited_engine())
     done = t.wavetank("fuzz", "-j1", *builds, "--seeds=1..1")
     done.expect(1, out="not compared: only the old build can take snapshots")
 
 
 @pytest.mark.slow
 def test_runs_that_a_build_cannot_play_are_counted(t: Case) -> None:
-    done = t.wavetank("fuzz", "-j1", "--against", engine(), "--seeds=1..1")
+    done = t.wavetank("fuzz", "-j1", "--against", edited_engine(), "--seeds=1..1")
     done.expect(2, out="not compared to their end", err="no run could be compared")
 
 

@@ -9,29 +9,15 @@ import sys
 from pathlib import Path
 
 import pytest
+from c_templates import ON_ANSWER, ON_APPEND, ON_REPLY, ON_VOTE, plugin
+from fuzz_findings import fuzz
 from go_projects import go
 from harness import check, needs_bugs
+from python_engines import DYING
 
 ELECTED = "cluster 3\nelect n1\n"
 ACKNOWLEDGED = "        r->next[m->from] = r->match[m->from] + 1;"
-ON_APPEND = "    const uint64_t agreed"
-ON_ANSWER = "    send(r, (raft_message){.type = RAFT_APPENDED"
 SAYS_ZERO = "send(r, (raft_message){.type = RAFT_APPENDED, .to = m->from, .yes = yes}); return;"
-ON_VOTE = "    const uint64_t last_term"
-ON_REPLY = "    if (m->yes && m->index > r->match"
-# Ends with the given text on its standard error, at the first election timeout.
-DYING = """
-import json, sys
-for line in sys.stdin:
-    call, out = json.loads(line)["call"], {"do": []}
-    if call == "hello":
-        out = {"protocol": 1, "name": "mock", "version": "1", "messages": {}, "can": []}
-    elif call == "start":
-        out = {"do": [{"do": "timer", "timer": "election"}], "role": "follower", "term": 0}
-    elif call == "timer":
-        sys.exit(open("stack.txt").read())
-    print(json.dumps(out), flush=True)
-"""
 STACKS = {
     "log.py:40": (
         'Traceback (most recent call last):\n  File "/a b/main.py", line 7, in timer\n    go()\n'
@@ -56,27 +42,6 @@ STACKS = {
         "\tat raft.Log.get(Log.java:88)\n\tat mine.Main.timer(Main.java:4)"
     ),
 }
-
-
-def plugin(t, name, flags="-g -O2", file="raft.c", **changes):
-    """The C template.  Each change is a line's beginning and the text to put before it."""
-    if not shutil.which("cc") or not shutil.which("make"):
-        pytest.skip("cc and make are not both installed")
-    t.wavetank("new", "--engine", "c", name).expect(0)
-    text = t.read(f"{name}/{file}")
-    for before, addition in changes.values():
-        check(before in text, before)
-        text = text.replace(before, f"{addition} {before}", 1)
-    t.write(f"{name}/{file}", text)
-    build = ["make", "-sC", t.path(name), f"CFLAGS={flags}"]
-    subprocess.run(build, check=True, capture_output=True)
-    return f"{name}/{name}.so"
-
-
-def fuzz(t, *arguments, code=1):
-    shown = t.wavetank("fuzz", "--json", *arguments).expect(code)
-    *findings, summary = map(json.loads, shown.out.splitlines())
-    return findings, summary
 
 
 def causes(t, engine, script, *options, seeds="none"):

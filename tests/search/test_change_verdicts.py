@@ -9,25 +9,18 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from c_templates import ON_APPEND, ON_VOTE
+from flawed_builds import GATE, build, builds
+from fuzz_findings import fuzz
 from harness import ROOT
-from test_causes import ON_APPEND, ON_VOTE, fuzz, plugin
-from test_time_limits import engine
+from python_engines import edited_engine
 
-GATE = "--allow-differences"
 SECOND_VOTE = ("--bug=vote_twice", "--against=native", "--seeds=1..4")
 CRASH = (ON_APPEND, "if (r->last > 1) abort();")
 MOVED = ("static void put(", "\n\n")
 RENAMED = ("static void put(", "\n#define on_append take_entries\n")
 EXTRA_DRAW = ("    r->durable = r->last;", "r->io->wait(r->program);")
 CLASS = re.compile(r"(?m)^(introduced|fixed|in both|undecided) +(.*?); in \d")
-
-
-def build(t, name, *changes, file="raft.c"):
-    return plugin(t, name, "-g", file, **{f"c{i}": change for i, change in enumerate(changes)})
-
-
-def builds(t, new, old):
-    return f"--engine={build(t, 'new', *new)}", f"--against={build(t, 'old', *old)}"
 
 
 def causes(t, code, *words):
@@ -169,7 +162,7 @@ def test_a_hang_and_a_lost_process_get_classes_too(t, end):
 @pytest.mark.slow
 @pytest.mark.long
 def test_programs_get_the_same_classes(t):
-    broken, whole = engine("crashes_at_new_leader"), engine()
+    broken, whole = edited_engine("crashes_at_new_leader"), edited_engine()
     for new, old, kind, code in (broken, whole, "introduced", 1), (whole, broken, "fixed", 0):
         found = causes(t, code, f"--engine={new}", f"--against={old}", "--seeds=2..2", GATE)
         assert [each for each, _ in found] == [kind]

@@ -12,9 +12,10 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from c_templates import plugin
+from faulty_timers import faulty_template
+from fuzz_findings import fuzz
 from harness import PROGRAM
-from test_causes import fuzz, plugin
-from test_own_timers import faulty_template
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
 BUG = "--bug=transfer_takes_writes"

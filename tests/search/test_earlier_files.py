@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 import pytest
-from test_causes import fuzz
+from fuzz_findings import fuzz
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
 

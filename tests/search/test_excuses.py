@@ -8,9 +8,10 @@ import sys
 from pathlib import Path
 
 import pytest
-from test_causes import DYING, ON_VOTE, fuzz, plugin
-from test_change_verdicts import GATE, build, builds
-from test_grades import CATCH_UP, SENDS, flawed
+from c_templates import ON_VOTE, plugin
+from flawed_builds import CATCH_UP, GATE, SENDS, build, builds, flawed
+from fuzz_findings import fuzz
+from python_engines import DYING
 
 pytestmark = pytest.mark.slow
 

@@ -5,7 +5,7 @@ import shlex
 import sys
 
 import pytest
-from test_causes import DYING
+from python_engines import DYING
 
 pytestmark = pytest.mark.slow
 

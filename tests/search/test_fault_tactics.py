@@ -2,7 +2,7 @@
 
 import pytest
 import threaded
-from test_storage_errors import python_engine
+from python_engines import python_engine
 
 
 def calls_of_run(t, engine, seed):

@@ -4,30 +4,18 @@ import json
 from xml.etree import ElementTree
 
 import pytest
-from test_causes import fuzz, plugin
+from c_templates import plugin
+from flawed_builds import CATCH_UP, COUNTS, FLAWS, SENDS, flawed
+from fuzz_findings import fuzz
 
 pytestmark = pytest.mark.slow
 
 ALLOW = "--allow-transient"
-COUNTS = "    r->match[r->id] = r->durable;"
-SENDS = "    const uint64_t next = r->next[to];"
-# Each is an edit of the C template.  A leader's own no-op is its first entry.
-FLAWS = {
-    "outage": (COUNTS, "if (r->last > 1) return;"),
-    "stuck": (SENDS, "if (to == 3) return;"),
-    "transient": (COUNTS, "if (r->last == 2) return;"),  # the next write commits both
-}
 WRITE = 'cluster 3\npreset elected n1\npropose n1 "add 1" as probe\n'
 WRITE += "await not probe pending within 1min\n"
-CATCH_UP = 'cluster 3\npreset elected n1\npropose n1 "add 1"\nsettle\n'
-CATCH_UP += "await all applied equal within 1min\n"
 # It has the transient flaw too, and the same cause.
 WORSE_WITH_FIVE = (COUNTS, "if (r->last == 2 || (r->last > 1 && r->servers_n == 5)) return;")
 OTHER_RECORD = "# Cause for --known: engine failure: at other.c:1\n"
-
-
-def flawed(t, grade):
-    return plugin(t, grade, "-g", flaw=FLAWS[grade])
 
 
 def junit_messages(t, tag):

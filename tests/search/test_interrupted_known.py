@@ -6,8 +6,9 @@ import signal
 import subprocess
 
 import pytest
+from c_templates import plugin
+from fuzz_findings import fuzz
 from harness import PROGRAM
-from test_causes import fuzz, plugin
 
 pytestmark = pytest.mark.slow
 

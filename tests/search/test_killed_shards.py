@@ -7,12 +7,12 @@ import re
 import shutil
 import signal
 import subprocess
-import textwrap
 import time
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from ci_steps import step
 from harness import PROGRAM, ROOT, check, needs_bugs
 
 BUGS = ("--bug", "reply_before_durable", "--bug", "vote_twice", "--bug", "commit_regresses")
@@ -84,18 +84,6 @@ def test_a_missing_shard_is_a_skipped_test(t):
     skipped = [case.get("name") for case in suite if case.find("skipped") is not None]
     check(skipped == ["shard 1/3", "shard 3/3"], skipped)
     check((suite.get("tests"), suite.get("skipped")) == ("3", "2"), suite.attrib)
-
-
-def step(workflow, name):
-    """The shell text of a step, and the keys of the upload after it."""
-    script, upload = re.search(
-        rf"- name: {name}\n.*?run: \|?\n?(.*?)\n +- uses: actions/upload(.*?)with:",
-        workflow,
-        re.DOTALL,
-    ).groups()
-    check("if: always()" in upload, f"a cancellation skips the upload after {name}")
-    values = {"github.run_number": "1", "matrix.shard": "1", "strategy.job-total": "4"}
-    return re.sub(r"\$\{\{ (\S+) \}\}", lambda found: values[found[1]], textwrap.dedent(script))
 
 
 def test_the_ci_recipe_survives_a_cancellation(t):

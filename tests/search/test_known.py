@@ -2,29 +2,24 @@
 
 import json
 import re
-import shlex
 import shutil
-import sys
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from c_templates import ON_ANSWER, ON_APPEND, ON_REPLY, plugin
+from fuzz_findings import RECORD, STALLS, fuzz
 from harness import ROOT, check_none, golden, needs_bugs
 from hosted_library import built_engine
+from python_templates import changed_template
 from recorded_causes import failing_form, files_of
-from test_causes import ON_ANSWER, ON_APPEND, ON_REPLY, fuzz, plugin
 
-RECORD = "# Cause for --known"
 LOST_VOTE = ("--bug", "vote_not_durable")
 # With this bug too, the scenario below fails earlier, at the restart.
 LOST_TERM = ("--bug", "term_not_durable")
 TWO_VOTES = "cluster 2\ntimeout n2\ncrash n2\nrestart n2\ntimeout n1\nsettle\n"
 FREQUENT = ("--bug", "commit_regresses")
 TWO_WRITES = 'cluster 3\nelect n1\npropose n1 "add 1"\nsettle\npropose n1 "add 2"\nsettle\n'
-STALLS = [
-    f"no progress: the leader {step}"
-    for step in ("does not commit an entry that a quorum has", "sends entries again and again")
-]
 ONE_SEED = ("--seeds", "1..1")
 
 
@@ -199,19 +194,11 @@ def test_a_crash_stays_known_when_its_line_moves_and_another_does_not(t):
         assert all(finding["known"] for finding in others)
 
 
-def python_engine(t, *changes):
-    t.wavetank("new", "--engine", "python", "mine").expect(0)
-    for file, old, new in changes:
-        assert old in t.read(f"mine/{file}")
-        t.write(f"mine/{file}", t.read(f"mine/{file}").replace(old, new))
-    return f"{shlex.quote(sys.executable)} -S mine/main.py"
-
-
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_cause_names_the_mode_that_it_needs(t):
     """In the mode `lazy`, the adapter reports each command twice. `eager` does nothing."""
-    engine = python_engine(
+    engine = changed_template(
         t,
         ("main.py", "reset=True,", 'reset=True, modes=("eager", "lazy"),'),
         ("main.py", "apply=self.apply",
@@ -230,7 +217,7 @@ def test_a_cause_names_the_mode_that_it_needs(t):
 @pytest.mark.long
 def test_a_wrong_prev_is_one_cause_for_all_commands(t):
     wrong = "(self.term, prev + bool(entries and entries[-1].command), "
-    engine = python_engine(t, ("raft.py", "(self.term, prev, ", wrong))
+    engine = changed_template(t, ("raft.py", "(self.term, prev, ", wrong))
     scripts = ('propose n1 "add 1"', 'request client "get"')
     for number, script in enumerate(scripts):
         t.scenario(f"own/{number}.scenario", f"cluster 2\nelect n1\n{script}\nsettle\n")

@@ -1,7 +1,8 @@
 """Occasional elections are blamed for a stuck run only if they undo the leaders' progress."""
 
 import pytest
-from test_known import RECORD, python_engine
+from fuzz_findings import RECORD
+from python_templates import changed_template
 
 BEHIND = """cluster 3
 elect n1
@@ -27,7 +28,7 @@ ADVANCES = "        self.next[to] = self._last() + 1\n"
 
 
 def tiring_engine(t, after_a_refusal):
-    return python_engine(
+    return changed_template(
         t,
         ("raft.py", ADOPTS, TIRES + ADOPTS),
         ("raft.py", RETRIES, after_a_refusal),

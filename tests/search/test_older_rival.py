@@ -3,7 +3,8 @@
 import json
 
 import pytest
-from test_known import RECORD, python_engine
+from fuzz_findings import RECORD
+from python_templates import changed_template
 
 SYMPTOM = "no progress: leaders keep changing; step: "
 FORMER_STEP = "the leader steps down although no other node has begun a term"
@@ -39,7 +40,7 @@ TIRES = """        if abs(m.term - self.term) > 50:
 
 def surprises(t, flaw, cause):
     """The causes that a search reports, although a file records this one."""
-    engine = python_engine(t, ("raft.py", ADOPTS, flaw + ADOPTS))
+    engine = changed_template(t, ("raft.py", ADOPTS, flaw + ADOPTS))
     t.write("known/a.scenario", f"{FAR_AHEAD}{RECORD}: {cause}\n")
     search = t.wavetank("fuzz", "--json", "-j1", "--seeds", "1..1", "--engine", engine,
                         "--known", "known")

@@ -4,38 +4,10 @@ import json
 from typing import Any
 
 import pytest
-from go_projects import go, replace
+from faulty_timers import faulty_template
 from harness import Case
 from hosted_library import built_engine
 
-MAIN, RAFT, REPLICATION = "mine/main.go", "mine/raft/raft.go", "mine/raft/replication.go"
-# $FAULT chooses among these edits, and $FIXED sets timeouts, so that one build serves all.
-EDITS = [
-    (MAIN, '\t"engine/raft"\n', '\t"engine/raft"\n\t"os"\n\t"time"\n'),
-    (
-        MAIN,
-        "\ts := &server{node: n}\n",
-        """s := &server{node: n}
-        low, high, beat := n.ElectionMin, n.ElectionMax, n.HeartbeatEvery
-        if fixed, err := time.ParseDuration(os.Getenv("FIXED")); err == nil {
-            low, high, beat = fixed, 2*fixed, fixed/4
-        }
-        if raft.Fault = os.Getenv("FAULT"); raft.Fault == "slow heartbeat" { beat = 2 * high }
-        """,
-    ),
-    (
-        MAIN,
-        "n.ElectionMin, ElectionMax: n.ElectionMax, Heartbeat: n.HeartbeatEvery",
-        "low, ElectionMax: high, Heartbeat: beat",
-    ),
-    (RAFT, "// Entry is one", "var Fault string\n\n// Entry is one"),
-]
-FOLLOWS = """switch Fault {
-    case "ignores leader":
-    case "trusts forever": r.timer.Reset(time.Hour); r.deadline = time.Now().Add(time.Hour)
-    default: r.resetTimer()
-    }
-"""
 CAUSES = {
     "ignores leader": "step: a follower campaigns although it hears its leader",
     "slow heartbeat": "step: no heartbeat reaches a follower before it campaigns",
@@ -48,18 +20,6 @@ def findings(t: Case, engine: str, seed: int, **env: str) -> list[dict[str, Any]
     *found, summary = map(json.loads, t.wavetank(*search, env=env).out.splitlines())
     assert summary["runs"] == 1 and "timers" not in summary["not_judged"]
     return found
-
-
-def faulty_template(t: Case) -> str:
-    t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
-    for edit in EDITS:
-        replace(t, *edit)
-    before, follows = t.read(REPLICATION).split("func (r *Raft) follows")
-    follows = follows.replace("r.resetTimer()\n", FOLLOWS, 1)
-    t.write(REPLICATION, f"{before}func (r *Raft) follows{follows}")
-    replace(t, REPLICATION, 'import "slices"', 'import ("slices"; "time")')
-    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
-    return "mine/engine"
 
 
 @pytest.mark.slow

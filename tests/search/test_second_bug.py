@@ -4,9 +4,9 @@ import re
 from pathlib import Path
 
 import pytest
+from c_templates import ON_REPLY, ON_VOTE, plugin
+from fuzz_findings import RECORD, STALLS, fuzz
 from harness import needs_bugs
-from test_causes import ON_VOTE, fuzz, plugin
-from test_known import ON_REPLY, RECORD, STALLS
 
 pytestmark = pytest.mark.slow
 

@@ -8,24 +8,20 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import PROGRAM, ROOT, Case, Result
+from harness import PROGRAM, Case, Result
+from python_engines import edited_engine
 
 TWO_LEADERS = "cluster 3\ntimeout n1\ntimeout n2\nsettle\n"
 # With `delay:`, this takes thousands of delays.
 SLOW = 'cluster 3\nelect n1\npropose n1 "add 7"\nadvance 1min\n'
 RECORD = "# Cause for --known: no progress: something else\n"
 PROGRESS = r"wavetank: still working after \d+ s: "
-
-
-def engine(*edits: str) -> str:
-    return " ".join([sys.executable, "-S", f"{ROOT}/tests/engines/edited_engine.py", *edits])
 
 
 def timed(t: Case, *words: str) -> tuple[Result, float]:
@@ -76,7 +72,7 @@ def test_slow_known_files_leave_time_for_the_search(t: Case) -> None:
     for name in "abc":
         t.scenario(f"known/{name}.scenario", SLOW.replace("add 7", "add 77777") + RECORD)
     options = ("--for", "1s", "--known", "known", "--json", "-j1", "--seeds", "2..2")
-    done, seconds = timed(t, "fuzz", "--engine", engine("delay:0.02"), *options)
+    done, seconds = timed(t, "fuzz", "--engine", edited_engine("delay:0.02"), *options)
     summary = lines_of(done.expect(0, err="no time to run 3 of 3 files"))[-1]
     assert summary["runs"] == 1 and seconds < 60
 
@@ -88,7 +84,7 @@ def test_an_unfinished_run_is_dropped_after_the_overtime(t: Case) -> None:
     t.scenario("starts/a.scenario", "cluster 1\n")
     t.scenario("starts/b.scenario", 'cluster 5\nelect n1\npropose n1 "add 7"\n')
     options = ("--for", "4s", "--json", "-j2", "--seeds", "2..3", "starts")
-    done, seconds = timed(t, "fuzz", "--engine", engine("delay:0.2"), *options)
+    done, seconds = timed(t, "fuzz", "--engine", edited_engine("delay:0.2"), *options)
     summary = lines_of(done.expect(0))[-1]
     assert (summary["runs"], summary["complete"]) == (1, False) and seconds < 60
 
@@ -100,7 +96,7 @@ def test_an_interrupted_conformance_reports_and_saves_its_causes(t: Case) -> Non
     t.scenario("own/b.scenario", SLOW)
     command = [PROGRAM, "conformance", "-j1", "--scenarios=own", "--junit=results.xml"]
     with subprocess.Popen(
-        [*command, engine("forgets_vote", "delay:0.1")],
+        [*command, edited_engine("forgets_vote", "delay:0.1")],
         cwd=t.folder,
         env=t.environment(),
         stdout=subprocess.PIPE,
@@ -126,7 +122,8 @@ def test_circling_messages_are_shrunk_with_a_low_limit(t: Case) -> None:
     t.scenario("a.scenario", f"cluster 3\nelect n1\n{writes}settle\n")
     # The time budget grows with this timeout, so that only the limit of events can be reached.
     patient = "--engine-timeout=100"
-    done = t.wavetank("shrink", "--json", patient, "--engine", engine("echoes"), "a.scenario")
+    engine = edited_engine("echoes")
+    done = t.wavetank("shrink", "--json", patient, "--engine", engine, "a.scenario")
     (finding,) = lines_of(done.expect(1, not_err="reached its limit"))
     assert finding["title"] == "messages circle forever" and finding["shrunk"]
     assert "option settle_limit 1000" in t.read(finding["file"])
@@ -140,9 +137,9 @@ def test_shrinking_and_conformance_keep_their_budget(t: Case) -> None:
     t.scenario("long.scenario", f"cluster 3\nelect n1\n{writes}expect n1 commit 1\n")
     t.scenario("own/quick.scenario", "cluster 3\nelect n1\n")
     t.scenario("own/slow.scenario", SLOW)
-    examine = ("conformance", "--seeds=none", engine("delay:0.1"), "--scenarios")
+    examine = ("conformance", "--seeds=none", edited_engine("delay:0.1"), "--scenarios")
     commands = [
-        ("shrink", "--engine", engine("delay=0.01"), "long.scenario"),
+        ("shrink", "--engine", edited_engine("delay=0.01"), "long.scenario"),
         (*examine, "own", "--out=some", "--junit=some.xml"),
         (*examine, "own/slow.scenario", "--out=none", "--json"),
     ]

@@ -4,9 +4,10 @@ import shlex
 import sys
 
 import pytest
+from c_templates import plugin
+from fuzz_findings import fuzz
 from harness import ROOT
 from hosted_library import built_engine
-from test_causes import fuzz, plugin
 
 pytestmark = pytest.mark.slow
 

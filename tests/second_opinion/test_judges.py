@@ -12,12 +12,12 @@ import excuses
 import pytest
 from build_folder import PROGRAM, ROOT
 from client_history import build_porcupine, history_of, judge_histories
+from excuse_stories import EXCUSES
 from figure_3 import judge_figure_3
 from operator_runs import ENGINES, Abilities, scenario_of
 from recoveries import LOST_SILENTLY, review_recoveries
 from second_opinion import Comparison, main
 from stored_trace import Trace, Unreadable, read_trace
-from test_recoveries import EXCUSES
 from written_traces import (
     APPEND_ONLY,
     COMPLETENESS,

@@ -2,11 +2,11 @@
 
 import excuses
 import pytest
+from excuse_stories import ACCEPTS, C_LEADS, EXCUSES, WRITTEN, X, crashes, forces, lists, stores
 from figure_3 import judge_figure_3
 from recoveries import LOST_SILENTLY, NEEDLESSLY_GIVEN_UP, review_recoveries
 from written_traces import (
     COMPLETENESS,
-    answers,
     appends,
     asks,
     commits,
@@ -16,42 +16,14 @@ from written_traces import (
     wiped,
 )
 
-X = '1@1 command "add 5"'
 SESSION, ATTEMPT, RETRY = "1@1 session", '2@1 request "1 1 add 5"', '2@2 request "1 1 add 5"'
-ACCEPTS = {"accepts_loss": "yes"}
-
-
-def durable(node, index):
-    return [(node, "disk", {"op": "durable", "state": {"durable": index}})]
-
-
-def stores(node, entry):
-    return appends(node, entry) + durable(node, int(entry.split("@")[0]))
-
-
-def crashes(*nodes):
-    return [(node, "crash", {}) for node in nodes]
-
-
-def forces(node, last, config):
-    state = {"role": "follower", "term": 1, "last": last, "config": config}
-    return [*crashes(node), (node, "restart", {"state": state, "forced": "yes", **ACCEPTS})]
 
 
 def takes_effect(node, index):
     return [*commits(node, index), (node, "apply", {"to": index, "took": "yes"})]
 
 
-def lists(entry="1@1"):
-    return [("c", "loss", {"kept": 0, "requests": ["1"], "entries": [entry]})]
-
-
-# a and b have the acknowledged write.
-WRITTEN = (leads("a", 1) + asks(1, "add 5") + stores("a", X) + stores("b", X) + commits("a", 1)
-           + answers(1, "5"))
 ALL_DOWN = WRITTEN + crashes("a", "b", "c")
-MINORITY = WRITTEN + wiped("b", **ACCEPTS)
-C_LEADS = crashes("a") + leads("c", 2)
 # The write is committed as 2@2.  a returns with its first attempt.
 COPIED = (leads("a", 1) + asks(1, "ann: add 5") + [e for n in "abc" for e in stores(n, SESSION)]
           + commits("a", 1) + stores("a", ATTEMPT) + leads("b", 2) + stores("b", RETRY)
@@ -77,20 +49,6 @@ CASES = {
                                            [LOST_SILENTLY]),
     "a copy is overwritten": (COPIED + appends("a", "2@3 noop") + commits("a", 2), [LOST_SILENTLY]),
     "a copy stays uncommitted, and is listed": (COPIED + lists("2@2"), []),
-}
-
-# For each excuse, a legal case that needs it, and then the nearest illegal ones.
-EXCUSES = {
-    "is_shut_out": [
-        (WRITTEN + lists() + forces("c", "0@0", "c"), []),
-        (WRITTEN + lists() + forces("c", "0@0", "b c"), [NEEDLESSLY_GIVEN_UP])],
-    "is_left_to_next_leader": [
-        (MINORITY + lists() + C_LEADS, []),
-        (MINORITY + appends("b", X) + lists() + C_LEADS, []),
-        (MINORITY + stores("b", X) + C_LEADS, [COMPLETENESS]),
-        (MINORITY + stores("b", X) + restarts("b", 1) + C_LEADS, [COMPLETENESS]),
-        (WRITTEN + wiped("c", **ACCEPTS) + C_LEADS, [COMPLETENESS]),
-        (MINORITY + appends("a", "2@1 noop") + commits("a", 2) + C_LEADS, [COMPLETENESS])],
 }
 
 

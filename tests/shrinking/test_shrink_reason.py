@@ -4,8 +4,9 @@ import json
 
 import pytest
 from harness import Case
+from python_templates import WAITS_FOR_ALL, python_library
+from rerun_cases import CASES, ONE_IS_MISSING
 from rerun_changes import changes_in
-from test_reruns import CASES, ONE_IS_MISSING, WAITS_FOR_ALL, python_library
 
 RESULT = "found/x-shrunk.scenario"
 UNVERIFIED = "The reason could not be verified"

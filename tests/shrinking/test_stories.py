@@ -14,9 +14,9 @@ import time
 from pathlib import Path
 
 import pytest
+from c_templates import build_plugin
 from harness import PROGRAM, bugs_that_can_be, check, needs_bugs
 from stories import commands, sections, title
-from test_plugin import build
 
 SEEDS = os.environ.get("STORY_SEEDS", "1..40")
 SHORT = "found/x-shrunk.scenario"
@@ -145,7 +145,7 @@ def test_a_title_begins_with_the_guilty_step(t):
 @pytest.mark.slow
 def test_a_wait_stays_short_if_its_messages_multiply(t):
     """Each heartbeat starts another endless exchange, so a minute has millions of events."""
-    engine = build(t, "mine", "r->next[m->from]--;", ";")
+    engine = build_plugin(t, "mine", "r->next[m->from]--;", ";")
     text = "cluster 3\ncrash n3\nelect n1\nshutdown n1\nrestart n1 n3\nadvance 180ms\n"
     text = shrink(t, text + "await all applied equal within 5s\n", "--engine", engine)
     check("no progress" in text and commands(text)[-1].endswith("within 5s"), text)

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from test_pairs import VERDICTS, check_verdict
+from pair_verdicts import VERDICTS, check_verdict
 from upgrade_builds import ENGINES, ROOT, etcd_3_6_0, hashicorp_1_6_0
 
 BUILT = ROOT / "build/engines"

@@ -7,8 +7,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from ci_steps import step
 from harness import PROGRAM
-from test_killed_shards import step
 from upgrade_builds import ROOT, run
 
 pytestmark = [

@@ -3,47 +3,14 @@
 The verdicts are model-labelled, and were written down before any run.  long_upgrades.py has the
 pairs in Go."""
 
-import json
-import shutil
 
 import pytest
-from upgrade_builds import HERE, template
-
-VERDICTS = {
-    "c_first_uncommitted": "only_mixed",
-    "c_refusal_hint": None,
-    "c_small_batches": None,
-    "c_snapshot_header": "only_at_rollback",
-    "c_state_as_text": "only_at_rollback",
-    "go_conflict_hint": None,
-    "go_pre_vote": "only_mixed",
-    "go_renamed_field": "only_mixed",
-    "goroutines_added_field": None,
-    "goroutines_renamed_call": "only_mixed",
-}
+from pair_verdicts import VERDICTS, check_verdict
+from upgrade_builds import UPGRADES
 
 
 def test_each_patch_has_a_verdict():
-    assert sorted(path.stem for path in HERE.glob("pairs/*")) == sorted(VERDICTS)
-
-
-def check_verdict(t, name):
-    language = name.split("_")[0]
-    if not shutil.which("cc" if language == "c" else "go"):
-        pytest.skip(f"there is no compiler for {language}")
-    builds = "--engine", template(t.folder, name), "--against", template(t.folder, language)
-    seeds = "1..10" if name == "go_renamed_field" else "1..200"
-
-    def classes(option, code):
-        out = (
-            t.wavetank("fuzz", "-j1", "--json", *builds, option, "--seeds", seeds).expect(code).out
-        )
-        return {line["class"] for line in map(json.loads, out.splitlines()[:-1])}
-
-    verdict = VERDICTS[name]
-    assert classes("--rollback", int(bool(verdict))) == ({verdict} if verdict else set())
-    if verdict == "only_at_rollback":
-        assert not classes("--mixed", 0)
+    assert sorted(path.stem for path in UPGRADES.glob("pairs/*")) == sorted(VERDICTS)
 
 
 @pytest.mark.slow

@@ -24,7 +24,7 @@ import legend  # noqa: E402
 import terminal  # noqa: E402
 from workshop import ROOT, Missing, Workshop, require  # noqa: E402
 
-sys.path[:0] = [str(ROOT / "tests/cli"), str(ROOT / "tests/support")]  # browser, build_folder
+sys.path.insert(0, str(ROOT / "tests/support"))  # browser, build_folder
 sys.path.append(str(ROOT))  # bench
 
 CHECKSUM = re.compile(r"<!-- Once you edit this file.*\n")  # it means nothing outside --out

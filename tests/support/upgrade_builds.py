@@ -6,8 +6,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parents[1]
+ROOT = Path(__file__).resolve().parents[2]
+UPGRADES = ROOT / "tests/upgrades"
 ENGINES = ROOT / "sim/engines"
 ETCD = "go.etcd.io/raft/v3"
 BUILDER = ("go", "run", "wavetank/goroutines/builder")
@@ -31,8 +31,8 @@ def template(work, name, edits=()):
     """`name` is a language, or a patch of pairs/, whose name begins with its language."""
     language = name.split("_")[0]
     folder = copy(f"new/{language}", work, name)
-    if (HERE / f"pairs/{name}.patch").exists():
-        run(folder, "patch", "-p1", "-i", HERE / f"pairs/{name}.patch")
+    if (UPGRADES / f"pairs/{name}.patch").exists():
+        run(folder, "patch", "-p1", "-i", UPGRADES / f"pairs/{name}.patch")
     for file, before, after in edits:
         text = (folder / file).read_text("utf-8")
         assert before in text, before
@@ -64,7 +64,7 @@ def template(work, name, edits=()):
 
 def hashicorp_1_6_0(work):
     folder = copy("hashicorp", work, "hashicorp-1.6.0")
-    run(folder, "patch", "-p1", "-i", HERE / "older/hashicorp_1_6_0.patch")
+    run(folder, "patch", "-p1", "-i", UPGRADES / "older/hashicorp_1_6_0.patch")
     run(folder, "go", "mod", "tidy")
     run(folder, *BUILDER, "-o", folder / "engine")
     return str(folder / "engine")
@@ -91,7 +91,7 @@ def etcd_3_6_0(work):
     )
     shim = folder.parent / "shim"
     shim.mkdir()
-    facade = (HERE / "older/etcd_3_6_0.go").read_text("utf-8")
+    facade = (UPGRADES / "older/etcd_3_6_0.go").read_text("utf-8")
     (shim / "shim.go").write_text(facade.removeprefix("//go:build never_compiled\n"), "utf-8")
     (shim / "go.mod").write_text((old / "go.mod").read_text("utf-8"), "utf-8")
     run(shim, "go", "mod", "edit", "-go=1.26", "-toolchain=none")
