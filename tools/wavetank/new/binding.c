@@ -35,21 +35,16 @@ static const file_set_replacement rust_module[] = {
     {"```no_run", "```ignore"},
     {0}};
 
-/* The first whose marker exists is a folder's layout.  Python and Java get the package without
- * its project, where `import wavetank` and `javac Main.java` find it. */
+/* Python and Java get the package without its project, where `import wavetank` and
+ * `javac Main.java` find it. */
 static const binding_layout layouts[] = {
     {.name = "lab",
      .title = "lab adapter",
-     .marker = "lab.json",
      .parts = {{.from = "lab", .to = "", .how = {.replacements = lab_binding}},
                {.from = "sdk/go", .to = "wavetank"}}},
-    {.name = "go",
-     .title = "Go binding",
-     .marker = "wavetank/go.mod",
-     .parts = {{.from = "sdk/go", .to = "wavetank"}}},
+    {.name = "go", .title = "Go binding", .parts = {{.from = "sdk/go", .to = "wavetank"}}},
     {.name = "go-in-module",
      .title = "Go binding",
-     .marker = "wavetank/goroutines/goroutines.go",
      .parts = {{.from = "sdk/go",
                 .to = "wavetank",
                 .how = {.leaves_out = is_outside_go_packages}}},
@@ -61,21 +56,17 @@ static const binding_layout layouts[] = {
                 .how = {.leaves_out = is_outside_go_package}}}},
     {.name = "java",
      .title = "Java binding",
-     .marker = "wavetank/Wavetank.java",
      .parts = {{.from = "sdk/java/src/main/java/wavetank", .to = "wavetank"}},
      .optional = {"wavetank/junit/ScenarioRunner.java", ".java", "wavetank.junit"}},
     {.name = "python",
      .title = "Python binding",
-     .marker = "wavetank/__init__.py",
      .parts = {{.from = "sdk/python/wavetank", .to = "wavetank"},
                {.from = "sdk/python/wavetank_asyncio.py", .to = "wavetank_asyncio.py"}}},
     {.name = "rust",
      .title = "Rust binding",
-     .marker = "wavetank/Cargo.toml",
      .parts = {{.from = "sdk/rust", .to = "wavetank"}}},
     {.name = "rust-module",
      .title = "Rust binding",
-     .marker = "src/wavetank/mod.rs",
      .parts = {{.from = "sdk/rust/src",
                 .to = "src/wavetank",
                 .how = {.replacements = rust_module}}},
@@ -103,17 +94,6 @@ const binding_layout *binding_layout_named(const char *name)
     return NULL;
 }
 
-static bool has_marker(const binding_layout *layout, const char *folder)
-{
-    if (!layout->marker)
-        return false;
-    sim_text path = {0};
-    files_join(&path, folder, layout->marker);
-    const bool found = files_exists(path.at);
-    sim_text_free(&path);
-    return found;
-}
-
 const binding_layout *binding_layout_of(const char *folder)
 {
     sim_text lock = {0};
@@ -125,8 +105,6 @@ const binding_layout *binding_layout_of(const char *folder)
         found = records.paths.n ? &layouts[i] : NULL;
         binding_records_free(&records);
     }
-    for (size_t i = 0; !found && i < LAYOUTS; i++)
-        found = has_marker(&layouts[i], folder) ? &layouts[i] : NULL;
     sim_text_free(&lock);
     return found;
 }

@@ -36,7 +36,6 @@ typedef struct binding_optional {
 typedef struct binding_layout {
     const char *name; /* for the layout that `new` writes, that of --engine */
     const char *title;
-    const char *marker; /* a file that shows the layout; NULL: only a lock file can name it */
     binding_part parts[BINDING_PARTS_MAX];
     binding_optional optional;
     const char *license;  /* its path; NULL: wavetank/LICENSE */
@@ -50,7 +49,7 @@ const binding_layout *binding_layout_named(const char *name);
 /* Adds the license of Wavetank under this path.  binding_add_files() does that too. */
 bool binding_add_license(const char *engines, const char *path, file_set *files,
                          files_error *error);
-/* The layout that a folder's lock file or its files show; NULL if it has no binding. */
+/* The layout that a folder's lock file names; NULL if that is missing or lists no file. */
 const binding_layout *binding_layout_of(const char *folder);
 /* Adds the files of this version, and last the lock file that lists them.  `upgraded` is the
  * existing folder that they are for, or NULL for a new one.  `module` is needed only by a

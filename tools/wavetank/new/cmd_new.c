@@ -416,8 +416,8 @@ const cmd cmd_new = {
         "With --engine lab it writes an adapter for a solution of MIT's 6.5840 Raft lab, and "
         "prints the commands that build and judge it. The solution's files are only read. "
         "Judging runs the student's code with your permissions (docs/teaching/lab.md).\n\n"
-        "With --upgrade it renews the binding in a folder that this or an earlier version "
-        "wrote, and a lab's adapter. Your own files stay as they are. A file of the binding "
+        "With --upgrade it renews the files that the folder's wavetank.lock lists: the "
+        "binding, and a lab's adapter. Your own files stay as they are. A file of the binding "
         "that you have changed is kept as FILE.yours (docs/library/own_repository.md).",
     .examples =
         "wavetank new first\twrite first.scenario; then try: wavetank run first.scenario\n"

@@ -32,7 +32,6 @@ typedef struct upgrade {
     go_module module; /* if the layout is in one */
     file_set files;   /* of this version; the last is the lock file */
     binding_records records;
-    bool has_lock;
     step *steps;
     size_t steps_n;
 } upgrade;
@@ -96,21 +95,9 @@ static int plan(upgrade *u)
     if (code == CMD_OK)
         code = add_step(u, lock->path.at, &lock->text);
     step *last = &u->steps[u->steps_n - 1];
-    if (code == CMD_OK && last->old == OLD_CHANGED &&
-        (u->has_lock || strstr(last->old_text.at, "\nlayout ")))
+    if (code == CMD_OK && last->old == OLD_CHANGED)
         last->old = OLD_UNCHANGED;
     return code;
-}
-
-/* A marker's name proves little: a team may keep its whole engine in a folder `wavetank`. Every
- * binding has a file that tells the protocol's calls apart, and no adapter needs one. */
-static bool has_binding(const upgrade *u)
-{
-    bool found = u->has_lock;
-    for (const step *s = u->steps; !found && s < u->steps + u->steps_n; s++)
-        found = s->old_text.len && strstr(s->old_text.at, "\"hello\"") &&
-                strstr(s->old_text.at, "\"propose\"");
-    return found;
 }
 
 /* A file that the lock file does not name is the user's own. */
@@ -121,7 +108,7 @@ static int refuse_users_file(const upgrade *u)
         if (s->old == OLD_CHANGED && !files_list_has(&u->records.paths, s->relative) &&
             strcmp(s->relative, BINDING_LOCK) != 0)
             foreign = s;
-    if (!foreign || !u->has_lock)
+    if (!foreign)
         return CMD_OK;
     return cmd_mistake("nothing was changed; rename that file, and upgrade again",
                        "new: the binding would overwrite %s, which wavetank did not write",
@@ -229,46 +216,42 @@ static bool is_plugin_folder(const char *folder)
     return found;
 }
 
-static int report_no_binding(const char *folder)
+static int report_no_lock(const char *folder)
 {
-    if (files_is_folder(folder) && is_plugin_folder(folder)) {
+    if (!files_is_folder(folder))
+        return cmd_mistake("give a folder that `wavetank new --engine` wrote",
+                           "new: there is no folder %s", folder);
+    if (is_plugin_folder(folder)) {
         printf(
             "%s is a plug-in in C, which has no copy of a binding; nothing was changed\n"
             "to use this version's headers, set their path in its Makefile and build again\n",
             folder);
         return CMD_OK;
     }
-    sim_text inner = {0};
+    sim_text inner = {0}, lock = {0};
     files_join(&inner, folder, "wavetank");
-    const bool has_inner_engine = binding_layout_of(inner.at) != NULL;
-    if (has_inner_engine)
+    files_join(&lock, folder, BINDING_LOCK);
+    if (binding_layout_of(inner.at))
         cmd_mistake("nothing was changed; give that folder",
                     "new: %s is no engine's folder, but %s is one", folder, inner.at);
+    else
+        cmd_mistake("nothing was changed; restore that file, or write a new folder with "
+                    "`wavetank new --engine` and move your own files into it; a binding that "
+                    "is a dependency by path or URL is upgraded there "
+                    "(docs/library/own_repository.md)",
+                    files_exists(lock.at) ? "new: cannot upgrade %s: its " BINDING_LOCK
+                                            " lists no binding's files"
+                                          : "new: cannot upgrade %s: it has no " BINDING_LOCK
+                                            ", which tells Wavetank's files from yours",
+                    folder);
+    sim_text_free(&lock);
     sim_text_free(&inner);
-    if (has_inner_engine)
-        return CMD_USAGE;
-    return cmd_mistake(
-        "give a folder that `wavetank new --engine` wrote; a project that depends "
-        "on a binding by path or URL upgrades it there (docs/library/own_repository.md)",
-        files_is_folder(folder) ? "new: %s is no engine's folder with a binding"
-                                : "new: there is no folder %s",
-        folder);
-}
-
-static bool is_template(const upgrade *u, const char *engines)
-{
-    sim_text template = sim_text_formatted("%s/new/%s", engines, u->layout->name);
-    const bool same = files_are_same(template.at, u->folder);
-    sim_text_free(&template);
-    return same;
+    return CMD_USAGE;
 }
 
 static int run(upgrade *u, const char *engines)
 {
     files_error error;
-    if (is_template(u, engines))
-        return cmd_mistake("it uses the current binding in place",
-                           "new: %s is wavetank's own template", u->folder);
     if (u->layout->is_in_go_module) {
         const char *objection = go_module_find(u->folder, &u->module)
                                     ? go_module_objection(&u->module)
@@ -282,14 +265,10 @@ static int run(upgrade *u, const char *engines)
     sim_text lock = {0};
     files_join(&lock, u->folder, BINDING_LOCK);
     binding_records_read(&u->records, u->layout, lock.at);
-    u->has_lock = u->records.paths.n > 0;
     sim_text_free(&lock);
     int code = plan(u);
-    if (code != CMD_OK)
-        return code;
-    if (!has_binding(u))
-        return report_no_binding(u->folder);
-    code = refuse_users_file(u);
+    if (code == CMD_OK)
+        code = refuse_users_file(u);
     return code == CMD_OK ? take_steps_uninterrupted(u) : code;
 }
 
@@ -314,7 +293,7 @@ int upgrade_folder(const char *folder)
         return refusal;
     upgrade u = {.folder = folder, .layout = binding_layout_of(folder)};
     if (!u.layout)
-        return report_no_binding(folder);
+        return report_no_lock(folder);
     sim_text engines = {0};
     const int code = binding_find_engines(&engines) ? run(&u, engines.at) : CMD_SYSTEM;
     for (size_t i = 0; i < u.steps_n; i++) {
