@@ -3,8 +3,6 @@
  *     sim_select_content(t, &appends, run);
  *     sim_hold_messages(t, &link_and_type, false, &error);
  *     sim_select_content(t, NULL, NULL);
- *
- * This is no member of sim_filter, because released programs list all members of that struct.
  */
 #ifndef SIM_CONTENT_H
 #define SIM_CONTENT_H

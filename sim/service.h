@@ -100,7 +100,6 @@ typedef struct sim_service_client {
 
 typedef struct sim_service {
     sim_pool *pool;
-    bool ignores_skips;          /* as release 0.7.0 did; for replays of its traces */
     sim_service_client *clients; /* in the order of their first `load` */
     size_t clients_n, clients_capacity;
 

@@ -58,11 +58,11 @@ void sim_check_leads_without_majority(sim_check *c, uint64_t seq, sim_id node, s
     sim_text voters = words_of(c, members);
     sim_text others = words_of(c, &(sim_membership){.voters = supporters & ~sim_one(node)});
     const bool is_alone = supporters == sim_one(node);
-    check_say_one(c, check_seq_of(c->at[node].term_source), 0, 0,
-                  "the voters are %s, and in term %" PRIu64 " %s has got %s%s%s", voters.at,
-                  term, name, is_alone ? "no vote of another node" : "a vote only from ",
-                  is_alone ? "" : others.at,
-                  c->words_facts_loosely ? "" : " since it entered that term");
+    check_say_one(
+        c, check_seq_of(c->at[node].term_source), 0, 0,
+        "the voters are %s, and in term %" PRIu64 " %s has got %s%s since it entered that term",
+        voters.at, term, name, is_alone ? "no vote of another node" : "a vote only from ",
+        is_alone ? "" : others.at);
     if (to)
         check_say_other(c, seq, 0, "%s sent AppendEntries of that term to %s", name,
                         check_name(c, to));

@@ -93,11 +93,6 @@ void sim_check_without_hashes(sim_check *c)
     c->without_hashes = true;
 }
 
-void sim_check_only_awaited(sim_check *c)
-{
-    c->judges_only_awaited = true;
-}
-
 /* ---- the rare events ---------------------------------------------------- */
 
 static bool rare_disk(sim_check *c, const sim_event *n)
@@ -185,14 +180,4 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
     default:
         return true;
     }
-}
-
-void sim_check_word_facts_loosely(sim_check *c)
-{
-    c->words_facts_loosely = true;
-}
-
-void sim_check_judge_losses_late(sim_check *c)
-{
-    c->judges_losses_late = true;
 }

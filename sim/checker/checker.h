@@ -69,12 +69,6 @@ void sim_check_waive(sim_check *c, check_waivers rules, sim_breach_fn *tell, voi
 void sim_check_without(sim_check *c, sim_event_kind kind);
 /* In a recording, a snapshot without a hash has an unknown state.  In a run, its hash is 0. */
 void sim_check_without_hashes(sim_check *c);
-/* Leaves out every invariant but the one of sim_check_await(). */
-void sim_check_only_awaited(sim_check *c);
-/* See SIM_OLD_WORDS_FACTS_LOOSELY. */
-void sim_check_word_facts_loosely(sim_check *c);
-/* See SIM_OLD_JUDGES_LOSSES_LATE. */
-void sim_check_judge_losses_late(sim_check *c);
 
 /* Four checks are early: they report a false acknowledgment, an older term's entry that is
  * committed by counting, a message in an unsaved term, and the second use of a term that its

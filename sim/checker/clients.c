@@ -187,8 +187,6 @@ static bool answer_is_lost(sim_check *c, const check_early_answer *answer,
  * its entry out.  That may have happened already, if the node is a deposed leader. */
 static bool watch_early_answer(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
 {
-    if (c->judges_losses_late && c->design.leaders_ordered_by_node)
-        return true;
     c->early_answers = sim_pool_grow(c->pool, c->early_answers, &c->early_answers_capacity,
                                      c->early_answers_n + 1, sizeof *c->early_answers);
     check_early_answer *a = &c->early_answers[c->early_answers_n++];
@@ -197,7 +195,7 @@ static bool watch_early_answer(sim_check *c, sim_id node, sim_entry_id p, uint64
     c->unusual = true;
 
     const check_index *newest = check_index_at(c, c->committed);
-    if (c->judges_losses_late || !newest || !newest->committed)
+    if (!newest || !newest->committed)
         return true;
     const sim_entry_id committed = {c->committed, newest->entry.term};
     return !rules_out(c, committed, p) || answer_is_lost(c, a, committed, newest->committed);
@@ -237,7 +235,7 @@ bool check_early_answers_hold(sim_check *c, uint64_t seq, sim_id node, uint64_t 
         const check_early_answer *a = &c->early_answers[i];
         const uint64_t index = sim_min(a->entry.index, sim_min(to, n->last));
         const bool is_decided = index == a->entry.index;
-        if (index > c->committed && (is_decided || !c->judges_losses_late)) {
+        if (index > c->committed) {
             const sim_entry_id committed = {index, check_term_at(n, index)};
             if (rules_out(c, committed, a->entry) &&
                 !answer_is_lost(c, a, committed, check_source_of(seq, node)))

@@ -226,11 +226,9 @@ SIM_COLD static bool older_entry_is_safe(sim_check *c, sim_id node, uint64_t ind
     const bool ranked = c->design.leaders_ordered_by_node;
     check_say_one(
         c, n->role_seq, 0, index,
-        "%s%s%s: %s does not store it, and no majority "
+        "%s is an older entry: %s does not store it, and no majority "
         "stores an entry of %s %" PRIu64 ", which %s leads",
-        c->words_facts_loosely ? "a later leader can still overwrite " : "",
-        check_entry_name(c, index, term), c->words_facts_loosely ? "" : " is an older entry",
-        check_name(c, sim_next(lacking, 0)),
+        check_entry_name(c, index, term), check_name(c, sim_next(lacking, 0)),
         ranked ? "the present leader of term" : "term", check_term_of_rank(c, n->term),
         check_name(c, node));
     check_say_other(

@@ -262,7 +262,7 @@ struct sim_check {
     bool left_out[RULE_COUNT];        /* the rules that are not judged */
     bool members_from_events; /* nobody promises that a node uses its log for that */
     bool without_disks, without_configs, without_hashes, violated;
-    bool judges_only_awaited, has_lost_data, words_facts_loosely, judges_losses_late;
+    bool has_lost_data;
     bool commits_with_half;
     bool unusual; /* violated, a loss, an early answer, or another design: the frequent events test
                    * only this */

@@ -199,7 +199,7 @@ void sim_named_loads_read(sim *t, const sim_report *r)
             continue;
         /* A server answers once.  If a cut has taken its "unknown", the client does not hear
          * the outcome that the simulator learns later. */
-        if (trip->response && !sim_behaves_old(t, SIM_OLD_ANSWERS_TWICE))
+        if (trip->response)
             continue;
         trip->response = r->cause;
         trip->leader = r->leader;

@@ -271,8 +271,6 @@ static void pass_skipped_time(const sim_service *s, sim_service_client *c, sim_u
 {
     const uint64_t n = intervals_before(c, now);
     c->is_overdue |= n > 0;
-    if (s->ignores_skips)
-        return;
     /* Several skips without a decision between them are decided together. */
     const size_t first_turn = c->skip.is_undecided ? c->skip.first_turn : c->turns_n;
     if (n)

@@ -59,9 +59,7 @@ uint64_t sim_durable_last(const sim *t, sim_id node)
     const sim_node *n = node_of(t, node);
     if (n->lifecycle == SIM_CRASHED)
         return n->view.last.index;
-    return sim_behaves_old(t, SIM_OLD_COUNTS_REPLACED_ENTRIES)
-               ? sim_disk_last(&n->disk)
-               : sim_disk_durable(&n->disk, n->view.last.index, n->applied);
+    return sim_disk_durable(&n->disk, n->view.last.index, n->applied);
 }
 
 bool sim_entry_of(const sim *t, sim_id node, uint64_t index, sim_entry *out)

@@ -7,10 +7,7 @@
  * A *claim* is what an engine says that a message means, such as a vote or an acknowledgment.
  * Until it crashes, a server remembers the highest such *support* from each node, and the event
  * that first brought it.  If n1 commits index 5 after the `ok` of n2 and its own write, those
- * two events become the `causes` of the commit.
- *
- * Branches with SIM_OLD_CLAIMS_MAJORITIES reproduce the fields of an earlier release, so that
- * its traces still replay. */
+ * two events become the `causes` of the commit. */
 #include "sim/base/compare.h"
 #include "sim/event/emit.h"
 #include "sim/membership.h"
@@ -150,8 +147,7 @@ static sim_set all_supporters(const sim *t, const sim_node *node, const support 
     for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->nodes), id));)
         if (from[id].seq && from[id].term == term_of(node) && from[id].index >= index)
             found |= sim_one(id);
-    if (found && index && from[node->id].index >= index &&
-        !sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES))
+    if (found && index && from[node->id].index >= index)
         found |= sim_one(node->id);
     return found;
 }
@@ -168,7 +164,7 @@ static sim_set supporters(const sim *t, const sim_node *node, const support *fro
 static bool may_count_others(const sim *t, const sim_node *node, const support *from,
                              uint64_t index, sim_set known)
 {
-    return t->hosted && index && !sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES) &&
+    return t->hosted && index &&
            all_supporters(t, node, from, index) & ~known & ~sim_one(node->id);
 }
 
@@ -212,8 +208,7 @@ static void add_election(const sim *t, const sim_node *node, sim_event *event)
     const sim_set most =
         supporters(t, node, a->votes, 0) | supporters(t, node, a->possible_votes, 0);
     if (sim_equals(event->as.role.why, "elected by a majority") &&
-        !sim_is_quorum(most, members->voters, members->outgoing, false) &&
-        !sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES))
+        !sim_is_quorum(most, members->voters, members->outgoing, false))
         event->as.role.why = "elected";
 }
 
@@ -290,20 +285,17 @@ static bool is_stored_leader(const sim *t, const sim_event *vote)
 }
 
 /* The role does not tell: a leader can commit and step down in one step. */
-static bool has_led_its_term(const sim *t, const sim_node *node)
+static bool has_led_its_term(const sim_node *node)
 {
     const sim_annotations *a = node->annotations;
-    if (a->has_led)
-        return a->elected_term == term_of(node);
-    /* The earlier release took an `elected_term` of 0 for an election in term 0. */
-    return !term_of(node) && sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES);
+    return a->has_led && a->elected_term == term_of(node);
 }
 
 /* A restart, a truncation or a preset also changes how much of the log is on the disk. */
-static void follow_own_copy(const sim *t, const sim_node *node, const sim_event *event)
+static void follow_own_copy(const sim_node *node, const sim_event *event)
 {
     support *own = &node->annotations->acks[node->id];
-    if (event->state.durable != own->index && !sim_behaves_old(t, SIM_OLD_CLAIMS_MAJORITIES))
+    if (event->state.durable != own->index)
         *own = (support){event->seq, own->term, event->state.durable};
 }
 
@@ -347,7 +339,7 @@ static void annotate_kind(sim *t, const sim_node *node, sim_event *event)
         event->as.role.resumed = event->as.role.why == sim_leader_resumes_text;
         if (event->as.role.to == SIM_LEADER)
             add_election(t, node, event);
-    } else if (kind == SIM_EVENT_COMMIT && has_led_its_term(t, node)) {
+    } else if (kind == SIM_EVENT_COMMIT && has_led_its_term(node)) {
         event->as.range.causes = a->causes;
         event->as.range.causes_n =
             list_causes(t, node, a->acks, a->possible_acks, event->as.range.to);
@@ -367,7 +359,7 @@ void sim_annotate(sim *t, sim_event *event)
     sim_annotations *a = annotations_of(t, node);
     annotate_kind(t, node, event);
     if (event->state.changed & SIM_STATE_DURABLE && event->kind != SIM_EVENT_CRASH)
-        follow_own_copy(t, node, event);
+        follow_own_copy(node, event);
     if (event->state.changed & SIM_STATE_LAST)
         a->last = event->state.last.index;
     add_waits(t, node, event);

@@ -191,13 +191,9 @@ static uint64_t find_attempt(survivor log, uint64_t after, const sim_request_arg
 static void remove_write(sim *t, uint64_t id, uint64_t kept, survivor log)
 {
     sim_removed_write *write = &t->loss.writes[id];
-    sim_request_args *args = sim_request_record(t, id)->args;
+    const sim_request_args *args = sim_request_record(t, id)->args;
     const bool session_survives = args && args->session <= kept; /* see end_sessions() */
     const uint64_t copy = session_survives ? find_attempt(log, kept, args) : 0;
-    if (copy && sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES)) {
-        args->took_effect_at = copy;
-        return;
-    }
     if (!write->removed_at)
         write->removed_at = t->seq + 1;
     write->state = copy ? WRITE_HAS_COPY : WRITE_TO_NAME;
@@ -281,7 +277,7 @@ static void give_up(sim *t, const sim_node *n, sim_event_data as, survivor log, 
     mark_writes(t, &as, log);
     sim_loss *loss = emit_loss(t, n->id, as, cause);
     end_sessions(t, loss);
-    if (as.loss.regained && !sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES))
+    if (as.loss.regained)
         resume_sessions(t, &as);
     t->applied_members.commit = 0;
     sim_proposals_discard(t, as.loss.kept, loss->event.seq);
@@ -447,8 +443,7 @@ void sim_loss_before_election(sim *t, const sim_node *n, uint64_t cause)
 {
     assert(t->loss.is_open);
     const sim_check_holding own = holding_of(t, n);
-    if (!sim_behaves_old(t, SIM_OLD_PROLONGS_EXCUSES))
-        protect_restored_entries(t);
+    protect_restored_entries(t);
     t->loss.is_open = sim_check_committed(t->check) <= t->loss.committed;
     if (!t->loss.is_open || t->violation.invariant)
         return;

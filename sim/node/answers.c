@@ -473,8 +473,7 @@ void sim_proposals_watch(sim *t, sim_node *n, const sim_actions *todo, uint64_t 
             t->proposals.has_needless_unknown |= knows_outcome(n, p->placed);
             p->state = SIM_PROPOSAL_WATCHED;
             sim_request_await_entry(t, n, request_of(p), p->placed);
-            if (!sim_behaves_old(t, SIM_OLD_HIDES_UNKNOWN))
-                sim_request_report_unknown(t, request_of(p), cause);
+            sim_request_report_unknown(t, request_of(p), cause);
         }
     }
 }

@@ -40,8 +40,7 @@ void sim_files_back_up(sim *t, const sim_node *n, sim_disk_backup *backup, uint6
 {
     assert(n->files && backup->seq);
     if (!backup->folder)
-        backup->folder = t->engine->folders->make(n->files->folder, "backup",
-                                                  sim_behaves_old(t, SIM_OLD_TEARS_EVENLY));
+        backup->folder = t->engine->folders->make(n->files->folder, "backup");
     t->engine->folders->copy(backup->folder, n->files->folder, sim_files_may_be_lost(t));
     backup->history = t->digest;
     sim_files_check(t, n, cause);

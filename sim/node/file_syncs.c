@@ -97,8 +97,7 @@ static void submit_syncs(sim *t, sim_node *n, uint64_t cause)
     sim_node_files *files = n->files;
     assert(!n->disk.is_open);
     while (files->syncs.submitted < files->syncs.last && !t->violation.invariant) {
-        const sim_us begins =
-            sim_behaves_old(t, SIM_OLD_OVERLAPS_SYNCS) ? 0 : sim_files_returned_due(n);
+        const sim_us begins = sim_files_returned_due(n);
         const uint64_t ticket = SIM_RING_AT(&files->syncs, files->syncs.submitted++)->ticket;
         const char *name = t->engine->folders->submit(files->folder, ticket, cause);
         if (name)

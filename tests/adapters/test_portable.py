@@ -83,11 +83,6 @@ def test_elect_gets_past_a_paused_leader(t, name):
     run(t, engine(name), PAUSED).expect(0)
 
 
-def test_a_trace_in_which_elect_asked_a_paused_leader_still_replays(t):
-    trace = Path(ROOT, "tests/files/elect_asks_a_paused_leader.trace.jsonl")
-    t.wavetank("replay", "--engine", engine("craft"), str(trace)).expect(0)
-
-
 # ---- legal differences
 
 

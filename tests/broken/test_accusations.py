@@ -45,14 +45,6 @@ def test_a_named_load_does_not_hear_that_its_entry_is_gone(t, repair, end, heard
     assert next(e["outcome"] for e in events if e.get("kind") == "client") == heard
 
 
-@pytest.mark.parametrize(
-    ("name", "engine"), [("told_loss", "native"), ("early_snapshot", SLOW)],
-    ids=["loss", "snapshot"]
-)
-def test_a_trace_of_release_0_9_replays_with_its_rule(t, name, engine):
-    t.wavetank("replay", "--engine", engine, str(HERE / f"stored/{name}.trace.jsonl")).expect(0)
-
-
 @pytest.mark.parametrize(("letter", "is_valid"), [("é", True), ("\\xc3", False)])
 def test_an_answer_may_have_nul_beside_other_characters(t, letter, is_valid):
     t.write("garbles.sh", f"{SLOW} | sed -u 's/add 1\"/é \\\\u0000{letter}\"/g'\n")

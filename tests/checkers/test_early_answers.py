@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from early_answers import judge_early_answers
-from harness import ROOT, check_none
+from harness import check_none
 from scripted import append, noop, play, save, step
 from stored_trace import read_trace
 
@@ -115,12 +115,6 @@ def test_a_write_is_also_lost_where_leaders_are_ordered_by_node(t):
     ]
     greeting = {"can": ["answers"], "leaders_ordered_by_node": True}
     play(t, steps, "--waive", "reply_before_commit", **greeting).expect(1, out="can never follow")
-
-
-def test_a_trace_that_once_passed_replays_with_a_warning(t):
-    path = f"{ROOT}/tests/checkers/once_passed/lost_write.trace.jsonl"
-    t.wavetank("replay", path).expect(0, out="the same again", err="its version did not report")
-    t.wavetank("check", path).expect(1, err="can never follow")
 
 
 def random_script(seed):

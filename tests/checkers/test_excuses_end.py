@@ -5,7 +5,7 @@ import re
 
 import pytest
 from c_templates import RESTORE, replaced_plugin
-from harness import ROOT, Case, Result, violated
+from harness import Case, Result, violated
 from hosted_library import built_engine
 from recovery_runs import TRACE, given_up
 from short_scripts import run
@@ -167,15 +167,6 @@ def test_the_retry_of_the_last_request_in_a_regained_snapshot_is_answered(t: Cas
         restart all from new accepting loss; elect n2; converge; retry ten; advance 1s
         expect ten ok "12" and all state "12" """
     run(t, script).expect(0)
-
-
-# ---- traces of 0.11.0 ----
-
-
-@pytest.mark.parametrize("name", ["overwritten_copy", "majority_again", "expired_session"])
-def test_a_run_that_was_excused_still_replays(t: Case, name: str) -> None:
-    path = f"{ROOT}/tests/checkers/once_passed/{name}.trace.jsonl"
-    t.wavetank("replay", path).expect(0, out="the same again")
 
 
 # ---- a snapshot that the library's state machine never gets ----

@@ -1,9 +1,7 @@
 """A request ends with its engine's answer, with what is known to be true, or as `timeout`."""
 
-from pathlib import Path
 
 import pytest
-from harness import ROOT
 from scripted import append, config, noop, play, save, step
 
 # n1 replaces the write 2@1 with the uncommitted 2@2 of n5. Only n2 has received the write.
@@ -84,13 +82,6 @@ def test_a_copy_in_a_message_counts(t):
     )
     run(t, f"{text}expect w pending\nrelease n1 -> n2\nsettle\nexpect n2 last 3@1").expect(0)
     run(t, f"{text}drop all n1 -> n2\nheartbeat n5\nsettle\n{LOST}").expect(0)
-
-
-def test_a_trace_of_an_older_release_runs_again_with_its_answers(t):
-    stored = Path(ROOT, "tests/engines/seeded/lost_write-0.3.0.trace.jsonl")
-    t.wavetank("replay", str(stored)).expect(0, out="the same again")
-    t.write("new.jsonl", stored.read_text(encoding="utf-8").replace("0.3.0", "0.4.0", 1))
-    t.wavetank("replay", "new.jsonl").expect(1, out="lost: replaced by 2@2")
 
 
 # ---- engines whose answers are scripted ----

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import json
-import re
 from pathlib import Path
 
 import pytest
-from harness import ROOT, Case, violated
+from harness import Case
 from hosted_library import built_engine
 from recovery_runs import TRACE
 from short_scripts import run, write
@@ -344,14 +343,3 @@ def test_a_misplaced_as_spare_is_named(t: Case, line: str, message: str):
 def test_the_only_voter_cannot_become_a_spare(t: Case):
     result = run(t, "cluster 1; elect n1; crash n1; restart n1 wiped as spare")
     result.expect(1, out="n1 is the only voter, so no leader could add it")
-
-
-# ---- traces of earlier releases ----
-
-
-@pytest.mark.parametrize("name", ["second_leader", "long_restore"])
-def test_an_unsafe_run_that_once_passed_replays_with_a_warning(t: Case, name: str):
-    path = f"{ROOT}/tests/checkers/once_passed/{name}.trace.jsonl"
-    replayed = t.wavetank("replay", path).expect(0, out="the same again")
-    (invariant,) = re.findall(r"violates (.*), which its version did not report", replayed.err)
-    t.wavetank("check", path).expect(1, err=violated(invariant))

@@ -1,6 +1,5 @@
 """etcd's Raft library as an engine, where Go is and can fetch it."""
 import os
-import re
 import shutil
 import subprocess
 import tempfile
@@ -184,10 +183,6 @@ def test_a_client_finds_a_leader_that_a_removed_node_keeps_deposing(t, engine):
     script = """cluster 4; learner n4; option pipeline_max 1; preset elected n2; remove n3; settle
         demote n2; settle; partition n2 n4 | others; request a "add 1" as w; await w ok within 20s"""
     t.wavetank("run", "--engine", engine, t.scenario("x.scenario", script.replace(";", "\n"))).expect(0)
-    trace = t.read("out/json/x.trace.jsonl")
-    for release, code in ("0.8.0", 0), ("0.7.0", 1):  # the older client goes on in its rotation
-        t.write("y.trace.jsonl", re.sub('"program":"[^"]*"', f'"program":"{release}"', trace))
-        t.wavetank("replay", "--engine", engine, "y.trace.jsonl").expect(code)
 
 
 @pytest.mark.slow

@@ -526,3 +526,8 @@ def test_log_and_watch_complete_a_node_as_their_first_argument(t):
     ):
         shown = frame(t, 80, keys, trace)
         check(wanted in shown, shown)
+
+
+def test_the_caret_stands_right_after_wide_letters(t):
+    shown = step(t, traced(t, HEALTHY), "g 30", ':do note "漢字" n9')
+    shown.expect(2, out='note "漢字" n9\n    ' + " " * len('note "wide" ') + "^\n")

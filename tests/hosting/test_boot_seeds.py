@@ -9,8 +9,6 @@ from harness import ROOT, check
 
 FOLDER = f"{ROOT}/tests/engines/seeded"
 ENGINE = ["--engine", shlex.join([sys.executable, "-S", f"{FOLDER}/seeded_engine.py"])]
-STORED = f"{FOLDER}/restart-0.2.0.trace.jsonl"
-SHARED = f"{FOLDER}/shared_seed-0.3.0.trace.jsonl"
 SEEDS_OF_0_3 = [
     5684505498255485,
     8791794920185722,
@@ -51,23 +49,9 @@ def test_fifty_boots_have_fifty_seeds(t, seed):
 
 
 @pytest.mark.slow
-def test_only_a_seed_that_was_shared_differs_from_the_last_release(t):
-    header, *events = t.lines(SHARED)
-    t.wavetank("replay", *ENGINE, SHARED).expect(0, out="the same again")
-    t.write("new.jsonl", "\n".join([header.replace("0.3.0", "0.4.0"), *events, ""]))
-    t.wavetank("replay", *ENGINE, "new.jsonl").expect(1, out="at_us")
+def test_only_a_seed_that_was_shared_differs_from_those_of_stored_scenarios(t):
     found = seeds(t, "cluster 3\nseed 711\n" + RESTART + 3 * RESTART.replace("n1", "n3"))
     assert found[:-1] == SEEDS_OF_0_3 and found[-1] not in SEEDS_OF_0_3
-
-
-@pytest.mark.slow
-def test_an_older_trace_runs_again_with_its_old_seeds(t):
-    header, *events = t.lines(STORED)
-    for version in ("0.1.0", "0.2.0"):
-        t.write("old.jsonl", "\n".join([header.replace("0.2.0", version), *events, ""]))
-        t.wavetank("replay", *ENGINE, "old.jsonl").expect(0, out="the same again")
-    t.write("new.jsonl", "\n".join([header.replace("0.2.0", "0.10.0"), *events, ""]))
-    t.wavetank("replay", *ENGINE, "new.jsonl").expect(1, out="at_us")
 
 
 @pytest.mark.slow

@@ -34,12 +34,3 @@ def test_a_write_that_may_take_effect_has_not_failed(t, can, actions, why, outco
     refuse(t, can, actions, why, outcome)
     events = map(json.loads, t.lines(TRACE))
     assert [e["answer"] for e in events if e.get("kind") == "response"] == [why]
-
-
-def test_a_trace_of_an_earlier_release_replays_with_its_failure(t):
-    refuse(t, [], [ERROR], "disk_failed", "refused")
-    failed = t.read(TRACE).replace('"status":"timeout"', '"status":"failed"')
-    version = json.loads(t.lines(TRACE)[0])["program"]
-    for release, code in (("0.6.0", 0), ("0.7.0", 0), ("0.8.0", 1)):
-        t.write("old.trace.jsonl", failed.replace(f'"{version}"', f'"{release}"'))
-        t.wavetank("replay", "--engine", ENGINE, "old.trace.jsonl").expect(code)

@@ -5,7 +5,6 @@ import re
 from pathlib import Path
 
 import pytest
-from harness import version
 
 # n1 ends with 1@1 2@2 in memory, and 1@1 2@1 3@1 on its disk.
 REPLACED = (
@@ -114,15 +113,6 @@ def test_damage_limits_what_is_durable_on_a_crashed_server(t):
     script = 'cluster 2; elect n1; propose n1 "add 1"; settle; corrupt disk n2 entry 2; crash n2'
     t.wavetank("run", write(t, f"{script}; expect n2 durable 1")).expect(0)
     assert re.search(r"n2 .* 1 +crashed", debug(t, script).split("Queue")[-2])
-
-
-def test_a_trace_that_counted_replaced_entries_still_replays(t):
-    t.wavetank("run", write(t, f"{REPLACED}; expect n1 durable 1")).expect(0)
-    stored = t.read("out/json/x.trace.jsonl").replace("durable 1", "durable 3")
-    stored = stored.replace('"wanted":["1"]', '"wanted":["3"]')
-    t.wavetank("replay", t.write("new.trace.jsonl", stored)).expect(1)
-    old = stored.replace(f'"program":"{version()}"', '"program":"0.3.0"')
-    t.wavetank("replay", t.write("old.trace.jsonl", old)).expect(0, out="the same again")
 
 
 LOST_WRITE = 'propose n1 "add 1"; propose n1 "add 2"; propose n1 "add 3"'

@@ -4,7 +4,6 @@
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/replay/compare.h"
-#include "traces/judge.h"
 
 #include <string.h>
 
@@ -12,7 +11,8 @@ void branch_describe_mistake(const scenario_diagnostic *mistake, sim_text *out)
 {
     sim_text_format(out, "%s\n", mistake->text);
     if (mistake->source && mistake->caret)
-        sim_text_format(out, "  %s\n  %*s\n", mistake->source, (int)mistake->caret, "^");
+        sim_text_format(out, "  %s\n  %*s^\n", mistake->source,
+                        (int)scenario_diagnostic_indent(mistake), "");
     if (mistake->hint)
         sim_text_format(out, "  = %s\n", mistake->hint);
 }
@@ -65,30 +65,29 @@ static bool use_engine(const trace_header *header, sim_text *error)
     return false;
 }
 
-const char *branch_run_missed_violation(const trace *stored)
+bool branch_run_is_of_other_version(const trace *stored)
 {
-    trace_judgement today;
-    if (!(sim_old_behaviors_of(stored->header.program) >> SIM_OLD_MISSES_VIOLATIONS & 1) ||
-        trace_judge(stored, &today))
-        return NULL;
-    const bool is_stored =
-        stored->violated && strcmp(stored->violated, today.found.invariant) == 0;
-    return is_stored ? NULL : today.found.invariant;
+    return strcmp(stored->header.program, TRACE_PROGRAM_VERSION) != 0;
+}
+
+void branch_run_put_versions(const trace *stored, sim_text *out)
+{
+    if (!branch_run_is_of_other_version(stored))
+        return;
+    sim_text_put(out, "  = version ");
+    sim_text_plain(out, stored->header.program, strlen(stored->header.program));
+    sim_text_put(out, " wrote the trace, and this is " TRACE_PROGRAM_VERSION "\n");
 }
 
 scenario_overrides branch_run_overrides(const trace *stored)
 {
     const trace_header *header = &stored->header;
-    sim_old_behaviors behaviors = sim_old_behaviors_of(header->program);
-    if (!branch_run_missed_violation(stored))
-        behaviors &= ~(1U << SIM_OLD_MISSES_VIOLATIONS);
     return (scenario_overrides){.seed = &header->seed,
                                 .bugs = header->bugs,
                                 .bugs_n = header->bugs_n,
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
-                                .keep_going = header->keep_going,
-                                .old_behaviors = behaviors};
+                                .keep_going = header->keep_going};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
@@ -106,7 +105,7 @@ bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
     *out =
         (branch_run){.scenario = parsed.scenario, .options.over = branch_run_overrides(stored)};
     parsed.scenario = NULL;
-    if (strcmp(header->program, TRACE_PROGRAM_VERSION) != 0)
+    if (branch_run_is_of_other_version(stored))
         out->options.awaited = stored->violated;
     const bool valid = !parsed.diags.errors;
     if (!valid) {
@@ -118,22 +117,24 @@ bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
     return valid;
 }
 
-bool branch_run_again(const trace *stored, branch_run *out, sim_text *error)
+branch_rerun branch_run_again(const trace *stored, branch_run *out, sim_text *error)
 {
     scenario_diagnostics mistakes = {0};
+    const bool has_run =
+        branch_run_prepare(stored, out, error) && run_parsed(out, &mistakes, error);
+    scenario_diagnostics_free(&mistakes);
+    if (!has_run)
+        return BRANCH_RERUN_IMPOSSIBLE;
     sim_text difference = {0};
-    const bool same = branch_run_prepare(stored, out, error) &&
-                      run_parsed(out, &mistakes, error) &&
-                      compare_traces(&(compare_side){"the trace", stored},
-                                     &(compare_side){"this run", out->result.trace}, true,
-                                     false, &difference);
-    if (difference.len) {
+    const bool same = compare_traces(&(compare_side){"the trace", stored},
+                                     &(compare_side){"this run", out->result.trace},
+                                     /*skip_header=*/true, /*colour=*/false, &difference);
+    if (!same) {
         sim_text_format(error, "the rerun diverges: %s", difference.at);
         branch_run_free(out);
     }
     sim_text_free(&difference);
-    scenario_diagnostics_free(&mistakes);
-    return same;
+    return same ? BRANCH_RERUN_SAME : BRANCH_RERUN_DIFFERS;
 }
 
 sim *branch_run_cluster(const branch_run *source)

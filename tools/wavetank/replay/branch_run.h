@@ -11,12 +11,20 @@ typedef struct branch_run {
 
 /* The settings that a run had besides its scenario. They point into the header. */
 scenario_overrides branch_run_overrides(const trace *stored);
-/* The invariant that a trace of an earlier release violates without saying so, or NULL.  Its
- * rerun judges only the invariant that the trace reports, so that it has the same events. */
-const char *branch_run_missed_violation(const trace *stored);
-/* Runs the scenario of a trace again. The trace must outlive *out. False if the scenario or
- * the engine is missing, or if the rerun differs from the trace; error then explains it. */
-bool branch_run_again(const trace *stored, branch_run *out, sim_text *error);
+/* Whether another version of Wavetank wrote the trace. */
+bool branch_run_is_of_other_version(const trace *stored);
+/* Appends a hint line with the trace's version and this one, if they differ. */
+void branch_run_put_versions(const trace *stored, sim_text *out);
+
+typedef enum branch_rerun {
+    BRANCH_RERUN_SAME,
+    BRANCH_RERUN_DIFFERS,
+    BRANCH_RERUN_IMPOSSIBLE, /* the scenario or the engine is missing, or it was interrupted */
+} branch_rerun;
+
+/* Runs the scenario of a trace again. The trace must outlive *out. Unless the run is the same,
+ * *out is empty and error explains it. */
+branch_rerun branch_run_again(const trace *stored, branch_run *out, sim_text *error);
 /* The first half of that: fills the scenario and the options, and runs nothing. */
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error);
 /* Parses and runs a variant of the parent. awaited and is_head: as in run_options. False if

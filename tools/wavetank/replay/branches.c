@@ -5,6 +5,7 @@
 #include "tools/wavetank/io/isolated_reruns.h"
 #include "tools/wavetank/replay/branch_point.h"
 #include "tools/wavetank/replay/compare.h"
+#include "traces/model/typed_fields.h"
 #include "traces/model/violations.h"
 
 #include <stdlib.h>
@@ -30,8 +31,37 @@ const branch_run *branches_run(branches *b, sim_text *error)
 {
     if (b->top)
         return &b->top->run;
-    return b->rerun.scenario || branch_run_again(b->original, &b->rerun, error) ? &b->rerun
-                                                                                : NULL;
+    if (b->rerun.scenario)
+        return &b->rerun;
+    const branch_rerun rerun = branch_run_again(b->original, &b->rerun, error);
+    if (rerun == BRANCH_RERUN_DIFFERS) {
+        b->rerun_differs = true;
+        branches_put_limits(b, error);
+    }
+    return rerun == BRANCH_RERUN_SAME ? &b->rerun : NULL;
+}
+
+void branches_put_limits(const branches *b, sim_text *out)
+{
+    branch_run_put_versions(b->original, out);
+    sim_text_put(out,
+                 "  = these need a new run: :do, :save, :debug after the difference, the\n"
+                 "    changes that :why tries, the deadlines of timers, and conditions on\n"
+                 "    `state`, `sessions` or `match`\n"
+                 "  = run the scenario again, and open its new trace; all else works here\n");
+}
+
+/* Another version may fail at the same event after another run, which reruns_fit() can miss.
+ * A run that was cut short might never end, and a failed engine would end this process. */
+static bool is_verified_across_versions(branches *b)
+{
+    const trace *t = b->original;
+    if (b->top || !branch_run_is_of_other_version(t))
+        return true;
+    sim_text ignored = {0};
+    const bool same = t->complete && !trace_engine_failure(t) && branches_run(b, &ignored);
+    sim_text_free(&ignored);
+    return same;
 }
 
 static bool reruns_fit(const trace *t, const rerun_result *found)
@@ -42,13 +72,15 @@ static bool reruns_fit(const trace *t, const rerun_result *found)
                                  : found->digest == t->footer.digest);
 }
 
-bool branches_find_reruns(const branches *b, rerun_result *out)
+bool branches_find_reruns(branches *b, rerun_result *out)
 {
     const trace *t = branches_trace(b);
     branch_run prepared = {0};
     sim_text ignored = {0};
     const branch_run *source = b->top ? &b->top->run : &prepared;
     out->has_failed_line = false;
+    if (!is_verified_across_versions(b))
+        return false;
     if (b->top || branch_run_prepare(t, &prepared, &ignored))
         rerun_find_isolated(source->scenario, &source->options.over, out);
     branch_run_free(&prepared);

@@ -20,6 +20,7 @@ typedef struct branch_step {
 typedef struct branches {
     const trace *original; /* borrowed; the only member that the caller sets */
     branch_run rerun;      /* of the original, made when it is first needed */
+    bool rerun_differs;    /* from the original, as an attempt has shown */
     branch_step *top;      /* NULL: there is no branch */
     uint32_t steps_n;
 } branches;
@@ -28,9 +29,11 @@ typedef struct branches {
 const trace *branches_trace(const branches *b);
 /* The run that produces that trace. NULL if the original cannot be rerun. */
 const branch_run *branches_run(branches *b, sim_text *error);
+/* Appends hint lines for a rerun that differs: both versions, and what needs a new run. */
+void branches_put_limits(const branches *b, sim_text *out);
 /* Finds what would make the first failed line of the newest trace hold. False if there is no
  * such line, if the engine is missing, or if the scenario no longer runs as the trace shows. */
-bool branches_find_reruns(const branches *b, rerun_result *out);
+bool branches_find_reruns(branches *b, rerun_result *out);
 /* Adds a command after the step of event seq. */
 bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error);
 /* Runs the rest of the scenario, as one more step. */

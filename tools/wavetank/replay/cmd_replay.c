@@ -198,6 +198,9 @@ static int compare(const subject *s, const subject *again)
     bool same = compare_traces(&a, &b, header_is_older(s, again), cmd_colour(stdout), &out);
     ticker_stop();
     if (!same) {
+        branch_run_put_versions(s->trace, &out);
+        if (branch_run_is_of_other_version(s->trace))
+            sim_text_put(&out, "  = --at and --step still show the stored run\n");
         printf("%s: %s", s->path, out.at);
     } else if (again->judgment.course == RUN_COURSE_DIFFERS) {
         printf("%s: the engine is not deterministic: %s\n", s->path,
@@ -235,7 +238,7 @@ static int run_again(const subject *s)
     if (header->source_n == 0)
         return cmd_mistake("--at and --step work without it",
                            "%s holds no scenario, so it cannot be run again", s->path);
-    const bool other_version = strcmp(header->program, TRACE_PROGRAM_VERSION) != 0;
+    const bool other_version = branch_run_is_of_other_version(s->trace);
     if (other_version)
         cmd_message("%s was written by version %s, this is %s: the digest and explanatory "
                     "wording are not compared",
@@ -250,12 +253,6 @@ static int run_again(const subject *s)
     if (!has_builds_of(s) || !outside_of_trace(s->path, header) ||
         !bugs_of_trace(s->path, header))
         return CMD_USAGE;
-    const char *missed = branch_run_missed_violation(s->trace);
-    if (missed)
-        cmd_message(
-            "%s violates %s, which its version did not report: this replay does not judge "
-            "it; `wavetank check` shows the violation",
-            s->path, missed);
     const scenario_overrides over = branch_run_overrides(s->trace);
     load l;
     load_name name = {0};

@@ -271,11 +271,15 @@ static bool command_why(debugger *d, const char *unused)
 {
     (void)unused;
     rerun_result found;
-    const bool has_reruns = debugger_has_failure(d->trace) &&
-                            d->trace->events[d->seq - 1].kind != SIM_EVENT_VIOLATION &&
-                            d->seq == trace_failing_seq(d->trace) &&
-                            branches_find_reruns(&d->branches, &found);
+    const bool is_at_failed_line = debugger_has_failure(d->trace) &&
+                                   d->trace->events[d->seq - 1].kind != SIM_EVENT_VIOLATION &&
+                                   d->seq == trace_failing_seq(d->trace);
+    const bool has_reruns = is_at_failed_line && branches_find_reruns(&d->branches, &found);
     explain_event(d, has_reruns ? &found.report : NULL);
+    if (is_at_failed_line && d->branches.rerun_differs) {
+        sim_text_put(&d->answer, "no changes were tried, because the rerun diverges\n");
+        branches_put_limits(&d->branches, &d->answer);
+    }
     return true;
 }
 

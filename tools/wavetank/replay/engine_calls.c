@@ -209,11 +209,13 @@ static bool agrees_up_to(const trace *t, const trace *again, uint64_t seq, sim_t
     const bool agrees =
         compare_traces(&(compare_side){"the trace", &head}, &(compare_side){"this run", again},
                        true, false, &difference);
-    if (!agrees)
-        sim_text_format(words,
-                        "the run does not reach E%" PRIu64 " as the trace does: %s"
-                        "  = give the scenario instead, or the engine that made the trace\n",
-                        seq, difference.at);
+    if (!agrees) {
+        sim_text_format(words, "the run does not reach E%" PRIu64 " as the trace does: %s", seq,
+                        difference.at);
+        branch_run_put_versions(t, words);
+        sim_text_put(words,
+                     "  = give the scenario instead, or the engine that made the trace\n");
+    }
     sim_text_free(&difference);
     return agrees;
 }

@@ -36,12 +36,19 @@ static bool find_details(const debugger *d, sim_id node, sim_text *out, details 
 }
 
 /* NULL if the trace cannot be rerun.  One that was cut short might never end, and an engine
- * that has failed would take the debugger with it. */
-static sampled_state *samples_of(debugger *d, sample_kind kind)
+ * that has failed would take the debugger with it.  If this attempt is the first to show that
+ * the rerun differs, `out` gets a note. */
+static sampled_state *samples_of(debugger *d, sample_kind kind, sim_text *out)
 {
     if (!d->was_sampled[kind] && d->trace->complete && !trace_engine_failure(d->trace)) {
         sim_text ignored = {0};
+        const bool was_known = d->branches.rerun_differs;
         d->samples[kind] = sampled_state_new(&d->branches, kind, &ignored);
+        if (d->branches.rerun_differs && !was_known) {
+            sim_text_put(out,
+                         "only what the trace shows follows, because the rerun diverges\n");
+            branches_put_limits(&d->branches, out);
+        }
         d->was_sampled[kind] = d->samples[kind] || !cmd_interrupted;
         sim_text_free(&ignored);
     }
@@ -292,14 +299,14 @@ void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *o
     if (all)
         put_stopped_threads(&x);
     if (all || which == DETAIL_TIMERS)
-        put_timers(&x, samples_of(d, SAMPLE_DEADLINE));
+        put_timers(&x, samples_of(d, SAMPLE_DEADLINE, out));
     if (all || which == DETAIL_CONTACT) {
         sim_text_format(out, leads(&x) ? "%s " : "%s contact: ", x.trace->names[node]);
         (leads(&x) ? put_peer_contacts : put_leader_contact)(&x);
         sim_text_char(out, '\n');
     }
     if ((all || which == DETAIL_MATCH) && leads(&x)) {
-        sampled_state *own = samples_of(d, SAMPLE_MATCH);
+        sampled_state *own = samples_of(d, SAMPLE_MATCH, out);
         begin_line(&x, own ? "match" : "match, by the replies");
         put_match(&x, own);
         sim_text_char(out, '\n');

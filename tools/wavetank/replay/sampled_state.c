@@ -113,9 +113,11 @@ static void observe(void *self, const sim_event *e)
         sample_node(state, e->node, e->seq);
 }
 
+/* NULL if it fails.  Another digest sets *diverges, and error explains any other failure. */
 static sampled_state *sample_run(const branch_run *source, uint64_t digest, sample_kind kind,
-                                 sim_text *error)
+                                 bool *diverges, sim_text *error)
 {
+    *diverges = false;
     const sim_engine *engine = scenario_config(source->scenario)->engine;
     const char *missing =
         kind == SAMPLE_MATCH ? sim_engine_cannot(engine, SIM_NEEDS_MATCH) : NULL;
@@ -151,8 +153,8 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
         return state;
     if (is_full(state))
         sim_text_format(error, "the applications' states exceed %d MiB\n", TEXT_MIB_MAX);
-    else if (!cmd_interrupted)
-        sim_text_put(error, "the rerun diverges\n");
+    else
+        *diverges = !cmd_interrupted;
     sampled_state_free(state);
     return NULL;
 }
@@ -160,19 +162,25 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
 sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
 {
     const trace *t = branches_trace(b);
-    /* The stored digest cannot verify a branch (b->top), a run that was cut short, or a trace
-     * of another version. */
-    if (b->top || !t->complete || strcmp(t->header.program, TRACE_PROGRAM_VERSION) != 0) {
-        const branch_run *source = branches_run(b, error);
-        return source ? sample_run(source, source->result.trace->footer.digest, kind, error)
-                      : NULL;
+    bool diverges = false;
+    /* The stored digest verifies a run much more cheaply than a comparison of its events.  If
+     * it differs, that comparison says where. */
+    if (!b->top && t->complete && !branch_run_is_of_other_version(t)) {
+        branch_run prepared = {0};
+        sampled_state *state = NULL;
+        if (branch_run_prepare(t, &prepared, error))
+            state = sample_run(&prepared, t->footer.digest, kind, &diverges, error);
+        branch_run_free(&prepared);
+        if (!diverges)
+            return state;
     }
-    /* The stored digest verifies this run, which is much cheaper than comparing its events. */
-    branch_run source = {0};
-    sampled_state *state = branch_run_prepare(t, &source, error)
-                               ? sample_run(&source, t->footer.digest, kind, error)
-                               : NULL;
-    branch_run_free(&source);
+    const branch_run *source = branches_run(b, error);
+    if (!source)
+        return NULL;
+    sampled_state *state =
+        sample_run(source, source->result.trace->footer.digest, kind, &diverges, error);
+    if (diverges)
+        sim_text_put(error, "the rerun diverges\n");
     return state;
 }
 
