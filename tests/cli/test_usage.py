@@ -289,3 +289,9 @@ def test_a_word_that_is_a_librarys_field_and_a_message_has_the_help_of_both(t):
     field, message = "is set by 'option pre_vote'", "Messages and their fields"
     t.wavetank("help", "PreVote").expect(0, out=[field, message])
     t.wavetank("help", "CheckQuorum").expect(0, out="check_quorum", not_out=message)
+
+
+@pytest.mark.parametrize("option", ["--heartbeats", "--messages", "--puml-only"])
+def test_render_has_no_hidden_options(t, option):
+    t.wavetank("run", t.scenario("x.scenario", "cluster 1\n")).expect(0)
+    t.wavetank("render", option, "out/json/x.trace.jsonl").expect(2, err=f"no option {option}")
