@@ -25,7 +25,7 @@ BELOW = {
     "sim/event/event.": ["sim", "sim/base", "sim/event/words."],
     "sim/app": ["sim", "sim/base"],
     "sim/engines": ["raft", "sim", "sim/base"],
-    "sim/os": [],
+    "sim/os": ["sim/base"],
     "sim/engines/outside": DATA + ["sim/sim.", "sim/os"],
     "sim/devices": ["sim", "sim/base"],
     "sim/note.": DATA,

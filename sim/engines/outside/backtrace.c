@@ -1,12 +1,10 @@
 /* backtrace.c - turns the stack of a crashed plug-in into names and lines (see backtrace.h). */
 #include "sim/engines/outside/backtrace.h"
-#include "sim/os/os.h"
+#include "sim/os/run.h"
 
 #include <dlfcn.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { FRAMES_MAX = 32, FRAMES_SHOWN = 6, CACHED = 64, LINE_BYTES = 256 };
 
@@ -38,8 +36,8 @@ void outside_backtrace_capture(void)
 /* place: as "raft.c:12". */
 static void add_function(source *s, const char *function, char *place)
 {
-    sim_text_format(&s->lines, "  at %.*s (%.*s)\n", (int)strcspn(function, "(\n"), function,
-                    (int)strcspn(place, " \n"), place);
+    sim_text_format(&s->lines, "  at %.*s (%.*s)\n", (int)strcspn(function, "("), function,
+                    (int)strcspn(place, " "), place);
     place[strcspn(place, ":")] = '\0';
     const bool is_outbox = strcmp(place, "outbox.h") == 0;
     s->is_in_outbox |= is_outbox && !s->is_known;
@@ -54,25 +52,18 @@ static void add_function(source *s, const char *function, char *place)
  */
 static void ask_addr2line(const char *library, const char *offset, source *out)
 {
-    int ends[2];
-    os_child child;
-    if (!os_pipe(ends))
-        return;
-    if (os_child_start(&child, false) == 0) {
-        dup2(ends[1], STDOUT_FILENO);
-        dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
-        execlp("addr2line", "addr2line", "-Cfis", "-e", library, offset, (char *)NULL);
-        _exit(1);
-    }
-    close(ends[1]);
-    FILE *answer = fdopen(ends[0], "r");
-    char function[LINE_BYTES], place[LINE_BYTES];
-    while (answer && fgets(function, sizeof function, answer) &&
-           fgets(place, sizeof place, answer) && !strchr(place, '?'))
+    const char *const argv[] = {"addr2line", "-Cfis", "-e", library, offset, NULL};
+    sim_text answer = {0};
+    os_run(&(os_program){.argv = argv, .drops_errors = true}, &answer);
+    char *rest;
+    for (char *function = strtok_r(answer.at, "\n", &rest); function;
+         function = strtok_r(NULL, "\n", &rest)) {
+        char *place = strtok_r(NULL, "\n", &rest);
+        if (!place || strchr(place, '?'))
+            break;
         add_function(out, function, place);
-    if (answer)
-        fclose(answer);
-    os_child_end(&child);
+    }
+    sim_text_free(&answer);
 }
 
 /* A search meets the same crash many times.  The result is valid until the next call. */

@@ -137,6 +137,11 @@ static void interrupt(int number, siginfo_t *info, void *context)
     }
 }
 
+bool cmd_is_interrupted(void)
+{
+    return cmd_interrupted;
+}
+
 void cmd_interrupt_once(void)
 {
     once = true;

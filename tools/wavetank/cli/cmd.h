@@ -168,6 +168,7 @@ void cmd_shell_word(const char *path, sim_text *out);
 /* Set once SIGINT or SIGTERM came (after cmd_catch_interrupt()).  The second one ends the
  * program at once. */
 extern volatile bool cmd_interrupted;
+bool cmd_is_interrupted(void); /* the same, for os_program.is_cancelled */
 void cmd_catch_interrupt(void);
 /* A worker is interrupted by its parent, and by the terminal too: that is one interrupt. */
 void cmd_interrupt_once(void);

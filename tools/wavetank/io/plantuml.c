@@ -1,15 +1,11 @@
 /* plantuml.c - runs PlantUML's jar (see plantuml.h). */
 #include "tools/wavetank/io/plantuml.h"
 #include "sim/base/memory.h"
+#include "sim/os/run.h"
 #include <errno.h>
-#include <fcntl.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
-
-enum { NO_JAVA = 127 };
 
 static const char install_hint[] =
     "on Debian: apt-get install --no-install-recommends plantuml default-jre-headless "
@@ -43,56 +39,37 @@ static const char *find_jar(void)
     return NULL;
 }
 
-/* Does not return.  What the jar says goes to `output`. */
-static void become_java(char **argv, int output)
+/* The java of $JAVA_HOME, or else the one in $PATH. */
+static void find_java(sim_text *java)
 {
     const char *home = getenv("JAVA_HOME");
-    sim_text java = {0};
-    files_join(&java, home && *home ? home : "", "bin/java");
-    int nothing = open("/dev/null", O_RDONLY);
-    if (nothing >= 0 && dup2(nothing, STDIN_FILENO) >= 0 && dup2(output, STDOUT_FILENO) >= 0 &&
-        dup2(output, STDERR_FILENO) >= 0) {
-        if (home && *home)
-            execv(java.at, argv);
-        execvp("java", argv);
-    }
-    _exit(NO_JAVA);
+    if (home && *home)
+        files_join(java, home, "bin/java");
+    if (!java->len || access(java->at, X_OK) != 0)
+        sim_text_set(java, "java");
 }
 
 /* Passes on what PlantUML said, with the names of the texts instead of those of their copies.
  */
-static void print_output(int file)
+static void print_output(const char *at)
 {
     const char *prefix = files_scratch_prefix();
-    sim_text said = {0};
-    char piece[1 << 12];
-    for (ssize_t n; (n = pread(file, piece, sizeof piece, (off_t)said.len)) > 0;)
-        sim_text_add(&said, piece, (size_t)n);
-    const char *at = said.len ? said.at : "";
     for (const char *next; (next = strstr(at, prefix)); at = next + strlen(prefix))
         fwrite(at, 1, (size_t)(next - at), stderr);
     fputs(at, stderr);
-    sim_text_free(&said);
 }
 
 /* The exit code of java; -1 when it ended otherwise. */
 static int run_java(char **argv)
 {
-    int status = 0;
-    const int output = os_scratch_file();
+    const os_program java = {.argv = (const char *const *)argv,
+                             .is_cancelled = cmd_is_interrupted};
+    sim_text said = {0};
     fflush(NULL);
-    pid_t pid = os_fork();
-    if (pid == 0)
-        become_java(argv, output < 0 ? STDERR_FILENO : output);
-    while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-        if (cmd_interrupted)
-            kill(pid, SIGTERM);
-    }
-    if (output >= 0) {
-        print_output(output);
-        close(output);
-    }
-    return pid > 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    const os_ending ending = os_run(&java, &said);
+    print_output(said.at);
+    sim_text_free(&said);
+    return ending.code;
 }
 
 enum { FILE_BYTES_MAX = 64 << 20 };
@@ -207,8 +184,7 @@ static int draw(const char *jar, const files_list *texts)
 {
     /* A short life: no second compiler, no collector beside it.  failfast2: PlantUML draws
      * nothing when it does not understand a text, instead of a picture of its mistake. */
-    static const char *const options[] = {"java",
-                                          "-XX:+UseSerialGC",
+    static const char *const options[] = {"-XX:+UseSerialGC",
                                           "-XX:TieredStopAtLevel=1",
                                           "-Djava.awt.headless=true",
                                           "-jar",
@@ -218,8 +194,12 @@ static int draw(const char *jar, const files_list *texts)
                                           "-charset",
                                           "UTF-8",
                                           "-nometadata"};
-    enum { OPTIONS = sizeof options / sizeof *options, JAR = 5 };
+    enum { OPTIONS = sizeof options / sizeof *options, JAR = 4 };
     files_list argv = {0};
+    sim_text java = {0};
+    find_java(&java);
+    files_list_add(&argv, java.at);
+    sim_text_free(&java);
     for (size_t i = 0; i < OPTIONS; i++)
         files_list_add(&argv, i == JAR ? jar : options[i]);
     for (size_t i = 0; i < texts->n; i++)
@@ -230,7 +210,7 @@ static int draw(const char *jar, const files_list *texts)
     files_list_free(&argv);
     if (cmd_interrupted)
         return CMD_INTERRUPTED;
-    if (code == NO_JAVA)
+    if (code == OS_NOT_FOUND)
         cmd_mistake(install_hint,
                     "java is needed for PlantUML's pictures, and it did not start");
     else if (code != 0)

@@ -1,11 +1,10 @@
 /* png.c - see png.h. */
 #include "tools/wavetank/io/png.h"
-#include <errno.h>
+#include "sim/os/run.h"
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-enum { AT_ONCE = 4, NO_PROGRAM = 127 };
+enum { AT_ONCE = 4 };
 
 /* The pictures of OUT/svg go to OUT/png.  Any other stays in its folder. */
 static void png_path(const char *out, const char *svg, sim_text *path)
@@ -21,18 +20,15 @@ static void png_path(const char *out, const char *svg, sim_text *path)
     sim_text_free(&folder);
 }
 
-static bool start(const char *svg, const char *png)
+static os_running start(const char *svg, const char *png)
 {
     sim_text scratch = {0};
     files_scratch_path(png, &scratch);
-    const pid_t pid = os_fork();
-    if (pid == 0) {
-        execlp("rsvg-convert", "rsvg-convert", "--zoom=2", "-o", scratch.at, "--", svg,
-               (char *)NULL);
-        _exit(NO_PROGRAM);
-    }
+    const char *const argv[] = {"rsvg-convert", "--zoom=2", "-o", scratch.at, "--", svg, NULL};
+    const os_running running =
+        os_run_start(&(os_program){.argv = argv, .is_cancelled = cmd_is_interrupted});
     sim_text_free(&scratch);
-    return pid > 0;
+    return running;
 }
 
 /* Moves what rsvg-convert has drawn to its place, with a mark before the last chunk.  If one
@@ -64,47 +60,49 @@ static int keep(const char *png, bool all_succeeded, files_list *written)
     return code;
 }
 
-/* The exit code of whichever ends next; -1 when it ended otherwise. */
-static int await_one(void)
+/* Passes on what it said, and returns its exit code; -1 when it ended otherwise. */
+static int finish(os_running *running)
 {
-    int status = 0;
-    while (wait(&status) < 0) {
-        if (errno != EINTR)
-            return -1;
-    }
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    sim_text said = {0};
+    const os_ending ending = os_run_finish(running, &said);
+    fputs(said.at, stderr);
+    sim_text_free(&said);
+    return ending.code;
 }
 
 static int report_exit(int failed)
 {
-    if (failed == NO_PROGRAM)
+    if (failed == OS_NOT_FOUND)
         cmd_mistake("on Debian: apt-get install librsvg2-bin fonts-dejavu-core",
                     "rsvg-convert is needed for PNG, and it did not start");
-    else if (failed)
+    else if (failed && !cmd_interrupted)
         cmd_message("rsvg-convert failed; what it said stands above");
     return cmd_interrupted ? CMD_INTERRUPTED : failed ? CMD_SYSTEM : CMD_OK;
 }
 
 int png_draw(const char *out, const files_list *svgs, files_list *written)
 {
-    int running = 0, failed = 0;
+    os_running running[AT_ONCE];
+    size_t started = 0, finished = 0;
+    int failed = 0;
     fflush(NULL);
-    for (size_t i = 0; (i < svgs->n && !failed && !cmd_interrupted) || running;) {
-        files_error error;
-        sim_text png = {0};
-        if (running == AT_ONCE || i == svgs->n || failed || cmd_interrupted) {
-            const int code = await_one();
+    for (;;) {
+        const bool has_more = started < svgs->n && !failed && !cmd_interrupted;
+        if (!has_more && finished == started)
+            break;
+        if (!has_more || started - finished == AT_ONCE) {
+            const int code = finish(&running[finished++ % AT_ONCE]);
             failed = failed ? failed : code;
-            running--;
             continue;
         }
-        png_path(out, svgs->at[i], &png);
-        if (!files_make_folder_of(png.at, &error)) {
-            cmd_message("%s", error.text);
-            failed = -1;
-        } else if (start(svgs->at[i++], png.at)) {
-            running++;
+        files_error error;
+        sim_text png = {0};
+        png_path(out, svgs->at[started], &png);
+        if (files_make_folder_of(png.at, &error)) {
+            running[started % AT_ONCE] = start(svgs->at[started], png.at);
+            started++;
         } else {
+            cmd_message("%s", error.text);
             failed = -1;
         }
         sim_text_free(&png);
