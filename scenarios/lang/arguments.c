@@ -1,6 +1,5 @@
 /* arguments.c - what one can ask of the words of a line: numbers, texts, names. */
 #include "scenarios/lang/arguments.h"
-#include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/builds.h"
 
@@ -436,36 +435,18 @@ scenario_section *lang_section_now(lang_parser *p)
 
 /* ---- names of requests ------------------------------------------------------------- */
 
-static size_t slot_of(const scenario *s, const char *name)
-{
-    uint64_t hash = sim_hash_final(sim_hash_bytes(1, name, strlen(name)));
-    size_t mask = s->names_slots_n - 1, i = (size_t)hash & mask;
-    while (s->names_slots[i] && strcmp(s->names[s->names_slots[i] - 1], name) != 0)
-        i = (i + 1) & mask;
-    return i;
-}
-
 bool lang_request_find(const lang_parser *p, const char *name, uint32_t *out)
 {
-    uint32_t at = p->s->names_n ? p->s->names_slots[slot_of(p->s, name)] : 0;
-    *out = at ? at - 1 : 0;
-    return at != 0;
+    const uint32_t number = sim_key_find(&p->s->name_numbers, name, strlen(name));
+    *out = number ? number - 1 : 0;
+    return number != 0;
 }
 
 uint32_t lang_request_named(lang_parser *p, const char *name)
 {
     scenario *s = p->s;
-    uint32_t at;
-    if (lang_request_find(p, name, &at))
-        return at;
-    if ((s->names_n + 1) * 2 > s->names_slots_n) { /* at most half full */
-        s->names_slots_n = s->names_slots_n ? s->names_slots_n * 2 : 16;
-        free(s->names_slots);
-        s->names_slots = sim_alloc(s->names_slots_n * sizeof *s->names_slots);
-        for (size_t i = 0; i < s->names_n; i++)
-            s->names_slots[slot_of(s, s->names[i])] = (uint32_t)i + 1;
-    }
-    SIM_APPEND(s->names, s->names_n, s->names_capacity, name);
-    s->names_slots[slot_of(s, name)] = (uint32_t)s->names_n;
-    return (uint32_t)s->names_n - 1;
+    const uint32_t number = sim_key_number(&s->name_numbers, name, strlen(name));
+    if (number > s->names_n)
+        SIM_APPEND(s->names, s->names_n, s->names_capacity, name);
+    return number - 1;
 }

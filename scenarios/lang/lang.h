@@ -19,6 +19,7 @@
 #include "scenarios/lang/hints/guesses.h"
 #include "scenarios/lang/roles.h"
 #include "scenarios/lang/stepper.h"
+#include "sim/base/key_table.h"
 #include "sim/content.h"
 #include "sim/shapes.h"
 
@@ -323,8 +324,7 @@ struct scenario {
     size_t steps_n, steps_capacity;
     const char **names; /* of requests */
     size_t names_n, names_capacity;
-    uint32_t *names_slots; /* a hash table: 1 + the place among the names, 0 is free */
-    size_t names_slots_n;
+    sim_key_table name_numbers; /* 1 + the place among the names */
     const lang_match **counters;
     size_t counters_n, counters_capacity;
     uint32_t *followed; /* requests whose entries are asked for, as places among the names */

@@ -8,7 +8,10 @@
  *
  * An item is the first member of what an application keeps.  The order inside a table is
  * never seen: what is shown or written to a snapshot is sorted by name, byte by byte.
- * All its memory is the pool's. */
+ * All its memory is the pool's.
+ *
+ * sim_key_table cannot take its place: that never removes a key, and its memory is in no pool,
+ * so a crash would not free it and a checkpoint would not restore it. */
 #ifndef SIM_APPS_TABLE_H
 #define SIM_APPS_TABLE_H
 #include "sim/base/text.h"

@@ -1,6 +1,7 @@
 /* base_map.c - a map agrees with a plain array, and pages with the items that were put there.
  */
 #include "sim/base/hash.h"
+#include "sim/base/key_table.h"
 #include "sim/base/map.h"
 #include "sim/checker/pages.h"
 #include "tests/suite.h"
@@ -68,12 +69,31 @@ START_TEST(pages_give_back_what_they_have_packed)
 }
 END_TEST
 
+START_TEST(keys_keep_their_numbers_and_values_while_the_table_grows)
+{
+    sim_key_table table = {0};
+    ck_assert_uint_eq(sim_key_find(&table, "", 0), 0);
+    for (uint32_t i = 0; i < KEYS; i++)
+        ck_assert_uint_eq(sim_key_number(&table, &i, sizeof i), i + 1);
+    *sim_key_value(&table, 1, 2, 3) = 7;
+    for (uint32_t i = 0; i < KEYS; i++) {
+        ck_assert_uint_eq(sim_key_find(&table, &i, sizeof i - 1), 0); /* only a prefix */
+        ck_assert_uint_eq(sim_key_find(&table, &i, sizeof i), i + 1);
+        ck_assert_uint_eq(sim_key_number(&table, &i, sizeof i), i + 1);
+        ck_assert_uint_eq(*sim_key_value(&table, 3, 2, i), 0);
+    }
+    ck_assert_uint_eq(*sim_key_value(&table, 1, 2, 3), 7);
+    sim_key_table_free(&table);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("base map");
     TCase *t = tcase_create("containers");
     tcase_add_test(t, a_map_has_what_was_placed_and_not_removed);
     tcase_add_test(t, pages_give_back_what_they_have_packed);
+    tcase_add_test(t, keys_keep_their_numbers_and_values_while_the_table_grows);
     suite_add_tcase(suite, t);
     return suite_main(suite);
 }

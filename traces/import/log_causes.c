@@ -17,7 +17,7 @@ typedef struct causes {
     log_facts all;
     log_facts histories[LOG_SERVER_SLOTS]; /* the merge takes facts off their fronts */
     uint32_t n;                            /* the highest server */
-    key_table firsts;                      /* see first_of() */
+    sim_key_table firsts;                  /* see first_of() */
 } causes;
 
 /* ---- causes that a term identifies ---- */
@@ -27,7 +27,7 @@ typedef struct causes {
 static uint32_t *first_of(causes *c, uint8_t kind, uint32_t server, uint32_t peer,
                           uint64_t term)
 {
-    return key_value(&c->firsts, kind, server << 8 | peer, term);
+    return sim_key_value(&c->firsts, kind, server << 8 | peer, term);
 }
 
 static void index_causes(causes *c)
@@ -243,6 +243,6 @@ void log_order_cluster(log_import *import, log_facts cluster)
         history->n--;
     }
     log_sort(&cluster, log_by_order);
-    key_table_free(&c->firsts);
+    sim_key_table_free(&c->firsts);
     free(c);
 }

@@ -66,7 +66,7 @@ static bool is_credible(const narrator *n, const log_fact *fact)
  * the winner cannot be in that term now. */
 static void tell_reported_win(narrator *n, uint32_t winner, uint64_t term)
 {
-    uint32_t *is_told = key_value(&n->winners, winner, term, 0);
+    uint32_t *is_told = sim_key_value(&n->winners, winner, term, 0);
     if (*is_told)
         return;
     *is_told = true;
@@ -136,8 +136,8 @@ static bool is_news_of_leader(narrator *n, const log_fact *fact)
      * term. */
     if (fact->peer == n->leader)
         return !s->follows || (fact->has_term && fact->term != n->leader_term);
-    if (fact->has_term &&
-        (fact->term == n->leader_term || *key_value(&n->winners, fact->peer, fact->term, 0)))
+    if (fact->has_term && (fact->term == n->leader_term ||
+                           *sim_key_value(&n->winners, fact->peer, fact->term, 0)))
         return false; /* that term has its leader */
     if (!differs_from_leader(n, fact))
         return false;
@@ -160,7 +160,7 @@ void narrator_lose_leader(narrator *n, const log_fact *fact)
         log_note(n->w, fact, "had_leader", other ? "had \1 as leader" : "was the leader");
         if (fact->has_term) {
             event_number(n->w, "term", fact->term);
-            *key_value(&n->winners, fact->peer, fact->term, 0) = 1;
+            *sim_key_value(&n->winners, fact->peer, fact->term, 0) = 1;
         }
         if (!fact->has_term || fact->term >= n->leader_term)
             narrator_change_leader(n, fact->peer, fact->term);

@@ -28,7 +28,7 @@ static message_state *state_of(narrator *n, message m)
     const char *type = log_text(n->w->import, m.type, strlen(m.type));
     const uint64_t key[] = {m.from << 16 | m.to << 8 | (m.granted && *m.granted == 'y'),
                             (uintptr_t)type, m.term};
-    const uint32_t number = key_number(&n->messages, key, sizeof key);
+    const uint32_t number = sim_key_number(&n->messages, key, sizeof key);
     if (number > n->states_n)
         SIM_APPEND(n->states, n->states_n, n->states_capacity, (message_state){0});
     return &n->states[number - 1];

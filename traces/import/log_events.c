@@ -255,7 +255,7 @@ static void prepare(narrator *n, log_facts cluster)
             s->first_term = fact->term;
         s->wins |= fact->kind == FACT_LEADER;
         if (fact->kind == FACT_LEADER && fact->has_term)
-            *key_value(&n->winners, fact->server, fact->term, 0) = 1;
+            *sim_key_value(&n->winners, fact->server, fact->term, 0) = 1;
     }
 }
 
@@ -309,7 +309,7 @@ void log_tell_cluster(event_writer *writer, const log_setting *setting, log_fact
     narrator n = {.w = writer, .setting = setting};
     prepare(&n, cluster);
     tell_period(&n, cluster);
-    key_table_free(&n.messages);
+    sim_key_table_free(&n.messages);
     free(n.states);
-    key_table_free(&n.winners);
+    sim_key_table_free(&n.winners);
 }

@@ -40,8 +40,8 @@ uint32_t log_enter_part(log_import *import, log_stamp stamp, bool starts)
     /* Equal texts are one pointer (log_text), so a pointer can serve as a key. */
     const uint64_t key[] = {part.file, m->cluster, *part.host ? (uintptr_t)part.host : 0,
                             (uintptr_t)part.program};
-    part.stream = key_number(&import->streams, key, sizeof key);
-    uint32_t *number = key_value(&m->parts, part.stream, (uintptr_t)part.process, 0);
+    part.stream = sim_key_number(&import->streams, key, sizeof key);
+    uint32_t *number = sim_key_value(&m->parts, part.stream, (uintptr_t)part.process, 0);
     const log_part *current = *number ? &import->parts[*number] : NULL;
     if (!current || (starts && current->stopped) || jumps_back(current, stamp)) {
         import->parts_n++;
@@ -73,9 +73,9 @@ static uint32_t *latest_alike(log_matcher *m, const log_fact *fact)
         kind == FACT_PROBLEM || kind == FACT_TROUBLE || kind == FACT_CLUSTER;
     /* A line without a duration replaces none with one. */
     const uint64_t detail = text_matters ? (uintptr_t)fact->text : fact->number != 0;
-    return key_value(&m->repeats,
-                     (uint64_t)fact->part << 16 | (uint64_t)fact->format << 8 | kind,
-                     (uint64_t)fact->server << 32 | fact->peer, detail);
+    return sim_key_value(&m->repeats,
+                         (uint64_t)fact->part << 16 | (uint64_t)fact->format << 8 | kind,
+                         (uint64_t)fact->server << 32 | fact->peer, detail);
 }
 
 /* Appends the fact, or overwrites its previous repeat from the same span of REPEAT_US. */
@@ -109,7 +109,7 @@ static uint32_t group_of_line(log_import *import, uint8_t format)
         log_pattern_match(rule->pattern, m->line.text, 0) == LOG_MATCH) {
         const log_span name = log_pattern_group(rule->pattern, "group");
         if (name.len && name.len <= QUOTE_BYTES_MAX)
-            m->group = key_number(&import->groups, name.at, name.len);
+            m->group = sim_key_number(&import->groups, name.at, name.len);
     }
     m->has_group = true;
     return m->group;

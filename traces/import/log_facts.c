@@ -11,7 +11,7 @@ const char *log_text(log_import *import, const char *text, size_t len)
 {
     if (!len)
         return "";
-    const uint32_t number = key_number(&import->texts, text, len);
+    const uint32_t number = sim_key_number(&import->texts, text, len);
     return import->texts.at[number].text;
 }
 

@@ -12,7 +12,7 @@
  *   run      similar lines that the report may quote, kept apart from the facts */
 #ifndef TRACES_IMPORT_LOG_FACTS_H
 #define TRACES_IMPORT_LOG_FACTS_H
-#include "traces/import/key_table.h"
+#include "sim/base/key_table.h"
 #include "traces/import/log_import.h"
 
 enum { FACT_REMOVED = FACT_COUNT };
@@ -101,14 +101,14 @@ struct log_import {
     log_facts facts;
     log_run *runs;
     size_t runs_n, runs_capacity;
-    key_table kinds; /* of similar lines; the value is 1 + the position of the latest run */
+    sim_key_table kinds; /* of similar lines; the value is 1 + the position of the latest run */
     uint32_t kinds_n[LOG_FORMATS_MAX][LOG_LEVEL_FATAL + 1];
     log_file *files;
     log_part *parts; /* from 1 */
     size_t facts_capacity, files_capacity, parts_capacity;
     uint32_t parts_n, clusters_n, format;
-    key_table labels; /* the value has a bit for each sort that a line has declared */
-    key_table texts, streams, links, groups;
+    sim_key_table labels; /* the value has a bit for each sort that a line has declared */
+    sim_key_table texts, streams, links, groups;
     sim_set distinct[LOG_SERVER_SLOTS]; /* the servers that are certainly not this one */
     sim_set logged;                     /* the servers with facts; if none has any, with runs */
     uint8_t stamp_form;                 /* the most complete one */

@@ -46,7 +46,7 @@ static uint64_t count_lines(log_facts facts)
     return lines;
 }
 
-static log_group describe(const log_import *import, log_facts facts, key_table *leaders)
+static log_group describe(const log_import *import, log_facts facts, sim_key_table *leaders)
 {
     log_group group = {import->groups.at[facts.at->group].text, .lines = count_lines(facts)};
     for (const log_fact *fact = facts.at; fact < facts.at + facts.n; fact++) {
@@ -54,7 +54,7 @@ static log_group describe(const log_import *import, log_facts facts, key_table *
         if (!fact->has_term || !leader ||
             (fact->kind != FACT_LEADER && fact->kind != FACT_SEES_LEADER))
             continue;
-        uint32_t *known = key_value(leaders, fact->group, fact->term, 0);
+        uint32_t *known = sim_key_value(leaders, fact->group, fact->term, 0);
         group.led_terms += !*known;
         group.two_leaders |= *known && *known != leader;
         *known = leader;
@@ -72,7 +72,7 @@ static group_facts *list_groups(log_import *import)
     log_result *result = &import->result;
     log_group *unsorted = sim_alloc(import->groups.n * sizeof *unsorted);
     group_facts *list = sim_alloc(import->groups.n * sizeof *list);
-    key_table leaders = {0};
+    sim_key_table leaders = {0};
     const log_fact *const end = import->facts.at + import->facts.n;
     for (log_facts facts = {import->facts.at, 0}; (facts.at += facts.n) < end;) {
         for (facts.n = 0;
@@ -90,7 +90,7 @@ static group_facts *list_groups(log_import *import)
         result->groups[i] = *list[i].group;
         list[i].group = &result->groups[i];
     }
-    key_table_free(&leaders);
+    sim_key_table_free(&leaders);
     free(unsorted);
     return list;
 }

@@ -21,15 +21,15 @@
 enum { WEIGHT_MAX = 1000 }; /* of a copy; see choose_copies() */
 
 /* The table's value for this fact, which is the same for its copies in other files. */
-static uint32_t *entry_for(key_table *table, const log_fact *fact)
+static uint32_t *entry_for(sim_key_table *table, const log_fact *fact)
 {
     const uint64_t what = (uint64_t)fact->peer << 16 | (uint64_t)fact->kind << 8 | fact->pre;
-    return key_value(table, (uint64_t)fact->stamp.us, what, fact->term ^ fact->voters);
+    return sim_key_value(table, (uint64_t)fact->stamp.us, what, fact->term ^ fact->voters);
 }
 
 /* The facts at the beginning of a history. They are entered only when a question comes up. */
 typedef struct earlier_facts {
-    key_table entered;
+    sim_key_table entered;
     const log_fact *next; /* the first that is not entered yet */
 } earlier_facts;
 
@@ -125,7 +125,7 @@ static uint32_t split_into_pieces(const log_import *import, log_facts history)
         fact->nearby_term =
             begins || log_states_term(fact) ? fact->next_term : fact[-1].nearby_term;
     }
-    key_table_free(&earlier.entered);
+    sim_key_table_free(&earlier.entered);
     return pieces;
 }
 
@@ -157,9 +157,9 @@ static int by_second_and_term(const void *a, const void *b)
 /* Of the copies of a line, the one in the piece with the most facts in that second is kept, or
  * else the oldest. An error log repeats only some lines, and does not show their place among
  * the others. Sets each fact's entry in `keepers` to the index of that piece. */
-static void choose_copies(const log_facts *pieces, uint32_t n, key_table *keepers)
+static void choose_copies(const log_facts *pieces, uint32_t n, sim_key_table *keepers)
 {
-    key_table best_weights = {0};
+    sim_key_table best_weights = {0};
     for (uint32_t i = 0; i < n; i++) {
         const log_fact *const end = pieces[i].at + pieces[i].n;
         for (const log_fact *fact = pieces[i].at; fact < end;) {
@@ -177,7 +177,7 @@ static void choose_copies(const log_facts *pieces, uint32_t n, key_table *keeper
             }
         }
     }
-    key_table_free(&best_weights);
+    sim_key_table_free(&best_weights);
 }
 
 /* Sets nearby_term, by which the facts of one second are merged. Before its first term, a piece
@@ -197,7 +197,7 @@ static void set_merging_terms(log_facts piece, uint64_t older_term)
 
 /* Gives the facts the piece's new number, and removes those that another piece keeps. */
 static void remove_copies(log_import *import, log_facts piece, uint32_t index,
-                          key_table *keepers)
+                          sim_key_table *keepers)
 {
     for (log_fact *fact = piece.at; fact < piece.at + piece.n; fact++) {
         fact->piece = index + 1;
@@ -221,7 +221,7 @@ static void merge_pieces(log_import *import, log_facts history, uint32_t n)
     for (uint32_t i = 0; i < n; i++)
         set_next_terms(pieces[i]);
     qsort(pieces, n, sizeof *pieces, by_age);
-    key_table keepers = {0};
+    sim_key_table keepers = {0};
     choose_copies(pieces, n, &keepers);
     uint64_t older_term = 0;
     for (uint32_t i = 0; i < n; i++) {
@@ -230,7 +230,7 @@ static void merge_pieces(log_import *import, log_facts history, uint32_t n)
         remove_copies(import, pieces[i], i, &keepers);
     }
     qsort(history.at, history.n, sizeof *history.at, by_second_and_term);
-    key_table_free(&keepers);
+    sim_key_table_free(&keepers);
     free(pieces);
 }
 
@@ -332,7 +332,7 @@ static void explain_falling_terms(log_import *import, log_facts history)
             demote(fact);
         }
     }
-    key_table_free(&earlier.entered);
+    sim_key_table_free(&earlier.entered);
 }
 
 /* A server that becomes leader has won its latest campaign. */

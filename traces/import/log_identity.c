@@ -385,12 +385,13 @@ static bool continues_list(const log_fact *member, const log_fact *list,
 
 /* Notes the member's address. Returns another member that the list has at that address, or 0.
  */
-static sim_id enter_address(key_table *addresses, const log_fact *member, const log_fact *list)
+static sim_id enter_address(sim_key_table *addresses, const log_fact *member,
+                            const log_fact *list)
 {
     assert(member->kind == FACT_MEMBER || member->kind == FACT_NONVOTER);
     if (!*member->text || !member->peer)
         return 0;
-    uint32_t *owner = key_value(addresses, list->order, (uintptr_t)member->text, 0);
+    uint32_t *owner = sim_key_value(addresses, list->order, (uintptr_t)member->text, 0);
     const uint32_t previous = *owner;
     *owner = member->peer;
     return previous == member->peer ? 0 : (sim_id)previous;
@@ -419,7 +420,7 @@ static void rewrite_facts(const census *c)
 /* Turns a FACT_MEMBER or FACT_NONVOTER into what it means beside the server's latest list,
  * which may be NULL. */
 static void fold_member(log_fact *fact, log_fact *list, const log_fact *previous,
-                        key_table *addresses)
+                        sim_key_table *addresses)
 {
     const bool is_listed = continues_list(fact, list, previous);
     const sim_set voter = fact->kind == FACT_MEMBER ? sim_one((sim_id)fact->peer) : 0;
@@ -451,8 +452,8 @@ static void fold_lists(log_facts all)
 {
     log_fact *lists[LOG_SERVER_SLOTS] = {0}; /* each server's latest list */
     const log_fact *previous[LOG_SERVER_SLOTS] = {
-        0};                    /* its latest fact that is a list or ends one */
-    key_table addresses = {0}; /* by list and address: the member */
+        0};                        /* its latest fact that is a list or ends one */
+    sim_key_table addresses = {0}; /* by list and address: the member */
     for (log_fact *fact = all.at; fact < all.at + all.n; fact++) {
         if (fact->kind == FACT_MEMBER || fact->kind == FACT_NONVOTER)
             fold_member(fact, lists[fact->server], previous[fact->server], &addresses);
@@ -461,7 +462,7 @@ static void fold_lists(log_facts all)
         if (fact->kind != FACT_REMOVED && fact->kind != FACT_NONVOTER && !fact->sharer)
             previous[fact->server] = fact;
     }
-    key_table_free(&addresses);
+    sim_key_table_free(&addresses);
 }
 
 /* Replaces the labels of the runs by node IDs. Another program on the same host may also panic,

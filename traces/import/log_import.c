@@ -43,15 +43,15 @@ const log_result *log_import_result(const log_import *import)
 void log_import_free(log_import *import)
 {
     log_matcher_free(import->matcher);
-    key_table_free(&import->labels);
-    key_table_free(&import->texts);
-    key_table_free(&import->streams);
-    key_table_free(&import->links);
+    sim_key_table_free(&import->labels);
+    sim_key_table_free(&import->texts);
+    sim_key_table_free(&import->streams);
+    sim_key_table_free(&import->links);
     sim_text_free(&import->result.recording);
-    key_table_free(&import->groups);
+    sim_key_table_free(&import->groups);
     free(import->result.groups);
     free(import->facts.at);
-    key_table_free(&import->kinds);
+    sim_key_table_free(&import->kinds);
     free(import->runs);
     free(import->result.remarks);
     free(import->files);

@@ -48,7 +48,7 @@ void log_labels_join(log_labels *labels, uint32_t one, uint32_t other)
 }
 
 /* A word without a port can be both an ID and an address. It then counts as an ID. */
-static uint8_t sort_of(const key_entry *label)
+static uint8_t sort_of(const sim_key_entry *label)
 {
     const unsigned declared = label->value;
     const char *colon = strrchr(label->text, ':');
@@ -67,9 +67,9 @@ enum { SEVERAL_PROGRAMS = INT32_MAX };
 
 /* By host and process ID: a part of the program that runs Raft there, 0, or SEVERAL_PROGRAMS.
  */
-static uint32_t *raft_part_of(key_table *processes, const log_part *part)
+static uint32_t *raft_part_of(sim_key_table *processes, const log_part *part)
 {
-    return key_value(processes, (uintptr_t)part->host, (uintptr_t)part->process, 0);
+    return sim_key_value(processes, (uintptr_t)part->host, (uintptr_t)part->process, 0);
 }
 
 /* A start script passes on a server's last words under its own name, with the server's host and
@@ -77,7 +77,7 @@ static uint32_t *raft_part_of(key_table *processes, const log_part *part)
  * because Docker gives its own to all containers. */
 static void join_wrappers(log_import *import)
 {
-    key_table processes = {0};
+    sim_key_table processes = {0};
     bool *runs_raft = sim_alloc((import->streams.n + 1) * sizeof *runs_raft);
     for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
          fact++)
@@ -105,7 +105,7 @@ static void join_wrappers(log_import *import)
         if (wrapper->file == server->file)
             wrapper->stream = server->stream;
     }
-    key_table_free(&processes);
+    sim_key_table_free(&processes);
     free(runs_raft);
 }
 
@@ -127,8 +127,8 @@ static log_stream *open_stream(log_labels *labels, const log_fact *fact)
     const char *title = log_path_component(import, stream->stem, 0);
     /* No word of a line has a newline, so this is no logged label. */
     sim_text place = sim_text_formatted("\n%s\n%s", stream->stem, part->program);
-    stream->place = key_number(&import->labels, place.at, place.len);
-    stream->title = key_number(&import->labels, title, strlen(title));
+    stream->place = sim_key_number(&import->labels, place.at, place.len);
+    stream->title = sim_key_number(&import->labels, title, strlen(title));
     sim_text_free(&place);
     return stream;
 }
@@ -209,7 +209,7 @@ static bool give_name(log_labels *labels, uint32_t name, const char *word)
 
 static uint32_t add_given_label(log_import *import, const char *option)
 {
-    return key_number(&import->labels, option, strcspn(option, "="));
+    return sim_key_number(&import->labels, option, strcspn(option, "="));
 }
 
 static bool give_names(log_labels *labels)
@@ -294,9 +294,9 @@ static void link_authors(log_labels *labels)
             continue;
         for (int sort = 0; sort < LABEL_SORTS; sort++)
             if (author->labels[sort] && author->labels[sort] != fact->server)
-                key_number(&import->links,
-                           &(log_link){import->format, author->labels[sort], fact->server},
-                           sizeof(log_link));
+                sim_key_number(&import->links,
+                               &(log_link){import->format, author->labels[sort], fact->server},
+                               sizeof(log_link));
     }
 }
 
@@ -513,7 +513,7 @@ static void assign_writers(const log_labels *labels)
 /* Makes each label a server of its own. No label may be added after this. */
 static void init_labels(log_labels *labels)
 {
-    const key_table *table = &labels->import->labels;
+    const sim_key_table *table = &labels->import->labels;
     labels->at = sim_alloc((table->n + 1) * sizeof *labels->at);
     for (uint32_t i = 1; i <= table->n; i++) {
         log_label *label = &labels->at[i];

@@ -42,8 +42,8 @@ void log_matcher_free(log_matcher *matcher)
 {
     log_line_free(&matcher->line);
     sim_text_free(&matcher->value);
-    key_table_free(&matcher->parts);
-    key_table_free(&matcher->repeats);
+    sim_key_table_free(&matcher->parts);
+    sim_key_table_free(&matcher->repeats);
     free(matcher);
 }
 

@@ -57,8 +57,8 @@ typedef struct log_matcher {
     sim_text value;                  /* of the field that was filled last */
     bool value_begins_line, value_ends_line;
     bool value_runs_into_date; /* "term 52025-03-01": the line had no newline */
-    key_table parts;           /* by stream and process: the number of the current part */
-    key_table repeats;         /* by latest_alike()'s key: 1 + the latest fact's position */
+    sim_key_table parts;       /* by stream and process: the number of the current part */
+    sim_key_table repeats;     /* by latest_alike()'s key: 1 + the latest fact's position */
     /* For the limit on the patterns' time. The bytes count from the reading of the clock. */
     int64_t clock_us, excess_us, scanned_bytes, examined_bytes;
 } log_matcher;

@@ -101,16 +101,16 @@ static const char *best_choice(const char *choices[][NAME_CHOICES], uint32_t n, 
 void log_name_servers(log_import *import, const char *choices[][NAME_CHOICES])
 {
     const uint32_t n = import->result.servers_n;
-    key_table taken = {0};
+    sim_key_table taken = {0};
     sim_text name = {0};
     for (uint32_t id = 1; id <= n; id++) {
         sim_text_clear(&name);
         put_node_name(best_choice(choices, n, id), &name);
         /* Each server adds one name to the table, so only a new name gets the number `id`. */
-        while (key_number(&taken, name.at, name.len) != id)
+        while (sim_key_number(&taken, name.at, name.len) != id)
             sim_text_format(&name, "-%" PRIu32, id);
         import->result.servers[id].name = log_text(import, name.at, name.len);
     }
-    key_table_free(&taken);
+    sim_key_table_free(&taken);
     sim_text_free(&name);
 }

@@ -48,10 +48,11 @@ typedef struct narrator {
     event_writer *w;
     const log_setting *setting;
     server servers[LOG_SERVER_SLOTS];
-    key_table messages; /* numbers the states, from 1 */
+    sim_key_table messages; /* numbers the states, from 1 */
     message_state *states;
     size_t states_n, states_capacity;
-    key_table winners; /* by server and term: its leadership is in its own log, or was told */
+    sim_key_table
+        winners; /* by server and term: its leadership is in its own log, or was told */
     uint32_t leader, former_leader; /* the latest, and the one before it */
     uint32_t retired;               /* the latest leader, if it resigned before the period */
     uint64_t leader_term;           /* 0: unknown */

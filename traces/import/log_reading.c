@@ -70,7 +70,7 @@ static log_fact fact_of_line(log_import *import, uint8_t format, const log_patte
     } else if (match) {
         const log_span server = log_pattern_group(match, "server");
         if (server.len && server.len <= QUOTE_BYTES_MAX)
-            fact.server = key_number(&import->labels, server.at, server.len);
+            fact.server = sim_key_number(&import->labels, server.at, server.len);
     }
     fact.line = log_current_file(import)->lines;
     fact.order = m->order;

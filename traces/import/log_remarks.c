@@ -118,9 +118,9 @@ log_run *log_count_line(log_import *import, const log_counted_line *line)
     const uint64_t kind[] = {shape, servers, line->stream ^ process};
     /* Beyond the limit, all new kinds of this level and format are counted as one. */
     const bool is_surplus =
-        *kinds_n >= KINDS_MAX && !key_is_known(&import->kinds, kind, sizeof kind);
-    uint32_t *latest = is_surplus ? key_value(&import->kinds, level_and_format, 0, 0)
-                                  : key_value(&import->kinds, kind[0], kind[1], kind[2]);
+        *kinds_n >= KINDS_MAX && !sim_key_find(&import->kinds, kind, sizeof kind);
+    uint32_t *latest = is_surplus ? sim_key_value(&import->kinds, level_and_format, 0, 0)
+                                  : sim_key_value(&import->kinds, kind[0], kind[1], kind[2]);
     uint32_t earlier_n = 0;
     if (*latest) {
         log_run *run = &import->runs[*latest - 1];
@@ -150,7 +150,7 @@ void log_keep_runs_of_format(log_import *import)
         if (import->runs[i].first.format == import->format)
             import->runs[kept++] = import->runs[i];
     import->runs_n = kept;
-    key_table_free(&import->kinds);
+    sim_key_table_free(&import->kinds);
 }
 
 /* ---- the result ---- */

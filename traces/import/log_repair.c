@@ -206,12 +206,12 @@ static void remove_line_if_cut(log_import *import, log_facts file, uint64_t line
  * end before it begins. */
 static bool is_newest_first(const log_import *import, log_facts file)
 {
-    key_table latest = {0};
+    sim_key_table latest = {0};
     size_t forward = 0, back = 0;
     for (uint32_t i = 0; i < file.n; i++) {
         const log_fact *fact = &file.at[i];
         uint32_t *previous =
-            key_value(&latest, import->parts[fact->part].stream, fact->server, 0);
+            sim_key_value(&latest, import->parts[fact->part].stream, fact->server, 0);
         if (*previous) {
             const log_fact *old = &file.at[*previous - 1];
             back += fact->at_us < old->at_us;
@@ -221,7 +221,7 @@ static bool is_newest_first(const log_import *import, log_facts file)
         }
         *previous = i + 1;
     }
-    key_table_free(&latest);
+    sim_key_table_free(&latest);
     return back > 2 * forward && (back > 2 || file.at[file.n - 1].at_us < file.at[0].at_us);
 }
 

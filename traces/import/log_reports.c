@@ -18,9 +18,9 @@ enum {               /* what the logs show about one server in one term */
 typedef struct reports {
     log_import *import;
     log_facts cluster;
-    key_table terms; /* by server and term: the bits above */
+    sim_key_table terms; /* by server and term: the bits above */
     /* By server and term: 1 + the position of a fact that shows that it did not win. */
-    key_table denials;
+    sim_key_table denials;
     bool warned;
 } reports;
 
@@ -52,7 +52,7 @@ static void index_wins(reports *r)
         const bool leads = fact->kind == FACT_LEADER || fact->kind == FACT_LEADING ||
                            (fact->kind == FACT_SEES_LEADER && fact->peer == fact->server);
         if (leads && fact->has_term)
-            *key_value(&r->terms, fact->server, fact->term, 0) |= WON;
+            *sim_key_value(&r->terms, fact->server, fact->term, 0) |= WON;
     }
 }
 
@@ -65,7 +65,7 @@ static bool index_reports(reports *r, log_facts history)
         message = latest_message(fact, message);
         if (!is_report(fact))
             continue;
-        uint32_t *known = key_value(&r->terms, fact->peer, fact->term, 0);
+        uint32_t *known = sim_key_value(&r->terms, fact->peer, fact->term, 0);
         lacks_win |= !(*known & WON);
         if (!follows_reply(fact, message))
             *known |= REPORTED;
@@ -111,7 +111,7 @@ static uint64_t term_not_won(const since_term *since, const log_fact *fact)
 /* Notes the fact as the proof that its server did not win the term. Term 0 is ignored. */
 static void deny(reports *r, const log_fact *fact, uint64_t term)
 {
-    uint32_t *denial = term ? key_value(&r->denials, fact->server, term, 0) : NULL;
+    uint32_t *denial = term ? sim_key_value(&r->denials, fact->server, term, 0) : NULL;
     if (denial && !*denial)
         *denial = (uint32_t)(fact - r->cluster.at) + 1;
 }
@@ -146,8 +146,8 @@ static void index_denials(reports *r, log_facts history)
  * some report does not follow a reply, and the leader's log does not deny it. */
 static bool refute_report(reports *r, const log_fact *report, const log_fact *message)
 {
-    const uint32_t known = *key_value(&r->terms, report->peer, report->term, 0);
-    const uint32_t denial = *key_value(&r->denials, report->peer, report->term, 0);
+    const uint32_t known = *sim_key_value(&r->terms, report->peer, report->term, 0);
+    const uint32_t denial = *sim_key_value(&r->denials, report->peer, report->term, 0);
     if (known & WON || (known & REPORTED && !denial))
         return false;
     if (denial && !r->warned && !follows_reply(report, message)) {
@@ -198,6 +198,6 @@ void log_remove_false_reports(log_import *import, log_facts cluster)
         for (log_facts history = {0}; log_next_server(cluster, &history);)
             remove_from(&r, history);
     }
-    key_table_free(&r.terms);
-    key_table_free(&r.denials);
+    sim_key_table_free(&r.terms);
+    sim_key_table_free(&r.denials);
 }

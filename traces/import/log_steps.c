@@ -84,7 +84,7 @@ static uint32_t read_label(log_import *import, const log_step *step, int field, 
             return 0;
     fact->server_begins_line |= field == FIELD_SERVER && import->matcher->value_begins_line;
     fact->label_ends_line |= import->matcher->value_ends_line;
-    return key_number(&import->labels, word.at, word.len);
+    return sim_key_number(&import->labels, word.at, word.len);
 }
 
 /* ---- facts ---- */
@@ -104,8 +104,8 @@ static bool keep_identity(log_import *import, const log_step *step, log_fact fac
             continue;
         import->labels.at[label].value |= 1U << sort;
         if (first)
-            key_number(&import->links, &(log_link){fact.format, first, label},
-                       sizeof(log_link));
+            sim_key_number(&import->links, &(log_link){fact.format, first, label},
+                           sizeof(log_link));
         else
             first = label;
         fact.server = label;

@@ -1,7 +1,7 @@
 /* variants.c - see variants.h. */
 #include "traces/picture/variants.h"
 
-#include "sim/base/hash.h"
+#include "sim/base/key_table.h"
 #include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 
@@ -44,19 +44,12 @@ static void add_version(entry_variants *v, sim_entry_id id, const char *kind_and
     v->at[at] = (entry_variant){id, kind_and_text, {(char)('a' + (at - first))}};
 }
 
-static size_t count_entries(const trace *t)
-{
-    size_t n = 0;
-    for (uint64_t i = 0; i < t->events_n; i++)
-        n += t->events[i].kind == SIM_EVENT_APPEND ? t->events[i].as->append.n : 0;
-    return n;
-}
-
 void entry_variants_find(const trace *t, entry_variants *out)
 {
     *out = (entry_variants){0};
-    const size_t slots_n = (2 * count_entries(t)) + 1;
-    entry_variant *firsts = sim_alloc(slots_n * sizeof *firsts); /* open addressing */
+    sim_key_table ids = {0};
+    const char **firsts = NULL; /* the first text of each of them */
+    size_t firsts_n = 0, firsts_capacity = 0;
     for (uint64_t i = 0; i < t->events_n; i++) {
         const sim_event_data *as = t->events[i].as;
         for (uint32_t k = 0; t->events[i].kind == SIM_EVENT_APPEND && k < as->append.n; k++) {
@@ -64,19 +57,15 @@ void entry_variants_find(const trace *t, entry_variants *out)
             const char *text = as->append.texts[k];
             if (t->foreign && !strchr(text, '"')) /* a recording may omit the command */
                 continue;
-            size_t at = (size_t)(sim_hash_final(sim_hash_mix(sim_hash_mix(UINT64_MAX, id.index),
-                                                             id.term)) %
-                                 slots_n);
-            while (firsts[at].kind_and_text &&
-                   (firsts[at].id.index != id.index || firsts[at].id.term != id.term))
-                at = (at + 1) % slots_n;
-            if (!firsts[at].kind_and_text) {
-                firsts[at] = (entry_variant){.id = id, .kind_and_text = text};
-            } else if (strcmp(firsts[at].kind_and_text, text) != 0) {
-                add_version(out, id, firsts[at].kind_and_text);
+            const uint32_t number = sim_key_number(&ids, &id, sizeof id);
+            if (number > firsts_n) {
+                SIM_APPEND(firsts, firsts_n, firsts_capacity, text);
+            } else if (strcmp(firsts[number - 1], text) != 0) {
+                add_version(out, id, firsts[number - 1]);
                 add_version(out, id, text);
             }
         }
     }
+    sim_key_table_free(&ids);
     free(firsts);
 }

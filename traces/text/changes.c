@@ -1,6 +1,6 @@
 /* changes.c - one pass over a range counts its events; then each topic adds its clauses. */
 #include "traces/text/changes.h"
-#include "sim/base/hash.h"
+#include "sim/base/key_table.h"
 #include "sim/base/memory.h"
 #include "traces/model/requests.h"
 #include "traces/model/typed_fields.h"
@@ -29,9 +29,10 @@ typedef struct named_request {
 
 struct trace_change_reader {
     const trace *t;
-    trace_model *before, *model; /* at the start and at the end of the range */
-    named_request *requests;     /* a hash table by name; its size is a power of two */
-    size_t requests_n, slots_n;
+    trace_model *before, *model;   /* at the start and at the end of the range */
+    sim_key_table request_numbers; /* by name: 1 + the place among the requests */
+    named_request *requests;
+    size_t requests_n, requests_capacity;
     trace_node_comparison nodes;
     trace_settings *settings;
     trace_changes result;
@@ -105,28 +106,12 @@ static void add_command(tally *sum, const trace_event *e)
 
 /* ---- requests ------------------------------------------------------------------------- */
 
-static named_request *slot_of(named_request *slots, size_t n, const char *name)
-{
-    size_t i = (size_t)sim_hash_final(sim_hash_bytes(1, name, strlen(name))) & (n - 1);
-    while (slots[i].is.state.name && strcmp(slots[i].is.state.name, name) != 0)
-        i = (i + 1) & (n - 1);
-    return &slots[i];
-}
-
 static named_request *request_named(trace_change_reader *r, const char *name)
 {
-    if (2 * r->requests_n >= r->slots_n) {
-        const size_t n = r->slots_n ? 2 * r->slots_n : 16;
-        named_request *slots = sim_alloc(n * sizeof *slots);
-        for (size_t i = 0; i < r->slots_n; i++)
-            if (r->requests[i].is.state.name)
-                *slot_of(slots, n, r->requests[i].is.state.name) = r->requests[i];
-        free(r->requests);
-        r->requests = slots;
-        r->slots_n = n;
-    }
-    named_request *request = slot_of(r->requests, r->slots_n, name);
-    r->requests_n += !request->is.state.name;
+    const uint32_t number = sim_key_number(&r->request_numbers, name, strlen(name));
+    if (number > r->requests_n)
+        SIM_APPEND(r->requests, r->requests_n, r->requests_capacity, (named_request){0});
+    named_request *request = &r->requests[number - 1];
     request->is.state.name = name;
     return request;
 }
@@ -452,6 +437,7 @@ void trace_change_reader_free(trace_change_reader *r)
     trace_model_free(r->before);
     trace_model_free(r->model);
     trace_settings_free(r->settings);
+    sim_key_table_free(&r->request_numbers);
     free(r->requests);
     sim_text_free(&r->result.text);
     sim_text_free(&r->result.failure);

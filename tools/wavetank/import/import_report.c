@@ -4,11 +4,11 @@
  * The longest is "Who led when": each leadership with its beginning and end, and between them
  * the "gaps", in which no leader is known (import_gaps.h).  Everywhere, `all` stands for --all,
  * which keeps long lists whole. */
+#include "sim/base/key_table.h"
 #include "tools/wavetank/import/import_answer.h"
 #include "tools/wavetank/import/import_coincidences.h"
 #include "tools/wavetank/import/import_text.h"
 #include "tools/wavetank/import/import_unexplained.h"
-#include "traces/import/key_table.h"
 #include "traces/model/phrases.h"
 #include "traces/model/server_logs/origin.h"
 
@@ -438,7 +438,7 @@ static void put_counts(const import_summary *s, sim_id id, sim_text *out)
                                           [TRACE_LOST_BY_FOLLOWERS] = "lost its followers",
                                           [TRACE_REPLACED] = "was replaced",
                                           [TRACE_CLUSTER_ENDED] = "led to the end"};
-    key_table counts = {0};
+    sim_key_table counts = {0};
     size_t total = 0;
     for (size_t i = 0; i < s->history.leaderships_n; i++) {
         const trace_leadership *l = &s->history.leaderships[i];
@@ -449,7 +449,7 @@ static void put_counts(const import_summary *s, sim_id id, sim_text *out)
             why = l->reason == TRACE_REPLACED ? "may have been replaced" : "lost a follower";
         if (!*why)
             why = endings[l->reason];
-        const uint32_t number = key_number(&counts, why, strlen(why));
+        const uint32_t number = sim_key_number(&counts, why, strlen(why));
         counts.at[number].value++;
         total++;
     }
@@ -459,7 +459,7 @@ static void put_counts(const import_summary *s, sim_id id, sim_text *out)
     for (uint32_t i = 1; i <= counts.n; i++)
         sim_text_format(out, " %" PRIu32 "× %s%c", counts.at[i].value, counts.at[i].text,
                         i < counts.n ? ',' : '\n');
-    key_table_free(&counts);
+    sim_key_table_free(&counts);
 }
 
 static void put_topics(const import_summary *s, bool colour, sim_text *out)

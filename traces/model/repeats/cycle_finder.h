@@ -8,25 +8,23 @@
  * The *form* of an event is a hash of what is compared.  cycle_forms.c remembers the forms. */
 #ifndef TRACES_MODEL_REPEATS_CYCLE_FINDER_H
 #define TRACES_MODEL_REPEATS_CYCLE_FINDER_H
+#include "sim/base/map.h"
 #include "sim/base/memory.h"
 #include "traces/model/repeats/cycles.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
 
+/* An item of a sim_map. */
 typedef struct form {
-    uint64_t hash;   /* 0: the slot is free */
+    uint64_t hash;
+    uint64_t epoch;  /* in which it was last seen; 0: never */
     uint32_t series; /* 1 + its index; 0: none yet */
-    uint32_t epoch;  /* in which it was last seen; 0: never */
 } form;
 
-typedef struct forms { /* open addressing, at most half full */
-    form *slots;
-    size_t slots_n, used;
-} forms;
-
-/* Adds the form if it is new.  The pointer is valid until the next call. */
-form *cycle_form_slot(forms *seen, uint64_t hash);
+/* Adds the form if it is new, and the caller then sets its epoch.  The pointer is valid until
+ * the next call. */
+form *cycle_form_slot(sim_map *seen, uint64_t hash);
 uint64_t cycle_mix(uint64_t hash, uint64_t one, uint64_t other);
 /* The text may be NULL. */
 uint64_t cycle_mix_text(uint64_t hash, const char *text);
@@ -60,7 +58,7 @@ typedef struct finder {
     const trace_cycle_range *range;
     trace_cycles *out;
     size_t cycles_capacity, series_capacity;
-    forms seen;
+    sim_map seen;      /* forms */
     event_note *notes; /* by seq - first */
     exchange *exchanges;
     size_t exchanges_n, exchanges_capacity;

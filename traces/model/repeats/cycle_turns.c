@@ -145,7 +145,7 @@ static void begin_turn_if_due(finder *f, turn_reader *r, const trace_event *e)
 /* ---- whether a turn is new ---- */
 
 /* Remembers the form.  Returns whether it was unknown. */
-static bool remember(forms *seen, uint64_t hash)
+static bool remember(sim_map *seen, uint64_t hash)
 {
     form *slot = cycle_form_slot(seen, hash);
     const bool is_new = !slot->epoch;
@@ -191,7 +191,7 @@ static const char *turn_detail(const trace_event *e)
 /* Adds a response, or a reply other than a yes, to the turn's answers.  The first yes to an
  * append makes the turn new, and so does the first no.  The same holds for all other calls
  * together.  Replies to snapshots are ignored. */
-static void read_answer(forms *seen, turn *now, const trace_event *e)
+static void read_answer(sim_map *seen, turn *now, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_RESPONSE)
         now->to_clients = cycle_mix_text(cycle_mix(now->to_clients, e->as->request.status, 0),
@@ -215,7 +215,7 @@ static bool is_step(const trace_event *e)
            e->kind == SIM_EVENT_TIMER || e->kind == SIM_EVENT_REQUEST || changes_reach(e);
 }
 
-static void read_in_turn(const finder *f, forms *seen, turn *now, const trace_event *e)
+static void read_in_turn(const finder *f, sim_map *seen, turn *now, const trace_event *e)
 {
     const char *detail = turn_detail(e);
     const bool is_script_note = e->kind == SIM_EVENT_NOTE && !e->node_id;
@@ -241,7 +241,7 @@ static void read_in_turn(const finder *f, forms *seen, turn *now, const trace_ev
 
 void cycle_turns_find(finder *f)
 {
-    forms seen = {0};
+    sim_map seen = {0};
     turn_reader r = {.now = {.kind = TRACE_CYCLE_LOOP,
                              .first = event_at(f, f->range->first),
                              .is_new = true}};
@@ -253,5 +253,5 @@ void cycle_turns_find(finder *f)
     }
     end_turn(f, &r);
     end_repeats(f, &r, f->range->last + 1);
-    free(seen.slots);
+    free(seen.at);
 }

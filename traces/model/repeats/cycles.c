@@ -74,7 +74,7 @@ void trace_cycles_find(const trace *t, const trace_cycle_range *range, trace_cyc
     describe_rounds(&f);
     free(f.notes);
     free(f.exchanges);
-    free(f.seen.slots);
+    free(f.seen.at);
 }
 
 void trace_cycles_recount(const trace *t, trace_cycles *c,

@@ -1,5 +1,5 @@
 /* key_table.c - see key_table.h. */
-#include "traces/import/key_table.h"
+#include "sim/base/key_table.h"
 
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static uint32_t *slot_of(const key_table *table, const void *key, size_t len)
+static uint32_t *slot_of(const sim_key_table *table, const void *key, size_t len)
 {
     for (uint64_t hash = sim_hash_final(sim_hash_bytes(0, key, len));; hash++) {
         uint32_t *slot = &table->slots[hash & (table->slots_n - 1)];
@@ -17,7 +17,7 @@ static uint32_t *slot_of(const key_table *table, const void *key, size_t len)
     }
 }
 
-uint32_t key_number(key_table *table, const void *key, size_t len)
+uint32_t sim_key_number(sim_key_table *table, const void *key, size_t len)
 {
     if (table->n >= table->slots_n / 2) {
         free(table->slots);
@@ -31,27 +31,27 @@ uint32_t key_number(key_table *table, const void *key, size_t len)
         *slot = ++table->n;
         table->at = sim_grow(table->at, &table->capacity, table->n + 1, sizeof *table->at);
         table->at[*slot] =
-            (key_entry){sim_arena_text(&table->arena, key, len), (uint32_t)len, 0};
+            (sim_key_entry){sim_arena_text(&table->arena, key, len), (uint32_t)len, 0};
     }
     return *slot;
 }
 
-bool key_is_known(const key_table *table, const void *key, size_t len)
+uint32_t sim_key_find(const sim_key_table *table, const void *key, size_t len)
 {
-    return table->n && *slot_of(table, key, len);
+    return table->n ? *slot_of(table, key, len) : 0;
 }
 
-uint32_t *key_value(key_table *table, uint64_t a, uint64_t b, uint64_t c)
+uint32_t *sim_key_value(sim_key_table *table, uint64_t a, uint64_t b, uint64_t c)
 {
     const uint64_t key[] = {a, b, c};
-    const uint32_t number = key_number(table, key, sizeof key);
+    const uint32_t number = sim_key_number(table, key, sizeof key);
     return &table->at[number].value;
 }
 
-void key_table_free(key_table *table)
+void sim_key_table_free(sim_key_table *table)
 {
     free(table->at);
     free(table->slots);
     sim_arena_free(&table->arena);
-    *table = (key_table){0};
+    *table = (sim_key_table){0};
 }
