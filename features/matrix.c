@@ -4,6 +4,7 @@
  * names the scenarios that test it and those that only use it. */
 #include "features/registry.h"
 #include "sim/base/compare.h"
+#include "sim/base/escape.h"
 #include "sim/base/memory.h"
 #include <assert.h>
 #include <stdlib.h>
@@ -117,29 +118,14 @@ void feature_matrix(const feature_registry *r, bool colour, sim_text *out)
                     sim_plural(r->scenarios_n));
 }
 
-static void csv_field(const char *s, sim_text *out)
-{
-    if (!s[strcspn(s, ",\"\r\n")]) {
-        sim_text_put(out, s);
-        return;
-    }
-    sim_text_char(out, '"');
-    for (; *s; s++) {
-        if (*s == '"')
-            sim_text_char(out, '"');
-        sim_text_char(out, *s);
-    }
-    sim_text_char(out, '"');
-}
-
 static void csv_rows(const feature_registry *r, const feature *f, bool tests, sim_text *out)
 {
     uint32_t n;
     const char **names = scenarios_of(r, f->name, tests, &n);
     for (uint32_t i = 0; i < n; i++) {
-        csv_field(f->name, out);
+        sim_escape_csv(out, f->name, strlen(f->name));
         sim_text_char(out, ',');
-        csv_field(names[i], out);
+        sim_escape_csv(out, names[i], strlen(names[i]));
         sim_text_put(out, tests ? ",tests\n" : ",uses\n");
     }
     free(names);

@@ -6,7 +6,7 @@
  *     bool all_arrived = trace_out_flush(o);
  *     trace_out_free(o);
  *
- * Nothing is allocated after trace_out_new().  When the sink fails once, the rest is
+ * Only CSV allocates after trace_out_new().  When the sink fails once, the rest is
  * dropped and every flush returns false.  The owner frees it; the sink is borrowed. */
 #ifndef TRACES_OUT_H
 #define TRACES_OUT_H
@@ -20,6 +20,7 @@ typedef struct trace_out {
     trace_sink sink;
     size_t len; /* <= TRACE_OUT_BYTES */
     bool failed;
+    sim_text field; /* the last one of CSV */
     char bytes[TRACE_OUT_BYTES];
 } trace_out;
 
@@ -50,8 +51,7 @@ void trace_out_json_seed(trace_out *o, uint64_t seed);
 /* An entry as it stands in a trace: 2@1 command "add 1", with the quotes of JSON. */
 void trace_out_json_entry(trace_out *o, uint64_t index, const sim_entry *e);
 
-/* A field of CSV (RFC 4180): in quotes only when it must be. A text that a spreadsheet would
- * take for a formula gets a leading apostrophe. */
+/* A field of CSV, as sim_escape_csv() writes it. */
 void trace_out_csv(trace_out *o, const char *s, size_t len);
 
 static inline void trace_out_char(trace_out *o, char c)

@@ -162,9 +162,11 @@ START_TEST(the_csv_quotes_what_needs_it)
     feature_use(r, "odd, \"name\"", "leader_election.re_election", true);
     feature_use(r, "elections/a", "leader_election.re_election", false);
     feature_use(r, "elections/a", "leader_election.all_yes_votes", true);
+    feature_use(r, "=1+1", "leader_election.all_yes_votes", true);
     sim_text t = {0};
     feature_matrix_csv(r, &t);
     shows(&t, "feature,scenario,relation\n"
+              "leader_election.all_yes_votes,'=1+1,tests\n"
               "leader_election.all_yes_votes,elections/a,tests\n"
               "leader_election.re_election,\"odd, \"\"name\"\"\",tests\n"
               "leader_election.re_election,elections/a,uses\n");

@@ -5,8 +5,17 @@
  *     for (const sim_json *i = sim_json_get(v, "do")->first; i; i = i->next)
  *         puts(sim_json_get(i, "do")->text);
  *
- * An engine's answer is read at every event, and a general library took more time for that than
- * all the rest of the exchange on our side. */
+ * Jansson could do the same, but the playground does not have it, and it is slower.  These are
+ * CPU seconds with each reader, including the copy from Jansson into sim_json:
+ *
+ *                                       this    Jansson
+ *     check                            0.027      0.155
+ *     replay                           0.089      0.216
+ *     render                           0.101      0.228
+ *     fuzz, 60 seeds on etcd.so        0.438      0.614
+ *
+ * Each is the median of 5 to 7 alternating runs of 0.14.0, optimized as by tools/demo.  The
+ * first three read a trace of 33,871 events and 5.6 MB. */
 #ifndef SIM_BASE_JSON_H
 #define SIM_BASE_JSON_H
 #include "sim/base/arena.h"
@@ -49,6 +58,8 @@ const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena);
 /* The same, but a string that is no member's name may have \u0000, so only `n` is its length.
  */
 const sim_json *sim_json_read_with_nul(char *line, size_t len, sim_arena *arena);
+/* The same as sim_json_read(), but a number is the SIM_JSON_TEXT that it is written as. */
+const sim_json *sim_json_read_numbers_as_text(char *line, size_t len, sim_arena *arena);
 
 /* Names that begin alike have the same bit.  For a literal, the compiler works it out. */
 static inline uint64_t sim_json_name_bit(const char *name)

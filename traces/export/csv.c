@@ -9,6 +9,7 @@
  * reachable is yes when the node and a majority of the cluster, itself counted, have no cut
  * link between them in either direction.  It is about links: a node that is down says so
  * under crashed. */
+#include "sim/base/escape.h"
 #include "traces/model/data.h"
 #include "traces/out.h"
 #include "traces/shorthand.h"
@@ -134,8 +135,8 @@ static bool is_reachable(const trace_node *nodes, uint32_t n, uint32_t i)
 
 static void add_word(sim_text *out, const char *s)
 {
-    sim_text_put(out, *s && strchr("=+-@", *s) ? ",'" : ","); /* as trace_out_csv() */
-    sim_text_put(out, s); /* roles and names of nodes need no quotes */
+    sim_text_char(out, ',');
+    sim_escape_csv(out, s, strlen(s));
 }
 
 static void add_number(sim_text *out, uint64_t v, bool unknown)

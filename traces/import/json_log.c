@@ -4,7 +4,6 @@
 #include "sim/base/json.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <string.h>
 
 enum { OTHER, MESSAGE, ENVELOPE, MODULE, TIME, HOST, PROCESS, LEVEL, DROPPED, MEANINGS };
@@ -59,26 +58,6 @@ size_t json_log_length(log_span text)
     return 0;
 }
 
-/* Numbers are put in quotes first. The scanner would drop fractions and IDs above 2^63. */
-static const sim_json *parse(log_span object, sim_arena *arena)
-{
-    char *const copy = sim_arena_take(arena, 2 * object.len + 1);
-    char *to = copy;
-    for (size_t i = 0, len; i < object.len; i += len) {
-        const char *s = object.at + i;
-        const bool number = *s == '-' || isdigit((uint8_t)*s);
-        len = *s == '"' ? string_end(object, i) - i : 1;
-        if (number) {
-            len = strspn(s, "0123456789+-.eE");
-            *to++ = '"';
-        }
-        to = (char *)memcpy(to, s, len) + len;
-        if (number)
-            *to++ = '"';
-    }
-    return sim_json_read(copy, (size_t)(to - copy), arena);
-}
-
 /* Writes a value as Go's %+v does. */
 static void put_value(const sim_json *value, sim_text *out)
 {
@@ -114,7 +93,8 @@ static const char *clickhouse_logger(const sim_json *root)
 
 bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_text *out)
 {
-    const sim_json *root = parse(object, arena);
+    char *copy = sim_arena_text(arena, object.at, object.len);
+    const sim_json *root = sim_json_read_numbers_as_text(copy, object.len, arena);
     const char *found[MEANINGS] = {"", "", "", "", "", "", "", "", ""};
     if (!root)
         return false;

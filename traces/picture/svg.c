@@ -1,5 +1,6 @@
 /* svg.c - see svg.h. */
 #include "traces/picture/svg.h"
+#include "sim/base/escape.h"
 #include <string.h>
 
 void svg_number(sim_text *o, int32_t tenths)
@@ -21,21 +22,11 @@ static bool is_forbidden(uint32_t c)
            (c >= 0x202A && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
 }
 
-static const char *escape(uint32_t c)
+/* NULL: the character can be shown. */
+static const char *replacement(uint32_t c)
 {
-    switch (c) {
-    case '&':
-        return "&amp;";
-    case '<':
-        return "&lt;";
-    case '>':
-        return "&gt;";
-    case '"':
-        return "&quot;";
-    case '\n':
-    case '\t':
+    if (c == '\n' || c == '\t')
         return " ";
-    }
     return is_forbidden(c) || c == 0xFFFD ? "\xEF\xBF\xBD" : NULL;
 }
 
@@ -43,14 +34,14 @@ void svg_words(sim_text *o, const char *text)
 {
     const char *plain = text;
     for (const char *at = text, *before; before = at, *at;) {
-        const char *instead = escape(words_next(&at));
+        const char *instead = replacement(words_next(&at));
         if (!instead)
             continue;
-        sim_text_add(o, plain, (size_t)(before - plain));
+        sim_escape_xml(o, plain, (size_t)(before - plain));
         sim_text_put(o, instead);
         plain = at;
     }
-    sim_text_put(o, plain);
+    sim_escape_xml(o, plain, strlen(plain));
 }
 
 static void open_attribute(sim_text *o, const char *name)

@@ -1,4 +1,6 @@
 /* lines.c - values as the protocol writes them, there and back. */
+#include "sim/base/digits.h"
+#include "sim/base/escape.h"
 #include "sim/base/hash.h"
 #include "sim/engines/outside/folder_place.h"
 #include "sim/engines/outside/inner.h"
@@ -10,32 +12,25 @@
 
 /* ---- writing ----------------------------------------------------------------------------- */
 
-static bool needs_escape(unsigned char c)
-{
-    return (c < ' ') | (c == '"') | (c == '\\');
-}
-
 SIM_COLD static void put_escaped(sim_text *to, const char *s, size_t len)
 {
     sim_text_char(to, '"');
     for (size_t i = 0; i < len; i++) {
-        const unsigned char c = (unsigned char)s[i];
-        if (c < ' ')
-            sim_text_format(to, "\\u%04x", c);
-        else if (needs_escape(c))
-            sim_text_char(to, '\\'), sim_text_char(to, (char)c);
-        else
-            sim_text_char(to, (char)c);
+        char escaped[SIM_ESCAPE_JSON_MAX];
+        sim_text_add(to, escaped, sim_escape_json(escaped, s[i], SIM_ESCAPE_NUMERIC));
     }
     sim_text_char(to, '"');
 }
 
+/* Most texts need no escape, and are only copied.  Callgrind counts 632 million instructions
+ * for `wavetank run` with 600 writes on five nodes of the Python example, and 864 million if
+ * every text goes through put_escaped() (this file at -O2, gcc 12). */
 void outside_put_text(sim_text *to, const char *s, size_t len)
 {
     char *restrict at = outside_room(to, len + 2);
     unsigned char escapes = 0; /* without a branch, the compiler vectorizes the loop */
     for (size_t i = 0; i < len; i++)
-        escapes |= needs_escape((unsigned char)(at[i + 1] = s[i]));
+        escapes |= sim_escape_json_is_needed((unsigned char)(at[i + 1] = s[i]));
     if (escapes) {
         put_escaped(to, s, len);
         return;
@@ -47,15 +42,12 @@ void outside_put_text(sim_text *to, const char *s, size_t len)
 
 void outside_put_digits(sim_text *to, uint64_t number)
 {
-    enum { DIGITS_MAX = 20 };
-    char digits[2 * DIGITS_MAX] = ""; /* a copy of a fixed size needs no call */
-    size_t first = DIGITS_MAX;
-    do
-        digits[--first] = (char)('0' + number % 10);
-    while (number /= 10);
-    char *at = memcpy(outside_room(to, DIGITS_MAX), digits + first, DIGITS_MAX);
-    at[DIGITS_MAX - first] = '\0';
-    to->len += DIGITS_MAX - first;
+    char digits[2 * SIM_DIGITS_MAX] = ""; /* a copy of a fixed size needs no call */
+    const char *first = sim_digits_before(digits + SIM_DIGITS_MAX, number);
+    const size_t len = (size_t)(digits + SIM_DIGITS_MAX - first);
+    char *at = memcpy(outside_room(to, SIM_DIGITS_MAX), first, SIM_DIGITS_MAX);
+    at[len] = '\0';
+    to->len += len;
 }
 
 void outside_put_entry_id(sim_text *to, const char *key, sim_entry_id id)

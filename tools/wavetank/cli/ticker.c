@@ -1,5 +1,6 @@
 /* ticker.c - see ticker.h. */
 #include "tools/wavetank/cli/ticker.h"
+#include "sim/base/digits.h"
 #include "sim/base/text.h"
 
 #include <errno.h>
@@ -21,10 +22,8 @@ static struct itimerval previous_timer;
 /* snprintf() is not allowed in a signal handler. */
 static char *put_number(char *to, int number)
 {
-    if (number >= 10)
-        to = put_number(to, number / 10);
-    *to = (char)('0' + number % 10);
-    return to + 1;
+    char digits[SIM_DIGITS_MAX + 1] = "";
+    return stpcpy(to, sim_digits_before(digits + SIM_DIGITS_MAX, (uint64_t)number));
 }
 
 static void show(const char *text)

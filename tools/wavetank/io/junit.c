@@ -1,5 +1,6 @@
 /* junit.c - writes JUnit XML (see junit.h). */
 #include "tools/wavetank/io/junit.h"
+#include "sim/base/escape.h"
 #include "tools/wavetank/cli/cmd.h"
 
 #include <assert.h>
@@ -10,18 +11,8 @@ void junit_escape(const char *text, sim_text *out)
 {
     sim_text clean = {0};
     cmd_clean(text ? text : "", text ? strlen(text) : 0, false, &clean);
-    for (const char *at = clean.at; at && *at; at++) {
-        if (*at == '&')
-            sim_text_put(out, "&amp;");
-        else if (*at == '<')
-            sim_text_put(out, "&lt;");
-        else if (*at == '>')
-            sim_text_put(out, "&gt;");
-        else if (*at == '"')
-            sim_text_put(out, "&quot;");
-        else
-            sim_text_char(out, *at);
-    }
+    if (clean.len)
+        sim_escape_xml(out, clean.at, clean.len);
     sim_text_free(&clean);
 }
 
