@@ -2,7 +2,6 @@
 
 import shutil
 import subprocess
-from pathlib import Path
 
 import pytest
 from harness import ROOT, check
@@ -12,22 +11,20 @@ ON_APPEND = "    const uint64_t agreed"
 ON_ANSWER = "    send(r, (raft_message){.type = RAFT_APPENDED"
 ON_VOTE = "    const uint64_t last_term"
 ON_REPLY = "    if (m->yes && m->index > r->match"
-TEMPLATE = Path(ROOT, "sim/engines/new/c")
+TEMPLATE = TEMPLATES / "c"
 RESTORE = "r->io->restore(r->program, &r->snapshot);"
 
 
 def plugin(t, name, flags="-g -O2", file="raft.c", **changes):
     """The C template.  Each change is a line's beginning and the text to put before it."""
-    if not shutil.which("cc") or not shutil.which("make"):
-        pytest.skip("cc and make are not both installed")
+    needs_compiler()
     t.wavetank("new", "--engine", "c", name).expect(0)
     text = t.read(f"{name}/{file}")
     for before, addition in changes.values():
         check(before in text, before)
         text = text.replace(before, f"{addition} {before}", 1)
     t.write(f"{name}/{file}", text)
-    build = ["make", "-sC", t.path(name), f"CFLAGS={flags}"]
-    subprocess.run(build, check=True, capture_output=True)
+    shell(t, name, f"make -s CFLAGS='{flags}'")
     return f"{name}/{name}.so"
 
 

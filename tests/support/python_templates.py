@@ -47,14 +47,6 @@ def another(t, was, becomes):
     return t.path("another/main.py")
 
 
-def template(t, *edits):
-    t.wavetank("new", "--engine", "python", "mine").expect(0)
-    for path, old, new in edits:
-        check(old in t.read(f"mine/{path}"), old)
-        t.write(f"mine/{path}", t.read(f"mine/{path}").replace(old, new, 1))
-    return ("run", "--engine", "python3 mine/main.py")
-
-
 def run_edited(t, edit, script):
     if not t.exists("lib"):
         t.wavetank("new", "--engine", "python", "lib").expect(0)
@@ -73,5 +65,9 @@ def changed_template(t, *changes):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     for file, old, new in changes:
         assert old in t.read(f"mine/{file}")
-        t.write(f"mine/{file}", t.read(f"mine/{file}").replace(old, new))
+        t.write(f"mine/{file}", t.read(f"mine/{file}").replace(old, new, 1))
     return f"{shlex.quote(sys.executable)} -S mine/main.py"
+
+
+def template(t, *changes):
+    return ("run", "--engine", changed_template(t, *changes))
