@@ -39,9 +39,23 @@ typedef struct feature_problem {
 feature_registry *feature_registry_new(void);
 void feature_registry_free(feature_registry *r);
 
-/* Adds a file.  path is relative to the features folder ("leader_election/re_election.md");
- * false with a problem added when its form is wrong. */
+/* The title in YAML front matter, which replaces a missing heading.  The receiver frees both
+ * texts. */
+typedef struct feature_title {
+    sim_text text;    /* one line; empty: there is no title */
+    sim_text mistake; /* empty: there is none */
+    uint32_t line;    /* of the mistake, from 1 */
+    const char *hint; /* static */
+} feature_title;
+typedef feature_title feature_title_reader(const char *yaml, size_t len);
+/* Without a reader, front matter is only skipped.  So this library needs no YAML parser. */
+void feature_registry_set_title_reader(feature_registry *r, feature_title_reader *read);
+
+/* Adds a file in UTF-8.  path is relative to the features folder
+ * ("leader_election/re_election.md"); false with a problem added when its form is wrong. */
 bool feature_registry_add(feature_registry *r, const char *path, const char *text, size_t len);
+/* Records a file whose text could not be decoded.  Always false. */
+bool feature_registry_add_problem(feature_registry *r, feature_problem p);
 /* Records a file that could not be read. */
 void feature_registry_add_unreadable(feature_registry *r, const char *path, const char *why);
 /* Adds a copy of another registry's feature, whose name this one must not have. */

@@ -41,7 +41,7 @@ static void flow_break(flow *f)
 
 static void flow_word(flow *f, const char *before, const char *word, const char *after)
 {
-    size_t columns = sim_text_columns(word, strlen(word));
+    size_t columns = sim_text_cells(word, strlen(word));
     if (f->column > MATRIX_NAMES_COLUMN && f->column + 1 + columns > MATRIX_COLUMNS)
         flow_break(f);
     else if (f->column > MATRIX_NAMES_COLUMN)

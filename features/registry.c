@@ -20,6 +20,11 @@ feature_registry *feature_registry_new(void)
     return sim_alloc(sizeof(feature_registry));
 }
 
+void feature_registry_set_title_reader(feature_registry *r, feature_title_reader *read)
+{
+    r->read_title = read;
+}
+
 void feature_registry_free(feature_registry *r)
 {
     if (!r)
@@ -163,90 +168,9 @@ static bool is_badge(const char *line, size_t len)
            (line[len - 1] == ')' || line[len - 1] == ']');
 }
 
-static bool has_triple_quotes(const char *value)
-{
-    return sim_starts_with(value, "\"\"\"") || sim_starts_with(value, "'''");
-}
-
-/* The rest of a value stands in indented lines, or in TOML up to its closing quotes. */
-static void add_continued_lines(lines *l, bool is_toml, sim_text *value)
-{
-    const char *line;
-    size_t len;
-    const bool is_long = is_toml && has_triple_quotes(value->at);
-    for (lines ahead = *l; next_filled_line(&ahead, &line, &len); *l = ahead) {
-        const size_t blanks = count_leading(line, len, *line == '\t' ? '\t' : ' ');
-        const bool is_open =
-            is_long && (value->len < 6 || memcmp(value->at, value->at + value->len - 3, 3) != 0);
-        if (!blanks && !is_open)
-            return;
-        sim_text_format(value, "%s%.*s", value->len ? " " : "", (int)(len - blanks), line + blanks);
-    }
-}
-
-/* `s` is behind a backslash.  Returns the end of the escape.  A title has no line breaks. */
-static const char *add_escaped(const char *s, sim_text *out)
-{
-    const size_t digits = *s == 'x' ? 2 : *s == 'u' ? 4 : *s == 'U' ? 8 : 0;
-    char hex[9] = "";
-    if (digits && strspn(s + 1, "0123456789abcdefABCDEF") >= digits)
-        memcpy(hex, s + 1, digits);
-    const unsigned long code = strtoul(hex, NULL, 16);
-    if (code >= ' ' && code <= 0x10FFFF && (code < 0xD800 || code > 0xDFFF)) {
-        sim_text_code_point(out, (uint32_t)code);
-        return s + 1 + digits;
-    }
-    if (!strchr("nrt\"\\/ ", *s))
-        sim_text_char(out, '\\');
-    sim_text_char(out, strchr("nrt", *s) ? ' ' : *s);
-    return s + 1;
-}
-
-/* False: the value is no quoted text, with at most a comment behind it. */
-static bool unquote(const char *value, bool is_toml, sim_text *out)
-{
-    const char quote = *value;
-    const size_t quotes = is_toml && has_triple_quotes(value) ? 3 : 1;
-    if (quote != '"' && quote != '\'')
-        return false;
-    for (const char *s = value + quotes; *s;) {
-        if (quote == '"' && *s == '\\' && s[1]) {
-            s = add_escaped(s + 1, out);
-        } else if (quote == '\'' && !is_toml && sim_starts_with(s, "''")) {
-            sim_text_char(out, quote);
-            s += 2;
-        } else if (strncmp(s, value, quotes) == 0 && s[quotes] != quote) {
-            s += quotes + strspn(s + quotes, " \t");
-            return !*s || *s == '#';
-        } else {
-            sim_text_char(out, *s++);
-        }
-    }
-    return false;
-}
-
-/* `line` begins with the value of `title`.  A title is one line, even if it was written as a
- * block with `>` or `|`. */
-static const char *read_title(feature_registry *r, lines *l, bool is_toml, const char *line,
-                              size_t len)
-{
-    const bool is_block = len && strchr(">|", *line);
-    sim_text value = sim_text_of(""), unquoted = sim_text_of("");
-    sim_text_add(&value, line, is_block ? 0 : len);
-    add_continued_lines(l, is_toml, &value);
-    const sim_text *text = !is_block && unquote(value.at, is_toml, &unquoted) ? &unquoted : &value;
-    size_t end = text->len;
-    while (end && text->at[end - 1] == ' ')
-        end--;
-    const size_t from = count_leading(text->at, end, ' ');
-    const char *title = sim_arena_text(&r->arena, text->at + from, end - from);
-    sim_text_free(&value);
-    sim_text_free(&unquoted);
-    return title;
-}
-
-/* Skips front matter in YAML or TOML, and notes its title.  False: it has no end. */
-static bool skip_front_matter(feature_registry *r, lines *l, const char **title)
+/* Skips front matter in YAML or TOML.  *yaml gets the lines between the fences of YAML.
+ * False: it has no end. */
+static bool skip_front_matter(lines *l, lines *yaml)
 {
     lines ahead = *l;
     const char *fence, *line;
@@ -256,17 +180,29 @@ static bool skip_front_matter(feature_registry *r, lines *l, const char **title)
         return true;
     for (*l = ahead; next_line(&ahead, &line, &len);) {
         if (len == 3 && (memcmp(line, fence, 3) == 0 || memcmp(line, "...", 3) == 0)) {
+            if (*fence == '-')
+                *yaml = (lines){l->at, line, l->number};
             *l = ahead;
             return true;
         }
-        size_t at = strlen("title");
-        if (len <= at || memcmp(line, "title", at) != 0 || !strchr(" :=", line[at]))
-            continue;
-        while (at < len && strchr(" :=", line[at]))
-            at++;
-        *title = read_title(r, &ahead, *fence == '+', line + at, len - at);
     }
     return false;
+}
+
+/* Leaves *title as it is if there is none.  False: a problem was added. */
+static bool read_title(feature_registry *r, const feature *f, lines yaml, const char **title)
+{
+    if (!r->read_title || yaml.at == yaml.end)
+        return true;
+    feature_title found = r->read_title(yaml.at, (size_t)(yaml.end - yaml.at));
+    if (found.mistake.len)
+        problem(r, f->path, yaml.number + found.line, found.mistake.at, found.hint);
+    else if (found.text.len)
+        *title = keep(r, found.text.at);
+    const bool good = !found.mistake.len;
+    sim_text_free(&found.text);
+    sim_text_free(&found.mistake);
+    return good;
 }
 
 /* Such as a license above the title. */
@@ -311,8 +247,9 @@ static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_hea
 {
     const char *line, *title = "";
     size_t len;
+    lines yaml = {0};
     skip_comments(l);
-    if (!skip_front_matter(r, l, &title))
+    if (!skip_front_matter(l, &yaml))
         return problem(r, f->path, l->number, "the front matter has no end",
                        "repeat this line after it");
     skip_comments(l);
@@ -322,7 +259,9 @@ static bool read_summary(feature_registry *r, feature *f, lines *l, bool *is_hea
                        "the first line is the short description of the feature");
     const uint32_t number = l->number;
     *is_heading = take_heading(l, &line, &len);
-    if (!*is_heading && *title) {
+    if (!*is_heading && !read_title(r, f, yaml, &title))
+        return false;
+    if (*title) {
         *l = body;
         *is_heading = true;
         line = title;
@@ -446,6 +385,11 @@ bool feature_registry_add(feature_registry *r, const char *path, const char *tex
     if (good)
         add_feature(r, &f);
     return good;
+}
+
+bool feature_registry_add_problem(feature_registry *r, feature_problem p)
+{
+    return problem(r, p.path, p.line, p.text, p.hint);
 }
 
 void feature_registry_add_unreadable(feature_registry *r, const char *path, const char *why)

@@ -23,6 +23,7 @@ struct feature_registry {
     uint32_t features_n, problems_n, scenarios_n, relations_n;
     size_t features_capacity, problems_capacity, scenarios_capacity, relations_capacity;
     bool sealed;
+    feature_title_reader *read_title; /* or NULL */
     const char *unread;
     const char *folder; /* the last one that was unread; paths are relative to it */
 };

@@ -6,16 +6,16 @@ SCRIPT=$(cd "$(dirname "$0")" && pwd)/${0##*/}
 cd "$ROOT"
 export DEBIAN_FRONTEND=noninteractive
 
-REQUIRED_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config libjansson-dev)
-BUILD_PACKAGES=("${REQUIRED_PACKAGES[@]}" libcmark-dev libedit-dev libpcre2-dev zlib1g-dev)
+LIBRARY_PACKAGES=(libcmark-dev libedit-dev libjansson-dev libpcre2-dev libyaml-dev zlib1g-dev)
+REQUIRED_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config "${LIBRARY_PACKAGES[@]}")
 TEST_PACKAGES=(check g++ gdb git junit4 make perl python3 python3-junitparser python3-myst-parser
     python3-pandas python3-pytest python3-pytest-cov python3-pytest-timeout python3-pytest-xdist
     python3-sphinx tmux)
 PAGE_PACKAGES=(clang lld wasi-libc libclang-rt-dev-wasm32)
 DRAW_PACKAGES=(librsvg2-bin plantuml default-jre-headless fontconfig fonts-dejavu-core)
 SITE_PACKAGES=(python3-sphinx python3-myst-parser furo)
-LINT_PACKAGES=(git python3 python3-venv clang-format clang-tidy shellcheck check libjansson-dev
-    libraft-dev)
+LINT_PACKAGES=(git python3 python3-venv clang-format clang-tidy shellcheck check libraft-dev
+    "${LIBRARY_PACKAGES[@]}")
 
 # The comment at the head of a script is its help.
 case " $* " in *' --help '* | *' -h '*)

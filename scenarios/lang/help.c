@@ -118,7 +118,7 @@ static void put_name(sim_text *out, const char *name, const char *text)
     const size_t from = out->len;
     sim_text_format(out, "    %s ", name);
     sim_text_pad(out, TEXT_COLUMN);
-    const size_t at = sim_text_columns(out->at + from, out->len - from);
+    const size_t at = sim_text_cells(out->at + from, out->len - from);
     sim_text_wrap(out, text, TEXT_COLUMN, at);
 }
 

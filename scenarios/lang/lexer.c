@@ -174,8 +174,7 @@ static void lex_word(lexer *x)
             while (x->s + bytes < x->end && is_letter_or_digit(x->s[bytes]))
                 bytes++;
             x->column += (uint32_t)bytes;
-            while (x->s + bytes < x->end && ((unsigned char)x->s[bytes] & 0xC0) == 0x80)
-                bytes++;
+            bytes = sim_text_boundary(x->s, left(x), bytes);
             sim_text_add(&x->text, x->s, bytes);
             x->s += bytes;
         }
@@ -194,9 +193,7 @@ static void lex_escape(lexer *x)
         skip(x, 2);
         return;
     }
-    size_t bytes = left(x) > 1 ? 2 : 1;
-    while (x->s + bytes < x->end && ((unsigned char)x->s[bytes] & 0xC0) == 0x80)
-        bytes++;
+    const size_t bytes = sim_text_boundary(x->s, left(x), 2);
     report(x, x->column, bytes > 1 ? 2 : 1, "the escapes are \\\" \\\\ \\n and \\$",
            lang_format(x->arena, "there is no escape '%.*s'", (int)bytes, x->s));
     skip(x, bytes);
@@ -378,8 +375,7 @@ static void add_line(lexer *x)
 
 static void lex_file(lexer x)
 {
-    if (x.file->len >= 3 && !memcmp(x.file->text, "\xEF\xBB\xBF", 3))
-        x.at = 3; /* a byte order mark */
+    x.at = sim_byte_order_mark_len(x.file->text);
     while (next_line(&x)) {
         lex_line(&x);
         add_line(&x);

@@ -19,8 +19,11 @@ static size_t width_of(const scenario_line *line)
     while (start > line->start && start[-1] != '\n')
         start--;
     size_t width = 0;
-    for (const char *at = start; at < line->words_end; at++)
-        width += *at == '\t' ? TAB - width % TAB : (*at & 0xC0) != 0x80;
+    for (const char *at = start; at < line->words_end;) {
+        const size_t bytes = sim_text_step(at, (size_t)(line->words_end - at));
+        width += *at == '\t' ? TAB - width % TAB : sim_text_cells(at, bytes);
+        at += bytes;
+    }
     return width;
 }
 
@@ -111,7 +114,7 @@ void annotated_lines_before(const run *r, uint64_t seq, bool colour, sim_text *o
             !*effect->changes)
             continue;
         put_words(line, &words[n]);
-        widest = widen(widest, sim_text_columns(words[n].at, words[n].len));
+        widest = widen(widest, sim_text_cells(words[n].at, words[n].len));
         shown[n++] = effect;
     }
     if (n)
@@ -119,7 +122,7 @@ void annotated_lines_before(const run *r, uint64_t seq, bool colour, sim_text *o
                         colour ? "\033[0m" : "");
     while (n--) {
         sim_text_format(out, "%5u  %s%*s%s# %s%s\n", shown[n]->span.line, words[n].at,
-                        gap(widest, sim_text_columns(words[n].at, words[n].len)), "",
+                        gap(widest, sim_text_cells(words[n].at, words[n].len)), "",
                         colour ? "\033[2m" : "", shown[n]->changes, colour ? "\033[0m" : "");
         sim_text_free(&words[n]);
     }

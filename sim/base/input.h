@@ -15,22 +15,29 @@ typedef struct sim_decode_error {
     const char *text, *hint; /* static */
 } sim_decode_error;
 
-/* True if the first bytes show something other than UTF-8: UTF-16 with or without a byte order
- * mark, UTF-32, or compressed data. *error then names it. */
+/* With these bytes, some editors begin a file in UTF-8. */
+#define SIM_BYTE_ORDER_MARK "\xEF\xBB\xBF"
+
+/* How many bytes of the text to skip: those of the mark, or none. */
+static inline size_t sim_byte_order_mark_len(const char *text)
+{
+    return sim_starts_with(text, SIM_BYTE_ORDER_MARK) ? strlen(SIM_BYTE_ORDER_MARK) : 0;
+}
+
+/* True for control bytes together with broken UTF-8, and for scattered zeros.  Broken UTF-8
+ * alone is text in an older encoding, and one run of zeros is what a crash leaves in a file. */
+bool sim_text_is_binary(const char *bytes, size_t len);
+
+/* True if the first bytes are binary, as in compressed data and in UTF-16.  *error then has the
+ * one message for all such files. */
 bool sim_text_is_foreign(const char *bytes, size_t len, sim_decode_error *error);
 
-/* True if a compressed file or archive begins anywhere in the bytes. *error then names it. */
-bool sim_text_has_compressed(const char *bytes, size_t len, sim_decode_error *error);
-
-/* Converts a file's bytes, in place, to UTF-8 with "\n" line ends and no byte order mark. It
- * reads UTF-8 and UTF-16, with LF, CRLF or CR. On failure the bytes are unchanged. */
+/* Gives a file in UTF-8, in place, "\n" line ends and no byte order mark.  It reads LF, CRLF
+ * and CR.  False: it is foreign, and unchanged.  For UTF-16, see traces/import/utf16.h. */
 bool sim_text_decode(sim_text *text, sim_decode_error *error);
 
 /* False if sim_text_decode() would succeed and change nothing, so a caller needs no copy. */
 bool sim_text_needs_decoding(const char *bytes, size_t len);
-
-/* Appends the character in UTF-8. */
-void sim_text_code_point(sim_text *out, uint32_t c);
 
 typedef struct sim_space {
     size_t bytes; /* 0: the text does not begin with a space */

@@ -56,8 +56,7 @@ def call(t, command, *more):
 
 
 def converted(t, *more):
-    if "without cmark" in call(t, "docs", "scenarios", *more).expect(0).err:
-        pytest.skip("built without cmark")
+    call(t, "docs", "scenarios", *more).expect(0)
 
 
 @pytest.mark.parametrize(
@@ -68,13 +67,15 @@ def converted(t, *more):
         "Cuts in C#\n===\n\ncite: RFC 6298\n\n",
         "Cuts in C#\ncite: RFC 6298\n\n",
         "---\ntitle: Other\n---\n# Cuts in C#\ncite: RFC 6298\n\n",
-        '+++\r\ntitle = "Cuts in C#"\r\n+++\r\n\ncite: RFC 6298\n\n',
+        '+++\r\ntitle = "Other"\r\n+++\r\n\nCuts in C#\ncite: RFC 6298\n\n',
         "---\ntitle: >-\n  Cuts\n  in C#\ntags: x\n---\ncite: RFC 6298\n\n",
         "---\ntitle: |\n  Cuts in C#\n\n---\ncite: RFC 6298\n\n",
         "---\ntitle:\n  'Cuts in\n  C#'\n---\ncite: RFC 6298\n\n",
         '---\ntitle: "Cuts in C#"  # a comment\n---\ncite: RFC 6298\n\n',
         "---\ntitle: Cuts\n  in C#\n---\ncite: RFC 6298\n\n",
-        '+++\ntitle = """\nCuts\nin C#\n"""\n+++\ncite: RFC 6298\n\n',
+        "---\ntitle: not: YAML\n---\n# Cuts in C#\ncite: RFC 6298\n\n",
+        "---\ntitle: ~\nnested:\n  title: Other\n...\nCuts in C#\ncite: RFC 6298\n\n",
+        "---\n---\nCuts in C#\ncite: RFC 6298\n\n",
         "[![CI](b.svg)](ci) ![x](y.svg)\n\n# Cuts in C#\ncite: RFC 6298\n\n",
     ],
 )
@@ -93,14 +94,28 @@ def test_a_heading_is_the_summary(t, head):
         (r'title: "A \"stale\" read, a \\ and a caf\u00e9"', 'A "stale" read, a \\ and a café'),
         (r"title: 'C:\new'", r"C:\new"),
         ("title: It''s plain", "It''s plain"),
-        (r'title = "A \"stale\" read"', 'A "stale" read'),
-        ("title = '''Two '' stay'''", "Two '' stay"),
+        ("title: Leader steps down # checked in review", "Leader steps down"),
+        ("title: &name Leader steps down", "Leader steps down"),
+        ("name: &name Leader steps down\ntitle: *name", "Leader steps down"),
+        ('"title": !!str 3.10', "3.10"),
+        ("{tags: [a, b], title: In braces}", "In braces"),
+        (r'title: "Two\nlines\0and\e"', "Two lines and"),
     ],
 )
-def test_a_quoted_title_means_what_yaml_or_toml_says(t, line, title):
-    fence = "---" if line.startswith("title:") else "+++"
-    project(t, f"{fence}\n{line}\n{fence}\n\nIt is late.\n")
+def test_a_title_means_what_yaml_says(t, line, title):
+    project(t, f"---\n{line}\n---\n\nIt is late.\n")
     assert call(t, "features", "tcp.blip").expect(0).out.splitlines()[1] == title
+
+
+def test_a_title_that_cannot_be_read_is_named_with_its_line(t):
+    for lines, line, cause in (
+        ("tags: x\ntitle: Votes: a tie", 4, "is not valid YAML"),
+        ("title: *nowhere", 3, "undefined alias"),
+        ("tags: x\ntitle: [a, b]", 4, "is a list or a map"),
+        ("title: " + "[" * 20_000, 3, "longer than 16 KiB"),
+    ):
+        project(t, f"\n---\n{lines}\n---\n\nIt is late.\n")
+        t.wavetank("check", "features/tcp/blip.md").expect(2, err=[f"blip.md:{line}:", cause])
 
 
 @pytest.mark.slow

@@ -1,5 +1,6 @@
 """The web page that the program writes: what stands in the file, and what a person does with it
 by keys and clicks in a browser."""
+import base64
 import json
 import os
 import re
@@ -7,6 +8,7 @@ import shutil
 import subprocess
 import sys
 import xml.etree.ElementTree as xml
+import zlib
 
 import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
@@ -79,11 +81,10 @@ def test_another_engine_has_run_before_the_page_is_written(t):
     check("events" in shown, "the page would run the scenario with our own core")
 
 
-def test_a_page_is_written_without_gzip(t):
+def test_a_page_is_the_same_without_gzip_on_the_path(t):
     t.wavetank("page", "--quiet", "--out", "a.html", RECORDING, env={"PATH": t.folder}).expect(0)
     t.wavetank("page", "--quiet", "--out", "b.html", RECORDING).expect(0)
-    check(data_of(t.read("a.html")) == data_of(t.read("b.html")), "the two differ")
-    check(os.path.getsize(t.path("a.html")) > os.path.getsize(t.path("b.html")), "it was packed")
+    check(t.read("a.html") == t.read("b.html"), "the two differ")
 
 
 @pytest.mark.slow
@@ -301,6 +302,20 @@ def test_a_scenario_is_a_link(t):
     b.wait("$('text')?.value.includes('part of this link is missing')")
     b.value(f"location.hash = {link!r}")
     b.wait(RESULT + " == 'passed'")
+
+
+@pytest.mark.slow
+def test_the_link_of_a_generated_page_opens_compressed_or_stored(t):
+    text = ELECTS + 'note "♥"\n' * 20
+    t.wavetank("docs", "--playground", "https://example.org/p", t.scenario("x.scenario", text))
+    link = re.search(r"(#s=[\w\\-]+)>`__", t.read("out/rst/x.rst"))[1].replace("\\", "")
+    stored = zlib.compress(text.encode(), level=0, wbits=-15)  # as 0.14.0 wrote its links
+    stored_link = "#s=" + base64.urlsafe_b64encode(stored).decode().rstrip("=")
+    check(len(link) < len(stored_link) / 2, link)
+    for ending in (link, stored_link):
+        b = playground(t, "cluster 1\n")
+        b.value(f"location.hash = {ending!r}")
+        b.wait(f"$('text').value === {json.dumps(text)} && {RESULT} == 'passed'")
 
 
 @pytest.mark.slow

@@ -2,11 +2,10 @@
 
 import os
 import re
-from pathlib import Path
 
 import pytest
 from debugger_runs import frame, places, step, traced
-from harness import PROGRAM, check, golden, needs_bugs, without_ansi
+from harness import check, golden, needs_bugs, without_ansi
 from recorded import record
 from screen import Screen
 
@@ -343,7 +342,7 @@ def test_piped_commands_may_come_from_any_editor(t):
     plain = places(step(t, trace, ":until n1 leader"))
     for line in ("\ufeff:until n1 leader\r", " : until\u00a0n1\tleader ", "until n1 leader"):
         check(places(step(t, trace, line, ":quit", "n").expect(0)) == plain, line)
-    step(t, trace, ":\0w\0h\0y\0").expect(2, err="UTF-16")
+    step(t, trace, ":\0w\0h\0y\0").expect(2, err="this is not UTF-8 text")
 
 
 @pytest.mark.slow
@@ -499,8 +498,6 @@ def test_a_long_answer_scrolls(t):
 
 @pytest.mark.slow
 def test_the_command_line_has_history_and_completion(t):
-    if b"el_gets" not in Path(PROGRAM).read_bytes():
-        pytest.skip("built without libedit")
     trace = traced(t, HEALTHY)
     for keys, wanted in (
         (":unt\tn1 lead\t\r", "n1  leader*"),
@@ -514,9 +511,16 @@ def test_the_command_line_has_history_and_completion(t):
 
 
 @pytest.mark.slow
+def test_the_question_of_a_key_has_editing_and_a_history_of_its_own(t):
+    trace = traced(t, HEALTHY)
+    wanted = frame(t, 80, "g12\r", trace)
+    check(wanted != frame(t, 80, "g2\r", trace), "the key does not move")
+    for keys in ("g2\x1b[D1\t\r", "g12\r:goto 3\rg\x1b[A\r"):
+        check(frame(t, 80, keys, trace) == wanted, repr(keys))
+
+
+@pytest.mark.slow
 def test_log_and_watch_complete_a_node_as_their_first_argument(t):
-    if b"el_gets" not in Path(PROGRAM).read_bytes():
-        pytest.skip("built without libedit")
     trace = traced(t, "cluster anna bert carl\nelect bert\n")
     for keys, wanted in (
         (":log be\t\r", "Log of bert"),

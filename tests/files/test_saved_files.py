@@ -33,7 +33,6 @@ SAVED = {
 UTF16 = {
     "utf-16": lambda s: s.replace("\n", "\r\n").encode("utf-16"),
     "big-endian": lambda s: ("\ufeff" + s).encode("utf-16-be"),
-    "without a mark": lambda s: s.encode("utf-16-le"),
 }
 
 
@@ -68,10 +67,9 @@ def test_a_scenario_is_found_in_upper_case_and_on_standard_input(t):
 
 
 def test_another_encoding_is_one_error(t):
-    cases = [(save(SCENARIO), "this is UTF-16; save it as UTF-8") for save in UTF16.values()]
-    cases += [(SCENARIO.encode("utf-32"), "UTF-32"), (gzip.compress(SCENARIO.encode()), "gzip")]
-    for data, cause in cases:
-        r = run(t, data).expect(2, err=["x.scenario:1:1", cause])
+    cases = [SCENARIO.encode(encoding) for encoding in ("utf-16", "utf-16-be", "utf-32")]
+    for data in [*cases, gzip.compress(SCENARIO.encode())]:
+        r = run(t, data).expect(2, err=["x.scenario:1:1", "not UTF-8 text", "unpack it, or convert"])
         check(r.err.count("error:") == 1, r.story())
 
 

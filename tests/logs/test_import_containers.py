@@ -41,17 +41,17 @@ def tarred(data):
     return archive.getvalue()
 
 
-# Python cannot write the last five, so they are a signature and then readable lines.
+NOT_TEXT = ["this is not UTF-8 text", "unpack it, or convert it to UTF-8"]
+# Python cannot write zstd and lz4. These are frames with one stored block, whose lines are readable.
 FOREIGN = {
     "bzip2": bz2.compress(OLD),
     "xz": lzma.compress(OLD),
     "lzma": lzma.compress(OLD, lzma.FORMAT_ALONE),
     "ZIP": zipped(OLD),
-    "zstd": b"\x28\xb5\x2f\xfd" + OLD,
-    "lz4": b"\x04\x22\x4d\x18" + OLD,
-    "lzip": b"LZIP\x01" + OLD,
-    "7-Zip": b"7z\xbc\xaf\x27\x1c\x00\x04" + OLD,
-    "uncompress": b"\x1f\x9d\x90\x32\x60\x00" + OLD,
+    "zstd": b"\x28\xb5\x2f\xfd\x00\x58" + (len(OLD) << 3 | 1).to_bytes(3, "little") + OLD,
+    "lz4": b"\x04\x22\x4d\x18\x60\x40\x82" + (len(OLD) | 1 << 31).to_bytes(4, "little") + OLD,
+    "UTF-16 without a mark": OLD.decode().encode("utf-16-le"),
+    "UTF-32": OLD.decode().encode("utf-32"),
 }
 
 
@@ -94,7 +94,7 @@ def test_a_signature_is_found_across_the_end_of_a_buffer(t):
     for before in range(BUFFER_BYTES - 16, BUFFER_BYTES + 2):
         text = (NEW + NOISE * 3000)[: before - 1] + b"\n"
         expect_all(imported(t, t.write("all", text + gzip.compress(OLD))), before)
-        t.wavetank("import", t.write("all", text + FOREIGN["bzip2"])).expect(2, err="bzip2 -d")
+        t.wavetank("import", t.write("all", text + FOREIGN["bzip2"])).expect(2, err=NOT_TEXT)
 
 
 def test_a_pipe_may_deliver_one_byte_at_a_time(t):
@@ -119,11 +119,10 @@ def test_another_compression_is_refused_wherever_it_begins(t):
             cases += [
                 (packed + NEW, "all: "),
                 (NEW + packed, f"all:{line}: "),
-                (NEW + NOISE.strip() + packed, f"all:{line}: "),
                 (gzip.compress(NEW) + packed, f"all:{line}: "),
             ]
         for joined, place in cases:
-            t.wavetank("import", t.write("all", joined)).expect(2, err=[place, name, "unpack it"])
+            t.wavetank("import", t.write("all", joined)).expect(2, err=[place, *NOT_TEXT])
 
 
 @pytest.mark.slow
@@ -134,20 +133,18 @@ def test_another_compression_in_a_folder_is_a_warning(t):
         report = imported(t, "logs")
         check(report["leaderships"] == alone["leaderships"], f"{name}: {report}")
         (warning,) = report["warnings"]
-        check("logs/old.log.1: " in warning and name in warning and "left out" in warning, warning)
+        check(all(x in warning for x in ("logs/old.log.1: ", "left out", *NOT_TEXT)), warning)
 
 
 def test_other_content_that_is_not_text_is_named_with_its_line(t):
     line = TEXT.count(b"\n") + 1
-    for content, data in {
-        "binary data": b"\x02\xc3" + random.Random(1).randbytes(4000),
-        "the header of a tar archive": tarred(NOISE),
-        "text in UTF-16": NOISE.decode().encode("utf-16"),
-    }.items():
+    for data in (NOISE.strip() + b" key=\x02\xc3\n" + NOISE, tarred(NOISE)):
         report = imported(t, t.write("all", TEXT + data))
-        expect_leaders(report, LEADERS, content)
+        expect_leaders(report, LEADERS)
         (warning,) = report["warnings"]
-        check(warning.startswith(f"all:{line} has {content}."), warning)
+        check(warning.startswith(f"all:{line} has binary data."), warning)
+    joined = t.write("all", TEXT + NOISE.strip() + FOREIGN["xz"] + random.Random(1).randbytes(4000))
+    t.wavetank("import", joined).expect(2, err=NOT_TEXT)
 
 
 def test_text_that_resembles_binary_data_gets_no_warning(t):

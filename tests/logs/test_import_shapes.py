@@ -58,8 +58,22 @@ def test_encodings_and_line_ends_keep_the_line_numbers(t):
         ("utf-16", "\r\n"),
         ("utf-16-be", "\n"),
     ]:
-        t.write("all.log", text.replace("\n", end).encode(encoding))
+        mark = "\ufeff" if encoding == "utf-16-be" else ""
+        t.write("all.log", (mark + text).replace("\n", end).encode(encoding))
         check(imported(t, "all.log") == expected, f"{encoding} {end!r}")
+
+
+@pytest.mark.slow
+def test_utf16_may_split_a_character_or_a_line_end_between_two_chunks(t):
+    units_in_a_chunk = 64 << 10
+    for split in ("\U0001f6d1\r\n", "\r\n"):
+        filler = (NOISE.strip() + "\r\n") * 1000
+        start = filler.ljust(units_in_a_chunk - 2, "x")  # the mark is one unit
+        text = start + split + text_of(LINES).replace("\n", "\r\n")
+        expected = imported(t, t.write("all.log", text.encode()))
+        check(imported(t, t.write("all.log", text.encode("utf-16"))) == expected, repr(split))
+    broken = "\ufeffone\ntwo \ud800 three\n".encode("utf-16-le", "surrogatepass")
+    t.wavetank("import", t.write("all.log", broken)).expect(2, err=["all.log:2:", "incomplete"])
 
 
 def test_standard_input_and_folders_are_read(t):
@@ -86,7 +100,7 @@ def test_a_truncated_gzip_file_is_read_as_far_as_it_goes(t):
     report = imported(t, t.write("all.gz", packed[: packed.index(b"leader at term 12") + 16]))
     expect_leaders(report, LEADERS[:4])
     check("truncated gzip" in report["warnings"][0], report)
-    t.wavetank("import", t.write("a.zst", b"\x28\xb5\x2f\xfd..")).expect(2, err="zstd -d")
+    t.wavetank("import", t.write("a.zst", b"\x28\xb5\x2f\xfd\x04X")).expect(2, err="unpack it")
 
 
 @pytest.mark.slow

@@ -70,8 +70,22 @@ def test_each_package_manager_gets_the_line_for_what_is_missing(t):
 
 def test_a_missing_optional_package_is_named_and_the_script_continues(t):
     prepare(t, dnf="")
-    command = "source tools/common.sh; need meson zlib1g-dev valgrind"
-    script(t, "-c", command, NO_LIBRARY="zlib").expect(0, out="dnf install zlib-devel valgrind\n")
+    command = "source tools/common.sh; need meson check valgrind"
+    done = script(t, "-c", command, NO_LIBRARY="check")
+    done.expect(0, out="dnf install check-devel valgrind\n")
+
+
+@pytest.mark.slow
+def test_each_library_of_the_program_is_required(t):
+    prepare(t, dnf="")
+    for library, package in {
+        "zlib": "zlib-devel",
+        "libpcre2-8": "pcre2-devel",
+        "libedit": "libedit-devel",
+        "libcmark": "cmark-devel",
+        "yaml-0.1": "libyaml-devel",
+    }.items():
+        script(t, "tools/demo", NO_LIBRARY=library).expect(4, out=package, err="cannot build")
 
 
 @pytest.mark.slow

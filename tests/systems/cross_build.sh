@@ -40,7 +40,7 @@ define_tool() {
 
 # configure_cross TRIPLET SYSTEM : sets up $WORK/build with the tools cc and ar.
 configure_cross() {
-    need "${BUILD_PACKAGES[@]}"
+    need "${REQUIRED_PACKAGES[@]}"
     cached "$1" build_libraries "$1"
     cat >"$WORK/cross.ini" <<INI
 [binaries]

@@ -12,6 +12,7 @@ libjansson-dev         library:jansson           jansson-devel       jansson-dev
 libcmark-dev           library:libcmark          cmark-devel         cmark-dev         cmark                cmark
 libedit-dev            library:libedit           libedit-devel       libedit-dev       libedit              libedit
 libpcre2-dev           library:libpcre2-8        pcre2-devel         pcre2-dev         pcre2                pcre2
+libyaml-dev            library:yaml-0.1          libyaml-devel       yaml-dev          libyaml              libyaml
 zlib1g-dev             library:zlib              zlib-devel          zlib-dev          zlib                 zlib
 check                  library:check             check-devel         check-dev         check                check
 libraft-dev            library:raft              raft-devel          raft-dev          raft                 -

@@ -9,6 +9,7 @@
 #include "tools/wavetank/cli/failed_assertion.h"
 #include "tools/wavetank/io/files.h"
 #include "tools/wavetank/io/unfinished.h"
+#include "tools/wavetank/load/load.h"
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -64,7 +65,7 @@ static void end_after_fault(const char *words, int signal)
 static int unknown(const char *word)
 {
     const bool runs = files_ends_in(word, ".scenario");
-    if (runs || files_ends_in(word, ".jsonl")) {
+    if (runs || load_has_trace_ending(word)) {
         sim_text hint = {0};
         cmd_shell_word(os_program_name(), &hint);
         sim_text_put(&hint, runs ? " run " : " replay --step ");

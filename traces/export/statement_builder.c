@@ -18,15 +18,16 @@ const char *statements_wrapped(sim_arena *a, const char *text, size_t columns)
     const size_t len = strlen(text);
     char *const out = sim_arena_take(a, len + (len / columns) + 2);
     char *end = out;
-    size_t used = 0;          /* letters in the present line */
+    size_t used = 0;          /* cells in the present line */
     char *blank = NULL;       /* its last one at which it may be broken */
     size_t used_to_blank = 0; /* up to and including that */
-    for (; *text; text++) {
-        const bool begins_letter = ((unsigned char)*text & 0xC0) != 0x80; /* in UTF-8 */
+    for (const char *const stop = text + len; text < stop;) {
+        const size_t bytes = sim_text_step(text, (size_t)(stop - text));
+        const size_t cells = sim_text_cells(text, bytes);
         if (*text == '\n') {
             used = 0;
             blank = NULL;
-        } else if (begins_letter) {
+        } else if (cells) {
             if (used >= columns && blank) {
                 *blank = '\n';
                 blank = NULL;
@@ -35,13 +36,15 @@ const char *statements_wrapped(sim_arena *a, const char *text, size_t columns)
                 *end++ = '\n';
                 used = 0;
             }
-            used++;
+            used += cells;
             if (*text == ' ' && used > SIGN_COLUMNS) {
                 blank = end;
                 used_to_blank = used;
             }
         }
-        *end++ = *text;
+        memcpy(end, text, bytes);
+        end += bytes;
+        text += bytes;
     }
     return out;
 }
@@ -93,7 +96,7 @@ void builder_put_pieces(builder *b, const pieces *p, bool named, size_t columns)
         size_t len = strlen(text);
         while (len && text[len - 1] == ' ')
             len--;
-        const size_t width = sim_text_columns(text, len);
+        const size_t width = sim_text_cells(text, len);
         if (i > 0) {
             used += strlen(", ");
             const joint between =

@@ -357,7 +357,7 @@ void builder_add_band(builder *b, const moment *m)
     size_t used = 0; /* of the line */
     assert(m->text);
     for (const paragraph *p = m->text; p; p = p->next) {
-        const size_t columns = sim_text_columns(p->text, strlen(p->text));
+        const size_t columns = sim_text_cells(p->text, strlen(p->text));
         const bool shares_line =
             is_list && used && used + SEPARATOR_COLUMNS + columns <= b->limits.band_columns;
         const bool continues_fold = builder_is_unwrapped(b) && m->kind == MOMENT_FOLD &&

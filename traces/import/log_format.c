@@ -1,9 +1,9 @@
 /* log_format.c - reads a format file (see log_format.h). */
 #include "traces/import/log_format.h"
 
-#include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "traces/import/keyword_filter.h"
+#include "traces/import/utf16.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -74,8 +74,8 @@ mistake(parser *p, const char *at, const char *hint, const char *format, ...)
                     column + 1);
     SIM_TEXT_FORMAT_REST(p->errors, format);
     if (column < SHOWN_BYTES_MAX)
-        sim_text_format(p->errors, "\n  %.*s\n  %*s^", SHOWN_BYTES_MAX, p->line, (int)column,
-                        "");
+        sim_text_format(p->errors, "\n  %.*s\n  %*s^", SHOWN_BYTES_MAX, p->line,
+                        (int)sim_text_cells(p->line, (size_t)(at - p->line)), "");
     sim_text_format(p->errors, "\n  hint: %s\n", hint);
 }
 
@@ -375,7 +375,7 @@ static log_format *read_format(const char *path, bool built_in, log_span bytes,
     p.format->about = "";
     p.format->built_in = built_in;
     sim_text_add(&text, bytes.at, bytes.len);
-    if (!sim_text_decode(&text, &error)) {
+    if (!utf16_decode(&text, &error)) {
         p.line_number = (uint32_t)error.line;
         mistake(&p, p.line, error.hint, "%s", error.text);
         sim_text_clear(&text);

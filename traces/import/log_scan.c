@@ -3,9 +3,9 @@
  *
  * Each take_ function returns false if reading must stop: the import is refused, or the rest of
  * an optional file is left out. */
-#include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
+#include "traces/import/utf16.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,23 +24,18 @@ typedef struct scanner {
     bool abandoned;       /* the rest of the file is left out */
 } scanner;
 
-/* Nearly every chunk fails this test, which spares its lines a closer look. The signature of
- * each compressed format has a byte from 0xFD to 0x08, or is followed by one. The inner loop
- * has a fixed length so that the compiler vectorizes it. */
-static bool has_binary_bytes(const char *at, size_t len)
+/* Nearly every chunk fails this test, which spares its lines sim_text_is_binary(). The inner
+ * loop has a fixed length so that the compiler vectorizes it. */
+static bool has_control_bytes(const char *at, size_t len)
 {
-    /* Adding SHIFT turns 0xFD into 0, so that one comparison tests the whole range. */
-    enum { BLOCK_BYTES = 1024, SHIFT = 3 };
+    enum { BLOCK_BYTES = 1024 };
     uint8_t least = UINT8_MAX;
-    for (; len >= BLOCK_BYTES; at += BLOCK_BYTES, len -= BLOCK_BYTES) {
-        for (size_t i = 0; i < BLOCK_BYTES; i++) {
-            const uint8_t shifted = (uint8_t)(at[i] + SHIFT);
-            least = shifted < least ? shifted : least;
-        }
-    }
-    bool found = least < '\t' + SHIFT;
+    for (; len >= BLOCK_BYTES; at += BLOCK_BYTES, len -= BLOCK_BYTES)
+        for (size_t i = 0; i < BLOCK_BYTES; i++)
+            least = (uint8_t)at[i] < least ? (uint8_t)at[i] : least;
+    bool found = least < '\t';
     for (size_t i = 0; i < len; i++)
-        found |= (uint8_t)(at[i] + SHIFT) < '\t' + SHIFT;
+        found |= (uint8_t)at[i] < '\t';
     return found;
 }
 
@@ -51,7 +46,7 @@ static bool abandon(scanner *s, uint64_t line, const sim_decode_error *cause)
 {
     sim_text place = sim_text_of(s->file->name);
     if (line)
-        sim_text_format(&place, ":%" PRIu64 ": another file begins here, and", line);
+        sim_text_format(&place, ":%" PRIu64 ": from here on,", line);
     else
         sim_text_char(&place, ':');
     if (s->optional)
@@ -64,55 +59,27 @@ static bool abandon(scanner *s, uint64_t line, const sim_decode_error *cause)
     return false;
 }
 
-/* Describes what a line has besides text, or returns NULL. Zeros alone are what a crash leaves
- * in a log, and broken UTF-8 alone is text in an older encoding. */
-static const char *binary_content(log_span line)
-{
-    enum { UTF16_CHARACTERS_MIN = 8 };
-    if (memmem(line.at, line.len, "\0ustar", 6))
-        return "the header of a tar archive";
-    bool control = false, broken = false;
-    size_t utf16_in_a_row = 0;
-    for (size_t i = 0; i < line.len;) {
-        const size_t utf8_bytes = sim_text_point(line.at + i, line.len - i); /* 0: invalid */
-        broken |= !utf8_bytes && line.at[i];
-        control |= line.at[i] > 0 && line.at[i] < '\t';
-        /* In UTF-16, every second byte of ASCII text is zero. */
-        if (line.at[i] && i + 1 < line.len && !line.at[i + 1]) {
-            utf16_in_a_row++;
-            i += 2;
-        } else {
-            utf16_in_a_row = 0;
-            i += utf8_bytes ? utf8_bytes : 1;
-        }
-        if (utf16_in_a_row == UTF16_CHARACTERS_MIN)
-            return "text in UTF-16";
-    }
-    return control && broken ? "binary data" : NULL;
-}
-
-/* False: the line begins a compressed file. Other binary data gets a warning, and is not
- * searched any further, because it can contain any signature by chance. */
+/* False: the line begins like no text, so another file has been joined here. Binary data later
+ * in a line may be a value that the server has printed, and gets a warning. */
 static bool check_for_binary(scanner *s, log_span line)
 {
     sim_decode_error cause;
-    if (sim_text_has_compressed(line.at, line.len, &cause))
+    if (sim_text_is_foreign(line.at, line.len, &cause))
         return abandon(s, s->file->lines, &cause);
-    const char *content = binary_content(line);
-    s->binary_reported = content != NULL;
-    if (content)
-        log_warn(s->import,
-                 "%s:%" PRIu64 " has %s. Lines may be missing or wrong from there on. If files "
-                 "were packed or joined, import them separately, as text.",
-                 s->file->name, s->file->lines, content);
+    if (s->binary_reported || !sim_text_is_binary(line.at, line.len))
+        return true;
+    s->binary_reported = true;
+    log_warn(s->import,
+             "%s:%" PRIu64 " has binary data. Lines may be missing or wrong from there on. If "
+             "files were packed or joined, import them separately, as text.",
+             s->file->name, s->file->lines);
     return true;
 }
 
 static bool take_line(scanner *s, log_span line)
 {
     s->file->lines++;
-    if (s->may_be_binary && !s->binary_reported && line.len <= LOG_LINE_BYTES_MAX &&
-        !check_for_binary(s, line))
+    if (s->may_be_binary && line.len <= LOG_LINE_BYTES_MAX && !check_for_binary(s, line))
         return false;
     if (line.len <= LOG_LINE_BYTES_MAX)
         return log_match_line(s->import, line);
@@ -129,7 +96,7 @@ static bool take_text(scanner *s, const char *at, size_t len)
 {
     if (!s->line_end)
         s->line_end = !memchr(at, '\n', len) && memchr(at, '\r', len) ? '\r' : '\n';
-    const bool has_binary = has_binary_bytes(at, len);
+    const bool has_binary = has_control_bytes(at, len);
     s->may_be_binary |= has_binary;
     for (const char *const stop = at + len; at < stop;) {
         const char *end = memchr(at, s->line_end, (size_t)(stop - at));
@@ -155,28 +122,18 @@ static bool take_text(scanner *s, const char *at, size_t len)
                       s->file->name, s->file->lines + 1);
 }
 
-/* Decodes the chunk. An odd byte stays in it for the next call, and so does a last character
- * that belongs with the following one. *len becomes the number of bytes that stay. */
-static bool take_utf16(scanner *s, char *chunk, size_t *len, bool big_endian)
+/* Takes converted text. A last CR stays in it unless the part ends, because an LF may follow.
+ */
+static bool take_converted(scanner *s, sim_text *text, bool is_last)
 {
-    size_t whole = *len - *len % 2;
-    if (whole) {
-        const unsigned first = (uint8_t)chunk[whole - 2], second = (uint8_t)chunk[whole - 1];
-        const unsigned last = big_endian ? first << 8 | second : second << 8 | first;
-        const bool is_high_surrogate = (last & 0xFC00) == 0xD800;
-        if (last == '\r' || is_high_surrogate)
-            whole -= 2;
-    }
+    const bool holds_cr = !is_last && text->len && text->at[text->len - 1] == '\r';
+    if (holds_cr)
+        text->at[--text->len] = '\0';
     sim_decode_error error;
-    sim_text text = sim_text_of(big_endian ? "\xFE\xFF" : "\xFF\xFE");
-    sim_text_add(&text, chunk, whole);
-    *len -= whole;
-    memmove(chunk, chunk + whole, *len);
-    const bool taken = sim_text_decode(&text, &error)
-                           ? take_text(s, text.at, text.len)
-                           : log_refuse(s->import, error.hint, "%s:%" PRIu64 ": %s",
-                                        s->file->name, s->file->lines + error.line, error.text);
-    sim_text_free(&text);
+    if (!sim_text_decode(text, &error))
+        return abandon(s, s->file->lines ? s->file->lines + 1 : 0, &error);
+    const bool taken = take_text(s, text->at, text->len);
+    sim_text_set(text, holds_cr ? "\r" : "");
     return taken;
 }
 
@@ -189,16 +146,24 @@ static bool take_utf8_part(scanner *s, log_source source, char *chunk, size_t le
     return true;
 }
 
+/* Half a character at the end is no error, because a log may be cut anywhere. */
 static bool take_utf16_part(scanner *s, log_source source, char *chunk, size_t len)
 {
-    /* By the byte order mark FE FF, or by the zero that begins an ASCII character. */
-    const bool big_endian = *chunk == '\xFE' || !*chunk;
-    for (size_t more = len; more; len += more) {
-        if (!take_utf16(s, chunk, &len, big_endian))
-            return false;
-        more = source.read(source.self, chunk + len, CHUNK_BYTES - len);
+    const char *encoding = utf16_encoding(chunk, len);
+    sim_text text = {0};
+    bool taken = true;
+    for (bool is_last = false; taken && !is_last;) {
+        sim_decode_error error;
+        is_last = len < CHUNK_BYTES;
+        if (utf16_convert(encoding, chunk, &len, /*is_last=*/false, &text, &error))
+            taken = take_converted(s, &text, is_last);
+        else
+            taken = log_refuse(s->import, error.hint, "%s:%" PRIu64 ": %s", s->file->name,
+                               s->file->lines + error.line, error.text);
+        len += source.read(source.self, chunk + len, CHUNK_BYTES - len);
     }
-    return true;
+    sim_text_free(&text);
+    return taken;
 }
 
 /* Reads one of the joined files of a source (see log_source), in its own encoding. */
@@ -218,11 +183,8 @@ static bool take_part(scanner *s, log_source source, char *chunk)
             len = source.read(source.self, chunk, CHUNK_BYTES);
         return true;
     }
-    /* UTF-16 is the one foreign content that can be read. Only the error's text tells which it
-     * is. */
-    const bool is_foreign = sim_text_is_foreign(chunk, len, &error);
-    const bool is_utf16 = is_foreign && strstr(error.text, "UTF-16");
-    if (is_foreign && !is_utf16)
+    const bool is_utf16 = utf16_encoding(chunk, len) != NULL;
+    if (!is_utf16 && sim_text_is_foreign(chunk, len, &error))
         return abandon(s, first_line, &error);
     const bool taken = is_utf16 ? take_utf16_part(s, source, chunk, len)
                                 : take_utf8_part(s, source, chunk, len);

@@ -70,9 +70,7 @@ static size_t boundary_near(const sim_text *text, size_t at)
     const char *newline = memchr(text->at + at, '\n', LINE_BYTES);
     if (newline)
         return (size_t)(newline - text->at) + 1;
-    while (((unsigned char)text->at[at] & 0xC0U) == 0x80)
-        at++;
-    return at;
+    return sim_text_boundary(text->at, text->len, at);
 }
 
 static void shorten(piece *p)

@@ -14,7 +14,7 @@ typedef void trace_visitor(void *self, const trace *t, const trace_record *recor
 
 /* With a visitor, events go to it and the trace keeps none of them. */
 trace_reader *trace_reader_new(trace_visitor *visit, void *self, trace_error *error);
-/* Takes whole lines; UTF-16 must come in one piece. False: refused, see the error. */
+/* Takes whole lines of UTF-8. False: refused, see the error. */
 bool trace_reader_feed(trace_reader *p, const char *bytes, size_t len);
 /* Frees the reader and returns a TRACE_TYPED trace, or NULL if it was refused. */
 trace *trace_reader_finish(trace_reader *p);

@@ -43,7 +43,7 @@ static void put_row(row r, int widths[COLUMNS], sim_text *out)
     for (int column = 0; column < COLUMNS; column++) {
         sim_text cell = {0};
         put_cell(r, column, &cell);
-        const int blanks = widths[column] - (int)sim_text_columns(cell.at, cell.len);
+        const int blanks = widths[column] - (int)sim_text_cells(cell.at, cell.len);
         if (out)
             sim_text_format(out, "%*s%s%*s%s", column > RESULT ? blanks : 0, "", cell.at,
                             column > RESULT ? 0 : blanks, "", column == SEED ? "" : "  ");

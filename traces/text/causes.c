@@ -193,7 +193,7 @@ static void put_state(const step_printer *p, const trace_event *first, sim_text 
 static void put_wrapped(const sim_text *words, const char *separator, size_t *column,
                         sim_text *out)
 {
-    const size_t width = sim_text_columns(words->at, words->len);
+    const size_t width = sim_text_cells(words->at, words->len);
     sim_text_put(out, *column ? separator : "");
     if (!*column || *column + width + 2 > STEP_COLUMNS) {
         sim_text_format(out, "\n%*s", EFFECTS_INDENT - 1, "");

@@ -34,8 +34,8 @@ static size_t put_escaped(const char *text, size_t bytes, size_t most, sim_text 
 static void quote_from(const char *text, size_t bytes, size_t from, sim_text *out)
 {
     size_t start = from >= SHOWN_BYTES && from <= bytes ? from - CONTEXT_BYTES : 0;
-    while (start && start < from && (text[start] & 0xC0) == 0x80)
-        start++;
+    if (start)
+        start = sim_text_boundary(text, from, start);
     sim_text_put(out, start ? "\"…" : "\"");
     const size_t end = start + put_escaped(text + start, bytes - start, SHOWN_BYTES, out);
     sim_text_put(out, end < bytes ? "…\"" : "\"");

@@ -43,7 +43,7 @@ void trace_notation_legend(sim_text *out)
     for (size_t i = 0; i < sizeof legend / sizeof *legend; i++) {
         const size_t start = out->len;
         sim_text_format(out, "  %s", legend[i].example);
-        const size_t used = sim_text_columns(out->at + start, out->len - start);
+        const size_t used = sim_text_cells(out->at + start, out->len - start);
         sim_text_format(out, "%*s%s\n", (int)(EXAMPLE_COLUMNS + 2 - used), "",
                         legend[i].meaning);
     }

@@ -41,7 +41,7 @@ enum { SEQ_COLUMNS = 7, TIME_COLUMNS = 12 };
 /* Blanks until it is as wide as it should be; at least two. */
 static void pad(sim_text *out, size_t from, size_t width)
 {
-    size_t have = sim_text_columns(out->at + from, out->len - from);
+    size_t have = sim_text_cells(out->at + from, out->len - from);
     do
         sim_text_char(out, ' ');
     while (++have < width);
@@ -51,7 +51,7 @@ static size_t name_columns(const trace *t)
 {
     size_t most = 0;
     for (uint32_t i = 0; i < t->header.nodes_n; i++) {
-        size_t n = sim_text_columns(t->header.nodes[i], strlen(t->header.nodes[i]));
+        size_t n = sim_text_cells(t->header.nodes[i], strlen(t->header.nodes[i]));
         most = n > most ? n : most;
     }
     return most;
@@ -249,7 +249,7 @@ static const char *cell_colour(const trace_node *n, int column)
 static void put_column(const char *strong, const char *shade, const char *text, size_t width,
                        size_t *blanks, sim_text *out)
 {
-    const size_t used = sim_text_columns(text, strlen(text));
+    const size_t used = sim_text_cells(text, strlen(text));
     for (; used && *blanks; --*blanks)
         sim_text_char(out, ' ');
     sim_text_format(out, "%s%s%s%s", strong, shade, text, *strong || *shade ? plain : "");
@@ -273,7 +273,7 @@ void trace_model_table(const trace_model *m, bool colour, sim_text *out)
                              sim_build_names[trace_model_options(m, (sim_id)(i + 1))->build]);
             if (columns[c].form == LIFECYCLE)
                 put_stopped_thread(m, (sim_id)(i + 1), &cells[i][c]);
-            const size_t used = sim_text_columns(cells[i][c].at, cells[i][c].len);
+            const size_t used = sim_text_cells(cells[i][c].at, cells[i][c].len);
             width[c] = used > width[c] ? used : width[c];
         }
         if (columns[c].bit == SIM_STATE_CONFIG && all_are_members(nodes, n))

@@ -60,7 +60,7 @@ static int check_feature(const char *path, const char *name)
         return CMD_SYSTEM;
     }
     feature_registry *registry = feature_registry_new();
-    bool good = feature_registry_add(registry, name, text.at, text.len);
+    bool good = load_add_feature(registry, name, &text);
     uint32_t n = 0;
     const feature_problem *problems = feature_problems(registry, &n);
     for (uint32_t i = 0; i < n; i++) {
@@ -109,7 +109,7 @@ static int check_file(checks *c, const char *path, bool named)
     bool known = true;
     if (load_is_scenario(path))
         code = check_scenario(path, c->registry);
-    else if (files_ends_in(path, ".jsonl") || (named && may_be_trace(path)))
+    else if (load_has_trace_ending(path) || (named && may_be_trace(path)))
         code = check_trace(path, c->quiet);
     else if (name)
         code = check_feature(path, name);

@@ -22,7 +22,7 @@ static void add_option(const char *title, const cmd_option *o, sim_text *out)
         sim_text_format(out, "\n%s:\n", title);
     sim_text form = sim_text_of(o->letter ? "  " : "      ");
     cmd_option_form(o, &form);
-    size_t wide = sim_text_columns(form.at, form.len);
+    size_t wide = sim_text_cells(form.at, form.len);
     sim_text_put(out, form.at);
     if (wide + 1 >= COLUMN) {
         sim_text_char(out, '\n');

@@ -277,7 +277,7 @@ static void print_causes(const conformance *c, const conformance_engine *e)
 
 static int width_of(const char *text, int at_least)
 {
-    const int width = (int)sim_text_columns(text, strlen(text));
+    const int width = (int)sim_text_cells(text, strlen(text));
     return width > at_least ? width : at_least;
 }
 

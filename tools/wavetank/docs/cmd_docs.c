@@ -551,9 +551,6 @@ static int action(const cmd_args *args)
     }
     if (d.features)
         load_print_feature_problems(d.features);
-    if (!markdown_is_available && !d.check)
-        cmd_message("docs: this program was built without cmark (Debian: libcmark-dev), so the "
-                    "Markdown of features stays plain text");
     cmd_catch_interrupt();
     hash_program(&d);
     take_engines(&d, args);

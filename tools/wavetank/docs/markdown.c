@@ -1,36 +1,16 @@
 /* markdown.c - converts a user's Markdown to the reStructuredText of the generated pages.
  *
  * cmark parses it, and this file walks the tree: `_a_` becomes `*a*`, a heading a rubric, and a
- * table a list-table.  In a build without cmark, the Markdown is shown as plain text. */
+ * table a list-table. */
 #include "tools/wavetank/docs/markdown.h"
 #include "tools/wavetank/docs/rst.h"
 
-#ifndef WAVETANK_CMARK
-
-const bool markdown_is_available = false;
-
-void markdown_to_rst(sim_text *out, const char *markdown, const markdown_links *links)
-{
-    (void)links;
-    rst_text(out, markdown);
-    sim_text_char(out, '\n');
-}
-
-const char *markdown_plain(const char *line, sim_text *out)
-{
-    sim_text_set(out, line);
-    return out->at;
-}
-
-#else
 #include <cmark.h>
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
 enum { DEPTH_MAX = 12 }; /* deeper lists and quotations become plain text */
-
-const bool markdown_is_available = true;
 
 static bool is_break(cmark_node *node)
 {
@@ -522,5 +502,3 @@ const char *markdown_plain(const char *line, sim_text *out)
     cmark_node_free(root);
     return out->at;
 }
-
-#endif

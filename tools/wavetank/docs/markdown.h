@@ -3,12 +3,10 @@
  *     markdown_to_rst(&page, "TCP retransmits **late**.\n\n- the client waits\n", NULL);
  *
  * cmark parses it.  Only the elements of its tree become markup, so HTML and directives of
- * reStructuredText stay text.  In a program that was built without cmark, everything does. */
+ * reStructuredText stay text. */
 #ifndef TOOLS_DOCS_MARKDOWN_H
 #define TOOLS_DOCS_MARKDOWN_H
 #include "sim/base/text.h"
-
-extern const bool markdown_is_available;
 
 typedef struct markdown_links {
     const char *from; /* the place of the page (rst.h) */

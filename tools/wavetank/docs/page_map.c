@@ -1,8 +1,8 @@
 /* page_map.c - reads and applies wavetank.map (see page_map.h). */
 #include "tools/wavetank/docs/page_map.h"
 
-#include "sim/base/input.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "traces/import/utf16.h"
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
@@ -71,7 +71,7 @@ static bool read_text(const char *path, sim_text *text)
     sim_decode_error undecoded;
     if (!files_read(path, MAP_BYTES_MAX, text, &error))
         cmd_mistake(form, "docs: %s", error.text);
-    else if (!sim_text_decode(text, &undecoded))
+    else if (!utf16_decode(text, &undecoded))
         cmd_mistake(undecoded.hint, "docs: %s: line %" PRIu64 ": %s", path, undecoded.line,
                     undecoded.text);
     else if (strlen(text->at) < text->len)

@@ -29,9 +29,12 @@ static bool is_same_file(const char *a, const char *b)
 /* In a folder, Wavetank's own results quote log lines, and databases are not text. */
 static bool looks_like_log(const char *path)
 {
-    static const char *const endings[] = {".trace.jsonl", ".svg",    ".html", ".png",
-                                          ".csv",         ".format", ".db",   "/db",
-                                          ".wal",         ".snap",   ".tmp"};
+    static const char *const endings[] = {".trace.jsonl", ".trace.jsonl.gz",
+                                          ".svg",         ".html",
+                                          ".png",         ".csv",
+                                          ".format",      ".db",
+                                          "/db",          ".wal",
+                                          ".snap",        ".tmp"};
     for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
         if (files_ends_in(path, endings[i]))
             return false;

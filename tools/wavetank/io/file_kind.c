@@ -1,6 +1,7 @@
 /* file_kind.c - the table of file kinds (see file_kind.h). */
 #include "tools/wavetank/io/file_kind.h"
 #include "sim/base/hash.h"
+#include "sim/base/input.h"
 #include "sim/base/text.h"
 
 #include <assert.h>
@@ -251,7 +252,8 @@ static const struct {
                                RST "Features and scenarios\n=",
                                RST_TITLED "The tables have three columns for each node"}},
     [FILE_GOLDEN_SUMMARY] = {"golden summary",
-                             .patterns = {FILE_SUMMARY_LINE, "\xEF\xBB\xBF" FILE_SUMMARY_LINE}},
+                             .patterns = {FILE_SUMMARY_LINE,
+                                          SIM_BYTE_ORDER_MARK FILE_SUMMARY_LINE}},
     [FILE_DOCS_KEYS] = {"list of pages", .recognize = is_docs_keys},
     /* It begins with an answer if another process emptied it between a call and its answer. */
     [FILE_ENGINE_LOG] = {"engine log", .patterns = {"> {\"call\":\"", "< {"}},

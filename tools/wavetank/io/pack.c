@@ -1,6 +1,7 @@
 /* pack.c - see pack.h. */
 #include "tools/wavetank/io/pack.h"
 #include <assert.h>
+#include <limits.h>
 #define ZLIB_CONST
 #include <zlib.h>
 
@@ -21,24 +22,44 @@ void pack_deflate(const char *bytes, size_t len, bool as_gzip, sim_text *out)
     deflateEnd(&z);
 }
 
-bool pack_gunzip(sim_text *text, size_t bytes_max)
+bool pack_is_gzip(const char *bytes, size_t len)
 {
+    return len >= 2 && memcmp(bytes, "\x1F\x8B", 2) == 0;
+}
+
+pack_outcome pack_gunzip(sim_text *text, size_t bytes_max)
+{
+    assert(text->len <= UINT_MAX);
     z_stream z = {.next_in = (const Bytef *)text->at, .avail_in = (uInt)text->len};
     sim_text out = sim_text_of("");
     int status = inflateInit2(&z, GZIP_BITS);
-    for (Bytef piece[PIECE]; status == Z_OK && out.len <= bytes_max;) {
+    while (status == Z_OK) {
+        Bytef piece[PIECE];
         z.next_out = piece;
         z.avail_out = PIECE;
         status = inflate(&z, Z_NO_FLUSH);
+        if (out.len + (PIECE - z.avail_out) > bytes_max) {
+            status = Z_MEM_ERROR;
+            break;
+        }
         sim_text_add(&out, (const char *)piece, PIECE - z.avail_out);
-        if (status == Z_STREAM_END && z.avail_in) /* `cat a.gz b.gz` */
+        if (status != Z_STREAM_END)
+            continue;
+        for (; z.avail_in && !*z.next_in; z.avail_in--) /* padding to a block size */
+            z.next_in++;
+        if (z.avail_in) /* `cat a.gz b.gz` */
             status = inflateReset(&z);
     }
     inflateEnd(&z);
-    sim_text_free(status == Z_STREAM_END ? text : &out);
-    if (status == Z_STREAM_END)
+    if (status == Z_STREAM_END) {
+        sim_text_free(text);
         *text = out;
-    return status == Z_STREAM_END;
+        return PACK_UNPACKED;
+    }
+    sim_text_free(&out);
+    if (status == Z_MEM_ERROR)
+        return PACK_TOO_LARGE;
+    return status == Z_BUF_ERROR ? PACK_TRUNCATED : PACK_DAMAGED;
 }
 
 void pack_letters(const char *bytes, size_t len, bool address, sim_text *out)

@@ -1,4 +1,4 @@
-/* pack.h - bytes as text that can stand in a web page or in an address. */
+/* pack.h - compression, and bytes as text that can stand in a web page or in an address. */
 #ifndef TOOLS_IO_PACK_H
 #define TOOLS_IO_PACK_H
 #include "traces/trace.h"
@@ -11,8 +11,17 @@ void pack_letters(const char *bytes, size_t len, bool address, sim_text *out);
 
 /* Appends the bytes as a gzip file, or else as raw deflate data. */
 void pack_deflate(const char *bytes, size_t len, bool as_gzip, sim_text *out);
-/* Replaces a whole gzip file by its contents.  False: it is none, and stays as it is. */
-bool pack_gunzip(sim_text *text, size_t bytes_max);
+
+typedef enum pack_outcome {
+    PACK_UNPACKED,
+    PACK_TRUNCATED,
+    PACK_DAMAGED,
+    PACK_TOO_LARGE
+} pack_outcome;
+
+bool pack_is_gzip(const char *bytes, size_t len);
+/* Replaces a whole gzip file by its contents.  After a failure it stays as it is. */
+pack_outcome pack_gunzip(sim_text *text, size_t bytes_max);
 
 /* Packed by gzip, then in that base. */
 bool pack_as_text(const char *bytes, size_t len, pack_base base, trace_sink sink);

@@ -78,11 +78,7 @@ static bool is_cut(const char *s, size_t len)
     for (size_t i = 0; i < sizeof colours / sizeof *colours; i++)
         if (len < strlen(colours[i]) && memcmp(s, colours[i], len) == 0)
             return true;
-    const unsigned char first = (unsigned char)*s;
-    size_t n = 1;
-    while (n < len && ((unsigned char)s[n] & 0xC0) == 0x80)
-        n++;
-    return n == len && first >= 0xC2 && len < (first < 0xE0 ? 2U : first < 0xF0 ? 3U : 4U);
+    return sim_text_is_partial(s, len);
 }
 
 /* How much of the text can leave; what is cut at its end waits for the rest. */

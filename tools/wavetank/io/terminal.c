@@ -371,33 +371,3 @@ int terminal_key(void)
             return c;
     }
 }
-
-static void remove_last(sim_text *text)
-{
-    while (text->len > 0 && (text->at[text->len - 1] & 0xC0) == 0x80)
-        text->len--;
-    text->len -= text->len > 0;
-    text->at[text->len] = '\0';
-}
-
-bool terminal_ask(const char *prompt, sim_text *answer)
-{
-    sim_text_set(answer, "");
-    for (;;) {
-        int rows, columns;
-        terminal_size(&rows, &columns);
-        sim_text line =
-            sim_text_formatted("\033[%d;1H%s%s\033[K\033[?25h", rows, prompt, answer->at);
-        put(line.at, line.len);
-        sim_text_free(&line);
-        int key = terminal_key();
-        if (key == '\r' || key == '\n' || key == KEY_ESCAPE || key == KEY_CLOSED) {
-            put("\033[?25l", 6);
-            return key == '\r' || key == '\n';
-        }
-        if (key == 127 || key == 8)
-            remove_last(answer);
-        else if (key >= ' ' && key < 256)
-            sim_text_char(answer, (char)key);
-    }
-}

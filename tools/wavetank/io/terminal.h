@@ -43,8 +43,6 @@ void terminal_clear_line(void);
 int terminal_key(void);
 /* Where the last KEY_CLICK was.  Both count from 0. */
 void terminal_click(int *row, int *column);
-/* A line typed at the bottom after the prompt; false: escape was pressed. */
-bool terminal_ask(const char *prompt, sim_text *answer);
 
 /* Lends the bottom row to a line editor, and takes it back. */
 void terminal_begin_line(void);

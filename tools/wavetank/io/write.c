@@ -76,9 +76,7 @@ void files_scratch_path(const char *path, sim_text *out)
     if (len >
         KEPT_BYTES_MAX) { /* its end stays, because the other program may need the ending */
         sim_text_hex16(out, sim_hash_bytes(0, name, len));
-        name += len - KEPT_BYTES_MAX;
-        while ((*name & 0xC0) == 0x80)
-            name++;
+        name += sim_text_boundary(name, len, len - KEPT_BYTES_MAX);
     }
     sim_text_put(out, name);
 }

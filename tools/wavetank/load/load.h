@@ -14,6 +14,7 @@
 #define TOOLS_LOAD_H
 #include "features/feature.h"
 #include "scenarios/run/run.h"
+#include "sim/base/input.h"
 #include "tools/wavetank/io/files.h"
 #include "traces/io/reading.h"
 
@@ -56,6 +57,9 @@ feature_registry *load_registry(const char *folder, sim_text *found, files_error
 feature_registry *load_registry_on_demand(const char *folder, sim_text *found,
                                           files_error *error);
 
+/* feature_registry_add() for a file that may be UTF-16, or have its title in YAML. */
+bool load_add_feature(feature_registry *registry, const char *path, sim_text *bytes);
+
 /* Sets `out` to the nearest folder of features above a file, whose path is absolute. */
 bool load_features_above(const char *file, sim_text *out);
 
@@ -90,6 +94,12 @@ void load_print_trace_warning(const char *path,
 /* Adds the traces of a command line; a folder stands for all below it.  Returns the exit code.
  */
 int load_find_traces(const char *const *paths, size_t n, files_list *out);
+/* The same for one folder.  A gzipped trace is left out if it also lies there unpacked. */
+bool load_traces_below(const char *folder, files_list *out, files_error *error);
+/* ".jsonl" or ".jsonl.gz". */
+bool load_has_trace_ending(const char *path);
+/* Turns a trace's file, which may be gzipped or UTF-16, into its text.  It prints nothing. */
+bool load_decode_trace(sim_text *bytes, sim_decode_error *why);
 /* Like load_trace() in two steps, for those who need the bytes of the file, too. */
 bool load_trace_bytes(const char *path, sim_text *out, int *code);
 trace *load_parse_trace(const char *path, const sim_text *bytes, int *code);

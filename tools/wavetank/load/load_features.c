@@ -2,7 +2,9 @@
 #include "sim/base/memory.h"
 #include "sim/os/os.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/load/front_matter.h"
 #include "tools/wavetank/load/load.h"
+#include "traces/import/utf16.h"
 #include <dirent.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -125,6 +127,16 @@ static bool find_folder(const char *folder, sim_text *out, files_error *error)
     return false;
 }
 
+bool load_add_feature(feature_registry *registry, const char *path, sim_text *bytes)
+{
+    sim_decode_error error;
+    if (!utf16_decode(bytes, &error))
+        return feature_registry_add_problem(
+            registry, (feature_problem){path, (uint32_t)error.line, error.text, error.hint});
+    feature_registry_set_title_reader(registry, front_matter_title);
+    return feature_registry_add(registry, path, bytes->at, bytes->len);
+}
+
 static bool add_all(feature_registry *registry, const char *folder, files_error *error)
 {
     files_list found = {0};
@@ -139,7 +151,7 @@ static bool add_all(feature_registry *registry, const char *folder, files_error 
             continue;
         files_error unreadable;
         if (files_read(found.at[i], FEATURE_BYTES_MAX, &text, &unreadable))
-            feature_registry_add(registry, below, text.at, text.len);
+            load_add_feature(registry, below, &text);
         else
             feature_registry_add_unreadable(registry, below, unreadable.text);
         sim_text_free(&text);
@@ -191,7 +203,7 @@ static void add_named(feature_registry *registry, const char *name)
     sim_text_put(&below, ".md");
     files_join(&path, feature_registry_unread(registry), below.at);
     if (files_read(path.at, FEATURE_BYTES_MAX, &text, &error) &&
-        feature_registry_add(registry, below.at, text.at, text.len))
+        load_add_feature(registry, below.at, &text))
         feature_registry_seal(registry);
     else if (!add_unread(registry, &error))
         cmd_message("%s", error.text);

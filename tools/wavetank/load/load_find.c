@@ -83,7 +83,7 @@ static int add_combinations(load_list *out, const char *path, const char *given,
 
 bool load_refuses_trace(const char *path)
 {
-    if (!files_ends_in(path, ".jsonl") || !files_exists(path) || files_is_folder(path))
+    if (!load_has_trace_ending(path) || !files_exists(path) || files_is_folder(path))
         return false;
     cmd_mistake("wavetank replay, render and docs --from take traces",
                 "%s is a trace, not a scenario", path);

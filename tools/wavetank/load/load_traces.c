@@ -1,16 +1,52 @@
 /* load_traces.c - reads traces from files and from standard input (see load.h). */
-#include "sim/base/input.h"
+#include "sim/base/compare.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/cli/ticker.h"
 #include "tools/wavetank/io/pack.h"
 #include "tools/wavetank/load/load.h"
+#include "traces/import/utf16.h"
 #include "traces/judge.h"
 
+#include <assert.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 enum { PIECE_BYTES = 1 << 16 };
+
+static const char too_large_hint[] =
+    "jq, grep and tail read a trace of any length; for the rest run less of it";
+
+bool load_has_trace_ending(const char *path)
+{
+    return files_ends_in(path, ".jsonl") || files_ends_in(path, ".jsonl.gz");
+}
+
+/* After `gzip -k`, both files are one run, and would get the same outputs. */
+static bool has_unpacked_twin(const char *path)
+{
+    sim_text twin = {0};
+    sim_text_add(&twin, path, strlen(path) - strlen(".gz"));
+    const bool exists = files_exists(twin.at);
+    sim_text_free(&twin);
+    return exists;
+}
+
+bool load_traces_below(const char *folder, files_list *out, files_error *error)
+{
+    files_list packed = {0};
+    const size_t before = out->n;
+    const bool good = files_walk(folder, ".trace.jsonl", out, error) &&
+                      files_walk(folder, ".trace.jsonl.gz", &packed, error);
+    for (size_t i = 0; i < packed.n; i++)
+        if (!has_unpacked_twin(packed.at[i]))
+            files_list_add(out, packed.at[i]);
+    if (packed.n && out->n > before)
+        qsort(out->at + before, out->n - before, sizeof *out->at, sim_order_of_strings);
+    files_list_free(&packed);
+    return good;
+}
 
 int load_find_traces(const char *const *paths, size_t n, files_list *out)
 {
@@ -19,7 +55,7 @@ int load_find_traces(const char *const *paths, size_t n, files_list *out)
     for (size_t i = 0; i < n; i++) {
         if (!files_is_folder(paths[i]))
             files_list_add(out, paths[i]);
-        else if (!files_walk(paths[i], ".trace.jsonl", out, &error))
+        else if (!load_traces_below(paths[i], out, &error))
             code = cmd_system_failed(error.text);
     }
     return code;
@@ -52,6 +88,25 @@ void load_print_trace_warning(const char *path, const trace_error *warning)
 
 /* ---- whole files ------------------------------------------------------------------------ */
 
+bool load_decode_trace(sim_text *bytes, sim_decode_error *why)
+{
+    static const sim_decode_error failures[] = {
+        [PACK_TRUNCATED] = {0, "this gzip file is truncated",
+                            "copy it again; `gzip -dc FILE` prints the part that is there"},
+        [PACK_DAMAGED] = {0, "this gzip file is damaged", "copy or compress it again"},
+        [PACK_TOO_LARGE] = {0, "this gzip file is too large: more than 1024 MiB when unpacked",
+                            too_large_hint},
+    };
+    static_assert(LOAD_TRACE_BYTES_MAX == 1024 << 20, "the message above names it");
+    const pack_outcome outcome = pack_is_gzip(bytes->at, bytes->len)
+                                     ? pack_gunzip(bytes, LOAD_TRACE_BYTES_MAX)
+                                     : PACK_UNPACKED;
+    if (outcome == PACK_UNPACKED)
+        return utf16_decode(bytes, why);
+    *why = failures[outcome];
+    return false;
+}
+
 bool load_is_scenario(const char *path)
 {
     if (strcmp(path, "-") != 0)
@@ -60,7 +115,7 @@ bool load_is_scenario(const char *path)
     files_error error;
     sim_decode_error why;
     bool is_scenario =
-        load_file(path, LOAD_TRACE_BYTES_MAX, &text, &error) && sim_text_decode(&text, &why);
+        load_file(path, LOAD_TRACE_BYTES_MAX, &text, &error) && load_decode_trace(&text, &why);
     if (is_scenario) {
         text.at[sim_spaces_normalize(text.at,
                                      text.len < PIECE_BYTES ? text.len : PIECE_BYTES)] = 0;
@@ -75,14 +130,11 @@ bool load_trace_bytes(const char *path, sim_text *out, int *code)
     files_error error;
     sim_decode_error why;
     if (!load_file(path, LOAD_TRACE_BYTES_MAX, out, &error)) {
-        *code = error.too_large ? cmd_mistake("jq, grep and tail read a trace of any length; "
-                                              "for the rest run less of it",
-                                              "%s", error.text)
+        *code = error.too_large ? cmd_mistake(too_large_hint, "%s", error.text)
                                 : cmd_system_failed(error.text);
         return false;
     }
-    (void)pack_gunzip(out, LOAD_TRACE_BYTES_MAX);
-    if (sim_text_decode(out, &why))
+    if (load_decode_trace(out, &why))
         return true;
     trace_error refusal = {.line = why.line};
     snprintf(refusal.text, sizeof refusal.text, "%s", why.text);
@@ -110,11 +162,13 @@ static FILE *open_plain(const char *path, off_t *size)
         status.st_size > LOAD_TRACE_BYTES_MAX)
         return NULL;
     FILE *file = fopen(path, "rb");
+    if (!file)
+        return NULL;
     char start[256];
-    sim_decode_error why;
+    const size_t len = fread(start, 1, sizeof start, file);
     *size = status.st_size;
-    if (file && (sim_text_is_foreign(start, fread(start, 1, sizeof start, file), &why) ||
-                 fseek(file, 0, SEEK_SET) != 0)) {
+    if (pack_is_gzip(start, len) || sim_text_is_foreign(start, len, &(sim_decode_error){0}) ||
+        utf16_encoding(start, len) || fseek(file, 0, SEEK_SET) != 0) {
         fclose(file);
         return NULL;
     }

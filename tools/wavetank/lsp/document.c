@@ -1,7 +1,7 @@
 /* document.c - see document.h. */
 #include "tools/wavetank/lsp/document.h"
+#include "sim/base/input.h"
 #include "sim/base/memory.h"
-#include "tools/wavetank/io/byte_order_mark.h"
 #include "tools/wavetank/load/load.h"
 
 #include <ctype.h>
@@ -91,7 +91,7 @@ static json_int_t walk(const lsp_document *d, uint32_t line, uint32_t column,
     const bool beyond = line > d->lines_n;
     *out = (lsp_place){beyond ? (uint32_t)d->lines_n : line ? line : 1, 1, 0};
     out->offset = d->line_starts[out->line - 1];
-    const size_t mark_len = out->line == 1 ? byte_order_mark_len(d->text.at) : 0;
+    const size_t mark_len = out->line == 1 ? sim_byte_order_mark_len(d->text.at) : 0;
     json_int_t units = mark_len && units_max;
     if (units)
         out->offset += mark_len;

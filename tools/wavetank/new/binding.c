@@ -1,9 +1,9 @@
 /* binding.c - see binding.h. */
 #include "tools/wavetank/new/binding.h"
 #include "sim/base/hash.h"
+#include "sim/base/input.h"
 #include "sim/os/os.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/io/byte_order_mark.h"
 #include "tools/wavetank/load/load.h"
 #include <stdlib.h>
 #include <string.h>
@@ -115,7 +115,7 @@ const binding_layout *binding_layout_of(const char *folder)
 static sim_text normalized(const sim_text *text)
 {
     sim_text out = sim_text_of("");
-    for (size_t i = text->len ? byte_order_mark_len(text->at) : 0; i < text->len; i++)
+    for (size_t i = text->len ? sim_byte_order_mark_len(text->at) : 0; i < text->len; i++)
         if (text->at[i] != '\r' || (i + 1 < text->len && text->at[i + 1] != '\n'))
             sim_text_char(&out, text->at[i]);
     return out;

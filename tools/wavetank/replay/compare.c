@@ -21,9 +21,10 @@ typedef struct comparison {
 
 static void add_snippet(const char *text, size_t from, sim_text *out)
 {
+    const size_t end = sim_text_boundary(text, strlen(text), from + SNIPPET_BYTES);
     size_t at = from;
     sim_text_put(out, from ? "\"…" : "\"");
-    for (; text[at] && (at - from < SNIPPET_BYTES || (text[at] & 0xC0) == 0x80); at++)
+    for (; at < end; at++)
         sim_text_add(out, text[at] == '\n' ? "\\n" : text + at, text[at] == '\n' ? 2 : 1);
     sim_text_put(out, text[at] ? "…\"" : "\"");
 }
@@ -37,8 +38,7 @@ static void compare_texts(comparison *c, const char *name, const char *a, const 
     if (a[at] == b[at])
         return;
     at = at > SNIPPET_BYTES / 2 ? at - SNIPPET_BYTES / 3 : 0;
-    while (at && (a[at] & 0xC0) == 0x80)
-        at--;
+    at = sim_text_fitting(a, strlen(a), at);
     sim_text_format(&c->rows, "    %-12s ", name);
     add_snippet(a, at, &c->rows);
     sim_text_put(&c->rows, ", ");

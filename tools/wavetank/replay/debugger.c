@@ -372,7 +372,7 @@ static int walk_lines(debugger *s)
             s->mistakes++;
             break;
         }
-        do_line(s, line + (strncmp(line, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0));
+        do_line(s, line + sim_byte_order_mark_len(line));
     }
     free(line);
     sim_text_free(&out);
@@ -395,7 +395,7 @@ static void ask_command(debugger *s, line_editor *editor)
 {
     sim_text line = {0};
     terminal_interrupt_cancels(true);
-    if (line_editor_read(editor, &line)) {
+    if (line_editor_read(editor, ":", &line)) {
         if (!line.len) /* as in gdb */
             sim_text_put(&line, trace_or_empty(s->repeated));
         run_command(s, line.at);
@@ -441,7 +441,12 @@ static void do_mouse(debugger *s, const screen *shown, int code)
     debugger_show_displays(s);
 }
 
-static void do_key(debugger *s, const screen *shown, line_editor *editor, int code)
+/* What a key asks for, such as a text to search, stays out of the history of commands. */
+typedef struct prompts {
+    line_editor commands, answers;
+} prompts;
+
+static void do_key(debugger *s, const screen *shown, prompts *editors, int code)
 {
     const struct key *k = key_of(code);
     if (code == KEY_RESIZED || (s->paging && scroll(s, code)))
@@ -452,7 +457,7 @@ static void do_key(debugger *s, const screen *shown, line_editor *editor, int co
     }
     clear_answer(s);
     if (code == ':') {
-        ask_command(s, editor);
+        ask_command(s, &editors->commands);
         return;
     }
     if (s->paging && code != KEY_CLOSED && !(k && k->ask)) /* it only closes the page */
@@ -462,7 +467,7 @@ static void do_key(debugger *s, const screen *shown, line_editor *editor, int co
         return;
     }
     sim_text answer = sim_text_of("");
-    if (!k->ask || terminal_ask(k->ask, &answer))
+    if (!k->ask || line_editor_read(&editors->answers, k->ask, &answer))
         press(s, k, answer.at);
     sim_text_free(&answer);
 }
@@ -484,7 +489,7 @@ static int walk_screen(debugger *s, uint64_t seq)
 {
     screen *shown = s->screen = open_screen(s, seq);
     sim_text out = {0};
-    line_editor editor = {.words = debugger_complete, .self = s};
+    prompts editors = {.commands = {.words = debugger_complete, .self = s}};
     int code = CMD_OK;
     while (!s->done) {
         int rows, columns;
@@ -495,9 +500,10 @@ static int walk_screen(debugger *s, uint64_t seq)
         int key = terminal_key();
         if (key == KEY_CLOSED)
             code = CMD_INTERRUPTED;
-        do_key(s, shown, &editor, key);
+        do_key(s, shown, &editors, key);
     }
-    line_editor_free(&editor);
+    line_editor_free(&editors.commands);
+    line_editor_free(&editors.answers);
     sim_text_free(&out);
     return code;
 }

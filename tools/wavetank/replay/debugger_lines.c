@@ -2,7 +2,7 @@
 #include "tools/wavetank/replay/debugger_lines.h"
 #include "scenarios/lang/outline.h"
 #include "scenarios/run/annotated_text.h"
-#include "tools/wavetank/io/byte_order_mark.h"
+#include "sim/base/input.h"
 #include "tools/wavetank/load/load.h"
 #include "traces/model/server_logs/origin.h"
 
@@ -117,7 +117,7 @@ static void put_line(const char *line, const line_effect *effect, int columns, s
     const char *gap = columns >= COLUMNS_MIN ? strstr(line, text.at) : NULL;
     sim_text_free(&text);
     const size_t room = (size_t)columns - MARGIN_COLUMNS;
-    if (!gap || sim_text_columns(line, strlen(line)) <= room) {
+    if (!gap || sim_text_cells(line, strlen(line)) <= room) {
         sim_text_put(out, line);
         return;
     }
@@ -125,8 +125,8 @@ static void put_line(const char *line, const line_effect *effect, int columns, s
     while (gap > line && gap[-1] == ' ')
         gap--;
     sim_text_add(out, line, (size_t)(gap - line));
-    if (sim_text_columns(line, (size_t)(gap - line)) + strlen("  # ") +
-            sim_text_columns(comment, strlen(comment)) <=
+    if (sim_text_cells(line, (size_t)(gap - line)) + strlen("  # ") +
+            sim_text_cells(comment, strlen(comment)) <=
         room) {
         sim_text_format(out, "  # %s", comment);
         return;
@@ -144,7 +144,7 @@ bool debugger_list_lines(debugger *d, uint64_t line)
     annotate(d);
     const uint32_t current = d->trace->events[d->seq - 1].line;
     const uint64_t middle = line ? line : current;
-    const char *at = d->annotated.at + byte_order_mark_len(d->annotated.at);
+    const char *at = d->annotated.at + sim_byte_order_mark_len(d->annotated.at);
     uint64_t number = 1;
     sim_text lines = {0}, text = {0}, printable = {0};
     for (; *at && number <= middle + LINES_AROUND; number++) {

@@ -217,9 +217,7 @@ static const char *next_place(const char *at, const char *end, size_t *len)
     }
     if (at == end)
         return NULL;
-    *len = 1;
-    while (at + *len < end && (at[*len] & 0xC0) == 0x80)
-        (*len)++;
+    *len = sim_text_step(at, (size_t)(end - at));
     return at;
 }
 

@@ -2,20 +2,6 @@
 #include "tools/wavetank/replay/line_editor.h"
 #include "tools/wavetank/io/terminal.h"
 
-#ifndef WAVETANK_LIBEDIT
-
-bool line_editor_read(line_editor *editor, sim_text *line)
-{
-    (void)editor;
-    return terminal_ask(":", line);
-}
-
-void line_editor_free(line_editor *editor)
-{
-    (void)editor;
-}
-
-#else
 #include <histedit.h>
 #include <locale.h>
 #include <stdlib.h>
@@ -41,9 +27,9 @@ const char *__lsan_default_options(void)
 
 static char *prompt(EditLine *libedit)
 {
-    (void)libedit;
-    static char colon[] = ":";
-    return colon;
+    line_editor *editor = NULL;
+    el_get(libedit, EL_CLIENTDATA, &editor);
+    return editor->prompt.at;
 }
 
 /* Keys come from terminal_key(), which also handles signals and tells Escape from an arrow. */
@@ -83,6 +69,8 @@ static unsigned char complete(EditLine *libedit, int key)
     (void)key;
     line_editor *editor = NULL;
     el_get(libedit, EL_CLIENTDATA, &editor);
+    if (!editor->words)
+        return CC_REFRESH_BEEP;
     const LineInfo *line = el_line(libedit);
     const char *typed = line->cursor;
     while (typed > line->buffer && typed[-1] != ' ')
@@ -157,23 +145,22 @@ static bool edit_line(line_editor *editor, sim_text *line)
     return true;
 }
 
-bool line_editor_read(line_editor *editor, sim_text *line)
+bool line_editor_read(line_editor *editor, const char *question, sim_text *line)
 {
     if (!setlocale(LC_CTYPE, "C.UTF-8"))
         setlocale(LC_CTYPE, "");
-    sim_text_clear(line);
-    const bool entered = editor->libedit || start_libedit(editor) ? edit_line(editor, line)
-                                                                  : terminal_ask(":", line);
+    sim_text_set(line, "");
+    sim_text_set(&editor->prompt, question);
+    const bool entered = (editor->libedit || start_libedit(editor)) && edit_line(editor, line);
     setlocale(LC_CTYPE, "C");
     return entered;
 }
 
 void line_editor_free(line_editor *editor)
 {
+    sim_text_free(&editor->prompt);
     if (!editor->libedit)
         return;
     el_end(editor->libedit);
     history_end(editor->history);
 }
-
-#endif

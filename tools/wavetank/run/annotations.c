@@ -1,7 +1,7 @@
 /* annotations.c - see annotations.h. */
 #include "tools/wavetank/run/annotations.h"
 #include "scenarios/run/annotated_text.h"
-#include "tools/wavetank/io/byte_order_mark.h"
+#include "sim/base/input.h"
 
 #include <errno.h>
 #include <string.h>
@@ -21,7 +21,7 @@ static bool print_scenario(const sim_text *text)
 {
     if (!isatty(STDOUT_FILENO))
         return fflush(stdout) == 0 && cmd_write(STDOUT_FILENO, text->at, text->len);
-    for (size_t i = byte_order_mark_len(text->at); i < text->len; i++)
+    for (size_t i = sim_byte_order_mark_len(text->at); i < text->len; i++)
         if (text->at[i] != '\r')
             (void)putchar(text->at[i]);
     if (text->at[text->len - 1] != '\n')

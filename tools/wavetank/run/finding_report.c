@@ -455,9 +455,7 @@ static void add_reproduction(report *r, const load_name *name)
 static void warn_of_length(const report *r, const char *path, sim_text *out)
 {
     enum { ISSUE_CHARACTERS_MAX = 65536 };
-    size_t characters = 0;
-    for (size_t i = 0; i < r->out.len; i++)
-        characters += (r->out.at[i] & 0xC0) != 0x80;
+    const size_t characters = sim_text_columns(r->out.at, r->out.len);
     if (characters <= ISSUE_CHARACTERS_MAX)
         return;
     sim_text_format(

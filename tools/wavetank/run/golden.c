@@ -1,9 +1,10 @@
 /* golden.c - traces and summaries that are kept to be compared with. */
-#include "sim/base/input.h"
+#include "tools/wavetank/io/pack.h"
 #include "tools/wavetank/io/unified_diff.h"
 #include "tools/wavetank/replay/compare.h"
 #include "tools/wavetank/run/jobs.h"
 #include "traces/export/summary_text.h"
+#include "traces/import/utf16.h"
 #include <string.h>
 
 enum { GOLDEN_BYTES_MAX = 1 << 30 };
@@ -51,8 +52,8 @@ static void put_trimmed(const char *text, sim_text *out)
 static bool summaries_agree(sim_text *golden, const sim_text *now, bool colour, sim_text *out)
 {
     sim_decode_error error;
-    if (!sim_text_decode(golden, &error)) {
-        sim_text_format(out, "  it is no summary: %s\n", error.text);
+    if (!utf16_decode(golden, &error)) {
+        sim_text_format(out, "  it is no summary: %s; %s\n", error.text, error.hint);
         return false;
     }
     sim_text was = {0}, is = {0};
@@ -67,6 +68,31 @@ static bool summaries_agree(sim_text *golden, const sim_text *now, bool colour, 
     return !differ;
 }
 
+/* NAME.trace.jsonl, or NAME.trace.jsonl.gz if only that exists. */
+static void find_trace(sim_text *path)
+{
+    sim_text_put(path, ".trace.jsonl");
+    sim_text packed = sim_text_formatted("%s.gz", path->at);
+    if (!files_exists(path->at) && files_exists(packed.at))
+        sim_text_set(path, packed.at);
+    sim_text_free(&packed);
+}
+
+/* A gzipped trace stays gzipped.  files_write() cannot look into it, so `old`, its text, must
+ * show that it is a trace. */
+static bool renew_packed(const char *path, const sim_text *old, const sim_text *bytes,
+                         files_error *error)
+{
+    const file_head head = {old->at, old->len, .is_whole = true};
+    const bool is_trace = !old->len || file_kind_matches(FILE_TRACE, head);
+    sim_text packed = {0};
+    pack_deflate(bytes->at, bytes->len, /*as_gzip=*/true, &packed);
+    const bool good = is_trace ? files_overwrite(path, packed.at, packed.len, error)
+                               : files_write(path, FILE_TRACE, packed.at, packed.len, error);
+    sim_text_free(&packed);
+    return good;
+}
+
 static bool check_file(const run_settings *s, const load_name *name, const sim_text *bytes,
                        run_result *result, files_error *error)
 {
@@ -75,15 +101,25 @@ static bool check_file(const run_settings *s, const load_name *name, const sim_t
     const char *noun = is_summary ? "summary" : "trace";
     sim_text path = {0}, golden = {0}, difference = {0};
     files_join(&path, s->golden, name->short_name.at);
-    sim_text_put(&path, is_summary ? ".summary.txt" : ".trace.jsonl");
+    if (is_summary)
+        sim_text_put(&path, ".summary.txt");
+    else
+        find_trace(&path);
     const bool exists = files_exists(path.at);
     bool good = !exists || files_read(path.at, GOLDEN_BYTES_MAX, &golden, error);
+    const bool is_packed = !is_summary && pack_is_gzip(golden.at, golden.len);
+    sim_decode_error why;
+    const bool is_readable = !good || !exists || is_summary || load_decode_trace(&golden, &why);
     bool same = good && exists && golden.len == bytes->len &&
                 memcmp(golden.at, bytes->at, bytes->len) == 0;
-    if (good && exists && !same) /* --bless also renews a trace that only lacks newer fields */
+    if (!is_readable)
+        sim_text_format(&difference, "  it is no whole trace: %s; %s\n", why.text, why.hint);
+    else if (good && exists && !same) /* --bless also renews one that only lacks newer fields */
         same = is_summary ? summaries_agree(&golden, bytes, s->colour, &difference)
                           : agree(&golden, bytes, s->colour, &difference) && !s->bless;
-    if (good && !same && s->bless)
+    if (good && !same && s->bless && is_packed)
+        good = renew_packed(path.at, &golden, bytes, error);
+    else if (good && !same && s->bless)
         good = files_write(path.at, is_summary ? FILE_GOLDEN_SUMMARY : FILE_TRACE, bytes->at,
                            bytes->len, error);
     if (good && !same) {

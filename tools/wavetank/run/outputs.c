@@ -296,6 +296,8 @@ void outputs_name(const trace *t, const char *path, sim_text *name)
     }
     sim_text_put(name, name->len ? "" : "trace");
     cut_end(name, ".scenario");
+    if (!*t->header.scenario)
+        cut_end(name, ".gz");
     cut_end(name, ".jsonl");
     cut_end(name, ".trace");
 }

@@ -1,7 +1,7 @@
 /* script_pane.c - the lines of the scenario around the current one.
  *
  * If room is short, the current line stays first, and then those that the reason cites. */
-#include "tools/wavetank/io/byte_order_mark.h"
+#include "sim/base/input.h"
 #include "tools/wavetank/replay/screen/panes.h"
 
 typedef struct script {
@@ -14,7 +14,7 @@ typedef struct script {
 static script split(view *v)
 {
     const char *text = v->d->trace->header.source[0].text;
-    text += byte_order_mark_len(text);
+    text += sim_byte_order_mark_len(text);
     script s = {.n = 1};
     for (const char *at = text; (at = strchr(at, '\n')); at++)
         s.n++;
