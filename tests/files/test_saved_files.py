@@ -69,7 +69,7 @@ def test_a_scenario_is_found_in_upper_case_and_on_standard_input(t):
 def test_another_encoding_is_one_error(t):
     cases = [SCENARIO.encode(encoding) for encoding in ("utf-16", "utf-16-be", "utf-32")]
     for data in [*cases, gzip.compress(SCENARIO.encode())]:
-        r = run(t, data).expect(2, err=["x.scenario:1:1", "not UTF-8 text", "unpack it, or convert"])
+        r = run(t, data).expect(2, err=["x.scenario:1:1", "not UTF-8 text", "or convert it"])
         check(r.err.count("error:") == 1, r.story())
 
 

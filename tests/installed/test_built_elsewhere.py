@@ -54,6 +54,21 @@ def test_without_its_checkout_the_program_says_what_it_lacks(t, note):
 
 
 @pytest.mark.slow
+def test_a_subproject_provides_its_libraries_with_jansson_alone(t):
+    wanted = "subproject('wavetank')\ndependency('wavetank')\ndependency('wavetank-sim')\n"
+    t.write("parent/meson.build", "project('parent', 'c')\n" + wanted)
+    os.mkdir(t.path("parent/subprojects"))
+    os.symlink(ROOT, t.path("parent/subprojects/wavetank"))
+    folder = subprocess.check_output(["pkg-config", "--variable=pcfiledir", "jansson"], text=True)
+    t.write("only/jansson.pc", Path(folder.strip(), "jansson.pc").read_text("utf-8"))
+    environment = os.environ | {"PKG_CONFIG_LIBDIR": t.path("only"), "CMAKE": "false"}
+    said = subprocess.check_output(
+        ["meson", "setup", "build", "parent"], cwd=t.folder, env=environment, text=True
+    )
+    assert "the program wavetank is not provided" in said
+
+
+@pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize("source", [ROOT, "parent"], ids=["alone", "as a subproject"])
 def test_meson_prepares_a_build_folder_anywhere(t, source):

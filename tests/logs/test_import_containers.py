@@ -42,7 +42,7 @@ def tarred(data):
 
 
 NOT_TEXT = ["this is not UTF-8 text", "unpack it, or convert it to UTF-8"]
-# Python cannot write zstd and lz4. These are frames with one stored block, whose lines are readable.
+# Python cannot write zstd and lz4. These frames have one stored block, with readable lines.
 FOREIGN = {
     "bzip2": bz2.compress(OLD),
     "xz": lzma.compress(OLD),

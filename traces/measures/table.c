@@ -41,13 +41,23 @@ static void put_label_text(const table *t, const char *label, sim_text *out)
     }
 }
 
+static int width_of(const char *text)
+{
+    return (int)sim_text_cells(text, strlen(text));
+}
+
+static int blanks_after(const char *text, int columns)
+{
+    return width_of(text) < columns ? columns - width_of(text) : 0;
+}
+
 static void put_label(const table *t, int indent, const char *label)
 {
     const int room = t->label_columns - indent;
     sim_text text = {0};
     put_label_text(t, label, &text);
-    sim_text_format(t->out, "%*s%-*s", indent, "", room, text.at);
-    if ((int)text.len > room)
+    sim_text_format(t->out, "%*s%s%*s", indent, "", text.at, blanks_after(text.at, room), "");
+    if (width_of(text.at) > room)
         sim_text_format(t->out, "\n%*s", t->label_columns, "");
     sim_text_free(&text);
 }
@@ -57,14 +67,14 @@ static void choose_widths(table *t)
     for (measure_key key = {0}; measure_key_next(t->m, &key);) {
         sim_text name = {0};
         measure_key_put(key, &name);
-        if ((int)name.len > t->name_columns)
-            t->name_columns = (int)name.len;
+        if (width_of(name.at) > t->name_columns)
+            t->name_columns = width_of(name.at);
         sim_text_free(&name);
     }
     t->label_columns = t->m->series_n > 1 ? NAME_COLUMNS : t->name_columns;
     const measure_series *end = t->m->series + t->m->series_n;
     for (const measure_series *s = t->m->series; s < end; s++) {
-        t->shortens_labels |= strlen(s->label) + INDENT > LABEL_COLUMNS_MAX;
+        t->shortens_labels |= width_of(s->label) + INDENT > LABEL_COLUMNS_MAX;
         if (s->runs > t->runs)
             t->runs = s->runs;
     }
@@ -74,8 +84,9 @@ static void choose_widths(table *t)
     for (const measure_series *s = t->m->series; s < end; s++) {
         sim_text text = {0};
         put_label_text(t, s->label, &text);
-        if ((int)text.len + INDENT > t->label_columns && text.len + INDENT <= LABEL_COLUMNS_MAX)
-            t->label_columns = (int)text.len + INDENT;
+        const int columns = width_of(text.at) + INDENT;
+        if (columns > t->label_columns && columns <= LABEL_COLUMNS_MAX)
+            t->label_columns = columns;
         sim_text_free(&text);
     }
 }
@@ -142,8 +153,8 @@ static void put_measure(table *t, measure_key key, sim_text *commands)
         measure_sample_free(&sample);
     }
     if (t->runs > 1 && worst && worst->command)
-        sim_text_format(commands, "  %-*s  %s --seed %" PRIu64 "\n", t->name_columns, name.at,
-                        worst->command, worst_seed);
+        sim_text_format(commands, "  %s%*s  %s --seed %" PRIu64 "\n", name.at,
+                        blanks_after(name.at, t->name_columns), "", worst->command, worst_seed);
     sim_text_free(&name);
 }
 

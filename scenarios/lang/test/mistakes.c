@@ -177,6 +177,11 @@ START_TEST(binary_junk_is_told_once_and_briefly)
     }
     sim_text told = {0};
     told_of(text, sizeof text, &told, &errors);
+    ck_assert_uint_eq(errors, 1);
+    ck_assert_ptr_nonnull(strstr(told.at, "this is not UTF-8 text"));
+    sim_text_clear(&told);
+    memset(text, '#', 40); /* it begins like text */
+    told_of(text, sizeof text, &told, &errors);
     ck_assert_uint_ge(errors, 1);
     ck_assert_uint_le(errors, 40);
     ck_assert_ptr_nonnull(strstr(told.at, "too many bytes that are not text"));

@@ -43,7 +43,7 @@ static const struct mistake of_blocks[] = {
           "def\n"),
      "2:6+3 this long text has no end | end it with \"\"\"\n"},
     {"bytes",
-     TEXT("cluster 3\n"
+     TEXT("cluster 3 # a file that begins like text\n"
           "note \"\377\"\n"
           "note \"\000\"\n"
           "note \"\001\"\n"

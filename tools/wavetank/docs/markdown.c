@@ -132,7 +132,9 @@ static void put_styled(const paragraph *p, const char *words, sim_text *out)
 
 static char last_of(const sim_text *text)
 {
-    return text->len ? text->at[text->len - 1] : '\n';
+    if (!text->len)
+        return '\n';
+    return text->at[text->len - 1];
 }
 
 static bool ends_in_word(const sim_text *text)
