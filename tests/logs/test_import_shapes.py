@@ -67,7 +67,7 @@ def test_encodings_and_line_ends_keep_the_line_numbers(t):
 def test_utf16_may_split_a_character_or_a_line_end_between_two_chunks(t):
     units_in_a_chunk = 64 << 10
     for split in ("\U0001f6d1\r\n", "\r\n"):
-        filler = (NOISE.strip() + "\r\n") * 1000
+        filler = "nothing\r\n" * 7000
         start = filler.ljust(units_in_a_chunk - 2, "x")  # the mark is one unit
         text = start + split + text_of(LINES).replace("\n", "\r\n")
         expected = imported(t, t.write("all.log", text.encode()))

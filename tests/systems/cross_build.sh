@@ -47,6 +47,7 @@ build_libraries() { # TRIPLET PREFIX
         -DCMARK_SHARED=OFF -DCMARK_TESTS=OFF
     quietly make -C build install
     cd "$sources"/ncurses-*/ || exit # for libedit
+    sed -i 's/defined(__APPLE__)/0/' ncurses/tinfo/lib_baudrate.c # zig has no sys/ttydev.h
     quietly ./configure --host="$1" --prefix="$2" --with-build-cc=gcc --enable-overwrite \
         --without-{ada,cxx,debug,manpages,progs,tests} --with-terminfo-dirs=/lib/terminfo
     quietly make -C include install
@@ -56,6 +57,7 @@ build_libraries() { # TRIPLET PREFIX
     CPPFLAGS="-I$2/include -D__STDC_ISO_10646__=201103L" LDFLAGS="-L$2/lib" \
         quietly ./configure "${options[@]}" --disable-examples
     quietly make install
+    sed -i 's/-ledit/& -lncurses/' "$2/lib/pkgconfig/libedit.pc" # it is static
 }
 
 # define_tool NAME COMMAND… : writes $WORK/NAME, which runs the command.
@@ -73,8 +75,6 @@ configure_cross() {
 c = '$WORK/cc'
 ar = '$WORK/ar'
 pkgconfig = 'pkg-config'
-[built-in options]
-prefer_static = true
 [properties]
 pkg_config_libdir = '$CACHE/libraries-$1/lib/pkgconfig'
 [host_machine]
