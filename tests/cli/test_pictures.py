@@ -45,7 +45,7 @@ def test_some_pictures_are_as_they_were(t):
                    f"o/json/{name}.trace.jsonl").expect(0)
     for path in pictures(t.path("o/svg")):
         with open(path, encoding="utf-8") as f:
-            text = re.sub("<style>.*?</style>|<!-- Once you edit.*\n", "", f.read())
+            text = re.sub("<style>.*?</style>", "", f.read())
         golden("pictures/" + os.path.basename(path), text)
 
 

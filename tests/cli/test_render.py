@@ -61,7 +61,7 @@ def test_texts_are_written_and_their_paths_printed(t):
     check(r.out == "o/plantuml/deep/story_1.puml\no/plantuml/deep/story_2.puml\n", r.story())
     r = t.wavetank("render", "--mermaid", "--out", "p", TRACE, env=no_java).expect(0)
     check(r.out == "p/mermaid/deep/story_1.mmd\np/mermaid/deep/story_2.mmd\n", r.story())
-    check(os.listdir(t.path("p")) == ["mermaid"], "more than was asked for")
+    check(sorted(os.listdir(t.path("p"))) == [".wavetank-written", "mermaid"], "more than was asked for")
     t.wavetank("render", "--quiet", TRACE).expect(0, not_out="story")
     t.wavetank("render").expect(2, err="name a trace")
 
@@ -147,12 +147,13 @@ def test_half_a_picture_is_a_failure_whatever_plantuml_returns(t):
 def test_diagrams_of_sections_that_are_gone_are_removed(t):
     env = prepare(t)
     t.wavetank("render", "--plantuml-svg", "--out", "o", TRACE, env=env).expect(0)
-    for name in ("story_9.puml", "story_9.svg", "story_long_9.svg"):
-        t.write("o/plantuml/deep/" + name, t.read("o/plantuml/deep/story_1" + name[name.index("."):]))
-    t.wavetank("render", "--plantuml-svg", "--out", "o", TRACE, env=env).expect(0)
+    t.write("o/plantuml/deep/story_9.svg", t.read("o/plantuml/deep/story_1.svg"))
+    lines = t.read(TRACE).splitlines(keepends=True)
+    second = [i for i, line in enumerate(lines) if '"kind":"section"' in line][1]
+    t.write("short.trace.jsonl", "".join(lines[:second]))
+    t.wavetank("render", "--plantuml-svg", "--out", "o", "short.trace.jsonl", env=env)
     left = sorted(os.listdir(t.path("o/plantuml/deep")))
-    check(left == ["story_1.puml", "story_1.svg", "story_2.puml", "story_2.svg",
-                   "story_long_9.svg"], left)
+    check(left == ["story_1.puml", "story_1.svg", "story_9.svg"], left)
 
 
 def test_a_bad_trace_does_not_keep_the_others_from_being_drawn(t):

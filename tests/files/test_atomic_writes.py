@@ -14,6 +14,7 @@ from harness import PROGRAM, check, needs_bugs, seed_that_finds
 SHORT = 'cluster 3\nsection "s"\nelect n1\n'
 ENDLESS = "cluster 3\nadvance 20000min\n"
 TRACE = "out/json/x.trace.jsonl"
+RECORD = "out/.wavetank-written"
 SERVER = '{"format":"wavetank-trace/1","node":"a","nodes":["a"]}\n'
 
 
@@ -22,7 +23,7 @@ def contents(t):
 
 
 def hidden(t):
-    return list(Path(t.folder).rglob(".*"))
+    return list(Path(t.folder).rglob(".wavetank-[0-9]*"))
 
 
 def start(t, *arguments):
@@ -58,6 +59,31 @@ def test_commands_can_share_their_folders(t):
     seeds = seed_that_finds(t, "vote_twice")
     together(t, 1, f"fuzz --bug vote_twice --seeds {seeds} --jobs 1 --shard 1/1")
     check(len(list(Path(t.path("found")).glob("*.scenario"))) == 1, "a second copy")
+
+
+@pytest.mark.slow
+def test_two_runs_into_one_folder_leave_the_files_of_one(t):
+    """The first run is stopped after its trace, while it repeats itself to make the table."""
+    t.write("x.scenario", "cluster 3\nadvance 3min\n")
+    with start(t, "run", "--csv", "x.scenario") as first:
+        worker = int(await_temporary(t, first, 1).name.split("-")[1])
+        while not t.exists(TRACE):
+            time.sleep(0.001)
+        os.kill(worker, signal.SIGSTOP)
+        t.write("x.scenario", SHORT)
+        with start(t, "run", "--csv", "x.scenario") as second:
+            while second.poll() is None and f" {os.stat(t.path(RECORD)).st_ino} " not in waits():
+                time.sleep(0.01)
+            os.kill(worker, signal.SIGCONT)
+    assert (first.returncode, second.returncode) == (0, 0)
+    t.wavetank("render", "--csv", TRACE, "--out", "again").expect(0)
+    assert t.read("again/csv/x.csv") == t.read("out/csv/x.csv")
+
+
+def waits():
+    """The locks for which a process waits, with a blank before each inode."""
+    lines = Path("/proc/locks").read_text("ascii").splitlines()
+    return " ".join(line.replace(":", " ") for line in lines if "->" in line)
 
 
 def test_a_second_writer_does_not_disturb_the_first(t):
@@ -104,7 +130,7 @@ def test_a_signal_leaves_the_cut_trace_in_its_place(t):
             process.send_signal(number)
         check(not hidden(t), f"{number}: {hidden(t)}")
         t.wavetank("check", TRACE).expect(2, err="cut short")
-        Path(t.path(TRACE)).unlink()
+    t.wavetank("run", t.write("x.scenario", SHORT)).expect(0, not_err="moved aside")
 
 
 def test_a_killed_worker_leaves_the_cut_trace_and_no_outdated_table(t):
@@ -115,6 +141,7 @@ def test_a_killed_worker_leaves_the_cut_trace_and_no_outdated_table(t):
         os.kill(int(worker), signal.SIGKILL)
     check(process.returncode == 4 and not hidden(t), f"{process.returncode} {hidden(t)}")
     check("20000min" in t.read(TRACE) and not t.exists("out/csv/x.csv"), "the earlier run's files")
+    t.wavetank("run", t.write("x.scenario", SHORT)).expect(0, not_err="moved aside")
 
 
 def test_sigkill_leaves_the_old_trace(t):
@@ -125,6 +152,7 @@ def test_sigkill_leaves_the_old_trace(t):
         await_temporary(t, process, 50_000)
         process.kill()
     check(t.read(TRACE) == before, "it is lost")
+    t.wavetank("run", t.write("x.scenario", SHORT)).expect(0, not_err="moved aside")
 
 
 @pytest.mark.slow

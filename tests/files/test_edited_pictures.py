@@ -1,7 +1,5 @@
 """A picture that the user has edited is neither replaced nor removed."""
 
-import re
-
 import pytest
 
 ONE = 'cluster 3\nsection "One"\n  elect n1\n'
@@ -36,14 +34,6 @@ def test_an_edited_picture_stays(t, option, path, edit):
     assert t.read(path) == edited
 
 
-def test_a_picture_without_a_checksum_is_one_of_an_earlier_release(t):
-    run(t, ONE, "--svg").expect(0)
-    drawn = t.read("out/svg/x_1.svg")
-    t.write("out/svg/x_1.svg", re.sub(r"<!-- Once you edit.*\n", "", drawn))
-    run(t, ONE, "--svg").expect(0)
-    assert t.read("out/svg/x_1.svg") == drawn
-
-
 def test_a_copy_in_another_manual_is_renewed_until_it_is_edited(t):
     t.write("site/wavetank.map", "x .\n")
     command = ["docs", t.write("x.scenario", ONE), "--into", "site"]
@@ -52,10 +42,3 @@ def test_a_copy_in_another_manual_is_renewed_until_it_is_edited(t):
     assert t.read("site/x_1.svg") == t.read("out/svg/x_1.svg")
     t.write("site/x_1.svg", EDITS["a word"](t.read("site/x_1.svg")))
     t.wavetank(*command).expect(2, err="which was edited")
-
-
-@pytest.mark.parametrize(("option", "ending"), [("--mermaid", "mmd"), ("--plantuml", "puml")])
-def test_a_summary_in_text_has_no_checksum_and_is_never_removed(t, option, ending):
-    run(t, ONE, "--summary", option).expect(0)
-    run(t, ONE + "  crash n2\n").expect(0)
-    assert t.exists(f"out/summary/x.{ending}")

@@ -102,12 +102,25 @@ def test_every_edit_counts(t):
         check(t.read(path) == edit(text) != text, f"{name} is lost")
 
 
-def test_an_unedited_finding_is_replaced_by_another(t):
-    for wanted in ("n2 leader", "n1 follower"):
+def test_an_unedited_finding_stays_beside_that_of_another_failure(t):
+    for wanted in ("n2 leader", "n1 follower", "n1 follower", "n2 leader"):
         t.write("failing.scenario", FAILING.replace("n2 leader", wanted))
-        t.wavetank("shrink", "failing.scenario").expect(1, not_err="beside")
-        [path] = scenarios(t)
-        check(f"expect {wanted}" in t.read(path), t.read(path))
+        t.wavetank("shrink", "failing.scenario").expect(1)
+    first, second = "found/failing-shrunk.scenario", "found/failing-shrunk.2.scenario"
+    assert scenarios(t) == {first, second}
+    assert "expect n2 leader" in t.read(first) and "expect n1 follower" in t.read(second)
+
+
+@pytest.mark.slow
+def test_the_finding_of_another_bug_with_the_same_cause_replaces_no_regression_test(t):
+    needs_bugs(t)
+    t.wavetank("fuzz", "--bug", "pre_vote_clears_vote", "--seeds", "427..427").expect(1)
+    [first] = scenarios(t)
+    regression_test = t.read(first)
+    for _ in range(2):
+        t.wavetank("fuzz", "--bug", "sole_voter_keeps_term", "--seeds", "4..4").expect(1)
+        assert scenarios(t) == {first, first.replace(".scenario", ".2.scenario")}
+    assert t.read(first) == regression_test
 
 
 @pytest.mark.slow
@@ -266,7 +279,7 @@ def test_watch_waits_for_an_edit(t):
             )
             second = next_round()
             check("expected n2 leader" in second and "watching 1 file" in second, second)
-            check(scenarios(t) == {"found/race.scenario"}, scenarios(t))
+            check(len(scenarios(t)) == 2, f"not one file for each failure: {scenarios(t)}")
         finally:
             process.send_signal(signal.SIGINT)
             process.communicate()

@@ -4,8 +4,8 @@ Scenarios have more rules; see test_edited_scenarios.py.
 """
 
 import os
-import re
 import select
+import shutil
 import stat
 import struct
 import threading
@@ -14,11 +14,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from harness import ROOT, check
+from harness import check
 
-EARLIER = Path(ROOT, "tests/files/earlier_output")
-LAST_RELEASE = EARLIER / "5853071"
-XML = '<?xml version="1.0" encoding="UTF-8"?>\n'
+RECORD = ".wavetank-written"
 HEADER = '{"format":"wavetank-trace/1",'
 SERVER = HEADER + '"node":"a","nodes":["a"]}\n{"at_us":5,"kind":"term","to":1}\n'
 LOG = (
@@ -49,73 +47,32 @@ def png(*chunks):
     )
 
 
-RECORDINGS = [
-    SERVER,
-    LOG,
-    HEADER + '"nodes":["a"]}\n{"seq":1,"at_us":0,"kind":"term","node":"a","source":"raft.go:8"}\n',
-    HEADER + '"program":"my server","scenario":"night","nodes":["a"]}\n{"seq":1}\n',
-]
-PAGES = [
-    '<!doctype html>\n<html lang="en"><head><meta charset="utf-8">\n<title>Wavetank</title>\n',
-    "<!DOCTYPE html>\n<html>\n<title>Raft conformance</title>\n<p>My notes\n",
-]
-COUNTS = 'tests="1" failures="0" errors="0" skipped="0"'
-# What users and other programs write in the same format.
-OTHERS = {
-    "trace": RECORDINGS,
-    "imported": RECORDINGS,
-    "merged": RECORDINGS,
-    "metadata": ['{\n  "format": "mine",\n  "program": "x"\n}\n', SERVER],
-    "csv": ["seq,at_us,latency\n1,0,5\n"],
-    "digest_csv": ["original_seq,note\n1,look\n"],
-    "shiviz": [LOG, '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n\na {"a":1}\nstart\n'],
-    "chrome": ['{"displayTimeUnit":"ms","traceEvents":[\n{"ph":"B","pid":1,"name":"main"}]}\n'],
-    "svg": ['<svg xmlns="http://www.w3.org/2000/svg" role="img"><title>Mine</title></svg>\n'],
-    "png": [png(), png((b"tEXt", b"Software\0mine"))],
-    "plantuml": ["@startuml\nhide footbox\na -> b : mine\n@enduml\n"],
-    "plantuml_svg": [
-        "<svg>mine</svg>",
-        '<svg zoomAndPan="magnify"><text lengthAdjust="spacing"/><!--@startuml\n--></svg>',
-    ],
-    "mermaid": ["sequenceDiagram\nparticipant a\n"],
-    "page": PAGES,
-    "conformance_page": PAGES,
-    "junit": [
-        f'<?xml version="1.0" encoding="utf-8"?><testsuites><testsuite name="pytest" {COUNTS}>',
-        f'{XML}<testsuite name="com.example.RaftTest" {COUNTS}>\n</testsuite>\n',
-        f'{XML}<testsuites>\n  <testsuite name="wavetank" {COUNTS}>\n'
-        '    <testcase classname="tests.test_raft" name="elects"/>\n',
-    ],
-    "shard_record": ['{\n "search": "my notes"\n}\n'],
-    "rst": [":orphan:\n\nMy page\n=======\n\nText.\n", "Legend\n======\n"],
-    "docs_keys": ["42 pages made today\n"],
-    "engine_log": [ENGINE, LOG, "> a quoted mail\n"],
-}
-
-
 class Output(NamedTuple):
-    kind: str
     command: str
-    path: str = "file"
+    path: str = "file"  # this one is named on the command line
     is_read: bool = False  # the command reads it first, so a pipe would wait for a writer
 
 
 def exports(command):
     return [
-        Output(kind, f"{command} --{option}", "out/" + path)
-        for kind, option, path in (
-            ("svg", "svg", "svg/x_1.svg"),
-            ("svg", "logs", "logs/x.svg"),
-            ("svg", "timeline", "timeline/x.svg"),
-            ("png", "png", "png/x_1.png"),
-            ("page", "html", "html/x.html"),
-            ("csv", "csv", "csv/x.csv"),
-            ("digest_csv", "digest-csv", "digest_csv/x.csv"),
-            ("plantuml", "plantuml", "plantuml/x_1.puml"),
-            ("plantuml_svg", "plantuml-svg", "plantuml/x_1.svg"),
-            ("mermaid", "mermaid", "mermaid/x_1.mmd"),
-            ("shiviz", "shiviz", "shiviz/x.log"),
-            ("chrome", "chrome", "chrome/x.json"),
+        Output(f"{command} --{option}", "out/" + path)
+        for option, path in (
+            ("svg", "svg/x_1.svg"),
+            ("logs", "logs/x.svg"),
+            ("timeline", "timeline/x.svg"),
+            ("png", "png/x_1.png"),
+            ("html", "html/x.html"),
+            ("csv", "csv/x.csv"),
+            ("digest-csv", "digest_csv/x.csv"),
+            ("plantuml", "plantuml/x_1.puml"),
+            ("plantuml-svg", "plantuml/x_1.svg"),
+            ("mermaid", "mermaid/x_1.mmd"),
+            ("shiviz", "shiviz/x.log"),
+            ("chrome", "chrome/x.json"),
+            ("summary", "summary/x.svg"),
+            ("summary --png", "summary/x.png"),
+            ("summary --mermaid", "summary/x.mmd"),
+            ("summary --plantuml-svg", "summary/x.puml.svg"),
         )
     ]
 
@@ -123,33 +80,39 @@ def exports(command):
 CONFORMANCE = "conformance native --seeds none --scenarios x.scenario"
 LOGGED = "--engine ./engine --engine-log file"
 OUTPUTS = [
-    Output("trace", "run x.scenario", "out/json/x.trace.jsonl"),
-    Output("metadata", "run x.scenario", "out/metadata/x.json"),
-    Output("trace", "run x.scenario --golden g --bless", "g/x.trace.jsonl", is_read=True),
-    Output("junit", "run x.scenario --junit file"),
+    Output("run x.scenario", "out/json/x.trace.jsonl"),
+    Output("run x.scenario", "out/metadata/x.json"),
+    Output("run x.scenario --measure", "out/measures/x.csv"),
+    Output("run x.scenario --measure", "out/measures/x.svg"),
+    Output("run x.scenario --junit file"),
     *exports("run x.scenario"),
     *exports("render in/json/x.trace.jsonl"),
-    Output("junit", "fuzz --seeds 1..1 --junit file"),
-    Output("shard_record", "fuzz --seeds 1..1 --shard 1/1", "found/shard-1-of-1.json", True),
-    Output("junit", CONFORMANCE + " --junit file"),
-    Output("conformance_page", CONFORMANCE + " --html file"),
-    Output("conformance_page", CONFORMANCE, "out/conformance.html"),
-    Output("page", "page in/json/x.trace.jsonl --out file"),
-    Output("imported", "import a.log --out file"),
-    Output("merged", "merge a.jsonl --out file"),
-    Output("rst", "docs x.scenario", "out/rst/x.rst"),
-    Output("rst", "docs x.scenario", "out/rst/legend.rst", is_read=True),
-    Output("docs_keys", "docs x.scenario", "out/docs.made", is_read=True),
-    Output("rst", "docs x.scenario --into site --map map", "site/x.rst"),
-    Output("svg", "docs x.scenario --into site --map map", "site/x_1.svg"),
-    Output("engine_log", f"run idle.scenario {LOGGED}"),
-    Output("engine_log", f"replay idle.scenario {LOGGED}"),
+    Output("fuzz --seeds 1..1 --junit file"),
+    Output("fuzz --seeds 1..1 --shard 1/1", "found/shard-1-of-1.json", True),
+    Output(CONFORMANCE + " --junit file"),
+    Output(CONFORMANCE + " --html file"),
+    Output(CONFORMANCE, "out/conformance.html"),
+    Output("page in/json/x.trace.jsonl --out file"),
+    Output("page in/json/x.trace.jsonl", "out/wavetank.html"),
+    Output("import a.log --out file.trace.jsonl", "file.trace.jsonl"),
+    Output("import a.log", "out/imported.trace.jsonl"),
+    Output("merge a.jsonl --out file.trace.jsonl", "file.trace.jsonl"),
+    Output("merge a.jsonl", "out/merged.trace.jsonl"),
+    Output("docs x.scenario", "out/rst/x.rst"),
+    Output("docs x.scenario", "out/rst/legend.rst", is_read=True),
+    Output("docs x.scenario", "out/docs.made", is_read=True),
+    Output("docs x.scenario --into site --map map", "site/x.rst"),
+    Output("docs x.scenario --into site --map map", "site/x_1.svg"),
+    Output(f"run idle.scenario {LOGGED}"),
+    Output(f"replay idle.scenario {LOGGED}"),
 ]
+NAMED = [output for output in OUTPUTS if output.path in output.command.split()]
+RECORDED = [output for output in OUTPUTS if output not in NAMED]
 
 
 def prepare(t):
     """Writes the inputs. Small scripts stand in for PlantUML and rsvg-convert."""
-    t.write("x.scenario", 'scenario "x"\ncluster 1\nsection "s"\n  elect n1\n')
+    t.write("x.scenario", 'scenario "x"\ncluster 1\nsection "s"\n  elect n1\n  load "add 1" every 9ms\n  advance 20ms\n')
     t.write("idle.scenario", "cluster 1\n")
     t.write("a.log", LOG)
     t.write("a.jsonl", SERVER)
@@ -166,7 +129,7 @@ def prepare(t):
 
 
 def attempt(t, output):
-    if output.kind != "docs_keys":  # or `docs` would find nothing to do
+    if output.path != "out/docs.made":  # or `docs` would find nothing to do
         Path(t.path("out/docs.made")).unlink(missing_ok=True)
     env = {
         "PATH": t.path("bin") + os.pathsep + os.environ["PATH"],
@@ -176,54 +139,48 @@ def attempt(t, output):
     return t.wavetank(*output.command.split(), env=env)
 
 
-def each_output(t):
-    """Yields each output with its path, where nothing is."""
+def each_output(t, outputs=OUTPUTS):
+    """Yields each output with its path, where nothing is, and of which nothing is recorded."""
     prepare(t)
-    for output in OUTPUTS:
+    for output in outputs:
+        for folder in ("out", "found", "site"):
+            shutil.rmtree(t.path(folder), ignore_errors=True)
         path = Path(t.path(output.path))
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.unlink(missing_ok=True)
         yield output, path
         path.unlink()
-        hidden = list(Path(t.folder).rglob(".*"))
+        hidden = [x for x in Path(t.folder).rglob(".*") if x.name not in (RECORD, ".gitignore")]
         check(not hidden, f"{output}: {hidden} is left")
 
 
-def expect_refusal(t, output, path, content):
-    t.write(path, content)
-    before = path.read_bytes()
-    result = attempt(t, output).expect(2, err=[output.path, "\n          = "])
-    check(path.read_bytes() == before, f"{before[:200]} is lost\n{result.story()}")
-
-
-def outdated(path):
-    """Other bytes that still count as Wavetank's own.  A picture with a checksum would not."""
-    return re.sub(rb"<!-- Once you edit .*? -->", b"", path.read_bytes()) + b"\n"
-
-
-def kind_of(sample):
-    return sample.name.partition("-")[0]
+def moved_aside(t):
+    return sorted(str(x.relative_to(t.folder)) for x in Path(t.folder).rglob("*.old*"))
 
 
 @pytest.mark.slow
-def test_a_users_file_is_refused(t):
-    for output, path in each_output(t):
-        for content in ["my notes\n", b"\x7fELF\2\1\1\0\0", *OTHERS[output.kind]]:
-            expect_refusal(t, output, path, content)
+def test_an_unrecorded_file_is_moved_aside_once_and_an_edited_one_is_refused(t):
+    for output, path in each_output(t, RECORDED):
+        path.write_text("my notes\n")
+        t.write(output.path + ".old", "older notes\n")
+        attempt(t, output).expect(0, err=f"{output.path} to {output.path}.old.2")
+        check(t.read(output.path + ".old.2") == "my notes\n", f"{output}: the notes are lost")
+        check("moved aside" not in attempt(t, output).expect(0).err, f"{output}: once more")
+        check(t.read(output.path + ".old") == "older notes\n", output)
+        check(len(moved_aside(t)) == 2, f"{output}: {moved_aside(t)}")
+
+        edited = path.read_bytes() + b"\n"
+        path.write_bytes(edited)
+        attempt(t, output).expect(2, err=[f"{output.path}, which was edited", "\n          = "])
+        check(path.read_bytes() == edited, f"{output}: the edit is lost")
 
 
 @pytest.mark.slow
-@pytest.mark.long
-def test_output_of_another_kind_is_refused(t):
-    """One output of each kind meets all other kinds, and the rest meet one."""
-    seen = set()
-    for output, path in each_output(t):
-        samples = {kind_of(s): s for s in sorted(LAST_RELEASE.iterdir())}
-        del samples[output.kind]
-        for sample in list(samples.values())[: 1 if output.kind in seen else None]:
-            expect_refusal(t, output, path, sample.read_bytes())
-        seen.add(output.kind)
-    check(seen == {kind_of(s) for s in LAST_RELEASE.iterdir()} == set(OTHERS), seen)
+def test_a_named_file_is_replaced_and_not_recorded(t):
+    for output, path in each_output(t, NAMED):
+        path.write_text("an earlier result\n")
+        attempt(t, output).expect(0)
+        check(path.read_text("utf-8") != "an earlier result\n", f"{output}: it stays")
+        check(not moved_aside(t) and not t.exists(RECORD), output)
 
 
 @pytest.mark.slow
@@ -231,27 +188,12 @@ def test_output_of_another_kind_is_refused(t):
 def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
     for output, path in each_output(t):
         attempt(t, output).expect(0)
-        old = outdated(path)
-        path.write_bytes(old)
         path.chmod(0o662)
         with path.open("rb") as reader:
             attempt(t, output).expect(0)
-            if output.kind != "engine_log":
-                check(reader.read() == old, f"{output}: it was rewritten in place")
-        check(path.read_bytes() != old, f"{output}: it was not replaced")
+            if not output.is_read and LOGGED not in output.command:
+                check(os.fstat(reader.fileno()).st_nlink == 0, f"{output}: rewritten in place")
         check(stat.S_IMODE(path.stat().st_mode) == 0o662, f"{output}: other permissions")
-
-
-@pytest.mark.slow
-@pytest.mark.long
-def test_output_of_every_release_is_replaced(t):
-    for output, path in each_output(t):
-        samples = [s for s in sorted(EARLIER.glob("*/*")) if kind_of(s) == output.kind]
-        check(samples, f"no sample of {output.kind}")
-        for sample in samples:
-            path.write_bytes(sample.read_bytes() + b"\n")
-            attempt(t, output).expect(0)
-            check(path.read_bytes() != sample.read_bytes() + b"\n", f"{output}: {sample} stays")
 
 
 def drain(pipe, ended, received):
@@ -300,16 +242,12 @@ def test_a_link_stays_and_the_rules_apply_to_its_target(t):
     for output, path in each_output(t):
         target = Path(t.path(t.write("elsewhere/target", "")))
         path.symlink_to(os.path.relpath(target, path.parent))
-        expect_refusal(t, output, target, "my notes\n")
-        target.unlink()
         attempt(t, output).expect(0)
-        old = outdated(target)
-        target.write_bytes(old)
-        with target.open("rb") as reader:
-            attempt(t, output).expect(0)
-            if output.kind != "engine_log":
-                check(reader.read() == old, f"{output}: it was rewritten in place")
-        check(path.is_symlink() and target.read_bytes() != old, f"{output}: not through the link")
+        check(path.is_symlink() and target.stat().st_size, f"{output}: not through the link")
+        if output in RECORDED:
+            target.write_text("my notes\n")
+            attempt(t, output).expect(2, err="which was edited")
+            check(target.read_text() == "my notes\n", f"{output}: the edit is lost")
 
 
 def test_the_table_has_every_option_that_writes(t):
@@ -355,39 +293,75 @@ def test_a_glob_after_out_costs_no_log(t):
         t.wavetank("import", "--out", "recording.log", *logs).expect(0)
 
 
+def test_a_glob_after_an_option_costs_no_scenario_and_no_recording(t):
+    names = [t.write(f"{name}.scenario", "cluster 1\n") for name in "ab"]
+    t.wavetank("run", "--junit", *names).expect(2, err="is no scenario")
+    servers = [t.write(f"{name}.trace.jsonl", SERVER) for name in "ab"]
+    t.wavetank("merge", "--out", *servers).expect(2, err="would overwrite a.trace.jsonl")
+    assert (t.read("a.scenario"), t.read("a.trace.jsonl")) == ("cluster 1\n", SERVER)
+
+
+@pytest.mark.parametrize(
+    ("options", "path"), [([], "g/x.trace.jsonl"), (["--summary", "--text"], "g/x.summary.txt")]
+)
+def test_bless_replaces_only_golden_files(t, options, path):
+    command = ["run", t.write("x.scenario", "cluster 1\n"), "--golden", "g", "--bless", *options]
+    for mine in ("my notes\n", SERVER):
+        t.write(path, mine)
+        t.wavetank(*command).expect(2, err=f"would overwrite {path}")
+        assert t.read(path) == mine
+
+
 def test_a_refusal_costs_only_its_own_scenario(t):
     names = [t.write(f"{name}.scenario", "cluster 1\n") for name in "abc"]
+    t.wavetank("run", "a.scenario").expect(0)
     t.write("out/json/a.trace.jsonl", SERVER)
     t.wavetank("run", "--jobs", "1", *names).expect(2, out="2 passed")
 
 
 def test_only_its_own_outdated_files_are_removed(t):
     prepare(t)
-    t.wavetank("run", "--csv", "--svg", "--logs", "x.scenario").expect(0)
-    own = ["out/csv/x.csv", "out/logs/x.svg", t.write("out/svg/x_7.svg", t.read("out/svg/x_1.svg"))]
-    users = ["out/html/x.html", "out/svg/x_8.svg", "out/timeline/x.page2.svg", "out/png/x_9.png"]
-    for name in users:
-        t.write(name, "mine")
-    attempt(t, Output("png", "run --png --seed 99 x.scenario")).expect(0)
+    t.wavetank("run", "--csv", "--svg", "--logs", "--mermaid", "--html", "x.scenario").expect(0)
+    own = ["out/csv/x.csv", "out/logs/x.svg", "out/mermaid/x_1.mmd"]
+    users = [
+        t.write("out/svg/x_2027-01-05.svg", t.read("out/svg/x_1.svg")),
+        t.write("out/logs/x.page2.svg", t.read("out/logs/x.svg")),
+        t.write("out/html/x.html", t.read("out/html/x.html") + "<!-- mine -->"),
+        t.write("out/png/x_9.png", png()),
+    ]
+    attempt(t, Output("run --png --seed 99 x.scenario")).expect(0)
     check(not any(map(t.exists, own)), "an outdated file stays")
     check(all(t.exists(name) for name in users), "a user's file is lost")
+    t.wavetank("run", "--seed", "98", "x.scenario").expect(0, err="out/png/x_1.png")
 
 
-@pytest.mark.slow
-def test_output_is_recognized_whatever_its_title_and_options(t):
-    event = '{"seq":1,"kind":"term","node":"a","to":1}\n'
-    for title in ("", "two\\nlines", "<&>\\u0001größer", "long " * 20000):
-        t.write("r.trace.jsonl", f'{HEADER}"nodes":["a"],"title":"{title}"}}\n{event}')
-        for command in 2 * [
-            "docs --from r.trace.jsonl",
-            "render --theme dark --for paper --svg --logs --timeline r.trace.jsonl",
-            "render --theme auto --for slide --svg --logs --timeline r.trace.jsonl",
-        ]:
-            Path(t.path("out/docs.made")).unlink(missing_ok=True)
-            t.wavetank(*command.split()).expect(0)
-    t.write("x.scenario", f'scenario "{"long " * 2000}"\ncluster 1\n')
-    for _ in range(2):
-        t.wavetank("run", "x.scenario").expect(0)
+def test_the_default_folder_is_ignored_by_git_only_when_it_is_made(t):
+    t.wavetank("run", t.write("x.scenario", "cluster 1\n")).expect(0)
+    assert t.read("out/.gitignore") == "*\n"
+    os.unlink(t.path("out/.gitignore"))
+    t.wavetank("run", "x.scenario").expect(0)
+    t.wavetank("run", "x.scenario", "--out", "kept").expect(0)
+    assert not list(Path(t.folder).rglob(".gitignore"))
+
+
+@pytest.mark.parametrize("name", ["two\nlines", "a b", "größer"])
+def test_the_record_has_any_name_and_moves_with_its_folder(t, name):
+    t.wavetank("run", "--csv", t.write(f"{name}.scenario", "cluster 1\n")).expect(0)
+    shutil.copytree(t.path("out"), t.path("copy"))
+    t.wavetank("run", f"{name}.scenario", "--seed", "2", "--out", t.path("copy/")).expect(0)
+    assert not moved_aside(t)
+    assert not t.exists(f"copy/csv/{name}.csv")
+
+
+@pytest.mark.parametrize("damage", [lambda text: text[:-30], lambda text: "<<<<<<<\n" + text[90:]])
+def test_a_damaged_record_loses_nothing_and_heals(t, damage):
+    command = ["run", "--csv", t.write("x.scenario", "cluster 1\nelect n1\n"), "--seed"]
+    t.wavetank(*command, "1").expect(0)
+    t.write(f"out/{RECORD}", damage(t.read(f"out/{RECORD}")))
+    t.wavetank(*command, "2").expect(0)
+    before = moved_aside(t)
+    t.wavetank(*command, "3").expect(0)
+    assert moved_aside(t) == before
 
 
 def test_new_replaces_nothing(t):

@@ -41,7 +41,8 @@ def pictures(folder):
     for top, folders, files in os.walk(folder):
         folders.sort()
         for name in sorted(files):
-            yield os.path.join(top, name)
+            if not name.startswith("."):
+                yield os.path.join(top, name)
 
 
 @functools.cache

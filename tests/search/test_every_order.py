@@ -1,5 +1,6 @@
 """wavetank run --every-order: verdicts, added faults, the written scenario, limits."""
 
+import os
 import re
 from pathlib import Path
 
@@ -54,6 +55,7 @@ def test_commands_that_fail_in_some_order_fail_in_the_file(t):
     ):
         search(t, f"cluster 3\ntimeout n1\n{ending}\n").expect(1)
         found(t, reason)
+        os.unlink(t.path("found/x.scenario"))
 
 
 def test_the_file_needs_no_include_and_no_option(t):

@@ -102,7 +102,9 @@ void c_test_trace_path(const char *name, sim_text *out)
 bool c_test_write_trace(const char *path, const sim_text *bytes, sim_text *report)
 {
     files_error error;
-    const bool is_written = files_write(path, FILE_TRACE, bytes->at, bytes->len, &error);
+    const bool is_written =
+        files_write(files_below(FILES_OUT), path, bytes->at, bytes->len, &error);
+    files_say_moved(report);
     if (!is_written)
         sim_text_format(report, "wavetank: no trace: %s\n", error.text);
     return is_written;

@@ -27,8 +27,6 @@ from workshop import ROOT, Missing, Workshop, require  # noqa: E402
 sys.path.insert(0, str(ROOT / "tests/support"))  # browser, build_folder
 sys.path.append(str(ROOT))  # bench
 
-CHECKSUM = re.compile(r"<!-- Once you edit this file.*\n")  # it means nothing outside --out
-
 ONE_WAY = """scenario "A leader that can send but not receive"
 cluster 3
 preset elected n1
@@ -265,7 +263,7 @@ class Image:
             made = self.make(Workshop(program, Path(folder)))
         if isinstance(made, bytes):
             return made
-        return CHECKSUM.sub("", made).encode()
+        return made.encode()
 
 
 IMAGES = [

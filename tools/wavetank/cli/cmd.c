@@ -10,6 +10,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -68,10 +69,33 @@ int cmd_write_failed(const files_error *error)
                           : cmd_system_failed(error->text);
 }
 
-int cmd_check_output(const char *path, file_kind kind)
+/* NULL: it is none. */
+static const char *kind_of_input(const char *path)
+{
+    struct stat status;
+    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) || !status.st_size)
+        return NULL;
+    if (files_ends_in(path, ".jsonl") || files_ends_in(path, ".jsonl.gz"))
+        return "a trace";
+    /* On some file systems every file is executable, so a name such as j.xml counts too. */
+    const bool has_ending = strchr(sim_file_name(path), '.') != NULL;
+    if (files_ends_in(path, ".so") || (status.st_mode & S_IXUSR && !has_ending))
+        return "a program";
+    return NULL;
+}
+
+int cmd_check_output(const char *path)
 {
     files_error error;
-    return !path || files_may_write(path, kind, &error) ? CMD_OK : cmd_write_failed(&error);
+    if (!path)
+        return CMD_OK;
+    if (!files_may_write(FILES_NAMED, path, &error))
+        return cmd_write_failed(&error);
+    const char *kind = kind_of_input(path);
+    if (kind)
+        return cmd_mistake(CMD_REFUSED_HINT, "the output would overwrite %s, which is %s", path,
+                           kind);
+    return CMD_OK;
 }
 
 const char *cmd_hint_near(const char *near, const char *otherwise)
@@ -92,6 +116,10 @@ void cmd_worsen(int *code, int other)
 
 int cmd_flush(int code)
 {
+    sim_text moved = sim_text_of("");
+    files_say_moved(&moved);
+    (void)fputs(moved.at, stderr);
+    sim_text_free(&moved);
     if (fflush(stdout) == 0 && !ferror(stdout))
         return code;
     if (cmd_stdout_errno == EPIPE) /* the reader had enough */

@@ -137,8 +137,10 @@ int cmd_system_failed(const char *why);
 /* Reports why a write failed.  Returns CMD_USAGE if it was refused, otherwise CMD_SYSTEM. */
 int cmd_write_failed(const files_error *error);
 #define CMD_REFUSED_HINT "choose another name or folder, or move that file away"
-/* Before long work: reports if the path, unless NULL, would be refused.  Returns the code. */
-int cmd_check_output(const char *path, file_kind kind);
+/* Checks a file that the command line names, unless it is NULL, before long work.  Such a file is
+ * replaced, but a trace or a program is refused: in `page --out *.jsonl` the option has
+ * taken an input.  Returns the exit code. */
+int cmd_check_output(const char *path);
 
 /* "did you mean 'NEAR'?", or another hint when there is no near one.  Valid until the next
  * call. */
@@ -177,7 +179,8 @@ void cmd_interrupt_once(void);
  */
 extern volatile bool cmd_makes_files;
 
-/* Flushes standard output; CMD_SYSTEM with a message when that failed (a full disk), else
+/* Names the files that were moved aside, and flushes standard output.
+ * CMD_SYSTEM with a message when that failed (a full disk), else
  * code.  A reader that closed the pipe had enough: that is no failure. */
 int cmd_flush(int code);
 

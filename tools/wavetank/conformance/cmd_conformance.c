@@ -131,12 +131,12 @@ static void choose_label(const conformance *c, conformance_engine *e)
 }
 
 static int write_report(const conformance *c, void (*make)(const conformance *, sim_text *),
-                        const char *path, file_kind kind)
+                        files_origin origin, const char *path)
 {
     sim_text text = {0};
     files_error error;
     make(c, &text);
-    const bool written = files_write(path, kind, text.at, text.len, &error);
+    const bool written = files_write(origin, path, text.at, text.len, &error);
     sim_text_free(&text);
     return written ? CMD_OK : cmd_write_failed(&error);
 }
@@ -145,9 +145,11 @@ static int check_outputs(const conformance *c, const cmd_args *args)
 {
     sim_text usual = {0};
     files_join(&usual, c->out, "conformance.html");
-    int code = cmd_check_output(args->value[HTML] ? args->value[HTML] : usual.at,
-                                FILE_CONFORMANCE_PAGE);
-    cmd_worsen(&code, cmd_check_output(args->value[JUNIT], FILE_JUNIT));
+    int code = cmd_check_output(args->value[HTML]);
+    files_error error;
+    if (!args->value[HTML] && !files_may_write(files_below(c->out), usual.at, &error))
+        code = cmd_write_failed(&error);
+    cmd_worsen(&code, cmd_check_output(args->value[JUNIT]));
     sim_text_free(&usual);
     return code;
 }
@@ -184,11 +186,12 @@ static int report(conformance *c, const cmd_args *args)
     sim_text usual = {0};
     files_join(&usual, c->out, "conformance.html");
     const char *page = args->value[HTML] ? args->value[HTML] : usual.at;
-    int code = write_report(c, conformance_html, page, FILE_CONFORMANCE_PAGE);
+    int code = write_report(c, conformance_html,
+                            files_named_or_below(args->value[HTML], c->out), page);
     if (code == CMD_OK && !args->value[JSON])
         printf("\nThe page with pictures is %s\n", page);
     if (args->value[JUNIT])
-        cmd_worsen(&code, write_report(c, conformance_junit, args->value[JUNIT], FILE_JUNIT));
+        cmd_worsen(&code, write_report(c, conformance_junit, FILES_NAMED, args->value[JUNIT]));
     cmd_worsen(&code, verdict);
     sim_text_free(&usual);
     return code;

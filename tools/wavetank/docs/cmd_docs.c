@@ -223,7 +223,7 @@ static void print_verdict(const char *name, const run_result *r)
 
 static void remove_page(docs *d, const char *path)
 {
-    if (files_remove(path, FILE_RST))
+    if (files_remove(d->pages.out, path))
         files_list_add(&d->removed, path);
 }
 
@@ -327,7 +327,7 @@ static bool write_shared(void *self, const char *place, const sim_text *page)
     if (!same && d->check) {
         report_outdated(d, path.at, place);
     } else if (!same) {
-        good = files_write(path.at, FILE_RST, page->at, page->len, &error);
+        good = files_write(files_below(d->pages.out), path.at, page->at, page->len, &error);
         d->written += good;
         if (!good)
             cmd_worsen(&d->code, cmd_write_failed(&error));
@@ -385,7 +385,7 @@ static void write_keys(docs *d)
         sim_text_format(&text, " %s\n", d->places.at[i]);
     }
     keys_path(d, &path);
-    if (!files_write(path.at, FILE_DOCS_KEYS, text.at, text.len, &error))
+    if (!files_write(files_below(d->pages.out), path.at, text.at, text.len, &error))
         cmd_worsen(&d->code, cmd_write_failed(&error));
     sim_text_free(&text);
     sim_text_free(&path);

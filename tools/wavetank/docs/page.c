@@ -444,4 +444,4 @@ static bool write_page(const trace *t, trace_sink sink)
     return good;
 }
 
-const outputs_export pages_rst = {"rst", ".rst", FILE_RST, .whole = write_page};
+const outputs_export pages_rst = {"rst", ".rst", .whole = write_page};

@@ -37,14 +37,14 @@ static void complain(placer *p, const files_error *error)
     cmd_worsen(&p->code, cmd_write_failed(error));
 }
 
-static void write_file(placer *p, const char *name, file_kind kind, const sim_text *bytes)
+static void write_file(placer *p, const char *name, const sim_text *bytes)
 {
     files_error error;
     sim_text path = {0};
     if (files_list_has(&p->written, name)) /* a page may show a picture twice */
         return;
     files_join(&path, p->into, name);
-    if (!files_write(path.at, kind, bytes->at, bytes->len, &error))
+    if (!files_write(files_below(p->into), path.at, bytes->at, bytes->len, &error))
         complain(p, &error);
     else
         puts(path.at);
@@ -59,12 +59,8 @@ static bool may_place(placer *p, const char *place)
     sim_text path = {0};
     files_join(&path, p->into, place);
     sim_text_put(&path, pages_rst.ending);
-    const bool may = files_may_write(path.at, FILE_RST, &error);
-    if (!may && error.refused)
-        cmd_worsen(&p->code,
-                   cmd_mistake("give the page another folder in wavetank.map",
-                               "docs: %s was not made by wavetank, and is kept", path.at));
-    else if (!may)
+    const bool may = files_may_write(files_below(p->into), path.at, &error);
+    if (!may)
         complain(p, &error);
     sim_text_free(&path);
     return may;
@@ -85,7 +81,7 @@ static void place_picture(placer *p, const char *to, const char *path, size_t le
     for (char *c = name.at + begin; *c; c++)
         *c = *c == '/' ? '-' : *c;
     if (files_read(from.at, 64 << 20, &bytes, &error))
-        write_file(p, name.at, FILE_SVG, &bytes);
+        write_file(p, name.at, &bytes);
     else
         complain(p, &error);
     rst_path(&p->page, "", name.at + begin);
@@ -166,7 +162,7 @@ int pages_place(const char *out, const files_list *places, const char *into, con
             continue;
         place_page(&p, to.at, text.at);
         sim_text_put(&to, pages_rst.ending);
-        write_file(&p, to.at, FILE_RST, &p.page);
+        write_file(&p, to.at, &p.page);
     }
     const bool has_written = p.written.n > 0;
     files_list_free(&p.written);

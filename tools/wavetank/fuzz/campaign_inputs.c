@@ -14,7 +14,7 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/fuzz/search_worker.h"
 #include "tools/wavetank/fuzz/time_budget.h"
-#include "tools/wavetank/io/file_kind.h"
+#include "tools/wavetank/io/write_scenario.h"
 #include "tools/wavetank/load/bugs.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/load/mixed_builds.h"

@@ -760,7 +760,7 @@ int campaign_write_junit(const campaign *c, const char *path)
     sim_text xml = {0};
     files_error error;
     junit_document(&suite, 1, false, &xml);
-    const bool written = files_write(path, FILE_JUNIT, xml.at, xml.len, &error);
+    const bool written = files_write(FILES_NAMED, path, xml.at, xml.len, &error);
     sim_text_free(&xml);
     return written ? CMD_OK : cmd_write_failed(&error);
 }

@@ -153,7 +153,7 @@ static int action(const cmd_args *args)
         .shards = 1,
         .jobs = os_cores(),
     };
-    int code = cmd_check_output(args->value[JUNIT], FILE_JUNIT);
+    int code = cmd_check_output(args->value[JUNIT]);
     if (code == CMD_OK)
         code = read_options(&c, args);
     if (code == CMD_OK)

@@ -20,21 +20,23 @@ static bool may_keep_file(const campaign *c, const finding *f)
     return !f->known && !finding_is_not_repeatable(f);
 }
 
-/* Leaves `out` empty unless the finding's file is there.  It may stand beside edited ones. */
+/* Reads the last of the finding's unedited files, if it has one.  A search has put that one
+ * beside the others, so those no longer showed its failure. */
 static void read_unedited(const campaign *c, const finding *f, sim_text *out)
 {
     sim_text usual = {0};
     sim_text path = {0};
     files_error error = {0};
     finding_put_usual_path(f, c->folder, &usual);
-    for (unsigned number = 1; !out->len; number++) {
+    for (unsigned number = 1;; number++) {
         sim_text_clear(&path);
         files_finding_path(usual.at, number, &path);
         if (!files_exists(path.at) || files_irregular_kind(path.at))
             break;
         if (files_list_has_same(&c->known_files, path.at) ||
-            !files_may_write(path.at, FILE_SCENARIO, &error))
+            !files_is_unedited_scenario(path.at))
             continue;
+        sim_text_clear(out);
         if (!files_read(path.at, SCENARIO_TEXT_MAX, out, &error))
             sim_text_clear(out);
     }

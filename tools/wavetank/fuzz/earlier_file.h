@@ -4,7 +4,7 @@
  * them anew would take most of the time.  So a saved file stays if it is unedited, was fully
  * shrunk, and still fails with the finding's cause and grade.
  *
- * The main process reads the file, before it saves the finding's first run in its place.  A
+ * The main process reads the file, before it saves the finding's first run beside it.  A
  * worker runs it, because only workers load an engine. */
 #ifndef TOOLS_FUZZ_EARLIER_FILE_H
 #define TOOLS_FUZZ_EARLIER_FILE_H

@@ -154,10 +154,10 @@ static uint64_t further_rules(const finding *f, const finding_example *e)
 
 int finding_write(finding *f, const char *folder, const char *remarks, const files_list *kept)
 {
-    if (!f->path.len)
-        finding_put_usual_path(f, folder, &f->path);
-    if (!f->usual_path.len)
+    if (!f->usual_path.len && f->path.len)
         sim_text_put(&f->usual_path, f->path.at);
+    if (!f->usual_path.len)
+        finding_put_usual_path(f, folder, &f->usual_path);
     const finding_example *e = finding_best_example(f);
     sim_text comment = {0}, file = {0};
     cmd_clean(e->message.at, e->message.len, /*colour=*/false, &comment);

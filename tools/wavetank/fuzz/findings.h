@@ -179,11 +179,11 @@ const finding_example *finding_best_example(const finding *f);
 /* Appends "FOLDER/election_safety-1a2b3c.scenario".  A cause always has the same name. */
 void finding_put_usual_path(const finding *f, const char *folder, sim_text *out);
 /* Writes the best example, with its message, its library, `remarks` and the record of its cause
- * as comments.  Unless f->path is set, the file has its usual path.  It may change f->path.  It
+ * as comments.  It supersedes the file f->path, if that is set.  It may change f->path.  It
  * replaces no file of `kept`, which may be NULL. Returns an exit code, and has reported any
  * problem. */
 int finding_write(finding *f, const char *folder, const char *remarks, const files_list *kept);
-/* After the last write: says so if the file went beside an edited or a kept one. */
+/* After the last write: says so if the file went beside another one. */
 void finding_explain_path(const finding *f, const files_list *kept);
 
 #endif

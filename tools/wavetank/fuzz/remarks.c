@@ -52,7 +52,7 @@ void remarks_write(remark_list *list, const char *folder)
                                            r->example.step.deed, r->text.at);
         files_join(&usual, folder, name.at);
         files_error error;
-        if (!files_write_finding(usual.at, file.at, NULL, &r->path, &error))
+        if (!files_write_example(usual.at, file.at, &r->path, &error))
             cmd_message("fuzz: a remark has no file: %s", error.text);
         sim_text_free(&name);
         sim_text_free(&usual);

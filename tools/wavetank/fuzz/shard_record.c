@@ -250,7 +250,7 @@ int campaign_write_record(const campaign *c)
     record_path(c, &path);
     files_error error = {.text = "cannot write the shard's record: --engine is not UTF-8"};
     const bool written =
-        text && files_write(path.at, FILE_SHARD_RECORD, text, strlen(text), &error);
+        text && files_write(files_below(c->folder), path.at, text, strlen(text), &error);
     free(text);
     json_decref(record);
     sim_text_free(&search);

@@ -1,6 +1,7 @@
 /* cmd_merge.c - `wavetank merge`: what several servers recorded becomes one recording. */
 #include "sim/base/memory.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/import/named_recording.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/cli/ticker.h"
 #include "traces/merge.h"
@@ -33,11 +34,12 @@ static void print_result(const char *path, const merge_result *r)
                 "messages arrived that nobody recorded as sent, and are left out");
 }
 
-static int merge(const merge_file *files, uint32_t n, const char *path, bool quiet)
+static int merge(const merge_file *files, uint32_t n, files_origin origin, const char *path,
+                 bool quiet)
 {
     files_stream stream;
     merge_result result = {0};
-    if (!files_stream_open(&stream, path, FILE_MERGED))
+    if (!files_stream_open(&stream, origin, path))
         return cmd_write_failed(&stream.error);
     /* What a device or a pipe has received cannot be taken back, so it gets only a whole one.
      */
@@ -67,7 +69,6 @@ static int action(const cmd_args *args)
 {
     const uint32_t n = (uint32_t)args->rest_n;
     const char *out = args->value[OUT] ? args->value[OUT] : "out/merged.trace.jsonl";
-    int code = CMD_OK;
     for (uint32_t i = 0; i < n; i++)
         if (files_are_same(out, args->rest[i]))
             return cmd_mistake("give the result a name of its own",
@@ -75,13 +76,15 @@ static int action(const cmd_args *args)
     if (!n)
         return cmd_mistake("for example: wavetank merge n1.jsonl n2.jsonl n3.jsonl",
                            "merge: name the recordings of all servers");
+    int code = named_recording_check(args->value[OUT]);
     sim_text *bytes = sim_alloc(n * sizeof *bytes);
     merge_file *files = sim_alloc(n * sizeof *files);
     for (uint32_t i = 0; i < n && code == CMD_OK; i++)
         if (load_trace_bytes(args->rest[i], &bytes[i], &code))
             files[i] = (merge_file){args->rest[i], bytes[i].at, bytes[i].len};
     if (code == CMD_OK)
-        code = merge(files, n, out, args->value[QUIET] != NULL);
+        code = merge(files, n, files_named_or_below(args->value[OUT], FILES_OUT), out,
+                     args->value[QUIET] != NULL);
     for (uint32_t i = 0; i < n; i++)
         sim_text_free(&bytes[i]);
     free(bytes);

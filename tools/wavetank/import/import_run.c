@@ -4,6 +4,7 @@
 #include "tools/wavetank/cli/ticker.h"
 #include "tools/wavetank/import/import_summary.h"
 #include "tools/wavetank/import/log_files.h"
+#include "tools/wavetank/import/named_recording.h"
 #include "tools/wavetank/io/fit.h"
 #include "tools/wavetank/load/load.h"
 #include "traces/model/server_logs/origin.h"
@@ -189,7 +190,8 @@ static int write_recording(const cmd_args *args, log_import *import, const char 
         warn_of_contradiction(import, &summary);
         log_import_record_answer(import, summary.answer.at);
     }
-    const bool written = files_write(path, FILE_IMPORTED, bytes->at, bytes->len, &failure);
+    const files_origin origin = files_named_or_below(args->value[IMPORT_OUT], FILES_OUT);
+    const bool written = files_write(origin, path, bytes->at, bytes->len, &failure);
     ticker_stop();
     int code = CMD_OK;
     summary.path = written ? path : NULL;
@@ -233,6 +235,8 @@ int import_run(const cmd_args *args)
     log_options options = {.cpu_us = cpu_us};
     files_list logs = {0};
     int code = read_options(args, servers, &options);
+    if (code == CMD_OK)
+        code = named_recording_check(args->value[IMPORT_OUT]);
     if (code == CMD_OK)
         code = log_files_find(args, args->value[IMPORT_FORMAT], out, &logs);
     if (code == CMD_OK)

@@ -16,7 +16,7 @@
 typedef struct files_error {
     char text[1024];
     bool too_large; /* of files_read() */
-    bool refused;   /* of a write: it would have destroyed a file that is not Wavetank's */
+    bool refused;   /* of a write: it would have destroyed the user's bytes */
 } files_error;
 
 /* Sets "cannot WHAT PATH: " and the text of errno.  Returns false. */

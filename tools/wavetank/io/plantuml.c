@@ -105,7 +105,7 @@ static int copy_texts(const files_list *texts, files_list *copies)
         files_error error;
         files_scratch_path(texts->at[i], &copy);
         if (files_read(texts->at[i], FILE_BYTES_MAX, &bytes, &error) &&
-            files_write(copy.at, FILE_PLANTUML, bytes.at, bytes.len, &error))
+            files_create(copy.at, bytes.at, bytes.len, &error))
             files_list_add(copies, copy.at);
         else
             code = cmd_write_failed(&error);
@@ -128,7 +128,7 @@ static void remove_copies(const files_list *copies)
     }
 }
 
-/* Reads the picture of a copy and marks it.  PlantUML succeeds also when half of a picture
+/* Reads the picture of a copy.  PlantUML succeeds also when half of a picture
  * found no room. */
 static bool read_picture(const char *copy, unsigned page, sim_text *bytes)
 {
@@ -140,17 +140,13 @@ static bool read_picture(const char *copy, unsigned page, sim_text *bytes)
     while (whole && bytes->len && strchr("\r\n", bytes->at[bytes->len - 1]))
         bytes->at[--bytes->len] = '\0';
     whole = whole && bytes->len && files_ends_in(bytes->at, end);
-    if (whole) {
-        bytes->len -= strlen(end);
-        sim_text_format(bytes, "%s%s", FILE_SVG_MARK, end);
-    }
     sim_text_free(&svg);
     return whole;
 }
 
 /* Puts the pictures in their places, up to the first one that is not whole. */
-static int keep_pictures(const files_list *texts, const files_list *copies, bool keeps_ending,
-                         files_list *written)
+static int keep_pictures(const char *out, const files_list *texts, const files_list *copies,
+                         bool keeps_ending, files_list *written)
 {
     int code = CMD_OK;
     unsigned page = 1;
@@ -167,7 +163,8 @@ static int keep_pictures(const files_list *texts, const files_list *copies, bool
                         files_disk_is_full(texts->at[i]) ? strerror(ENOSPC)
                                                          : "what it said stands above");
             code = CMD_SYSTEM;
-        } else if (files_write(svg.at, FILE_PLANTUML_SVG, bytes.at, bytes.len, &error)) {
+        } else if (files_write(files_made_of(out, texts->at[i]), svg.at, bytes.at, bytes.len,
+                               &error)) {
             files_list_add(written, svg.at);
         } else {
             code = cmd_write_failed(&error);
@@ -218,7 +215,8 @@ static int draw(const char *jar, const files_list *texts)
     return code == 0 ? CMD_OK : CMD_SYSTEM;
 }
 
-static int draw_all(const files_list *texts, bool keeps_ending, files_list *written)
+static int draw_all(const char *out, const files_list *texts, bool keeps_ending,
+                    files_list *written)
 {
     const char *jar = find_jar();
     if (!jar)
@@ -228,7 +226,7 @@ static int draw_all(const files_list *texts, bool keeps_ending, files_list *writ
     if (code == CMD_OK)
         code = draw(jar, &copies);
     if (code == CMD_OK)
-        code = keep_pictures(texts, &copies, keeps_ending, written);
+        code = keep_pictures(out, texts, &copies, keeps_ending, written);
     remove_copies(&copies);
     files_list_free(&copies);
     return code;
@@ -236,12 +234,10 @@ static int draw_all(const files_list *texts, bool keeps_ending, files_list *writ
 
 int plantuml_draw(const char *out, const files_list *texts, files_list *written)
 {
-    (void)out; /* each picture stands beside its text */
-    return draw_all(texts, false, written);
+    return draw_all(out, texts, false, written);
 }
 
 int plantuml_draw_apart(const char *out, const files_list *texts, files_list *written)
 {
-    (void)out;
-    return draw_all(texts, true, written);
+    return draw_all(out, texts, true, written);
 }

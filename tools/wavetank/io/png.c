@@ -31,9 +31,9 @@ static os_running start(const char *svg, const char *png)
     return running;
 }
 
-/* Moves what rsvg-convert has drawn to its place, with a mark before the last chunk.  If one
- * of the programs failed, a picture without that chunk may be cut, and is dropped. */
-static int keep(const char *png, bool all_succeeded, files_list *written)
+/* Moves what rsvg-convert has drawn to its place.  If one of the programs failed, a picture
+ * without the last chunk may be cut, and is dropped. */
+static int keep(files_origin origin, const char *png, bool all_succeeded, files_list *written)
 {
     enum { PICTURE_BYTES_MAX = 1 << 30 };
     static const char last[] = "\0\0\0\0IEND\xae\x42\x60\x82";
@@ -47,10 +47,7 @@ static int keep(const char *png, bool all_succeeded, files_list *written)
     unlink(scratch.at);
     int code = CMD_OK;
     if (drawn && (has_last || all_succeeded)) {
-        bytes.len -= has_last ? last_len : 0;
-        sim_text_add(&bytes, FILE_PNG_MARK, sizeof FILE_PNG_MARK - 1);
-        sim_text_add(&bytes, last, has_last ? last_len : 0);
-        if (files_write(png, FILE_PNG, bytes.at, bytes.len, &error))
+        if (files_write(origin, png, bytes.at, bytes.len, &error))
             files_list_add(written, png);
         else
             code = cmd_write_failed(&error);
@@ -111,7 +108,7 @@ int png_draw(const char *out, const files_list *svgs, files_list *written)
     for (size_t i = 0; i < svgs->n; i++) {
         sim_text png = {0};
         png_path(out, svgs->at[i], &png);
-        cmd_worsen(&code, keep(png.at, !failed, written));
+        cmd_worsen(&code, keep(files_made_of(out, svgs->at[i]), png.at, !failed, written));
         sim_text_free(&png);
     }
     return code;

@@ -1,33 +1,43 @@
 /* unfinished.c - see unfinished.h. */
 #include "tools/wavetank/io/unfinished.h"
 #include "sim/os/os.h"
+#include "tools/wavetank/io/record.h"
 
 #include <assert.h>
 #include <limits.h>
 #include <stdatomic.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
-enum { SHARED_RECORDS = 128 }; /* a worker that finds none free keeps its record to itself */
+enum { SHARED_SLOTS = 128 }; /* a worker that finds none free keeps its slot to itself */
 
-typedef struct record {
-    _Atomic pid_t writer; /* 0: the record is free */
-    atomic_bool complete; /* the paths are valid */
-    char temporary[PATH_MAX], target[PATH_MAX];
-} record;
+typedef struct slot {
+    _Atomic pid_t writer; /* 0: the slot is free */
+    atomic_bool complete; /* `temporary` is valid */
+    atomic_bool keeps;    /* so are the three values below `temporary` */
+    char temporary[PATH_MAX];
+    char target[PATH_MAX], record_path[PATH_MAX];
+    uint64_t line_offset; /* of the target, in that record */
+} slot;
 
-static record private_record, *shared;
-static record *volatile current; /* after a fork it may be the parent's; see its writer */
-static pid_t parent;             /* of the workers */
+static slot private_slot, *shared;
+static slot *volatile current; /* after a fork it may be the parent's; see its writer */
+static pid_t parent;           /* of the workers */
 
-static void abandon(record *r)
+static void abandon(slot *r)
 {
-    if (r->complete && (!r->target[0] || rename(r->temporary, r->target) != 0))
+    if (!r->complete)
+        return;
+    const uint64_t checksum = r->keeps ? record_checksum(r->temporary) : 0;
+    if (checksum)
+        record_renew(r->record_path, r->line_offset, checksum);
+    if (!checksum || rename(r->temporary, r->target) != 0)
         unlink(r->temporary);
 }
 
 /* The writer's buffer is lost with the signal.  If that was all, the old file is worth more. */
-static void abandon_at_signal(record *r)
+static void abandon_at_signal(slot *r)
 {
     struct stat status;
     if (r->complete && stat(r->temporary, &status) == 0 && status.st_size == 0)
@@ -41,11 +51,20 @@ void unfinished_abandon(void)
     const pid_t self = getpid();
     if (current && current->writer == self)
         abandon_at_signal(current);
-    for (size_t i = 0; self == parent && shared && i < SHARED_RECORDS; i++)
+    if (self != parent || !shared)
+        return;
+    /* The workers would end with this process anyway.  They end first, so that none adds to a
+     * file after its checksum is taken, or holds the lock of a record. */
+    for (size_t i = 0; i < SHARED_SLOTS; i++) {
+        const pid_t worker = shared[i].writer;
+        if (worker > 0 && worker != self && kill(worker, SIGKILL) == 0)
+            waitpid(worker, NULL, 0);
+    }
+    for (size_t i = 0; i < SHARED_SLOTS; i++)
         abandon_at_signal(&shared[i]);
 }
 
-static void release(record *r)
+static void release(slot *r)
 {
     r->complete = false;
     r->writer = 0;
@@ -54,7 +73,7 @@ static void release(record *r)
 void unfinished_abandon_of(pid_t worker)
 {
     assert(worker > 0);
-    for (size_t i = 0; shared && i < SHARED_RECORDS; i++) {
+    for (size_t i = 0; shared && i < SHARED_SLOTS; i++) {
         if (shared[i].writer == worker) {
             abandon(&shared[i]);
             release(&shared[i]);
@@ -95,42 +114,55 @@ void unfinished_block_signals(sigset_t *before)
     sigprocmask(SIG_BLOCK, &fatal, before);
 }
 
-/* ---- records ----------------------------------------------------------------------------- */
+/* ---- slots ------------------------------------------------------------------------------- */
 
 void unfinished_share(void)
 {
     catch_fatal_signals();
     if (!shared)
-        shared = os_shared_memory(SHARED_RECORDS * sizeof *shared);
+        shared = os_shared_memory(SHARED_SLOTS * sizeof *shared);
     parent = getpid();
 }
 
-static record *claim(pid_t self)
+static slot *claim(pid_t self)
 {
-    for (size_t i = 0; shared && i < SHARED_RECORDS; i++) {
+    for (size_t i = 0; shared && i < SHARED_SLOTS; i++) {
         pid_t none = 0;
         if (atomic_compare_exchange_strong(&shared[i].writer, &none, self))
             return &shared[i];
     }
-    private_record.writer = self;
-    return &private_record;
+    private_slot.writer = self;
+    return &private_slot;
 }
 
-void unfinished_begin(const char *temporary, const char *target)
+void unfinished_begin(const char *temporary)
 {
     const pid_t self = getpid();
     assert(!current || current->writer != self);
     catch_fatal_signals();
-    record *r = claim(self);
+    slot *r = claim(self);
     (void)snprintf(r->temporary, sizeof r->temporary, "%s", temporary);
-    (void)snprintf(r->target, sizeof r->target, "%s", target ? target : "");
+    r->keeps = false;
     r->complete = true;
     current = r;
 }
 
+void unfinished_keep(const char *target, const char *folder, uint64_t line_offset)
+{
+    slot *r = current;
+    assert(r && r->writer == getpid());
+    sim_text path = {0};
+    files_join(&path, folder, RECORD_NAME);
+    (void)snprintf(r->record_path, sizeof r->record_path, "%s", path.at);
+    sim_text_free(&path);
+    (void)snprintf(r->target, sizeof r->target, "%s", target);
+    r->line_offset = line_offset;
+    r->keeps = true;
+}
+
 void unfinished_end(void)
 {
-    record *r = current;
+    slot *r = current;
     assert(r && r->writer == getpid());
     current = NULL;
     release(r);

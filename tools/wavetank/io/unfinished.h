@@ -1,11 +1,12 @@
 /* unfinished.h - cleans up the temporary file of a process that ends in the middle of a write.
  *
- * Each process records its one temporary file.  A worker's record is in shared memory, because
- * a worker may be killed without a chance to act: then its parent cleans up. */
+ * Each process notes its one temporary file in a slot.  A worker's slot is in shared memory,
+ * because a worker may be killed without a chance to act: then its parent cleans up. */
 #ifndef TOOLS_IO_UNFINISHED_H
 #define TOOLS_IO_UNFINISHED_H
 #include <signal.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 /* Call it before starting workers that write files. */
@@ -17,13 +18,15 @@ void unfinished_abandon(void);
 /* The same for one worker that has died. */
 void unfinished_abandon_of(pid_t worker);
 /* Blocks those three signals, for a moment in which files disagree with each other or with the
- * record. */
+ * slot. */
 void unfinished_block_signals(sigset_t *before);
 
 /* ---- for write.c ------------------------------------------------------------------------- */
 
-/* `target`: where a part of the file belongs, or NULL if a part is of no use. */
-void unfinished_begin(const char *temporary, const char *target);
+void unfinished_begin(const char *temporary);
+/* From now on a part of the file is of use.  It belongs at `target`, whose line is at that
+ * offset in the record of the folder (record.h). */
+void unfinished_keep(const char *target, const char *folder, uint64_t line_offset);
 void unfinished_end(void);
 
 #endif

@@ -2,6 +2,7 @@
 #include "tools/wavetank/io/write.h"
 #include "sim/base/hash.h"
 #include "sim/os/os.h"
+#include "tools/wavetank/io/record.h"
 #include "tools/wavetank/io/unfinished.h"
 
 #include <assert.h>
@@ -17,9 +18,7 @@
 
 enum {
     LINKS_MAX = 40,
-    NAMES_MAX = 1000,          /* temporary names to try */
-    HEAD_BYTES = 4096,         /* enough to recognize almost every file */
-    HEAD_BYTES_MAX = 64 << 20, /* read only if that was not enough */
+    NAMES_MAX = 1000, /* temporary names to try */
     PERMISSIONS = 0777,
 };
 
@@ -31,6 +30,16 @@ static size_t folder_len(const char *path)
     return slash ? (size_t)(slash - path) + 1 : 0;
 }
 
+/* The folder is new, so nothing is in the way.  It serves its purpose without this file too. */
+static void ignore_in_git(void)
+{
+    FILE *file = fopen(FILES_OUT "/.gitignore", "wx");
+    if (file) {
+        (void)fputs("*\n", file);
+        (void)fclose(file);
+    }
+}
+
 bool files_make_folder_of(const char *path, files_error *error)
 {
     sim_text folder = {0};
@@ -38,8 +47,10 @@ bool files_make_folder_of(const char *path, files_error *error)
     for (const char *end = path; good && *end && (end = strchr(end + 1, '/'));) {
         sim_text_clear(&folder);
         sim_text_add(&folder, path, (size_t)(end - path));
-        if (mkdir(folder.at, PERMISSIONS) != 0 &&
-            !(errno == EEXIST && files_is_folder(folder.at))) {
+        if (mkdir(folder.at, PERMISSIONS) == 0) {
+            if (strcmp(folder.at, FILES_OUT) == 0)
+                ignore_in_git();
+        } else if (errno != EEXIST || !files_is_folder(folder.at)) {
             errno = errno == EEXIST ? ENOTDIR : errno;
             good = files_fail(error, "make the folder", folder.at);
         }
@@ -112,76 +123,142 @@ static presence find_target(const char *path, sim_text *target, struct stat *sta
     return SPECIAL;
 }
 
-/* Reads until `bytes` has that many.  Returns 0 at the end of the file, and -1 on failure. */
-static ssize_t read_up_to(int fd, size_t limit, sim_text *bytes)
+static bool has_bytes(const char *path)
 {
-    char piece[HEAD_BYTES];
-    ssize_t n = 1;
-    while (n > 0 && bytes->len < limit) {
-        do
-            n = read(fd, piece, sizeof piece);
-        while (n < 0 && errno == EINTR);
-        sim_text_add(bytes, piece, n > 0 ? (size_t)n : 0);
-    }
-    return n;
+    struct stat status;
+    return stat(path, &status) == 0 && S_ISREG(status.st_mode) && status.st_size > 0;
 }
 
-static bool refuse(const char *path, file_kind kind, files_error *error)
+/* ---- whose it is ------------------------------------------------------------------------- */
+
+files_origin files_below(const char *folder)
 {
+    return (files_origin){.folder = folder};
+}
+
+files_origin files_of_run(const char *folder, const char *name)
+{
+    return (files_origin){folder, sim_hash_string(name) | 1};
+}
+
+files_origin files_made_of(const char *folder, const char *source)
+{
+    files_origin origin = files_below(folder);
+    if (record_lock(folder, /*creates=*/false)) {
+        origin.run = record_find(source).run;
+        record_unlock();
+    }
+    return origin;
+}
+
+files_origin files_named_or_below(const char *named, const char *folder)
+{
+    return named ? FILES_NAMED : files_below(folder);
+}
+
+typedef enum ownership { NO_BYTES, OURS, EDITED, UNRECORDED, UNREADABLE } ownership;
+
+typedef struct occupant { /* of a path */
+    ownership owner;
+    uint64_t checksum; /* 0 without bytes */
+    record_line line;
+} occupant;
+
+/* It needs the record's lock. */
+static occupant find_occupant(const char *path)
+{
+    occupant found = {.owner = NO_BYTES, .line = record_find(path)};
+    if (!has_bytes(path))
+        return found;
+    found.checksum = record_checksum(path);
+    if (!found.checksum)
+        found.owner = UNREADABLE;
+    else if (found.checksum == found.line.checksum || found.checksum == found.line.earlier)
+        found.owner = OURS;
+    else
+        found.owner = found.line.checksum ? EDITED : UNRECORDED;
+    return found;
+}
+
+static bool can_give_way(const char *path, ownership owner, files_error *error)
+{
+    if (owner == UNREADABLE)
+        return files_fail(error, "check the contents of", path);
+    if (owner != EDITED)
+        return true;
     *error = (files_error){.refused = true};
     (void)snprintf(error->text, sizeof error->text,
-                   kind == FILE_SCENARIO || kind == FILE_SVG
-                       ? "the %s would overwrite %.900s, which was edited or not written by "
-                         "wavetank"
-                       : "the %s would overwrite %.900s, which is not wavetank's own output of "
-                         "that kind",
-                   file_kind_name(kind), path);
+                   "the new file would overwrite %.900s, which was edited", path);
     return false;
 }
 
-/* Whether a regular file is empty or of that kind. */
-static bool is_replaceable(const char *path, file_kind kind, files_error *error)
+static bool is_no_folder(const char *path, files_error *error)
 {
-    static const size_t limits[] = {HEAD_BYTES, HEAD_BYTES_MAX};
-    const int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) /* a concurrent run may have removed it */
-        return errno == ENOENT || files_fail(error, "check the contents of", path);
-    sim_text bytes = {0};
-    bool own = false;
-    ssize_t more = 1;
-    for (size_t i = 0; i < sizeof limits / sizeof *limits && !own && more > 0; i++) {
-        more = read_up_to(fd, limits[i], &bytes);
-        own = more >= 0 &&
-              (!bytes.len || file_kind_matches(kind, (file_head){bytes.at, bytes.len, !more}));
-    }
-    if (more < 0)
-        files_fail(error, "check the contents of", path);
-    else if (!own)
-        refuse(path, kind, error);
-    close(fd);
-    sim_text_free(&bytes);
-    return own;
+    if (!files_is_folder(path) && !files_ends_in(path, "/"))
+        return true;
+    errno = EISDIR;
+    return files_fail(error, "write", path);
 }
 
-bool files_may_write(const char *path, file_kind kind, files_error *error)
+bool files_may_write(files_origin origin, const char *path, files_error *error)
 {
-    sim_text target = {0};
-    struct stat status;
-    const presence found = find_target(path, &target, &status);
-    sim_text_free(&target);
-    if ((found == SPECIAL && files_is_folder(path)) || files_ends_in(path, "/")) {
-        errno = EISDIR;
-        return files_fail(error, "write", path);
-    }
-    return found != REGULAR || !status.st_size || is_replaceable(path, kind, error);
+    if (!is_no_folder(path, error))
+        return false;
+    if (!origin.folder || !record_lock(origin.folder, /*creates=*/false))
+        return true;
+    const bool may = can_give_way(path, find_occupant(path).owner, error);
+    record_unlock();
+    return may;
 }
 
-bool files_remove(const char *path, file_kind kind)
+static sim_text moved; /* "a to a.old, b to b.old" */
+
+/* No program takes a file with this ending for a trace or a page. */
+static bool move_aside(const char *path, files_error *error)
+{
+    sim_text aside = sim_text_formatted("%s.old", path);
+    struct stat status;
+    for (unsigned number = 2; lstat(aside.at, &status) == 0; number++) {
+        sim_text_clear(&aside);
+        sim_text_format(&aside, "%s.old.%u", path, number);
+    }
+    const bool good = rename(path, aside.at) == 0 || files_fail(error, "move aside", path);
+    if (good)
+        sim_text_format(&moved, "%s%s to %s", moved.len ? ", " : "", path, aside.at);
+    sim_text_free(&aside);
+    return good;
+}
+
+void files_say_moved(sim_text *out)
+{
+    if (moved.len)
+        sim_text_format(out, "wavetank: moved aside what it has no record of writing: %s\n",
+                        moved.at);
+    sim_text_free(&moved);
+}
+
+/* ---- removing ---------------------------------------------------------------------------- */
+
+void files_list_of_run(files_origin origin, files_list *paths)
+{
+    if (record_lock(origin.folder, /*creates=*/false)) {
+        record_list(origin.run, paths);
+        record_unlock();
+    }
+}
+
+bool files_remove(const char *folder, const char *path)
 {
     struct stat status;
-    files_error error;
-    return lstat(path, &status) == 0 && S_ISREG(status.st_mode) && status.st_size &&
-           is_replaceable(path, kind, &error) && unlink(path) == 0;
+    if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode) ||
+        !record_lock(folder, /*creates=*/false))
+        return false;
+    const occupant old = find_occupant(path);
+    const bool is_gone = old.owner == OURS && unlink(path) == 0;
+    if (is_gone)
+        record_store(path, &(record_line){.offset = old.line.offset});
+    record_unlock();
+    return is_gone;
 }
 
 bool files_delete(const char *folder, const char *relative, files_error *error)
@@ -197,6 +274,21 @@ bool files_delete(const char *folder, const char *relative, files_error *error)
     }
     sim_text_free(&path);
     return good;
+}
+
+/* ---- parallel commands ------------------------------------------------------------------- */
+
+void files_hold(files_origin origin)
+{
+    if (record_lock(origin.folder, /*creates=*/false)) {
+        record_unlock();
+        record_hold_run(origin.run);
+    }
+}
+
+void files_release(void)
+{
+    record_release_runs();
 }
 
 /* ---- streams ----------------------------------------------------------------------------- */
@@ -222,7 +314,7 @@ static int create_temporary(files_stream *s, mode_t mode)
     if (fd < 0)
         sim_text_clear(&s->temporary);
     else
-        unfinished_begin(s->temporary.at, s->keep_if_cut ? s->target.at : NULL);
+        unfinished_begin(s->temporary.at);
     sigprocmask(SIG_SETMASK, &before, NULL);
     return fd;
 }
@@ -263,8 +355,12 @@ static FILE *open_descriptor(const char *path, const char *target)
     return file;
 }
 
-static bool open_unchecked(files_stream *s, const char *path)
+bool files_stream_open(files_stream *s, files_origin origin, const char *path)
 {
+    *s = (files_stream){.origin = origin};
+    s->failed = !is_no_folder(path, &s->error);
+    if (s->failed)
+        return false;
     struct stat status;
     sim_text_put(&s->path, path);
     const presence found = find_target(path, &s->target, &status);
@@ -281,37 +377,66 @@ static bool open_unchecked(files_stream *s, const char *path)
     return !s->failed;
 }
 
-bool files_stream_open(files_stream *s, const char *path, file_kind kind)
+/* Frees the stream's path for a file with this checksum, or 0 if that is not known yet, and
+ * records it.  Nothing is lost with an equal file, so that never stops it.  It needs the
+ * record's lock. */
+static bool claim(files_stream *s, uint64_t checksum, record_line *line, files_error *error)
 {
-    *s = (files_stream){.keep_if_cut = kind == FILE_TRACE, .is_picture = kind == FILE_SVG};
-    s->failed = !files_may_write(path, kind, &s->error);
-    return !s->failed && open_unchecked(s, path);
+    const char *path = s->path.at;
+    occupant old = find_occupant(path);
+    s->is_unchanged = old.owner == OURS && old.checksum == checksum;
+    if (checksum && old.checksum == checksum)
+        old.owner = OURS;
+    if (!can_give_way(path, old.owner, error))
+        return false;
+    if (old.owner == UNRECORDED) {
+        if (!move_aside(path, error))
+            return false;
+        sim_text_set(&s->target, path); /* if it was a link, the link has moved */
+        s->replaces = false;
+    }
+    *line = old.line;
+    if (!checksum && line->offset && old.checksum == line->checksum)
+        return true; /* the line is right as it is */
+    const uint64_t earlier = old.owner == OURS ? old.checksum : 0;
+    *line =
+        (record_line){checksum ? checksum : earlier, earlier, s->origin.run, old.line.offset};
+    return record_store(path, line) || files_fail(error, "write", path);
+}
+
+static bool lock_record_of(const files_stream *s, files_error *error)
+{
+    return record_lock(s->origin.folder, /*creates=*/true) ||
+           files_fail(error, "keep a record of the files in", s->origin.folder);
+}
+
+/* A signal handler cannot move a file aside or add a line to the record, so that is done now.
+ */
+bool files_stream_open_trace(files_stream *s, files_origin origin, const char *path)
+{
+    if (!files_stream_open(s, origin, path) || !s->temporary.len)
+        return !s->failed;
+    record_line line = {0};
+    sigset_t before;
+    unfinished_block_signals(&before);
+    s->failed = !lock_record_of(s, &s->error);
+    if (!s->failed) {
+        s->failed = !claim(s, 0, &line, &s->error);
+        record_unlock();
+    }
+    s->keep_if_cut = !s->failed;
+    if (s->keep_if_cut)
+        unfinished_keep(s->target.at, origin.folder, line.offset);
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    if (s->failed)
+        files_stream_discard(s);
+    return !s->failed;
 }
 
 static bool stream_write(void *self, const char *bytes, size_t len)
 {
     files_stream *s = self;
-    if (s->is_picture) {
-        sim_text_add(&s->picture, bytes, len);
-        return !s->failed;
-    }
     return !s->failed && (!len || fwrite(bytes, 1, len, s->file) == len || stream_fail(s));
-}
-
-/* A copy of another picture has a checksum already, which gives way to its own. */
-static void add_checksum(sim_text *picture)
-{
-    if (!picture->len || !files_ends_in(picture->at, FILE_SVG_END))
-        return;
-    picture->len -= strlen(FILE_SVG_END);
-    const char *earlier = strstr(picture->at, FILE_CHECKSUM_COMMENT);
-    const char *end = earlier ? strchr(earlier, '\n') : NULL;
-    if (end && end + 1 == picture->at + picture->len)
-        picture->len = (size_t)(earlier - picture->at);
-    const uint64_t checksum = sim_hash_bytes(0, picture->at, picture->len);
-    sim_text_put(picture, FILE_CHECKSUM_COMMENT);
-    sim_text_hex16(picture, checksum);
-    sim_text_put(picture, " -->\n" FILE_SVG_END);
 }
 
 trace_sink files_stream_sink(files_stream *s)
@@ -321,64 +446,54 @@ trace_sink files_stream_sink(files_stream *s)
 
 /* ext4 starts to write a file to the disk when it is renamed over another, which makes a run of
  * many scenarios several times slower.  Exchanging the two names is as atomic, and does not. */
-static bool put_in_place(const files_stream *s, bool quickly)
+static bool put_in_place(const files_stream *s, files_error *error)
 {
 #ifdef RENAME_EXCHANGE
-    if (quickly && s->replaces &&
+    if (s->origin.folder && s->replaces &&
         renameat2(AT_FDCWD, s->temporary.at, AT_FDCWD, s->target.at, RENAME_EXCHANGE) == 0) {
         unlink(s->temporary.at);
         return true;
     }
-#else
-    (void)quickly;
 #endif
-    return rename(s->temporary.at, s->target.at) == 0;
+    return rename(s->temporary.at, s->target.at) == 0 || files_fail(error, "write", s->path.at);
 }
 
-static bool streams_are_equal(FILE *one, FILE *other)
+static bool record_and_put_in_place(files_stream *s, files_error *error)
 {
-    char pieces[2][HEAD_BYTES];
-    size_t n;
-    do {
-        n = fread(pieces[0], 1, HEAD_BYTES, one);
-        if (fread(pieces[1], 1, HEAD_BYTES, other) != n || memcmp(pieces[0], pieces[1], n) != 0)
-            return false;
-    } while (n);
-    return !ferror(one) && !ferror(other);
+    const uint64_t checksum = record_checksum(s->temporary.at);
+    if (!checksum)
+        return files_fail(error, "write", s->path.at);
+    if (!lock_record_of(s, error))
+        return false;
+    record_line line;
+    const bool good = claim(s, checksum, &line, error) && put_in_place(s, error);
+    record_unlock();
+    return good;
 }
 
-static bool have_same_bytes(const char *path, const char *other_path)
+/* Returns whether the temporary file is gone.  An earlier error of the stream stays. */
+static bool keep(files_stream *s)
 {
-    FILE *one = fopen(path, "rb");
-    FILE *other = fopen(other_path, "rb");
-    const bool are_equal = one && other && streams_are_equal(one, other);
-    if (one)
-        (void)fclose(one);
-    if (other)
-        (void)fclose(other);
-    return are_equal;
+    if (s->failed && (!s->keep_if_cut || s->replaces))
+        return false;
+    files_error error;
+    const bool is_placed =
+        s->origin.folder ? record_and_put_in_place(s, &error) : put_in_place(s, &error);
+    if (!is_placed && !s->failed)
+        s->error = error;
+    s->failed |= !is_placed;
+    return is_placed;
 }
 
-typedef enum ending { DISCARD, REPLACE, REPLACE_QUICKLY } ending;
-
-static bool finish(files_stream *s, ending how)
+static bool finish(files_stream *s, bool keeps)
 {
-    if (s->is_picture && how != DISCARD) {
-        s->is_picture = false;
-        add_checksum(&s->picture);
-        stream_write(s, s->picture.at, s->picture.len);
-    }
-    sim_text_free(&s->picture);
     if (s->file && fclose(s->file) != 0)
         stream_fail(s);
     s->file = NULL;
     if (s->temporary.len) {
-        if (how != DISCARD && s->keep_if_cut && s->replaces)
-            s->is_unchanged = have_same_bytes(s->temporary.at, s->target.at);
         sigset_t before;
         unfinished_block_signals(&before);
-        const bool keep = how != DISCARD && (!s->failed || (s->keep_if_cut && !s->replaces));
-        if (!keep || !(put_in_place(s, how == REPLACE_QUICKLY) || stream_fail(s)))
+        if (!keeps || !keep(s))
             unlink(s->temporary.at);
         unfinished_end();
         sigprocmask(SIG_SETMASK, &before, NULL);
@@ -391,38 +506,37 @@ static bool finish(files_stream *s, ending how)
 
 bool files_stream_close(files_stream *s)
 {
-    return finish(s, REPLACE_QUICKLY);
+    return finish(s, /*keeps=*/true);
 }
 
 void files_stream_discard(files_stream *s)
 {
-    finish(s, DISCARD);
+    finish(s, /*keeps=*/false);
 }
 
 /* ---- whole files ------------------------------------------------------------------------- */
 
-static bool write_whole(files_stream *s, const char *path, const char *bytes, size_t len,
-                        files_error *error)
-{
-    if (open_unchecked(s, path)) {
-        stream_write(s, bytes, len);
-        finish(s, REPLACE);
-    }
-    if (s->failed)
-        *error = s->error;
-    return !s->failed;
-}
-
-bool files_overwrite(const char *path, const char *bytes, size_t len, files_error *error)
-{
-    return write_whole(&(files_stream){0}, path, bytes, len, error);
-}
-
-bool files_write(const char *path, file_kind kind, const char *bytes, size_t len,
+bool files_write(files_origin origin, const char *path, const char *bytes, size_t len,
                  files_error *error)
 {
-    files_stream s = {.is_picture = kind == FILE_SVG};
-    return files_may_write(path, kind, error) && write_whole(&s, path, bytes, len, error);
+    files_stream s;
+    if (files_stream_open(&s, origin, path)) {
+        stream_write(&s, bytes, len);
+        files_stream_close(&s);
+    }
+    if (s.failed)
+        *error = s.error;
+    return !s.failed;
+}
+
+bool files_create(const char *path, const char *bytes, size_t len, files_error *error)
+{
+    if (!has_bytes(path))
+        return files_write(FILES_NAMED, path, bytes, len, error);
+    errno = EEXIST;
+    files_fail(error, "write", path);
+    error->refused = true;
+    return false;
 }
 
 /* ---- new folders ------------------------------------------------------------------------- */

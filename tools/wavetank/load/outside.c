@@ -106,7 +106,7 @@ int outside_read_settings(const char *command, const cmd_args *args, int option)
     sim_error error;
     if (timeout && !cmd_number("engine-timeout", timeout, 1, 1000000, &timeout_s))
         return CMD_USAGE;
-    const int code = cmd_check_output(log, FILE_ENGINE_LOG);
+    const int code = cmd_check_output(log);
     if (code != CMD_OK)
         return code;
     if (outside_set(log, (int)timeout_s, &error))

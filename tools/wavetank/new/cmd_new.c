@@ -105,7 +105,7 @@ static int write_scenario(const char *name)
                            "new: '%s' is no name for a file", name);
     } else if (files_exists(path.at)) {
         code = refuse_overwriting(path.at);
-    } else if (!files_write(path.at, FILE_TEMPLATE, text.at, text.len, &error)) {
+    } else if (!files_create(path.at, text.at, text.len, &error)) {
         code = cmd_system_failed(error.text);
     } else {
         printf("wrote %s\n", path.at);

@@ -113,7 +113,7 @@ bool file_set_write(const file_set *set, const char *folder, files_error *error)
         const file_set_file *file = &set->at[i];
         sim_text_clear(&path);
         files_join(&path, made.temporary.at, file->path.at);
-        good = files_write(path.at, FILE_TEMPLATE, file->text.at, file->text.len, error);
+        good = files_create(path.at, file->text.at, file->text.len, error);
     }
     sim_text_free(&path);
     return files_new_folder_end(&made, good, error);

@@ -135,8 +135,8 @@ static bool keep_copy(const step *s, files_error *error)
         sim_text_clear(&copy);
         sim_text_format(&copy, "%s.yours.%d", s->path.at, number);
     }
-    const bool good = is_copy_of(copy.at, s) ||
-                      files_write(copy.at, FILE_TEMPLATE, text->at, text->len, error);
+    const bool good =
+        is_copy_of(copy.at, s) || files_create(copy.at, text->at, text->len, error);
     if (good)
         printf("kept     %s, your changed version of %s\n", copy.at, s->relative);
     sim_text_free(&copy);
@@ -147,9 +147,9 @@ static bool take_step(const upgrade *u, const step *s, files_error *error)
 {
     if (s->old == OLD_CHANGED && !keep_copy(s, error))
         return false;
-    const bool good =
-        s->new_text ? files_overwrite(s->path.at, s->new_text->at, s->new_text->len, error)
-                    : files_delete(u->folder, s->relative, error);
+    const bool good = s->new_text ? files_write(FILES_NAMED, s->path.at, s->new_text->at,
+                                                s->new_text->len, error)
+                                  : files_delete(u->folder, s->relative, error);
     const char *verb = s->old == OLD_ABSENT ? "added" : "renewed";
     if (good)
         printf("%-8s %s\n", s->new_text ? verb : "removed", s->path.at);

@@ -12,6 +12,7 @@
 #include "tools/wavetank/fuzz/cause_class.h"
 #include "tools/wavetank/fuzz/mixed_class.h"
 #include "tools/wavetank/fuzz/search_worker.h"
+#include "tools/wavetank/io/write_scenario.h"
 #include "tools/wavetank/run/finding_harm.h"
 #include "tools/wavetank/run/machine_paths.h"
 #include "traces/causes/dependencies.h"
@@ -28,7 +29,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-const outputs_export outputs_report = {"report", ".md", FILE_REPORT, .typed = true};
+const outputs_export outputs_report = {"report", ".md", .typed = true};
 
 typedef struct report {
     const run_settings *settings;
@@ -472,11 +473,9 @@ static bool finish_report(report *r, const load_name *name, files_list *written,
 {
     const run_settings *s = r->settings;
     sim_text path = {0};
-    sim_text_format(&r->out, FILE_CHECKSUM_COMMENT "%016" PRIx64 " -->\n",
-                    sim_hash_bytes(0, r->out.at, r->out.len));
     outputs_path(s->out, outputs_report.kind, report_name(s->list, name->short_name.at),
                  outputs_report.ending, &path);
-    const bool good = files_write(path.at, FILE_REPORT, r->out.at, r->out.len, error);
+    const bool good = files_write(files_below(s->out), path.at, r->out.at, r->out.len, error);
     if (good) {
         files_list_add(written, path.at);
         warn_of_length(r, path.at, warnings);

@@ -7,6 +7,8 @@
 #include "traces/import/utf16.h"
 #include <string.h>
 
+#define SUMMARY_LINE "# A summary for wavetank run --summary --text --golden"
+
 enum { GOLDEN_BYTES_MAX = 1 << 30 };
 
 static trace *read_typed(const sim_text *bytes, trace_error *error)
@@ -59,7 +61,7 @@ static bool summaries_agree(sim_text *golden, const sim_text *now, bool colour, 
     sim_text was = {0}, is = {0};
     put_trimmed(trace_or_empty(golden->at), &was);
     /* The line by which Wavetank knows its own file may be missing. */
-    const size_t mark = strlen(FILE_SUMMARY_LINE "\n");
+    const size_t mark = strlen(SUMMARY_LINE "\n");
     put_trimmed(now->at + (strncmp(was.at, now->at, mark) == 0 ? 0 : mark), &is);
     const bool differ = unified_diff((diff_side){"golden", was.at},
                                      (diff_side){"this run", is.at}, colour, out);
@@ -78,17 +80,41 @@ static void find_trace(sim_text *path)
     sim_text_free(&packed);
 }
 
-/* A gzipped trace stays gzipped.  files_write() cannot look into it, so `old`, its text, must
- * show that it is a trace. */
-static bool renew_packed(const char *path, const sim_text *old, const sim_text *bytes,
+/* Only the first line counts, because a merge may have left conflicts in the rest. */
+static bool is_golden(const sim_text *file, bool is_summary)
+{
+    if (is_summary) /* summaries_agree() has decoded it */
+        return sim_starts_with(file->at, SUMMARY_LINE);
+    trace_error error;
+    const size_t len = strcspn(file->at, "\n");
+    trace *t = trace_read(file->at, len + (len < file->len), &error);
+    const bool is_run = t && !trace_is_recording(t);
+    trace_free(t);
+    return is_run;
+}
+
+/* --bless asks for the golden files of a folder to be replaced.  They come from version control,
+ * so no record knows them.  Any other file in their place stays. */
+static bool may_bless(const char *path, const sim_text *old, bool is_summary, files_error *error)
+{
+    if (!old->len || is_golden(old, is_summary))
+        return true;
+    *error = (files_error){.refused = true};
+    (void)snprintf(error->text, sizeof error->text,
+                   "--bless would overwrite %.900s, which is no golden %s", path,
+                   is_summary ? "summary" : "trace");
+    return false;
+}
+
+static bool write_golden(const char *path, const sim_text *bytes, bool is_packed,
                          files_error *error)
 {
-    const file_head head = {old->at, old->len, .is_whole = true};
-    const bool is_trace = !old->len || file_kind_matches(FILE_TRACE, head);
     sim_text packed = {0};
-    pack_deflate(bytes->at, bytes->len, /*as_gzip=*/true, &packed);
-    const bool good = is_trace ? files_overwrite(path, packed.at, packed.len, error)
-                               : files_write(path, FILE_TRACE, packed.at, packed.len, error);
+    if (is_packed) {
+        pack_deflate(bytes->at, bytes->len, /*as_gzip=*/true, &packed);
+        bytes = &packed;
+    }
+    const bool good = files_write(FILES_NAMED, path, bytes->at, bytes->len, error);
     sim_text_free(&packed);
     return good;
 }
@@ -117,11 +143,9 @@ static bool check_file(const run_settings *s, const load_name *name, const sim_t
     else if (good && exists && !same) /* --bless also renews one that only lacks newer fields */
         same = is_summary ? summaries_agree(&golden, bytes, s->colour, &difference)
                           : agree(&golden, bytes, s->colour, &difference) && !s->bless;
-    if (good && !same && s->bless && is_packed)
-        good = renew_packed(path.at, &golden, bytes, error);
-    else if (good && !same && s->bless)
-        good = files_write(path.at, is_summary ? FILE_GOLDEN_SUMMARY : FILE_TRACE, bytes->at,
-                           bytes->len, error);
+    if (good && !same && s->bless)
+        good = may_bless(path.at, &golden, is_summary, error) &&
+               write_golden(path.at, bytes, is_packed, error);
     if (good && !same) {
         good = s->bless;
         if (!good && !result->why.len)
@@ -149,7 +173,7 @@ bool golden_check(const run_settings *s, const load_name *name, const trace *t,
 {
     if (!s->outputs->text)
         return check_file(s, name, bytes, out, error);
-    sim_text summary = sim_text_of(FILE_SUMMARY_LINE "\n");
+    sim_text summary = sim_text_of(SUMMARY_LINE "\n");
     trace_summary_story(t, &summary);
     const bool good = check_file(s, name, &summary, out, error);
     sim_text_free(&summary);

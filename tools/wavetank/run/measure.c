@@ -229,8 +229,8 @@ static int draw_plot(const run_settings *s, const char *name, const measurement 
     outputs_path(s->out, "measures", name, ".svg", &path);
     measurement_plot(m, &s->outputs->picture, &svg);
     if (!svg.len)
-        files_remove(path.at, FILE_SVG);
-    else if (files_write(path.at, FILE_SVG, svg.at, svg.len, &error))
+        files_remove(s->out, path.at);
+    else if (files_write(files_below(s->out), path.at, svg.at, svg.len, &error))
         files_list_add(drawn, path.at);
     else
         code = cmd_write_failed(&error);
@@ -264,13 +264,13 @@ static int write_files(const run_settings *s, const char *name, const measuremen
     files_list drawn = {0};
     outputs_path(s->out, "measures", name, ".csv", &path);
     files_list_add(written, path.at);
-    bool is_written = files_stream_open(&csv, written->at[0], FILE_MEASURES);
+    bool is_written = files_stream_open(&csv, files_below(s->out), written->at[0]);
     if (is_written) {
         is_written = measurement_csv(m, files_stream_sink(&csv));
         is_written &= files_stream_close(&csv);
     }
     outputs_path(s->out, "measures", name, ".png", &path);
-    files_remove(path.at, FILE_PNG); /* that of an earlier measurement */
+    files_remove(s->out, path.at); /* that of an earlier measurement */
     int code = is_written ? draw(s, name, m, &drawn) : cmd_write_failed(&csv.error);
     for (size_t i = 0; i < drawn.n; i++)
         files_list_add(written, drawn.at[i]);

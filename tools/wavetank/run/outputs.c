@@ -7,61 +7,41 @@
 #include "tools/wavetank/page/page.h"
 #include "traces/export/summary_text.h"
 #include "traces/text/cells.h"
-#include <dirent.h>
 #include <string.h>
 
 enum { PATHS_SHOWN = 24 };
 
 /* ---- what there is ---------------------------------------------------------------------- */
 
-const outputs_export outputs_metadata = {"metadata", ".json", FILE_METADATA,
-                                         .whole = trace_export_metadata, .typed = true},
-                     outputs_svg = {"svg",         ".svg",
-                                    FILE_SVG,      .draw = trace_export_pictures,
-                                    .typed = true},
-                     outputs_logs = {"logs",        ".svg",
-                                     FILE_SVG,      .draw = trace_export_logs,
-                                     .paged = true, .typed = true},
-                     outputs_timeline = {"timeline",    ".svg",
-                                         FILE_SVG,      .draw = trace_export_timeline,
-                                         .paged = true, .typed = true},
-                     outputs_plantuml = {"plantuml",    ".puml",
-                                         FILE_PLANTUML, .draw = trace_export_plantuml_with,
-                                         .typed = true};
+const outputs_export
+    outputs_metadata = {"metadata", ".json", .whole = trace_export_metadata, .typed = true},
+    outputs_svg = {"svg", ".svg", .draw = trace_export_pictures, .typed = true},
+    outputs_logs = {"logs", ".svg", .draw = trace_export_logs, .paged = true, .typed = true},
+    outputs_timeline = {"timeline", ".svg", .draw = trace_export_timeline, .paged = true,
+                        .typed = true},
+    outputs_plantuml = {"plantuml", ".puml", .draw = trace_export_plantuml_with, .typed = true};
 static const outputs_export
-    png = {"png", ".png", FILE_PNG, .convert = png_draw, .from = &outputs_svg},
-    html = {"html",        ".html",         FILE_PAGE, .whole = page_of_trace,
-            .typed = true},
-    csv = {"csv", ".csv", FILE_CSV, .whole = trace_export_csv, .typed = true},
-    digest_csv = {"digest_csv", ".csv", FILE_DIGEST_CSV, .whole = trace_export_digest_csv,
-                  .typed = true},
-    plantuml_svg = {"plantuml", ".svg", FILE_PLANTUML_SVG, .convert = plantuml_draw,
-                    .from = &outputs_plantuml},
-    mermaid = {"mermaid",     ".mmd",          FILE_MERMAID, .draw = trace_export_mermaid_with,
-               .typed = true},
-    shiviz = {"shiviz", ".log", FILE_SHIVIZ, .whole = trace_export_shiviz, .typed = true},
-    chrome = {"chrome", ".json", FILE_CHROME, .whole = trace_export_chrome, .typed = true};
+    png = {"png", ".png", .convert = png_draw, .from = &outputs_svg},
+    html = {"html", ".html", .whole = page_of_trace, .typed = true},
+    csv = {"csv", ".csv", .whole = trace_export_csv, .typed = true},
+    digest_csv = {"digest_csv", ".csv", .whole = trace_export_digest_csv, .typed = true},
+    plantuml_svg = {"plantuml", ".svg", .convert = plantuml_draw, .from = &outputs_plantuml},
+    mermaid = {"mermaid", ".mmd", .draw = trace_export_mermaid_with, .typed = true},
+    shiviz = {"shiviz", ".log", .whole = trace_export_shiviz, .typed = true},
+    chrome = {"chrome", ".json", .whole = trace_export_chrome, .typed = true};
 
 /* With --summary, each of these takes the place of its sequence diagrams. */
 static const outputs_export
-    summary = {"summary",     ".svg",        FILE_SVG,         .draw = trace_export_pictures,
-               .paged = true, .typed = true, .summarizes = &outputs_svg},
-    summary_png = {"summary",        ".png",        FILE_PNG,          .convert = png_draw,
-                   .from = &summary, .paged = true, .summarizes = &png},
-    summary_plantuml = {"summary",        ".puml",
-                        FILE_PLANTUML,    .draw = trace_export_plantuml_with,
-                        .paged = true,    .typed = true,
-                        .summarizes = &outputs_plantuml},
-    summary_plantuml_svg = {"summary",
-                            ".puml.svg",
-                            FILE_PLANTUML_SVG,
-                            .convert = plantuml_draw_apart,
-                            .from = &summary_plantuml,
-                            .paged = true,
-                            .summarizes = &plantuml_svg},
-    summary_mermaid = {
-        "summary",     ".mmd",        FILE_MERMAID,     .draw = trace_export_mermaid_with,
-        .paged = true, .typed = true, .summarizes = &mermaid};
+    summary = {"summary", ".svg", .draw = trace_export_pictures, .paged = true, .typed = true,
+               .summarizes = &outputs_svg},
+    summary_png = {"summary", ".png", .convert = png_draw, .from = &summary, .paged = true,
+                   .summarizes = &png},
+    summary_plantuml = {"summary", ".puml", .draw = trace_export_plantuml_with, .paged = true,
+                        .typed = true, .summarizes = &outputs_plantuml},
+    summary_plantuml_svg = {"summary", ".puml.svg", .convert = plantuml_draw_apart,
+                            .from = &summary_plantuml, .paged = true, .summarizes = &plantuml_svg},
+    summary_mermaid = {"summary", ".mmd", .draw = trace_export_mermaid_with, .paged = true,
+                       .typed = true, .summarizes = &mermaid};
 static const outputs_export *const summaries[] = {
     &summary, &summary_png, &summary_plantuml, &summary_plantuml_svg, &summary_mermaid, NULL};
 
@@ -246,8 +226,11 @@ int outputs_finish(outputs *o, const char *out, size_t traces_n, bool quiet)
     for (uint32_t i = 0; i < o->n && !cmd_interrupted; i++) {
         const outputs_export *is = o->wanted[i];
         const files_list *from = is->from ? &o->written[place_of(o, is->from)] : NULL;
-        if (from && from->n)
-            cmd_worsen(&code, is->convert(out, from, &o->written[i]));
+        if (!from || !from->n)
+            continue;
+        files_hold(files_below(out)); /* or another command could replace a source meanwhile */
+        cmd_worsen(&code, is->convert(out, from, &o->written[i]));
+        files_release();
     }
     if (!quiet)
         print_paths(o, out, traces_n);
@@ -302,11 +285,11 @@ void outputs_name(const trace *t, const char *path, sim_text *name)
     cut_end(name, ".trace");
 }
 
-static bool write_whole(const char *path, const outputs_export *is, const trace *t,
+static bool write_whole(files_origin origin, const char *path, const outputs_export *is, const trace *t,
                         files_error *error)
 {
     files_stream stream;
-    if (!files_stream_open(&stream, path, is->file)) {
+    if (!files_stream_open(&stream, origin, path)) {
         *error = stream.error;
         return false;
     }
@@ -345,7 +328,7 @@ static bool diagram_open(void *self, const char *suffix, trace_sink *sink)
     sim_text_put(&ending, d->is->ending);
     outputs_path(d->out, d->is->kind, d->name, ending.at, &d->path);
     sim_text_free(&ending);
-    bool good = files_stream_open(&d->stream, d->path.at, d->is->file);
+    bool good = files_stream_open(&d->stream, files_of_run(d->out, d->name), d->path.at);
     if (good)
         *sink = files_stream_sink(&d->stream);
     else
@@ -364,77 +347,95 @@ static bool diagram_close(void *self)
     return good;
 }
 
-/* NAME_2.svg, and NAME_2-3.svg, which is its third page; NAME_2_3.svg is of a scenario NAME_2.
- */
-static bool is_old_diagram(const char *file, const char *base, size_t base_len,
-                           const char *suffix)
+/* ---- files of an earlier trace ----------------------------------------------------------- */
+
+static bool is_file_of(const outputs_export *is, const char *out, const char *path)
 {
-    return strncmp(file, base, base_len) == 0 && file[base_len] == '_' &&
-           files_ends_in(file, suffix) &&
-           strspn(file + base_len + 1, "-0123456789") ==
-               strlen(file + base_len + 1) - strlen(suffix);
+    sim_text folder = {0};
+    outputs_path(out, is->kind, "", "", &folder);
+    const bool is_in_folder = sim_starts_with(path, folder.at);
+    sim_text_free(&folder);
+    if (is == &summary && files_ends_in(path, summary_plantuml_svg.ending))
+        return false;
+    return is_in_folder && files_ends_in(path, is->ending);
 }
 
-/* Whether the file exists from which another program draws NAME + suffix, such as "_2.png". */
-static bool has_source(const char *out, const char *name, const char *suffix,
-                       const outputs_export *is)
+/* The export that has made a recorded file.  NULL: it is a trace, a page of `docs` or a plot. */
+static const outputs_export *export_of(const char *out, const char *path)
 {
-    sim_text path = {0};
-    outputs_path(out, is->from->kind, name, suffix, &path);
-    cut_end(&path, is->ending);
-    sim_text_put(&path, is->from->ending);
-    const bool exists = files_exists(path.at);
-    sim_text_free(&path);
+    for (const cmd_option *o = outputs_options; o->name; o++)
+        if (is_file_of(o->makes, out, path))
+            return o->makes;
+    for (const outputs_export *const *x = summaries; *x; x++)
+        if (is_file_of(*x, out, path))
+            return *x;
+    return is_file_of(&outputs_metadata, out, path) ? &outputs_metadata : NULL;
+}
+
+/* Whether the file exists from which another program draws this one, as svg/x_2.svg is for
+ * png/x_2.png. */
+static bool has_source(const outputs_export *is, const char *out, const char *path)
+{
+    sim_text folder = {0}, source = {0};
+    outputs_path(out, is->kind, "", "", &folder);
+    outputs_path(out, is->from->kind, path + folder.len, "", &source);
+    cut_end(&source, is->ending);
+    sim_text_put(&source, is->from->ending);
+    const bool exists = files_exists(source.at);
+    sim_text_free(&folder);
+    sim_text_free(&source);
     return exists;
 }
 
-static bool remove_file(const char *path, const outputs_export *is, files_list *removed)
+static void remove_file(const char *out, const char *path, files_list *removed)
 {
-    const bool is_gone = files_remove(path, is->file);
-    if (is_gone && removed)
+    if (files_remove(out, path) && removed)
         files_list_add(removed, path);
-    return is_gone;
 }
 
-/* Removes OUT/KIND/NAME_N + ending, whatever N: a section that is gone must not leave its
- * diagram behind.  Those of `current` stay, or for a converted export, those with a source.
- * With `trace_path`, those stay that are not older than that file. */
-static void remove_old(const char *out, const char *name, const outputs_export *is,
-                       const files_list *current, const char *trace_path, files_list *removed)
+/* A section or a page that is gone must not leave its diagram behind.  The files of `current`
+ * stay, or for a converted export, those with a source. */
+static void remove_surplus(const char *out, const char *name, const outputs_export *is,
+                           files_list current, files_list *removed)
 {
-    sim_text folder = {0}, path = {0};
-    outputs_path(out, is->kind, name, "", &folder);
-    char *slash = strrchr(folder.at, '/');
-    const char *base = slash + 1;
-    size_t base_len = strlen(base);
-    *slash = '\0';
-    DIR *at = opendir(folder.at);
-    for (struct dirent *e; at && (e = readdir(at));) {
-        if (!is_old_diagram(e->d_name, base, base_len, is->ending))
-            continue;
-        sim_text_clear(&path);
-        files_join(&path, folder.at, e->d_name);
-        if (trace_path ? files_is_older(path.at, trace_path)
-            : current  ? !files_list_has(current, path.at)
-                       : !has_source(out, name, e->d_name + base_len, is))
-            remove_file(path.at, is, removed);
+    files_list recorded = {0};
+    files_list_of_run(files_of_run(out, name), &recorded);
+    for (size_t i = 0; i < recorded.n; i++) {
+        const char *path = recorded.at[i];
+        if (is_file_of(is, out, path) &&
+            !(is->convert ? has_source(is, out, path) : files_list_has(&current, path)))
+            remove_file(out, path, removed);
     }
-    if (at)
-        closedir(at);
-    sim_text_free(&folder);
-    sim_text_free(&path);
+    files_list_free(&recorded);
 }
 
-static void remove_pages_from(const char *out, const char *name, const outputs_export *is,
-                              size_t number, files_list *removed)
+void outputs_remove(const char *out, const char *name, const outputs *renewed,
+                    files_list *removed)
 {
-    sim_text path = {0};
-    do {
-        outputs_path(out, is->kind, name, ".page", &path);
-        sim_text_format(&path, "%zu%s", number++, is->ending);
-    } while (remove_file(path.at, is, removed));
-    sim_text_free(&path);
+    files_list recorded = {0};
+    files_list_of_run(files_of_run(out, name), &recorded);
+    for (size_t i = 0; i < recorded.n; i++) {
+        const outputs_export *is = export_of(out, recorded.at[i]);
+        const bool is_renewed =
+            renewed && (is == &outputs_metadata || place_of(renewed, is) < renewed->n);
+        if (is && !is_renewed)
+            remove_file(out, recorded.at[i], removed);
+    }
+    files_list_free(&recorded);
 }
+
+void outputs_remove_older(const char *out, const char *name, const char *trace_path,
+                          files_list *removed)
+{
+    files_list recorded = {0};
+    files_list_of_run(files_of_run(out, name), &recorded);
+    for (size_t i = 0; i < recorded.n; i++)
+        if (export_of(out, recorded.at[i]) && files_is_older(recorded.at[i], trace_path))
+            remove_file(out, recorded.at[i], removed);
+    files_list_free(&recorded);
+}
+
+/* ---- all of them ------------------------------------------------------------------------- */
 
 static bool write_sections(const char *out, const char *name, const trace *t,
                            const outputs_export *is, const trace_picture_options *options,
@@ -449,17 +450,13 @@ static bool write_sections(const char *out, const char *name, const trace *t,
     const bool good = is->draw(t, &chosen, files);
     ticker_stop();
     const size_t n = written->n - before;
-    if (good && is->paged)
-        remove_pages_from(out, name, is, n ? n + 1 : 2, removed);
-    else if (good && (!options || (!options->section && !options->first)))
-        remove_old(out, name, is, &(files_list){.at = n ? &written->at[before] : NULL, .n = n},
-                   NULL, removed);
+    if (good && (is->paged || !options || (!options->section && !options->first)))
+        remove_surplus(out, name, is, (files_list){.at = n ? &written->at[before] : NULL, .n = n},
+                       removed);
     *error = d.error;
     sim_text_free(&d.path);
     return good;
 }
-
-/* ---- all of them ------------------------------------------------------------------------- */
 
 bool outputs_write(const char *out, const char *name, const trace *t, const outputs_export *is,
                    files_list *written, files_error *error)
@@ -471,65 +468,21 @@ bool outputs_write_with(const char *out, const char *name, const trace *t,
                         const outputs_export *is, const trace_picture_options *options,
                         files_list *written, files_list *removed, files_error *error)
 {
-    if (is->convert && is->paged) /* those that still exist are about to be made again */
-        remove_pages_from(out, name, is, 2, NULL);
-    else if (is->convert)
-        remove_old(out, name, is, NULL, NULL, removed);
-    if (is->convert)
+    if (is->convert) {
+        remove_surplus(out, name, is, (files_list){0}, removed);
         return true; /* its turn comes with outputs_finish() */
+    }
     if (!is->typed)
         trace_name_values((trace *)t); /* only adds a view of the same values */
     if (is->draw)
         return write_sections(out, name, t, is, options, written, removed, error);
     sim_text path = {0};
     outputs_path(out, is->kind, name, is->ending, &path);
-    bool good = write_whole(path.at, is, t, error);
+    bool good = write_whole(files_of_run(out, name), path.at, is, t, error);
     if (good)
         files_list_add(written, path.at);
     sim_text_free(&path);
     return good;
-}
-
-/* With `trace_path`, only if it is older than that.  Diagrams in text stay, because
- * nothing tells whether the user has changed them. */
-static void remove_whole(const char *out, const char *name, const outputs_export *is,
-                         const char *trace_path, files_list *removed)
-{
-    if (is->file == FILE_PLANTUML || is->file == FILE_MERMAID)
-        return;
-    sim_text path = {0};
-    outputs_path(out, is->kind, name, is->ending, &path);
-    if ((is->draw || is->convert) && !is->paged)
-        remove_old(out, name, is, &(files_list){0}, trace_path, removed);
-    if ((is->whole || is->paged) && (!trace_path || files_is_older(path.at, trace_path))) {
-        remove_file(path.at, is, removed);
-        if (is->paged)
-            remove_pages_from(out, name, is, 2, removed);
-    }
-    sim_text_free(&path);
-}
-
-void outputs_remove(const char *out, const char *name, const outputs *renewed,
-                    files_list *removed)
-{
-    if (!renewed)
-        remove_whole(out, name, &outputs_metadata, NULL, removed);
-    for (const cmd_option *o = outputs_options; o->name; o++)
-        if (!renewed || place_of(renewed, o->makes) == renewed->n)
-            remove_whole(out, name, o->makes, NULL, removed);
-    for (const outputs_export *const *x = summaries; *x; x++)
-        if (!renewed || place_of(renewed, *x) == renewed->n)
-            remove_whole(out, name, *x, NULL, removed);
-}
-
-void outputs_remove_older(const char *out, const char *name, const char *trace_path,
-                          files_list *removed)
-{
-    remove_whole(out, name, &outputs_metadata, trace_path, removed);
-    for (const cmd_option *o = outputs_options; o->name; o++)
-        remove_whole(out, name, o->makes, trace_path, removed);
-    for (const outputs_export *const *x = summaries; *x; x++)
-        remove_whole(out, name, *x, trace_path, removed);
 }
 
 void outputs_say_removed(files_list *removed, sim_text *out)

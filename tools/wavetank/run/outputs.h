@@ -19,7 +19,6 @@
 
 typedef struct outputs_export {
     const char *kind, *ending; /* OUT/KIND/NAME + ending */
-    file_kind file;
     /* One of these makes it: a file for the whole trace; one for each section, NAME_N + ending;
      * or another program, when all is there, of the files of another export. */
     bool (*whole)(const trace *t, trace_sink sink);

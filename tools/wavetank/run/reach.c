@@ -95,7 +95,7 @@ static void report_copy(const run_settings *s, const load_name *name, const reac
     files_join(&usual, s->vary.found, name->short_name.at);
     sim_text_put(&usual, "-reached.scenario");
     reached_copy_write(found, &s->over, usual.at, &text);
-    if (!files_write_finding(usual.at, text.at, NULL, &path, &error)) {
+    if (!files_write_example(usual.at, text.at, &path, &error)) {
         run_result_write_failed(out, name, &error);
     } else {
         if (cmd_interrupted)

@@ -1,0 +1,289 @@
+/* record.c - see record.h. */
+#include "tools/wavetank/io/record.h"
+#include "sim/base/digits.h"
+#include "sim/base/hash.h"
+#include "sim/base/map.h"
+#include "sim/base/memory.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define HEADING "# The checksums by which wavetank knows the files that it may replace.\n"
+
+enum {
+    FIELD_BYTES = SIM_DIGITS_HEX + 1,
+    EARLIER_AT = FIELD_BYTES,
+    RUN_AT = 2 * FIELD_BYTES,
+    PATH_AT = 3 * FIELD_BYTES,
+    PIECE_BYTES = 16384,
+    /* Locks are on single bytes of the file: this one for its lines, and later ones for runs.
+     */
+    LINES_LOCK = 0,
+    RUN_LOCKS = 1 << 30,
+};
+
+/* Where a path's line is.  The checksums are read anew each time. */
+typedef struct known_path {
+    uint64_t path_hash, offset;
+    uint64_t run;
+    uint64_t previous_of_run; /* its path_hash, or 0 */
+    size_t name_at;           /* in `names` */
+} known_path;
+
+static struct {
+    sim_text folder; /* with a slash at its end, unless it is empty */
+    sim_text path;
+    int fd;
+    uint64_t known_bytes; /* the lines up to here are in the tables */
+    sim_pool *pool;
+    sim_map paths;       /* of known_path */
+    sim_map last_of_run; /* from a run to a path_hash */
+    sim_text names;      /* the paths below the folder, each followed by a NUL */
+} record = {.fd = -1};
+
+/* ---- lines ------------------------------------------------------------------------------- */
+
+static void put_field(uint64_t value, char *field)
+{
+    sim_digits_hex(field, value);
+    field[SIM_DIGITS_HEX] = ' ';
+}
+
+static bool has_fields(const char *line)
+{
+    for (size_t at = 0; at < PATH_AT; at += FIELD_BYTES)
+        if (strspn(line + at, "0123456789abcdef") != SIM_DIGITS_HEX ||
+            line[at + SIM_DIGITS_HEX] != ' ')
+            return false;
+    return true;
+}
+
+/* A line cannot contain a newline, so it has a NUL for each, which no path contains. */
+static void replace_bytes(char *bytes, size_t len, char from, char to)
+{
+    for (size_t i = 0; i < len; i++)
+        if (bytes[i] == from)
+            bytes[i] = to;
+}
+
+static const char *below_folder(const char *path)
+{
+    return sim_starts_with(path, record.folder.at) ? path + record.folder.len : path;
+}
+
+static void remember(const char *name, size_t len, uint64_t run, uint64_t offset)
+{
+    const size_t name_at = record.names.len;
+    sim_text_add(&record.names, name, len);
+    replace_bytes(record.names.at + name_at, len, '\0', '\n');
+    sim_text_char(&record.names, '\0');
+    const uint64_t path_hash = sim_hash_string(record.names.at + name_at);
+    known_path *known = sim_map_place(record.pool, &record.paths, path_hash);
+    if (!known->offset) {
+        sim_map_item *last = sim_map_place(record.pool, &record.last_of_run, run);
+        *known = (known_path){path_hash, offset, run, last->value, name_at};
+        last->value = path_hash;
+    }
+    known->offset = offset;
+}
+
+/* It skips what is no line of the record, such as the heading or a marker of git's merge. */
+static bool read_new_lines(uint64_t size)
+{
+    const size_t wanted = (size_t)(size - record.known_bytes);
+    if (!wanted)
+        return true;
+    char *bytes = sim_alloc(wanted + 1);
+    const ssize_t n = pread(record.fd, bytes, wanted, (off_t)record.known_bytes);
+    const char *line = bytes;
+    for (const char *end; n > 0 && (end = memchr(line, '\n', (size_t)(bytes + n - line)));) {
+        if (end - line > PATH_AT && has_fields(line))
+            remember(line + PATH_AT, (size_t)(end - line) - PATH_AT,
+                     strtoull(line + RUN_AT, NULL, 16), record.known_bytes);
+        record.known_bytes += (uint64_t)(end + 1 - line);
+        line = end + 1;
+    }
+    free(bytes);
+    return n >= 0;
+}
+
+record_line record_find(const char *path)
+{
+    const known_path *known = sim_map_find(&record.paths, sim_hash_string(below_folder(path)));
+    char fields[PATH_AT + 1] = "";
+    if (!known || pread(record.fd, fields, PATH_AT, (off_t)known->offset) != PATH_AT ||
+        !has_fields(fields))
+        return (record_line){0};
+    return (record_line){.checksum = strtoull(fields, NULL, 16),
+                         .earlier = strtoull(fields + EARLIER_AT, NULL, 16),
+                         .run = known->run,
+                         .offset = known->offset};
+}
+
+static bool write_at(int fd, const char *bytes, size_t len, uint64_t offset)
+{
+    while (len) {
+        const ssize_t n = pwrite(fd, bytes, len, (off_t)offset);
+        if (n < 0)
+            return false;
+        bytes += n;
+        len -= (size_t)n;
+        offset += (uint64_t)n;
+    }
+    return true;
+}
+
+/* A line that a full disk has cut has no newline, so the next one takes its place. */
+static bool append_line(const char *fields, const char *name, record_line *line)
+{
+    sim_text text = sim_text_of(record.known_bytes ? "" : HEADING);
+    const size_t line_at = text.len;
+    sim_text_add(&text, fields, PATH_AT);
+    sim_text_put(&text, name);
+    replace_bytes(text.at + line_at, text.len - line_at, '\n', '\0');
+    sim_text_char(&text, '\n');
+    const bool good = write_at(record.fd, text.at, text.len, record.known_bytes);
+    if (good) {
+        line->offset = record.known_bytes + line_at;
+        remember(name, strlen(name), line->run, line->offset);
+        record.known_bytes += text.len;
+    }
+    sim_text_free(&text);
+    return good;
+}
+
+bool record_store(const char *path, record_line *line)
+{
+    char fields[PATH_AT];
+    put_field(line->checksum, fields);
+    put_field(line->earlier, fields + EARLIER_AT);
+    put_field(line->run, fields + RUN_AT);
+    if (line->offset)
+        return write_at(record.fd, fields, RUN_AT, line->offset);
+    return append_line(fields, below_folder(path), line);
+}
+
+void record_list(uint64_t run, files_list *paths)
+{
+    const sim_map_item *last = sim_map_find(&record.last_of_run, run);
+    sim_text path = {0};
+    for (uint64_t path_hash = last ? last->value : 0; path_hash;) {
+        const known_path *known = sim_map_find(&record.paths, path_hash);
+        sim_text_set(&path, record.folder.at);
+        sim_text_put(&path, record.names.at + known->name_at);
+        files_list_add(paths, path.at);
+        path_hash = known->previous_of_run;
+    }
+    sim_text_free(&path);
+}
+
+/* ---- locks ------------------------------------------------------------------------------- */
+
+/* These locks end with their process, and a forked worker does not inherit them.  On a file
+ * system without locks, the record still serves one process at a time. */
+static void set_lock(int fd, short type, off_t first, off_t count)
+{
+    struct flock lock = {
+        .l_type = type, .l_whence = SEEK_SET, .l_start = first, .l_len = count};
+    const int saved = errno;
+    while (fcntl(fd, F_SETLKW, &lock) != 0 && errno == EINTR)
+        continue;
+    errno = saved;
+}
+
+static void forget_lines(void)
+{
+    if (record.pool)
+        sim_pool_free(record.pool);
+    record.pool = sim_pool_new(NULL);
+    record.paths = (sim_map){.item_bytes = sizeof(known_path)};
+    record.last_of_run = (sim_map){.item_bytes = sizeof(sim_map_item)};
+    record.known_bytes = 0;
+    sim_text_clear(&record.names);
+}
+
+/* A user may remove the folder at any time, for example during `run --watch`. */
+static bool is_open(void)
+{
+    struct stat named;
+    struct stat opened;
+    return record.fd >= 0 && stat(record.path.at, &named) == 0 &&
+           fstat(record.fd, &opened) == 0 && named.st_dev == opened.st_dev &&
+           named.st_ino == opened.st_ino;
+}
+
+bool record_lock(const char *folder, bool creates)
+{
+    sim_text_clear(&record.folder);
+    files_join(&record.folder, folder, "");
+    sim_text_set(&record.path, record.folder.at);
+    sim_text_put(&record.path, RECORD_NAME);
+    if (!is_open()) {
+        if (record.fd >= 0)
+            close(record.fd);
+        forget_lines();
+        record.fd = open(record.path.at, O_RDWR | O_CLOEXEC | (creates ? O_CREAT : 0), 0666);
+        if (record.fd < 0)
+            return false;
+    }
+    set_lock(record.fd, F_WRLCK, LINES_LOCK, 1);
+    const off_t size = lseek(record.fd, 0, SEEK_END);
+    if (size >= 0 && (uint64_t)size < record.known_bytes)
+        forget_lines();
+    if (size >= 0 && read_new_lines((uint64_t)size))
+        return true;
+    record_unlock();
+    return false;
+}
+
+void record_unlock(void)
+{
+    set_lock(record.fd, F_UNLCK, LINES_LOCK, 1);
+}
+
+void record_hold_run(uint64_t run)
+{
+    if (run)
+        set_lock(record.fd, F_WRLCK, LINES_LOCK + 1 + (off_t)(run % RUN_LOCKS), 1);
+    else
+        set_lock(record.fd, F_WRLCK, LINES_LOCK + 1, RUN_LOCKS);
+}
+
+void record_release_runs(void)
+{
+    set_lock(record.fd, F_UNLCK, LINES_LOCK + 1, RUN_LOCKS);
+}
+
+/* ---- also for signal handlers ------------------------------------------------------------ */
+
+uint64_t record_checksum(const char *path)
+{
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0)
+        return 0;
+    char piece[PIECE_BYTES];
+    uint64_t checksum = 0;
+    ssize_t n = 0;
+    /* A regular file fills every piece but the last. */
+    while ((n = read(fd, piece, sizeof piece)) > 0)
+        checksum = sim_hash_bytes(checksum, piece, (size_t)n);
+    close(fd);
+    return n < 0 ? 0 : checksum | 1;
+}
+
+void record_renew(const char *record_path, uint64_t offset, uint64_t checksum)
+{
+    const int fd = open(record_path, O_RDWR | O_CLOEXEC);
+    if (fd < 0)
+        return;
+    char fields[RUN_AT];
+    put_field(checksum, fields);
+    set_lock(fd, F_WRLCK, LINES_LOCK, 1);
+    if (pread(fd, fields + EARLIER_AT, FIELD_BYTES, (off_t)offset) == FIELD_BYTES)
+        write_at(fd, fields, sizeof fields, offset);
+    close(fd);
+}

@@ -1,0 +1,53 @@
+/* record.h - the record of what Wavetank has written below a folder, such as that of --out.
+ *
+ * It is the hidden file .wavetank-written in that folder, with one line for each path:
+ *
+ *     CHECKSUM         EARLIER          RUN              PATH
+ *     9f0c21d6a4b37e58 51e7a0c2d9f84b36 c2a95d0e7b1f6843 svg/x_1.svg
+ *
+ * A line is updated before its file is renamed into place.  EARLIER is the checksum of the file
+ * that is being replaced, so the record is true whenever the process ends.  A checksum of 0
+ * means no file.  RUN is a hash of the name of the run that the file shows, or 0.
+ *
+ * A line never moves, and only its two checksums change.  So parallel processes read only the
+ * lines that are new to them, and a signal handler can update a line.
+ *
+ * Only write.c and unfinished.c use this.  A process has one record open at a time. */
+#ifndef TOOLS_IO_RECORD_H
+#define TOOLS_IO_RECORD_H
+#include "tools/wavetank/io/files.h"
+
+#include <stdint.h>
+
+#define RECORD_NAME ".wavetank-written"
+
+typedef struct record_line {
+    uint64_t checksum, earlier, run;
+    uint64_t offset; /* in the record's file; 0: the path has no line */
+} record_line;
+
+/* Opens the folder's record, and locks it against other processes.  With `creates`, a missing
+ * record is made, but not its folder.  False: errno says why, and nothing is locked. */
+bool record_lock(const char *folder, bool creates);
+void record_unlock(void);
+
+/* These need the lock.  A path begins with the folder, as files_join() makes it. */
+record_line record_find(const char *path);
+/* Sets the two checksums.  If the path has no line, it adds one, and sets line->offset. */
+bool record_store(const char *path, record_line *line);
+/* Appends the paths that were ever recorded for this run. */
+void record_list(uint64_t run, files_list *paths);
+
+/* Waits until no other process holds this run in the record that was locked last.  With run 0
+ * it waits for all runs.  Call it without the lock. */
+void record_hold_run(uint64_t run);
+void record_release_runs(void);
+
+/* The following two are safe in a signal handler. */
+
+/* Of a file's bytes, and never 0.  Returns 0 if the file cannot be read. */
+uint64_t record_checksum(const char *path);
+/* Makes this the checksum of the line at that offset of a record's file. */
+void record_renew(const char *record_path, uint64_t offset, uint64_t checksum);
+
+#endif
