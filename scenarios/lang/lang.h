@@ -316,6 +316,8 @@ struct scenario {
     size_t cites_n, cites_capacity;
     scenario_section *sections;
     size_t sections_n, sections_capacity;
+    size_t top_steps_n; /* above the first `section`, `figure` or `prepare`; 0 without one */
+    bool top_hides_logs, top_hides_time;
     scenario_file *files; /* allocated once: lines point at them */
     uint32_t files_n;
     lang_lines lines[SCENARIO_INCLUDE_DEPTH_MAX * 4]; /* one for each file */

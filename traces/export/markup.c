@@ -186,7 +186,7 @@ sim_set markup_take_alike(const excerpt *s, const char **texts, int32_t column)
 excerpt *markup_start(const trace *t, trace_picture_options options)
 {
     excerpt *s = sim_alloc(sizeof *s);
-    options.prepare = true;
+    options.prepare |= !options.as_one;
     options.width = 0;
     options.medium = TRACE_PICTURE_SCREEN;
     excerpt_start(s, t, &options);

@@ -345,7 +345,8 @@ static void write_section(excerpt *s, sim_text *out)
     const char *latencies = statements_latencies(s, BAND_COLUMNS_WIDE);
     const int32_t lines =
         length_max(count_lines(title) + count_lines(latencies) - TITLE_LINES, 0);
-    const int32_t page_px = length_max(PAGE_PX - (lines * TITLE_LINE_PX), PAGE_PX / 4);
+    const int32_t page_px =
+        s->options.as_one ? 0 : length_max(PAGE_PX - (lines * TITLE_LINE_PX), PAGE_PX / 4);
     statements_make(s, (statement_limits){.band_columns = columns, .page_px = page_px}, &w.all);
     sim_text_put(out,
                  "@startuml\nhide footbox\nskinparam Shadowing false\n"

@@ -374,8 +374,11 @@ void builder_add_band(builder *b, const moment *m)
                                    ? builder_few_lines(b, p)
                                    : p->text);
     }
+    statement_kind kind = m->kind == MOMENT_LINKS ? STATEMENT_LINKS : STATEMENT_BAND;
+    if (moment_is_divider(m))
+        kind = STATEMENT_HEADING;
     builder_add(b,
-                (statement){.kind = m->kind == MOMENT_LINKS ? STATEMENT_LINKS : STATEMENT_BAND,
+                (statement){.kind = kind,
                             .look = m->text->look,
                             .pale = moment_is_pale(b->s, m),
                             .fault = m->kind == MOMENT_LINKS || connection_band_is_silence(m),

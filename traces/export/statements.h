@@ -19,7 +19,7 @@ typedef enum statement_kind {
     STATEMENT_LOOP_END,
     STATEMENT_LOGS,
     STATEMENT_PAGE,    /* a new one begins */
-    STATEMENT_HEADING, /* only in a summary */
+    STATEMENT_HEADING, /* the title of a section, in a diagram of several */
     STATEMENT_BAR,     /* begins on the lifeline `to`: a summary's leader, or an outage */
     STATEMENT_BAR_END,
 } statement_kind;

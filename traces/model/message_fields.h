@@ -31,6 +31,14 @@ static inline trace_fields trace_event_fields(const trace_event *e)
 {
     return trace_fields_of(trace_envelope_of(e));
 }
+/* Whether it is an append that is known to have no entries. */
+static inline bool trace_is_heartbeat(const trace_envelope *m)
+{
+    if (m->rpc != TRACE_RPC_APPEND || m->reply)
+        return false;
+    const trace_fields fields = trace_fields_of(m);
+    return fields.has_entries && !fields.entries_n;
+}
 /* The term of the request's entry at this index, which is after `prev` and at most `end`. */
 uint64_t trace_fields_entry_term(const trace_fields *f, uint64_t index);
 

@@ -68,12 +68,12 @@ static void add_operations(excerpt *s, moment *m)
 /* ---- failures ---- */
 
 /* Adds the section of the event, if that is another one.  A figure is read without the other
- * sections, so their numbers would mean nothing there. */
+ * sections, and dividers have no numbers, so a number would mean nothing there. */
 static const char *with_section(excerpt *s, const char *words, uint64_t seq)
 {
     sim_arena *a = &s->arena;
     const uint32_t section = seq ? s->t->events[seq - 1].section : s->section->section;
-    if (section == s->section->section || s->is_figure)
+    if (section == s->section->section || s->is_figure || s->has_dividers)
         return words_join(a, words, !seq || seq >= s->first ? NULL : "  (earlier)", NULL);
     return words_join(a, words, section ? "  (section " : "  (before section ",
                       words_number(a, section ? section : 1), ")", NULL);
@@ -242,9 +242,11 @@ void band_add_text(excerpt *s, moment *m)
         add_operations(s, m);
     else if (m->kind == MOMENT_FAILURE)
         add_failure(s, m);
+    else if (m->kind == MOMENT_FOLD && m->fold.kind == FOLD_PREPARATION)
+        moment_add_text(s, m, LOOK_PLAIN, NULL, "a preparation, which is not drawn");
     else if (m->fold.routine)
         routine_words(s, m);
     else
-        moment_add_text(s, m, LOOK_PLAIN, NULL,
+        moment_add_text(s, m, moment_is_divider(m) ? LOOK_STRONG : LOOK_PLAIN, NULL,
                         author_words(s, m->reason ? m->reason : m->head.first->as->text.text));
 }

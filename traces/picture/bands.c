@@ -227,6 +227,18 @@ static void draw_text(page *p, const moment *m, int32_t y)
                        fold ? SVG_MIDDLE : SVG_START, line->at, line->n);
 }
 
+/* A line across the page, with the section's title at its left end. */
+static void draw_divider(page *p, const moment *m, int32_t y)
+{
+    const occupied box = box_of(p->l, m);
+    svg_line(&p->sheet.body, "act", box.right, y + (7 * PX), p->l->width - EDGE, y + (7 * PX));
+    draw_box(p, "bg act", m, y);
+    for (const label *line = m->labels; line; line = line->next)
+        if (line->side)
+            svg_pieces(&p->sheet.body, box.left + BAND_PADDING, y + (line->line * LINE) + 110,
+                       SVG_START, line->at, line->n);
+}
+
 void band_draw(page *p, const moment *m, int32_t y)
 {
     const layout *l = p->l;
@@ -235,6 +247,8 @@ void band_draw(page *p, const moment *m, int32_t y)
     else if (m->kind == MOMENT_CLIENTS)
         page_cover(p, l->margin, y - 3 * PX, full_width(l),
                    operations_draw(l, &p->sheet.body, m, y) + 8 * PX);
+    else if (moment_is_divider(m))
+        draw_divider(p, m, y);
     else if (m->note.columns)
         draw_note_at_nodes(p, m, y);
     else

@@ -79,22 +79,12 @@ static bool ends_link_change(const trace *t, const trace_event *e)
     return next == end || next->kind != e->kind || next->at_us != e->at_us;
 }
 
-/* The last event of the figure that is being read. */
-static uint64_t figure_end(const excerpt *s)
-{
-    uint64_t seq = s->first;
-    while (seq < s->t->events_n && s->t->events[seq].section == s->section->section &&
-           seq != s->options.last)
-        seq++;
-    return seq;
-}
-
 /* Finds each node's history of links, and the partitions that decide the order of the columns.
  * For a figure, these are only the partitions that it shows. */
 static void survey_links(const excerpt *s, sim_set shown, link_survey *out)
 {
     const trace *t = s->t;
-    const uint64_t end = s->is_figure ? figure_end(s) : t->events_n;
+    const uint64_t end = s->is_figure ? s->will_end : t->events_n;
     trace_model *model = trace_model_new(t);
     node_groups before = {.n = 0};
     for (uint64_t i = 0; i < t->events_n; i++) {

@@ -2,6 +2,7 @@
  *
  * Of sections that are not drawn, only what outlasts them is read. */
 #include "traces/picture/excerpt.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/requests/attempts.h"
 #include "traces/model/event_times.h"
@@ -572,6 +573,18 @@ static moment *read_client(excerpt *s, const trace_event *e)
     return column < 0 ? NULL : new_moment(s, MOMENT_LOAD, column, e);
 }
 
+/* The lines above the first section have the run's title, which needs no divider. */
+static moment *read_section(excerpt *s, const trace_event *e)
+{
+    const char *title = e->as->section.title;
+    const bool is_untitled = e->seq == s->first && strcmp(title, s->t->header.title) == 0;
+    if (!s->has_dividers || is_untitled || !*title || excerpt_is_preparation(s, e))
+        return NULL;
+    moment *divider = new_moment(s, MOMENT_NOTE, EVERYWHERE, e);
+    divider->reason = title;
+    return divider;
+}
+
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
@@ -580,7 +593,8 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
         s->open_links = NULL;
     switch ((int)e->kind) {
     case SIM_EVENT_COMMAND:
-        read_script(s, e);
+        if (!excerpt_is_preparation(s, e))
+            read_script(s, e);
         return NULL;
     case SIM_EVENT_NOTE:
         if (e == s->engine_failure)
@@ -602,6 +616,7 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
     case SIM_EVENT_CLIENT:
         return read_client(s, e);
     case SIM_EVENT_SECTION:
+        return read_section(s, e);
     case SIM_EVENT_DUPLICATE:
     case SIM_EVENT_HOLD:
         return NULL;
@@ -623,19 +638,31 @@ static void forget_moments(const excerpt *s)
     }
 }
 
-static void begin_view(excerpt *s, uint64_t first)
+typedef struct view { /* what one diagram shows */
+    const trace_event *section; /* the first event of its first section */
+    uint64_t first, last;
+    uint32_t sections;
+    bool is_figure, hides_logs, hides_time; /* each of its sections */
+} view;
+
+static void begin_view(excerpt *s, const view *v)
 {
+    const uint64_t first = v->first;
     forget_moments(s);
     sim_arena_clear(&s->arena);
     s->view++;
     s->first = first;
     s->moments.n = s->silent_n = s->hidden_n = 0;
-    const bool is_shaped = s->section->kind == SIM_EVENT_SECTION && !s->options.ignores_figures;
+    s->section = v->section;
+    s->will_end = v->last;
+    const trace_picture_options *o = &s->options;
     const bool was_figure = s->is_figure;
-    s->is_figure = is_shaped && s->section->as->section.figure;
-    s->shows_clients = s->is_figure || (!s->options.ignores_figures && figure_loses_answer(s));
-    s->hides_logs = is_shaped && !s->options.all && s->section->as->section.hides_logs;
-    s->hides_time = is_shaped && !s->options.all && s->section->as->section.hides_time;
+    s->is_figure = v->is_figure && !o->ignores_figures;
+    s->has_dividers = o->as_one && !o->section && (v->sections > 1 || !s->is_figure);
+    s->shows_clients = s->is_figure || (!o->ignores_figures && figure_loses_answer(s));
+    const bool may_hide = !o->ignores_figures && !o->all;
+    s->hides_logs = may_hide && (v->hides_logs || o->hides_logs);
+    s->hides_time = may_hide && (v->hides_time || o->hides_time);
     const bool reorders = s->has_partitions && (was_figure || s->is_figure);
     if (reorders)
         excerpt_find_columns(s);
@@ -729,7 +756,7 @@ static bool is_shown(const excerpt *s, const trace_event *section)
     if (section->kind != SIM_EVENT_SECTION && s->sections)
         return false; /* what stands before the first one */
     if (o->section)
-        return excerpt_section(s) == o->section;
+        return (section->section || s->sections ? section->section : 1) == o->section;
     return o->prepare || o->first || o->last || !is_preparation(section);
 }
 
@@ -747,33 +774,70 @@ static void say_failure(excerpt *s)
     new_moment(s, MOMENT_FAILURE, EVERYWHERE, &s->t->events[s->last - 1])->reason = why;
 }
 
-bool excerpt_next(excerpt *s)
+bool excerpt_is_preparation(const excerpt *s, const trace_event *e)
+{
+    return s->is_prepared && e->section <= s->sections && s->is_prepared[e->section];
+}
+
+/* The number of the last event of this event's section. */
+static uint64_t end_of_section(const trace *t, const trace_event *e)
+{
+    uint64_t seq = e->seq;
+    while (seq < t->events_n && t->events[seq].kind != SIM_EVENT_SECTION)
+        seq++;
+    return seq;
+}
+
+static void add_to_view(view *v, const trace_event *section, uint64_t first, uint64_t last)
+{
+    if (!v->sections)
+        *v = (view){section, first, .is_figure = true, .hides_logs = true, .hides_time = true};
+    v->sections++;
+    v->last = last;
+    const bool is_titled = section->kind == SIM_EVENT_SECTION;
+    v->is_figure &= is_titled && section->as->section.figure;
+    v->hides_logs &= is_titled && section->as->section.hides_logs;
+    v->hides_time &= is_titled && section->as->section.hides_time;
+}
+
+/* The next section that is to be drawn, or with `as_one` all from the first to the last. */
+static view find_view(excerpt *s)
 {
     const trace_picture_options *o = &s->options;
-    const uint64_t last = o->last ? o->last : UINT64_MAX;
-    for (const trace_event *e; (e = next_event(s));) {
-        s->section = e;
-        const bool shown = is_shown(s, e);
-        const uint64_t first = o->first > e->seq ? o->first : e->seq;
-        bool any = false;
-        do {
-            const bool now = shown && e->seq >= first && e->seq <= last;
-            if (now && !any)
-                begin_view(s, first);
-            any |= now;
-            read(s, e, now);
-        } while ((e = next_event(s)) && e->kind != SIM_EVENT_SECTION);
-        if (any)
-            say_failure(s);
-        if (any && s->last == s->focus.end && !s->t->first_failure)
-            say_waiting(s, &s->t->events[s->last - 1]);
-        if (any && !e && !s->t->complete && !trace_is_recording(s->t))
-            new_moment(s, MOMENT_NOTE, EVERYWHERE, &s->t->events[s->last - 1])->reason =
-                "the run was cut short here";
-        if (any)
-            return true;
+    view v = {0};
+    for (uint64_t done = trace_model_seq(s->model); done < s->t->events_n;) {
+        const trace_event *section = &s->t->events[done];
+        done = end_of_section(s->t, section);
+        const uint64_t first = sim_max(o->first, section->seq);
+        const uint64_t last = o->last ? sim_min(o->last, done) : done;
+        if (first <= last && is_shown(s, section))
+            add_to_view(&v, section, first, last);
+        else if (v.sections && section->section <= s->sections)
+            s->is_prepared[section->section] = true;
+        if (v.sections && !o->as_one)
+            break;
     }
-    return false;
+    return v;
+}
+
+bool excerpt_next(excerpt *s)
+{
+    const view v = find_view(s);
+    if (!v.sections)
+        return false;
+    excerpt_skip_to(s, v.first - 1);
+    begin_view(s, &v);
+    for (uint64_t seq = v.first; seq <= v.last; seq++)
+        read(s, &s->t->events[seq - 1], true);
+    const uint64_t end = end_of_section(s->t, &s->t->events[v.last - 1]);
+    excerpt_skip_to(s, end);
+    say_failure(s);
+    if (s->last == s->focus.end && !s->t->first_failure)
+        say_waiting(s, &s->t->events[s->last - 1]);
+    if (end == s->t->events_n && !s->t->complete && !trace_is_recording(s->t))
+        new_moment(s, MOMENT_NOTE, EVERYWHERE, &s->t->events[s->last - 1])->reason =
+            "the run was cut short here";
+    return true;
 }
 
 /* Otherwise the clock only jumps to the timers that the script fires. */
@@ -808,6 +872,8 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     s->options.ignores_figures |= s->options.summary;
     s->messages = sim_alloc((size_t)t->events_n * sizeof *s->messages);
     count_sections(s);
+    if (s->options.as_one)
+        s->is_prepared = sim_arena_take(&s->kept, ((size_t)s->sections + 1) * sizeof(bool));
     trace_commits_find(t, &s->commits);
     s->model = trace_model_new(t);
     s->cycles_model = trace_model_new(t);

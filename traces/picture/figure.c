@@ -17,15 +17,9 @@ static bool is_lost_answer(const trace_event *e)
     return e->kind == SIM_EVENT_NOTE && e->as->text.lost_answer;
 }
 
-static bool is_in_view(const excerpt *s, uint64_t seq)
-{
-    return seq <= s->t->events_n && s->t->events[seq - 1].section == s->section->section &&
-           (!s->options.last || seq <= s->options.last);
-}
-
 bool figure_loses_answer(const excerpt *s)
 {
-    for (uint64_t seq = s->first; is_in_view(s, seq); seq++)
+    for (uint64_t seq = s->first; seq <= s->will_end; seq++)
         if (is_lost_answer(&s->t->events[seq - 1]))
             return true;
     return false;
@@ -97,7 +91,7 @@ static void add_name(name_list *list, const char *name)
 void figure_add_columns(excerpt *s)
 {
     name_list list = {0};
-    for (uint64_t seq = s->first; s->shows_clients && is_in_view(s, seq); seq++) {
+    for (uint64_t seq = s->first; s->shows_clients && seq <= s->will_end; seq++) {
         const trace_event *e = &s->t->events[seq - 1];
         const char *name = figure_client_of(s, e);
         if (name)

@@ -63,7 +63,7 @@ static const char *section_words(excerpt *s)
 {
     sim_arena *a = &s->arena;
     const uint32_t total = sections_total(s);
-    if ((total < 2 && s->sections < 2) || !s->section->section)
+    if ((total < 2 && s->sections < 2) || !s->section->section || s->has_dividers)
         return "";
     const char *of_total = total ? words_join(a, " of ", words_number(a, total), NULL) : "";
     return words_join(a, "section ", words_number(a, s->section->section), of_total, " · ",

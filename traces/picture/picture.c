@@ -167,9 +167,10 @@ static void spread_slide(layout *l, int32_t from, int32_t to)
 static uint32_t find_pages(layout *l, int32_t *ends)
 {
     uint32_t n = 0;
+    const bool is_one_page = l->s->options.as_one && !l->compact;
     stretch_pages(l);
     for (int32_t from = 0; from < l->rows_n; from = ends[n++]) {
-        ends[n] = next_page(l, from);
+        ends[n] = is_one_page ? l->rows_n : next_page(l, from);
         layout_break(l, from, ends[n]);
         if (layout_is_slide(l))
             (l->s->options.summary ? summary_spread : spread_slide)(l, from, ends[n]);
@@ -201,7 +202,7 @@ static bool draw_section(excerpt *s, trace_files files)
     p.sheet = (sheet){s->t, &s->options, excerpt_title(s), l.width, .small = l.small};
     p.sheet.has_loads = excerpt_is_loaded(s) || excerpt_has_clients(s);
     p.sheet.longest_title =
-        words_join(a, s->sections > 1 ? s->widest_title : "", " (1/2)", NULL);
+        words_join(a, s->sections > 1 && !s->has_dividers ? s->widest_title : "", " (1/2)", NULL);
     bool good = true;
     while (good && p.number < p.count) {
         p.from = p.to;

@@ -75,6 +75,8 @@ static inline bool routine_counts_campaign(const moment *m)
  * backup does too. */
 static inline bool routine_begins_stage(const trace_event *e)
 {
+    if (e->kind == SIM_EVENT_SECTION)
+        return true;
     if (e->kind == SIM_EVENT_COMMAND) {
         const sim_verb verb = trace_verb(e);
         return verb == SIM_VERB_LOAD || verb == SIM_VERB_ADD ||

@@ -15,7 +15,7 @@ static uint64_t writes_in_stage(const excerpt *s, const sim_turn *series, uint64
         return left;
     const trace_event *end = s->t->events + s->t->events_n;
     for (const trace_event *e = s->t->events + seq; e < end && e->at_us <= series->ended; e++)
-        if (e->at_us > due_us && (routine_begins_stage(e) || e->kind == SIM_EVENT_SECTION))
+        if (e->at_us > due_us && routine_begins_stage(e))
             return (e->at_us - due_us + every_us - 1) / every_us;
     return left;
 }

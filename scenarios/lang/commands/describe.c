@@ -31,6 +31,19 @@ static bool parse_cite(lang_parser *p, lang_args *out)
 
 /* ---- sections ---------------------------------------------------------------------- */
 
+/* A `hide` above the first section covers all of them.  Such lines alone are no section. */
+static void end_top(scenario *s)
+{
+    s->top_steps_n = s->steps_n;
+    s->top_hides_logs = s->sections->hides_logs;
+    s->top_hides_time = s->sections->hides_time;
+    bool only_hides = s->steps_n && !s->sections->tests_n && !s->sections->uses_n;
+    for (size_t i = 0; i < s->steps_n; i++)
+        only_hides &= s->steps[i].what == lang_hide_commands;
+    if (only_hides)
+        s->sections_n = 0;
+}
+
 static bool parse_section(lang_parser *p, lang_args *out)
 {
     (void)out;
@@ -43,11 +56,15 @@ static bool parse_section(lang_parser *p, lang_args *out)
         p->stopped = true;
         return lang_mistake(p, &p->tokens[0], "repeat less", "there are too many sections");
     }
+    if (s->sections_n == 1 && !s->sections->title)
+        end_top(s);
     SIM_APPEND(s->sections, s->sections_n, s->sections_capacity,
                (scenario_section){.title = title,
                                   .prepare = prepare,
                                   .line = lang_trace_line(p),
-                                  .figure = !strcmp(p->command->name, "figure")});
+                                  .figure = !strcmp(p->command->name, "figure"),
+                                  .hides_logs = s->top_hides_logs,
+                                  .hides_time = s->top_hides_time});
     return true;
 }
 

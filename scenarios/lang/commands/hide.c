@@ -101,12 +101,22 @@ static bool matches(lang_run *r, const lang_hiding *h, const sim_event *send)
     return !f->content || f->content->matches(r, f->content, m);
 }
 
+static bool is_at_top(const lang_run *r, const lang_hiding *h)
+{
+    return h->step < r->s->steps + r->s->top_steps_n && h->step >= r->s->steps;
+}
+
+static bool covers(const lang_run *r, const lang_hiding *h, const sim_event *e)
+{
+    return h->step->section + 1 == e->section || is_at_top(r, h);
+}
+
 static bool hides(void *run, const sim_event *send)
 {
     lang_run *r = run;
     bool is_hidden = false;
-    for (lang_hiding *h = r->hidings; h && h->step->section + 1 == send->section; h = h->next) {
-        if (!h->step->args->mode && matches(r, h, send))
+    for (lang_hiding *h = r->hidings; h; h = h->next) {
+        if (covers(r, h, send) && !h->step->args->mode && matches(r, h, send))
             is_hidden = h->has_matched = true;
     }
     return is_hidden;
@@ -116,9 +126,8 @@ static bool hides_change(void *run, const sim_event *e)
 {
     const lang_run *r = run;
     const uint8_t part = e->kind == SIM_EVENT_APPEND ? HIDES_APPENDS : HIDES_COMMITS;
-    for (const lang_hiding *h = r->hidings; h && h->step->section + 1 == e->section;
-         h = h->next)
-        if (h->step->args->mode & part)
+    for (const lang_hiding *h = r->hidings; h; h = h->next)
+        if (covers(r, h, e) && h->step->args->mode & part)
             return true;
     return false;
 }
@@ -154,8 +163,8 @@ void lang_warn_of_idle_hiding(lang_run *r)
 {
     const uint32_t first = r->out->warnings.n;
     for (const lang_hiding *h = r->hidings; h; h = h->next) {
-        const bool is_cut_short =
-            r->out->ending != SCENARIO_PASSED && h->step->section == r->step->section;
+        const bool is_cut_short = r->out->ending != SCENARIO_PASSED &&
+                                  (h->step->section == r->step->section || is_at_top(r, h));
         if (!is_cut_short && !h->has_matched && !has_ever_matched(r, h->step->line))
             lang_warn_in_runs(&r->out->warnings, lang_place_of(h->step->line, h->step->frame),
                               "it applies to what is sent from here to the end of the section",
@@ -172,7 +181,8 @@ const scenario_command_info lang_hide_commands[] = {
      .summary = "Leaves messages or other parts out of the diagram of this section.",
      .text = "For messages, it takes the filter of `hold`, and each page counts what it leaves "
              "out. Hidden messages, `appends` and `commits` are left out from this line to the "
-             "end of the section. `logs` and `time` apply to the whole section. Several lines "
+             "end of the section. `logs` and `time` apply to the whole section. A line above "
+             "the first section covers all of them. Several lines "
              "add up, and the run does not change. Removed entries and the evidence of a "
              "failure are drawn anyway, and `render --all` draws all. A filter that matches no "
              "message gets a warning.",

@@ -20,13 +20,18 @@ static void png_path(const char *out, const char *svg, sim_text *path)
     sim_text_free(&folder);
 }
 
+static os_running start_converter(const char *svg, const char *result)
+{
+    const char *form = files_ends_in(result, ".pdf") ? "--format=pdf" : "--zoom=2";
+    const char *const argv[] = {"rsvg-convert", form, "-o", result, "--", svg, NULL};
+    return os_run_start(&(os_program){.argv = argv, .is_cancelled = cmd_is_interrupted});
+}
+
 static os_running start(const char *svg, const char *png)
 {
     sim_text scratch = {0};
     files_scratch_path(png, &scratch);
-    const char *const argv[] = {"rsvg-convert", "--zoom=2", "-o", scratch.at, "--", svg, NULL};
-    const os_running running =
-        os_run_start(&(os_program){.argv = argv, .is_cancelled = cmd_is_interrupted});
+    const os_running running = start_converter(svg, scratch.at);
     sim_text_free(&scratch);
     return running;
 }
@@ -71,10 +76,16 @@ static int report_exit(int failed)
 {
     if (failed == OS_NOT_FOUND)
         cmd_mistake("on Debian: apt-get install librsvg2-bin fonts-dejavu-core",
-                    "rsvg-convert is needed for PNG, and it did not start");
+                    "rsvg-convert is needed for PNG and PDF, and it did not start");
     else if (failed && !cmd_interrupted)
         cmd_message("rsvg-convert failed; what it said stands above");
     return cmd_interrupted ? CMD_INTERRUPTED : failed ? CMD_SYSTEM : CMD_OK;
+}
+
+int png_convert(const char *svg, const char *result)
+{
+    os_running running = start_converter(svg, result);
+    return report_exit(finish(&running));
 }
 
 int png_draw(const char *out, const files_list *svgs, files_list *written)

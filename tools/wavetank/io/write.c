@@ -577,6 +577,29 @@ static int remove_entry(const char *path, const struct stat *status, int type,
     return remove(path);
 }
 
+static void remove_tree(const char *folder)
+{
+    enum { OPEN_FOLDERS_MAX = 8 };
+    (void)nftw(folder, remove_entry, OPEN_FOLDERS_MAX, FTW_DEPTH | FTW_PHYS);
+}
+
+bool files_make_temporary_folder(sim_text *path, files_error *error)
+{
+    const char *place = getenv("TMPDIR");
+    files_join(path, place && *place ? place : "/tmp", "wavetank-XXXXXX");
+    if (mkdtemp(path->at))
+        return true;
+    files_fail(error, "make the folder", path->at);
+    sim_text_free(path);
+    return false;
+}
+
+void files_remove_temporary_folder(sim_text *path)
+{
+    remove_tree(path->at);
+    sim_text_free(path);
+}
+
 /* The user has never heard of the hidden folder, so an error names the real one. */
 static void name_real_folder(const files_new_folder *folder, files_error *error)
 {
@@ -589,11 +612,10 @@ static void name_real_folder(const files_new_folder *folder, files_error *error)
 
 bool files_new_folder_end(files_new_folder *folder, bool good, files_error *error)
 {
-    enum { OPEN_FOLDERS_MAX = 8 };
     good = good && (rename(folder->temporary.at, folder->path.at) == 0 ||
                     files_fail(error, "make the folder", folder->path.at));
     if (!good && folder->temporary.len) {
-        (void)nftw(folder->temporary.at, remove_entry, OPEN_FOLDERS_MAX, FTW_DEPTH | FTW_PHYS);
+        remove_tree(folder->temporary.at);
         name_real_folder(folder, error);
     }
     sim_text *above = &folder->path;

@@ -123,6 +123,10 @@ bool files_new_folder_end(files_new_folder *folder, bool good, files_error *erro
 void files_scratch_path(const char *path, sim_text *out);
 /* It begins with a dot, and is unique to this process. */
 const char *files_scratch_prefix(void);
+/* Makes an empty folder in $TMPDIR, and sets `path`.  The second function removes it with all
+ * its files, and frees `path`. */
+bool files_make_temporary_folder(sim_text *path, files_error *error);
+void files_remove_temporary_folder(sim_text *path);
 /* Makes the folders above a path. */
 bool files_make_folder_of(const char *path, files_error *error);
 

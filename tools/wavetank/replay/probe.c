@@ -38,7 +38,7 @@ struct probe {
     sim_arena arena, scratch;
     sim_text *error;
     bool failed;
-
+    sim_queued_message only; /* if it has a message, the queue seems to have no other */
     /* What the last evaluation has read. */
     sim_set read_nodes;
     bool read_queue, read_unknown;
@@ -198,6 +198,8 @@ static uint64_t queue_length(void *self)
 {
     probe *p = self;
     uint32_t n;
+    if (p->only.message)
+        return 1;
     trace_model_queue(p->model, &n);
     p->read_queue = true;
     p->read_unknown |= p->trace->foreign && !p->trace->has[SIM_EVENT_SEND];
@@ -209,6 +211,11 @@ static bool queue_next(void *self, uint64_t *cursor, sim_queued_message *out)
     probe *p = self;
     if (*cursor >= queue_length(p))
         return false;
+    if (p->only.message) {
+        ++*cursor;
+        *out = p->only;
+        return true;
+    }
     uint32_t n;
     const trace_in_flight *next = &trace_model_queue(p->model, &n)[(*cursor)++];
     *out = (sim_queued_message){.id = next->id, .message = next->send->as->message.message};
@@ -451,6 +458,14 @@ bool probe_step(probe *p)
     return matters || e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_VIOLATION ||
            (p->read_queue && sim_event_is_message(e->kind)) ||
            (p->requests && (e->kind == SIM_EVENT_APPEND || *trace_request_name(e)));
+}
+
+bool probe_holds_for_message(probe *p, uint64_t id, const trace_envelope *message)
+{
+    p->only = (sim_queued_message){.id = id, .message = &message->head};
+    const bool holds = probe_evaluate(p, NULL) == PROBE_TRUE;
+    p->only.message = NULL;
+    return holds;
 }
 
 probe_truth probe_evaluate(probe *p, sim_text *actual)

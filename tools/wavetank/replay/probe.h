@@ -17,6 +17,8 @@ probe *probe_new(branches *b, const char *condition, sim_text *error);
 bool probe_step(probe *p);
 /* The condition at this moment. Unless actual is NULL, the values found are appended to it. */
 probe_truth probe_evaluate(probe *p, sim_text *actual);
+/* Whether the condition would hold now if this message were the only one in flight. */
+bool probe_holds_for_message(probe *p, uint64_t id, const trace_envelope *message);
 /* A probe without a condition, for probe_select(). */
 probe *probe_new_selector(branches *b, sim_text *error);
 /* Adds the nodes that the words mean at this moment: nodes, `all`, `leader`, `followers` and
