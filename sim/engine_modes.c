@@ -115,6 +115,26 @@ const char *sim_modes_of_own_timers(const sim_engine *e)
     return sim_modes_on(e, own_timers) ? own_timers : sim_modes_on(e, "ticks") ? "ticks" : NULL;
 }
 
+const char *sim_modes_find_slip(const sim_engine *e, const char *list, sim_text *slip)
+{
+    const char *names[SIM_MODES_MAX + 1];
+    size_t n = 0;
+    for (; e->modes && e->modes[n]; n++)
+        names[n] = e->modes[n];
+    if (sim_modes_of_own_timers(e))
+        names[n++] = own_timers;
+    for (size_t len; (len = next_word(&list)); list += len) {
+        char word[NAME_BYTES_MAX + 1] = "";
+        memcpy(word, list, len);
+        const char *near = sim_text_nearest(word, names, n);
+        if (near && strcmp(near, word) != 0) {
+            sim_text_put(slip, word);
+            return near;
+        }
+    }
+    return NULL;
+}
+
 void sim_modes_resolve(const sim_engine *e, char list[SIM_MODES_BYTES])
 {
     const char *meant = sim_modes_of_own_timers(e);

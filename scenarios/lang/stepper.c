@@ -1,11 +1,10 @@
 /* stepper.c - describes the steps of a scenario, and runs them one by one (see stepper.h). */
 #include "scenarios/lang/stepper.h"
 #include "scenarios/lang/commands/commands.h"
+#include "scenarios/lang/settings_lines.h"
 #include "sim/base/fold.h"
-#include "sim/checker/waivers.h"
 #include "sim/fingerprint.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 /* ---- describing ------------------------------------------------------------------------ */
@@ -105,39 +104,10 @@ bool scenario_step_is_line(const scenario_step *step, const char *line)
     return sim_starts_with(line + strspn(line, " \t"), step->text);
 }
 
-static bool is_overridden(const char *line, const scenario_overrides *over)
-{
-    if (!sim_starts_with(line, "option "))
-        return over->seed && sim_starts_with(line, "seed ");
-    line += strlen("option ");
-    return lang_overridden(over, line, strcspn(line, " ")) != NULL;
-}
-
 void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out)
 {
-    for (const char *line = s->setup.at; line && *line;) {
-        const size_t len = strcspn(line, "\n") + 1;
-        if (!is_overridden(line, over))
-            sim_text_add(out, line, len);
-        line += len;
-    }
-    for (const sim_option_info *option = sim_option_table; option->name; option++) {
-        const char *value = lang_overridden(over, option->name, strlen(option->name));
-        const char *quote = strcmp(option->kind, "words") == 0 ? "\"" : "";
-        if (value && strcmp(option->name, "waive") == 0) {
-            sim_options all = s->config.options;
-            scenario_override_options(over, &all, &(sim_error){0});
-            check_waivers_put_line(all.waive, out);
-        } else if (value) {
-            sim_text_format(out, "option %s %s%s%s\n", option->name, quote, value, quote);
-        }
-    }
-    if (over->seed)
-        sim_text_format(out, "seed %" PRIu64 "\n", *over->seed);
-    for (uint32_t i = 0; i < over->bugs_n; i++)
-        if (!lang_is_in(s->bugs, (uint32_t)s->bugs_n, over->bugs[i]) &&
-            !lang_is_in(over->bugs, i, over->bugs[i]))
-            sim_text_format(out, "bug %s\n", over->bugs[i]);
+    const scenario_settings settings = {.over = *over, .parsed = s};
+    scenario_write_with_settings(s->setup.len ? s->setup.at : "", &settings, out);
 }
 
 void scenario_write_quoted(const char *command, const char *text, sim_text *out)

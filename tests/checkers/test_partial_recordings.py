@@ -152,11 +152,10 @@ def test_unknown_values_prove_no_violation(t):
     far = 10**12
     for events in (
         [
-            ("c", "term", {"to": 9}),
             ("a", "role", {"to": "leader"}),
             ("b", "role", {"to": "leader"}),
         ],
-        [("c", "term", {"to": 9}), *message(1, "a", "c", "X", term=9), ("a", "restart", {})],
+        [*message(1, "a", "c", "X", term=9), ("a", "restart", {})],
         [("a", "commit", {"to": 100}), append("b", "1@1 noop")],
         [
             ("a", "restart", {"state": {"term": 7, "last": f"{far}@7"}}),
@@ -164,7 +163,7 @@ def test_unknown_values_prove_no_violation(t):
             ("a", "commit", {"to": far + 1}),
         ],
     ):
-        t.wavetank("check", record(t, events)).expect(0)
+        t.wavetank("check", record(t, [("c", "term", {"to": 9}), *events])).expect(0)
 
 
 def reads(answers):
@@ -191,7 +190,7 @@ def test_different_answers_are_not_folded_as_the_same(t):
 def test_check_says_when_it_judged_nothing(t):
     for options in ([], ["-q"]):
         t.wavetank("check", *options, record(t, reads("12"), "a")).expect(
-            0, err="nothing could be judged"
+            2, err="nothing could be judged"
         )
     t.wavetank("check", "-q", record(t, [("a", "term", {"to": 1})])).expect(0, not_err="judged")
 

@@ -203,12 +203,12 @@ def test_what_to_type_next_names_the_engine_again(t):
     t.wavetank(*shlex.split(typed)).expect(0, out="Nodes after event 4 of 4,")
 
 
-def test_what_to_type_next_names_every_engine(t):
+def test_what_to_type_next_names_the_scenarios_engine(t):
     two_scenarios(t, "exit 0")
     t.write("other.sh", t.read("bad.sh").replace('"bad"', '"other"'))
     t.write("a.scenario", t.read("a.scenario").replace("cluster", "engine other\ncluster"))
     r = t.wavetank("run", "--no-trace", "--engine", "sh other.sh",
-                   "--engine", ENGINE, "a.scenario")
+                   "--engine", ENGINE, "a.scenario", "b.scenario")
     typed = re.search(r"show the state +(\S+) (.*)", r.out).group(2)
     t.wavetank(*shlex.split(typed)).expect(0, out="Nodes after event 4 of 4,")
 

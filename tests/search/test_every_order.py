@@ -67,8 +67,9 @@ def test_the_file_needs_no_include_and_no_option(t):
     check({"seed 9", 'note "\\$6"', 'section "\\"\\$5\\""'} <= set(commands), commands)
 
 
-def test_with_faults_only_invariants_are_judged(t):
-    text = WRITE + "expect n3 leader\nrestart n2\nawait n3 leader within 1ms\n"
+def test_after_an_added_fault_only_invariants_are_judged(t):
+    search(t, WRITE + "expect n3 leader\n", "--drops", "1").expect(1, out="expected n3 leader")
+    text = WRITE + "expect n1 leader\nexpect n3 last 2\n"
     counts = [states(search(t, text, "--drops", n)) for n in "12"]
     check(states(search(t, WRITE)) < counts[0] < counts[1], counts)
     search(t, text, "--drops", "1", "--crashes", "1").expect(0, out="invariants only")

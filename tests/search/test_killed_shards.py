@@ -38,7 +38,7 @@ def merge(t, *options):
     """Returns the names of the merged findings, and the summary."""
     shown = t.wavetank("fuzz", "--merge", "shards", "--json", "--found", "merged", *options)
     *findings, summary = map(json.loads, shown.out.splitlines())
-    shown.expect(1 if findings else 0)
+    shown.expect(1 if findings else 2 if summary["missing_shards"] else 0)
     return {Path(finding["file"]).name for finding in findings}, summary
 
 
@@ -77,13 +77,13 @@ def test_only_the_same_search_inherits_the_findings_of_a_killed_one(t):
     check(not merged and summary["complete"], summary)
 
 
-def test_a_missing_shard_is_a_skipped_test(t):
+def test_a_missing_shard_is_an_error(t):
     t.wavetank("fuzz", "--seeds", "1..9", "--shard", "2/3", "--found", "shards").expect(0)
     merge(t, "--junit", "merge.xml")
     suite = ElementTree.parse(t.path("merge.xml")).getroot()
-    skipped = [case.get("name") for case in suite if case.find("skipped") is not None]
-    check(skipped == ["shard 1/3", "shard 3/3"], skipped)
-    check((suite.get("tests"), suite.get("skipped")) == ("3", "2"), suite.attrib)
+    errors = [case.get("name") for case in suite if case.find("error") is not None]
+    check(errors == ["shard 1/3", "shard 3/3"], errors)
+    check((suite.get("tests"), suite.get("errors")) == ("3", "2"), suite.attrib)
 
 
 def test_the_ci_recipe_survives_a_cancellation(t):

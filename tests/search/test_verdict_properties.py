@@ -140,7 +140,7 @@ def test_the_rule_has_its_properties(t, kind, options):
 @pytest.mark.parametrize(("kind", "is_absent"), each_once(EVIDENCE, [False, True]))
 def test_a_merge_without_all_shards_never_passes(t, kind, is_absent):
     failure = finding(Cause("not_tried", 0, FEW, None, None))
-    for findings, code, verdict in ([], 0, "unknown"), ([failure], 1, "failed"):
+    for findings, code, verdict in ([], 2, "unknown"), ([failure], 1, "failed"):
         write_shards(t, kind, findings, None if is_absent else [], complete=is_absent)
         merge = "fuzz", "--merge", "shards", "--allow-differences"
         t.wavetank(*merge).expect(code, out=["missing shard 2/2", f"\nverdict: {verdict}; "])

@@ -246,7 +246,7 @@ def test_the_flag_adds_to_each_combination_of_with_waive(t, flag):
         (with_option(SECOND_VOTE, "two_votes"), 'option waive "two_votes"'),
         (
             SECOND_VOTE.replace("\n", "\noption waive commit_falls  # mine\n", 1),
-            'option waive "two_votes commit_falls"  # mine',
+            'option waive "two_votes commit_falls"',
         ),
         (
             SECOND_VOTE.replace("cluster 3", 'include "parts.scenario"\nthree'),

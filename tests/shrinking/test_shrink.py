@@ -42,8 +42,8 @@ def shrink(t, text, *options):
 def test_blocks_options_and_nodes_go(t):
     needs_bugs(t)
     lines = shrink(t, LOST_VOTE, "--bug", "vote_not_durable")
-    check(lines[0] == "cluster 2" and len(lines) <= 6, lines)
-    t.wavetank("run", SHORT).expect(0)
+    check(lines[0] == "cluster 2" and len(lines) <= 7, lines)
+    t.wavetank("run", SHORT).expect(1)
 
 
 def test_it_does_not_slip_to_a_simpler_bug_of_the_same_invariant(t):

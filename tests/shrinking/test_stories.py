@@ -119,7 +119,7 @@ def test_a_wait_is_spelled_out_or_cut(t):
     needs_bugs(t)
     slow = "cluster 2\noption latency 100ms..140ms\noption election_timeout 150ms..200ms\n"
     lines = commands(shrink(t, slow + "advance 1min\n", "--bug", "vote_twice"))
-    check(sorted(lines[1:]) == ["settle", "timeout n1", "timeout n2"], lines)
+    check(sorted(lines[1:]) == ["bug vote_twice", "settle", "timeout n1", "timeout n2"], lines)
     text = "cluster 3\noption lease_reads on\npreset elected n2\nisolate n2\nadvance 226ms\n"
     text = shrink(t, text + 'read n2 "get" lease\n', "--bug", "lease_ignores_drift")
     check(re.search(r"advance [12]\d0ms +# n\d is elected", text), text)

@@ -81,7 +81,7 @@ def test_the_workflow_fails_until_no_shard_is_missing(t):
     for shard in range(1, 5):
         search = step(workflow, "Search").replace("999999", "000007").replace("1/4", f"{shard}/4")
         shell(t, f"{search}\nmkdir -p shards\nmv shard shards/{shard}", 0)
-        out = shell(t, step(workflow, "Merge"), int(shard < 4))
+        out = shell(t, step(workflow, "Merge"), 2 if shard < 4 else 0)
         assert ("verdict: unknown" in out) == (shard < 4)
 
 
@@ -89,7 +89,7 @@ def test_the_merge_of_a_job_array_fails_until_no_shard_is_missing(t):
     check_out(t, HARMLESS)
     for shard in 1, 2:
         shell(t, f"SLURM_ARRAY_TASK_ID={shard} '{EXAMPLES}/fuzz_array.sh' 2 --seeds 1..4", 0)
-        shell(t, recipe("library/own_repository.md"), int(shard < 2))
+        shell(t, recipe("library/own_repository.md"), 2 if shard < 2 else 0)
 
 
 @pytest.mark.long
@@ -100,4 +100,4 @@ def test_the_merge_after_gnu_parallel_fails_if_a_shard_is_missing(t):
     shell(t, f"make -C engine\nHOME=$PWD {search}", 0)
     assert "4 runs" in shell(t, recipe("library/own_repository.md"), 0)
     shutil.rmtree(t.path("job/shards/2"))
-    assert "verdict: unknown" in shell(t, recipe("library/own_repository.md"), 1)
+    assert "verdict: unknown" in shell(t, recipe("library/own_repository.md"), 2)

@@ -1,13 +1,8 @@
 /* mermaid.h - one section of a trace as Mermaid text, for a report that embeds it. */
 #ifndef TRACES_EXPORT_MERMAID_H
 #define TRACES_EXPORT_MERMAID_H
+#include "traces/io/text_filter.h"
 #include "traces/trace.h"
-
-/* Rewrites a title, a note or a label before it is broken into lines. */
-typedef struct trace_text_filter {
-    void (*put)(const void *self, const char *text, sim_text *out);
-    const void *self;
-} trace_text_filter;
 
 /* Appends what trace_export_mermaid() writes for the section. Section 0 is the one with the
  * first failure, or else the last one. Beyond about 12,000 characters, it loses its middle,

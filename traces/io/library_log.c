@@ -29,6 +29,7 @@ struct trace_library_log {
     piece_list closed;
     uint8_t *dropped; /* a bit for each key */
     size_t dropped_bytes;
+    trace_text_filter filter;
     trace_out *file;
     sim_text held; /* lines that the file has not got yet */
     uint64_t held_lines, written_lines;
@@ -143,7 +144,14 @@ static void add_text(void *self, uint64_t seq, sim_library_text what, const char
         seq = log->now;
     piece *p = find_or_add(&log->open, key_of(seq, what));
     log->open.bytes -= p->text.len;
-    sim_text_add(&p->text, text, len);
+    if (log->filter.put) {
+        sim_text whole = {0};
+        sim_text_add(&whole, text, len);
+        log->filter.put(log->filter.self, whole.at, &p->text);
+        sim_text_free(&whole);
+    } else {
+        sim_text_add(&p->text, text, len);
+    }
     shorten(p);
     log->open.bytes += p->text.len;
     while (log->open.bytes > TRACE_LIBRARY_LAST_BYTES)
@@ -156,6 +164,11 @@ static void advance(void *self, const sim_event *event)
     log->now = event->seq;
     while (log->open.n && (log->open.at[0].key / 2) + TRACE_LIBRARY_LAST_EVENTS <= log->now)
         close_oldest(log, false);
+}
+
+void trace_library_log_filter(trace_library_log *log, trace_text_filter filter)
+{
+    log->filter = filter;
 }
 
 sim_library_observer trace_library_log_observer(trace_library_log *log)

@@ -13,6 +13,7 @@
 #ifndef TRACES_IO_LIBRARY_LOG_H
 #define TRACES_IO_LIBRARY_LOG_H
 #include "sim/sim.h"
+#include "traces/io/text_filter.h"
 #include "traces/trace.h"
 
 enum {
@@ -27,6 +28,8 @@ typedef struct trace_library_log trace_library_log;
 
 /* file: gets the lines of the trace with the text added; or zero. */
 trace_library_log *trace_library_log_new(trace_sink file);
+/* From now on, all text passes this filter, unless it is zero. */
+void trace_library_log_filter(trace_library_log *log, trace_text_filter filter);
 sim_library_observer trace_library_log_observer(trace_library_log *log);
 /* Tells the log how far the run is.  It must be attached to the same cluster. */
 sim_observer trace_library_log_clock(trace_library_log *log);

@@ -5,6 +5,7 @@
  * The same holds after a contradiction in the engine's reports, because the later trials would
  * only accuse the library of it. */
 #include "tools/wavetank/check/check_engine.h"
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/run/judgment.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/base/shell.h"
@@ -208,8 +209,10 @@ static void tell_replay(const trial *a, size_t i)
         if (*c != ',')
             sim_text_char(&path, *c == ' ' ? '_' : *c);
     sim_text_put(&path, ".scenario");
-    sim_text_format(&text, "# The check '%s' of `wavetank check --engine` expects: %s.\n%s",
-                    trials[i].name, trials[i].says, a->script.at);
+    sim_text_format(&text, "# The check '%s' of `wavetank check --engine` expects: %s.\n",
+                    trials[i].name, trials[i].says);
+    const scenario_settings settings = {.engine = sim_engine_used()->name};
+    scenario_write_with_settings(a->script.at, &settings, &text);
     if (files_write_scenario(path.at, text.at, false, &error)) {
         sim_text_clear(&text);
         sim_shell_word(a->session->command, &text);

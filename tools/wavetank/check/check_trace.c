@@ -248,10 +248,6 @@ static void print_waivers(const char *path, const trace *t)
 
 static int report(const char *path, const trace *t, const pass *p, bool quiet)
 {
-    static const trace_error nothing = {
-        0, "nothing could be judged: no invariant has the events that it needs",
-        "record at least `term` and `role`; clients' requests and answers alone are not "
-        "judged"};
     const sim_check_finding *found = &p->verdict.found;
     const bool expected = t->footer.violations && strcmp(t->footer.result, "passed") == 0;
     load_print_trace_warning(path, &t->warning);
@@ -259,8 +255,6 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         print_limits_of_logs(path, &p->verdict);
     else if (!quiet)
         print_lacks(path, t, &p->verdict);
-    if (judged_nothing(&p->verdict))
-        load_print_trace_warning(path, &nothing);
     if (p->seq && !expected) {
         sim_text text = sim_text_formatted("%s:%u: error: ", path, p->file_line);
         check_put_violated(found->invariant, &text);
@@ -286,6 +280,15 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         print_waivers(path, t);
     if (p->given_up.len && !quiet)
         printf("%s: the run accepts a loss\n%s", path, p->given_up.at);
+    if (!p->seq && judged_nothing(&p->verdict)) {
+        fflush(stdout);
+        fprintf(stderr,
+                "%s: error: nothing could be judged: no invariant has the events that it needs\n"
+                "          = record at least `term` and `role`; clients' requests and answers "
+                "alone are not judged\n",
+                path);
+        return CMD_USAGE;
+    }
     if (t->complete || trace_is_recording(t))
         return CMD_OK;
     fprintf(stderr,

@@ -17,7 +17,7 @@ static const cmd_option options[] = {
                   "the folder of features (default: located automatically)"},
     [QUIET] = {"quiet", 'q', NULL, "print only mistakes"},
     [WAIVE] = WAIVE_OPTION,
-    OUTSIDE_OPTIONS(ENGINE),
+    OUTSIDE_OPTIONS_FOR_MANY(ENGINE),
     {0},
 };
 
@@ -32,6 +32,8 @@ static int check_scenario(const char *path, feature_registry *registry)
 {
     load l;
     load_scenario(&l, path, registry);
+    if (l.scenario)
+        outside_note_use(scenario_config(l.scenario)->engine);
     const int code = load_print_mistakes(&l);
     load_free(&l);
     return code;
@@ -155,6 +157,11 @@ static int action(const cmd_args *args)
     if (args->value[WAIVE] && args->rest_n)
         return cmd_mistake("a trace has the waivers of its run, and a scenario has 'option waive'",
                            "check: --waive needs --engine, and no path");
+    const char *engines[CMD_GIVEN_MAX];
+    if (args->rest_n == 0 && cmd_values(args, ENGINE, engines) > 1)
+        return cmd_mistake("run the command once for each",
+                           "check: --engine is given twice, as '%s' and as '%s'", engines[0],
+                           engines[1]);
     check_waivers waived;
     if (!waivers_given("check", args, WAIVE, &waived))
         return CMD_USAGE;
@@ -179,6 +186,7 @@ static int action(const cmd_args *args)
         cmd_worsen(&code, check_path(&c, path.at));
         sim_text_free(&path);
     }
+    cmd_worsen(&code, outside_refuse_unused("check"));
     if (!c.quiet)
         printf("%" PRIu64 " file%s checked, %" PRIu64 " with mistakes\n", c.files,
                sim_plural(c.files), c.bad);

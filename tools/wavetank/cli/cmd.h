@@ -31,6 +31,13 @@ enum cmd_exit {
 
 enum { CMD_OPTIONS_MAX = 64, CMD_GIVEN_MAX = 256 };
 
+/* How often an option may have a value.  The parser refuses one that would be dropped. */
+typedef enum cmd_repeats {
+    CMD_ONCE,
+    CMD_REPEATABLE,    /* the subcommand uses all of cmd_values() */
+    CMD_ONCE_PER_NAME, /* the same, for values of the form NAME=VALUE */
+} cmd_repeats;
+
 typedef struct cmd_option {
     const char *name;  /* "out" for --out; NULL ends the table, unless it goes on in more */
     char letter;       /* 'o' for -o; 0: none */
@@ -38,6 +45,7 @@ typedef struct cmd_option {
     const char *help;  /* one line */
     const struct outputs_export *makes; /* the option asks for this; else NULL */
     const struct cmd_option *more;      /* rows that other subcommands have, too */
+    cmd_repeats repeats;
 } cmd_option;
 
 /* Goes through a table, which ends with a NULL name. */

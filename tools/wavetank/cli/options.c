@@ -66,6 +66,18 @@ static bool is_scenario_for_file(const cmd_option *o, const char *value)
     return strcmp(o->value, "FILE") == 0 && len > n && strcmp(value + len - n, ending) == 0;
 }
 
+/* The earlier value of option k whose place this one would take, or NULL. */
+static const char *rival_of(const cmd_option *o, int k, const char *value, const cmd_args *args)
+{
+    if (o->repeats == CMD_REPEATABLE)
+        return NULL;
+    const size_t name_len = o->repeats == CMD_ONCE_PER_NAME ? strcspn(value, "=") + 1 : 0;
+    for (int i = 0; i < args->given_n; i++)
+        if (args->given[i].option == k && strncmp(args->given[i].value, value, name_len) == 0)
+            return args->given[i].value;
+    return NULL;
+}
+
 static bool set_option(const cmd_option *options, const char *command, int k, const char *value,
                        cmd_args *args)
 {
@@ -77,6 +89,15 @@ static bool set_option(const cmd_option *options, const char *command, int k, co
     if (!*value &&
         (strcmp(options[k].value, "FILE") == 0 || strcmp(options[k].value, "DIR") == 0))
         return missing_value(command, &options[k], args); /* of a variable that is not set */
+    const char *rival = rival_of(&options[k], k, value, args);
+    if (rival && strcmp(rival, value) == 0)
+        return true;
+    if (rival) {
+        cmd_mistake("give one of them, or run the command once for each",
+                    "%s: --%s is given twice, as '%s' and as '%s'", command, options[k].name,
+                    rival, value);
+        return stop(args, CMD_USAGE);
+    }
     args->value[k] = value;
     if (args->given_n == CMD_GIVEN_MAX) {
         cmd_message("%s: more than %d options, at --%s", command, CMD_GIVEN_MAX,

@@ -305,7 +305,10 @@ int conformance_save(const conformance *c, conformance_engine *e, conformance_ca
     finding *f = &e->findings.at[cause->finding];
     sim_text folder = {0};
     put_folder(c, e, &folder);
-    const int code = finding_write(f, folder.at, "", &c->known_files);
+    scenario_settings settings = {.engine = e->runs ? e->name.at : NULL};
+    if (conformance_is_native(e))
+        settings.over = search_planting(c->bugs);
+    const int code = finding_write(f, folder.at, "", &settings, &c->known_files);
     sim_text_free(&folder);
     if (code != CMD_OK)
         return code;

@@ -2,6 +2,7 @@
 #include "sim/base/input.h"
 #include "tools/wavetank/conformance/conformance.h"
 #include "tools/wavetank/io/junit.h"
+#include "tools/wavetank/io/machine_paths.h"
 #include "tools/wavetank/load/load.h"
 #include "traces/picture/picture.h"
 
@@ -53,11 +54,31 @@ static const char about_permissions[] =
     "container or a separate account.</p>\n";
 
 /* Appends markup, escaped text, and markup. */
+/* The page is for sharing.  Only the folders of `data` stay in its paths. */
+static void put_with_data(sim_text *out, const data_folders *data, const char *before,
+                          const char *text, const char *after)
+{
+    sim_text shared = {0};
+    machine_paths_remove(text, data, &shared);
+    sim_text_put(out, before);
+    junit_escape(shared.at, out);
+    sim_text_put(out, after);
+    sim_text_free(&shared);
+}
+
 static void put(sim_text *out, const char *before, const char *text, const char *after)
 {
-    sim_text_put(out, before);
-    junit_escape(text, out);
-    sim_text_put(out, after);
+    put_with_data(out, &(data_folders){0}, before, text, after);
+}
+
+/* Its comments may quote a library's stack, but the paths in its commands are keys. */
+static void put_scenario(const char *text, sim_text *out)
+{
+    data_folders keys = {0};
+    data_folders_add_scenario(&keys, text);
+    put_with_data(out, &keys, "<details><summary>The shortest scenario</summary><pre>", text,
+                  "</pre></details>\n");
+    data_folders_free(&keys);
 }
 
 /* ---- tables ------------------------------------------------------------------------------ */
@@ -205,13 +226,15 @@ static void put_cause(const conformance *c, const conformance_engine *e,
     if (circumstances.len)
         put(out, "<p style=\"white-space:pre-line\">", circumstances.at, "</p>\n");
     sim_text_free(&circumstances);
-    put(out, "<pre>", command.at, "</pre>\n");
+    sim_text usable = {0};
+    machine_paths_remove_from_command(command.at, &usable);
+    put(out, "<pre>", usable.at, "</pre>\n");
+    sim_text_free(&usable);
     if (cause->path)
         load_source_path(cause->path, &path);
     if (path.len && files_read(path.at, SCENARIO_TEXT_MAX, &source, &(files_error){0}) &&
         sim_text_decode(&source, &(sim_decode_error){0}))
-        put(out, "<details><summary>The shortest scenario</summary><pre>", source.at,
-            "</pre></details>\n");
+        put_scenario(source.at, out);
     if (cause->report.len)
         put(out, "<details><summary>Its report</summary><pre>", cause->report.at,
             "</pre><p><code>wavetank help notation</code> explains the signs.</p></details>\n");

@@ -432,8 +432,11 @@ static void replay(task_state *state, const char *path)
     run ran;
     bool confirmed = false;
     outside_reuse(/*on=*/false);
-    if (load_scenario(&file, path, NULL) &&
-        run_scenario(file.scenario, &options, &file.diags, &ran)) {
+    sim_arena arena = {0};
+    const bool is_loaded = load_scenario(&file, path, NULL);
+    if (is_loaded)
+        options.library_filter = load_path_filter(file.scenario, &arena);
+    if (is_loaded && run_scenario(file.scenario, &options, &file.diags, &ran)) {
         confirmed = confirms(&ran.outcome, state->result.result);
         if (confirmed) {
             run_report_short(&ran, /*colour=*/false, &state->text);
@@ -445,6 +448,7 @@ static void replay(task_state *state, const char *path)
     if (!confirmed)
         state->result.result = VERDICT_PASSED;
     sim_text_free(&waiver);
+    sim_arena_free(&arena);
     load_free(&file);
 }
 

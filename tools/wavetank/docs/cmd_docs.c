@@ -10,6 +10,7 @@
 #include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/docs/markdown.h"
 #include "tools/wavetank/docs/pages.h"
+#include "tools/wavetank/load/shared_trace.h"
 #include "tools/wavetank/run/jobs.h"
 #include <inttypes.h>
 #include <stdlib.h>
@@ -21,7 +22,8 @@ static const cmd_option options[] = {
     [OUT] = {"out", 'o', "DIR",
              "write the pages to DIR/rst, pictures to DIR/svg (default: out)"},
     [FROM] = {"from", 0, "PATH",
-              "generate pages from these stored traces; may be given several times"},
+              "generate pages from these stored traces; may be given several times",
+              .repeats = CMD_REPEATABLE},
     [INTO] = {"into", 0, "DIR", "also copy the pages into another project's documentation"},
     [MAP] = {"map", 0, "FILE",
              "the file that assigns pages to its folders (default: wavetank.map there)"},
@@ -31,7 +33,7 @@ static const cmd_option options[] = {
     [FEATURES] = {"features", 0, "DIR",
                   "the folder of features (default: located automatically)"},
     [QUIET] = {"quiet", 'q', NULL, "print only what did not pass"},
-    OUTSIDE_OPTIONS(ENGINE),
+    OUTSIDE_OPTIONS_FOR_MANY(ENGINE),
     {0},
 };
 
@@ -147,6 +149,8 @@ static void add_source(docs *d, const char *place, uint64_t key, const load_name
 static void find_scenarios(docs *d, char **paths, int n)
 {
     cmd_worsen(&d->code, load_find(paths, n, &d->scenarios));
+    outside_note_uses(&d->scenarios);
+    cmd_worsen(&d->code, outside_refuse_unused("docs"));
     for (size_t i = 0; i < d->scenarios.n; i++) {
         const load_name *name = &d->scenarios.at[i];
         load l;
@@ -287,7 +291,7 @@ static void read_stale(docs *d, const outputs *made)
         int code = CMD_OK;
         if (s->fresh || !s->trace)
             continue;
-        trace *t = load_typed_trace(s->trace, &code);
+        trace *t = shared_trace_load(s->trace, NULL, &code);
         files_error error = {0};
         files_list written = {0};
         d->pages.place = s->place;

@@ -366,6 +366,9 @@ void campaign_free(campaign *c)
     free(c->merged);
     json_decref(c->uncounted_findings);
     sim_text_free(&c->subject);
+    for (build_side side = 0; side < BUILDS; side++)
+        sim_text_free(&c->engine_names[side]);
+    files_list_free(&c->bug_names);
     sim_text_free(&c->starts);
     sim_text_free(&c->old_subject);
 }

@@ -48,6 +48,9 @@ typedef struct campaign {
     sim_text subject;     /* " --engine … --bug …", for a shell */
     sim_text starts;      /* the arguments that name the starting scenarios, for a shell */
     bool can_debug;       /* it is a library in which `replay --debug` can stop */
+    /* What the written scenarios ask for.  A merge takes it from the shards. */
+    sim_text engine_names[BUILDS];
+    files_list bug_names;
     sim_text old_subject; /* the same for the build of --against; empty without that */
     files_list lost;      /* what only that build can do; each completes "it can" */
     files_list unshared;  /* in a mixed search: see sim_builds */
@@ -195,7 +198,7 @@ void campaign_put_cause_counts(const campaign *c, const finding *f, sim_text *ou
 /* Appends what is known of the cause on the other build. */
 void campaign_put_cross_check(const finding *f, sim_text *out);
 /* "passed", "failed" or "unknown", for an exit code. */
-const char *campaign_verdict_word(const campaign *c, int code);
+const char *campaign_verdict_word(int code);
 /* Appends the last line of a comparison, without a newline. */
 void campaign_put_verdict(const campaign *c, int code, sim_text *out);
 

@@ -14,6 +14,28 @@ static bool ran_out_of_time(const finding *f)
     return false;
 }
 
+static scenario_settings settings_of_build(const campaign *c, build_side side)
+{
+    scenario_settings settings = {.engine = c->engine_names[side].at};
+    if (side == BUILD_NEW) {
+        settings.over.bugs = (const char *const *)c->bug_names.at;
+        settings.over.bugs_n = (uint32_t)c->bug_names.n;
+    }
+    return settings;
+}
+
+/* A difference shows only in a run of each build, so its file asks for what they share. */
+static scenario_settings settings_of_finding(const campaign *c, const finding *f)
+{
+    const char *old = c->engine_names[BUILD_OLD].at;
+    if (!old)
+        return settings_of_build(c, BUILD_NEW);
+    if (!campaign_is_difference(c, f) && !finding_is_measured(f))
+        return settings_of_build(c, f->side);
+    const bool has_one_name = strcmp(old, c->engine_names[BUILD_NEW].at) == 0;
+    return (scenario_settings){.engine = has_one_name ? old : NULL};
+}
+
 int campaign_write_finding(const campaign *c, finding *f)
 {
     if (f->known)
@@ -51,7 +73,8 @@ int campaign_write_finding(const campaign *c, finding *f)
         sim_text_format(&remarks, "\n%s", campaign_unverified_note);
     if (e->is_scripted)
         sim_text_format(&remarks, "\n%s", campaign_scripted_note);
-    const int code = finding_write(f, c->folder, remarks.at, &c->known_files);
+    const scenario_settings settings = settings_of_finding(c, f);
+    const int code = finding_write(f, c->folder, remarks.at, &settings, &c->known_files);
     sim_text_free(&remarks);
     if (code != CMD_OK && c->searches && !e->is_from_file)
         cmd_message("seed %" PRIu64 " fails: %s: %s", e->rank, f->title.at, e->message.at);
@@ -83,11 +106,15 @@ int campaign_report(campaign *c, const char *junit)
         cmd_worsen(&code, campaign_write_finding(c, &c->findings.at[i]));
         finding_explain_path(&c->findings.at[i], &c->known_files);
     }
-    remarks_write(&c->remarks, c->folder);
+    const scenario_settings settings = settings_of_build(c, BUILD_NEW);
+    remarks_write(&c->remarks, c->folder, &settings);
     if (junit)
         cmd_worsen(&code, campaign_write_junit(c, junit));
     if (campaign_judged_nothing(c))
         cmd_worsen(&code, report_nothing_judged(c));
+    if (campaign_lacks_shard(c) && code == CMD_OK)
+        code = cmd_mistake("search the missing shards, and merge again",
+                           "fuzz: --merge: a shard is missing, so its seeds were not judged");
     if (cmd_interrupted) {
         cmd_message("interrupted; all findings so far are kept");
         code = CMD_INTERRUPTED;

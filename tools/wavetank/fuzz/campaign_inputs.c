@@ -75,7 +75,9 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
         if (!c->bugs[i])
             return cmd_mistake(NULL, "%s: the engine '%s' has no bug '%s' to plant", command,
                                used->name, bugs.names[i]);
+        files_list_add(&c->bug_names, c->bugs[i]);
     }
+    sim_text_set(&c->engine_names[BUILD_NEW], used->name);
     const char *timeout = args->value[timeout_option(engine)];
     uint64_t timeout_s = 0;
     if (timeout)
@@ -112,8 +114,10 @@ int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const
     sim_text_put(&c->old_subject, " --engine ");
     cmd_shell_word(command, &c->old_subject);
     repeat_option(args, timeout_option(engine), "engine-timeout", &c->old_subject);
-    if (code == CMD_OK && !c->space.mixing)
+    if (code == CMD_OK && !c->space.mixing) {
         builds_list_lost(&c->lost);
+        sim_text_set(&c->engine_names[BUILD_OLD], builds_engine(BUILD_OLD)->name);
+    }
     const char *given[CMD_GIVEN_MAX];
     const uint32_t n = cmd_values(args, engine, given);
     c->has_same_builds =

@@ -464,7 +464,7 @@ static void print_summary(const campaign *c, int code)
     }
     if (campaign_lacks_shard(c) && !campaign_compares(c))
         sim_text_format(&text, "\nverdict: %s; a shard is missing",
-                        campaign_verdict_word(c, code));
+                        campaign_verdict_word(code));
     puts(text.at);
     sim_text_free(&text);
 }
@@ -650,7 +650,7 @@ void campaign_print_json(const campaign *c, int code)
         json_object_set_new(summary, "lost_capabilities", campaign_list_as_json(&c->lost));
     }
     if (campaign_compares(c) || campaign_lacks_shard(c))
-        json_object_set_new(summary, "verdict", json_string(campaign_verdict_word(c, code)));
+        json_object_set_new(summary, "verdict", json_string(campaign_verdict_word(code)));
     if (c->has_same_builds)
         json_object_set_new(summary, "same_builds", json_true());
     if (campaign_mixes(c))
@@ -754,7 +754,8 @@ int campaign_write_junit(const campaign *c, const char *path)
         if (!c->merged[i])
             junit_add(&suite, &(junit_case){.group = "fuzz",
                                             .name = missing + strlen("missing "),
-                                            .outcome = JUNIT_SKIPPED,
+                                            .outcome = JUNIT_ERROR,
+                                            .type = "not judged",
                                             .message = missing});
     }
     sim_text xml = {0};

@@ -33,12 +33,14 @@ static const cmd_option options[] = {
     [SHARD] = {"shard", 0, "I/N", "run only the I-th of N parts of the seeds, counted from 1"},
     [JOBS] = {"jobs", 'j', "N", "processes at a time (default: one for each core)"},
     [FOUND] = {"found", 0, "DIR", "write the failing scenarios here (default: found)"},
-    [KNOWN] = {"known", 0, "DIR", "accept the failures that the scenarios in DIR show"},
+    [KNOWN] = {"known", 0, "DIR", "accept the failures that the scenarios in DIR show; repeatable",
+               .repeats = CMD_REPEATABLE},
     [WAIVE] = WAIVE_OPTION,
     [MERGE] = {"merge", 0, NULL, "combine the --found folders of shards instead of searching"},
     [JSON] = {"json", 0, NULL, "print a line of JSON for each finding, then a summary line"},
     [JUNIT] = {"junit", 0, "FILE", "write the failures as JUnit XML"},
-    [BUG] = {"bug", 0, "NAME", "put this planted bug into the built-in Raft; repeatable"},
+    [BUG] = {"bug", 0, "NAME", "put this planted bug into the built-in Raft; repeatable",
+             .repeats = CMD_REPEATABLE},
     [AGAINST] = {"against", 0, "WHAT", "compare your Raft with this older build of it"},
     [MIXED] = {"mixed", 0, NULL, "with --against: upgrade the nodes of one cluster one by one"},
     [ROLLBACK] = {"rollback", 0, NULL, "as --mixed, and nodes also go back to the old build"},
@@ -213,7 +215,7 @@ const cmd cmd_fuzz = {
         "absent or did not finish. A shard records each finding at once, so the merge also "
         "has those of a killed shard.\n\n"
         "--junit writes a failed test for each new finding, and a skipped test for each known "
-        "one and each missing shard.\n\n"
+        "one. A missing shard is an error, and without a finding the exit code is 2.\n\n"
         "The summary counts each run as judged to its end, failed, or not judged for a "
         "reason. The exit code is 1 for a new finding, or for a capability that only the old "
         "build has. It is 2 if there were runs and none was judged or failed. SIGINT and "

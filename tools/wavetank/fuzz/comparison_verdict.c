@@ -82,9 +82,9 @@ void campaign_put_cross_check(const finding *f, sim_text *out)
 
 /* ---- the last line ----------------------------------------------------------------------- */
 
-const char *campaign_verdict_word(const campaign *c, int code)
+const char *campaign_verdict_word(int code)
 {
-    if (code == CMD_OK && !campaign_lacks_shard(c))
+    if (code == CMD_OK)
         return "passed";
     return code == CMD_FAILED ? "failed" : "unknown";
 }
@@ -133,7 +133,7 @@ static void put_class_counts(const campaign *c, sim_text *out)
 void campaign_put_verdict(const campaign *c, int code, sim_text *out)
 {
     const uint64_t not_compared = c->totals.ends.of[TALLY_NOT_COMPARED];
-    sim_text_format(out, "verdict: %s; ", campaign_verdict_word(c, code));
+    sim_text_format(out, "verdict: %s; ", campaign_verdict_word(code));
     put_class_counts(c, out);
     sim_text_put(out, "; not judged:");
     not_judged_put_parts(campaign_not_judged(c), out);

@@ -58,6 +58,9 @@ static void take_story(const char *file, finding_earlier *out)
     out->seed = strtoull(seed + strlen(found_by), NULL, 10);
     out->guilty_rule = cause_record_read_guilty_rule(end);
     sim_text_add(&out->story, title + 1, (size_t)(end - title));
+    /* It must fail with this search's engine and bugs, and is written with those. */
+    while (scenario_remove_line(&out->story, SCENARIO_NAMES_ENGINE | SCENARIO_PLANTS_BUG, NULL))
+        continue;
 }
 
 void earlier_file_read(const campaign *c, finding *f)

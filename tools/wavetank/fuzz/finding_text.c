@@ -152,7 +152,8 @@ static uint64_t further_rules(const finding *f, const finding_example *e)
     return f->grade ? f->rules : f->rules & ~search_rule_bit(e->guilty.rule);
 }
 
-int finding_write(finding *f, const char *folder, const char *remarks, const files_list *kept)
+int finding_write(finding *f, const char *folder, const char *remarks,
+                  const scenario_settings *settings, const files_list *kept)
 {
     if (!f->usual_path.len && f->path.len)
         sim_text_put(&f->usual_path, f->path.at);
@@ -168,7 +169,10 @@ int finding_write(finding *f, const char *folder, const char *remarks, const fil
     describe_modes(f, "\nIt has failed ", ".", &comment);
     sim_text_put(&comment, remarks);
     sim_text_lines(&file, comment.at, "# ");
-    write_story(e, &file);
+    sim_text story = {0};
+    write_story(e, &story);
+    scenario_write_with_settings(story.at, settings, &file);
+    sim_text_free(&story);
     sim_text_char(&file, '\n');
     cause_record_write_grade(f->grade, &file);
     cause_record_write_guilty_rule(e->guilty.rule, &file);

@@ -7,6 +7,7 @@
  * The list owns all texts until findings_free(). */
 #ifndef TOOLS_FUZZ_FINDINGS_H
 #define TOOLS_FUZZ_FINDINGS_H
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/search/verdict.h"
 #include "tools/wavetank/fuzz/cross_check.h"
 #include "tools/wavetank/fuzz/differing_step.h"
@@ -182,7 +183,8 @@ void finding_put_usual_path(const finding *f, const char *folder, sim_text *out)
  * as comments.  It supersedes the file f->path, if that is set.  It may change f->path.  It
  * replaces no file of `kept`, which may be NULL. Returns an exit code, and has reported any
  * problem. */
-int finding_write(finding *f, const char *folder, const char *remarks, const files_list *kept);
+int finding_write(finding *f, const char *folder, const char *remarks,
+                  const scenario_settings *settings, const files_list *kept);
 /* After the last write: says so if the file went beside another one. */
 void finding_explain_path(const finding *f, const files_list *kept);
 

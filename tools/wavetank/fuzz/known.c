@@ -16,6 +16,7 @@
 #include "sim/builds.h"
 #include "sim/checker/waivers.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/fuzz/builds.h"
 #include "tools/wavetank/fuzz/remarks.h"
 #include "tools/wavetank/fuzz/second_look.h"
 #include "tools/wavetank/load/load.h"
@@ -81,6 +82,21 @@ static bool records_unmet_line(const char *source, const search_verdict *failure
 
 /* ---- running ----------------------------------------------------------------------------- */
 
+bool known_load(load *file, const char *path)
+{
+    if (!builds_are_compared() || builds_are_mixed())
+        return load_scenario(file, path, NULL);
+    sim_text source_path = {0};
+    load_source_path(path, &source_path);
+    sim_text text = read_source(source_path.at);
+    sim_text_free(&source_path);
+    while (scenario_remove_line(&text, SCENARIO_NAMES_ENGINE | SCENARIO_PLANTS_BUG, NULL))
+        continue;
+    const bool is_valid = load_text(file, path, text.at, load_features(NULL));
+    sim_text_free(&text);
+    return is_valid;
+}
+
 /* Leaves `out` empty if the scenario does not parse.  If it only asks for something that the
  * engine cannot do, `verdict` says so. */
 static void read_flat(const char *path, check_waivers waived, sim_text *out,
@@ -89,7 +105,7 @@ static void read_flat(const char *path, check_waivers waived, sim_text *out,
     load file;
     sim_text flat = {0};
     sim_text_set(out, "");
-    if (load_scenario(&file, path, NULL)) {
+    if (known_load(&file, path)) {
         scenario_flatten(file.scenario, &flat);
         while (scenario_remove_line(&flat, SCENARIO_EXPECTS_VIOLATION, NULL))
             continue;

@@ -127,4 +127,9 @@ bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn
 void known_put_cause(const known_cause *known, const search_verdict *failure, sim_text *out);
 void known_free(known_list *list);
 
+/* Loads a known file.  In a comparison it runs on each build in turn, so it loses the lines that
+ * choose an engine or plant a bug. */
+struct load;
+bool known_load(struct load *file, const char *path);
+
 #endif

@@ -65,7 +65,7 @@ typedef enum file_test {
 static const char *load_source(load *file, const char *path)
 {
     uint32_t files_n;
-    if (!load_scenario(file, path, NULL))
+    if (!known_load(file, path))
         return "";
     return scenario_files(file->scenario, &files_n)->text;
 }

@@ -41,15 +41,16 @@ void remarks_add(remark_list *list, uint64_t runs, const remark_example *example
     }
 }
 
-void remarks_write(remark_list *list, const char *folder)
+void remarks_write(remark_list *list, const char *folder, const scenario_settings *settings)
 {
     for (size_t i = 0; i < list->n; i++) {
         remark *r = &list->at[i];
         sim_text name = sim_text_formatted("remarks/%s.scenario", rule_of(r)->name);
         sim_text usual = {0};
-        sim_text file = sim_text_formatted("%s# %s\n# Event %" PRIu64 ": %s\n%s", opening,
+        sim_text file = sim_text_formatted("%s# %s\n# Event %" PRIu64 ": %s\n", opening,
                                            rule_of(r)->statement, r->example.seq,
-                                           r->example.step.deed, r->text.at);
+                                           r->example.step.deed);
+        scenario_write_with_settings(r->text.at, settings, &file);
         files_join(&usual, folder, name.at);
         files_error error;
         if (!files_write_example(usual.at, file.at, &r->path, &error))

@@ -10,6 +10,7 @@
  * The list owns its texts until remarks_free(). */
 #ifndef TOOLS_FUZZ_REMARKS_H
 #define TOOLS_FUZZ_REMARKS_H
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/search/verdict.h"
 #include "tools/wavetank/io/files.h"
 #include "traces/trace.h"
@@ -62,7 +63,7 @@ search_result remarks_review(const remark_job *job);
 void remarks_add(remark_list *list, uint64_t runs, const remark_example *example,
                  const char *text);
 /* Writes FOLDER/remarks/RULE.scenario for each.  It warns of a file that it cannot write. */
-void remarks_write(remark_list *list, const char *folder);
+void remarks_write(remark_list *list, const char *folder, const scenario_settings *settings);
 /* Appends the paths of such files below a folder, which need not exist. */
 void remarks_find_stored(const char *folder, files_list *out);
 /* Reads the scenario of such a file, without its comments.  False: it is not for this rule. */

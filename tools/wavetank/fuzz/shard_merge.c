@@ -434,6 +434,21 @@ typedef struct merge_state {
     bool *is_counted; /* for each shard, from 0: one of its attempts is */
 } merge_state;
 
+/* The records of earlier releases have none. */
+static void take_settings(campaign *c, const json_t *settings)
+{
+    if (!json_is_object(settings))
+        return;
+    sim_text_set(&c->engine_names[BUILD_NEW], shard_text_of(settings, "engine"));
+    if (*shard_text_of(settings, "old_engine"))
+        sim_text_set(&c->engine_names[BUILD_OLD], shard_text_of(settings, "old_engine"));
+    const json_t *bugs = json_object_get(settings, "bugs");
+    files_list_free(&c->bug_names);
+    for (size_t i = 0; i < json_array_size(bugs); i++)
+        if (json_is_string(json_array_get(bugs, i)))
+            files_list_add(&c->bug_names, json_string_value(json_array_get(bugs, i)));
+}
+
 static int merge_record(campaign *c, const char *path, json_t *record, merge_state *state)
 {
     sim_text *first = &state->search;
@@ -459,6 +474,7 @@ static int merge_record(campaign *c, const char *path, json_t *record, merge_sta
             "fuzz: %s is %sfrom a mixed search", path, is_mixed ? "" : "not ");
     if (is_first) {
         sim_text_put(first, search);
+        take_settings(c, json_object_get(record, "settings"));
         if (!c->subject.len)
             sim_text_put(&c->subject, subject);
         c->shards = (uint64_t)shards;

@@ -214,6 +214,10 @@ int campaign_write_record(const campaign *c)
         (json_int_t)t->commands, "events", (json_int_t)t->events, "cut_short",
         (json_int_t)ends[TALLY_CUT_SHORT], "microseconds", (json_int_t)c->elapsed, "situations",
         (int)c->situations, "reached", (int)t->reached, "findings", findings);
+    json_object_set_new(record, "settings",
+                        json_pack("{s:s, s:s*, s:o}", "engine", c->engine_names[BUILD_NEW].at,
+                                  "old_engine", c->engine_names[BUILD_OLD].at, "bugs",
+                                  campaign_list_as_json(&c->bug_names)));
     json_object_set_new(record, "outcomes", tally_as_json(&t->ends));
     json_object_set_new(record, "reviewed_runs", json_integer((json_int_t)t->reviewed));
     if (t->unexamined)

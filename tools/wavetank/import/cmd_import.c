@@ -10,7 +10,8 @@ static const cmd_option options[] = {
                       "begin at this time, such as '2025-03-01 02:30' or 02:30:15"},
     [IMPORT_UNTIL] = {"until", 0, "TIME", "end after this time"},
     [IMPORT_SERVER] = {"server", 0, "NAME=A,B",
-                       "these IDs, addresses, hosts or files are one server; repeatable"},
+                       "these IDs, addresses, hosts or files are one server; repeatable",
+                       .repeats = CMD_REPEATABLE},
     [IMPORT_GROUP] =
         {"group", 0, "ID",
          "only this Raft group, such as a range of CockroachDB or a region of TiKV"},

@@ -7,6 +7,7 @@
 #include "tools/wavetank/import/named_recording.h"
 #include "tools/wavetank/io/fit.h"
 #include "tools/wavetank/load/load.h"
+#include "tools/wavetank/load/shared_trace.h"
 #include "traces/model/server_logs/origin.h"
 
 #include <stdio.h>
@@ -170,7 +171,8 @@ static void warn_of_contradiction(log_import *import, const import_summary *s)
 }
 
 /* The report is made from the recording, so it agrees with `check` and the timeline. */
-static int write_recording(const cmd_args *args, log_import *import, const char *path)
+static int write_recording(const cmd_args *args, log_import *import, const files_list *logs,
+                           const char *path)
 {
     const log_result *result = log_import_result(import);
     const sim_text *bytes = &result->recording;
@@ -191,7 +193,11 @@ static int write_recording(const cmd_args *args, log_import *import, const char 
         log_import_record_answer(import, summary.answer.at);
     }
     const files_origin origin = files_named_or_below(args->value[IMPORT_OUT], FILES_OUT);
+    sim_text shared = {0};
+    if (shared_trace_write(bytes, &(shared_logs){logs, t ? t->source_folder : NULL}, &shared))
+        bytes = &shared;
     const bool written = files_write(origin, path, bytes->at, bytes->len, &failure);
+    sim_text_free(&shared);
     ticker_stop();
     int code = CMD_OK;
     summary.path = written ? path : NULL;
@@ -221,7 +227,7 @@ static int import_logs(const cmd_args *args, const log_options *options, const f
     if (code == CMD_SYSTEM)
         cmd_system_failed(error.text);
     else if (done)
-        code = write_recording(args, import, out);
+        code = write_recording(args, import, logs, out);
     else
         code = print_refusal(log_import_result(import));
     log_import_free(import);

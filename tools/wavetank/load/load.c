@@ -5,6 +5,7 @@
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/io/machine_paths.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -402,6 +403,21 @@ void load_free(load *l)
 
 /* ---- names for a trace ------------------------------------------------------------- */
 
+trace_text_filter load_path_filter(const scenario *s, sim_arena *arena)
+{
+    data_folders all = {0};
+    uint32_t n;
+    const scenario_file *files = scenario_files(s, &n);
+    for (uint32_t i = 0; i < n; i++)
+        data_folders_add_scenario(&all, files[i].text);
+    data_folders *kept = sim_arena_take(arena, sizeof *kept);
+    *kept = (data_folders){sim_arena_take(arena, (all.n + 1) * sizeof *all.hashes), .n = all.n};
+    if (all.n)
+        memcpy(kept->hashes, all.hashes, all.n * sizeof *all.hashes);
+    data_folders_free(&all);
+    return (trace_text_filter){machine_paths_filter, kept};
+}
+
 void load_run_names(const load *l, const load_name *name, sim_arena *arena, run_options *out)
 {
     uint32_t n;
@@ -422,4 +438,6 @@ void load_run_names(const load *l, const load_name *name, sim_arena *arena, run_
     sim_text_free(&below);
     out->name = name->file.at;
     out->included = included;
+    if (scenario_config(l->scenario)->engine != &sim_engine_native)
+        out->library_filter = load_path_filter(l->scenario, arena);
 }

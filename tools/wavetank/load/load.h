@@ -146,21 +146,35 @@ int load_print_mistakes(const load *l);
 int load_add_mistakes(const load *l, bool colour, sim_text *out);
 void load_free(load *l);
 
+/* Removes this machine's paths from a text, and keeps the keys that the scenario names.  The
+ * filter lives in the arena. */
+trace_text_filter load_path_filter(const scenario *s, sim_arena *arena);
 /* How the trace of a run names the scenario and the files that it includes: as seen from its
- * root, so that no path of this machine stands there.  Strings live in the arena and in name.
- */
+ * root, so that no path of this machine stands there, nor in what a library prints.  Strings live
+ * in the arena and in name. */
 void load_run_names(const load *l, const load_name *name, sim_arena *arena, run_options *out);
 
 /* Finds every scenario under the paths of a command line, each once, in order.  Each
  * combination is listed separately.  Tells mistakes itself; the exit code is the worst of them.
  */
+typedef struct load_refusal { /* of a path that gets no place in the list */
+    sim_text path, why;
+    int code;
+} load_refusal;
 typedef struct load_list {
     load_name *at;
     size_t n, capacity;
+    struct {
+        load_refusal *at;
+        size_t n, capacity;
+    } refused;
 } load_list;
 int load_find(char **paths, int n, load_list *out);
 /* The same, but a `with` line that `over` replaces makes no combinations. */
 int load_find_overridden(char **paths, int n, const scenario_overrides *over, load_list *out);
+/* Reports a mistake with its hint, and adds it to the list's refusals.  Returns `code`. */
+int load_refuse(load_list *list, int code, const char *path, const char *hint,
+                const char *format, ...) __attribute__((format(printf, 5, 6)));
 void load_list_free(load_list *list);
 /* What a path of the command line means: "scenarios/elections" is the bundled folder, unless
  * the current one has that path.  Other paths are copied.  The caller frees the result. */

@@ -29,6 +29,16 @@ int load_print_mistakes(const load *l)
 
 /* ---- finding ---------------------------------------------------------------------- */
 
+int load_refuse(load_list *list, int code, const char *path, const char *hint,
+                const char *format, ...)
+{
+    load_refusal refusal = {.path = sim_text_of(path), .code = code};
+    SIM_TEXT_FORMAT_REST(&refusal.why, format);
+    cmd_mistake(hint, "%s", refusal.why.at);
+    SIM_LIST_ADD(&list->refused, refusal);
+    return code;
+}
+
 static bool list_has(const load_list *list, const load_name *name)
 {
     for (size_t i = 0; i < list->n; i++)
@@ -51,14 +61,15 @@ static int add_found(load_list *out, const char *path, const char *given, bool i
     load_name name;
     files_error error;
     if (!load_name_of(&name, path, given, &error))
-        return cmd_system_failed(error.text);
+        return load_refuse(out, CMD_SYSTEM, path, NULL, "%s", error.text);
     if (list_has(out, &name)) { /* named twice: run once */
         load_name_free(&name);
         return CMD_OK;
     }
     const load_name *other = find_short_name(out, &name);
     if (other) {
-        cmd_mistake("put them below one folder called 'scenarios', or run them apart",
+        load_refuse(out, CMD_USAGE, path,
+                    "put them below one folder called 'scenarios', or run them apart",
                     "%s and %s would both write the trace %s", other->path.at, path,
                     name.short_name.at);
         load_name_free(&name);
@@ -81,13 +92,21 @@ static int add_combinations(load_list *out, const char *path, const char *given,
     return code;
 }
 
-bool load_refuses_trace(const char *path)
+static bool refuse_trace(const char *path, load_list *list)
 {
     if (!load_has_trace_ending(path) || !files_exists(path) || files_is_folder(path))
         return false;
-    cmd_mistake("wavetank replay, render and docs --from take traces",
+    load_refuse(list, CMD_USAGE, path, "wavetank replay, render and docs --from take traces",
                 "%s is a trace, not a scenario", path);
     return true;
+}
+
+bool load_refuses_trace(const char *path)
+{
+    load_list unused = {0};
+    const bool is_trace = refuse_trace(path, &unused);
+    load_list_free(&unused);
+    return is_trace;
 }
 
 static int find_under(const char *path, const scenario_overrides *over, load_list *out)
@@ -95,15 +114,15 @@ static int find_under(const char *path, const scenario_overrides *over, load_lis
     files_list found = {0};
     files_error error;
     int code = CMD_OK;
-    if (load_refuses_trace(path)) {
+    if (refuse_trace(path, out)) {
         code = CMD_USAGE;
     } else if (strcmp(path, "-") == 0 || load_combination_mark(path)) {
         files_list_add(&found, path);
     } else if (!files_walk(path, ".scenario", &found, &error)) {
-        code = cmd_system_failed(error.text);
+        code = load_refuse(out, CMD_SYSTEM, path, NULL, "%s", error.text);
     } else if (found.n == 0) {
-        code = cmd_mistake("scenarios are files that end in .scenario", "no scenario under %s",
-                           path);
+        code = load_refuse(out, CMD_USAGE, path, "scenarios are files that end in .scenario",
+                           "no scenario under %s", path);
     }
     for (size_t i = 0; i < found.n; i++)
         cmd_worsen(&code, add_combinations(out, found.at[i], path, over));
@@ -161,6 +180,11 @@ void load_list_free(load_list *list)
 {
     for (size_t i = 0; i < list->n; i++)
         load_name_free(&list->at[i]);
+    for (size_t i = 0; i < list->refused.n; i++) {
+        sim_text_free(&list->refused.at[i].path);
+        sim_text_free(&list->refused.at[i].why);
+    }
+    free(list->refused.at);
     free(list->at);
     *list = (load_list){0};
 }

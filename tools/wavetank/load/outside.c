@@ -151,30 +151,52 @@ int outside_use_option(const char *command, const char *option, const char *what
 static struct {
     const char *what;
     const sim_engine *engine;
+    bool is_used;
 } loaded[CMD_GIVEN_MAX];
 static uint32_t loaded_n;
 
-static bool runs_any(const sim_engine *engine, const load_list *list)
+void outside_note_use(const sim_engine *engine)
 {
-    bool runs = false;
-    for (size_t i = 0; i < list->n && !runs; i++) {
-        load file;
-        (void)load_scenario(&file, list->at[i].path.at, NULL);
-        const sim_engine *own = file.scenario ? scenario_config(file.scenario)->engine : NULL;
-        runs = own && strcmp(own->name, engine->name) == 0;
-        load_free(&file);
-    }
-    return runs;
+    for (uint32_t i = 0; i < loaded_n; i++)
+        loaded[i].is_used |= loaded[i].engine == engine;
 }
 
-void outside_warn_of_unused(const load_list *list)
+void outside_note_uses(const load_list *list)
 {
-    for (uint32_t i = 0; loaded_n > 1 && list->n && i < loaded_n; i++)
-        if (!runs_any(loaded[i].engine, list))
-            cmd_message("warning: no scenario runs on the engine '%s' (--engine %s)\n"
-                        "  A scenario without an `engine` line uses the last --engine. "
-                        "`run --measure` runs it on each.",
-                        loaded[i].engine->name, loaded[i].what);
+    for (size_t i = 0; loaded_n > 1 && i < list->n; i++) {
+        load file;
+        (void)load_scenario(&file, list->at[i].path.at, NULL);
+        if (file.scenario)
+            outside_note_use(scenario_config(file.scenario)->engine);
+        load_free(&file);
+    }
+}
+
+int outside_refuse_engine(const char *command, const char *what)
+{
+    return cmd_mistake("give one --engine at a time; a scenario without an `engine` line uses "
+                       "only the last",
+                       "%s: no scenario would run on --engine %s", command, what);
+}
+
+int outside_refuse_unused(const char *command)
+{
+    for (uint32_t i = 0; loaded_n > 1 && i < loaded_n; i++)
+        if (!loaded[i].is_used)
+            return outside_refuse_engine(command, loaded[i].what);
+    return CMD_OK;
+}
+
+bool outside_put_one_of_several(const sim_engine *engine, sim_text *out)
+{
+    for (uint32_t i = 0; loaded_n > 1 && i < loaded_n; i++) {
+        if (loaded[i].engine != engine)
+            continue;
+        sim_text_put(out, " --engine ");
+        cmd_shell_word(loaded[i].what, out);
+        return true;
+    }
+    return false;
 }
 
 int outside_given(const char *command, const cmd_args *args, int option)

@@ -9,10 +9,13 @@
 /* The rows of the options, for every subcommand that runs or reads scenarios; at is the first.
  */
 /* clang-format off */
-#define OUTSIDE_OPTIONS(at)                                                                    \
+#define OUTSIDE_OPTIONS(at) OUTSIDE_OPTION_ROWS(at, "", CMD_ONCE)
+/* For several scenarios, which can name different engines.  See outside_refuse_unused(). */
+#define OUTSIDE_OPTIONS_FOR_MANY(at) OUTSIDE_OPTION_ROWS(at, "; repeatable", CMD_REPEATABLE)
+#define OUTSIDE_OPTION_ROWS(at, remark, how_often)                                             \
     [at] = {                                                                                   \
-        .name = "engine", .value = "WHAT",                                                     \
-        .help = "run your own Raft: a plug-in ./mine.so, a command, or a name; repeatable",    \
+        .name = "engine", .value = "WHAT", .repeats = (how_often),                             \
+        .help = "run your own Raft: a plug-in ./mine.so, a command, or a name" remark,         \
     },                                                                                         \
     [(at) + 1] = {                                                                             \
         .name = "engine-log", .value = "FILE",                                                 \
@@ -36,9 +39,16 @@ int outside_use_option(const char *command, const char *option, const char *what
 /* Makes known all that were given, option being the place of the first row; the last one is the
  * engine of whatever names none.  CMD_OK, or how to end: something was wrong, and reported. */
 int outside_given(const char *command, const cmd_args *args, int option);
-/* After that: warns of each given engine on which none of these scenarios will run. */
+/* Notes that this engine, or that of each of these scenarios, has something to do. */
+void outside_note_use(const sim_engine *engine);
 struct load_list;
-void outside_warn_of_unused(const struct load_list *list);
+void outside_note_uses(const struct load_list *list);
+/* Of several given engines, each must have had such a note.  Returns the exit code. */
+int outside_refuse_unused(const char *command);
+/* The message of that refusal.  Returns CMD_USAGE. */
+int outside_refuse_engine(const char *command, const char *what);
+/* If this is one of several given engines, appends its " --engine ./mine.so" alone. */
+bool outside_put_one_of_several(const sim_engine *engine, sim_text *out);
 /* Appends " --engine ./mine.so --engine native", or nothing. */
 void outside_put_given(const cmd_args *args, int option, sim_text *out);
 /* The engine that the trace was made with is the one in use now; false: it is not there, and

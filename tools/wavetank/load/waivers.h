@@ -6,7 +6,8 @@
 
 #define WAIVE_OPTION                                                                           \
     {                                                                                          \
-        "waive", 0, "ID", "go on past this broken rule (help waiver); repeatable"              \
+        "waive", 0, "ID", "go on past this broken rule (help waiver); repeatable",             \
+            .repeats = CMD_REPEATABLE                                                          \
     }
 
 /* Takes them from the command line.  False: one cannot be waived, and that was reported. */

@@ -20,7 +20,8 @@ static const cmd_option options[] = {
                 "rust or lab"},
     [FROM] = {"from", 0, "PATH", "for lab: the solution's repository, src or raft folder"},
     [FIELD] = {"field", 0, "ROLE=NAME",
-               "for lab: an unusual name, such as votedFor=ballot; repeatable"},
+               "for lab: an unusual name, such as votedFor=ballot; repeatable",
+               .repeats = CMD_ONCE_PER_NAME},
     [UPGRADE] = {"upgrade", 0, NULL, "update Wavetank's own files in the folder NAME"},
     {0},
 };

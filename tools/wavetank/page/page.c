@@ -4,6 +4,7 @@
 #include "tools/wavetank/io/files.h"
 #include "tools/wavetank/io/pack.h"
 #include "tools/wavetank/load/load.h"
+#include "tools/wavetank/page/download_text.h"
 #include "traces/io/reading.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
@@ -82,6 +83,8 @@ void page_add_run(page *p, const trace *t, const sim_text *file)
     line_effects_write_json(&effects, o);
     trace_out_put(o, ",\"engine\":");
     trace_out_json_text(o, t->header.engine);
+    if (parsed.scenario)
+        download_text_put(o, t, parsed.scenario);
     if (p->wasm.len && t->events_n <= DEBUGGED_EVENTS_MAX)
         put_trace(o, t, file);
     trace_out_char(o, '}');

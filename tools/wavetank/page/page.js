@@ -269,12 +269,19 @@ function markEffects(run, effects) {
     for (const line of heldLines(run)) if (!marks.has(line)) mark(line, { css: 'good', text: '✓' });
     for (const [line, kind, text] of effects ?? []) mark(line, { css: 'effect ' + kind, text });
 }
+let shownDownload; // the shown text with the settings of its run
+// Only a stored run brings settings. The hidden bug of an exercise is none.
+function withSettings(text) {
+    if (!subject.download) return text;
+    if (text === subject.text.replace(/\r\n?/g, '\n')) return subject.download;
+    return (text === shownText && shownDownload) || text;
+}
 function show(answer) {
     const { mistakes, run, unmet, beginning } = answer;
     const errors = mistakes.filter(m => !m.warning);
     withheld = typingLine === caret().line && errors.some(m => m.line === typingLine) ? answer : null;
     if (withheld) return say('', 'typing…', '');
-    if (run) [shownText, shownJob] = [answer.text, ranJob];
+    if (run) [shownText, shownJob, shownDownload] = [answer.text, ranJob, answer.download];
     if (run) $('command').hidden = run === subject && !(module && subject.trace);
     $('reply').hidden = true;
     showReason(run);
@@ -543,7 +550,7 @@ function offerExports() {
         },
         copying('PlantUML', drawn.plantuml[section], 'puml'),
         copying('Mermaid', drawn.mermaid[section], 'mmd'),
-        text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, text) },
+        text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, withSettings(text)) },
     ];
     showMenu($('export'), { title: 'Export', items: items.filter(Boolean) });
 }

@@ -11,6 +11,7 @@
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
 #include "sim/going_on.h"
+#include "tools/wavetank/page/download_text.h"
 #include "tools/wavetank/page/wasm_debugger.h"
 #include "tools/wavetank/page/wasm_measures.h"
 #include "traces/export/page_parts.h"
@@ -266,9 +267,9 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
         !mistakes.errors && (scenario_combinations_n(s)
                                  ? run_combinations(o, s, combination, &options, &mistakes, &r)
                                  : run_scenario(s, &options, &mistakes, &r));
-    scenario_free(s);
     put_mistakes(o, &mistakes);
     if (ran) {
+        download_text_put(o, r.trace, s);
         put_report(o, &r);
         line_effects effects;
         line_effects_of_run(&r, &effects);
@@ -280,6 +281,7 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
         trace_export_page(r.trace, width, sink);
         wasm_debugger_take(&r, ran_combination.at);
     }
+    scenario_free(s);
     trace_out_char(o, '}');
     trace_out_flush(o);
     trace_out_free(o);

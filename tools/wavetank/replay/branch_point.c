@@ -96,12 +96,13 @@ __attribute__((format(printf, 3, 4))) static void add_line(const splitter *s, si
 static bool locate_command(splitter *s)
 {
     const scenario *script = s->source->scenario;
-    sim *cluster = branch_run_cluster(s->source);
+    run_limit limit;
+    sim *cluster = branch_run_cluster(s->source, &limit);
     if (!cluster)
         return false;
     scenario_outcome outcome;
     scenario_stepper *stepper =
-        scenario_stepper_new(script, cluster, &cmd_interrupted, false, &outcome);
+        scenario_stepper_new(script, cluster, &limit.stops, false, &outcome);
     s->in_setup = s->seq <= sim_seq(cluster);
     for (; stepper && s->index < scenario_steps_n(script); s->index++) {
         s->first = sim_seq(cluster) + 1;
@@ -112,7 +113,7 @@ static bool locate_command(splitter *s)
         } else if (!continues || s->last >= s->seq) {
             s->command = scenario_step_at(script, s->index);
             s->violates = sim_violation(cluster) != NULL;
-            s->failed = !continues && !s->violates;
+            s->failed = !continues && !s->violates && outcome.result != SCENARIO_STOPPED;
             break;
         }
     }

@@ -20,10 +20,16 @@ void branch_describe_mistake(const scenario_diagnostic *mistake, sim_text *out)
 static bool run_parsed(branch_run *out, scenario_diagnostics *mistakes, sim_text *error)
 {
     out->options.record = TRACE_TYPED;
-    out->options.stop = &cmd_interrupted;
-    if (!mistakes->errors &&
-        run_scenario(out->scenario, &out->options, mistakes, &out->result) &&
-        out->result.outcome.result != SCENARIO_STOPPED)
+    sim_text refusal = sim_text_of("");
+    bool has_run = false;
+    if (!mistakes->errors && out->last_seq)
+        has_run = run_up_to(out->last_seq, out->scenario, &out->options, mistakes, &out->result);
+    else if (!mistakes->errors)
+        has_run = run_if_it_fits(out->scenario, &out->options, mistakes, &out->result, &refusal);
+    if (error)
+        sim_text_put(error, refusal.at);
+    sim_text_free(&refusal);
+    if (has_run && !(out->result.outcome.result == SCENARIO_STOPPED && cmd_interrupted))
         return true;
     if (error && mistakes->errors)
         branch_describe_mistake(&mistakes->at[0], error);
@@ -102,8 +108,9 @@ bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
         return false;
     load parsed;
     load_from_header(&parsed, header);
-    *out =
-        (branch_run){.scenario = parsed.scenario, .options.over = branch_run_overrides(stored)};
+    *out = (branch_run){.scenario = parsed.scenario,
+                        .options.over = branch_run_overrides(stored),
+                        .last_seq = run_limit_of_trace(stored)};
     parsed.scenario = NULL;
     if (branch_run_is_of_other_version(stored))
         out->options.awaited = stored->violated;
@@ -137,10 +144,15 @@ branch_rerun branch_run_again(const trace *stored, branch_run *out, sim_text *er
     return same ? BRANCH_RERUN_SAME : BRANCH_RERUN_DIFFERS;
 }
 
-sim *branch_run_cluster(const branch_run *source)
+sim *branch_run_cluster(const branch_run *source, run_limit *limit)
 {
+    *limit = (run_limit){.last_seq = source->last_seq ? source->last_seq : UINT64_MAX};
+    const sim_observer watcher = run_limit_observer(limit);
+    scenario_overrides over = source->options.over;
+    over.observers = &watcher;
+    over.observers_n = 1;
     scenario_diagnostics mistakes = {0};
-    sim *cluster = scenario_cluster(source->scenario, &source->options.over, &mistakes);
+    sim *cluster = scenario_cluster(source->scenario, &over, &mistakes);
     scenario_diagnostics_free(&mistakes);
     if (cluster)
         sim_violation_await(cluster, source->options.awaited);

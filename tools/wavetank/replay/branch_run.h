@@ -1,12 +1,13 @@
 /* branch_run.h - a scenario's text together with its run: the material of branches. */
 #ifndef TOOLS_REPLAY_BRANCH_RUN_H
 #define TOOLS_REPLAY_BRANCH_RUN_H
-#include "scenarios/run/run.h"
+#include "tools/wavetank/replay/run_limit.h"
 
 typedef struct branch_run {
     scenario *scenario;
     run_options options;
     run result;
+    uint64_t last_seq; /* where the rerun of a trace stops; 0 for a branch */
 } branch_run; /* zero-initialized is empty */
 
 /* The settings that a run had besides its scenario. They point into the header. */
@@ -32,8 +33,9 @@ bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error);
  */
 bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
                      bool is_head, branch_run *out, sim_text *error);
-/* A new cluster, in the state in which the run began. NULL if the engine fails to start. */
-sim *branch_run_cluster(const branch_run *source);
+/* A new cluster, in the state in which the run began. NULL if the engine fails to start.
+ * A run that is given limit->stops then stops where the source has. */
+sim *branch_run_cluster(const branch_run *source, run_limit *limit);
 /* Frees the run and leaves it empty. */
 void branch_run_free(branch_run *source);
 

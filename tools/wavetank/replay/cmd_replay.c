@@ -9,6 +9,7 @@
 #include "tools/wavetank/replay/compare.h"
 #include "tools/wavetank/replay/debugger.h"
 #include "tools/wavetank/replay/event_place.h"
+#include "tools/wavetank/replay/run_limit.h"
 #include "tools/wavetank/replay/source_session.h"
 #include "tools/wavetank/cli/ticker.h"
 #include "traces/model/server_logs/origin.h"
@@ -33,7 +34,8 @@ static const cmd_option options[] = {
     [SEED] = {"seed", 0, "N", "for a scenario: use this seed instead of its own"},
     [BUG] = {"bug", 0, "NAME",
              "for a scenario: plant this bug in addition to its own; may be given several "
-             "times"},
+             "times",
+             .repeats = CMD_REPEATABLE},
     [HIDE_BUG] = {"hide-bug", 0, NULL,
                   "with --step or --at: hide the names of planted bugs, for exercises; the "
                   "trace and saved branches still have them"},
@@ -50,21 +52,8 @@ typedef struct subject {
     trace *trace;
     bool repeats;          /* the run in memory is made twice, as `run` would */
     run_judgment judgment; /* of that run */
-    trace_sink copy;       /* also gets that run; or zero */
-    const trace *cut;      /* a trace without a footer, with which that run ends; or NULL */
+    const trace *stored;   /* that the run repeats; or NULL */
 } subject;
-
-/* The scenario of an interrupted run may go on for longer than memory lasts. */
-typedef struct run_limit {
-    uint64_t last_seq;
-    volatile bool stops;
-} run_limit;
-
-static void watch_limit(void *self, const sim_event *e)
-{
-    run_limit *limit = self;
-    limit->stops = e->seq >= limit->last_seq || cmd_interrupted;
-}
 
 /* awaited: as in run_options. */
 static int run_in_memory(load *l, const load_name *name, const scenario_overrides *over,
@@ -74,18 +63,18 @@ static int run_in_memory(load *l, const load_name *name, const scenario_override
     sim_arena arena = {0};
     run_options wanted = {
         .over = *over, .awaited = awaited, .record = TRACE_TYPED, .stop = &cmd_interrupted};
-    wanted.write = s->copy;
-    run_limit limit = {.last_seq = s->cut ? s->cut->events_n : 0};
-    const sim_observer watcher = {.event = watch_limit, .self = &limit};
-    if (s->cut) {
-        wanted.over.observers = &watcher;
-        wanted.over.observers_n = 1;
-        wanted.stop = &limit.stops;
-    }
+    sim_text refusal = {0};
     int code = CMD_OK;
     cmd_catch_interrupt();
     load_run_names(l, name, &arena, &wanted);
-    if (!run_scenario(l->scenario, &wanted, &l->diags, &ran)) {
+    const bool has_run =
+        s->stored
+            ? run_up_to(run_limit_of_trace(s->stored), l->scenario, &wanted, &l->diags, &ran)
+            : run_if_it_fits(l->scenario, &wanted, &l->diags, &ran, &refusal);
+    if (refusal.len) {
+        fprintf(stderr, "wavetank: %s: %s", s->path, refusal.at);
+        code = CMD_USAGE;
+    } else if (!has_run) {
         code = load_print_mistakes(l);
     } else {
         if (s->repeats && ran.judgment.passed &&
@@ -98,6 +87,7 @@ static int run_in_memory(load *l, const load_name *name, const scenario_override
         ran.trace = NULL;
         run_free(&ran);
     }
+    sim_text_free(&refusal);
     sim_arena_free(&arena);
     return code;
 }
@@ -135,8 +125,11 @@ static int open_scenario(subject *s, const cmd_args *args)
 static uint64_t write_trace(void *args, sim_text *out)
 {
     sim_text path = load_locate(((const cmd_args *)args)->rest[0]);
-    subject s = {.path = path.at, .copy = trace_text_sink(out)};
+    subject s = {.path = path.at};
     const int code = open_scenario(&s, args);
+    if (code == CMD_OK)
+        trace_write_run(s.trace, trace_text_sink(out));
+    trace_free(s.trace);
     sim_text_free(&path);
     return (uint64_t)code;
 }
@@ -258,8 +251,7 @@ static int run_again(const subject *s)
     load_name name = {0};
     sim_text_put(&name.file, header->scenario);
     sim_text_put(&name.path, header->scenario);
-    subject again = {.path = s->path, .cut = s->trace->complete ? NULL : s->trace};
-    again.repeats = !again.cut;
+    subject again = {.path = s->path, .stored = s->trace, .repeats = s->trace->complete};
     int code =
         load_from_header(&l, header)
             ? run_in_memory(&l, &name, &over, other_version ? s->trace->violated : NULL, &again)

@@ -5,6 +5,7 @@
  * mistake of the user. */
 #include "tools/wavetank/replay/debugger_commands.h"
 #include "scenarios/lang/outline.h"
+#include "scenarios/lang/settings_lines.h"
 #include "sim/base/input.h"
 #include "sim/base/word_matching.h"
 #include "tools/wavetank/cli/cmd.h"
@@ -397,7 +398,12 @@ static bool save(debugger *d, const char *argument, bool force)
     } else if (branches_write(&d->branches, d->seq, &text, &d->answer)) {
         if (d->trace->header.keep_going)
             sim_text_put(&text, "# Run this scenario with --keep-going.\n");
-        saved = write_saved(d, path.at, text.len ? text.at : "", force, argument);
+        /* The branch has the other settings already. */
+        const scenario_settings settings = {.engine = d->trace->header.engine};
+        sim_text file = {0};
+        scenario_write_with_settings(trace_or_empty(text.at), &settings, &file);
+        saved = write_saved(d, path.at, file.at, force, argument);
+        sim_text_free(&file);
     }
     sim_text_free(&path);
     sim_text_free(&text);

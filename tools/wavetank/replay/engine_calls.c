@@ -277,8 +277,8 @@ uint64_t engine_calls_find(const trace *t, branch_run *prepared, uint64_t seq, s
     options.over.observers = &(sim_observer){.event = note_event};
     options.over.observers_n = 1;
     sim_call_watch = &watcher;
-    const bool has_run = run_scenario(prepared->scenario, &options, &(scenario_diagnostics){0},
-                                      &prepared->result);
+    const bool has_run = run_up_to(prepared->last_seq, prepared->scenario, &options,
+                                   &(scenario_diagnostics){0}, &prepared->result);
     sim_call_watch = NULL;
     if (!has_run) {
         sim_text_put(words, "the trace's scenario does not run with this engine\n  = `wavetank "

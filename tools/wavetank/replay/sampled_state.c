@@ -126,7 +126,8 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
         return NULL;
     }
     sampled_state *state = sim_alloc(sizeof *state);
-    sim *cluster = branch_run_cluster(source);
+    run_limit limit;
+    sim *cluster = branch_run_cluster(source, &limit);
     bool repeats = false;
     if (cluster) {
         state->kind = kind;
@@ -141,7 +142,7 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
                 sample_node(state, (sim_id)node, 0);
         sim_observe(cluster, (sim_observer){of_timers ? sample_deadlines : observe, state});
         scenario_outcome outcome;
-        scenario_run_with(source->scenario, cluster, &source->options.over, &cmd_interrupted,
+        scenario_run_with(source->scenario, cluster, &source->options.over, &limit.stops,
                           &outcome);
         if (of_timers)
             sample_deadlines(state, NULL);

@@ -5,6 +5,7 @@
 #include "sim/engines/outside/folder_place.h"
 #include "sim/engines/outside/outside.h"
 #include "sim/os/os.h"
+#include "sim/os/run.h"
 #include "tools/wavetank/io/program_path.h"
 
 #include <errno.h>
@@ -227,6 +228,17 @@ static bool write_gdb_script(const char *script)
     return is_written;
 }
 
+/* A gdb without Python would print errors for our script, and then a prompt. */
+static bool runs_python(const char *gdb)
+{
+    const char *const argv[] = {gdb, "-nx", "-batch", "-ex", "python print(6 * 7)", NULL};
+    sim_text output = {0};
+    os_run(&(os_program){.argv = argv, .drops_errors = true}, &output);
+    const bool has_answered = strstr(output.at, "42") != NULL;
+    sim_text_free(&output);
+    return has_answered;
+}
+
 bool source_debugger_prepare(source_debugger kind, sim_text *why)
 {
     const char *name = debuggers[kind].program, *script = debuggers[kind].script;
@@ -239,6 +251,13 @@ bool source_debugger_prepare(source_debugger kind, sim_text *why)
                         "install it, for example with: %s\n",
                         name, kind == SOURCE_DELVE ? " (Delve)" : "",
                         debuggers[kind].to_install);
+        return false;
+    }
+    if (kind != SOURCE_DELVE && !runs_python(prepared.program.at)) {
+        sim_text_format(why,
+                        "gdb needs Python for this, and %s has none\n  = install the full gdb, "
+                        "for example with: %s\n",
+                        prepared.program.at, debuggers[kind].to_install);
         return false;
     }
     sim_text_clear(&prepared.folder);

@@ -127,14 +127,16 @@ static void run_to_call(void)
     outside_begin_debugging(starts_debugger ? source_debugger_run : NULL);
     sim_call_watch = &watcher;
     sim_raise_trap = raise_trap;
-    const bool has_run = run_scenario(session.run.scenario, &session.run.options,
-                                      &(scenario_diagnostics){0}, ran);
+    const bool has_run = run_up_to(session.run.last_seq, session.run.scenario,
+                                   &session.run.options, &(scenario_diagnostics){0}, ran);
     /* A user who has quit the debugger is not told the ending.  A plug-in then runs on alone,
      * and a program seems to have failed. */
     const bool has_quit =
         is_attached ? !os_is_debugged() : starts_debugger && ran->outcome.engine_failed;
     if (has_run && !has_quit) {
         const char *why = ran->trace->footer.why;
+        if (ran->outcome.result == SCENARIO_STOPPED)
+            why = "its trace stops here";
         printf("The run has ended: %s\n", *why ? why : "passed");
     }
     sim_call_watch = NULL;

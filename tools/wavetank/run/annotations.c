@@ -1,5 +1,6 @@
 /* annotations.c - see annotations.h. */
 #include "tools/wavetank/run/annotations.h"
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/run/annotated_text.h"
 #include "sim/base/input.h"
 
@@ -7,11 +8,16 @@
 #include <string.h>
 #include <unistd.h>
 
-void annotations_make(const scenario *s, const run *ran, run_result *out)
+void annotations_make(const scenario *s, const scenario_overrides *over, const run *ran,
+                      run_result *out)
 {
     line_effects effects;
     line_effects_of_run(ran, &effects);
-    annotated_text(ran->trace, s, &effects, &out->annotated);
+    sim_text text = sim_text_of("");
+    annotated_text(ran->trace, s, &effects, &text);
+    const scenario_settings settings = scenario_settings_of(s, over);
+    scenario_write_with_settings(text.at, &settings, &out->annotated);
+    sim_text_free(&text);
     line_effects_free(&effects);
 }
 

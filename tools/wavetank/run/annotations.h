@@ -7,7 +7,8 @@
 #include "tools/wavetank/run/jobs.h"
 
 /* Fills out->annotated.  The run must have recorded all its events. */
-void annotations_make(const scenario *s, const run *ran, run_result *out);
+void annotations_make(const scenario *s, const scenario_overrides *over, const run *ran,
+                      run_result *out);
 /* Prints each file once: of its combinations, the first that did not pass, or else the first.
  * Returns an exit code. */
 int annotations_print(const load_list *list, const run_result *results);

@@ -1,6 +1,7 @@
 /* finding_report.c - writes a run as Markdown for an issue tracker (see finding_report.h). */
 #include "tools/wavetank/run/finding_report.h"
 #include "scenarios/lang/outline.h"
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/lang/stepper.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/story.h"
@@ -12,9 +13,9 @@
 #include "tools/wavetank/fuzz/cause_class.h"
 #include "tools/wavetank/fuzz/mixed_class.h"
 #include "tools/wavetank/fuzz/search_worker.h"
+#include "tools/wavetank/io/machine_paths.h"
 #include "tools/wavetank/io/write_scenario.h"
 #include "tools/wavetank/run/finding_harm.h"
-#include "tools/wavetank/run/machine_paths.h"
 #include "traces/causes/dependencies.h"
 #include "traces/export/mermaid.h"
 #include "traces/model/fault_events.h"
@@ -262,21 +263,16 @@ static bool has_named_fault(const trace *t, const trace_waiting *why, uint32_t s
     return false;
 }
 
-static void remove_paths(const void *data, const char *text, sim_text *out)
-{
-    machine_paths_remove(text, data, out);
-}
-
 /* The paths must go before the notes are wrapped: a line break would hide the rest of one. */
 static bool draw_section(report *r, uint32_t section)
 {
-    const trace_text_filter filter = {remove_paths, &r->data};
+    const trace_text_filter filter = {machine_paths_filter, &r->data};
     return trace_mermaid_section(r->ran->trace, section, &filter, &r->piece);
 }
 
 static void draw_outline(report *r, uint32_t section)
 {
-    const trace_text_filter filter = {remove_paths, &r->data};
+    const trace_text_filter filter = {machine_paths_filter, &r->data};
     sim_text_clear(&r->piece);
     trace_mermaid_outline(r->ran->trace, section, &filter, &r->piece);
 }
@@ -363,16 +359,23 @@ static void add_scenario(report *r, const char *file)
     uint32_t files_n;
     const scenario_file *files = scenario_files(r->scenario, &files_n);
     const bool is_expanded = files_n > 1 || scenario_combinations_n(r->scenario);
-    sim_text_format(&r->out, "Save this as `%s`%s.\n\n", file,
-                    is_expanded ? " (line numbers in this report are those before expansion)"
-                                : "");
+    sim_text text = sim_text_of("");
     if (is_expanded) {
-        search_flatten_with_titles(r->scenario, false, &r->piece);
+        search_flatten_with_titles(r->scenario, false, &text);
     } else {
         const char *checksum = checksum_of(files);
-        sim_text_add(&r->piece, files->text,
+        sim_text_add(&text, files->text,
                      checksum ? (size_t)(checksum - files->text) : files->len);
     }
+    const scenario_settings settings = scenario_settings_of(r->scenario, &r->settings->over);
+    scenario_write_with_settings(text.at, &settings, &r->piece);
+    const char *note = "";
+    if (is_expanded)
+        note = " (line numbers in this report are those before expansion)";
+    else if (strcmp(text.at, r->piece.at) != 0)
+        note = " (line numbers in this report are those before its settings were added)";
+    sim_text_format(&r->out, "Save this as `%s`%s.\n\n", file, note);
+    sim_text_free(&text);
     add_block(r, "text");
 }
 

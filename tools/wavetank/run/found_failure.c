@@ -1,4 +1,5 @@
 /* found_failure.c - saves and reports a failure that a search of `wavetank run` has found. */
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/search/shrink/last_wait.h"
 #include "scenarios/search/story.h"
 #include "tools/wavetank/io/write_scenario.h"
@@ -39,8 +40,13 @@ static void make_story(sim_text *script, const char *untitled)
         sim_text_put(&text, script->at);
     if (!*outline.failure)
         search_name_failure(&outline, untitled);
+    sim_text story = {0};
+    search_write_story(text.at, &outline, &story);
     sim_text_clear(script);
-    search_write_story(text.at, &outline, script);
+    /* The search has written the other settings, and an engine that the scenario names. */
+    const scenario_settings settings = {.engine = sim_engine_used()->name};
+    scenario_write_with_settings(story.at, &settings, script);
+    sim_text_free(&story);
     sim_text_free(&text);
 }
 

@@ -42,11 +42,20 @@ int measure_load_engines(measure_plan *plan, const cmd_args *args, int option)
     return code;
 }
 
+int measure_refuse_unused(const measure_plan *plan, size_t rows_n)
+{
+    for (uint32_t i = 0; plan->engines_n > 1 && i < plan->engines_n; i++) {
+        size_t row = 0;
+        while (row < rows_n && plan->rows[row].engine != &plan->engines[i])
+            row++;
+        if (row == rows_n)
+            return outside_refuse_engine("run", plan->engines[i].label);
+    }
+    return CMD_OK;
+}
+
 int measure_mix_engine(measure_plan *plan, const char *old)
 {
-    if (old && plan->engines_n > 1)
-        return cmd_mistake("measure one pair of builds at a time",
-                           "run: --measure with --against takes one --engine");
     const int code = mixed_builds_use("run", old);
     if (!old || code != CMD_OK)
         return code;
@@ -159,6 +168,8 @@ void measure_expand(measure_plan *plan, load_list *list)
     for (size_t i = 1; i < all.n && !plan->is_verbose; i++)
         plan->has_overview |= !is_same_file(plan->rows, &plan->rows[i]);
     outside_switch(used);
+    all.refused = list->refused;
+    memset(&list->refused, 0, sizeof list->refused);
     load_list_free(list);
     *list = all;
 }

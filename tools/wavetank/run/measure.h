@@ -37,6 +37,8 @@ int measure_load_engines(measure_plan *plan, const cmd_args *args, int option);
 int measure_mix_engine(measure_plan *plan, const char *old);
 /* Repeats each entry for each engine, unless its scenario names one, and makes the rows. */
 void measure_expand(measure_plan *plan, load_list *list);
+/* After that: refuses one of several engines if no row has it.  Returns the exit code. */
+int measure_refuse_unused(const measure_plan *plan, size_t rows_n);
 /* Prints the tables, and writes the CSV file and the plot of each file of the list. */
 int measure_report(const run_settings *s, const run_result *results, FILE *tables);
 

@@ -29,7 +29,9 @@ static void put_command(const run_settings *s, const char *what, const char *com
     cmd_shell_word(os_program_name(), out);
     sim_text_format(out, " %s ", command);
     cmd_shell_word(path, out);
-    run_put_settings(s, out);
+    run_settings rest = *s;
+    rest.over = (scenario_overrides){0}; /* the copy has them */
+    run_put_settings(&rest, out);
     sim_text_char(out, '\n');
 }
 
@@ -46,6 +48,7 @@ static bool copy_passes(const run_settings *s, const load_name *name, const char
     load_name copy;
     files_error error;
     plain.vary.reaches = false;
+    plain.over = (scenario_overrides){0};
     if (!load_name_of(&copy, path, path, &error)) {
         run_result_system_failed(out, name, error.text);
         return false;

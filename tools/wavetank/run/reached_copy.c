@@ -1,9 +1,8 @@
 /* reached_copy.c - see reached_copy.h. */
 #include "tools/wavetank/run/reached_copy.h"
-#include "scenarios/lang/outline.h"
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/search/flat_text.h"
 #include "sim/base/memory.h"
-#include "sim/checker/waivers.h"
 #include "tools/wavetank/load/load.h"
 
 #include <stdlib.h>
@@ -37,51 +36,35 @@ static uint32_t line_with_comments(const scenario_outline *outline, const search
     return line;
 }
 
-/* The first line outside all blocks that begins with this word, or these two; or NULL. */
-static const scenario_line *find_line(const scenario_outline *outline, const char *first,
-                                      const char *second)
+static void add_lines(const char *text, rows *all)
 {
-    for (size_t i = 0; i < outline->lines_n; i++) {
-        const scenario_line *line = &outline->lines[i];
-        if (line->top != line->number || line->words_n < 2)
-            continue;
-        if (strcmp(line->words[0].text, first) == 0 &&
-            (!second || strcmp(line->words[1].text, second) == 0))
-            return line;
+    for (const char *end; (end = strchr(text, '\n')); text = end + 1) {
+        row added = {.is_shown = true};
+        sim_text_add(&added.text, text, (size_t)(end - text));
+        SIM_LIST_ADD(all, added);
     }
-    return NULL;
 }
 
-/* Gives the copy the waivers of the command line, so that it passes without them.  An option
- * can be set only once, so the new line takes the place of the scenario's own. */
-static void add_waivers(const reach_result *found, const scenario_overrides *over,
-                        const scenario_outline *outline, rows *all)
+/* Gives the copy the settings of the command line, so that it passes without them. */
+static void add_settings(const reach_result *found, const scenario_overrides *over,
+                         const scenario_outline *outline, rows *all)
 {
-    const sim_options *own = &scenario_config(found->stages.scenario)->options;
-    sim_options options = *own;
-    scenario_override_options(over, &options, &(sim_error){0});
-    if (options.waive == own->waive)
-        return;
-    const scenario_line *replaced = find_line(outline, "option", "waive");
-    const scenario_line *anchor = replaced ? replaced : find_line(outline, "cluster", NULL);
-    row added = {.is_shown = true};
-    check_waivers_put_line(options.waive, &added.text);
-    added.text.at[--added.text.len] = '\0';
-    if (replaced && replaced->comment < replaced->end)
-        sim_text_add(&added.text, replaced->words_end,
-                     (size_t)(replaced->end - replaced->words_end));
-
+    const scenario_settings settings = scenario_settings_of(found->stages.scenario, over);
+    sim_text added = {0};
+    const uint32_t after = scenario_settings_lines(&settings, outline, &added);
     rows changed = {0};
-    if (!anchor) /* an included file makes the cluster */
-        SIM_LIST_ADD(&changed, added);
+    if (!after)
+        add_lines(added.at, &changed);
     for (row *r = all->at; r < all->at + all->n; r++) {
-        if (replaced && replaced->number <= r->number && r->number <= replaced->last_number)
+        const scenario_line *line = r->number ? scenario_line_at(outline, r->number) : NULL;
+        if (line && scenario_settings_replace(&settings, line))
             sim_text_free(&r->text);
         else
             SIM_LIST_ADD(&changed, *r);
-        if (anchor && r->number == anchor->last_number)
-            SIM_LIST_ADD(&changed, added);
+        if (after && r->number == after)
+            add_lines(added.at, &changed);
     }
+    sim_text_free(&added);
     free(all->at);
     *all = changed;
 }
@@ -113,7 +96,7 @@ static rows make_rows(const reach_result *found, const scenario_overrides *over,
     }
     free((void *)text.at);
     sim_text_free(&whole);
-    add_waivers(found, over, outline, &all);
+    add_settings(found, over, outline, &all);
     return all;
 }
 

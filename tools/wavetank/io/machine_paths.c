@@ -1,5 +1,7 @@
 /* machine_paths.c - finds paths in a text, and cuts them (see machine_paths.h). */
-#include "tools/wavetank/run/machine_paths.h"
+#include "tools/wavetank/io/machine_paths.h"
+#include "scenarios/lang/outline.h"
+#include "scenarios/lang/roles.h"
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
@@ -100,6 +102,24 @@ void data_folders_add(data_folders *folders, const char *text)
     SIM_SORT(folders->hashes, folders->n, sim_order_of_u64);
 }
 
+void data_folders_add_scenario(data_folders *folders, const char *text)
+{
+    scenario_outline outline;
+    sim_text commands = sim_text_of("");
+    scenario_outline_read(text, strlen(text), &outline);
+    for (size_t i = 0; i < outline.lines_n; i++) {
+        const scenario_line *line = &outline.lines[i];
+        if (scenario_line_include(line) || scenario_line_section(line) ||
+            scenario_head_of(line->start).role == SCENARIO_ROLE_TITLE)
+            continue;
+        for (uint32_t k = 0; k < line->words_n; k++)
+            sim_text_format(&commands, "%s\n", line->words[k].text);
+    }
+    data_folders_add(folders, commands.at);
+    sim_text_free(&commands);
+    scenario_outline_free(&outline);
+}
+
 void data_folders_free(data_folders *folders)
 {
     free(folders->hashes);
@@ -145,6 +165,11 @@ static void cut_in_text(const char *path, size_t length, const void *how, sim_te
 void machine_paths_remove(const char *text, const data_folders *data, sim_text *out)
 {
     cut_all(text, cut_in_text, data, out);
+}
+
+void machine_paths_filter(const void *data, const char *text, sim_text *out)
+{
+    machine_paths_remove(text, data, out);
 }
 
 /* A path below the current folder stays usable, and so does that of an engine that
