@@ -44,10 +44,13 @@ typedef struct sim_loss {
 const sim_loss *sim_losses(const sim *t);
 /* How many acknowledged writes they have given up, without those that have come back. */
 uint64_t sim_writes_given_up(const sim *t);
-/* How many acknowledged writes no node has on its disk, although no loss has given them up.
- * That violates no invariant until some node leads.  A backup is no disk here.  Neither is that
- * of a node which `forcing config` has left out, if it is down and was not added again. */
-uint64_t sim_writes_on_no_disk(const sim *t);
+/* The run is over.  Raises a violation if an acknowledged write is on no disk, although no loss
+ * has given it up.  A backup is no disk here.  Neither is that of a node which `forcing config`
+ * has left out, if it is down and was not added again.  True: that violation ends the run. */
+bool sim_violation_raise_lost_write(sim *t);
+/* The event `loss` that has given up what the node's log or snapshot has at this index, or 0.
+ */
+uint64_t sim_discarded_by(const sim *t, sim_id node, uint64_t index);
 /* A second recovery has brought entries back, and the logs are not compared up to here; or 0.
  */
 uint64_t sim_uncompared_index(const sim *t);

@@ -54,9 +54,8 @@ enum {
     SIM_MEASURED_REDIRECTS = 1 << 14,
     SIM_MEASURED_COULD_FORWARD = 1 << 15, /* the same, although a mode would forward them */
     SIM_MEASURED_PAST_VIOLATION = 1 << 16,
-    SIM_MEASURED_SPARED_CLIENT = 1 << 17,  /* it has used a link with a loss or a hold */
-    SIM_MEASURED_SNAPSHOT_LOOP = 1 << 18,  /* a node has installed several after `catch_up` */
-    SIM_MEASURED_IDLE_RECONNECT = 1 << 19, /* `reconnect_after` without TCP */
+    SIM_MEASURED_SNAPSHOT_LOOP = 1 << 17,  /* a node has installed several after `catch_up` */
+    SIM_MEASURED_IDLE_RECONNECT = 1 << 18, /* `reconnect_after` without TCP */
 };
 
 /* In this mode of an engine, a node does nothing else until its write is durable. */
@@ -86,7 +85,8 @@ typedef struct sim_measured {
  * longest gap.  Their `about` is its client, and `wanted` is microseconds, or "" for 0. */
 #define SIM_PART_OUTAGE_BEGAN "outage_began"
 #define SIM_PART_OUTAGE_ENDED "outage_ended"
-/* A part about a latency is followed by this one, with its load and its value in that form. */
+/* A part about a latency is followed by this one, with its load and its value in that form.
+ * The value is 0 if a request without an answer has decided the bound. */
 #define SIM_PART_LATENCY "latency_measured"
 
 enum { SIM_WRITERS = 1 << 0, SIM_READERS = 1 << 1 };
@@ -98,16 +98,7 @@ typedef struct sim_load_total {
     sim_gap longest;
     const char *client; /* of that gap */
     bool is_incomplete; /* some gap is */
-    bool is_spared;     /* some load has ignored a loss or a hold at its site */
 } sim_load_total;
-
-/* Why a bound that holds may say less than it seems to. */
-typedef enum sim_bound_doubt {
-    SIM_BOUND_UNMEASURED,
-    SIM_BOUND_INCOMPLETE,
-    SIM_BOUND_SPARED,
-    SIM_BOUND_DOUBTS
-} sim_bound_doubt;
 
 void sim_measure(sim *t);
 /* Of the load with this name, or of all with NULL.  `sorts` has the bits above. */
@@ -115,12 +106,13 @@ sim_load_total sim_measured_loads(const sim *t, const char *name, unsigned sorts
 /* The length that the longest outage of these loads will have at least.  An observer may ask.
  */
 sim_us sim_measured_least_outage(const sim *t, const char *name);
-uint32_t sim_doubted_bound_line(const sim *t, sim_bound_doubt doubt); /* the first, or 0 */
 /* Conditions will ask for sim_measured_detail(), so those values tell two states apart. */
 void sim_measure_details(sim *t);
 /* A latency, `slowest_write`, `catch_up` or `messages` so far.  False: it has no value yet. */
 bool sim_measured_detail(const sim *t, sim_measure_kind kind, const char *name,
                          sim_measure_value *out);
+/* The age of the oldest write of these loads that has no answer yet, or 0. */
+sim_us sim_measured_waiting_write(const sim *t, const char *name);
 /* The rise of the highest term so far. */
 uint64_t sim_measured_elections(const sim *t);
 /* `is_cut`: the run has ended early, so most values are only lower bounds. */
@@ -130,10 +122,6 @@ uint64_t sim_measures_fingerprint(const sim *t); /* of all that a condition can 
 
 /* ---- what no event tells ----------------------------------------------------------------- */
 
-/* The upper bound in this line has held for that total. */
-void sim_measure_bound(sim *t, uint32_t line, const sim_load_total *total);
-/* A request of this load, or its answer, has passed a link with a loss or a hold unharmed. */
-void sim_measure_spared(sim *t, const char *name);
 /* An outage and the unserved intervals grow without any event.  So that a wait for them ends in
  * time, it names the length of each outage that it asks for, or 0 for the unserved intervals.
  */

@@ -15,6 +15,9 @@
 #include "sim/sim.h"
 
 enum { SIM_NAMED_LOADS_MAX = 16 };
+/* A request that has waited so many times as long as the slowest success is not just under way.
+ */
+enum { SIM_PATIENCE_WITHOUT_FAULT = 10 };
 
 typedef enum sim_turn_fate {
     SIM_TURN_UNDER_WAY,

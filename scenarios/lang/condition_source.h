@@ -44,7 +44,7 @@ typedef struct scenario_source {
     /* Optional: the SIM_STATE_ bits that a recording leaves open.  Neither a condition on such
      * a value nor its negation holds. */
     uint32_t (*unknown)(void *self, sim_id node);
-    /* Optional: as sim_library_unapplied(), for `all applied equal`. */
+    /* Optional: as sim_library_unapplied(), for `applied` and `state`. */
     uint64_t (*unapplied)(void *self, sim_id node);
 } scenario_source;
 

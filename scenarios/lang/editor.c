@@ -68,7 +68,7 @@ static void take_scenario(scenario_editor *e, scenario *parsed)
 
 void scenario_editor_read(scenario_editor *e, const char *text)
 {
-    scenario_diagnostics ignored = {0};
+    scenario_diagnostics ignored = {.is_lenient = true};
     lang_parser *p = lang_parser_new("", text, strlen(text), &ignored);
     p->reports_parts = true;
     take_scenario(e, lang_parse_all(p, ""));

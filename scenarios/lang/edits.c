@@ -103,13 +103,13 @@ static scenario *parse_edited(const scenario *s, const scenario_edit *edits, siz
     edited_files files = {.original = s};
     for (uint32_t i = 0; i < s->files_n; i++)
         write_edited_file(s, i, edits, n, &files.texts[i]);
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     const scenario_loader loader = {read_edited, &files};
     lang_parser *p =
         lang_parser_new(s->files[0].path, files.texts[0].at, files.texts[0].len, &mistakes);
     p->loader = &loader;
     p->s->config.engine = engine;
-    p->is_edited = true;
+    p->is_edited = p->s->is_edited = true;
     p->reports_parts = reports_parts;
     scenario *edited = lang_parse_all(p, s->combination);
     if (mistakes.errors && !reports_parts) {

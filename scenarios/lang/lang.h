@@ -104,7 +104,10 @@ void lang_report(scenario_diagnostics *d, lang_place place, const char *hint, co
 void lang_withdraw(scenario_diagnostics *d, const lang_line *line);
 /* Something that is no mistake and may well surprise; only where there are no mistakes. */
 void lang_warn(scenario_diagnostics *d, lang_place place, const char *hint, const char *text);
-/* A warning about a line that almost certainly does not mean what its author wants. */
+/* The mistake of a line that could be run, but cannot mean what it says; see `is_lenient`. */
+void lang_report_misleading(scenario_diagnostics *d, lang_place place, const char *hint,
+                            const char *text);
+/* A warning about a line that does what it says, which is rarely what its author wants. */
 void lang_warn_in_runs(scenario_diagnostics *d, lang_place place, const char *hint,
                        const char *text);
 /* Puts those from the first on into the order of the scenario's files and lines. */
@@ -251,6 +254,7 @@ typedef struct lang_args { /* which members mean something is each command's own
     sim_fault fault;
     bool passes_unmet; /* no `expect` event follows if its condition stays false */
     const void *own;   /* a struct of the command's file */
+    const struct lang_misunderstood *misunderstood; /* its command (clients.c), or NULL */
     const lang_token *words; /* of the line, with variables put in */
     scenario_role role;      /* these three begin as the row says */
     scenario_step_kind step;
@@ -339,6 +343,9 @@ struct scenario {
     const char **bugs; /* planted; a NULL after the last */
     size_t bugs_n, bugs_capacity;
     sim_text setup; /* the set-up commands, one per line, with variables replaced */
+    /* It is a rerun with edits, which asks about some line.  So what only the end shows, a lost
+     * write or a fault that never struck, does not fail it. */
+    bool is_edited;
     bool tolerant;  /* impossible commands are skipped */
     sim_config config;
     sim_id elected; /* preset elected; 0: none */
@@ -367,6 +374,12 @@ typedef struct lang_parser lang_parser;
 typedef struct lang_run lang_run;
 struct lang_parts;
 
+/* A one-time fault that never struck. */
+typedef struct lang_miss {
+    const lang_step *step;
+    const char *text, *hint;
+} lang_miss;
+
 typedef enum lang_phase {
     LANG_ACT,      /* becomes a step; conditions belong to steps */
     LANG_DESCRIBE, /* may stand anywhere, moves nothing */
@@ -394,6 +407,9 @@ typedef struct lang_ops {
     const lang_marker *markers; /* or NULL */
     scenario_step_kind step;    /* for stepper.h; parse may say more */
     uint32_t details;           /* SIM_DETAIL_ bits that its outcome depends on; the same */
+    /* Of a fault that strikes once, at some later time.  At the end of the run: whether one of
+     * the command's lines never has. */
+    bool (*find_miss)(lang_run *r, lang_miss *out);
     bool fires_timer;           /* of its node */
     /* Commands.  parse is false when it reported a mistake.  run is false when the step cannot
      * do what it says; why stands in the run then. */
@@ -424,6 +440,8 @@ typedef struct lang_ops {
     bool (*cluster_holds)(lang_run *r, const lang_predicate *t);
     void (*cluster_actual)(lang_run *r, const lang_predicate *t, sim_text *out);
     bool (*cluster_pending)(lang_run *r, const lang_predicate *t); /* nothing yet; or NULL */
+    /* Optional.  It is not measured to its end, so neither it nor its negation holds. */
+    bool (*cluster_is_open)(lang_run *r, const lang_predicate *t);
     /* Completes the newest part, which is its own, and adds more; or NULL. */
     void (*cluster_evidence)(lang_run *r, const lang_predicate *t, struct lang_parts *out);
     unsigned loads; /* that it measures: SIM_WRITERS, SIM_READERS, both or none */

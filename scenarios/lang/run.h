@@ -15,6 +15,7 @@ typedef struct lang_commit {
     sim_entry_id entry;
     uint64_t checksum;    /* after a loss, another entry can have its index and term */
     uint64_t given_up_at; /* the event of that loss, or 0 */
+    uint64_t counts_from; /* the event of its commit, or of the loss that has brought it back */
 } lang_commit;
 
 /* A `preempt` with a place that was carried out. */
@@ -108,6 +109,8 @@ bool lang_step_open(lang_run *r, const lang_step *step);
 bool lang_step_close(lang_run *r, bool done);
 bool lang_step_run(lang_run *r, const lang_step *step);
 bool lang_set_failure_aside(lang_run *r);
+/* The first step of this command that a line of the trace stands for, or NULL. */
+const lang_step *lang_step_in_line(const scenario *s, const char *command, uint32_t line);
 
 /* ---- names.c ----------------------------------------------------------------------- */
 

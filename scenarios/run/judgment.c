@@ -7,7 +7,6 @@
 #include "sim/checker/waivers.h"
 #include "sim/folders.h"
 #include "sim/going_on.h"
-#include "sim/measures.h"
 #include "sim/outstanding.h"
 
 #include <assert.h>
@@ -38,20 +37,15 @@ const char *run_ending_name(run_ending ending)
 
 run_caveats run_caveats_of(const sim *cluster)
 {
-    run_caveats caveats = {
-        .waived = sim_options_of(cluster)->waive,
-        .broken = sim_broken_waivers(cluster),
-        .has_confirmed = sim_library_has_confirmed(cluster),
-        .has_directory_syncs = sim_has_directory_syncs(cluster),
-        .has_doubted = sim_library_only_doubts(cluster),
-        .writes_given_up = sim_writes_given_up(cluster),
-        .writes_on_no_disk = sim_writes_on_no_disk(cluster),
-        .uncompared_index = sim_uncompared_index(cluster),
-        .missed_error = sim_missed_error_line(cluster),
-        .missed_drop = sim_missed_drop_line(cluster),
-        .unmeasured_bound = sim_doubted_bound_line(cluster, SIM_BOUND_UNMEASURED),
-        .incomplete_bound = sim_doubted_bound_line(cluster, SIM_BOUND_INCOMPLETE),
-        .spared_bound = sim_doubted_bound_line(cluster, SIM_BOUND_SPARED)};
+    run_caveats caveats = {.waived = sim_options_of(cluster)->waive,
+                           .broken = sim_broken_waivers(cluster),
+                           .has_confirmed = sim_library_has_confirmed(cluster),
+                           .has_directory_syncs = sim_has_directory_syncs(cluster),
+                           .has_doubted = sim_library_only_doubts(cluster),
+                           .writes_given_up = sim_writes_given_up(cluster),
+                           .uncompared_index = sim_uncompared_index(cluster),
+                           .missed_error = sim_missed_error_line(cluster),
+                           .missed_drop = sim_missed_drop_line(cluster)};
     const sim_id unrestored = sim_library_lacks_snapshot(cluster);
     if (unrestored)
         (void)snprintf(caveats.unrestored, sizeof caveats.unrestored, "%s",
@@ -62,9 +56,8 @@ run_caveats run_caveats_of(const sim *cluster)
 bool run_caveats_matter(const run_caveats *caveats)
 {
     return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
-           caveats->missed_error || caveats->unmeasured_bound || caveats->incomplete_bound ||
-           caveats->spared_bound || caveats->writes_on_no_disk || caveats->uncompared_index ||
-           *caveats->unrestored || caveats->waived || caveats->missed_drop;
+           caveats->missed_error || caveats->uncompared_index || *caveats->unrestored ||
+           caveats->waived || caveats->missed_drop;
 }
 
 static uint32_t bit_of_invariant(const char *name)
@@ -134,8 +127,6 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
         all->caveats.writes_given_up = part->caveats.writes_given_up;
     if (part->lossy_runs && (!all->lossy_runs || part->lossy_seed < all->lossy_seed))
         all->lossy_seed = part->lossy_seed;
-    all->caveats.writes_on_no_disk =
-        sim_max(all->caveats.writes_on_no_disk, part->caveats.writes_on_no_disk);
     all->caveats.uncompared_index =
         sim_max(all->caveats.uncompared_index, part->caveats.uncompared_index);
     if (strcmp(part->caveats.unrestored, all->caveats.unrestored) > 0)
@@ -143,9 +134,6 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
                sizeof all->caveats.unrestored);
     keep_first_line(&all->caveats.missed_error, part->caveats.missed_error);
     keep_first_line(&all->caveats.missed_drop, part->caveats.missed_drop);
-    keep_first_line(&all->caveats.unmeasured_bound, part->caveats.unmeasured_bound);
-    keep_first_line(&all->caveats.incomplete_bound, part->caveats.incomplete_bound);
-    keep_first_line(&all->caveats.spared_bound, part->caveats.spared_bound);
     all->lossy_runs += part->lossy_runs;
     all->has_gone_on |= part->has_gone_on;
     all->ends_at_violation |= part->ends_at_violation;
@@ -182,12 +170,7 @@ void run_judgment_merge(run_judgment *all, const run_judgment *part)
 /* start: the length of `out` without any caveat. */
 static void put_recovery_caveats(const run_judgment *j, size_t start, sim_text *out)
 {
-    const uint64_t writes = j->caveats.writes_on_no_disk;
     const char *runs = j->passed > 1 ? " in at least one run" : "";
-    if (writes)
-        sim_text_format(out, "%s%" PRIu64 " acknowledged write%s on no disk at the end%s",
-                        out->len > start ? ", and " : "", writes, writes == 1 ? " is" : "s are",
-                        runs);
     if (j->caveats.uncompared_index)
         sim_text_format(out,
                         "%sthe entries up to index %" PRIu64
@@ -255,10 +238,6 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
     } lines[] = {
         {j->caveats.missed_error, "the storage error of line", " never arrived"},
         {j->caveats.missed_drop, "the drop of line", " lost no answer"},
-        {j->caveats.unmeasured_bound, "nothing was measured for the bound of line", ""},
-        {j->caveats.incomplete_bound, "the bound of line", " saw an outage that had not ended"},
-        {j->caveats.spared_bound, "the client of the bound of line",
-         " ignores the loss or hold at its site"},
     };
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
         if (lines[i].line)

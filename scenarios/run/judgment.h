@@ -42,21 +42,16 @@ typedef enum run_spread { RUN_SINGLE, RUN_OVER_SEEDS, RUN_OVER_ORDERS } run_spre
 
 /* The caveats that a cluster shows, also one that no scenario has moved. */
 typedef struct run_caveats {
-    bool has_confirmed;       /* the library has reported a success */
-    bool has_directory_syncs; /* and a sync of a directory */
-    bool has_doubted;         /* it has answered "unknown" where it knew the outcome */
-    uint64_t writes_given_up; /* by `accepting loss`; of several runs, the most */
-    uint32_t missed_error;    /* the first line whose `disk n1 error` never arrived, or 0 */
-    /* The first line with a bound that held only in these circumstances, or 0. */
-    uint32_t unmeasured_bound; /* no interval of its loads was due */
-    uint32_t incomplete_bound; /* service had not returned */
-    uint32_t spared_bound;     /* its client has ignored a loss or a hold at its site */
-    /* Of several runs, the most. */
-    uint64_t writes_on_no_disk; /* acknowledged ones, at the end */
-    uint64_t uncompared_index;  /* see sim_uncompared_index() */
-    char unrestored[48];        /* the name of sim_library_lacks_snapshot(), or "" */
-    uint64_t waived, broken; /* the option `waive`, and those of its rules that were broken */
-    uint32_t missed_drop;    /* the first line whose `drop n1 -> c1` has lost no answer, or 0 */
+    bool has_confirmed;        /* the library has reported a success */
+    bool has_directory_syncs;  /* and a sync of a directory */
+    bool has_doubted;          /* it has answered "unknown" where it knew the outcome */
+    uint64_t writes_given_up;  /* by `accepting loss`; of several runs, the most */
+    uint64_t uncompared_index; /* see sim_uncompared_index(); of several runs, the most */
+    char unrestored[48];       /* the name of sim_library_lacks_snapshot(), or "" */
+    uint64_t waived, broken;   /* the option `waive`, and those of its rules that were broken */
+    /* Under `tolerant`: the first `disk n1 error` and `drop n1 -> c1` that never struck, or 0.
+     */
+    uint32_t missed_error, missed_drop;
 } run_caveats;
 
 typedef struct run_judgment {

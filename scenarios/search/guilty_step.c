@@ -66,7 +66,7 @@ void search_find_guilty_step(const search_trial *trial, search_verdict *verdict)
                            .omits_library_log = trial->finds_rules,
                            .omits_library_output = true};
     options.over.keep_going = trial->keep_going;
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     run ran;
     if (run_text("", trial->text, strlen(trial->text), &options, &mistakes, &ran)) {
         verdict->events = ran.trace->events_n;

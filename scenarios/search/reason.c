@@ -130,7 +130,7 @@ void search_judge_reason(const search_trial *trial, search_verdict *out)
     assert(!trial->finds_reason != !trial->keeps_reason);
     memset(out, 0, sizeof *out);
     const scenario_overrides over = search_planting(trial->bugs);
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     if (!mistakes.errors && trial->finds_reason) {
         out->events = find_reason(s, &over, !trial->spares_reruns, trial->finds_reason);

@@ -195,7 +195,7 @@ static void run_and_judge(const search_trial *trial, const scenario *s, sim *clu
 static void judge_once(const search_trial *trial, search_verdict *out)
 {
     memset(out, 0, sizeof *out);
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     sim *cluster = mistakes.errors ? NULL : new_cluster(s, trial, &mistakes);
     if (cluster)

@@ -185,12 +185,13 @@ static bool answer_is_lost(sim_check *c, const check_early_answer *answer,
 
 /* A waiver has let this answer pass, whose fact was just said.  Its harm shows when a commit rules
  * its entry out.  That may have happened already, if the node is a deposed leader. */
-static bool watch_early_answer(sim_check *c, sim_id node, sim_entry_id p, uint64_t seq)
+static bool watch_early_answer(sim_check *c, sim_id node, uint64_t request, sim_entry_id p,
+                               uint64_t seq)
 {
     c->early_answers = sim_pool_grow(c->pool, c->early_answers, &c->early_answers_capacity,
                                      c->early_answers_n + 1, sizeof *c->early_answers);
     check_early_answer *a = &c->early_answers[c->early_answers_n++];
-    *a = (check_early_answer){.entry = p, .node = node, .seq = seq};
+    *a = (check_early_answer){.entry = p, .node = node, .seq = seq, .request = request};
     memcpy(a->fact, c->finding.one, sizeof a->fact);
     c->unusual = true;
 
@@ -224,7 +225,7 @@ SIM_COLD static bool not_committed(sim_check *c, sim_id node, uint64_t request, 
         return false;
     if (there || c->left_out[RULE_reply_for_other_entry])
         return true;
-    return watch_early_answer(c, node, p, seq);
+    return watch_early_answer(c, node, request, p, seq);
 }
 
 bool check_early_answers_hold(sim_check *c, uint64_t seq, sim_id node, uint64_t to)

@@ -162,7 +162,7 @@ typedef struct check_commit {
 typedef struct check_early_answer {
     sim_entry_id entry;
     sim_id node;
-    uint64_t seq;
+    uint64_t seq, request;
     char fact[sizeof((sim_check_finding *)NULL)->one];
 } check_early_answer;
 

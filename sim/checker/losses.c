@@ -21,6 +21,7 @@
 #include "sim/base/lower_bound.h"
 #include "sim/checker/inner.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 /* ---- what a log holds -------------------------------------------------------------------- */
@@ -133,14 +134,83 @@ static bool is_acknowledged_write(const sim_check *c, uint64_t index)
     return true;
 }
 
-uint64_t sim_check_writes_after(const sim_check *c, uint64_t index)
+/* Returns how many of the committed entries after the index are acknowledged writes, and sets
+ * *first to the lowest. */
+static uint64_t count_writes_after(const sim_check *c, uint64_t index, uint64_t *first)
 {
     uint64_t writes = 0;
-    for (uint64_t i = c->committed; i > index && check_index_at(c, i); i--)
-        writes += is_acknowledged_write(c, i);
-    for (size_t i = 0; i < c->loss.writes_n; i++)
-        writes += !c->loss.writes[i].loss && c->loss.writes[i].index > index;
+    *first = UINT64_MAX;
+    for (uint64_t i = c->committed; i > index && check_index_at(c, i); i--) {
+        if (is_acknowledged_write(c, i)) {
+            writes++;
+            *first = i;
+        }
+    }
+    for (size_t i = 0; i < c->loss.writes_n; i++) {
+        if (!c->loss.writes[i].loss && c->loss.writes[i].index > index) {
+            writes++;
+            *first = sim_min(*first, c->loss.writes[i].index);
+        }
+    }
     return writes;
+}
+
+sim_id sim_check_lose_writes_after(sim_check *c, uint64_t index)
+{
+    uint64_t first;
+    const uint64_t writes = count_writes_after(c, index, &first);
+    if (!writes || c->violated || c->deferred)
+        return 0;
+    const check_index *at = check_index_at(c, first); /* NULL after a second recovery */
+    const check_source commit = at ? at->committed : 0;
+    const sim_id node = commit ? check_node_of(commit) : 1;
+    if (commit)
+        check_say_one(c, check_seq_of(commit), node, first,
+                      "a client got ok for the write %s, which %s committed",
+                      check_entry_name(c, first, at->entry.term), check_name(c, node));
+    else
+        check_say_one(c, 0, 0, first, "a client got ok for the write at index %" PRIu64, first);
+    if (writes == 1)
+        check_say_other(c, 0, first, "it is on no disk at the end");
+    else
+        check_say_other(c, 0, first,
+                        "%" PRIu64 " acknowledged writes are on no disk at the end", writes);
+    return check_violated(c, RULE_write_on_no_disk) ? 0 : node;
+}
+
+static bool some_log_has(const sim_check *c, sim_entry_id entry)
+{
+    for (const check_node *n = &c->at[1]; n <= &c->at[c->nodes]; n++) {
+        if (n->crashed || entry.index > n->last)
+            continue;
+        if (entry.index <= n->base || check_term_at(n, entry.index) == entry.term)
+            return true;
+    }
+    return false;
+}
+
+sim_id sim_check_lose_early_answers(sim_check *c, sim_check_copy_fn *may_exist, void *self)
+{
+    if (c->violated || c->deferred)
+        return 0;
+    for (size_t i = 0; i < c->early_answers_n; i++) {
+        const check_early_answer *a = &c->early_answers[i];
+        const sim_entry_id entry = {a->entry.index, check_term_of_rank(c, a->entry.term)};
+        const bool may_be_given_up = c->loss.seq > a->seq;
+        if (may_be_given_up || some_log_has(c, a->entry) || may_exist(self, a->request, entry))
+            continue;
+        check_say_one(c, 0, a->node, entry.index, "%s", a->fact);
+        c->finding.one_seq = a->seq;
+        check_say_other(c, 0, entry.index, "no node or message holds that entry at the end");
+        return check_violated(c, RULE_reply_for_lost_entry) ? 0 : a->node;
+    }
+    return 0;
+}
+
+uint64_t sim_check_discarded_by(const sim_check *c, sim_id node, uint64_t index)
+{
+    const check_discarded *mark = &c->at[node].discarded;
+    return mark->first && mark->first <= index ? mark->loss : 0;
 }
 
 uint64_t sim_check_uncompared(const sim_check *c)

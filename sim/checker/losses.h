@@ -25,9 +25,16 @@ uint64_t sim_check_disk_holds(const sim_check *c, sim_id node, sim_entry_id on_d
 /* The highest committed entry that the node has dropped from its disk since the last restart
  * that accepts a loss, or 0. */
 uint64_t sim_check_dropped(const sim_check *c, sim_id node);
-/* How many of the committed entries after this index are writes that a client has got `ok` for.
+/* The run is over, and no disk has the committed entries after this index.  If a client has got
+ * `ok` for one of them, that is a violation, and the node to name with it is returned; else 0.
  */
-uint64_t sim_check_writes_after(const sim_check *c, uint64_t index);
+sim_id sim_check_lose_writes_after(sim_check *c, uint64_t index);
+/* The same for the writes that a waiver has let a node acknowledge before their commit.
+ * may_exist() tells whether a copy is left outside the nodes' logs. */
+typedef bool sim_check_copy_fn(void *self, uint64_t request, sim_entry_id entry);
+sim_id sim_check_lose_early_answers(sim_check *c, sim_check_copy_fn *may_exist, void *self);
+/* The event `loss` that has given up the entry which the node has at this index, or 0. */
+uint64_t sim_check_discarded_by(const sim_check *c, sim_id node, uint64_t index);
 /* Since a second recovery, the logs are not compared up to this index; 0: they all are. */
 uint64_t sim_check_uncompared(const sim_check *c);
 /* The index at which the session's newest request has taken effect; 0: unknown. */

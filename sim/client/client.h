@@ -45,6 +45,7 @@ uint64_t sim_loads_fingerprint(const sim *t);
 bool sim_named_load_awaits(const sim *t, uint64_t request);
 void sim_named_loads_read(sim *t, const sim_report *r);
 void sim_named_loads_meet_cut(sim *t); /* loses what travels on a link that is cut now */
+void sim_named_loads_meet_release(sim *t); /* lets go on what a hold has stopped */
 /* In timed mode their requests travel, and time out. */
 void sim_named_loads_schedule(sim *t);
 bool sim_named_load_due(sim *t, const sim_scheduled *e);

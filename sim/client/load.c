@@ -72,6 +72,7 @@ void sim_loads_begin_interval(sim *t)
 uint64_t sim_loads_fingerprint(const sim *t)
 {
     uint64_t hash = t->streams[0][SIM_CHOOSE_LATENCY].n;
+    SIM_FOLD(&hash, t->streams[0][SIM_CHOOSE_LOSS].n);
     for (size_t i = 0; i < t->loads_n; i++) {
         const sim_steady_client *c = &t->loads[i];
         const sim_trip *trip = &c->trip;

@@ -6,7 +6,6 @@
  * done nothing.  A `client` event says how the request has ended for the client. */
 #include "sim/choose.h"
 #include "sim/client/steady_client.h"
-#include "sim/measures.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -91,6 +90,31 @@ static bool lose_at_cut(sim *t, sim_trip *trip)
     return true;
 }
 
+static bool lose_by_chance(sim *t, sim_trip *trip, sim_id from, sim_id to)
+{
+    const uint32_t ppm = t->network.qualities ? sim_link_quality_at(t, from, to)->loss_ppm : 0;
+    if (!ppm || sim_choose(t, SIM_CHOOSE_LOSS, 0, 0, SIM_LOSS_ALL - 1) >= ppm)
+        return false;
+    emit_outcome(t, trip,
+                 trip->stage == SIM_TRIP_OUTWARD ? SIM_CLIENT_REQUEST_LOST
+                                                 : SIM_CLIENT_ANSWER_LOST);
+    begin_waiting(trip);
+    return true;
+}
+
+static bool is_traveling(const sim_trip *trip)
+{
+    return trip->stage == SIM_TRIP_OUTWARD || trip->stage == SIM_TRIP_HOMEWARD;
+}
+
+/* Only the hold of a whole link stops a client, whose requests are of no message type. */
+static bool is_held(const sim *t, const sim_trip *trip)
+{
+    sim_id from;
+    sim_id to;
+    return find_link(t, trip, &from, &to) && sim_network_is_held(&t->network, from, to);
+}
+
 static void travel(sim *t, sim_trip *trip, sim_trip_stage stage)
 {
     sim_id from;
@@ -99,9 +123,8 @@ static void travel(sim *t, sim_trip *trip, sim_trip_stage stage)
     trip->arrives = t->now;
     if (!find_link(t, trip, &from, &to) || lose_at_cut(t, trip))
         return;
-    if (sim_has(t->network.held[from], to) ||
-        (t->network.qualities && sim_link_quality_at(t, from, to)->loss_ppm))
-        sim_measure_spared(t, trip->load.name);
+    if (lose_by_chance(t, trip, from, to))
+        return;
     const sim_range *latency = sim_link_latency(t, from, to);
     trip->arrives += sim_choose(t, SIM_CHOOSE_LATENCY, 0, latency->low, latency->high);
 }
@@ -161,6 +184,8 @@ static void go_on(sim *t, sim_steady_client *c)
            !t->violation.invariant) {
         if (t->now >= trip->began + trip->load.timeout)
             finish(t, c, SIM_CLIENT_TIMEOUT);
+        else if (is_held(t, trip))
+            trip->arrives = SIM_US_MAX;
         else if (trip->stage == SIM_TRIP_OUTWARD)
             reach_server(t, trip);
         else if (sim_follows_redirect(t, trip->server, trip->leader, &trip->hops))
@@ -216,9 +241,19 @@ void sim_named_loads_meet_cut(sim *t)
 {
     for (size_t i = 0; i < t->loads_n; i++) {
         sim_steady_client *c = &t->loads[i];
-        if ((c->trip.stage == SIM_TRIP_OUTWARD || c->trip.stage == SIM_TRIP_HOMEWARD) &&
-            lose_at_cut(t, &c->trip))
+        if (is_traveling(&c->trip) && lose_at_cut(t, &c->trip))
             plan(t, c);
+    }
+}
+
+void sim_named_loads_meet_release(sim *t)
+{
+    for (size_t i = 0; i < t->loads_n; i++) {
+        sim_trip *trip = &t->loads[i].trip;
+        if (is_traveling(trip) && trip->arrives == SIM_US_MAX && !is_held(t, trip)) {
+            trip->arrives = t->now;
+            plan(t, &t->loads[i]);
+        }
     }
 }
 

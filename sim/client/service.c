@@ -27,7 +27,6 @@ const uint64_t sim_service_kinds =
 enum {
     PATIENCE_AT_END = 1,  /* after a fault, to call a gap that is still open incomplete */
     PATIENCE_AT_SKIP = 4, /* after a fault, to count a skip as an outage, and in cut_gap() */
-    PATIENCE_WITHOUT_FAULT = 10,
 };
 
 typedef struct sim_service_request {
@@ -83,7 +82,7 @@ static bool has_stalled(const sim_service *s, const sim_service_client *c, unsig
         return true;
     const sim_us waited = flowed(s) - c->gap_flowed;
     /* Latencies vary by chance, so without a fault only a far longer wait counts. */
-    if (waited / PATIENCE_WITHOUT_FAULT > c->success.took_most)
+    if (waited / SIM_PATIENCE_WITHOUT_FAULT > c->success.took_most)
         return true;
     /* After a fault, it is compared with the last success. */
     const bool is_after_fault = c->success.is_disturbed && flowed(s) > c->success.disturbed_at;
@@ -453,7 +452,7 @@ static void take_outcome(const sim_service *s, const sim_event *e)
     sim_service_client *c = find_client(s, e->as.client.name);
     if (!c || !begin_turn_if_due(s, c))
         return;
-    if (outcome == SIM_CLIENT_REQUEST_CUT || outcome == SIM_CLIENT_ANSWER_CUT) {
+    if (sim_client_lost_request(outcome) || sim_client_lost_answer(outcome)) {
         forget_server(c); /* it still waits, but in vain */
         return;
     }

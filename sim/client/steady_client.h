@@ -7,7 +7,7 @@
 typedef enum sim_trip_stage {
     SIM_TRIP_OVER,
     SIM_TRIP_OUTWARD,
-    SIM_TRIP_WAITING, /* at the server, or lost at a cut */
+    SIM_TRIP_WAITING, /* at the server, or lost on a link */
     SIM_TRIP_HOMEWARD,
 } sim_trip_stage;
 
@@ -16,7 +16,7 @@ typedef struct sim_trip {
     sim_trip_stage stage;
     sim_load load; /* as it was when the request began */
     uint64_t cause;
-    sim_us began, arrives; /* arrives: SIM_US_MAX while it is not traveling */
+    sim_us began, arrives; /* arrives: SIM_US_MAX while it waits or is held */
     sim_id first, server;  /* the first and the latest that were asked */
     uint32_t hops;
     uint64_t request,

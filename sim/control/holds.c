@@ -6,6 +6,7 @@
  *
  * In a sim_filter, 0 matches everything, so `type` is 1 + the number of a type.  A filter's
  * content, if it has one, is in sim_network.content while the command runs. */
+#include "sim/client/client.h"
 #include "sim/control/control.h"
 #include "sim/node/node.h"
 
@@ -179,6 +180,7 @@ bool sim_release_messages(sim *t, const sim_filter *f, bool both, sim_error *err
     if (!change_hold(t, f, both, /*hold=*/false, error))
         return false;
     sim_messages_schedule(t);
+    sim_named_loads_meet_release(t);
     return true;
 }
 

@@ -66,19 +66,40 @@ static uint64_t held_on_disk(const sim *t, const sim_node *n)
     return n->disk.snapshot_damaged ? 0 : sim_check_disk_holds(t->check, n->id, end);
 }
 
-uint64_t sim_writes_on_no_disk(const sim *t)
+/* Returns what sim_check_lose_writes_after() does. */
+static sim_id lose_writes_on_no_disk(sim *t)
 {
-    if (t->is_unjudged)
-        return 0; /* what is committed is unknown */
-    /* A violation has told of that loss already. */
-    const sim_set forced_out = t->violation.invariant ? 0 : sim_check_forced_out(t->check);
-    if (!sim_check_has_lost_data(t->check) && !forced_out)
+    const sim_set forced_out = sim_check_forced_out(t->check);
+    if (!sim_check_has_lost_data(t->check) && !forced_out && !t->going_on.broken_waivers)
         return 0;
     uint64_t held = 0;
-    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
-        if (!sim_has(forced_out, n->id))
-            held = sim_max(held, held_on_disk(t, n));
-    return sim_check_writes_after(t->check, held);
+    for (const sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        if (sim_has(forced_out, n->id))
+            continue;
+        held = sim_max(held, held_on_disk(t, n));
+        /* Under a waiver, a write may be acknowledged while it is still on its way to a disk.
+         */
+        if (t->going_on.broken_waivers && n->lifecycle != SIM_CRASHED)
+            held = sim_max(held, sim_check_node_holds(t->check, n->id, n->view.last).index);
+    }
+    return sim_check_lose_writes_after(t->check, held);
+}
+
+bool sim_violation_raise_lost_write(sim *t)
+{
+    if (t->is_unjudged || t->violation.invariant)
+        return false; /* what is committed is unknown */
+    sim_id node = lose_writes_on_no_disk(t);
+    if (!node)
+        node = sim_check_lose_early_answers(t->check, sim_write_may_survive, t);
+    if (node)
+        sim_violated(t, node, sim_check_violation(t->check)->one_seq);
+    return node != 0 && !t->is_unjudged;
+}
+
+uint64_t sim_discarded_by(const sim *t, sim_id node, uint64_t index)
+{
+    return sim_check_discarded_by(t->check, node, index);
 }
 
 uint64_t sim_uncompared_index(const sim *t)

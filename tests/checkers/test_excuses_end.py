@@ -183,6 +183,9 @@ def test_a_pass_names_the_state_machine_that_lacks_its_snapshot(t: Case) -> None
         run(t, script, "--engine", right).expect(0, not_out="but")
         run(t, script, "--engine", broken).expect(0, out=words)
     run(t, INSTALLED, "--engine", broken, "--seeds", "1..3").expect(0, out=f"{words} in at least")
+    for claim in 'state "1"', "applied 2":
+        run(t, f"{INSTALLED}; expect n3 {claim}", "--engine", right).expect(0)
+        run(t, f"{INSTALLED}; expect n3 {claim}", "--engine", broken).expect(1, out="found n3")
     later = f'{INSTALLED}; propose leader "add 1"; converge'
     run(t, later, "--engine", broken).expect(1, out=" violated")
 
@@ -191,8 +194,8 @@ def test_the_disk_of_a_node_that_is_forced_out_saves_no_write(t):
     start = 'cluster 3\nelect n1\nisolate n3\npropose n1 "add 1"\nsettle\ncrash all\n'
     for survivor, is_lost in (("n3", True), ("n1", False)):
         text = f"{start}restart {survivor} forcing config {survivor}\n"
-        out = t.wavetank("run", t.write("a.scenario", text)).expect(0).out
-        assert ("but 1 acknowledged write is on no disk" in out) == is_lost, out
+        out = t.wavetank("run", t.write("a.scenario", text)).expect(int(is_lost)).out
+        assert ("is on no disk at the end" in out) == is_lost, out
 
 
 @pytest.mark.parametrize(("ending", "is_lost"), [
@@ -206,8 +209,8 @@ def test_the_disk_of_a_node_that_is_forced_out_saves_no_write(t):
 def test_a_node_may_stop_after_it_is_forced_out(t, ending, is_lost):
     script = f"""cluster 3; elect n1; isolate n3; propose n1 "add 1"; settle; crash n3
         restart n3 forcing config n3; {ending}"""
-    out = run(t, script).expect(0).out
-    assert ("but 1 acknowledged write is on no disk" in out) == is_lost, out
+    out = run(t, script).expect(int(is_lost)).out
+    assert ("is on no disk at the end" in out) == is_lost, out
 
 
 def test_a_node_that_is_added_again_saves_writes(t):

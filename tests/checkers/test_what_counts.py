@@ -119,7 +119,7 @@ def test_a_stale_read_tells_no_client_of_a_term_that_is_not_saved(t: Case):
         """cluster 3; option snapshot_every 3; preset elected n3; isolate n3; elect n1
         request ann "add 1"; settle; crash n1 n2; restart n1 n2 wiped accepting loss""",
         """cluster 2; preset elected n2; backup n2 as b; crash all; restart all wiped accepting loss
-        elect n1; propose n1 "add 1"; converge; crash all; restart all from b""",
+        elect n1; converge; crash all; restart all from b""",
     ],
 )
 def test_a_restart_on_another_disk_violates_nothing_by_itself(t: Case, script: str):
@@ -235,12 +235,48 @@ def endings_in_json(t: Case) -> list[dict]:
         ("crash all; restart all wiped accepting loss", False),
     ],
 )
-def test_a_write_on_no_disk_is_named_beside_the_verdict(t: Case, ending: str, lost: bool):
-    caveat = "1 acknowledged write is on no disk at the end"
-    result = run(t, f"{WRITES}; {ending}", "--junit", "results.xml").expect(0)
-    assert (caveat in result.out.splitlines()[0]) == lost, result.story()
-    assert (caveat in t.read("results.xml")) == lost
-    assert [ending.get("writes_on_no_disk", 0) for ending in endings_in_json(t)] == [lost, lost]
+def test_a_write_on_no_disk_fails_the_run(t: Case, ending: str, lost: bool):
+    result = run(t, f"{WRITES}; {ending}", "--junit", "results.xml").expect(int(lost))
+    assert ('"Committed stays" violated' in result.out) == lost, result.story()
+    assert "No acknowledged write is lost" not in result.out
+    assert ("<failure" in t.read("results.xml")) == lost
+    t.wavetank("check", "out/json/x.trace.jsonl").expect(int(lost))
+    run(t, f'{WRITES}; {ending}; expect violation "Committed stays"').expect(int(not lost))
+
+
+def test_a_backup_can_still_bring_a_write_back(t: Case):
+    wiped = f"{WRITES}; backup n1 as b; crash all; restart all wiped"
+    run(t, f"{wiped}; crash all; restart all from b").expect(0, not_out="but")
+
+
+@pytest.mark.parametrize(
+    ("fault", "ending", "lost"),
+    [
+        ("isolate n1", "crash n1", True),
+        ("isolate n1", "crash n1; restart n1", True),
+        ("isolate n1", "settle", False),
+        ("isolate n1", "sync n1; crash n1", False),
+        ("hold n1 -> n2; cut n1 -> n3", "crash n1", False),
+        ("cut n1 -> n3", "deliver n1 -> n2; crash n1", False),
+    ],
+)
+def test_a_write_that_a_waiver_lets_pass_must_keep_a_copy(t: Case, fault, ending, lost):
+    script = f"""cluster 3; bug applies_ahead
+        option waive "applies_uncommitted reply_before_commit"
+        preset elected n1; {fault}; hold disk n1; propose n1 "add 1" as w; expect w ok; {ending}"""
+    result = run(t, script).expect(int(lost))
+    assert ("no node or message holds that entry" in result.out) == lost
+
+
+@pytest.mark.parametrize("snapshot", ["snapshot n3", "settle"])
+def test_a_node_that_was_left_out_has_what_was_given_up(t: Case, snapshot: str):
+    script = f"""cluster 3; elect n1; propose n1 "add 1" as one; converge; backup n1 as b; elect n2
+        propose n2 "add 10" as ten; propose n2 "add 20" as twenty; converge; {snapshot}; crash all
+        restart n1 from b forcing config n1 accepting loss; await n1 leader within 2s
+        propose n1 "add 2" as new; settle; expect new ok
+        expect n3 has one has ten has twenty and not n3 has new
+        snapshot n1; expect n1 has one has new and not n1 has ten"""
+    run(t, script).expect(0)
 
 
 def test_only_writes_are_counted_as_lost_and_each_once(t: Case):
@@ -248,8 +284,9 @@ def test_only_writes_are_counted_as_lost_and_each_once(t: Case):
         request anna "add 1" as one; settle until n1 sessions 1; retry one; converge
         propose n1 "add 1"; converge; isolate n1; propose n1 "add 1"; crash all
         restart all wiped"""
-    run(t, script).expect(0, out="but 2 acknowledged writes are on no disk at the end")
-    run(t, script, "--seeds", "1..3").expect(0, out="at the end in at least one run")
+    run(t, script).expect(1, out="2 acknowledged writes are on no disk at the end")
+    for option in "--seeds=1..3", "--every-order", "--tap":
+        run(t, f"{WRITES}; crash all; restart all wiped", option).expect(1, out="Committed stays")
 
 
 def test_entries_that_are_no_longer_compared_are_named(t: Case):
@@ -264,7 +301,7 @@ def test_entries_that_are_no_longer_compared_are_named(t: Case):
 @pytest.mark.parametrize(
     ("afterwards", "words"),
     [
-        ("crash all; restart all wiped", "1 acknowledged write is"),
+        ("crash all; restart all wiped", "it is"),
         ('propose n1 "add 1"; converge; crash all; restart all wiped', "2 acknowledged writes are"),
         ("crash all; restart n1 n2 wiped", None),
         ("crash all; restart all wiped accepting loss", None),
@@ -274,7 +311,7 @@ def test_a_write_that_a_second_recovery_has_brought_back_can_be_lost_again(t, af
     script = f"""cluster 3; elect n1; propose n1 "add 5"; converge; backup n1 as b; crash all
         restart all wiped accepting loss; crash all; restart all from b accepting loss; elect n1
         converge; {afterwards}"""
-    result = run(t, script).expect(0)
+    result = run(t, script).expect(1 if words else 0)
     assert f"{words} on no disk" in result.out if words else "no disk" not in result.out
 
 

@@ -80,7 +80,7 @@ def was_asked(c, node):
 @reason(
     "client's site",
     rf"{PLACE}, (at|beside) {PLACE},"
-    r"(?= (?:waits for|exchanges messages|cannot (?:reach|hear)|has a slow link) )",
+    r"(?= (?:waits for|exchanges messages|cannot (?:reach|hear)|has a \w+ link) )",
 )
 def clients_site(c, client, how, place):
     c.node, c.rest = None, ": it" + c.rest

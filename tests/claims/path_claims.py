@@ -172,6 +172,13 @@ def nothing_measured(c, load):
     )
 
 
+@reason("waiting write", r"a write to <n> has had no answer since \S+ \(E(\d+)\)")
+def waiting_write(c, node, seq):
+    request = c.run.event(int(seq))
+    is_request = request["kind"] == "request" and request["node"] == node
+    return is_request and not c.run.find("response", None, int(seq), c.now, id=request["id"])
+
+
 @reason(
     "skipped time",
     r"skipped time counts as an outage, from <command> \(<at>\) on; let time flow instead, as with "
@@ -395,8 +402,8 @@ def nodes_on_the_way(c):
 
 @reason(
     "client's link",
-    r"(?:it )?(exchanges messages with|cannot reach|cannot hear|has a slow link with) <ns>(?: "
-    r"\((?:cut, )?<lines>\))?",
+    r"(?:it )?(exchanges messages with|cannot reach|cannot hear|has a (?:slow|lossy|held) link "
+    r"with) <ns>(?: \((?:cut, )?<lines>\))?",
 )
 def clients_link(c, verb, nodes, lines):
     if verb.startswith("exchanges"):
@@ -412,7 +419,7 @@ def clients_link(c, verb, nodes, lines):
         if verb == "cannot hear"
         else [a + b for a, b in zip(out, back, strict=True)]
     )
-    kind = "slow link" if "slow" in verb else "cut"
+    kind = "cut" if verb.startswith("cannot") else verb.split()[2].replace("slow", "slow link")
     return all(any(in_period(c, kind, *link, lines) for link in place) for place in places)
 
 

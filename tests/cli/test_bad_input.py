@@ -70,17 +70,17 @@ def test_five_mistakes_get_five_messages(t):
     check(len(set(lines)) == 5, r.err)
 
 
-def test_a_count_that_cannot_fail_is_a_warning_of_check(t):
+def test_a_count_that_cannot_fail_is_a_mistake(t):
     t.write("scenarios/count.scenario",
             "cluster 3\npreset elected n1\nsection \"one\"\nexpect n1 leader and not sent TimeoutNow\n"
             "expect no message TimeoutNow\ntransfer n1 -> n2\nexpect not sent PreVote\n"
             "section \"two\"\nexpect no event truncate\n")
     r = t.wavetank("check", "scenarios/count.scenario").expect(
-        0, out="0 with mistakes", err=["count.scenario:4:1: warning: nothing has happened",
+        2, out="1 with mistakes", err=["count.scenario:4:1: error: nothing has happened",
                                        "= each section counts anew",
-                                       "count.scenario:9:1: warning: nothing has happened"])
-    check(r.err.count("warning") == 2, r.story())
-    t.wavetank("run", "scenarios/count.scenario").expect(0, not_err="warning")
+                                       "count.scenario:9:1: error: nothing has happened"])
+    check(r.err.count("error:") == 2, r.story())
+    t.wavetank("run", "scenarios/count.scenario").expect(2)
 
 
 @pytest.mark.slow

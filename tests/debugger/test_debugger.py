@@ -306,8 +306,8 @@ def test_a_branch_needs_a_faithful_rerun(t):
 
 def test_a_saved_branch_carries_the_settings_of_its_run(t):
     needs_bugs(t)
-    t.write("parts.inc", 'define write\npropose leader "\\$1"\nadvance 9ms\nend\n')
-    text = 'cluster 3\ninclude "parts.inc"\nawait leader within 2s\nrepeat 2\nwrite\nend\n'
+    t.write("parts.inc", 'define write\npropose leader "put k \\$1"\nadvance 9ms\nend\n')
+    text = 'cluster 3\napp kv\ninclude "parts.inc"\nawait leader within 2s\nrepeat 2\nwrite\nend\n'
     trace = traced(t, text, "--seed", "9", "--bug", "vote_twice", "--option", "pre_vote=on")
     os.remove(t.path("parts.inc"))
     step(t, trace, ":until n2 last 2", ':do note "x"', ":resume", ':save "b c.scenario"').expect(0)

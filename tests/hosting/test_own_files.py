@@ -117,8 +117,8 @@ def test_a_failed_sync_stops_only_its_node(t):
 @pytest.mark.parametrize("later", ["", "disk n2 ok", "disk n2 error read"])
 def test_an_error_that_never_arrives_is_named(t, options, later):
     script = WRITES + f"crash n2\ndisk n2 error read 5\nrestart n2\n{later}\n"
-    run(t, script, *options).expect(0, out="the storage error of line 8 never arrived")
-    run(t, script.replace("read 5", "write"), *options).expect(0, not_out="line 8")
+    run(t, script, *options).expect(1, out="line 8: this storage error never arrived")
+    run(t, "tolerant\n" + script.replace("read 5", "write"), *options).expect(0, not_out="line 9")
 
 
 def test_every_order_with_a_crash_finds_the_missing_sync(t):

@@ -15,7 +15,8 @@ def refuse(t, can, actions, why, outcome):
     answer = {"do": actions, "refused": why}
     script = {"greeting": {"can": ["storage_errors", *can]}, "answers": [answer]}
     t.write("script.json", json.dumps(script))
-    text = f'cluster 1\ndisk n1 error write\npropose n1 "add 1" as w\nexpect w {outcome}\n'
+    text = 'cluster 1\ntolerant\ndisk n1 error write\npropose n1 "add 1" as w\n'
+    text += f"expect w {outcome}\n"
     t.wavetank("run", "--engine", ENGINE, t.scenario("x.scenario", text)).expect(0)
 
 

@@ -36,13 +36,14 @@ def errors(t):
 
 NATIVE = {
     "a write": LED + "disk n2 error write; " + WRITE + "expect n2 crashed last 1; expect w ok",
-    "a running node reads nothing": LED + "disk n1 error read; " + WRITE + "expect w ok",
-    "ok ends both": LED + "disk n2 error write 5; disk n2 error read; disk n2 ok; crash n2; "
-    "restart n2; " + WRITE + "expect n2 last 2",
+    "a running node reads nothing": "tolerant; " + LED + "disk n1 error read; " + WRITE
+    + "expect w ok",
+    "ok ends both": "tolerant; " + LED + "disk n2 error write 5; disk n2 error read; disk n2 ok; "
+    "crash n2; restart n2; " + WRITE + "expect n2 last 2",
     "another mode ends none": LED + "disk n2 error write; disk n2 slow 1ms; " + WRITE
     + "expect n2 crashed",
-    "a later count replaces": LED + "disk n2 error write 5; disk n2 error write; " + WRITE
-    + "restart n2; converge; expect n2 last 2",
+    "a later count replaces": "tolerant; " + LED + "disk n2 error write 5; disk n2 error write; "
+    + WRITE + "restart n2; converge; expect n2 last 2",
     "a held write": LED + "hold disk n2; " + WRITE + "disk n2 error write; release disk n2; "
     "expect n2 crashed last 1",
     "a shutdown": LED + "hold disk n2; " + WRITE + "disk n2 error write; shutdown n2; "
@@ -166,7 +167,7 @@ def test_a_stop_ends_only_its_node(t, face, style):
 
 @pytest.mark.parametrize("face", FACES)
 def test_errors_wait_for_a_paused_node_and_end_with_ok(t, face):
-    script = LED + "pause n2 n3; disk n2 n3 error write; disk n3 ok; " + WRITE
+    script = "tolerant; " + LED + "pause n2 n3; disk n2 n3 error write; disk n3 ok; " + WRITE
     script += "resume all; settle; expect n2 crashed; expect n3 last 2"
     styled(t, face, "DIES_AT_ERROR", script).expect(0)
 

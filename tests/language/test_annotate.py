@@ -255,7 +255,7 @@ def test_files_keep_their_bytes_and_their_events(t):
         "  get k # not a comment",
         '  """ as get',
         "settle",
-        'expect n1 state "\\n"',
+        'expect n1 state "\\n" and put ok "error" and get ok "error"',
     ]
     for end in ("\n", "\r\n"):
         text = end.join(lines)
@@ -270,7 +270,7 @@ def test_files_keep_their_bytes_and_their_events(t):
 
 
 def test_a_line_at_the_limit_of_length_stays_valid(t):
-    text = 'cluster 1\nelect n1\npropose n1 "' + "x" * (65536 - 14) + '"\n'
+    text = 'cluster 1\napp kv\nelect n1\npropose n1 "put k ' + "x" * (65536 - 20) + '"\n'
     check(annotate(t, annotate(t, text)).endswith('x"\n'), "the longest line has grown")
 
 

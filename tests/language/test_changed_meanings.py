@@ -52,5 +52,6 @@ def test_a_list_and_a_range_keep_their_meaning(t, line, hint):
 ])  # fmt: skip
 def test_a_command_of_another_application_gets_one_note(t, setup, line, app):
     t.scenario("x.scenario", f"cluster 3\n{setup}\nelect n1\n{line}\n{line}\nsettle\n")
-    run = t.wavetank("run", "x.scenario").expect(0, err=app and f"'app {app}'")
+    run = t.wavetank("run", "x.scenario")
+    run.expect(0 if "add 1" in line else 2, err=app and f"'app {app}'")
     assert run.err.count(NOTE) == bool(app)

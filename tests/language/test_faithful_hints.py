@@ -272,7 +272,7 @@ def test_a_latency_to_all_gets_a_warning(t: Case, link: str, warns: bool) -> Non
     assert (f"the latency within {'east' if 'east' in link else 'west'}\n" in told) == warns
 
 
-@pytest.mark.parametrize(("sites", "pattern", "warning"), [
+@pytest.mark.parametrize(("sites", "pattern", "mistake"), [
     ("B A C", "A-C", "the letter A means the site B, and not the site A"),
     ("b a c", "A-C", "the letter A means the site b, and not the site a"),
     ("a b c", "a-c", "the letter a means a node other than the leader, and not the site a"),
@@ -280,11 +280,10 @@ def test_a_latency_to_all_gets_a_warning(t: Case, link: str, warns: bool) -> Non
     ("a b c", "A-C", None),
     ("x y z", "A-C", None),
 ])  # fmt: skip
-def test_a_letter_that_is_not_the_site_of_that_name_gets_a_warning(t, sites, pattern, warning):
+def test_a_letter_that_is_not_the_site_of_that_name_is_a_mistake(t, sites, pattern, mistake):
     lines = "".join(f"site {name} n{i}\n" for i, name in enumerate(sites.split(), 1))
     t.write("x.scenario", f"cluster 4\n{lines}elect n1\ncut {pattern}\n")
-    run = t.wavetank("run", "x.scenario").expect(0, err=warning)
-    assert ("warning" in run.err) == bool(warning)
+    t.wavetank("run", "x.scenario").expect(2 if mistake else 0, err=mistake, not_err="warning")
 
 
 @pytest.mark.parametrize(("line", "words"), [

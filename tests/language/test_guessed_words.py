@@ -80,7 +80,7 @@ def test_the_hint_is_a_complete_line_and_the_guess_stays_refused(t: Case) -> Non
     found = hints(t, START + "".join(f"{line}\n" for line in LINES))
     assert list(map(line_of, found)) == list(LINES.values())
     mended = START + "".join(f"{line}\n" for line in LINES.values())
-    t.wavetank("check", t.write("x.scenario", mended)).expect(0)
+    t.wavetank("check", t.write("x.scenario", mended.replace("put k v", "add 1"))).expect(0)
 
 
 def test_a_hint_says_what_else_is_needed(t: Case) -> None:
@@ -192,9 +192,9 @@ def test_a_definition_keeps_the_name_of_a_guess(t: Case) -> None:
     t.wavetank("run", "--no-trace", t.write("x.scenario", text)).expect(0)
 
 
-def test_a_request_that_is_called_learner_gets_a_warning(t: Case) -> None:
+def test_a_request_that_is_called_learner_is_a_mistake(t: Case) -> None:
     t.write("x.scenario", START + "add n6 as learner\n")
-    t.wavetank("run", "--no-trace", "x.scenario").expect(0, err="this adds a voter")
+    t.wavetank("run", "--no-trace", "x.scenario").expect(2, err="this adds a voter")
 
 
 @pytest.mark.parametrize(

@@ -61,9 +61,10 @@ def test_a_partial_name_meets_an_overridden_line(t):
     ("bank", 'propose n1 "withdraw nobody 5"', None),
     ("lock", 'propose n1 "acquire door ann ttl 5"', None),
 ])  # fmt: skip
-def test_an_unknown_command_gets_a_warning(t, app, line, example):
+def test_an_unknown_command_is_a_mistake(t, app, line, example):
     t.scenario("x.scenario", f"cluster 3\napp {app}\nelect n1\nrepeat 2\n{line}\nend\nsettle\n")
-    run = t.wavetank("run", "x.scenario").expect(0, err=example and f'instance: "{example}"')
+    run = t.wavetank("run", "x.scenario")
+    run.expect(2 if example else 0, err=example and f'instance: "{example}"')
     assert run.err.count(f"'{app}' does not understand this") == bool(example)
 
 

@@ -1,4 +1,4 @@
-"""New words keep old scenarios working, and a condition that cannot fail gets a warning."""
+"""New words keep old scenarios working, and a condition that cannot fail is a mistake."""
 
 import json
 from pathlib import Path
@@ -43,15 +43,15 @@ def test_slow_disks_elect_a_leader(t):
         "crash n1", "restart n1", "pause n2 n3", "await n1 candidate within 1s").expect(0)
 
 
-def test_an_impossible_value_gets_one_warning(t):
+def test_an_impossible_value_is_one_mistake(t):
     for event, hint in [("disk n1 op nonsense", "submitted"), ("disk op durabel", "'durable'"),
                         ("snapshot op made", "taken"), ("crash how wiped", "torn"),
                         ("send granted true", "yes or no"), ("commit to two", "whole number"),
                         ("send prev x", "3@2|number"), ("send forged no", "leaves the field out"),
                         ("violation invariant safety", "Election Safety")]:
         r = run(t, "cluster 3", "elect n1", "for i in 1 2", "expect no event " + event, "end")
-        r.expect(0, err=["x.scenario:4:", "is never"])
-        check(r.err.count("warning") == 1 and any(h in r.err for h in hint.split("|")), r.story())
+        r.expect(2, err=["x.scenario:4:", "is never"])
+        check(r.err.count("error:") == 1 and any(h in r.err for h in hint.split("|")), r.story())
 
 
 @pytest.mark.slow

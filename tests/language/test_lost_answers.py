@@ -40,12 +40,12 @@ def test_the_trace_has_the_lost_answer_and_replays(t):
 
 def test_only_that_node_and_that_client_lose_an_answer(t):
     text = ASKED + 'request c2 "add 1" to n1 as v\ndrop n2 -> c1\ndrop leader -> c2\nsettle\n'
-    run(t, text + "expect w ok and v pending\n").expect(0)
+    run(t, "tolerant\n" + text + "expect w ok and v pending\n").expect(0)
 
 
 def test_a_redirect_is_not_lost(t):
     text = 'cluster 3\nelect n1\npause n2\nrequest c1 "add 1" to n2 as w\ndrop n2 -> c1\n'
-    run(t, text + "resume n2\nsettle\nexpect w ok\n").expect(0)
+    run(t, "tolerant\n" + text + "resume n2\nsettle\nexpect w ok\n").expect(0)
 
 
 def test_a_client_that_waits_for_nothing_gets_a_hint(t):
@@ -85,22 +85,16 @@ def test_a_load_cannot_lose_a_single_answer(t):
     run(t, text).expect(2, err=["'alice' is a load", "only a client of 'request'"])
 
 
-MISSED = ASKED + "drop n2 -> c1\nsettle\nexpect w ok\n"
-CAVEAT = "the drop of line 4 lost no answer"
+MISSED = "tolerant\n" + ASKED + "drop n2 -> c1\nsettle\nexpect w ok\n"
+CAVEAT = "the drop of line 5 lost no answer"
 
 
-@pytest.mark.parametrize("options", [[], ["--seeds", "1..3"], ["--every-order"], ["--tap"]])
-def test_a_drop_that_loses_nothing_passes_with_a_caveat(t, options):
-    run(t, MISSED, *options).expect(0, out=CAVEAT)
-    run(t, LOST, *options).expect(0, not_out="lost no answer")
-
-
-def test_the_caveat_names_the_first_line_that_has_lost_nothing(t):
+def test_the_first_line_that_has_lost_nothing_fails(t):
     text = ASKED + "drop n1 -> c1\ndrop n3 -> c1\ndrop n2 -> c1\nsettle\n"
-    run(t, text).expect(0, out="the drop of line 5 lost no answer")
+    run(t, text).expect(1, out="line 5: this 'drop' lost no answer")
 
 
-def test_the_caveat_is_also_in_junit_replay_and_conformance(t):
+def test_the_caveat_of_tolerant_is_also_in_junit_replay_and_conformance(t):
     run(t, MISSED, "--junit", "j.xml").expect(0)
     assert CAVEAT in t.read("j.xml")
     t.wavetank("replay", TRACE).expect(0, out=CAVEAT)

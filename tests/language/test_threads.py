@@ -38,7 +38,7 @@ def test_the_statement_decides_and_not_the_line(t):
     run_race(t, "office", text=text).expect(1, out="Election Safety", not_err="warning")
 
 
-def test_a_place_that_stops_nothing_gets_one_warning(t):
+def test_a_place_that_stops_nothing_fails_unless_tolerant(t):
     text = f"""cluster 3
 preempt n1 at "nowhere:1"
 repeat 2
@@ -51,11 +51,12 @@ proceed n3
 preempt n2 pick 15
 preempt n1 at "{PLACE}"
 """
-    err = run_race(t, text=text).expect(0).err
+    run_race(t, text=text).expect(1, out="line 2: there is no such place", not_err="warning")
+    err = run_race(t, text=f"tolerant\n{text}").expect(0).err
     assert re.findall(r"race.scenario:(\d+):\d+: warning: (.*)", err) == [
-        ("2", "there is no such place: no thread can stop at nowhere:1"),
+        ("3", "there is no such place: no thread can stop at nowhere:1"),
         *((line, f"no thread of {node} stopped at {PLACE}")
-          for line, node in (("4", "n2"), ("7", "n3"), ("11", "n1"))),
+          for line, node in (("5", "n2"), ("8", "n3"), ("12", "n1"))),
     ]  # fmt: skip
 
 

@@ -118,7 +118,7 @@ def outage_range(c):
 
 
 def service_of(name, c):
-    """The least and the most unserved intervals, and the latencies."""
+    """The least and the most unserved intervals, the latencies, and the oldest unserved age."""
     left = {i.at for i in c.intervals if i.is_measured and not i.is_skipped}
     served, latencies = set(), []
     for s in c.successes:
@@ -128,7 +128,8 @@ def service_of(name, c):
     skipped = [i.at for i in c.intervals if i.is_measured and i.is_skipped]
     excused = sum(x <= at < y for x, y in c.excusable_skips() for at in skipped)
     most = len(left - served) + len(skipped)
-    return most - excused, most, latencies
+    age = max((c.cuts[-1]["at_us"] - at for at in left - served), default=0)
+    return most - excused, most, latencies, age
 
 
 def ranges_of_group(group):
@@ -139,8 +140,9 @@ def ranges_of_group(group):
             ranges[f"unserved_{word}s"] = sum(p[0] for p in parts), sum(p[1] for p in parts)
         if latencies := [took for p in parts for took in p[2]]:
             ranges[f"{word}_latency"] = (int(statistics.median(latencies)),) * 2
-        if latencies and not reads:
-            ranges["slowest_write"] = (max(latencies),) * 2
+        if parts and not reads:
+            ranges["slowest_write"] = (max(latencies, default=0),
+                                       max(latencies + [p[3] for p in parts]))
     return ranges
 
 

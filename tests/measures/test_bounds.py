@@ -1,10 +1,14 @@
-"""Every interval of a load is accounted for, and a bound says when it has seen too little."""
+"""Every interval of a load is accounted for, and a bound fails if it has seen too little."""
+
+import re
+from pathlib import Path
 
 import pytest
-from one_line import LOAD, TRACE, rows, run, values
+from harness import ROOT
+from one_line import LOAD, rows, run, values
 
 SERVING = f"cluster 3; preset elected n1; {LOAD}; advance 100ms"
-UNENDED = "saw an outage that had not ended"
+UNENDED = "but an outage has not ended"
 UNMEASURED = "nothing was measured"
 
 
@@ -35,41 +39,68 @@ def test_skipped_time_counts_unless_the_same_leader_serves_around_it(t, load, li
     "pause all; advance 150ms",
 ])
 def test_an_outage_without_an_end_is_incomplete(t, lines):
-    run(t, f"{SERVING}; {lines}; expect outage at most 1s", "--measure").expect(0, out=UNENDED)
+    run(t, f"{SERVING}; {lines}; expect outage at most 1s", "--measure").expect(1, out=UNENDED)
     assert rows(t, "outage")[0]["complete"] == "no"
 
 
-@pytest.mark.parametrize(("line", "has_caveat"), [
+@pytest.mark.parametrize(("line", "fails"), [
     ("expect unserved_writes at most 90%", True),
     ("expect not outage at least 1s", True),
     ("never outage at least 1s within 10ms", True),
     ("expect outage at least 10ms", False),
     ("expect outage at most 1ms or n1 crashed", False),
 ])
-def test_only_a_bound_that_more_time_could_refute_has_that_caveat(t, line, has_caveat):
-    result = run(t, f"{SERVING}; crash all; advance 50ms; {line}").expect(0)
-    assert (UNENDED in result.out) == has_caveat
+def test_only_a_bound_that_more_time_could_refute_fails(t, line, fails):
+    result = run(t, f"{SERVING}; crash all; advance 50ms; {line}").expect(int(fails))
+    assert (UNENDED in result.out) == fails
 
 
-@pytest.mark.parametrize(("script", "caveat"), [
+@pytest.mark.parametrize(("script", "reason"), [
     (f"{LOAD}; crash all; settle", UNMEASURED),
     (f'prepare "p"; {LOAD}; advance 20ms; load off; section "s"; advance 1s', UNMEASURED),
     (f"{LOAD}; crash all; advance 20ms", UNENDED),
 ])
-def test_every_command_gives_the_caveat(t, script, caveat):
+def test_every_command_gives_the_reason(t, script, reason):
     script = f"cluster 1; {script}; expect outage at most 1s"
     for option in "--seeds=1..3", "--every-order", "--tap", "--no-trace", "--junit=x.xml":
-        run(t, script, option).expect(0, out=caveat)
-    assert caveat in t.read("x.xml")
-    t.wavetank("replay", TRACE).expect(0, out=caveat)
+        run(t, script, option).expect(1, out=reason)
+    assert reason in t.read("x.xml")
+
+
+MEASURES = re.findall(r'X\(\w+, "(\w+)", (true|false)\)', Path(ROOT, "sim/measures.h").read_text())
+ALWAYS_COMPLETE = {"await", "elections", "messages"}  # no bound, or counts of what has happened
+
+
+@pytest.mark.parametrize(("measure", "is_duration"),
+                         [row for row in MEASURES if row[0] not in ALWAYS_COMPLETE])
+def test_every_upper_bound_needs_a_measurement_to_the_end(t, measure, is_duration):
+    limit = "1h" if is_duration == "true" else "100000"
+    start = (f'{SERVING}; load bob read "get" every 50ms timeout 50ms; crash n3; advance 100ms; '
+             "restart n3")
+    open_end = f"{start}; crash n2; pause n1; restart n2; pause n2; isolate n3; advance 1s"
+    for line in (f"expect {measure} at most {limit}", f"expect not {measure} at least {limit}",
+                 f"never {measure} at least {limit} within 1ms"):
+        run(t, f"{start}; advance 201ms; {line}", "--no-trace").expect(0, not_out="but")
+        run(t, f"{open_end}; {line}", "--no-trace").expect(1, out=measure)
+
+
+def test_a_waiting_write_counts_with_its_age(t):
+    script = f"{SERVING}; isolate n1; advance 2s; expect outage at most 1s"
+    run(t, f"{script} and slowest_write at least 1990ms", "--measure").expect(0)
+    assert rows(t, "slowest_write")[0]["complete"] == "no"
+    for limit in "100ms", "1h":
+        run(t, f"{script}; expect slowest_write at most {limit}").expect(
+            1, out=["that write still waits", "A write to n1 has had no answer"])
+    run(t, f"{script}; heal; await slowest_write at most 100ms within 1s").expect(0)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("load", [LOAD, f"{LOAD} to all", 'load bob "add 1" every 10ms at n2'])
 @pytest.mark.parametrize("fault", ["", "crash n3; "])
-def test_writes_that_are_simply_under_way_are_no_caveat(t, load, fault):
+def test_writes_that_are_simply_under_way_fail_nothing(t, load, fault):
     script = f"cluster 3; option latency 20ms..40ms; preset elected n1; {load}; {fault}advance 1s"
-    result = run(t, f"{script}; expect outage at most 1s", "--measure", "--seeds=1..100")
+    result = run(t, f"{script}; expect outage at most 1s and slowest_write at most 1s",
+                 "--measure", "--seeds=1..100")
     result.expect(0, not_out=["but", "unknown", ">"])
 
 
@@ -79,7 +110,8 @@ def test_an_interval_that_one_node_has_served_is_served(t):
 
 
 def test_a_share_is_compared_exactly(t):
-    script = f"cluster 1; preset elected n1; {LOAD}; advance 20ms; crash n1; advance 10ms"
+    script = f"cluster 1; preset elected n1; {LOAD}; advance 10ms; crash n1; advance 10ms"
+    script += "; restart n1; campaign n1; settle; advance 10ms"
     holds = ["1", "at most 33.34%", "at least 33.33%", "at most 1/2"]
     fails = ["at most 0", "at most 33.33%", "at least 33.34%", "33%"]
     lines = [f"expect {'not ' * (x in fails)}unserved_writes {x}" for x in holds + fails]
@@ -98,15 +130,13 @@ def test_the_slowest_write_shows_what_the_median_hides(t):
 def test_the_hint_for_a_missing_load_suits_the_application(t, app, measure):
     hint = run(t, f"cluster 1; app {app}; expect {measure} 0").expect(2).err
     load = hint.split("before the fault: ")[1].splitlines()[0]
-    run(t, f"cluster 1; app {app}; {load}; expect {measure} 0").expect(0, not_err="warning")
+    run(t, f"cluster 1; app {app}; {load}; expect {measure} 0").expect(1, out=UNMEASURED)
 
 
 FAR = 'prepare "p"; link all <-> all latency 30ms; elect n1; section "s"; isolate n3'
 
 
 @pytest.mark.parametrize(("lines", "warning"), [
-    (f"app kv; {LOAD}", "'kv' does not understand this load"),
-    ('app queue; load bob read "get t" every 1s', "'queue' does not understand this load"),
     (f"{LOAD}; settle; {LOAD}", "replaces the load of line 2"),
     (f'{LOAD}; load bob "add 1" every 1s; load bob off; {LOAD}', "replaces the load of line 2"),
     (f"{FAR}; heal", ["latencies that were prepared from line 3", "cut off: heal n3"]),

@@ -96,8 +96,8 @@ def test_an_outage_is_not_blamed_on_a_fault_that_ended_before_it(t):
 @pytest.mark.parametrize(("between", "length"), [("", "200ms"), ("load off; ", "100ms")])
 def test_an_outage_outlasts_a_change_of_the_load(t, between, length):
     script = f'cluster 3; crash all; {LOAD}; advance 100ms; {between}load "add 2" every 7ms'
-    bounds = f"outage at least {length} and outage at most {length}"
-    run(t, f"{script}; advance 100ms; expect {bounds}").expect(0)
+    run(t, f"{script}; advance 100ms; expect outage at least 1s").expect(
+        1, out=f"found outage {length},")
 
 
 def test_the_times_of_an_election_say_from_when_they_count(t):

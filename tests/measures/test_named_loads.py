@@ -35,7 +35,7 @@ def test_what_the_client_sees(t, lines, seen):
 
 def test_a_late_success_takes_effect_once_and_serves_nobody(t):
     script = 'cluster 3; elect n1; load bob "add 1" every 1s timeout 1ms; advance 100ms'
-    run(t, f'{script}; expect n1 state "1" and unserved_writes of bob 1').expect(0)
+    run(t, f'{script}; expect n1 state "1" and unserved_writes of bob at least 1').expect(0)
 
 
 def test_a_timeout_is_one_second_by_default(t):

@@ -22,9 +22,9 @@ def test_a_row_counts_the_seeds_without_a_value(t: Case) -> None:
     script = 'cluster 3; prepare "a"; await leader within 5s; isolate n1; section "b"; '
     script += 'load bob "add 1" every 100ms at n2 timeout 100ms; advance 250ms'
     out = t.wavetank("run", "--measure", "--seeds", "1..12", write(t, script)).expect(0).out
-    values = t.read("out/measures/x.csv").count(",slowest_write,")
+    values = t.read("out/measures/x.csv").count(",write_latency,")
     assert 0 < values < 12
-    assert row(out, "slowest_write ").endswith(f" {12 - values} without a value")
+    assert row(out, "write_latency ").endswith(f" {12 - values} without a value")
     assert "without" not in row(out, "elections")
 
 
@@ -88,21 +88,27 @@ def test_an_option_without_an_effect_gets_a_warning(t: Case) -> None:
 
 
 @pytest.mark.parametrize(
-    ("fault", "client", "is_spared"),
+    ("fault", "client", "suffers"),
     [
-        ("link n3 <-> n1 loss 50%", "near", True),
+        ("link n3 <-> n1 loss 100%", "near", True),
         ("hold n1 -> n3", "near", True),
-        ("link n3 <-> n1 loss 50%", "far", False),
-        ("link n2 <-> n1 loss 50%", "near", False),
+        ("link n3 <-> n1 loss 100%", "far", False),
+        ("link n2 <-> n1 loss 100%", "near", False),
         ("hold n1 -> n3 AppendEntries", "near", False),
     ],
 )
-def test_a_client_that_ignores_a_fault(t: Case, fault: str, client: str, is_spared: bool) -> None:
+def test_a_client_suffers_its_own_links(t: Case, fault: str, client: str, suffers: bool) -> None:
     script = f'{LED}; load near "add 1" every 20ms at n3; load far "add 1" every 20ms; {fault}; '
-    script += f"advance 100ms; expect outage of {client} at most 2s"
-    out = t.wavetank("run", "--measure", write(t, script)).expect(0).out
-    assert ("line 7 ignores the loss or hold at its site" in out) == is_spared
-    assert ("A client ignored the loss or hold" in out) == (is_spared or client == "far")
+    script += f"advance 100ms; expect outage of {client} at most 50ms"
+    out = t.wavetank("run", write(t, script)).expect(int(suffers)).out
+    assert ("lossy link with n1" in out or "held link with n1" in out) == suffers
+
+
+def test_a_held_request_goes_on_at_the_release(t: Case) -> None:
+    script = f'{LED}; load near "add 1" every 20ms at n3; hold n3 -> n1; advance 500ms; '
+    script += "release n3 -> n1; advance 50ms; "
+    script += "expect outage at least 500ms and outage at most 520ms"
+    t.wavetank("run", write(t, script)).expect(0)
 
 
 @pytest.mark.slow

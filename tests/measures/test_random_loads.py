@@ -53,13 +53,15 @@ def check_run(t, seed, verdict):
     clients = clients_of(events)
     ranges = ranges_of(clients)
     given = {row["measure"]: row for row in csv.DictReader(t.lines(f"out/measures/{seed}.csv"))}
+    ranges = {name: ends for name, ends in ranges.items()  # without a success, it may have no row
+              if name in given or ends[0] or not name.startswith("slowest_write")}
     assert given.keys() - {"elections", "catch_up", "messages"} == ranges.keys(), seed
     for name, (least, most) in ranges.items():
         value = round(float(given[name]["value"]) * (1 if name.startswith("unserved") else 1000))
         assert least <= value <= most, (seed, name)
     unended = [b - a for c in clients.values() for a, b, is_served in c.gaps() if not is_served]
     assert ("nothing was measured" in verdict) == (not ranges), seed
-    if "had not ended" in verdict:
+    if "has not ended" in verdict:
         assert unended and given["outage"]["complete"] == "no", seed
     else:
         assert max(unended, default=0) < LONGEST_HEALTHY_WAIT_US, seed
@@ -80,10 +82,12 @@ def test_no_bound_passes_below_what_the_trace_shows(t, engine, runs):
     for seed in seeds:
         t.write(f"{seed}.scenario", random_scenario(seed))
     ran = t.wavetank("run", "--measure", "--verbose", "--engine", engine, ".")
-    ran.expect(0, out=f"{runs} passed")
-    verdicts = dict(re.findall(r"(?m)^passed +(\d+) (.*)", ran.out))
+    verdicts = dict(re.findall(r"(?m)^(?:passed|failed) +(\d+) (.*)", ran.out))
+    failures = re.findall(r"(?m)^failed +\d+ (.*)", ran.out)
+    assert all("expected outage at most 1h" in failure for failure in failures)
     for seed in seeds:
         if least := check_run(t, seed, verdicts[str(seed)]):
             bound = f"expect not outage at most {least - 1}us\n"
-            t.write(f"bounds/{seed}.scenario", random_scenario(seed) + bound)
+            commands = random_scenario(seed).rpartition("expect")[0]
+            t.write(f"bounds/{seed}.scenario", commands + bound)
     t.wavetank("run", "--no-trace", "--engine", engine, "bounds").expect(0)

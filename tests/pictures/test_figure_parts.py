@@ -240,7 +240,7 @@ def test_long_words_of_the_user_are_whole_or_counted(t, options):
     long = "Лидер ждёт подтверждения от последователя. " * 9
     name = "a-node-with-a-name-that-is-much-too-wide-for-its-column"
     scenario = f'cluster n1 n2 n3 n4 {name}\napp kv\npreset elected n1\nfigure "{long}ONE"\n'
-    scenario += f'note n1 "{long}TWO"\nnote "{long}THREE"\npropose n1 "put k {"v " * 300}"\n'
+    scenario += f'note n1 "{long}TWO"\nnote "{long}THREE"\npropose n1 "put k {"v-" * 300}"\n'
     draw(t, scenario, *options)
     pages = " ".join(plain_text(x) for x in Path(t.path("out/svg")).glob("*.svg"))
     for words in pages, *list(draw(t, scenario).values())[1:]:
@@ -319,7 +319,8 @@ def test_its_diagrams_are_true_now(t, name):
 def test_two_requests_that_arrive_together_are_both_drawn_or_counted(t):
     scenario = "cluster 3\nsite east n1 n2\nsite west n3\noption east <-> west latency 20ms\n"
     scenario += 'preset elected n1\nload web "add 1" every 40ms at n1\nadvance 400ms\n'
-    text = draw(t, scenario + "crash all\nrestart all wiped\nadvance 150ms\n")["text"]
+    scenario += "crash all\nrestart all wiped\nadvance 150ms\n"
+    text = draw(t, scenario, code=1)["text"]
     assert "in flight" not in text
     end = text[text.rindex("redirect to n1") :]
     assert end.count("add 1") == end.count("refused no_leader_yet") == 1

@@ -206,7 +206,8 @@ STORIES = {
         ['n1 writes "add 1", "set 7", "add 2" to n2 n3: ok, the last returns 9'],
     ),
     "errors of the application in a run of writes": (
-        LED + "".join(f'propose n1 "add {n}"\n' for n in "1xy2") + "settle\n",
+        LED + "".join(f'propose n1 "add {n}"{" as w" * n.isalpha()}\n' for n in "1xy2")
+        + 'settle\nexpect w ok "error" or w ok\n',
         ["ok, returns 1", '"add x", "add y" to n2 n3: ok, each returns "error: ', "ok, returns 3"],
     ),
     "a failed expectation": (
@@ -335,7 +336,8 @@ def test_the_text_formats_mark_a_removed_node_and_explain_a_second_arrow(t):
 
 def test_the_text_of_a_scenario_stays_text(t):
     hostile = "</text><b>&amp; #35; %%{x}%% " + "long" * 90
-    summary(t, f'{LED}section "{hostile}"\nnote "{hostile}"\npropose n1 "{hostile}"\nsettle\n')
+    write = f'propose n1 "{hostile}" as w\nsettle\nexpect w ok "error" or w ok\n'
+    summary(t, f'{LED}section "{hostile}"\nnote "{hostile}"\n{write}')
     t.wavetank("render", "--summary", "--for", "paper", "--out", "paper", TRACE).expect(0)
     look_at([t.path(SUMMARY), t.path("paper/summary/a.svg")], compact=True)
     t.wavetank("render", "--summary", "--plantuml", "--mermaid", TRACE).expect(0)

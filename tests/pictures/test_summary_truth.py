@@ -155,7 +155,7 @@ def test_random_runs_break_no_rule(t):
     assert {"lost", "discarded", "precedence", "snapshot arrow", "stand", "hold"} <= set(total)
 
 
-@pytest.mark.parametrize("load", ['"add 1" every 10ms', '"read x" every 10ms to all'])
+@pytest.mark.parametrize("load", ['"add 1" every 10ms', '"sub 1" every 10ms to all'])
 def test_a_few_rows_count_every_success_of_a_load(t, load):
     said = story(t, f"{LED}load {load}\nadvance 1s\ncrash n1\nadvance 1s\n")
     assert said.count("\n") <= 24 and "n1 writes" in said, said

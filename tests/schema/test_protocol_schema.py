@@ -83,7 +83,7 @@ def test_a_real_exchange_fits_the_schema(schema):
 
 
 def test_an_exchange_about_threads_fits_the_schema(t, schema):
-    text = RACE + 'preempt n2 pick 7\npreempt n3 at "a:1" in "f" before "g()"\n'
+    text = 'tolerant\n' + RACE + 'preempt n2 pick 7\npreempt n3 at "a:1" in "f" before "g()"\n'
     run_race(t, options=("--engine-log", "log"), text=text).expect(0)
     assert all(word in t.read("log") for word in ('"preempted"', '"no_place"', '"proceed"'))
     check_none(misfits(schema, t.lines("log")))

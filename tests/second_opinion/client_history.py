@@ -16,13 +16,14 @@ from pathlib import Path
 from typing import Any
 
 import excuses
-from stored_trace import Event, Trace, Unreadable, is_release, point_of
+from stored_trace import Event, Trace, Unreadable, has_ended, is_release, last_in_flight, point_of
 
 # The commands that the models in main.go have.  `add n4` changes the members, and is none.
 COMMANDS = {
     "counter": re.compile(r"(add|sub|set) -?\d+|get"),
     "kv": re.compile(r"(get|delete) \S+|(put|append) \S+ \S+|cas \S+ \S+ \S+"),
 }
+ANSWER_STAYS = "a later read could see each acknowledged write"
 READ = re.compile(r'read "(.*)" \w+')
 IN_SESSION = re.compile(r"\w+: (.*)")
 
@@ -87,8 +88,7 @@ def operation_of(request: Event, app: str) -> Operation | None:
     return Operation(request, command.split(), is_retried=bool(in_session))
 
 
-def history_of(trace: Trace) -> dict[str, Any]:
-    """The input of the program.  Its times are the numbers of events."""
+def operations_of(trace: Trace) -> list[Operation]:
     app = trace.header["app"]
     if app not in COMMANDS:
         raise Unreadable(f"there is no model of the application {app}")
@@ -107,8 +107,33 @@ def history_of(trace: Trace) -> dict[str, Any]:
         elif is_release(event):
             for operation in operations.values():
                 operation.take_release(event)
-    return {"app": app,
-            "operations": [one.for_porcupine() for one in operations.values() if one.matters]}
+    return [one for one in operations.values() if one.matters]
+
+
+def history_of(trace: Trace) -> dict[str, Any]:
+    """The input of the program.  Its times are the numbers of events."""
+    return {"app": trace.header["app"],
+            "operations": [one.for_porcupine() for one in operations_of(trace)]}
+
+
+def judge_last_answers(trace: Trace) -> dict[str, str]:
+    """A read after the end could not see a write whose index no node reaches any more."""
+    if not has_ended(trace):
+        return {}
+    ends = {event["node"]: point_of(event["state"]["last"])[0]
+            for event in trace.events if "last" in event.get("state", ())}
+    for one in operations_of(trace):
+        if not one.success or one.is_query or one.given_up_at or one.attempts > 1:
+            continue
+        if one.seen_index <= max(ends.values(), default=0):
+            continue
+        is_committed = any(event["kind"] == "commit" and event["to"] >= one.seen_index
+                           for event in trace.events)
+        may_come_back = last_in_flight(trace) > one.request["seq"]
+        is_accepted = any("accepts_loss" in event for event in trace.events)
+        if is_committed or not (may_come_back or is_accepted):
+            return {ANSWER_STAYS: f"event {one.success['seq']}: no node reaches its index"}
+    return {}
 
 
 def build_porcupine(folder: Path) -> Path | None:

@@ -23,9 +23,10 @@ from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from client_history import build_porcupine, history_of, judge_histories
+from client_history import build_porcupine, history_of, judge_histories, judge_last_answers
 from early_answers import judge_early_answers
 from figure_3 import judge_figure_3
+from lost_writes import judge_lost_writes
 from operator_runs import ENGINES, Abilities, scenario_of
 from recoveries import review_recoveries
 from stored_trace import Unreadable, read_trace
@@ -84,10 +85,11 @@ class Comparison:
                 review = review_recoveries(trace)
                 trace = review.trace
                 opinion.refutations = review.breaches | judge_figure_3(trace)
-                opinion.refutations |= judge_early_answers(trace)
+                opinion.refutations |= judge_early_answers(trace) | judge_lost_writes(trace)
             except Unreadable as reason:
                 opinion.doubts.append(f"Figure 3 is not judged: {reason}")
             try:
+                opinion.refutations |= judge_last_answers(trace) if self.porcupine else {}
                 histories += [(opinion, history_of(trace))] if self.porcupine else []
             except Unreadable as reason:
                 opinion.doubts.append(f"the history is not judged: {reason}")

@@ -10,7 +10,7 @@ Event = dict[str, Any]
 Point = tuple[int, int]  # an entry's index and term
 
 # No judge needs these events, and decoding them would take a third of the time.
-NEEDLESS = re.compile(r'"(?:kind":"(?:timer|drop|hold|client)|op":"submitted)"')
+NEEDLESS = re.compile(r'"(?:kind":"(?:timer|hold|client)|op":"submitted)"')
 
 
 class Unreadable(Exception):
@@ -50,3 +50,21 @@ def is_release(event: Event) -> bool:
     """Whether the operator gives up a part of the past here, by forcing or `accepting loss`."""
     return event["kind"] == "given_up" or (
         event["kind"] == "restart" and "yes" in (event.get("forced"), event.get("accepts_loss")))
+
+
+def has_ended(trace: Trace) -> bool:
+    """Whether the scenario has run to its end, so that no later line can bring a write back."""
+    if trace.violation:
+        return trace.violation.endswith(("(write_on_no_disk)", "(reply_for_lost_entry)"))
+    return bool(trace.footer.get("result") == "passed")
+
+
+def last_in_flight(trace: Trace) -> int:
+    """The event that has sent the newest message which is neither delivered nor lost, or 0."""
+    sent = {}
+    for event in trace.events:
+        if event["kind"] in ("send", "duplicate"):
+            sent[event.get("copy", event["id"])] = event["seq"]
+        elif event["kind"] in ("deliver", "drop"):
+            sent.pop(event.get("id"), None)
+    return max(sent.values(), default=0)

@@ -126,12 +126,13 @@ static bool promises_nothing(const trace *t, const sim_event *e)
                                         : claim.kind != SIM_CLAIM_HOLDS || !claim.last;
 }
 
-/* A trace has no events for a library's reports, so the run's own finding stands. */
-static bool is_found_in_reports(const trace_judging *j, const sim_event *e)
+/* A trace has no events for a library's reports, nor for what the disks hold at the end.  So
+ * the run's own finding stands. */
+static bool is_found_without_events(const trace_judging *j, const sim_event *e)
 {
     const check_rule rule =
         e->kind == SIM_EVENT_VIOLATION ? check_rule_named(e->as.violation.rule) : RULE_COUNT;
-    if (!check_rule_is_about_reports(rule))
+    if (!check_rule_is_about_reports(rule) && !check_rule_is_about_the_end(rule))
         return false;
     sim_check_finding *found = &j->out->found;
     *found = (sim_check_finding){.one_seq = e->as.violation.one_seq,
@@ -151,7 +152,7 @@ bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unkn
         return testimony_hear(j->testimony, e, unknown, origin);
     if (j->out->is_over)
         return true;
-    if (is_found_in_reports(j, e))
+    if (is_found_without_events(j, e))
         return false;
     j->out->is_over = e->kind == SIM_EVENT_VIOLATION && !trace_is_recording(j->t);
     const stored_append append = {j->t, e};

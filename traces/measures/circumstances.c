@@ -95,8 +95,6 @@ void measure_put_circumstances(const measurement *m, sim_text *out)
          "The default network met a heal or a loss. Real connections recover at other times, "
          "so add: option network tcp"},
         {SIM_MEASURED_LOSS, "Measurements under loss are rough, even with TCP."},
-        {SIM_MEASURED_SPARED_CLIENT,
-         "A client ignored the loss or hold at its site, so a real one would fare worse."},
         {SIM_MEASURED_IDLE_RECONNECT,
          "The option reconnect_after had no effect, because it needs: option network tcp"},
         {SIM_MEASURED_SNAPSHOT_LOOP,

@@ -85,7 +85,7 @@ const sim_event_value trace_footer_rows[] = {
     FIELD(violations, NUMBER, "the number of violation events", IMPLIED),
     FIELD(at_us, NUMBER, "the time of the last event", IMPLIED),
     FIELD(end_us, NUMBER, "the time at which a last `await` ended, if that is later", IF(end_us)),
-    FIELD(writes_on_no_disk, NUMBER, "a run that passed: the acknowledged writes that no disk has at the end",
+    FIELD(writes_on_no_disk, NUMBER, "up to 0.14.0: the acknowledged writes that no disk has at the end",
           IF(writes_on_no_disk)),
     FIELD(uncompared_index, NUMBER, "a run that passed: after a second recovery, the entries up to this index were not compared",
           IF(uncompared_index)),

@@ -256,6 +256,8 @@ static const char *unreached_words(const trace_attempt *a)
 {
     if (a->fate == TRACE_ATTEMPT_NODE_DOWN)
         return "node is down";
+    if (a->fate == TRACE_ATTEMPT_REQUEST_LOST)
+        return "lost on a lossy link";
     return a->fate == TRACE_ATTEMPT_REQUEST_CUT ? "lost at a cut" : "no answer";
 }
 

@@ -294,6 +294,8 @@ static sim_set losing_nodes(const account *a, sim_set recovered)
 
 static void put_cost(const account *a, sim_set recovered)
 {
+    if (check_rule_is_about_the_end(check_rule_named(a->violation->as->violation.rule)))
+        return; /* the violation itself names the loss */
     const sim_set nodes = losing_nodes(a, recovered);
     size_t lost = 0;
     for (sim_id id = 0; (id = sim_next(nodes, id));)

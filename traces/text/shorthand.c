@@ -284,8 +284,10 @@ static void put_field(filler *f, size_t field)
         sim_text_put(f->out, "the node is down");
     else if (e->kind == SIM_EVENT_CLIENT && field == AS(client.outcome) &&
              as->client.outcome >= SIM_CLIENT_REQUEST_CUT)
-        sim_text_format(f->out, "%s lost at a cut",
-                        as->client.outcome == SIM_CLIENT_REQUEST_CUT ? "request" : "answer");
+        sim_text_format(f->out, "%s lost %s",
+                        sim_client_lost_request(as->client.outcome) ? "request" : "answer",
+                        as->client.outcome >= SIM_CLIENT_REQUEST_LOST ? "on a lossy link"
+                                                                      : "at a cut");
     else if (e->kind == SIM_EVENT_ROLE && field == AS(role.why) &&
              trace_role_reason(f->t, e) != as->role.why && as->role.why)
         sim_text_put(f->out, trace_role_reason(f->t, e));

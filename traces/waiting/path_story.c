@@ -706,6 +706,12 @@ static const char *way_words(teller *s, const wait_row *row)
             clause =
                 wait_format(q, "cannot %s %s (cut, %s)", f->node == site ? "reach" : "hear",
                             names, wait_place(q, f->set));
+        else if (f->kind == TRACE_FAULT_LOSSY)
+            clause =
+                wait_format(q, "has a lossy link with %s (%s)", names, wait_place(q, f->set));
+        else if (f->kind == TRACE_FAULT_LINK_HELD)
+            clause =
+                wait_format(q, "has a held link with %s (%s)", names, wait_place(q, f->set));
         else
             clause =
                 wait_format(q, "has a slow link with %s (%s)", names, wait_place(q, f->set));

@@ -37,7 +37,9 @@ void lang_warn_of_reset_latencies(lang_parser *p);
 void lang_warn_of_idle_options(const scenario *s, const sim_options *o,
                                scenario_diagnostics *out);
 
-/* clients.c: the text of a load's request, and the kind of a read. */
+/* clients.c: reports what the application does not understand, unless that is expected. */
+void lang_check_commands(lang_parser *p);
+/* The text of a load's request, and the kind of a read. */
 bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out);
 
 /* cut_shape.c: `cut L-ab`, if the line has such a word.  The shape becomes `number`. */

@@ -38,9 +38,9 @@ static const char *meaning_of_letter(lang_parser *p, char letter)
     return letter == 'L' ? "the leader" : "a node other than the leader";
 }
 
-/* Warns if a letter is the name of a site, but means something else.  With the sites B, A and
- * C, the shape `A-C` is about the first and the third. */
-static void warn_of_letters(lang_parser *p, const lang_token *name)
+/* It is a mistake if a letter is the name of a site, but means something else.  With the sites
+ * B, A and C, the shape `A-C` is about the first and the third. */
+static void check_letters(lang_parser *p, const lang_token *name)
 {
     const sim_sites *sites = &p->s->config.sites;
     for (const char *at = name->text; *at; at++) {
@@ -50,7 +50,7 @@ static void warn_of_letters(lang_parser *p, const lang_token *name)
         const char own_letter = (char)('A' + (site - sites->at));
         if (*at == own_letter)
             continue;
-        lang_warn_in_runs(
+        lang_report_misleading(
             p->diags, (lang_place){p->line, name->column, name->width, p->frame},
             lang_format(p->arena, "to name sites, write an arrow: %s SITE <-> SITE",
                         p->command->name),
@@ -72,7 +72,7 @@ bool lang_parse_shape(lang_parser *p, lang_args *out)
     lang_part(p, SCENARIO_PART_TARGET, 1, 0);
     if (!p->cluster_set || sim_shape_is_of(any, out->number)) {
         if (!p->line->tokens[p->line->n - 1].dollar)
-            warn_of_letters(p, name);
+            check_letters(p, name);
         return true;
     }
     return lang_mistake(p, name,

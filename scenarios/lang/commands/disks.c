@@ -1,6 +1,7 @@
 /* disks.c - the commands that complete, delay, fail and tear the writes of a disk. */
 #include "scenarios/lang/commands/commands.h"
 #include "sim/fingerprint.h"
+#include "sim/outstanding.h"
 
 static bool parse_sync(lang_parser *p, lang_args *out)
 {
@@ -77,6 +78,15 @@ static bool run_disk(lang_run *r, const lang_args *a)
     return true;
 }
 
+static bool find_missed_error(lang_run *r, lang_miss *out)
+{
+    *out = (lang_miss){
+        .step = lang_step_in_line(r->s, "disk", sim_missed_error_line(r->t)),
+        .text = "this storage error never arrived",
+        .hint = "put this line before the write or read that is to fail, or add 'tolerant'"};
+    return out->step != NULL;
+}
+
 static bool parse_torn(lang_parser *p, lang_args *out)
 {
     return lang_need_word(p, "crash") && lang_parse_several(p, out);
@@ -121,7 +131,8 @@ const scenario_command_info lang_disk_commands[] = {
              "appended. `slow` adds to the duration of every write while time runs. With "
              "`error`, the next N writes (one by default), or reads of the log or of a "
              "snapshot, return an error to the running library, and such a write stores "
-             "nothing. A restart keeps the remaining errors, and `ok` ends them. This needs an "
+             "nothing. A restart keeps the remaining errors, and `ok` ends them. If none "
+             "of them ever arrives, the scenario fails. This needs an "
              "engine with the capability `storage_errors`. The built-in Raft stops at a failed "
              "write, and reads only when it starts.",
      .example = "cluster 3\n"
@@ -154,6 +165,7 @@ const scenario_command_info lang_disk_commands[] = {
                                                               .need = SIM_NEEDS_ASYNC_WRITES}),
                            .parse = parse_disk,
                            .run = run_disk,
+                           .find_miss = find_missed_error,
                            .depends_on_engine = true}},
     {.name = "torn",
      .forms = "torn crash NODES",

@@ -59,34 +59,51 @@ const lang_step *lang_first_thread_step(const scenario *s)
     return NULL;
 }
 
-/* ---- warnings ---------------------------------------------------------------------- */
+/* ---- stops that never came --------------------------------------------------------- */
 
-static void warn(lang_run *r, const lang_step *step, const char *hint, const char *text)
+/* False: a thread has stopped there. */
+static bool describe_miss(lang_run *r, const lang_preemption *asked, lang_miss *out)
 {
-    lang_warn_in_runs(&r->out->warnings, lang_place_of(step->line, step->frame), hint, text);
+    size_t n;
+    const sim_preemption *p = &sim_preemptions(r->t, &n)[asked->at];
+    const sim_place *at = asked->step->args->own;
+    *out = (lang_miss){.step = asked->step};
+    if (p->state == SIM_PREEMPTION_NO_PLACE) {
+        out->text = lang_format(&r->out->arena, "there is no such place: %s", p->why);
+        out->hint = at->statement ? "nothing is stopped; a fix may have removed that statement"
+                                  : "nothing is stopped";
+    } else if (p->state == SIM_PREEMPTION_MISSED || p->state == SIM_PREEMPTION_ARMED) {
+        /* An engine does not report the threads that pass a place. */
+        out->text = lang_format(&r->out->arena, "no thread of %s stopped at %s",
+                                lang_name(r, p->node), at->place);
+        out->hint = "none got there, or only when it could not stop, as while it held a lock";
+    }
+    return out->text != NULL;
 }
 
+static bool find_missed_stop(lang_run *r, lang_miss *out)
+{
+    for (const lang_preemption *asked = r->preemptions; asked; asked = asked->next)
+        if (describe_miss(r, asked, out))
+            return true;
+    return false;
+}
+
+/* Under `tolerant`, or if the run has ended early, where a missed stop may be the reason. */
 void lang_warn_of_places(lang_run *r)
 {
+    if (r->out->has_missed_fault)
+        return;
     size_t n;
     const sim_preemption *all = sim_preemptions(r->t, &n);
     for (const lang_preemption *asked = r->preemptions; asked; asked = asked->next) {
-        const sim_preemption *p = &all[asked->at];
-        const sim_place *at = asked->step->args->own;
-        if (p->state == SIM_PREEMPTION_NO_PLACE) {
-            r->out->missing_place =
-                lang_format(&r->out->arena, "there is no such place: %s", p->why);
-            warn(r, asked->step,
-                 at->statement ? "nothing is stopped; a fix may have removed that statement"
-                               : "nothing is stopped",
-                 r->out->missing_place);
-        } else if (p->state == SIM_PREEMPTION_MISSED || p->state == SIM_PREEMPTION_ARMED) {
-            /* An engine does not report the threads that pass a place. */
-            warn(r, asked->step,
-                 "none got there, or only when it could not stop, as while it held a lock",
-                 lang_format(&r->out->arena, "no thread of %s stopped at %s",
-                             lang_name(r, p->node), at->place));
-        }
+        lang_miss miss;
+        if (!describe_miss(r, asked, &miss))
+            continue;
+        if (all[asked->at].state == SIM_PREEMPTION_NO_PLACE)
+            r->out->missing_place = miss.text;
+        lang_warn_in_runs(&r->out->warnings, lang_place_of(miss.step->line, miss.step->frame),
+                          miss.hint, miss.text);
     }
 }
 
@@ -102,8 +119,8 @@ const scenario_command_info lang_thread_commands[] = {
          "PLACE is a file and a line, such as \"raft.go:383\". The node's other threads go "
          "on, so it still handles messages and timers. Findings also name the function and "
          "the statement. File and line are then only hints, so the scenario still works "
-         "after the library is edited. A place that does not exist or stops no thread gets a "
-         "warning. `pick` appears in random runs that are not yet shrunk: the engine uses "
+         "after the library is edited. A place that does not exist or stops no thread fails "
+         "the scenario. `pick` appears in random runs that are not yet shrunk: the engine uses "
          "its number to choose some places. Only an engine with threads can do this, such as "
          "a Go library on the goroutines package. On others, the scenario is not applicable.",
      .example = "cluster 3\n"
@@ -118,7 +135,9 @@ const scenario_command_info lang_thread_commands[] = {
                               .classes = SCENARIO_STEERS_THREADS,
                               .markers = LANG_MARKERS({"pick", SCENARIO_PICKS_PLACE, true}),
                               .parse = parse_preempt,
-                              .run = run_preempt}},
+                              .run = run_preempt,
+                              .find_miss = find_missed_stop,
+                              .depends_on_engine = true}},
     {.name = "proceed",
      .forms = "proceed NODE",
      .summary = "Lets the stopped threads of a node go on, the oldest first.",

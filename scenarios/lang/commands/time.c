@@ -48,18 +48,23 @@ static bool run_never(lang_run *r, const lang_args *a)
     r->awaited = a->condition;
     const bool came = wait_for_condition(r, a);
     r->awaited = NULL; /* that it does not hold is no failure */
-    if (!came)
-        return !r->error.no_progress;
+    if (!came && r->error.no_progress)
+        return false;
+    const bool has_ended = sim_violation(r->t) || (r->stop && *r->stop);
+    if (!came && (has_ended || !r->s->asks_measures || !lang_may_hold(r, a->condition)))
+        return true;
     sim_text expected = {0}, actual = {0};
     lang_parts parts;
     lang_describe(r, a->condition, &expected, &actual);
     lang_tell_expectation(r, lang_format(&r->out->arena, "never %s", a->condition->text),
                           actual.at ? actual.at : "", false,
                           lang_deciding_parts(r, a->condition, &parts));
+    const char *why =
+        came ? lang_format(&r->out->arena, "it came to hold: %s", a->condition->text)
+             : lang_format(&r->out->arena, "it may still come to hold: %s", actual.at);
     sim_text_free(&expected);
     sim_text_free(&actual);
-    return lang_refuse(r,
-                       lang_format(&r->out->arena, "it came to hold: %s", a->condition->text));
+    return lang_refuse(r, why);
 }
 
 /* ---- the table --------------------------------------------------------------------- */

@@ -448,13 +448,20 @@ static bool next_alternative(const lang_condition *c, lang_condition *part)
     return first < c->n;
 }
 
+static bool is_open(lang_run *r, const lang_atom *a)
+{
+    const lang_predicate *t = a->predicates;
+    return !a->of_nodes && t->what->ops->cluster_is_open && t->what->ops->cluster_is_open(r, t);
+}
+
 /* NULL: the alternative holds. */
 static const lang_atom *first_failing(lang_run *r, const lang_condition *part)
 {
     const sim_set named = named_nodes(r, part);
     sim_id failing;
     for (const lang_atom *a = part->atoms; a < part->atoms + part->n; a++)
-        if (unknown_nodes(r, a, named) || atom_is(r, a, named, &failing) == a->negated)
+        if (unknown_nodes(r, a, named) || is_open(r, a) ||
+            atom_is(r, a, named, &failing) == a->negated)
             return a;
     return NULL;
 }
@@ -464,6 +471,20 @@ bool lang_holds(lang_run *r, const lang_condition *c)
     for (lang_condition part = {0}; next_alternative(c, &part);)
         if (!first_failing(r, &part))
             return true;
+    return false;
+}
+
+bool lang_may_hold(lang_run *r, const lang_condition *c)
+{
+    for (lang_condition part = {0}; next_alternative(c, &part);) {
+        const sim_set named = named_nodes(r, &part);
+        bool is_refuted = false;
+        sim_id failing;
+        for (const lang_atom *a = part.atoms; a < part.atoms + part.n; a++)
+            is_refuted |= !is_open(r, a) && atom_is(r, a, named, &failing) == a->negated;
+        if (!is_refuted)
+            return true;
+    }
     return false;
 }
 
@@ -593,7 +614,7 @@ static void add_atom(lang_run *r, const lang_atom *a, sim_set named, lang_parts 
     sim_set set = 0;
     const bool is = atom_is(r, a, named, &node);
     if (!a->of_nodes) {
-        add_predicate(r, a->predicates, 0, is, out);
+        add_predicate(r, a->predicates, 0, is && !is_open(r, a), out);
     } else if (lang_resolve(r, a->nodes, named, &set, NULL)) {
         node = is ? sim_next(set, 0) : node;
         for (const lang_predicate *t = a->predicates; t < a->predicates + a->n; t++)

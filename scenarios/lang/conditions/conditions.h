@@ -28,18 +28,18 @@ bool lang_no_request(lang_parser *p, const lang_token *t); /* reports the name; 
 void lang_record_commits(lang_run *r, sim_id node, uint64_t commit);
 void lang_record_loss(lang_run *r, const sim_event *loss);
 
-/* After a step with a condition has passed: notes the caveats of its bounds on loads. */
-void lang_note_bounds(lang_run *r);
 bool lang_is_measure(const scenario_command_info *condition);
 /* Before a wait for this condition; sim_measure_unwatch() follows it. */
 void lang_watch_bounds(lang_run *r, const lang_condition *c);
 
-/* Warns of counts that are always 0, when the whole file was read. */
-void lang_warn_of_counts(lang_parser *p);
+/* Reports counts that are always 0, when the whole file was read. */
+void lang_check_counts(lang_parser *p);
 
 /* Up to the end or `within`. */
 const lang_condition *lang_parse_condition(lang_parser *p);
 bool lang_holds(lang_run *r, const lang_condition *c);
+/* The same, but a bound that is not measured to its end counts as met. */
+bool lang_may_hold(lang_run *r, const lang_condition *c);
 /* The parts of a node's state that it depends on, as bits such as SIM_STATE_ROLE. */
 uint32_t lang_condition_reads(const lang_condition *c);
 bool lang_is_met(void *run); /* what the step waits for: a sim_until_fn */
@@ -53,7 +53,7 @@ const lang_parts *lang_deciding_parts(lang_run *r, const lang_condition *c, lang
 void lang_add_part(lang_parts *parts, sim_condition_part part, uint64_t number);
 
 /* Translates `FIELD VALUE` of `expect event` into the fields to match, and returns their
- * number. Warns if the field cannot have the value. */
+ * number. Reports a mistake if the field cannot have the value. */
 uint32_t lang_event_field(lang_parser *p, sim_event_kind kind, const char *field,
                           const lang_token *value, sim_forged_field out[2]);
 

@@ -351,7 +351,7 @@ static bool counts_nothing(const lang_condition *c)
     return false;
 }
 
-void lang_warn_of_counts(lang_parser *p)
+void lang_check_counts(lang_parser *p)
 {
     const scenario *s = p->s;
     uint32_t moved = UINT32_MAX; /* the section in which something has happened */
@@ -361,9 +361,10 @@ void lang_warn_of_counts(lang_parser *p)
         if (!step->what->ops->own_event)
             moved = step->section;
         else if (c && step->section != moved && counts_nothing(c))
-            lang_warn(p->diags, lang_place_of(step->line, step->frame),
-                      "each section counts anew: put it after what it is about",
-                      "nothing has happened in this section yet, so this count cannot fail");
+            lang_report_misleading(
+                p->diags, lang_place_of(step->line, step->frame),
+                "each section counts anew: put it after what it is about",
+                "nothing has happened in this section yet, so this count cannot fail");
     }
 }
 

@@ -105,28 +105,25 @@ static void add_gap(const sim_load_total *total, const char *about, lang_parts *
                   total->longest.ended);
 }
 
-/* A bound on a load's measure that has helped the line to pass gets a caveat if nothing was
- * measured.  An upper one also gets one if service has not returned, or if a loss or a hold has
- * spared its client.  More time without service could not refute a lower one. */
-void lang_note_bounds(lang_run *r)
+/* Whether more time could still change the result, if the value is only a lower bound. */
+static bool may_change(lang_run *r, const lang_predicate *t)
 {
-    const lang_args *a = r->step->args;
-    for (uint32_t i = 0; i < a->condition->n; i++) {
-        const lang_predicate *t = a->condition->atoms[i].predicates;
-        if (!t->what->ops->loads)
-            continue;
-        /* `not` and `never` each turn the wish around. */
-        bool must_hold = !a->condition->atoms[i].negated;
-        if (a->passes_unmet)
-            must_hold = !must_hold;
-        if (t->what->ops->cluster_holds(r, t) != must_hold)
-            continue;
-        /* `never outage at least 1s` is an upper bound too. */
-        const bool is_upper = must_hold ? !t->at_least : t->at_least;
-        const sim_load_total total = total_of(r, t);
-        if (!total.intervals || is_upper)
-            sim_measure_bound(r->t, r->step->trace_line, &total);
-    }
+    return t->what->ops->cluster_holds(r, t) != t->at_least;
+}
+
+/* Requests that are simply under way leave nothing open; see sim_gap.is_incomplete. */
+static bool is_open_for_loads(lang_run *r, const lang_predicate *t)
+{
+    const sim_load_total total = total_of(r, t);
+    return !total.intervals || (total.is_incomplete && may_change(r, t));
+}
+
+static void put_why_open(lang_run *r, const lang_predicate *t, sim_text *out)
+{
+    if (!is_open_for_loads(r, t))
+        return;
+    sim_text_put(out, total_of(r, t).intervals ? ", but an outage has not ended"
+                                               : ", but nothing was measured");
 }
 
 void lang_watch_bounds(lang_run *r, const lang_condition *c)
@@ -170,13 +167,14 @@ static void show_outage(lang_run *r, const lang_predicate *t, sim_text *out)
     const sim_gap *gap = &total.longest;
     put_subject(t, total.client, out);
     sim_text_us(out, sim_gap_length(gap));
-    if (!sim_gap_length(gap))
-        return;
-    sim_text_put(out, ", from ");
-    sim_text_us(out, gap->began);
-    sim_text_put(out, gap->is_served ? " to " : " and still at ");
-    sim_text_us(out, gap->ended);
-    sim_text_put(out, gap->unobserved ? ", without the skipped time" : "");
+    if (sim_gap_length(gap)) {
+        sim_text_put(out, ", from ");
+        sim_text_us(out, gap->began);
+        sim_text_put(out, gap->is_served ? " to " : " and still at ");
+        sim_text_us(out, gap->ended);
+        sim_text_put(out, gap->unobserved ? ", without the skipped time" : "");
+    }
+    put_why_open(r, t, out);
 }
 
 static void add_outage(lang_run *r, const lang_predicate *t, lang_parts *out)
@@ -232,6 +230,7 @@ static void show_unserved(lang_run *r, const lang_predicate *t, sim_text *out)
     }
     if (total.under_way)
         sim_text_format(out, ", with %" PRIu64 " still under way", total.under_way);
+    put_why_open(r, t, out);
 }
 
 static void add_unserved(lang_run *r, const lang_predicate *t, lang_parts *out)
@@ -279,12 +278,27 @@ static bool parse_detail(lang_parser *p, lang_predicate *out)
                                                        : parse_count(p, out);
 }
 
-/* A missing value, or one that still grows, proves no upper bound. */
 static bool detail_holds(lang_run *r, const lang_predicate *t)
 {
     sim_measure_value v;
-    return sim_measured_detail(r->t, kind_of(t), t->text, &v) && lang_number_is(t, v.value) &&
-           (t->at_least || !v.is_lower_bound);
+    return sim_measured_detail(r->t, kind_of(t), t->text, &v) && lang_number_is(t, v.value);
+}
+
+static bool is_detail_open(lang_run *r, const lang_predicate *t)
+{
+    sim_measure_value v;
+    if (!sim_measured_detail(r->t, kind_of(t), t->text, &v))
+        return true;
+    if (v.is_lower_bound)
+        return may_change(r, t);
+    return t->what->ops->loads && is_open_for_loads(r, t);
+}
+
+/* Whether the value of `slowest_write` is the age of a write that has no answer yet. */
+static bool is_age(const lang_run *r, const lang_predicate *t, const sim_measure_value *v)
+{
+    return v->kind == SIM_MEASURE_SLOWEST_WRITE && v->value &&
+           v->value == sim_measured_waiting_write(r->t, t->text);
 }
 
 static void show_detail(lang_run *r, const lang_predicate *t, sim_text *out)
@@ -301,16 +315,25 @@ static void show_detail(lang_run *r, const lang_predicate *t, sim_text *out)
         sim_text_us(out, v.value);
     else
         sim_text_u64(out, v.value);
-    sim_text_put(out, v.is_lower_bound ? " and not finished" : "");
+    if (is_age(r, t, &v))
+        sim_text_put(out, ", and that write still waits");
+    else if (t->what->ops->loads && is_open_for_loads(r, t))
+        put_why_open(r, t, out);
+    else if (v.is_lower_bound && may_change(r, t) && t->what->ops->loads)
+        sim_text_put(out, ", but another write still waits");
+    else if (v.is_lower_bound && !t->what->ops->loads)
+        sim_text_put(out, " and not finished");
 }
 
 static void add_latency(lang_run *r, const lang_predicate *t, lang_parts *out)
 {
     sim_measure_value v;
-    if (t->what->ops->loads && sim_measured_detail(r->t, kind_of(t), t->text, &v))
-        lang_add_part(
-            out, (sim_condition_part){SIM_PART_LATENCY, t->text ? t->text : "", "", "holds"},
-            v.value);
+    if (!t->what->ops->loads || !sim_measured_detail(r->t, kind_of(t), t->text, &v))
+        return;
+    const bool is_unfinished = is_age(r, t, &v) || is_detail_open(r, t);
+    lang_add_part(out,
+                  (sim_condition_part){SIM_PART_LATENCY, t->text ? t->text : "", "", "holds"},
+                  is_unfinished ? 0 : v.value);
 }
 
 #define DETAIL_OF(sorts)                                                                       \
@@ -318,18 +341,17 @@ static void add_latency(lang_run *r, const lang_predicate *t, lang_parts *out)
     {                                                                                          \
         .available = is_simulated, .loads = (sorts), .cluster_parse = parse_detail,            \
         .cluster_holds = detail_holds, .cluster_actual = show_detail,                          \
-        .cluster_evidence = add_latency                                                        \
+        .cluster_is_open = is_detail_open, .cluster_evidence = add_latency                     \
     }
 
 const scenario_command_info lang_measure_conditions[] = {
     {.name = "outage",
      .forms = "outage [of NAME] at least|most DURATION",
      .summary = "The longest time that a `load` has gone without a success so far.",
-     .text =
-         "An outage begins when a request is due, and ends when any request of that load "
-         "succeeds. Without `of`, it is the longest of any load. `prepare` sections do not "
-         "count. An upper bound passes with a caveat if nothing was measured, or if service "
-         "has not returned.",
+     .text = "An outage begins when a request is due, and ends when any request of that load "
+             "succeeds. Without `of`, it is the longest of any load. `prepare` sections do not "
+             "count. An upper bound fails if nothing was measured, or if service has not "
+             "returned.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 10ms\ncrash n1\nadvance 2s\n"
                 "expect outage at least 100ms\nexpect outage at most 1s\n",
      .guesses = LANG_GUESSES(
@@ -342,16 +364,16 @@ const scenario_command_info lang_measure_conditions[] = {
                               .cluster_parse = parse_duration,
                               .cluster_holds = outage_holds,
                               .cluster_pending = is_short,
+                              .cluster_is_open = is_open_for_loads,
                               .cluster_actual = show_outage,
                               .cluster_evidence = add_outage}},
     {.name = "unserved_writes",
      .forms = "unserved_writes [of NAME] [at least|most] N|PERCENT",
      .summary = "The intervals of a `load` in which its write has not succeeded so far.",
-     .text =
-         "A percentage is relative to all intervals of the load. Without `of`, all loads "
-         "that write count together. Writes that are still under way count too, so for an "
-         "exact number, turn the load off and let them finish. A bound gets the same caveats "
-         "as one on `outage`.",
+     .text = "A percentage is relative to all intervals of the load. Without `of`, all loads "
+             "that write count together. Writes that are still under way count too, so for an "
+             "exact number, turn the load off and let them finish. As with `outage`, an upper "
+             "bound fails until service has returned.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\ncrash n1\nadvance 2s\n"
                 "expect unserved_writes at least 1\nexpect unserved_writes at most 50%\n",
      .guesses =
@@ -363,6 +385,7 @@ const scenario_command_info lang_measure_conditions[] = {
                               .cluster_parse = parse_unserved,
                               .cluster_holds = unserved_holds,
                               .cluster_pending = is_short,
+                              .cluster_is_open = is_open_for_loads,
                               .cluster_actual = show_unserved,
                               .cluster_evidence = add_unserved}},
     {.name = "unserved_reads",
@@ -377,6 +400,7 @@ const scenario_command_info lang_measure_conditions[] = {
                               .cluster_parse = parse_unserved,
                               .cluster_holds = unserved_holds,
                               .cluster_pending = is_short,
+                              .cluster_is_open = is_open_for_loads,
                               .cluster_actual = show_unserved,
                               .cluster_evidence = add_unserved}},
     {.name = "elections",
@@ -405,9 +429,9 @@ const scenario_command_info lang_measure_conditions[] = {
      .ops = DETAIL_OF(SIM_WRITERS)},
     {.name = "slowest_write",
      .forms = "slowest_write [of NAME] at least|most DURATION",
-     .summary = "The longest time that a successful write of a `load` has taken so far.",
-     .text = "It is like `write_latency`. A write that has not succeeded does not count, so "
-             "bound `outage` or `unserved_writes` too.",
+     .summary = "The longest time that a write of a `load` has taken so far.",
+     .text = "It is like `write_latency`. A write that still waits counts with its age. One "
+             "that has failed does not count, so bound `outage` or `unserved_writes` too.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\nadvance 1s\n"
                 "expect slowest_write at most 100ms\n",
      .guesses = LANG_GUESSES({"max-latency worst-latency tail-latency slowest-write",

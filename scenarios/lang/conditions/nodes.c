@@ -70,9 +70,23 @@ static uint64_t commit(const lang_run *r, sim_id node)
     return view(r, node)->commit;
 }
 
+static uint64_t unapplied(const lang_run *r, sim_id node)
+{
+    return r->source->unapplied ? r->source->unapplied(r->self, node) : 0;
+}
+
+/* The first command of its snapshot that a library has not given to its state machine, or 0.
+ * Wavetank's own copy of the application is then ahead of the real one. */
+static uint64_t unrestored(const lang_run *r, sim_id node)
+{
+    const uint64_t next = unapplied(r, node);
+    return next <= view(r, node)->snapshot.index ? next : 0;
+}
+
 static uint64_t applied(const lang_run *r, sim_id node)
 {
-    return r->source->applied(r->self, node);
+    const uint64_t lacking = unrestored(r, node);
+    return lacking ? lacking - 1 : r->source->applied(r->self, node);
 }
 
 static uint64_t first(const lang_run *r, sim_id node)
@@ -410,6 +424,8 @@ static bool parse_state(lang_parser *p, lang_predicate *out)
 
 static bool is_state(lang_run *r, const lang_predicate *t, sim_id node)
 {
+    if (unrestored(r, node))
+        return false;
     sim_text_clear(&r->scratch);
     r->source->app_show(r->self, node, &r->scratch);
     return !strcmp(r->scratch.at ? r->scratch.at : "", t->text);
@@ -418,6 +434,10 @@ static bool is_state(lang_run *r, const lang_predicate *t, sim_id node)
 static void show_state(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
     (void)t;
+    if (unrestored(r, node)) {
+        sim_text_put(out, "state unknown (its library has not restored its snapshot)");
+        return;
+    }
     sim_text_put(out, "state \"");
     r->source->app_show(r->self, node, out);
     sim_text_char(out, '"');
@@ -471,11 +491,6 @@ static bool parse_equal(lang_parser *p, lang_predicate *out)
 {
     (void)out;
     return lang_need_word(p, "applied") && lang_need_word(p, "equal");
-}
-
-static uint64_t unapplied(const lang_run *r, sim_id node)
-{
-    return r->source->unapplied ? r->source->unapplied(r->self, node) : 0;
 }
 
 static bool applied_equal(lang_run *r, const lang_predicate *t)

@@ -4,6 +4,7 @@
  * entry in r->commits when a node commits it.  That record outlasts crashes and snapshots. Only
  * a recovery that accepts a loss can give the entry up. */
 #include "scenarios/lang/conditions/conditions.h"
+#include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
 
 #include <ctype.h>
@@ -43,7 +44,8 @@ static void record_commit(lang_run *r, size_t followed, const sim_request *reque
     if (r->commits[followed].request != request->id && request->point.index <= commit &&
         log_holds(r, node, request->point))
         r->commits[followed] = (lang_commit){request->id, request->point,
-                                             .checksum = checksum_at(r, node, request->point)};
+                                             .checksum = checksum_at(r, node, request->point),
+                                             .counts_from = r->t ? sim_seq(r->t) : 0};
 }
 
 /* A recovery gives up the committed entries after the index `kept`.  It may also bring back, up
@@ -55,10 +57,12 @@ void lang_record_loss(lang_run *r, const sim_event *loss)
         const bool is_lost = !c->given_up_at && c->entry.index > loss->as.loss.kept;
         const bool is_regained =
             c->given_up_at == loss->as.loss.undoes && c->entry.index <= loss->as.loss.regained;
-        if (is_lost)
+        if (is_lost) {
             c->given_up_at = loss->seq;
-        else if (is_regained)
+        } else if (is_regained && c->given_up_at) {
             c->given_up_at = 0;
+            c->counts_from = loss->seq;
+        }
     }
 }
 
@@ -139,10 +143,15 @@ static bool has_entry(lang_run *r, const lang_predicate *t, sim_id node)
     const bool may_have_twin = r->has_accepted_loss && sim_same_entry(commit->entry, entry);
     if (log_holds(r, node, entry))
         return !may_have_twin || checksum_at(r, node, entry) == commit->checksum;
-    /* A committed entry counts as part of a snapshot that reaches its index and its term.  One
-     * of a lower term is left over from before a loss. */
     const sim_entry_id snapshot = lang_view(r, node)->snapshot;
-    return committed && entry.index <= snapshot.index && entry.term <= snapshot.term;
+    if (!commit->entry.index || !sim_same_entry(commit->entry, entry) ||
+        entry.index > snapshot.index || entry.term > snapshot.term)
+        return false;
+    /* A snapshot that a loss has given up holds what was committed just before that loss. */
+    const uint64_t loss = r->t ? sim_discarded_by(r->t, node, entry.index) : 0;
+    if (!loss)
+        return committed;
+    return commit->counts_from < loss && (!commit->given_up_at || commit->given_up_at >= loss);
 }
 
 static void show_has(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)

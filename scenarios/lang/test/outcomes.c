@@ -216,7 +216,7 @@ static const struct outcome {
     {"a request to a crashed node",
      "cluster 3\n"
      "crash n1\n"
-     "propose n1 \"x\"\n",
+     "propose n1 \"add 1\"\n",
      "failed 3 n1 is crashed, nobody takes the request"},
     {"a timeout of a paused node",
      "cluster 3\n"

@@ -64,12 +64,13 @@ END_TEST
 START_TEST(texts_have_escapes)
 {
     story("cluster 3\nelect n1\npropose n1 \"a \\\"b\\\" \\\\ \\n \\$x $y\" as c\n"
-          "note \"tab\there\"\n",
+          "note \"tab\there\"\nsettle until c ok \"error\" or c pending\n",
           NULL,
           "2 section: x\n"
           "2 elect n1\n"
           "3 propose n1 \"a \\\"b\\\" \\\\ \\n $x $y\" as c\n"
-          "4 note: tab\there\n");
+          "4 note: tab\there\n"
+          "5 settle until c ok \"error\" or c pending\n");
 }
 END_TEST
 
@@ -342,6 +343,7 @@ START_TEST(counts_start_with_each_section)
                   "  expect event deliver from n1 to n2 type RequestVote last 0@0\n"
                   "  expect event role 2 times and no event crash\n"
                   "section \"B\"\n"
+                  "  settle\n"
                   "  expect not sent RequestVote\n"
                   "  expect sent RequestVote 0 times\n"
                   "  inject n2 -> n3 RequestVote term 1\n"
@@ -418,6 +420,7 @@ START_TEST(presets_start_where_it_gets_interesting)
                   "preset elected n1\n"
                   "expect n1 leader and others follows n1\n"
                   "expect all log \"1@1 2@2 3@6\" commit 3\n"
+                  "settle\n"
                   "expect sent RequestVote 0 times\n",
                   NULL, &told);
     ck_assert_ptr_nonnull(strstr(told.at, "n1 did not become leader"));
@@ -427,6 +430,7 @@ START_TEST(presets_start_where_it_gets_interesting)
                   "preset elected n1\n"
                   "expect n1 leader term 3 and others follows n1\n"
                   "expect all log \"1@1 2@2 3@3\" commit 3\n"
+                  "settle\n"
                   "expect sent RequestVote 0 times\n",
                   NULL, &told);
     ck_assert_str_eq(told.at, "passed");

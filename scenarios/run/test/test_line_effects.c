@@ -490,7 +490,7 @@ static void check_text(oracle *o, const char *text)
 
 static scenario *parse(const sim_text *text)
 {
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     scenario *s = scenario_parse("x.scenario", text->at, text->len, NULL, NULL, &mistakes);
     if (mistakes.errors)
         ck_abort_msg("line %u: %s", mistakes.at[0].line, mistakes.at[0].text);

@@ -81,7 +81,7 @@ static void play_once(build_side side, const build_trial *trial, build_run *out)
 {
     *out = (build_run){0};
     builds_use(side);
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     if (!mistakes.errors)
         record(side, s, trial, out);
@@ -156,7 +156,7 @@ static void measure_once(build_side side, const build_trial *trial, uint64_t see
     overrides.options = limits;
     overrides.options_n = 1;
     overrides.measures = overrides.keep_going = true;
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     sim *cluster = mistakes.errors ? NULL : scenario_cluster(s, &overrides, &mistakes);
     if (cluster) {

@@ -91,7 +91,7 @@ static search_result play(const char *text, const char *const *bugs, uint64_t ev
                            .watches_no_files = true};
     options.over.observers = &(sim_observer){watch_limit, &limit};
     options.over.observers_n = 1;
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     search_result result = VERDICT_INVALID;
     run ran;
     memset(out, 0, sizeof *out);

@@ -359,7 +359,7 @@ bool load_suits_core(const char *path, const char *text, scenario_features featu
 
 bool load_from_header(load *l, const trace_header *header)
 {
-    *l = (load){0};
+    *l = (load){.diags.is_lenient = true};
     if (header->source_n == 0) {
         snprintf(l->error.text, sizeof l->error.text, "its header holds no scenario");
         return false;

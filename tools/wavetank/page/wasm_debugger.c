@@ -55,7 +55,7 @@ static bool read_include(void *self, const char *from, const char *path, const c
 
 bool load_from_header(load *l, const trace_header *header)
 {
-    *l = (load){0};
+    *l = (load){.diags.is_lenient = true};
     if (!header->source_n)
         return false;
     const trace_source *source = &header->source[0];

@@ -128,7 +128,7 @@ static bool locate_command(splitter *s)
 
 static bool parses(const sim_text *text)
 {
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     scenario_free(scenario_parse("branch", text->at, text->len, NULL, &(scenario_features){0},
                                  &mistakes));
     const bool valid = !mistakes.errors;

@@ -198,10 +198,27 @@ static void write_scenario(const char *text, const char *awaited, int indent, si
                         indent, "", indent, "", awaited);
 }
 
+/* A branch may end before a one-time fault of it has struck, which must not fail its file. */
+static void tolerate_missed_fault(const branch_run *source, const char *awaited, sim_text *text)
+{
+    branch_run trial;
+    if (!text->len ||
+        !branch_run_text(source, text->at, awaited, /*is_head=*/false, &trial, NULL))
+        return;
+    if (trial.result.outcome.has_missed_fault) {
+        sim_text tolerant = sim_text_formatted("tolerant\n%s", text->at);
+        sim_text_free(text);
+        *text = tolerant;
+    }
+    branch_run_free(&trial);
+}
+
 bool branches_write(branches *b, uint64_t seq, sim_text *out, sim_text *error)
 {
     if (b->top) {
         write_scenario(text_of(&b->top->run), b->top->run.options.awaited, b->top->indent, out);
+        if (!b->top->resumed)
+            tolerate_missed_fault(&b->top->run, b->top->run.options.awaited, out);
         return true;
     }
     /* At the end of the run, the whole scenario also reproduces the verdict. */
@@ -213,8 +230,10 @@ bool branches_write(branches *b, uint64_t seq, sim_text *out, sim_text *error)
     }
     branch_point point = {0};
     const bool found = find_point(b, seq, &point, error);
-    if (found)
+    if (found) {
         write_scenario(point.head.at, point.awaited, point.indent, out);
+        tolerate_missed_fault(&b->rerun, point.awaited, out);
+    }
     branch_point_free(&point);
     return found;
 }

@@ -70,6 +70,9 @@ static trace_attempt_fate fate_in(const trace_event *e)
     switch (e->as->client.outcome) {
     case SIM_CLIENT_REQUEST_CUT:
         return TRACE_ATTEMPT_REQUEST_CUT;
+    case SIM_CLIENT_REQUEST_LOST:
+        return TRACE_ATTEMPT_REQUEST_LOST;
+    case SIM_CLIENT_ANSWER_LOST:
     case SIM_CLIENT_ANSWER_CUT: /* without a request, it was the news that the node is down */
         return e->as->client.id ? TRACE_ATTEMPT_ANSWER_CUT : TRACE_ATTEMPT_NODE_DOWN;
     case SIM_CLIENT_DOWN:

@@ -15,6 +15,7 @@ typedef enum trace_attempt_fate {
     TRACE_ATTEMPT_UNANSWERED, /* until the client's timeout, or the end of the run */
     TRACE_ATTEMPT_ANSWERED,   /* the client has got `response` */
     TRACE_ATTEMPT_REQUEST_CUT,
+    TRACE_ATTEMPT_REQUEST_LOST, /* on a lossy link */
     TRACE_ATTEMPT_ANSWER_CUT,
     TRACE_ATTEMPT_NODE_DOWN,
 } trace_attempt_fate;

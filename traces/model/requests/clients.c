@@ -236,8 +236,8 @@ static void put_end_of_turn(const trace_clients *all, const sim_turn *turn, sim_
 static bool is_cut_in(const trace_event *e, const sim_turn *turn)
 {
     return e && e->kind == SIM_EVENT_CLIENT &&
-           (e->as->client.outcome == SIM_CLIENT_REQUEST_CUT ||
-            e->as->client.outcome == SIM_CLIENT_ANSWER_CUT) &&
+           (sim_client_lost_request(e->as->client.outcome) ||
+            sim_client_lost_answer(e->as->client.outcome)) &&
            e->as->client.began_us >= turn->due;
 }
 
@@ -251,11 +251,13 @@ static void put_open_turn(const trace_clients *all, const sim_turn *turn,
     if (latest->kind == SIM_EVENT_REQUEST)
         sim_text_format(out, ": %s at %s", command_of(all, latest), latest->node);
     else if (is_cut_in(latest, turn))
-        sim_text_format(out, ": %s %s is lost at a cut",
-                        latest->as->client.outcome == SIM_CLIENT_REQUEST_CUT
-                            ? "its request to"
-                            : "the answer from",
-                        all->t->names[latest->as->client.server]);
+        sim_text_format(out, ": %s %s is lost %s",
+                        sim_client_lost_request(latest->as->client.outcome) ? "its request to"
+                                                                            : "the answer from",
+                        all->t->names[latest->as->client.server],
+                        latest->as->client.outcome >= SIM_CLIENT_REQUEST_LOST
+                            ? "on a lossy link"
+                            : "at a cut");
 }
 
 /* Describes the latest turn that has begun by `now` and was not skipped.  Returns what

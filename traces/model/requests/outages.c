@@ -297,8 +297,8 @@ static bool waits_on_fault(survey *s, const trace_outage *o)
 bool trace_is_cut_of(const trace_event *e, const sim_service_client *client)
 {
     return e->kind == SIM_EVENT_CLIENT && strcmp(e->as->client.name, client->name) == 0 &&
-           (e->as->client.outcome == SIM_CLIENT_REQUEST_CUT ||
-            e->as->client.outcome == SIM_CLIENT_ANSWER_CUT);
+           (sim_client_lost_request(e->as->client.outcome) ||
+            sim_client_lost_answer(e->as->client.outcome));
 }
 
 /* The load without a name finds every leader by itself, unless `to` excludes that. */

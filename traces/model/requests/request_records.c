@@ -264,7 +264,7 @@ static void note_miss(const request_table *table, const trace_event *client)
     table_row *r = client->as->client.id ? find_id(table, client->as->client.id) : NULL;
     if (!r || r->record.miss != TRACE_MISS_NONE)
         return;
-    if (client->as->client.outcome == SIM_CLIENT_ANSWER_CUT)
+    if (sim_client_lost_answer(client->as->client.outcome))
         r->record.miss = TRACE_MISS_CUT;
     else if (client->as->client.outcome == SIM_CLIENT_TIMEOUT)
         r->record.miss = TRACE_MISS_LATE;
