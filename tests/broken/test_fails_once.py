@@ -107,6 +107,7 @@ def test_a_second_attempt_at_a_shard_keeps_the_failure_of_the_first(t, builds):
     shutil.rmtree(t.path("shards/a"))
     record = Path(t.path("shards/b/shard-1-of-1.json"))
     record.write_text(record.read_text().replace('"complete": true', '"complete": false'))
+    record.with_name(".wavetank-written").unlink()  # as if a CI job had restored only the record
     t.wavetank(*shard, "shards/b").expect(
         1, out=["not repeatable", "3 judged to the end, 0 failed"]
     )

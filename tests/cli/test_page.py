@@ -312,9 +312,9 @@ def test_the_link_of_a_generated_page_opens_compressed_or_stored(t):
     stored = zlib.compress(text.encode(), level=0, wbits=-15)  # as 0.14.0 wrote its links
     stored_link = "#s=" + base64.urlsafe_b64encode(stored).decode().rstrip("=")
     check(len(link) < len(stored_link) / 2, link)
+    b = playground(t, "cluster 1\n")
     for ending in (link, stored_link):
-        b = playground(t, "cluster 1\n")
-        b.value(f"location.hash = {ending!r}")
+        b.open(t.path("page.html"), ending)
         b.wait(f"$('text').value === {json.dumps(text)} && {RESULT} == 'passed'")
 
 

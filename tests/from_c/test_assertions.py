@@ -111,6 +111,10 @@ def test_every_combination_runs(t: Case) -> None:
 def test_a_trace_replaces_no_file_of_the_user(t: Case) -> None:
     t.write(TRACE, "notes\n")
     output = run(t, "text", TEXT=ELECTS + "expect n1 term 7\n")
+    assert "moved aside" in output
+    assert t.read(TRACE + ".old") == "notes\n"
+    t.write(TRACE, "notes\n")
+    output = run(t, "text", TEXT=ELECTS + "expect n1 term 7\n")
     assert "no trace" in output and "What next" not in output
     assert Path(t.path(TRACE)).read_text("utf-8") == "notes\n"
 

@@ -184,7 +184,7 @@ def test_what_may_have_changed_silently_is_unknown(t):
 
 def timeline(t, path):
     t.wavetank("render", "--timeline", path, "--out", "line").expect(0)
-    files = [os.path.join(folder, name) for folder, _, names in os.walk(t.path("line"))
+    files = [os.path.join(folder, name) for folder, _, names in os.walk(t.path("line/timeline"))
              for name in names]
     check(len(files) == 1, files)
     return "|".join(ET.parse(files[0]).getroot().itertext())

@@ -83,8 +83,8 @@ def test_combinations_share_their_files(t):
 
 def test_a_file_of_the_user_is_not_replaced(t):
     t.write("out/measures/x.csv", "mine\n")
-    measure(t, FAILOVER).expect(2)
-    assert t.read("out/measures/x.csv") == "mine\n"
+    measure(t, FAILOVER).expect(0, err="moved aside")
+    assert t.read("out/measures/x.csv.old") == "mine\n"
 
 
 def test_the_circumstances_are_named(t):

@@ -30,7 +30,7 @@ SIZES = {
 def check_expectations(t, least, sizes):
     for size in sizes:
         t.wavetank("render", "-q", "--prepare", "--out", size, *SIZES[size], "out/json").expect(0)
-        (folder,) = Path(t.path(size)).iterdir()
+        (folder,) = Path(t.path(size)).glob("[!.]*")
         count, missing = expectations_cut_off(t.path("out/json"), folder)
         print(f"# {size}: {len(missing)} of {count} passed expectations are cut off")
         check(count >= least and not missing, f"{size}: {missing[:10]}")

@@ -56,7 +56,7 @@ def outputs(t, text, *options):
     found = {"report": report, ":why": t.wavetank("replay", "--step", trace, stdin="f\n:why\n").out}
     for kind in "svg", "logs", "plantuml", "mermaid", "html":
         t.wavetank("render", f"--{kind}", "--out", kind, trace).expect(0)
-        files = sorted(path for path in Path(t.path(kind)).rglob("*") if path.is_file())
+        files = sorted(path for path in Path(t.path(kind)).rglob("[!.]*") if path.is_file())
         read = {"svg": words_of, "logs": words_of, "html": page_events}.get(kind, Path.read_text)
         found[kind] = " ".join(read(path) for path in files)
         for path in files:

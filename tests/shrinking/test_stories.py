@@ -38,6 +38,7 @@ CLAIMS = {
 
 def shrink(t, text, *options):
     t.write("x.scenario", text)
+    Path(t.path(SHORT)).unlink(missing_ok=True)
     t.wavetank("shrink", "x.scenario", *options).expect(1)
     return t.read(SHORT)
 

@@ -102,8 +102,10 @@ void c_test_trace_path(const char *name, sim_text *out)
 bool c_test_write_trace(const char *path, const sim_text *bytes, sim_text *report)
 {
     files_error error;
-    const bool is_written =
-        files_write(files_below(FILES_OUT), path, bytes->at, bytes->len, &error);
+    /* Any other path is one that the test has named. */
+    const bool is_usual = sim_starts_with(path, FILES_OUT "/");
+    const bool is_written = files_write(is_usual ? files_below(FILES_OUT) : FILES_NAMED, path,
+                                        bytes->at, bytes->len, &error);
     files_say_moved(report);
     if (!is_written)
         sim_text_format(report, "wavetank: no trace: %s\n", error.text);
