@@ -4,10 +4,11 @@
 Each commits commands one at a time on three nodes. The programs run in turn, and each measures
 its own CPU time after the election. A library whose toolchain is missing is left out.
 
-Wavetank has random network and disk latency, all invariants and the digest, but no trace and no
-snapshots. C-Raft's fixture has fixed latencies and its own checks, with a snapshot threshold of 64
-and 16 trailing entries. The RawNode loop has no clock and no checks, compacts its MemoryStorage
-likewise, and runs with GOMAXPROCS=1 and GOGC=400.
+Wavetank checks all invariants and computes the digest, but writes no trace. It runs twice. In
+fixture-3 it has the fixture's conditions: fixed latencies, and a snapshot every 64 entries. In
+flow-3 it has random latencies, and keeps the whole log. C-Raft's fixture has its own checks, and
+keeps 16 entries behind a snapshot. The RawNode loop has no clock and no checks, compacts its
+MemoryStorage like the fixture, and runs with GOMAXPROCS=1 and GOGC=400.
 """
 
 import argparse
@@ -25,8 +26,12 @@ from bench.figure_record import record, rounded
 
 HERE = Path(__file__).resolve().parent
 COMMANDS = "100000"  # as in the case flow-3
-WAVETANK = "Wavetank"
-FIGURES = {"C-Raft fixture": "speeds.craft-fixture", "etcd RawNode": "speeds.raw-node"}
+CASES = ("flow-3", "fixture-3")
+FIGURES = {
+    ("flow-3", "C-Raft fixture"): "speeds.craft-fixture",
+    ("fixture-3", "C-Raft fixture"): "speeds.craft-fixture-alike",
+    ("flow-3", "etcd RawNode"): "speeds.raw-node",
+}
 
 
 def build_others(folder: str) -> dict[str, list[str]]:
@@ -67,19 +72,21 @@ def main() -> None:
     if args.rounds < 1:
         parser.error("--rounds must be at least 1")
     with tempfile.TemporaryDirectory() as folder:
-        programs = {WAVETANK: [str(bench), "--json", "--only", "flow-3"], **build_others(folder)}
+        programs = {case: [str(bench), "--json", "--only", case] for case in CASES}
+        programs |= build_others(folder)
         rounds = [{name: measure(command) for name, command in programs.items()}
                   for _ in range(args.rounds)]
-    print(f"{'':16}{'commands/CPU s':>15}   Wavetank's ratio: median (range)")
     for name in programs:
         rate = statistics.median(rates[name] for rates in rounds)
-        ratios = sorted(rates[WAVETANK] / rates[name] for rates in rounds)
-        print(f"{name:16}{rate:15,.0f}   {statistics.median(ratios):.2f}"
-              f" ({ratios[0]:.2f} to {ratios[-1]:.2f})")
-        if name == WAVETANK:
+        print(f"{name:16}{rate:10,.0f} commands per CPU second")
+        if name == "flow-3":
             record("speeds.commands", f"{rounded(rate)} per second")
-        else:
-            record(FIGURES[name], f"{rounded(statistics.median(ratios))} times")
+    for (case, other), figure in FIGURES.items():
+        if other in programs:
+            ratios = sorted(rates[case] / rates[other] for rates in rounds)
+            median = statistics.median(ratios)
+            print(f"{case} to {other}: {median:.2f} ({ratios[0]:.2f} to {ratios[-1]:.2f})")
+            record(figure, f"{rounded(median)} times")
 
 
 if __name__ == "__main__":
