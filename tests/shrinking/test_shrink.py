@@ -1,6 +1,7 @@
 """wavetank shrink: a user's failing scenario becomes a short one with the same cause."""
 
 import json
+from pathlib import Path
 
 import pytest
 from build_folder import sanitizers
@@ -32,6 +33,7 @@ def shrink(t, text, *options):
     """Returns the commands of the result."""
     t.write("work.inc", WORK)
     t.write("long.scenario", text)
+    Path(t.path(SHORT)).unlink(missing_ok=True)
     result = json.loads(t.wavetank("shrink", "--json", "long.scenario", *options).expect(1).out)
     check(result["file"] == SHORT and t.read("long.scenario") == text, result)
     check(result["shrunk"], result)
@@ -100,3 +102,11 @@ def test_a_scenario_that_passes_or_has_mistakes_is_refused(t):
     t.wavetank("shrink", t.scenario("b.scenario", "cluster 3\nelect n7\n")).expect(2, err="'n7'")
     t.wavetank("shrink").expect(2, err="one failing scenario")
     check(not t.exists("found"), "nothing is to be written")
+
+
+@pytest.mark.slow
+def test_a_history_longer_than_the_lines_with_facts_is_cut_at_once(t):
+    history = 'for i in 1..400\n  propose n1 "add 1" as w$i\n  settle\n  expect w$i ok\nend\n'
+    failure = 'isolate n1\npropose n1 "add 1" as last\nawait last ok within 100ms\n'
+    commands = shrink(t, f"cluster 3\nelect n1\n{history}{failure}")
+    assert len(commands) <= 6, commands

@@ -23,8 +23,9 @@ words words_of(sim_arena *arena, const char *text)
 {
     const char **all = (const char **)sim_arena_take(arena, PLACES * sizeof *all);
     for (int i = 0; i < PLACES; i++) {
-        text += strspn(text, " ");
-        const size_t len = i < WORDS_MAX ? length_of_word(text) : 0;
+        while (*text == ' ')
+            text++;
+        const size_t len = *text && i < WORDS_MAX ? length_of_word(text) : 0;
         all[i] = len ? sim_arena_text(arena, text, len) : "";
         text += len;
     }

@@ -48,6 +48,18 @@ void shrink_remove_group(shrinker *s, shrink_line_test *belongs)
 
 /* ---- the history ------------------------------------------------------------------------- */
 
+/* The leader with which an episode may begin at this line, or 0.  Only the first lines of a
+ * long text have facts.  For the others, it guesses that the last known leader is still there.
+ */
+static sim_id calm_leader_at(const shrinker *s, size_t at)
+{
+    const search_line_facts *facts = &s->outline.lines;
+    if (at >= SEARCH_FACT_LINES_MAX && facts->n == SEARCH_FACT_LINES_MAX)
+        return facts->at[SEARCH_FACT_LINES_MAX - 1].leader;
+    const search_line_fact *fact = search_line_fact_at(facts, at);
+    return fact && fact->is_calm ? fact->leader : 0;
+}
+
 /* A random run is a series of episodes, and most failures need only the last one or two.  An
  * episode begins where a leader has nothing in flight.  The short remainders come first,
  * because their trials are cheap, and each is a third longer than the one before. */
@@ -58,13 +70,12 @@ void shrink_cut_history(shrinker *s)
         return;
     size_t tried = 0; /* the lines of the latest remainder */
     for (size_t at = s->best.n; at-- > first + 1;) {
-        const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
+        const sim_id leader = calm_leader_at(s, at);
         const size_t left = s->best.n - at;
-        if (!fact || !fact->leader || !fact->is_calm || line_at(s, at - 1)->depth ||
-            3 * left < 4 * tried)
+        if (!leader || line_at(s, at - 1)->depth || 3 * left < 4 * tried)
             continue;
         char line[SCENARIO_EDIT_BYTES];
-        (void)snprintf(line, sizeof line, "preset elected n%u\n", (unsigned)fact->leader);
+        (void)snprintf(line, sizeof line, "preset elected n%u\n", (unsigned)leader);
         if (shrink_try_replace(s, first, at - first, line))
             return;
         tried = left;
