@@ -110,3 +110,14 @@ def test_the_scenario_inside_a_trace_is_not_refused(t):
     header, events = t.read(TRACE).split("\n", 1)
     t.write("old.trace.jsonl", header.replace("add 1", "ad 1") + "\n" + events)
     t.wavetank("replay", "old.trace.jsonl").expect(1, out="differ", not_err="does not understand")
+
+
+@pytest.mark.parametrize(
+    ("command", "written"),
+    [(["shrink"], "found/x-shrunk.scenario"), (["run", "--every-order"], "found/x.scenario")],
+)
+def test_a_written_scenario_that_ends_before_the_expected_error_is_no_mistake(t, command, written):
+    script = 'cluster 3; elect n1; propose n1 "ad 1" as w; settle; expect n2 last 1'
+    t.write("x.scenario", f'{script}; expect w ok "error"'.replace("; ", "\n"))
+    t.wavetank(*command, "x.scenario").expect(1)
+    t.wavetank("run", written).expect(1, out="expected n2 last 1")

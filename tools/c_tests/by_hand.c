@@ -1,4 +1,5 @@
 /* by_hand.c - records and judges a cluster that a test drives itself (see wavetank_test.h). */
+#include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
 #include "sim/checker/rules.h"
 #include "tools/c_tests/inner.h"
@@ -197,6 +198,7 @@ wavetank_result wavetank_test_end(sim *t)
     recording **link = link_to(t), *r = *link;
     *link = r->next;
     sim_violation_raise_deferred(t);
+    sim_violation_raise_lost_write(t);
     return finish(r, NULL);
 }
 

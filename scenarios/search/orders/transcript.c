@@ -118,6 +118,7 @@ void orders_transcript_finish(orders_transcript *to, const scenario_overrides *o
             sim_text_char(out, '\\');
         sim_text_char(out, text.at[i]);
     }
+    scenario_expect_errors(out);
     sim_text_free(&text);
     sim_text_free(&to->commands);
 }

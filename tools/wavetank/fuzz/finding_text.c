@@ -180,6 +180,7 @@ int finding_write(finding *f, const char *folder, const char *remarks,
     sim_text_put(&file, "# This signature omits names and numbers.\n");
     cause_record_write(f->cause.at, &e->site, &file);
     files_error error;
+    scenario_expect_errors(&file);
     const bool written = files_write_finding(f->usual_path.at, file.at, kept, &f->path, &error);
     sim_text_free(&comment);
     sim_text_free(&file);
