@@ -307,7 +307,7 @@ def test_a_scenario_is_a_link(t):
 @pytest.mark.slow
 def test_the_link_of_a_generated_page_opens_compressed_or_stored(t):
     text = ELECTS + 'note "♥"\n' * 20
-    t.wavetank("docs", "--playground", "https://example.org/p", t.scenario("x.scenario", text))
+    t.wavetank("docs", "--playground", "https://example.org/p", t.write("x.scenario", text))
     link = re.search(r"(#s=[\w\\-]+)>`__", t.read("out/rst/x.rst"))[1].replace("\\", "")
     stored = zlib.compress(text.encode(), level=0, wbits=-15)  # as 0.14.0 wrote its links
     stored_link = "#s=" + base64.urlsafe_b64encode(stored).decode().rstrip("=")
