@@ -381,7 +381,7 @@ def no_answer_yet(c, client, site):
 @reason(
     "client's way",
     rf"{CLIENT}(?:, at the site of <n>,)?(?= (?:exchanges messages|cannot (?:reach|hear)|has a "
-    r"slow link) )",
+    r"\w+ link) )",
 )
 def clients_way(c, client, site):
     c.node, c.rest = None, ": it" + c.rest

@@ -453,8 +453,8 @@ def misses_answer(c, words):
         ][:1]
 
     wanted = {
-        "the": (["answer_cut"], ["timeout"]),
-        "too": (["timeout"], ["answer_cut"], ["request_cut"]),
+        "the": (["answer_cut"], ["answer_lost"], ["timeout"]),
+        "too": (["timeout"], ["answer_cut"], ["request_cut"], ["answer_lost"], ["request_lost"]),
     }
     return any(
         x.load and (not ends(x) if "waits" in words else ends(x) in wanted[words[:3]])

@@ -62,16 +62,17 @@ preempt n1 at "{PLACE}"
 
 @pytest.mark.slow
 @pytest.mark.parametrize("options", [[], ["--seeds", "1..2"]])
-def test_a_race_whose_place_is_gone_is_skipped_for_test_runners(t, options):
+def test_a_tolerant_race_whose_place_is_gone_is_skipped_for_test_runners(t, options):
     def results(text, *mistakes, code=0):
         done = run_race(t, *mistakes, text=text,
                         options=["--junit", "r.xml", "--tap", *options]).expect(code)
         return t.read("r.xml"), done.out
 
     gone, why = 'preempt n2 at "nowhere:1"\n', "no such place: no thread can stop at nowhere:1"
-    junit, tap = results(RACE + gone)
+    assert "<failure" in results(RACE + gone, code=1)[0]
+    junit, tap = results("tolerant\n" + RACE + gone)
     assert re.search(f'<skipped message=".*{why}"', junit) and re.search(f"# SKIP .*{why}", tap)
-    assert "<skipped" not in results(RACE + f'preempt n2 at "{PLACE}"\n')[0]
+    assert "<skipped" not in results("tolerant\n" + RACE + f'preempt n2 at "{PLACE}"\n')[0]
     assert "<failure" in results(RACE.replace("isolate", gone + "isolate"), "office", code=1)[0]
 
 

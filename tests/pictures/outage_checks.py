@@ -181,7 +181,7 @@ def reach_rules(d, summary):
     """A link from the load's site to that leader was cut, or a request to it got no answer."""
     for name, leader in re.findall(r"; (\w+) does not reach the leader (\w+)", summary):
         own = [e for e in d.events if e["kind"] == "client" and e["name"] == name]
-        tried = {e["to"] for e in own if e["outcome"] in ("request_cut", "timeout")}
+        tried = {e["to"] for e in own if e["outcome"] in ("request_cut", "request_lost", "timeout")}
         script = "\n".join(e.get("text", "") for e in d.events)
         sites = re.findall(rf"load {name} .* at ([\w-]+)", script)
         cuts = [e["links"] for e in d.events if e["kind"] == "partition"]
