@@ -142,3 +142,9 @@ void scenario_write_with_settings(const char *text, const scenario_settings *set
     sim_text_free(&added);
     scenario_outline_free(&outline);
 }
+
+void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out)
+{
+    const scenario_settings settings = {.over = *over, .parsed = s};
+    scenario_write_with_settings(s->setup.len ? s->setup.at : "", &settings, out);
+}

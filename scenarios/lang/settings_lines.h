@@ -26,8 +26,10 @@ scenario_settings scenario_settings_of(const scenario *s, const scenario_overrid
 /* Appends the text with the settings.  A text that has them already does not change. */
 void scenario_write_with_settings(const char *text, const scenario_settings *settings,
                                   sim_text *out);
+/* Appends the set-up commands, with the seed, bugs and options of the overrides. */
+void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out);
 
-/* The parts of that, for a caller that tracks line numbers. */
+/* The parts of scenario_write_with_settings(), for a caller that tracks line numbers. */
 bool scenario_settings_replace(const scenario_settings *settings, const scenario_line *line);
 /* Appends the new lines, and returns the number of the line that they follow; 0: none. */
 uint32_t scenario_settings_lines(const scenario_settings *settings,

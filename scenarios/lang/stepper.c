@@ -1,7 +1,6 @@
 /* stepper.c - describes the steps of a scenario, and runs them one by one (see stepper.h). */
 #include "scenarios/lang/stepper.h"
 #include "scenarios/lang/commands/commands.h"
-#include "scenarios/lang/settings_lines.h"
 #include "sim/base/fold.h"
 #include "sim/fingerprint.h"
 
@@ -102,12 +101,6 @@ scenario_step scenario_step_at(const scenario *s, size_t index)
 bool scenario_step_is_line(const scenario_step *step, const char *line)
 {
     return sim_starts_with(line + strspn(line, " \t"), step->text);
-}
-
-void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out)
-{
-    const scenario_settings settings = {.over = *over, .parsed = s};
-    scenario_write_with_settings(s->setup.len ? s->setup.at : "", &settings, out);
 }
 
 void scenario_write_quoted(const char *command, const char *text, sim_text *out)

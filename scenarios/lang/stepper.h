@@ -50,8 +50,6 @@ size_t scenario_steps_n(const scenario *s);
 scenario_step scenario_step_at(const scenario *s, size_t index);
 /* Whether a line of the source spells the step as its `text` does. */
 bool scenario_step_is_line(const scenario_step *step, const char *line);
-/* Appends the set-up commands, with the seed, bugs and options of the overrides. */
-void scenario_write_setup(const scenario *s, const scenario_overrides *over, sim_text *out);
 /* Appends a line with a command and one quoted text. */
 void scenario_write_quoted(const char *command, const char *text, sim_text *out);
 

@@ -101,7 +101,7 @@ def test_to_judge_no_run_is_no_success(t: Case, builds: Path) -> None:
     for shard, code in ("1", 2), ("2", 2), ("3", 0):  # the third is empty
         t.wavetank(*search, "--shard", f"{shard}/3", "--found", f"shards/{shard}").expect(code)
     assert counts(t, 2, "fuzz", "--merge", "shards") == none
-    counts(t, 0, "fuzz", "--merge", "shards/3")
+    counts(t, 2, "fuzz", "--merge", "shards/3")
     counts(t, 2, "conformance", engine, "--scenarios", start, "--seeds", "none")
     aborts = broken_engine.with_flaw(builds, "plugin", "aborts")
     start = t.scenario("start.scenario", "cluster 3\nelect n1\nelect n2\n")

@@ -99,6 +99,14 @@ def test_the_exit_code_junit_and_tap_agree(t, name):
         assert suite.find("testcase/skipped") is not None
 
 
+def test_a_picture_that_cannot_be_made_is_an_error_in_junit_and_tap(t):
+    t.write("a.scenario", PASSES)
+    done = t.wavetank("run", "--png", "--tap", "--junit", "j.xml", "a.scenario", env={"PATH": ""})
+    assert done.code
+    assert re.search("^(not ok|Bail out!)", done.out, re.M)
+    assert 'errors="1"' in t.read("j.xml")
+
+
 def test_a_merge_without_a_shard_is_no_pass(t):
     t.wavetank("fuzz", "--seeds", "1..4", "--shard", "1/2", "--found", "shards/1").expect(0)
     t.wavetank("fuzz", "--merge", "shards", "--junit", "j.xml").expect(2, out="verdict: unknown")

@@ -116,6 +116,13 @@ def test_a_reached_copy_passes_by_itself(t):
 
 
 @pytest.mark.slow
+def test_the_scenario_of_a_failed_check_asks_for_its_engine(t):
+    new_engine_that_votes_twice(t)
+    t.wavetank("check", "--engine", MINE).expect(1)
+    t.wavetank("run", "out/check/second_vote.scenario").expect(2, err="there is no engine 'mine'")
+
+
+@pytest.mark.slow
 def test_a_merge_writes_the_settings_of_its_shards(t):
     new_engine_that_votes_twice(t)
     for name, settings, line in (

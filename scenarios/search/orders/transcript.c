@@ -1,5 +1,6 @@
 /* transcript.c - the scenario text for each move (see transcript.h). */
 #include "scenarios/search/orders/transcript.h"
+#include "scenarios/lang/settings_lines.h"
 
 #include <inttypes.h>
 

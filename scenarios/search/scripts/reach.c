@@ -11,6 +11,7 @@
  * These are kept as they are, and many of them, because the shortest way to one stage can rule
  * out the next. */
 #include "scenarios/search/scripts/reach.h"
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/search/scripts/attempt.h"
 #include "scenarios/search/verdict.h"
 #include "sim/base/compare.h"

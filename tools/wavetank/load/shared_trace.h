@@ -3,7 +3,7 @@
  * A run writes its trace without them (load_run_names()).  This is for an import, and for what
  * is drawn from a recording or from the trace of an earlier release.
  *
- *     "source":"/home/anna/logs/a/raft.log:7"    becomes    "source":"a/raft.log:7"
+ *     "source":"/srv/anna/logs/a/raft.log:7"    becomes    "source":"a/raft.log:7"
  *
  * A source keeps only as many folders as tell the trace's files apart. */
 #ifndef TOOLS_LOAD_SHARED_TRACE_H

@@ -16,6 +16,7 @@
  * Each split_ function chooses the part, appends the remainder of the command to the rest, and
  * returns false if no text reaches the event. */
 #include "tools/wavetank/replay/branch_point.h"
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/lang/stepper.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/replay/compare.h"
