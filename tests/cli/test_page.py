@@ -1208,3 +1208,20 @@ def test_the_page_answers_during_a_long_measurement(t):
     b.wait("!!$('measures').querySelector('svg')")
     b.click("#measures button")
     assert not b.value("$('measures').open") and "n1" in ask(b, "print n1")
+
+
+@pytest.mark.slow
+def test_a_downloaded_scenario_has_the_settings_of_its_run(t):
+    needs_wasm()
+    t.write("a.scenario", "cluster 3\nawait leader within 5s\nexpect n1 leader or n2 leader\n")
+    t.wavetank("run", "--html", "--seed", "4", "a.scenario").expect(1)
+    b = window()
+    b.open(t.path("out/html/a.html"))
+    b.wait(RESULT)
+    t.wavetank("run", downloaded(t, b, "Download the scenario", ".scenario")).expect(1)
+    put_caret(b, 4)
+    b.type("# edited")
+    b.wait(AT_REST)
+    edited = downloaded(t, b, "Download the scenario", ".scenario")
+    check("# edited" in t.read(edited), t.read(edited))
+    t.wavetank("run", edited).expect(1)

@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import PROGRAM, ROOT, check, needs_bugs
-from stories import commands
+from stories import commands, without_bugs
 
 ELECTION = "cluster 3\nelect n1\n"
 RESTART = 'cluster 3\npreset elected n1\npropose n1 "add 1"\nconverge\ncrash n2 n3\nrestart n2 n3'
@@ -119,9 +119,9 @@ def test_random_runs_are_shrunk_and_jobs_change_nothing(t):
     cause = alone["causes"][0]
     check(list(cause) == ["class", "summary", "scenarios", "guilty_step"], cause)
     check(cause["class"] == "safety" and cause["guilty_step"]["rule"] == "vote_is_kept", cause)
-    check(counts(alone) == (1, 1, 0) and len(commands(t.read(cause["scenarios"][0]))) < 7, alone)
+    check(counts(alone) == (1, 1, 0) and len(commands(t.read(cause["scenarios"][0]))) < 8, alone)
     t.wavetank("run", "--bug", "vote_twice", cause["scenarios"][0]).expect(1, out=" violated")
-    t.wavetank("run", cause["scenarios"][0]).expect(0)
+    t.wavetank("run", without_bugs(t, cause["scenarios"][0])).expect(0)
 
 
 def test_a_violation_counts_behind_a_failed_expectation_unless_it_is_expected(t):

@@ -1,12 +1,10 @@
 """Every scenario that Wavetank writes repeats its run by itself, and asks for its engine."""
 
-import base64
-import json
 import re
-import zlib
 from pathlib import Path
 
 import pytest
+from page_data import data_of
 from program_help import options, subcommands
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
@@ -25,9 +23,7 @@ def scenario_of_report(t, done):
 
 
 def download_of_page(t, done):
-    packed = re.search("[A-Za-z0-9+/=]{400,}", t.read("out/html/race.html"))[0]
-    data = zlib.decompress(base64.b64decode(packed + "=="), zlib.MAX_WBITS | 32)
-    return json.loads(data)["documents"][0]["download"]
+    return data_of(t.read("out/html/race.html"))["documents"][0]["download"]
 
 
 WRITERS = {
@@ -140,6 +136,8 @@ def test_a_finding_is_known_also_against_an_engine_of_another_name(t):
     search = ["fuzz", "--seeds=1..40", "--engine", MINE]
     t.wavetank(*search).expect(1)
     t.wavetank(*search, "--known", "found").expect(0)
+    t.wavetank(*search, "--known", "found", "--shard=1/1", "--found", "shard").expect(0)
+    t.wavetank("fuzz", "--merge", "shard", "--known", "found").expect(0)
     compared = t.wavetank(*search, "--known", "found", "--against", "native", "--found", "more")
     assert "there is no engine" not in compared.out + compared.err
     assert " known" in compared.out.splitlines()[-1]

@@ -16,6 +16,7 @@ from c_templates import plugin
 from faulty_timers import faulty_template
 from fuzz_findings import fuzz
 from harness import PROGRAM
+from stories import without_bugs
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
 BUG = "--bug=transfer_takes_writes"
@@ -285,7 +286,7 @@ def test_a_failed_transfer_is_a_finding_that_the_fix_passes(t):
     (finding,), _ = fuzz(t, "--seeds=74..74", BUG, "--found=kept")
     assert finding["cause"].startswith("failed request: a leadership transfer under load")
     t.wavetank("run", BUG, finding["file"]).expect(1)
-    t.wavetank("run", "--seeds=1..20", finding["file"]).expect(0)
+    t.wavetank("run", "--seeds=1..20", without_bugs(t, finding["file"])).expect(0)
     assert fuzz(t, "--seeds=74..74", BUG, "--known=kept", code=0)[1]["known"] == 1
 
 

@@ -16,7 +16,7 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import PROGRAM, ROOT, check, craft_plugin, needs_bugs
-from stories import commands
+from stories import commands, without_bugs
 
 LOST_VOTE = ("--bug", "vote_not_durable")
 PYTHON_ENGINE = f"{shlex.quote(sys.executable)} -B mine/main.py"
@@ -70,8 +70,8 @@ def test_the_last_line_reproduces_a_finding_that_passes_after_the_fix(t):
     out = t.wavetank("fuzz", *LOST_VOTE, "--seeds", "1..500", "--found", "a b").expect(1).out
     command = shlex.split(out.splitlines()[-1])
     t.wavetank(*command[1:]).expect(1, out="Election Safety is violated")
-    t.wavetank("run", command[-1]).expect(0)
-    text = t.read(command[-1])
+    t.wavetank("run", without_bugs(t, command[-1])).expect(0)
+    text = t.read("fixed.scenario")
     check(not re.search("^(bug|expect)", text, re.MULTILINE) and len(commands(text)) <= 8, text)
 
 
@@ -83,7 +83,7 @@ def test_no_progress_is_a_finding(t):
         finding = next((x for x in findings if x["title"] == "no progress"), None)
         check(finding, findings)
         t.wavetank("run", "--no-trace", "--bug", bug, finding["file"]).expect(1)
-        t.wavetank("run", "--no-trace", finding["file"]).expect(0)
+        t.wavetank("run", "--no-trace", without_bugs(t, finding["file"])).expect(0)
 
 
 @pytest.mark.slow

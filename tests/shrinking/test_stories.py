@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from c_templates import build_plugin
 from harness import PROGRAM, bugs_that_can_be, check, needs_bugs
-from stories import commands, sections, title
+from stories import commands, sections, title, without_bugs
 
 SEEDS = os.environ.get("STORY_SEEDS", "1..40")
 SHORT = "found/x-shrunk.scenario"
@@ -92,7 +92,8 @@ def test_the_findings_of_all_planted_bugs_are_stories(t):
         findings = [json.loads(line) for line in out.splitlines()[:-1]]
         if not findings:
             continue
-        t.wavetank("run", "--no-trace", bug).expect(0)
+        for finding in findings:
+            t.wavetank("run", "--no-trace", without_bugs(t, finding["file"])).expect(0)
         files = [finding["file"] for finding in findings]  # the folder also has remarks, which pass
         t.wavetank("run", "--bug", bug, *files).expect(1, out="0 passed")
         again = t.wavetank("fuzz", *options, "--for", "1min", "--known", bug).expect(0).out
@@ -159,7 +160,7 @@ def test_a_stuck_run_keeps_its_whole_wait(t):
     text = shrink(t, text + "await not probe pending within 5s\n", "--bug", "no_noop")
     check(commands(text)[-1].endswith("within 5s") and "advance 1min" not in text, text)
     check(title(text).lower().startswith("a read is never answered: "), text)
-    t.wavetank("run", "--no-trace", SHORT).expect(0)
+    t.wavetank("run", "--no-trace", without_bugs(t, SHORT)).expect(0)
 
 
 @pytest.mark.slow

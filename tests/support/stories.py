@@ -15,3 +15,8 @@ def commands(text):
     """The set-up and the commands, without titles, comments and indentation."""
     lines = (re.sub(r"(^| )# .*", "", line).strip() for line in text.splitlines())
     return [line for line in lines if line and not re.match("(scenario|section|prepare) ", line)]
+
+
+def without_bugs(t, path):
+    """Writes a copy of a finding without its planted bugs, which stands for the fixed library."""
+    return t.write("fixed.scenario", re.sub(r"(?m)^bug .*\n", "", t.read(path)))

@@ -247,12 +247,15 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
 static int check_known_file(const char *path)
 {
     files_list paths = {0};
-    sim_text flat = {0};
     int code = CMD_OK;
     load_combinations(path, NULL, &paths);
-    for (size_t i = 0; i < paths.n && code == CMD_OK; i++)
-        code = read_flat(paths.at[i], /*optional=*/true, scenario_flatten, &flat);
-    sim_text_free(&flat);
+    for (size_t i = 0; i < paths.n && code == CMD_OK; i++) {
+        load file;
+        if (!known_load(&file, paths.at[i]) &&
+            !load_suits_core(paths.at[i], file.text.at, load_features(NULL)))
+            code = load_print_mistakes(&file);
+        load_free(&file);
+    }
     files_list_free(&paths);
     return code;
 }

@@ -7,6 +7,7 @@
  * a surprise, which is new too. */
 #include "tools/wavetank/fuzz/known.h"
 #include "scenarios/lang/editor.h"
+#include "scenarios/lang/outline.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/flat_text.h"
 #include "sim/base/compare.h"
@@ -19,6 +20,7 @@
 #include "tools/wavetank/fuzz/builds.h"
 #include "tools/wavetank/fuzz/remarks.h"
 #include "tools/wavetank/fuzz/second_look.h"
+#include "tools/wavetank/io/write_scenario.h"
 #include "tools/wavetank/load/load.h"
 
 #include <assert.h>
@@ -82,19 +84,31 @@ static bool records_unmet_line(const char *source, const search_verdict *failure
 
 /* ---- running ----------------------------------------------------------------------------- */
 
+/* The lines of a file that say nothing about the failure that it stands for. */
+static uint32_t ignored_classes(const load *file)
+{
+    if (builds_are_compared() && !builds_are_mixed())
+        return SCENARIO_NAMES_ENGINE | SCENARIO_PLANTS_BUG;
+    bool lacks_engine = false;
+    for (uint32_t i = 0; i < file->diags.n; i++)
+        lacks_engine |= scenario_missing_engine(file->scenario, &file->diags.at[i]) != NULL;
+    return lacks_engine && strstr(file->text.at, FILE_CHECKSUM_LINE) ? SCENARIO_NAMES_ENGINE : 0;
+}
+
 bool known_load(load *file, const char *path)
 {
-    if (!builds_are_compared() || builds_are_mixed())
-        return load_scenario(file, path, NULL);
-    sim_text source_path = {0};
-    load_source_path(path, &source_path);
-    sim_text text = read_source(source_path.at);
-    sim_text_free(&source_path);
-    while (scenario_remove_line(&text, SCENARIO_NAMES_ENGINE | SCENARIO_PLANTS_BUG, NULL))
+    const bool is_valid = load_scenario(file, path, NULL);
+    const uint32_t ignored = file->scenario ? ignored_classes(file) : 0;
+    if (!ignored)
+        return is_valid;
+    uint32_t files_n;
+    sim_text text = sim_text_of(scenario_files(file->scenario, &files_n)->text);
+    while (scenario_remove_line(&text, ignored, NULL))
         continue;
-    const bool is_valid = load_text(file, path, text.at, load_features(NULL));
+    load_free(file);
+    const bool is_valid_now = load_text(file, path, text.at, load_features(NULL));
     sim_text_free(&text);
-    return is_valid;
+    return is_valid_now;
 }
 
 /* Leaves `out` empty if the scenario does not parse.  If it only asks for something that the
@@ -111,7 +125,7 @@ static void read_flat(const char *path, check_waivers waived, sim_text *out,
             continue;
         search_add_waivers(&flat, waived);
         search_fold_repeats(flat.at, out);
-    } else if (file.diags.n && load_suits_core(path, NULL, (scenario_features){0})) {
+    } else if (file.diags.n && load_suits_core(path, file.text.at, (scenario_features){0})) {
         verdict->result = VERDICT_NOT_APPLICABLE;
         search_append_line(verdict->message, file.diags.at[0].text);
     }
