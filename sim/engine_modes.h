@@ -22,8 +22,8 @@ bool sim_modes_include(const char *list, const char *wanted);
 uint32_t sim_modes_on(const sim_engine *e, const char *list);
 /* True if the engine lacks a mode of the list; then why completes "the engine cannot". */
 bool sim_modes_lacking(const sim_engine *e, const char *list, sim_text *why);
-/* If the list has a word that is no mode of the engine, but a typing slip away from one: appends
- * the word to `slip`, and returns that mode.  Otherwise NULL. */
+/* If the list has a word that is no mode of the engine, but a typing slip away from one:
+ * appends the word to `slip`, and returns that mode.  Otherwise NULL. */
 const char *sim_modes_find_slip(const sim_engine *e, const char *list, sim_text *slip);
 
 #endif

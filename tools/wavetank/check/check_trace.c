@@ -282,11 +282,12 @@ static int report(const char *path, const trace *t, const pass *p, bool quiet)
         printf("%s: the run accepts a loss\n%s", path, p->given_up.at);
     if (!p->seq && judged_nothing(&p->verdict)) {
         fflush(stdout);
-        fprintf(stderr,
-                "%s: error: nothing could be judged: no invariant has the events that it needs\n"
-                "          = record at least `term` and `role`; clients' requests and answers "
-                "alone are not judged\n",
-                path);
+        fprintf(
+            stderr,
+            "%s: error: nothing could be judged: no invariant has the events that it needs\n"
+            "          = record at least `term` and `role`; clients' requests and answers "
+            "alone are not judged\n",
+            path);
         return CMD_USAGE;
     }
     if (t->complete || trace_is_recording(t))

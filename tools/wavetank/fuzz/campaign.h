@@ -45,9 +45,9 @@ typedef struct campaign {
     /* What was asked for. */
     const char *bugs[CMD_GIVEN_MAX + 1];
     search_space space;
-    sim_text subject;     /* " --engine … --bug …", for a shell */
-    sim_text starts;      /* the arguments that name the starting scenarios, for a shell */
-    bool can_debug;       /* it is a library in which `replay --debug` can stop */
+    sim_text subject; /* " --engine … --bug …", for a shell */
+    sim_text starts;  /* the arguments that name the starting scenarios, for a shell */
+    bool can_debug;   /* it is a library in which `replay --debug` can stop */
     /* What the written scenarios ask for.  A merge takes it from the shards. */
     sim_text engine_names[BUILDS];
     files_list bug_names;

@@ -92,7 +92,8 @@ static uint32_t ignored_classes(const load *file)
     bool lacks_engine = false;
     for (uint32_t i = 0; i < file->diags.n; i++)
         lacks_engine |= scenario_missing_engine(file->scenario, &file->diags.at[i]) != NULL;
-    return lacks_engine && strstr(file->text.at, FILE_CHECKSUM_LINE) ? SCENARIO_NAMES_ENGINE : 0;
+    return lacks_engine && strstr(file->text.at, FILE_CHECKSUM_LINE) ? SCENARIO_NAMES_ENGINE
+                                                                     : 0;
 }
 
 bool known_load(load *file, const char *path)

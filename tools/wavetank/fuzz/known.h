@@ -127,9 +127,9 @@ bool known_find_rules(const char *text, const char *const *bugs, search_judge_fn
 void known_put_cause(const known_cause *known, const search_verdict *failure, sim_text *out);
 void known_free(known_list *list);
 
-/* Loads a known file.  A search's finding also counts for a later build of another name, and in a
- * merge, which has no engine.  So it loses an `engine` line that names no loaded engine.  In a
- * comparison, any file runs on each build in turn, without its `engine` and `bug` lines. */
+/* Loads a known file.  A search's finding also counts for a later build of another name, and in
+ * a merge, which has no engine.  So it loses an `engine` line that names no loaded engine.  In
+ * a comparison, any file runs on each build in turn, without its `engine` and `bug` lines. */
 struct load;
 bool known_load(struct load *file, const char *path);
 

@@ -47,9 +47,9 @@ void remarks_write(remark_list *list, const char *folder, const scenario_setting
         remark *r = &list->at[i];
         sim_text name = sim_text_formatted("remarks/%s.scenario", rule_of(r)->name);
         sim_text usual = {0};
-        sim_text file = sim_text_formatted("%s# %s\n# Event %" PRIu64 ": %s\n", opening,
-                                           rule_of(r)->statement, r->example.seq,
-                                           r->example.step.deed);
+        sim_text file =
+            sim_text_formatted("%s# %s\n# Event %" PRIu64 ": %s\n", opening,
+                               rule_of(r)->statement, r->example.seq, r->example.step.deed);
         scenario_write_with_settings(r->text.at, settings, &file);
         files_join(&usual, folder, name.at);
         files_error error;

@@ -23,9 +23,11 @@ static bool run_parsed(branch_run *out, scenario_diagnostics *mistakes, sim_text
     sim_text refusal = sim_text_of("");
     bool has_run = false;
     if (!mistakes->errors && out->last_seq)
-        has_run = run_up_to(out->last_seq, out->scenario, &out->options, mistakes, &out->result);
+        has_run =
+            run_up_to(out->last_seq, out->scenario, &out->options, mistakes, &out->result);
     else if (!mistakes->errors)
-        has_run = run_if_it_fits(out->scenario, &out->options, mistakes, &out->result, &refusal);
+        has_run =
+            run_if_it_fits(out->scenario, &out->options, mistakes, &out->result, &refusal);
     if (error)
         sim_text_put(error, refusal.at);
     sim_text_free(&refusal);

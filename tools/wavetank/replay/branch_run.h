@@ -8,7 +8,7 @@ typedef struct branch_run {
     run_options options;
     run result;
     uint64_t last_seq; /* where the rerun of a trace stops; 0 for a branch */
-} branch_run; /* zero-initialized is empty */
+} branch_run;          /* zero-initialized is empty */
 
 /* The settings that a run had besides its scenario. They point into the header. */
 scenario_overrides branch_run_overrides(const trace *stored);
