@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT, bugs_that_can_be, check, needs_bugs
+from stories import without_bugs
 
 TWO_LEADERS = """scenario "%s"
 cluster 3
@@ -210,7 +211,7 @@ def test_the_title_of_a_stored_finding_is_quoted_as_the_scenarios_statement(t):
     claim = 'The scenario claims: "A leader commits nothing"; '
     check(found == claim + "the run shows the behavior that the scenario expects.", found)
     t.wavetank("fuzz", "--bug", "vote_twice", "--seeds", "1..300").expect(1)
-    fixed = "found/" + min(os.listdir(t.path("found")))
+    fixed = without_bugs(t, min(Path(t.path("found")).glob("*.scenario")))
     found = harm_of(report_of(t, fixed, "--bug", "no_dedupe", code=0))
     check(found.startswith("Wavetank judged none"), found)
 

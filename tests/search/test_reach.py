@@ -32,7 +32,8 @@ def reach(t, text, *options):
     out = run(t, text, *options).expect(0, out=["reached      x  ", "holds with 20 seeds"]).out
     copy = t.lines(COPY)[:-1]  # the last line has its checksum
     added = {int(n): line for n, line in re.findall(r"^ *(\d+) \+ (.*)", out, re.M)}
-    assert f" {len(added)} line" in out
+    steps = [line for line in added.values() if not line.startswith("engine ")]
+    assert f" {len(steps)} line" in out
     assert all(copy[number - 1] == line for number, line in added.items())
     assert [x for n, x in enumerate(copy, 1) if n not in added] == t.lines("x.scenario")
     assert t.read("x.scenario") == text.replace("; ", "\n")
@@ -217,7 +218,7 @@ def test_it_does_not_go_with_other_ways_to_run(t):
 def test_it_works_on_a_library(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     added = reach(t, "cluster 3; expect n2 leader", "--engine", "python3 mine/main.py")
-    assert added == ["elect n2"]
+    assert added == ["engine mine", "elect n2"]
 
 
 def interrupted(t, text, number, *options):
@@ -278,7 +279,8 @@ def test_an_interrupt_keeps_the_steps_found_so_far(t):
     assert search.returncode == 130, out
     assert f"the steps found so far are in {COPY}" in out
     assert "1 interrupted" in out
-    t.wavetank("run", COPY).expect(0)
+    t.write("native.scenario", t.read(COPY).replace("engine interrupting\n", ""))
+    t.wavetank("run", "native.scenario").expect(0)
 
 
 def test_a_violation_on_the_way_does_not_hide_that_nothing_was_reached(t):
