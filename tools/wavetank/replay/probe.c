@@ -35,6 +35,8 @@ struct probe {
     const char *violated;
     tracked_request *requests;
     sampled_state *samples[SAMPLE_KINDS]; /* made when the condition first needs them */
+    sampled_state *first_apps; /* only for the event at which a state is first needed */
+    uint64_t first_apps_seq;
     sim_arena arena, scratch;
     sim_text *error;
     bool failed;
@@ -159,16 +161,28 @@ static void limit_agreement(probe *p, sim_id node, uint64_t index)
 
 /* ---- applications and match indexes ------------------------------------------------- */
 
+/* `:print` asks about one moment only.  NULL: the rerun has failed. */
+static sampled_state *samples_of(probe *p, sample_kind kind)
+{
+    if (kind == SAMPLE_APP && !p->first_apps) {
+        p->first_apps = sampled_state_of_apps_at(p->branches, p->seq, p->error);
+        p->first_apps_seq = p->seq;
+    }
+    if (kind == SAMPLE_APP && p->seq == p->first_apps_seq)
+        return p->first_apps;
+    if (!p->samples[kind])
+        p->samples[kind] = sampled_state_new(p->branches, kind, p->error);
+    return p->samples[kind];
+}
+
 static sample sample_of(probe *p, sample_kind kind, sim_id node, sim_id peer)
 {
-    if (!p->samples[kind] && !p->failed) {
-        p->samples[kind] = sampled_state_new(p->branches, kind, p->error);
-        p->failed = !p->samples[kind];
-    }
+    sampled_state *samples = p->failed ? NULL : samples_of(p, kind);
+    p->failed = !samples;
     if (probe_node(p, node)->crashed || p->failed)
         return (sample){0};
     p->read_queue |= kind == SAMPLE_MATCH; /* any delivery can change it */
-    return sampled_state_at(p->samples[kind], node, peer, p->seq);
+    return sampled_state_at(samples, node, peer, p->seq);
 }
 
 static void show_app(void *self, sim_id node, sim_text *out)
@@ -486,6 +500,7 @@ bool probe_finish(probe *p)
     scenario_query_free(p->query);
     for (size_t kind = 0; kind < SAMPLE_KINDS; kind++)
         sampled_state_free(p->samples[kind]);
+    sampled_state_free(p->first_apps);
     trace_model_free(p->model);
     sim_arena_free(&p->arena);
     sim_arena_free(&p->scratch);

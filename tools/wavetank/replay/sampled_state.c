@@ -17,8 +17,16 @@ typedef struct sample_list {
     size_t n, capacity;
 } sample_list;
 
+typedef struct sample_plan {
+    sample_kind kind;
+    bool is_of_one_moment;
+    uint64_t
+        last_change[SIM_NODES_MAX + 1]; /* then, by node: the only event that gets a sample */
+} sample_plan;
+
 struct sampled_state {
     sample_kind kind;
+    const sample_plan *plan; /* during the rerun */
     /* By node, and then by peer for SAMPLE_MATCH, by timer for SAMPLE_DEADLINE, and else at 0.
      */
     sample_list lists[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1];
@@ -97,11 +105,17 @@ static void sample_deadlines(void *self, const sim_event *next)
     state->rearming = next && next->kind != SIM_EVENT_RESUME ? next->node : 0;
 }
 
+static bool changes_app(const sim_event *e)
+{
+    return e->state.changed & SIM_STATE_APPLIED || e->kind == SIM_EVENT_SNAPSHOT;
+}
+
 static void observe(void *self, const sim_event *e)
 {
     sampled_state *state = self;
-    const bool changes_app =
-        e->state.changed & SIM_STATE_APPLIED || e->kind == SIM_EVENT_SNAPSHOT;
+    const sample_plan *plan = state->plan;
+    if (plan->is_of_one_moment && e->seq != plan->last_change[e->node])
+        return;
     const bool changes_match = e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_ROLE ||
                                e->state.changed & (SIM_STATE_CONFIG | SIM_STATE_DURABLE);
     sample_list *own = state->lists[e->node];
@@ -109,14 +123,15 @@ static void observe(void *self, const sim_event *e)
      * event stands in for it.  If a snapshot is restored, that is a later event. */
     if (e->kind == SIM_EVENT_RESTART && own->n)
         add_sample(own, (sample){e->seq, .text = own->at[0].text});
-    else if ((state->kind == SAMPLE_MATCH ? changes_match : changes_app) && !is_full(state))
+    else if ((state->kind == SAMPLE_MATCH ? changes_match : changes_app(e)) && !is_full(state))
         sample_node(state, e->node, e->seq);
 }
 
 /* NULL if it fails.  Another digest sets *diverges, and error explains any other failure. */
-static sampled_state *sample_run(const branch_run *source, uint64_t digest, sample_kind kind,
-                                 bool *diverges, sim_text *error)
+static sampled_state *sample_run(const branch_run *source, uint64_t digest,
+                                 const sample_plan *plan, bool *diverges, sim_text *error)
 {
+    const sample_kind kind = plan->kind;
     *diverges = false;
     const sim_engine *engine = scenario_config(source->scenario)->engine;
     const char *missing =
@@ -131,6 +146,7 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
     bool repeats = false;
     if (cluster) {
         state->kind = kind;
+        state->plan = plan;
         state->cluster = cluster;
         const bool of_timers = kind == SAMPLE_DEADLINE;
         for (sim_timer timer = 0; timer < SIM_TIMER_COUNT; timer++)
@@ -160,7 +176,7 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest, samp
     return NULL;
 }
 
-sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
+static sampled_state *sample_by_plan(branches *b, const sample_plan *plan, sim_text *error)
 {
     const trace *t = branches_trace(b);
     bool diverges = false;
@@ -170,7 +186,7 @@ sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
         branch_run prepared = {0};
         sampled_state *state = NULL;
         if (branch_run_prepare(t, &prepared, error))
-            state = sample_run(&prepared, t->footer.digest, kind, &diverges, error);
+            state = sample_run(&prepared, t->footer.digest, plan, &diverges, error);
         branch_run_free(&prepared);
         if (!diverges)
             return state;
@@ -179,10 +195,27 @@ sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
     if (!source)
         return NULL;
     sampled_state *state =
-        sample_run(source, source->result.trace->footer.digest, kind, &diverges, error);
+        sample_run(source, source->result.trace->footer.digest, plan, &diverges, error);
     if (diverges)
         sim_text_put(error, "the rerun diverges\n");
     return state;
+}
+
+sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error)
+{
+    return sample_by_plan(b, &(sample_plan){.kind = kind}, error);
+}
+
+sampled_state *sampled_state_of_apps_at(branches *b, uint64_t seq, sim_text *error)
+{
+    sample_plan plan = {.kind = SAMPLE_APP, .is_of_one_moment = true};
+    const trace *t = branches_trace(b);
+    for (const trace_event *e = t->events; e < t->events + seq; e++) {
+        const sim_event event = trace_sim_event(e);
+        if (changes_app(&event) || e->kind == SIM_EVENT_RESTART)
+            plan.last_change[e->node_id] = e->seq;
+    }
+    return sample_by_plan(b, &plan, error);
 }
 
 sample sampled_state_at(sampled_state *state, sim_id node, sim_id peer, uint64_t seq)

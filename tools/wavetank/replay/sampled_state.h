@@ -25,6 +25,9 @@ typedef struct sampled_state sampled_state;
 
 /* Reruns the current trace. NULL if that fails; error then explains it. */
 sampled_state *sampled_state_new(branches *b, sample_kind kind, sim_text *error);
+/* The same for SAMPLE_APP, but valid only after this one event.  A state can be large, so a
+ * sample after every apply would take time and memory by the square of the run's length. */
+sampled_state *sampled_state_of_apps_at(branches *b, uint64_t seq, sim_text *error);
 /* The value after event seq.  peer is 0 for the kinds that have none. */
 sample sampled_state_at(sampled_state *state, sim_id node, sim_id peer, uint64_t seq);
 /* NULL is fine. */
