@@ -94,7 +94,9 @@ def test_a_scenario_names_an_engine_that_was_given(t):
     t.scenario("x.scenario", "cluster 3\nengine mine\nelect n1\n")
     plug_in = build_plugin(t, "mine")
     t.wavetank("run", "x.scenario").expect(2, err=["there is no engine 'mine'", "native"])
-    t.wavetank("run", "--engine", plug_in, "--engine", "native", "x.scenario").expect(0)
+    both = "run", "--engine", plug_in, "--engine", "native", "x.scenario"
+    t.wavetank(*both).expect(2, err="no scenario would run on --engine native")
+    t.wavetank(*both, t.scenario("any.scenario", "cluster 3\n")).expect(0)
     t.wavetank("run", "--engine", plug_in, "--engine", plug_in, "x.scenario").expect(
         2, err="there is an engine 'mine' already")
 

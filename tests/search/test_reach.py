@@ -37,7 +37,7 @@ def reach(t, text, *options):
     assert all(copy[number - 1] == line for number, line in added.items())
     assert [x for n, x in enumerate(copy, 1) if n not in added] == t.lines("x.scenario")
     assert t.read("x.scenario") == text.replace("; ", "\n")
-    assert {line.split()[0] for line in added.values()} <= HONEST
+    assert {line.split()[0] for line in steps} <= HONEST
     t.wavetank("run", "--seeds", "1001..1020", *options, COPY).expect(0)
     return list(added.values())
 

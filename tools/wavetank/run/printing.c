@@ -207,8 +207,8 @@ void run_print_summary(const run_printer *t, uint64_t us)
     add_count(t, RUN_NO_PROGRESS, "without progress");
     add_count(t, RUN_MISTAKES, "with mistakes");
     add_count(t, RUN_SYSTEM, "that the system or wavetank failed");
-    if (t->list->refused.n)
-        printf(", %zu error%s", t->list->refused.n, sim_plural(t->list->refused.n));
+    if (t->refused)
+        printf(", %zu error%s", t->refused, sim_plural(t->refused));
     add_count(t, RUN_STOPPED, "interrupted");
     add_count(t, RUN_NOT_RUN, "not run");
     printf(" (%" PRIu64 " expectation%s, %" PRIu64 ".%02" PRIu64 " s)\n", t->expects,

@@ -25,6 +25,7 @@ typedef struct run_printer {
         bool has_violation;
         const char *warnings; /* the latest, or NULL */
     } sweep;
+    size_t refused; /* errors that belong to no scenario of the list */
 } run_printer;
 
 run_done_fn run_print_head, run_print_result; /* their `self` is a run_printer */
