@@ -343,6 +343,9 @@ static inline void sim_outbox_failed(sim_outbox *o, const char *text)
 static inline bool sim_outbox_take_error(sim_outbox *o, uint32_t *pending, sim_action_kind kind,
                                          const char *what)
 {
+    if (o->config && o->config->engine && !o->config->engine->storage_errors)
+        sim_outbox_failed(o, "the adapter's store asks whether it must fail, but its sim_engine "
+                             "has no storage_errors(), so it never does");
     if (!*pending)
         return false;
     --*pending;

@@ -55,7 +55,7 @@ static inline int sim_files_sync(sim_files *f, int fd)
 {
     if (!f->details.folder)
         return 0;
-    if (sim_outbox_write_fails(f->out, "sync")) {
+    if (f->out->errors.writes && sim_outbox_write_fails(f->out, "sync")) {
         f->details.sync_failed(f->details.handle, fd);
         errno = EIO;
         return -1;

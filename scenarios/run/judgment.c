@@ -41,6 +41,8 @@ run_caveats run_caveats_of(const sim *cluster)
                            .broken = sim_broken_waivers(cluster),
                            .has_confirmed = sim_library_has_confirmed(cluster),
                            .has_directory_syncs = sim_has_directory_syncs(cluster),
+                           .has_vote = sim_library_has_vote(cluster),
+                           .has_acknowledgment = sim_library_has_acknowledgment(cluster),
                            .has_doubted = sim_library_only_doubts(cluster),
                            .writes_given_up = sim_writes_given_up(cluster),
                            .uncompared_index = sim_uncompared_index(cluster),
@@ -120,6 +122,8 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
 {
     all->caveats.has_confirmed |= part->caveats.has_confirmed;
     all->caveats.has_directory_syncs |= part->caveats.has_directory_syncs;
+    all->caveats.has_vote |= part->caveats.has_vote;
+    all->caveats.has_acknowledgment |= part->caveats.has_acknowledgment;
     all->caveats.waived |= part->caveats.waived;
     all->caveats.broken |= part->caveats.broken;
     all->caveats.has_doubted |= part->caveats.has_doubted;

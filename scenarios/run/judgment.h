@@ -44,6 +44,8 @@ typedef enum run_spread { RUN_SINGLE, RUN_OVER_SEEDS, RUN_OVER_ORDERS } run_spre
 typedef struct run_caveats {
     bool has_confirmed;        /* the library has reported a success */
     bool has_directory_syncs;  /* and a sync of a directory */
+    bool has_vote;             /* and a vote with the standard names */
+    bool has_acknowledgment;   /* and such an acknowledgment */
     bool has_doubted;          /* it has answered "unknown" where it knew the outcome */
     uint64_t writes_given_up;  /* by `accepting loss`; of several runs, the most */
     uint64_t uncompared_index; /* see sim_uncompared_index(); of several runs, the most */

@@ -134,7 +134,7 @@ void sim_victory_sent(sim *t, const sim_message *m, uint64_t seq)
     assert(t->hosted);
     const sim_message_kind kind = sim_message_kind_of(t->engine, m->type);
     const bool appends = sim_is_request(kind, SIM_RPC_APPEND);
-    t->has_vote_requests |= sim_is_request(kind, SIM_RPC_VOTE);
+    t->has_vote_requests |= kind.rpc == SIM_RPC_VOTE; /* a reply shows a request too */
     if (!sim_is_node(t, m->from) || !m->term || t->violation.invariant)
         return;
     if (appends) /* in some libraries, a follower also sends snapshots */

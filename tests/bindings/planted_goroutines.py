@@ -70,7 +70,8 @@ OTHERS = {
 LOADED = "\t}\n\treturn f.rewriteLog(stored)"
 OF_BUILD = {
     "template": {
-        "instant": [("main.go", "BlockingWrites: true", "BlockingWrites: !raft.ON")],
+        "instant": [("main.go", "BlockingWrites: true",
+                     'Cannot: map[bool][]string{true: {"blocking_writes"}}[raft.ON]')],
         "answers": [("main.go", "Reset: true,",
                      'Can: map[bool][]string{true: {"answers"}}[raft.ON], Reset: true,')],
     },

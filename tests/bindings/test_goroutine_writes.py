@@ -46,6 +46,9 @@ PASSING = {
     "exits so_does_an_exit": """
         cluster 3; preset elected n1; disk n2 error write; propose n1 "add 1" as w; settle
         expect n2 crashed and w ok""",
+    "queues so_does_a_panic_in_the_goroutine_that_waits_for_the_writer": """
+        cluster 3; preset elected n1; disk n2 error write; propose n1 "add 1" as w; settle
+        expect n2 crashed and w ok""",
     "refuses a_library_may_refuse_or_try_again": """
         cluster 2; preset elected n1; disk n1 error write 3; disk n2 error write
         propose n1 "add 1" as w; settle; expect n1 durable 2 and n2 last 1 and w pending
@@ -62,7 +65,7 @@ PASSING = {
     "parallel a_write_whose_entry_is_replaced_returns": """
         cluster 3; preset elected n1; propose n1 "add 1" as w; drop all; elect n2; converge
         advance 70s; expect w timeout""",
-    "released an_adapter_need_not_opt_in_for_that": f"""
+    "instant that_needs_no_blocking_writes": f"""
         cluster 3; preset elected n1; {LATE_WRITER}; propose n1 "add 1" as w; settle
         proceed n1; expect w ok""",
     "groups messages_and_timers_go_on_during_a_write": """
@@ -120,9 +123,16 @@ def test_a_bug_fails_with_its_step(t, engine, bug):
 
 
 @pytest.mark.parametrize("command", ["hold disk n1", "disk n1 slow 1ms", "disk n1 error write"])
-def test_an_adapter_that_has_not_opted_in_keeps_its_instant_disk(t, engine, command):
-    result = play(t, engine, "released", f"cluster 3; {command}")
+def test_an_adapter_that_opts_out_keeps_its_instant_disk(t, engine, command):
+    result = play(t, engine, "instant", f"cluster 3; {command}")
     check("not applicable" in result.out, result.story())
+
+
+def test_what_an_adapter_turns_off_is_not_judged(t, engine):
+    search = ("fuzz", "--jobs", "1", "--seeds", "1..1", "--engine", engine)
+    words = ["storage errors", "messages during a write"]
+    t.wavetank(*search, env={"HABIT": "instant"}).expect(0, out=words)
+    t.wavetank(*search, env={"HABIT": "plain"}).expect(0, not_out=words)
 
 
 @pytest.mark.long

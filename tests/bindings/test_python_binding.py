@@ -96,7 +96,8 @@ def run_adapter(t, source, scenario):
     for name in ("main.py", "raft.py"):
         shutil.copy(EXAMPLE / name, t.path("mine"))
     t.write("mine/other.py", f"import wavetank_asyncio, wavetank, main\n{source}\n"
-            'wavetank.run(wavetank.About("other", "1", main.MESSAGES), Server)\n')
+            'about = wavetank.About("other", "1", main.MESSAGES, cannot=("applied",))\n'
+            "wavetank.run(about, Server)\n")
     path = t.scenario("x.scenario", scenario)
     return t.wavetank("run", "--no-trace", "--engine", f"{PYTHON} mine/other.py", path)
 
@@ -126,7 +127,6 @@ def test_an_adapters_own_answers_are_judged(t, answer, rule):
     answering = ANSWERING.replace("ANSWER", answer)
     edit(t, "mine/main.py", '"not_leader"\n', '"not_leader"\n' + answering)
     edit(t, "mine/main.py", "self.raft = ", "self.tickets = {}\n        self.raft = ")
-    edit(t, "mine/main.py", "reset=True", 'can=("answers",), reset=True')
     path = t.scenario("x.scenario", 'cluster 3\nelect n1\npropose n1 "add 1" as write\n'
                       'await write ok "1" within 1s\n')
     t.wavetank("run", "--engine", f"{PYTHON} mine/main.py", path).expect(1 if rule else 0)

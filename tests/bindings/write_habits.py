@@ -6,8 +6,9 @@ MAIN, RAFT = "main.go", "raft/raft.go"
 ELECTION, REPLICATION = "raft/election.go", "raft/replication.go"
 # parallel, groups: the leader writes beside its followers, with and without its lock.
 # refuses: after an error, a follower refuses the entries, and a leader tries again.
-# exits: it calls os.Exit at an error.  released: `parallel`, in an adapter that has not opted in.
-CORRECT = ("parallel", "groups", "refuses", "exits", "released")
+# queues: another goroutine writes, and the one that waits for it panics at an error.
+# exits: it calls os.Exit at an error.  instant: `parallel`, in an adapter that has opted out.
+CORRECT = ("parallel", "groups", "refuses", "exits", "instant", "queues")
 BUGS = ("early_vote", "early_ack", "counts_unsaved", "ignored_error", "stale_last_index")
 FILES = {"raft/habits.go": """package raft
 
@@ -20,7 +21,7 @@ import (
 // Habit is read by the adapter too.
 var Habit = os.Getenv("HABIT")
 
-var writesLater = Habit == "parallel" || Habit == "groups" || Habit == "released" ||
+var writesLater = Habit == "parallel" || Habit == "groups" || Habit == "instant" ||
     Habit == "counts_unsaved"
 
 type writer struct {
@@ -124,6 +125,12 @@ func (r *Raft) saveReceived(first uint64, entries []Entry) (isSaved bool) {
             return false
         }
         r.cachedLast = 0
+    case "queues":
+        done := make(chan error)
+        go func() { done <- disk.SaveEntries(first, entries) }()
+        if <-done != nil {
+            panic("the disk is broken")
+        }
     case "exits":
         if disk.SaveEntries(first, entries) != nil {
             os.Exit(3)
@@ -153,7 +160,7 @@ EDITS = [
      "r.saveOwn(Entry{r.stored.Term, command})"),
     (REPLICATION, "[]uint64{r.lastIndex()}", "[]uint64{r.ownCopy()}"),
     (MAIN, "BlockingWrites: true, StorageErrors: true,",
-     'BlockingWrites: raft.Habit != "released", StorageErrors: raft.Habit != "released",\n'
+     'Cannot: map[string][]string{"instant": {"blocking_writes", "storage_errors"}}[raft.Habit],\n'
      'Can: []string{"answers"},'),
     # A client is answered when its command is applied, or another entry with its index.
     (MAIN, "\traft *raft.Raft\n",

@@ -211,7 +211,7 @@ class Server(main.Server):
     def receive(self, message):
         assert wavetank.now() < 10**9, "is the log lost?"
         super().receive(message)
-wavetank.run(wavetank.About("stops", "1", main.MESSAGES), Server)
+wavetank.run(wavetank.About("stops", "1", main.MESSAGES, cannot=("applied",)), Server)
 """,
     )
     engine = "--engine", f"{sys.executable} stops.py"

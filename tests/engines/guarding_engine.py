@@ -49,6 +49,7 @@ if __name__ == "__main__":
         VALUES.get("version", "1"),
         main.MESSAGES,
         reset=True,
+        cannot=("applied",),
         always_guards_leader="undeclared" not in VARIANTS,
         modes=tuple(filter(None, VALUES.get("modes", "").split(","))),
     )

@@ -33,4 +33,5 @@ class Library(raft.Raft):
 
 if __name__ == "__main__":
     raft.Raft = Library
-    wavetank.run(wavetank.About("interrupting", "1", main.MESSAGES, reset=True), main.Server)
+    about = wavetank.About("interrupting", "1", main.MESSAGES, reset=True, cannot=("applied",))
+    wavetank.run(about, main.Server)

@@ -72,5 +72,5 @@ class Snapshotter(Server):
 
 
 raft.Raft = Library
-about = wavetank.About(NAME, PARTS, main.MESSAGES, reset=True, no_op=False)
+about = wavetank.About(NAME, PARTS, main.MESSAGES, reset=True, no_op=False, cannot=("applied",))
 wavetank.run(about, Snapshotter if "3D" in PARTS else Server)

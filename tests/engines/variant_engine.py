@@ -200,7 +200,7 @@ class PreVoter(Server):
     def answer(self, answer):
         super().answer(answer)
         for to, kind, term, raw, values in self.posts:
-            answer.send(to, kind, term, raw, **values)
+            answer.send(to, kind, term, raw, "writes", **values)
         self.posts = ()
 
 
@@ -214,6 +214,7 @@ if __name__ == "__main__":
         "1",
         main.MESSAGES,
         reset=True,
+        cannot=("applied",),
         no_op="no_noop" not in VARIANTS,
         always_guards_leader="guards" in VARIANTS,
         can=tuple(VARIANTS & {"busy", "lease_read", "pre_vote"}),

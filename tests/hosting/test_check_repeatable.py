@@ -26,7 +26,8 @@ class Server(main.Server):
     def shutdown(self):
         %s
 
-wavetank.run(wavetank.About("dice", "1", main.MESSAGES, reset=True, deterministic=%s), Server)
+wavetank.run(wavetank.About("dice", "1", main.MESSAGES, reset=True, deterministic=%s,
+                            cannot=("applied",)), Server)
 """
 SHUFFLE = "random.shuffle(self.raft.ready.messages)"
 

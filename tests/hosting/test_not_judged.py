@@ -1,6 +1,7 @@
 """A summary names what the engine leaves out, and the runs that a known cause ended."""
 
 import json
+import re
 import sys
 from pathlib import Path
 from typing import Any
@@ -49,7 +50,9 @@ def test_the_list_follows_the_declarations(t: Case) -> None:
         " ".join(summary(t, *SEARCH, "1..1", "--engine", engine, style=str(style))["not_judged"])
         for style in range(24)
     }
-    assert {it.replace(" storage_errors", "") for it in lists} == {
+    # One seed need not have an election with a vote, or an acknowledgment.
+    varying = " (storage_errors|votes|acknowledgments)"
+    assert {re.sub(varying, "", it) for it in lists} == {
         f"{answers}races{apply_path} storage"
         for answers in ("", "answers ")
         for apply_path in ("", " apply_path")

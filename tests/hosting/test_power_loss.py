@@ -159,7 +159,7 @@ class Syncing(Adapter):
     def open(self, folder):
         wavetank.sync(folder)
         return super().open(folder)
-base.observed.run("ways", "1", Syncing, can=("own_files", "syncs"))
+base.observed.run("ways", "1", Syncing, can=("own_files", "syncs"), cannot=("folder_syncs",))
 """,
     )
     t.scenario("x.scenario", store.VOTES_TWICE.replace("\n", "\noption power_loss auto\n", 1))

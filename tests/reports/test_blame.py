@@ -23,7 +23,7 @@ def run_subclass(t, text, methods, env=None):
         "engine.py",
         f"import sys\nsys.path[:0] = [{EXAMPLE!r}]\nimport main, wavetank\n"
         f"class Server(main.Server):\n{methods}\n"
-        f"wavetank.run(wavetank.About('x', '1', main.MESSAGES), Server)\n",
+        f"wavetank.run(wavetank.About('x', '1', main.MESSAGES, cannot=('applied',)), Server)\n",
     )
     scenario = t.scenario("a.scenario", text)
     command = f"{sys.executable} -B engine.py"

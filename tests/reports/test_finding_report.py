@@ -33,7 +33,8 @@ class Server(main.Server):
             self.raft.vote = ""
         super().receive(message)
 
-wavetank.run(wavetank.About("forgetful", "2.5", main.MESSAGES, settings=["Memory=short"]), Server)
+wavetank.run(wavetank.About("forgetful", "2.5", main.MESSAGES, settings=["Memory=short"],
+                            cannot=("applied",)), Server)
 """
 FAILS_WITH_A_PATH = """
 import json, os, sys

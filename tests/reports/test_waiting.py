@@ -207,7 +207,7 @@ class Server(main.Server):
     def propose(self, *arguments):
         return sys.argv[1]
 
-wavetank.run(wavetank.About("refusing", "1", main.MESSAGES), Server)
+wavetank.run(wavetank.About("refusing", "1", main.MESSAGES, cannot=("applied",)), Server)
 """
 
 

@@ -61,31 +61,34 @@ final class Messages {
     static void send(RaftMessage message, String to, byte[] raw, Answer answer) {
         int term = message.getTerm();
         if (message instanceof PreVoteRequest m) {
-            answer.send(to, "PreVote", term, raw).with("last", new EntryId(m.getLastLogIndex(), m.getLastLogTerm()));
+            answer.send(to, "PreVote", term, raw).after(After.WRITES)
+                    .with("last", new EntryId(m.getLastLogIndex(), m.getLastLogTerm()));
         } else if (message instanceof PreVoteResponse m) {
-            answer.send(to, "PreVoteReply", term, raw).with("granted", m.isGranted());
+            answer.send(to, "PreVoteReply", term, raw).after(After.WRITES).with("granted", m.isGranted());
         } else if (message instanceof VoteRequest m) {
-            answer.send(to, "RequestVote", term, raw)
+            answer.send(to, "RequestVote", term, raw).after(After.WRITES)
                     .with("last", new EntryId(m.getLastLogIndex(), m.getLastLogTerm()));
         } else if (message instanceof VoteResponse m) {
-            answer.send(to, "RequestVoteReply", term, raw).with("granted", m.isGranted());
+            answer.send(to, "RequestVoteReply", term, raw).after(After.WRITES).with("granted", m.isGranted());
         } else if (message instanceof AppendEntriesRequest m) {
             answer.send(to, "AppendEntries", term, raw).after(After.SAVE)
                     .with("prev", new EntryId(m.getPreviousLogIndex(), m.getPreviousLogTerm()))
                     .with("commit", m.getCommitIndex())
                     .with("entries", entries(m.getLogEntries()));
         } else if (message instanceof AppendEntriesSuccessResponse m) {
-            answer.send(to, "AppendEntriesReply", term, raw).with("ok", true).with("match", m.getLastLogIndex());
+            answer.send(to, "AppendEntriesReply", term, raw).after(After.WRITES)
+                    .with("ok", true).with("match", m.getLastLogIndex());
         } else if (message instanceof AppendEntriesFailureResponse) {
-            answer.send(to, "AppendEntriesReply", term, raw).with("ok", false);
+            answer.send(to, "AppendEntriesReply", term, raw).after(After.WRITES).with("ok", false);
         } else if (message instanceof InstallSnapshotRequest m) { // the first one only announces the snapshot
-            answer.send(to, "InstallSnapshot", term, raw)
+            answer.send(to, "InstallSnapshot", term, raw).after(After.WRITES)
                     .with("last", new EntryId(m.getSnapshotIndex(), m.getSnapshotTerm()))
                     .with("config", members(m.getGroupMembersView())).with("done", m.getSnapshotChunk() != null);
         } else if (message instanceof InstallSnapshotResponse m) {
-            answer.send(to, "InstallSnapshotReply", term, raw).with("wanted", m.getSnapshotIndex());
+            answer.send(to, "InstallSnapshotReply", term, raw).after(After.WRITES)
+                    .with("wanted", m.getSnapshotIndex());
         } else if (message instanceof TriggerLeaderElectionRequest) {
-            answer.send(to, "TimeoutNow", term, raw);
+            answer.send(to, "TimeoutNow", term, raw).after(After.WRITES);
         } else {
             throw new IllegalArgumentException("not sent here: " + message);
         }

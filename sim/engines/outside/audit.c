@@ -326,7 +326,7 @@ void outside_audit_missing_declaration(sim_text *out)
         return;
     sim_text text = sim_text_formatted(
         "%s. A library may do that if it saves its entries later, as in groups. Its "
-        "adapter must then declare `blocking_writes` (About.BlockingWrites in Go), "
+        "adapter must then have the capability `blocking_writes`, "
         "and this one does not. See docs/reference/engine_protocol.md#blocking-writes.",
         running.found[BREAKS_BLOCKING].facts.at);
     sim_text_wrap(out, text.at, 0, 0);

@@ -186,6 +186,8 @@ static void share_calls(const sim_engine *new_build, const sim_engine *old_build
         mixed->can &= ~trait->can;
         add_word(unshared, trait->key);
     }
+    /* The answers of a build that alone declares them are no mistake. */
+    mixed->cannot |= old_build->cannot | ((new_build->can ^ old_build->can) & SIM_CAN_ANSWERS);
     /* These two hooks need both builds, and the two flags after them hold if either has
      * them. */
     mixed->app_failed = old_build->app_failed ? new_build->app_failed : NULL;

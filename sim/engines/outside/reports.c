@@ -29,6 +29,8 @@ static sim_library_report *add_with_digest(outside_node *n, const sim_json *acti
 
 void outside_read_applied(outside_node *n, const sim_json *action)
 {
+    if (n->config.engine->cannot & SIM_CAN_APPLIED)
+        return;
     size_t len;
     const char *data = outside_text(n->child, action, "data", &len);
     sim_library_report *r = add_with_digest(n, action, SIM_LIBRARY_APPLIED);
@@ -50,6 +52,8 @@ void outside_read_applied(outside_node *n, const sim_json *action)
 
 void outside_read_restored(outside_node *n, const sim_json *action)
 {
+    if (n->config.engine->cannot & SIM_CAN_APPLIED)
+        return;
     size_t len;
     const char *data = outside_text(n->child, action, "data", &len);
     sim_library_report *r = add_with_digest(n, action, SIM_LIBRARY_RESTORED);

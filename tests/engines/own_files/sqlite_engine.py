@@ -102,4 +102,4 @@ class Adapter(observed.Adapter):
 
 
 if __name__ == "__main__":
-    observed.run("sqlite_raft", "0.1", Adapter, can=("own_files",), reset=True)
+    observed.run("sqlite_raft", "0.1", Adapter, can=("own_files",), cannot=("syncs",), reset=True)

@@ -377,7 +377,7 @@ static int check_here(const sim_engine *e, const char *command, bool quiet, uint
     session s = {.engine = e, .command = command, .quiet = quiet, .waivers.waived = waived};
     const bool is_complete = play_all(&s);
     sim_text omissions = {0};
-    not_judged_put(not_judged_of(e), &omissions);
+    not_judged_put(not_judged_of(e) | (not_judged_until_replies(e) & ~s.shown), &omissions);
     const size_t waivers_at = omissions.len + 1;
     tally_put_waivers(&s.waivers, &omissions);
     if (quiet && waived)

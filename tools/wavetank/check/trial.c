@@ -72,6 +72,8 @@ void trial_end_run(trial *a, bool has_failed)
     if (a->t) {
         tally_count_waivers(&a->session->waivers,
                             &(run_caveats){.broken = sim_broken_waivers(a->t)});
+        const run_caveats caveats = run_caveats_of(a->t);
+        a->session->shown |= not_judged_shown_by(&caveats);
         a->script_fails |= sim_violation(a->t) != NULL;
         a->has_hung |= sim_engine_hung(a->t);
     }

@@ -9,6 +9,7 @@
 #define TOOLS_CHECK_TRIAL_H
 #include "sim/engines/outside/contradictions.h"
 #include "sim/sim.h"
+#include "tools/wavetank/load/not_judged.h"
 #include "tools/wavetank/load/tally.h"
 
 /* What the trials of one engine share. */
@@ -21,6 +22,7 @@ typedef struct session {
     struct history *random_runs; /* see repeated.c; NULL before that trial */
     size_t right, wrong, left_out;
     bool has_tried_correction;
+    not_judged_set shown; /* by the runs so far */
     sim_text contradiction;
     tally waivers; /* only its waived rules, and the runs that broke them */
 } session;

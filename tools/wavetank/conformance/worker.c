@@ -343,6 +343,8 @@ static void examine_seed(task_state *state, uint64_t seed)
     const repeated_run again = {.seed = seed, .repetition.digest = state->played->digest};
     state->result.caveats.has_confirmed = state->played->caveats.has_confirmed;
     state->result.caveats.has_directory_syncs = state->played->caveats.has_directory_syncs;
+    state->result.caveats.has_vote = state->played->caveats.has_vote;
+    state->result.caveats.has_acknowledgment = state->played->caveats.has_acknowledgment;
     state->result.caveats.broken = state->played->caveats.broken;
     if (played == VERDICT_NOT_APPLICABLE)
         state->result.result = played;

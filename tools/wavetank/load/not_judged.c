@@ -47,11 +47,31 @@ static bool is_any_pair(const sim_builds *pair)
     return pair != NULL;
 }
 
-/* A row sets at most one of the four fields that say when its part is left out. */
+static bool refuses_at_followers(const sim_engine *engine)
+{
+    return engine->cannot & SIM_CAN_FORWARDS;
+}
+
+/* Its other threads could send during a write, but every write is instant. */
+static bool has_instant_writes(const sim_engine *engine)
+{
+    const sim_disk_kind disk = sim_disk_kind_of(engine, "");
+    const bool has_threads = engine->preempt || engine->call_failed;
+    return has_threads && disk.writes_at_once && !disk.can_block && !disk.shows_memory;
+}
+
+static bool hides_folder_syncs(const sim_engine *engine)
+{
+    return engine->cannot & SIM_CAN_FOLDER_SYNCS &&
+           sim_disk_kind_of(engine, NULL).reports_syncs;
+}
+
+/* A row sets at most one of the five fields that say when its part is left out. */
 static const struct part {
     const char *name;  /* in files and JSON */
     const char *words; /* for people */
     bool (*is_left_out_on)(sim_disk_kind disk);
+    bool (*is_left_out_by)(const sim_engine *engine);
     uint64_t ability; /* it is left out if the engine lacks this (own timers count) */
     sim_need need;    /* or cannot do this; the default, SIM_NEEDS_NOTHING, is always met */
     bool (*is_left_out_of)(const sim_builds *pair); /* only for not_judged_when_mixed() */
@@ -68,8 +88,13 @@ static const struct part {
     {"storage_errors", "storage errors", .need = SIM_NEEDS_STORAGE_ERRORS},
     {"storage", "storage", .is_left_out_on = lacks_files},
     {"unsynced_writes", "unsynced writes", .is_left_out_on = hides_syncs},
-    /* Only not_judged_until_success() leaves this out. */
+    {"forwards", "requests at a follower", .is_left_out_by = refuses_at_followers},
+    {"blocking_writes", "messages during a write", .is_left_out_by = has_instant_writes},
+    /* not_judged_until_success() leaves these three out. */
     {"unsynced_names", "unsynced names (no sync of a directory was reported)",
+     .is_left_out_by = hides_folder_syncs},
+    {"votes", "votes (no RequestVoteReply was seen)", .need = SIM_NEEDS_NOTHING},
+    {"acknowledgments", "acknowledgments (no AppendEntriesReply was seen)",
      .need = SIM_NEEDS_NOTHING},
     {"encoding", "the encoding", .is_left_out_of = has_adapters_encoding},
     {"stored_format", "the stored format", .is_left_out_of = has_simulated_disk},
@@ -91,6 +116,8 @@ static bool is_left_out(const struct part *part, const sim_engine *engine)
 {
     if (part->is_left_out_on)
         return part->is_left_out_on(sim_disk_kind_of(engine, NULL));
+    if (part->is_left_out_by)
+        return part->is_left_out_by(engine);
     if (part->ability) {
         const uint64_t own_timers = search_own_timers_bit(engine) ? SIM_CAN_TIMERS : 0U;
         return !((engine->can | own_timers) & part->ability);
@@ -133,14 +160,25 @@ static not_judged_set part_named(const char *name)
 not_judged_set not_judged_shown_by(const run_caveats *run)
 {
     return (run->has_confirmed ? part_named("answers") : 0) |
-           (run->has_directory_syncs ? part_named("unsynced_names") : 0);
+           (run->has_directory_syncs ? part_named("unsynced_names") : 0) |
+           (run->has_vote ? part_named("votes") : 0) |
+           (run->has_acknowledgment ? part_named("acknowledgments") : 0);
+}
+
+not_judged_set not_judged_until_replies(const sim_engine *engine)
+{
+    if (!(engine->cannot & SIM_CAN_STANDARD_MESSAGES))
+        return 0; /* other names would end the run */
+    return part_named("votes") | part_named("acknowledgments");
 }
 
 not_judged_set not_judged_until_success(const sim_engine *engine)
 {
-    return not_judged_shown_by(
-        &(run_caveats){.has_confirmed = engine->can & SIM_CAN_ANSWERS,
-                       .has_directory_syncs = sim_disk_kind_of(engine, NULL).reports_syncs});
+    const run_caveats awaited = {
+        .has_confirmed = engine->can & SIM_CAN_ANSWERS,
+        .has_directory_syncs = sim_disk_kind_of(engine, NULL).reports_syncs,
+    };
+    return not_judged_shown_by(&awaited) | not_judged_until_replies(engine);
 }
 
 not_judged_set not_judged_races(void)

@@ -34,6 +34,8 @@ type ownFiles struct {
 	// count as synced, and from a shutdown or a crash on.
 	reportSync func(file string) error
 	shown      Disk // what the simulator knows of a FileKeeper
+
+	syncsAreUndeclared bool // "syncs" is neither in About.Can nor in About.Cannot
 }
 
 // Sync stands for an fsync of a file in [Node.Folder], so a crash can no longer lose what the file
@@ -44,6 +46,10 @@ type ownFiles struct {
 // A program that the builder has built (see package goroutines) needs neither on Linux, because the
 // binding sees the library's own syncs there.
 func (n *Node) Sync(file string) error {
+	if n.syncsAreUndeclared {
+		n.Answer.Mistake(`the store calls Sync; list "syncs" in About.Can, or in About.Cannot to turn ` +
+			`that check off`)
+	}
 	if n.reportSync == nil {
 		return nil
 	}
@@ -72,16 +78,22 @@ func (n *Node) markFailedSync(file string) {
 	}
 }
 
-// seesEverySync is false if the adapter lists "syncs" itself, because it may then leave some out.
+// seesEverySync includes those of folders.
 var seesEverySync bool
 
 // offerSyncs adds the capability "syncs" if the binding sees them.
 func offerSyncs(about *About) {
-	if observesFiles && !about.UnseenSyncs && slices.Contains(about.Can, "own_files") &&
-		!slices.Contains(about.Can, "syncs") {
-		about.Can = append(slices.Clip(about.Can), "syncs")
-		seesEverySync = true
+	if slices.Contains(about.Cannot, "syncs") {
+		about.Can = slices.DeleteFunc(slices.Clone(about.Can), func(word string) bool { return word == "syncs" })
+		return
 	}
+	if !observesFiles || about.UnseenSyncs || !slices.Contains(about.Can, "own_files") {
+		return
+	}
+	if !slices.Contains(about.Can, "syncs") {
+		about.Can = append(slices.Clip(about.Can), "syncs")
+	}
+	seesEverySync = !slices.Contains(about.Cannot, "folder_syncs")
 }
 
 // reportSyncsOf follows the start of a node.
@@ -100,8 +112,8 @@ func (r *runner[S]) reportSyncsOf(n runningNode) {
 		return
 	}
 	n.reportSync = func(file string) error {
-		if err := n.WriteError("fsync"); err != nil {
-			return err
+		if n.FailsNextWrite() {
+			return n.WriteError("fsync")
 		}
 		r.interludes.exchange(append(putText(nil, `{"sync":`, file), "}\n"...))
 		a.add(append(a.actions, `{"do":"sync"`...))

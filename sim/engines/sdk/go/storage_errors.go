@@ -52,6 +52,10 @@ func (n *Node) ReadError(what string) error {
 func (n *Node) FailsNextWrite() bool { return n.disk.failingWrites > 0 }
 
 func (n *Node) storageError(due *uint64, op, what string) error {
+	if n.errorsAreUndeclared {
+		n.Answer.Mistake(`the store asks whether it must fail; set About.StorageErrors, or list ` +
+			`"storage_errors" in About.Cannot to turn that check off`)
+	}
 	if *due == 0 {
 		return nil
 	}

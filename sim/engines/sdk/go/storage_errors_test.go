@@ -33,7 +33,7 @@ func TestNothingFollowsAHalt(t *testing.T) {
 }
 
 func TestAPanicAfterAnErrorHaltsTheNode(t *testing.T) {
-	s := newSession(About{}, "")
+	s := newSession(About{StorageErrors: true}, "")
 	s.answer = func(*Answer) { panic(s.node.WriteError("append")) }
 	expect(t, string(s.runner.answerOrExit([]byte(failingCall))), `{"do":[`+failedAppend+
 		`,{"do":"halt","why":"panic: simulated storage error","abrupt":true}]}`+"\n")

@@ -130,5 +130,5 @@ class Adapter(base.Adapter):
 
 if __name__ == "__main__":
     base.observed.run("ways", "1", Adapter, reset=True,
-                      can=("own_files", "syncs", "storage_errors",
-                           *os.environ.get("ALSO_CAN", "").split()))
+                      can=("own_files", "syncs", "storage_errors"),
+                      cannot=() if os.environ.get("ALSO_CAN") else ("folder_syncs",))

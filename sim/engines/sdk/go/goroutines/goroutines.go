@@ -40,7 +40,8 @@ type Library interface {
 	Status() wavetank.State
 	// Propose appends a client's command unchanged, or returns [wavetank.NotLeader]. It may wait
 	// for the commit. If it does, list "answers" in About.Can: nil is then the client's success, and
-	// an error its failure. That failure is definite only if the command was neither appended nor
+	// an error its failure. (If its nil promises nothing, list that in About.Cannot.)
+	// That failure is definite only if the command was neither appended nor
 	// forwarded, or if [Definite] says so. Otherwise the outcome is unknown.
 	Propose(command []byte) error
 	// Stop ends the library's goroutines after a crash. What they write or send is discarded.
@@ -86,8 +87,8 @@ type (
 )
 
 // Run answers the simulator's calls until it has no more. start creates the library of a node that
-// starts. Run adds the message types, the apply path and synchronous writes to about. With
-// about.BlockingWrites and about.StorageErrors, writes also take time and fail: see [Node.Write].
+// starts. Run adds the message types, the apply path and synchronous writes to about. Writes also
+// take time, and fail if the adapter uses [Node.Write].
 func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option) {
 	if !hasOverlay {
 		fmt.Fprintln(os.Stderr, "this engine needs a changed runtime, which `go build` does not "+
@@ -106,7 +107,8 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 			about.Can = append(slices.Clip(about.Can), word)
 		}
 	}
-	withdrawDiskFaults(&about)
+	assumesBlocking := !about.BlockingWrites && !slices.Contains(about.Can, "blocking_writes")
+	offerDiskFaults(&about)
 	OfferRaces(&about)
 	// If L is an interface, any of its values may be a Pacer.
 	if none := *new(L); any(none) != nil && !is[Pacer](none) {
@@ -115,8 +117,11 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 	names := newVocabulary(options)
 	wavetank.Run(about, func(n *wavetank.Node) serverOf[L] {
 		s := boot(n, names, func(n *Node) Library { return start(n) })
-		s.answers = slices.Contains(about.Can, "answers")
+		ignoresAnswers := slices.Contains(about.Cannot, "answers")
+		s.answers = slices.Contains(about.Can, "answers") && !ignoresAnswers
+		s.mustNotWait = !s.answers && !ignoresAnswers
 		s.n.mayLag = about.BlockingWrites
+		s.n.mustBlock = about.BlockingWrites && assumesBlocking
 		return serverOf[L]{s}
 	})
 }

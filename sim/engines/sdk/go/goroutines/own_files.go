@@ -49,7 +49,7 @@ func (s *server) AwaitSync(begin func()) error {
 	if n.asked++; !self().NeverStops {
 		n.blockUntil(n.asked)
 	}
-	self().GotError = false
+	self().GotError, n.hasGoneOn = false, true
 	return nil
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 type unsavedEntries struct {
-	// The adapter has About.BlockingWrites. Otherwise only a stopped goroutine excuses a missing
+	// The engine has blocking writes. Otherwise only a stopped goroutine excuses a missing
 	// write, because the adapter may have forgotten to report it.
 	mayLag  bool
 	batches []batch // of the node's term, with entries that the log lacks

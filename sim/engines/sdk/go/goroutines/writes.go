@@ -19,7 +19,15 @@ type writes struct {
 	hasBlocked       bool     // in this boot
 	isInWrite        bool     // the function of Node.Write is running
 
+	// The adapter has not said that its writes block, so one that cannot is a mistake.
+	mustBlock bool
+	inStatus  *runtimeGoroutine // the one that runs Status, or nil
+
 	erred []*runtimeGoroutine // those that got a storage error in this call of the simulator
+	// The library may still be passing its latest storage error from one goroutine to another.
+	isErrorOpen bool
+	hasHadError bool // in this boot
+	hasGoneOn   bool // it has written or replied since that error
 }
 
 type writer struct {
@@ -27,14 +35,19 @@ type writer struct {
 	durable chan struct{}
 }
 
-// withdrawDiskFaults serves the engines that cannot have them. Without the changed runtime, the
-// binding does not know which goroutine writes or panics. With mirrors_memory, no write is real.
-func withdrawDiskFaults(about *wavetank.About) {
-	isOffered := Repeatable && !slices.Contains(about.Can, "mirrors_memory")
+// offerDiskFaults turns them on, except in the engines that cannot have them. Without the changed
+// runtime, the binding does not know which goroutine writes or panics. With mirrors_memory, no write
+// is real.
+func offerDiskFaults(about *wavetank.About) {
+	if !Repeatable || slices.Contains(about.Can, "mirrors_memory") {
+		about.Cannot = append(slices.Clip(about.Cannot), "blocking_writes", "storage_errors")
+	}
+	about.BlockingWrites = true
+	about.StorageErrors = about.StorageErrors || adapterAsksForErrors()
 	about.Can = slices.Clone(about.Can)
 	for word, declared := range map[string]*bool{
 		"blocking_writes": &about.BlockingWrites, "storage_errors": &about.StorageErrors} {
-		*declared = isOffered && (*declared || slices.Contains(about.Can, word))
+		*declared = !slices.Contains(about.Cannot, word) && (*declared || slices.Contains(about.Can, word))
 		about.Can = slices.DeleteFunc(about.Can, func(other string) bool { return other == word })
 	}
 }
@@ -46,16 +59,22 @@ func withdrawDiskFaults(about *wavetank.About) {
 //		return s.node.Write(func() { s.node.SaveVote(term, "") })
 //	}
 //
-// With About.BlockingWrites, Write returns when the disk has this and all earlier writes. So does
+// Write returns when the disk has this and all earlier writes. So does
 // SaveVote or Append when it is called alone. Meanwhile the node's other goroutines go on, and may
 // call the adapter. Writes do not block during the start, in Status, or during a shutdown.
 //
-// With About.StorageErrors, it may instead return [wavetank.ErrStorage] at once, and not run write.
-// If the goroutine then panics or calls os.Exit before its next write or message, only this node stops.
+// It may instead return [wavetank.ErrStorage] at once, and not run write. If any goroutine of the
+// library then panics or calls os.Exit, before the node has gone on, only this node stops.
 func (n *Node) Write(write func()) error {
-	if n.FailsNextWrite() && !n.crashed {
-		caller, _, _, _ := runtime.Caller(1)
-		return n.WriteError(shortName(runtime.FuncForPC(caller).Name()))
+	if !n.crashed {
+		what := ""
+		if n.FailsNextWrite() {
+			caller, _, _, _ := runtime.Caller(1)
+			what = shortName(runtime.FuncForPC(caller).Name())
+		}
+		if err := n.WriteError(what); err != nil {
+			return err
+		}
 	}
 	wasInWrite := n.isInWrite
 	n.isInWrite = true
@@ -66,6 +85,10 @@ func (n *Node) Write(write func()) error {
 }
 
 func (n *Node) endWrite() {
+	if n.mustBlock && n.Folder == "" && n.inStatus == self() {
+		reportMistake(`Status writes, and such a write cannot block; list "blocking_writes" in About.Cannot`)
+	}
+	n.hasGoneOn = true
 	if self().GotError = false; !n.isInWrite {
 		n.awaitWrite()
 	}
@@ -127,6 +150,7 @@ func (n *Node) ReadError(what string) error { return n.noteError(n.Node.ReadErro
 func (n *Node) noteError(err error) error {
 	if err != nil {
 		self().GotError, n.erred = true, append(n.erred, self())
+		n.hasHadError, n.isErrorOpen, n.hasGoneOn = true, true, false
 		n.proposals.noteStorageError()
 	}
 	return err
@@ -138,7 +162,27 @@ func (n *Node) forgetErrors() {
 	for _, goroutine := range n.erred {
 		goroutine.GotError = false
 	}
-	n.erred = nil
+	n.erred, n.hasGoneOn = nil, true
+}
+
+// closeError follows each input. A goroutine that is held up may not have heard of the error yet.
+func (n *Node) closeError(isHeldUp bool) {
+	if n.hasGoneOn && !isHeldUp {
+		n.isErrorOpen = false
+	}
+}
+
+// stopsOverError reports whether the running goroutine's panic or exit is the library's way to stop
+// after a storage error. panicked is nil for an exit.
+func (n *Node) stopsOverError(panicked any) bool {
+	err, _ := panicked.(error)
+	switch {
+	case self().GotError: // it has got the error itself, and has neither sent nor written since
+		return true
+	case is[runtime.Error](panicked): // an index out of range is no decision to stop
+		return false
+	}
+	return n.isErrorOpen || n.hasHadError && isStorageError(err)
 }
 
 // Halt stops the node, because the library has shut itself down after a storage error. The run goes
@@ -151,6 +195,9 @@ func (n *Node) Halt(why string) {
 }
 
 func (n *Node) haltAfter(panicked any, exitCode int) {
+	if !n.stopsOverError(panicked) {
+		return
+	}
 	if panicked != nil {
 		n.Halt(fmt.Sprint("panic: ", panicked))
 	} else {

@@ -51,7 +51,7 @@ class Node:
     def __init__(self, simulate, adapter, name, disk):
         about, host = observed._engine("test", "1", adapter)
         self.simulator, self.name = simulate(host), name
-        self.simulator.engine.about = about
+        self.simulator.engine = wavetank._Engine(about, host)
         disk = {"term": 0, "vote": "", "entries": [], **disk}
         self.started = self.simulator.ask("start", name, disk=disk, nodes=["n1", "n2", "n3", "n4"])
         self.it = self.simulator.engine.servers[name].adapter
@@ -282,9 +282,9 @@ def test_a_spare_waits_for_a_leader(boot):
     assert timers(answer) == ["+election"] and answer["members"] == {"voters": ["n1", "n4"]}
 
 
-def test_only_a_leader_gets_requests_unless_the_library_forwards_them(boot):
+def test_only_a_leader_gets_requests_if_the_library_trusts_its_caller(boot):
     request = {"ticket": 1, "data": "1 x"}
-    node = boot()
+    node = boot(type("Trusts", (Puppet,), {"forwards": ()}))
     assert node.ask("propose", fields=request)["refused"] == "no_leader_yet"
     node.ask(leader="n2")
     assert node.ask("propose", fields=request)["refused"] == "not_leader"
@@ -292,8 +292,7 @@ def test_only_a_leader_gets_requests_unless_the_library_forwards_them(boot):
     assert (answer["role"], answer["leader"], answer["match"]) == ("leader", "n1", {"n2": 0})
     assert node.ask("propose", lambda it: "log_full", request)["refused"] == "log_full"
     assert "refused" not in node.ask("propose", lambda it: 17, request)
-    forwarder = boot(type("Forwards", (Puppet,), {"forwards": ("propose",)}))
-    assert "refused" not in forwarder.ask("propose", fields=request)
+    assert "refused" not in boot().ask("propose", fields=request)
 
 
 def test_optional_calls_are_offered_and_the_librarys_loop_runs_after_them(boot):
@@ -308,7 +307,7 @@ def test_optional_calls_are_offered_and_the_librarys_loop_runs_after_them(boot):
                 self.answer.ready(ticket, self.commit)
 
     node = boot(Reads)
-    assert node.ask("hello")["can"] == ["campaign", "read", "applied"]
+    assert set(node.ask("hello")["can"]) - {"storage_errors"} == {"campaign", "read", "applied"}
     node.ask(role="leader", commit=4)
     assert node.does("read", fields={"ticket": 9, "lease": False}) == [
         {"do": "ready", "ticket": 9, "index": 4}]

@@ -25,7 +25,7 @@ def answering(function):
 def test_the_greeting_has_declarations_and_the_calls_that_the_server_has(simulate):
     server = type("Some", (Idle,), {"campaign": lambda _: None, "snapshot": None})
     greeting = simulate(server, can=("applied",), modes=("ticks",), sometimes=("rare",),
-                        leader_resumes=True).ask("hello")
+                        cannot=("storage_errors",), leader_resumes=True).ask("hello")
     assert greeting["can"] == ["campaign", "applied"]
     assert (greeting["modes"], greeting["sometimes"]) == (["ticks"], ["rare"])
     assert greeting["leader_resumes"] and not greeting["independent_nodes"]
@@ -61,7 +61,6 @@ def test_reports_omit_what_is_not_given(simulate):
         answer.wake_at(5)
         answer.stop_wake()
 
-    assert len(simulate(answering(report)).actions("start")) == 2
     declaring = simulate(answering(report), can=("applied",))
     assert declaring.ask("start") == {"match": {"n2": 0}, "do": [
         {"do": "restored", "index": 1}, {"do": "applied", "index": 2},

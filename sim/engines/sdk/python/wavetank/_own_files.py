@@ -10,7 +10,7 @@ import errno
 import os
 from typing import TYPE_CHECKING, Any, Callable
 
-from ._storage_errors import write_fails
+from . import _storage_errors
 
 if TYPE_CHECKING:
     from . import Answer, Disk, Entry, EntryID
@@ -28,7 +28,7 @@ def sync(file: Any) -> None:
     About.can, it can raise OSError. In a run without a folder it does nothing."""
     if not current:
         return
-    if write_fails("sync"):
+    if _storage_errors.current.take("write", "sync"):
         current.mark_failed_sync(current.path_of(file))
         raise OSError(errno.EIO, os.strerror(errno.EIO))
     if current.answer and announce:

@@ -25,6 +25,7 @@ class Errors:
         self.actions: list[dict[str, Any]] = []
         self.tasks: list[Any] = []
         self.why_halts: str | None = None
+        self.has_asked = False  # the store has called write_fails() or read_fails()
 
     def take(self, op: str, what: str) -> bool:
         if not self.due.get(op + "s"):
@@ -65,13 +66,14 @@ current = Errors()
 
 def write_fails(what: str = "") -> bool:
     """Call this first in each function of the store that writes. If it returns true, store nothing,
-    and raise the library's error, such as OSError. `what` names that function in reports. List
-    "storage_errors" in About.can."""
+    and raise the library's error, such as OSError. `what` names that function in reports."""
+    current.has_asked = True
     return current.take("write", what)
 
 
 def read_fails(what: str = "") -> bool:
     """Like write_fails(), for a function that reads entries or a snapshot."""
+    current.has_asked = True
     return current.take("read", what)
 
 

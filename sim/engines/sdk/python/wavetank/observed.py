@@ -136,8 +136,8 @@ class Adapter:
                         "Forward": "client_command". A true field preVote makes a vote a pre-vote.
         first_index     The library's index of the first entry that a leader appends.
         state_machine   The class of your StateMachine. The default is a hash of the commands.
-        forwards        The requests that the library gets in every role. List all four unless it
-                        trusts its caller, or its own checks of the role are not tested.
+        forwards        The requests that the library gets in every role; by default all. If it
+                        trusts its caller, write (), and its checks of the role are not judged.
 
     The module `random` is seeded before each input. Seed any other generator with node.seed.
     """
@@ -153,7 +153,7 @@ class Adapter:
     state_machine: ClassVar[Callable[[], StateMachine]] = _RunningHash
     """The class of the state machine behind apply(), save_state() and load_state()."""
 
-    forwards: ClassVar[tuple[str, ...]] = ()
+    forwards: ClassVar[tuple[str, ...]] = wavetank.REQUESTS
     """The requests that a follower's library gets too: "propose", "read", "change", "transfer".
     The binding refuses the others unless the node leads."""
 
@@ -180,7 +180,7 @@ class Adapter:
 
     def propose(self, command: bytes) -> str | None:
         """Passes a client's command on. It is UTF-8 text, and must reach the log unchanged.
-        With "answers" in `can`, write propose_with_ticket(ticket, command) instead."""
+        If the library answers its caller, write propose_with_ticket(ticket, command) instead."""
         raise _missing("propose(self, command)")
 
     def memory(self) -> Memory:
@@ -592,8 +592,12 @@ def _engine(name: str, version: str, adapter: type[Adapter],
                  for call in (*wavetank.OPTIONAL, "wake", "propose_with_ticket")
                  if getattr(adapter, call, None)}
     can = tuple(dict.fromkeys(("applied", *declarations.pop("can", ()))))
-    about = wavetank.About(name, version, names.declared, can=can, synchronous_writes=True,
-                           **declarations)
+    cannot = tuple(declarations.pop("cannot", ()))
+    offered = [request for request in wavetank.REQUESTS if getattr(adapter, request, None)]
+    if any(request not in adapter.forwards for request in offered):
+        cannot += ("forwards",)
+    about = wavetank.About(name, version, names.declared, can=can, cannot=cannot,
+                           synchronous_writes=True, **declarations)
     return about, type("Host", (_Host,), {"adapter_class": adapter, "names": names, **functions})
 
 

@@ -260,7 +260,8 @@ impl Answer {
     ) -> Values<'_> {
         go_on();
         let sent = match after {
-            After::Writes => self.open("{\"do\":\"send\""),
+            After::Unsaid => self.open("{\"do\":\"send\""),
+            After::Writes => self.open("{\"do\":\"send\",\"after\":\"writes\""),
             After::Save => self.open("{\"do\":\"send\",\"after\":\"save\""),
             After::Nothing => self.open("{\"do\":\"send\",\"after\":\"nothing\""),
         };
@@ -338,6 +339,10 @@ impl Answer {
         self.line.clear();
         self.storing_action_end = None;
         self.has_state = false;
+    }
+
+    pub(super) fn add_mistake(&mut self, mistake: String) {
+        self.mistake.get_or_insert(mistake);
     }
 
     /// Wavetank assumes that a transfer has begun until an answer says otherwise.

@@ -100,7 +100,7 @@ impl<'a> Call<'a> {
             term: self.get("term").number(),
             raw: self.raw.as_deref().map_or(Vec::new(), base64::decode),
             values: if self.raw.is_none() { Json::read(self.line) } else { Json::Null },
-            after: After::Writes,
+            after: After::Unsaid,
         }
     }
 

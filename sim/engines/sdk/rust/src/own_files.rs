@@ -1,6 +1,6 @@
 //! For a library that keeps its own files: its syncs, and the writes that show what it has.
 use super::value::put;
-use super::{write_fails, Answer, Disk, Entry, EntryId, Snapshot};
+use super::{storage_errors, undeclared, Answer, Disk, Entry, EntryId, Snapshot};
 
 use std::ffi::CString;
 use std::io;
@@ -28,7 +28,8 @@ static UNPLACED: AtomicU32 = AtomicU32::new(0);
 /// # Errors
 /// It fails only with "storage_errors" in `About::can`.
 pub fn sync(file: impl AsRef<Path>) -> io::Result<()> {
-    if HAS_FOLDER.load(Relaxed) && write_fails("sync") {
+    undeclared::SYNCS.fetch_or(HAS_FOLDER.load(Relaxed), Relaxed);
+    if HAS_FOLDER.load(Relaxed) && storage_errors::take_write_error("sync") {
         mark_failed_sync(file.as_ref());
         return Err(io::Error::new(io::ErrorKind::Other, "Input/output error"));
     }

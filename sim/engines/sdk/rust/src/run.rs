@@ -112,7 +112,7 @@ thread_local! {
 /// "syncs", the servers of a run with a folder then live in another thread than the caller's.
 pub fn run<S: Server>(about: About) {
     let is_loaded = matches!(HOST.with(Cell::get), Host::Loading);
-    let syncs = about.can.contains(&"syncs");
+    let syncs = about.can.contains(&"syncs") && !about.cannot.contains(&"syncs");
     if is_loaded {
         let engine: Box<dyn Answering + '_> = match syncs {
             true => Box::new(Interruptible::<S>::new(about)),

@@ -5,7 +5,7 @@ use super::{Answer, EntryId, Members, Message, Node, Snapshot, Timer};
 /// refusal, such as "not_leader".
 pub type Done = Result<(), String>;
 
-fn unimplemented_call() -> Done {
+pub(super) fn unimplemented_call() -> Done {
     Err("the adapter does not implement this call".into())
 }
 
@@ -13,6 +13,7 @@ fn unimplemented_call() -> Done {
 /// the other calls.
 ///
 /// The provided methods are optional. List those that you implement in `About::can`, except `wake`.
+/// A run fails if one is missing there.
 pub trait Server {
     /// Boots from `node.disk`.
     fn new(node: Node) -> Self;

@@ -3,6 +3,7 @@
 //! Each call says how many are due. The store counts them down, and the engine reports them with
 //! the answer. A task that has got one is remembered until its next message or write, because its
 //! panic is then a legal stop of the node, and no crash of the engine.
+use super::undeclared::ASKS_FOR_ERRORS;
 use super::value::put;
 use super::Json;
 
@@ -55,6 +56,12 @@ fn state() -> MutexGuard<'static, State> {
 #[inline]
 #[must_use]
 pub fn write_fails(what: &str) -> bool {
+    ASKS_FOR_ERRORS.store(true, Relaxed);
+    take_write_error(what)
+}
+
+#[inline]
+pub fn take_write_error(what: &str) -> bool {
     IS_USED.load(Relaxed) && take_error("write", what)
 }
 
@@ -62,6 +69,7 @@ pub fn write_fails(what: &str) -> bool {
 #[inline]
 #[must_use]
 pub fn read_fails(what: &str) -> bool {
+    ASKS_FOR_ERRORS.store(true, Relaxed);
     IS_USED.load(Relaxed) && take_error("read", what)
 }
 
@@ -126,6 +134,15 @@ pub fn ignoring_panics(work: impl FnOnce()) {
     IS_USED.store(true, Relaxed);
     drop(std::panic::catch_unwind(std::panic::AssertUnwindSafe(work)));
     end();
+}
+
+/// Returns `None` after a panic, which does not end the engine.
+#[cold]
+pub fn catching_panic<T>(work: impl FnOnce() -> T) -> Option<T> {
+    let had_panicked = std::mem::replace(&mut state().outcome.has_panicked, true);
+    let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(work));
+    state().outcome.has_panicked = had_panicked;
+    result.ok()
 }
 
 #[inline]

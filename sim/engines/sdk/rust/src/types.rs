@@ -208,11 +208,13 @@ pub struct Message {
     pub after: After,
 }
 
-/// What must be durable before a message leaves.
+/// What the library waits for before it sends a message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum After {
-    /// All writes so far.
+    /// The adapter does not say, which is legal only with synchronous writes or own files.
     #[default]
+    Unsaid,
+    /// All writes so far.
     Writes,
     /// Term and vote.
     Save,

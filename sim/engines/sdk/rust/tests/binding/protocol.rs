@@ -92,7 +92,7 @@ impl Cluster {
 }
 
 fn cluster() -> Cluster {
-    Cluster::new(About::default())
+    Cluster::new(About { can: &["transfer", "force_config"], ..About::default() })
 }
 
 fn actions(list: &[&str]) -> String {
@@ -204,7 +204,8 @@ fn an_error_refuses_a_request_and_explains_other_calls() {
 
 #[test]
 fn a_busy_server_answers_after_its_last_message() {
-    let mut cluster = Cluster::new(About { can: &["busy"], ..About::default() });
+    let can = &["busy", "transfer", "force_config"];
+    let mut cluster = Cluster::new(About { can, ..About::default() });
     SCRIPT.with(|next| next.replace(Some(Box::new(|answer| answer.done(1)))));
     assert_eq!(cluster.ask(r#"{"call":"receive","node":"n1","more":true,"raw":"AQ=="}"#), "{}");
     let last = cluster.ask(r#"{"call":"receive","node":"n1","raw":"AQ=="}"#);

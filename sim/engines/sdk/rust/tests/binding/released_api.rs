@@ -30,7 +30,7 @@ fn literals_and_matches_are_exhaustive() {
     };
     assert_eq!((node.id("n2"), node.name_of(1), node.has_mode("ticks")), (2, "n1", false));
     let Message { from: _, to: _, kind: _, term: _, raw: _, values, after } = Message::default();
-    let (After::Writes | After::Save | After::Nothing) = after;
+    let (After::Unsaid | After::Writes | After::Save | After::Nothing) = after;
     let (Timer::Election | Timer::Heartbeat) = Timer::Election;
     let (Kind::Command | Kind::Noop | Kind::Config) = node.disk.entries[0].kind;
     match values {

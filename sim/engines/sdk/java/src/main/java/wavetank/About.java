@@ -10,6 +10,7 @@ import java.util.function.BiFunction;
 public final class About {
     final Map<String, Map<String, String>> messages = new LinkedHashMap<>();
     final List<String> can = new ArrayList<>();
+    final List<String> cannot = new ArrayList<>();
     final Map<String, Object> fields = new LinkedHashMap<>();
     Runnable forgetRun = () -> {};
     BiFunction<Node, Members, Snapshot> forceConfig;
@@ -43,7 +44,7 @@ public final class About {
     }
 
     /**
-     * What else your {@link Server} does.
+     * What else your {@link Server} does. Its methods show the calls and answers, so leave those out.
      * <!-- generated:words -->
      * Calls: campaign, step_down, transfer, change, read, snapshot, shutdown.
      * Features: lease_read, mirrors_memory, follower_reads, learners, demote, joint, pre_vote,
@@ -59,6 +60,12 @@ public final class About {
      */
     public About can(String... words) {
         can.addAll(List.of(words));
+        return this;
+    }
+
+    /** The checks to turn off, such as storage_errors (docs/reference/not_judged.md). */
+    public About cannot(String... words) {
+        cannot.addAll(List.of(words));
         return this;
     }
 
@@ -239,7 +246,8 @@ public final class About {
         greeting.put("processes", "one");
         greeting.put("debugger", "ide");
         greeting.putAll(fields);
-        greeting.put("can", can);
+        greeting.put("can", can.stream().distinct().filter(word -> !cannot.contains(word)).toList());
+        greeting.put("cannot", cannot);
         greeting.put("messages", messages);
         return greeting;
     }

@@ -127,7 +127,7 @@ public final class Answer {
             return this;
         }
 
-        /** What must be on the disk before it leaves; without this: all that was written so far. */
+        /** What the library waits for before it sends. Only with synchronous writes or own files may it be left out. */
         public Send after(After after) {
             action.put("after", word(after));
             return this;

@@ -25,6 +25,8 @@ public final class OwnFiles {
   /** Of the node that is asked; null outside Wavetank's calls, and in a run without folders. */
   static volatile OwnFiles current;
 
+  volatile boolean hasSynced;
+
   private final Path folder;
   private boolean hasStarted;
   /** The syncs of this call that have no place in its answer yet. */
@@ -60,7 +62,8 @@ public final class OwnFiles {
     if (files == null) {
       return;
     }
-    if (StorageErrors.writeFails("sync")) {
+    files.hasSynced = true;
+    if (StorageErrors.takeWriteError("sync")) {
       files.markFailedSync(file);
       throw new IOException("Input/output error");
     }

@@ -25,8 +25,8 @@ public interface Server {
     void answer(Answer answer);
 
     /**
-     * Takes the place of {@link #propose}. With "answers" in About.can(), it ends the proposal with
-     * {@link Answer#done} or {@link Answer#refuse}.
+     * Takes the place of {@link #propose}. It ends the proposal with {@link Answer#done} or
+     * {@link Answer#refuse}, and Wavetank judges that answer.
      */
     default void proposeWithTicket(long ticket, byte[] data) {
         propose(data);
@@ -38,7 +38,7 @@ public interface Server {
     /** The node crashed, or the run ended. Release what it holds, such as threads. */
     default void onStop() {}
 
-    // Write these as well if your library can do it, and name them in About.can().
+    // Write these as well if your library can do it. Wavetank uses each that you write.
 
     // generated:calls
 

@@ -20,6 +20,7 @@ public final class StorageErrors {
   private static long writes;
   private static long reads;
   private static String whyHalts;
+  private static boolean hasAsked;
 
   private StorageErrors() {}
 
@@ -30,6 +31,11 @@ public final class StorageErrors {
    * @param what names that method in reports
    */
   public static synchronized boolean writeFails(String what) {
+    hasAsked = true;
+    return takeWriteError(what);
+  }
+
+  static synchronized boolean takeWriteError(String what) {
     if (writes == 0) {
       return false;
     }
@@ -39,6 +45,7 @@ public final class StorageErrors {
 
   /** Like writeFails, for a method that reads entries or a snapshot. */
   public static synchronized boolean readFails(String what) {
+    hasAsked = true;
     if (reads == 0) {
       return false;
     }
@@ -67,6 +74,12 @@ public final class StorageErrors {
     ACTIONS.clear();
     FAILED_THREADS.clear();
     whyHalts = null;
+    hasAsked = false;
+  }
+
+  /** Whether the store has called writeFails or readFails in this call. */
+  static synchronized boolean hasAsked() {
+    return hasAsked;
   }
 
   /** The current thread sends or writes. */

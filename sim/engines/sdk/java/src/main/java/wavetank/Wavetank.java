@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.logging.Level;
@@ -119,14 +121,18 @@ public final class Wavetank {
      * @param args of main(); with `--calls FILE` those calls that --engine-log FILE has kept, for a
      *     debugger
      * @param start makes the server of a node that starts
+     * @param none leave this out; its type shows the server's class before there is a node
      */
-    public static void run(String[] args, About about, Function<Node, Server> start) {
+    @SafeVarargs
+    @SuppressWarnings("varargs")
+    public static <S extends Server> void run(String[] args, About about, Function<Node, S> start, S... none) {
+        about.can.addAll(Capabilities.of(none.getClass().getComponentType()));
         PrintStream answers = new PrintStream(System.out, false, StandardCharsets.UTF_8);
         System.setOut(System.err); // what the library prints is none of our answers
         Thread.setDefaultUncaughtExceptionHandler((thread, error) -> fail("a thread failed", error));
-        Wavetank engine = new Wavetank(about, start);
+        Wavetank engine = new Wavetank(about, start::apply);
         try (BufferedReader calls = calls(args)) {
-            if (about.can.contains("syncs")) {
+            if (about.can.contains("syncs") && !about.cannot.contains("syncs")) {
                 OwnFiles.announcer = file -> {
                     StringBuilder line = new StringBuilder();
                     Json.write(Map.of("sync", file), line);
@@ -239,7 +245,30 @@ public final class Wavetank {
         }
         OwnFiles.endCall(answer);
         StorageErrors.report(answer);
-        return answer.fields;
+        String mistake = undeclaredUse(call);
+        return mistake == null ? answer.fields : Map.of("failed", mistake, "mistake", true);
+    }
+
+    /** Null if the node has used only what the greeting has, or what is turned off. */
+    private String undeclaredUse(Call call) {
+        Server server = servers.get(call.text("node"));
+        if (server == null) {
+            return null;
+        }
+        Map<String, String> uses = new LinkedHashMap<>();
+        if (call.text("call").equals("start")) { // run() may have seen only the type Server
+            Capabilities.of(server.getClass()).forEach(word -> uses.put(word, "the server has a method for " + word));
+        }
+        if (StorageErrors.hasAsked()) {
+            uses.put("storage_errors", "the store calls writeFails() or readFails()");
+        }
+        OwnFiles own = files.get(call.text("node"));
+        if (own != null && own.hasSynced) {
+            uses.put("syncs", "the store calls OwnFiles.sync()");
+        }
+        return uses.entrySet().stream()
+                .map(use -> Capabilities.mistakeOfUsing(about, use.getKey(), use.getValue()))
+                .filter(Objects::nonNull).findFirst().orElse(null);
     }
 
     private void complete(Call call, Answer answer) {

@@ -24,7 +24,7 @@ import org.junit.Test;
 public class ProtocolTest {
   private static final String EMPTY = "'disk':{'term':0,'vote':'','entries':[]}";
 
-  private final About about = new About("test", "1");
+  private final About about = new About("test", "1").can("snapshot", "storage_errors");
   private final List<String> calls = new ArrayList<>();
   private final Wavetank engine = new Wavetank(about, Recorder::new);
   private Consumer<Answer> onAnswer = answer -> {};
@@ -90,8 +90,9 @@ public class ProtocolTest {
         .modes("ticks").sometimes("rare").can("applied");
     assertEquals("{'protocol':1,'processes':'one','debugger':'ide','name':'test','version':'1',"
         + "'independent_nodes':true,'leaders_ordered_by_node':true,'stores_leader_as_vote':true,"
-        + "'leader_resumes':true,'modes':['ticks'],'sometimes':['rare'],'can':['applied'],"
-        + "'messages':{}}", ask("hello", "'now':0"));
+        + "'leader_resumes':true,'modes':['ticks'],'sometimes':['rare'],"
+        + "'can':['snapshot','storage_errors','applied'],'cannot':[],'messages':{}}",
+        ask("hello", "'now':0"));
   }
 
   @Test
@@ -165,7 +166,7 @@ public class ProtocolTest {
       return new Snapshot(new EntryId(2, 1), members, new byte[0], new byte[] {1, 2});
     });
     String call = "'election':[1,2],'forced':{'voters':['n2']},";
-    assertTrue(ask("hello", "'now':0").contains("'can':['force_config']"));
+    assertTrue(ask("hello", "'now':0").contains("'force_config']"));
     assertEquals("{'do':[{'do':'forced','last':'2@1','members':{'voters':['n2'],'outgoing':[],"
         + "'learners':[],'manual_leave':false},'extra':'AQI='}]}",
         ask("force_config", call + EMPTY.replace("'term':0", "'term':1")));
