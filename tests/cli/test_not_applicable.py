@@ -12,7 +12,7 @@ NEEDS = {  # what is said of a scenario that has this line behind an election, o
     "transfer n1 -> n2": "cannot hand over leadership",
     "add n2 learner": "cannot have learners",
     "reconfigure n1 n2": "cannot change several members at once",
-    'read n1 "" lease': "cannot answer reads by a lease",
+    'read n1 "get" lease': "cannot answer reads by a lease",
     "snapshot n1": "cannot take snapshots",
     "campaign n2": "cannot campaign by hand",
     "step_down n1": "cannot step down by hand",

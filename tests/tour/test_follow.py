@@ -92,6 +92,7 @@ def follow(t, text):
         check=False,
     )
     output = PROGRESS_LINE.sub("", done.stdout)  # if it is slow
+    output = re.sub(r"wavetank: the output has the paths.*\n", "", output)  # not in a terminal
     results = re.findall(rf"(?s)(.*?)\n{END}(\d+)\n", output)
     assert len(results) == len(steps), done.stdout
     for step, (printed, code) in zip(steps, results):
