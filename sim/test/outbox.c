@@ -135,11 +135,18 @@ START_TEST(a_truncation_a_read_and_a_change_have_calls)
 }
 END_TEST
 
+static void take_errors(void *self, sim_storage_errors pending)
+{
+    ((world *)self)->out.errors = pending;
+}
+
 START_TEST(storage_errors_are_counted_down)
 {
+    static const sim_engine can_fail = {.storage_errors = take_errors};
     world w;
     begin(&w, &(sim_durable){0});
-    w.out.errors = (sim_storage_errors){.writes = 1, .reads = 1};
+    w.config.engine = &can_fail;
+    can_fail.storage_errors(&w, (sim_storage_errors){.writes = 1, .reads = 1});
     ck_assert(sim_outbox_write_fails(&w.out, "append"));
     ck_assert(!sim_outbox_write_fails(&w.out, "append"));
     ck_assert(sim_outbox_read_fails(&w.out, NULL));
