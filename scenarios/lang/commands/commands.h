@@ -39,6 +39,9 @@ void lang_warn_of_idle_options(const scenario *s, const sim_options *o,
 
 /* clients.c: reports what the application does not understand, unless that is expected. */
 void lang_check_commands(lang_parser *p);
+/* For each name of a request, from 1: whether a line expects an error as its answer.  The caller
+ * frees the result. */
+bool *lang_find_expected_errors(const scenario *s);
 /* The text of a load's request, and the kind of a read. */
 bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out);
 
