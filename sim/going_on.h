@@ -26,6 +26,11 @@ uint32_t sim_violation_passed_line(const sim *t);
 
 /* Of the option `waive`, the rules that were broken (checker/waivers.h). */
 uint64_t sim_broken_waivers(const sim *t);
+/* Adds the waivers of steps that only the trace shows (checker/step_rules.h). */
+void sim_add_broken_waivers(sim *t, uint64_t waivers);
+/* Makes such a step the violation of a cluster that has none.  `deed` is a sentence. */
+void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,
+                              const char *deed);
 /* Whether its sim_failure() is a failed assertion after such a breach. */
 bool sim_fails_after_waiver(const sim *t);
 #define SIM_CANNOT_GO_ON_AFTER_WAIVER "cannot go on after a waived rule"

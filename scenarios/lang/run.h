@@ -47,6 +47,8 @@ struct lang_run {
     uint32_t heartbeats;           /* that `converge` has fired */
     sim_set heartbeat_senders;
     bool is_head; /* see scenario_overrides */
+    scenario_last_check last_check; /* the same */
+    uint32_t accused_line;          /* its result */
     bool goes_on; /* steps follow `expect violation`, so that violation does not end the run */
     bool fails_after_end; /* all steps were done when a deferred violation was raised */
 
@@ -99,6 +101,8 @@ typedef struct lang_parts {
 /* The trace says what was expected, and what was found. */
 void lang_tell_expectation(lang_run *r, const char *condition, const char *actual, bool passed,
                            const lang_parts *parts);
+/* Returns whether the last check of scenario_overrides has stopped the run with a violation. */
+bool lang_fails_last_check(lang_run *r);
 
 /* ---- interpreter.c: the parts of scenario_run(), as stepper.h describes them ---------- */
 

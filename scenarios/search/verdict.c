@@ -5,6 +5,7 @@
  * (grade.h). */
 #include "scenarios/search/verdict.h"
 #include "scenarios/lang/stepper.h"
+#include "scenarios/run/step_watch.h"
 #include "scenarios/search/circling.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/grade.h"
@@ -146,14 +147,13 @@ static bool wants_grade(const search_watch *watch)
 /* ---- running ----------------------------------------------------------------------------- */
 
 static sim *new_cluster(const scenario *s, const search_trial *trial,
-                        scenario_diagnostics *mistakes)
+                        scenario_overrides overrides, scenario_diagnostics *mistakes)
 {
     if (trial->without_bugs) {
         sim_config config = *scenario_config(s);
         config.bugs = NULL;
         return sim_new(&config, NULL);
     }
-    scenario_overrides overrides = search_planting(trial->bugs);
     char limit[sizeof "settle_limit=4294967295"];
     const char *const options[] = {limit};
     if (trial->settle_limit) {
@@ -165,7 +165,7 @@ static sim *new_cluster(const scenario *s, const search_trial *trial,
 }
 
 static void run_and_judge(const search_trial *trial, const scenario *s, sim *cluster,
-                          search_verdict *out)
+                          const scenario_overrides *over, search_verdict *out)
 {
     search_watch watch = {.trial = trial, .verdict = out, .cluster = cluster};
     watch.activity = search_activity_begin(cluster);
@@ -176,8 +176,7 @@ static void run_and_judge(const search_trial *trial, const scenario *s, sim *clu
         search_outline_begin(&outliner, cluster, trial->outline);
 
     scenario_outcome outcome;
-    scenario_run_with(s, cluster, &(scenario_overrides){.keep_going = trial->keep_going},
-                      &watch.stop, &outcome);
+    scenario_run_with(s, cluster, over, &watch.stop, &outcome);
     ended_run run = {&watch, &outcome};
     attempt_step(describe_ended, &run);
     if (trial->outline) {
@@ -197,11 +196,16 @@ static void judge_once(const search_trial *trial, search_verdict *out)
     memset(out, 0, sizeof *out);
     scenario_diagnostics mistakes = {.is_lenient = true};
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
-    sim *cluster = mistakes.errors ? NULL : new_cluster(s, trial, &mistakes);
+    scenario_overrides over = search_planting(trial->bugs);
+    over.keep_going = trial->keep_going;
+    const bool judges_steps = !mistakes.errors && !trial->ignores_steps && !trial->without_bugs;
+    step_watch *steps = judges_steps ? step_watch_begin(s, &over) : NULL;
+    sim *cluster = mistakes.errors ? NULL : new_cluster(s, trial, over, &mistakes);
     if (cluster)
-        run_and_judge(trial, s, cluster, out);
+        run_and_judge(trial, s, cluster, &over, out);
     else if (mistakes.n)
         search_append_line(out->message, mistakes.at[0].text);
+    step_watch_free(steps);
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
 }

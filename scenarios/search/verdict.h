@@ -25,6 +25,7 @@ typedef struct search_trial {
     /* The verdict only predicts that of a longer run (shrink_haste.c).  A probe counts as
      * overdue however briefly it has waited, and circling messages get only a glance. */
     bool is_hasty;
+    bool ignores_steps;    /* a run that passes is not judged by step_watch.h, which is slow */
     uint32_t settle_limit; /* overrides that option; 0: it does not */
     /* With one of these, the trial is only about the reason of a failed line (reason.h). */
     struct search_reason *finds_reason;
@@ -144,6 +145,7 @@ typedef struct search_verdict {
     bool misses_no_write; /* a stale read lacks no write that a client saw succeed before it */
     bool had_storage_error;      /* some node's library has got one */
     bool may_have_recovered;     /* its process is lost, and its script has a recovery */
+    bool is_unsafe_step;         /* VERDICT_VIOLATION: of sim/checker/step_rules.h */
     bool has_expected_violation; /* an `expect violation` has held */
     /* Of a mixed cluster: */
     char builds[SEARCH_BUILDS_BYTES]; /* at its failure: "old 1.6.0: n1 n3; new 1.7.3: n2" */

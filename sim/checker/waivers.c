@@ -6,23 +6,32 @@
 
 /* NOLINTNEXTLINE(bugprone-macro-parentheses): the rows form one sum */
 #define SIM_NAME(id, promise, class, cause, title, harm) +(CHECK_##class == CHECK_WAIVABLE)
-static_assert(0 RULES(SIM_NAME) <= CHECK_WAIVERS_MAX, "each needs a bit and a count");
+/* NOLINTNEXTLINE(bugprone-macro-parentheses) */
+#define SIM_STEP(id, waiver, invariant, promise, deed, risk) +(RULE_##id == RULE_##waiver)
+static_assert(0 RULES(SIM_NAME) STEP_RULES(SIM_STEP) <= CHECK_WAIVERS_MAX,
+              "each needs a bit and a count");
+#undef SIM_STEP
 #undef SIM_NAME
+
+static bool has_own_waiver(check_rule rule)
+{
+    return check_rules[rule].class_id == CHECK_WAIVABLE && check_rules[rule].waiver == rule;
+}
 
 check_waivers check_waiver_of(check_rule rule)
 {
     if (rule == RULE_COUNT || check_rules[rule].class_id != CHECK_WAIVABLE)
         return 0;
     check_waivers bit = 1;
-    for (check_rule earlier = 0; earlier < rule; earlier++)
-        bit <<= check_rules[earlier].class_id == CHECK_WAIVABLE;
+    for (check_rule earlier = 0; earlier < check_rules[rule].waiver; earlier++)
+        bit <<= has_own_waiver(earlier);
     return bit;
 }
 
 check_rule check_waived_rule(uint32_t bit)
 {
     check_rule rule = 0;
-    while (rule < RULE_COUNT && (check_rules[rule].class_id != CHECK_WAIVABLE || bit--))
+    while (rule < RULE_COUNT && (!has_own_waiver(rule) || bit--))
         rule++;
     return rule;
 }
@@ -31,7 +40,7 @@ static void put_unknown(const char *id, sim_text *why)
 {
     const char *ids[RULE_COUNT];
     for (check_rule rule = 0; rule < RULE_COUNT; rule++)
-        ids[rule] = check_rules[rule].id;
+        ids[rule] = check_rules[check_rules[rule].waiver].id;
     const char *near = sim_text_nearest(id, ids, RULE_COUNT);
     sim_text_format(why, "unknown rule '%.*s'", SIM_SHORTENED(id, 60));
     if (check_waiver_of(check_rule_named(near)))
@@ -48,6 +57,9 @@ static void put_refusal(const char *id, sim_text *why)
     const check_rule rule = check_rule_named(id);
     if (rule == RULE_COUNT)
         put_unknown(id, why);
+    else if (check_rules[rule].waiver != rule)
+        sim_text_format(why, "the ID that waives '%s' is '%s'", id,
+                        check_rules[check_rules[rule].waiver].id);
     else
         sim_text_format(why, "'%s' cannot be waived: %s", id,
                         reasons[check_rules[rule].class_id]);
@@ -59,10 +71,11 @@ bool check_waivers_add(const char *ids, check_waivers *set, sim_text *why)
     for (size_t len; is_valid && *(ids += strspn(ids, " ")); ids += len) {
         len = strcspn(ids, " ");
         sim_text id = sim_text_formatted("%.*s", (int)len, ids);
-        const check_waivers bit = check_waiver_of(check_rule_named(id.at));
-        *set |= bit;
-        is_valid = bit != 0;
-        if (!is_valid && why)
+        const check_rule rule = check_rule_named(id.at);
+        is_valid = rule < RULE_COUNT && has_own_waiver(rule);
+        if (is_valid)
+            *set |= check_waiver_of(rule);
+        else if (why)
             put_refusal(id.at, why);
         sim_text_free(&id);
     }

@@ -4,8 +4,8 @@
  *     if (!check_waivers_add("change_before_commit", &set, &why))
  *         puts(why.at);
  *
- * A set has a bit for each rule of the class CHECK_WAIVABLE.  Files store the IDs, and never
- * the bits. */
+ * A set has a bit for each rule of the class CHECK_WAIVABLE, unless another rule is its waiver.
+ * Files store the IDs, and never the bits. */
 #ifndef SIM_CHECKER_WAIVERS_H
 #define SIM_CHECKER_WAIVERS_H
 #include "sim/checker/rules.h"
@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 typedef uint64_t check_waivers;
-enum { CHECK_WAIVERS_MAX = 32 };
+enum { CHECK_WAIVERS_MAX = 48 };
 
 /* 0 if the rule cannot be waived, or is RULE_COUNT. */
 check_waivers check_waiver_of(check_rule rule);

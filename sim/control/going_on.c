@@ -27,6 +27,19 @@ uint64_t sim_broken_waivers(const sim *t)
     return t->going_on.broken_waivers;
 }
 
+void sim_add_broken_waivers(sim *t, uint64_t waivers)
+{
+    t->going_on.broken_waivers |= waivers;
+}
+
+void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,
+                              const char *deed)
+{
+    sim_check_accuse_step(t->check, check_rule_named(rule), node, seq, deed);
+    sim_violated(t, node, seq);
+    t->was_deferred = true;
+}
+
 /* ---- a run that cannot go on ------------------------------------------------------------- */
 
 static sim_assertion_catcher *catch_assertion;

@@ -61,12 +61,26 @@ static void list_bystanders(const trace *t, trace_dependencies *d, const trace_b
     }
 }
 
+/* The step that such a violation names.  NULL if this release does not see it. */
+static const trace_breach *find_unsafe_step(const trace_event *violation,
+                                            const trace_breaches *all)
+{
+    const trace_rule *rule = trace_rule_named(violation->as->violation.rule);
+    for (const trace_breach *b = all->at; b < all->at + all->n; b++)
+        if (b->rule == rule && b->seq == violation->as->violation.one_seq)
+            return b;
+    return NULL;
+}
+
 void marks_add_breaches(const trace *t, trace_dependencies *d)
 {
     trace_breaches all;
     trace_breaches_find(t, d->failure, &all);
     if (all.n) {
-        const trace_breach *guilty = relevance_find_guilty(t, d, &all);
+        const trace_event *failure = &t->events[d->failure - 1];
+        const trace_breach *guilty = trace_is_unsafe_step(failure)
+                                         ? find_unsafe_step(failure, &all)
+                                         : relevance_find_guilty(t, d, &all);
         if (guilty)
             mark_guilty(d, &all, guilty);
         list_bystanders(t, d, &all, guilty);

@@ -169,6 +169,15 @@ static bool may_delete_from(const reaction *re, const trace_fields *f, uint64_t 
     return difference && index >= difference;
 }
 
+/* Whether the entries from this index on are of earlier terms, and the server has neither
+ * committed them nor acknowledged them to this leader.  No leader counts on those. */
+static bool is_stale_tail(const server *s, uint64_t index)
+{
+    const reaction *re = &s->reaction;
+    return re->before.last.term < re->message->head.term && index > re->before.commit &&
+           index > s->acknowledged;
+}
+
 /* Only the end of the log counts, because a library may write equal entries again (REWRITES).
  */
 static void judge_deletion(review *r, server *s, const trace_fields *f, const trace_node *after)
@@ -187,6 +196,7 @@ static void judge_deletion(review *r, server *s, const trace_fields *f, const tr
                       "deletes entry %" PRIu64 ", which conflicts with nothing in the request",
                       first_deleted);
     breach_set_entries(b, s->id, first_deleted, last_to_keep);
+    b->is_unsafe &= !is_stale_tail(s, first_deleted);
 }
 
 /* The trace does not show the entries that a node loads again after a crash has undone the
@@ -230,6 +240,9 @@ static void judge_log_end(review *r, server *s, const trace_fields *f, const tra
 {
     const reaction *re = &s->reaction;
     if (after->last.index <= f->end || !changes_log(re))
+        return;
+    /* A server may win a later term in the same step, and append its own entries. */
+    if (after->last.term > re->message->head.term && after->last.term == after->term)
         return;
     if (re->conflict.index) {
         trace_breach *b = review_accuse(
@@ -295,6 +308,7 @@ static void judge_match(review *r, server *s, const trace_fields *f, uint64_t ma
     trace_breach *b = review_accuse(
         r, s, FIGURE_2_reply_names_the_match, re->input,
         "acknowledges index %" PRIu64 ", but the request ends at %" PRIu64, match, f->end);
+    b->is_unsafe &= is_high;
     b->topic = is_low ? TRACE_TOPIC_NO_COPY : TRACE_TOPIC_ENTRY;
     breach_set_entries(b, s->id, sim_min(match, f->end) + 1, sim_max(match, f->end));
 }

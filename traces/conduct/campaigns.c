@@ -168,14 +168,17 @@ static void judge_requests(review *r, server *s, const trace_node *after,
     if (f.has_last && (f.last.index != after->last.index || f.last.term != after->last.term))
         review_accuse(r, s, FIGURE_2_candidate_names_its_log, re->input,
                       "names %s, but its log ends at %s", trace_entry(f.last).text,
-                      trace_entry(after->last).text);
+                      trace_entry(after->last).text)
+            ->is_unsafe &= is_behind(after->last, f.last) && is_behind(re->before.last, f.last);
     if (!re->is_complete || !sim_has(trace_voters(after->members), s->id) ||
         after->term == re->before.term)
         return;
+    /* After a failed write, it may give the campaign up without showing that. */
     if (trace_node_of(r->t, after->vote) + 1 != s->id)
         review_accuse(r, s, FIGURE_2_candidate_votes_for_itself, re->input,
                       "campaigns in term %" PRIu64 " without saving a vote for itself",
-                      after->term);
+                      after->term)
+            ->is_unsafe &= !has_had_storage_error(s);
     sim_set left_out = trace_voters(after->members) & ~sim_one(s->id);
     for (size_t i = 0; i < re->effects.n; i++)
         if (re->effects.at[i]->kind == SIM_EVENT_SEND)

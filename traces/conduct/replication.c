@@ -356,6 +356,7 @@ static void judge_commit_field(review *r, server *s, const trace_envelope *m,
     trace_breach *b = review_accuse(r, s, FIGURE_2_request_shows_the_commit, re->input,
                                     "has committed up to %" PRIu64 ", and tells %s %" PRIu64,
                                     after->commit, r->t->names[m->head.to], f->commit);
+    b->is_unsafe &= is_high;
     if (is_low) {
         b->topic = TRACE_TOPIC_NO_COMMIT;
         breach_set_entries(b, m->head.to, f->commit + 1, after->commit);

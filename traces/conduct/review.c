@@ -55,7 +55,7 @@ static bool is_excused_by_error(const server *s, conduct_rule rule, const trace_
     if (!error)
         return false;
     if (rule == FIGURE_2_role_is_kept) /* it may resign in any later call, until it restarts */
-        return !s->boot || s->boot < error;
+        return has_had_storage_error(s);
     const bool is_omission = trace_topic_is_omission(trace_rules[rule].topic) ||
                              trace_rules[rule].topic == TRACE_TOPIC_DISRUPTION ||
                              rule == FIGURE_2_higher_term_is_adopted ||
@@ -97,6 +97,8 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                         .topic = trace_rules[rule].topic,
                         .whose = s->id,
                         .index_max = UINT64_MAX};
+    b->is_unsafe = r->has_passed && !r->has_left_model &&
+                   check_rule_is_about_a_step(check_rule_named(b->rule->name));
     b->row = row_of(r, b->deed);
     find_terms(r, s, step, b);
     return b;

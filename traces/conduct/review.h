@@ -209,6 +209,7 @@ typedef struct review {
     bool changes_members;                         /* some server has had a membership entry */
     bool is_hosted;                               /* an adapter makes its reports */
     bool has_passed;                              /* see trace_breaches_find_in_passed() */
+    bool has_left_model; /* by a fault that Raft need not survive */
     const char *members_in_deed, *members_in_row; /* of the latest review_members(), or NULL */
 
     /* If the last event is a violation.  Otherwise these are NULL and RULE_COUNT. */
@@ -263,6 +264,10 @@ const trace_event *reaction_reply(const reaction *re);
 static inline bool reaction_takes(const reaction *re, trace_rpc rpc, bool reply)
 {
     return re->message && re->message->rpc == rpc && re->message->reply == reply;
+}
+static inline bool has_had_storage_error(const server *s) /* since its boot */
+{
+    return s->storage_error && (!s->boot || s->boot < s->storage_error);
 }
 /* Whether the server is restarting, and its writes have only shown its memory. */
 static inline bool review_shows_what_was_saved(const review *r, const server *s)

@@ -174,6 +174,13 @@ static bool may_precede_campaign(const server *s, const trace_envelope *m)
     return m->head.term >= re->before.term && m->head.term >= re->message->head.term;
 }
 
+/* A refusal promises nothing.  A request may leave while its term is written, and the server may
+ * then stop because that write has failed. */
+static bool needs_saved_term(const server *s, const trace_event *send)
+{
+    return trace_envelope_of(send)->reply ? is_yes(send) : !has_had_storage_error(s);
+}
+
 /* The term of a message must be saved, and must not be lower than the server's. */
 static void judge_sent_term(review *r, server *s, const trace_node *after,
                             const trace_event *send)
@@ -186,7 +193,8 @@ static void judge_sent_term(review *r, server *s, const trace_node *after,
     if (m->head.term > s->saved_term && (re->is_complete || is_unsaved_by_verdict(r, send)))
         review_accuse(r, s, FIGURE_2_term_is_saved, re->input,
                       "sends %s in term %" PRIu64 ", but has saved only term %" PRIu64, m->type,
-                      m->head.term, s->saved_term);
+                      m->head.term, s->saved_term)
+            ->is_unsafe &= needs_saved_term(s, send);
     else if (m->head.term < after->term && is_current && !is_of_earlier_office(s, m) &&
              !may_precede_campaign(s, m))
         review_accuse(r, s, FIGURE_2_message_has_current_term, re->input,

@@ -5,7 +5,7 @@
  * Real libraries break several of these rules in runs that pass.  For example, a lease that
  * lasts too long does no harm until another leader commits.  So a rule with the topic VIOLATION
  * is judged only in the steps that explain the run's violation.  Five of them are also judged
- * by trace_breaches_find_in_passed(); docs/reference/rules.md names them. */
+ * by trace_breaches_find_in_passed(); sim/checker/step_rules.h has those. */
 #ifndef TRACES_CONDUCT_THESIS_RULES_H
 #define TRACES_CONDUCT_THESIS_RULES_H
 

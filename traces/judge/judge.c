@@ -126,13 +126,14 @@ static bool promises_nothing(const trace *t, const sim_event *e)
                                         : claim.kind != SIM_CLAIM_HOLDS || !claim.last;
 }
 
-/* A trace has no events for a library's reports, nor for what the disks hold at the end.  So
- * the run's own finding stands. */
+/* A trace has no events for a library's reports, nor for what the disks hold at the end, and
+ * the checker does not judge single steps.  So the run's own finding stands. */
 static bool is_found_without_events(const trace_judging *j, const sim_event *e)
 {
     const check_rule rule =
         e->kind == SIM_EVENT_VIOLATION ? check_rule_named(e->as.violation.rule) : RULE_COUNT;
-    if (!check_rule_is_about_reports(rule) && !check_rule_is_about_the_end(rule))
+    if (!check_rule_is_about_reports(rule) && !check_rule_is_about_the_end(rule) &&
+        !check_rule_is_about_a_step(rule))
         return false;
     sim_check_finding *found = &j->out->found;
     *found = (sim_check_finding){.one_seq = e->as.violation.one_seq,

@@ -22,4 +22,11 @@ static inline bool trace_is_waived_breach(const trace_event *e)
     return e->kind == SIM_EVENT_NOTE && e->as->text.waived;
 }
 
+/* Whether it is the violation of a rule of sim/checker/step_rules.h. */
+static inline bool trace_is_unsafe_step(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_VIOLATION &&
+           check_rule_is_about_a_step(check_rule_named(e->as->violation.rule));
+}
+
 #endif

@@ -82,7 +82,10 @@ bool shrink_has_budget(const shrinker *s)
 
 void shrink_run_trial(shrinker *s, const search_trial *trial, search_verdict *out)
 {
-    s->job->judge(trial, out);
+    search_trial own = *trial;
+    /* Any other cause is refused, so it need not be found. */
+    own.ignores_steps = has_best(s) && !s->verdict.is_unsafe_step;
+    s->job->judge(&own, out);
     if (out->hung)
         s->spent += s->job->effort / HANGS_MAX;
     else if (out->endless)

@@ -11,6 +11,7 @@
  * TASK_REPLAY runs it in the worker itself. */
 #include "scenarios/search/activity.h"
 #include "scenarios/search/flat_text.h"
+#include "scenarios/search/sampled_seed.h"
 #include "scenarios/search/shrink/shrinker.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/conformance/conformance.h"
@@ -153,7 +154,7 @@ static bool play_again(void *self, uint64_t *digest)
     if (r->trial)
         search_judge(r->trial, &verdict);
     else
-        search_run_seed(&r->state->space, r->seed, NULL, r->state->played);
+        search_run_sampled_seed(&r->state->space, r->seed, NULL, r->state->played, NULL);
     *digest = r->trial ? verdict.digest : r->state->played->digest;
     return true;
 }
@@ -326,8 +327,8 @@ static void call_seed(void *data)
     seed_call *call = data;
     const sim_observer observer = {search_activity_observe, &call->state->result.activity};
     const bool is_lab = lab_started_parts(sim_engine_used()->version) != 0;
-    call->result = search_run_seed(&call->state->space, call->seed, is_lab ? &observer : NULL,
-                                   call->state->played);
+    call->result = search_run_sampled_seed(&call->state->space, call->seed,
+                                           is_lab ? &observer : NULL, call->state->played, NULL);
 }
 
 static search_result play_seed(task_state *state, uint64_t seed)

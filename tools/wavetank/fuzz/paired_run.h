@@ -12,6 +12,7 @@ typedef struct judged_run { /* on one build; zero if there was no need to judge 
     bool grades;            /* is set by the caller, as in search_trial */
     search_verdict verdict;
     sim_text text;
+    bool ignores_steps; /* as in search_trial */
 } judged_run;
 
 /* Zero but for its first two members at first.  It owns its texts until paired_run_free(). */

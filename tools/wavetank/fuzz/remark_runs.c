@@ -6,7 +6,6 @@
 #include "scenarios/run/run.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/shrink/shrinker.h"
-#include "sim/base/hash.h"
 #include "tools/wavetank/fuzz/remarks.h"
 #include "traces/conduct/breaches.h"
 #include "traces/conduct/figure_2.h"
@@ -14,35 +13,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-/* Judging a run of the core costs as much as eight more runs, so a long search judges fewer. */
-enum {
-    SAMPLED_FIRST = 100,
-    SAMPLED_ONE_IN = 100,
-    LONG_SEARCH = 5000, /* seeds */
-    LONG_SEARCH_ONE_IN = 1000,
-    LONG_SEARCH_EVENTS_MAX = 2000, /* or its memory would grow with its longest trace */
-    SAMPLE_SALT = 0x72756c65,
-};
-
-uint64_t remarks_events_max(uint64_t seed, uint64_t position)
-{
-    const uint64_t one_in = position < LONG_SEARCH ? SAMPLED_ONE_IN : LONG_SEARCH_ONE_IN;
-    const bool is_sampled =
-        position < SAMPLED_FIRST || sim_hash_final(seed ^ SAMPLE_SALT) % one_in == 0;
-    if (!is_sampled)
-        return 0;
-    return position < LONG_SEARCH ? RUN_RECORDED_EVENTS_MAX : LONG_SEARCH_EVENTS_MAX;
-}
-
-bool remarks_suspect(const trace *passed)
-{
-    trace_breaches found;
-    trace_breaches_find_in_passed(passed, &found);
-    const bool has_breach = found.n > 0;
-    trace_breaches_free(&found);
-    return has_breach;
-}
 
 /* The first breach of each rule, by its index in trace_rules.  Its seq is 0 if there is none.
  */

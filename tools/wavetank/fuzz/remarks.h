@@ -1,11 +1,9 @@
 /* remarks.h - the rules of Raft that an engine breaks in runs that pass.
  *
- * A leader that changes its members before it has committed in its term does so in one run of
- * twenty, but harms only one in thousands.  So a sample of the runs that pass is recorded and
- * judged by traces/conduct.  Only one that breaks a rule is played again, as a scenario.  A
- * broken rule is a remark, and no finding: it changes no exit code.  The sample depends on the
- * seed alone, and each rule keeps the example of its lowest seed, so jobs and shards do not
- * affect the result.
+ * A refusal of a vote that was due costs an election, but no data.  Such a breach is a remark, and
+ * no finding: it changes no exit code.  A run of the sample (scenarios/search/sampled_seed.h) that
+ * has one is played again, as a scenario.  Each rule keeps the example of its lowest seed, so jobs
+ * and shards do not affect the result.
  *
  * The list owns its texts until remarks_free(). */
 #ifndef TOOLS_FUZZ_REMARKS_H
@@ -34,13 +32,6 @@ typedef struct remark_list { /* zero-initialised: none */
 } remark_list;
 
 /* ---- remark_runs.c: in a worker ---- */
-
-/* The length up to which the run of a seed is judged; 0 if it is not in the sample.  `position`
- * is that of the seed in the whole range. */
-uint64_t remarks_events_max(uint64_t seed, uint64_t position);
-/* Whether a run breaks a rule in the trace of recording.h.  remarks_review() has the last word.
- */
-bool remarks_suspect(const trace *passed);
 
 typedef struct remark_job {
     uint64_t seed;

@@ -2,9 +2,8 @@
  *
  * run_seed() generates and plays the random run of a seed, and conclude_run() passes it on.  A
  * failed run goes to worker_failures.c, and a run of a comparison to worker_pairs.c.  Of the
- * runs that pass, a sample is played again, to see that it repeats, and a sample is reviewed
- * for broken rules (remarks.h).  The tasks for an example are in worker_examples.c. */
-#include "scenarios/search/recording.h"
+ * runs that pass, a sample is played again, to see that it repeats, and those with a harmless
+ * breach give remarks (remarks.h).  The tasks for an example are in worker_examples.c. */
 #include "scenarios/search/situations.h"
 #include "sim/engines/outside/child.h"
 #include "sim/engines/outside/outside.h"
@@ -34,21 +33,13 @@ static search_result drop_run(worker_board *board, worker_slot *slot)
     return VERDICT_INVALID;
 }
 
-/* Plays the slot's seed, and judges it by the rules if it is in the sample for remarks. */
 static search_result play_seed(const campaign *c, worker_slot *slot,
                                const sim_observer *observer, search_witness *witness)
 {
-    search_recording recording = {0};
-    if (!builds_are_compared())
-        recording.events_max = remarks_events_max(slot->seed, slot->seed - c->first_seed);
     search_space space = c->space;
     space.witness = witness;
-    space.recording = recording.events_max ? &recording : NULL;
     slot->seen = VERDICT_CRASH; /* the next worker reads this if the run kills this one */
-    slot->seen = search_run_seed(&space, slot->seed, observer, &slot->run);
-    slot->is_reviewed = recording.passed != NULL;
-    slot->is_suspect = recording.passed && remarks_suspect(recording.passed);
-    trace_free(recording.passed);
+    slot->seen = search_run_sampled_seed(&space, slot->seed, observer, &slot->run, &slot->steps);
     return slot->seen;
 }
 
@@ -79,8 +70,10 @@ static void report_remark(const remark_example *example, const char *text)
 /* Returns false if the engine has failed in this second play of a run that it had passed. */
 static bool review_passed_run(const campaign *c, worker_slot *slot)
 {
-    if (!slot->is_suspect) {
-        slot->totals.reviewed += slot->is_reviewed;
+    if (builds_are_compared())
+        return true;
+    if (slot->steps != STEPS_BREAK_RULES) {
+        slot->totals.reviewed += slot->steps == STEPS_KEEP_RULES;
         return true;
     }
     sim_text text = {0};

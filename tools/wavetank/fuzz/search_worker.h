@@ -4,6 +4,7 @@
  * one task at a time, and the worker answers with any number of results and then DONE. */
 #ifndef TOOLS_FUZZ_SEARCH_WORKER_H
 #define TOOLS_FUZZ_SEARCH_WORKER_H
+#include "scenarios/search/sampled_seed.h"
 #include "tools/wavetank/fuzz/campaign.h"
 #include "tools/wavetank/fuzz/failed_seed.h"
 #include "tools/wavetank/fuzz/process_judges.h"
@@ -82,8 +83,7 @@ typedef struct worker_slot {
     campaign_totals before; /* the totals without it */
     bool has_differed;      /* the current run */
     search_result seen;     /* its result; VERDICT_CRASH while it is generated */
-    bool is_reviewed;       /* it has passed, and was judged by the rules as it was played */
-    bool is_suspect;        /* it has broken one */
+    search_steps steps;     /* of that run */
     bool is_reported;       /* a loss belongs to a further play, so no seed is repeated */
     second_look look;
     volatile uint64_t proving; /* see service_client */

@@ -7,10 +7,11 @@
 
 static void add_given(const char *ids, check_waivers *set, sim_text *why)
 {
-    const check_waivers of_remark = trace_rule_waivers(trace_rule_named(ids));
-    if (of_remark) {
-        sim_text_format(why, "'%s' names a remark; its waiver is", ids);
-        waivers_put_flags(of_remark, why);
+    const trace_rule *guilty = trace_rule_named(ids);
+    const check_waivers others = check_rule_named(ids) == RULE_COUNT ? trace_rule_waivers(guilty) : 0;
+    if (others) {
+        sim_text_format(why, "'%s' only explains a failure; its waiver is", ids);
+        waivers_put_flags(others, why);
     } else if (check_waivers_add(ids, set, why) && !ids[strspn(ids, " ")]) {
         sim_text_put(why, "the ID of a rule is missing");
     }

@@ -4,6 +4,7 @@
  * "tally". With an engine that must prove that it is deterministic, some seeds are "repeated":
  * they run twice, and the digests must agree.  A run's "course" is the result of that test. */
 #include "tools/wavetank/run/each_seed.h"
+#include "scenarios/run/step_watch.h"
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 
@@ -76,11 +77,15 @@ static bool play(void *self, uint64_t *digest)
 {
     player *p = self;
     p->judgment.ending = RUN_END_NONE;
-    sim *cluster = scenario_cluster(p->file.scenario, &p->over, &p->file.diags);
-    if (!cluster)
+    scenario_overrides over = p->over;
+    step_watch *steps = step_watch_begin(p->file.scenario, &over);
+    sim *cluster = scenario_cluster(p->file.scenario, &over, &p->file.diags);
+    if (!cluster) {
+        step_watch_free(steps);
         return false;
+    }
     scenario_outcome outcome;
-    scenario_run_with(p->file.scenario, cluster, &p->over, &cmd_interrupted, &outcome);
+    scenario_run_with(p->file.scenario, cluster, &over, &cmd_interrupted, &outcome);
     p->judgment = run_judgment_of(p->file.scenario, cluster, &outcome);
     *digest = p->judgment.digest;
     p->has_broken |= run_has_broken(&outcome);
@@ -90,6 +95,7 @@ static bool play(void *self, uint64_t *digest)
     run_put_measures(&outcome, &p->measures);
     scenario_outcome_free(&outcome);
     sim_free(cluster);
+    step_watch_free(steps);
     return !cmd_interrupted;
 }
 
