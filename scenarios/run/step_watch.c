@@ -66,7 +66,7 @@ static uint32_t judge_steps(void *self, sim *cluster)
     trace_breaches_find_in_passed(passed, &found);
     sim_add_broken_waivers(cluster, found.broken_waivers);
     const trace_breach *first = trace_breaches_first_unsafe(&found);
-    const uint32_t line = first ? trace_event_numbered(passed, first->seq)->line : 0;
+    const uint32_t line = first ? passed->events[first->seq - 1].line : 0;
     if (first)
         sim_violation_raise_step(cluster, first->rule->name, first->node, first->seq,
                                  first->deed);

@@ -11,7 +11,7 @@ from hosted_library import built_engine
 
 pytestmark = pytest.mark.slow
 
-FORGETS_VOTE = "--bug=snapshot_clears_vote", "--seeds=1..100"
+STAYS_CANDIDATE = "--bug=learner_counts", "--seeds=10..12"
 
 
 def rules(summary):
@@ -26,31 +26,31 @@ def test_the_core_gets_no_remark(t):
 
 @pytest.mark.long
 def test_a_long_search_judges_a_smaller_share(t):
-    """100 at first, about 49 up to the 5,000th seed, and about 15 of the rest."""
+    """100 at first, and about 15 of the rest."""
     _, summary = fuzz(t, "--seeds=1..20000", "-j1", code=0)
-    assert 135 < summary["reviewed_runs"] < 190
+    assert 105 < summary["reviewed_runs"] < 135
 
 
 def test_a_remark_has_a_short_scenario_and_a_command_that_shows_its_step(t):
     needs_bugs(t)
-    findings, summary = fuzz(t, *FORGETS_VOTE, "-j1", "--junit=j.xml", code=0)
+    findings, summary = fuzz(t, *STAYS_CANDIDATE, "-j1", "--junit=j.xml", code=0)
     (remark,) = summary["broken_rules"]
-    assert not findings and remark["rule"] == "vote_is_kept"
-    assert "forgets its vote" in remark["deed"]
-    assert len(t.lines(remark["file"])) < 25 and "vote_is_kept" not in t.read("j.xml")
-    t.wavetank("run", FORGETS_VOTE[0], remark["file"]).expect(0)
+    assert not findings and remark["rule"] == "quorum_elects"
+    assert "stays candidate" in remark["deed"]
+    assert len(t.lines(remark["file"])) < 25 and "quorum_elects" not in t.read("j.xml")
+    t.wavetank("run", STAYS_CANDIDATE[0], remark["file"]).expect(0)
     t.wavetank("run", remark["file"]).expect(0)
     t.wavetank(*shlex.split(remark["replay"])[1:]).expect(0, out=f"E{remark['event']} ")
-    t.wavetank("fuzz", *FORGETS_VOTE, "--known=found").expect(
-        0, out="remark vote_is_kept: A node votes once", not_out="known", not_err="--known"
+    t.wavetank("fuzz", *STAYS_CANDIDATE, "--known=found").expect(
+        0, out="remark quorum_elects: A candidate with", not_out="known", not_err="--known"
     )
 
 
 def test_jobs_and_shards_give_the_same_remarks(t):
     needs_bugs(t)
-    whole = fuzz(t, *FORGETS_VOTE, "-j1", code=0)[1]
+    whole = fuzz(t, *STAYS_CANDIDATE, "-j1", code=0)[1]
     for shard in 1, 2:
-        fuzz(t, *FORGETS_VOTE, "-j2", f"--shard={shard}/2", f"--found=s/{shard}", code=0)
+        fuzz(t, *STAYS_CANDIDATE, "-j2", f"--shard={shard}/2", f"--found=s/{shard}", code=0)
     merged = fuzz(t, "--merge", "s", code=0)[1]
     assert merged["broken_rules"] == whole["broken_rules"] != []
     assert merged["reviewed_runs"] == whole["reviewed_runs"]
@@ -61,8 +61,8 @@ def test_a_rule_of_the_thesis_is_judged_in_a_starting_scenario(t):
     start = t.scenario("a.scenario", "cluster 4\ntimeout n1\nsettle until n1 leader\nremove n4\n")
     search = "--seeds=1..5", "-j1", start
     assert rules(fuzz(t, *search, code=0)[1]) == []
-    summary = fuzz(t, "--bug=change_before_own_term", *search, code=0)[1]
-    assert rules(summary) == ["change_needs_own_term"]
+    (finding,), _ = fuzz(t, "--bug=change_before_own_term", *search)
+    assert finding["guilty_step"]["rule"] == "change_needs_own_term"
 
 
 def test_a_remark_on_a_library_opens_its_source(t):

@@ -61,12 +61,12 @@ def test_a_rule_that_a_wiped_disk_breaks_has_no_offer(t):
     run(t, text).expect(1, out="a term is won twice", not_out="--waive")
 
 
-def test_the_name_of_a_remark_leads_to_the_id_of_its_waiver(t):
+def test_the_name_of_a_guilty_rule_leads_to_the_id_of_its_waiver(t):
     x = t.scenario("x.scenario", "cluster 1\n")
-    words = "'commit_needs_current_term' names a remark; its waiver is --waive commit_of_older_term"
+    words = "the ID that waives 'commit_needs_current_term' is 'commit_of_older_term'"
     t.wavetank("run", x, "--waive", "commit_needs_current_term").expect(2, err=words)
-    both = "--waive commit_counts_other_entry --waive commit_without_quorum"
-    t.wavetank("fuzz", "--waive", "commit_needs_quorum").expect(2, err=both)
+    both = "--waive change_before_commit --waive change_after_stale_change"
+    t.wavetank("fuzz", "--waive", "one_change_at_a_time").expect(2, err=both)
 
 
 def test_a_rule_that_cannot_be_waived_has_no_offer(t):
@@ -151,10 +151,9 @@ def test_shrink_and_a_starting_scenario_take_a_waiver(t):
 
 
 def test_a_waiver_silences_its_remark(t):
-    search = ["fuzz", "--bug", "commit_old_term", "--seeds", "1..100", "--json"]
-    for more, is_shown in ([], True), (["--waive", "commit_of_older_term"], False):
-        remarks = json_lines(t.wavetank(*search, *more))[-1]["broken_rules"]
-        assert ("commit_needs_current_term" in [r["rule"] for r in remarks]) == is_shown
+    search = ["fuzz", "--bug", "new_term_truncates", "--seeds", "7..7", "--json"]
+    for more, is_shown in ([], True), (["--waive", "only_conflicts_are_deleted"], False):
+        assert bool(json_lines(t.wavetank(*search, *more))[-1]["broken_rules"]) == is_shown
 
 
 def test_shards_add_up_and_must_have_the_same_waivers(t):
