@@ -6,7 +6,7 @@
 #include "tools/wavetank/fuzz/process_judges.h"
 #include "tools/wavetank/fuzz/service.h"
 #include "tools/wavetank/io/files.h"
-#include "tools/wavetank/load/load.h"
+#include "tools/wavetank/load/input.h"
 #include "tools/wavetank/load/mixed_builds.h"
 #include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/load/waivers.h"
@@ -14,7 +14,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { SEED, FOUND, JSON, BUG, WAIVE, AGAINST, ENGINE };
+enum { SEED, FOUND, JSON, BUG, OPTION, WAIVE, AGAINST, ENGINE };
 
 static const cmd_option options[] = {
     [SEED] = {"seed", 's', "N", "use this seed instead of the scenario's own"},
@@ -23,6 +23,8 @@ static const cmd_option options[] = {
     [BUG] = {"bug", 0, "NAME",
              "plant this bug in addition to the scenario's own; may be given several times",
              .repeats = CMD_REPEATABLE},
+    [OPTION] = {"option", 0, "NAME=VALUE", "override an option of the scenario; repeatable",
+                .repeats = CMD_ONCE_PER_NAME},
     [WAIVE] = WAIVE_OPTION,
     [AGAINST] = MIXED_BUILDS_OPTION,
     OUTSIDE_OPTIONS(ENGINE),
@@ -33,7 +35,8 @@ static const cmd_option options[] = {
 static void name_result(const char *folder, const char *original, sim_text *out)
 {
     sim_text_clear(out);
-    files_join(out, folder, sim_file_name(original));
+    const trace_header *header = load_kept_header(original);
+    files_join(out, folder, sim_file_name(header ? header->scenario : original));
     if (files_ends_in(out->at, ".scenario"))
         out->len -= strlen(".scenario");
     sim_text_put(out, "-shrunk.scenario");
@@ -114,8 +117,6 @@ static void warn_of_titles(const finding *f)
 
 static int shrink(campaign *c, const char *path)
 {
-    if (load_refuses_trace(path))
-        return CMD_USAGE;
     sim_text text = {0};
     search_verdict verdict;
     int code = campaign_judge_file(c, path, &text, &verdict);
@@ -152,11 +153,51 @@ static int shrink(campaign *c, const char *path)
     return code == CMD_OK ? campaign_report(c, NULL) : code;
 }
 
+/* Without --engine, a trace is shrunk on the engine that has made it. */
+static int take_engine_of_trace(const trace_header *header, cmd_args *args)
+{
+    const char *adapter = args->value[ENGINE] ? NULL : outside_adapter_of_trace(header);
+    if (!adapter)
+        return CMD_OK;
+    if (args->given_n == CMD_GIVEN_MAX)
+        return cmd_mistake(NULL, "shrink: more than %d options", CMD_GIVEN_MAX - 1);
+    args->value[ENGINE] = adapter;
+    args->given[args->given_n++] = (cmd_given){ENGINE, adapter};
+    return CMD_OK;
+}
+
+/* Loads the engine, and gives the scenario the settings of its trace and of --option. */
+static int read_subject(campaign *c, const char *path, const cmd_args *given)
+{
+    cmd_args args = *given;
+    int code = CMD_OK;
+    const trace *t = input_is_trace(path) ? input_keep_trace(path, &code) : NULL;
+    if (t)
+        code = take_engine_of_trace(&t->header, &args);
+    if (code == CMD_OK)
+        code = campaign_read_subject(c, "shrink", &args, ENGINE, BUG, args.value[AGAINST]);
+    if (code == CMD_OK && t && !given->value[ENGINE] && !outside_of_trace(path, &t->header))
+        code = CMD_USAGE;
+    const char *overridden[CMD_GIVEN_MAX];
+    scenario_overrides over = {.options = overridden,
+                               .options_n = cmd_values(&args, OPTION, overridden)};
+    if (code == CMD_OK && over.options_n)
+        code = input_check_options("shrink", &over);
+    if (code != CMD_OK || !(t || over.options_n))
+        return code;
+    sim_arena arena = {0};
+    if (t)
+        over = input_overrides_of_trace(&t->header, &over, &arena);
+    code = input_keep_settings(path, &over);
+    sim_arena_free(&arena);
+    return code;
+}
+
 static int action(const cmd_args *args)
 {
     if (args->rest_n != 1)
         return cmd_mistake("for example: wavetank shrink long.scenario",
-                           "shrink: name one failing scenario");
+                           "shrink: name one failing scenario or trace");
     uint64_t seed = 0;
     if (args->value[SEED] && !cmd_number("seed", args->value[SEED], 0, UINT64_MAX, &seed))
         return CMD_USAGE;
@@ -167,8 +208,8 @@ static int action(const cmd_args *args)
     if (!waivers_given("shrink", args, WAIVE, &c.space.waived))
         return CMD_USAGE;
     cmd_catch_interrupt(); /* an engine may take a while to start */
-    int code = campaign_read_subject(&c, "shrink", args, ENGINE, BUG, args->value[AGAINST]);
     sim_text path = load_locate(args->rest[0]);
+    int code = read_subject(&c, path.at, args);
     if (code == CMD_OK)
         code = shrink(&c, path.at);
     campaign_free(&c);
@@ -179,11 +220,12 @@ static int action(const cmd_args *args)
 const cmd cmd_shrink = {
     .name = "shrink",
     .summary = "shorten a failing scenario",
-    .usage = "[OPTIONS] SCENARIO",
+    .usage = "[OPTIONS] SCENARIO|TRACE",
     .text =
         "Makes a failing scenario shorter. It removes and simplifies lines and nodes as long "
         "as the scenario fails in the same way, and writes the result to "
-        "found/NAME-shrunk.scenario. The original is not changed.\n\n"
+        "found/NAME-shrunk.scenario. The original is not changed. A trace gives its "
+        "scenario, with the settings of its run.\n\n"
         "The short scenario has the same failure signature and severity. A failed expectation "
         "keeps its expected and its actual value, and its reason: what makes the original "
         "line hold must still make it hold. If nothing is known to, shrink keeps the reasons "

@@ -32,6 +32,11 @@ bool load_file(const char *path, size_t max, sim_text *out, files_error *error)
             sim_text_free(&pipes[i].bytes);
     }
     *error = pipes[i].error;
+    if (pipes[i].bytes.len > max) { /* it was first read as a trace */
+        error->too_large = true;
+        snprintf(error->text, sizeof error->text, "%.900s is too large: more than %zu bytes", path,
+                 max);
+    }
     if (!*error->text)
         sim_text_add(out, pipes[i].bytes.at, pipes[i].bytes.len);
     return !*error->text;
@@ -155,7 +160,7 @@ bool load_text_combinations(const char *path, const char *text, const scenario_o
 
 bool load_is_same_sweep(const load_name *a, const load_name *b)
 {
-    if (!a->is_in_sweep || !b->is_in_sweep)
+    if (!a->is_in_sweep || !b->is_in_sweep || a->engine != b->engine)
         return false;
     const ptrdiff_t len = combination_mark(a->path.at) - a->path.at;
     return combination_mark(b->path.at) - b->path.at == len &&
@@ -323,6 +328,48 @@ static void parse(load *l, const char *path, const char *text, size_t len, reade
     sim_text_free(&r->text);
 }
 
+typedef struct kept_scenario {
+    sim_text path, text;
+    const trace_header *header;
+} kept_scenario;
+
+static struct {
+    kept_scenario *at;
+    size_t n, capacity;
+} kept_scenarios;
+
+static const kept_scenario *find_kept(const char *path)
+{
+    for (size_t i = kept_scenarios.n; i-- > 0;)
+        if (strcmp(kept_scenarios.at[i].path.at, path) == 0)
+            return &kept_scenarios.at[i];
+    return NULL;
+}
+
+void load_keep(const char *path, const trace_header *header, const char *text)
+{
+    const kept_scenario added = {sim_text_of(path), text ? sim_text_of(text) : (sim_text){0},
+                                 header};
+    SIM_LIST_ADD(&kept_scenarios, added);
+}
+
+const trace_header *load_kept_header(const char *path)
+{
+    const kept_scenario *found = find_kept(path);
+    return found ? found->header : NULL;
+}
+
+/* text: NULL for that of the header. */
+static bool parse_header(load *l, const trace_header *header, const char *text)
+{
+    reader r = {.header = header, .mark = combination_mark(header->scenario)};
+    const trace_source *s = &header->source[0];
+    l->diags.is_lenient = true;
+    sim_text_add(&l->text, text ? text : s->text, text ? strlen(text) : s->len);
+    parse(l, s->path, l->text.at, l->text.len, &r, (scenario_features){0});
+    return l->diags.errors == 0;
+}
+
 bool load_text(load *l, const char *path, const char *text, scenario_features features)
 {
     *l = (load){0};
@@ -330,6 +377,13 @@ bool load_text(load *l, const char *path, const char *text, scenario_features fe
     sim_text file = {0};
     load_source_path(path, &file);
     files_list_add(&l->read, file.at);
+    const kept_scenario *stand_in = find_kept(file.at);
+    if (stand_in && !text)
+        text = stand_in->text.at;
+    if (stand_in && stand_in->header) {
+        sim_text_free(&file);
+        return parse_header(l, stand_in->header, text);
+    }
     if (text)
         sim_text_put(&l->text, text);
     if (text || load_file(file.at, (size_t)SCENARIO_TEXT_MAX, &l->text, &l->error))
@@ -359,15 +413,12 @@ bool load_suits_core(const char *path, const char *text, scenario_features featu
 
 bool load_from_header(load *l, const trace_header *header)
 {
-    *l = (load){.diags.is_lenient = true};
+    *l = (load){0};
     if (header->source_n == 0) {
         snprintf(l->error.text, sizeof l->error.text, "its header holds no scenario");
         return false;
     }
-    reader r = {.header = header, .mark = combination_mark(header->scenario)};
-    const trace_source *s = &header->source[0];
-    parse(l, s->path, s->text, s->len, &r, (scenario_features){0});
-    return l->diags.errors == 0;
+    return parse_header(l, header, NULL);
 }
 
 int load_add_mistakes(const load *l, bool colour, sim_text *out)

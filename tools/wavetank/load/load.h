@@ -24,6 +24,10 @@ typedef struct load_name {
     sim_text file; /* below the root: "elections/split.scenario" */
     sim_text short_name; /* the same without ".scenario" */
     bool is_in_sweep;    /* it is one of the combinations of a file with a variable of `with` */
+    bool is_trace;       /* `path` is that of a trace; see input.h */
+    /* Set by `wavetank run` (run/matrix.h), or NULL. */
+    const struct matrix_row *row;
+    const char *engine; /* of several: each has its own sweep */
 } load_name;
 
 /* given: the folder or file of the command line that led to path. */
@@ -87,7 +91,11 @@ trace *load_trace(const char *path, int *code);
 trace *load_visit_trace(const char *path, trace_visitor *visit, void *self, int *code);
 /* As files_read(), but a pipe or "-" can be read again. */
 bool load_file(const char *path, size_t max, sim_text *out, files_error *error);
-/* By the file's ending; for "-", by its content. */
+/* "-", or a pipe such as that of <(…).  It has no ending that says what it holds. */
+bool load_is_pipe(const char *path);
+/* For such a path: whether it begins with a JSON object or list, perhaps gzipped. */
+bool load_begins_as_trace(const char *path);
+/* By the file's ending; for a pipe, by its content. */
 bool load_is_scenario(const char *path);
 void load_print_trace_warning(const char *path,
                               const trace_error *warning); /* if it has a text */
@@ -140,6 +148,10 @@ bool load_text(load *l, const char *path, const char *text, scenario_features fe
 bool load_suits_core(const char *path, const char *text, scenario_features features);
 /* As load_scenario() from a trace's header, which holds every text. */
 bool load_from_header(load *l, const trace_header *header);
+/* From now on, the scenario of this path is that of the header, which is lent for good.  A text
+ * replaces that of its main file.  One of the two may be NULL. */
+void load_keep(const char *path, const trace_header *header, const char *text);
+const trace_header *load_kept_header(const char *path); /* or NULL */
 /* Prints every mistake and warning to standard error, or adds them to a text.  Returns the exit
  * code that they come to. */
 int load_print_mistakes(const load *l);
@@ -175,11 +187,14 @@ int load_find_overridden(char **paths, int n, const scenario_overrides *over, lo
 /* Reports a mistake with its hint, and adds it to the list's refusals.  Returns `code`. */
 int load_refuse(load_list *list, int code, const char *path, const char *hint,
                 const char *format, ...) __attribute__((format(printf, 5, 6)));
+/* The same for a mistake that has been reported. */
+void load_add_refusal(load_list *list, int code, const char *path, const char *why);
+/* Takes the name over.  It is refused if another would write the same trace.  Returns the exit
+ * code. */
+int load_list_add(load_list *list, load_name *name);
 void load_list_free(load_list *list);
 /* What a path of the command line means: "scenarios/elections" is the bundled folder, unless
  * the current one has that path.  Other paths are copied.  The caller frees the result. */
 sim_text load_locate(const char *path);
-/* True, after a message, if a trace is given in place of a scenario. */
-bool load_refuses_trace(const char *path);
 
 #endif

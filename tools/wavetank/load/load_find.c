@@ -39,11 +39,18 @@ int load_refuse(load_list *list, int code, const char *path, const char *hint,
     return code;
 }
 
+void load_add_refusal(load_list *list, int code, const char *path, const char *why)
+{
+    const load_refusal refusal = {sim_text_of(path), sim_text_of(why), code};
+    SIM_LIST_ADD(&list->refused, refusal);
+}
+
 static bool list_has(const load_list *list, const load_name *name)
 {
     for (size_t i = 0; i < list->n; i++)
         if (strcmp(list->at[i].root.at, name->root.at) == 0 &&
-            strcmp(list->at[i].file.at, name->file.at) == 0)
+            strcmp(list->at[i].file.at, name->file.at) == 0 &&
+            (!name->is_trace || strcmp(list->at[i].path.at, name->path.at) == 0))
             return true;
     return false;
 }
@@ -56,28 +63,35 @@ static const load_name *find_short_name(const load_list *list, const load_name *
     return NULL;
 }
 
+int load_list_add(load_list *list, load_name *name)
+{
+    if (list_has(list, name)) { /* named twice: run once */
+        load_name_free(name);
+        return CMD_OK;
+    }
+    const load_name *other = find_short_name(list, name);
+    if (other) {
+        load_refuse(list, CMD_USAGE, name->path.at,
+                    name->is_trace || other->is_trace
+                        ? "run them apart"
+                        : "put them below one folder called 'scenarios', or run them apart",
+                    "%s and %s would both write the trace %s", other->path.at, name->path.at,
+                    name->short_name.at);
+        load_name_free(name);
+        return CMD_USAGE;
+    }
+    SIM_LIST_ADD(list, *name);
+    return CMD_OK;
+}
+
 static int add_found(load_list *out, const char *path, const char *given, bool is_sweep)
 {
     load_name name;
     files_error error;
     if (!load_name_of(&name, path, given, &error))
         return load_refuse(out, CMD_SYSTEM, path, NULL, "%s", error.text);
-    if (list_has(out, &name)) { /* named twice: run once */
-        load_name_free(&name);
-        return CMD_OK;
-    }
-    const load_name *other = find_short_name(out, &name);
-    if (other) {
-        load_refuse(out, CMD_USAGE, path,
-                    "put them below one folder called 'scenarios', or run them apart",
-                    "%s and %s would both write the trace %s", other->path.at, path,
-                    name.short_name.at);
-        load_name_free(&name);
-        return CMD_USAGE;
-    }
     name.is_in_sweep = is_sweep;
-    SIM_LIST_ADD(out, name);
-    return CMD_OK;
+    return load_list_add(out, &name);
 }
 
 static int add_combinations(load_list *out, const char *path, const char *given,
@@ -96,17 +110,9 @@ static bool refuse_trace(const char *path, load_list *list)
 {
     if (!load_has_trace_ending(path) || !files_exists(path) || files_is_folder(path))
         return false;
-    load_refuse(list, CMD_USAGE, path, "wavetank replay, render and docs --from take traces",
+    load_refuse(list, CMD_USAGE, path, "wavetank replay, run, shrink, render and docs --from take traces",
                 "%s is a trace, not a scenario", path);
     return true;
-}
-
-bool load_refuses_trace(const char *path)
-{
-    load_list unused = {0};
-    const bool is_trace = refuse_trace(path, &unused);
-    load_list_free(&unused);
-    return is_trace;
 }
 
 static int find_under(const char *path, const scenario_overrides *over, load_list *out)

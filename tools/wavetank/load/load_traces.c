@@ -107,22 +107,40 @@ bool load_decode_trace(sim_text *bytes, sim_decode_error *why)
     return false;
 }
 
-bool load_is_scenario(const char *path)
+bool load_is_pipe(const char *path)
 {
-    if (strcmp(path, "-") != 0)
-        return files_ends_in(path, ".scenario");
+    struct stat status;
+    return strcmp(path, "-") == 0 || (stat(path, &status) == 0 && S_ISFIFO(status.st_mode));
+}
+
+/* The first character that is no blank; 0 if there is none, or the text cannot be read. */
+static char first_character(const char *path)
+{
     sim_text text = {0};
     files_error error;
     sim_decode_error why;
-    bool is_scenario =
-        load_file(path, LOAD_TRACE_BYTES_MAX, &text, &error) && load_decode_trace(&text, &why);
-    if (is_scenario) {
+    char first = '\0';
+    if (load_file(path, LOAD_TRACE_BYTES_MAX, &text, &error) && load_decode_trace(&text, &why)) {
         text.at[sim_spaces_normalize(text.at,
                                      text.len < PIECE_BYTES ? text.len : PIECE_BYTES)] = 0;
-        is_scenario = !strchr("{[", text.at[strspn(text.at, " \t\n")]);
+        first = text.at[strspn(text.at, " \t\n")];
     }
     sim_text_free(&text);
-    return is_scenario;
+    return first;
+}
+
+bool load_begins_as_trace(const char *path)
+{
+    const char first = first_character(path);
+    return first == '{' || first == '[';
+}
+
+bool load_is_scenario(const char *path)
+{
+    if (files_ends_in(path, ".scenario"))
+        return true;
+    return !load_has_trace_ending(path) && load_is_pipe(path) &&
+           !strchr("{[", first_character(path));
 }
 
 bool load_trace_bytes(const char *path, sim_text *out, int *code)

@@ -172,31 +172,15 @@ void outside_note_uses(const load_list *list)
     }
 }
 
-int outside_refuse_engine(const char *command, const char *what)
-{
-    return cmd_mistake("give one --engine at a time; a scenario without an `engine` line uses "
-                       "only the last",
-                       "%s: no scenario would run on --engine %s", command, what);
-}
-
 int outside_refuse_unused(const char *command)
 {
     for (uint32_t i = 0; loaded_n > 1 && i < loaded_n; i++)
         if (!loaded[i].is_used)
-            return outside_refuse_engine(command, loaded[i].what);
+            return cmd_mistake("give one --engine at a time; a scenario without an `engine` line "
+                               "uses only the last",
+                               "%s: no scenario would run on --engine %s", command,
+                               loaded[i].what);
     return CMD_OK;
-}
-
-bool outside_put_one_of_several(const sim_engine *engine, sim_text *out)
-{
-    for (uint32_t i = 0; loaded_n > 1 && i < loaded_n; i++) {
-        if (loaded[i].engine != engine)
-            continue;
-        sim_text_put(out, " --engine ");
-        cmd_shell_word(loaded[i].what, out);
-        return true;
-    }
-    return false;
 }
 
 int outside_given(const char *command, const cmd_args *args, int option)
@@ -220,6 +204,37 @@ void outside_put_given(const cmd_args *args, int option, sim_text *out)
         sim_text_put(out, " --engine ");
         cmd_shell_word(given[i], out);
     }
+}
+
+/* "craft" of "craft 0.15". */
+static sim_text engine_name_of(const trace_header *header)
+{
+    return sim_text_formatted("%.*s", (int)strcspn(header->engine, " "), header->engine);
+}
+
+const char *outside_adapter_of_trace(const trace_header *header)
+{
+    sim_text name = engine_name_of(header);
+    const bundled_library *library = bundled_library_named(name.at);
+    sim_text_free(&name);
+    return library && header->source_n && !header->against ? bundled_adapter(library) : NULL;
+}
+
+int outside_load_adapter_of_trace(const char *command, const trace_header *header)
+{
+    sim_text name = engine_name_of(header);
+    const char *adapter = sim_engine_find(name.at) ? NULL : outside_adapter_of_trace(header);
+    sim_text_free(&name);
+    return adapter ? outside_use_option(command, "engine", adapter) : CMD_OK;
+}
+
+void outside_mention_other_engine(const char *path, const trace_header *header)
+{
+    sim_text name = engine_name_of(header);
+    if (strcmp(name.at, sim_engine_used()->name) != 0)
+        cmd_message("--engine does not apply to %s, which is a finished run of '%s'", path,
+                    name.at);
+    sim_text_free(&name);
 }
 
 bool outside_of_trace(const char *path, const trace_header *header)

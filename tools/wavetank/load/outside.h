@@ -45,12 +45,15 @@ struct load_list;
 void outside_note_uses(const struct load_list *list);
 /* Of several given engines, each must have had such a note.  Returns the exit code. */
 int outside_refuse_unused(const char *command);
-/* The message of that refusal.  Returns CMD_USAGE. */
-int outside_refuse_engine(const char *command, const char *what);
-/* If this is one of several given engines, appends its " --engine ./mine.so" alone. */
-bool outside_put_one_of_several(const sim_engine *engine, sim_text *out);
 /* Appends " --engine ./mine.so --engine native", or nothing. */
 void outside_put_given(const cmd_args *args, int option, sim_text *out);
+/* The value of --engine for the adapter of the bundled library that made the trace, or NULL.
+ * It comes from Wavetank's own table, so a trace cannot choose a command. */
+const char *outside_adapter_of_trace(const trace_header *header);
+/* Loads that adapter, unless there is none or the trace's engine is known already. */
+int outside_load_adapter_of_trace(const char *command, const trace_header *header);
+/* For a trace that is taken as it is: says so if the engine in use has not made it. */
+void outside_mention_other_engine(const char *path, const trace_header *header);
 /* The engine that the trace was made with is the one in use now; false: it is not there, and
  * that was reported. */
 bool outside_of_trace(const char *path, const trace_header *header);

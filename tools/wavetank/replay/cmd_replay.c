@@ -1,14 +1,13 @@
 /* cmd_replay.c - `wavetank replay`: run a trace again, look at a moment, step through. */
-#include "scenarios/lang/roles.h"
-#include "tools/wavetank/load/bugs.h"
 #include "tools/wavetank/io/fit.h"
-#include "tools/wavetank/load/load.h"
+#include "tools/wavetank/load/input.h"
 #include "tools/wavetank/load/mixed_builds.h"
 #include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/replay/branch_run.h"
 #include "tools/wavetank/replay/compare.h"
 #include "tools/wavetank/replay/debugger.h"
 #include "tools/wavetank/replay/event_place.h"
+#include "tools/wavetank/replay/failure_report.h"
 #include "tools/wavetank/replay/run_limit.h"
 #include "tools/wavetank/replay/source_session.h"
 #include "tools/wavetank/cli/ticker.h"
@@ -20,7 +19,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { AT, STEP, DEBUG, SEED, BUG, HIDE_BUG, FEATURES, AGAINST, ENGINE };
+enum { AT, STEP, DEBUG, SEED, BUG, OPTION, HIDE_BUG, FEATURES, AGAINST, ENGINE };
 enum { LAST_EVENTS = 10 };
 
 static const cmd_option options[] = {
@@ -31,11 +30,7 @@ static const cmd_option options[] = {
     [DEBUG] = {"debug", 0, NULL,
                "open gdb, Delve or pdb in the engine's call that made the event of --at "
                "(default: the faulty step, or else the last call before the failure)"},
-    [SEED] = {"seed", 0, "N", "for a scenario: use this seed instead of its own"},
-    [BUG] = {"bug", 0, "NAME",
-             "for a scenario: plant this bug in addition to its own; may be given several "
-             "times",
-             .repeats = CMD_REPEATABLE},
+    INPUT_OPTIONS(SEED),
     [HIDE_BUG] = {"hide-bug", 0, NULL,
                   "with --step or --at: hide the names of planted bugs, for exercises; the "
                   "trace and saved branches still have them"},
@@ -50,96 +45,28 @@ static const cmd_option options[] = {
 typedef struct subject {
     const char *path;
     trace *trace;
-    bool repeats;          /* the run in memory is made twice, as `run` would */
-    run_judgment judgment; /* of that run */
-    const trace *stored;   /* that the run repeats; or NULL */
+    const load_name *input;
+    const input_settings *settings;
+    const char *engines; /* as in run_settings.foreign */
 } subject;
 
-/* awaited: as in run_options. */
-static int run_in_memory(load *l, const load_name *name, const scenario_overrides *over,
-                         const char *awaited, subject *s)
+static uint64_t write_trace(void *self, sim_text *out)
 {
-    run ran;
-    sim_arena arena = {0};
-    run_options wanted = {
-        .over = *over, .awaited = awaited, .record = TRACE_TYPED, .stop = &cmd_interrupted};
-    sim_text refusal = {0};
+    const subject *s = self;
     int code = CMD_OK;
-    cmd_catch_interrupt();
-    load_run_names(l, name, &arena, &wanted);
-    const bool has_run =
-        s->stored
-            ? run_up_to(run_limit_of_trace(s->stored), l->scenario, &wanted, &l->diags, &ran)
-            : run_if_it_fits(l->scenario, &wanted, &l->diags, &ran, &refusal);
-    if (refusal.len) {
-        fprintf(stderr, "wavetank: %s: %s", s->path, refusal.at);
-        code = CMD_USAGE;
-    } else if (!has_run) {
-        code = load_print_mistakes(l);
-    } else {
-        if (s->repeats && ran.judgment.passed &&
-            run_must_repeat(scenario_config(l->scenario)->engine))
-            (void)run_repeat(l->scenario, &wanted, NULL, &ran);
-        if (ran.judgment.ending == RUN_END_STOPPED && cmd_interrupted)
-            code = CMD_INTERRUPTED;
-        s->judgment = ran.judgment;
-        s->trace = ran.trace;
-        ran.trace = NULL;
-        run_free(&ran);
-    }
-    sim_text_free(&refusal);
-    sim_arena_free(&arena);
-    return code;
-}
-
-static int open_scenario(subject *s, const cmd_args *args)
-{
-    uint64_t seed = 0;
-    bugs_list bugs;
-    if ((args->value[SEED] && !cmd_number("seed", args->value[SEED], 0, UINT64_MAX, &seed)) ||
-        !bugs_given("replay", args, BUG, &bugs))
-        return CMD_USAGE;
-    const scenario_overrides over = {
-        .seed = args->value[SEED] ? &seed : NULL, .bugs = bugs.names, .bugs_n = bugs.n};
-    files_error error;
-    feature_registry *features = load_registry_on_demand(args->value[FEATURES], NULL, &error);
-    load_name name;
-    if (!load_name_of(&name, s->path, s->path, &error))
-        return cmd_system_failed(error.text);
-    load l;
-    int code;
-    if (!load_scenario(&l, s->path, features))
-        code = load_print_mistakes(&l);
-    else if (scenario_uses_builds(l.scenario) && !args->value[AGAINST])
-        code = cmd_mistake("give both builds: --engine NEW --against OLD",
-                           "%s: " SCENARIO_NEEDS_BUILDS, s->path);
-    else
-        code = run_in_memory(&l, &name, &over, NULL, s);
-    load_free(&l);
-    load_name_free(&name);
-    if (features)
-        feature_registry_free(features);
-    return code;
-}
-
-static uint64_t write_trace(void *args, sim_text *out)
-{
-    sim_text path = load_locate(((const cmd_args *)args)->rest[0]);
-    subject s = {.path = path.at};
-    const int code = open_scenario(&s, args);
-    if (code == CMD_OK)
-        trace_write_run(s.trace, trace_text_sink(out));
-    trace_free(s.trace);
-    sim_text_free(&path);
+    trace *t = input_run(s->settings, s->input, NULL, &code);
+    if (t)
+        trace_write_run(t, trace_text_sink(out));
+    trace_free(t);
     return (uint64_t)code;
 }
 
 /* This run must neither damage a plug-in nor reach the breakpoints of an attached debugger. */
-static int open_scenario_apart(subject *s, cmd_args args)
+static int open_scenario_apart(subject *s)
 {
     sim_text text = {0};
     trace_error error;
-    const int code = (int)source_session_isolate(write_trace, &args, CMD_OK, &text);
+    const int code = (int)source_session_isolate(write_trace, s, CMD_OK, &text);
     s->trace = code == CMD_OK && text.len ? trace_read(text.at, text.len, &error) : NULL;
     sim_text_free(&text);
     if (code == CMD_OK && !s->trace)
@@ -148,22 +75,14 @@ static int open_scenario_apart(subject *s, cmd_args args)
     return code;
 }
 
-static int open_subject(subject *s, const cmd_args *args)
-{
-    int code = CMD_OK;
-    if (load_is_scenario(s->path)) {
-        code = args->value[DEBUG] ? open_scenario_apart(s, *args) : open_scenario(s, args);
-    } else if (args->value[SEED] || args->value[BUG]) {
-        code = cmd_mistake("a trace is replayed with the seed and the bugs that stand in it",
-                           "replay: --%s goes with a scenario",
-                           args->value[SEED] ? "seed" : "bug");
-    } else {
-        s->trace = load_typed_trace(s->path, &code);
-    }
-    return code;
-}
-
 /* ---- running it again ------------------------------------------------------------------- */
+
+/* Without `again`, the report has only what the trace shows. */
+static void print_failure(const subject *s, const run_judgment *again)
+{
+    failure_report_print(s->trace, s->input, again,
+                         (run_settings){.over = s->settings->over, .foreign = s->engines});
+}
 
 static void say_same(const subject *s, const trace *again)
 {
@@ -177,12 +96,12 @@ static void say_same(const subject *s, const trace *again)
 }
 
 /* Headers of old traces leave it to the scenario's text which bugs are planted. */
-static bool header_is_older(const subject *s, const subject *again)
+static bool header_is_older(const subject *s, const run *again)
 {
     return s->trace->header.bugs_n == 0 && again->trace->header.bugs_n > 0;
 }
 
-static int compare(const subject *s, const subject *again)
+static int compare(const subject *s, const run *again)
 {
     compare_side a = {"the trace", s->trace};
     compare_side b = {"this run", again->trace};
@@ -190,6 +109,7 @@ static int compare(const subject *s, const subject *again)
     ticker_start("comparing", s->path, NULL);
     bool same = compare_traces(&a, &b, header_is_older(s, again), cmd_colour(stdout), &out);
     ticker_stop();
+    print_failure(s, same ? &again->judgment : NULL);
     if (!same) {
         branch_run_put_versions(s->trace, &out);
         if (branch_run_is_of_other_version(s->trace))
@@ -225,12 +145,41 @@ static bool has_builds_of(const subject *s)
     return has_them;
 }
 
+/* awaited: as in run_options. */
+static int run_and_compare(const subject *s, load *l, const char *awaited)
+{
+    run ran;
+    sim_arena arena = {0};
+    load_name name = {.file = sim_text_of(s->trace->header.scenario)};
+    run_options wanted = {.over = branch_run_overrides(s->trace),
+                          .awaited = awaited,
+                          .record = TRACE_TYPED,
+                          .stop = &cmd_interrupted};
+    int code = CMD_INTERRUPTED;
+    cmd_catch_interrupt();
+    load_run_names(l, &name, &arena, &wanted);
+    if (run_up_to(run_limit_of_trace(s->trace), l->scenario, &wanted, &l->diags, &ran)) {
+        if (s->trace->complete && ran.judgment.passed &&
+            run_must_repeat(scenario_config(l->scenario)->engine))
+            (void)run_repeat(l->scenario, &wanted, NULL, &ran);
+        if (ran.judgment.ending != RUN_END_STOPPED || !cmd_interrupted)
+            code = compare(s, &ran);
+        run_free(&ran);
+    } else {
+        code = load_print_mistakes(l);
+    }
+    load_name_free(&name);
+    sim_arena_free(&arena);
+    return code;
+}
+
 static int run_again(const subject *s)
 {
     const trace_header *header = &s->trace->header;
     if (header->source_n == 0)
         return cmd_mistake("--at and --step work without it",
-                           "%s holds no scenario, so it cannot be run again", s->path);
+                           "%s is a recording: it holds no scenario, so it cannot be run again",
+                           s->path);
     const bool other_version = branch_run_is_of_other_version(s->trace);
     if (other_version)
         cmd_message("%s was written by version %s, this is %s: the digest and explanatory "
@@ -244,23 +193,15 @@ static int run_again(const subject *s)
     if (!s->trace->complete)
         cmd_message("%s was cut short: it has no footer; what is there is compared", s->path);
     if (!has_builds_of(s) || !outside_of_trace(s->path, header) ||
-        !bugs_of_trace(s->path, header))
+        !bugs_of_trace(s->path, header)) {
+        print_failure(s, NULL);
         return CMD_USAGE;
-    const scenario_overrides over = branch_run_overrides(s->trace);
+    }
     load l;
-    load_name name = {0};
-    sim_text_put(&name.file, header->scenario);
-    sim_text_put(&name.path, header->scenario);
-    subject again = {.path = s->path, .stored = s->trace, .repeats = s->trace->complete};
-    int code =
-        load_from_header(&l, header)
-            ? run_in_memory(&l, &name, &over, other_version ? s->trace->violated : NULL, &again)
-            : load_print_mistakes(&l);
-    if (code == CMD_OK)
-        code = compare(s, &again);
-    trace_free(again.trace);
+    const int code = load_from_header(&l, header)
+                         ? run_and_compare(s, &l, other_version ? s->trace->violated : NULL)
+                         : load_print_mistakes(&l);
     load_free(&l);
-    load_name_free(&name);
     return code;
 }
 
@@ -354,6 +295,36 @@ static int replay(const subject *s, const cmd_args *args)
     return run_again(s);
 }
 
+static int open_and_replay(const input_settings *settings, const load_name *input,
+                           const cmd_args *args)
+{
+    subject s = {.path = input->path.at, .input = input, .settings = settings};
+    int code = CMD_OK;
+    if (args->value[DEBUG] && !input->is_trace)
+        code = open_scenario_apart(&s);
+    else
+        s.trace = input_run(settings, input, NULL, &code);
+    if (code != CMD_OK)
+        return code;
+    const trace_header *header = &s.trace->header;
+    mixed_builds_follow_trace(header);
+    sim_text engines = {0};
+    outside_put_given(args, ENGINE, &engines);
+    mixed_builds_put_option(args->value[AGAINST], &engines);
+    const bool only_looks = args->value[AT] && !args->value[STEP] && !args->value[DEBUG];
+    if (!only_looks) /* if it fails, what needs the engine says so */
+        (void)outside_load_adapter_of_trace("replay", header);
+    if (!engines.len && outside_adapter_of_trace(header)) {
+        sim_text_put(&engines, " --engine ");
+        cmd_shell_word(outside_adapter_of_trace(header), &engines);
+    }
+    s.engines = engines.at;
+    code = replay(&s, args);
+    sim_text_free(&engines);
+    trace_free(s.trace);
+    return code;
+}
+
 static int action(const cmd_args *args)
 {
     if (args->rest_n != 1)
@@ -366,17 +337,20 @@ static int action(const cmd_args *args)
     int given = outside_given("replay", args, ENGINE);
     if (given == CMD_OK)
         given = mixed_builds_use("replay", args->value[AGAINST]);
+    input_settings settings = {.command = "replay"};
+    if (given == CMD_OK)
+        given = input_read_settings(&settings, args, SEED, ENGINE);
     if (given != CMD_OK)
         return given;
-    sim_text path = load_locate(args->rest[0]);
-    subject s = {.path = path.at};
-    int code = open_subject(&s, args);
-    if (code == CMD_OK) {
-        mixed_builds_follow_trace(&s.trace->header);
-        code = replay(&s, args);
-    }
-    trace_free(s.trace);
-    sim_text_free(&path);
+    load_list inputs = {0};
+    int code = input_find_one_each(args->rest, 1, &settings, &inputs);
+    if (code == CMD_OK && !inputs.at->is_trace)
+        settings.features = load_registry_on_demand(args->value[FEATURES], NULL, &(files_error){0});
+    if (code == CMD_OK)
+        code = open_and_replay(&settings, inputs.at, args);
+    if (settings.features)
+        feature_registry_free(settings.features);
+    load_list_free(&inputs);
     return code;
 }
 
@@ -387,10 +361,11 @@ const cmd cmd_replay = {
     .text =
         "Shows a run again, from its trace or its scenario. You can print the state of every "
         "node at any event, or step forward and backward through the run. Without options, it "
-        "repeats the run and checks that every event is the same.\n\n"
+        "prints the report of a failure, and checks that a new run has the same events.\n\n"
         "A trace contains its scenario. Without options, replay runs it again and compares "
         "every event with the trace. It shows the first difference with the preceding events, "
-        "and exits with 1. Given a scenario, it first runs it in memory.\n\n"
+        "and exits with 1. Given a scenario, it first runs it in memory. The trace of a bundled "
+        "library needs no --engine if its adapter is built.\n\n"
         "--at shows every node, the queue and the last events at one point. --step walks "
         "through the trace in the terminal; press h there for the keys. A colon opens a "
         "command line with the habits of gdb and rr: move (:step, :next, :until, :back), stop "

@@ -12,7 +12,7 @@
 #include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/run/each_seed.h"
 #include "tools/wavetank/io/isolated_reruns.h"
-#include "tools/wavetank/run/measure.h"
+#include "tools/wavetank/run/matrix.h"
 #include "tools/wavetank/run/preface.h"
 #include "tools/wavetank/run/sweep.h"
 #include <inttypes.h>
@@ -112,7 +112,7 @@ static bool may_rerun(const run_settings *s)
     return !follows_failure(b, s->position);
 }
 
-/* With --measure, this also makes the engine of the task the one that is used. */
+/* This also makes the engine of the task the one that is used. */
 static run_settings settings_of(const batch *b, const task *t)
 {
     run_settings settings = *b->settings;
@@ -125,11 +125,14 @@ static run_settings settings_of(const batch *b, const task *t)
         settings.slice = &t->sweep;
         settings.plays = &b->plays[t->scenario];
     }
-    settings.over.seed = b->tallies ? &t->seeds.first : settings.over.seed;
-    if (settings.measure) {
-        settings.foreign = settings.measure->rows[t->scenario].engine->option;
-        outside_switch(settings.measure->rows[t->scenario].engine->engine);
+    const matrix_row *row = b->list->at[t->scenario].row;
+    if (row) {
+        settings.foreign = row->engine->option;
+        outside_switch(row->engine->engine);
     }
+    if (row && row->over)
+        settings.over = *row->over;
+    settings.over.seed = b->tallies ? &t->seeds.first : settings.over.seed;
     return settings;
 }
 

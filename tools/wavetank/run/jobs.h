@@ -44,7 +44,8 @@ typedef struct run_settings {
     bool offers_reach;     /* in this report, because no rerun has made the line hold */
     size_t position;       /* of the scenario in the list; the first always gets its reruns */
     const load_list *list; /* all scenarios of the command, or NULL */
-    struct measure_plan *measure; /* or NULL; it says which engine each of them runs on */
+    struct measure_plan *measure; /* or NULL */
+    const char *stored_trace; /* of this run, for the commands of its report; or NULL */
     /* Set by run_all(): a scenario has failed, and its reruns are next.  False: it gets none. */
     bool (*may_rerun)(const struct run_settings *s);
     bool announces; /* set by run_all(): the parent wants the verdict before those reruns */
@@ -184,6 +185,8 @@ typedef struct run_row {
 /* strict: without the attribute `file`, which the schema of Jenkins' xUnit plugin forbids. */
 void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out);
 void results_tap(const run_row *rows, size_t n, sim_text *out);
+/* The summary has the worst of `code` and those of the rows. */
+void results_json(const run_row *rows, size_t n, uint64_t us, int code, sim_text *out);
 
 /* ---- golden traces (golden.c) ---------------------------------------------------------- */
 

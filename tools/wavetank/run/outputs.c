@@ -1,5 +1,6 @@
 /* outputs.c - what can be made of a trace, a row each, and how it gets to its place. */
 #include "tools/wavetank/run/outputs.h"
+#include "tools/wavetank/load/load.h"
 #include "sim/base/compare.h"
 #include "tools/wavetank/io/plantuml.h"
 #include "tools/wavetank/io/png.h"
@@ -283,6 +284,14 @@ void outputs_name(const trace *t, const char *path, sim_text *name)
         cut_end(name, ".gz");
     cut_end(name, ".jsonl");
     cut_end(name, ".trace");
+    /* The traces of one scenario on several engines differ only in their files' names. */
+    const char *own = sim_file_name(name->at), *file = sim_file_name(path);
+    if (load_has_trace_ending(file) && sim_starts_with(file, own) && file[strlen(own)] == '@') {
+        sim_text_put(name, file + strlen(own));
+        cut_end(name, ".gz");
+        cut_end(name, ".jsonl");
+        cut_end(name, ".trace");
+    }
 }
 
 static bool write_whole(files_origin origin, const char *path, const outputs_export *is, const trace *t,

@@ -77,6 +77,8 @@ static void end_sweep(run_printer *t, const load_name *last)
     const struct run_sweep *s = &t->sweep;
     sim_text line = {0};
     load_source_path(last->path.at, &line);
+    if (last->engine)
+        sim_text_format(&line, " on %s", last->engine);
     sim_text_format(&line, ": %zu of %zu combinations passed", s->counts[RUN_PASSED], s->n);
     if (s->caveats)
         sim_text_format(&line, ", %zu of them with a caveat", s->caveats);

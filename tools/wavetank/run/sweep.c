@@ -1,7 +1,7 @@
 /* sweep.c - see sweep.h. */
 #include "tools/wavetank/run/sweep.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/wavetank/run/measure.h"
+#include "tools/wavetank/run/matrix.h"
 
 #include <assert.h>
 
@@ -17,29 +17,29 @@ static bool is_played_early(const run_settings *s, const sweep_slice *slice, siz
     return repeats_all(s) || at + 1 == slice->end;
 }
 
-static bool is_same_sweep(const run_settings *s, const load_list *list, size_t a, size_t b)
+static bool is_same_sweep(const load_list *list, size_t a, size_t b)
 {
     return load_is_same_sweep(&list->at[a], &list->at[b]) &&
-           (!s->measure || s->measure->rows[a].engine == s->measure->rows[b].engine);
+           (!list->at[a].row || list->at[a].row->engine == list->at[b].row->engine);
 }
 
 /* Without `reset`, each combination needs its own process, so only second plays are saved. */
 sweep_slice sweep_slice_at(const run_settings *s, const load_list *list, size_t at)
 {
-    const sim_engine *engine =
-        s->measure ? s->measure->rows[at].engine->engine : sim_engine_used();
+    const matrix_row *row = list->at[at].row;
+    const sim_engine *engine = row ? row->engine->engine : sim_engine_used();
     sweep_slice slice = {.at = at, .end = at + 1, .first = at};
     if (s->vary.has_seeds || run_searches(s) || !run_must_repeat(engine))
         return slice;
     if (!outside_resets(engine)) {
         size_t first = at;
-        while (first && is_same_sweep(s, list, first - 1, at))
+        while (first && is_same_sweep(list, first - 1, at))
             first--;
         slice.skips_repetition = !repeats_all(s) && (at - first) % SLICE_COMBINATIONS;
         return slice;
     }
     while (slice.end < list->n && slice.end - at < SLICE_COMBINATIONS &&
-           is_same_sweep(s, list, at, slice.end))
+           is_same_sweep(list, at, slice.end))
         slice.end++;
     slice.step = slice.end - at > 1 ? SWEEP_EARLY : SWEEP_ORDINARY;
     slice.holds_results = slice.step == SWEEP_EARLY && !repeats_all(s);

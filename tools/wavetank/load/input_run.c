@@ -1,0 +1,172 @@
+/* input_run.c - makes a run of an input: reads a trace, or runs a scenario in memory (input.h).
+ *
+ * A user's engine can end its process, so it runs in a worker, which hands the trace over in a
+ * file without a name. */
+#include "scenarios/lang/roles.h"
+#include "sim/builds.h"
+#include "tools/wavetank/io/worker_pool.h"
+#include "tools/wavetank/load/input.h"
+#include "tools/wavetank/load/outside.h"
+#include "tools/wavetank/load/shared_trace.h"
+#include "tools/wavetank/replay/run_limit.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+typedef struct memory_run {
+    load *file;
+    const char *path;
+    run_options options;
+    int fd; /* for the worker: it gets the trace, or the mistakes if `code` is not CMD_OK */
+    int code;
+} memory_run;
+
+static trace *run_here(memory_run *m, sim_text *mistakes)
+{
+    run ran;
+    sim_text refusal = {0};
+    trace *t = NULL;
+    if (run_if_it_fits(m->file->scenario, &m->options, &m->file->diags, &ran, &refusal)) {
+        t = ran.trace;
+        ran.trace = NULL;
+        run_free(&ran);
+    } else if (refusal.len) {
+        sim_text_format(mistakes, "wavetank: %s: %s", m->path, refusal.at);
+        m->code = CMD_USAGE;
+    } else {
+        m->code = load_add_mistakes(m->file, /*colour=*/false, mistakes);
+    }
+    sim_text_free(&refusal);
+    return t;
+}
+
+static bool hand_over(void *self, const char *bytes, size_t len)
+{
+    const memory_run *m = self;
+    return cmd_write(m->fd, bytes, len);
+}
+
+static void run_whole(void *self)
+{
+    memory_run *m = self;
+    sim_text mistakes = {0};
+    trace *t = run_here(m, &mistakes);
+    if (t)
+        trace_write_run(t, (trace_sink){.write = hand_over, .self = m});
+    else
+        hand_over(m, mistakes.at, mistakes.len);
+    trace_free(t);
+    sim_text_free(&mistakes);
+}
+
+/* Writes the trace as the run goes, like `wavetank run`, so that a part outlasts the worker. */
+static void run_up_to_loss(void *self)
+{
+    memory_run *m = self;
+    run ran;
+    m->options.record = TRACE_SECTIONS;
+    m->options.write = (trace_sink){.write = hand_over, .self = m};
+    if (run_up_to(RUN_RECORDED_EVENTS_MAX, m->file->scenario, &m->options, &m->file->diags, &ran))
+        run_free(&ran);
+}
+
+static void call_in_worker(memory_run *m)
+{
+    pool_function function = {.call = run_whole, .data = m, .bytes = sizeof *m};
+    pool_loss loss = {0};
+    POOL_CLEAR_PADDING(m);
+    if (pool_call(function, &loss) || cmd_interrupted) {
+        sim_text_free(&loss.output);
+        return;
+    }
+    pool_end_unless_engine_failed(&loss);
+    cmd_message("%s: %s %s", m->path, loss.hung ? "engine hang:" : "the engine's process",
+                loss.reason);
+    sim_text_free(&loss.output);
+    function.call = run_up_to_loss;
+    if (!pool_call(function, &loss))
+        sim_text_free(&loss.output);
+}
+
+static trace *run_in_worker(memory_run *m, sim_text *mistakes)
+{
+    m->fd = os_scratch_file();
+    if (m->fd < 0) {
+        sim_text_format(mistakes, "wavetank: cannot make a temporary file: %s\n", strerror(errno));
+        m->code = CMD_SYSTEM;
+        return NULL;
+    }
+    call_in_worker(m);
+    sim_text text = sim_text_of("");
+    char piece[BUFSIZ];
+    for (ssize_t n; (n = pread(m->fd, piece, sizeof piece, (off_t)text.len)) > 0;)
+        sim_text_add(&text, piece, (size_t)n);
+    close(m->fd);
+    trace *t = NULL;
+    if (m->code != CMD_OK)
+        sim_text_put(mistakes, text.at);
+    else if (text.len)
+        t = load_parse_trace(m->path, &text, &m->code);
+    else if (!cmd_interrupted)
+        m->code = cmd_mistake("`wavetank run` says more",
+                              "%s: no event of the run has outlasted its process", m->path);
+    sim_text_free(&text);
+    return t;
+}
+
+trace *input_run_loaded(const input_settings *s, load *l, const load_name *input, int *code)
+{
+    sim_arena arena = {0};
+    sim_text mistakes = sim_text_of("");
+    memory_run m = {.file = l,
+                    .path = input->path.at,
+                    .options = {.over = s->over, .record = TRACE_TYPED, .stop = &cmd_interrupted}};
+    cmd_catch_interrupt();
+    load_run_names(l, input, &arena, &m.options);
+    const sim_engine *engine = scenario_config(l->scenario)->engine;
+    trace *t = engine == &sim_engine_native ? run_here(&m, &mistakes)
+                                            : run_in_worker(&m, &mistakes);
+    (void)fputs(mistakes.at, stderr);
+    if (cmd_interrupted) {
+        m.code = CMD_INTERRUPTED;
+        trace_free(t);
+        t = NULL;
+    }
+    cmd_worsen(code, m.code);
+    sim_text_free(&mistakes);
+    sim_arena_free(&arena);
+    return t;
+}
+
+static trace *read_trace(const input_settings *s, const char *path, int *code)
+{
+    int own = CMD_OK;
+    trace *t = s->is_shared ? shared_trace_load(path, NULL, &own) : load_typed_trace(path, &own);
+    if (t && s->engine)
+        outside_mention_other_engine(path, &t->header);
+    cmd_worsen(code, own);
+    return t;
+}
+
+trace *input_run(const input_settings *s, const load_name *input, files_list *read, int *code)
+{
+    const char *path = input->path.at;
+    if (read)
+        files_list_add(read, path);
+    if (input->is_trace)
+        return read_trace(s, path, code);
+    load l;
+    trace *t = NULL;
+    if (!load_scenario(&l, path, s->features))
+        cmd_worsen(code, load_print_mistakes(&l));
+    else if (scenario_uses_builds(l.scenario) && !sim_builds_of(sim_engine_used()))
+        cmd_worsen(code, cmd_mistake("give both builds: --engine NEW --against OLD, to run or replay",
+                                     "%s: " SCENARIO_NEEDS_BUILDS, path));
+    else
+        t = input_run_loaded(s, &l, input, code);
+    for (size_t i = 0; read && i < l.read.n; i++)
+        files_list_add(read, l.read.at[i]);
+    load_free(&l);
+    return t;
+}
