@@ -7,6 +7,7 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/cli/failed_assertion.h"
+#include "tools/wavetank/cli/guess.h"
 #include "tools/wavetank/io/files.h"
 #include "tools/wavetank/io/unfinished.h"
 #include "tools/wavetank/load/load.h"
@@ -64,18 +65,11 @@ static void end_after_fault(const char *words, int signal)
 
 static int unknown(const char *word)
 {
-    const bool runs = files_ends_in(word, ".scenario");
-    if (runs || load_has_trace_ending(word)) {
-        sim_text hint = {0};
-        cmd_shell_word(os_program_name(), &hint);
-        sim_text_put(&hint, runs ? " run " : " replay --step ");
-        cmd_shell_word(word, &hint);
-        cmd_mistake(hint.at, "'%s' is a file, and a subcommand comes first", word);
-        sim_text_free(&hint);
-        return CMD_USAGE;
-    }
-    return cmd_mistake(cmd_hint_near(cmd_nearest(all, word), "see: wavetank help"),
-                       "there is no subcommand '%s'", word);
+    const char *command = guess_command();
+    if (files_ends_in(word, ".scenario") || load_has_trace_ending(word))
+        return cmd_mistake(command, "'%s' is a file, and a subcommand comes first", word);
+    return cmd_mistake(command ? command : "see: wavetank help", "there is no subcommand '%s'",
+                       word);
 }
 
 int main(int argc, char **argv)
@@ -103,6 +97,7 @@ int main(int argc, char **argv)
         argv[1] = help;
     if (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-V") == 0)
         argv[1] = version;
+    guess_remember(all, argc, argv);
     const cmd *c = cmd_find(all, argv[1]);
     folder_place_watch();
     int code = cmd_flush(c ? cmd_call(c, all, argc - 1, argv + 1) : unknown(argv[1]));

@@ -2,6 +2,7 @@
 #include "sim/options.h"
 #include "sim/base/text.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/cli/guess.h"
 #include <assert.h>
 #include <inttypes.h>
 #include <string.h>
@@ -41,7 +42,10 @@ static bool unknown_option(const cmd_option *options, const char *command, const
     sim_text_add(&word, given, len);
     const char *near =
         strncmp(word.at, "--", 2) == 0 ? sim_text_nearest(word.at + 2, names, n) : NULL;
-    if (near)
+    const char *corrected = guess_command();
+    if (corrected)
+        sim_text_put(&hint, corrected);
+    else if (near)
         sim_text_format(&hint, "did you mean --%s?", near);
     else
         sim_text_format(&hint, "see: wavetank %s --help", command);
@@ -146,11 +150,14 @@ static bool parse_long(const cmd_option *options, int argc, char **argv, int *i,
 static bool parse_letters(const cmd_option *options, int argc, char **argv, int *i,
                           cmd_args *args)
 {
+    /* Otherwise -seed=4 would be -s with the value "eed=4". */
+    if (find_long(options, argv[*i] + 1, strcspn(argv[*i] + 1, "=")) >= 0)
+        return unknown_option(options, argv[0], argv[*i], args);
     for (const char *at = argv[*i] + 1; *at; at++) {
         int k = find_letter(options, *at);
         if (k < 0) {
             char given[] = {'-', *at, '\0'};
-            return unknown_option(options, argv[0], given, args);
+            return unknown_option(options, argv[0], at == argv[*i] + 1 ? argv[*i] : given, args);
         }
         if (!options[k].value) {
             args->value[k] = "";

@@ -1,6 +1,8 @@
 /* cmd_explain.c - `wavetank explain`: the core's own tables, as text. */
 #include "sim/base/text.h"
 #include "sim/engine.h"
+#include "tools/wavetank/cli/guess.h"
+#include "tools/wavetank/io/files.h"
 #include "tools/wavetank/load/outside.h"
 #include <string.h>
 
@@ -44,8 +46,9 @@ static const char *const *find_part(const char *name)
             return parts[i];
     }
     const char *near = sim_text_nearest(name, names, sizeof parts / sizeof *parts);
-    cmd_mistake(cmd_hint_near(near, "roles or handlers"), "explain: there is no part '%s'",
-                name);
+    const char *hint = files_exists(name) ? guess_with_word("explain", "replay")
+                                          : cmd_hint_near(near, "roles or handlers");
+    cmd_mistake(hint, "explain: there is no part '%s'", name);
     return NULL;
 }
 

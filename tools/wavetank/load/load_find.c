@@ -1,6 +1,7 @@
 /* load_find.c - finds and loads the scenarios of a command line (see load.h). */
 #include "sim/base/memory.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/cli/guess.h"
 #include "tools/wavetank/load/load.h"
 
 #include <stdlib.h>
@@ -125,7 +126,9 @@ static int find_under(const char *path, const scenario_overrides *over, load_lis
     } else if (strcmp(path, "-") == 0 || load_combination_mark(path)) {
         files_list_add(&found, path);
     } else if (!files_walk(path, ".scenario", &found, &error)) {
-        code = load_refuse(out, CMD_SYSTEM, path, NULL, "%s", error.text);
+        const char *corrected = guess_path(path);
+        code = load_refuse(out, corrected ? CMD_USAGE : CMD_SYSTEM, path, corrected, "%s",
+                           error.text);
     } else if (found.n == 0) {
         code = load_refuse(out, CMD_USAGE, path, "scenarios are files that end in .scenario",
                            "no scenario under %s", path);

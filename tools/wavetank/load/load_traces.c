@@ -1,6 +1,7 @@
 /* load_traces.c - reads traces from files and from standard input (see load.h). */
 #include "sim/base/compare.h"
 #include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/cli/guess.h"
 #include "tools/wavetank/cli/ticker.h"
 #include "tools/wavetank/io/pack.h"
 #include "tools/wavetank/load/load.h"
@@ -148,8 +149,8 @@ bool load_trace_bytes(const char *path, sim_text *out, int *code)
     files_error error;
     sim_decode_error why;
     if (!load_file(path, LOAD_TRACE_BYTES_MAX, out, &error)) {
-        *code = error.too_large ? cmd_mistake(too_large_hint, "%s", error.text)
-                                : cmd_system_failed(error.text);
+        const char *hint = error.too_large ? too_large_hint : guess_path(path);
+        *code = hint ? cmd_mistake(hint, "%s", error.text) : cmd_system_failed(error.text);
         return false;
     }
     if (load_decode_trace(out, &why))

@@ -217,7 +217,9 @@ const char *outside_adapter_of_trace(const trace_header *header)
     sim_text name = engine_name_of(header);
     const bundled_library *library = bundled_library_named(name.at);
     sim_text_free(&name);
-    return library && header->source_n && !header->against ? bundled_adapter(library) : NULL;
+    if (!library || !header->source_n || header->against || !bundled_adapter(library))
+        return NULL;
+    return is_program(library->name) ? bundled_adapter(library) : library->name;
 }
 
 int outside_load_adapter_of_trace(const char *command, const trace_header *header)
