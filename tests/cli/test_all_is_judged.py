@@ -50,7 +50,7 @@ def test_no_subcommand_leaves_an_engine_unused(t):
     t.write("own.scenario", "engine mine\n" + FAILS)
     both = ["--engine", MINE, "--engine", "native"]
     names = [name for name in subcommands() if "--engine" in [o.name for o in options(name)]]
-    for name in set(names) - {"conformance"}:  # which judges each engine
+    for name in set(names) - {"conformance", "run"}:  # which judge each engine
         done = t.wavetank(name, *both, "any.scenario")
         assert done.code == 2, done.story()
         assert re.search("is given twice|no scenario would run on", done.err), done.story()

@@ -192,10 +192,9 @@ def test_a_folder_without_anything_to_do_is_a_mistake(t):
 def test_a_trace_is_no_scenario(t):
     t.write("scenarios/a.scenario", PASSING)
     t.wavetank("run", "scenarios").expect(0)
-    for command in ("run", "docs", "shrink"):
-        r = t.wavetank(command, "out/json/a.trace.jsonl")
-        r.expect(2, err=["out/json/a.trace.jsonl is a trace, not a scenario", "wavetank replay"])
-        check(r.err.count("\n") == 2, r.story())
+    r = t.wavetank("docs", "out/json/a.trace.jsonl")
+    r.expect(2, err=["out/json/a.trace.jsonl is a trace, not a scenario", "wavetank replay"])
+    check(r.err.count("\n") == 2, r.story())
     t.wavetank("scenarios/a.scenario").expect(2, err="= wavetank run scenarios/a.scenario")
     t.wavetank("out/json/a.trace.jsonl").expect(2, err="= wavetank replay --step out/json/a.trace")
 

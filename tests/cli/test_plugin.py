@@ -98,7 +98,7 @@ def test_a_scenario_names_an_engine_that_was_given(t):
     t.wavetank(*both).expect(2, err="no scenario would run on --engine native")
     t.wavetank(*both, t.scenario("any.scenario", "cluster 3\n")).expect(0)
     t.wavetank("run", "--engine", plug_in, "--engine", plug_in, "x.scenario").expect(
-        2, err="there is an engine 'mine' already")
+        2, err="is given twice")
 
 
 @pytest.mark.slow

@@ -47,11 +47,6 @@ def prepare(t, **env):
 TRACE = "o/json/deep/story.trace.jsonl"
 
 
-def test_a_scenario_is_no_trace(t):
-    t.scenario("a.scenario", "cluster 3\n")
-    t.wavetank("render", "a.scenario").expect(2, err=["a.scenario is a scenario", "run --svg"])
-
-
 def test_texts_are_written_and_their_paths_printed(t):
     prepare(t)
     no_java = {"PATH": t.folder, "JAVA_HOME": None}
@@ -63,7 +58,7 @@ def test_texts_are_written_and_their_paths_printed(t):
     check(r.out == "p/mermaid/deep/story_1.mmd\np/mermaid/deep/story_2.mmd\n", r.story())
     check(sorted(os.listdir(t.path("p"))) == [".wavetank-written", "mermaid"], "more than was asked for")
     t.wavetank("render", "--quiet", TRACE).expect(0, not_out="story")
-    t.wavetank("render").expect(2, err="name a trace")
+    t.wavetank("render").expect(2, err="name a scenario, a trace")
 
 
 def test_an_arrow_for_what_arrives_and_a_cross_for_what_does_not(t):

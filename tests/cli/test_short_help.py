@@ -64,6 +64,7 @@ def test_the_short_examples_run(t):
     needs_bugs(t)
     t.wavetank("new", "scenarios/partitions/x").expect(0)
     t.wavetank("new", "my").expect(0)
+    t.wavetank("new", "partition").expect(0)
     shutil.copy(f"{ROOT}/scenarios/partitions/bridge.scenario", t.path("scenarios/partitions"))
     t.scenario("long.scenario", "cluster 3\nelect n1\nexpect n2 leader\n")
     t.wavetank("run", "scenarios/partitions/x.scenario").expect(0)

@@ -24,13 +24,13 @@ def test_help_is_everywhere(t):
 
 
 def test_an_unknown_subcommand_gets_the_nearest_name(t):
-    t.wavetank("rnu", "x").expect(2, err=["there is no subcommand 'rnu'", "did you mean 'run'?"])
+    t.wavetank("rnu", "x").expect(2, err=["there is no subcommand 'rnu'", "= wavetank run x"])
     t.wavetank("zzzzzz").expect(2, err=["there is no subcommand 'zzzzzz'", "wavetank help"])
 
 
 def test_an_unknown_option_gets_the_nearest_name(t):
     t.wavetank("run", "--flter", "x", "y").expect(2, err=["there is no option --flter",
-                                                          "did you mean --filter?"])
+                                                          "run --filter x y"])
     t.wavetank("run", "-Z", "y").expect(2, err=["there is no option -Z", "--help"])
 
 
@@ -281,7 +281,7 @@ def test_features_check_finds_holes_and_errors(t):
 
 
 def test_an_option_without_effect_is_never_suggested(t):
-    result = t.wavetank("render", "--no-heartbeats", "x.trace.jsonl")
+    result = t.wavetank("render", "--messages", "x.trace.jsonl")
     result.expect(2, err="see: wavetank render --help", not_err="did you mean")
 
 

@@ -48,7 +48,7 @@ def test_it_is_checked_replayed_and_compared(t):
     t.wavetank("check", "packed").expect(0, out="1 file checked")
     t.wavetank("replay", PACKED).expect(0, out="the same again")
     t.wavetank("diff", PLAIN, PACKED).expect(0)
-    t.wavetank("run", PACKED).expect(2, err="is a trace, not a scenario")
+    t.wavetank("run", PACKED).expect(0, out="1 passed")
     t.wavetank(PACKED).expect(2, err="replay --step")
     t.wavetank("page", "--out", PACKED, PLAIN).expect(2, err="is a trace")
 

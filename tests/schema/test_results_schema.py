@@ -14,14 +14,15 @@ from validate import Validator
     "fuzz --bug vote_twice --against native --seeds 1..3",
     "conformance native --bug vote_twice --seeds 1..3"
     " --scenarios scenarios/partitions/bridge.scenario",
+    "run --bug vote_twice scenarios/partitions/bridge.scenario missing.scenario",
     f"import {ROOT}/docs/examples/logs/three_servers.txt",
-], ids=["search", "comparison", "conformance", "import"])
+], ids=["search", "comparison", "conformance", "run", "import"])
 def test_the_output_fits_the_schema(t, command):
     needs_bugs(t)
     schema = json.loads(Path(ROOT, "docs/reference/results.schema.json").read_text("utf-8"))
-    for name in ("finding", "summary", "engine", "cause"):
+    for name in ("finding", "summary", "engine", "cause", "run_result", "run_summary"):
         schema["$defs"][name]["additionalProperties"] = False
     out = t.wavetank(*command.split(), "--json").out
     assert out
-    for text in out.splitlines() if command.startswith("fuzz") else [out]:
+    for text in out.splitlines() if command.startswith(("fuzz", "run")) else [out]:
         assert not Validator(schema).errors(json.loads(text)), text

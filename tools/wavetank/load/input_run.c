@@ -8,7 +8,7 @@
 #include "tools/wavetank/load/input.h"
 #include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/load/shared_trace.h"
-#include "tools/wavetank/replay/run_limit.h"
+#include "tools/wavetank/load/run_limit.h"
 
 #include <errno.h>
 #include <string.h>

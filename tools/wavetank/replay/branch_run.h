@@ -1,7 +1,7 @@
 /* branch_run.h - a scenario's text together with its run: the material of branches. */
 #ifndef TOOLS_REPLAY_BRANCH_RUN_H
 #define TOOLS_REPLAY_BRANCH_RUN_H
-#include "tools/wavetank/replay/run_limit.h"
+#include "tools/wavetank/load/run_limit.h"
 
 typedef struct branch_run {
     scenario *scenario;

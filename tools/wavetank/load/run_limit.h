@@ -1,9 +1,9 @@
-/* run_limit.h - ends the runs of `replay` and the debugger before they fill the memory.
+/* run_limit.h - ends the runs of the loader and the debugger before they fill the memory.
  *
  * These runs keep all their events.  The scenario of a short trace can go on for hours, because
  * its run was interrupted, or ended at a violation that has since been fixed. */
-#ifndef TOOLS_REPLAY_RUN_LIMIT_H
-#define TOOLS_REPLAY_RUN_LIMIT_H
+#ifndef TOOLS_LOAD_RUN_LIMIT_H
+#define TOOLS_LOAD_RUN_LIMIT_H
 #include "scenarios/run/run.h"
 
 typedef struct run_limit {

@@ -1,5 +1,5 @@
 /* failure_report.c - see failure_report.h. */
-#include "tools/wavetank/replay/failure_report.h"
+#include "tools/wavetank/run/failure_report.h"
 #include "tools/wavetank/io/fit.h"
 #include "tools/wavetank/load/input.h"
 #include "tools/wavetank/run/printing.h"

@@ -1,5 +1,5 @@
 /* run_limit.c - see run_limit.h. */
-#include "tools/wavetank/replay/run_limit.h"
+#include "tools/wavetank/load/run_limit.h"
 #include "tools/wavetank/cli/cmd.h"
 
 #include <assert.h>

@@ -1,6 +1,6 @@
 /* failure_report.h - the report with which `wavetank replay` begins if the run has failed. */
-#ifndef TOOLS_REPLAY_FAILURE_REPORT_H
-#define TOOLS_REPLAY_FAILURE_REPORT_H
+#ifndef TOOLS_RUN_FAILURE_REPORT_H
+#define TOOLS_RUN_FAILURE_REPORT_H
 #include "tools/wavetank/run/jobs.h"
 
 /* Prints nothing unless the trace ends with a failure.  `again` is the judgment of a run that has
