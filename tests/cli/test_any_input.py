@@ -134,10 +134,11 @@ def test_the_trace_of_a_bundled_library_needs_no_engine(t):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("end", ["*(volatile int *)8 = 0;", "__builtin_exit(3);"])
+@pytest.mark.parametrize("end", ["__builtin_abort();", "*(volatile int *)8 = 0;"])
 def test_a_run_is_drawn_up_to_the_crash_of_its_engine(t, end):
     first = "const message *m = (const message *)head;"
-    engine = build_plugin(t, "mine", first, f"{first} if (head->to == 3) {end}")
-    run(t, "--engine", engine)
+    crash = f"{first} static int calls; if (++calls == 500) {end}"
+    engine = build_plugin(t, "mine", first, crash)
+    run(t, "--engine", engine, text="cluster 3\nelect n1\nadvance 20s\n")
     drawn = t.wavetank("render", "--engine", engine, "x.scenario", "--mermaid", "-o", "-")
     assert drawn.expect(0).out == t.wavetank("render", TRACE, "--mermaid", "-o", "-").out

@@ -85,7 +85,7 @@ static void call_in_worker(memory_run *m)
                 loss.reason);
     sim_text_free(&loss.output);
     function.call = run_up_to_loss;
-    if (!pool_call(function, &loss))
+    if (!cmd_interrupted && !pool_call(function, &loss))
         sim_text_free(&loss.output);
 }
 
@@ -97,7 +97,8 @@ static trace *run_in_worker(memory_run *m, sim_text *mistakes)
         m->code = CMD_SYSTEM;
         return NULL;
     }
-    call_in_worker(m);
+    if (!cmd_interrupted)
+        call_in_worker(m);
     sim_text text = sim_text_of("");
     char piece[BUFSIZ];
     for (ssize_t n; (n = pread(m->fd, piece, sizeof piece, (off_t)text.len)) > 0;)
