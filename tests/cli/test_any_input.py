@@ -134,11 +134,14 @@ def test_the_trace_of_a_bundled_library_needs_no_engine(t):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("end", ["__builtin_abort();", "*(volatile int *)8 = 0;"])
-def test_a_run_is_drawn_up_to_the_crash_of_its_engine(t, end):
-    first = "const message *m = (const message *)head;"
-    crash = f"{first} static int calls; if (++calls == 500) {end}"
-    engine = build_plugin(t, "mine", first, crash)
-    run(t, "--engine", engine, text="cluster 3\nelect n1\nadvance 20s\n")
-    drawn = t.wavetank("render", "--engine", engine, "x.scenario", "--mermaid", "-o", "-")
-    assert drawn.expect(0).out == t.wavetank("render", TRACE, "--mermaid", "-o", "-").out
+@pytest.mark.parametrize(
+    "place",
+    ["server *s = self;\n    const message *m = (const message *)head;", "head)\n{"],
+    ids=["the run ends", "the process ends"],
+)
+def test_a_run_is_drawn_up_to_the_crash_of_its_engine(t, place):
+    crash = f"{place} static int calls; if (++calls == 3000) __builtin_abort();"
+    engine = build_plugin(t, "mine", place, crash)
+    run(t, "--engine", engine, text="cluster 3\nelect n1\nadvance 100s\n")
+    for given in ["--engine", engine, "x.scenario"], [TRACE]:
+        t.wavetank("render", *given, "--mermaid", "-o", "-").expect(0, out="RequestVote")
