@@ -78,7 +78,8 @@ static uint32_t judge_steps(void *self, sim *cluster)
 step_watch *step_watch_begin(const scenario *s, scenario_overrides *over)
 {
     const sim_config *config = scenario_config(s);
-    if (!step_watch_is_needed(config->engine, over->bugs_n || (config->bugs && *config->bugs)))
+    const bool has_bugs = over->bugs_n || (config->bugs && *config->bugs);
+    if (over->ignores_steps || !step_watch_is_needed(config->engine, has_bugs))
         return NULL;
     step_watch *watch = sim_alloc(sizeof *watch);
     sim_arena arena = {0};

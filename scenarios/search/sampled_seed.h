@@ -1,4 +1,5 @@
-/* sampled_seed.h - plays the random run of a seed, and judges the steps of a sample of the runs.
+/* sampled_seed.h - plays the random run of a seed, and judges the steps of a sample of the
+ * runs.
  *
  * That needs a trace, which costs as much as eight more runs of the built-in Raft.  The sample
  * depends only on the engine and on the value of the seed, so jobs, shards and the start of a

@@ -198,8 +198,8 @@ static void judge_once(const search_trial *trial, search_verdict *out)
     scenario *s = scenario_parse("", trial->text, strlen(trial->text), NULL, NULL, &mistakes);
     scenario_overrides over = search_planting(trial->bugs);
     over.keep_going = trial->keep_going;
-    const bool judges_steps = !mistakes.errors && !trial->ignores_steps && !trial->without_bugs;
-    step_watch *steps = judges_steps ? step_watch_begin(s, &over) : NULL;
+    over.ignores_steps = trial->ignores_steps || trial->without_bugs;
+    step_watch *steps = mistakes.errors ? NULL : step_watch_begin(s, &over);
     sim *cluster = mistakes.errors ? NULL : new_cluster(s, trial, over, &mistakes);
     if (cluster)
         run_and_judge(trial, s, cluster, &over, out);

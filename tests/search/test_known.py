@@ -143,6 +143,7 @@ def test_conformance_accepts_its_own_causes_and_lists_new_ones_first(t):
     t.scenario("own/a.scenario", TWO_VOTES.replace("crash", "expect n1 leader\ncrash"))
     t.scenario("own/b.scenario", "cluster 3\npreset elected n1\nexpect n2 leader\n")
     options = ("--scenarios", "own", "--seeds", "none", *LOST_VOTE)
+    options += ("--waive", "restart_lowers_vote", "--waive", "candidate_votes_for_itself")
     conformance(t, "native", *options, "--out", "first")
     options += ("--known", "first/conformance")
     causes = conformance(t, "native", *options, code=0)

@@ -75,7 +75,8 @@ def test_a_remark_on_a_library_opens_its_source(t):
 
 def test_a_remark_on_a_go_plugin_has_a_command_that_works(t):
     engine = built_engine("hashicorp", "hashicorp.so")
-    remarks = fuzz(t, "--engine", engine, "--seeds=83..83", code=0)[1]["broken_rules"]
+    start = f"{ROOT}/sim/engines/hashicorp/found/remarks/commit_counts_voters.scenario"
+    remarks = fuzz(t, "--engine", engine, "--seeds=1..10", "-j1", start)[1]["broken_rules"]
     assert remarks
     for remark in remarks:
         t.wavetank(*shlex.split(remark["replay"])[1:]).expect(0, out=f"E{remark['event']} ")

@@ -28,11 +28,14 @@ def planted_bugs(t):
 def test_run_fails_at_the_line_of_the_step(t):
     x = t.scenario("x.scenario", OLD_VOTE)
     t.wavetank("run", x).expect(0)
-    words = ["line 3: Election Safety is violated", "! n2 becomes leader of term 2", "The risk"]
+    words = ["line 4: Election Safety is violated", "! n2 becomes leader of term 2", "The risk"]
     result = t.wavetank("run", BUG, x).expect(1, out=words)
     assert "fuzz --waive leads_without_majority" in result.out
     t.wavetank("check", "out/json/x.trace.jsonl").expect(1)
     t.wavetank("replay", "out/json/x.trace.jsonl").expect(0)
+    t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=":print n2 state\n").expect(
+        0, not_out="diverge", not_err="diverge"
+    )
     t.wavetank("run", BUG, "--seeds=1..3", x).expect(1, out="3 of 3 seeds failed")
 
 

@@ -215,7 +215,7 @@ def test_help_explains_each_rule_that_can_be_waived(t):
         t.wavetank("help", "language").out.split("Rules that can be waived")[1].split("\n\n")[0]
     )
     rules = re.findall(r"\n  (\w+) ", listed)
-    assert len(rules) == 29
+    assert len(rules) == 47
     for rule in rules:
         text = t.wavetank("help", rule).expect(0, out=["The rule: ", "The risk: If ", rule]).out
         assert not re.search(r"[%…]", text), text

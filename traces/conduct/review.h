@@ -209,7 +209,7 @@ typedef struct review {
     bool changes_members;                         /* some server has had a membership entry */
     bool is_hosted;                               /* an adapter makes its reports */
     bool has_passed;                              /* see trace_breaches_find_in_passed() */
-    bool has_left_model; /* by a fault that Raft need not survive */
+    bool has_left_model;                          /* by a fault that Raft need not survive */
     const char *members_in_deed, *members_in_row; /* of the latest review_members(), or NULL */
 
     /* If the last event is a violation.  Otherwise these are NULL and RULE_COUNT. */

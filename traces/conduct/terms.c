@@ -174,8 +174,8 @@ static bool may_precede_campaign(const server *s, const trace_envelope *m)
     return m->head.term >= re->before.term && m->head.term >= re->message->head.term;
 }
 
-/* A refusal promises nothing.  A request may leave while its term is written, and the server may
- * then stop because that write has failed. */
+/* A refusal promises nothing.  A request may leave while its term is written, and the server
+ * may then stop because that write has failed. */
 static bool needs_saved_term(const server *s, const trace_event *send)
 {
     return trace_envelope_of(send)->reply ? is_yes(send) : !has_had_storage_error(s);

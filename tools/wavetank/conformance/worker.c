@@ -327,8 +327,8 @@ static void call_seed(void *data)
     seed_call *call = data;
     const sim_observer observer = {search_activity_observe, &call->state->result.activity};
     const bool is_lab = lab_started_parts(sim_engine_used()->version) != 0;
-    call->result = search_run_sampled_seed(&call->state->space, call->seed,
-                                           is_lab ? &observer : NULL, call->state->played, NULL);
+    call->result = search_run_sampled_seed(
+        &call->state->space, call->seed, is_lab ? &observer : NULL, call->state->played, NULL);
 }
 
 static search_result play_seed(task_state *state, uint64_t seed)

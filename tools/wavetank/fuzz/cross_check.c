@@ -115,6 +115,7 @@ static bool count_run(checker *check, bool is_shrunk)
 static bool try_text(checker *check, const char *text, bool is_shrunk)
 {
     sim_text_set(&check->tried.text, text);
+    check->tried.ignores_steps = !check->wanted.is_unsafe_step;
     paired_run_judge_text(check->other, check->job->isolate, &check->tried);
     return count_run(check, is_shrunk);
 }

@@ -36,7 +36,10 @@ static mixed_alone play(const mixed_check_job *job, const char *text,
                         const search_verdict *wanted, bool *has_hung)
 {
     search_verdict found;
-    job->judge(&(search_trial){.text = text, .bugs = job->bugs}, &found);
+    /* A step that has done no harm does not show that one build has the failure too. */
+    const search_trial trial = {
+        .text = text, .bugs = job->bugs, .ignores_steps = !wanted->is_unsafe_step};
+    job->judge(&trial, &found);
     *has_hung = found.hung;
     if (found.result == VERDICT_PASSED)
         return ALONE_PASSES;

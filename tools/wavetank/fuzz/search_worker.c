@@ -39,7 +39,8 @@ static search_result play_seed(const campaign *c, worker_slot *slot,
     search_space space = c->space;
     space.witness = witness;
     slot->seen = VERDICT_CRASH; /* the next worker reads this if the run kills this one */
-    slot->seen = search_run_sampled_seed(&space, slot->seed, observer, &slot->run, &slot->steps);
+    slot->seen =
+        search_run_sampled_seed(&space, slot->seed, observer, &slot->run, &slot->steps);
     return slot->seen;
 }
 

@@ -8,7 +8,8 @@
 static void add_given(const char *ids, check_waivers *set, sim_text *why)
 {
     const trace_rule *guilty = trace_rule_named(ids);
-    const check_waivers others = check_rule_named(ids) == RULE_COUNT ? trace_rule_waivers(guilty) : 0;
+    const check_waivers others =
+        check_rule_named(ids) == RULE_COUNT ? trace_rule_waivers(guilty) : 0;
     if (others) {
         sim_text_format(why, "'%s' only explains a failure; its waiver is", ids);
         waivers_put_flags(others, why);

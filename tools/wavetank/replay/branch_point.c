@@ -98,7 +98,7 @@ static bool locate_command(splitter *s)
 {
     const scenario *script = s->source->scenario;
     run_limit limit;
-    sim *cluster = branch_run_cluster(s->source, &limit);
+    sim *cluster = branch_run_cluster(s->source, &limit, &(scenario_overrides){0}, NULL);
     if (!cluster)
         return false;
     scenario_outcome outcome;

@@ -4,6 +4,7 @@
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/replay/compare.h"
+#include "traces/model/violations.h"
 
 #include <string.h>
 
@@ -87,6 +88,17 @@ void branch_run_put_versions(const trace *stored, sim_text *out)
     sim_text_put(out, " wrote the trace, and this is " TRACE_PROGRAM_VERSION "\n");
 }
 
+static bool has_unsafe_step(const trace *t)
+{
+    for (uint64_t i = t->events_n; i--;)
+        if (trace_is_unsafe_step(&t->events[i]))
+            return true;
+    return false;
+}
+
+/* Steps are judged only if that has failed the stored run, which an older version may have
+ * made.
+ */
 scenario_overrides branch_run_overrides(const trace *stored)
 {
     const trace_header *header = &stored->header;
@@ -95,7 +107,8 @@ scenario_overrides branch_run_overrides(const trace *stored)
                                 .bugs_n = header->bugs_n,
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
-                                .keep_going = header->keep_going};
+                                .keep_going = header->keep_going,
+                                .ignores_steps = !has_unsafe_step(stored)};
 }
 
 bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
@@ -146,15 +159,21 @@ branch_rerun branch_run_again(const trace *stored, branch_run *out, sim_text *er
     return same ? BRANCH_RERUN_SAME : BRANCH_RERUN_DIFFERS;
 }
 
-sim *branch_run_cluster(const branch_run *source, run_limit *limit)
+sim *branch_run_cluster(const branch_run *source, run_limit *limit, scenario_overrides *over,
+                        step_watch **steps)
 {
     *limit = (run_limit){.last_seq = source->last_seq ? source->last_seq : UINT64_MAX};
     const sim_observer watcher = run_limit_observer(limit);
-    scenario_overrides over = source->options.over;
-    over.observers = &watcher;
-    over.observers_n = 1;
+    scenario_overrides watched = source->options.over;
+    watched.observers = &watcher;
+    watched.observers_n = 1;
+    *over = source->options.over;
+    if (steps) {
+        *steps = step_watch_begin(source->scenario, &watched);
+        over->last_check = watched.last_check;
+    }
     scenario_diagnostics mistakes = {0};
-    sim *cluster = scenario_cluster(source->scenario, &over, &mistakes);
+    sim *cluster = scenario_cluster(source->scenario, &watched, &mistakes);
     scenario_diagnostics_free(&mistakes);
     if (cluster)
         sim_violation_await(cluster, source->options.awaited);

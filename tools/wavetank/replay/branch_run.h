@@ -1,6 +1,7 @@
 /* branch_run.h - a scenario's text together with its run: the material of branches. */
 #ifndef TOOLS_REPLAY_BRANCH_RUN_H
 #define TOOLS_REPLAY_BRANCH_RUN_H
+#include "scenarios/run/step_watch.h"
 #include "tools/wavetank/load/run_limit.h"
 
 typedef struct branch_run {
@@ -34,8 +35,10 @@ bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error);
 bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
                      bool is_head, branch_run *out, sim_text *error);
 /* A new cluster, in the state in which the run began. NULL if the engine fails to start.
- * A run that is given limit->stops then stops where the source has. */
-sim *branch_run_cluster(const branch_run *source, run_limit *limit);
+ * A run that is given limit->stops then stops where the source has.
+ * Run it with `over`, and free *steps after it.  If `steps` is NULL, none is judged. */
+sim *branch_run_cluster(const branch_run *source, run_limit *limit, scenario_overrides *over,
+                        step_watch **steps);
 /* Frees the run and leaves it empty. */
 void branch_run_free(branch_run *source);
 

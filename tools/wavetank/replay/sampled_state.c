@@ -142,7 +142,9 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest,
     }
     sampled_state *state = sim_alloc(sizeof *state);
     run_limit limit;
-    sim *cluster = branch_run_cluster(source, &limit);
+    scenario_overrides over;
+    step_watch *steps;
+    sim *cluster = branch_run_cluster(source, &limit, &over, &steps);
     bool repeats = false;
     if (cluster) {
         state->kind = kind;
@@ -158,14 +160,14 @@ static sampled_state *sample_run(const branch_run *source, uint64_t digest,
                 sample_node(state, (sim_id)node, 0);
         sim_observe(cluster, (sim_observer){of_timers ? sample_deadlines : observe, state});
         scenario_outcome outcome;
-        scenario_run_with(source->scenario, cluster, &source->options.over, &limit.stops,
-                          &outcome);
+        scenario_run_with(source->scenario, cluster, &over, &limit.stops, &outcome);
         if (of_timers)
             sample_deadlines(state, NULL);
         repeats = sim_digest(cluster) == digest;
         sim_free(cluster);
         scenario_outcome_free(&outcome);
     }
+    step_watch_free(steps);
     if (repeats && !is_full(state))
         return state;
     if (is_full(state))
