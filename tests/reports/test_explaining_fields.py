@@ -51,7 +51,8 @@ def test_a_leaders_copy_of_an_earlier_term_supports_its_commit(t, restarts):
 
 def test_a_followers_commit_has_no_supporters_even_in_term_0(t):
     needs_bugs(t)
-    events = events_of(t, "cluster 3", "bug term_not_durable", 'option waive "tells_unsaved_term"',
+    events = events_of(t, "cluster 3", "bug term_not_durable",
+                       'option waive "tells_unsaved_term restart_lowers_vote"',
                        "timeout n1", "settle", "advance 60ms")
     commits = {e["node"]: "causes" in e for e in events if e["kind"] == "commit"}
     assert commits == {"n1": True, "n2": False, "n3": False}
