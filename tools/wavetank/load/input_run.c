@@ -7,8 +7,8 @@
 #include "tools/wavetank/io/worker_pool.h"
 #include "tools/wavetank/load/input.h"
 #include "tools/wavetank/load/outside.h"
-#include "tools/wavetank/load/shared_trace.h"
 #include "tools/wavetank/load/run_limit.h"
+#include "tools/wavetank/load/shared_trace.h"
 
 #include <errno.h>
 #include <string.h>
@@ -67,7 +67,8 @@ static void run_up_to_loss(void *self)
     run ran;
     m->options.record = TRACE_SECTIONS;
     m->options.write = (trace_sink){.write = hand_over, .self = m};
-    if (run_up_to(RUN_RECORDED_EVENTS_MAX, m->file->scenario, &m->options, &m->file->diags, &ran))
+    if (run_up_to(RUN_RECORDED_EVENTS_MAX, m->file->scenario, &m->options, &m->file->diags,
+                  &ran))
         run_free(&ran);
 }
 
@@ -93,7 +94,8 @@ static trace *run_in_worker(memory_run *m, sim_text *mistakes)
 {
     m->fd = os_scratch_file();
     if (m->fd < 0) {
-        sim_text_format(mistakes, "wavetank: cannot make a temporary file: %s\n", strerror(errno));
+        sim_text_format(mistakes, "wavetank: cannot make a temporary file: %s\n",
+                        strerror(errno));
         m->code = CMD_SYSTEM;
         return NULL;
     }
@@ -120,14 +122,15 @@ trace *input_run_loaded(const input_settings *s, load *l, const load_name *input
 {
     sim_arena arena = {0};
     sim_text mistakes = sim_text_of("");
-    memory_run m = {.file = l,
-                    .path = input->path.at,
-                    .options = {.over = s->over, .record = TRACE_TYPED, .stop = &cmd_interrupted}};
+    memory_run m = {
+        .file = l,
+        .path = input->path.at,
+        .options = {.over = s->over, .record = TRACE_TYPED, .stop = &cmd_interrupted}};
     cmd_catch_interrupt();
     load_run_names(l, input, &arena, &m.options);
     const sim_engine *engine = scenario_config(l->scenario)->engine;
-    trace *t = engine == &sim_engine_native ? run_here(&m, &mistakes)
-                                            : run_in_worker(&m, &mistakes);
+    trace *t =
+        engine == &sim_engine_native ? run_here(&m, &mistakes) : run_in_worker(&m, &mistakes);
     (void)fputs(mistakes.at, stderr);
     if (cmd_interrupted) {
         m.code = CMD_INTERRUPTED;
@@ -143,7 +146,8 @@ trace *input_run_loaded(const input_settings *s, load *l, const load_name *input
 static trace *read_trace(const input_settings *s, const char *path, int *code)
 {
     int own = CMD_OK;
-    trace *t = s->is_shared ? shared_trace_load(path, NULL, &own) : load_typed_trace(path, &own);
+    trace *t =
+        s->is_shared ? shared_trace_load(path, NULL, &own) : load_typed_trace(path, &own);
     if (t && s->engine)
         outside_mention_other_engine(path, &t->header);
     cmd_worsen(code, own);
@@ -162,8 +166,9 @@ trace *input_run(const input_settings *s, const load_name *input, files_list *re
     if (!load_scenario(&l, path, s->features))
         cmd_worsen(code, load_print_mistakes(&l));
     else if (scenario_uses_builds(l.scenario) && !sim_builds_of(sim_engine_used()))
-        cmd_worsen(code, cmd_mistake("give both builds: --engine NEW --against OLD, to run or replay",
-                                     "%s: " SCENARIO_NEEDS_BUILDS, path));
+        cmd_worsen(code,
+                   cmd_mistake("give both builds: --engine NEW --against OLD, to run or replay",
+                               "%s: " SCENARIO_NEEDS_BUILDS, path));
     else
         t = input_run_loaded(s, &l, input, code);
     for (size_t i = 0; read && i < l.read.n; i++)

@@ -28,13 +28,14 @@ static void add_trace(const char *path, const run_settings *s, bool may_differ, 
                       .file = sim_text_of(t->header.scenario),
                       .is_trace = true};
     outputs_name(t, path, &name.short_name);
-    may_differ |= branch_run_is_of_other_version(t) || t->header.unrepeatable;
+    may_differ |= branch_run_is_of_other_version(t) || t->header.unrepeatable || !t->complete;
     if (may_differ && s->out && would_replace(s->out, &name))
         sim_text_put(&name.short_name, "@again");
     load_list_add(out, &name);
 }
 
-void run_find_inputs(char **paths, int n, const run_settings *s, bool may_differ, load_list *out)
+void run_find_inputs(char **paths, int n, const run_settings *s, bool may_differ,
+                     load_list *out)
 {
     for (int i = 0; i < n; i++) {
         if (input_is_trace(paths[i]))

@@ -5,6 +5,7 @@
 
 /* As load_find_overridden().  A trace is listed under the name of its scenario.  If the run
  * `may_differ` from the stored one, and would replace it, that name gets "@again". */
-void run_find_inputs(char **paths, int n, const run_settings *s, bool may_differ, load_list *out);
+void run_find_inputs(char **paths, int n, const run_settings *s, bool may_differ,
+                     load_list *out);
 
 #endif

@@ -83,7 +83,8 @@ static const matrix_engine *engine_of_trace(matrix *m, const char *path)
 
 /* Returns the engine that the scenario names, or NULL.  The title stays NULL if none of the
  * engines can read it. */
-static const sim_engine *read_scenario(matrix *m, const matrix_engine *engines, uint32_t n, const char *path, matrix_row *row)
+static const sim_engine *read_scenario(matrix *m, const matrix_engine *engines, uint32_t n,
+                                       const char *path, matrix_row *row)
 {
     const sim_engine *named = NULL;
     bool is_loaded = false;
@@ -94,8 +95,7 @@ static const sim_engine *read_scenario(matrix *m, const matrix_engine *engines, 
         is_loaded = load_scenario(&file, path, NULL);
         if (is_loaded) {
             row->title = sim_arena_string(&m->arena, scenario_title(file.scenario));
-            row->combination =
-                sim_arena_string(&m->arena, scenario_combination(file.scenario));
+            row->combination = sim_arena_string(&m->arena, scenario_combination(file.scenario));
             if (*row->combination) /* the title ends with it, in parentheses */
                 row->title = sim_arena_text(&m->arena, row->title,
                                             strlen(row->title) - strlen(row->combination) -
@@ -103,8 +103,7 @@ static const sim_engine *read_scenario(matrix *m, const matrix_engine *engines, 
             const scenario_variable v = scenario_main_variable(file.scenario);
             if (v.label)
                 row->variable = (scenario_variable){
-                    sim_arena_string(&m->arena, v.label),
-                    sim_arena_string(&m->arena, v.value),
+                    sim_arena_string(&m->arena, v.label), sim_arena_string(&m->arena, v.value),
                     v.sites ? sim_arena_string(&m->arena, v.sites) : NULL};
             row->nodes = scenario_config(file.scenario)->nodes;
             scenario_flatten(file.scenario, &setup);
@@ -142,7 +141,8 @@ static bool runs_on(const entry *e, const matrix_engine *engine)
 static entry read_entry(matrix *m, const load_name *name, const scenario_overrides *over)
 {
     const char *path = name->path.at;
-    entry e = {.row = {.combination = "", .run = sim_arena_string(&m->arena, name->short_name.at)}};
+    entry e = {
+        .row = {.combination = "", .run = sim_arena_string(&m->arena, name->short_name.at)}};
     if (name->is_trace && !m->given_n) {
         e.only = engine_of_trace(m, path);
         e.is_refused = !e.only;
@@ -169,10 +169,10 @@ static entry read_entry(matrix *m, const load_name *name, const scenario_overrid
     return e;
 }
 
-/* Each engine needs its own trace, so with several the name becomes "cut@etcd".  Two builds with
- * one name also get their positions, as in "cut@etcd.2". */
-static void add_row(matrix *m, const load_name *name, const entry *e, const matrix_engine *engine,
-                    load_list *to)
+/* Each engine needs its own trace, so with several the name becomes "cut@etcd".  Two builds
+ * with one name also get their positions, as in "cut@etcd.2". */
+static void add_row(matrix *m, const load_name *name, const entry *e,
+                    const matrix_engine *engine, load_list *to)
 {
     const bool names_engine = m->given_n > 1 && (!e->only || m->is_compared);
     matrix_row *row = &m->rows[to->n];
@@ -200,7 +200,8 @@ static void add_row(matrix *m, const load_name *name, const entry *e, const matr
 static size_t end_of_group(const matrix *m, const load_list *list, size_t first)
 {
     size_t end = first + 1;
-    while (!m->is_compared && end < list->n && load_is_same_sweep(&list->at[first], &list->at[end]))
+    while (!m->is_compared && end < list->n &&
+           load_is_same_sweep(&list->at[first], &list->at[end]))
         end++;
     return end;
 }
@@ -221,7 +222,8 @@ void matrix_expand(matrix *m, const scenario_overrides *over, load_list *list)
             else if (entries[i].only)
                 add_row(m, &list->at[i], &entries[i], entries[i].only, &all);
         }
-        for (const matrix_engine *engine = m->engines; engine < m->engines + m->given_n; engine++)
+        for (const matrix_engine *engine = m->engines; engine < m->engines + m->given_n;
+             engine++)
             for (size_t i = first; i < end; i++)
                 if (!entries[i].only && runs_on(&entries[i], engine))
                     add_row(m, &list->at[i], &entries[i], engine, &all);
@@ -235,7 +237,8 @@ void matrix_expand(matrix *m, const scenario_overrides *over, load_list *list)
 /* ---- engines that judge nothing ---------------------------------------------------------- */
 
 /* results: NULL before the runs. */
-static bool has_row(const matrix_engine *engine, const load_list *list, const run_result *results)
+static bool has_row(const matrix_engine *engine, const load_list *list,
+                    const run_result *results)
 {
     for (size_t i = 0; i < list->n; i++)
         if (list->at[i].row->engine == engine &&
@@ -256,7 +259,8 @@ void matrix_refuse_unused(const matrix *m, load_list *list)
 
 void matrix_refuse_unjudged(const matrix *m, load_list *list, const run_result *results)
 {
-    for (const matrix_engine *e = m->engines; m->given_n > 1 && e < m->engines + m->given_n; e++)
+    for (const matrix_engine *e = m->engines; m->given_n > 1 && e < m->engines + m->given_n;
+         e++)
         if (has_row(e, list, NULL) && !has_row(e, list, results))
             load_refuse(list, CMD_USAGE, "run", "choose another engine, or other scenarios",
                         "run: no scenario was applicable to --engine %s", e->label);

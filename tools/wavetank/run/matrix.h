@@ -28,8 +28,8 @@ typedef struct matrix {
     /* First those of --engine, and then the bundled adapters that traces need. */
     matrix_engine engines[CMD_GIVEN_MAX];
     uint32_t given_n, engines_n;
-    bool is_compared; /* --measure: the engines of one combination stand side by side */
-    matrix_row *rows; /* in the order of the expanded list */
+    bool is_compared;  /* --measure: the engines of one combination stand side by side */
+    matrix_row *rows;  /* in the order of the expanded list */
     bool has_mistakes; /* a scenario could not be read, so its engines are unknown */
     sim_arena arena;
 } matrix;
