@@ -196,7 +196,8 @@ static void judge_deletion(review *r, server *s, const trace_fields *f, const tr
                       "deletes entry %" PRIu64 ", which conflicts with nothing in the request",
                       first_deleted);
     breach_set_entries(b, s->id, first_deleted, last_to_keep);
-    b->is_unsafe &= !is_stale_tail(s, first_deleted);
+    /* If one term can have several leaders, entries of equal terms can conflict too. */
+    b->is_unsafe &= !is_stale_tail(s, first_deleted) && !r->t->header.leaders_ordered_by_node;
 }
 
 /* The trace does not show the entries that a node loads again after a crash has undone the

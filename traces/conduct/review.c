@@ -97,7 +97,7 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                         .topic = trace_rules[rule].topic,
                         .whose = s->id,
                         .index_max = UINT64_MAX};
-    b->is_unsafe = r->has_passed && !r->has_left_model &&
+    b->is_unsafe = r->has_passed && !r->lacks_proof &&
                    check_rule_is_about_a_step(check_rule_named(b->rule->name));
     b->row = row_of(r, b->deed);
     find_terms(r, s, step, b);

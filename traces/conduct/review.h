@@ -205,11 +205,12 @@ typedef struct review {
     bool defers_inputs; /* it has been seen to handle an input in a later call */
     bool shows_prev;    /* some request has that field */
     bool reports_applies;
-    bool has_other_votes;                         /* it declares another design of elections */
-    bool changes_members;                         /* some server has had a membership entry */
-    bool is_hosted;                               /* an adapter makes its reports */
-    bool has_passed;                              /* see trace_breaches_find_in_passed() */
-    bool has_left_model;                          /* by a fault that Raft need not survive */
+    bool has_other_votes; /* it declares another design of elections */
+    bool changes_members; /* some server has had a membership entry */
+    bool is_hosted;       /* an adapter makes its reports */
+    bool has_passed;      /* see trace_breaches_find_in_passed() */
+    bool lacks_proof;     /* from here on, no step can be called unsafe */
+    bool shows_vote;      /* some node grants one */
     const char *members_in_deed, *members_in_row; /* of the latest review_members(), or NULL */
 
     /* If the last event is a violation.  Otherwise these are NULL and RULE_COUNT. */
