@@ -109,7 +109,8 @@ def test_engines_stand_side_by_side_and_builds_may_share_a_name(t):
     engines = "--engine", "./a.so", "--engine", "native", "--engine", "./b.so"
     measure(t, FAILOVER, "--seeds", "1..2", *engines).expect(0, out="3 passed")
     assert [row["engine"] for row in rows(t, "elections")][::2] == ["./a.so", "native", "./b.so"]
-    measure(t, f"engine native; {FAILOVER}", *engines).expect(0, out="1 passed")
+    measure(t, f"engine native; {FAILOVER}", *engines).expect(
+        2, out="1 passed", err="no scenario would run on --engine ./a.so")
 
 
 @pytest.mark.slow
