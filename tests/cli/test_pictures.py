@@ -130,7 +130,7 @@ def test_long_names_and_titles_become_small_before_they_are_cut(t):
 
 def test_a_cut_link_ends_at_its_nodes_whatever_they_are_called(t):
     nodes = ["db-1", "db-2", "db-3", "db-4"]
-    drawn(t, f"cluster {' '.join(nodes)}\npreset elected db-1\ncut db-2 -> db-3\nisolate db-4\nheartbeat db-1\nsettle\n")
+    drawn(t, f"cluster {' '.join(nodes)}\npreset elected db-1\nisolate db-4\ncut db-2 -> db-3\nheartbeat db-1\nsettle\n")
     root = ElementTree.parse(t.path("o/svg/a_1.svg")).getroot()
     at = {x.text: float(x.get("x")) for x in root.iter(SVG + "text")}
     check([at["db-2"], at["db-3"]] == [at["cannot send to db-3"], at["cannot hear db-2"]], at)

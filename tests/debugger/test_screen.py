@@ -305,7 +305,7 @@ propose n1 "add 1"
 """
     frame = shown(t, text, SIZES[2], ">")
     assert re.search(r"\nn1 .* 1–9@1 \(10@1\) \[11@1\]", frame), frame
-    assert re.search(r"\nn2 .* ≤9@1", frame) and "(not committed), [not on disk]" in frame, frame
+    assert re.search(r"\nn2 .* ≤9@1", frame) and "(after commit), [not on disk]" in frame, frame
 
 
 @pytest.mark.parametrize("size", SIZES)

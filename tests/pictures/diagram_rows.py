@@ -94,7 +94,15 @@ def tidy(line):
     return re.sub(" +", " ", line).replace(",,", ",").replace(":,", ":").strip()
 
 
+def without_aliases(text, declaration):
+    """A node whose name may be a keyword is declared as node_1."""
+    for found in re.finditer(declaration, text):
+        text = re.sub(rf"\b{found['alias']}\b", found["name"], text)
+    return text
+
+
 def of_mermaid(text):
+    text = without_aliases(text, r"(?m)^participant (?P<alias>node_\d+) as (?P<name>\w+)$")
     lines = []
     for line in text.splitlines():
         plain = re.sub(r"#(\d+);", lambda x: chr(int(x[1])), line.replace("<br/>", "\n"))
@@ -109,6 +117,7 @@ def of_mermaid(text):
 
 
 def of_plantuml(text):
+    text = without_aliases(text, r'participant "<b>(?P<name>\w+)(\\n.*)?" as (?P<alias>node_\d+)')
     lines = []
     for line in text.splitlines():
         plain = re.sub(r"(\\n| · )at \d+ ms|</?(b|color|size)[^>]*>|\$beside ", "", line)

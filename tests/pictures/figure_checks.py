@@ -103,11 +103,12 @@ class Section:
 
 
 class Run:
-    def __init__(self, out):
+    def __init__(self, out, *view):
+        """`view` is the argument of picture_moments.c."""
         self.out = out
         trace = Path(out, "json/a.trace.jsonl").read_bytes()
         header, *self.events, self.footer = map(json.loads, trace.splitlines())
-        self.nodes, self.by_id = header["nodes"], {}
+        self.title, self.nodes, self.by_id = header["title"], header["nodes"], {}
         for e in self.events:
             if e["kind"] == "send":
                 self.by_id[e["id"]] = Message(e["id"], e, e)
@@ -116,7 +117,7 @@ class Run:
             elif e["kind"] in ("deliver", "drop"):
                 self.by_id[e["id"]].end = e
         self.messages = list(self.by_id.values())
-        listing = subprocess.check_output([built("tests/picture_moments")], input=trace)
+        listing = subprocess.check_output([built("tests/picture_moments"), *view], input=trace)
         self.moment = list(map(int, listing.split()))
 
     def sections_of(self, x):

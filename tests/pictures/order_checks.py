@@ -49,6 +49,16 @@ def links_of(words, nodes):
     return links
 
 
+def cuts_after_each_change(events, nodes):
+    """The directed links that are cut, by the seq of each partition and heal."""
+    cuts, found = frozenset(), {}
+    for e in (x for x in events if x["kind"] in ("partition", "heal")):
+        links = links_of(e.get("links") or e.get("groups", ""), nodes)
+        cuts = cuts | links if e["kind"] == "partition" else cuts - (links or cuts)
+        found[e["seq"]] = cuts
+    return found
+
+
 def call_of(words):
     """The type of request that an arrow's label is about, and whether it is the reply."""
     for kind, replies in REQUESTS.items():
@@ -70,7 +80,8 @@ def end_of_run(events, footer):
     command = [e for e in events if e["kind"] == "command"][-1]
     wait = re.fullmatch(r"advance ([\d.]+)(m?s)", command["text"])
     us = round(float(wait[1]) * (1e3 if wait[2] == "ms" else 1e6)) if wait else 0
-    waited = command["at_us"] + us if footer["result"] == "passed" else 0
+    is_cut_short = any(e["kind"] == "violation" for e in events[command["seq"] :])
+    waited = command["at_us"] + us if footer["result"] == "passed" and not is_cut_short else 0
     return max(waited, footer["at_us"], footer.get("end_us", 0))
 
 
@@ -96,6 +107,7 @@ class Facts:
         for e in events[: self.events[0]["seq"] - 1]:
             self.take(e)
         self.marks = defaultdict(list)
+        self.cuts_after = cuts_after_each_change(events, nodes)
         term = self.term.copy()
         for e in self.events:
             term[e["node"]] = e.get("state", {}).get("term", term[e["node"]])
@@ -132,6 +144,8 @@ class Facts:
         if e["kind"] == "command" and e.get("verb") in ("hold", "release", "link"):
             is_idle = " disk " in e["text"] and self.all[e["seq"]]["kind"] != "disk"  # not drawn
             return None if is_idle else (e["text"],)
+        if e["kind"] == "partition" and "|" in e.get("links", ""):  # the sides that are in force
+            return "cut", self.cuts_after[e["seq"]]
         if e["kind"] == "partition":
             return "cut", frozenset(links_of(e.get("links") or e.get("groups", ""), self.nodes))
         return ("heal",) if e["kind"] == "heal" and e.get("links") == "all" else None
@@ -187,6 +201,11 @@ class Facts:
                 found[e["kind"], e["node"], e.get("op") if e["kind"] == "disk" else None] += 1
             if "term" in e.get("state", {}):
                 found["enters", e["node"], e["state"]["term"]] += 1
+            elif e["kind"] == "role" and e["to"] == "candidate":  # a bug may keep the old term
+                own = [x for x in self.all[: e["seq"]] if x["node"] == e["node"]]
+                changes = [x for x in own if "term" in x.get("state", {})]
+                if changes and changes[-1]["cause"] != e["cause"]:
+                    found["enters", e["node"], changes[-1]["state"]["term"]] += 1
         return found
 
 
@@ -275,7 +294,8 @@ class Reader:
         self.seen, self.counts_anchors = Counter(), True
         self.asked = Counter()
         # Those that may answer, or get an answer to, a request that has no arrow.
-        self.may_owe = set(facts.nodes if facts.events[0]["section"] > 1 else ())
+        earlier = facts.all[: facts.events[0]["seq"] - 1]
+        self.may_owe = set(facts.nodes if any(e["kind"] == "section" for e in earlier) else ())
         self.hides_campaigns = bool(self.may_owe) or any("hidden" in e for e in facts.all)
         self.anchors = [(-1, facts.events[0])]
         for self.at, row in enumerate(rows):
@@ -297,6 +317,8 @@ class Reader:
         """After a band of turns, which hides faults, only a new leader is beyond doubt."""
         marks = self.facts.marks[key]
         self.seen[key] += 1
+        if self.rows[self.at].in_loop:  # it is one example of many
+            return
         if self.seen[key] <= len(marks) and (self.counts_anchors or key[0] == "leader"):
             self.anchors.append((self.at, marks[self.seen[key] - 1]))
 
@@ -310,6 +332,8 @@ class Reader:
         words, nodes = row.words, self.facts.nodes
         links = links_of(words, nodes)
         if words.startswith(("cut ", "still cut")):
+            if "|" in words and self.cuts - links and self.counts_anchors:
+                self.say(row, "sides that are not in force")
             self.cuts |= links
             self.parked |= {(a, b) for a, b in links if self.stopped.get(b) == "pause"}
             self.anchor("cut", frozenset(links) if words[0] == "c" else None)

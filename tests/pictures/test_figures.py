@@ -144,7 +144,7 @@ def test_hiding_changes_no_event(t):
 
 
 def test_hiding_ends_with_its_section_and_works_over_tcp(t):
-    text = "cluster 3\noption network tcp\nhide AppendEntriesReply\nelect n1\n"
+    text = 'cluster 3\noption network tcp\nsection "First"\nhide AppendEntriesReply\nelect n1\n'
     assert "Not drawn: 2" in draw(t, text + 'section "Later"\nheartbeat n1\nsettle\n')[0]
     assert "Not drawn" not in texts(t, 2)[0] and len(arrows(texts(t, 2)[2])) == 4
 

@@ -84,9 +84,9 @@ def test_every_picture_names_the_planted_bug(t):
 def test_a_legend_says_that_it_is_one_and_names_no_entry(t):
     t.wavetank("run", "-q", "--mermaid", "--plantuml", str(EXAMPLES / "denied.scenario")).expect(0)
     legend = t.lines("out/plantuml/denied_2.puml")[-2]
-    assert "Legend:" in legend and "not committed" in legend and not re.search(r"\d@", legend)
+    assert "Legend:" in legend and "to be committed" in legend and not re.search(r"\d@", legend)
     mermaid = t.read("out/mermaid/denied_2.mmd")
-    assert "Legend" not in mermaid and mermaid.count("in parentheses: not committed") == 1
+    assert "Legend" not in mermaid and mermaid.count("in parentheses: not known") == 1
 
 
 def diagrams_of_report(t, script):

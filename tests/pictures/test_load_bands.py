@@ -221,6 +221,6 @@ def test_a_chunk_that_a_band_counts_has_no_arrow_too(t):
     )
     t.wavetank("run", "a.scenario").expect(0)
     out = t.wavetank("render", "--text", TRACE).expect(0).out
-    drawn = set(re.findall(r"InstallSnapshot \S+ bytes (\d+)", out))
+    drawn = set(re.findall(r"InstallSnapshot T1 \S+ bytes (\d+)", out))
     counted = [int(n) for n in re.findall(r"(\d+) more chunks", out)]
     assert counted and len(drawn) + sum(counted) == 12

@@ -96,7 +96,7 @@ def test_width_means_columns_only_for_the_text_alone(t):
 
     assert words(wide) == words(narrow)
     t.wavetank("render", "--text", "--width", "20", TRACE).expect(2, err="40")
-    t.wavetank("render", "--text", "--summary", "--width", "100", TRACE).expect(2, err="400")
+    t.wavetank("render", "--text", "--svg", "--width", "100", TRACE).expect(2, err="400")
     both = t.wavetank("render", "-q", "--text", "--svg", "--width", "1200", TRACE).expect(0)
     assert both.out == text_of(t, STUCK)
     t.wavetank("render", "-q", "--text", "--svg", "--width", "1200", TRACE)

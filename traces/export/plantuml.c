@@ -306,7 +306,8 @@ static void put_legend(writer *w)
 {
     const char *const parts[] = {
         w->legend & MARKUP_ENTRIES ? "__**index@term**__ = committed" : NULL,
-        w->legend & MARKUP_ENTRIES ? "(index@term) = not committed" : NULL,
+        w->legend & MARKUP_ENTRIES ? "(index@term) = not known by its node to be committed"
+                                   : NULL,
         w->legend & MARKUP_UNWRITTEN ? "(index@term)* = not on disk" : NULL,
         w->legend & MARKUP_SNAPSHOT ? "≤ = snapshot" : NULL,
         w->legend & MARKUP_EVIDENCE ? "red entry = evidence" : NULL,

@@ -5,6 +5,7 @@
 #include "traces/model/server_logs/origin.h"
 #include "traces/picture/entries.h"
 #include "traces/picture/summary.h"
+#include "traces/text/cells.h"
 #include "traces/text/notation.h"
 
 #include <inttypes.h>
@@ -115,7 +116,23 @@ static void set_time(const trace *t, uint64_t seq, sim_text *time)
         sim_text_us(time, e->at_us);
 }
 
-void trace_summary_print(const trace *t, const trace_summary *summary, sim_text *out)
+/* Its first line begins at column `start`, and the others are indented. */
+static void put_wrapped(const char *text, size_t start, size_t columns, sim_text *out)
+{
+    enum { INDENT = 2, WORDS_MIN = 8 };
+    size_t at = start;
+    do {
+        const size_t len =
+            cells_line(text, columns > at + WORDS_MIN ? columns - at : WORDS_MIN);
+        sim_text_pad(out, at);
+        sim_text_format(out, "%.*s\n", (int)len, text);
+        text = cells_after_line(text, len);
+        at = start + INDENT;
+    } while (*text);
+}
+
+void trace_summary_print(const trace *t, const trace_summary *summary, size_t columns,
+                         sim_text *out)
 {
     sim_text time = {0};
     size_t time_width = 0;
@@ -130,8 +147,8 @@ void trace_summary_print(const trace *t, const trace_summary *summary, sim_text 
         set_time(t, summary->at[i].seq, &time);
         sim_text_format(out, "%-*s  " TRACE_PRI_EVENT, (int)time_width, time.at,
                         summary->at[i].seq);
-        sim_text_pad(out, time_width + 2 + event_width);
-        sim_text_format(out, "  %s\n", summary->at[i].text);
+        put_wrapped(summary->at[i].text, time_width + 2 + event_width + 2,
+                    columns ? columns : SIZE_MAX, out);
     }
     sim_text_free(&time);
 }

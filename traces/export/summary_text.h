@@ -29,8 +29,10 @@ void trace_summary_find(const trace *t, const trace_picture_options *options,
                         trace_summary *out);
 void trace_summary_free(trace_summary *summary);
 
-/* Appends a line for each row, with its time and its event. */
-void trace_summary_print(const trace *t, const trace_summary *summary, sim_text *out);
+/* Appends a line for each row, with its time and its event.  A row that is wider than `columns`
+ * continues on further lines, unless that is 0. */
+void trace_summary_print(const trace *t, const trace_summary *summary, size_t columns,
+                         sim_text *out);
 /* Appends what two runs are compared by: the rows without times, events, outages and
  * explanations. */
 void trace_summary_story(const trace *t, sim_text *out);

@@ -32,7 +32,7 @@ static inline trace_fields trace_event_fields(const trace_event *e)
     return trace_fields_of(trace_envelope_of(e));
 }
 /* Whether it is an append that is known to have no entries. */
-static inline bool trace_is_heartbeat(const trace_envelope *m)
+static inline bool trace_is_empty_append(const trace_envelope *m)
 {
     if (m->rpc != TRACE_RPC_APPEND || m->reply)
         return false;

@@ -218,6 +218,22 @@ static const char *links_words(sim_arena *a, const char *links)
     return words_join(a, words, links, NULL);
 }
 
+/* Cuts add up, so a partition may name a group whose nodes an earlier cut keeps apart. */
+static bool has_other_sides(const excerpt *s, const moment *m)
+{
+    if (m->head.first->kind != SIM_EVENT_PARTITION || m->links || !m->cuts)
+        return false;
+    const sim_set all = sim_first_nodes(s->t->header.nodes_n);
+    bool differs = false;
+    for (sim_id id = 0; (id = sim_next(all, id));) {
+        const sim_set named = m->head.first->as->links.to[id - 1];
+        if (!named) /* it cuts a link, and names no sides */
+            return false;
+        differs |= named != ((all & ~m->cuts[id].group) | m->cuts[id].inside);
+    }
+    return differs;
+}
+
 static void add_links(excerpt *s, moment *m)
 {
     sim_arena *a = &s->arena;
@@ -227,11 +243,26 @@ static void add_links(excerpt *s, moment *m)
     const char *links = m->links || (!is_all && sites_share_links(s->t, to))
                             ? trace_links_words(a, s->t, to)
                             : names_short(s, links_words(a, m->head.first->as->links.text));
+    if (has_other_sides(s, m))
+        links = trace_cut_sides_words(a, s->t, m->cuts);
     const char *site = cut ? trace_cut_site_words(a, s->t, m->cuts, "is") : NULL;
     const char *words = site ? site : words_join(a, cut ? "cut  " : "healed  ", links, NULL);
     if (!cut && m->cuts)
         words = words_join(a, words, "; ", trace_still_cut_words(a, s->t, m->cuts), NULL);
     moment_add_text(s, m, cut ? LOOK_TROUBLE : LOOK_COMMIT, NULL, words);
+}
+
+/* What follows it must not seem to happen under the cuts that are drawn above. */
+static void add_preparation(excerpt *s, moment *m)
+{
+    sim_arena *a = &s->arena;
+    const char *after = "";
+    if (m->fold.has_links && m->cuts)
+        after = words_join(a, "; now cut  ", trace_cut_sides_words(a, s->t, m->cuts), NULL);
+    else if (m->fold.has_links)
+        after = "; now no link is cut";
+    moment_add_text(s, m, LOOK_PLAIN, NULL,
+                    words_join(a, "a preparation, which is not drawn", after, NULL));
 }
 
 void band_add_text(excerpt *s, moment *m)
@@ -243,7 +274,7 @@ void band_add_text(excerpt *s, moment *m)
     else if (m->kind == MOMENT_FAILURE)
         add_failure(s, m);
     else if (m->kind == MOMENT_FOLD && m->fold.kind == FOLD_PREPARATION)
-        moment_add_text(s, m, LOOK_PLAIN, NULL, "a preparation, which is not drawn");
+        add_preparation(s, m);
     else if (m->fold.routine)
         routine_words(s, m);
     else

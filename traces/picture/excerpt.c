@@ -6,6 +6,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/requests/attempts.h"
 #include "traces/model/event_times.h"
+#include "traces/model/heartbeats.h"
 #include "traces/model/majorities.h"
 #include "traces/model/phrases.h"
 #include "traces/model/typed_fields.h"
@@ -174,6 +175,7 @@ static message *add_message(excerpt *s, uint64_t id, const trace_event *send, mo
     m->forged = send->as->message.forged;
     m->waits = s->now[message_to(m)].paused;
     m->hidden = hidden_is(s, send);
+    m->meets_read = s->reads_waiting != 0;
     if (from) {
         m->next_sent = from->sent;
         from->sent = m;
@@ -209,6 +211,7 @@ static void arrive(excerpt *s, message *x, moment *m)
         x->from = NULL; /* it was sent on an earlier picture */
     hidden_count(s, x);
     x->to = m;
+    x->meets_read |= s->reads_waiting && message_answers(x);
     x->next_received = NULL;
     if (m->received)
         m->received_last->next_received = x;
@@ -240,7 +243,7 @@ static moment *read_loss(excerpt *s, const trace_event *e)
     message *x = excerpt_message(s, e);
     const sim_id from = trace_envelope_of(e)->head.from;
     const sim_id to = trace_envelope_of(e)->head.to;
-    if (!x || s->column_of[to] < 0 || s->column_of[from] < 0)
+    if (!x || s->column_of[to] < 0)
         return NULL;
     /* At a cut link a message dies near its sender, else before its receiver. */
     const sim_drop reason = e->as->message.drop;
@@ -487,6 +490,8 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
     moment *cause = moments_of(&s->index, e->cause);
     /* Only one arrow can arrive in a moment. */
     moment *m = has_own_arrow(s, e) ? NULL : moments_find(&s->index, s->t, e, node);
+    if (m && m->seq < s->barrier)
+        m = NULL;
     const bool appends = e->kind == SIM_EVENT_APPEND && e->as->append.n;
     const bool told = is_told(s, e, before) || (appends && lacks_label(s, m, e));
     if (!m && !told && e->kind != SIM_EVENT_DELIVER && e->kind != SIM_EVENT_TIMER &&
@@ -679,6 +684,15 @@ static void begin_view(excerpt *s, const view *v)
     s->cuts = trace_cuts_of(&s->arena, s->model);
 }
 
+static void count_reads(excerpt *s, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_REQUEST && e->as->request.linearizable)
+        s->reads_waiting++;
+    const request_record *r = e->kind == SIM_EVENT_RESPONSE ? request_record_of(s->model, e) : NULL;
+    if (r && r->last_attempt->as->request.linearizable && s->reads_waiting)
+        s->reads_waiting--;
+}
+
 static void read(excerpt *s, const trace_event *e, bool shown)
 {
     const sim_id node = e->node_id;
@@ -687,6 +701,9 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     if (delivered)
         delivered->objection = refusal_objection(s, e);
     trace_model_step(s->model);
+    count_reads(s, e);
+    if (e->kind == SIM_EVENT_SECTION || trace_disk_op(e) == SIM_DISK_OP_RELEASED)
+        s->barrier = e->seq;
     for (sim_id id = 1; s->t->imported && id <= s->t->header.nodes_n; id++)
         take_node(s, id, NULL); /* its state may have become unknown */
     if (node)
@@ -837,6 +854,7 @@ bool excerpt_next(excerpt *s)
     if (end == s->t->events_n && !s->t->complete && !trace_is_recording(s->t))
         new_moment(s, MOMENT_NOTE, EVERYWHERE, &s->t->events[s->last - 1])->reason =
             "the run was cut short here";
+    s->trailing = (moment){.script = s->script};
     return true;
 }
 
@@ -890,6 +908,7 @@ void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *opti
     else
         trace_dependencies_find(t, &s->focus);
     entry_variants_find(t, &s->variants);
+    s->has_own_heartbeat = trace_has_own_heartbeat(t);
     s->engine_failure = trace_engine_failure(t);
     s->passed_violation = trace_passed_violation(t);
     hidden_find_evidence(s);

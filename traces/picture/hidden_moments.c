@@ -1,6 +1,7 @@
 /* hidden_moments.c - takes what is hidden out of its moments; see hidden.h. */
 #include "traces/picture/hidden.h"
 
+#include "traces/picture/fold_line.h"
 #include "traces/picture/routine.h"
 
 /* ---- whole exchanges ---- */
@@ -119,4 +120,5 @@ void hidden_remove(excerpt *s)
         s->moments.at[kept++] = m;
     }
     s->moments.n = kept;
+    fold_prepend_script(&s->trailing, &waiting);
 }

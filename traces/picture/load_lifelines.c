@@ -148,6 +148,7 @@ static void merge_insertions(drawing *d)
     }
     for (; next < d->added_n; next++)
         moments_add(&out, d->added[next].m);
+    fold_prepend_script(&s->trailing, &waiting);
     free(s->moments.at);
     s->moments = out;
 }

@@ -44,6 +44,24 @@ const char *refusal_objection(excerpt *s, const trace_event *delivery)
     return NULL;
 }
 
+static const char *objection_of(const excerpt *s, const message *reply)
+{
+    const trace_event *delivery = trace_model_request(s->model, reply->send);
+    const message *request = delivery ? excerpt_message(s, delivery) : NULL;
+    return request ? request->objection : NULL;
+}
+
+bool refusal_is_of_snapshot(const excerpt *s, const moment *m)
+{
+    for (const message *x = m->received; x; x = x->next_received) {
+        const trace_envelope *reply = trace_envelope_of(x->send);
+        if (reply->rpc != TRACE_RPC_SNAPSHOT || !reply->reply || reply->answer == TRACE_YES ||
+            trace_fields_of(reply).taken || !objection_of(s, x))
+            return false;
+    }
+    return true;
+}
+
 typedef struct reason {
     const char *words; /* "" if the trace gives none */
     bool is_engines;   /* they are the engine's own */
@@ -52,12 +70,10 @@ typedef struct reason {
 static reason reason_of(excerpt *s, const message *reply)
 {
     const trace_envelope *envelope = trace_envelope_of(reply->send);
-    const trace_event *delivery = trace_model_request(s->model, reply->send);
-    const message *request = delivery ? excerpt_message(s, delivery) : NULL;
-    const char *objection = request ? request->objection : NULL;
+    const char *objection = objection_of(s, reply);
     const char *given = reply->send->as->message.why;
     /* The logs show exactly why an append fails, and in the same words for every library. */
-    if (objection && envelope->rpc == TRACE_RPC_APPEND)
+    if (objection && (envelope->rpc == TRACE_RPC_APPEND || envelope->rpc == TRACE_RPC_SNAPSHOT))
         return (reason){.words = objection};
     /* Only the engine knows all its reasons to deny a vote. */
     if (given && *given)

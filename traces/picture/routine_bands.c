@@ -462,6 +462,7 @@ void routine_fold(excerpt *s)
             moments_add(&out, sender);
         }
     }
+    fold_prepend_script(&s->trailing, &waiting);
     free(s->moments.at);
     s->moments = out;
 }

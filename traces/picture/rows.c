@@ -144,11 +144,12 @@ static bool is_retry(const excerpt *s, const moment *m)
     return cause && cause->kind == SIM_EVENT_RESPONSE;
 }
 
-/* No line of the script separates what happens before such a crash from what follows it. */
-static bool crashes_by_itself(const excerpt *s, const moment *m)
+/* No line of the script separates what happens before such a crash or pause from what follows
+ * it. */
+static bool stops_by_itself(const excerpt *s, const moment *m)
 {
     for (const effect *x = m->effects; x; x = x->next)
-        if (x->e->kind == SIM_EVENT_CRASH && x->e->cause)
+        if ((x->e->kind == SIM_EVENT_CRASH || x->e->kind == SIM_EVENT_PAUSE) && x->e->cause)
             return s->t->events[x->e->cause - 1].kind != SIM_EVENT_COMMAND;
     return false;
 }
@@ -296,7 +297,7 @@ int32_t excerpt_rows(excerpt *s, moment_list *list)
     for (size_t i = 0; i < list->n; i++) {
         moment *m = list->at[i];
         find_side(s, m);
-        const bool divides = m->column < 0 || crashes_by_itself(s, m);
+        const bool divides = m->column < 0 || stops_by_itself(s, m);
         if (m->script || divides || m->at_us / 1000 != ms || is_retry(s, m) ||
             follows_hidden(m, kept ? list->at[kept - 1] : NULL) ||
             (m->kind == MOMENT_LOAD && m->sent && !m->received))

@@ -33,7 +33,7 @@ static const char shapes[] =
     ".join0{fill:#4b8fe2}.join1{fill:#a66be0}.join2{fill:#2aa198}.join3{fill:#a39200}"
     ".part0{stroke:#4b8fe2}.part1{stroke:#a66be0}.part2{stroke:#2aa198}.part3{stroke:#a39200}"
     "path.rule{stroke-width:.5}"               /* between the parts of a sign */
-    ".e{stroke-width:.8}.un{fill-opacity:.35}" /* an entry of a log; not committed */
+    ".e{stroke-width:.8}.un{fill-opacity:.35}" /* an entry of a log; not known to be committed */
     ".mem{fill-opacity:0;stroke-width:1.2;stroke-dasharray:2 1.5}" /* not on disk */
     ".new{stroke-width:1.8}.proof{fill:none;stroke-width:1.6}"     /* an entry: new; evidence */
     ".halt{stroke-width:.8;stroke-dasharray:2 2}"                  /* a stopped server */

@@ -62,7 +62,10 @@ static void print_output(const char *at)
 /* The exit code of java; -1 when it ended otherwise. */
 static int run_java(char **argv)
 {
+    /* Java decodes paths by the locale, and in "C" it knows only ASCII. */
     const os_program java = {.argv = (const char *const *)argv,
+                             .variable = "LC_ALL",
+                             .value = "C.UTF-8",
                              .is_cancelled = cmd_is_interrupted};
     sim_text said = {0};
     fflush(NULL);

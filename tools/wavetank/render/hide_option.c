@@ -48,7 +48,7 @@ static bool accepts_heartbeat(const trace *t, const trace_event *send)
     while (cause && cause->kind != SIM_EVENT_DELIVER && cause->node_id == send->node_id)
         cause = trace_event_numbered(t, cause->cause);
     return cause && cause->kind == SIM_EVENT_DELIVER &&
-           trace_is_heartbeat(trace_envelope_of(cause));
+           trace_is_empty_append(trace_envelope_of(cause));
 }
 
 static void hide_parts(const bool parts[PARTS], trace *t, trace_picture_options *picture)
@@ -61,7 +61,7 @@ static void hide_parts(const bool parts[PARTS], trace *t, trace_picture_options 
         if (e->kind == SIM_EVENT_COMMIT && parts[COMMITS])
             data_of(e)->range.hidden = true;
         if (e->kind == SIM_EVENT_SEND && parts[HEARTBEATS] &&
-            (trace_is_heartbeat(trace_envelope_of(e)) || accepts_heartbeat(t, e)))
+            (trace_is_empty_append(trace_envelope_of(e)) || accepts_heartbeat(t, e)))
             data_of(e)->message.hidden = true;
     }
 }

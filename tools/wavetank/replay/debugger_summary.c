@@ -69,7 +69,7 @@ bool debugger_list_rows(debugger *d, const char *unused)
     trace_summary all;
     sim_text lines = {0};
     trace_summary_find(d->trace, NULL, &all);
-    trace_summary_print(d->trace, &all, &lines);
+    trace_summary_print(d->trace, &all, /*columns=*/0, &lines);
     const char *line = lines.at;
     for (size_t i = 0, row = 0; i < all.n; i++) {
         const size_t len = strcspn(line, "\n") + 1;

@@ -31,6 +31,13 @@ static const outputs_export
     shiviz = {"shiviz", ".log", .whole = trace_export_shiviz, .typed = true},
     chrome = {"chrome", ".json", .whole = trace_export_chrome, .typed = true};
 
+/* --png converts these pictures too, if they are wanted. */
+static const outputs_export overview_pngs[] = {
+    {"logs", ".png", .convert = png_draw, .from = &outputs_logs, .paged = true},
+    {"timeline", ".png", .convert = png_draw, .from = &outputs_timeline, .paged = true},
+};
+enum { OVERVIEWS = sizeof overview_pngs / sizeof *overview_pngs };
+
 /* With --summary, each of these takes the place of its sequence diagrams. */
 static const outputs_export
     summary = {"summary", ".svg", .draw = trace_export_pictures, .paged = true, .typed = true,
@@ -169,6 +176,9 @@ bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
             !read_theme(args->value[i], &o->picture.theme))
             return false;
     }
+    for (size_t k = 0; k < OVERVIEWS; k++)
+        if (place_of(o, &png) < o->n && place_of(o, overview_pngs[k].from) < o->n)
+            outputs_want(o, &overview_pngs[k]);
     o->summary = place_of(o, &summary) < o->n;
     if (o->summary)
         want_summaries(o);
@@ -189,7 +199,10 @@ void outputs_put_text(const outputs *o, trace *t, sim_text *out)
     trace_picture_options picture = o->picture;
     picture.ascii = o->format.ascii;
     trace_summary_find(t, &picture, &rows);
-    trace_summary_print(t, &rows, &text);
+    /* In ASCII, some words are longer. */
+    for (size_t i = 0; o->format.ascii && i < rows.n; i++)
+        rows.at[i].text = cells_plain(&arena, rows.at[i].text, /*ascii=*/true);
+    trace_summary_print(t, &rows, o->format.columns, &text);
     sim_text_put(out, o->format.ascii ? cells_plain(&arena, text.at, true) : text.at);
     trace_summary_free(&rows);
     sim_arena_free(&arena);
@@ -378,6 +391,9 @@ static const outputs_export *export_of(const char *out, const char *path)
     for (const outputs_export *const *x = summaries; *x; x++)
         if (is_file_of(*x, out, path))
             return *x;
+    for (size_t k = 0; k < OVERVIEWS; k++)
+        if (is_file_of(&overview_pngs[k], out, path))
+            return &overview_pngs[k];
     return is_file_of(&outputs_metadata, out, path) ? &outputs_metadata : NULL;
 }
 

@@ -12,7 +12,10 @@ pub const TYPES: wavetank::Messages = &[
     ("PreVote", &[("last", "entry")]),
     ("PreVoteReply", &[("granted", "yesno")]),
     ("AppendEntries", &[("prev", "entry"), ("commit", "number"), ("entries", "entries")]),
-    ("AppendEntriesReply", &[("ok", "yesno"), ("match", "number")]),
+    (
+        "AppendEntriesReply",
+        &[("ok", "yesno"), ("prev", "number"), ("match", "number"), ("conflict", "entry")],
+    ),
     ("InstallSnapshot", &[("last", "entry"), ("config", "members")]),
     ("TimeoutNow", &[]),
     ("ReadIndex", &[]),
@@ -60,8 +63,13 @@ impl Server {
                 .with("prev", last)
                 .with("commit", m.commit)
                 .with_entries("entries", entry_refs(&m.entries)),
+            MessageType::MsgAppendResponse if m.reject => send("AppendEntriesReply")
+                .with("ok", false)
+                .with("prev", m.index)
+                .with("conflict", EntryId { index: m.reject_hint, term: m.log_term }),
+            // Without an index it says only that the leader's term is over.
             MessageType::MsgAppendResponse => {
-                send("AppendEntriesReply").with("ok", yes).with("match", m.index)
+                send("AppendEntriesReply").with("ok", m.index != 0).with("match", m.index)
             }
             MessageType::MsgSnapshot => {
                 let about = m.get_snapshot().get_metadata();

@@ -1,6 +1,6 @@
 /* nodes_pane.c - the state of each node with its log, and of each client.
  *
- *               role      term vote leader commit log, (not committed), [not on disk]
+ *               role      term vote leader commit log, (after commit), [not on disk]
  *     east  e1  leader    1    e1   e1     1      1@1 [2@1]*
  *           e2  follower  1    e1   e1     1      1@1
  *
@@ -283,8 +283,8 @@ static const char *log_head(const table *t, int room)
         has_square |= strchr(x->cells[LOG], '[') != NULL;
     }
     const char *const heads[] = {
-        has_round && has_square ? "log, (not committed), [not on disk]" : NULL,
-        has_square ? "log, [not on disk]" : NULL, has_round ? "log, (not committed)" : NULL};
+        has_round && has_square ? "log, (after commit), [not on disk]" : NULL,
+        has_square ? "log, [not on disk]" : NULL, has_round ? "log, (after commit)" : NULL};
     for (size_t i = 0; i < sizeof heads / sizeof *heads; i++)
         if (heads[i] && (int)strlen(heads[i]) <= room)
             return heads[i];
