@@ -286,8 +286,12 @@ def test_the_checker_goes_on(t, rule):
     play(t, steps, **greeting).expect(1, out=["\nThe risk\n", f"fuzz --waive {rule} --engine"])
     assert rules_in(t, "rule") == [rule]
 
-    passed = play(t, steps, "--waive", rule, **greeting)
-    passed.expect(0, out=f"but the waived rule {rule} was broken")
+    if rule in ("restart_loses_term", "tells_unsaved_term"):  # the vote is not saved either
+        passed = play(t, steps, "--waive", rule, "--waive", "restart_lowers_vote", **greeting)
+        passed.expect(0, out=["but the waived rules ", rule, " were broken"])
+    else:
+        passed = play(t, steps, "--waive", rule, **greeting)
+        passed.expect(0, out=f"but the waived rule {rule} was broken")
     assert rules_in(t, "waived") == [rule]
 
     failed = play(t, steps + case.afterwards, "--waive", rule, **greeting)

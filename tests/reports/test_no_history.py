@@ -119,7 +119,8 @@ def test_a_node_beyond_the_partition_is_not_said_to_be_needed(t):
 def test_a_released_note_of_that_waived_rule_still_replays(t):
     needs_bugs(t)
     t.write("x.scenario", HAS_A_BYSTANDER)
-    t.wavetank("run", "--option", "waive=commit_counts_other_entry", "x.scenario").expect(0)
+    waive = "waive=commit_counts_other_entry restart_loses_acknowledged"
+    t.wavetank("run", "--option", waive, "x.scenario").expect(0)
     today = "too few disks have a committed entry, and a node has another"
     stored = re.sub(r'"program":"[^"]*"', '"program":"0.13.0"', t.read(TRACE))
     assert today in stored
