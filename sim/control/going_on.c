@@ -36,6 +36,8 @@ void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t se
                               const char *deed)
 {
     sim_check_accuse_step(t->check, check_rule_named(rule), node, seq, deed);
+    if (!sim_check_violation(t->check))
+        return;
     sim_violated(t, node, seq);
     t->was_deferred = true;
 }

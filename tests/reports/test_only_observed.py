@@ -30,7 +30,7 @@ def test_a_leader_in_an_unsaved_term_is_not_elected_by_earlier_voters(t):
         "match = prev + len": saves + "match = prev + len",
         "self._save(m.term, None)": "self.term, self.vote = m.term, None",
     }
-    text = 'cluster 3\noption waive "tells_unsaved_term"\n'
+    text = 'cluster 3\noption waive "tells_unsaved_term candidate_votes_for_itself"\n'
     text += "timeout n1\nsettle only n1 n2\ndrop all\ncrash n2\n"
     text += "timeout n3\ntimeout n3\nsettle\ntimeout n1\nsettle\nexpect n1 leader term 3\n"
     run(t, edits, text).expect(0)
