@@ -68,7 +68,7 @@ SYSTEM_FLOORS = {"tools", "sim/os", "sim/engines/outside"}
 
 
 # The checker's tables are plain data, which the option `waive` names.
-TABLES = ("sim/checker/invariants.", "sim/checker/rules.", "sim/checker/waivers.")
+TABLES = tuple(f"sim/checker/{name}." for name in ("invariants", "rules", "step_rules", "waivers"))
 
 
 def floor_of(path):
