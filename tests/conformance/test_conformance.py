@@ -103,7 +103,8 @@ def test_the_native_core_has_no_cause(t):
 @pytest.mark.slow
 def test_a_trap_finds_a_bug_that_the_catalogue_only_calls_a_difference(t):
     needs_bugs(t)
-    shown = t.wavetank("conformance", "native", "--bug", "vote_counted_twice", "--seeds", "none")
+    bug = "--bug", "vote_counted_twice", "--waive", "leads_without_majority"
+    shown = t.wavetank("conformance", "native", *bug, "--seeds", "none")
     shown.expect(1, out=["safety   Election Safety (1 trap)", "leader_election"], not_out="\033")
     violation, difference = replays(t, shown.out)
     violation.expect(1, out="Election Safety is violated")
