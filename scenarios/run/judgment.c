@@ -93,6 +93,9 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
                       .seed = sim_seed(cluster),
                       .digest = sim_digest(cluster),
                       .line = outcome->line};
+    /* A stored race whose place is gone has tested nothing, although its lines hold. */
+    if (j.ending == RUN_END_PASSED && outcome->missing_place)
+        j.ending = RUN_END_NOT_APPLICABLE;
     j.not_applicable = j.ending == RUN_END_NOT_APPLICABLE;
     j.passed = j.ending == RUN_END_PASSED;
     if (j.ending == RUN_END_VIOLATION)

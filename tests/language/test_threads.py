@@ -62,7 +62,7 @@ preempt n1 at "{PLACE}"
 
 @pytest.mark.slow
 @pytest.mark.parametrize("options", [[], ["--seeds", "1..2"]])
-def test_a_tolerant_race_whose_place_is_gone_is_skipped_for_test_runners(t, options):
+def test_a_tolerant_race_whose_place_is_gone_is_not_applicable_in_every_format(t, options):
     def results(text, *mistakes, code=0):
         done = run_race(t, *mistakes, text=text,
                         options=["--junit", "r.xml", "--tap", *options]).expect(code)
@@ -72,6 +72,12 @@ def test_a_tolerant_race_whose_place_is_gone_is_skipped_for_test_runners(t, opti
     assert "<failure" in results(RACE + gone, code=1)[0]
     junit, tap = results("tolerant\n" + RACE + gone)
     assert re.search(f'<skipped message=".*{why}"', junit) and re.search(f"# SKIP .*{why}", tap)
+    run_race(t, text="tolerant\n" + RACE + gone, options=options).expect(
+        0, out="0 passed, 0 failed, 1 not applicable"
+    )
+    done = run_race(t, text="tolerant\n" + RACE + gone, options=["--json", *options]).expect(0)
+    result = json.loads(done.out.splitlines()[0])
+    assert result["result"] == "not applicable" and why in result["message"]
     assert "<skipped" not in results("tolerant\n" + RACE + f'preempt n2 at "{PLACE}"\n')[0]
     assert "<failure" in results(RACE.replace("isolate", gone + "isolate"), "office", code=1)[0]
 

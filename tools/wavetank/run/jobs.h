@@ -86,7 +86,6 @@ typedef struct run_result {
     sim_text mistakes;            /* for standard error */
     sim_text why;                 /* one line; empty when a single run passed */
     sim_text trace;               /* the path of its trace; empty when none was written */
-    char missing_place[256];      /* that of scenario_outcome, perhaps cut; or empty */
     bool lacks_seeds;             /* some have failed, and an interrupt has left others out */
     bool has_waivers;             /* so even --quiet prints its pass */
     uint32_t lines_cut_off;       /* by the violation that the last line expects */

@@ -6,17 +6,10 @@
 
 /* ---- JUnit ------------------------------------------------------------------------ */
 
-/* A stored race whose place is gone passes, but has tested nothing.  Test runners hide the
- * warnings of a test that passes, so it counts as skipped. */
-static bool passes_without_its_stop(const run_result *r)
-{
-    return r->verdict == RUN_PASSED && *r->missing_place;
-}
-
 static bool is_skipped(const run_result *r)
 {
     return r->verdict == RUN_NOT_RUN || r->verdict == RUN_STOPPED ||
-           r->verdict == RUN_NOT_APPLICABLE || passes_without_its_stop(r);
+           r->verdict == RUN_NOT_APPLICABLE;
 }
 
 static void add_reason(const run_result *r, sim_text *out)
@@ -24,8 +17,6 @@ static void add_reason(const run_result *r, sim_text *out)
     sim_text_put(out, run_verdict_name(r->verdict));
     if (r->verdict == RUN_NOT_APPLICABLE)
         sim_text_format(out, ": %s", r->why.at);
-    if (passes_without_its_stop(r))
-        sim_text_format(out, " without its stop, because %s", r->missing_place);
 }
 
 static void add_case(const run_row *row, bool strict, junit_suite *suite)
