@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import lzma
 from pathlib import Path
 
 import pytest
@@ -145,3 +146,17 @@ def test_a_run_is_drawn_up_to_the_crash_of_its_engine(t, place):
     run(t, "--engine", engine, text="cluster 3\nelect n1\nadvance 100s\n")
     for given in ["--engine", engine, "x.scenario"], [TRACE]:
         t.wavetank("render", *given, "--mermaid", "-o", "-").expect(0, out="RequestVote")
+
+
+@pytest.mark.parametrize("command", ["check", "replay", "render", "page", "shrink", "merge"])
+def test_a_trace_in_another_compression_is_to_be_unpacked(t, command):
+    Path(t.path("x.trace.jsonl.xz")).write_bytes(lzma.compress(b'{"format":"wavetank-trace/1"}'))
+    t.wavetank(command, "x.trace.jsonl.xz").expect(2, err="unpack it")
+
+
+@pytest.mark.parametrize(("options", "code"), [([], 0), (["--text"], 0), (["-o", "x.svg"], 2)])
+def test_render_says_why_a_run_that_is_not_applicable_has_no_picture(t, options, code):
+    t.write("x.scenario", 'cluster 3\npreempt n1 at "raft.go:1"\nelect n1\n')
+    t.wavetank("run", "x.scenario").expect(0)
+    for path in ("x.scenario", TRACE):
+        t.wavetank("render", path, *options).expect(code, err=f"{path} is not applicable: line 2")

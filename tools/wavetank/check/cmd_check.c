@@ -92,10 +92,10 @@ static bool begins_like_trace(const char *path)
     return n && strcmp(start, opening) == 0;
 }
 
-/* The reader says best what is wrong with these. */
+/* The reader says best what is wrong with these, also with x.trace.jsonl.xz. */
 static bool may_be_trace(const char *path)
 {
-    return strcmp(path, "-") == 0 || files_ends_in(path, ".gz") ||
+    return strcmp(path, "-") == 0 || files_ends_in(path, ".gz") || strstr(path, ".jsonl.") ||
            files_ends_in(path, ".json") || files_ends_in(path, ".ndjson") ||
            begins_like_trace(path);
 }
