@@ -64,7 +64,7 @@ def gaps_of(d, name):
     """The ends of a load's requests, in lists that each reach up to a success."""
     gap, after = [], 0
     for e in d.events:
-        if e["kind"] == "client" and e["name"] == name and "cut" not in e["outcome"]:
+        if e["kind"] == "client" and e["name"] == name and not re.search("cut|lost", e["outcome"]):
             gap.append(e | {"after": after})
             after = e["seq"]
             if e["outcome"] == "served":

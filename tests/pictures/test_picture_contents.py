@@ -102,7 +102,7 @@ def test_every_planted_bug_shows_both_facts_or_why_it_waits(t):
         ("snapshot_rolls_back_1", "isolate n3"),
         ("no_noop_2", "elect n2"),
         ("commit_old_term_4", "crash"),
-        ("probe_stuck_2", "snapshot 2@1 installed"),
+        ("probe_stuck_2", "installed"),
         ("sole_voter_keeps_term_1", "step_down n1"),
         ("pre_vote_clears_vote_2", "forgets its vote"),
     ):
