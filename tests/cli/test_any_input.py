@@ -160,3 +160,8 @@ def test_render_says_why_a_run_that_is_not_applicable_has_no_picture(t, options,
     t.wavetank("run", "x.scenario").expect(0)
     for path in ("x.scenario", TRACE):
         t.wavetank("render", path, *options).expect(code, err=f"{path} is not applicable: line 2")
+
+
+def test_check_does_not_call_a_working_cluster_stuck_for_a_false_expectation(t):
+    run(t)
+    t.wavetank("check", TRACE).expect(0, out="an expectation failed", not_out="stuck")

@@ -322,9 +322,10 @@ static void explain_end(const char *path, const trace *summary, int *code)
     trace_waiting why;
     const trace_log_end end = t && t->imported ? trace_why_logs_end(t, NULL, &why) : 0;
     if (end || (t && !t->imported && trace_ends_stuck(t, &why))) {
+        const char *ending = !end && t->first_failure ? "an expectation failed" : "ends stuck";
         sim_text text = sim_text_formatted(
             "%s: %s\n", path,
-            end == TRACE_LOGS_UNCLEAR ? "the leader at the end is unknown" : "ends stuck");
+            end == TRACE_LOGS_UNCLEAR ? "the leader at the end is unknown" : ending);
         trace_waiting_print(&why, cmd_colour(stdout), &text);
         sim_text_char(&text, '\n');
         fit_print(text.at, stdout);
