@@ -36,6 +36,15 @@ raft_index raft_match(const raft *r, raft_id follower)
     return follower && follower <= r->peers_n ? r->peers[follower - 1].match : 0;
 }
 
+raft_index raft_next(const raft *r, raft_id follower, raft_index *snapshot, uint64_t *offset)
+{
+    const raft_progress *p = follower && follower <= r->peers_n ? &r->peers[follower - 1] : NULL;
+    const bool sends_snapshot = p && p->state == RAFT_SNAPSHOT;
+    *snapshot = sends_snapshot ? p->snapshot : 0;
+    *offset = sends_snapshot ? p->offset : 0;
+    return p ? p->next : 0;
+}
+
 const raft_entry *raft_entry_at(const raft *r, raft_index index)
 {
     const bool there =

@@ -93,6 +93,11 @@ const char *lang_hint_nearest(lang_parser *p, const lang_token *t, const char *c
     if (!nearest)
         nearest = part_of_name(t->text, names, n);
     p->similar.name = nearest;
+    p->similar.has_rival = false;
+    for (size_t i = 0; nearest && i < n; i++)
+        p->similar.has_rival |=
+            strcmp(names[i], nearest) != 0 && sim_text_nearest(t->text, &names[i], 1) &&
+            sim_text_nearest(t->text, (const char *[]){names[i], nearest}, 2) == names[i];
     p->similar.otherwise = otherwise ? otherwise : "";
     p->similar.column = t->column;
     p->general_hint =
@@ -184,11 +189,24 @@ bool lang_next_is_number(const lang_parser *p)
     return t && !t->quoted && t->text[0] >= '0' && t->text[0] <= '9';
 }
 
+uint32_t lang_relation_at(const lang_parser *p, uint32_t at, lang_relation *out)
+{
+    const lang_token *t = p->tokens + at;
+    if (at >= p->n || t->quoted)
+        return 0;
+    if (lang_relation_of_sign(t->text, t->len, out))
+        return 1;
+    if (at + 1 == p->n || !lang_is_word(t, "at") ||
+        !(lang_is_word(t + 1, "least") || lang_is_word(t + 1, "most")))
+        return 0;
+    *out = lang_is_word(t + 1, "least") ? LANG_AT_LEAST : LANG_AT_MOST;
+    return 2;
+}
+
 bool lang_next_is_count(const lang_parser *p)
 {
-    return lang_next_is_number(p) || (lang_next_is(p, "at") && p->at + 1 < p->n &&
-                                      (lang_is_word(&p->tokens[p->at + 1], "least") ||
-                                       lang_is_word(&p->tokens[p->at + 1], "most")));
+    lang_relation relation;
+    return lang_next_is_number(p) || lang_relation_at(p, p->at, &relation);
 }
 
 /* A node may be called `or`.  Such a scenario has no alternatives. */

@@ -33,12 +33,14 @@ struct lang_parser {
     uint32_t n, at;
     const scenario_command_info *command;
     const scenario_command_info *condition; /* that is being read, or NULL */
+    const scenario_group *conditions;       /* all rows, for one that names another */
     bool hints_forms; /* a mistake in this line without a hint of its own gets the forms */
     /* For hints/: what the line's mistake was about. */
     struct {
         const char *name;      /* that the hint suggests for the word in that column, or NULL */
         const char *otherwise; /* the hint if that name cannot stand there; "": none */
         uint32_t column;
+        bool has_rival; /* another name is spelled almost like the word too */
     } similar;
     const char *general_hint; /* the last one that only lists forms or names */
     bool has_special_hint;    /* the mistake has another, which says more than an example */
@@ -108,6 +110,8 @@ bool lang_ends_atom(const lang_parser *p, const lang_token *t); /* the same for 
 bool lang_next_is(const lang_parser *p, const char *word);
 bool lang_next_is_number(const lang_parser *p); /* or begins like one: 5ms */
 bool lang_next_is_count(const lang_parser *p);  /* 3 times, at least 3 times */
+/* How many words at this position are a relation: 1 for a sign, 2 for `at least`, or 0. */
+uint32_t lang_relation_at(const lang_parser *p, uint32_t at, lang_relation *out);
 bool lang_take_if(lang_parser *p, const char *word);
 const lang_token *lang_take(lang_parser *p); /* NULL at the end */
 /* The next word, which must be there; what: "a node". */

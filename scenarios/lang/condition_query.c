@@ -1,5 +1,6 @@
 /* condition_query.c - one condition, parsed and evaluated without a scenario file. */
 #include "scenarios/lang/conditions/conditions.h"
+#include "scenarios/lang/hints/mending.h"
 #include "scenarios/lang/parser.h"
 #include "sim/base/memory.h"
 #include "sim/membership.h"
@@ -12,7 +13,11 @@ struct scenario_query {
     const lang_condition *condition;
     sim_engine engine; /* only its message types are used */
     lang_run run;
+    uint64_t *seen; /* for lang_has_new_match() */
 };
+
+/* The text is parsed as a line of a scenario, so that its mistakes get the same hints. */
+#define COMMAND "expect "
 
 static void add_types(lang_parser *p, const scenario_subject *subject, sim_engine *engine)
 {
@@ -29,19 +34,49 @@ static void add_types(lang_parser *p, const scenario_subject *subject, sim_engin
                 (sim_message_type){subject->types[i], no_values, sizeof(sim_message)};
 }
 
-static const lang_condition *parse_text(lang_parser *p)
+static const lang_condition *parse_text(lang_parser *p, bool mends)
 {
     lang_lines *lines = &p->s->lines[0];
+    const uint32_t errors = p->diags->errors;
     lang_lex_query(&p->s->files[0], p->arena, p->diags, lines);
-    p->line = lines->n ? &lines->at[0] : p->s->setup_last;
+    p->line = &lines->at[0];
     p->tokens = p->line->tokens;
     p->n = p->line->n;
+    p->at = 1;
     p->command = lang_command_named("expect", strlen("expect"));
     if (lines->n > 1)
         lang_mistake_line(p, &lines->at[1], NULL, "join them with 'and'",
                           "a condition has only one line");
-    const lang_condition *condition = p->line->bad ? NULL : lang_parse_condition(p);
-    return condition && lang_parse_done(p) ? condition : NULL;
+    if (p->line->bad || lines->n > 1)
+        return NULL;
+    const lang_condition *condition = lang_parse_condition(p);
+    if (condition && lang_parse_done(p))
+        return condition;
+    if (mends && p->diags->errors > errors)
+        lang_mend(p, errors);
+    return NULL;
+}
+
+/* Takes the command out of the quoted line, and out of each line that the hint offers. */
+static void hide_command(scenario_diagnostic *d, sim_arena *arena)
+{
+    const uint32_t len = strlen(COMMAND);
+    if (d->source && sim_starts_with(d->source, COMMAND)) {
+        d->source += len;
+        d->caret = d->caret > len ? d->caret - len : 1;
+    }
+    if (!d->hint)
+        return;
+    sim_text hint = {0};
+    for (const char *at = d->hint; *at; at++) {
+        const bool begins_line = (at - d->hint >= 2 && sim_starts_with(at - 2, ": ")) ||
+                                 (at - d->hint >= 5 && sim_starts_with(at - 5, ", or "));
+        if (begins_line && sim_starts_with(at, COMMAND))
+            at += len - 1;
+        else
+            sim_text_char(&hint, *at);
+    }
+    d->hint = sim_arena_keep(arena, &hint);
 }
 
 scenario_query *scenario_query_new(const char *text, const scenario_subject *subject,
@@ -49,7 +84,9 @@ scenario_query *scenario_query_new(const char *text, const scenario_subject *sub
 {
     const uint64_t before = diags->errors;
     scenario_query *q = sim_alloc(sizeof *q);
-    lang_parser *p = lang_parser_new("condition", text, strlen(text), diags);
+    sim_text line = sim_text_formatted(COMMAND "%s", text);
+    lang_parser *p = lang_parser_new("condition", line.at, line.len, diags);
+    sim_text_free(&line);
     q->scenario = p->s;
     p->source = subject->source;
     p->cluster_set = true;
@@ -62,8 +99,10 @@ scenario_query *scenario_query_new(const char *text, const scenario_subject *sub
     for (uint32_t i = 0; i < subject->lets_n; i++)
         lang_let_add(p, subject->lets[i], false);
     add_types(p, subject, &q->engine);
-    q->condition = parse_text(p);
+    q->condition = parse_text(p, !subject->is_only_tried);
     free(p);
+    for (uint64_t i = before; i < diags->n; i++)
+        hide_command(&diags->at[i], &diags->arena);
     if (!q->condition || diags->errors != before) {
         scenario_query_free(q);
         return NULL;
@@ -73,6 +112,7 @@ scenario_query *scenario_query_new(const char *text, const scenario_subject *sub
                         .self = subject->self,
                         .counters_end = q->scenario->counters_n};
     lang_history_init(&q->run, &q->scenario->arena);
+    q->seen = sim_arena_take(&q->scenario->arena, q->condition->n * sizeof *q->seen);
     return q;
 }
 
@@ -115,6 +155,7 @@ void scenario_query_reset(scenario_query *q)
         if (q->run.counts_by_node[i])
             memset(q->run.counts_by_node[i], 0,
                    lang_counts_by_node_n(&q->run, i) * sizeof(uint64_t));
+    (void)scenario_query_has_new_match(q); /* it must see that the counts have fallen */
 }
 
 bool scenario_query_select(const scenario_query *q, const char *word, sim_set *out)
@@ -142,6 +183,11 @@ bool scenario_query_holds(scenario_query *q)
     const bool holds = lang_holds(&q->run, q->condition);
     q->run.met_unknown &= !holds;
     return holds;
+}
+
+bool scenario_query_has_new_match(scenario_query *q)
+{
+    return lang_has_new_match(&q->run, q->condition, q->seen);
 }
 
 bool scenario_query_is_unknown(const scenario_query *q)

@@ -60,11 +60,13 @@ typedef struct scenario_subject {
     const char *const *lets;
     uint32_t lets_n;
     sim_sites sites;
+    bool is_only_tried; /* its mistakes are not shown, so no better hints are sought */
 } scenario_subject;
 
 typedef struct scenario_query scenario_query;
 
-/* Parses what can follow `expect`.  NULL if mistakes were added to diags. */
+/* Parses what can follow `await`, and also an event's kind or a link alone.  NULL if mistakes
+ * were added to diags. */
 scenario_query *scenario_query_new(const char *text, const scenario_subject *subject,
                                    scenario_diagnostics *diags);
 void scenario_query_free(scenario_query *q); /* NULL is fine */
@@ -77,6 +79,9 @@ void scenario_query_reset(scenario_query *q);
  * the word is none of these. */
 bool scenario_query_select(const scenario_query *q, const char *word, sim_set *out);
 bool scenario_query_holds(scenario_query *q);
+/* Whether it holds by an event or a message that has come since the last call, as `event drop`
+ * does at each drop.  A condition with a number of times has none. */
+bool scenario_query_has_new_match(scenario_query *q);
 /* Whether the last scenario_query_holds() was false and met an unknown value. */
 bool scenario_query_is_unknown(const scenario_query *q);
 /* Appends the actual values, in the words of the condition. */

@@ -88,7 +88,8 @@ static void add_leaders(const lang_atom *a, scenario_leaders *out)
 {
     const sim_set nodes = a->of_nodes && !a->nodes.words ? a->nodes.fixed : 0;
     for (const lang_predicate *p = a->predicates; p < a->predicates + a->n; p++) {
-        const bool is_term = is_condition(p, "term") && !p->at_least && !p->at_most;
+        const bool is_term =
+            is_condition(p, "term") && p->relation == LANG_EQUAL && !p->other_what;
         if (is_condition(p, "leader"))
             out->nodes |= nodes;
         for (sim_id id = 0; is_term && (id = sim_next(nodes, id));)

@@ -17,6 +17,7 @@
 #include "scenarios/lang/condition_source.h"
 #include "scenarios/lang/disturbances.h"
 #include "scenarios/lang/hints/guesses.h"
+#include "scenarios/lang/relations.h"
 #include "scenarios/lang/roles.h"
 #include "scenarios/lang/stepper.h"
 #include "sim/base/key_table.h"
@@ -194,7 +195,10 @@ enum { LANG_REFUSED = SIM_STATUS_COUNT };
 typedef struct lang_predicate {
     const scenario_command_info *what;
     uint64_t number;
-    bool at_least, at_most; /* neither: exactly the number */
+    lang_relation relation;
+    /* In `n1 commit >= n2 applied`, the row of `applied`, and n2.  NULL: it has a literal. */
+    const scenario_command_info *other_what;
+    lang_nodes other;
     sim_entry_id point;
     lang_nodes node;       /* vote, follows, config: empty is nobody */
     lang_nodes old;        /* config: the old voters of joint consensus */
@@ -433,6 +437,9 @@ typedef struct lang_ops {
     void (*node_actual)(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out);
     uint64_t (*value)(const lang_run *r, sim_id node); /* a number or a set that it compares */
     const char *(*word)(const lang_run *r, sim_id node);
+    bool is_number; /* its `value` can be compared with other numbers (comparisons.c) */
+    /* For a value without an order: whether two nodes have the same. */
+    bool (*node_same)(lang_run *r, const lang_predicate *t, sim_id a, sim_id b);
     /* Conditions on the cluster: said alone.  not_first: their name is not the first word, as
      * in `all applied equal`. */
     bool not_first;
@@ -440,6 +447,8 @@ typedef struct lang_ops {
     bool (*cluster_holds)(lang_run *r, const lang_predicate *t);
     void (*cluster_actual)(lang_run *r, const lang_predicate *t, sim_text *out);
     bool (*cluster_pending)(lang_run *r, const lang_predicate *t); /* nothing yet; or NULL */
+    /* Optional.  A number that rises with each event or message that it matches. */
+    uint64_t (*cluster_matches)(lang_run *r, const lang_predicate *t);
     /* Optional.  It is not measured to its end, so neither it nor its negation holds. */
     bool (*cluster_is_open)(lang_run *r, const lang_predicate *t);
     /* Completes the newest part, which is its own, and adds more; or NULL. */

@@ -1,7 +1,8 @@
 /* lexer.c - a file as lines of words.
  *
  * Words are separated by blanks; `->`, `<->` and `|` are words of their own even without
- * blanks around them; text stands in "double quotes"; a """long text""" may span lines.
+ * blanks around them.  In a condition, so are the signs of relations.h, and `n1.term` is the two
+ * words `n1` and `term`.  Text stands in "double quotes"; a """long text""" may span lines.
  * Every mistake is reported at its place, and the rest of the file is still read. */
 #include "scenarios/lang/parser.h"
 
@@ -132,11 +133,44 @@ static bool starts(const lexer *x, const char *with)
     return left(x) >= n && !memcmp(x->s, with, n);
 }
 
+/* The values after `event` can have any characters, as the place `raft.commit` has. */
+static bool is_in_condition(const lexer *x)
+{
+    if (!x->n || !lang_has_word("expect await never settle", x->tokens[0].text))
+        return false;
+    size_t i = x->n - 1;
+    while (i && !lang_has_word("event and or", x->tokens[i].text))
+        i--;
+    return !lang_is_word(&x->tokens[i], "event");
+}
+
+static bool is_part_of_sign(char c)
+{
+    return c == '<' || c == '>' || c == '=' || c == '!';
+}
+
+/* Only a whole run of such characters counts, so `<=>` and `<-` have no sign. */
+static size_t sign_len(const lexer *x)
+{
+    size_t len = 0;
+    lang_relation relation;
+    while (len < left(x) && is_part_of_sign(x->s[len]))
+        len++;
+    const bool is_whole = (x->s == x->word || !is_part_of_sign(x->s[-1])) && !starts(x, "<-");
+    return is_whole && lang_relation_of_sign(x->s, len, &relation) && is_in_condition(x) ? len : 0;
+}
+
 static size_t symbol_len(const lexer *x)
 {
-    if (!left(x) || (*x->s != '<' && *x->s != '-' && *x->s != '|'))
+    if (!left(x) || (*x->s != '-' && *x->s != '|' && !is_part_of_sign(*x->s)))
         return 0;
-    return starts(x, "<->") ? 3 : starts(x, "->") ? 2 : starts(x, "|") ? 1 : 0;
+    return starts(x, "<->") ? 3 : starts(x, "->") ? 2 : starts(x, "|") ? 1 : sign_len(x);
+}
+
+static bool is_at_field_dot(const lexer *x)
+{
+    return left(x) > 1 && *x->s == '.' && x->s > x->word && isalpha((unsigned char)x->s[1]) &&
+           is_in_condition(x);
 }
 
 /* The bytes of the space at s; 0: there is none. */
@@ -159,12 +193,13 @@ static void lex_word(lexer *x)
     const char *start = x->s;
     uint32_t column = x->column;
     size_t n = symbol_len(x);
-    if (n) {
+    const bool is_symbol = n > 0;
+    if (is_symbol) {
         skip(x, n);
     } else {
         sim_text_clear(&x->text);
         while (x->s < x->end && *x->s != '"' && *x->s != '#' && !space_len(x, x->s) &&
-               !symbol_len(x)) {
+               !symbol_len(x) && !is_at_field_dot(x)) {
             if (starts(x, "\\$")) { /* a dollar that is no variable */
                 sim_text_char(&x->text, LANG_DOLLAR);
                 skip(x, 2);
@@ -181,7 +216,10 @@ static void lex_word(lexer *x)
         n = x->text.len;
         start = x->text.at;
     }
+    const bool has_field = !is_symbol && is_at_field_dot(x);
     add_token(x, start, n, column, false);
+    if (has_field)
+        skip(x, 1);
 }
 
 static void lex_escape(lexer *x)
@@ -315,10 +353,7 @@ static bool starts_id(const lexer *x)
     for (size_t i = 0; i < sizeof takers / sizeof *takers; i++)
         if (!strcmp(x->tokens[0].text, takers[i]))
             return true;
-    for (size_t i = 0; x->is_query && i < x->n; i++)
-        if (lang_has_word("message sent event", x->tokens[i].text))
-            return true;
-    return false;
+    return x->is_query;
 }
 
 static void lex_id(lexer *x)

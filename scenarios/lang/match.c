@@ -149,8 +149,11 @@ static bool is_count(const lang_parser *p, const char *name, const lang_token *v
            !value->quoted && lang_all_digits(value);
 }
 
-#define AT_LEAST "at least "
-#define AT_MOST  "at most "
+/* How a field's value begins if it is a bound.  The events of `hold` record it so. */
+static const char *const bound_prefixes[LANG_RELATIONS] = {
+    [LANG_EQUAL] = "",           [LANG_NOT_EQUAL] = "!= ", [LANG_AT_LEAST] = "at least ",
+    [LANG_AT_MOST] = "at most ", [LANG_ABOVE] = "> ",      [LANG_BELOW] = "< ",
+};
 
 static bool is_number(const lang_parser *p, uint32_t type, const char *name)
 {
@@ -162,18 +165,18 @@ static bool is_number(const lang_parser *p, uint32_t type, const char *name)
     return false;
 }
 
-/* `at least N` or `at most N`, which becomes the field's value as it stands. */
+/* A relation and a number, which together become the field's value. */
 static bool parse_bound(lang_parser *p, uint32_t type, const lang_token *name, const char **out)
 {
     uint64_t number;
     if (!strcmp(p->command->name, "inject") || !is_number(p, type, name->text))
         return lang_mistake(p, lang_peek(p), "write its exact value",
                             "%s cannot have a bound here", lang_q(p, name));
-    p->at++;
-    const char *bound = lang_is_word(lang_take(p), "least") ? AT_LEAST : AT_MOST;
+    lang_relation relation;
+    p->at += lang_relation_at(p, p->at, &relation);
     if (!lang_parse_number(p, "the bound", 0, UINT64_MAX, &number))
         return false;
-    *out = lang_format(p->arena, "%s%" PRIu64, bound, number);
+    *out = lang_format(p->arena, "%s%" PRIu64, bound_prefixes[relation], number);
     return true;
 }
 
@@ -195,7 +198,8 @@ bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **o
                                     lang_q(p, name));
         if (used == 32)
             return lang_mistake(p, name, NULL, "too many fields");
-        if (lang_next_is(p, "at") && lang_next_is_count(p)) {
+        lang_relation relation;
+        if (!lang_take_if(p, "==") && lang_relation_at(p, p->at, &relation)) {
             fields[used].name = name->text;
             if (!parse_bound(p, type, name, &fields[used++].value))
                 return false;
@@ -311,12 +315,13 @@ static bool is(const sim_text *text, const char *value)
 
 static bool number_matches(uint64_t actual, const char *value)
 {
-    const bool at_least = sim_starts_with(value, AT_LEAST);
-    const bool at_most = sim_starts_with(value, AT_MOST);
+    lang_relation relation = LANG_RELATIONS - 1;
+    while (!sim_starts_with(value, bound_prefixes[relation]))
+        relation--;
+    value += strlen(bound_prefixes[relation]);
     uint64_t number;
-    value += at_least ? strlen(AT_LEAST) : at_most ? strlen(AT_MOST) : 0;
-    return sim_parse_u64(value, strlen(value), &number) && (at_least || actual <= number) &&
-           (at_most || actual >= number);
+    return sim_parse_u64(value, strlen(value), &number) &&
+           lang_relation_holds(relation, actual, number);
 }
 
 static bool entries_match(const sim_field *f, const char *value, sim_text *scratch)

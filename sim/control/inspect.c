@@ -3,6 +3,7 @@
 #include "sim/checker/checker.h"
 #include "sim/node/node.h"
 #include "sim/outstanding.h"
+#include "sim/progress.h"
 
 #include <assert.h>
 #include <string.h>
@@ -80,6 +81,17 @@ uint64_t sim_match(const sim *t, sim_id leader, sim_id follower)
         return 0;
     return leader == follower ? sim_durable_last(t, leader)
                               : t->engine->match(n->engine, follower);
+}
+
+bool sim_progress_of(const sim *t, sim_id leader, sim_id follower, sim_progress *out)
+{
+    const sim_node *n = node_of(t, leader);
+    assert(n->engine && n->view.role == SIM_LEADER);
+    const sim_set others = (n->view.voters | n->view.outgoing | n->view.learners) & ~sim_one(leader);
+    if (t->hosted || !sim_has(others, follower))
+        return false;
+    *out = sim_native_progress(n->engine, follower);
+    return true;
 }
 
 void sim_app_show(const sim *t, sim_id node, sim_text *out)

@@ -509,6 +509,15 @@ def never_had_lease(c, node):
 
 
 @reason(
+    "began no round",
+    r"<n> never had a lease in this term: only a round of heartbeats begins one; "
+    r"add `heartbeat <n>` and `settle`",
+)
+def began_no_round(c, node, advised):
+    return node == advised and never_had_lease(c, node)
+
+
+@reason(
     "lease had ended",
     r"the lease of <n> had ended (?:with the transfer \(<at>\)"
     r"|at <t>; no quorum had answered a later round of heartbeats in time to renew it)",

@@ -292,6 +292,7 @@ def test_mistakes_print_no_scenario(t):
 def test_any_engine_is_annotated(t):
     engine = f"{sys.executable} {os.path.join(ROOT, 'sim/engines/new/python/main.py')}"
     lines = annotate(t, bare(EXAMPLE), "--engine", engine).splitlines()
+    lines.remove("engine my_raft")
     state = {}
     for event in map(json.loads, events(t)):
         if event.get("line") == 2 and event["node"] == "n1":

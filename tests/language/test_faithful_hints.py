@@ -192,7 +192,6 @@ ADVICE = {
     "expect no messages from n2": ["now in flight"],
     "expect all nodes agree": ["expect logs equal", "expect all applied equal"],
     "reboot n2": ["restart n2", "after 'crash'"],
-    "expect n1.term < n3.term": ["compare nodes", "expect NODE term"],
     "flap n1 n2 every 500ms": ["cut A <-> B", "'heal'", "'repeat N'"],
     "write 100 entries": ["propose", "'repeat N'"],
     "promote n7 to voter": ["spare n7"],

@@ -44,7 +44,7 @@ def test_a_command_takes_only_the_messages_with_that_content(t, lines):
         (f"drop {ANY} entires 1", "did you mean 'entries'?"),
         (f"drop {ANY} prev at least 1", "cannot have a bound"),
         (f"inject {APPEND}", "cannot have a bound"),
-        (f"hold {ANY} entries > 0", f"write: hold {APPEND}"),
+        (f"hold {ANY} entries above 0", f"write: hold {ANY} entries > 0"),
         ("hold n1 -> n3 entries 1", "name the type first"),
     ],
 )

@@ -121,7 +121,7 @@ REASONS = {
         "n3 campaigned in term 2 because of `timeout n3` (line 3)."),
     "a lease needs a round of heartbeats": (
         'cluster 3; option lease_reads on; elect n1; propose n1 "add 5"; settle; '
-        'read n1 "get" lease as r; expect r ok', "no quorum had answered a round of heartbeats"),
+        'read n1 "get" lease as r; expect r ok', "only a round of heartbeats begins one"),
     "a leader that waits for a lost message": (
         'cluster 5; elect n1; partition n1 n2 | n3 n4 n5; elect n3; propose n3 "add 2"; settle; '
         "heal; settle; expect logs equal",

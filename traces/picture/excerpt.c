@@ -698,8 +698,11 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     const sim_id node = e->node_id;
     const node_state before = s->now[node];
     message *delivered = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
-    if (delivered)
+    if (delivered) {
         delivered->objection = refusal_objection(s, e);
+        delivered->has_reached_leader =
+            e->node_id && trace_model_node(s->model, e->node_id)->role_id == SIM_LEADER;
+    }
     trace_model_step(s->model);
     count_reads(s, e);
     if (e->kind == SIM_EVENT_SECTION || trace_disk_op(e) == SIM_DISK_OP_RELEASED)

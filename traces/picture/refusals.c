@@ -9,6 +9,7 @@
 #include "traces/model/phrases.h"
 #include "traces/model/replies.h"
 #include "traces/model/rules.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 
@@ -62,6 +63,13 @@ bool refusal_is_of_snapshot(const excerpt *s, const moment *m)
     return true;
 }
 
+static bool is_from_leader(const excerpt *s, const message *reply)
+{
+    const trace_event *delivery = trace_model_request(s->model, reply->send);
+    const message *request = delivery ? excerpt_message(s, delivery) : NULL;
+    return request && request->has_reached_leader;
+}
+
 typedef struct reason {
     const char *words; /* "" if the trace gives none */
     bool is_engines;   /* they are the engine's own */
@@ -75,6 +83,9 @@ static reason reason_of(excerpt *s, const message *reply)
     /* The logs show exactly why an append fails, and in the same words for every library. */
     if (objection && (envelope->rpc == TRACE_RPC_APPEND || envelope->rpc == TRACE_RPC_SNAPSHOT))
         return (reason){.words = objection};
+    if (given && trace_reason_objection(given) == TRACE_OBJECTION_LEADER &&
+        is_from_leader(s, reply))
+        return (reason){"it is the leader", .is_engines = true};
     /* Only the engine knows all its reasons to deny a vote. */
     if (given && *given)
         return (reason){given, .is_engines = true};

@@ -95,6 +95,8 @@ static wait_verdict explain_condition(inquiry **q, const trace_event *line)
         parts.n && !*parts.at[0].about && parts.at[0].found == TRACE_FOUND_PENDING;
     if (!is_in_command && !awaits_unnamed_request)
         return WAIT_NOTHING_WAITS;
+    if (wait_say_refused_reply(*q, line))
+        return WAIT_WAITS;
     wait_for_cluster(*q);
     return WAIT_IS_GUESSED;
 }

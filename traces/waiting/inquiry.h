@@ -671,6 +671,9 @@ bool wait_for_logged_leader(inquiry *q);
 
 /* ---- measures.c ---- */
 
+/* False: the failed line does not wait for a reply whose request was refused or ignored. */
+bool wait_say_refused_reply(inquiry *q, const trace_event *line);
+
 /* False: the failed expectation is not about a measure. */
 bool wait_explain_measure(const trace *t, const trace_event *e, trace_waiting *out);
 /* For a condition that needs the cluster to come to rest: names a load that still writes. */

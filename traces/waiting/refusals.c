@@ -131,6 +131,11 @@ static const char *state_lease(const refusal *r)
     const trace_lease lease = trace_model_lease(m, r->id);
     if (lease.kind == TRACE_LEASE_OFF)
         return "the option lease_reads was off";
+    if (lease.kind == TRACE_LEASE_NONE && lease.lacks_round)
+        return wait_format(r->q,
+                           "%s never had a lease in this term: only a round of heartbeats "
+                           "begins one; add `heartbeat %s` and `settle`",
+                           name, name);
     if (lease.kind == TRACE_LEASE_NONE)
         return wait_format(
             r->q, "no quorum had answered a round of heartbeats of %s in time for a lease",

@@ -72,20 +72,14 @@ static bool misplaced_not(lang_parser *p, const lang_token *t)
                         "'not' after a node goes with one node and one condition");
 }
 
-static bool is_available(lang_parser *p, const scenario_command_info *what)
-{
-    const lang_token *t = &p->tokens[p->at - 1];
-    return !p->source || !what->ops->available || what->ops->available(p->source) ||
-           lang_mistake(p, t, "ask for it with 'expect' in a scenario",
-                        "this trace does not record %s", lang_q(p, t));
-}
-
 /* `commit at least 2 commit at most 4` is a range. */
 static bool may_repeat(const lang_parser *p, const lang_predicate *earlier)
 {
+    lang_relation next = LANG_EQUAL;
+    lang_relation_at(p, p->at, &next);
+    const bool is_same_bound = next == earlier->relation && next != LANG_NOT_EQUAL;
     return earlier->what->ops->repeatable ||
-           ((earlier->at_least || earlier->at_most) && p->at + 1 < p->n &&
-            lang_is_word(&p->tokens[p->at + 1], earlier->at_least ? "most" : "least"));
+           (earlier->relation != LANG_EQUAL && next != LANG_EQUAL && !is_same_bound);
 }
 
 static bool site_does_not_lead(lang_parser *p, const lang_token *t, sim_set sites)
@@ -129,7 +123,7 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
             return lang_mistake(p, t, "use 'and'", "too many conditions on the same nodes");
         predicates[n] = (lang_predicate){.what = what};
         p->condition = what;
-        if (!is_available(p, what) || !what->ops->node_parse(p, &predicates[n++]))
+        if (!lang_is_available(p, what) || !lang_parse_predicate(p, &predicates[n++]))
             return false;
         p->condition = NULL;
     }
@@ -156,7 +150,7 @@ static bool parse_of_cluster(lang_parser *p, const scenario_command_info *what, 
     out->predicates = term;
     out->n = 1;
     p->condition = what;
-    if (!is_available(p, what) || !what->ops->cluster_parse(p, term))
+    if (!lang_is_available(p, what) || !what->ops->cluster_parse(p, term))
         return false;
     p->condition = NULL;
     return true;
@@ -193,6 +187,13 @@ static bool is_status(const lang_token *t)
     return lang_is_word(t, "refused") || lang_is_word(t, "committed");
 }
 
+/* `ok` or `not ok` */
+static bool next_is_status(const lang_parser *p)
+{
+    const uint32_t at = p->at + lang_next_is(p, "not");
+    return at < p->n && is_status(&p->tokens[at]);
+}
+
 /* The first word means nothing that is known. */
 static bool no_subject(lang_parser *p, const lang_token *t)
 {
@@ -215,8 +216,18 @@ static bool no_subject(lang_parser *p, const lang_token *t)
                                         "instance: expect outage of %s at most 1s",
                                         t->text, t->text),
                             "a condition does not begin with the load %s", lang_q(p, t));
-    if (next && is_status(next))
+    if ((next && is_status(next)) || (next_is_status(p) && lang_is_name(t->text, t->len)))
         return lang_no_request(p, t);
+    if (lang_type_of(p, t)) {
+        const char *rest = lang_has_arrow(p) ? "A -> B " : "";
+        p->has_final_hint = true;
+        return lang_mistake(p, t,
+                            lang_format(p->arena,
+                                        "'sent %s%s' asks whether one was sent in this "
+                                        "section, and 'message %s%s' whether one is in flight",
+                                        rest, t->text, rest, t->text),
+                            "'sent' or 'message' is missing before %s", lang_q(p, t));
+    }
     p->condition = lang_condition_named(t->text, t->len);
     if (p->condition)
         return lang_mistake(p, t, lang_hint_forms(p), "%s is missing before %s",
@@ -238,10 +249,69 @@ static bool no_subject(lang_parser *p, const lang_token *t)
                         "there is no node, request or condition %s", lang_q(p, t));
 }
 
+static bool next_is_link(const lang_parser *p)
+{
+    uint32_t at = p->at;
+    while (at < p->n && lang_is_nodes(p, &p->tokens[at]))
+        at++;
+    return at > p->at && at < p->n && lang_is_word(&p->tokens[at], "->");
+}
+
+static bool next_is_kind_of_event(const lang_parser *p)
+{
+    /* With the name of an invariant, `violation` is a condition of its own. */
+    if (lang_next_is(p, "violation"))
+        return lang_ends_atom(p, p->at + 1 < p->n ? lang_peek(p) + 1 : NULL);
+    for (sim_event_kind kind = 0; kind < SIM_EVENT_COUNT; kind++)
+        if (lang_next_is(p, sim_event_kind_name(kind)))
+            return true;
+    return false;
+}
+
+/* The name of the condition that the next words leave out, or NULL.  A wait for `InstallSnapshot`
+ * can only mean `message InstallSnapshot`, whereas `expect` might ask what was sent.  A debugger
+ * also takes `n1 -> n2` and `drop`. */
+static const char *implied_condition(const lang_parser *p)
+{
+    const bool is_debugger = p->source != NULL;
+    const lang_token *t = lang_peek(p);
+    uint32_t request;
+    if (is_debugger && next_is_link(p))
+        return "message";
+    if (!t || lang_is_nodes(p, t) || lang_request_find(p, t->text, &request) ||
+        lang_load_named(p->s, t->text))
+        return NULL;
+    if (lang_type_of(p, t) && (is_debugger || p->command->ops->role != SCENARIO_ROLE_EXPECT))
+        return "message";
+    return is_debugger && next_is_kind_of_event(p) ? "event" : NULL;
+}
+
+/* The name of the request is the last word that was taken. */
+static bool parse_of_request(lang_parser *p, lang_atom *out, uint32_t request)
+{
+    const lang_token *name = &p->tokens[p->at - 1];
+    lang_part(p, SCENARIO_PART_REQUEST, p->at - 1, request);
+    const bool is_denied = lang_take_if(p, "not");
+    if (is_denied && out->negated)
+        return lang_mistake(p, name + 1, "leave out both", "'not' stands here twice");
+    const uint32_t from = p->at;
+    const char *row = lang_take_if(p, "committed") ? "committed" : "pending";
+    if (!parse_of_cluster(p, lang_condition_named(row, strlen(row)), out, request))
+        return false;
+    out->negated |= is_denied;
+    if (is_denied)
+        out->text = lang_format(p->arena, "%s %s", name->text,
+                                lang_join(p->arena, p->tokens + from, p->at - from));
+    return true;
+}
+
 static bool parse_subject(lang_parser *p, lang_atom *out)
 {
     const lang_token *t = lang_peek(p);
+    const char *implied = implied_condition(p);
     uint32_t request = 0;
+    if (implied)
+        return parse_of_cluster(p, lang_condition_named(implied, strlen(implied)), out, 0);
     if (leader_is_of_cluster(p)) {
         p->at++;
         return parse_of_cluster(p, lang_condition_named("leader", 6), out, 0);
@@ -256,22 +326,19 @@ static bool parse_subject(lang_parser *p, lang_atom *out)
     const scenario_command_info *what =
         t->quoted ? NULL : lang_condition_named(t->text, t->len);
     const bool is_request = (!t->quoted && lang_request_find(p, t->text, &request)) ||
-                            (p->dry && is_status(lang_peek(p)));
+                            (p->dry && next_is_status(p));
     /* A request keeps its name when a later release has a condition of that name. */
     if (what && what->ops->cluster_parse && !what->ops->not_first &&
         (!is_request || lang_is_reserved(t->text, false)))
         return parse_of_cluster(p, what, out, 0);
-    if (!is_request)
-        return no_subject(p, t);
-    lang_part(p, SCENARIO_PART_REQUEST, p->at - 1, request);
-    const char *row = lang_take_if(p, "committed") ? "committed" : "pending";
-    return parse_of_cluster(p, lang_condition_named(row, strlen(row)), out, request);
+    return is_request ? parse_of_request(p, out, request) : no_subject(p, t);
 }
 
 /* What `no` may stand before: what there is or is not. */
 static bool no_fits(const lang_parser *p)
 {
-    return leader_is_of_cluster(p) || lang_next_is(p, "message") || lang_next_is(p, "event");
+    return leader_is_of_cluster(p) || lang_next_is(p, "message") || lang_next_is(p, "event") ||
+           implied_condition(p);
 }
 
 static bool parse_atom(lang_parser *p, lang_atom *out)
@@ -305,6 +372,10 @@ static bool others_are_clear(lang_parser *p, const lang_atom *atoms, uint32_t n)
     for (uint32_t i = 0; i < n; i++) {
         all.fixed |= atoms[i].nodes.fixed;
         all.words |= atoms[i].nodes.words;
+        for (uint32_t k = 0; k < atoms[i].n; k++) {
+            all.fixed |= atoms[i].predicates[k].other.fixed;
+            all.words |= atoms[i].predicates[k].other.words;
+        }
     }
     if (!(all.words & LANG_OTHERS) || all.fixed ||
         (all.words & (LANG_LEADER | LANG_FOLLOWERS | LANG_NAMED)))
@@ -343,6 +414,7 @@ const lang_condition *lang_parse_condition(lang_parser *p)
 {
     lang_atom atoms[ATOMS_MAX];
     uint32_t n = 0, from = p->at;
+    p->conditions = scenario_conditions;
     do {
         if (n == ATOMS_MAX) {
             lang_mistake(p, lang_peek(p), "use several lines", "too many conditions in a line");
@@ -365,6 +437,16 @@ const lang_condition *lang_parse_condition(lang_parser *p)
 
 /* ---- asking ------------------------------------------------------------------------ */
 
+/* The nodes with whose values the atom compares. */
+static sim_set compared_nodes(const lang_run *r, const lang_atom *a)
+{
+    sim_set nodes = 0;
+    for (uint32_t i = 0; i < a->n; i++)
+        if (a->predicates[i].other_what)
+            nodes |= sim_one(lang_other_node(r, &a->predicates[i]));
+    return nodes;
+}
+
 /* All nodes that an alternative names itself, for `others`. */
 static sim_set named_nodes(const lang_run *r, const lang_condition *c)
 {
@@ -375,6 +457,7 @@ static sim_set named_nodes(const lang_run *r, const lang_condition *c)
         own.words &= (uint8_t)~LANG_OTHERS;
         if ((own.fixed || own.words) && lang_resolve(r, own, 0, &set, NULL))
             named |= set;
+        named |= compared_nodes(r, &c->atoms[i]);
     }
     return named;
 }
@@ -382,7 +465,7 @@ static sim_set named_nodes(const lang_run *r, const lang_condition *c)
 static bool node_holds(lang_run *r, const lang_atom *a, sim_id node)
 {
     for (uint32_t i = 0; i < a->n; i++)
-        if (!a->predicates[i].what->ops->node_holds(r, &a->predicates[i], node))
+        if (!lang_predicate_holds(r, &a->predicates[i], node))
             return false;
     return true;
 }
@@ -407,8 +490,8 @@ static bool atom_is(lang_run *r, const lang_atom *a, sim_set named, sim_id *fail
 static uint32_t atom_reads(const lang_atom *a)
 {
     uint32_t reads = 0;
-    for (uint32_t i = 0; i < a->n; i++)
-        reads |= a->predicates[i].what->ops->reads;
+    for (const lang_predicate *t = a->predicates; t < a->predicates + a->n; t++)
+        reads |= t->what->ops->reads | (t->other_what ? t->other_what->ops->reads : 0);
     return reads;
 }
 
@@ -432,6 +515,7 @@ static sim_set unknown_nodes(lang_run *r, const lang_atom *a, sim_set named)
         lang_resolve(r, a->nodes, named, &set, NULL);
     else if (reads & (SIM_STATE_ROLE | SIM_STATE_COMMIT) && t->what->ops->cluster_holds(r, t))
         return 0; /* one node proves that there is a leader or a commit */
+    set |= compared_nodes(r, a);
     for (sim_id id = 0; (id = sim_next(set, id));)
         if (r->source->unknown(r->self, id) & reads)
             unknown |= sim_one(id);
@@ -474,6 +558,22 @@ bool lang_holds(lang_run *r, const lang_condition *c)
     return false;
 }
 
+bool lang_has_new_match(lang_run *r, const lang_condition *c, uint64_t *seen)
+{
+    bool has_new = false;
+    for (lang_condition part = {0}; next_alternative(c, &part);) {
+        for (const lang_atom *a = part.atoms; a < part.atoms + part.n; a++) {
+            const lang_predicate *t = a->predicates;
+            if (a->of_nodes || a->negated || t->given || !t->what->ops->cluster_matches)
+                continue;
+            const uint64_t matches = t->what->ops->cluster_matches(r, t);
+            has_new |= matches > seen[a - c->atoms] && !first_failing(r, &part);
+            seen[a - c->atoms] = matches;
+        }
+    }
+    return has_new;
+}
+
 bool lang_may_hold(lang_run *r, const lang_condition *c)
 {
     for (lang_condition part = {0}; next_alternative(c, &part);) {
@@ -513,6 +613,8 @@ static void show_node(lang_run *r, const lang_atom *a, sim_id node, sim_text *ou
         len = out->len - start;
     }
     lang_add_follows(r, a, node, out);
+    for (uint32_t i = 0; i < a->n; i++)
+        lang_show_other_value(r, &a->predicates[i], out);
 }
 
 static void show_atom(lang_run *r, const lang_atom *a, sim_set named, sim_text *expected,
@@ -579,18 +681,18 @@ static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, boo
     const lang_ops *ops = t->what->ops;
     sim_condition_part part = {t->what->name, lang_name(r, node), "",
                                holds ? "holds" : "differs"};
-    uint64_t number = t->points_n ? t->points[t->points_n - 1].index : t->point.index;
+    const bool is_wanted = t->relation == LANG_EQUAL || lang_is_lower_bound(t->relation);
+    uint64_t number = lang_number_to_reach(r, t);
     sim_set named = 0;
     if (ops->available == lang_has_requests) {
         *(node ? &part.wanted : &part.about) = r->s->names[t->request];
         if (ops->cluster_pending)
             part.wanted = t->status == LANG_REFUSED ? "refused" : sim_status_name(t->status);
-    } else if (!t->at_most && lang_resolve(r, t->node, 0, &named, NULL) && named) {
+    } else if (is_wanted && lang_resolve(r, t->node, 0, &named, NULL) && named) {
+        number = 0; /* `sees n2 match 3` wants its node */
         part.wanted = sim_count(named) == 1 ? lang_name(r, sim_next(named, 0)) : "";
         if (!node && !*part.wanted && sim_count(t->node.sites) == 1)
             part.wanted = r->s->config.sites.at[sim_next(t->node.sites, 0) - 1].name;
-    } else if (!t->at_most && !number) {
-        number = t->number;
     }
     if (!node && ops->reads == SIM_STATE_ROLE) {
         part.about = lang_name(r, lang_leader(r));
@@ -618,7 +720,7 @@ static void add_atom(lang_run *r, const lang_atom *a, sim_set named, lang_parts 
     } else if (lang_resolve(r, a->nodes, named, &set, NULL)) {
         node = is ? sim_next(set, 0) : node;
         for (const lang_predicate *t = a->predicates; t < a->predicates + a->n; t++)
-            if (is || !t->what->ops->node_holds(r, t, node))
+            if (is || !lang_predicate_holds(r, t, node))
                 add_predicate(r, t, node, is, out);
     } else if (a->nodes.words & LANG_LEADER && !lang_leader(r)) {
         lang_add_part(out, (sim_condition_part){"leader", "", "", "differs"}, 0);

@@ -12,12 +12,30 @@ extern const scenario_command_info lang_node_conditions[], lang_cluster_conditio
     lang_history_conditions[], lang_request_conditions[], lang_replication_conditions[],
     lang_measure_conditions[];
 
-bool lang_parse_bound(lang_parser *p, lang_predicate *out); /* [at least|most] */
-bool lang_parse_value(lang_parser *p, lang_predicate *out);
+/* comparisons.c */
+bool lang_parse_bound(lang_parser *p, lang_predicate *out); /* [at least|most], or a sign */
+bool lang_parse_value(lang_parser *p, lang_predicate *out); /* the same, and a number */
 bool lang_number_is(const lang_predicate *t, uint64_t actual);
+/* As these two, but a number of a node may stand for the literal one. */
+bool lang_parse_operand(lang_parser *p, lang_predicate *out);
+bool lang_operand_is(const lang_run *r, const lang_predicate *t, uint64_t actual);
+/* What follows the name of a condition on a node, and whether it holds. */
+bool lang_parse_predicate(lang_parser *p, lang_predicate *out);
+bool lang_predicate_holds(lang_run *r, const lang_predicate *t, sim_id node);
+sim_id lang_other_node(const lang_run *r, const lang_predicate *t); /* 0: none, or not now */
+/* The least number or index that fulfills it.  0: there is none to wait for. */
+uint64_t lang_number_to_reach(const lang_run *r, const lang_predicate *t);
+/* Appends " and n2 commit 2", if the predicate compares with another node. */
+void lang_show_other_value(lang_run *r, const lang_predicate *t, sim_text *out);
+
+/* Whether the source has what the condition reads; else that is reported at the last word. */
+bool lang_is_available(lang_parser *p, const scenario_command_info *what);
 /* After what a node is instead of what was expected: whom it follows, when that says more. */
 void lang_add_follows(lang_run *r, const lang_atom *a, sim_id node, sim_text *out);
 
+/* Where the logs of two nodes differ; 0: nowhere.  What a snapshot stands for is committed, and
+ * so the same in all. */
+uint64_t lang_log_difference(const lang_run *r, sim_id a, sim_id b);
 void lang_put_log(const lang_run *r, sim_id node, sim_text *out); /* log "1@1 2@1" */
 
 /* The newest request of the name at this place.  False: there is none yet. */
@@ -38,7 +56,11 @@ void lang_check_counts(lang_parser *p);
 /* Up to the end or `within`. */
 const lang_condition *lang_parse_condition(lang_parser *p);
 bool lang_holds(lang_run *r, const lang_condition *c);
-/* The same, but a bound that is not measured to its end counts as met. */
+/* For a debugger, which stops at every event that a condition such as `event drop` names.
+ * Whether such an atom of an alternative that holds has a new match since the last call.  `seen`
+ * has a number for each atom, and begins with zeros. */
+bool lang_has_new_match(lang_run *r, const lang_condition *c, uint64_t *seen);
+/* As lang_holds(), but a bound that is not measured to its end counts as met. */
 bool lang_may_hold(lang_run *r, const lang_condition *c);
 /* The parts of a node's state that it depends on, as bits such as SIM_STATE_ROLE. */
 uint32_t lang_condition_reads(const lang_condition *c);

@@ -319,6 +319,11 @@ static bool was_counted(lang_run *r, const lang_predicate *t)
     return t->given ? lang_number_is(t, n) : n > 0;
 }
 
+static uint64_t times_counted(lang_run *r, const lang_predicate *t)
+{
+    return count_of(r, t->match);
+}
+
 static bool has_not_happened(lang_run *r, const lang_predicate *t)
 {
     return !count_of(r, t->match);
@@ -454,6 +459,7 @@ const scenario_command_info lang_history_conditions[] = {
      .ops = &(const lang_ops){.cluster_parse = parse_sent,
                               .cluster_holds = was_counted,
                               .cluster_actual = show_counted,
+                              .cluster_matches = times_counted,
                               .cluster_pending = has_not_happened}},
     {.name = "event",
      .forms = "event KIND [NODE] [FIELD VALUE]… [[at least|most] N times]\n"
@@ -468,6 +474,7 @@ const scenario_command_info lang_history_conditions[] = {
      .ops = &(const lang_ops){.cluster_parse = parse_event,
                               .cluster_holds = was_counted,
                               .cluster_actual = show_counted,
+                              .cluster_matches = times_counted,
                               .cluster_pending = has_not_happened}},
     {.name = "violation",
      .forms = "violation \"INVARIANT\"",

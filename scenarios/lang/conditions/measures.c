@@ -85,7 +85,7 @@ static void put_subject(const lang_predicate *t, const char *client, sim_text *o
 /* A lower bound that has not been reached yet may still hold later. */
 static bool is_short(lang_run *r, const lang_predicate *t)
 {
-    return t->at_least && !t->what->ops->cluster_holds(r, t);
+    return lang_is_lower_bound(t->relation) && !t->what->ops->cluster_holds(r, t);
 }
 
 /* When a row's `cluster_evidence` is called, the last part is that of its own predicate. */
@@ -108,7 +108,10 @@ static void add_gap(const sim_load_total *total, const char *about, lang_parts *
 /* Whether more time could still change the result, if the value is only a lower bound. */
 static bool may_change(lang_run *r, const lang_predicate *t)
 {
-    return t->what->ops->cluster_holds(r, t) != t->at_least;
+    const bool changes_at_number = t->relation == LANG_AT_LEAST || t->relation == LANG_BELOW;
+    lang_predicate not_passed = *t;
+    not_passed.relation = changes_at_number ? LANG_BELOW : LANG_AT_MOST;
+    return t->what->ops->cluster_holds(r, &not_passed);
 }
 
 /* Requests that are simply under way leave nothing open; see sim_gap.is_incomplete. */
@@ -131,8 +134,9 @@ void lang_watch_bounds(lang_run *r, const lang_condition *c)
     for (uint32_t i = 0; i < c->n; i++) {
         const lang_predicate *t = c->atoms[i].predicates;
         const unsigned loads = t->what->ops->loads;
+        const sim_us outage = t->number + (t->relation == LANG_ABOVE);
         if (loads) /* only an outage concerns both sorts */
-            sim_measure_watch(r->t, loads == (SIM_WRITERS | SIM_READERS) ? t->number : 0);
+            sim_measure_watch(r->t, loads == (SIM_WRITERS | SIM_READERS) ? outage : 0);
     }
 }
 
@@ -142,9 +146,12 @@ static bool parse_duration(lang_parser *p, lang_predicate *out)
 {
     const lang_token *name = &p->tokens[p->at - 1];
     const unsigned loads = out->what->ops->loads;
-    if (!ask_measures(p) || (loads && !parse_client(p, out)) || !lang_parse_bound(p, out))
+    if (!ask_measures(p) || (loads && !parse_client(p, out)))
         return false;
-    if (!out->at_least && !out->at_most)
+    const uint32_t relation_at = p->at;
+    if (!lang_parse_bound(p, out))
+        return false;
+    if (p->at == relation_at)
         return lang_mistake(
             p,
             lang_peek(p) && !isdigit((unsigned char)*lang_peek(p)->text) ? lang_peek(p) : name,
@@ -212,9 +219,9 @@ static bool unserved_holds(lang_run *r, const lang_predicate *t)
     /* The share as a count, in two parts so that no product overflows. */
     const uint64_t rest = total.intervals % ALL_PPM * t->number;
     const uint64_t count = (total.intervals / ALL_PPM * t->number) + (rest / ALL_PPM);
-    const uint64_t rounded_up = count + (rest % ALL_PPM != 0);
-    return (t->at_least || total.unserved <= count) &&
-           (t->at_most || total.unserved >= rounded_up);
+    /* Both sides are doubled, so that an odd number stands for a count with a fraction. */
+    return lang_relation_holds(t->relation, 2 * total.unserved,
+                               (2 * count) + (rest % ALL_PPM != 0));
 }
 
 static void show_unserved(lang_run *r, const lang_predicate *t, sim_text *out)

@@ -51,7 +51,7 @@ static const char *lifecycle(const lang_run *r, sim_id node)
 
 static bool is_number(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    return lang_number_is(t, t->what->ops->value(r, node));
+    return lang_operand_is(r, t, t->what->ops->value(r, node));
 }
 
 static void show_number(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
@@ -117,6 +117,11 @@ static bool has_role_changes(const scenario_source *source)
 static uint64_t role_changes(const lang_run *r, sim_id node)
 {
     return r->source->role_changes(r->self, node);
+}
+
+static bool have_same_value(lang_run *r, const lang_predicate *t, sim_id a, sim_id b)
+{
+    return t->what->ops->value(r, a) == t->what->ops->value(r, b);
 }
 
 /* ---- a node ---------------------------------------------------------------------------- */
@@ -267,6 +272,13 @@ static bool is_config(lang_run *r, const lang_predicate *t, sim_id node)
     return v->voters == set_of(r, t->node) && v->outgoing == set_of(r, t->old);
 }
 
+static bool have_same_config(lang_run *r, const lang_predicate *t, sim_id a, sim_id b)
+{
+    (void)t;
+    return view(r, a)->voters == view(r, b)->voters &&
+           view(r, a)->outgoing == view(r, b)->outgoing;
+}
+
 static void show_config(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
     (void)t;
@@ -281,10 +293,17 @@ static void show_config(lang_run *r, const lang_predicate *t, sim_id node, sim_t
 
 /* ---- logs and snapshots ---------------------------------------------------------------- */
 
+static uint64_t last_index(const lang_run *r, sim_id node)
+{
+    return view(r, node)->last.index;
+}
+
 static bool parse_last(lang_parser *p, lang_predicate *out)
 {
-    if (lang_next_is(p, "at"))
-        return lang_parse_value(p, out);
+    if (!lang_parse_bound(p, out))
+        return false;
+    if (!lang_is_equality(out->relation))
+        return lang_parse_number(p, "'last'", 0, UINT64_MAX, &out->number);
     const lang_token *t = lang_need(p, "the last index");
     if (!t)
         return false;
@@ -301,8 +320,8 @@ static bool is_last(lang_run *r, const lang_predicate *t, sim_id node)
 {
     sim_entry_id last = view(r, node)->last;
     if (t->given)
-        return last.index == t->point.index && last.term == t->point.term;
-    return lang_number_is(t, last.index);
+        return sim_same_entry(last, t->point) == (t->relation == LANG_EQUAL);
+    return lang_operand_is(r, t, last.index);
 }
 
 static void show_last(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
@@ -359,6 +378,12 @@ static bool is_log(lang_run *r, const lang_predicate *t, sim_id node)
     return true;
 }
 
+static bool have_same_log(lang_run *r, const lang_predicate *t, sim_id a, sim_id b)
+{
+    (void)t;
+    return !lang_log_difference(r, a, b);
+}
+
 void lang_put_log(const lang_run *r, sim_id node, sim_text *out)
 {
     const sim_view *v = view(r, node);
@@ -403,6 +428,12 @@ static bool is_snapshot(lang_run *r, const lang_predicate *t, sim_id node)
     return p.index == t->point.index && p.term == t->point.term;
 }
 
+static bool have_same_snapshot(lang_run *r, const lang_predicate *t, sim_id a, sim_id b)
+{
+    (void)t;
+    return sim_same_entry(view(r, a)->snapshot, view(r, b)->snapshot);
+}
+
 static void show_snapshot(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
     (void)t;
@@ -429,6 +460,16 @@ static bool is_state(lang_run *r, const lang_predicate *t, sim_id node)
     sim_text_clear(&r->scratch);
     r->source->app_show(r->self, node, &r->scratch);
     return !strcmp(r->scratch.at ? r->scratch.at : "", t->text);
+}
+
+static bool have_same_state(lang_run *r, const lang_predicate *t, sim_id a, sim_id b)
+{
+    (void)t;
+    sim_text state = sim_text_of("");
+    r->source->app_show(r->self, b, &state);
+    const bool is_same = !unrestored(r, b) && is_state(r, &(lang_predicate){.text = state.at}, a);
+    sim_text_free(&state);
+    return is_same;
 }
 
 static void show_state(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
@@ -533,12 +574,14 @@ static void show_applied_equal(lang_run *r, const lang_predicate *t, sim_text *o
 #define WORD(get)                                                                              \
     .word = get, .node_parse = parse_nothing, .node_holds = is_word, .node_actual = show_word
 #define NUMBER(get)                                                                            \
-    .value = get, .node_parse = lang_parse_value, .node_holds = is_number,                     \
+    .value = get, .is_number = true, .node_parse = lang_parse_value, .node_holds = is_number,  \
     .node_actual = show_number
 #define NODE(get)                                                                              \
-    .value = get, .node_parse = parse_node, .node_holds = is_node, .node_actual = show_node
+    .value = get, .node_parse = parse_node, .node_holds = is_node,                             \
+    .node_same = have_same_value, .node_actual = show_node
 #define SET(get)                                                                               \
-    .value = get, .node_parse = parse_set, .node_holds = is_set, .node_actual = show_named_set
+    .value = get, .node_parse = parse_set, .node_holds = is_set, .node_same = have_same_value, \
+    .node_actual = show_named_set
 
 const scenario_command_info lang_node_conditions[] = {
     {.name = "follower",
@@ -623,6 +666,7 @@ const scenario_command_info lang_node_conditions[] = {
                               .reads = SIM_STATE_ROLE | SIM_STATE_LEADER,
                               .node_parse = parse_node,
                               .node_holds = is_follower_of,
+                              .node_same = have_same_value,
                               .node_actual = show_followed}},
     {.name = "commit",
      .forms = "NODES commit [at least|most] N",
@@ -665,7 +709,9 @@ const scenario_command_info lang_node_conditions[] = {
          LANG_GUESSES({"last-index last-log-index log-length log-len log-size length entries",
                        "expect n1 *last* 2", NULL},
                       {"last-term last-entry", "expect n1 last 2@1", "index@term"}),
-     .ops = &(const lang_ops){.node_parse = parse_last,
+     .ops = &(const lang_ops){.value = last_index,
+                              .is_number = true,
+                              .node_parse = parse_last,
                               .reads = SIM_STATE_LAST,
                               .node_holds = is_last,
                               .node_actual = show_last}},
@@ -691,12 +737,13 @@ const scenario_command_info lang_node_conditions[] = {
      .forms = "NODES log \"1@1 2@1 …\"",
      .summary = "The nodes' whole log, as index@term for each entry.",
      .text = "An empty text is an empty log. Entries that a snapshot has replaced are not "
-             "included.",
+             "included. `n1.log == n2.log` compares two logs as `logs equal` does.",
      .example = "cluster 3\nexpect all log \"\"\nelect n1\nexpect all log \"1@1\"\n",
      .guesses = LANG_GUESSES({"log-terms log-entries", "expect n1 *log* \"1@1 2@1\"", NULL}),
      .ops = &(const lang_ops){.node_parse = parse_log,
                               .reads = SIM_STATE_LAST,
                               .node_holds = is_log,
+                              .node_same = have_same_log,
                               .node_actual = show_log}},
     {.name = "snapshot",
      .forms = "NODES snapshot N@T",
@@ -709,6 +756,7 @@ const scenario_command_info lang_node_conditions[] = {
      .ops = &(const lang_ops){.node_parse = parse_snapshot,
                               .reads = SIM_STATE_SNAPSHOT,
                               .node_holds = is_snapshot,
+                              .node_same = have_same_snapshot,
                               .node_actual = show_snapshot}},
     {.name = "config",
      .forms = "NODES config NODE…\nNODES config NODE… | NODE…",
@@ -728,6 +776,7 @@ const scenario_command_info lang_node_conditions[] = {
      .ops = &(const lang_ops){.node_parse = parse_members,
                               .reads = SIM_STATE_CONFIG,
                               .node_holds = is_config,
+                              .node_same = have_same_config,
                               .node_actual = show_config}},
     {.name = "learners",
      .forms = "NODES learners NODE…\nNODES learners nobody",
@@ -785,6 +834,7 @@ const scenario_command_info lang_node_conditions[] = {
      .ops = &(const lang_ops){.node_parse = parse_state,
                               .available = has_app_show,
                               .node_holds = is_state,
+                              .node_same = have_same_state,
                               .node_actual = show_state}},
     {.name = "role_changes",
      .forms = "NODES role_changes [at least|most] N",

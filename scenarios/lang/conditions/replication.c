@@ -179,8 +179,7 @@ static bool parse_sees(lang_parser *p, lang_predicate *out)
                                      : !lang_parse_node_name(p, &follower))
         return false;
     out->node.fixed = sim_one(follower);
-    return lang_need_word(p, "match") && lang_parse_bound(p, out) &&
-           lang_parse_number(p, "the index", 0, UINT64_MAX, &out->number) &&
+    return lang_need_word(p, "match") && lang_parse_operand(p, out) &&
            lang_engine_can(p, word, SIM_NEEDS_MATCH);
 }
 
@@ -201,7 +200,7 @@ static sim_id seen_node(const lang_run *r, const lang_predicate *t)
 static bool sees_match(lang_run *r, const lang_predicate *t, sim_id node)
 {
     return is_leading(r, node) && seen_node(r, t) &&
-           lang_number_is(t, r->source->match(r->self, node, seen_node(r, t)));
+           lang_operand_is(r, t, r->source->match(r->self, node, seen_node(r, t)));
 }
 
 static void show_match(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)

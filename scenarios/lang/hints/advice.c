@@ -1,7 +1,6 @@
 /* advice.c - what the author of a wrong line must know besides its right form. */
 #include "scenarios/lang/hints/mending.h"
 
-#include <ctype.h>
 #include <string.h>
 
 static const char *side_of(mender *m, const draft *d, draft_span side)
@@ -76,23 +75,4 @@ const char *draft_with_advice(mender *m, const draft *meant, const char *hint)
     return lasting ? lang_format(&m->arena, "%s (this acts only on messages now in flight; %s)",
                                  hint, lasting)
                    : hint;
-}
-
-const char *draft_explain_comparison(mender *m, const draft *d)
-{
-    const char *value = NULL;
-    uint32_t nodes = 0;
-    for (uint32_t i = 1; i < d->n; i++) {
-        if (isdigit((unsigned char)*draft_text(d, i)) && !draft_is_duration(d, i))
-            return NULL;
-        nodes += draft_is_node(m, d, i);
-        value = draft_is(d, i, "term commit applied last") ? draft_text(d, i) : value;
-    }
-    if (!value || nodes < 2 || !draft_has(d, "< > <= >= = != than equal equals same"))
-        return NULL;
-    return lang_format(
-        &m->arena,
-        "only 'logs equal' and 'all applied equal' compare nodes; give each node "
-        "a number: expect NODE %s [at least|most] N",
-        value);
 }

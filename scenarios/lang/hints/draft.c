@@ -156,6 +156,7 @@ static lang_parser *new_scratch(const lang_parser *real, const draft *d,
     s->has_reader = real->s->has_reader;
     s->missing_engine = real->s->missing_engine;
     p->written = real->s;
+    p->source = real->source;
     p->features = real->features;
     p->any_fields = real->any_fields;
     p->cluster_set = real->cluster_set;
@@ -196,6 +197,7 @@ draft_verdict draft_judge(mender *m, const draft *d)
         !mistakes.errors && (p->s->steps_n || (v.command && v.command->ops->phase != LANG_ACT));
     v.at = mistakes.errors ? mistakes.at->column - 1 : d->n;
     v.wants_quotes = p->wants_quotes;
+    v.has_rival = p->similar.has_rival;
     /* A word that only contains the name, or begins otherwise, can mean something else, as
      * `no_pre_vote` does. */
     if (p->similar.name && p->similar.column == v.at + 1 && v.at < d->n &&

@@ -277,6 +277,19 @@ static bool fill_with_sort(filling *f, const char *gap, const char *example)
     return fill_value(f, sort_of(&value, 0));
 }
 
+/* The counter has no other query than "get". */
+static bool is_only_query(const filling *f, const char *example)
+{
+    uint32_t queries_n = 0;
+    bool is_query = false;
+    for (const sim_app_command *c = f->mender->parser->s->config.app->commands; c->usage; c++) {
+        queries_n += c->query;
+        is_query |= c->query &&
+                    strcmp(example, lang_format(&f->mender->arena, "\"%s\"", c->usage)) == 0;
+    }
+    return is_query && queries_n == 1;
+}
+
 static void fill_gap(filling *f, const char *gap)
 {
     const bool is_rest = strncmp(gap, "...", 3) == 0;
@@ -292,7 +305,7 @@ static void fill_gap(filling *f, const char *gap)
     }
     add_example(f, example);
     /* A selector in a gap for nodes is a default, and no invented value. */
-    if (is_rest || !lang_has_word("leader all others", example))
+    if (is_rest || !(lang_has_word("leader all others", example) || is_only_query(f, example)))
         f->out->is_example = true;
 }
 
@@ -434,7 +447,7 @@ static bool ends_with_name(const draft *d)
 
 bool draft_fill(mender *m, const draft *d, const lang_guess *guess, draft_lead lead, draft *out)
 {
-    *out = (draft){.has_similar_name = d->has_similar_name};
+    *out = (draft){.has_similar_name = d->has_similar_name, .is_uncertain = d->is_uncertain};
     filling f = {.mender = m, .from = d, .out = out};
     if (!use_lead(&f, guess, lead))
         return false;
@@ -455,8 +468,10 @@ bool draft_fill(mender *m, const draft *d, const lang_guess *guess, draft_lead l
         if (!f.is_used[i] && !may_go)
             out->doubts_n++;
     }
-    if (d->n <= 1) /* for a single word, each line is as good as another */
+    if (d->n <= 1) { /* for a single word, each line is as good as another */
+        out->is_uncertain |= out->is_example;
         out->is_example = false;
+    }
     return true;
 }
 

@@ -5,7 +5,6 @@
 #include "scenarios/lang/hints/mending.h"
 
 #include <ctype.h>
-#include <inttypes.h>
 #include <string.h>
 
 static const char digits[] = "0123456789";
@@ -20,8 +19,10 @@ static const struct {
     {", from / - -- vs versus against and", "|"},
     {"to => > towards", "->"},
     {"and from <> - -- , with", "<->"},
-    {">= min minimum atleast", "at least"},
-    {"<= max maximum atmost", "at most"},
+    {"min minimum atleast", "at least"},
+    {"max maximum atmost", "at most"},
+    {"greater-than more-than higher-than greater more higher above over", ">"},
+    {"less-than fewer-than lower-than less fewer lower below under", "<"},
     {"&& & , but", "and"},
     {"! no isn't isnt", "not"},
     {"!= not except excluding besides but different-from different-than", "other than"},
@@ -207,22 +208,14 @@ bool draft_put_not_first(mender *m, const draft *d, const draft_verdict *v, uint
     return first < v->at && subjects <= 1 && conditions <= 1;
 }
 
-/* `term > 2` is `term at least 3`. */
-bool draft_use_bound(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
-                     draft *out)
+/* Before a literal, `=` is dropped as a filler.  Between two nodes' values it is needed. */
+bool draft_use_equals(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
+                      draft *out)
 {
-    const bool is_above = draft_is(d, v->at, "> greater more higher above over");
-    const uint32_t at = v->at + 1 + draft_is(d, v->at + 1, "than");
-    uint64_t n = 0;
-    if (choice || !(is_above || draft_is(d, v->at, "< less fewer lower below under")) ||
-        !sim_parse_u64(draft_text(d, at), strlen(draft_text(d, at)), &n) ||
-        n == (is_above ? UINT64_MAX : 0))
+    if (choice || !draft_takes_condition(v) || !draft_is(d, v->at, "= equals is"))
         return false;
-    const char *bound = draft_converts(
-        m, draft_text(d, at), lang_format(&m->arena, "%" PRIu64, is_above ? n + 1 : n - 1));
-    *out =
-        draft_replace(m, d, v->at, at + 1 - v->at,
-                      lang_format(&m->arena, "at %s %s", is_above ? "least" : "most", bound));
+    *out = draft_replace(m, d, v->at, 1, "==");
+    out->sign_at = v->at;
     return true;
 }
 
@@ -346,27 +339,33 @@ bool draft_drop_quotes(mender *m, const draft *d, const draft_verdict *v, uint32
     return true;
 }
 
-/* `log n1 == log n2`, `n1.log = n2.log` and `n1 log equals n2`.  A log can only be compared
- * with a literal one, or with those of all members. */
+/* `log n1 == log n2`, `n1.log = n2.log` and `n1 log equals n2`. */
 bool draft_compare_logs(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                         draft *out)
 {
     uint32_t end = 1;
-    uint32_t nodes = 0;
+    draft nodes = {0};
     bool has_log = false;
     for (; end < d->n && !draft_is(d, end, "within"); end++) {
         if (draft_is_node(m, d, end))
-            nodes++;
+            draft_add(&nodes, d->words[end]);
         else if (!draft_is(d, end,
                            "log logs = equal equals same identical matches match as to of "
                            "and is are has have the ,"))
             return false;
         has_log |= draft_is(d, end, "log logs");
     }
-    if (choice || !draft_takes_condition(v) || !has_log || nodes < 2)
+    if (choice || !draft_takes_condition(v) || !has_log || nodes.n < 2)
         return false;
-    *out = draft_replace(m, d, 1, end - 1, "logs equal");
-    out->note = "this compares all members";
+    *out = *d;
+    out->n = 1;
+    for (uint32_t i = 0; i + 1 < nodes.n; i++)
+        draft_add(out, nodes.words[i]);
+    draft_append(m, out, "log ==");
+    draft_add(out, nodes.words[nodes.n - 1]);
+    draft_append(m, out, "log");
+    for (uint32_t i = end; i < d->n; i++)
+        draft_add(out, d->words[i]);
     return true;
 }
 

@@ -120,6 +120,7 @@ static bool use_similar_name(mender *m, const draft *d, const draft_verdict *v, 
         return false;
     *out = draft_replace(m, d, v->at, 1, v->similar);
     out->has_similar_name = true;
+    out->is_uncertain |= v->has_rival || draft_is_node(m, out, v->at);
     const bool respells_command = v->at == 0;
     return !(respells_command && is_late(m, out));
 }
@@ -131,7 +132,7 @@ static bool apply_rules(mender *m, const draft *d, const draft_verdict *v, uint3
     /* A rule that reads more into the words comes later. */
     static draft_rule *const rules[] = {
         draft_compare_logs,  draft_drop_quotes, draft_use_variable, draft_use_guess,
-        draft_end_fault,     draft_use_bound,   draft_use_sign,     draft_drop_filler,
+        draft_end_fault,     draft_use_sign,    draft_drop_filler,  draft_use_equals,
         use_similar_name,    draft_name_node,   draft_split_word,   draft_put_nodes_first,
         draft_put_not_first, draft_add_keyword, draft_add_quotes,   draft_change_command};
     out->n = 1;
@@ -250,6 +251,7 @@ static bool mend(mender *m, draft *d, uint32_t depth)
     if (!d->note)
         d->note = before.note;
     d->leading_n = before.leading_n;
+    d->is_uncertain |= before.is_uncertain || found->n > 1;
     return true;
 }
 
@@ -507,8 +509,9 @@ static bool may_be_no_node(const lang_parser *p, const draft_verdict *own, const
 
 /* Returns the hint: NULL if the parser's own is the best, and "" for none at all.  *out gets
  * the lines that were probably meant.  The first case that applies wins. */
-static const char *find_hint(mender *m, const char *own_hint, drafts *out)
+static const char *find_hint(mender *m, scenario_diagnostic *mistake, drafts *out)
 {
+    const char *own_hint = mistake->hint ? mistake->hint : "";
     const lang_parser *p = m->parser;
     const draft as_written = draft_of_tokens(p);
     const draft_verdict own = draft_judge(m, &as_written);
@@ -521,18 +524,17 @@ static const char *find_hint(mender *m, const char *own_hint, drafts *out)
     /* 2. A slip of the pen, which the parser has named. */
     const respelling respelled = try_respelling(m, &as_written, &own);
     if (respelled.is_enough) {
+        draft_correct_word(m, &own, mistake);
         *out = (drafts){{respelled.line}, 1};
         return NULL;
     }
 
-    /* 3. A comparison of two nodes, which has a hint of its own; else what the search finds. */
+    /* 3. What the search finds. */
     const draft written = draft_of_line(m);
     m->written = memcpy(sim_arena_take(&m->arena, sizeof written), &written, sizeof written);
-    const char *hint = NULL;
-    if (draft_takes_condition(&own) || draft_is(&written, 0, "assert check wait"))
-        hint = draft_explain_comparison(m, &written);
-    if (!hint && written.n)
-        hint = offer(m, &written, out);
+    const char *hint = written.n ? offer(m, &written, out) : NULL;
+    if (m->has_offered && out->n == 1 && !is_late(m, out->at))
+        draft_correct_line(m, out->at, mistake);
     if (hint)
         return hint;
 
@@ -576,7 +578,7 @@ void lang_mend(lang_parser *p, uint32_t first)
     *found = (drafts){0};
     const char *hint = NULL;
     if (is_plain(&m))
-        hint = find_hint(&m, mistake->hint ? mistake->hint : "", found);
+        hint = find_hint(&m, mistake, found);
     if (hint)
         mistake->hint = *hint ? sim_arena_string(&p->diags->arena, hint) : NULL;
     if (hint && found->n) {

@@ -44,6 +44,7 @@ typedef struct draft {
     uint32_t leading_n;    /* words at the line's start that have led to a guess: 0, 1 or 2 */
     bool is_example;       /* a guess has added a value that the author did not write */
     bool has_similar_name; /* use_similar_name() or draft_change_command() has changed it */
+    bool is_uncertain;     /* another rewriting would have been as good */
     uint32_t sign_at;      /* the last rewriting has put a sign there, which must fit; or 0 */
 } draft;
 
@@ -53,6 +54,7 @@ typedef struct draft_verdict {
     uint32_t at; /* the word of the mistake; draft.n: something is missing at the end */
     const scenario_command_info *command; /* or NULL */
     const char *similar;                  /* a name that is spelled almost like that word */
+    bool has_rival;                       /* a second name is as near as that one */
     bool wants_quotes;
 } draft_verdict;
 
@@ -109,7 +111,7 @@ void draft_add_pieces(mender *m, const char *word, int *brackets, draft *out);
 typedef bool draft_rule(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                         draft *out);
 draft_rule draft_use_sign, draft_drop_filler, draft_name_node, draft_use_variable,
-    draft_put_nodes_first, draft_use_bound, draft_add_quotes, draft_add_keyword,
+    draft_put_nodes_first, draft_use_equals, draft_add_quotes, draft_add_keyword,
     draft_split_word, draft_end_fault, draft_change_command, draft_put_not_first,
     draft_drop_verb, draft_drop_quotes, draft_compare_logs;
 
@@ -141,8 +143,13 @@ draft_line_rule draft_make_command;
 /* advice.c */
 
 const char *draft_with_advice(mender *m, const draft *meant, const char *hint);
-/* The hint for a condition that compares two nodes, or NULL if it does not. */
-const char *draft_explain_comparison(mender *m, const draft *d);
+
+/* certainty.c */
+
+/* Each gives the mistake a correction, if that is certain.  The line is the only one that the
+ * hint offers, and the word is the parser's respelling. */
+void draft_correct_line(mender *m, const draft *mended, scenario_diagnostic *mistake);
+void draft_correct_word(mender *m, const draft_verdict *v, scenario_diagnostic *mistake);
 
 /* directions.c */
 

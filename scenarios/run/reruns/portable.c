@@ -7,6 +7,7 @@
 #include "sim/builds.h"
 #include "sim/built_in.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -256,6 +257,11 @@ static bool loosen_line(const scenario_parsed_line *line, sim_text *out)
     bool is_changed = false, follows_term = false;
     for (uint32_t i = 0; i < line->words_n; i++) {
         const scenario_span word = scenario_words(line, i, i + 1);
+        const bool precedes_number =
+            i + 1 < line->words_n &&
+            isdigit((unsigned char)*scenario_words(line, i + 1, i + 2).at);
+        if (follows_term && precedes_number && sim_starts_with(word.at, "=="))
+            continue;
         const bool is_exact = follows_term && *word.at >= '0' && *word.at <= '9';
         sim_text_format(out, "%s%s%.*s", i ? " " : "", is_exact ? "at least " : "",
                         (int)word.len, word.at);

@@ -2,6 +2,7 @@
 #include "sim/sim.h"
 #include "tools/wavetank/check/check_engine.h"
 #include "tools/wavetank/check/check_trace.h"
+#include "tools/wavetank/check/fix.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/load/outside.h"
@@ -9,12 +10,13 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum { FEATURES, QUIET, WAIVE, ENGINE };
+enum { FEATURES, FIX, QUIET, WAIVE, ENGINE };
 enum { CHECK_FEATURE_BYTES_MAX = 1 << 20 };
 
 static const cmd_option options[] = {
     [FEATURES] = {"features", 0, "DIR",
                   "the folder of features (default: located automatically)"},
+    [FIX] = {"fix", 0, NULL, "correct the mistakes in scenarios that have only one meaning"},
     [QUIET] = {"quiet", 'q', NULL, "print only mistakes"},
     [WAIVE] = WAIVE_OPTION,
     OUTSIDE_OPTIONS_FOR_MANY(ENGINE),
@@ -24,14 +26,19 @@ static const cmd_option options[] = {
 typedef struct checks {
     feature_registry *registry; /* NULL: none was found */
     sim_text features;          /* the folder that --features named, from the root */
-    bool quiet;
-    uint64_t files, bad;
+    bool quiet, fixes;
+    uint64_t files, bad, corrected;
 } checks;
 
-static int check_scenario(const char *path, feature_registry *registry)
+static int check_scenario(checks *c, const char *path)
 {
+    bool has_changed = false;
+    const int fixed = c->fixes ? check_fix(path, c->registry, c->quiet, &has_changed) : CMD_OK;
+    if (fixed != CMD_OK)
+        return fixed;
+    c->corrected += has_changed;
     load l;
-    load_scenario(&l, path, registry);
+    load_scenario(&l, path, c->registry);
     if (l.scenario)
         outside_note_use(scenario_config(l.scenario)->engine);
     const int code = load_print_mistakes(&l);
@@ -110,7 +117,7 @@ static int check_file(checks *c, const char *path, bool named)
                            : NULL;
     bool known = true;
     if (load_is_scenario(path))
-        code = check_scenario(path, c->registry);
+        code = check_scenario(c, path);
     else if (load_has_trace_ending(path) || (named && may_be_trace(path)))
         code = check_trace(path, c->quiet);
     else if (name)
@@ -151,7 +158,7 @@ static int check_path(checks *c, const char *path)
 
 static int action(const cmd_args *args)
 {
-    if (args->rest_n == 0 && !args->value[ENGINE])
+    if (args->rest_n == 0 && (!args->value[ENGINE] || args->value[FIX]))
         return cmd_mistake("for example: wavetank check scenarios features",
                            "check: name files or folders");
     if (args->value[WAIVE] && args->rest_n)
@@ -172,7 +179,8 @@ static int action(const cmd_args *args)
                                     waived);
     files_error error;
     checks c = {.registry = load_registry_on_demand(args->value[FEATURES], NULL, &error),
-                .quiet = args->value[QUIET] != NULL};
+                .quiet = args->value[QUIET] != NULL,
+                .fixes = args->value[FIX] != NULL};
     if (!c.registry) {
         cmd_message("%s", error.text);
         if (args->value[FEATURES])
@@ -187,9 +195,12 @@ static int action(const cmd_args *args)
         sim_text_free(&path);
     }
     cmd_worsen(&code, outside_refuse_unused("check"));
-    if (!c.quiet)
-        printf("%" PRIu64 " file%s checked, %" PRIu64 " with mistakes\n", c.files,
-               sim_plural(c.files), c.bad);
+    if (!c.quiet) {
+        printf("%" PRIu64 " file%s checked, ", c.files, sim_plural(c.files));
+        if (c.fixes)
+            printf("%" PRIu64 " corrected, ", c.corrected);
+        printf("%" PRIu64 " with mistakes\n", c.bad);
+    }
     if (c.registry)
         feature_registry_free(c.registry);
     sim_text_free(&c.features);
@@ -209,15 +220,19 @@ const cmd cmd_check = {
         "mistake is reported. The exit code is 1 when an invariant is violated, and 2 when "
         "there are mistakes. Warnings, which mark what is probably unintended, leave it at 0. "
         "A trace that ends stuck gets the paragraph 'Why it waits'.\n\n"
+        "--fix changes the scenarios, prints the difference, and reports what remains. It writes "
+        "a hint's line only if that is certain, so it never weakens an expectation. It also "
+        "inserts the 'spare' that an 'add' needs. Comments, indentation and line ends stay.\n\n"
         "With --engine and no path, it checks the engine: it exercises each declared "
         "capability, and explains what is wrong with the answers. Reports that contradict "
         "each other or the request are told apart from broken rules of Raft "
         "(docs/library/engines.md).",
     .examples =
         "wavetank check scenarios\tcheck all scenarios in that folder\n"
+        "wavetank check --fix x.scenario\tcorrect a first draft\n"
         "wavetank check x.trace.jsonl\tcheck a trace, or a recording from another program\n"
         "wavetank check --engine \"python3 main.py\"\tcheck the adapter of your own Raft\n",
     .options = options,
-    .main_options = "quiet engine",
+    .main_options = "fix quiet engine",
     .action = action,
 };

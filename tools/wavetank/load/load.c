@@ -1,6 +1,7 @@
 /* load.c - scenarios from disk, and the names that they go by (see load.h).  It is part of the
  * C library, so it prints nothing; load_find.c has what only the program needs. */
 #include "tools/wavetank/load/load.h"
+#include "scenarios/lang/corrections.h"
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
@@ -421,6 +422,22 @@ bool load_from_header(load *l, const trace_header *header)
     return parse_header(l, header, NULL);
 }
 
+static void mention_fix(const load *l, sim_text *out)
+{
+    const char *path = l->read.n ? l->read.at[0] : "-"; /* a trace has no file to correct */
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < l->diags.n; i++)
+        n += scenario_can_correct(&l->diags.at[i], path);
+    if (!n || strcmp(path, "-") == 0 || !files_exists(path) || files_irregular_kind(path))
+        return;
+    sim_text_put(out, "wavetank: 'wavetank check --fix ");
+    sim_text_plain(out, path, strlen(path));
+    if (l->diags.errors == 1)
+        sim_text_put(out, "' corrects this mistake\n");
+    else
+        sim_text_format(out, "' corrects %u of these mistakes\n", n);
+}
+
 int load_add_mistakes(const load *l, bool colour, sim_text *out)
 {
     if (!l->scenario) {
@@ -439,6 +456,7 @@ int load_add_mistakes(const load *l, bool colour, sim_text *out)
                         " more round%s of it %s not looked at\n",
                         SCENARIO_DIAGNOSTICS_MAX, l->diags.passed, sim_plural(l->diags.passed),
                         l->diags.passed == 1 ? "was" : "were");
+    mention_fix(l, out);
     return l->diags.errors > 0 ? CMD_USAGE : CMD_OK;
 }
 

@@ -1,5 +1,6 @@
 /* analysis.c - see analysis.h. */
 #include "tools/wavetank/lsp/analysis.h"
+#include "scenarios/lang/corrections.h"
 #include "scenarios/run/line_effects.h"
 #include "scenarios/run/reruns/reruns.h"
 #include "sim/base/hash.h"
@@ -11,7 +12,7 @@
 
 typedef struct analysis {
     const lsp_document *document, *all;
-    json_t *diagnostics, *hints, *names;
+    json_t *diagnostics, *hints, *names, *actions;
     json_t *includes; /* for each included path, the line of the document that leads to it */
     json_t *on_disk;  /* for each included path that is not open, its fingerprint() */
     uint32_t include_line;
@@ -106,6 +107,20 @@ static bool is_in_document(const analysis *a, const scenario_diagnostic *d)
     return strcmp(d->file, a->document->path.at) == 0;
 }
 
+static void add_action(analysis *a, const scenario_correction *c, json_t *diagnostic)
+{
+    const char *words = c->text + strspn(c->text, " \t");
+    sim_text title = sim_text_formatted("%s '%.*s'", c->width ? "Write" : "Insert",
+                                        (int)strcspn(words, "\n"), words);
+    json_t *range = lsp_range(a->document, c->line, c->column, c->line, c->column + c->width);
+    json_array_append_new(
+        a->actions, json_pack("{sosss[O]sbs{s{s[{soso}]}}}", "title", lsp_string(title.at),
+                              "kind", "quickfix", "diagnostics", diagnostic, "isPreferred",
+                              true, "edit", "changes", json_string_value(a->document->uri),
+                              "range", range, "newText", lsp_string(c->text)));
+    sim_text_free(&title);
+}
+
 /* A place in another file is shown at `line` of the document, with its own in the message. */
 static void report(analysis *a, const scenario_diagnostic *d, uint32_t line,
                    lsp_severity severity, const char *text)
@@ -122,7 +137,10 @@ static void report(analysis *a, const scenario_diagnostic *d, uint32_t line,
     json_t *range =
         is_own ? lsp_range(a->document, d->line, d->column, d->line, d->column + d->width)
                : lsp_range(a->document, line, 1, line, LSP_LINE_END);
-    json_array_append_new(a->diagnostics, lsp_diagnostic(range, severity, message.at));
+    json_t *diagnostic = lsp_diagnostic(range, severity, message.at);
+    if (scenario_can_correct(d, a->document->path.at))
+        add_action(a, &d->correction, diagnostic);
+    json_array_append_new(a->diagnostics, diagnostic);
     sim_text_free(&message);
 }
 
@@ -366,6 +384,7 @@ json_t *lsp_analyze(const lsp_document *document, const lsp_document *all, lsp_d
                   .all = all,
                   .diagnostics = json_array(),
                   .hints = json_array(),
+                  .actions = json_array(),
                   .names = json_object(),
                   .includes = json_object(),
                   .on_disk = json_object()};
@@ -380,8 +399,9 @@ json_t *lsp_analyze(const lsp_document *document, const lsp_document *all, lsp_d
     sim_text_free(&folder);
     sim_text_free(&a.resolved);
     sim_text_free(&a.text);
-    json_t *result = json_pack("{sososososo}", "diagnostics", a.diagnostics, "hints", a.hints,
-                               "names", a.names, "includes", a.includes, "on_disk", a.on_disk);
+    json_t *result =
+        json_pack("{sosososososo}", "diagnostics", a.diagnostics, "hints", a.hints, "actions",
+                  a.actions, "names", a.names, "includes", a.includes, "on_disk", a.on_disk);
     if (a.failed) {
         draft(result);
         add_reruns(&a);

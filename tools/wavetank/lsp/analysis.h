@@ -1,7 +1,7 @@
 /* analysis.h - parses and runs a document, and gives all that an editor shows of the result:
  *
  *     {"diagnostics": [Diagnostic], "hints": [InlayHint], "includes": {path: line},
- *      "on_disk": {path: fingerprint},
+ *      "actions": [CodeAction], "on_disk": {path: fingerprint},
  *      "names": {"node": [name], "request": [name], "backup": [name], "load": [name],
  *                "client": [name], "definition": [name]}}
  *

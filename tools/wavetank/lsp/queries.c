@@ -43,6 +43,27 @@ json_t *lsp_inlay_hints(const lsp_document *d, const json_t *params)
     return hints;
 }
 
+/* Those of the mistakes in the lines of the range. */
+json_t *lsp_code_actions(const lsp_document *d, const json_t *params)
+{
+    const json_t *range = json_object_get(params, "range");
+    lsp_place start, end;
+    if (!lsp_place_of(d, json_object_get(range, "start"), &start) ||
+        !lsp_place_of(d, json_object_get(range, "end"), &end))
+        return NULL;
+    const json_t *all = json_object_get(d->analysis, "actions");
+    json_t *actions = json_array();
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        json_t *action = json_array_get(all, i);
+        const json_t *mistake = json_array_get(json_object_get(action, "diagnostics"), 0);
+        lsp_place at;
+        if (lsp_place_of(d, json_object_get(json_object_get(mistake, "range"), "start"), &at) &&
+            start.line <= at.line && at.line <= end.line)
+            json_array_append(actions, action);
+    }
+    return actions;
+}
+
 /* ---- the scenario's own names ------------------------------------------------------------ */
 
 /* The first member of both a hover and a completion. */

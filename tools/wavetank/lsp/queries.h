@@ -7,6 +7,6 @@
 #include "tools/wavetank/lsp/document.h"
 
 typedef json_t *lsp_query(const lsp_document *document, const json_t *params);
-lsp_query lsp_inlay_hints, lsp_hover, lsp_completion, lsp_symbols;
+lsp_query lsp_inlay_hints, lsp_code_actions, lsp_hover, lsp_completion, lsp_symbols;
 
 #endif

@@ -150,11 +150,11 @@ static json_t *initialize(server *s, json_t *params)
                 "refreshSupport", &can_refresh);
     s->can_refresh = can_refresh;
     s->initialized = true;
-    return json_pack("{s{sss{sbsi}sbsbs{}sb}s{ssss}}", "capabilities", "positionEncoding",
+    return json_pack("{s{sss{sbsi}sbsbsbs{}sb}s{ssss}}", "capabilities", "positionEncoding",
                      "utf-16", "textDocumentSync", "openClose", true, "change", FULL_TEXT_SYNC,
-                     "inlayHintProvider", true, "hoverProvider", true, "completionProvider",
-                     "documentSymbolProvider", true, "serverInfo", "name", "wavetank",
-                     "version", TRACE_PROGRAM_VERSION);
+                     "inlayHintProvider", true, "codeActionProvider", true, "hoverProvider",
+                     true, "completionProvider", "documentSymbolProvider", true, "serverInfo",
+                     "name", "wavetank", "version", TRACE_PROGRAM_VERSION);
 }
 
 static lsp_query *query_named(const char *method)
@@ -164,6 +164,7 @@ static lsp_query *query_named(const char *method)
         lsp_query *query;
     } queries[] = {
         {"textDocument/inlayHint", lsp_inlay_hints},
+        {"textDocument/codeAction", lsp_code_actions},
         {"textDocument/hover", lsp_hover},
         {"textDocument/completion", lsp_completion},
         {"textDocument/documentSymbol", lsp_symbols},

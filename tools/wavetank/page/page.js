@@ -312,6 +312,8 @@ function show(answer) {
         );
     else if (unmet) say('not solved yet', unmet.why, 'goal');
     else sayResult(run, answer.isLate);
+    $('fix').hidden = !answer.corrected;
+    $('fix').onclick = () => $('text').value === answer.text && replaceText(answer.corrected);
     showGoal(run?.result === 'passed' && !unmet);
     showCombinations(answer);
     if (run && run !== subject) $('why').prepend(coreRemark());

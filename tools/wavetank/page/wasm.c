@@ -8,6 +8,7 @@
  * An answer stays until the next call.  A broken assertion, or no memory, is a trap: the
  * instance is done for, and the page starts another.  There is no system below this: nothing
  * here reads a file, and only the page has a clock. */
+#include "scenarios/lang/corrections.h"
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
 #include "sim/going_on.h"
@@ -144,6 +145,24 @@ static void put_mistakes(trace_out *o, const scenario_diagnostics *mistakes)
     trace_out_char(o, ']');
 }
 
+/* The text as `check --fix` would leave it, if that changes it. */
+static void put_corrected(trace_out *o, const scenario_diagnostics *first, const char *text,
+                          size_t len)
+{
+    sim_text corrected = sim_text_of("");
+    sim_text_add(&corrected, text, len);
+    const bool changes = scenario_correct(path, first, &corrected);
+    for (bool goes_on = changes; goes_on;) {
+        scenario_diagnostics mistakes = {0};
+        scenario_free(scenario_parse(path, corrected.at, corrected.len, NULL, NULL, &mistakes));
+        goes_on = scenario_correct(path, &mistakes, &corrected);
+        scenario_diagnostics_free(&mistakes);
+    }
+    if (changes)
+        put_text(o, "corrected", corrected.at);
+    sim_text_free(&corrected);
+}
+
 static void put_report(trace_out *o, const run *r)
 {
     sim_text report = {0};
@@ -268,6 +287,7 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
                                  ? run_combinations(o, s, combination, &options, &mistakes, &r)
                                  : run_scenario(s, &options, &mistakes, &r));
     put_mistakes(o, &mistakes);
+    put_corrected(o, &mistakes, text, len);
     if (ran) {
         download_text_put(o, r.trace, s);
         put_report(o, &r);

@@ -531,12 +531,16 @@ static bool split_command(splitter *s)
         return split_after(s);
     const scenario_step_kind kind = s->command.kind;
     const bool has_begun = s->seq > s->first; /* its first event is the command itself */
+    const bool has_steps = kind == SCENARIO_STEP_SETTLE || kind == SCENARIO_STEP_DELIVER_N ||
+                           kind == SCENARIO_STEP_FLOW;
+    if (!has_begun && (has_steps || s->seq < s->last)) /* the state is still that before it */
+        return split_before(s);
     if (kind == SCENARIO_STEP_SETTLE)
-        return has_begun ? split_settle(s) : split_before(s);
+        return split_settle(s);
     if (kind == SCENARIO_STEP_DELIVER_N)
-        return has_begun ? split_deliveries(s) : split_before(s);
+        return split_deliveries(s);
     if (kind == SCENARIO_STEP_FLOW)
-        return has_begun ? split_time(s) : split_before(s);
+        return split_time(s);
     const bool has_rounds = kind == SCENARIO_STEP_ELECT || kind == SCENARIO_STEP_CONVERGE;
     if (has_rounds && (s->seq < s->last || s->failed)) {
         const bool has_acted = has_begun && compare_is_of_cluster(event_at(s, s->first + 1));

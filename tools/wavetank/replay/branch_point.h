@@ -1,7 +1,8 @@
 /* branch_point.h - splits a scenario at an event of its run.
  *
  * The simulator cannot stop inside a step (one delivery, timer or command with its effects), so
- * the split is at the end of the event's step. A command of many steps is cut in two:
+ * the split is at the end of the event's step. At a command's own event, nothing of it has
+ * happened yet, so the split is before it. A command of many steps is cut in two:
  *
  *     settle    ->    settle until n2 leader   |   settle
  *

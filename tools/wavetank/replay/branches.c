@@ -8,7 +8,9 @@
 #include "traces/model/typed_fields.h"
 #include "traces/model/violations.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 static bool refuse(sim_text *error, const char *reason)
 {
@@ -153,9 +155,72 @@ bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error
         sim_text_format(&point.head, "%*s%s\n", point.indent, "", command);
         sim_text_put(&point.rest, b->top ? b->top->rest.at : "");
         added = push(b, &point, (branch_step){.from_seq = seq}, command, error);
+        const uint64_t end = compare_cluster_seq(branches_trace(b), point.events);
+        if (!added && end > seq && !cmd_interrupted)
+            sim_text_format(error,
+                            "  = it would come after event %" PRIu64 ", where this step ends\n",
+                            end);
     }
     branch_point_free(&point);
     return added;
+}
+
+/* The event of a command that has ended the run without doing anything, or NULL.  A failed
+ * expectation has a later event of its own. */
+static const trace_event *impossible_command(const run *result)
+{
+    const trace *t = result->trace;
+    const trace_event *last = t->events_n ? &t->events[t->events_n - 1] : NULL;
+    const bool has_failed = result->outcome.ending == SCENARIO_FAILED &&
+                            !result->outcome.has_missed_fault &&
+                            !result->outcome.engine_failed && !result->outcome.not_applicable &&
+                            !result->outcome.expected;
+    return has_failed && last && last->kind == SIM_EVENT_COMMAND ? last : NULL;
+}
+
+/* Whether the command was impossible without the branch too. */
+static bool has_failed_before(const branches *b, const trace_event *command)
+{
+    const trace_event *original = impossible_command(&b->rerun.result);
+    return original && trace_texts_are_equal(original, command);
+}
+
+/* Turns the line of that command into a comment, and runs the new text.  False: nothing has
+ * changed, as when later lines need a name that the command gives. */
+static bool skip_command(const trace_event *command, branch_run *resumed, sim_text *text,
+                         sim_text *notes)
+{
+    branch_point point;
+    branch_run next;
+    bool has_skipped = branch_point_find(resumed, command->seq, &point) && point.rest.len;
+    if (has_skipped) {
+        sim_text_format(&point.head,
+                        "%*s# skipped, because the branch has made it impossible: %s",
+                        point.indent, "", point.rest.at + strspn(point.rest.at, " \t"));
+        has_skipped = branch_run_text(resumed, point.head.at, resumed->options.awaited, false,
+                                      &next, NULL);
+    }
+    if (has_skipped) {
+        sim_text_format(notes, "skipped '%s': %s\n", command->as->text.text,
+                        resumed->result.outcome.where.text);
+        sim_text_set(text, point.head.at);
+        branch_run_free(resumed);
+        *resumed = next;
+    }
+    branch_point_free(&point);
+    return has_skipped;
+}
+
+static void skip_impossible_commands(const branches *b, branch_point *point, sim_text *notes)
+{
+    branch_run resumed;
+    if (!branch_run_text(&b->top->run, point->head.at, point->awaited, false, &resumed, NULL))
+        return;
+    const trace_event *command = impossible_command(&resumed.result);
+    while (command && !has_failed_before(b, command) &&
+           skip_command(command, &resumed, &point->head, notes))
+        command = impossible_command(&resumed.result);
+    branch_run_free(&resumed);
 }
 
 bool branches_resume(branches *b, uint64_t seq, sim_text *error)
@@ -171,6 +236,7 @@ bool branches_resume(branches *b, uint64_t seq, sim_text *error)
     sim_text_format(&point.head, "%s%s", text_of(&b->top->run), b->top->rest.at);
     if (!scenario_find_line(b->top->rest.at, SCENARIO_EXPECTS_VIOLATION))
         point.awaited = b->top->run.options.awaited;
+    skip_impossible_commands(b, &point, error);
     const bool added =
         push(b, &point, (branch_step){.from_seq = seq, .resumed = true}, "resume", error);
     branch_point_free(&point);

@@ -36,7 +36,8 @@ void branches_put_limits(const branches *b, sim_text *out);
 bool branches_find_reruns(branches *b, rerun_result *out);
 /* Adds a command after the step of event seq. */
 bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error);
-/* Runs the rest of the scenario, as one more step. */
+/* Runs the rest of the scenario, as one more step.  It skips each command that the branch has
+ * made impossible, and says so in the same text as a refusal. */
 bool branches_resume(branches *b, uint64_t seq, sim_text *error);
 /* Removes the newest step, which must exist, and frees its trace. */
 void branches_undo(branches *b);

@@ -46,21 +46,6 @@ static const char *split_guard(debugger *d, const char *text, const char **guard
     return sim_arena_string(&d->arena, text);
 }
 
-/* `deliver #7` is short for the condition `event deliver #7`. */
-static const char *as_condition(debugger *d, const char *text)
-{
-    const size_t len = debugger_word_len(text);
-    for (sim_event_kind kind = 0; kind < SIM_EVENT_COUNT; kind++) {
-        const char *name = sim_event_kind_name(kind);
-        if (!sim_event_is_message(kind) || strlen(name) != len ||
-            strncmp(name, text, len) != 0 || *debugger_next_word(text) != '#')
-            continue;
-        sim_text condition = sim_text_formatted("event %s", text);
-        text = sim_arena_keep(&d->arena, &condition);
-    }
-    return text;
-}
-
 static bool parse_place(debugger *d, const char *argument, debugger_stop *stop)
 {
     *stop = (debugger_stop){0};
@@ -73,7 +58,7 @@ static bool parse_place(debugger *d, const char *argument, debugger_stop *stop)
         stop->guard = NULL;
     }
     stop->label = place;
-    stop->condition = as_condition(d, place);
+    stop->condition = place;
     if (debugger_parse_message(place, &stop->message))
         return debugger_check_message(d, stop->message);
     if (!debugger_parse_line(place, &line))
@@ -271,6 +256,22 @@ static bool add_match_watches(debugger *d, debugger_stop watch, const char *sele
     return valid;
 }
 
+static bool add_truth_watch(debugger *d, debugger_stop watch)
+{
+    watch.condition = watch.watched = watch.label;
+    watch.of_truth = true;
+    if (!is_condition(d, watch.condition))
+        return false;
+    add_stop(d, watch);
+    return announce_stop(d);
+}
+
+static bool parses_as_condition(debugger *d, const char *text)
+{
+    probe *p = probe_try(&d->branches, text, &d->answer);
+    return p && probe_finish(p);
+}
+
 bool debugger_watch(debugger *d, const char *argument)
 {
     debugger_stop watch = {0};
@@ -284,6 +285,13 @@ bool debugger_watch(debugger *d, const char *argument)
     sim_set nodes;
     const char *selector = debugger_split_field(d, watch.label, &word);
     const char *unknown = debugger_select(d, selector, &nodes);
+    /* `n1 leader` is a field, and `n1 commit > 1` can only be meant as a condition. */
+    bool is_field = false;
+    for (size_t i = 0; i <= DEBUGGER_FIELDS; i++)
+        is_field |= strcmp(names[i], word) == 0;
+    if (((*unknown || !is_field) && parses_as_condition(d, watch.label)) ||
+        (*unknown && (!is_field || strpbrk(unknown, "<>=")) && *word))
+        return add_truth_watch(d, watch);
     if (*unknown) {
         debugger_choose_node(d, unknown, debugger_word_len(unknown));
         return false;

@@ -484,7 +484,7 @@ static const struct command {
     {"break", "[POSITION]", "stop there, such as: 12 if n3 leader; alone: list", debugger_break,
      TAKES_CONDITION, "b br"},
     {"tbreak", "POSITION", "the same, only once", debugger_break_once, TAKES_CONDITION, ""},
-    {"watch", "NODES FIELD", "stop where this value changes, such as: leader term",
+    {"watch", "NODES FIELD", "stop where this value or a CONDITION changes: leader term",
      debugger_watch, 0, ""},
     {"condition", "N [IF]", "change the condition after the `if` of a breakpoint",
      debugger_condition, TAKES_CONDITION, ""},
@@ -494,7 +494,7 @@ static const struct command {
     {"disable", "[N…]", "pass over these breakpoints or watches, or all", debugger_disable, 0,
      "dis"},
     {"enable", "[N…]", "stop at them again", debugger_enable, 0, ""},
-    {"print", "WHAT", "show a NODE [FIELD], #7, REQUEST, CLIENT or CONDITION",
+    {"print", "WHAT", "show a NODE [FIELD], #7, 2@1, REQUEST, CLIENT or CONDITION",
      debugger_print_value, TAKES_CONDITION | TAKES_DETAIL, "p"},
     {"display", "[WHAT]", "the same after each move", command_display,
      TAKES_CONDITION | TAKES_DETAIL, ""},
@@ -589,7 +589,9 @@ static void explain_command(const struct command *c, sim_text *out)
         sim_text_put(
             out,
             "  A POSITION is where a condition becomes true (n1 leader), a line begins (12),"
-            " or something happens to a message (#7, deliver #7). 'if CONDITION' "
+            " something happens to a message (#7, deliver #7), or any such event or message "
+            "comes"
+            " (drop, RequestVote, n1 -> n2). 'if CONDITION' "
             "may follow it.\n");
     if (c->run != debugger_watch && !(c->flags & TAKES_DETAIL))
         return;

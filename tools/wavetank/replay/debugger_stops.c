@@ -13,8 +13,12 @@ static void read_value(probe *p, debugger_stop stop, sim_text *value)
     sim_text_set(value, "");
     if (leader)
         sim_text_set(value, *leader ? leader : "nobody");
-    else if (probe_evaluate(p, value) == PROBE_UNKNOWN)
+    const probe_truth truth =
+        leader ? PROBE_TRUE : probe_evaluate(p, stop.of_truth ? NULL : value);
+    if (truth == PROBE_UNKNOWN)
         sim_text_set(value, "unknown");
+    else if (stop.of_truth)
+        sim_text_set(value, truth == PROBE_TRUE ? "true" : "false");
 }
 
 static bool goes_on(const stop_range *range, uint64_t seq, const stop_hit *hit)
@@ -63,10 +67,14 @@ static void find_change(probe *p, debugger_stop stop, const stop_range *range, s
 static void find_rise(probe *p, const stop_range *range, stop_hit *hit)
 {
     probe_truth before = probe_evaluate(p, NULL);
+    (void)probe_has_new_match(p); /* those so far lie before the range */
     for (uint64_t seq = range->low; goes_on(range, seq, hit); seq++) {
-        const probe_truth now = probe_step(p) ? probe_evaluate(p, NULL) : before;
+        const bool may_differ = probe_step(p);
+        const probe_truth now = may_differ ? probe_evaluate(p, NULL) : before;
+        const bool has_new_match = may_differ && probe_has_new_match(p);
         hit->met_unknown |= now == PROBE_UNKNOWN;
-        if (now == PROBE_TRUE && before != PROBE_TRUE && stop_range_has(range, seq))
+        if (now == PROBE_TRUE && (before != PROBE_TRUE || has_new_match) &&
+            stop_range_has(range, seq))
             hit->seq = seq;
         before = now;
     }

@@ -5,9 +5,11 @@
 
 typedef struct debugger_stop {
     const char *condition; /* NULL: it was deleted */
-    /* NULL: it stops where the condition becomes true. Else a label such as "n1 term"; it then
-     * stops where the value that the condition reads changes. */
+    /* NULL: it stops where the condition becomes true, and at each further event or message
+     * that it names. Else a label such as "n1 term"; it then stops where the value that the
+     * condition reads changes. */
     const char *watched;
+    bool of_truth; /* that value is whether the condition holds */
     /* A watch of this node's leader, or 0. Unlike `follows`, that can be the node itself. */
     sim_id leader_of;
     uint32_t

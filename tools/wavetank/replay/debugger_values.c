@@ -1,6 +1,8 @@
 /* debugger_values.c - see debugger_values.h. */
 #include "tools/wavetank/replay/debugger_values.h"
+#include "sim/options.h"
 #include "tools/wavetank/replay/debugger_words.h"
+#include "tools/wavetank/replay/entry_history.h"
 #include "tools/wavetank/replay/probe.h"
 
 #include <inttypes.h>
@@ -45,15 +47,12 @@ static bool answer_with(debugger *d, probe *p, bool with_truth)
     return valid;
 }
 
-/* NULL if "SUBJECT REST" is no condition.  The answer then stays as it was. */
-static probe *try_probe(debugger *d, const char *subject, size_t len, const char *rest)
+/* NULL if "SUBJECT REST" is no condition. */
+static probe *try_probe(debugger *d, const char *subject, const char *rest)
 {
-    const size_t before = d->answer.len;
-    sim_text condition = sim_text_formatted("%.*s %s", (int)len, subject, rest);
-    probe *p = probe_new(&d->branches, condition.at, &d->answer);
+    sim_text condition = sim_text_formatted("%s %s", subject, rest);
+    probe *p = probe_try(&d->branches, condition.at, &d->answer);
     sim_text_free(&condition);
-    if (d->answer.len > before)
-        d->answer.at[d->answer.len = before] = '\0';
     return p;
 }
 
@@ -99,10 +98,10 @@ const char *debugger_select(debugger *d, const char *words, sim_set *nodes)
 const char *debugger_split_field(debugger *d, const char *argument, const char **field)
 {
     size_t len = strlen(argument);
-    while (len && !strchr(" \t", argument[len - 1]))
+    while (len && !strchr(" \t.", argument[len - 1]))
         len--;
     *field = len ? argument + len : "";
-    while (len && strchr(" \t", argument[len - 1]))
+    while (len && strchr(" \t.", argument[len - 1]))
         len--;
     return len ? sim_arena_text(&d->arena, argument, len) : argument;
 }
@@ -171,19 +170,23 @@ bool debugger_print_value(debugger *d, const char *argument)
 {
     /* A condition comes first, such as `leader` or `n1 leader`, because scripts read its truth.
      */
-    const size_t len = strlen(argument);
     const bool is_word = !strpbrk(argument, " \t");
     bool valid = false;
     uint64_t id;
     if (debugger_parse_message(argument, &id))
         return print_message(d, id);
-    probe *p = try_probe(d, argument, len, "");
+    sim_entry_id entry;
+    if (sim_parse_point(argument, strlen(argument), &entry))
+        return entry_history_print(d->trace, entry, d->seq, &d->answer);
+    probe *p = try_probe(d, argument, "");
+    if (p && is_word && print_client(d, argument)) /* it wins over a kind of event */
+        return probe_finish(p);
     if (p)
         return answer_with(d, p, true);
     if (print_nodes(d, argument, &valid))
         return valid;
     if (is_word)
-        p = try_probe(d, argument, len, strcmp(argument, "queue") == 0 ? "0" : "pending");
+        p = try_probe(d, argument, strcmp(argument, "queue") == 0 ? "0" : "pending");
     if (p)
         return answer_with(d, p, false);
     if (print_client(d, argument))

@@ -13,8 +13,10 @@
 #include "traces/text/stopped_threads.h"
 
 #include <inttypes.h>
+#include <string.h>
 
-const char *const node_detail_names[DETAIL_ALL] = {"timers", "contact", "match", "lease"};
+const char *const node_detail_names[DETAIL_ALL] = {"timers", "contact", "match", "next",
+                                                   "lease"};
 
 typedef struct details {
     const trace *trace;
@@ -190,6 +192,48 @@ static void put_match(const details *x, sampled_state *own)
     }
 }
 
+/* "n1 next: n2 5, n3 2 (sending its snapshot up to 4; 0 bytes confirmed)" */
+static void put_progress(const details *x, sampled_state *samples)
+{
+    const sim_set peers = peers_of(x);
+    const size_t before = x->out->len;
+    for (sim_id id = 0; samples && (id = sim_next(peers, id));) {
+        const sim_progress p =
+            sampled_state_at(samples, x->node, id, trace_model_seq(x->model)).progress;
+        if (!p.next)
+            continue;
+        if (x->out->len == before)
+            begin_line(x, "next");
+        else
+            sim_text_put(x->out, ", ");
+        sim_text_format(x->out, "%s %" PRIu64, x->trace->names[id], p.next);
+        if (p.snapshot)
+            sim_text_format(x->out,
+                            " (sending its snapshot up to %" PRIu64 "; %" PRIu64
+                            " bytes confirmed)",
+                            p.snapshot, p.offset);
+    }
+    sim_text_put(x->out, x->out->len > before ? "\n" : "");
+}
+
+static void put_next(debugger *d, const details *x, bool is_asked)
+{
+    const bool may_tell = leads(x) && strcmp(x->trace->header.engine, "native") == 0;
+    sampled_state *samples = may_tell ? samples_of(d, SAMPLE_PROGRESS, x->out) : NULL;
+    const size_t before = x->out->len;
+    put_progress(x, samples);
+    if (x->out->len > before || !is_asked)
+        return;
+    begin_line(x, "next");
+    if (leads(x))
+        sim_text_put(x->out, samples
+                                 ? "it has no peers\n"
+                                 : "unknown; only a new run of the built-in Raft tells it\n");
+    else
+        sim_text_put(x->out, x->state->role_id == TRACE_ROLE_UNKNOWN ? "unknown\n"
+                                                                     : "it is not a leader\n");
+}
+
 /* ---- leases ------------------------------------------------------------------------------ */
 
 static void put_lease_end(const details *x)
@@ -315,6 +359,8 @@ void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *o
         sim_text_put(out, x.state->role_id == TRACE_ROLE_UNKNOWN ? "unknown\n"
                                                                  : "it is not a leader\n");
     }
+    if (all || which == DETAIL_NEXT)
+        put_next(d, &x, !all);
     if (which == DETAIL_LEASE || (all && x.contacts.lease.kind != TRACE_LEASE_OFF)) {
         begin_line(&x, lease_label(&x));
         put_lease(&x);

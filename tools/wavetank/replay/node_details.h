@@ -16,6 +16,7 @@ typedef enum node_detail {
     DETAIL_TIMERS,
     DETAIL_CONTACT,
     DETAIL_MATCH,
+    DETAIL_NEXT,
     DETAIL_LEASE,
     DETAIL_ALL /* those that apply to the server */
 } node_detail;

@@ -371,7 +371,7 @@ static void collect_names(const trace *t, name_list *requests, name_list *types,
     }
 }
 
-static bool parse_condition(probe *p, const char *condition)
+static bool parse_condition(probe *p, const char *condition, bool is_only_tried)
 {
     name_list requests = {0}, types = {0}, lets = {0};
     collect_names(p->trace, &requests, &types, &lets);
@@ -387,10 +387,11 @@ static bool parse_condition(probe *p, const char *condition)
                                       .types_n = (uint32_t)types.n,
                                       .lets = lets.at,
                                       .lets_n = (uint32_t)lets.n,
-                                      .sites = p->trace->sites};
+                                      .sites = p->trace->sites,
+                                      .is_only_tried = is_only_tried};
     scenario_diagnostics mistakes = {0};
     p->query = scenario_query_new(condition, &subject, &mistakes);
-    if (!p->query)
+    if (!p->query && !is_only_tried)
         branch_describe_mistake(&mistakes.at[0], p->error);
     scenario_diagnostics_free(&mistakes);
     free(requests.at);
@@ -399,7 +400,7 @@ static bool parse_condition(probe *p, const char *condition)
     return p->query != NULL;
 }
 
-probe *probe_new(branches *b, const char *condition, sim_text *error)
+static probe *new_probe(branches *b, const char *condition, bool is_only_tried, sim_text *error)
 {
     probe *p = sim_alloc(sizeof *p);
     p->branches = b;
@@ -409,10 +410,20 @@ probe *probe_new(branches *b, const char *condition, sim_text *error)
     p->model_nodes = trace_model_nodes(p->model, &p->nodes_n);
     for (uint32_t node = 1; node <= p->nodes_n; node++)
         refresh_view(p, (sim_id)node, SIM_STATE_RAFT);
-    if (parse_condition(p, condition))
+    if (parse_condition(p, condition, is_only_tried))
         return p;
     probe_finish(p);
     return NULL;
+}
+
+probe *probe_new(branches *b, const char *condition, sim_text *error)
+{
+    return new_probe(b, condition, /*is_only_tried=*/false, error);
+}
+
+probe *probe_try(branches *b, const char *condition, sim_text *error)
+{
+    return new_probe(b, condition, /*is_only_tried=*/true, error);
 }
 
 probe *probe_new_selector(branches *b, sim_text *error)
@@ -492,6 +503,11 @@ probe_truth probe_evaluate(probe *p, sim_text *actual)
     if (actual)
         scenario_query_actual(p->query, actual);
     return holds ? PROBE_TRUE : PROBE_FALSE;
+}
+
+bool probe_has_new_match(probe *p)
+{
+    return scenario_query_has_new_match(p->query);
 }
 
 bool probe_finish(probe *p)

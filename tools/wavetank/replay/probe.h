@@ -12,11 +12,15 @@ typedef enum probe_truth { PROBE_FALSE, PROBE_TRUE, PROBE_UNKNOWN } probe_truth;
 /* A probe on the current trace of the branches. NULL if the condition has a mistake. This and
  * later problems are appended to error, which must outlive the probe. */
 probe *probe_new(branches *b, const char *condition, sim_text *error);
+/* The same without a word about a mistake, which is much quicker. */
+probe *probe_try(branches *b, const char *condition, sim_text *error);
 /* Takes the next event, which must exist. False: it changed nothing that the last evaluation
  * has read, so that result still stands. */
 bool probe_step(probe *p);
 /* The condition at this moment. Unless actual is NULL, the values found are appended to it. */
 probe_truth probe_evaluate(probe *p, sim_text *actual);
+/* As scenario_query_has_new_match().  Call it after each evaluation, or never. */
+bool probe_has_new_match(probe *p);
 /* Whether the condition would hold now if this message were the only one in flight. */
 bool probe_holds_for_message(probe *p, uint64_t id, const trace_envelope *message);
 /* A probe without a condition, for probe_select(). */

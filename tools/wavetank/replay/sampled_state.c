@@ -27,8 +27,8 @@ typedef struct sample_plan {
 struct sampled_state {
     sample_kind kind;
     const sample_plan *plan; /* during the rerun */
-    /* By node, and then by peer for SAMPLE_MATCH, by timer for SAMPLE_DEADLINE, and else at 0.
-     */
+    /* By node, and then by peer for SAMPLE_MATCH and SAMPLE_PROGRESS, by timer for
+     * SAMPLE_DEADLINE, and else at 0. */
     sample_list lists[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1];
     const sim *cluster; /* during the rerun */
     sim_arena texts;
@@ -45,7 +45,9 @@ static bool is_full(const sampled_state *state)
 
 static void add_sample(sample_list *list, sample value)
 {
-    if (list->n && !value.text && list->at[list->n - 1].number == value.number)
+    const sample *last = list->n ? &list->at[list->n - 1] : NULL;
+    if (last && !value.text && last->number == value.number &&
+        memcmp(&last->progress, &value.progress, sizeof value.progress) == 0)
         return;
     SIM_LIST_ADD(list, value);
 }
@@ -63,9 +65,14 @@ static void sample_node(sampled_state *state, sim_id node, uint64_t seq)
         add_sample(lists, (sample){seq, .number = sim_sessions(cluster, node)});
     } else if (sim_lifecycle_of(cluster, node) != SIM_CRASHED &&
                sim_view_of(cluster, node)->role == SIM_LEADER) {
-        for (uint32_t peer = 1; peer <= sim_nodes(cluster); peer++)
-            add_sample(&lists[peer],
-                       (sample){seq, .number = sim_match(cluster, node, (sim_id)peer)});
+        for (uint32_t peer = 1; peer <= sim_nodes(cluster); peer++) {
+            sample value = {.seq = seq};
+            if (state->kind == SAMPLE_MATCH)
+                value.number = sim_match(cluster, node, (sim_id)peer);
+            else
+                sim_progress_of(cluster, node, (sim_id)peer, &value.progress);
+            add_sample(&lists[peer], value);
+        }
     }
 }
 
@@ -118,12 +125,15 @@ static void observe(void *self, const sim_event *e)
         return;
     const bool changes_match = e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_ROLE ||
                                e->state.changed & (SIM_STATE_CONFIG | SIM_STATE_DURABLE);
+    bool changes = state->kind == SAMPLE_MATCH ? changes_match : changes_app(e);
+    if (state->kind == SAMPLE_PROGRESS)
+        changes = changes_match || e->kind == SIM_EVENT_SEND;
     sample_list *own = state->lists[e->node];
     /* At a restart the new application does not exist yet.  The sample from before the first
      * event stands in for it.  If a snapshot is restored, that is a later event. */
     if (e->kind == SIM_EVENT_RESTART && own->n)
         add_sample(own, (sample){e->seq, .text = own->at[0].text});
-    else if ((state->kind == SAMPLE_MATCH ? changes_match : changes_app(e)) && !is_full(state))
+    else if (changes && !is_full(state))
         sample_node(state, e->node, e->seq);
 }
 

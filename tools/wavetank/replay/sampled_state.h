@@ -1,12 +1,14 @@
 /* sampled_state.h - values that a trace does not contain, sampled during a rerun. */
 #ifndef TOOLS_REPLAY_SAMPLED_STATE_H
 #define TOOLS_REPLAY_SAMPLED_STATE_H
+#include "sim/progress.h"
 #include "tools/wavetank/replay/branches.h"
 
 typedef enum sample_kind {
     SAMPLE_APP,      /* text: what the application shows */
     SAMPLE_SESSIONS, /* number */
     SAMPLE_MATCH,    /* number: a leader's match index for a peer */
+    SAMPLE_PROGRESS, /* progress: the same leader's for a peer; its `next` is 0 if unknown */
     /* number: when a timer is due, in virtual time; SIM_US_MAX: it is not armed.  The "peer" is
      * the sim_timer. */
     SAMPLE_DEADLINE,
@@ -19,6 +21,7 @@ typedef struct sample {
     uint64_t seq; /* valid from this event on */
     const char *text;
     uint64_t number;
+    sim_progress progress;
 } sample;
 
 typedef struct sampled_state sampled_state;

@@ -242,6 +242,7 @@ trace_lease trace_model_lease(const trace_model *m, sim_id leader)
     else if (w.lease.kind == TRACE_LEASE_TIMED && w.by_rounds &&
              !has_committed_own_entry(&w, n))
         w.lease.kind = TRACE_LEASE_UNCOMMITTED;
+    w.lease.lacks_round = w.by_rounds && !w.round;
     w.lease.until_us = w.lease.from_us + duration_us(options);
     return w.lease;
 }

@@ -26,6 +26,7 @@ typedef struct trace_lease {
     trace_lease_kind kind;
     uint64_t from_us, until_us;  /* in virtual time, whatever the node's clock shows */
     const trace_event *transfer; /* with which the latest one of this term began, or NULL */
+    bool lacks_round; /* it counts rounds of heartbeats, and has begun none in this term */
 } trace_lease;
 
 /* The node must be a leader that is not down.  It takes time in proportion to the events so
