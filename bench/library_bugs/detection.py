@@ -179,8 +179,19 @@ class Detector:
         """Whether the scenario fails on this engine and passes on the unchanged one."""
         key = scenario.read_bytes() if scenario.is_absolute() else bytes(scenario)
         if key not in self.unchanged_passes:
-            self.unchanged_passes[key] = self.exit_code(self.unchanged, scenario) in PASSED
+            plain = self.without_planted(engine, scenario)
+            self.unchanged_passes[key] = self.exit_code(self.unchanged, plain) in PASSED
         return self.unchanged_passes[key] and self.exit_code(engine, scenario) in FAILED
+
+    def without_planted(self, engine: Sequence[str], scenario: Path) -> Path:
+        """A finding names the planted bug that it needs, which the unchanged run must lack."""
+        if "--bug" not in engine or not scenario.is_absolute():
+            return scenario
+        planted = f"bug {engine[engine.index('--bug') + 1]}"
+        lines = scenario.read_text().splitlines(keepends=True)
+        copy = self.empty_folder("without_planted") / scenario.name
+        copy.write_text("".join(line for line in lines if line.strip() != planted))
+        return copy
 
     def shrunk(self, engine: Sequence[str], scenario: Path) -> Path:
         """The scenario itself, if shrinking gives no result."""

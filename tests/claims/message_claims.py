@@ -394,13 +394,17 @@ def is_typical(c, objection):
     return not c.rows or 2 * campaigns_with(c, objection) >= c.rows[0]
 
 
-@reason("refused request", r"<n> (refused|ignored) the last <type> of <n> \(<at>\): ([^.]+(?:\.\d[^.]*)*)")
+@reason(
+    "refused request",
+    r"<n> (refused|ignored) the last <type> of <n> \(<at>\): ([^.]+(?:\.\d[^.]*)*)",
+)
 def refused_request(c, node, deed, kind, caller, at, why):
     request = c.run.find("deliver", node, until=c.last, type=kind)
     request = [e for e in request if e["from"] == caller][-1]
     replies = c.run.find("send", node, until=c.last, type=kind + "Reply", to=caller)
     given = request.get("ignored") if deed == "ignored" else replies[-1].get("why")
-    if given is None and replies[-1]["term"] > c.run.find("send", caller, id=request["id"])[0]["term"]:
+    asked = c.run.find("send", caller, id=request["id"])[0]
+    if given is None and replies[-1]["term"] > asked["term"]:
         given = "it is in a later term"
     return given == why or (why == "it was the leader" and STATED.get(given) == LEADER)
 

@@ -78,7 +78,11 @@ def test_the_new_forms_work_in_every_command(t):
     trace = traced(t, LOST_SNAPSHOT)
     lines = ":watch n1.commit > n2.commit", ":watch n1.term", ":continue", ":continue"
     step(t, trace, *lines).expect(0, ["n1 term 0 -> 1", "n1.commit > n2.commit false -> true"])
-    lines = ":until n3.last<n1.last and n1.commit >= 2", ":print n1.commit", ":print n3.last < n1.last"
+    lines = (
+        ":until n3.last<n1.last and n1.commit >= 2",
+        ":print n1.commit",
+        ":print n3.last < n1.last",
+    )
     step(t, trace, *lines).expect(0, ["n1 commit 2\n", "true: n3 last 1 and n1 last 4"])
 
 
@@ -101,7 +105,12 @@ def test_do_acts_before_the_command_that_is_shown_and_resume_skips_it(t):
 def test_resume_skips_only_the_impossible_rounds_of_a_loop(t):
     loop = 'cluster 3\nelect n1\npropose n1 "add 1"\nrepeat 2\ndrop AppendEntries\nend\n'
     trace = traced(t, loop + "expect queue 0\n")
-    lines = f":goto {seq_of_line(t, trace, 'drop')}", ":do drop n1 -> n2", ":resume", ":save b.scenario"
+    lines = (
+        f":goto {seq_of_line(t, trace, 'drop')}",
+        ":do drop n1 -> n2",
+        ":resume",
+        ":save b.scenario",
+    )
     assert step(t, trace, *lines).expect(0, "\npassed (").out.count("skipped 'drop") == 1
     t.wavetank("run", "b.scenario").expect(0)
 

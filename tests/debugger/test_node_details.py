@@ -121,7 +121,8 @@ def test_stored_traces_of_every_release_have_details(t):
 
 def test_the_state_is_printed_for_each_moment_even_if_all_states_would_not_fit(t):
     puts = f'propose n1 "put key$i {"v" * 2000}"'
-    story = f"cluster 3\napp kv\nelect n1\nfor i in 1..400\n{puts}\nsettle\nend\ncrash n2\nrestart n2\n"
+    story = f"cluster 3\napp kv\nelect n1\nfor i in 1..400\n{puts}\nsettle\nend\n"
+    story += "crash n2\nrestart n2\n"
     t.wavetank("run", t.write("x.scenario", story)).expect(0)
     typed = ":until n1 applied 2\n:print n1 state\n:continue\n:print n2 state\n"
     session = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=typed)

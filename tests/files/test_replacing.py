@@ -112,7 +112,8 @@ RECORDED = [output for output in OUTPUTS if output not in NAMED]
 
 def prepare(t):
     """Writes the inputs. Small scripts stand in for PlantUML and rsvg-convert."""
-    t.write("x.scenario", 'scenario "x"\ncluster 1\nsection "s"\n  elect n1\n  load "add 1" every 9ms\n  advance 20ms\n')
+    steps = '  elect n1\n  load "add 1" every 9ms\n  advance 20ms\n'
+    t.write("x.scenario", f'scenario "x"\ncluster 1\nsection "s"\n{steps}')
     t.write("idle.scenario", "cluster 1\n")
     t.write("a.log", LOG)
     t.write("a.jsonl", SERVER)

@@ -63,7 +63,14 @@ def test_an_uncertain_line_stays_and_is_reported(t, line):
 @pytest.mark.parametrize("mark", ["", "\ufeff"])
 def test_all_other_bytes_stay(t, end, mark):
     before = ["  cluster 3 # é", "", "\tsleep   2s\t# ✓ sleep 2s", "add learner n4", "kill n2"]
-    after = [before[0], "  spare n4", "", "\tadvance 2s\t# ✓ sleep 2s", "add n4 learner", "crash n2"]
+    after = [
+        before[0],
+        "  spare n4",
+        "",
+        "\tadvance 2s\t# ✓ sleep 2s",
+        "add n4 learner",
+        "crash n2",
+    ]
     result, text = fix(t, mark + end.join(before))
     result.expect(0)
     assert text == mark + end.join(after)
@@ -72,8 +79,14 @@ def test_all_other_bytes_stay(t, end, mark):
 def test_each_spare_is_inserted_once_and_in_order(t):
     _, text = fix(t, "cluster 3\nelect n1\nadd n4\nadd n5\nremove n4\nadd n4\n")
     assert text.startswith("cluster 3\nspare n4\nspare n5\nelect n1\n")
-    assert fix(t, "cluster ann bob cy\nadd dora\n")[1] == "cluster ann bob cy\nspare dora\nadd dora\n"
-    for text in ("with cluster 3 5\nadd n4\n", "cluster 64\nadd n65\n", "cluster ann bob\nadd bop\n"):
+    assert (
+        fix(t, "cluster ann bob cy\nadd dora\n")[1] == "cluster ann bob cy\nspare dora\nadd dora\n"
+    )
+    for text in (
+        "with cluster 3 5\nadd n4\n",
+        "cluster 64\nadd n65\n",
+        "cluster ann bob\nadd bop\n",
+    ):
         assert fix(t, text)[1].count("spare") <= ("n65" in text)
 
 
@@ -113,7 +126,9 @@ def test_a_refused_run_mentions_it_if_it_would_help(t):
 
 def test_the_editor_offers_the_same(t):
     text = "cluster 3\n  kill n2 # 😀\nexpect one leader\nadd n4\n"
-    _, everything, later = session(t, opened(t, text), ask(t, "codeAction"), ask(t, "codeAction", 2))
+    _, everything, later = session(
+        t, opened(t, text), ask(t, "codeAction"), ask(t, "codeAction", 2)
+    )
     edits = [edit for a in everything["result"] for (edit,) in a["edit"]["changes"].values()]
     places = [[tuple(e["range"][x].values()) for x in ("start", "end")] for e in edits]
     assert [e["newText"] for e in edits] == ["crash n2", "spare n4\n"]

@@ -1,4 +1,4 @@
-"""`render -o NAME.EXT` and `-o -` give one diagram of the whole run, and `--hide` leaves parts out."""
+"""`render -o NAME.EXT` and `-o -` give one diagram of the whole run; `--hide` leaves parts out."""
 
 import os
 import re

@@ -16,7 +16,10 @@ TWINS = [
     ("heartbeat n1\ndeliver n1 -> n2\nsettle", "heartbeat n1\ndeliver n1 -> n3\nsettle"),
     ("heartbeat n1\ndrop n1 -> n2", "heartbeat n1\ndrop n1 -> n3"),
     ("inject n2 -> n1 RequestVote term 1", "inject n3 -> n1 RequestVote term 1"),
-    ("inject n1 -> n2 AppendEntries term 1 commit 0", "inject n1 -> n2 AppendEntries term 1 commit 1"),
+    (
+        "inject n1 -> n2 AppendEntries term 1 commit 0",
+        "inject n1 -> n2 AppendEntries term 1 commit 1",
+    ),
     ("advance 1ms\nheartbeat n1", "advance 1001us\nheartbeat n1"),
     ("crash n2", "crash n3"),
 ]
