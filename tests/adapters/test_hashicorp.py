@@ -154,7 +154,7 @@ def test_each_mode_of_the_store_has_its_effect(t):
         "trailing_logs": f"""cluster 3; option modes "trailing_logs"; {behind}
             expect not sent InstallSnapshot and n3 last 3""",
         "no_log_cache": f"cluster 2; {unread}; expect event disk n2 op failed",
-        "log_cache": f"""cluster 2; option modes "log_cache"; {unread}
+        "log_cache": f"""cluster 2; tolerant; option modes "log_cache"; {unread}
             expect n2 state "1" and not event disk n2 op failed""",
         "no_commit_tracking": f"cluster 3; {RESTARTED}; expect n2 commit 0",
     })

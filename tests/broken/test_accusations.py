@@ -54,7 +54,7 @@ def test_an_answer_may_have_nul_beside_other_characters(t, letter, is_valid):
 
 def test_an_engine_that_runs_nothing_is_named(t):
     engines = "--engine", SLOW, "--engine", "native"
-    run(t, "cluster 1", *engines).expect(0, err=["engine 'slow_machine'", "--measure"])
+    run(t, "cluster 1; engine native", *engines).expect(2, err="--engine slow_machine")
     other = t.scenario("y.scenario", "cluster 1\nengine slow_machine\n")
     assert not run(t, "cluster 1", *engines, other).expect(0).err
 

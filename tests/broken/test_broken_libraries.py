@@ -245,7 +245,9 @@ def prepare(builds: Path) -> list[Column]:
         for face in (*FACES, *["check_test"] * has_check):
             with_flaw(builds, face, flaw)
     t = Case(str(builds))
-    t.write("search", f'#!/bin/sh\nexec {shlex.quote(PROGRAM)} "$@" $OPTIONS\n')
+    # The row's seeds take the place of those in `fuzz --engine PROGRAM --seeds RANGE`.
+    search = f'exec {shlex.quote(PROGRAM)} fuzz --engine "$engine" "$@" $OPTIONS'
+    t.write("search", f"#!/bin/sh\nengine=$3\nshift 5\n{search}\n")
     (builds / "search").chmod(0o755)
     for name, lines in BAD_RECOVERIES.items():
         file = t.write(f"{name}.scenario", f"cluster 3; {lines}\n".replace("; ", "\n"))

@@ -158,11 +158,9 @@ def test_situations_add_up_across_workers_and_shards(t):
     _, summary = fuzz(t, *engine, "--seeds", "1..60", "-j2")
     check({"five servers", "never"} & set(summary["never_reached"]) == {"never"}, summary)
     missed = set()
-    for shard in range(1, 25):
-        options = "--seeds", "1..24", "--shard", f"{shard}/24", "--found", "shards"
+    for shard in range(1, 9):
+        options = "--seeds", "1..8", "--shard", f"{shard}/8", "--found", "shards"
         missed.add("five servers" in fuzz(t, *engine, *options)[1]["never_reached"])
-        if len(missed) == 2:
-            break
     check(len(missed) == 2, "all shards reach the same")
     t.wavetank("fuzz", "--merge", "shards").expect(0, out='"never"', not_out="five servers")
 

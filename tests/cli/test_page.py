@@ -451,7 +451,8 @@ def test_keys_step_through_the_run(t):
 
 @pytest.mark.slow
 def test_two_keys_step_by_the_rows_of_the_summary(t):
-    text = 'cluster 3\nelect n1\nisolate n1\npropose n1 "<b>"\nelect n2\nheal\nconverge\n'
+    text = 'cluster 3\nelect n1\nisolate n1\npropose n1 "put k <b>"\nelect n2\nheal\nconverge\n'
+    text = text.replace("elect n1", "app kv\nelect n1")
     r = t.wavetank("run", "--html", "--summary", "--text", t.scenario("a.scenario", text))
     rows = re.findall(r"(?m)^\S+ +E(\d+) +(.*)$", r.expect(0).out)
     wanted = [[int(e), f"row {i + 1} of {len(rows)}: {x}"] for i, (e, x) in enumerate(rows)]

@@ -36,8 +36,7 @@ def failing_scenario(t, seed):
     bug, seeds = BUGS[seed // 3 % len(BUGS)], f"{seed * 1000}..{seed * 1000 + 30}"
     lines = t.wavetank("fuzz", "--bug", bug, "--seeds", seeds, "-j1", "--json").out.splitlines()
     files = [finding["file"] for finding in map(json.loads, lines) if "file" in finding]
-    text = t.read(files[0]) if files else "cluster 1\n"
-    return re.sub(r"(?m)^cluster .*", rf"\g<0>\nbug {bug}", text)
+    return t.read(files[0]) if files else "cluster 1\n"
 
 
 def fault_rows(events):

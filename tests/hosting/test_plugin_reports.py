@@ -96,8 +96,9 @@ def test_an_engine_that_ends_the_process_gets_a_report(t):
         ("const uint64_t index = raft_", last_words + "exit(7); uint64_t index = raft_"),
     )  # fmt: skip
     text = report(t, engine, WRITE, 1)
+    saved = WRITE.replace("cluster 3\n", "cluster 3\nengine mine\n")
     check(
-        "**Library:** mine 0.1" in text and WRITE in text and "wavetank run --engine" in text, text
+        "**Library:** mine 0.1" in text and saved in text and "wavetank run --engine" in text, text
     )
     check(re.search(r"^\*\*Harm:\*\* .*ended with code 7", text, re.M), text)
     check("line 998 of …/log" in text and "line 0 " not in text and "secret" not in text, text)

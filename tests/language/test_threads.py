@@ -199,6 +199,7 @@ def stopping(answer):
 def test_half_finished_state_is_judged_only_if_it_stays(t, case):
     first, half, finished, invariant = HALF_DONE[case]
     lines = ["timeout n2"] * bool(first) + ['preempt n1 at "a:1"', "timeout n1", "proceed n1"]
+    lines.insert(0, 'option waive "only_leader_appends"')  # the script has no leader
     answers = [first] * bool(first) + [stopping(half)]
     run_answers(t, [*answers, finished | {"call": "proceed"}], lines).expect(0)
     t.wavetank("check", TRACE).expect(0)

@@ -334,6 +334,7 @@ PROGRAM_WITH_BUG = f"""#!/bin/sh
 echo "$*" >>build-long/calls
 test -f other-runs && test "$1 $2" = "fuzz --json" && exec {PROGRAM} "$@"
 test -f bug && set -- "$@" --bug read_unconfirmed
+test -f bug || sed -i '/^bug /d' build-long/*.scenario # a library's finding has no such line
 exec {PROGRAM} "$@"
 """
 

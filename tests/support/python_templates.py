@@ -36,7 +36,8 @@ def another(t, was, becomes):
     """The starting point with one thing changed."""
     needs_good(t)
     found = 0
-    binding = [f"wavetank/{name}.py" for name in ("__init__", "_own_files", "_storage_errors")]
+    modules = os.listdir(os.path.join(os.path.dirname(GOOD), "../../sdk/python/wavetank"))
+    binding = [f"wavetank/{name}" for name in modules if name.endswith(".py")]
     for name in ("main.py", "raft.py", "machine.py", *binding):
         source = "../../sdk/python/" + name if name in binding else name
         with open(os.path.join(os.path.dirname(GOOD), source), encoding="utf-8") as f:

@@ -80,7 +80,8 @@ static uint64_t unapplied(const lang_run *r, sim_id node)
 static uint64_t unrestored(const lang_run *r, sim_id node)
 {
     const uint64_t next = unapplied(r, node);
-    return next <= view(r, node)->snapshot.index ? next : 0;
+    const bool is_behind = next <= r->source->applied(r->self, node);
+    return is_behind && next <= view(r, node)->snapshot.index ? next : 0;
 }
 
 static uint64_t applied(const lang_run *r, sim_id node)
