@@ -62,6 +62,17 @@ def test_a_breakpoint_stops_at_every_event_in_both_directions(t, position, field
     assert places(backward)[2:] == wanted[::-1]
 
 
+def test_a_count_is_the_same_as_so_many_commands(t):
+    trace = traced(t, LOST_SNAPSHOT)
+    stops = ":break drop", ":tbreak RequestVote", ":watch n1 commit", ":break 8", ":break #3"
+    for start, command in ((":goto 1", ":continue"), ("f", ":reverse")):
+        for count in 2, 5, 9, 40:
+            counted = step(t, trace, *stops, start, f"{command} {count}", ":break")
+            repeated = step(t, trace, *stops, start, *[command] * count, ":break")
+            assert places(counted)[-1] == places(repeated)[-1]
+            assert counted.out.rpartition("Queue")[2] == repeated.out.rpartition("Queue")[2]
+
+
 def test_a_number_of_times_stops_once(t):
     trace = traced(t, LOST_SNAPSHOT)
     drops = [e["seq"] for e in events(t, trace) if e["kind"] == "drop"]

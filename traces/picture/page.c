@@ -313,7 +313,7 @@ enum { CROSS_CLEAR = 7 * PX };
 static int32_t clearance(const page *p, int32_t x, int32_t y)
 {
     int32_t least = CROSS_CLEAR;
-    for (size_t i = p->first_arrow; i < p->first_lost; i++)
+    for (size_t i = p->first_arrow; (i = page_stroke_near(p, i, y - CROSS_CLEAR, y + CROSS_CLEAR)) < p->first_lost; i++)
         least = stroke_distance(&p->strokes[i], x, y, least);
     return least;
 }
@@ -417,7 +417,7 @@ static void draw_ground(const page *p, sim_text *o, int32_t x, int32_t y, int32_
     enum { AROUND = 4 * PX };
     const int32_t top = y + 2 * PX, bottom = y + 12 * PX;
     int32_t left = x + width, right = x;
-    for (size_t i = 0; i < p->strokes_n; i++) {
+    for (size_t i = 0; (i = page_stroke_near(p, i, top, bottom)) < p->strokes_n; i++) {
         const stroke *s = &p->strokes[i];
         const int32_t high = s->y0 < s->y1 ? s->y0 : s->y1, low = s->y0 < s->y1 ? s->y1 : s->y0;
         if (low <= top || high >= bottom || low == high)
@@ -549,7 +549,7 @@ static int32_t silence_x(const page *p, int32_t y, int32_t width)
         const int32_t left = p->l->x[i] + (p->l->lane - width) / 2;
         const occupied box = {NULL, left, left + width, y - 8 * PX, y + 10 * PX};
         int32_t crossed = 0;
-        for (size_t k = 0; k < p->strokes_n; k++)
+        for (size_t k = 0; (k = page_stroke_near(p, k, box.top, box.bottom)) < p->strokes_n; k++)
             crossed += stroke_meets(&p->strokes[k], &box) ? (k < p->first_arrow ? 1 : 3) : 0;
         best = crossed < fewest ? left : best;
         fewest = length_min(fewest, crossed);

@@ -20,6 +20,10 @@ typedef struct page {
     int32_t shift;            /* from a row's top to its place on the page */
     stroke *strokes, *shades; /* lines that may run through a label, and corners of shade */
     size_t strokes_n, strokes_capacity, shades_n, shades_capacity;
+    struct stroke_block { /* how far some neighbors among the strokes reach */
+        int32_t top, bottom;
+    } *blocks;
+    size_t blocks_capacity;
     size_t first_arrow, first_lost; /* among the strokes: those between are not lost */
     occupied *bends;                /* of the arrows so far, in the page's coordinates */
     occupied *covers;               /* cards, bands and signs, which interrupt a border */
@@ -38,6 +42,8 @@ static inline int32_t page_change_y(const page *p, int32_t row)
 }
 
 /* strokes.c */
+/* From stroke i on, the first that may reach between these heights; strokes_n or more: none. */
+size_t page_stroke_near(const page *p, size_t i, int32_t top, int32_t bottom);
 int32_t stroke_length(int32_t dx, int32_t dy);              /* at least 1 */
 int32_t stroke_part(int32_t whole, int32_t of, int32_t by); /* whole * of / by */
 /* From a point to the stroke, or `most` if that is less. */

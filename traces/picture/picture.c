@@ -214,6 +214,7 @@ static bool draw_section(excerpt *s, trace_files files)
                                    p.number > 1 ? "-" : NULL, words_number(a, p.number), NULL));
     }
     free(p.strokes);
+    free(p.blocks);
     free(p.shades);
     if (s->options.moments)
         report_moments(s, s->options.moments);
@@ -235,6 +236,7 @@ static bool draw_summary(excerpt *s, trace_files files)
         good = sheet_write(&p.sheet, files, words_number(&s->arena, p.number));
     }
     free(p.strokes);
+    free(p.blocks);
     free(p.shades);
     return good;
 }

@@ -2,9 +2,27 @@
 #include "sim/base/memory.h"
 #include "traces/picture/page.h"
 
+/* Strokes are added row by row, so a search on a long page can skip nearly all blocks. */
+enum { BLOCK_STROKES = 128 };
+
 void page_add_stroke(page *p, int32_t x0, int32_t y0, int32_t x1, int32_t y1)
 {
+    const size_t at = p->strokes_n / BLOCK_STROKES;
+    p->blocks = sim_grow(p->blocks, &p->blocks_capacity, at + 1, sizeof *p->blocks);
+    struct stroke_block *block = &p->blocks[at];
+    if (p->strokes_n % BLOCK_STROKES == 0)
+        *block = (struct stroke_block){y0, y0};
+    block->top = length_min(block->top, length_min(y0, y1));
+    block->bottom = length_max(block->bottom, length_max(y0, y1));
     SIM_APPEND(p->strokes, p->strokes_n, p->strokes_capacity, (stroke){x0, y0, x1, y1});
+}
+
+size_t page_stroke_near(const page *p, size_t i, int32_t top, int32_t bottom)
+{
+    while (i < p->strokes_n && (p->blocks[i / BLOCK_STROKES].bottom < top ||
+                                p->blocks[i / BLOCK_STROKES].top > bottom))
+        i += BLOCK_STROKES - (i % BLOCK_STROKES);
+    return i;
 }
 
 void page_cover(page *p, int32_t x, int32_t y, int32_t width, int32_t height)

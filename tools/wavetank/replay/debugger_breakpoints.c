@@ -72,7 +72,7 @@ static uint64_t find_message(const trace *t, uint64_t id, const stop_range *rang
 {
     uint64_t found = 0;
     for (uint64_t seq = range->low; seq <= range->high && (range->wants_last || !found); seq++)
-        if (debugger_is_about_message(&t->events[seq - 1], id) && stop_range_has(range, seq))
+        if (debugger_is_about_message(&t->events[seq - 1], id) && stop_range_takes(range, seq))
             found = seq;
     return found;
 }
@@ -98,8 +98,8 @@ static bool find_stop(debugger *d, debugger_stop stop, stop_range range, stop_hi
 
 static stop_range range_from_here(const debugger *d, bool backward)
 {
-    return backward ? (stop_range){1, d->seq - 1, true, NULL}
-                    : (stop_range){d->seq + 1, d->trace->events_n, false, NULL};
+    return backward ? (stop_range){.low = 1, .high = d->seq - 1, .wants_last = true}
+                    : (stop_range){.low = d->seq + 1, .high = d->trace->events_n};
 }
 
 static void put_guard(const debugger_stop *stop, sim_text *out)
@@ -445,15 +445,44 @@ static bool run_to_stop(debugger *d, stop_range range, sim_text *hits)
     return valid;
 }
 
+/* Moves past this many events at which something stops, with one search for each stop. */
+static bool pass_stops(debugger *d, stop_range range, uint64_t count)
+{
+    const bool backward = range.wants_last;
+    bool valid = true;
+    range.reached = sim_alloc(d->trace->events_n + 1);
+    uint64_t *firsts = sim_alloc((d->stops_n + 1) * sizeof *firsts);
+    for (size_t i = 0; valid && i < d->stops_n; i++) {
+        if (!d->stops[i].condition || d->stops[i].disabled)
+            continue;
+        stop_hit hit;
+        stop_range own = range;
+        own.wants_last = backward || !d->stops[i].once; /* then the search goes to the end */
+        own.reached = d->stops[i].once ? NULL : range.reached;
+        valid = find_stop(d, d->stops[i], own, &hit);
+        firsts[i] = d->stops[i].once ? hit.seq : 0;
+        range.reached[firsts[i]] = true;
+        stop_hit_free(&hit);
+    }
+    while (valid && count && d->seq != (backward ? 1 : range.high)) {
+        d->seq = backward ? d->seq - 1 : d->seq + 1;
+        count -= range.reached[d->seq];
+        for (size_t i = 0; range.reached[d->seq] && i < d->stops_n; i++)
+            if (firsts[i] == d->seq)
+                d->stops[i].condition = NULL;
+    }
+    free(range.reached);
+    free(firsts);
+    return valid;
+}
+
 static bool run_stops(debugger *d, stop_range range, uint64_t count)
 {
     sim_text hits = {0};
-    bool valid;
-    do {
-        sim_text_clear(&hits);
-        valid = run_to_stop(d, range, &hits);
+    bool valid = count == 1 || pass_stops(d, range, count - 1);
+    if (count > 1)
         range = range_from_here(d, range.wants_last);
-    } while (valid && hits.len && --count);
+    valid = valid && run_to_stop(d, range, &hits);
     if (!hits.len)
         sim_text_format(&hits, "this is the %s event\n", range.wants_last ? "first" : "last");
     sim_text_put(&d->answer, valid ? hits.at : "");

@@ -42,7 +42,7 @@ typedef struct line_search {
 static void offer_event(void *self, uint64_t seq)
 {
     line_search *search = self;
-    if (stop_range_has(search->range, seq) && (search->range->wants_last || !search->found))
+    if (stop_range_takes(search->range, seq) && (search->range->wants_last || !search->found))
         search->found = seq;
 }
 

@@ -31,7 +31,7 @@ static void compare_value(sim_text *before, const char *value, uint64_t seq,
 {
     if (strcmp(value, before->at) == 0)
         return;
-    if (stop_range_has(range, seq)) {
+    if (stop_range_takes(range, seq)) {
         hit->seq = seq;
         sim_text_set(&hit->was, before->at);
         sim_text_set(&hit->is_now, value);
@@ -74,7 +74,7 @@ static void find_rise(probe *p, const stop_range *range, stop_hit *hit)
         const bool has_new_match = may_differ && probe_has_new_match(p);
         hit->met_unknown |= now == PROBE_UNKNOWN;
         if (now == PROBE_TRUE && (before != PROBE_TRUE || has_new_match) &&
-            stop_range_has(range, seq))
+            stop_range_takes(range, seq))
             hit->seq = seq;
         before = now;
     }

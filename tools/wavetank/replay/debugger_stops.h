@@ -29,11 +29,17 @@ typedef struct stop_range {
     uint64_t low, high;
     bool wants_last;     /* of several, instead of the first */
     const bool *allowed; /* by seq, up to high; NULL: all are */
+    bool *reached;       /* by seq, up to high: gets each event that stops; or NULL */
 } stop_range;
 
-static inline bool stop_range_has(const stop_range *range, uint64_t seq)
+/* A stop fits this event.  Returns whether the range has it. */
+static inline bool stop_range_takes(const stop_range *range, uint64_t seq)
 {
-    return range->low <= seq && seq <= range->high && (!range->allowed || range->allowed[seq]);
+    const bool has =
+        range->low <= seq && seq <= range->high && (!range->allowed || range->allowed[seq]);
+    if (has && range->reached)
+        range->reached[seq] = true;
+    return has;
 }
 
 typedef struct stop_hit {
