@@ -49,6 +49,9 @@ PASSING = {
     "queues so_does_a_panic_in_the_goroutine_that_waits_for_the_writer": """
         cluster 3; preset elected n1; disk n2 error write; propose n1 "add 1" as w; settle
         expect n2 crashed and w ok""",
+    "supervised another_goroutine_may_panic_after_the_node_has_gone_on": """
+        cluster 3; preset elected n1; disk n2 error write; propose n1 "add 1" as w; advance 70ms
+        expect n2 follower durable 2; advance 30ms; expect n2 crashed and w ok""",
     "refuses a_library_may_refuse_or_try_again": """
         cluster 2; preset elected n1; disk n1 error write 3; disk n2 error write
         propose n1 "add 1" as w; settle; expect n1 durable 2 and n2 last 1 and w pending
@@ -90,6 +93,8 @@ FAILING = {
         settle""", "server.SaveEntries"),
     "stale_last_index": ("""cluster 2; preset elected n1; disk n2 error write
         propose n1 "add 1"; settle; heartbeat n1; settle""", "index out of range"),
+    "asserts_later": ("""cluster 2; preset elected n1; disk n2 error write; propose n1 "add 1"
+        advance 100ms""", "the log has a gap"),
 }  # fmt: skip
 
 

@@ -8,14 +8,17 @@ ELECTION, REPLICATION = "raft/election.go", "raft/replication.go"
 # refuses: after an error, a follower refuses the entries, and a leader tries again.
 # queues: another goroutine writes, and the one that waits for it panics at an error.
 # exits: it calls os.Exit at an error.  instant: `parallel`, in an adapter that has opted out.
-CORRECT = ("parallel", "groups", "refuses", "exits", "instant", "queues")
-BUGS = ("early_vote", "early_ack", "counts_unsaved", "ignored_error", "stale_last_index")
+# supervised: it refuses the entries, and another goroutine panics 80 ms later.
+CORRECT = ("parallel", "groups", "refuses", "exits", "instant", "queues", "supervised")
+BUGS = ("early_vote", "early_ack", "counts_unsaved", "ignored_error", "stale_last_index",
+        "asserts_later")  # fmt: skip
 FILES = {"raft/habits.go": """package raft
 
 import (
     "os"
     "slices"
     "sync"
+    "time"
 )
 
 // Habit is read by the adapter too.
@@ -131,6 +134,23 @@ func (r *Raft) saveReceived(first uint64, entries []Entry) (isSaved bool) {
         if <-done != nil {
             panic("the disk is broken")
         }
+    case "supervised":
+        if disk.SaveEntries(first, entries) != nil {
+            time.AfterFunc(80*time.Millisecond, func() { panic("the disk is broken") })
+            return false
+        }
+    case "asserts_later":
+        done := make(chan bool)
+        go func() {
+            hasFailed := disk.SaveEntries(first, entries) != nil
+            for disk.SaveEntries(first, entries) != nil {
+            }
+            done <- true
+            if time.Sleep(80 * time.Millisecond); hasFailed {
+                panic("the log has a gap")
+            }
+        }()
+        <-done
     case "exits":
         if disk.SaveEntries(first, entries) != nil {
             os.Exit(3)

@@ -18,6 +18,7 @@ type runtimeGoroutine struct {
 	IgnoresLocks bool
 	NeverStops   bool
 	GotError     bool
+	HadError     bool
 }
 
 func enterNode(*runtimeNode)            {}

@@ -64,7 +64,8 @@ func offerDiskFaults(about *wavetank.About) {
 // call the adapter. Writes do not block during the start, in Status, or during a shutdown.
 //
 // It may instead return [wavetank.ErrStorage] at once, and not run write. If any goroutine of the
-// library then panics or calls os.Exit, before the node has gone on, only this node stops.
+// library then panics or calls os.Exit, only this node stops. docs/reference/storage.md says which
+// panics are findings.
 func (n *Node) Write(write func()) error {
 	if !n.crashed {
 		what := ""
@@ -149,7 +150,8 @@ func (n *Node) ReadError(what string) error { return n.noteError(n.Node.ReadErro
 
 func (n *Node) noteError(err error) error {
 	if err != nil {
-		self().GotError, n.erred = true, append(n.erred, self())
+		self().GotError, self().HadError = true, true
+		n.erred = append(n.erred, self())
 		n.hasHadError, n.isErrorOpen, n.hasGoneOn = true, true, false
 		n.proposals.noteStorageError()
 	}
@@ -181,8 +183,11 @@ func (n *Node) stopsOverError(panicked any) bool {
 		return true
 	case is[runtime.Error](panicked): // an index out of range is no decision to stop
 		return false
+	case !self().HadError: // it may hear of the error at any time, and in any words
+		return n.hasHadError
 	}
-	return n.isErrorOpen || n.hasHadError && isStorageError(err)
+	// It has gone on after its error, so a later panic about something else is a failed assertion.
+	return n.isErrorOpen || isStorageError(err)
 }
 
 // Halt stops the node, because the library has shut itself down after a storage error. The run goes
