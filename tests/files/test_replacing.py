@@ -175,6 +175,26 @@ def test_an_unrecorded_file_is_moved_aside_once_and_an_edited_one_is_refused(t):
         check(path.read_bytes() == edited, f"{output}: the edit is lost")
 
 
+@pytest.mark.parametrize(
+    ("command", "path"),
+    [("render", "out/mermaid/x_1.mmd"), ("render", "link/x_1.mmd"), ("page", "out/html/x.html")],
+)
+def test_a_named_file_in_the_place_of_a_recorded_one_is_no_edit(t, command, path):
+    t.write("x.scenario", "cluster 3\nelect n1\n")
+    run = ("run", "--mermaid", "--html", "x.scenario")
+    t.wavetank(*run).expect(0)
+    Path(t.path("link")).symlink_to("out/mermaid")
+    first = t.read(path)
+    t.wavetank(command, t.write("y.scenario", "cluster 2\nelect n2\n"), "-o", path).expect(0)
+    assert t.read(path) != first
+    t.wavetank(*run).expect(0)
+    assert t.read(path) == first and not moved_aside(t)
+
+    t.wavetank(command, "y.scenario", "-o", path).expect(0)
+    t.write(path, t.read(path) + "my notes\n")
+    t.wavetank(*run).expect(2, err="which was edited")
+
+
 @pytest.mark.slow
 def test_a_named_file_is_replaced_and_not_recorded(t):
     for output, path in each_output(t, NAMED):

@@ -471,6 +471,47 @@ static bool record_and_put_in_place(files_stream *s, files_error *error)
     return good;
 }
 
+/* Locks the record, in any folder above the file, that has a checksum for it.  `path` has no
+ * symbolic links.  False: there is none. */
+static bool lock_record_above(const char *path)
+{
+    sim_text folder = {0};
+    bool is_locked = false;
+    for (const char *slash = path; !is_locked && slash; slash = strchr(slash + 1, '/')) {
+        const size_t len = (size_t)(slash - path) + 1;
+        sim_text_clear(&folder);
+        sim_text_add(&folder, path, len);
+        sim_text_put(&folder, RECORD_NAME);
+        if (!has_bytes(folder.at))
+            continue; /* an attempt would close the open record, and release its runs */
+        folder.at[len] = '\0';
+        is_locked = record_lock(folder.at, /*creates=*/false);
+        if (is_locked && !record_find(path).checksum) {
+            record_unlock();
+            is_locked = false;
+        }
+    }
+    sim_text_free(&folder);
+    return is_locked;
+}
+
+/* If a named file takes the place of a recorded one, the record follows.  Otherwise the next
+ * run would take it for the user's edit. */
+static bool put_named_in_place(const files_stream *s, files_error *error)
+{
+    char path[PATH_MAX];
+    if (!realpath(s->target.at, path) || !lock_record_above(path))
+        return put_in_place(s, error);
+    const occupant old = find_occupant(path);
+    record_line line = {.checksum = record_checksum(s->temporary.at),
+                        .earlier = old.owner == OURS ? old.checksum : 0,
+                        .offset = old.line.offset};
+    const bool good = (record_store(path, &line) || files_fail(error, "write", s->path.at)) &&
+                      put_in_place(s, error);
+    record_unlock();
+    return good;
+}
+
 /* Returns whether the temporary file is gone.  An earlier error of the stream stays. */
 static bool keep(files_stream *s)
 {
@@ -478,7 +519,7 @@ static bool keep(files_stream *s)
         return false;
     files_error error;
     const bool is_placed =
-        s->origin.folder ? record_and_put_in_place(s, &error) : put_in_place(s, &error);
+        s->origin.folder ? record_and_put_in_place(s, &error) : put_named_in_place(s, &error);
     if (!is_placed && !s->failed)
         s->error = error;
     s->failed |= !is_placed;

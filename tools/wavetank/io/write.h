@@ -11,6 +11,7 @@
  *         return cmd_write_failed(&error);
  *
  * The exception is a file that the command line names, which is replaced and not recorded.
+ * If it was recorded before, it stays so, with its new checksum.
  * Scenarios leave their folders, so they carry a checksum of their own (write_scenario.h).
  *
  * - The bytes go to a hidden temporary file in the same folder, which is then renamed.  Readers
