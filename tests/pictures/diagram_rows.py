@@ -107,7 +107,9 @@ def of_mermaid(text):
     for line in text.splitlines():
         plain = re.sub(r"#(\d+);", lambda x: chr(int(x[1])), line.replace("<br/>", "\n"))
         plain = tidy(unwrapped(plain).replace("● ", ""))
-        if found := re.search(r"(\d+ ms) later: ", plain):
+        if found := re.fullmatch(r" *note over .* : (\d+ ms) later", plain):
+            plain = f"... {found[1]} ..."
+        elif found := re.search(r"(\d+ ms) later: ", plain):
             lines.append(f"... {found[1]} ...")
             plain = plain.replace(found[0], "")
         lines.append(plain)

@@ -30,6 +30,12 @@ def test_a_write_has_a_title_a_bar_labelled_logs_and_no_legend(t):
     assert "participant n1 as n1\n" in t.read(FILE) and "rect" not in t.read(FILE)
 
 
+def test_a_gap_is_no_part_of_the_title_of_a_section(t):
+    text = 'cluster 3\npreset elected n1\nsection "A"\nadvance 94ms\nsection "B"\ncrash n1\n'
+    out = t.wavetank("render", "--mermaid", t.write("a.scenario", text), "-o", "-").expect(0).out
+    assert re.search(r"n1, n3 : \d+ ms later\nrect .*\n  note over n1, n3 : B\n", out), out
+
+
 def test_two_leaders_have_two_bars(t):
     lines = statements(t, "isolate n1; elect n2; heal; heartbeat n2; settle")
     bars = [x.strip() for x in lines if "activate" in x]
