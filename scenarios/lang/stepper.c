@@ -40,7 +40,7 @@ bool scenario_has_title(const scenario *s)
 
 bool scenario_names_section(const scenario *s, uint32_t section)
 {
-    return s->sections[section].title != s->title;
+    return s->sections[section].has_title;
 }
 
 bool scenario_counts_events(const scenario *s)

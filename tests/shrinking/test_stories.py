@@ -191,6 +191,15 @@ def test_shrink_says_that_kept_titles_are_the_originals(t, title_line, warns):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("title_line", ["", 'scenario "Mine"'])
+def test_a_combination_gets_the_sections_of_a_plain_scenario(t, title_line):
+    steps = "elect n1\nexpect n2 leader\n"
+    plain = shrink(t, f"{title_line}\ncluster 3\n{steps}")
+    combined = shrink(t, f"{title_line}\nwith cluster 3 5\n{steps}")
+    assert sections(combined) == sections(plain)
+
+
+@pytest.mark.slow
 def test_a_finding_gets_new_titles_when_it_is_shrunk_again(t):
     needs_bugs(t)
     bug = "--bug", "vote_not_durable"

@@ -60,6 +60,7 @@ static bool parse_section(lang_parser *p, lang_args *out)
         end_top(s);
     SIM_APPEND(s->sections, s->sections_n, s->sections_capacity,
                (scenario_section){.title = title,
+                                  .has_title = true,
                                   .prepare = prepare,
                                   .line = lang_trace_line(p),
                                   .figure = !strcmp(p->command->name, "figure"),
