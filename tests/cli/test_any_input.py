@@ -117,6 +117,28 @@ def test_replay_begins_with_the_report_of_run(t):
     t.wavetank("replay", "x.scenario").expect(0, out=["Why it failed", "the same again"])
 
 
+def test_replay_reports_the_failure_in_a_trace_that_was_cut_short(t):
+    run(t)
+    lines = t.read(TRACE).splitlines(keepends=True)
+    late = t.wavetank("replay", t.write("late.jsonl", "".join(lines[:-1])))
+    late.expect(0, out=["line 4: expected n2 leader, found n2 follower", "as far as it goes"])
+    early = t.wavetank("replay", t.write("early.jsonl", "".join(lines[:20]))).expect(0)
+    assert early.out == "early.jsonl: the same as far as it goes: 19 events\n"
+
+
+def test_a_report_from_the_trace_alone_gives_its_reason_once(t):
+    run(t, text='cluster 3\nelect n1\nisolate n1\npropose n1 "add 1" as a\nexpect a ok\n')
+    t.write("other.jsonl", t.read(TRACE).replace('"engine":"native', '"engine":"other', 1))
+    assert t.wavetank("replay", "other.jsonl").expect(2).out.count("Why it failed") == 1
+
+
+def test_a_picture_without_its_option_gets_the_right_command(t):
+    t.write("x.scenario", FAILS)
+    t.wavetank("render", "x.scenario", "x.svg").expect(2, err="render x.scenario --out=x.svg")
+    assert not t.exists("out")
+    t.wavetank("render", "x.scenario", "--out=x.svg").expect(0, out="x.svg")
+
+
 def test_a_trace_cannot_name_a_command(t):
     run(t)
     t.write("evil.jsonl", t.read(TRACE).replace('"engine":"native', '"engine":"touch made', 1))

@@ -3,19 +3,32 @@
 #include "tools/wavetank/io/fit.h"
 #include "tools/wavetank/load/input.h"
 #include "tools/wavetank/run/printing.h"
-#include "traces/waiting/waiting.h"
+
+#include <inttypes.h>
+
+/* Without a footer, the trace has no result, but its events may show a failure. */
+static void put_cut_result(const trace_event *failure, const load_name *name, sim_text *out)
+{
+    sim_text_format(out, "%-11s  %s  line %" PRIu32 ": ", "cut short", name->short_name.at,
+                    failure->line);
+    if (failure->kind == SIM_EVENT_EXPECT)
+        sim_text_format(out, "expected %s, found %s\n", failure->as->expect.condition,
+                        failure->as->expect.actual);
+    else
+        sim_text_put(out, "an invariant is violated\n");
+}
 
 static void print_stored(const trace *t, const load_name *name)
 {
-    const bool colour = cmd_colour(stdout);
-    sim_text out = sim_text_formatted("%-11s  %s  %s\n", t->footer.result, name->short_name.at,
-                                      t->footer.why);
-    trace_waiting why = {0};
-    if (t->first_failure) {
-        trace_failure_report(t, &t->events[t->first_failure - 1], colour, &out);
-        if (trace_why_it_fails(t, t->first_failure, &why))
-            trace_waiting_print(&why, colour, &out);
-    }
+    const trace_event *failure = t->first_failure ? &t->events[t->first_failure - 1] : NULL;
+    sim_text out = {0};
+    if (failure && !t->complete)
+        put_cut_result(failure, name, &out);
+    else
+        sim_text_format(&out, "%-11s  %s  %s\n", t->footer.result, name->short_name.at,
+                        t->footer.why);
+    if (failure)
+        trace_failure_report(t, failure, cmd_colour(stdout), &out);
     sim_text_char(&out, '\n');
     fit_print(out.at, stdout);
     sim_text_free(&out);
@@ -47,8 +60,10 @@ static bool print_as_run(load_name *name, uint64_t digest, run_settings settings
 void failure_report_print(const trace *t, const load_name *input, const run_judgment *again,
                           run_settings settings)
 {
+    if (!t->complete)
+        again = NULL; /* a whole run would show more than the trace, and might never end */
     const bool has_failed = again ? again->ending > RUN_END_PASSED : t->first_failure != 0;
-    if (!t->complete || !has_failed || !*t->footer.why)
+    if (!has_failed || (t->complete && !*t->footer.why))
         return;
     sim_arena arena = {0};
     load_name name = {.path = sim_text_of(input->path.at),

@@ -3,7 +3,7 @@
 #define TOOLS_RUN_FAILURE_REPORT_H
 #include "tools/wavetank/run/jobs.h"
 
-/* Prints nothing unless the trace ends with a failure.  `again` is the judgment of a run that
+/* Prints nothing unless the trace shows a failure.  `again` is the judgment of a run that
  * has just repeated the trace, and then this is the report of `wavetank run`, for which
  * `settings` has the overrides and the engine.  If it is NULL, the report has only what the
  * trace shows. */
