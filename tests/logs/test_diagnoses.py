@@ -270,11 +270,11 @@ def test_a_stray_request_long_ago_is_not_the_answer(t):
 
 def test_without_a_cause_the_answer_has_the_last_complaint_once(t):
     text = Path(ROOT, "docs/examples/logs/one_server.txt").read_text()
-    for level, start in ("W", "Unexplained warning on a1"), ("I", "Last complaint: a1: cannot"):
+    for level in "W", "I":
         path = t.write("x.log", text.replace(" W | ", f" {level} | "))
         answer = imported(t, path, "--since", "02:40")["answer"]
         (line,) = (x for x in answer if "x.log:8" in x)
-        check(line.startswith(start), answer)
+        check(line.startswith("Last complaint: a1: cannot"), answer)
 
 
 def test_an_unknown_cause_names_who_began_and_which_log_is_missing(t):

@@ -119,7 +119,7 @@ def test_input_without_a_raft_line_is_refused(t):
             2, err=["no Raft line", "etcd", "hashicorp", "kraft"]
         )
     check(not t.exists("out"), "something was written")
-    t.wavetank("import", "missing.log").expect(4, err="cannot read missing.log: No such")
+    t.wavetank("import", "missing.log").expect(2, err="cannot read missing.log: No such")
 
 
 def test_no_input_is_overwritten(t):

@@ -102,12 +102,14 @@ def test_a_pipe_may_deliver_one_byte_at_a_time(t):
     expect_all(from_shell(t, 'dd bs=1 if=all | "$0" import --json -'), "dd")
 
 
-def test_text_after_a_damaged_member_is_read(t):
+def test_a_damaged_member_is_refused_unless_the_file_may_be_no_log(t):
     packed = bytearray(gzip.compress(OLD))
     packed[-6] ^= 1  # in the checksum
-    report = imported(t, t.write("all", bytes(packed) + NOISE + NEW))
+    path = t.write("logs/all", bytes(packed) + NOISE + NEW)
+    t.wavetank("import", path).expect(2, err="logs/all: it is a damaged gzip file")
+    report = imported(t, "logs")
     expect_leaders(report, LEADERS)
-    check(any("all is a damaged gzip file" in x for x in report["warnings"]), report["warnings"])
+    check(any("a damaged gzip file" in x for x in report["warnings"]), report["warnings"])
 
 
 @pytest.mark.slow
@@ -129,11 +131,11 @@ def test_another_compression_is_refused_wherever_it_begins(t):
 def test_another_compression_in_a_folder_is_a_warning(t):
     alone = imported(t, t.write("logs/new.log", NEW))
     for name, packed in FOREIGN.items():
-        t.write("logs/old.log.1", packed)
+        t.write("logs/old.1", packed)
         report = imported(t, "logs")
         check(report["leaderships"] == alone["leaderships"], f"{name}: {report}")
         (warning,) = report["warnings"]
-        check(all(x in warning for x in ("logs/old.log.1: ", "left out", *NOT_TEXT)), warning)
+        check(all(x in warning for x in ("logs/old.1: ", "left out", *NOT_TEXT)), warning)
 
 
 def test_other_content_that_is_not_text_is_named_with_its_line(t):
@@ -164,14 +166,24 @@ def add_irregular_files(t, folder, ending):
 
 def test_what_is_no_file_in_a_folder_of_logs_is_a_warning(t):
     t.write("logs/all.log", TEXT)
-    expected = add_irregular_files(t, "logs", ".log")
+    expected = add_irregular_files(t, "logs", "")
     for name, target in (("gone", "nowhere"), ("loop", "loop")):
         os.symlink(target, t.path(f"logs/{name}"))
         expected += [f"logs/{name} is a broken link, and is left out"]
     report = imported(t, "logs")
     expect_leaders(report, LEADERS)
     check(report["warnings"] == sorted(x + "." for x in expected), report["warnings"])
-    t.wavetank("import", "logs/gone").expect(4, err="cannot read logs/gone")
+    t.wavetank("import", "logs/gone").expect(2, err="cannot read logs/gone")
+    os.symlink("nowhere", t.path("logs/gone.log"))
+    t.wavetank("import", "logs").expect(2, err="cannot read logs/gone.log")
+
+
+@pytest.mark.parametrize("name", ["a.log.1", "a.gz", "a.xz", "a.zst", "a.bz2", "a.zip"])
+def test_an_unreadable_log_in_a_folder_ends_the_import(t, name):
+    t.write("logs/new.log", NEW)
+    t.write(f"logs/{name}", lzma.compress(OLD))
+    t.wavetank("import", "logs").expect(2, err=f"logs/{name}")
+    check(not t.exists("out"), "something was written")
 
 
 def test_a_pipe_that_is_named_is_read(t):

@@ -95,11 +95,10 @@ def test_repeated_lines_give_no_further_events(t):
     check(len(t.lines(OUT)) == events, "events are repeated")
 
 
-def test_a_truncated_gzip_file_is_read_as_far_as_it_goes(t):
+def test_a_truncated_gzip_file_is_refused(t):
     packed = gzip.compress(text_of(LINES).encode(), compresslevel=0)
-    report = imported(t, t.write("all.gz", packed[: packed.index(b"leader at term 12") + 16]))
-    expect_leaders(report, LEADERS[:4])
-    check("truncated gzip" in report["warnings"][0], report)
+    cut = t.write("all.gz", packed[: packed.index(b"leader at term 12") + 16])
+    t.wavetank("import", cut).expect(2, err=["all.gz", "truncated gzip", "zcat"])
     t.wavetank("import", t.write("a.zst", b"\x28\xb5\x2f\xfd\x04X")).expect(2, err="unpack it")
 
 

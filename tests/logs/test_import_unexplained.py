@@ -86,7 +86,10 @@ def test_the_three_gravest_kinds_are_quoted_and_all_are_counted(t):
 
 
 def test_one_line_of_three_servers_leaves_room_for_another(t):
-    files = [t.write(f"{x}.log", vault((1, "WARN", "moon"), (2, "WARN", "moon"))) for x in "abc"]
+    files = [
+        t.write(f"{x}.log", vault((1, "WARN", "moon"), (2 + i, "WARN", "moon")))
+        for i, x in enumerate("abc")
+    ]
     answer = imported(t, *files, t.write("d.log", vault((3, "WARN", "sun"))))["answer"]
     assert [(x.split()[3], x.split()[-1]) for x in answer[1:4]] == [
         ("a,", "moon"),

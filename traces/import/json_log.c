@@ -3,7 +3,7 @@
 
 #include "sim/base/json.h"
 
-#include <assert.h>
+#include <ctype.h>
 #include <string.h>
 
 enum { OTHER, MESSAGE, ENVELOPE, MODULE, TIME, HOST, PROCESS, LEVEL, DROPPED, MEANINGS };
@@ -91,6 +91,64 @@ static const char *clickhouse_logger(const sim_json *root)
     return has_time ? logger : NULL;
 }
 
+/* The text at a path of keys, which ends with NULL; "" if there is none. */
+static const char *text_at(const sim_json *value, const char *const *path)
+{
+    for (; value && *path; path++) {
+        value = value->kind == SIM_JSON_OBJECT ? value->first : NULL;
+        while (value && strcmp(value->name, *path) != 0)
+            value = value->next;
+    }
+    return value && value->kind == SIM_JSON_TEXT ? value->text : "";
+}
+
+/* Where a collector has got the line; "" if it does not say. Several pods may share a host. */
+static const char *collected_host(const sim_json *root)
+{
+    static const char *const paths[][4] = {{"kubernetes", "pod_name"},
+                                           {"kubernetes", "pod", "name"},
+                                           {"host"},
+                                           {"host", "name"},
+                                           {"host", "hostname"}};
+    for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
+        const char *host = text_at(root, paths[i]);
+        if (*host)
+            return host;
+    }
+    return "";
+}
+
+/* Whether the text is a JSON record, or has a time of day before its first longer word. */
+static bool is_whole_line(const char *text)
+{
+    enum { STAMP_WORD_BYTES_MAX = 4 }; /* "Mar", or "raft" before a date */
+    text += strspn(text, " \t");
+    if (text[0] == '{' && text[1] == '"')
+        return true;
+    for (size_t letters = 0; *text && letters <= STAMP_WORD_BYTES_MAX; text++) {
+        if (*text == ':' && isdigit((uint8_t)text[1]) && isdigit((uint8_t)text[2]) &&
+            text[3] == ':')
+            return true;
+        letters = isalpha((uint8_t)*text) ? letters + 1 : 0;
+    }
+    return false;
+}
+
+/* The server's line if this is a collector's record, or else NULL. Servers and collectors both
+ * use the key "message", but only a collector puts a whole line there, or omits the level. */
+static const char *collected_line(const sim_json *root, const char *const found[MEANINGS])
+{
+    if (!*found[MESSAGE])
+        return strpbrk(found[ENVELOPE], " {") ? found[ENVELOPE] : NULL;
+    if (is_whole_line(found[MESSAGE]))
+        return found[MESSAGE];
+    const bool has_logger = *found[LEVEL] || *found[MODULE] || *found[DROPPED];
+    const bool is_collected =
+        !has_logger && found[MESSAGE] == text_at(root, (const char *[]){"message", NULL}) &&
+        *collected_host(root);
+    return is_collected ? found[MESSAGE] : NULL;
+}
+
 bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_text *out)
 {
     char *copy = sim_arena_text(arena, object.at, object.len);
@@ -104,14 +162,20 @@ bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_t
         has_logger_name |= *value->name == 'l' && strcmp(value->name, "logger_name") == 0;
         found[meaning] = *found[meaning] ? found[meaning] : value->text;
     }
-    *record = (json_log){found[TIME],
-                         found[HOST],
-                         found[PROCESS],
-                         found[LEVEL],
-                         *found[MESSAGE] != '\0',
-                         .is_envelope = !*found[MESSAGE] && strpbrk(found[ENVELOPE], " {")};
-    if (record->is_envelope) {
-        sim_text_put(out, found[ENVELOPE]);
+    const char *line = collected_line(root, found);
+    *record = (json_log){.time = found[TIME],
+                         .host = found[HOST],
+                         .program = "",
+                         .process = found[PROCESS],
+                         .level = found[LEVEL],
+                         .has_message = !line && *found[MESSAGE],
+                         .is_envelope = line != NULL};
+    if (line) {
+        const char *host = collected_host(root);
+        if (*host)
+            record->host = host;
+        record->program = text_at(root, (const char *[]){"container_name", NULL});
+        sim_text_put(out, line);
         return true;
     }
     const char *logger =
@@ -123,13 +187,17 @@ bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_t
     sim_text_put(out, found[MESSAGE]);
     const char *separator = record->has_message ? ": " : "";
     for (const sim_json *value = root->first; value && !logger; value = value->next) {
-        if (value->text == found[MESSAGE] || value->text == found[MODULE] ||
-            value->text == found[TIME] || meaning_of(value) >= LEVEL)
+        const bool is_written =
+            *value->text && (value->text == found[MESSAGE] || value->text == found[MODULE] ||
+                             value->text == found[TIME]);
+        if (is_written || meaning_of(value) >= LEVEL)
             continue;
-        assert(value->text);
         const bool quoted = value->first || strchr(value->text, ' ');
         sim_text_put(out, separator);
-        sim_text_put(out, value->name);
+        if (strchr(value->name, ' ')) /* so that "last term" is not taken for "term" */
+            sim_text_format(out, "\"%s\"", value->name);
+        else
+            sim_text_put(out, value->name);
         sim_text_put(out, quoted ? "=\"" : "=");
         put_value(value, out);
         sim_text_put(out, quoted ? "\"" : "");

@@ -6,7 +6,7 @@
 #include "traces/import/log_pattern.h"
 
 typedef struct json_log {
-    const char *time, *host, *process, *level; /* in the arena; "" if absent */
+    const char *time, *host, *program, *process, *level; /* in the arena; "" if absent */
     bool has_message;
     bool has_lines;   /* its text is lines of the server's text log, without other fields */
     bool is_envelope; /* of a collector such as Docker: the text is the server's whole line */

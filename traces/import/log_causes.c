@@ -10,7 +10,9 @@
 
 #include <stdlib.h>
 
-#define JITTER_US (LOG_SECOND / 20)
+#define JITTER_US              (LOG_SECOND / 20)
+#define SKEW_OF_NEW_CLUSTER_US (10 * LOG_MINUTE) /* beyond it, the server may have been wiped  \
+                                                  */
 enum { NEIGHBORS_MAX = 64, CAUSE_LATE_US_MAX = 1000 };
 
 typedef struct causes {
@@ -120,6 +122,64 @@ static void chain_elections(causes *c)
             fact->after = won_late ? campaign : won[i - 1].position + 1;
     }
     free(won);
+}
+
+/* ---- reports of a leader that come too early ---- */
+
+/* A walk through a leader's history, up to the time of a report. */
+typedef struct leader_walk {
+    const log_fact *next;    /* the first fact after that time */
+    const log_fact *win;     /* the first win from `next` on, or the history's end */
+    const log_fact *deposed; /* since this fact it has not led; NULL: it may lead */
+    bool has_led;
+} leader_walk;
+
+static void walk_until(leader_walk *w, log_facts history, int64_t us)
+{
+    const log_fact *const end = history.at + history.n;
+    if (!w->next)
+        w->next = w->win = history.at;
+    for (; w->next < end && w->next->at_us <= us; w->next++) {
+        const uint8_t kind = w->next->kind;
+        if (kind == FACT_LEADER || kind == FACT_LEADING) {
+            w->deposed = NULL;
+            w->has_led = true;
+        } else if (!w->deposed && (log_is_role(w->next) || kind == FACT_START)) {
+            w->deposed = w->next;
+        }
+    }
+    while (w->win < end && (w->win < w->next || w->win->kind != FACT_LEADER))
+        w->win++;
+}
+
+static bool begins_without_data(log_facts history)
+{
+    return history.at->kind == FACT_START && history.at->has_term && !history.at->term;
+}
+
+/* A report without a term may name a server that does not lead by its own log. Either it
+ * repeats old news, or it is caused by that server's next win, and the clocks differ. It is the
+ * latter if a new cluster has no such old news, or if the win is nearer than the old news. */
+static void pair_early_reports(causes *c, log_facts history)
+{
+    leader_walk walks[LOG_SERVER_SLOTS] = {0};
+    for (log_fact *report = history.at; report < history.at + history.n; report++) {
+        const log_facts leader = c->histories[report->peer];
+        if (report->kind != FACT_SEES_LEADER || report->has_term || report->already ||
+            report->peer == report->server || !leader.n || !report->stamp.form)
+            continue;
+        leader_walk *w = &walks[report->peer];
+        walk_until(w, leader, report->at_us);
+        if (w->win == leader.at + leader.n)
+            continue;
+        const int64_t early_us = w->win->at_us - report->at_us;
+        const bool is_first_news =
+            !w->has_led && begins_without_data(leader) && begins_without_data(history);
+        const bool is_nearer = w->deposed && early_us < report->at_us - w->deposed->at_us;
+        if (early_us > JITTER_US && ((is_first_news && early_us <= SKEW_OF_NEW_CLUSTER_US) ||
+                                     (is_nearer && early_us <= LOG_MINUTE)))
+            report->after = (uint32_t)(w->win - c->all.at) + 1;
+    }
 }
 
 /* ---- causes that only the time identifies ---- */
@@ -232,6 +292,8 @@ void log_order_cluster(log_import *import, log_facts cluster)
     for (log_fact *fact = cluster.at; fact < end; fact++)
         fact->after = certain_cause(c, fact);
     chain_elections(c);
+    for (uint32_t server = 1; server <= c->n; server++)
+        pair_early_reports(c, c->histories[server]);
     log_shift_clocks(import, cluster);
     for (log_fact *fact = cluster.at; fact < end; fact++)
         if (!fact->after)

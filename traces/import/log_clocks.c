@@ -129,8 +129,9 @@ static int by_value(const void *a, const void *b)
 
 /* Returns the shift from `low` to `high` on which most usable guesses agree to within a second,
  * and of equally good ones the smallest. Unless two agree, it is the smallest that the bounds
- * allow. */
-static int64_t best_guess(clocks *c, int64_t low, int64_t high, bool zone_is_known)
+ * allow. is_suspect: the clock contradicts some other, which may not be placed yet. */
+static int64_t best_guess(clocks *c, int64_t low, int64_t high, bool zone_is_known,
+                          bool is_suspect)
 {
     int64_t best = between(0, low, high);
     const bool must_shift = best != 0;
@@ -146,7 +147,7 @@ static int64_t best_guess(clocks *c, int64_t low, int64_t high, bool zone_is_kno
         if (llabs(shift - guess) > LOG_SECOND)
             continue; /* the bounds exclude it */
         /* Clocks that do not contradict each other are shifted only by a whole time zone. */
-        if (!must_shift && (!is_zone || zone_is_known))
+        if (!must_shift && !is_suspect && (!is_zone || zone_is_known))
             continue;
         if (votes > best_votes || (votes == best_votes && llabs(shift) < llabs(best))) {
             best_votes = votes;
@@ -154,6 +155,15 @@ static int64_t best_guess(clocks *c, int64_t low, int64_t high, bool zone_is_kno
         }
     }
     return best;
+}
+
+/* Whether this clock and some other are more than a second apart. */
+static bool is_contradicted(const clocks *c, sim_id server)
+{
+    for (uint32_t other = 1; other <= c->n; other++)
+        if (c->least[server][other] > LOG_SECOND || c->least[other][server] > LOG_SECOND)
+            return true;
+    return false;
 }
 
 static int64_t shift_of(clocks *c, sim_id server, sim_set placed)
@@ -172,10 +182,10 @@ static int64_t shift_of(clocks *c, sim_id server, sim_set placed)
             c->shift[other] - c->least[server][other] < high)
             high = c->shift[other] - c->least[server][other];
     }
-    const int64_t shift = best_guess(c, low, high, zone_is_known);
+    const int64_t shift = best_guess(c, low, high, zone_is_known, is_contradicted(c, server));
     const int64_t rounded = nearest_zone(shift);
     const bool is_probably_zone =
-        rounded >= low && rounded <= high && llabs(rounded - shift) <= LOG_MINUTE;
+        rounded && rounded >= low && rounded <= high && llabs(rounded - shift) <= LOG_MINUTE;
     return is_probably_zone ? rounded : shift;
 }
 

@@ -156,6 +156,10 @@ void narrator_lose_leader(narrator *n, const log_fact *fact)
 {
     server *s = &n->servers[fact->server];
     const bool other = fact->peer && fact->peer != fact->server;
+    if (sim_has(n->removed, (sim_id)fact->server) && fact->server != n->leader) {
+        s->follows = false;
+        return; /* a leader stops sending to a server that it has removed */
+    }
     if (fact->peer && is_news_of_leader(n, fact)) {
         log_note(n->w, fact, "had_leader", other ? "had \1 as leader" : "was the leader");
         if (fact->has_term) {

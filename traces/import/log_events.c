@@ -18,6 +18,13 @@ enum { UNTIMED_LINE_US = 1000 }; /* between facts, if none of them has a stamp *
 static void tell_voters(narrator *n, const log_fact *fact)
 {
     server *s = &n->servers[fact->server];
+    const sim_set own = sim_one((sim_id)fact->server);
+    s->is_nonvoter = false; /* the list's nonvoters follow it */
+    s->gave_up_vote = s->role == LEADER && !(fact->voters & own);
+    if (s->role == LEADER)
+        n->removed |= s->voters;
+    /* A removed server may still list itself. */
+    n->removed &= ~(s->role == LEADER ? fact->voters : fact->voters & ~own);
     if (fact->voters == s->voters && n->listing && n->listing->voters == fact->voters)
         return;
     narrator_begin_event(n, "config", fact->server);
@@ -34,6 +41,14 @@ static bool is_about_message(const log_fact *fact)
            fact->kind == FACT_IGNORES || fact->kind == FACT_GRANTED_BY ||
            fact->kind == FACT_REFUSED_BY || fact->kind == FACT_SENDS ||
            fact->kind == FACT_RECEIVES;
+}
+
+/* A leader's own list of members shows how it has lost its vote. */
+static const char *reason_to_step_down(const server *s, const log_fact *fact)
+{
+    if (!s->gave_up_vote || fact->already)
+        return fact->text;
+    return s->is_nonvoter ? "was demoted" : "was removed from the cluster";
 }
 
 static void tell(narrator *n, const log_fact *fact)
@@ -90,7 +105,7 @@ static void tell(narrator *n, const log_fact *fact)
         if (fact->already) /* the line is late, so its latest input is not the cause */
             s->input = 0;
         if (s->role == LEADER)
-            narrator_take_role(n, id, FOLLOWER, fact->text);
+            narrator_take_role(n, id, FOLLOWER, reason_to_step_down(s, fact));
         break;
     case FACT_HAS_LED: /* the line may come late, so it does not end a logged election */
         narrator_find_leading(n, fact, /*has_term=*/false);
@@ -167,6 +182,7 @@ static void tell(narrator *n, const log_fact *fact)
         s->stopping = true;
         break;
     case FACT_NONVOTER:
+        s->is_nonvoter = true;
         log_note(n->w, fact, "nonvoter", "lists itself as a nonvoter");
         break;
     case FACT_MEMBERS:

@@ -43,7 +43,9 @@ uint32_t log_enter_part(log_import *import, log_stamp stamp, bool starts)
     part.stream = sim_key_number(&import->streams, key, sizeof key);
     uint32_t *number = sim_key_value(&m->parts, part.stream, (uintptr_t)part.process, 0);
     const log_part *current = *number ? &import->parts[*number] : NULL;
-    if (!current || (starts && current->stopped) || jumps_back(current, stamp)) {
+    const bool goes_back = current && jumps_back(current, stamp);
+    import->files[part.file].goes_back |= goes_back && stamp.form;
+    if (!current || (starts && current->stopped) || goes_back) {
         import->parts_n++;
         move_banner(import, *number, import->parts_n);
         *number = import->parts_n;

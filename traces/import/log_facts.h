@@ -75,9 +75,16 @@ typedef struct log_run { /* a log_remark in the making */
 
 typedef struct log_file {
     const char *name;
+    const char *stem; /* files with the same one are from the same server; see log_names.h */
     uint64_t lines;
+    uint64_t used[LOG_FORMATS_MAX]; /* its share of each format's tally */
+    uint64_t *hashes;               /* of its lines about Raft, until log_remove_copies() */
+    size_t hashes_n, hashes_capacity;
     bool unterminated, reversed, has_stamps;
-    bool has_json; /* some of its facts come from JSON records */
+    bool has_own_stamps; /* not only a collector's */
+    bool goes_back;      /* in time, within one stream */
+    bool is_copy;        /* other files have all its lines */
+    bool has_json;       /* some of its facts come from JSON records */
 } log_file;
 
 /* The lines of a stream that come from one process. Each process ID has its own part, which
@@ -94,6 +101,10 @@ typedef struct log_link { /* two labels of one server */
     uint32_t format, one, other;
 } log_link;
 
+typedef struct log_mention {
+    uint32_t file, label;
+} log_mention;
+
 struct log_import {
     log_options options;
     log_result result;
@@ -107,7 +118,8 @@ struct log_import {
     log_part *parts; /* from 1 */
     size_t facts_capacity, files_capacity, parts_capacity;
     uint32_t parts_n, clusters_n, format;
-    sim_key_table labels; /* the value has a bit for each sort that a line has declared */
+    sim_key_table labels;   /* the value has a bit for each sort that a line has declared */
+    sim_key_table mentions; /* its keys are the log_mention of each label in each file */
     sim_key_table texts, streams, links, groups;
     sim_set distinct[LOG_SERVER_SLOTS]; /* the servers that are certainly not this one */
     sim_set logged;                     /* the servers with facts; if none has any, with runs */
@@ -177,9 +189,6 @@ const char *log_text(log_import *import, const char *text, size_t len);
 const char *log_place(log_import *import, const log_fact *fact);
 /* "--server NAME=WORD,OTHER", quoted for a shell. `other` may be NULL. */
 const char *log_server_option(log_import *import, const char *word, const char *other);
-/* Records the error, and returns false. */
-bool log_refuse(log_import *import, const char *hint, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
 /* Drops the removed facts, and sorts the others. */
 void log_sort(log_facts *facts, int (*compare)(const void *, const void *));
 int log_by_order(const void *a, const void *b);
@@ -197,6 +206,8 @@ bool log_match_line(log_import *import, log_span line);
 bool log_choose_format(log_import *import);
 /* log_repair.c: cut lines, incomplete stamps, reversed files. */
 void log_repair(log_import *import);
+/* log_pods.c: gives the numbered files of one container the same stem. */
+void log_join_pods(log_import *import);
 /* log_groups.c: lists the Raft groups, and keeps the selected ones as clusters. */
 bool log_select_groups(log_import *import);
 bool log_group_is_wanted(log_span name, const char *wanted);

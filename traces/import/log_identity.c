@@ -5,6 +5,7 @@
  * "n1" in its own log and as "10.0.0.1:8300" in the others. Two nodes that nothing tells apart
  * are possible twins. Three rules join twins by what they do; the first few others get a
  * warning. */
+#include "sim/base/memory.h"
 #include "traces/import/log_labels.h"
 #include "traces/import/log_names.h"
 
@@ -253,6 +254,28 @@ static bool identify_by_only_vote(census *c)
 
 /* ---- names and warnings ---- */
 
+/* Returns all labels, in the order in which the logs first mention them. A copy that was read
+ * first must not change that order. The caller frees the array. */
+static uint32_t *labels_in_order(const log_import *import)
+{
+    uint32_t *labels = sim_alloc((import->labels.n + 1) * sizeof *labels);
+    bool *is_listed = sim_alloc((import->labels.n + 1) * sizeof *is_listed);
+    size_t n = 0;
+    for (uint32_t i = 1; i <= import->mentions.n; i++) {
+        log_mention mention;
+        memcpy(&mention, import->mentions.at[i].text, sizeof mention);
+        if (import->files[mention.file].is_copy || is_listed[mention.label])
+            continue;
+        is_listed[mention.label] = true;
+        labels[n++] = mention.label;
+    }
+    for (uint32_t label = 1; label <= import->labels.n; label++)
+        if (!is_listed[label])
+            labels[n++] = label;
+    free(is_listed);
+    return labels;
+}
+
 static void name_nodes(census *c)
 {
     static const int choice_of_sort[] = {[LABEL_ID] = NAME_ID,
@@ -261,7 +284,9 @@ static void name_nodes(census *c)
                                          [LABEL_HOST] = NAME_ADDRESS};
     log_import *import = c->labels.import;
     const char *choices[LOG_SERVER_SLOTS][NAME_CHOICES] = {{0}};
-    for (uint32_t label = 1; label <= import->labels.n; label++) {
+    uint32_t *labels = labels_in_order(import);
+    for (uint32_t i = 0; i < import->labels.n; i++) {
+        const uint32_t label = labels[i];
         const sim_id id = node_of(c, label);
         const char *text = import->labels.at[label].text;
         log_server *server = &import->result.servers[id];
@@ -273,6 +298,7 @@ static void name_nodes(census *c)
         if (server->aliases_n < LOG_ALIASES_MAX)
             server->aliases[server->aliases_n++] = text;
     }
+    free(labels);
     for (sim_id id = 1; id <= c->n; id++) {
         const log_stream *stream = c->nodes[id].stream;
         const char *uuid = choices[id][NAME_ID], *address = choices[id][NAME_ADDRESS];

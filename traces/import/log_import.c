@@ -1,6 +1,6 @@
 /* log_import.c - runs the stages of an import (see log_import.h and log_facts.h). */
 #include "sim/base/memory.h"
-#include "traces/import/log_facts.h"
+#include "traces/import/log_copies.h"
 
 #include <stdlib.h>
 
@@ -17,7 +17,9 @@ bool log_import_finish(log_import *import)
 {
     if (!log_choose_format(import))
         return false;
+    log_remove_copies(import);
     log_repair(import);
+    log_join_pods(import);
     if (!log_select_groups(import) || !log_identify(import))
         return false;
     log_order_histories(import);
@@ -44,6 +46,7 @@ void log_import_free(log_import *import)
 {
     log_matcher_free(import->matcher);
     sim_key_table_free(&import->labels);
+    sim_key_table_free(&import->mentions);
     sim_key_table_free(&import->texts);
     sim_key_table_free(&import->streams);
     sim_key_table_free(&import->links);
@@ -54,6 +57,8 @@ void log_import_free(log_import *import)
     sim_key_table_free(&import->kinds);
     free(import->runs);
     free(import->result.remarks);
+    for (uint32_t i = 0; i < import->result.files_n; i++)
+        free(import->files[i].hashes);
     free(import->files);
     free(import->parts);
     free(import);

@@ -156,6 +156,9 @@ bool log_import_read(log_import *import, const char *name, log_source source);
 /* Adds a sentence to the result's warnings. */
 void log_warn(log_import *import, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* Records the error, and returns false. */
+bool log_refuse(log_import *import, const char *hint, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 /* Makes the recording. False: refused, see the result. */
 bool log_import_finish(log_import *import);
 /* Adds these lines to the header of the finished recording. Each ends with a newline. */

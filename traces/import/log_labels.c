@@ -119,7 +119,7 @@ static log_stream *open_stream(log_labels *labels, const log_fact *fact)
         return stream;
     stream->part = fact->part;
     if (!*part->host)
-        stream->stem = log_path_stem(import, log_file_of(import, fact)->name);
+        stream->stem = log_file_of(import, fact)->stem;
     else if (strstr(part->host, ".log") || strstr(part->host, ".txt"))
         stream->stem = log_path_stem(import, part->host); /* a file, as grep and tail name it */
     else
@@ -159,6 +159,10 @@ static bool names_stream(log_import *import, const char *word, const log_stream 
     if (!stream->stem)
         return false;
     const char *file = import->files[import->parts[stream->part].file].name;
+    const char *own_stem = log_path_stem(import, file); /* it may have got another's */
+    if (!*import->parts[stream->part].host &&
+        (word == own_stem || word == log_path_component(import, own_stem, 0)))
+        return true;
     return word == file || word == log_path_component(import, file, 0) ||
            word == stream->stem || word == log_path_component(import, stream->stem, 0);
 }

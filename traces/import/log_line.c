@@ -1,5 +1,6 @@
 /* log_line.c - separates a server's own line from what collectors and terminals added to it:
- * colors, prefixes, a last column with the host, and JSON around it. For example,
+ * colors, prefixes, escapes, headings, a last column with the host, and JSON around it. For
+ * example,
  *
  *     Mar  1 10:00:01 db1 etcd[42]: raft: 8e became leader at term 2
  *
@@ -29,7 +30,15 @@ static const char prefixes[] =
     "(?<host>[\\w.-]++) (?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\])?:"
     "|(?<time>" ISO_TIME "|\\d{10}\\.\\d+) " NO_LEVEL "(?<host>[\\w.-]++) "
     "(?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\]:|:" OWN_LINE ")"
-    /* Docker Compose */
+    /* RFC 5424: "<30>1 TIME db1 etcd 42 - -", where a "-" may also be an ID or [data] */
+    "|(?:<\\d{1,3}>)?1 (?:(?<time>" ISO_TIME
+    ")|-) (?:-|(?<host>\\S++)) (?:-|(?<program>\\S++)) "
+    "(?:(?<process>\\d++)|\\S++) \\S++ (?:-|(?:\\[(?:[^\\]\\\\]|\\\\.)*+\\])++)(?= |$)"
+    /* the priority before an older syslog line */
+    "|<\\d{1,3}>"
+    /* docker service logs -t */
+    "|(?<time>" ISO_TIME ") (?<host>[\\w.-]++@[\\w.-]++) *\\|"
+    /* Docker Compose, and docker service logs */
     "|" NO_LEVEL "(?<host>[A-Za-z][\\w.@-]*+) *\\|"
     /* foreman and goreman */
     "|\\d\\d:\\d\\d:\\d\\d " NO_LEVEL "(?<host>[A-Za-z][\\w.-]++) ++\\|" OWN_LINE
@@ -48,15 +57,29 @@ static const char prefixes[] =
     /* the container runtime's files, and --timestamps */
     "|(?<time>" ISO_TIME ") (?:std(?:out|err) [FP] |" OWN_LINE "))";
 
+/* raft-rs's default logger writes the fields of a server once, above its indented lines. */
+static const char heading[] =
+    "^(?:\\w++: [^\\s,]++, )*?raft_id: \\d++(?:, \\w++: [^\\s,]++)*+$";
+
 void log_line_init(log_line *line)
 {
-    *line = (log_line){.prefix = log_pattern_new(prefixes, NULL), .stamp = log_stamp_pattern()};
+    *line = (log_line){.prefix = log_pattern_new(prefixes, NULL),
+                       .stamp = log_stamp_pattern(),
+                       .heading = log_pattern_deferred(heading)};
+}
+
+void log_line_begin_file(log_line *line)
+{
+    sim_key_table_free(&line->headings);
+    sim_key_table_free(&line->host_headings);
 }
 
 void log_line_free(log_line *line)
 {
     log_pattern_free(line->prefix);
     log_pattern_free(line->stamp);
+    log_pattern_free(line->heading);
+    log_line_begin_file(line);
     for (size_t i = 0; i < LOG_LINE_LAYERS_MAX; i++)
         sim_text_free(&line->layers[i]);
     sim_text_free(&line->flat);
@@ -104,6 +127,45 @@ static void set_if_present(log_span *to, log_span value)
         *to = value;
 }
 
+void log_line_escape(const char *text, log_escaping escaping, sim_text *out)
+{
+    const bool is_json = escaping == LOG_ESCAPED_IN_JSON;
+    for (; *text; text++) {
+        if (is_json && (*text == '"' || *text == '\\'))
+            sim_text_char(out, '\\');
+        if (*text == '\t')
+            sim_text_put(out, is_json ? "\\t" : "#011");
+        else
+            sim_text_char(out, *text);
+    }
+}
+
+/* rsyslog writes a control character in octal: a tab as "#011", a CR as "#015", and the start
+ * of a color as "#033". */
+static void undo_rsyslog_escapes(log_line *line)
+{
+    const log_span text = line->text;
+    if (!memchr(text.at, '#', text.len))
+        return;
+    sim_text plain = {0}, copy = {0};
+    for (size_t i = 0; i < text.len; i++) {
+        const char *code = text.at + i + 1;
+        const bool is_escape = text.at[i] == '#' && i + 3 < text.len &&
+                               (memcmp(code, "011", 3) == 0 || memcmp(code, "015", 3) == 0 ||
+                                memcmp(code, "033", 3) == 0);
+        if (is_escape) {
+            sim_text_char(&plain, (char)(8 * (code[1] - '0') + code[2] - '0'));
+            i += 3;
+        } else {
+            sim_text_char(&plain, text.at[i]);
+        }
+    }
+    const log_span result = cleaned((log_span){plain.at, plain.len}, &copy);
+    line->text = (log_span){sim_arena_text(&line->arena, result.at, result.len), result.len};
+    sim_text_free(&plain);
+    sim_text_free(&copy);
+}
+
 /* A line may have passed through several collectors. The innermost value of each field wins. */
 static void remove_prefixes(log_line *line)
 {
@@ -116,6 +178,8 @@ static void remove_prefixes(log_line *line)
         set_if_present(&line->outer_time, log_pattern_group(line->prefix, "time"));
         line->text =
             trimmed(after(line->text, line->text.at + log_pattern_matched(line->prefix).len));
+        if (line->program.len) /* every template of syslog has one */
+            undo_rsyslog_escapes(line);
     }
 }
 
@@ -196,6 +260,7 @@ static bool flatten(log_line *line, json_log *record)
         set_if_present(record->is_envelope ? &line->outer_time : &line->json_time,
                        (log_span){record->time, strlen(record->time)});
         set_if_present(&line->host, (log_span){record->host, strlen(record->host)});
+        set_if_present(&line->program, (log_span){record->program, strlen(record->program)});
         set_if_present(&line->process, (log_span){record->process, strlen(record->process)});
     }
     return true;
@@ -234,6 +299,39 @@ bool log_line_continue(log_line *line)
     return true;
 }
 
+/* Takes a heading out of the text, or adds the latest one to a line that belongs below it.
+ * Collectors drop indentation, so after a prefix a heading holds until the next one. */
+static void apply_heading(log_line *line, log_span raw)
+{
+    enum { HEADING_BYTES_MAX = 80 };
+    const bool is_heading = line->text.len <= HEADING_BYTES_MAX &&
+                            memmem(line->text.at, line->text.len, "raft_id: ", 9) &&
+                            log_pattern_match(line->heading, line->text, 0) == LOG_MATCH;
+    line->is_under_heading = false;
+    if (!is_heading && !line->headings.n)
+        return;
+    uint32_t indentation = 0;
+    while (indentation < raw.len && raw.at[indentation] == ' ')
+        indentation++;
+    const uint32_t host = sim_key_number(&line->host_headings, line->host.at, line->host.len);
+    uint32_t *number = &line->host_headings.at[host].value;
+    if (is_heading) {
+        *number = sim_key_number(&line->headings, line->text.at, line->text.len);
+        line->headings.at[*number].value = indentation;
+        line->text.len = 0;
+        return;
+    }
+    const sim_key_entry *above = &line->headings.at[*number];
+    const bool is_wrapped = line->text.len != line->whole.len;
+    if (!*number || !line->text.len || (!is_wrapped && indentation <= above->value))
+        return;
+    sim_text_clear(&line->flat);
+    sim_text_add(&line->flat, line->text.at, line->text.len);
+    sim_text_format(&line->flat, ", %s", above->text);
+    line->text = (log_span){line->flat.at, line->flat.len};
+    line->is_under_heading = true;
+}
+
 size_t log_line_read(log_line *line, log_span raw)
 {
     raw.len = first_record(raw);
@@ -250,6 +348,7 @@ size_t log_line_read(log_line *line, log_span raw)
             break;
         line->text = cleaned((log_span){line->flat.at, line->flat.len}, &line->layers[layer]);
     }
+    apply_heading(line, raw);
     line->is_json = record.has_message;
     line->json_level =
         record.has_message ? (log_span){record.level, strlen(record.level)} : (log_span){"", 0};
@@ -275,14 +374,28 @@ static log_stamp better(log_stamp own, log_stamp outer)
     return outer.has_zone && !own.has_zone ? outer : own;
 }
 
-/* Whether something like "10:00:01" is near the start. This quick test saves most searches for
- * a second stamp. */
-static bool has_early_clock(log_span text)
+/* The first colon of something like "10:00:01" near the start, or NULL. This quick test saves
+ * most searches for a second stamp. */
+static const char *early_clock(log_span text)
 {
     for (size_t i = 0; i + 3 < text.len && i < (size_t)2 * STAMP_COLUMN_MAX; i++)
         if (text.at[i] == ':' && text.at[i + 3] == ':')
-            return true;
-    return false;
+            return text.at + i;
+    return NULL;
+}
+
+log_precision log_line_precision(const log_line *line)
+{
+    const log_span time = line->json_time;
+    if (time.len)
+        return memchr(time.at, '.', time.len) ? LOG_FRACTION : LOG_WHOLE_SECONDS;
+    const char *clock = early_clock(line->text);
+    if (!clock || !log_is_digit(clock[1]) || !log_is_digit(clock[2]))
+        return LOG_NO_OWN_STAMP;
+    const size_t len = strlen(":00:01");
+    const bool has_fraction =
+        after(line->text, clock).len > len && (clock[len] == '.' || clock[len] == ',');
+    return has_fraction ? LOG_FRACTION : LOG_WHOLE_SECONDS;
 }
 
 /* The time that the pattern has captured as `ms` or `time`, or else that of the JSON record. */
@@ -321,7 +434,7 @@ log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *mes
      * Once a time is known, a stamp far inside the text does not count. */
     for (int i = 0; i < 2; i++) {
         log_span where;
-        if (best.form && !has_early_clock(*message))
+        if (best.form && !early_clock(*message))
             break;
         const log_stamp own = log_stamp_find(line->stamp, *message, &where);
         const bool is_leading = where.at - message->at <= STAMP_COLUMN_MAX;

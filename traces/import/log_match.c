@@ -20,6 +20,21 @@ enum {
 
 };
 
+/* Keywords are searched before a line is unwrapped, because most lines have none. So a keyword
+ * also counts as a collector's JSON and as rsyslog write it. */
+static void add_keyword(log_matcher *m, const char *word, uint64_t *seen_in)
+{
+    keyword_add(&m->keywords, word, seen_in);
+    for (log_escaping escaping = 0; escaping < LOG_ESCAPINGS; escaping++) {
+        sim_text spelling = {0};
+        log_line_escape(word, escaping, &spelling);
+        if (spelling.len != strlen(word))
+            keyword_add(&m->keywords, sim_arena_text(&m->spellings, spelling.at, spelling.len),
+                        seen_in);
+        sim_text_free(&spelling);
+    }
+}
+
 log_matcher *log_matcher_new(const log_options *options)
 {
     log_matcher *m = sim_alloc(sizeof *m);
@@ -29,7 +44,7 @@ log_matcher *log_matcher_new(const log_options *options)
         log_format *format = options->formats[f];
         m->examines_all |= !format->keywords.n;
         for (uint32_t i = 0; i < format->keywords.n; i++)
-            keyword_add(&m->keywords, format->keywords.at[i], &m->formats[f].keyword_in);
+            add_keyword(m, format->keywords.at[i], &m->formats[f].keyword_in);
         for (log_rule *rule = format->rules; rule < format->rules + format->rules_n; rule++)
             if (rule->literal)
                 keyword_add(&m->literals, rule->literal, &rule->literal_in);
@@ -41,6 +56,7 @@ log_matcher *log_matcher_new(const log_options *options)
 void log_matcher_free(log_matcher *matcher)
 {
     log_line_free(&matcher->line);
+    sim_arena_free(&matcher->spellings);
     sim_text_free(&matcher->value);
     sim_key_table_free(&matcher->parts);
     sim_key_table_free(&matcher->repeats);
@@ -219,12 +235,16 @@ static bool apply_format(log_import *import, uint8_t number)
         m->reading.subject = LOG_ABOUT_UNKNOWN; /* an `also` knows only a part of the line */
     log_remark_on_line(import, number, understood ? result.match : raft_line, is_early);
 
-    if (!understood && (result.too_expensive || m->reading.is_raft_line))
+    m->is_about_raft |= m->reading.rule || (!understood && m->reading.is_raft_line);
+    m->is_timeless &= m->reading.subject <= LOG_ABOUT_ROUTINE;
+    if (!understood && (result.too_expensive || m->reading.is_raft_line)) {
         count_not_understood(import, state);
-    else if (result.used)
+    } else if (result.used) {
         state->tally.used++;
-    else if (understood)
+        import->files[import->result.files_n - 1].used[number]++;
+    } else if (understood) {
         state->tally.without_event++;
+    }
     return true;
 }
 
@@ -252,9 +272,31 @@ static bool check_speed(log_import *import)
 
 /* ---- lines ---- */
 
+/* Keeps the line's hash for log_copies.c. It is the same in every wrapping, unless the server's
+ * own text is too vague: many servers write the same line within one second. */
+static void keep_hash(log_import *import)
+{
+    const log_matcher *m = import->matcher;
+    const log_line *line = &m->line;
+    log_file *file = &import->files[import->result.files_n - 1];
+    const log_precision precision = log_line_precision(line);
+    file->has_own_stamps |= precision != LOG_NO_OWN_STAMP;
+    file->has_stamps |= file->has_own_stamps || (m->has_stamp && m->stamp.form);
+    const bool needs_outer_time = !file->has_own_stamps && !m->is_timeless;
+    uint64_t hash = sim_hash_bytes(0, line->text.at, line->text.len);
+    hash = sim_hash_bytes(hash, line->json_time.at, line->json_time.len);
+    if (needs_outer_time)
+        hash = sim_hash_bytes(hash, line->outer_time.at, line->outer_time.len);
+    if (needs_outer_time || precision == LOG_WHOLE_SECONDS)
+        hash = sim_hash_bytes(hash, line->host.at, line->host.len);
+    SIM_APPEND(file->hashes, file->hashes_n, file->hashes_capacity, hash);
+}
+
 static bool apply_formats(log_import *import)
 {
     log_matcher *m = import->matcher;
+    m->is_about_raft = false;
+    m->is_timeless = true;
     m->common.part = 0;
     m->has_level = m->has_stamp = false;
     m->shape = 0;
@@ -274,6 +316,8 @@ static bool apply_formats(log_import *import)
             log_remark_on_line(import, f, NULL, /*is_early=*/false);
         }
     }
+    if (m->is_about_raft || (m->has_level && m->level >= LOG_LEVEL_WARNING))
+        keep_hash(import);
     return true;
 }
 
@@ -284,7 +328,7 @@ static bool scan_for_keywords(log_import *import, log_span line)
 {
     log_matcher *m = import->matcher;
     const bool has_word = keyword_search(&m->keywords, line.at, line.len, m->serial);
-    if (m->examines_all)
+    if (m->examines_all || m->line.headings.n)
         return true;
     if (!has_word)
         return false;
@@ -306,6 +350,8 @@ static bool examine(log_import *import, log_span rest)
         rest = (log_span){rest.at + len, rest.len - len};
         if (rest.len)
             import->result.lines++;
+        if (m->line.is_under_heading) /* the keyword may be in the heading */
+            keyword_search(&m->keywords, m->line.text.at, m->line.text.len, m->serial);
         if (!apply_formats(import))
             return false;
         while (log_line_continue(&m->line)) {
@@ -329,6 +375,7 @@ bool log_match_line(log_import *import, log_span line)
         m->file = import->result.files_n;
         m->heading = "";
         m->cluster = 0;
+        log_line_begin_file(&m->line);
     }
     /* Given several files, `tail` writes "==> s1.log <==" above each. */
     if (line.len > 8 && memcmp(line.at, "==> ", 4) == 0) {

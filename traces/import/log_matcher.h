@@ -43,9 +43,12 @@ typedef struct log_matcher {
     uint32_t file, cluster;
     const char *heading; /* the file that `tail` named last */
     log_line line;
-    log_fact common; /* what the line's facts share; its part is 0 until the first one */
-    uint32_t group;  /* of the line, in the current format */
-    bool has_group;  /* it has been looked for */
+    sim_arena spellings; /* of keywords, as wrappings write them */
+    bool is_about_raft;  /* the line, in any format */
+    bool is_timeless;    /* it states no event, like a banner */
+    log_fact common;     /* what the line's facts share; its part is 0 until the first one */
+    uint32_t group;      /* of the line, in the current format */
+    bool has_group;      /* it has been looked for */
     reading reading;
     log_fact telling; /* the fact that gives the reading its subject */
     log_level level;  /* of the line, if has_level */

@@ -16,7 +16,7 @@ const char *log_path_stem(log_import *import, const char *path)
         /* a date: "-20250301" or ".2025-03-01T10" */
         "(?:[-_.](?:\\d{8,}|\\d{4}-\\d\\d-\\d\\d[-T_.\\d]*))?"
         /* an extension: ".log" or "-error.txt" */
-        "(?:(?:[-_.]err(?:ors?)?)?\\.(?:log|txt|out|err|jsonl?)"
+        "(?:(?:[-_.]err(?:ors?)?)?\\.(?:log|txt|out|err|jsonl?|csv)"
         /* and its rotation: ".2" or ".old" */
         "(?:[-_.](?:\\d[-T_.\\d]*|old))?"
         /* or only a rotation, as in "syslog.1", but not the end of "10.0.0.1" */

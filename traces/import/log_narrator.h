@@ -33,6 +33,8 @@ typedef struct server {
     bool follows;             /* it has not lost seen_leader */
     bool stopping;            /* it has announced its stop */
     bool wins;                /* its own log has a won election */
+    bool gave_up_vote;        /* as leader, it has listed the voters without itself */
+    bool is_nonvoter;         /* by its latest list */
     bool has_own_term;        /* its own log has shown a term */
     bool has_term, campaign_open; /* open: it has not yet entered the campaign's term */
 } server;
@@ -57,6 +59,7 @@ typedef struct narrator {
     uint32_t retired;               /* the latest leader, if it resigned before the period */
     uint64_t leader_term;           /* 0: unknown */
     uint64_t quorum;                /* the latest that was told since a list of voters, or 0 */
+    sim_set removed;                /* from the voters, by a leader's own list */
     bool has_bare_requests;         /* a line has shown an arrival without its term */
     const log_fact *listing;        /* the latest list of voters */
 } narrator;

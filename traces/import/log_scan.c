@@ -4,7 +4,7 @@
  * Each take_ function returns false if reading must stop: the import is refused, or the rest of
  * an optional file is left out. */
 #include "sim/base/memory.h"
-#include "traces/import/log_facts.h"
+#include "traces/import/log_names.h"
 #include "traces/import/utf16.h"
 
 #include <inttypes.h>
@@ -166,6 +166,17 @@ static bool take_utf16_part(scanner *s, log_source source, char *chunk, size_t l
     return taken;
 }
 
+/* A trace, or its export as CSV. */
+static bool is_own_result(const char *chunk, size_t len)
+{
+    static const char *const headers[] = {"{\"format\":\"wavetank-trace/",
+                                          "seq,at_us,section,"};
+    for (size_t i = 0; i < sizeof headers / sizeof *headers; i++)
+        if (len >= strlen(headers[i]) && memcmp(chunk, headers[i], strlen(headers[i])) == 0)
+            return true;
+    return false;
+}
+
 /* Reads one of the joined files of a source (see log_source), in its own encoding. */
 static bool take_part(scanner *s, log_source source, char *chunk)
 {
@@ -175,8 +186,7 @@ static bool take_part(scanner *s, log_source source, char *chunk)
     s->file->unterminated = false;
     size_t len = source.read(source.self, chunk, CHUNK_BYTES);
     sim_decode_error error;
-    static const char header[] = "{\"format\":\"wavetank-trace/";
-    if (len >= strlen(header) && memcmp(chunk, header, strlen(header)) == 0) {
+    if (is_own_result(chunk, len)) {
         log_warn(s->import, "%s is a trace or recording, not a log, and is left out.",
                  s->file->name);
         while (len)
@@ -203,7 +213,8 @@ bool log_import_read(log_import *import, const char *name, log_source source)
     scanner s = {.import = import,
                  .file = &import->files[import->result.files_n++],
                  .optional = source.optional};
-    *s.file = (log_file){.name = log_text(import, name, strlen(name))};
+    *s.file = (log_file){.name = log_text(import, name, strlen(name)),
+                         .stem = log_path_stem(import, name)};
     char *chunk = sim_realloc(NULL, CHUNK_BYTES);
     bool taken = take_part(&s, source, chunk);
     while (taken && source.next_part && source.next_part(source.self))

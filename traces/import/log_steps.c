@@ -84,7 +84,10 @@ static uint32_t read_label(log_import *import, const log_step *step, int field, 
             return 0;
     fact->server_begins_line |= field == FIELD_SERVER && import->matcher->value_begins_line;
     fact->label_ends_line |= import->matcher->value_ends_line;
-    return sim_key_number(&import->labels, word.at, word.len);
+    const log_mention mention = {import->result.files_n - 1,
+                                 sim_key_number(&import->labels, word.at, word.len)};
+    sim_key_number(&import->mentions, &mention, sizeof mention);
+    return mention.label;
 }
 
 /* ---- facts ---- */

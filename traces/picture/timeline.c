@@ -500,6 +500,17 @@ static sim_set draw_page(timeline *l, sim_set servers)
     return servers;
 }
 
+/* Logs without stamps still get rising times in their recording, which only keep the order. */
+static bool has_real_times(const trace *t)
+{
+    if (!t->imported || t->header.date != TRACE_DATE_NONE)
+        return true;
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
+        if (e->origin && e->origin->wall_us)
+            return true;
+    return false;
+}
+
 /* A load goes on after the last event, if no node is left to answer it. */
 static void find_axis(timeline *l)
 {
@@ -508,7 +519,7 @@ static void find_axis(timeline *l)
     trace_outages_find(t, t->events_n, &l->loads.outages);
     if (load_lanes_n(&l->loads) && l->last->seq == t->events_n)
         end_us = trace_end_us(t);
-    l->timed = end_us > l->first->at_us;
+    l->timed = end_us > l->first->at_us && has_real_times(t);
     l->start = l->timed ? l->first->at_us : l->first->seq;
     l->span = (l->timed ? end_us : l->last->seq) - l->start;
     if (!l->timed) {

@@ -42,7 +42,7 @@ const cmd cmd_import = {
         "begins with the state that the earlier lines show. In a log with Raft groups, lines "
         "that name no group, such as a shutdown, count only with --group.\n\n"
         "The exit code is 0 if a recording was written, even if it shows a violation. It is 2 "
-        "if the input has no Raft line.",
+        "if the input has no Raft line, or a log cannot be read.",
     .examples = "wavetank import s1.log s2.log s3.log\twho led when\n"
                 "wavetank import logs/ --since 02:00 --until 02:15\tone period of the night\n"
                 "wavetank import tikv.log --group 48\tone region\n"

@@ -218,18 +218,12 @@ static int import_logs(const cmd_args *args, const log_options *options, const f
                        const char *out)
 {
     log_import *import = log_import_new(options);
-    files_error error;
     volatile int percent = 0;
     ticker_start("reading", "the logs", files_list_has(logs, "-") ? NULL : &percent);
-    int code = log_files_read(args, logs, import, &percent, &error);
-    const bool done = code == CMD_OK && log_import_finish(import);
+    const bool done = log_files_read(args, logs, import, &percent) && log_import_finish(import);
     ticker_stop();
-    if (code == CMD_SYSTEM)
-        cmd_system_failed(error.text);
-    else if (done)
-        code = write_recording(args, import, logs, out);
-    else
-        code = print_refusal(log_import_result(import));
+    const int code = done ? write_recording(args, import, logs, out)
+                          : print_refusal(log_import_result(import));
     log_import_free(import);
     return code;
 }

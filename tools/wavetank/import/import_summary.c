@@ -122,10 +122,10 @@ import_summary import_summarize(const log_result *result, trace *t, const char *
         s.conflict = judgement.found;
     diagnose(&s);
     count_topics(&s);
-    import_find_unexplained(&s);
-    import_find_incidents(&s);
     t->source_folder = folder; /* citations omit it */
     s.end = trace_why_logs_end(t, &s.history, &s.why);
+    import_find_unexplained(&s);
+    import_find_incidents(&s);
     if (result->group_sections && s.why.lines_n)
         name_other_groups(&s);
     const import_gaps gaps = import_find_gaps(&s);

@@ -34,6 +34,7 @@ typedef struct survey {
     size_t n, capacity;
     const trace_event *seated[SIM_NODES_MAX + 1]; /* its latest leader or campaign */
     const trace_event *contact[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1]; /* the latest, by peer */
+    sim_set removed; /* from the voters, and not added again */
 } survey;
 
 /* ---- what happened when ---- */
@@ -135,6 +136,7 @@ static void read_events(survey *v)
                                   time_of(v, e),
                                   gone,
                                   stops[gone] != NULL});
+            v->removed = (v->removed | voters) & ~e->as->config.now.voters;
             voters = e->as->config.now.voters;
         } else if (e->kind == SIM_EVENT_DELIVER) {
             v->contact[id][trace_envelope_of(e)->head.from] = e;
@@ -222,13 +224,31 @@ static bool accounts_for(const survey *v, const occasion *o, const log_remark *r
 static bool is_line_explained(const survey *v, const log_remark *r, log_cited_line line)
 {
     const int64_t us = line.wall_us + v->s->result->servers[r->server].clock_shift_us;
-    /* A server's "I am no voter" is past once it follows or campaigns. */
+    /* A server's "I am no voter" is past once it follows or campaigns, and is right once it
+     * has been removed. */
     if (r->subject == LOG_ABOUT_ITS_SEAT)
-        return is_since(v, v->seated[r->server], us);
+        return is_since(v, v->seated[r->server], us) || sim_has(v->removed, r->server);
     for (const occasion *o = v->occasions; o < v->occasions + v->n; o++)
         if ((!line.wall_us || (us >= o->from_us && us <= o->until_us)) &&
             accounts_for(v, o, r, us))
             return true;
+    return false;
+}
+
+/* Whether "Why it waits" cites this failed connection, by a line of the same run. */
+static bool is_reason_to_wait(const survey *v, const log_remark *r)
+{
+    const trace_waiting *why = &v->s->why;
+    for (uint32_t i = 0; i < why->lines_n; i++) {
+        for (uint32_t k = 0; k < why->lines[i].events_n; k++) {
+            const trace_event *e = &v->s->t->events[why->lines[i].events[k] - 1];
+            if (trace_observes(e, SIM_OBSERVED_UNREACHABLE) && e->node_id == r->server &&
+                e->as->text.peer == r->peer &&
+                (!r->last.wall_us ||
+                 r->last.wall_us + MARGIN_US >= (int64_t)e->origin->wall_us))
+                return true;
+        }
+    }
     return false;
 }
 
@@ -237,6 +257,8 @@ static bool is_explained(const survey *v, const log_remark *r)
     if (r->subject == LOG_ABOUT_UNKNOWN || r->subject == LOG_ABOUT_ANYTHING ||
         (r->subject != LOG_ABOUT_PROBLEM && (r->level == LOG_LEVEL_FATAL || r->is_disk_error)))
         return false;
+    if (r->subject == LOG_ABOUT_CONNECTION && is_reason_to_wait(v, r))
+        return true;
     /* A server may have been down for long when it restarts or is removed. */
     const bool may_begin_earlier =
         r->subject != LOG_ABOUT_ELECTION && r->subject != LOG_ABOUT_ROUTINE;

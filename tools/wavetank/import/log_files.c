@@ -26,19 +26,36 @@ static bool is_same_file(const char *a, const char *b)
            one.st_ino == other.st_ino;
 }
 
-/* In a folder, Wavetank's own results quote log lines, and databases are not text. */
-static bool looks_like_log(const char *path)
+/* `endings` ends with NULL. */
+static bool ends_in_any(const char *path, const char *const *endings)
 {
-    static const char *const endings[] = {".trace.jsonl", ".trace.jsonl.gz",
-                                          ".svg",         ".html",
-                                          ".png",         ".csv",
-                                          ".format",      ".db",
-                                          "/db",          ".wal",
-                                          ".snap",        ".tmp"};
-    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
-        if (files_ends_in(path, endings[i]))
-            return false;
-    return true;
+    while (*endings && !files_ends_in(path, *endings))
+        endings++;
+    return *endings != NULL;
+}
+
+/* The result of an earlier import, which may lie in the folder of its logs. */
+static bool is_recording(const char *path)
+{
+    static const char *const endings[] = {".trace.jsonl", ".trace.jsonl.gz", NULL};
+    return ends_in_any(path, endings);
+}
+
+/* Whether the name says that the file holds a log, so that an answer without it may be wrong.
+ */
+static bool is_named_like_log(const char *path)
+{
+    static const char *const archives[] = {".gz", ".xz", ".zst", ".bz2", ".zip", NULL};
+    const char *slash = strrchr(path, '/');
+    return strstr(slash ? slash : path, ".log") || ends_in_any(path, archives);
+}
+
+/* Pictures and format files quote log lines, and databases are not text. */
+static bool is_named_like_no_log(const char *path)
+{
+    static const char *const quoting[] = {".svg", ".html", ".format", NULL};
+    static const char *const data[] = {".png", ".db", "/db", ".wal", ".snap", ".tmp", NULL};
+    return ends_in_any(path, quoting) || (ends_in_any(path, data) && !is_named_like_log(path));
 }
 
 static int add_logs(const char *path, files_list *logs)
@@ -52,7 +69,7 @@ static int add_logs(const char *path, files_list *logs)
     else if (!files_walk_all(path, "", &found, &error))
         code = cmd_system_failed(error.text);
     for (size_t i = 0; i < found.n; i++)
-        if ((!is_folder || looks_like_log(found.at[i])) && !files_list_has(logs, found.at[i]))
+        if ((!is_folder || !is_recording(found.at[i])) && !files_list_has(logs, found.at[i]))
             files_list_add(logs, found.at[i]);
     files_list_free(&found);
     return code;
@@ -81,7 +98,6 @@ typedef struct reading {
     log_unpacker file;
     int64_t done_bytes, total_bytes; /* as stored, of all logs */
     volatile int *percent;
-    int error_number;
 } reading;
 
 static size_t read_some(void *self, char *to, size_t room)
@@ -99,30 +115,48 @@ static bool next_part(void *self)
     return log_unpacker_next_part(&((reading *)self)->file);
 }
 
-static int read_log(const char *path, bool in_folder, log_import *import, reading *r)
+/* Reads the file. Returns why it could not be read to its end, or NULL. */
+static const char *read_to_end(const char *path, bool optional, log_import *import, reading *r)
 {
-    const char *name = is_stdin(path) ? "stdin" : path;
-    const char *kind = in_folder ? files_irregular_kind(path) : NULL;
-    if (kind) {
-        log_warn(import, "%s is %s, and is left out.", name, kind);
-        return CMD_OK;
-    }
     const int fd = is_stdin(path) ? dup(STDIN_FILENO) : open(path, O_RDONLY);
-    r->error_number = errno;
     if (fd < 0)
-        return CMD_SYSTEM;
+        return strerror(errno);
     log_unpacker_init(&r->file, fd);
-    const bool taken =
-        log_import_read(import, name, (log_source){read_some, r, next_part, in_folder});
+    log_import_read(import, is_stdin(path) ? "stdin" : path,
+                    (log_source){read_some, r, next_part, optional});
     log_unpacker_free(&r->file);
     close(fd);
-    r->error_number = r->file.error_number;
-    if (r->error_number)
-        return CMD_SYSTEM;
-    if (r->file.truncated || r->file.damaged)
-        log_warn(import, "%s is %s gzip file. Lines may be missing or wrong.", name,
-                 r->file.damaged ? "a damaged" : "a truncated");
-    return taken ? CMD_OK : CMD_USAGE;
+    if (r->file.error_number)
+        return strerror(r->file.error_number);
+    if (r->file.damaged)
+        return "it is a damaged gzip file";
+    return r->file.truncated ? "it is a truncated gzip file" : NULL;
+}
+
+/* False: the import is refused. */
+static bool read_log(const char *path, bool in_folder, log_import *import, reading *r)
+{
+    const char *name = is_stdin(path) ? "stdin" : path;
+    const bool optional = in_folder && !is_named_like_log(path);
+    const char *kind = in_folder ? files_irregular_kind(path) : NULL;
+    if (kind && !optional)
+        return log_refuse(import, "move it out of the folder, or name the logs one by one",
+                          "cannot read %s: it is %s", name, kind);
+    if (kind) {
+        log_warn(import, "%s is %s, and is left out.", name, kind);
+        return true;
+    }
+    r->file.truncated = r->file.damaged = false;
+    const char *failure = read_to_end(path, optional, import, r);
+    if (failure && !optional) {
+        const bool is_broken = r->file.truncated || r->file.damaged;
+        return log_refuse(
+            import, is_broken ? "copy it again, or save what is left of it with zcat" : NULL,
+            "cannot read %s: %s", name, failure);
+    }
+    if (failure)
+        log_warn(import, "%s is left out, in whole or in part: %s.", name, failure);
+    return !log_import_result(import)->error;
 }
 
 static bool is_in_folder(const cmd_args *args, const char *path)
@@ -137,20 +171,26 @@ static int64_t size_of(const char *path)
     return is_regular(path, &status) ? status.st_size : 0;
 }
 
-int log_files_read(const cmd_args *args, const files_list *logs, log_import *import,
-                   volatile int *percent, files_error *error)
+bool log_files_read(const cmd_args *args, const files_list *logs, log_import *import,
+                    volatile int *percent)
 {
     reading r = {0};
-    int code = CMD_OK;
+    sim_text left_out = {0};
+    bool accepted = true;
     r.percent = percent;
     for (size_t i = 0; i < logs->n; i++)
         r.total_bytes += size_of(logs->at[i]);
-    for (size_t i = 0; i < logs->n && code == CMD_OK; i++) {
-        code = read_log(logs->at[i], is_in_folder(args, logs->at[i]), import, &r);
-        r.done_bytes += size_of(logs->at[i]);
-        if (code == CMD_SYSTEM)
-            (void)snprintf(error->text, sizeof error->text, "cannot read %s: %s", logs->at[i],
-                           strerror(r.error_number));
+    for (size_t i = 0; i < logs->n && accepted; i++) {
+        const char *path = logs->at[i];
+        const bool in_folder = is_in_folder(args, path);
+        if (in_folder && is_named_like_no_log(path))
+            sim_text_format(&left_out, "%s%s", left_out.len ? ", " : "", path);
+        else
+            accepted = read_log(path, in_folder, import, &r);
+        r.done_bytes += size_of(path);
     }
-    return code;
+    if (left_out.len)
+        log_warn(import, "Pictures, formats and data files are left out: %s", left_out.at);
+    sim_text_free(&left_out);
+    return accepted;
 }

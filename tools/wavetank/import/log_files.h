@@ -1,5 +1,4 @@
-/* log_files.h - finds log files and streams them, plain or gzipped, into an import.
- * Both functions return an exit code. */
+/* log_files.h - finds log files and streams them, plain or gzipped, into an import. */
 #ifndef TOOLS_IMPORT_LOG_FILES_H
 #define TOOLS_IMPORT_LOG_FILES_H
 #include "tools/wavetank/cli/cmd.h"
@@ -7,11 +6,10 @@
 #include "traces/import/log_import.h"
 
 /* Lists the logs of the command line, each once. Refuses an `out` that would replace an input.
- */
+ * Returns an exit code. */
 int log_files_find(const cmd_args *args, const char *format, const char *out, files_list *logs);
-/* Updates *percent as it reads. CMD_USAGE: the import refused the input. CMD_SYSTEM: see
- * *error. */
-int log_files_read(const cmd_args *args, const files_list *logs, log_import *import,
-                   volatile int *percent, files_error *error);
+/* Updates *percent as it reads. False: the import is refused, see its result. */
+bool log_files_read(const cmd_args *args, const files_list *logs, log_import *import,
+                    volatile int *percent);
 
 #endif
