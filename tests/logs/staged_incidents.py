@@ -197,7 +197,7 @@ class Incident:
             and e["type"] in ("PreVote", "RequestVote")
             and begin - LATENCY_US <= e["at_us"] <= end + LATENCY_US
         }
-        return len(requests) >= int(re.findall(r"election (\d+) times", text)[0]) and all(
+        return len(requests) >= int(re.findall(r"campaigned (\d+) times", text)[0]) and all(
             state.get("role") == "leader" for state in self.truth.states_during(leader, begin, end)
         )
 

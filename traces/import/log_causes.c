@@ -10,9 +10,9 @@
 
 #include <stdlib.h>
 
-#define JITTER_US              (LOG_SECOND / 20)
-#define SKEW_OF_NEW_CLUSTER_US (10 * LOG_MINUTE) /* beyond it, the server may have been wiped  \
-                                                  */
+#define JITTER_US (LOG_SECOND / 20)
+/* An earlier report may be from before that server was wiped. */
+#define SKEW_OF_NEW_CLUSTER_US (10 * LOG_MINUTE)
 enum { NEIGHBORS_MAX = 64, CAUSE_LATE_US_MAX = 1000 };
 
 typedef struct causes {
