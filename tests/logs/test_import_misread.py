@@ -107,6 +107,14 @@ def test_the_timeout_of_a_removed_follower_is_expected(t: Case) -> None:
     ]
 
 
+def test_the_campaign_of_a_removed_follower_ends_no_leadership(t: Case) -> None:
+    files = {path.name: path.read_text() for path in (LOGS / "removed_follower").iterdir()}
+    campaign = "2027-01-05T04:05:31.101Z [INFO]  raft: entering candidate state: term=3"
+    files["s3.log"] = re.sub("not part of.*", f"starting election\n{campaign}", files["s3.log"])
+    (leadership,) = imported(t, folder_of(t, "logs", files))["leaderships"]
+    assert not leadership["ended"]
+
+
 def test_a_leader_that_loses_its_vote_is_demoted_or_removed(t: Case) -> None:
     text = (LOGS / "demoted_leader/s1.log").read_text()
     variants = {

@@ -41,6 +41,7 @@ typedef struct succession {
     size_t of_other_clusters; /* so many at the front belong to clusters that have ended */
     sim_id nodes_n;
     sim_set voters;
+    sim_set removed; /* by the newest leader, which has stopped sending to them */
     server_history servers[SIM_NODES_MAX + 1];
 } succession;
 
@@ -140,6 +141,8 @@ static void read_follower(succession *s, trace_leadership *l, const trace_event 
 {
     server_history *server = &s->servers[e->node_id];
     follow_handover(l, e);
+    if (sim_has(s->removed, e->node_id))
+        return;
     const bool has_lost = has_lost_leader(server, l, e);
     if (!has_lost && !trace_campaigns(e)) {
         const bool follows_again = e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_FOLLOWER;
@@ -304,6 +307,7 @@ static void take_office(succession *s)
 {
     trace_leadership *added = numbered(s, s->n);
     const trace_leadership *newest = newest_of(s);
+    s->removed = 0;
     if (newest && !newest->ended && added->term && added->term < newest->term) {
         end_leadership(s, added, TRACE_REPLACED, added->began);
         return;
@@ -393,8 +397,12 @@ static void read_event(succession *s, const trace_event *e)
     server_history *server = &s->servers[e->node_id];
     if (e->delta->changed & SIM_STATE_TERM || e->unknown & SIM_STATE_TERM)
         server->term = e->delta->term;
-    if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters)
+    if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters) {
+        const trace_leadership *newest = newest_of(s);
+        if (newest && newest->leader == e->node_id && !newest->ended)
+            s->removed = (s->removed | s->voters) & ~e->as->config.now.voters;
         s->voters = e->as->config.now.voters;
+    }
     if (e->kind == SIM_EVENT_RESTART)
         server->stopping = NULL;
     else if (trace_observes(e, SIM_OBSERVED_STOPPING))
