@@ -280,6 +280,8 @@ def test_commands_can_be_chosen(t):
 @pytest.mark.slow
 def test_a_line_and_its_picture_light_each_other_up(t):
     b = playground(t, ELECTS)
+    b.size(1920, 1000)  # only a wide diagram has the lines in its margin
+    b.wait("shownJob.width === widthOfPictures()")
     put_caret(b, 4)
     b.wait("document.querySelectorAll('#pictures .mine').length > 3")
     b.click("#pictures g[data-line='3'] text")
@@ -316,27 +318,6 @@ def test_the_link_of_a_generated_page_opens_compressed_or_stored(t):
     for ending in (link, stored_link):
         b.open(t.path("page.html"), ending)
         b.wait(f"$('text').value === {json.dumps(text)} && {RESULT} == 'passed'")
-
-
-@pytest.mark.slow
-def test_what_is_written_is_not_lost(t):
-    b = playground(t)
-    other = "document.querySelector('#documents').selectedOptions[0].text"
-    put_caret(b, 1)
-    b.type("# mine\n")
-    b.wait("location.hash.length > 20")
-    check(b.value(other) == "A first look (edited)", b.value(other))
-    b.load("Page.reload")
-    b.wait("$('text').value.startsWith('# mine')")
-    b.value("$('text').value = '# more\\n' + $('text').value; edited();"
-            "$('documents').value = 3; $('documents').onchange()")
-    b.wait("subject === documents[3] && !location.hash")
-    b.load("Page.reload")
-    b.wait("subject === documents[3]")
-    b.value("history.back()")
-    b.wait("$('text').value.startsWith('# more\\n# mine')")
-    b.value("$('documents').value = 0; $('documents').onchange()")
-    b.wait("$('text').value === documents[0].text")
 
 
 @pytest.mark.slow
@@ -1155,7 +1136,7 @@ def test_the_list_of_commands_begins_with_those_of_the_tutorial(t):
 def test_five_nodes_are_readable_on_a_laptop_below_their_summary(t):
     b = playground(t, picture_example("two_failovers"))
     b.size(1366, 768)
-    b.wait("!!document.querySelector('#pictures svg')")
+    b.wait("shownJob.width === widthOfPictures() && !!document.querySelector('#pictures svg')")
     assert is_in_view(b, "#overview svg") and "n5 is cut off" in b.value("$('overview').textContent")
     scales = b.value("[...document.querySelectorAll('#view_diagram svg')].map(x => x.getScreenCTM().a)")
     assert min(scales) > 0.98 and b.value("$('pictures').scrollWidth <= $('pictures').clientWidth")

@@ -92,3 +92,18 @@ def test_a_verdict_is_outdated_until_the_next_one_arrives(t):
     edit = "$('text').value = 'cluster 3'; $('text').dispatchEvent(new Event('input'))"
     assert "outdated: failed" in b.value(f"{edit}; $('status').innerText")
     b.wait(f"{RESULT} === 'passed' && $('outdated').hidden")
+
+
+@pytest.mark.parametrize("name", ["split", "two_sides"])
+def test_a_diagram_fits_a_laptop_with_legible_text(t, name):
+    with open(f"{ROOT}/docs/examples/{name}.scenario", encoding="utf-8") as file:
+        b = playground(t, file.read())
+    b.size(1280, 800)
+    b.wait("shownJob.width === widthOfPictures()")
+    if name == "two_sides":
+        b.click('[aria-label^="outage of"]')
+        b.wait("!!selector.excerpt")
+    b.value("go(at)")
+    assert min(b.value(TEXT_SIZES)) > 10.99
+    assert b.value("$('pictures').scrollWidth <= $('pictures').clientWidth")
+    assert b.value("$('main').clientHeight") > 320

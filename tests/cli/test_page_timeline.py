@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 from pathlib import Path
 
@@ -101,6 +102,10 @@ def test_the_cursor_follows_clicks_keys_the_slider_and_the_debugger(t):
     assert 650_000 < now_us(b) < 750_000 and not b.problems
 
 
+def drawn_events(svg):
+    return {int(seq) for seq in re.findall(r'<g data-seq="(\d+)"(?! data-from)', svg)}
+
+
 def use_selections(t, b):
     """An outage, a request in it, its export and its link, the way back, and an interval."""
     whole = b.value(PICTURES)
@@ -117,7 +122,7 @@ def use_selections(t, b):
     assert {*marked} == {"shop", "nodes"}
     assert len(marked) < b.value("document.querySelectorAll('#pictures [data-from]').length")
     saved = Path(downloaded(t, b, "Download as SVG", ".svg")).read_text("utf-8")
-    assert f"events {b.value('selector.part.first')}–" in saved and "Expectation" not in saved
+    assert drawn_events(saved) == drawn_events(b.value(PICTURES)) and "Expectation" not in saved
     b.value("navigator.clipboard.writeText = async text => { window.copied = text; }")
     act(b, "#export", "Copy as Mermaid")
     assert "add 1" in b.value("copied")
@@ -181,7 +186,8 @@ def test_a_selection_survives_the_loss_of_the_worker(t):
     b = playground(t, CUT)
     b.value("restartWorker(); selector.wantEvents(100, 200)")
     b.wait("selector.part?.what == 'events=100-200'")
-    assert "–200<" in b.value(PICTURES)
+    drawn = drawn_events(b.value(PICTURES))
+    assert 100 <= min(drawn) < max(drawn) <= 200
 
 
 @pytest.mark.slow

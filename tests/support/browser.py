@@ -9,6 +9,7 @@
 It speaks the browser's own protocol through a pair of pipes: nothing has to be installed but
 Chromium, which is found on PATH or named by $CHROMIUM."""
 import base64
+import contextlib
 import json
 import os
 import shutil
@@ -45,7 +46,11 @@ class Browser:
         self.last, self.rest, self.session = 0, b"", None
         self.loads = 0  # documents that have finished loading
         self.problems = []  # what the page logged as an error, and what its policy refused
-        # The browser can answer before its first tab exists.
+        self.open_tab()  # the browser can answer before its first tab exists
+
+    def open_tab(self):
+        """Goes on in a new tab. Setting `session` to its earlier value goes back."""
+        self.session = None
         target = self.call("Target.createTarget", url="about:blank")["targetId"]
         attached = self.call("Target.attachToTarget", targetId=target, flatten=True)
         self.session = attached["sessionId"]
@@ -57,10 +62,18 @@ class Browser:
         return self
 
     def __exit__(self, *_):
-        os.killpg(self.process.pid, signal.SIGKILL)  # its own group: all that it started
+        with contextlib.suppress(ProcessLookupError):  # after quit()
+            os.killpg(self.process.pid, signal.SIGKILL)  # its own group: all that it started
         self.process.wait()
         os.close(self.out)
         os.close(self.back)
+
+    def quit(self):
+        """As a user does, so that the profile is written."""
+        self.session = None
+        with contextlib.suppress(EOFError):
+            self.call("Browser.close")
+        self.process.wait(PATIENCE_S)
 
     def read(self):
         while b"\0" not in self.rest:
@@ -128,13 +141,15 @@ class Browser:
                 raise TimeoutError(f"not in {PATIENCE_S} s: {condition}\n{self.problems}")
             time.sleep(0.02)
 
-    def click(self, selector):
+    def click(self, selector, times=1):
         x, y = self.value(f"(() => {{ const x = document.querySelector({json.dumps(selector)});"
                           "x.scrollIntoView({ block: 'nearest' });"
                           "const r = x.getBoundingClientRect();"
                           "return [r.x + r.width / 2, r.y + r.height / 2]; })()")
-        for kind in ("mousePressed", "mouseReleased"):
-            self.call("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+        for count in range(1, times + 1):
+            for kind in ("mousePressed", "mouseReleased"):
+                self.call("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left",
+                          clickCount=count)
 
     def type(self, text):
         self.call("Input.insertText", text=text)

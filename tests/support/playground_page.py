@@ -34,6 +34,7 @@ def window():
         shared = closing.enter_context(browser.Browser(profile))
     shared.size(1500, 1000)
     shared.prefers("light")
+    shared.call("Storage.clearDataForOrigin", origin="file://", storageTypes="local_storage")
     shared.problems.clear()
     return shared
 

@@ -69,7 +69,7 @@ static void put_pictures(trace_out *o, const trace *t, trace_picture_options opt
     if (page_put_pictures(o, "pictures", trace_export_pictures, t, &options) <= 1)
         return;
     options.summary = true;
-    if (options.medium == TRACE_PICTURE_PAPER || options.width >= TRACE_PICTURE_WIDTH)
+    if (options.width >= TRACE_PICTURE_WIDTH)
         options.width = 0;
     page_put_pictures(o, "summary", trace_export_pictures, t, &options);
 }

@@ -28,7 +28,7 @@ static inline void page_put_number(trace_out *o, const char *key, uint64_t numbe
     trace_out_char(o, ',');
 }
 
-/* For pictures of this width in a page; 0: the usual width. */
+/* For pictures that fill this width once the page has enlarged them; 0: the usual width. */
 trace_picture_options page_picture_options(const trace *t, const struct trace_dependencies *d,
                                            uint32_t width);
 typedef bool page_drawer(const trace *t, const trace_picture_options *options,

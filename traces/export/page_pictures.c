@@ -4,8 +4,12 @@
 #include "traces/picture/load_lifelines.h"
 
 enum {
-    PHONE_WIDTH_MAX = 480, /* up to here, pictures have the narrow layout of a paper */
-    PHONE_LANE = 68,       /* five lifelines fit such a paper, and more make it wider */
+    NARROW_LANE = 68, /* five lifelines fit a paper, and more make it wider */
+    USUAL_LANE = 122, /* the least that the usual layout needs for a lifeline, */
+    USUAL_REST = 320, /* and for its margins and a partition */
+    LEGIBLE_PX = 11,  /* the page enlarges a picture until its smallest text has this size */
+    USUAL_TEXT_PX = 8,
+    NARROW_TEXT_PX = 10,
 };
 
 typedef struct documents {
@@ -63,14 +67,16 @@ static uint32_t count_lifelines(const trace *t)
 trace_picture_options page_picture_options(const trace *t, const struct trace_dependencies *d,
                                            uint32_t width)
 {
-    trace_picture_options options = {.width = width,
+    trace_picture_options options = {.width = width * USUAL_TEXT_PX / LEGIBLE_PX,
                                      .bare = true,
                                      .prepare = true,
                                      .dependencies = d,
                                      .ignores_figures = true};
-    if (width && width <= PHONE_WIDTH_MAX) {
+    const uint32_t lifelines = width ? count_lifelines(t) : 0;
+    if (width && options.width < USUAL_REST + lifelines * USUAL_LANE) {
+        const uint32_t room = width * NARROW_TEXT_PX / LEGIBLE_PX;
         options.medium = TRACE_PICTURE_PAPER;
-        options.width = count_lifelines(t) * PHONE_LANE;
+        options.width = room > lifelines * NARROW_LANE ? room : lifelines * NARROW_LANE;
     }
     return options;
 }

@@ -94,25 +94,19 @@ function putCaret(line) {
 
 const GAP = /^([^]*^ *# your lines.*\n)[^]*?(^ *# end of your lines[^]*)$/m;
 let gap = null; // { before, behind }: the texts around it
-let lastGood = '';
 let knownBugs = []; // [name, summary]
 
 function findGap() {
     const [, before, behind] = GAP.exec($('text').value) ?? [];
     gap = before ? { before, behind } : null;
-    lastGood = $('text').value;
 }
-// What is given stays as it is, whatever was pasted or cut.
-function keepGiven() {
-    const text = $('text');
-    const isWhole = !gap || (text.value.startsWith(gap.before) && text.value.endsWith('\n' + gap.behind));
-    if (!isWhole) {
-        const last = lastGood.length - gap.behind.length - 1;
-        const at = Math.max(gap.before.length, Math.min(text.selectionStart, last));
-        text.value = lastGood;
-        text.setSelectionRange(at, at);
-    }
-    lastGood = text.value;
+const keepsGiven = text => !gap || (text.startsWith(gap.before) && text.endsWith('\n' + gap.behind));
+function restoreGiven() {
+    const last = changes.text().length - gap.behind.length - 1;
+    const at = Math.max(gap.before.length, Math.min($('text').selectionStart, last));
+    $('text').value = changes.text();
+    $('text').setSelectionRange(at, at);
+    notify('In an exercise, only the lines below “# your lines” can be changed.');
 }
 // The line that ends the gap.
 const goalLine = () => (gap ? $('text').value.slice(0, -gap.behind.length).split('\n').length : Infinity);
@@ -138,8 +132,7 @@ const hiddenBug = text => [...text.matchAll(/^\s*# hidden bug (\d+)/gm)].map(m =
 // ---- help ---------------------------------------------------------------------------------------
 
 const ONLY_SHOWS =
-    'This page is read-only. To edit and debug the run, build the playground with ./tools/page, ' +
-    'and then open the run with `wavetank page`.';
+    'This page is read-only. To edit and debug the run, give its trace or its scenario to `wavetank page`.';
 let helped = null;
 function help() {
     if (!module) {
@@ -182,7 +175,7 @@ function showCommands() {
 }
 function insert(text) {
     $('text').focus();
-    document.execCommand('insertText', false, text); // old, but the only way that can be undone
+    document.execCommand('insertText', false, text); // old, but it counts as typing
 }
 
 // ---- changes, by keys and by actions ------------------------------------------------------------
@@ -191,14 +184,30 @@ const TYPING_MS = 1500; // a mistake in the line being typed is shown after this
 let typingLine = 0;
 let typingTimer;
 let withheld = null; // the answer that has such a mistake
-let earlierTexts = []; // before each action since the last key
+let changes = new Changes('');
+let replacesAll = false; // the input that is under way
 
-function startTyping() {
+// The browser's menu has Undo and Redo, too.
+function beforeTyping(event) {
+    const { selectionStart, selectionEnd, value } = $('text');
+    replacesAll = selectionEnd - selectionStart >= value.trim().length;
+    const move = { historyUndo: undo, historyRedo: redo }[event.inputType];
+    if (!move) return;
+    event.preventDefault();
+    move();
+}
+function startTyping({ inputType, data }) {
+    const { value, selectionEnd } = $('text');
+    if (!keepsGiven(value)) {
+        if (!replacesAll || value.trim().length < 2) return restoreGiven();
+        startDraft(value);
+        return notify('This is a new draft. The exercise keeps its answer.');
+    }
     clearTimeout(typingTimer);
     typingTimer = setTimeout(stopTyping, TYPING_MS);
     typingLine = caret().line;
     marks.delete(typingLine);
-    earlierTexts = [];
+    changes.add(value, inputType === 'insertText' && /^.$/.test(data) ? selectionEnd : undefined);
     edited();
 }
 function stopTyping() {
@@ -206,22 +215,30 @@ function stopTyping() {
     if (withheld) show(withheld);
 }
 function replaceText(text) {
-    earlierTexts.push($('text').value);
-    setText(text);
+    if (!keepsGiven(text)) return restoreGiven();
+    changes.add(text);
+    showChange();
 }
-function setText(text) {
-    $('text').value = text;
+function showChange() {
+    const end = endOfChange($('text').value, changes.text());
+    $('text').value = changes.text();
+    $('text').setSelectionRange(end, end);
     typingLine = 0;
     edited(run);
 }
 function undo() {
-    if (earlierTexts.length) setText(earlierTexts.pop());
-    else notify('There is no action to undo.');
+    waitingLines = [];
+    if (changes.move(-1)) showChange();
+    else notify('There is nothing to undo.');
+}
+function redo() {
+    if (changes.move(1)) showChange();
+    else notify('There is nothing to redo.');
 }
 function edited(rerun = runSoon) {
     withheld = null;
     typed ||= performance.now();
-    keepGiven();
+    saveDraft();
     const lines = $('text').value.split('\n');
     const same = lines.findIndex((line, i) => line !== coloured[i]); // later marks would be misplaced
     if (lines.length !== coloured.length)

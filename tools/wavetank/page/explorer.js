@@ -17,10 +17,18 @@ function layPictures(svgs) {
     for (const box of boxes) if (box.parts) paint(box);
     mountVisible();
 }
-// The smallest text of a picture has 10 pixels, or 8 in the class u.
+// No text is shown below 11 pixels. The smallest of a picture has 10, or 8 in the class u.
+const enlargement = hasTinyText => 11 / (hasTinyText ? 8 : 10);
+const legibleWidth = svg => Math.ceil(/viewBox="0 0 ([\d.]+)/.exec(svg)[1] * enlargement(/class="u[ "]/.test(svg)));
 function keepLegible(element, svg) {
-    const width = /viewBox="0 0 ([\d.]+)/.exec(svg)[1];
-    element.style.setProperty('--legible', Math.ceil((width * 11) / (/class="u[ "]/.test(svg) ? 8 : 10)) + 'px');
+    element.style.setProperty('--legible', legibleWidth(svg) + 'px');
+}
+const MAIN_PADDING = 16; // pixels, of both sides
+const neededWidth = run => Math.max(0, ...[...run.pictures, ...(run.summary ?? [])].map(legibleWidth)) + MAIN_PADDING;
+// The room that pictures are drawn for; see page_picture_options() in C.
+function widthOfPictures() {
+    const room = $('main').clientWidth - (innerWidth > 860 ? MAIN_PADDING : 0);
+    return Math.max(320, Math.min(1600, room - 2)); // sizes are rounded up
 }
 function showSvgs(element, svgs = []) {
     element.innerHTML = svgs.join('');
@@ -30,7 +38,6 @@ function makeBox(svg) {
     const [, width, height] = /viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(svg);
     const at = make('div', 'picture');
     at.style.aspectRatio = `${width} / ${height}`;
-    at.style.setProperty('--width', width + 'px');
     keepLegible(at, svg);
     return { at, svg, height, first: +(/<g data-seq="(\d+)"/.exec(svg)?.[1] ?? 0), parts: null };
 }
@@ -183,23 +190,21 @@ function clearRun() {
     showCourse();
     layPictures([]);
     $('names').hidden = true;
+    $('tab_timeline').hidden = view !== 'timeline';
     for (const name of ['overview', 'ring', 'logs', 'nodes', 'now', 'row', 'position', 'list', 'library']) $(name).replaceChildren();
 }
 const panels = Object.fromEntries(
     ['left', 'help', 'nodes'].map(name => [name, new Panel(document.getElementById(name), document.getElementById(name + '_edge'))]),
 );
-// The editor gives way before a diagram of many nodes shrinks. A stored run is opened for its
-// diagram, so there the editor is folded if both do not fit.
+// A stored run is opened for its diagram, so the editor is folded if many nodes do not fit beside it.
+// On a low screen, the table of nodes gives way to the timeline.
 function makeRoom(run) {
     const EDITOR_WIDTH_MIN = 430;
-    const isStored = run === subject;
-    const widths = run.nodes.length > 3 || isStored ? run.pictures.map(svg => +/viewBox="0 0 ([\d.]+)/.exec(svg)[1]) : [];
-    const needed = Math.max(0, ...widths) * (isStored && run.nodes.length > 3 ? 1.105 : 1) + 36;
-    document.body.style.setProperty('--diagram', needed + 'px');
-    const isCrowded = isStored && innerWidth > 860 && run.nodes.length > 3 && (!!run.course || needed + EDITOR_WIDTH_MIN > innerWidth);
-    document.body.classList.toggle('stored', isCrowded);
-    panels.left.suggest(isCrowded && (innerHeight < 860 || needed + EDITOR_WIDTH_MIN > innerWidth));
-    panels.nodes.suggest(isCrowded && innerHeight < 1100);
+    const isDesk = innerWidth > 860;
+    const isWide = neededWidth(run) + EDITOR_WIDTH_MIN > innerWidth;
+    const isCrowded = run === subject && isDesk && run.nodes.length > 3 && (!!run.course || isWide);
+    panels.left.suggest(isCrowded && (innerHeight < 860 || isWide));
+    panels.nodes.suggest((isCrowded && innerHeight < 1100) || (isDesk && !!run.course && innerHeight < 860));
 }
 // Of the whole run, or of a part that begins with the event `first`.
 function showDiagram(pictures, itsMoments, first = 1) {
@@ -475,7 +480,7 @@ function showSelection(seq, isNewExcerpt) {
     else showDiagram(shown.pictures, shown.events.moment);
     if (seq) chooseTab('diagram');
     go(seq ?? at, !!seq);
-    if (isNewExcerpt) $('main').scrollTop = $('pictures').scrollLeft = 0; // its first event may be in a band
+    if (isNewExcerpt && (seq || at === excerpt.seq)) $('main').scrollTop = $('pictures').scrollLeft = 0; // its first event may be in a band
     followView();
     const leftmost = $('pictures').querySelector('g[data-load]') ?? $('pictures').querySelector('path[data-seq]');
     const lifeline = isNewExcerpt && leftmost?.getBoundingClientRect();

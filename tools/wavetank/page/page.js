@@ -6,7 +6,6 @@
 // drawn.  template.py puts the texts WORKER and WELCOME, the modules, editor.js and explorer.js
 // before this.
 
-const EVENTS_MAX = 50000; // a run that does not end by itself ends here; the catalogue's have 11,000
 const PATIENCE_MS = 10000; // after which the worker is ended
 const RUN_MS_MAX = 5000; // a run stops by itself before that, so that it can be shown
 const SLOW_MS = 100; // a run that takes longer waits until one stops typing,
@@ -24,14 +23,8 @@ const make = (tag, css, text) => {
 };
 const plural = (n, noun) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
-// ---- texts that are packed: in the page, and in a link ------------------------------------------
+// ---- texts that are packed in the page ----------------------------------------------------------
 
-function bytesOf(text) {
-    const letters = atob(text);
-    const bytes = new Uint8Array(letters.length);
-    for (let i = 0; i < letters.length; i++) bytes[i] = letters.charCodeAt(i);
-    return bytes;
-}
 // As tools/wavetank/io/pack.c writes it.
 function bytesOfBase85(text) {
     const view = new DataView(new ArrayBuffer(Math.ceil(text.length / 5) * 4));
@@ -43,18 +36,8 @@ function bytesOfBase85(text) {
     }
     return new Uint8Array(view.buffer, 0, Math.floor((text.length * 4) / 5));
 }
-const pipe = (bytes, through) => new Response(new Blob([bytes]).stream().pipeThrough(through));
 function unpack(id, decode) {
     return pipe(decode($(id).textContent), new DecompressionStream('gzip'));
-}
-async function linkOf(text) {
-    const packed = await pipe(text, new CompressionStream('deflate-raw')).arrayBuffer();
-    const letters = btoa(Array.from(new Uint8Array(packed), b => String.fromCharCode(b)).join(''));
-    return '#s=' + letters.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
-}
-async function textOfLink(hash) {
-    const packed = bytesOf(hash.slice(3).replaceAll('-', '+').replaceAll('_', '/'));
-    return pipe(packed, new DecompressionStream('deflate-raw')).text();
 }
 
 // ---- the worker ---------------------------------------------------------------------------------
@@ -127,8 +110,8 @@ function runSoon() {
     waiting = null;
     pausing = setTimeout(run, PAUSE_MS);
 }
-const bugsOf = text => [...(subject.bugs ?? []), ...hiddenBug(text)].join(' ');
-const coreRemark = () => /^(native|$)/.test(subject.engine ?? '') ? '' : `on the built-in Raft, not ${subject.engine}: `;
+const bugsOf = text => [settingsOf(subject, text, combination).bugs, ...hiddenBug(text)].join(' ');
+const coreRemark = () => (isOfLibrary(subject) ? `on the built-in Raft, not ${subject.engine}: ` : '');
 function measure() {
     const [own, text] = [newWorker(), $('text').value];
     own.postMessage({ module });
@@ -140,28 +123,30 @@ function run() {
     clearTimeout(pausing);
     wantsReruns = false;
     const text = $('text').value;
-    const seed = /^\s*(with\s+)?seed\s/m.test(text) ? '' : (subject.seed ?? '');
-    const bugs = bugsOf(text);
-    const stored = subject.events?.words.length ?? 0; // a longer one may be changed, too
-    const eventsMax = Math.max(EVENTS_MAX, 2 * stored);
-    const settings = { combination, overrides: subject.overrides?.join(' '), keepGoing: subject.keep_going };
-    waiting = { id: ++id, text, seed, bugs, ...settings, eventsMax, msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
+    const bugs = { bugs: bugsOf(text), hidesBugs: hiddenBug(text).length > 0 };
+    waiting = { id: ++id, text, ...settingsOf(subject, text, combination), ...bugs, msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
     runNext();
 }
-function runForWidth() {
-    linkedSelections = [...linkedSelections, ...selector.names().map(what => ({ what }))];
-    run();
-}
-// On a phone they are drawn for its width; elsewhere they grow and shrink with the window.
-const widthOfPictures = () =>
-    matchMedia('(max-width: 860px)').matches ? Math.max(400, Math.min(900, innerWidth - 8)) : 900;
-// The pictures of a stored run are drawn for a desk.
-function redrawStored() {
+// A stored run comes with pictures, which stay if they fit or if the run is too long to draw again.
+function drawForWidth() {
     const width = widthOfPictures();
-    if (!module || !subject.trace || width === (subject.width ?? 900)) return;
+    if (!module || !shown || !$('outdated').hidden || shownText !== $('text').value) return;
+    if (width === (shown === subject ? subject.width : shownJob.width)) return;
+    if (shown !== subject) {
+        linkedSelections = [...linkedSelections, ...selector.names().map(what => ({ what, stays: true }))];
+        if (!following) linkedEvent ||= at;
+        return run();
+    }
+    const fits = !subject.width && neededWidth(subject) <= $('main').clientWidth;
+    if (fits || !subject.trace || subject.events.words.length > EVENTS_MAX) return;
     subject.width = width;
     waiting = { id, stored: subject.trace, combination, width };
     runNext();
+}
+let resizing;
+function drawSoon() {
+    clearTimeout(resizing);
+    resizing = setTimeout(drawForWidth, PAUSE_MS);
 }
 function showRedrawn(run) {
     if (!run || shown !== subject) return;
@@ -177,7 +162,7 @@ function redraw({ pictures, summary, plantuml, mermaid, reason, course, events: 
     showRun(shown, true);
     if (document.activeElement === $('text')) $('text').setSelectionRange(selectionStart, selectionEnd, selectionDirection);
     if (!wasFollowing) go(before);
-    if (wasAtTop && summary) $('main').scrollTop = 0;
+    if (wasAtTop && summary && (wasFollowing || before === failureBehind(0))) $('main').scrollTop = 0;
     selector.want(...again);
 }
 function runNext() {
@@ -216,22 +201,30 @@ let subject = {}; // the one at hand
 let shown = null; // the run that the pictures show
 let shownText = ''; // the scenario of that run
 let linkedSelections = []; // of the address; they wait for the run
+let linkedEvent = 0; // the same
 let marks = new Map(); // of lines: what stands behind them
 let combination = ''; // of the `with` lines; '': the first that fails
 
-// `linked` has what a link adds: the combination, and the selections.
-function open(chosen, linked = new URLSearchParams()) {
+// `linked` has what a link adds: the combination, the selections and the event.
+// `own` is a draft, whose text replaces the subject's.
+function open(chosen, linked = new URLSearchParams(), own = null) {
+    clearTimeout(keeping);
+    clearTimeout(pausing);
     subject = chosen;
-    linkedSelections = wishesOfLink(linked);
+    draft = own;
+    hasWritten = false;
+    linkedEvent = Math.trunc(linked.get('at')) || 0;
+    linkedSelections = wishesOfLink(linked).map(wish => ({ ...wish, stays: linkedEvent > 0 }));
     combination = linked.get('with') ?? /@([^@/]*?)(\.scenario)?$/.exec(subject.path ?? '')?.[1] ?? '';
-    $('text').value = subject.text;
+    $('text').value = (draft ?? subject).text;
     $('text').readOnly = !module;
     marks = new Map();
     id++; // an answer that is on its way belongs to the previous scenario
     withheld = playFrom = null;
     wantsReruns = false;
     typingLine = 0;
-    earlierTexts = [];
+    changes = new Changes($('text').value);
+    waitingLines = [];
     typedCommands = [];
     session++;
     waiting = null;
@@ -239,20 +232,21 @@ function open(chosen, linked = new URLSearchParams()) {
     clearRun();
     findGap();
     showGoal(false);
-    for (const name of ['reported', 'combination', 'reason', 'harm', 'changes', 'command', 'reply']) $(name).hidden = true;
-    $('moves').hidden = !module || !subject.text;
+    for (const name of ['reported', 'combination', 'reason', 'harm', 'changes', 'command', 'reply', 'fix']) $(name).hidden = true;
+    const hasText = !!(subject.text || draft);
+    $('moves').hidden = !module || !hasText;
     $('plant').hidden = $('measure').hidden = $('moves').hidden || !!gap;
     const start = gap ? gap.before.length : 0;
     $('text').setSelectionRange(start, start);
     lineAtHand = caret().line;
     nameShown();
     colour();
-    chooseTab(subject.text ? 'scenario' : 'events');
-    $('tab_scenario').hidden = !subject.text;
+    $('tab_scenario').hidden = !hasText;
+    chooseTab(hasText ? 'scenario' : 'events');
     $('main').scrollTop = $('edit').scrollTop = 0;
-    if (subject.events) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value });
-    else run();
-    if (subject.events) redrawStored();
+    if (subject.events && !draft) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value });
+    else if (hasText) run();
+    drawForWidth();
     runNext();
     help();
 }
@@ -270,10 +264,8 @@ function markEffects(run, effects) {
     for (const [line, kind, text] of effects ?? []) mark(line, { css: 'effect ' + kind, text });
 }
 let shownDownload; // the shown text with the settings of its run
-// Only a stored run brings settings. The hidden bug of an exercise is none.
 function withSettings(text) {
-    if (!subject.download) return text;
-    if (text === subject.text.replace(/\r\n?/g, '\n')) return subject.download;
+    if (subject.download && text === asEdited(subject.text)) return subject.download;
     return (text === shownText && shownDownload) || text;
 }
 function show(answer) {
@@ -322,9 +314,11 @@ function show(answer) {
     if (answer.report && run?.result === 'passed') $('reported').open = true; // the output of `show`
     colour();
     if (run) showRun(run, !shown);
-    if (run) selector.want(...linkedSelections.splice(0));
+    if (run) goToLinkedPlace();
+    if (run) drawSoon(); // the window may have changed during the run
     if (run && playFrom !== null) playAction();
     playFrom = null;
+    if (waitingLines.length && answer.text === $('text').value) writeLine(waitingLines.shift());
     const start = typed;
     typed = 0;
     requestAnimationFrame(() =>
@@ -334,6 +328,13 @@ function show(answer) {
             if (start) performance.measure('from key to picture', { start });
         }),
     );
+}
+function goToLinkedPlace() {
+    if (linkedSelections.length) chooseTab('diagram');
+    if (linkedEvent && linkedEvent !== at) go(linkedEvent);
+    if (linkedEvent) following = false;
+    linkedEvent = 0;
+    selector.want(...linkedSelections.splice(0));
 }
 function showReason(run) {
     $('reason').hidden = !run?.reason;
@@ -393,6 +394,7 @@ function showCombinations(answer) {
     select.value = names.includes(combination) ? combination : '';
     select.onchange = () => {
         combination = select.value;
+        if (draft) saveDraft();
         run();
     };
     if (!select.hidden && !select.value) $('why').prepend(`${answer.combination}: `);
@@ -456,13 +458,14 @@ function showReply({ text, seq, focus, isUnread }) {
 // ---- actions: the ring and the menus ------------------------------------------------------------
 
 let playFrom = null; // the last event before the action whose run is awaited
+let waitingLines = []; // of buttons that were clicked during a run
 let noticeTimer;
 const showMenu = (anchor, menu) => openMenu($('menu'), anchor.getBoundingClientRect(), menu);
 
 function notify(text) {
     $('notice').textContent = text;
     clearTimeout(noticeTimer);
-    noticeTimer = setTimeout(() => ($('notice').textContent = ''), 2500);
+    noticeTimer = setTimeout(() => ($('notice').textContent = ''), Math.max(2500, 60 * text.length));
 }
 // New lines go to the end of the scenario or of the gap, or before a line that stops the run.
 function stage() {
@@ -471,7 +474,8 @@ function stage() {
     const isEditable = line => !gap || (line >= gap.before.split('\n').length && line <= goalLine());
     const before = line => (traffic.commands.find(seq => lines[seq - 1] === line) ?? lines.length + 1) - 1;
     const end = (gap ? text.slice(0, -gap.behind.length) : text).trimEnd().split('\n').length + 1;
-    const stop = traffic.violation ? lines[failureBehind(0) - 1] : +/^line (\d+)/.exec(shown.why)?.[1];
+    const stopsAtViolation = traffic.violation && (!gap || shown.result === 'violation');
+    const stop = stopsAtViolation ? lines[failureBehind(0) - 1] : +/^line (\d+)/.exec(shown.why)?.[1];
     const line = stop < end && isEditable(stop) ? stop : end;
     const at = before(line === end ? lines.find(later => later >= end) : line);
     const write = (added, where) => {
@@ -493,8 +497,23 @@ function canAct() {
     else return true;
     return false;
 }
+function canWrite() {
+    if (!canAct()) return false;
+    if (shown.result === 'not applicable') notify(`No new line would run, because the scenario is not applicable: ${shown.why}`);
+    return shown.result !== 'not applicable';
+}
+function writeLine(added) {
+    if (!$('moves').hidden && !$('outdated').hidden) {
+        waitingLines.push(added);
+    } else if (canWrite()) {
+        const { write, line } = stage();
+        write(added, line);
+    } else {
+        waitingLines = [];
+    }
+}
 function offerActions(element) {
-    if (!element || !canAct()) return;
+    if (!element || !canWrite()) return;
     const { part } = element.dataset;
     const anchor = element.getBoundingClientRect();
     const now = stage();
@@ -515,11 +534,7 @@ function offerBugs() {
     showMenu($('plant'), { title: 'Plant a bug', items });
 }
 function offerClusters() {
-    const start = async size => {
-        await leave(-1);
-        open({ text: `scenario "My scenario"\ncluster ${size}\n` });
-        keep();
-    };
+    const start = size => startDraft(`scenario "My scenario"\ncluster ${size}\n`);
     const items = [3, 4, 5, 7].map(size => ({ label: `${size} nodes`, act: () => start(size) }));
     showMenu($('new'), { title: 'New scenario', items });
 }
@@ -629,7 +644,13 @@ function press(key) {
 let browsing = false; // arrows move through the closed list of scenarios, which keeps the focus
 function keyDown(e) {
     const { target, key } = e;
-    if (e.ctrlKey || e.metaKey || e.altKey || document.querySelector('dialog[open]')) return;
+    if (e.altKey || document.querySelector('dialog[open]')) return;
+    if (e.ctrlKey || e.metaKey) {
+        const move = { z: e.shiftKey ? redo : undo, y: e.ctrlKey && redo }[key.toLowerCase()];
+        if (!move || target === $('command')) return;
+        e.preventDefault();
+        return move();
+    }
     if (target === $('text') || target === $('command')) {
         if (key === 'Escape') $('main').focus();
         if (key === 'Escape' && target === $('command')) $('reply').hidden = true;
@@ -651,18 +672,19 @@ function keyDown(e) {
     }
 }
 function listen() {
+    $('text').addEventListener('beforeinput', beforeTyping);
     $('text').addEventListener('input', startTyping);
     $('text').addEventListener('blur', stopTyping);
     document.addEventListener('selectionchange', () => document.activeElement === $('text') && followCaret());
     document.addEventListener('keydown', keyDown);
     $('ring').onpointerdown = stopPlaying; // a redrawing before the release would lose the click
     $('ring').onclick = e => offerActions(e.target.closest('[data-part]'));
-    for (const button of document.querySelectorAll('[data-write]'))
-        button.onclick = () => {
-            if (!canAct()) return;
-            const { write, line } = stage();
-            write(button.dataset.write, line);
-        };
+    // The first click of a double click may bring up the timeline, which moves the button away.
+    let clickedLine;
+    addEventListener('click', ({ detail, target }) => {
+        if (detail < 2) clickedLine = target.dataset?.write;
+        if (clickedLine) writeLine(clickedLine);
+    });
     $('undo').onclick = undo;
     attachCommandLine($('command'), runCommand);
     $('new').onclick = offerClusters;
@@ -680,12 +702,11 @@ function listen() {
     $('pictures').addEventListener('scroll', () => shown && showNames());
     addEventListener('scroll', mountVisible);
     new ResizeObserver(() => {
+        drawSoon();
         mountVisible();
         if (shown) showNames();
     }).observe($('main'));
-    let width = widthOfPictures();
     addEventListener('resize', () => {
-        if (width !== (width = widthOfPictures())) (shown === subject ? redrawStored : runForWidth)();
         followView();
         showList();
     });
@@ -698,78 +719,150 @@ function listen() {
         if (at) putCaret(at);
     };
     $('documents').onpointerdown = () => (browsing = false);
-    $('documents').onchange = () => choose(+$('documents').value, !browsing);
-    $('share').onclick = async () => {
-        await keep(true);
-        try {
-            await navigator.clipboard.writeText(location.href);
-            $('share').textContent = 'Copied';
-        } catch {
-            // not allowed here
-            $('share').textContent = 'See the address bar';
-        }
-        setTimeout(() => ($('share').textContent = 'Copy link'), 2500);
-    };
+    $('documents').onchange = () => choose($('documents').value, !browsing);
+    $('share').onclick = share;
+    $('delete').onclick = offerToDelete;
+    addEventListener('storage', followOtherTab);
     addEventListener('popstate', openAddress);
 }
 
-// ---- the address: which scenario, or as a link what one has written -----------------------------
+// ---- the address: a scenario of the menu, a draft, or a link ------------------------------------
 
-// A reload keeps what was written, and from another scenario the browser's way back leads to it.
+const BROKEN_LINK = '# A part of this link is missing. Ask for it again, or choose a scenario above.\n';
+const OTHER_FILE = 'this link is for a run that another HTML file holds; ask its sender for that file';
+
+// The address bar follows the text, so a reload keeps it even without storage.
 let keeping;
 function keepSoon() {
     clearTimeout(keeping);
     keeping = setTimeout(keep, 250);
 }
-// A stored run is named, and not copied, if its scenario would give another run or none.
+// A stored run is only named if its scenario would give another run or none.
 async function keep(isShared = false) {
     clearTimeout(keeping);
+    const [written, text] = [session, $('text').value];
+    const isShown = isShared && shown && shownText === text;
+    const isStored = isShown && shown === subject;
+    const parts = [
+        queryOf(subject, text, combination),
+        isStored && `stored=${fingerprintOf(subject)}`,
+        ...(isShown ? [...selector.names(), `at=${at}`] : []),
+    ];
+    if (!isStored || (text && !coreRemark())) parts.unshift(await linkOf(text));
+    if (written === session) history.replaceState(history.state, '', '#' + parts.filter(Boolean).join('&'));
+}
+async function share() {
+    await keep(true);
+    try {
+        await navigator.clipboard.writeText(location.href);
+        $('share').textContent = 'Copied';
+    } catch {
+        // not allowed here
+        $('share').textContent = 'See the address bar';
+    }
+    setTimeout(() => ($('share').textContent = 'Copy link'), 2500);
+}
+async function openAddress() {
+    const linked = new URLSearchParams(location.hash.slice(1));
+    const { place, key } = history.state ?? {};
+    const own = module && key && drafts.get(key);
+    if (own) return openDraft(own, linked);
+    const stored = documents.filter(d => d.events);
+    const named = linked.has('stored') ? stored.find(d => fingerprintOf(d) === linked.get('stored')) : documents[linked.get('run')];
+    if (named) return open(named, linked);
+    if (!linked.has('s') && !linked.has('stored')) return openDocument(documents[place] ?? documents[0]);
+    const text = linked.has('s') && (await textOfLink(linked.get('s')).catch(() => BROKEN_LINK));
+    const same = !linked.has('seed') && stored.find(d => asEdited(d.text) === text);
+    if (same) return open(same, linked);
+    if (module && text !== false) return open(subjectOf(text, linked), linked);
+    open({ text: '' });
+    say('cannot open', text === false ? OTHER_FILE : 'this page is read-only; open the link in a playground', 'bad');
+}
+
+// ---- drafts -------------------------------------------------------------------------------------
+
+const drafts = new Drafts();
+let draft = null; // the open one, as this tab has last read or written it
+let hasWritten = false; // to that draft, in this tab
+
+const asEdited = text => text.replace(/\r\n?/g, '\n'); // as a text area has it
+// The newest draft of an exercise.
+function answerTo(exercise, all = drafts.list()) {
+    const [, before, behind] = (module && exercise.text.includes('# your lines') && GAP.exec(asEdited(exercise.text))) || [];
+    return before ? all.find(({ text }) => text.startsWith(before) && text.endsWith(behind)) : undefined;
+}
+function openDocument(chosen) {
+    open(chosen, undefined, answerTo(chosen));
+}
+function openDraft(own, linked) {
+    const exercise = documents.find(d => answerTo(d, [own]));
+    const query = new URLSearchParams([...new URLSearchParams(own.settings), ...(linked ?? [])]);
+    open(exercise ?? subjectOf(own.text, query), query, own);
+}
+// At once, for the page may be closed after any key.
+function saveDraft(savedAt = Date.now()) {
+    const text = $('text').value;
+    const isOriginal = documents.includes(subject) && text === asEdited(subject.text);
+    if (isOriginal && draft) drafts.remove(draft);
+    draft = isOriginal ? null : drafts.save(draft, { text, settings: queryOf(subject, text, combination), savedAt });
+    hasWritten = true;
+    if (draft?.key !== history.state?.key) history.replaceState({ ...history.state, key: draft?.key }, '');
     nameShown();
-    const written = subject;
-    const isStored = isShared && shown === subject && (!module || !subject.text || !!coreRemark());
-    const run = isStored ? `#run=${documents.indexOf(subject)}` : await linkOf($('text').value);
-    const more = isShared ? [combination && `with=${encodeURIComponent(combination)}`, ...selector.names()] : [];
-    if (written === subject) history.replaceState(history.state ?? 0, '', [run, ...more].filter(Boolean).join('&'));
 }
-async function leave(next) {
-    if ($('text').value !== subject.text) await keep();
-    history.pushState(next, '', location.pathname + location.search);
+// What was written here stays a draft of its own if another tab changes it.
+function followOtherTab({ key, newValue }) {
+    if (hasWritten && newValue && key === draft?.key && drafts.isOutdated(draft)) saveDraft(draft.savedAt);
+    else nameShown();
 }
-async function choose(next, focus) {
-    await leave(next);
-    open(documents[next]);
+function offerToDelete() {
+    const act = () => {
+        drafts.remove(draft);
+        const chosen = documents.includes(subject) ? subject : documents[0];
+        history.replaceState({ place: documents.indexOf(chosen) }, '', location.pathname + location.search);
+        openDocument(chosen);
+    };
+    showMenu($('delete'), { title: titleOf(draft.text), items: [{ label: 'Delete this draft', hint: 'it cannot be undone', act }] });
+}
+
+// ---- the menu -----------------------------------------------------------------------------------
+
+const titleOf = text => /^\s*scenario\s+"([^"\n]+)/m.exec(text)?.[1] ?? 'Your scenario';
+
+// The browser's way back leads to the scenario that was open.
+function leave(state) {
+    history.pushState(state, '', location.pathname + location.search);
+}
+// `value` is a place in `documents`, or the key of a draft.
+async function choose(value, focus) {
+    const own = drafts.get(value);
+    if (!own && !documents[value]) return nameShown(); // another tab has just deleted it
+    leave(own ? { key: value } : { place: +value });
+    if (own) openDraft(own);
+    else openDocument(documents[value]);
     // On a touch screen the focus would bring up a keyboard that hides the goal.
     if (gap && focus && !matchMedia('(pointer: coarse)').matches) $('text').focus({ preventScroll: true });
 }
-async function openAddress() {
-    const isNew = history.state < 0 && location.hash; // it inherits no seed and no bugs
-    const stored = isNew ? { text: '' } : (documents[history.state] ?? documents[0]);
-    const linked = new URLSearchParams(location.hash.slice(1));
-    if (!location.hash.startsWith('#s=') || !module) return open(documents[linked.get('run')] ?? stored, linked);
-    const text = await textOfLink(location.hash.split('&')[0]).catch(() => BROKEN_LINK);
-    open({ text, seed: stored.seed, bugs: stored.bugs, overrides: stored.overrides, keep_going: stored.keep_going, engine: stored.engine }, linked);
+function startDraft(text) {
+    leave({});
+    open({ text });
+    saveDraft();
+    keepSoon();
 }
-const BROKEN_LINK = '# A part of this link is missing. Ask for it again, or choose a scenario above.\n';
-
-// ---- light and dark -----------------------------------------------------------------------------
-
-const sheet = new CSSStyleSheet();
-let pictureStyle = '';
-const darkWanted = matchMedia('(prefers-color-scheme: dark)');
-function theme(styles, name) {
-    document.documentElement.dataset.theme = name;
-    pictureStyle = styles[name];
-    sheet.replaceSync(pictureStyle);
-}
-
-// The list on top shows what is open: one of its own, or what was made of it.
+// The list on top has the drafts, and shows what is open.
 function nameShown() {
     const text = $('text').value;
-    let at = text === subject.text ? documents.indexOf(subject) : -1;
-    if (at < 0 && text) at = documents.findIndex(d => d.text === text);
-    const [, title] = /^\s*scenario\s+"([^"\n]+)/m.exec(text) ?? [];
-    $('own').textContent = (title ?? 'Your scenario') + ' (edited)';
-    $('documents').value = at < 0 ? '' : at;
+    const all = module ? drafts.list() : [];
+    const answers = documents.map(d => answerTo(d, all));
+    const listed = all.filter(own => !answers.includes(own));
+    const when = ms => new Date(ms).toLocaleString([], { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit' });
+    $('drafts').replaceChildren(...listed.map(own => new Option(`${titleOf(own.text)} (edited ${when(own.savedAt)})`, own.key)));
+    $('drafts').hidden = !listed.length;
+    $('own').textContent = titleOf(text);
+    // An exercise stands for its newest answer, which is not listed again.
+    const isDocument = documents.includes(subject) && (!draft || answerTo(subject, all)?.key === draft.key);
+    $('documents').value = isDocument ? documents.indexOf(subject) : (all.find(own => own.key === draft?.key)?.key ?? '');
+    $('delete').hidden = !draft;
+    $('unsaved').hidden = !drafts.unsaved.size;
 }
 function fillDocuments() {
     const groups = new Map();
@@ -787,21 +880,37 @@ function fillDocuments() {
     });
 }
 
+// ---- light and dark -----------------------------------------------------------------------------
+
+const THEME_KEY = 'wavetank.theme';
+const sheet = new CSSStyleSheet();
+let pictureStyle = '';
+const darkWanted = matchMedia('(prefers-color-scheme: dark)');
+function theme(styles, name) {
+    document.documentElement.dataset.theme = name;
+    pictureStyle = styles[name];
+    sheet.replaceSync(pictureStyle);
+}
+
 (async () => {
     const compiled = $('wasm').textContent && unpack('wasm', bytesOfBase85).arrayBuffer().then(WebAssembly.compile);
     const data = await unpack('data', bytesOf).json();
     document.adoptedStyleSheets = [sheet];
-    theme(data.styles, darkWanted.matches ? 'dark' : 'light');
-    darkWanted.onchange = () => theme(data.styles, darkWanted.matches ? 'dark' : 'light');
-    $('theme').onclick = () =>
-        theme(data.styles, document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark');
+    const isDark = () => (withStorage(storage => storage.getItem(THEME_KEY)) ?? (darkWanted.matches ? 'dark' : '')) === 'dark';
+    darkWanted.onchange = () => theme(data.styles, isDark() ? 'dark' : 'light');
+    darkWanted.onchange();
+    $('theme').onclick = () => {
+        const name = document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark';
+        const isOfSystem = (name === 'dark') === darkWanted.matches; // then it follows the system again
+        withStorage(storage => (isOfSystem ? storage.removeItem(THEME_KEY) : storage.setItem(THEME_KEY, name)));
+        theme(data.styles, name);
+    };
     documents = data.documents;
     if (compiled) {
         if (data.catalogue) documents.unshift({ path: '', title: 'A first look', text: WELCOME });
         module = await compiled;
         startWorker();
     }
-    $('share').hidden = !module && !documents.some(run => run.course);
     fillDocuments();
     listen();
     chooseTab(view);

@@ -9,7 +9,7 @@ import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 MODULES = ("traffic", "ring", "menu", "actions", "downloads", "commands", "measures", "course",
-           "selection", "panels")
+           "selection", "panels", "drafts", "changes", "links")
 
 
 def read(name):
@@ -22,7 +22,7 @@ def read(name):
 def module(name):
     """An ES module as part of one script: its exports become global, the rest stays private."""
     text = read(name)
-    names = ", ".join(re.findall(r"^export \w+ (\w+)", text, re.M))
+    names = ", ".join(re.findall(r"^export (?:async )?\w+ (\w+)", text, re.M))
     body = re.sub(r"^export |^import .*\n|^ */\*\*(?s:.*?)\*/\n", "", text, flags=re.M)
     return f"const {{ {names} }} = (() => {{\n{body}return {{ {names} }};\n}})();\n"
 

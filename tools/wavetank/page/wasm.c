@@ -1,7 +1,7 @@
 /* wasm.c - Wavetank for a web page: what page.js calls, compiled to WebAssembly.
  *
  *     char *text = page_room(bytes);          // the page writes the scenario there
- *     page_run(text, bytes, "", "", "", "", false, 20000, 0); // at most 20,000 events
+ *     page_run(text, bytes, "", "", "", "", false, false, 20000, 0); // at most 20,000 events
  *     page_answer(), page_answer_bytes()      // JSON
  *     page_free(text);
  *
@@ -253,10 +253,11 @@ static bool run_combinations(trace_out *o, const scenario *all, const char *chos
 
 /* The mistakes of a scenario, or what came of it and all that the page shows of its run.
  * seed: a number, or ""
- * for the scenario's own; bugs: what is planted besides its own; width: of the pictures. */
+ * for the scenario's own; bugs: what is planted besides its own; hides_bugs: no answer names
+ * them; width: of the pictures. */
 EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bugs,
-       const char *combination, char *overrides, bool keep_going, uint32_t events_max,
-       uint32_t width)
+       const char *combination, char *overrides, bool keep_going, bool hides_bugs,
+       uint32_t events_max, uint32_t width)
 {
     run r;
     scenario_diagnostics mistakes = {0};
@@ -289,6 +290,8 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
     put_mistakes(o, &mistakes);
     put_corrected(o, &mistakes, text, len);
     if (ran) {
+        const uint32_t hidden_bugs_n = hides_bugs ? r.trace->header.bugs_n : 0;
+        r.trace->header.bugs_n -= hidden_bugs_n;
         download_text_put(o, r.trace, s);
         put_report(o, &r);
         line_effects effects;
@@ -299,7 +302,7 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
         trace_out_put(o, ",\"run\":");
         trace_out_flush(o);
         trace_export_page(r.trace, width, sink);
-        wasm_debugger_take(&r, ran_combination.at);
+        wasm_debugger_take(&r, ran_combination.at, hidden_bugs_n);
     }
     scenario_free(s);
     trace_out_char(o, '}');
@@ -353,7 +356,7 @@ EXPORT(void, page_open, const char *bytes, size_t len, const char *combination, 
         trace_export_page(t, width, sink);
     }
     if (t)
-        wasm_debugger_take(&(run){.trace = t}, combination);
+        wasm_debugger_take(&(run){.trace = t}, combination, 0);
     trace_out_char(o, '}');
     trace_out_flush(o);
     trace_out_free(o);

@@ -53,10 +53,10 @@ async function openWavetank(module) {
     const answer = () =>
         decoder.decode(new Uint8Array(memory.buffer, c.page_answer(), c.page_answer_bytes()));
     return {
-        run({ text, seed, bugs, combination = '', overrides = '', keepGoing = false, eventsMax, msMax = Infinity, width }) {
+        run({ text, seed, bugs, combination = '', overrides = '', keepGoing = false, hidesBugs = false, eventsMax, msMax = Infinity, width }) {
             [deadline, isLate] = [performance.now() + msMax, false];
             withTexts([text, seed, bugs, combination, overrides], (at, len, ...rest) =>
-                c.page_run(at, len, ...rest.filter((_, i) => i % 2 === 0), keepGoing, eventsMax, width),
+                c.page_run(at, len, ...rest.filter((_, i) => i % 2 === 0), keepGoing, hidesBugs, eventsMax, width),
             );
             return { ...JSON.parse(answer()), isLate };
         },

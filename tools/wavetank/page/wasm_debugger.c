@@ -10,6 +10,7 @@
 
 static run last_run;
 static sim_text last_combination;
+static uint32_t last_hidden_bugs_n;
 static debugger session;
 
 /* ---- what the debugger needs of tools/wavetank/cli/cmd.c and tools/wavetank/load/load.c,
@@ -88,7 +89,7 @@ static bool has_same_nodes(const trace_header *a, const trace_header *b)
     return same;
 }
 
-void wasm_debugger_take(run *r, const char *combination)
+void wasm_debugger_take(run *r, const char *combination, uint32_t hidden_bugs_n)
 {
     if (last_run.trace && !has_same_nodes(&last_run.trace->header, &r->trace->header))
         debugger_free(&session);
@@ -97,6 +98,8 @@ void wasm_debugger_take(run *r, const char *combination)
     debugger_switch_trace(&session, 1);
     run_free(&last_run);
     last_run = *r;
+    last_hidden_bugs_n = hidden_bugs_n;
+    session.hide_bug = hidden_bugs_n > 0;
     sim_text_set(&last_combination, trace_or_empty(combination));
 }
 
@@ -108,10 +111,9 @@ const trace *wasm_debugger_trace(void)
 
 const run *wasm_debugger_rerun(rerun_result *found)
 {
-    return last_run.trace && last_run.outcome.result != SCENARIO_STOPPED &&
-                   branches_find_reruns(&session.branches, found)
-               ? &last_run
-               : NULL;
+    if (!last_run.trace || last_run.outcome.result == SCENARIO_STOPPED || last_hidden_bugs_n)
+        return NULL;
+    return branches_find_reruns(&session.branches, found) ? &last_run : NULL;
 }
 
 const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus)
@@ -123,7 +125,9 @@ const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus)
         return "this run was stopped before its end; shorten the scenario to use commands";
     sim_text_clear(&session.answer);
     session.seq = *seq;
+    last_run.trace->header.bugs_n += last_hidden_bugs_n; /* a rerun needs them */
     debugger_command(&session, line);
+    last_run.trace->header.bugs_n -= last_hidden_bugs_n;
     *seq = session.seq;
     *focus = (uint32_t)session.focus;
     return trace_or_empty(session.answer.at);

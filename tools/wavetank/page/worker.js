@@ -8,6 +8,8 @@ function runToGoal(wavetank, job) {
     const answer = wavetank.run(job);
     const [, line, why] = /^line (\d+): ([^]*)/.exec(answer.run?.why ?? '') ?? [];
     if (!(line >= job.goalLine) || answer.run.result === 'violation') return answer;
+    // Without its last lines, the run would end at an expected violation.
+    if (answer.run.traffic.some(row => row[1] === 'violation')) return { ...answer, unmet: { line: +line, why } };
     const text = job.text.split('\n', line - 1).join('\n');
     const shorter = wavetank.run({ ...job, text, combination: answer.combination });
     const { run, report, effects } = shorter;

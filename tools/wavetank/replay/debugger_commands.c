@@ -621,6 +621,14 @@ static void explain_unknown(debugger *d, const char *line)
 {
     const char *word = sim_arena_text(&d->arena, line, debugger_word_len(line));
     sim_text_format(&d->answer, "there is no command ':%s'\n  = ", word);
+    if (strcmp(word, "do") == 0) { /* only the playground lacks it */
+        const char *command = debugger_next_word(line);
+        if (*command)
+            sim_text_format(&d->answer, "write '%s' into the scenario\n", command);
+        else
+            sim_text_put(&d->answer, "write the command into the scenario\n");
+        return;
+    }
     const scenario_command_info *row;
     for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
         if (strcmp(row->name, word) == 0) {
