@@ -20,6 +20,16 @@ CERTAIN = {
     "expect n1.term = n2.term": "expect n1 term == n2 term",
     "assert n1 term greater than 0": "expect n1 term > 0",
     "expect w1 returns 5": 'expect w1 ok "5"',
+    'expect w1 == "committed"': "expect w1 committed",
+    'expect w1 == "5"': 'expect w1 ok "5"',
+    "expect n1.state = n2.state": "expect n1 state == n2 state",
+    "expect n1.state == 5 && n2.state == 5": 'expect n1 state "5" and n2 state "5"',
+    "expect n1.state == 5 || w1 ok 5": 'expect n1 state "5" or w1 ok "5"',
+    "expect n1.state == n2.state == n3.state": (
+        "expect n1 state == n2 state and n2 state == n3 state"
+    ),
+    "expect (n1 leader) and (n2 follower)": "expect n1 leader and n2 follower",
+    "add n3 as learner": "add n3 learner",
 }
 UNCERTAIN = [
     "expect one leader",
@@ -36,6 +46,22 @@ UNCERTAIN = [
     "expect n1 learnerz",
     "option prevote on",
     "tick 30",
+    "expect (n1 leader or n2 leader) and n3 leader",
+    "expect not (n1 leader and n2 leader)",
+    "expect !(n1.term > 1 || n2.term > 1)",
+    "expect n1.state == n2",
+    "expect n1.state == w1",
+    "expect n1.state != follower",
+    "expect n1 state above 4",
+    "expect n1 state unchanged",
+    "expect w1.value != 4",
+    'expect w1 ok != "4"',
+    "expect w1.index == 2",
+    "expect n1 log contains 2@1",
+    "expect n1 config includes n2",
+    "expect n1 stable leader",
+    "expect n1 was leader",
+    "never n2 leader after 1s",
 ]
 
 

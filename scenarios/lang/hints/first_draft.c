@@ -267,6 +267,25 @@ static void spell_out_condition(mender *m, draft *d)
     }
 }
 
+/* `r == 5` is about the answer of the request, and `A == B == C` is `A == B and B == C`. */
+static void spell_out_comparisons(mender *m, draft *d)
+{
+    static const char signs[] = "= < <= > >=";
+    for (uint32_t i = 2; i + 1 < d->n; i++) {
+        uint32_t request;
+        const char *value = d->words[i + 1].token.text;
+        if (draft_is(d, i, "=") &&
+            lang_request_find(m->parser, draft_text(d, i - 1), &request) &&
+            isdigit((unsigned char)*value))
+            *d = draft_replace(m, d, i, 1, "ok");
+        const char *node = draft_text(d, i + 1), *field = draft_text(d, i + 2);
+        if (draft_is(d, i, signs) && *node && draft_is_node(m, d, i + 1) && *field &&
+            draft_is(d, i + 3, signs))
+            *d =
+                draft_replace(m, d, i + 3, 0, lang_format(&m->arena, "and %s %s", node, field));
+    }
+}
+
 /* `write x = 1` is `put x 1`. */
 static void spell_out_assignment(mender *m, draft *d)
 {
@@ -333,8 +352,10 @@ draft draft_of_line(mender *m)
     replace_idioms(m, &d);
     halve_round_trip(m, &d);
     spell_out_assignment(m, &d);
-    if (draft_is(&d, 0, "expect assert await wait never"))
+    if (draft_is(&d, 0, "expect assert await wait never")) {
         spell_out_condition(m, &d);
+        spell_out_comparisons(m, &d);
+    }
     if (lists_values(&d))
         mend_values(m, &d);
     return d;

@@ -296,6 +296,27 @@ bool draft_put_nodes_first(mender *m, const draft *d, const draft_verdict *v, ui
 
 /* ---- what is missing --------------------------------------------------------------------- */
 
+/* Whether the word can be part of the text that a condition compares with.  In
+ * `n1.state == n2` and `n1.state != follower`, the author has not meant a text. */
+static bool may_be_literal(const mender *m, const draft *d, uint32_t at)
+{
+    const char *word = draft_text(d, at);
+    uint32_t request;
+    bool is_written = false;
+    for (uint32_t i = 0; i < m->written->n; i++)
+        is_written |= strcmp(draft_text(m->written, i), word) == 0;
+    return is_written && !draft_is_node(m, d, at) &&
+           !lang_condition_named(word, strlen(word)) &&
+           !lang_request_find(m->parser, word, &request);
+}
+
+/* A word may describe the value instead, as in `state empty` and `state above 4`. */
+static bool is_surely_literal(const draft *d, uint32_t at)
+{
+    const char *word = d->words[at].token.text;
+    return isdigit((unsigned char)word[*word == '-']) || *word == '\'' || d->words[at].written;
+}
+
 /* A client's command must suit the application, which examples.c sees to. */
 bool draft_add_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                       draft *out)
@@ -309,9 +330,14 @@ bool draft_add_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_
     const bool is_title = v->at == 1 || draft_is(d, 0, "note");
     uint32_t end = v->at;
     while (end < d->n && !d->words[end].token.quoted &&
-           (is_title || !draft_is(d, end, "and or within")))
+           (is_title || !draft_is(d, end, "and or within && |")))
         end++;
     *out = *d;
+    for (uint32_t i = v->at; draft_takes_condition(v) && i < end; i++) {
+        if (!may_be_literal(m, d, i))
+            return false;
+        out->is_uncertain |= !is_surely_literal(d, i);
+    }
     out->n = v->at;
     draft_add(out, draft_quote(m, d, v->at, end));
     for (uint32_t i = end; i < d->n; i++)

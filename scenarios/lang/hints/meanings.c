@@ -23,6 +23,10 @@ static const struct {
      "this ends as soon as the condition holds; 'never not' checks the whole time"},
     {"after", "await",
      "this ends as soon as the condition holds; 'advance' waits the whole time"},
+    {"after", "never", "this checks until that time; to check after it, 'advance' first"},
+    {"was-leader been-leader stable", "leader", "this is only about the present moment"},
+    {"contains includes log-has config-has state-has learners-has", "log config state learners",
+     "this compares the whole value, not a part of it"},
     {"uncommitted", "pending",
      "this means that it has no answer yet; 'not NAME committed' is about its entry"},
     {"elections", "role_changes", "this counts every change of role, not elections"},
@@ -241,8 +245,46 @@ static bool keeps_quantifiers(const mender *m, const draft *written, const draft
     return true;
 }
 
+/* A draft has no brackets, but `(A or B) and C` is not `A or B and C`. */
+static bool keeps_brackets(const mender *m, const draft *mended)
+{
+    if (!draft_has(mended, "and or"))
+        return true;
+    int depth = 0;
+    for (const lang_token *t = m->parser->tokens; t < m->parser->tokens + m->parser->n; t++) {
+        if (depth > 0 && !t->quoted && lang_lists_word("and or but", t->text, NULL))
+            return false;
+        for (const char *at = t->text; !t->quoted && *at; at++) {
+            if (strchr("([{", *at))
+                depth++;
+            else if (strchr(")]}", *at))
+                depth--;
+            else if (depth > 0 && strchr("&|,", *at))
+                return false;
+        }
+    }
+    return true;
+}
+
+/* `r.value != 4` asks for an answer, and `not r ok "4"` does not. */
+static bool denies_only_answer(const draft *written, const draft *mended)
+{
+    if (!draft_has(mended, "not") || !draft_has(mended, "ok failed"))
+        return false;
+    for (uint32_t i = 1; i < written->n; i++)
+        if (draft_is(written, i - 1, "!= not isn't") &&
+            (written->words[i].token.quoted || is_amount(written, i)))
+            return true;
+    return false;
+}
+
 const char *draft_difference(const mender *m, const draft *written, const draft *mended)
 {
+    if (!keeps_brackets(m, mended))
+        return "conditions have no brackets: 'not' denies one condition, and 'and' binds more "
+               "tightly than 'or'";
+    if (denies_only_answer(written, mended))
+        return "this also holds if the request is pending, or has another result";
     if (!keeps_quantifiers(m, written, mended))
         return "a list of nodes means all of them, and 'not' denies only that; otherwise give "
                "each "
@@ -293,7 +335,8 @@ bool draft_keeps_meaning(mender *m, const draft *written, const draft *mended)
                                    mended->note ? mended->note : "");
     return !mended->doubts_n && has_all(m, text, written) && !adds_node(m, written, mended) &&
            keeps_direction(m, written, mended) && keeps_groups(m, written, mended) &&
-           keeps_quantifiers(m, written, mended) && draft_keeps_subject(m, written, mended);
+           keeps_quantifiers(m, written, mended) && keeps_brackets(m, mended) &&
+           draft_keeps_subject(m, written, mended);
 }
 
 static bool has_any(const char *text, const char *const *words)
