@@ -74,7 +74,7 @@ static const row mistakes[] = {
     {"a read of another kind",
      "cluster 3\nread n1 \"get\" stal\nread n1 get\n",
      "2:15+4 there is no read 'stal' | did you mean 'stale'?\n"
-     "3:9+3 the query must stand in \"quotes\" | write, for instance: read n1 \"get\"\n"},
+     "3:9+3 the query must stand in \"quotes\" | write: read n1 \"get\"\n"},
     {"an unknown refusal",
      "cluster 3\npropose n1 \"add 1\" as one\nexpect one refused not_leeder\nexpect one refuse\n",
      "3:20+10 there is no refusal 'not_leeder' | did you mean 'not_leader'?\n"
