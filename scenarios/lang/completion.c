@@ -127,6 +127,14 @@ static bool is_keyword(const matcher *m, const scenario_word *word, const char *
     return !word->quoted && (both_ways || strcmp(word->text, wanted) == 0);
 }
 
+static bool is_comparison(const matcher *m, const scenario_word *word, const char *wanted)
+{
+    (void)m;
+    (void)wanted;
+    lang_relation relation;
+    return !word->quoted && lang_relation_of_sign(word->text, strlen(word->text), &relation);
+}
+
 /* Any other name after `with` is a variable. */
 static bool is_setting(const char *name)
 {
@@ -321,7 +329,9 @@ static readings match_field(matcher *m, readings from)
 {
     const char *bound = "at least|most";
     const readings to = match_placeholder(m, "FIELD", from);
-    return to | match_sequence(m, &bound, take_word(m, from, is_number_field, ""));
+    const readings after_number_field = take_word(m, from, is_number_field, "");
+    return to | match_sequence(m, &bound, after_number_field) |
+           take_word(m, after_number_field, is_comparison, "");
 }
 
 /* A term ends at a blank, a closing bracket, the form's end or an ellipsis.  A text includes
@@ -344,8 +354,10 @@ static readings match_element(matcher *m, const char **form, readings from)
     const char *at = *form;
     if (*at == '[') {
         ++*form;
-        const readings to = match_sequence(m, form, from);
+        readings to = match_sequence(m, form, from);
         *form += **form == ']';
+        if (sim_starts_with(at, "[at least|most]"))
+            to |= take_word(m, from, is_comparison, "");
         return from | to;
     }
     const size_t len = length_of_term(at);
@@ -413,18 +425,41 @@ static readings match_rows(matcher *m, const char *first, readings from)
     return to;
 }
 
+/* What follows the nodes in `n1 commit >= n2 applied` and `n1 state != "5"`. */
+static readings match_comparison(matcher *m, readings from)
+{
+    readings to = 0;
+    const scenario_command_info *row, *other;
+    for (uint32_t i = 0; (row = scenario_row(scenario_conditions, i, NULL)); i++) {
+        const readings after_name = take_word(m, from, is_keyword, row->name);
+        const readings after_sign = take_word(m, after_name, is_comparison, "");
+        if (!after_sign || !(row->ops->is_number || row->ops->node_same))
+            continue;
+        to |= take_word(m, after_sign, is_of_kind, "number") |
+              take_word(m, after_sign, is_of_kind, "text");
+        const readings after_node = match_placeholder(m, "NODE", after_sign);
+        for (uint32_t k = 0; (other = scenario_row(scenario_conditions, k, NULL)); k++) {
+            m->topic = other->name;
+            if (other == row || (row->ops->is_number && other->ops->is_number))
+                to |= match_keywords(m, other->name, after_node);
+        }
+        m->topic = m->command;
+    }
+    return to;
+}
+
 /* Several conditions may follow one list of nodes: `n1 leader term 2`. */
 static readings match_node_conditions(matcher *m, readings from)
 {
-    const readings after_nodes = match_placeholder(m, "NODES", from);
-    readings latest = match_rows(m, "NODES", after_nodes);
-    readings after_further =
-        0; /* the first condition is also a whole form, which the caller has */
+    const readings after_one_node = take_word(m, from, is_of_kind, "node");
+    readings latest =
+        match_placeholder(m, "NODES", from) | take_word(m, after_one_node, is_keyword, "not");
+    readings to = 0;
     while (latest) {
-        latest = match_rows(m, "NODES", latest);
-        after_further |= latest;
+        latest = match_rows(m, "NODES", latest) | match_comparison(m, latest);
+        to |= latest;
     }
-    return after_further;
+    return to;
 }
 
 /* Conditions with `and` or `or` between them, each with an optional `not`. */
@@ -438,6 +473,10 @@ static readings match_condition(matcher *m, readings from)
         start |= match_keywords(m, "not", start);
         to |= match_rows(m, "", start);
         to |= match_node_conditions(m, start);
+        const readings after_request = take_word(m, start, is_of_kind, "request");
+        to |= match_rows(m, "NAME", take_word(m, after_request, is_keyword, "not"));
+        if (lang_has_word("await settle", m->command))
+            to |= match_placeholder(m, "TYPE", start);
         start = match_keywords(m, "and|or", to) & ~tried;
     }
     return to;

@@ -28,6 +28,8 @@ SCOPES = {
     "String": "string",
 }
 SAMPLES = [
+    ("expect n1.commit >= 2", {"commit": "Condition", ">=": "Operator", "2": "Number"}),
+    ("expect n1.term != n2.last", {"term": "Condition", "!=": "Operator", "last": "Condition"}),
     ("hold n1->n2 RequestVoteReply", {"n1": "", "->": "Operator", "RequestVoteReply": "Message"}),
     ("  release #12 # settle #3", {"#12": "Id", "# settle #3": "Comment"}),
     ("settle #12 leader", {"#12 leader": "Comment"}),
