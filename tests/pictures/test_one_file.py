@@ -150,3 +150,21 @@ def test_heartbeats_are_hidden_with_their_replies(t):
     text = render(t, "--text", "--hide", "heartbeats", story=story).expect(0).out
     assert "Not drawn: 2 AppendEntries, 2 AppendEntriesReply" in text
     assert "+1@1" in text
+
+
+@pytest.mark.parametrize("options", [[], ["--summary"], ["--seed", "3"]])
+def test_run_refuses_a_picture_as_its_folder(t, options):
+    t.write("x.scenario", STORY)
+    command = ["render", "x.scenario", *options, "-o", "x.svg"]
+    result = t.wavetank("run", "--svg", *command[1:])
+    result.expect(2, err="wavetank " + " ".join(command))
+    assert not os.path.exists(t.path("x.svg"))
+    t.wavetank(*command).expect(0)
+    assert os.path.isfile(t.path("x.svg"))
+
+
+def test_run_uses_a_folder_that_is_named_like_a_picture(t):
+    t.write("x.scenario", STORY)
+    os.mkdir(t.path("x.svg"))
+    t.wavetank("run", "--svg", "x.scenario", "-o", "x.svg").expect(0)
+    assert os.listdir(t.path("x.svg/svg"))
