@@ -49,6 +49,8 @@ HOLDING = [
     "sent n1 -> n2 AppendEntries entries > 0 term != 2",
     "sent n2 -> n1 RequestVoteReply granted == yes",
     "event vote != 2 times",
+    "leader == n1 and leader != n2 n3",
+    "n1.snapshot < 1 and n1.snapshot == 0@0",
     "w not pending",
     'w not ok "6"',
     "n3 not commit >= 2",

@@ -163,7 +163,8 @@ static bool leader_is_of_cluster(const lang_parser *p)
     const lang_token *third = p->at + 2 < p->n ? &p->tokens[p->at + 2] : NULL;
     if (!lang_next_is(p, "leader"))
         return false;
-    if (lang_ends_atom(p, next) || lang_is_other_than(p, p->at + 1))
+    if (lang_ends_atom(p, next) || lang_is_other_than(p, p->at + 1) || lang_is_word(next, "==") ||
+        lang_is_word(next, "!="))
         return true;
     if (lang_is_word(next, "other") && !lang_node_of(p, next)) /* `than` is missing */
         return true;

@@ -294,17 +294,30 @@ static void show_config(lang_run *r, const lang_predicate *t, sim_id node, sim_t
 
 /* ---- logs and snapshots ---------------------------------------------------------------- */
 
+/* `last` and `snapshot` are entries.  A number stands for the index alone. */
+static sim_entry_id point_of(const lang_run *r, const lang_predicate *t, sim_id node)
+{
+    return t->what->ops->reads == SIM_STATE_LAST ? view(r, node)->last : view(r, node)->snapshot;
+}
+
 static uint64_t last_index(const lang_run *r, sim_id node)
 {
     return view(r, node)->last.index;
 }
 
-static bool parse_last(lang_parser *p, lang_predicate *out)
+static uint64_t snapshot_index(const lang_run *r, sim_id node)
 {
+    return view(r, node)->snapshot.index;
+}
+
+static bool parse_point(lang_parser *p, lang_predicate *out)
+{
+    const char *name = out->what->name;
     if (!lang_parse_bound(p, out))
         return false;
     if (!lang_is_equality(out->relation))
-        return lang_parse_number(p, "'last'", 0, UINT64_MAX, &out->number);
+        return lang_parse_number(p, lang_format(p->arena, "'%s'", name), 0, UINT64_MAX,
+                                 &out->number);
     const lang_token *t = lang_need(p, "the last index");
     if (!t)
         return false;
@@ -313,24 +326,24 @@ static bool parse_last(lang_parser *p, lang_predicate *out)
         return true;
     if (!t->quoted && sim_parse_u64(t->text, t->len, &out->number))
         return true;
-    return lang_mistake(p, t, "write: last 3, or last 3@2 (index@term)",
+    return lang_mistake(p, t, lang_format(p->arena, "write: %s 3, or %s 3@2 (index@term)", name, name),
                         "%s is neither an index nor index@term", lang_q(p, t));
 }
 
-static bool is_last(lang_run *r, const lang_predicate *t, sim_id node)
+static bool is_point(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    sim_entry_id last = view(r, node)->last;
+    const sim_entry_id point = point_of(r, t, node);
     if (t->given)
-        return sim_same_entry(last, t->point) == (t->relation == LANG_EQUAL);
-    return lang_operand_is(r, t, last.index);
+        return sim_same_entry(point, t->point) == (t->relation == LANG_EQUAL);
+    return lang_operand_is(r, t, point.index);
 }
 
-static void show_last(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
+static void show_point(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
-    const sim_entry_id last = view(r, node)->last;
-    sim_text_format(out, "last %" PRIu64, last.index);
+    const sim_entry_id point = point_of(r, t, node);
+    sim_text_format(out, "%s %" PRIu64, t->what->name, point.index);
     if (t->given)
-        sim_text_format(out, "@%" PRIu64, last.term);
+        sim_text_format(out, "@%" PRIu64, point.term);
 }
 
 /* A log that was compacted begins after its snapshot. */
@@ -412,36 +425,6 @@ static void show_log(lang_run *r, const lang_predicate *t, sim_id node, sim_text
     lang_put_log(r, node, out);
 }
 
-static bool parse_snapshot(lang_parser *p, lang_predicate *out)
-{
-    const lang_token *t = lang_need(p, "the snapshot's last entry");
-    if (!t)
-        return false;
-    if (!t->quoted && sim_parse_point(t->text, t->len, &out->point))
-        return true;
-    return lang_mistake(p, t, "write: snapshot 5@2 (index@term), or snapshot 0@0 for none",
-                        "%s is not index@term", lang_q(p, t));
-}
-
-static bool is_snapshot(lang_run *r, const lang_predicate *t, sim_id node)
-{
-    sim_entry_id p = view(r, node)->snapshot;
-    return p.index == t->point.index && p.term == t->point.term;
-}
-
-static bool have_same_snapshot(lang_run *r, const lang_predicate *t, sim_id a, sim_id b)
-{
-    (void)t;
-    return sim_same_entry(view(r, a)->snapshot, view(r, b)->snapshot);
-}
-
-static void show_snapshot(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
-{
-    (void)t;
-    sim_entry_id p = view(r, node)->snapshot;
-    sim_text_format(out, "snapshot %" PRIu64 "@%" PRIu64, p.index, p.term);
-}
-
 /* ---- the application ------------------------------------------------------------------- */
 
 static bool has_app_show(const scenario_source *source)
@@ -489,7 +472,7 @@ static void show_state(lang_run *r, const lang_predicate *t, sim_id node, sim_te
 
 static bool parse_other_than(lang_parser *p, lang_predicate *out)
 {
-    if (!lang_need_word(p, "other") || !lang_need_word(p, "than"))
+    if (!lang_take_if(p, "!=") && (!lang_need_word(p, "other") || !lang_need_word(p, "than")))
         return false;
     const lang_token *first = lang_peek(p);
     if (!lang_parse_nodes(p, &out->excluded))
@@ -501,10 +484,10 @@ static bool parse_other_than(lang_parser *p, lang_predicate *out)
 
 static bool parse_leader(lang_parser *p, lang_predicate *out)
 {
-    if (lang_is_other_than(p, p->at) ||
+    if (lang_next_is(p, "!=") || lang_is_other_than(p, p->at) ||
         (lang_next_is(p, "other") && !lang_node_of(p, lang_peek(p))))
         return parse_other_than(p, out);
-    out->given = !lang_at_end(p);
+    out->given = lang_take_if(p, "==") || !lang_at_end(p);
     if (lang_site_of(p, lang_peek(p)))
         return lang_parse_nodes(p, &out->node);
     return out->given ? lang_parse_node(p, &out->node)
@@ -577,6 +560,9 @@ static void show_applied_equal(lang_run *r, const lang_predicate *t, sim_text *o
 #define NUMBER(get)                                                                            \
     .value = get, .is_number = true, .node_parse = lang_parse_value, .node_holds = is_number,  \
     .node_actual = show_number
+#define POINT(get)                                                                             \
+    .value = get, .is_number = true, .node_parse = parse_point, .node_holds = is_point,        \
+    .node_actual = show_point
 #define NODE(get)                                                                              \
     .value = get, .node_parse = parse_node, .node_holds = is_node,                             \
     .node_same = have_same_value, .node_actual = show_node
@@ -621,7 +607,7 @@ const scenario_command_info lang_node_conditions[] = {
      .text = "The cluster's leader is the one with the highest term among the nodes that are "
              "not crashed. An isolated leader remains the cluster's leader until another one "
              "is elected, so `await leader` returns at once; `await leader other than old` "
-             "waits for its successor. `expect n3 leader` also holds for a leader of an "
+             "waits for its successor, and so does `leader != old`. `expect n3 leader` also holds for a leader of an "
              "older term. With a site instead of a node, it holds if the leader is there.",
      .example = "cluster 3\nexpect no leader\nelect n1\nexpect leader\nexpect leader n1\n"
                 "isolate n1\nawait leader other than n1 within 2s\nexpect n1 leader\n",
@@ -710,12 +696,7 @@ const scenario_command_info lang_node_conditions[] = {
          LANG_GUESSES({"last-index last-log-index log-length log-len log-size length entries",
                        "expect n1 *last* 2", NULL},
                       {"last-term last-entry", "expect n1 last 2@1", "index@term"}),
-     .ops = &(const lang_ops){.value = last_index,
-                              .is_number = true,
-                              .node_parse = parse_last,
-                              .reads = SIM_STATE_LAST,
-                              .node_holds = is_last,
-                              .node_actual = show_last}},
+     .ops = &(const lang_ops){POINT(last_index), .reads = SIM_STATE_LAST}},
     {.name = "first",
      .forms = "NODES first [at least|most] N",
      .summary = "The first index in the nodes' logs.",
@@ -747,18 +728,14 @@ const scenario_command_info lang_node_conditions[] = {
                               .node_same = have_same_log,
                               .node_actual = show_log}},
     {.name = "snapshot",
-     .forms = "NODES snapshot N@T",
+     .forms = "NODES snapshot [at least|most] N\nNODES snapshot N@T",
      .summary = "The index and term of the last entry in the nodes' snapshot (thesis 5).",
-     .text = "`snapshot 0@0` means no snapshot.",
+     .text = "0, or 0@0, means no snapshot.",
      .example = "cluster 3\npreset elected n1\nexpect all snapshot 0@0\nsnapshot n2\n"
                 "expect n2 snapshot 1@1 log \"\"\n",
      .guesses = LANG_GUESSES(
          {"snapshot-index has-snapshot snapshotted", "expect n1 *snapshot* 2@1", NULL}),
-     .ops = &(const lang_ops){.node_parse = parse_snapshot,
-                              .reads = SIM_STATE_SNAPSHOT,
-                              .node_holds = is_snapshot,
-                              .node_same = have_same_snapshot,
-                              .node_actual = show_snapshot}},
+     .ops = &(const lang_ops){POINT(snapshot_index), .reads = SIM_STATE_SNAPSHOT}},
     {.name = "config",
      .forms = "NODES config NODE…\nNODES config NODE… | NODE…",
      .summary = "The voters in the nodes' configuration; if it is joint, old | new (thesis 4).",

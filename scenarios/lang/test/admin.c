@@ -90,12 +90,12 @@ static const row mistakes[] = {
      "4:1+28 a scenario can expect only one violation | no invariant is checked after the first violation; state the harm instead, as in: expect n1 n2 leader term 1\n"},
     {"members that are none",
      "cluster 3\nexpect n1 config n1 n9\nexpect n1 config n1 | n9\nexpect n1 learners\n"
-     "expect n1 config leader\nexpect n1 snapshot 4\n",
+     "expect n1 config leader\nexpect n1 snapshot 4x\n",
      "2:21+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3\n"
      "3:23+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3\n"
      "4:19+1 a node is missing here | write: expect NODES learners NODE…, or expect NODES learners nobody\n"
      "5:18+6 the members must be named here\n"
-     "6:20+1 '4' is not index@term | write: snapshot 5@2 (index@term), or snapshot 0@0 for none\n"},
+     "6:20+2 '4x' is neither an index nor index@term | write: snapshot 3, or snapshot 3@2 (index@term)\n"},
 };
 
 static const row outcomes[] = {
