@@ -41,6 +41,7 @@ UNCERTAIN = [
     "expect n1 log length 2",
     "expect eventually n2 leader",
     "await n2 leader",
+    "expect n1.voters == 2",
     "kill",
     "crash n2 for 2s",
     "expect n1 learnerz",

@@ -247,6 +247,7 @@ bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t
     if (stem_len && (word.written || !lang_lists_word("n s r node server peer", stem, NULL)))
         return false;
     *out = draft_replace(m, d, v->at, 1, draft_converts(m, word.token.text, name));
+    out->is_uncertain |= !stem_len && draft_takes_condition(v); /* `voters 2` may be a count */
     if (word.written)
         out->words[v->at].written =
             draft_converts(m, word.written, lang_format(&m->arena, "n%s", word.written));
