@@ -98,7 +98,7 @@ def test_repeated_lines_give_no_further_events(t):
 def test_a_truncated_gzip_file_is_refused(t):
     packed = gzip.compress(text_of(LINES).encode(), compresslevel=0)
     cut = t.write("all.gz", packed[: packed.index(b"leader at term 12") + 16])
-    t.wavetank("import", cut).expect(2, err=["all.gz", "truncated gzip", "zcat"])
+    t.wavetank("import", cut).expect(2, err=["all.gz", "truncated gzip", "gzip -dc <"])
     t.wavetank("import", t.write("a.zst", b"\x28\xb5\x2f\xfd\x04X")).expect(2, err="unpack it")
 
 

@@ -149,10 +149,12 @@ static bool read_log(const char *path, bool in_folder, log_import *import, readi
     r->file.truncated = r->file.damaged = false;
     const char *failure = read_to_end(path, optional, import, r);
     if (failure && !optional) {
+        static const char salvage[] =
+            "copy it again, or unpack its readable part with `gzip -dc < FILE.gz > FILE`, "
+            "and import that in its place";
         const bool is_broken = r->file.truncated || r->file.damaged;
-        return log_refuse(
-            import, is_broken ? "copy it again, or save what is left of it with zcat" : NULL,
-            "cannot read %s: %s", name, failure);
+        return log_refuse(import, is_broken ? salvage : NULL, "cannot read %s: %s", name,
+                          failure);
     }
     if (failure)
         log_warn(import, "%s is left out, in whole or in part: %s.", name, failure);
