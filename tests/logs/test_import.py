@@ -194,7 +194,8 @@ def test_odd_long_lines_do_not_end_the_import(t):
 
 
 def test_a_repeated_complaint_keeps_its_first_and_last_line(t):
-    t.write("a.log", text_of([Line(START, 0, "a no leader at term 3; dropping proposal")] * 500))
+    complaints = [f"a no leader at term 3; dropping proposal {i}" for i in range(500)]
+    t.write("a.log", text_of([Line(START, 0, complaint) for complaint in complaints]))
     check(imported(t, "a.log")["lines"]["used"] == 500, "not all are counted")
     check(set(re.findall(r"a\.log:(\d+)", t.read(OUT))) == {"1", "500"}, t.read(OUT))
 

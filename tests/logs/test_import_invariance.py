@@ -156,3 +156,41 @@ def test_a_wrapping_changes_nothing(t: Case, cluster: str) -> None:
         for kind, variant in variants.items():
             found = result_of(t, f"{wrapping} {kind}", variant)
             assert found == expected, (wrapping, kind, list(variant))
+
+
+def report_of(t: Case, files: Files) -> list[str]:
+    """The whole report, but for the count of lines."""
+    for name, records in files.items():
+        t.write(f"logs/{name}", "".join(records))
+    report = t.wavetank("import", "--zone", "UTC", "logs").expect(0).out
+    return [line for line in report.splitlines() if not line.startswith("Read ")]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("cluster", CLUSTERS)
+def test_lines_that_a_file_repeats_change_nothing(t: Case, cluster: str) -> None:
+    plain = records_of(cluster)
+    expected = report_of(t, plain)
+    rng = random.Random(cluster)
+    for name, records in plain.items():
+        for again in records, records[-1:], records[-8:], excerpt_of(rng, records):
+            assert report_of(t, plain | {name: records + again}) == expected, (name, again[:1])
+
+
+def test_two_hosts_may_write_the_same_line(t: Case) -> None:
+    line = "2025-03-01T02:10:00.123Z [ERROR] raft: something odd"
+    hosts = ["db1", "db2", "db1"]
+    log = t.write("syslog", "".join(f"Mar  1 02:10:00 {x} vault[7]: {line}\n" for x in hosts))
+    t.wavetank("import", log).expect(0, out="2 errors about Raft")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("cluster", CLUSTERS)
+def test_a_piece_with_a_host_continues_a_plain_one(t: Case, cluster: str) -> None:
+    plain = records_of(cluster)
+    files: Files = {}
+    for name, records in plain.items():
+        cut = len(records) // 2
+        files[name] = records[: cut + 8]
+        files[f"journal-{name}"] = wrapped(records[cut:], "rsyslog", f"db{name[1]}")
+    assert result_of(t, "pieces", files) == result_of(t, "plain", plain)

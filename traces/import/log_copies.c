@@ -18,6 +18,9 @@ typedef struct candidate { /* a file that may be a copy */
     bool is_copy;
     const struct candidate *seen_in; /* for is_merger() */
     struct candidate *joined;        /* towards the file that names its server, or NULL */
+    const log_part *prefix;          /* has the file's only host and program, or is NULL */
+    const log_part *shared_prefix; /* of a file that overlaps this one or those joined to it */
+    bool has_hosts;
 } candidate;
 
 typedef struct shared_line {
@@ -259,10 +262,49 @@ static void join(candidate *one, candidate *other)
         other->joined = one;
 }
 
+static void find_prefixes(const comparison *c, candidate **by_file)
+{
+    const log_import *import = c->import;
+    for (candidate *f = c->files; f < c->files + c->n; f++)
+        by_file[f->file - import->files] = f;
+    for (uint32_t i = 1; i <= import->parts_n; i++) {
+        const log_part *part = &import->parts[i];
+        candidate *f = by_file[part->file];
+        if (!f || !*part->host)
+            continue;
+        if (!f->has_hosts)
+            f->prefix = part;
+        else if (f->prefix &&
+                 (f->prefix->host != part->host || f->prefix->program != part->program))
+            f->prefix = NULL;
+        f->has_hosts = true;
+    }
+}
+
+/* A host names a server before a file does. So plain files take the host and the program of a
+ * file that they overlap. */
+static void share_prefixes(const comparison *c, candidate *const *by_file)
+{
+    for (candidate *f = c->files; f < c->files + c->n; f++)
+        if (f->shared_prefix)
+            root_of(f)->shared_prefix = f->shared_prefix;
+    for (uint32_t i = 1; i <= c->import->parts_n; i++) {
+        log_part *part = &c->import->parts[i];
+        candidate *f = by_file[part->file];
+        const log_part *prefix = f && !f->has_hosts ? root_of(f)->shared_prefix : NULL;
+        if (prefix) {
+            part->host = prefix->host;
+            part->program = prefix->program;
+        }
+    }
+}
+
 static void join_overlaps(const comparison *c)
 {
     sim_key_table stems = {0};  /* the value is 1 + a file with that stem */
     sim_key_table firsts = {0}; /* the value is the file that begins with that line */
+    candidate **by_file = sim_alloc(c->import->result.files_n * sizeof(candidate *));
+    find_prefixes(c, by_file);
     for (uint32_t f = 0; f < c->n; f++) {
         candidate *own = &c->files[f];
         uint32_t *sibling = sim_key_value(&stems, (uintptr_t)own->file->stem, 0, 0);
@@ -281,12 +323,20 @@ static void join_overlaps(const comparison *c)
             if (!number || (i && file->hashes[i - 1] == file->hashes[i]))
                 continue;
             candidate *later = &c->files[firsts.at[number].value];
-            if (root_of(later) != root_of(earlier) && continues(later->file, file, i))
-                join(later, earlier);
+            const bool lends_prefix =
+                later->has_hosts != earlier->has_hosts && !later->shared_prefix;
+            const bool is_new = lends_prefix || root_of(later) != root_of(earlier);
+            if (!is_new || !continues(later->file, file, i))
+                continue;
+            join(later, earlier);
+            if (lends_prefix)
+                later->shared_prefix = later->has_hosts ? later->prefix : earlier->prefix;
         }
     }
     for (candidate *f = c->files; f < c->files + c->n; f++)
         f->file->stem = root_of(f)->file->stem;
+    share_prefixes(c, by_file);
+    free(by_file);
     sim_key_table_free(&stems);
     sim_key_table_free(&firsts);
 }

@@ -4,6 +4,7 @@
  * A server may log the same complaint many times a second. While it logs nothing else, only the
  * first complaint stays, and the last repeat in every ten seconds. */
 #include "sim/base/compare.h"
+#include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_matcher.h"
 
@@ -121,9 +122,15 @@ static uint32_t group_of_line(log_import *import, uint8_t format)
 log_stamp log_stamp_of_line(log_import *import, uint8_t format, const log_pattern *match)
 {
     log_matcher *m = import->matcher;
-    if (!m->has_stamp)
-        m->stamp = log_line_stamp(
-            &m->line, import->options.formats[format]->built_in ? NULL : match, &m->message);
+    if (m->has_stamp)
+        return m->stamp;
+    const bool built_in = import->options.formats[format]->built_in;
+    m->stamp = log_line_stamp(&m->line, built_in ? NULL : match, &m->message);
+    /* A user's format may be that of a simulator, whose clock stands still for many steps. */
+    log_stamp stamp = m->stamp;
+    stamp.whole_seconds |= !built_in;
+    m->is_echo = log_is_echo(&m->echoes, &m->line, stamp,
+                             sim_hash_mix(m->cluster, (uintptr_t)m->heading));
     m->has_stamp = true;
     return m->stamp;
 }
@@ -135,6 +142,8 @@ void log_keep_fact(log_import *import, log_fact fact)
         m->cluster = ++import->clusters_n;
     if (!m->common.part) {
         m->common.stamp = log_stamp_of_line(import, fact.format, m->match);
+        if (m->is_echo)
+            return;
         m->common.quote = log_shortened(import, m->message);
         m->common.part = log_enter_part(import, m->common.stamp, fact.kind == FACT_START);
         import->files[import->result.files_n - 1].has_json |= m->line.is_json;

@@ -60,6 +60,7 @@ void log_matcher_free(log_matcher *matcher)
     sim_text_free(&matcher->value);
     sim_key_table_free(&matcher->parts);
     sim_key_table_free(&matcher->repeats);
+    free(matcher->echoes.at);
     free(matcher);
 }
 
@@ -239,7 +240,7 @@ static bool apply_format(log_import *import, uint8_t number)
     m->is_timeless &= m->reading.subject <= LOG_ABOUT_ROUTINE;
     if (!understood && (result.too_expensive || m->reading.is_raft_line)) {
         count_not_understood(import, state);
-    } else if (result.used) {
+    } else if (result.used && !m->is_echo) {
         state->tally.used++;
         import->files[import->result.files_n - 1].used[number]++;
     } else if (understood) {
@@ -298,7 +299,7 @@ static bool apply_formats(log_import *import)
     m->is_about_raft = false;
     m->is_timeless = true;
     m->common.part = 0;
-    m->has_level = m->has_stamp = false;
+    m->has_level = m->has_stamp = m->is_echo = false;
     m->shape = 0;
     keyword_search(&m->literals, m->line.text.at, m->line.text.len, m->serial);
     if (!m->line.text.len)
@@ -316,7 +317,7 @@ static bool apply_formats(log_import *import)
             log_remark_on_line(import, f, NULL, /*is_early=*/false);
         }
     }
-    if (m->is_about_raft || (m->has_level && m->level >= LOG_LEVEL_WARNING))
+    if (!m->is_echo && (m->is_about_raft || (m->has_level && m->level >= LOG_LEVEL_WARNING)))
         keep_hash(import);
     return true;
 }
@@ -375,6 +376,7 @@ bool log_match_line(log_import *import, log_span line)
         m->file = import->result.files_n;
         m->heading = "";
         m->cluster = 0;
+        m->echoes.n = 0;
         log_line_begin_file(&m->line);
     }
     /* Given several files, `tail` writes "==> s1.log <==" above each. */

@@ -6,6 +6,7 @@
 #ifndef TRACES_IMPORT_LOG_MATCHER_H
 #define TRACES_IMPORT_LOG_MATCHER_H
 #include "traces/import/keyword_filter.h"
+#include "traces/import/log_echoes.h"
 #include "traces/import/log_facts.h"
 #include "traces/import/log_line.h"
 
@@ -56,6 +57,8 @@ typedef struct log_matcher {
     log_span message;
     uint64_t shape; /* of the message; 0: not known yet */
     bool has_level, has_stamp;
+    log_echoes echoes;
+    bool is_echo; /* so the line leaves no fact and no remark; known with its stamp */
     const log_pattern *match, *each; /* whose groups fill the fields; `each` may be NULL */
     sim_text value;                  /* of the field that was filled last */
     bool value_begins_line, value_ends_line;
@@ -80,7 +83,7 @@ uint32_t log_enter_part(log_import *import, log_stamp stamp, bool starts);
 void log_keep_fact(log_import *import, log_fact fact);
 /* Runs the steps up to the next `each`. Returns whether a fact or an identity was kept. */
 bool log_run_steps(log_import *import, const log_step *step, uint8_t format);
-/* Also sets the matcher's `message`. `match` may be NULL. */
+/* Also sets the matcher's `message` and `is_echo`. `match` may be NULL. */
 log_stamp log_stamp_of_line(log_import *import, uint8_t format, const log_pattern *match);
 
 /* Adds one of the line's facts to the matcher's reading. */

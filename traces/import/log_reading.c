@@ -114,6 +114,8 @@ static void keep_remark(log_import *import, uint8_t format, const log_pattern *m
         return;
     log_fact fact = fact_of_line(import, format, match);
     fact.stamp = log_stamp_of_line(import, format, match);
+    if (m->is_echo)
+        return;
     log_counted_line counted = {.fact = &fact, .level = level, .subject = subject};
     counted.shape = shape_of_remark(m, &counted, group);
     counted.stream = hash_of(
