@@ -111,8 +111,10 @@ def test_the_campaign_of_a_removed_follower_ends_no_leadership(t: Case) -> None:
     files = {path.name: path.read_text() for path in (LOGS / "removed_follower").iterdir()}
     campaign = "2027-01-05T04:05:31.101Z [INFO]  raft: entering candidate state: term=3"
     files["s3.log"] = re.sub("not part of.*", f"starting election\n{campaign}", files["s3.log"])
-    (leadership,) = imported(t, folder_of(t, "logs", files))["leaderships"]
+    report = imported(t, folder_of(t, "logs", files))
+    (leadership,) = report["leaderships"]
     assert not leadership["ended"]
+    assert "At the end, s1 leads." in report["answer"][0]
 
 
 def test_a_leader_that_loses_its_vote_is_demoted_or_removed(t: Case) -> None:
@@ -124,7 +126,17 @@ def test_a_leader_that_loses_its_vote_is_demoted_or_removed(t: Case) -> None:
     }
     other = str(LOGS / "demoted_leader/s2.log")
     for words, variant in variants.items():
-        t.wavetank("import", t.write("s1.log", variant), other).expect(0, out=words)
+        t.wavetank("import", t.write("s1.log", variant), other).expect(
+            0, out=[f"First sign: {words}", f"s: {words}"]
+        )
+
+
+def test_the_errors_of_each_call_to_a_dead_follower_are_explained(t: Case) -> None:
+    folder = LOGS / "snapshot_to_a_dead_follower"
+    files = {path.name: path.read_text() for path in folder.iterdir()}
+    assert "unexplained" not in imported(t, str(folder))["answer"][0]
+    files["s1.log"] = re.sub(r".*failed to get log.*\n", "", files["s1.log"], count=1)
+    assert "unexplained" in imported(t, folder_of(t, "fewer", files))["answer"][0]
 
 
 def test_a_failed_call_does_not_blame_the_leader(t: Case) -> None:

@@ -312,7 +312,13 @@ static void put_main_cause(const import_summary *s, const pattern *p, sim_text *
         sim_text_put(out, "\nEvidence: ");
     else
         sim_text_put(out, d->cause ? "\nFirst evidence: " : "\nFirst sign: ");
-    trace_put_evidence(s->t, cited, out);
+    const bool has_logged_reason = !d->cause && d->ended &&
+                                   cited == import_ending_event(d->ended) &&
+                                   *import_logged_reason(s->t, d->ended);
+    if (has_logged_reason)
+        import_put_ending(s->t, d->ended, out);
+    else
+        trace_put_evidence(s->t, cited, out);
     import_put_citation(s->t, cited, out);
 }
 

@@ -266,6 +266,24 @@ static bool is_explained(const survey *v, const log_remark *r)
            (may_begin_earlier || is_line_explained(v, r, r->first));
 }
 
+/* Whether a known error comes with each attempt of a failed call that is explained.  For
+ * example, a leader misses a compacted entry whenever it tries to reach a dead follower. */
+static bool accompanies_failed_calls(const survey *v, const log_remark *r)
+{
+    if (r->subject != LOG_ABOUT_ROUTINE || r->level == LOG_LEVEL_FATAL || r->is_disk_error ||
+        r->count < 2 || !r->server || !r->first.wall_us)
+        return false;
+    const log_result *result = v->s->result;
+    for (const log_remark *call = result->remarks; call < result->remarks + result->remarks_n;
+         call++)
+        if (call->subject == LOG_ABOUT_CONNECTION && call->server == r->server &&
+            call->count == r->count &&
+            llabs(call->first.wall_us - r->first.wall_us) <= MARGIN_US &&
+            llabs(call->last.wall_us - r->last.wall_us) <= MARGIN_US && is_explained(v, call))
+            return true;
+    return false;
+}
+
 /* ---- which lines come first ---- */
 
 /* Timeouts and lost connections accompany nearly every fault, so they say least. */
@@ -345,7 +363,7 @@ void import_find_unexplained(import_summary *s)
             add_diagnoses(v);
             read_events(v);
         }
-        if (!is_explained(v, r))
+        if (!is_explained(v, r) && !accompanies_failed_calls(v, r))
             add_unexplained(s, r);
     }
     qsort(s->unexplained, s->unexplained_n, sizeof *s->unexplained, by_gravity);

@@ -69,9 +69,10 @@ typedef struct sweep {
     sim_set awaiting;   /* have no leader until their log names one */
     sim_set refused;    /* got a refusal in their latest campaign */
     sim_set unsure;     /* their campaign may have ended before the line that says so */
-    /* Their relation to the current leader. Both sets start anew with each leadership. */
+    /* Their relation to the current leader. These sets start anew with each leadership. */
     sim_set deserted;   /* have left it, for example by a campaign or a stop */
     sim_set may_follow; /* may follow it unseen; empty unless its election is logged */
+    sim_set unlisted;   /* are missing in its latest list of voters */
     sim_set without;    /* of the state after the previous line */
 } sweep;
 
@@ -279,6 +280,8 @@ static void read_event(sweep *s, const trace_event *e)
     } else if (e->kind == SIM_EVENT_CRASH || e->kind == SIM_EVENT_RESTART) {
         set_role(s, own, e->kind == SIM_EVENT_CRASH ? &s->down : &s->following);
         s->deserted |= own;
+    } else if (e->kind == SIM_EVENT_CONFIG && s->current && s->current->leader == e->node_id) {
+        s->unlisted = e->as->config.now.voters ? ~e->as->config.now.voters : 0;
     } else if (e->kind == SIM_EVENT_DELIVER && trace_envelope_of(e)->answer == TRACE_NO) {
         s->refused |= own;
     } else if (trace_observes(e, SIM_OBSERVED_REACHABLE)) {
@@ -293,7 +296,7 @@ static void begin_leadership(sweep *s, const trace_leadership *l)
     if (l->ended == l->began && l->reason == TRACE_REPLACED) /* of an earlier term */
         return;
     s->current = l;
-    s->deserted = 0;
+    s->deserted = s->unlisted = 0;
     s->may_follow = trace_was_elected(l) ? ~(sim_set)0 : 0;
     s->longest_campaign_us = 0;
     for (sim_id id = 0; (id = sim_next(s->logged, id));)
@@ -414,6 +417,9 @@ static bool leader_is_known(const sweep *s, const trace_event *now, sim_set cove
         l->ended && (l->first_skipped || trace_observes(l->ended, SIM_OBSERVED_HAD_LEADER));
     if (now >= l->shown && has_undated_end)
         return false;
+    /* A server that the leader has removed is expected to campaign. */
+    if (covered & s->campaigning && !(covered & ~s->unlisted))
+        return true;
     /* Some server must still be there that would have logged the leader's loss. */
     if (covered & ~s->restarting & ~s->deserted & ~s->campaigning & ~s->down)
         return true;
