@@ -13,6 +13,7 @@
 #include "traces/model/node_options.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
 #include "traces/picture/site_words.h"
@@ -472,7 +473,7 @@ static const char *find_reason(const trace *t, const trace_dependencies *d, sim_
 {
     const trace_event *failure = d->failure ? &t->events[d->failure - 1] : NULL;
     if (failure && failure->kind == SIM_EVENT_VIOLATION) {
-        for (int fact = 0; fact < 2; fact++)
+        for (int fact = 0; fact < trace_facts_shown(failure); fact++)
             sim_text_format(lines, "%s\n", trace_fact_words(t, failure, fact, arena));
         return words_join(arena, "Violated: ", failure->as->violation.invariant, NULL);
     }
@@ -510,7 +511,8 @@ static void put_reason(trace_out *o, const trace *t, const trace_dependencies *d
     const bool is_calm = t->header.answer_n == 1 && !t->violated && !lines.len;
     if (t->header.answer_n)
         heading = add_answer(t, heading, &lines);
-    if (trace_guilty_step(d))
+    /* The deed of an unsafe step is the fact of its violation. */
+    if (trace_guilty_step(d) && !trace_is_unsafe_step(&t->events[d->failure - 1]))
         sim_text_format(&lines, "%s\n", trace_guilty_step(d)->deed);
     if (lines.len)
         put_texts(o, "reason", (const char *[]){heading, lines.at, "calm"}, is_calm ? 3 : 2);

@@ -29,4 +29,10 @@ static inline bool trace_is_unsafe_step(const trace_event *e)
            check_rule_is_about_a_step(check_rule_named(e->as->violation.rule));
 }
 
+/* How many facts of a violation are shown.  An unsafe step has one, which is its deed. */
+static inline int trace_facts_shown(const trace_event *violation)
+{
+    return trace_is_unsafe_step(violation) ? 1 : 2;
+}
+
 #endif

@@ -4,6 +4,7 @@
 #include "sim/checker/rules.h"
 #include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 #include "traces/picture/routine.h"
 #include "traces/picture/site_words.h"
 #include "traces/text/crash_output.h"
@@ -137,9 +138,17 @@ static void add_losses(excerpt *s, moment *m, const uint64_t *steps)
             moment_add_text(s, m, LOOK_PLAIN, "!", loss_sentence(s, &s->focus.losses[i]));
 }
 
+/* The event whose deed needs no sentence besides the facts, or 0. */
+static uint64_t deed_told_by_facts(const excerpt *s, const trace_event *failure)
+{
+    if (trace_is_unsafe_step(failure))
+        return s->focus.facts[0];
+    return facts_tell_deed(failure) ? s->focus.facts[1] : 0;
+}
+
 static void add_breaches(excerpt *s, moment *m, const uint64_t *steps)
 {
-    const uint64_t told_step = facts_tell_deed(m->head.first) ? steps[s->focus.facts[1]] : 0;
+    const uint64_t told_step = steps[deed_told_by_facts(s, m->head.first)];
     const trace_rule *stated = NULL;
     for (const trace_mark *mark = s->focus.marks; mark < s->focus.marks + s->focus.marks_n;
          mark++) {
@@ -194,7 +203,8 @@ static void add_failure(excerpt *s, moment *m)
                         words_join(a, "Violated: ", e->as->violation.invariant, "  (",
                                    e->as->violation.cite, ")", NULL));
         moment_add_text(s, m, LOOK_PLAIN, "1", fact_words(s, e, 0));
-        moment_add_text(s, m, LOOK_PLAIN, "2", fact_words(s, e, 1));
+        if (!trace_is_unsafe_step(e))
+            moment_add_text(s, m, LOOK_PLAIN, "2", fact_words(s, e, 1));
     }
     if (m->seq != s->focus.failure && (e->kind != SIM_EVENT_NOTE || s->t->first_failure))
         return;

@@ -15,6 +15,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/fault_events.h"
 #include "traces/model/typed_fields.h"
+#include "traces/model/violations.h"
 #include "traces/picture/excerpt.h"
 #include "traces/picture/script.h"
 #include "traces/text/harm.h"
@@ -80,9 +81,8 @@ static void mark_dependencies(const trace *t, const trace_dependencies *d, failu
     }
 }
 
-static void find_violation(const trace *t, failure_view *view)
+static void tell_facts(const trace *t, const trace_event *e, failure_view *view)
 {
-    const trace_event *e = &t->events[view->seq - 1];
     view->heading = trace_is_risk(e) ? "Together, these two break a rule"
                                      : "These two contradict each other";
     for (int fact = 0; fact < 2; fact++) {
@@ -92,8 +92,17 @@ static void find_violation(const trace *t, failure_view *view)
     }
     mark(t, view, trace_violation_seq(e, 1), FAILURE_OTHER_FACT | FAILURE_PINNED);
     mark(t, view, trace_violation_seq(e, 0), FAILURE_FIRST_FACT | FAILURE_PINNED);
+}
+
+static void find_violation(const trace *t, failure_view *view)
+{
+    const trace_event *e = &t->events[view->seq - 1];
     trace_dependencies d;
     trace_dependencies_of(t, e, &d);
+    if (trace_is_unsafe_step(e) && trace_guilty_step(&d)) /* its deed is the only fact */
+        view->heading = "This step breaks a rule";
+    else
+        tell_facts(t, e, view);
     tell_guilty_steps(t, &d, view);
     trace_harm_or_risk(t, e, true, &view->reason);
     for (uint32_t i = 0; i < d.losses_n; i++) {
