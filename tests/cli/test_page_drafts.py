@@ -92,6 +92,48 @@ def test_an_exercise_keeps_its_answer_and_its_given_lines(t):
     assert b.value(RESULT) == "not solved yet" and b.value(STORED) == [MINE] and not b.problems
 
 
+def test_an_own_copy_of_an_exercise_stays_editable_and_keeps_its_verdict(t):
+    b = playground(t, "cluster 3\n")
+    copy = "cluster 3\n# your lines\n\n# end of your lines\nexpect n1 leader\n"
+    paste_over_all(b, copy)
+    for _ in range(2):
+        b.wait(AT_REST)
+        assert b.value(RESULT) == "not solved yet"
+        b.value("$('text').focus(); $('text').setSelectionRange(0, 0)")
+        b.type("# mine\n")
+        copy = "# mine\n" + copy
+        assert b.value(TEXT) == copy
+        reload(b)
+    b.open(t.path("page.html"), "#" + b.value(f"linkOf({TEXT})"))
+    b.wait(RESULT)
+    b.value("$('text').focus()")
+    b.type("elect n1")
+    reload(b)
+    b.value("$('text').focus(); $('text').setSelectionRange(0, 0)")
+    b.press("x")
+    assert "only the lines below" in b.value(NOTICE), "the reader of its link is a student"
+    assert not b.problems
+
+
+def test_the_menu_names_an_exercise_that_is_answered_from_a_link(t):
+    b = playground(t)
+    choose(b, "1. The first")
+    b.open(t.path("page.html"), "#" + b.value(f"linkOf({TEXT})"))
+    b.wait(RESULT)
+    b.value("$('text').focus()")
+    b.type("elect n2")
+    assert b.value("$('documents').selectedOptions[0]?.text") == "1. The first election"
+
+
+def test_a_reload_keeps_the_chosen_combination(t):
+    b = playground(t, "cluster 3\nwith seed 1 2\n")
+    for name in "seed=2", "seed=1", "":
+        b.value(f"$('combination').value = {name!r}; $('combination').onchange()")
+        b.wait(f"(new URLSearchParams(location.hash).get('with') ?? '') === {name!r}")
+        reload(b)
+        assert b.value("$('combination').value") == name
+
+
 def test_two_tabs_keep_both_texts_when_the_browser_is_closed(t):
     playground(t, "cluster 3\n")
     with browser.Browser(t.path("profile")) as b:

@@ -11,8 +11,8 @@ function colour() {
     const rows = document.createDocumentFragment();
     const lines = (coloured = $('text').value.split('\n'));
     let long = false; // inside of """
-    const given = gap ? gap.before.split('\n').length - 1 : 0;
-    const givenBehind = gap ? gap.behind.split('\n').length : 0;
+    const given = protectsGiven ? gap.before.split('\n').length - 1 : 0;
+    const givenBehind = protectsGiven ? gap.behind.split('\n').length : 0;
     lines.forEach((text, i) => {
         const row = make('div', 'row');
         const wrong = (marks.get(i + 1) ?? []).filter(m => m.width);
@@ -94,13 +94,15 @@ function putCaret(line) {
 
 const GAP = /^([^]*^ *# your lines.*\n)[^]*?(^ *# end of your lines[^]*)$/m;
 let gap = null; // { before, behind }: the texts around it
+let protectsGiven = false; // in an exercise of the page or of a link, but not in the user's own copy
 let knownBugs = []; // [name, summary]
 
 function findGap() {
-    const [, before, behind] = GAP.exec($('text').value) ?? [];
+    const text = $('text').value;
+    const [, before, behind] = (text.includes('# your lines') && GAP.exec(text)) || [];
     gap = before ? { before, behind } : null;
 }
-const keepsGiven = text => !gap || (text.startsWith(gap.before) && text.endsWith('\n' + gap.behind));
+const keepsGiven = text => !protectsGiven || (text.startsWith(gap.before) && text.endsWith('\n' + gap.behind));
 function restoreGiven() {
     const last = changes.text().length - gap.behind.length - 1;
     const at = Math.max(gap.before.length, Math.min($('text').selectionStart, last));
@@ -238,6 +240,7 @@ function redo() {
 function edited(rerun = runSoon) {
     withheld = null;
     typed ||= performance.now();
+    if (!protectsGiven) findGap();
     saveDraft();
     const lines = $('text').value.split('\n');
     const same = lines.findIndex((line, i) => line !== coloured[i]); // later marks would be misplaced

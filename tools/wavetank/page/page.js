@@ -231,6 +231,7 @@ function open(chosen, linked = new URLSearchParams(), own = null) {
     say('', 'running…', '');
     clearRun();
     findGap();
+    protectsGiven = !!gap && (!draft || documents.includes(subject) || linked.has('exercise'));
     showGoal(false);
     for (const name of ['reported', 'combination', 'reason', 'harm', 'changes', 'command', 'reply', 'fix']) $(name).hidden = true;
     const hasText = !!(subject.text || draft);
@@ -395,6 +396,7 @@ function showCombinations(answer) {
     select.onchange = () => {
         combination = select.value;
         if (draft) saveDraft();
+        keep();
         run();
     };
     if (!select.hidden && !select.value) $('why').prepend(`${answer.combination}: `);
@@ -804,7 +806,8 @@ function saveDraft(savedAt = Date.now()) {
     const text = $('text').value;
     const isOriginal = documents.includes(subject) && text === asEdited(subject.text);
     if (isOriginal && draft) drafts.remove(draft);
-    draft = isOriginal ? null : drafts.save(draft, { text, settings: queryOf(subject, text, combination), savedAt });
+    const settings = queryOf(subject, text, combination) + (protectsGiven ? '&exercise' : '');
+    draft = isOriginal ? null : drafts.save(draft, { text, settings, savedAt });
     hasWritten = true;
     if (draft?.key !== history.state?.key) history.replaceState({ ...history.state, key: draft?.key }, '');
     nameShown();
@@ -844,7 +847,7 @@ async function choose(value, focus) {
 }
 function startDraft(text) {
     leave({});
-    open({ text });
+    open({ text }, undefined, drafts.save(null, { text, settings: '', savedAt: Date.now() }));
     saveDraft();
     keepSoon();
 }
@@ -859,8 +862,8 @@ function nameShown() {
     $('drafts').hidden = !listed.length;
     $('own').textContent = titleOf(text);
     // An exercise stands for its newest answer, which is not listed again.
-    const isDocument = documents.includes(subject) && (!draft || answerTo(subject, all)?.key === draft.key);
-    $('documents').value = isDocument ? documents.indexOf(subject) : (all.find(own => own.key === draft?.key)?.key ?? '');
+    const place = draft ? answers.findIndex(own => own?.key === draft.key) : documents.indexOf(subject);
+    $('documents').value = place >= 0 ? place : (all.find(own => own.key === draft?.key)?.key ?? '');
     $('delete').hidden = !draft;
     $('unsaved').hidden = !drafts.unsaved.size;
 }
