@@ -12,7 +12,8 @@ name: wavetank
 env:
   BUILD_WAVETANK: |
     sudo apt-get update
-    sudo apt-get install -y meson pkg-config libcmark-dev libedit-dev libjansson-dev libpcre2-dev libyaml-dev zlib1g-dev
+    sudo apt-get install -y meson pkg-config libcmark-dev libedit-dev \
+      libjansson-dev libpcre2-dev libyaml-dev zlib1g-dev
     meson setup build third_party/wavetank
     ninja -C build wavetank
   TEST: cd engine && go test ./...

@@ -111,7 +111,8 @@ static bool refuse_trace(const char *path, load_list *list)
 {
     if (!load_has_trace_ending(path) || !files_exists(path) || files_is_folder(path))
         return false;
-    load_refuse(list, CMD_USAGE, path, "wavetank replay, run, shrink, render and docs --from take traces",
+    load_refuse(list, CMD_USAGE, path,
+                "wavetank replay, run, shrink, render and docs --from take traces",
                 "%s is a trace, not a scenario", path);
     return true;
 }

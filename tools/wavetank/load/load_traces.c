@@ -121,7 +121,8 @@ static char first_character(const char *path)
     files_error error;
     sim_decode_error why;
     char first = '\0';
-    if (load_file(path, LOAD_TRACE_BYTES_MAX, &text, &error) && load_decode_trace(&text, &why)) {
+    if (load_file(path, LOAD_TRACE_BYTES_MAX, &text, &error) &&
+        load_decode_trace(&text, &why)) {
         text.at[sim_spaces_normalize(text.at,
                                      text.len < PIECE_BYTES ? text.len : PIECE_BYTES)] = 0;
         first = text.at[strspn(text.at, " \t\n")];

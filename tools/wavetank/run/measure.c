@@ -54,8 +54,8 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
     return (measure_series){
         .run = row->run,
         .engine = row->engine->label,
-        .label = words_join(&plan->matrix->arena, engine, *engine && *row->combination ? ", " : "",
-                            row->combination, NULL),
+        .label = words_join(&plan->matrix->arena, engine,
+                            *engine && *row->combination ? ", " : "", row->combination, NULL),
         .command = sim_arena_keep(&plan->matrix->arena, &command),
         .trace_path = is_single ? result->trace.at : NULL,
         .trace_name = s->list->at[i].short_name.at,
