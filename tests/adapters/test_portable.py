@@ -65,7 +65,8 @@ def test_the_first_scenarios_pass_on_every_engine(t, name):
     texts = [Path(ROOT, "docs/examples/split.scenario").read_text("utf-8")]
     for page in "faults", "time", "how_it_works":
         texts += scenarios_of(f"docs/tutorial/{page}.md")
-    for i, text in enumerate(scenarios_of("README.md") + texts):
+    # The README's list of commands needs every feature, which a template lacks.
+    for i, text in enumerate(scenarios_of("README.md")[:1] + texts):
         t.write(f"s/{i}.scenario", text)
     t.wavetank("run", "--no-trace", "--engine", engine(name), "s").expect(
         0, not_out="not applicable"

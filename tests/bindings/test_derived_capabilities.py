@@ -53,7 +53,8 @@ def test_a_follower_gets_requests_unless_that_is_turned_off(t, line, last):
     assert ("forwards" in not_judged(t, PYTHON)) == bool(line)
     edit(t, "mine/main.py", proposes, appends)
     edit(t, "mine/main.py", ' if self.raft.role == "leader" else "not_leader"', "")
-    run(t, PYTHON, f'cluster 3\npropose n2 "add 1"\nexpect n2 last {last}\n').expect(0)
+    result = run(t, PYTHON, 'cluster 3\npropose n2 "add 1"\nexpect n2 last 0\n')
+    result.expect(last, "n2 last 1" if last else "1 passed")
 
 
 def test_votes_with_other_names_are_a_mistake_or_not_judged(t):

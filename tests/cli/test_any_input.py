@@ -3,11 +3,12 @@
 import gzip
 import json
 import lzma
+import shutil
 from pathlib import Path
 
 import pytest
 from c_templates import build_plugin
-from harness import ROOT, craft_plugin, needs_bugs
+from harness import PROGRAM, ROOT, craft_plugin, needs_bugs
 
 FAILS = "cluster 3\nelect n1\nadvance 300ms\nexpect n2 leader\n"
 TRACE = "out/json/x.trace.jsonl"
@@ -150,10 +151,12 @@ def test_a_trace_cannot_name_a_command(t):
 
 @pytest.mark.slow
 def test_the_trace_of_a_bundled_library_needs_no_engine(t):
-    run(t, "--engine", craft_plugin())
-    t.wavetank("replay", TRACE).expect(0, out=["expected n2 leader", "the same again"])
-    t.wavetank("run", "--json", TRACE).expect(1, out='"engine":"craft"')
-    t.wavetank("shrink", TRACE).expect(1, out="--engine craft")
+    Path(t.path("built/engines")).mkdir(parents=True)
+    own = {"program": shutil.copy(PROGRAM, t.path("built"))}
+    run(t, "--engine", shutil.copy(craft_plugin(), t.path("built/engines")))
+    t.wavetank("replay", TRACE, **own).expect(0, out=["expected n2 leader", "the same again"])
+    t.wavetank("run", "--json", TRACE, **own).expect(1, out='"engine":"craft"')
+    t.wavetank("shrink", TRACE, **own).expect(1, out="--engine craft")
 
 
 @pytest.mark.slow

@@ -21,5 +21,5 @@ def cost(t, writes):
 def test_applying_open_writes_takes_linear_time(t):
     if option("buildtype") == "release":
         pytest.skip("this build may have inlined the function that is counted")
-    few, many = cost(t, 60), cost(t, 300)
-    assert few < many <= 6 * few
+    few, many = cost(t, 60), cost(t, 600)
+    assert few < many <= 15 * few  # the recorded trace grows in steps

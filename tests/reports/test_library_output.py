@@ -191,7 +191,7 @@ def test_both_streams_of_a_plugin_are_kept(t):
     report.expect(1, out=["| error", "| no newline", "more lines"])
     ((kind, text),) = outputs(t)
     check(kind == "timer" and "bytes left out" in text, text)
-    shown = t.wavetank("replay", *mine, "--at", "3", "x.scenario")  # without a worker
+    shown = t.wavetank("replay", *mine, "--at", "3", "x.scenario")
     shown.expect(0, out=["  | error\n", "no newline", "bytes left out"], not_out="\nmore than")
 
 
@@ -207,7 +207,7 @@ def test_a_passing_run_keeps_a_requested_log_in_its_trace_only(t):
 @pytest.mark.slow
 def test_the_last_words_of_a_plugin_outlive_the_process(t):
     mine = plugin(t, 'void _exit(int); fputs("last words\\n", stderr); _exit(9)')
-    t.wavetank("replay", *mine, "--at", "2", "x.scenario").expect(9, err="last words")
+    t.wavetank("replay", *mine, "--at", "2", "x.scenario").expect(2, err="last words")
 
 
 @pytest.mark.slow

@@ -49,7 +49,7 @@ def test_commands_that_fail_in_some_order_fail_in_the_file(t):
     for ending, reason in (
         ("timeout n2\nsettle until n1 leader", "expected n1 leader"),
         ("elect n2", "expected n2 leader"),
-        ("settle\nelect n1", "election timer of n1 is not running"),
+        ("settle\ntimeout n1", "election timer of n1 is not running"),
         ("timeout n2\nsettle\nheartbeat n1", "heartbeat timer of n1 is not running"),
         ("advance 1us\nsettle until n1 leader\nexpect n2 vote n1", "expected n2 vote n1"),
     ):

@@ -38,7 +38,8 @@ static bool compare_seed(const char *bug, uint64_t seed)
         return false;
     sim_text text = {0}, live = {0}, replayed = {0};
     search_run_write(&space, &recorded, &text);
-    const run_options options = {.over = search_planting(bugs), .record = TRACE_TYPED};
+    run_options options = {.over = search_planting(bugs), .record = TRACE_TYPED};
+    options.over.ignores_steps = true; /* they are compared below */
     scenario_diagnostics mistakes = {0};
     run ran;
     ck_assert(run_text("", text.at, text.len, &options, &mistakes, &ran));

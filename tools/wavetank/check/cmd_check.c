@@ -229,7 +229,7 @@ const cmd cmd_check = {
         "(docs/library/engines.md).",
     .examples =
         "wavetank check scenarios\tcheck all scenarios in that folder\n"
-        "wavetank check --fix x.scenario\tcorrect a first draft\n"
+        "wavetank check --fix first.scenario\tcorrect a first draft\n"
         "wavetank check x.trace.jsonl\tcheck a trace, or a recording from another program\n"
         "wavetank check --engine \"python3 main.py\"\tcheck the adapter of your own Raft\n",
     .options = options,

@@ -47,21 +47,9 @@ static bool hand_over(void *self, const char *bytes, size_t len)
     return cmd_write(m->fd, bytes, len);
 }
 
-static void run_whole(void *self)
-{
-    memory_run *m = self;
-    sim_text mistakes = {0};
-    trace *t = run_here(m, &mistakes);
-    if (t)
-        trace_write_run(t, (trace_sink){.write = hand_over, .self = m});
-    else
-        hand_over(m, mistakes.at, mistakes.len);
-    trace_free(t);
-    sim_text_free(&mistakes);
-}
-
-/* Writes the trace as the run goes, like `wavetank run`, so that a part outlasts the worker. */
-static void run_up_to_loss(void *self)
+/* Writes the trace as the run goes, like `wavetank run`.  So it has the library's output, and a
+ * part of it outlasts the worker. */
+static void write_run(void *self)
 {
     memory_run *m = self;
     run ran;
@@ -72,21 +60,39 @@ static void run_up_to_loss(void *self)
         run_free(&ran);
 }
 
+/* The run is only counted here, so that a refusal costs no large file. */
+static void check_run(void *self)
+{
+    memory_run *m = self;
+    sim_text mistakes = sim_text_of("");
+    m->options.record = TRACE_SECTIONS;
+    m->options.library_logs = true; /* it is then kept, and not printed */
+    trace_free(run_here(m, &mistakes));
+    hand_over(m, mistakes.at, mistakes.len);
+    sim_text_free(&mistakes);
+}
+
+static void report_loss(const memory_run *m, const pool_loss *loss)
+{
+    sim_text last_words = sim_text_of("");
+    pool_end_unless_engine_failed(loss);
+    cmd_message("%s: %s %s", m->path, loss->hung ? "engine hang:" : "the engine's process",
+                loss->reason);
+    sim_text_plain(&last_words, loss->output.at, loss->output.len);
+    (void)fputs(last_words.at, stderr);
+    sim_text_free(&last_words);
+}
+
 static void call_in_worker(memory_run *m)
 {
-    pool_function function = {.call = run_whole, .data = m, .bytes = sizeof *m};
+    pool_function function = {.call = check_run, .data = m, .bytes = sizeof *m};
     pool_loss loss = {0};
     POOL_CLEAR_PADDING(m);
-    if (pool_call(function, &loss) || cmd_interrupted) {
-        sim_text_free(&loss.output);
-        return;
-    }
-    pool_end_unless_engine_failed(&loss);
-    cmd_message("%s: %s %s", m->path, loss.hung ? "engine hang:" : "the engine's process",
-                loss.reason);
+    if (!pool_call(function, &loss) && !cmd_interrupted)
+        report_loss(m, &loss);
     sim_text_free(&loss.output);
-    function.call = run_up_to_loss;
-    if (!cmd_interrupted && !pool_call(function, &loss))
+    function.call = write_run;
+    if (m->code == CMD_OK && !cmd_interrupted && !pool_call(function, &loss))
         sim_text_free(&loss.output);
 }
 
