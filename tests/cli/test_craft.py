@@ -61,10 +61,12 @@ def test_the_checkers_find_its_faults(t):
     starts, without a new term (thesis 3.4), so one term can have two leaders."""
     for scenario, told in (
             ("log/commit_only_what_was_verified", "State Machine Safety is violated"),
-            ("reads/sole_voter_reads_at_once", "became leader of term 0 once more"),
-            ("membership/cluster_grows_from_one", "n2 became leader of term 0")):
+            ("reads/sole_voter_reads_at_once", "became leader of term 0 once more")):
         path = os.path.join(ROOT, "scenarios", scenario + ".scenario")
         craft(t, "run", "--no-trace", path).expect(1, out=told)
+    t.write("x.scenario", 'scenario "x"\ncluster 1\nspare n2\nheartbeat n1\nadd n2\nsettle\n'
+                          "remove n1\nsettle\nelect n2\n")
+    craft(t, "run", "--no-trace", "x.scenario").expect(1, out="n2 became leader of term 0")
 
 
 @pytest.mark.slow

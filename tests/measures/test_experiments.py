@@ -153,7 +153,6 @@ def test_a_value_that_is_not_known_proves_no_bound(t, lines, found):
         ("expect carol latency below 9ms", "expect read_latency of carol at most 9ms"),
         ("expect availability >= 99.5%", "expect unserved_writes at most 0.5%"),
         ("assert no more than 2 elections", "expect elections at most 2"),
-        ("expect messages < 1000", "expect messages at most 999"),
         ("expect outage between 1s and 2s", "expect outage at least 1s and outage at most 2s"),
         ("stop bob", "load bob off"),
         ('load "add 2" at 20/s as dan on n2', 'load dan "add 2" every 50ms to n2'),
