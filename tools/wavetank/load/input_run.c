@@ -52,23 +52,12 @@ static bool hand_over(void *self, const char *bytes, size_t len)
 static void write_run(void *self)
 {
     memory_run *m = self;
-    run ran;
-    m->options.record = TRACE_SECTIONS;
-    m->options.write = (trace_sink){.write = hand_over, .self = m};
-    if (run_up_to(RUN_RECORDED_EVENTS_MAX, m->file->scenario, &m->options, &m->file->diags,
-                  &ran))
-        run_free(&ran);
-}
-
-/* The run is only counted here, so that a refusal costs no large file. */
-static void check_run(void *self)
-{
-    memory_run *m = self;
     sim_text mistakes = sim_text_of("");
     m->options.record = TRACE_SECTIONS;
-    m->options.library_logs = true; /* it is then kept, and not printed */
+    m->options.write = (trace_sink){.write = hand_over, .self = m};
     trace_free(run_here(m, &mistakes));
-    hand_over(m, mistakes.at, mistakes.len);
+    if (m->code != CMD_OK && ftruncate(m->fd, 0) == 0 && lseek(m->fd, 0, SEEK_SET) == 0)
+        hand_over(m, mistakes.at, mistakes.len);
     sim_text_free(&mistakes);
 }
 
@@ -85,15 +74,12 @@ static void report_loss(const memory_run *m, const pool_loss *loss)
 
 static void call_in_worker(memory_run *m)
 {
-    pool_function function = {.call = check_run, .data = m, .bytes = sizeof *m};
+    pool_function function = {.call = write_run, .data = m, .bytes = sizeof *m};
     pool_loss loss = {0};
     POOL_CLEAR_PADDING(m);
     if (!pool_call(function, &loss) && !cmd_interrupted)
         report_loss(m, &loss);
     sim_text_free(&loss.output);
-    function.call = write_run;
-    if (m->code == CMD_OK && !cmd_interrupted && !pool_call(function, &loss))
-        sim_text_free(&loss.output);
 }
 
 static trace *run_in_worker(memory_run *m, sim_text *mistakes)

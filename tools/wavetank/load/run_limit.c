@@ -51,16 +51,21 @@ bool run_if_it_fits(const scenario *s, const run_options *options,
                     scenario_diagnostics *mistakes, run *out, sim_text *refusal)
 {
     enum { SHORT_EVENTS = RUN_RECORDED_EVENTS_MAX / 16 };
-    if (!run_up_to(SHORT_EVENTS, s, options, mistakes, out))
-        return false;
-    if (!has_reached_limit(out))
-        return true;
-    run_free(out);
+    const bool is_written = options->write.write != NULL; /* such a run can happen only once */
+    if (!is_written) {
+        if (!run_up_to(SHORT_EVENTS, s, options, mistakes, out))
+            return false;
+        if (!has_reached_limit(out))
+            return true;
+        run_free(out);
+    }
     run_options counting = *options;
     counting.record = TRACE_SECTIONS;
     if (!run_up_to(RUN_RECORDED_EVENTS_MAX + 1, s, &counting, mistakes, out))
         return false;
     const bool is_too_long = has_reached_limit(out);
+    if (is_written && !is_too_long)
+        return true;
     run_free(out);
     if (!is_too_long)
         return run_up_to(RUN_RECORDED_EVENTS_MAX + 1, s, options, mistakes, out);
