@@ -224,11 +224,12 @@ def test_each_click_of_the_ring_writes_its_line_or_says_why_not(t):
     with open(f"{ROOT}/docs/examples/real_etcd.scenario", encoding="utf-8") as file:
         text = file.read()
     paste_over_all(b, text)
-    b.wait(f"{RESULT} === 'not applicable'")
+    b.wait(f"{RESULT} === 'not applicable' && {AT_REST}")
     for target in "[data-write=settle]", "server 0":
         b.value(f"{NOTICE} = ''")
         act(b, target)
-        assert "not applicable" in b.value(NOTICE) and b.value(TEXT) == text
+        b.wait(f"{NOTICE}.includes('not applicable')")
+        assert b.value(TEXT) == text
 
 
 def test_the_theme_stays(t):
