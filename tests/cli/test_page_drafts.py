@@ -225,11 +225,11 @@ def test_each_click_of_the_ring_writes_its_line_or_says_why_not(t):
         text = file.read()
     paste_over_all(b, text)
     b.wait(f"{RESULT} === 'not applicable' && {AT_REST}")
-    for target in "[data-write=settle]", "server 0":
-        b.value(f"{NOTICE} = ''")
-        act(b, target)
-        b.wait(f"{NOTICE}.includes('not applicable')")
-        assert b.value(TEXT) == text
+    click = "dispatchEvent(new MouseEvent('click', {bubbles: true}))"
+    for target in "[data-write=settle]", "[data-part='server 0']":
+        # One step, because a notice goes away by itself.
+        notice = b.value(f'{NOTICE} = ""; document.querySelector("{target}").{click}; {NOTICE}')
+        assert "not applicable" in notice and b.value(TEXT) == text
 
 
 def test_the_theme_stays(t):
