@@ -2,10 +2,10 @@
  *
  * A feature is `primary.branch`, defined by features/PRIMARY/BRANCH.md (a dot in a branch
  * is a folder): the first line is the short description, which may be a heading, then `cite:`
- * lines, a blank line, and the narrative.  Both texts stay Markdown here, because only pages
- * need its parser (tools/wavetank/docs/markdown.h).  The registry is filled by whoever can read files,
- * and then knows every name, finds the nearest one, and makes the tree, the matrix and the list
- * of untested ones.
+ * lines, a blank line, and the narrative.  Both texts stay Markdown here; only the code that
+ * writes HTML pages parses them (tools/wavetank/docs/markdown.h).  The caller reads the files and
+ * adds them to the registry, which then finds the feature nearest to a misspelt name, and makes
+ * the tree, the matrix and the list of untested features.
  *
  * Ownership: the registry copies what it is given. */
 #ifndef FEATURES_FEATURE_H

@@ -46,12 +46,13 @@ static bool has_reached_limit(const run *ran)
 }
 
 /* Most runs are short, and are made once.  A longer one is first counted without its events,
- * because recording it up to the limit would take gigabytes. */
+ * because recording it up to the limit would take gigabytes.  A run that writes its trace as it
+ * goes is always made once, since a second run would append a second trace. */
 bool run_if_it_fits(const scenario *s, const run_options *options,
                     scenario_diagnostics *mistakes, run *out, sim_text *refusal)
 {
     enum { SHORT_EVENTS = RUN_RECORDED_EVENTS_MAX / 16 };
-    const bool is_written = options->write.write != NULL; /* such a run can happen only once */
+    const bool is_written = options->write.write != NULL;
     if (!is_written) {
         if (!run_up_to(SHORT_EVENTS, s, options, mistakes, out))
             return false;

@@ -96,9 +96,8 @@ static bool has_unsafe_step(const trace *t)
     return false;
 }
 
-/* Steps are judged only if that has failed the stored run, which an older version may have
- * made.
- */
+/* The rules of single steps are checked only if one of them failed the stored run.  So a trace
+ * that passed in a release without those rules still replays as the same run. */
 scenario_overrides branch_run_overrides(const trace *stored)
 {
     const trace_header *header = &stored->header;
