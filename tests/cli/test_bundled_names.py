@@ -52,18 +52,15 @@ def test_an_adapter_that_is_not_built_says_how_to_build_it(run, name):
         result.expect(2, err=f"run `./tools/engines {name}`", not_err="has it been built?")
 
 
-def test_a_program_on_the_path_wins(t, run):
-    write_adapter(t, "my build/engines/etcd")
+def test_a_name_never_starts_a_program_on_the_path(t, run):
     write_adapter(t, "bin/etcd")
-    run("run", "--engine", "etcd", "x.scenario").expect(0)
-    assert t.read("started") == "bin/etcd\n"
-
-
-def test_a_program_on_the_path_that_is_no_adapter_gets_the_path_of_the_bundled_one(t, run):
+    run("run", "--engine", "etcd", "x.scenario").expect(2, err="run `./tools/engines etcd`")
+    assert not t.exists("started")
     write_adapter(t, "my build/engines/etcd")
-    write_program(t, "bin/etcd", "echo 'serving clients' >&2; exit 1")
-    hint = f"the bundled adapter of etcd is --engine '{t.path('my build/engines/etcd')}'"
-    run("run", "--engine", "etcd", "x.scenario").expect(2, err=["serving clients", hint])
+    run("run", "--engine", "etcd", "x.scenario").expect(0)
+    assert t.read("started") == "my build/engines/etcd\n"
+    run("run", "--engine", "bin/etcd", "x.scenario").expect(0)
+    assert t.read("started") == "bin/etcd\n"
 
 
 def test_a_path_without_its_ending_gets_the_whole_path(t, run):

@@ -26,7 +26,7 @@ static bool is_program(const char *name)
 const char *outside_resolved(const char *what)
 {
     const bundled_library *library = bundled_library_named(what);
-    const char *adapter = library && !is_program(what) ? bundled_adapter(library) : NULL;
+    const char *adapter = library ? bundled_adapter(library) : NULL;
     return adapter ? adapter : what;
 }
 
@@ -37,8 +37,8 @@ bool outside_names_plugin(const char *what)
 }
 
 /* The engine `what` could not be loaded.  If it is called like a bundled library, that one's
- * adapter was probably meant: "etcd" may have started etcd's server, and "build/engines/craft"
- * lacks its ending. */
+ * adapter was probably meant: "etcd" is not built yet, and "build/engines/craft" lacks its
+ * ending. */
 static void point_to_bundled_adapter(const char *what, sim_error *error)
 {
     const char *slash = strrchr(what, '/');
@@ -70,6 +70,11 @@ static const sim_engine *find(const char *what, sim_error *error)
     if (known)
         return known;
     what = outside_resolved(what);
+    if (bundled_library_named(what)) { /* on the PATH, "etcd" would be etcd's server */
+        outside_fail(error, NULL, "the bundled adapter of %s is not built", what);
+        point_to_bundled_adapter(what, error);
+        return NULL;
+    }
     const sim_engine *engine = outside_names_plugin(what)   ? outside_plugin(what, error)
                                : files_ends_in(what, ".so") ? outside_line_library(what, error)
                                                             : outside_process(what, error);
@@ -219,7 +224,7 @@ const char *outside_adapter_of_trace(const trace_header *header)
     sim_text_free(&name);
     if (!library || !header->source_n || header->against || !bundled_adapter(library))
         return NULL;
-    return is_program(library->name) ? bundled_adapter(library) : library->name;
+    return library->name;
 }
 
 int outside_load_adapter_of_trace(const char *command, const trace_header *header)

@@ -28,7 +28,7 @@
 /* clang-format on */
 
 /* What a value of --engine stands for.  The name of a bundled library gives its adapter, if that
- * is built and the PATH has no program of that name.  Any other value stands for itself. */
+ * is built.  Any other value stands for itself. */
 const char *outside_resolved(const char *what);
 /* Whether the value of --engine is the path of a plug-in. */
 bool outside_names_plugin(const char *what);
