@@ -105,5 +105,18 @@ def test_an_engine_that_is_a_command_runs_each_time(t):
     t.wavetank("docs", "--check", *engine).expect(1, out="stale    a")
 
 
+@pytest.mark.slow
+def test_a_page_is_stale_when_a_module_of_the_engine_changes_its_run(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    t.write("scenarios/a.scenario", "cluster 3\nelect n1\nelect n2\n")
+    t.write("scenarios/b.scenario", "cluster 3\nexpect n1 follower\n")
+    engine = ("--engine", f"{shlex.quote(sys.executable)} mine/main.py", "scenarios")
+    t.wavetank("docs", *engine).expect(0)
+    t.wavetank("docs", "--check", *engine).expect(0)
+    library = t.read("mine/raft.py")
+    t.write("mine/raft.py", library.replace("{name: self._last() + 1 for", "{name: 1 for"))
+    t.wavetank("docs", "--check", *engine).expect(1, out="stale    a", not_out="stale    b")
+
+
 def test_an_engine_needs_scenarios(t):
     t.wavetank("docs", "--engine", "native", "--from", "x").expect(2, err="needs scenarios")

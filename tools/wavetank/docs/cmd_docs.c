@@ -146,17 +146,46 @@ static void add_source(docs *d, const char *place, uint64_t key, const load_name
 
 /* ---- what there is -------------------------------------------------------------------- */
 
+static void keep_digest(void *digests, size_t i, const run_result *r)
+{
+    ((uint64_t *)digests)[i] = r->digest;
+}
+
+/* An engine can load any file, such as a module or a shared library, and only its runs show
+ * that one has changed.  Returns the digest of each scenario, or zeros without --engine. */
+static uint64_t *run_for_digests(const docs *d)
+{
+    const size_t n = d->scenarios.n;
+    uint64_t *digests = sim_alloc((n + 1) * sizeof *digests);
+    if (!d->engines.len || !n)
+        return digests;
+    const run_settings settings = {.outputs = &(outputs){0},
+                                   .features = d->features,
+                                   .foreign = d->engines.at,
+                                   .skips_reruns = true,
+                                   .skips_repetition = true};
+    run_result *results = sim_alloc(n * sizeof *results);
+    run_all(&settings, &d->scenarios, os_cores(), results, NULL, keep_digest, digests);
+    for (size_t i = 0; i < n; i++)
+        run_result_free(&results[i]);
+    free(results);
+    return digests;
+}
+
 static void find_scenarios(docs *d, char **paths, int n)
 {
     cmd_worsen(&d->code, load_find(paths, n, &d->scenarios));
     outside_note_uses(&d->scenarios);
     cmd_worsen(&d->code, outside_refuse_unused("docs"));
+    uint64_t *digests = run_for_digests(d);
     for (size_t i = 0; i < d->scenarios.n; i++) {
         const load_name *name = &d->scenarios.at[i];
         load l;
         if (load_scenario(&l, name->path.at, d->features)) {
-            add_source(d, name->short_name.at, hash_scenario(d, d->program, l.scenario), name,
-                       NULL);
+            uint64_t key = hash_scenario(d, d->program, l.scenario);
+            if (run_must_repeat(scenario_config(l.scenario)->engine))
+                key ^= digests[i];
+            add_source(d, name->short_name.at, key, name, NULL);
         } else if (l.diags.n &&
                    load_suits_core(name->path.at, NULL, load_features(d->features))) {
             add_source(d, name->short_name.at, hash_text(d->program, l.text.at), name, NULL);
@@ -165,6 +194,7 @@ static void find_scenarios(docs *d, char **paths, int n)
         }
         load_free(&l);
     }
+    free(digests);
 }
 
 /* The first line alone says which run it is. */
