@@ -10,6 +10,9 @@ from harness import PROGRAM, ROOT, check, needs_bugs
 ELECTION = "cluster 3\nelect n1\nexpect n1 leader\n"
 RACE = "cluster 3\ntimeout n1\ntimeout n2\nsettle\n"
 WRITE = 'cluster 3\npreset elected n1\npropose n1 "add 1" as one\nsettle\nexpect one ok\n'
+UNSAVED_VOTE = "cluster 3\nbug vote_not_durable\nelect n1\n"
+# The rules that this bug breaks even without a crash.
+WAIVERS = "--waive", "candidate_votes_for_itself", "--waive", "restart_lowers_vote"
 
 
 def search(t, text, *options):
@@ -30,6 +33,20 @@ def found(t, reason, *options):
 def test_a_scenario_that_holds_writes_nothing(t):
     check(states(search(t, ELECTION)) > 20, "too few states")
     check(not t.exists("found") and not t.exists("out"), "files were written")
+
+
+def test_a_rule_that_fails_a_plain_run_fails_the_search_too(t):
+    needs_bugs(t)
+    for options in ((), ("--drops", "1", "--max-states", "5")):
+        search(t, UNSAVED_VOTE, *options).expect(1, out="campaigns without saving its own vote")
+    search(t, UNSAVED_VOTE, *WAIVERS).expect(0, out="holds in every order")
+
+
+def test_an_expected_violation_that_only_a_trace_shows_is_refused(t):
+    needs_bugs(t)
+    result = search(t, UNSAVED_VOTE + 'expect violation "Election Safety"\n')
+    result.expect(2, out="only a trace shows the expected violation")
+    t.wavetank("run", "x.scenario").expect(0)
 
 
 @pytest.mark.slow
@@ -89,7 +106,7 @@ def test_a_drop_reveals_a_bug(t):
 def test_a_crash_reveals_a_forgotten_vote(t):
     needs_bugs(t)
     bug = ("--bug", "vote_not_durable")
-    states(search(t, RACE, *bug))
+    states(search(t, RACE, *bug, *WAIVERS))
     impossible_first = RACE.replace("timeout n1", "expect leader\nrestart n1\ntimeout n1")
     for text in RACE, impossible_first, RACE.replace("settle", "deliver 4"):
         search(t, text, *bug, "--crashes", "1").expect(1)
@@ -108,7 +125,8 @@ def test_a_crash_can_interrupt_a_write(t):
 def test_faults_are_added_while_time_flows(t):
     needs_bugs(t)
     text = RACE.replace("timeout", "campaign").replace("settle", "advance 30ms")
-    search(t, text, "--bug", "vote_not_durable").expect(0, out="only in the seed's order")
+    result = search(t, text, "--bug", "vote_not_durable", *WAIVERS)
+    result.expect(0, out="only in the seed's order")
     search(t, text, "--bug", "vote_not_durable", "--crashes", "1").expect(1)
     check(sum(c.startswith("advance") for c in found(t, "Election Safety")) == 2, "not split")
 
