@@ -45,6 +45,23 @@ def test_all_outputs_name_the_engine(t):
 
 
 @pytest.mark.slow
+def test_an_edited_picture_stays_and_is_an_error_of_its_engine_alone(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    command = "run", *BOTH, t.write("x.scenario", PASSES), "--svg", "--junit", "j.xml"
+    t.wavetank(*command).expect(0)
+    picture = "out/svg/x@mine_1.svg"
+    edited = t.read(picture) + "<!-- my note -->\n"
+    t.write(picture, edited)
+    t.write("x.scenario", PASSES + "crash n3\n")
+    t.wavetank(*command).expect(2, out="1 passed")
+    assert t.read(picture) == edited
+    assert "crash n3" in t.read("out/svg/x@native_1.svg")
+    mine, native = ET.fromstring(t.read("j.xml")).iter("testcase")
+    assert f"{picture}, which was edited" in mine.find("error").get("message")
+    assert (native.get("name"), list(native)) == ("x@native", [])
+
+
+@pytest.mark.slow
 def test_two_builds_keep_their_own_golden_files_and_seeds(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     t.write("x.scenario", PASSES)

@@ -53,6 +53,20 @@ def test_it_is_checked_replayed_and_compared(t):
     t.wavetank("page", "--out", PACKED, PLAIN).expect(2, err="is a trace")
 
 
+@pytest.mark.slow
+def test_the_trace_of_a_library_is_drawn_into_one_file_and_debugged(t):
+    engine = "--engine", "python3 mine/main.py"
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    t.wavetank("run", *engine, t.scenario("x.scenario", ELECTION + "expect n2 leader\n")).expect(1)
+    t.write(PACKED, gzip.compress(t.read(PLAIN).encode()))
+    os.remove(t.path("x.scenario"))
+    t.wavetank("render", PLAIN, "-o", "plain.svg").expect(0)
+    t.wavetank("render", PACKED, "-o", "packed.svg").expect(0)
+    check(t.read("packed.svg") == t.read("plain.svg"), "the pictures differ")
+    keys = "f\n:do elect n2\n:resume\n"
+    t.wavetank("replay", "--step", *engine, PACKED, stdin=keys).expect(0, out="passed (1 expectation")
+
+
 def test_members_and_padding_come_through_a_pipe(t):
     text = run_and_pack(t)
     packed = gzip.compress(text[:100]) + gzip.compress(text[100:]) + bytes(512)

@@ -1,6 +1,8 @@
 """`check --fix` and the editor write a hint's line, but only if it is certain."""
 
 import os
+import re
+import shlex
 from pathlib import Path
 
 import pytest
@@ -149,6 +151,18 @@ def test_a_refused_run_mentions_it_if_it_would_help(t):
     t.wavetank("run", "x.scenario").expect(2, err=mention)
     t.write("x.scenario", f"{START}expect one leader\n")
     t.wavetank("run", "x.scenario").expect(2, not_err="--fix")
+
+
+def test_a_refused_picture_is_drawn_after_the_suggested_command(t):
+    name, right = "my split.scenario", f"{START}partition n1 | n2 n3\nadvance 1s\n"
+    t.write(name, f"{START}partiton n1 | n2,n3\nsleep 1s\n")
+    refused = t.wavetank("render", name, "-o", "fixed.svg").expect(2)
+    assert not t.exists("fixed.svg")
+    suggested = re.search(r"'wavetank (.*)' corrects 2", refused.err)[1]
+    t.wavetank(*shlex.split(suggested)).expect(0)
+    t.wavetank("render", name, "-o", "fixed.svg").expect(0)
+    t.wavetank("render", t.write(name, right), "-o", "right.svg").expect(0)
+    assert t.read("fixed.svg") == t.read("right.svg")
 
 
 def test_the_editor_offers_the_same(t):

@@ -431,7 +431,7 @@ static void mention_fix(const load *l, sim_text *out)
     if (!n || strcmp(path, "-") == 0 || !files_exists(path) || files_irregular_kind(path))
         return;
     sim_text_put(out, "wavetank: 'wavetank check --fix ");
-    sim_text_plain(out, path, strlen(path));
+    cmd_shell_word(path, out);
     if (l->diags.errors == 1)
         sim_text_put(out, "' corrects this mistake\n");
     else
