@@ -73,6 +73,10 @@ def test_the_first_scenarios_pass_on_every_engine(t, name):
     )
 
 
+def test_the_commands_of_the_readme_pass_on_the_library_that_it_names(t):
+    run(t, engine("etcd"), scenarios_of("README.md")[1]).expect(0, out="1 passed")
+
+
 @pytest.mark.parametrize("name", ["etcd", "hashicorp", "craft", "python"])
 def test_the_readme_fails_without_its_heartbeat_on_a_library_too(t, name):
     text = scenarios_of("README.md")[0].replace("  heartbeat n1\n", "")
