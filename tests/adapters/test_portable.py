@@ -74,7 +74,8 @@ def test_the_first_scenarios_pass_on_every_engine(t, name):
 
 
 def test_the_commands_of_the_readme_pass_on_the_library_that_it_names(t):
-    run(t, engine("etcd"), scenarios_of("README.md")[1]).expect(0, out="1 passed")
+    path = t.write("x.scenario", scenarios_of("README.md")[1])
+    t.wavetank("run", "--engine", engine("etcd"), path).expect(0, out="1 passed")
 
 
 @pytest.mark.parametrize("name", ["etcd", "hashicorp", "craft", "python"])

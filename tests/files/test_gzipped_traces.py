@@ -64,7 +64,8 @@ def test_the_trace_of_a_library_is_drawn_into_one_file_and_debugged(t):
     t.wavetank("render", PACKED, "-o", "packed.svg").expect(0)
     check(t.read("packed.svg") == t.read("plain.svg"), "the pictures differ")
     keys = "f\n:do elect n2\n:resume\n"
-    t.wavetank("replay", "--step", *engine, PACKED, stdin=keys).expect(0, out="passed (1 expectation")
+    session = t.wavetank("replay", "--step", *engine, PACKED, stdin=keys)
+    session.expect(0, out="passed (1 expectation")
 
 
 def test_members_and_padding_come_through_a_pipe(t):
