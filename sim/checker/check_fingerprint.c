@@ -1,11 +1,22 @@
 /* check_fingerprint.c - hashes what the checker remembers, as a part of a state's fingerprint.
  *
  * States of a run whose fingerprints are equal count as the same.  Event numbers are left out,
- * because two ways to one state number their events differently.  For some pairs of events,
- * it hashes which came first, because a verdict depends on that.  Some state is hashed only
+ * because two ways to one state number their events differently.  Where a verdict depends on
+ * which of two events came first, that order is hashed instead.  Some state is hashed only
  * while it can matter, such as that of a loss. */
 #include "sim/base/fold.h"
 #include "sim/checker/inner.h"
+
+/* After data was lost, a log may hold an earlier entry with this index and term.  trace_log()
+ * in losses.c tells them apart by whether the entry was written after the log's last change. */
+static void fold_older_logs(uint64_t *hash, const sim_check *c, uint64_t index,
+                            uint64_t written)
+{
+    for (sim_id id = 1; id <= c->nodes; id++)
+        SIM_FOLD(hash, c->at[id].last >= index && c->at[id].log_seq < written);
+    for (size_t i = 0; i < c->backups_n; i++)
+        SIM_FOLD(hash, c->backups[i].end.index >= index && c->backups[i].seq < written);
+}
 
 static void fold_entry(uint64_t *hash, const sim_check *c, uint64_t index, const check_entry *e)
 {
@@ -15,6 +26,10 @@ static void fold_entry(uint64_t *hash, const sim_check *c, uint64_t index, const
     const check_standing standing =
         precedes_loss ? CHECK_RELEASED : check_entry_standing(c, index, e, /*rival=*/0);
     SIM_FOLD(hash, e->term, e->checksum, e->prev_term, check_node_of(e->written), standing);
+    if (c->design.leader_resumes) /* see died_in_crash() in log.c */
+        SIM_FOLD(hash, check_seq_of(e->written) <= c->at[check_node_of(e->written)].start_seq);
+    if (c->has_lost_data || c->loss.seq)
+        fold_older_logs(hash, c, index, check_seq_of(e->written));
 }
 
 static void fold_index(uint64_t *hash, const sim_check *c, uint64_t index)
@@ -35,7 +50,12 @@ static uint64_t hash_leader(const sim_check *c, const check_leader *leader)
     const check_node *n = &c->at[node];
     const bool has_sent_nothing = n->sent_seq < elected;
     const bool is_unheard_sole_voter = leader->needed_no_vote && n->heard_seq < elected;
-    const bool may_have_resumed = c->design.leader_resumes && elected < n->start_seq;
+    /* It may resume then, and a further restart no longer makes this leadership void. */
+    const bool has_restarted =
+        (c->design.leader_resumes || has_sent_nothing) && elected < n->start_seq;
+    /* After a commit, an `ok` to a client shows that it has led; see sim_check_response(). */
+    const bool may_be_heard_by_client = (is_unheard_sole_voter || c->releases_n) &&
+                                        check_seq_of(n->commit_source) > n->role_seq;
     /* An operator's recovery excuses only what the leader did before it. */
     const uint64_t recovery = c->releases_n ? c->releases[c->releases_n - 1].seq : UINT64_MAX;
     const bool acted_after_recovery =
@@ -43,7 +63,8 @@ static uint64_t hash_leader(const sim_check *c, const check_leader *leader)
     uint64_t hash = 0;
     SIM_FOLD(&hash, leader->term, node, check_leader_standing(c, leader, /*rival=*/node),
              check_leader_standing(c, leader, /*rival=*/0), has_sent_nothing,
-             is_unheard_sole_voter, may_have_resumed, acted_after_recovery);
+             is_unheard_sole_voter, has_restarted, may_be_heard_by_client,
+             acted_after_recovery);
     return hash;
 }
 
@@ -116,7 +137,8 @@ uint64_t sim_check_fingerprint(const sim_check *c)
                  c->forcings.has_members, c->loss.committed_then);
     }
     for (size_t i = 0; i < c->early_answers_n; i++)
-        SIM_FOLD(&hash, c->early_answers[i].entry.index, c->early_answers[i].entry.term);
+        SIM_FOLD(&hash, c->early_answers[i].entry.index, c->early_answers[i].entry.term,
+                 c->loss.seq > c->early_answers[i].seq);
     if (c->decided.index > c->committed)
         SIM_FOLD(&hash, c->decided.index, c->decided.term);
     for (uint64_t i = c->history_begin; i < check_history_end(c); i++)

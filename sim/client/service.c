@@ -288,8 +288,8 @@ static void pass_skipped_time(const sim_service *s, sim_service_client *c, sim_u
 static void decide_skip(const sim_service *s, sim_service_client *c, const sim_turn *served,
                         sim_id node)
 {
-    /* One term is taken for one leader.  That misses a takeover within the term, which an
-     * engine with leaders_ordered_by_node can have. */
+    /* One term is one leader here.  With leaders_ordered_by_node, a rival cannot win a term
+     * after a commit in it, because it has asked for votes without that entry. */
     const bool has_same_leader = s->terms[node] == c->success.term;
     if (!has_same_leader || has_stalled(s, c, PATIENCE_AT_SKIP)) {
         c->skip.is_undecided = false; /* it stays an outage */

@@ -87,6 +87,34 @@ static uint64_t fingerprint_after(sim_role role_in_term_1)
     return fingerprint;
 }
 
+static uint64_t fingerprint_of_resumed_leader(bool writes_before_crash)
+{
+    world w = world_new(3);
+    sim_check_declare(w.check, (sim_check_design){.leader_resumes = true});
+    lead(&w, 1, 1);
+    if (writes_before_crash)
+        put(&w, 1, 1, "a");
+    sync(&w, 1);
+    crash(&w, 1);
+    restart(&w, 1, writes_before_crash, 1, 1);
+    lead(&w, 1, 1);
+    if (!writes_before_crash)
+        put(&w, 1, 1, "a");
+    sync(&w, 1);
+    ck_assert(well(&w));
+    const uint64_t fingerprint = sim_check_fingerprint(w.check);
+    world_free(&w);
+    return fingerprint;
+}
+
+/* Only an entry from before the restart may be written anew. */
+START_TEST(the_fingerprint_has_the_order_of_an_entry_and_a_restart)
+{
+    ck_assert_uint_ne(fingerprint_of_resumed_leader(/*writes_before_crash=*/true),
+                      fingerprint_of_resumed_leader(/*writes_before_crash=*/false));
+}
+END_TEST
+
 /* Only the past leader decides whether n2 may still win term 1. */
 START_TEST(the_fingerprint_has_the_leaders_of_past_terms)
 {
@@ -245,6 +273,7 @@ static Suite *suite(void)
     tcase_add_test(t, vote_told_and_kept);
     tcase_add_test(t, vote_of_a_wiped_node);
     tcase_add_test(t, the_fingerprint_has_the_leaders_of_past_terms);
+    tcase_add_test(t, the_fingerprint_has_the_order_of_an_entry_and_a_restart);
     tcase_add_test(t, word_of_an_earlier_vote_is_late);
     t = tcase_create("logs");
     suite_add_tcase(s, t);
