@@ -144,6 +144,7 @@ static bool observe_let(scenario_query *q, const sim_event *event)
 
 bool scenario_query_observe(scenario_query *q, const sim_event *event)
 {
+    q->run.observed_seq = event->seq;
     const bool named = observe_let(q, event);
     return lang_history_add(&q->run, event) || named;
 }

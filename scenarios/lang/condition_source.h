@@ -46,6 +46,8 @@ typedef struct scenario_source {
     uint32_t (*unknown)(void *self, sim_id node);
     /* Optional: as sim_library_unapplied(), for `applied` and `state`. */
     uint64_t (*unapplied)(void *self, sim_id node);
+    /* Optional: as sim_discarded_by(), for `has`. */
+    uint64_t (*discarded_by)(void *self, sim_id node, uint64_t index);
 } scenario_source;
 
 /* What a query is about.  Everything that it points to must outlive the query. */

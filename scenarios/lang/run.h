@@ -60,6 +60,7 @@ struct lang_run {
     size_t counters, counters_end; /* those of the section at hand */
     lang_commit *commits;          /* parallel to the scenario's `followed` */
     bool has_accepted_loss;
+    uint64_t observed_seq; /* of a scenario_query: its latest event */
     sim_text scratch;
     sim_text targets; /* of the command that is being emitted */
     sim_set *lets;    /* parallel to the scenario's; empty: the name has no nodes yet */

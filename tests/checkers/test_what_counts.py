@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -380,3 +381,18 @@ def test_a_misplaced_as_spare_is_named(t: Case, line: str, message: str):
 def test_the_only_voter_cannot_become_a_spare(t: Case):
     result = run(t, "cluster 1; elect n1; crash n1; restart n1 wiped as spare")
     result.expect(1, out="n1 is the only voter, so no leader could add it")
+
+
+@pytest.mark.parametrize("snapshot", ["snapshot n3", "settle"])
+def test_the_debugger_knows_what_a_node_that_was_left_out_has(t: Case, snapshot: str):
+    script = f"""cluster 3; elect n1; propose n1 "add 1" as one; converge; backup n1 as b; elect n2
+        propose n2 "add 10" as ten; propose n2 "add 20" as twenty; converge; {snapshot}; crash all
+        restart n1 from b forcing config n1 accepting loss; await n1 leader within 2s
+        propose n1 "add 2" as new; settle; snapshot n1"""
+    run(t, script).expect(0)
+    wanted = {"n3 has one": True, "n3 has ten": True, "n3 has twenty": True, "n3 has new": False}
+    wanted |= {"n1 has one": True, "n1 has ten": False, "n1 has new": True}
+    questions = "".join(f":print {condition}\n" for condition in wanted)
+    shown = t.wavetank("replay", "--step", TRACE, stdin=f">\n{questions}").out
+    answers = re.findall(r"(?m)^(true|false|unknown)", shown)
+    assert answers == [str(x).lower() for x in wanted.values()], shown

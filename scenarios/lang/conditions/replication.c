@@ -4,7 +4,6 @@
  * entry in r->commits when a node commits it.  That record outlasts crashes and snapshots. Only
  * a recovery that accepts a loss can give the entry up. */
 #include "scenarios/lang/conditions/conditions.h"
-#include "sim/accepted_loss.h"
 #include "sim/base/memory.h"
 
 #include <ctype.h>
@@ -38,14 +37,22 @@ static uint64_t checksum_at(const lang_run *r, sim_id node, sim_entry_id id)
     return r->source->entry(r->self, node, id.index, &entry) ? entry.checksum : 0;
 }
 
+/* The event of the loss that has given up what the node holds at this index, or 0. */
+static uint64_t discarded_by(const lang_run *r, sim_id node, uint64_t index)
+{
+    if (!r->has_accepted_loss || !r->source->discarded_by)
+        return 0;
+    return r->source->discarded_by(r->self, node, index);
+}
+
 static void record_commit(lang_run *r, size_t followed, const sim_request *request, sim_id node,
                           uint64_t commit)
 {
     if (r->commits[followed].request != request->id && request->point.index <= commit &&
-        log_holds(r, node, request->point))
-        r->commits[followed] = (lang_commit){request->id, request->point,
-                                             .checksum = checksum_at(r, node, request->point),
-                                             .counts_from = r->t ? sim_seq(r->t) : 0};
+        log_holds(r, node, request->point) && !discarded_by(r, node, request->point.index))
+        r->commits[followed] = (lang_commit){
+            request->id, request->point, .checksum = checksum_at(r, node, request->point),
+            .counts_from = r->t ? sim_seq(r->t) : r->observed_seq};
 }
 
 /* A recovery gives up the committed entries after the index `kept`.  It may also bring back, up
@@ -148,7 +155,7 @@ static bool has_entry(lang_run *r, const lang_predicate *t, sim_id node)
         entry.index > snapshot.index || entry.term > snapshot.term)
         return false;
     /* A snapshot that a loss has given up holds what was committed just before that loss. */
-    const uint64_t loss = r->t ? sim_discarded_by(r->t, node, entry.index) : 0;
+    const uint64_t loss = discarded_by(r, node, entry.index);
     if (!loss)
         return committed;
     return commit->counts_from < loss && (!commit->given_up_at || commit->given_up_at >= loss);

@@ -3,7 +3,9 @@
 #include "scenarios/lang/condition_source.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "sim/checker/losses.h"
 #include "tools/wavetank/replay/sampled_state.h"
+#include "traces/judge.h"
 #include "traces/model/requests.h"
 #include "traces/model/rules.h"
 
@@ -37,6 +39,9 @@ struct probe {
     sampled_state *samples[SAMPLE_KINDS]; /* made when the condition first needs them */
     sampled_state *first_apps; /* only for the event at which a state is first needed */
     uint64_t first_apps_seq;
+    trace_judging judging; /* begun when the condition first asks what a loss has given up */
+    trace_judgement judgement;
+    uint64_t judged_seq;
     sim_arena arena, scratch;
     sim_text *error;
     bool failed;
@@ -157,6 +162,21 @@ static void limit_agreement(probe *p, sim_id node, uint64_t index)
     for (uint32_t other = 1; other <= p->nodes_n; other++)
         if (p->nodes[node].agreed[other] > index)
             p->nodes[node].agreed[other] = p->nodes[other].agreed[node] = index;
+}
+
+/* Only the checker follows which logs and snapshots still hold what was given up. */
+static uint64_t discarded_by(void *self, sim_id node, uint64_t index)
+{
+    probe *p = self;
+    probe_node(p, node);
+    if (!p->judging.t)
+        p->judging = trace_judge_begin(p->trace, &p->judgement);
+    for (; p->judged_seq < p->seq && !p->judgement.found.invariant; p->judged_seq++) {
+        const trace_event *e = &p->trace->events[p->judged_seq];
+        const sim_event event = trace_sim_event(e);
+        (void)trace_judge_event(&p->judging, &event, e->unknown, e->origin);
+    }
+    return sim_check_discarded_by(p->judging.check, node, index);
 }
 
 /* ---- applications and match indexes ------------------------------------------------- */
@@ -328,6 +348,7 @@ static const scenario_source model_source = {
     .durable = durable_of,
     .entry = entry_of,
     .agreed = agreed_up_to,
+    .discarded_by = discarded_by,
     .queue_length = queue_length,
     .queue_next = queue_next,
     .message_type = message_type,
@@ -481,7 +502,7 @@ bool probe_step(probe *p)
     const sim_event event = trace_sim_event(e);
     matters |= scenario_query_observe(p->query, &event);
     return matters || e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_VIOLATION ||
-           (p->read_queue && sim_event_is_message(e->kind)) ||
+           e->kind == SIM_EVENT_LOSS || (p->read_queue && sim_event_is_message(e->kind)) ||
            (p->requests && (e->kind == SIM_EVENT_APPEND || *trace_request_name(e)));
 }
 
@@ -517,6 +538,8 @@ bool probe_finish(probe *p)
     for (size_t kind = 0; kind < SAMPLE_KINDS; kind++)
         sampled_state_free(p->samples[kind]);
     sampled_state_free(p->first_apps);
+    if (p->judging.t)
+        (void)trace_judge_end(&p->judging);
     trace_model_free(p->model);
     sim_arena_free(&p->arena);
     sim_arena_free(&p->scratch);
