@@ -1,5 +1,6 @@
 """A cause that is known, or that both builds have, does not hide a second bug."""
 
+import json
 import re
 from pathlib import Path
 
@@ -237,3 +238,46 @@ def test_every_violation_is_examined_although_its_file_has_no_guilty_step(t):
     findings, _ = fuzz(t, *search, "--found=known")
     assert any("guilty_step" not in it and it["runs"] > 1 for it in findings)
     assert "unexamined_runs" not in fuzz(t, *search, "--known=known", code=0)[1]
+
+
+def test_a_merge_keeps_a_new_rule_whose_old_cause_only_another_shard_shows(t):
+    """Seed 14 breaks the new rule, and is alone in its shard."""
+    old = build(t, "old", COMMITS_WITH_HALF)
+    new = build(t, "new", COMMITS_WITH_HALF, COUNTS_UNSAVED)
+    search = "--engine", new, "--against", old, "--seeds=14..20", GATE, "-j1"
+    for shard in range(1, 8):
+        t.wavetank("fuzz", *search, f"--shard={shard}/7", f"--found=s/{shard}")
+    failing = [it for it in fuzz(t, "--merge", "s", GATE)[0] if it["fails"]]
+    assert [(it["class"], it.get("new_rule")) for it in failing] == [
+        ("introduced", "entries_are_saved")
+    ]
+
+
+def test_a_worker_is_renewed_after_many_crashes_that_are_known(t):
+    """A plug-in leaks its memory in each crash.  This one notes how many its process has had."""
+    crash = (
+        'static int n; FILE *f = fopen("crashes", "a"); fprintf(f, "%d\\n", ++n); fclose(f);'
+        " abort();"
+    )
+    engine = "--engine", build(t, "new", ("#include", "#include <stdio.h>\n"), (ON_VOTE, crash))
+    fuzz(t, *engine, "--seeds=1..5", "--found=known")
+    fuzz(t, *engine, "--seeds=1..4000", "--known=known", "-j1", code=0)
+    counts = [int(line) for line in t.lines("crashes")]
+    assert len(counts) > 3000 and max(counts) < 2500
+
+
+def test_a_merge_hides_a_cause_after_a_recovery_only_if_all_examples_have_one(t):
+    engine = "--engine", build(t, "new", (ON_VOTE, "if (r->id == 2) abort();"))
+    wiped = "cluster 3\ncrash n2\nrestart n2 wiped\ntimeout n1\nsettle\n"
+    t.write("known/a.scenario", wiped)
+    fuzz(t, *engine, "--seeds=1..20", "--shard=1/1", "--found=s")
+    record = json.loads(t.read("s/shard-1-of-1.json"))
+    (finding,) = record["findings"]
+    assert len(finding["examples"]) > 1
+    finding["examples"][0]["text"] = wiped
+    t.write("s/shard-1-of-1.json", json.dumps(record))
+    fuzz(t, "--merge", "s", *engine, "--known=known", code=1)
+    for example in finding["examples"]:
+        example["text"] = wiped
+    t.write("s/shard-1-of-1.json", json.dumps(record))
+    fuzz(t, "--merge", "s", *engine, "--known=known", code=0)

@@ -206,7 +206,8 @@ static void assign(scheduler *all, pool_worker *w)
 {
     const campaign *c = all->campaign;
     job *j = &all->jobs[w->index];
-    const uint32_t crashes = w->running ? j->crashes : 0;
+    if (!w->running)
+        all->board->slots[w->index].crashes = 0;
     next_task next;
     if (!choose_task(all, j, &next))
         return;
@@ -218,8 +219,7 @@ static void assign(scheduler *all, pool_worker *w)
                .finding = next.finding,
                .seed = e ? e->rank : 0,
                .runs_before = all->board->slots[w->index].totals.runs,
-               .since = cmd_wall_us(),
-               .crashes = crashes};
+               .since = cmd_wall_us()};
     if (e && j->task == WORKER_CHECK)
         e->is_check_taken = true;
     else if (e)

@@ -12,10 +12,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-enum {
-    CRASHES_MAX = 1000,       /* per worker: a plug-in leaks its memory in each */
-    CHECKED_EXAMPLES_MAX = 3, /* of a failure in a comparison */
-};
+enum { CHECKED_EXAMPLES_MAX = 3 }; /* of a failure in a comparison */
 
 /* Takes over the runs that a worker has counted without a message. */
 static void collect_repeats(campaign *c, worker_slot *slot)
@@ -332,8 +329,6 @@ void scheduler_receive(void *self, pool_worker *w, pool_message *reply)
     if (message->kind == WORKER_FOUND && message->is_rule_trial) {
         record_rule_trial(all, message, text);
     } else if (message->kind == WORKER_FOUND) {
-        if (message->verdict.result == VERDICT_CRASH && !message->verdict.hung)
-            j->crashes++;
         record_failure(all, message, reply->texts);
     } else if (message->kind == WORKER_MEASURED) {
         record_change(all, message, text, reply->texts[TEXT_STORY].at);
@@ -355,7 +350,7 @@ void scheduler_receive(void *self, pool_worker *w, pool_message *reply)
         if (!job_has_example(j) && all->board->slots[w->index].totals.runs)
             all->has_run = true;
         scheduler_end_task(all, j);
-        if (j->crashes >= CRASHES_MAX)
+        if (all->board->slots[w->index].crashes >= WORKER_CRASHES_MAX)
             pool_stop(w);
     }
 }

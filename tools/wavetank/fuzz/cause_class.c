@@ -83,8 +83,10 @@ static finding *shared_whole_of(const finding_list *list, const finding *f)
 
 bool cause_class_is_settled(const finding_list *list, const finding *f, uint32_t position)
 {
-    if (f->is_rule_trial && !shared_whole_of(list, f))
-        return true; /* a rule trial matters only while its cause is in both builds */
+    /* A rule trial matters only if its cause is in both builds.  Another shard may show that.
+     */
+    if (f->is_rule_trial && !list->is_shard && !shared_whole_of(list, f))
+        return true;
     if (list->is_mixed)
         return mixed_class_is_settled(f, position);
     return twin_of(list, f) ||

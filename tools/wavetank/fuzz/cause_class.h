@@ -29,7 +29,8 @@ const char *cause_class_words(finding_class class);
 
 /* Whether the examples from `position` on need neither shrinking nor a cross-check.  That is so
  * if the cause is in both builds whatever they may show, and for a rule trial whose cause is
- * not in both.  A mixed search has its own rule, mixed_class_is_settled(). */
+ * not in both, except in a shard.  A mixed search has its own rule, mixed_class_is_settled().
+ */
 bool cause_class_is_settled(const finding_list *list, const finding *f, uint32_t position);
 /* The cross-check that decides for this failure. */
 const cross_check *cause_class_evidence(const finding *f);

@@ -150,6 +150,7 @@ static int action(const cmd_args *args)
         .allows_differences = args->value[ALLOW] != NULL,
         .allows_transient = args->value[TRANSIENT] != NULL,
         .sharded = args->value[SHARD] != NULL,
+        .findings.is_shard = args->value[SHARD] != NULL,
         .first_seed = 1,
         .last_seed = UINT64_MAX,
         .shard = 1,

@@ -118,6 +118,7 @@ typedef struct finding_list {
     finding *at;
     size_t n, capacity;
     bool is_mixed; /* they are from `fuzz --mixed` */
+    bool is_shard; /* a merge will add those of other seeds */
 } finding_list;
 
 /* Returns the finding of that cause, which is added if necessary.  Adding moves the others.

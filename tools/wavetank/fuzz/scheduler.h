@@ -15,7 +15,6 @@ typedef struct job {
     uint64_t seed;
     uint64_t runs_before; /* the runs of its slot when the task began */
     sim_us since;         /* that time, by cmd_wall_us() */
-    uint32_t crashes;     /* of the engine, which the current worker has reported */
 } job;
 
 typedef struct scheduler {

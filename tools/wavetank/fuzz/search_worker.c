@@ -174,6 +174,7 @@ static search_result run_seed(const campaign *c, worker_board *board, worker_slo
     const bool is_certain = result == VERDICT_CRASH || result == VERDICT_VIOLATION;
     if (board->stop && !is_certain)
         return drop_run(board, slot);
+    slot->crashes += result == VERDICT_CRASH;
     totals->commands += slot->run.commands;
     totals->events += slot->run.events;
     totals->library_reached |= slot->run.library_reached;
@@ -196,7 +197,7 @@ static void search(const campaign *c, worker_board *board, worker_slot *slot)
     const uint64_t until = cmd_wall_us() + SLICE_US;
     for (uint64_t seed; worker_seed_at(c, board->taken++, &seed);) {
         run_seed(c, board, slot, seed);
-        if (cmd_wall_us() >= until)
+        if (cmd_wall_us() >= until || slot->crashes >= WORKER_CRASHES_MAX)
             break;
     }
 }

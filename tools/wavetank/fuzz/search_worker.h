@@ -73,7 +73,10 @@ typedef struct worker_remark {
 /* A task and WORKER_DONE consist only of these first bytes. */
 enum { WORKER_BRIEF_BYTES = offsetof(worker_message, cost) };
 
-enum { WORKER_KNOWN_MAX = 128 };
+enum {
+    WORKER_KNOWN_MAX = 128,
+    WORKER_CRASHES_MAX = 1000, /* then it is renewed: a plug-in leaks its memory in each */
+};
 
 /* Shared memory, which outlives a worker that is killed. */
 typedef struct worker_slot {
@@ -85,6 +88,7 @@ typedef struct worker_slot {
     search_result seen;     /* its result; VERDICT_CRASH while it is generated */
     search_steps steps;     /* of that run */
     bool is_reported;       /* a loss belongs to a further play, so no seed is repeated */
+    uint32_t crashes;       /* runs of the current worker in which an engine has crashed */
     second_look look;
     volatile uint64_t proving; /* see service_client */
     /* The known causes that the slot has reported.  Its seeds ascend, so a further run is no

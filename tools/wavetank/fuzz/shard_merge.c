@@ -201,11 +201,10 @@ static bool merge_example(finding *f, json_t *example, search_grade grade)
     return true;
 }
 
-static bool all_have_storage_errors(const json_t *examples)
+static bool all_have_line(const json_t *examples, uint32_t line_class)
 {
     for (size_t i = 0; i < json_array_size(examples); i++)
-        if (!scenario_find_line(shard_text_of(json_array_get(examples, i), "text"),
-                                SCENARIO_ORDERS_ERRORS))
+        if (!scenario_find_line(shard_text_of(json_array_get(examples, i), "text"), line_class))
             return false;
     return true;
 }
@@ -258,9 +257,11 @@ static finding *add_with_current_cause(campaign *c, const json_t *stored, const 
                               &today);
     const known_cause *known =
         search_is_finding(today.result) ? known_find(&c->known, &today) : NULL;
-    /* A file with a storage error hides only runs that have one, so all examples must. */
+    /* A file with a storage error or a recovery hides only runs that have one, so all examples
+     * must. */
     const bool is_known_today =
-        known && (!known->needs_error || all_have_storage_errors(examples));
+        known && (!known->needs_error || all_have_line(examples, SCENARIO_ORDERS_ERRORS)) &&
+        (!known->needs_fault || all_have_line(examples, SCENARIO_RECOVERS));
     return campaign_add_recorded_finding(c, is_known_today ? &today : &recorded,
                                          side_of(stored), excess_of(stored));
 }

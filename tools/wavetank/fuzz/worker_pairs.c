@@ -122,6 +122,7 @@ void worker_report_paired_failures(const campaign *c, worker_slot *slot, paired_
                                       .verdict = now->verdict},
                      now->text.at, "");
     }
+    slot->crashes += old->verdict.result == VERDICT_CRASH;
     if (old->fails)
         worker_reply((worker_message){.kind = WORKER_FOUND,
                                       .seed = slot->run.seed,
