@@ -35,6 +35,7 @@ static void note_facts(search_watch *watch, const scenario_outcome *outcome)
     v->caveats = run_caveats_of(t);
     v->had_storage_error = sim_had_storage_error(t);
     v->is_cut = !has_passed;
+    v->lacks_place = outcome->missing_place != NULL;
     v->has_expected_violation = has_passed && (sim_violation(t) || outcome->has_gone_on);
     v->endless = run_ending_of(outcome) == RUN_END_NO_PROGRESS;
 }

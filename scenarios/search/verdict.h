@@ -138,6 +138,7 @@ typedef struct search_verdict {
     search_reason_proof reason; /* the same */
     bool is_scripted;           /* the shrinker has replaced its luck with explicit steps */
     run_caveats caveats;
+    bool lacks_place;         /* of a `preempt` under `tolerant`, so its race was not tested */
     bool has_caveats;         /* it has passed, and `wavetank run` would add a "but" */
     bool has_skipped;         /* it has passed without some of its lines */
     bool took_another_course; /* a repetition of the run differed */

@@ -260,3 +260,12 @@ def test_a_deadlock_is_reported_with_its_stacks(t):
     run_race(t, "deadlock", text=text).expect(
         1, out=["has a deadlock: 2 threads wait for each other", "thread of timer waits in"]
     )
+
+
+@pytest.mark.slow
+def test_conformance_does_not_count_a_race_whose_place_is_gone(t):
+    path = t.write("race.scenario", f'tolerant\n{RACE}preempt n2 at "nowhere:1"\n')
+    options = "--scenarios", path, "--seeds", "none"
+    t.wavetank("conformance", engine(), *options).expect(
+        2, out="0 judged to the end, 0 failed, 1 not judged", err="no run of threaded was judged"
+    )

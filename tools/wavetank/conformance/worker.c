@@ -90,6 +90,8 @@ static void judge(const search_trial *trial, search_verdict *out)
         worker_judge_isolated(trial, out);
     else
         search_judge(trial, out);
+    if (out->result == VERDICT_PASSED && out->lacks_place) /* as in run_judgment_of() */
+        out->result = VERDICT_NOT_APPLICABLE;
     if (outside_is_process(sim_engine_used())) {
         const bool needs_restart = out->result == VERDICT_CRASH && !out->hung;
         out->events += needs_restart ? RESTART_COST : TRIAL_COST;
