@@ -14,6 +14,7 @@
 
 enum { SET_UP, FAULT, FAILURE, PARTS };
 static const char *const labels[PARTS] = {"Set-up: ", "Fault: ", "Failure: "};
+static const char difference_label[] = "Difference: "; /* in place of the last */
 
 enum { PHRASES_SHOWN = 5 };
 
@@ -162,7 +163,7 @@ static size_t start_of_part(const story *s, uint32_t line)
 static void put_part_title(const story *s, int part, size_t first, size_t end, sim_text *title)
 {
     if (part == FAILURE) {
-        sim_text_put(title, s->outline->is_difference ? "Difference: " : labels[FAILURE]);
+        sim_text_put(title, s->outline->is_difference ? difference_label : labels[FAILURE]);
         sim_text_put(title, s->outline->failure);
         return;
     }
@@ -247,14 +248,17 @@ void search_write_story(const char *text, const search_outline *outline, sim_tex
 /* ---- a scenario's own titles ------------------------------------------------------------- */
 
 /* The clause of the failure, if the sections are those of a story; else NULL.  They are if
- * their labels come in the order of the parts, and the last begins with "Failure: ".  So the
- * story of a difference is not recognized. */
+ * their labels come in the order of the parts, and the last is that of a failure or a
+ * difference. */
 static const char *failure_of_story(const scenario *s)
 {
     uint32_t n;
     const scenario_section *sections = scenario_sections(s, &n);
     int next_part = SET_UP;
     for (uint32_t i = 0; i < n; i++) {
+        if (i + 1 == n && next_part < PARTS &&
+            sim_starts_with(sections[i].title, difference_label))
+            return sections[i].title + strlen(difference_label);
         while (next_part < PARTS && !sim_starts_with(sections[i].title, labels[next_part]))
             next_part++;
         if (next_part == PARTS)

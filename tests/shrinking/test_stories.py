@@ -256,3 +256,11 @@ def test_an_interrupt_in_the_first_run_of_shrink_has_a_message(t):
         running.send_signal(signal.SIGINT)
         said = running.stderr.read()
     check(running.returncode == 130 and "interrupted" in said and not t.exists("found"), said)
+
+
+def test_the_story_of_a_difference_loses_its_titles_too(t):
+    needs_bugs(t)
+    bug = "--bug", "vote_not_durable"
+    first = shrink(t, LOST_VOTE, *bug)
+    stale = first.replace('"Failure: ', '"Difference: ').replace("Fault: n2", "Fault: n9")
+    assert sections(shrink(t, stale, *bug)) == sections(first)
