@@ -59,7 +59,6 @@ struct lang_parser {
     bool cluster_missed;  /* that was reported */
     bool acted, stopped;
     const lang_line *title_at, *about_at, *seed_at, *app_at, *engine_at, *cluster_at;
-    const char *cluster_size; /* the very text of that word, which may be a value of `with` */
     const scenario *written;  /* of which the line is a draft (hints/), or NULL */
     const lang_line *members_at;                   /* the last `spare` or `learner` */
     const lang_line *options_at[LANG_OPTIONS_MAX]; /* by row of sim_option_table */

@@ -233,46 +233,22 @@ static void choose_shape(lang_parser *p, lang_axis *axis)
     axis->labels = label;
 }
 
-/* The line that varies the size of the cluster, or NULL. */
-static const lang_axis *axis_of_size(const lang_parser *p)
-{
-    for (const lang_axis *axis = p->s->axes; axis < p->s->axes + p->s->axes_n; axis++)
-        if (axis->values && axis->values[axis->chosen].text == p->cluster_size)
-            return axis;
-    return NULL;
-}
-
-static uint32_t size_in(const lang_token *value)
-{
-    uint64_t size = 0;
-    return sim_parse_u64(value->text, value->len, &size) && size <= UINT16_MAX ? (uint32_t)size
-                                                                               : 0;
-}
-
-/* The family in one combination of the other lines, which has the number `others`. */
+/* The family in one combination of the other lines, which has the number `others`.  Any line
+ * may add a node or move it to another site, so that combination is parsed. */
 static sim_shape_family family_of(lang_parser *p, const lang_axis *axis, uint32_t others)
 {
     const scenario *s = p->s;
-    sim_shape_family family = family_in(axis, &s->config);
-    if (!family.is_of_sites) {
-        const lang_axis *sizes = axis_of_size(p);
-        if (sizes) {
-            /* This assumes that lines such as `spare` add as many nodes to each size. */
-            const uint32_t added = family.nodes - size_in(&sizes->values[sizes->chosen]);
-            family.nodes = size_in(&sizes->values[digit_of(s, sizes, others)]) + added;
-        }
-    } else if (s->combinations_n > 1) {
-        /* Any line may move a node to another site, so that combination is parsed. */
-        sim_text name = {0};
-        for (const lang_axis *other = s->axes; other < s->axes + s->axes_n; other++)
-            if (other != axis)
-                sim_text_format(&name, "%s%s", name.len ? "," : "",
-                                other->labels[digit_of(s, other, others)]);
-        scenario *parsed = p->parse_setup(p, name.at);
-        family = family_in(axis, &parsed->config);
-        scenario_free(parsed);
-        sim_text_free(&name);
-    }
+    if (s->combinations_n == 1)
+        return family_in(axis, &s->config);
+    sim_text name = {0};
+    for (const lang_axis *other = s->axes; other < s->axes + s->axes_n; other++)
+        if (other != axis)
+            sim_text_format(&name, "%s%s", name.len ? "," : "",
+                            other->labels[digit_of(s, other, others)]);
+    scenario *parsed = p->parse_setup(p, name.at);
+    const sim_shape_family family = family_in(axis, &parsed->config);
+    scenario_free(parsed);
+    sim_text_free(&name);
     return family;
 }
 

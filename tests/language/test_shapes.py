@@ -186,3 +186,8 @@ def test_the_picture_has_the_working_links_of_each_harmful_shape(t):
         ways = [((a, b) in cuts) + ((b, a) in cuts) for a, b in itertools.combinations(range(3), 2)]
         lines = [path.get("class") for path in cell.findall("{*}path")]
         assert (lines.count("a"), lines.count("s")) == (ways.count(0), 2 * ways.count(1))
+
+
+def test_a_spare_may_be_one_of_the_nodes_of_a_larger_cluster(t):
+    text = "with cluster 3 4\nspare n4\nwith shape every partition\nelect n1\ncut $shape\n"
+    t.wavetank("run", "--no-trace", t.scenario("a.scenario", text)).expect(0, out="38 passed")
