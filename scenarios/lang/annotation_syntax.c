@@ -5,6 +5,7 @@
  * a property test checks that all their output is recognized. */
 #include "scenarios/lang/commands/commands.h"
 #include "scenarios/lang/outline.h"
+#include "sim/message.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -165,15 +166,53 @@ static bool take_phrase(reader *r, const char *phrase)
     return true;
 }
 
+/* The values that follow a field's name in `hold`, `release` or `corrupt`. */
+static bool take_field_value(reader *r)
+{
+    static const char *const values[] = {"at least/most N",         "!=/</> N", "V", "Q", "@",
+                                         "yes/no/true/false/on/off"};
+    for (size_t i = 0; i < sizeof values / sizeof *values; i++)
+        if (take_phrase(r, values[i]))
+            return true;
+    return false;
+}
+
+/* In "entries 2@1 add 1", the commands are free text, up to the end of the clause. */
+static bool take_entries(reader *r)
+{
+    if (!take_phrase(r, "entries P"))
+        return false;
+    while (r->at < r->end && r->at[-2] != ';')
+        next_word(r);
+    return true;
+}
+
+/* Moves behind a field of this type of message, with its value, if it comes next. */
+static bool take_field(reader *r, const sim_engine *engine, uint32_t type)
+{
+    const char *start = r->at;
+    const char *name;
+    for (uint32_t i = 0; (name = sim_message_field(engine, type, i)); i++) {
+        if (take_phrase(r, name) && take_field_value(r))
+            return true;
+        r->at = start;
+    }
+    return false;
+}
+
 /* A word that may stand between phrases, but says nothing by itself. */
 static bool take_filler(reader *r)
 {
     if (take_phrase(r, "@") || take_phrase(r, "|/->/<->/…"))
         return true;
     const sim_engine *engine = r->s ? r->s->config.engine : &sim_engine_native;
-    for (uint32_t i = 0; i < engine->type_count; i++)
-        if (take_phrase(r, engine->types[i].name))
-            return true;
+    for (uint32_t i = 0; i < engine->type_count; i++) {
+        if (!take_phrase(r, engine->types[i].name))
+            continue;
+        while (take_entries(r) || take_field(r, engine, i))
+            continue;
+        return true;
+    }
     return next_word(r) && *r->word.at == '#' && consists_of(r->word.at + 1, "0123456789");
 }
 
