@@ -391,3 +391,15 @@ def test_new_replaces_nothing(t):
     Path(t.path("link.scenario")).symlink_to("x.scenario")
     for name in ("x", "empty", "link"):
         t.wavetank("new", name).expect(2, err="is not overwritten")
+
+
+def test_a_folder_that_git_has_converted_to_crlf_is_still_known(t):
+    script = 'cluster 3\nelect n1\npropose n1 "add 1"\nadvance {}ms\n'
+    t.wavetank("run", "--svg", t.scenario("a.scenario", script.format(500))).expect(0)
+    for path in Path(t.path("out")).rglob("*"):
+        if path.is_file():
+            path.write_bytes(path.read_bytes().replace(b"\n", b"\r\n"))
+    t.scenario("a.scenario", script.format(600))
+    t.wavetank("run", "a.scenario").expect(0, not_err="moved aside")
+    t.wavetank("run", "--svg", "a.scenario").expect(0, not_err="moved aside")
+    assert not moved_aside(t) and b"\r" not in Path(t.path("out/svg/a_1.svg")).read_bytes()

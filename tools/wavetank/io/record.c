@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -101,9 +102,11 @@ static bool read_new_lines(uint64_t size)
     const ssize_t n = pread(record.fd, bytes, wanted, (off_t)record.known_bytes);
     const char *line = bytes;
     for (const char *end; n > 0 && (end = memchr(line, '\n', (size_t)(bytes + n - line)));) {
-        if (end - line > PATH_AT && has_fields(line))
-            remember(line + PATH_AT, (size_t)(end - line) - PATH_AT,
-                     strtoull(line + RUN_AT, NULL, 16), record.known_bytes);
+        const bool has_cr = end > line && end[-1] == '\r'; /* see record_checksum_with_lf() */
+        const size_t len = (size_t)(end - line) - has_cr;
+        if (len > PATH_AT && has_fields(line))
+            remember(line + PATH_AT, len - PATH_AT, strtoull(line + RUN_AT, NULL, 16),
+                     record.known_bytes);
         record.known_bytes += (uint64_t)(end + 1 - line);
         line = end + 1;
     }
@@ -256,6 +259,31 @@ void record_hold_run(uint64_t run)
 void record_release_runs(void)
 {
     set_lock(record.fd, F_UNLCK, LINES_LOCK + 1, RUN_LOCKS);
+}
+
+/* ---- converted line ends ----------------------------------------------------------------- */
+
+uint64_t record_checksum_with_lf(const char *path)
+{
+    FILE *file = fopen(path, "rb");
+    if (!file)
+        return 0;
+    char piece[PIECE_BYTES];
+    size_t len = 0;
+    uint64_t checksum = 0;
+    for (int byte = getc(file), next; byte != EOF; byte = next) {
+        next = getc(file);
+        if (byte == '\r' && next == '\n')
+            continue;
+        piece[len++] = (char)byte;
+        if (len == sizeof piece || next == EOF) {
+            checksum = sim_hash_bytes(checksum, piece, len);
+            len = 0;
+        }
+    }
+    const bool has_failed = ferror(file);
+    (void)fclose(file);
+    return has_failed ? 0 : checksum | 1;
 }
 
 /* ---- also for signal handlers ------------------------------------------------------------ */

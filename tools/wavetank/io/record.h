@@ -43,6 +43,10 @@ void record_list(uint64_t run, files_list *paths);
 void record_hold_run(uint64_t run);
 void record_release_runs(void);
 
+/* What record_checksum() would return with LF for each CRLF.  On Windows, git converts the line
+ * ends of a folder that is checked in, and that is no edit. */
+uint64_t record_checksum_with_lf(const char *path);
+
 /* The following two are safe in a signal handler. */
 
 /* Of a file's bytes, and never 0.  Returns 0 if the file cannot be read. */

@@ -175,8 +175,10 @@ static occupant find_occupant(const char *path)
         found.owner = UNREADABLE;
     else if (found.checksum == found.line.checksum || found.checksum == found.line.earlier)
         found.owner = OURS;
+    else if (!found.line.checksum)
+        found.owner = UNRECORDED;
     else
-        found.owner = found.line.checksum ? EDITED : UNRECORDED;
+        found.owner = record_checksum_with_lf(path) == found.line.checksum ? OURS : EDITED;
     return found;
 }
 
