@@ -48,6 +48,7 @@ FOREIGN = {
     "xz": lzma.compress(OLD),
     "lzma": lzma.compress(OLD, lzma.FORMAT_ALONE),
     "ZIP": zipped(OLD),
+    "tar": tarred(OLD),
     "zstd": b"\x28\xb5\x2f\xfd\x00\x58" + (len(OLD) << 3 | 1).to_bytes(3, "little") + OLD,
     "lz4": b"\x04\x22\x4d\x18\x60\x40\x82" + (len(OLD) | 1 << 31).to_bytes(4, "little") + OLD,
     "UTF-16 without a mark": OLD.decode().encode("utf-16-le"),
@@ -102,14 +103,19 @@ def test_a_pipe_may_deliver_one_byte_at_a_time(t):
     expect_all(from_shell(t, 'dd bs=1 if=all | "$0" import --json -'), "dd")
 
 
-def test_a_damaged_member_is_refused_unless_the_file_may_be_no_log(t):
+def test_a_damaged_member_is_refused_whatever_the_name_of_its_file(t):
     packed = bytearray(gzip.compress(OLD))
     packed[-6] ^= 1  # in the checksum
     path = t.write("logs/all", bytes(packed) + NOISE + NEW)
-    t.wavetank("import", path).expect(2, err="logs/all: it is a damaged gzip file")
-    report = imported(t, "logs")
-    expect_leaders(report, LEADERS)
-    check(any("a damaged gzip file" in x for x in report["warnings"]), report["warnings"])
+    for named in path, "logs":
+        t.wavetank("import", named).expect(2, err="logs/all: it is a damaged gzip file")
+
+
+def test_a_tar_file_is_not_read_as_text(t):
+    for name, data in ("a.tar", tarred(TEXT)), ("b.tgz", gzip.compress(tarred(TEXT))):
+        path = t.write(f"{name[0]}/{name}", data)
+        for named in path, name[0]:
+            t.wavetank("import", named).expect(2, err=[path, *NOT_TEXT])
 
 
 @pytest.mark.slow
@@ -140,11 +146,10 @@ def test_another_compression_in_a_folder_is_a_warning(t):
 
 def test_other_content_that_is_not_text_is_named_with_its_line(t):
     line = TEXT.count(b"\n") + 1
-    for data in (NOISE.strip() + b" key=\x02\xc3\n" + NOISE, tarred(NOISE)):
-        report = imported(t, t.write("all", TEXT + data))
-        expect_leaders(report, LEADERS)
-        (warning,) = report["warnings"]
-        check(warning.startswith(f"all:{line} has binary data."), warning)
+    report = imported(t, t.write("all", TEXT + NOISE.strip() + b" key=\x02\xc3\n" + NOISE))
+    expect_leaders(report, LEADERS)
+    (warning,) = report["warnings"]
+    check(warning.startswith(f"all:{line} has binary data."), warning)
     joined = t.write("all", TEXT + NOISE.strip() + FOREIGN["xz"] + random.Random(1).randbytes(4000))
     t.wavetank("import", joined).expect(2, err=NOT_TEXT)
 

@@ -184,3 +184,33 @@ def test_a_report_of_a_leader_before_its_win_corrects_the_clock(
     longest = re.search(r"longest time without a leader was (?:at least )?([\d.]+)s", out)
     assert longest
     assert float(longest[1]) == pytest.approx(3.278, abs=0.3)
+
+
+def test_a_later_cluster_does_not_undo_the_correction_of_a_clock(t: Case) -> None:
+    def later(text: str, seconds: int) -> str:
+        return re.sub(
+            r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d",
+            lambda m: (datetime.fromisoformat(m[0]) + timedelta(seconds=seconds)).isoformat(),
+            text,
+        )
+
+    def shifts(files: dict[str, str]) -> list[int]:
+        report = imported(t, folder_of(t, "logs", files))
+        return [server["clock_shift_us"] for server in report["servers"]]
+
+    right = {f"s{i}.log": (CAPTURED / f"etcd-3.6-s{i}.log").read_text() for i in (1, 2, 3)}
+    skewed = right | {"s2.log": later(right["s2.log"], -20)}
+    expected = shifts(skewed)
+    assert max(map(abs, expected)) > 19_000_000
+    assert shifts({name: skewed[name] + later(right[name], 3600) for name in right}) == expected
+    t.wavetank("import", "logs").expect(0, out=["its clock seems to be", "judged separately"])
+
+
+def test_a_followers_late_term_does_not_count_a_leadership_twice(t: Case) -> None:
+    """The log of con1 begins after its election, so only con2 names that term, after the stop."""
+    files = {}
+    for server, first_line in (1, 32), (2, 0), (3, 0):
+        lines = (CAPTURED / f"hashicorp-consul-1.7-s{server}.log").read_text().splitlines(True)
+        files[f"s{server}.log"] = "".join(lines[first_line:])
+    report = imported(t, folder_of(t, "logs", files))
+    assert [x["server"] for x in report["leaderships"]] == ["con1", "con3", "con1", "con2"]

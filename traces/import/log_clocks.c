@@ -7,6 +7,7 @@
  * own. So n2's clock must be shifted by at least three seconds more than n1's. The servers are
  * placed one by one: each gets its shift from its bounds to those that are placed already. */
 #include "sim/base/compare.h"
+#include "sim/base/lower_bound.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_facts.h"
 
@@ -220,6 +221,22 @@ static void choose_shifts(clocks *c)
     }
 }
 
+static void add_period(log_import *import, log_facts history, int64_t shift_us)
+{
+    log_result *result = &import->result;
+    log_clock_period period = {(sim_id)history.at->server, INT64_MAX, INT64_MIN, shift_us};
+    for (const log_fact *fact = history.at; fact < history.at + history.n; fact++) {
+        if (fact->at_us < period.from_us)
+            period.from_us = fact->at_us;
+        if (fact->at_us > period.until_us)
+            period.until_us = fact->at_us;
+    }
+    SIM_APPEND(result->clock_periods, result->clock_periods_n, import->clock_periods_capacity,
+               period);
+    if (llabs(shift_us) > llabs(result->servers[period.server].clock_shift_us))
+        result->servers[period.server].clock_shift_us = shift_us;
+}
+
 void log_shift_clocks(log_import *import, log_facts cluster)
 {
     clocks *c = sim_alloc(sizeof *c);
@@ -231,11 +248,56 @@ void log_shift_clocks(log_import *import, log_facts cluster)
     collect_bounds(c);
     chain_bounds(c);
     choose_shifts(c);
-    for (log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++) {
+    for (log_facts history = {0}; log_next_server(cluster, &history);)
+        add_period(import, history, c->shift[history.at->server]);
+    for (log_fact *fact = cluster.at; fact < cluster.at + cluster.n; fact++)
         fact->at_us += c->shift[fact->server];
-        import->result.servers[fact->server].clock_shift_us = c->shift[fact->server];
-    }
     free(c);
+}
+
+static int by_server_and_time(const void *a, const void *b)
+{
+    const log_clock_period *x = a, *y = b;
+    if (x->server != y->server)
+        return SIM_COMPARE(x->server, y->server);
+    if (x->from_us != y->from_us)
+        return SIM_COMPARE(x->from_us, y->from_us);
+    return SIM_COMPARE(x->shift_us, y->shift_us);
+}
+
+/* Periods overlap if a server is in several Raft groups at once.  A shift is the least that a
+ * group's lines prove, so the larger one is kept. */
+void log_join_clock_periods(log_import *import)
+{
+    log_clock_period *all = import->result.clock_periods;
+    size_t n = 0;
+    SIM_SORT(all, import->result.clock_periods_n, by_server_and_time);
+    for (size_t i = 0; i < import->result.clock_periods_n; i++) {
+        log_clock_period *last = n ? &all[n - 1] : NULL;
+        if (!last || last->server != all[i].server || last->until_us < all[i].from_us) {
+            all[n++] = all[i];
+            continue;
+        }
+        if (all[i].until_us > last->until_us)
+            last->until_us = all[i].until_us;
+        if (llabs(all[i].shift_us) > llabs(last->shift_us))
+            last->shift_us = all[i].shift_us;
+    }
+    import->result.clock_periods_n = n;
+}
+
+/* A line between two periods belongs to the earlier, and one before all to the first. */
+int64_t log_clock_shift(const log_result *result, sim_id server, int64_t wall_us)
+{
+    const log_clock_period *all = result->clock_periods;
+    size_t later = 0;
+    SIM_LOWER_BOUND(later, result->clock_periods_n,
+                    all[later].server < server ||
+                        (all[later].server == server && all[later].from_us <= wall_us));
+    if (later && all[later - 1].server == server)
+        return all[later - 1].shift_us;
+    return later < result->clock_periods_n && all[later].server == server ? all[later].shift_us
+                                                                          : 0;
 }
 
 /* Whether the fact shows that its peer has been in the fact's term. A pre-vote does not. */

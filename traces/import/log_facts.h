@@ -112,6 +112,7 @@ struct log_import {
     log_facts facts;
     log_run *runs;
     size_t runs_n, runs_capacity;
+    size_t clock_periods_capacity;
     sim_key_table kinds; /* of similar lines; the value is 1 + the position of the latest run */
     uint32_t kinds_n[LOG_FORMATS_MAX][LOG_LEVEL_FATAL + 1];
     log_file *files;
@@ -225,6 +226,8 @@ void log_remove_false_reports(log_import *import, log_facts cluster);
 void log_remove_doubts(log_import *import, log_facts cluster);
 /* log_clocks.c: corrects at_us, given the causes in `after`. */
 void log_shift_clocks(log_import *import, log_facts cluster);
+/* log_clocks.c: prepares log_clock_shift(), after the clocks of all clusters are corrected. */
+void log_join_clock_periods(log_import *import);
 /* log_clocks.c: warns if the terms contradict the final order of the facts. */
 void log_doubt_clocks(log_import *import, log_facts cluster);
 /* log_causes.c: the order between servers. */

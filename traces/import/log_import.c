@@ -34,6 +34,7 @@ bool log_import_finish(log_import *import)
         log_order_cluster(import, cluster);
         log_doubt_clocks(import, cluster);
     }
+    log_join_clock_periods(import);
     return log_write_recording(import);
 }
 
@@ -57,6 +58,7 @@ void log_import_free(log_import *import)
     sim_key_table_free(&import->kinds);
     free(import->runs);
     free(import->result.remarks);
+    free(import->result.clock_periods);
     for (uint32_t i = 0; i < import->result.files_n; i++)
         free(import->files[i].hashes);
     free(import->files);

@@ -111,9 +111,16 @@ typedef struct log_server {
     const char *aliases[LOG_ALIASES_MAX];
     uint32_t aliases_n;
     const char *file;       /* the first with its own lines; NULL if there is none */
-    int64_t clock_shift_us; /* added to its clock */
+    int64_t clock_shift_us; /* the largest that log_clock_shift() returns for it */
     bool several_hosts;     /* its ID is used in several groups, and not only in `file` */
 } log_server;
+
+/* Each cluster corrects the clocks anew, for the time that a server's lines in it cover. */
+typedef struct log_clock_period {
+    sim_id server;
+    int64_t from_us, until_us; /* by its own clock */
+    int64_t shift_us;          /* added to that clock */
+} log_clock_period;
 
 typedef struct log_group { /* one of several Raft groups in the same logs */
     const char *name;
@@ -135,6 +142,8 @@ typedef struct log_result {
     bool whole_seconds;  /* some changes of role have no finer stamp */
     bool logs_continue;  /* after the selected period */
     log_tally tally;
+    log_clock_period *clock_periods; /* by server and time, and without overlap */
+    size_t clock_periods_n;
     log_remark *remarks; /* alike ones are adjacent, and in the order of time */
     size_t remarks_n;
     log_mixture mixtures[LOG_MIXTURES_MAX]; /* each also has a warning */
@@ -163,6 +172,8 @@ bool log_refuse(log_import *import, const char *hint, const char *format, ...)
 bool log_import_finish(log_import *import);
 /* Adds these lines to the header of the finished recording. Each ends with a newline. */
 void log_import_record_answer(log_import *import, const char *lines);
+/* What is added to the server's clock for a line with this stamp. */
+int64_t log_clock_shift(const log_result *result, sim_id server, int64_t wall_us);
 /* Valid until log_import_free(). */
 const log_result *log_import_result(const log_import *import);
 void log_import_free(log_import *import);

@@ -281,9 +281,9 @@ void log_list_remarks(log_import *import, int64_t since_us, int64_t until_us)
     size_t n = 0;
     for (size_t i = 0; i < import->runs_n; i++) {
         const log_remark r = remark_of(&c, &import->runs[i]);
-        const int64_t shift_us = result->servers[r.server].clock_shift_us;
         /* A line without a stamp, such as a panic, has the time of the line before it. */
         const int64_t at_us = import->runs[i].first.at_us;
+        const int64_t shift_us = log_clock_shift(result, r.server, at_us);
         if ((r.last.wall_us ? r.last.wall_us : at_us) + shift_us >= since_us &&
             (r.first.wall_us ? r.first.wall_us : at_us) + shift_us <= until_us)
             list[n++] = r;

@@ -255,8 +255,8 @@ static void put_longest_gap(const import_summary *s, import_gaps gaps, sim_text 
 static bool may_have_died(const import_summary *s, const trace_leadership *l)
 {
     const log_result *result = s->result;
-    const int64_t began_us =
-        import_corrected_us(s, l->began) - result->servers[l->leader].clock_shift_us;
+    const int64_t corrected_us = import_corrected_us(s, l->began);
+    const int64_t began_us = corrected_us - log_clock_shift(result, l->leader, corrected_us);
     for (const log_remark *r = result->remarks; r < result->remarks + result->remarks_n; r++)
         if (r->level == LOG_LEVEL_FATAL && r->server == l->leader &&
             (!r->last.wall_us || r->last.wall_us >= began_us))

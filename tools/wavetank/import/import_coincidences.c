@@ -66,7 +66,7 @@ static void add_remarks(import_summary *s, size_t *capacity)
     for (const log_remark *r = result->remarks; r < result->remarks + result->remarks_n; r++) {
         if (!r->first.wall_us || (r->subject != LOG_ABOUT_MEMBERS && !r->is_disk_error))
             continue;
-        const int64_t shift_us = result->servers[r->server].clock_shift_us;
+        const int64_t shift_us = log_clock_shift(result, r->server, r->first.wall_us);
         import_incident incident = {r->is_disk_error ? IMPORT_DISK_ERROR : IMPORT_MEMBERS,
                                     r->first.wall_us + shift_us, r->server, .remark = r,
                                     .line = r->first};
@@ -81,7 +81,7 @@ static void add_remarks(import_summary *s, size_t *capacity)
                 incident.at_us = us + shift_us;
                 add(s, capacity, incident);
             }
-        incident.at_us = r->last.wall_us + shift_us;
+        incident.at_us = r->last.wall_us + log_clock_shift(result, r->server, r->last.wall_us);
         incident.line = r->last;
         if (r->last.wall_us > r->first.wall_us)
             add(s, capacity, incident);
@@ -308,7 +308,8 @@ void import_put_incident(const import_summary *s, const import_incident *inciden
 void import_put_coincidence(const import_summary *s, const trace_event *end,
                             const import_incident *incident, sim_text *out)
 {
-    const int64_t shift_us = s->result->servers[incident->server].clock_shift_us;
+    const int64_t shift_us =
+        log_clock_shift(s->result, incident->server, incident->line.wall_us);
     const int64_t at_us = incident->event ? incident->at_us : incident->line.wall_us + shift_us;
     const bool goes_on = at_us != incident->at_us;
     import_put_incident(s, incident, out);

@@ -154,7 +154,8 @@ int64_t import_corrected_us(const import_summary *summary, const trace_event *e)
     /* A line without a stamp has the time of the line before it. */
     for (int i = 0; i < UNSTAMPED_MAX && !e->origin->wall_us && e > summary->t->events; i++)
         e--;
-    return (int64_t)e->origin->wall_us + summary->result->servers[writer].clock_shift_us;
+    const int64_t wall_us = (int64_t)e->origin->wall_us;
+    return wall_us + log_clock_shift(summary->result, writer, wall_us);
 }
 
 const trace_leadership *import_leadership_at(const trace_leader_history *h,

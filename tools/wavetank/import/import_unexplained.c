@@ -223,7 +223,7 @@ static bool accounts_for(const survey *v, const occasion *o, const log_remark *r
 /* A line without a stamp may belong to any occasion. */
 static bool is_line_explained(const survey *v, const log_remark *r, log_cited_line line)
 {
-    const int64_t us = line.wall_us + v->s->result->servers[r->server].clock_shift_us;
+    const int64_t us = line.wall_us + log_clock_shift(v->s->result, r->server, line.wall_us);
     /* A server's "I am no voter" is past once it follows or campaigns, and is right once it
      * has been removed. */
     if (r->subject == LOG_ABOUT_ITS_SEAT)

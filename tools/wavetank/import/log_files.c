@@ -45,7 +45,8 @@ static bool is_recording(const char *path)
  */
 static bool is_named_like_log(const char *path)
 {
-    static const char *const archives[] = {".gz", ".xz", ".zst", ".bz2", ".zip", NULL};
+    static const char *const archives[] = {".gz",  ".xz",  ".zst", ".bz2",
+                                           ".zip", ".tar", ".tgz", NULL};
     const char *slash = strrchr(path, '/');
     return strstr(slash ? slash : path, ".log") || ends_in_any(path, archives);
 }
@@ -136,29 +137,26 @@ static const char *read_to_end(const char *path, bool optional, log_import *impo
 /* False: the import is refused. */
 static bool read_log(const char *path, bool in_folder, log_import *import, reading *r)
 {
+    static const char leave_out[] = "move it out of the folder, or name the logs one by one";
     const char *name = is_stdin(path) ? "stdin" : path;
     const bool optional = in_folder && !is_named_like_log(path);
     const char *kind = in_folder ? files_irregular_kind(path) : NULL;
     if (kind && !optional)
-        return log_refuse(import, "move it out of the folder, or name the logs one by one",
-                          "cannot read %s: it is %s", name, kind);
+        return log_refuse(import, leave_out, "cannot read %s: it is %s", name, kind);
     if (kind) {
         log_warn(import, "%s is %s, and is left out.", name, kind);
         return true;
     }
     r->file.truncated = r->file.damaged = false;
     const char *failure = read_to_end(path, optional, import, r);
-    if (failure && !optional) {
-        static const char salvage[] =
-            "copy it again, or unpack its readable part with `gzip -dc < FILE.gz > FILE`, "
-            "and import that in its place";
-        const bool is_broken = r->file.truncated || r->file.damaged;
-        return log_refuse(import, is_broken ? salvage : NULL, "cannot read %s: %s", name,
-                          failure);
-    }
-    if (failure)
-        log_warn(import, "%s is left out, in whole or in part: %s.", name, failure);
-    return !log_import_result(import)->error;
+    if (!failure)
+        return !log_import_result(import)->error;
+    /* Whatever its name, the part that was not read may be a log. */
+    const char *hint = in_folder ? leave_out : NULL;
+    if (r->file.truncated || r->file.damaged)
+        hint = "copy it again, or unpack its readable part with `gzip -dc < FILE.gz > FILE`, "
+               "and import that in its place";
+    return log_refuse(import, hint, "cannot read %s: %s", name, failure);
 }
 
 static bool is_in_folder(const cmd_args *args, const char *path)

@@ -227,15 +227,17 @@ typedef struct claim {
 } claim;
 
 /* Without two terms to compare, a claim is about the newest leadership if it names that leader.
- * After the leader has resigned, that holds only for another server's report without a term,
- * and only if the leader has a log: a second election would show there. */
+ * After the leader has resigned, that holds only for another server's report that has no term
+ * or is about the past, and only if the leader has a log: a second election would show there.
+ */
 static bool fits_newest_without_term(const succession *s, const claim *c)
 {
     const server_history *leader = &s->servers[c->leader];
     const trace_leadership *latest = numbered(s, leader->leadership);
     if (!latest || latest != newest_of(s) || (c->term && latest->term))
         return false;
-    return !latest->resigned || (c->is_indirect && !c->term && leader->seen);
+    const bool may_be_late = !c->term || trace_observes(c->event, SIM_OBSERVED_HAD_LEADER);
+    return !latest->resigned || (c->is_indirect && may_be_late && leader->seen);
 }
 
 /* The known leadership that the claim is about, or NULL. */
