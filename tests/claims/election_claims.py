@@ -74,7 +74,6 @@ def series_of(c, node):
         e["seq"]
         for e in c.find("deliver", node, type=LOG_REQUESTS)
         if run.sends[e["id"]].get("term", 0) >= run.state(node, e["seq"] - 1).term
-        and "forged" not in run.sends[e["id"]]
     ]
     since = max(
         [

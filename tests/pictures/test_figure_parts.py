@@ -352,3 +352,16 @@ def test_the_judges_notice_false_diagrams(t):
     t.write("bad.puml", "@startuml\na -> b\nactivate a\ndeactivate a\nactivate a\n@enduml\n")
     if not real_parsers.missing_plantuml():
         assert real_parsers.plantuml_errors([t.path("bad.puml")])
+
+
+def test_a_message_of_a_node_to_itself_is_not_distant(t):
+    """The built-in Raft sends none, so the trace is edited."""
+    scenario = "cluster 2\noption n1 n2 <-> n1 n2 latency 35ms\ntimeout n1\ndeliver n1 -> n2\n"
+    t.wavetank("run", "-q", t.write("a.scenario", scenario)).expect(0)
+    t.wavetank("render", "--text", TRACE).expect(0, out="take no time")
+    header, *events = map(json.loads, t.lines(TRACE))
+    events = events[: [e.get("kind") for e in events].index("deliver") + 1]
+    text = "".join(json.dumps(e) + "\n" for e in events).replace('"n2"', '"n1"')
+    path = t.write("own.trace.jsonl", f"{json.dumps(header)}\n{text}")
+    shown = t.wavetank("render", "--text", path).out
+    assert "RequestVote" in shown and "take no time" not in shown

@@ -39,6 +39,15 @@ STORIES = {
         "advance 100ms\nrelease disk n3\nconverge\n",
         "n3 receives a snapshot from n1 ~ is released\nn3 installs a snapshot up to 2@1",
     ),
+    "one release of two holds": (
+        LED + "hold n1 -> n3 AppendEntries\nhold n1 -> n3 RequestVote\nadvance 100ms\n"
+        "release n1 -> n3\nadvance 100ms\n",
+        "RequestVote n1 → n3 is held ~ messages n1 → n3 are released",
+    ),
+    "a message that is released by its link": (
+        'cluster 3\ntimeout n1\nhold #1\nsettle\nrelease n1 -> n2\nsettle\n',
+        "a message n1 → n2 is held ~ released: RequestVote n1 → n2",
+    ),
     "a joint change": (
         "cluster 3\nspare n4 n5 n6\nelect n1\nreconfigure n4 n5 n6\nadvance 100ms\n",
         "to all: committed; joint members ~ step 2 of ~ to n4 n5 n6: ok; members n4 n5 n6",

@@ -79,3 +79,10 @@ def test_hashicorp_is_not_said_to_give_up(t, script, words, change):
     keys = "/leader -> follower\n"
     events = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=keys).out
     assert words in reason_in(text) and change in events and "gave up" not in text + events
+
+
+def test_no_messages_are_exchanged_with_nodes_that_are_down(t):
+    script = "cluster 5; option latency 30ms; preset elected n1; crash n4 n5; "
+    script += 'load "add 1" every 10ms; advance 25ms; expect outage at most 5ms'
+    reason = reason_in(report(t, script))
+    assert "exchanges messages with n2 and n3 (" in reason and "n4 and n5 are down" in reason

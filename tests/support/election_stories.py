@@ -30,6 +30,10 @@ REASONS = {
     "a higher term and its cut": (
         DEPOSED, "n2 had a higher term, which n3 had begun.",
         "after it had last heard n1: the link from n1 to n3 was cut (line 3)."),
+    "a forged heartbeat restarts the timer": (
+        LED + "advance 100ms; isolate n2; advance 100ms; heal; pause n1; "
+        "inject n1 -> n2 AppendEntries term 1 prev 1@1; settle; never n2 candidate within 1s",
+        "247ms after it had last heard n1: n1 was paused (line 7)."),
     "a cut that is healed": (
         LED + "isolate n3; advance 2s; heal; never n1 follower within 1s",
         "n3 had a higher term", "the link from n1 to n3 was cut (line 3)."),

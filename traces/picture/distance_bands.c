@@ -5,18 +5,6 @@
  * most one. */
 #include "traces/picture/distance_bands.h"
 
-/* Of the first distance that lists both nodes, or 0.  Unlike sim_distance_of(), it also matches
- * a message from a node to itself, if both sides of a distance have that node. */
-static sim_us least_latency(const sim_sites *sites, sim_id from, sim_id to)
-{
-    for (const sim_distance *d = sites->distances; d < sites->distances + sites->distances_n;
-         d++)
-        if ((sim_has(d->from, from) && sim_has(d->to, to)) ||
-            (d->is_two_way && sim_has(d->from, to) && sim_has(d->to, from)))
-            return d->latency.low;
-    return 0;
-}
-
 /* The message that this event delivers over a link whose distance always takes time.  NULL
  * for any other event, and for a forged message. */
 static const message *distant_delivery(const excerpt *s, const trace_event *e)
@@ -24,7 +12,8 @@ static const message *distant_delivery(const excerpt *s, const trace_event *e)
     const message *x = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
     if (!x || x->forged)
         return NULL;
-    return least_latency(&s->t->sites, message_from(x), message_to(x)) ? x : NULL;
+    const sim_distance *d = sim_distance_of(&s->t->sites, message_from(x), message_to(x));
+    return d && d->latency.low ? x : NULL;
 }
 
 static void add_band(excerpt *s, moment_list *bands, uint64_t seq, const char *words)

@@ -181,6 +181,17 @@ const char *wait_effect_words(inquiry *q, const trace_path_leg *leg, sim_set nod
 
 /* ---- without a fault ---- */
 
+/* A message can be on its way to a node that is down, but that is no exchange.  Returns the
+ * clause's other nodes, or all if there is no other. */
+static sim_set running_nodes(const inquiry *q, const wait_clause *c)
+{
+    sim_set running = 0;
+    for (sim_id id = 0; (id = sim_next(c->nodes, id));)
+        if (!trace_model_fault_at(q->model, TRACE_FAULT_DOWN, id, 0, c->leg->send).set)
+            running |= sim_one(id);
+    return running ? running : c->nodes;
+}
+
 /* The cases go from the general to the particular.  First come the states that last for many
  * legs: waiting for the outcome, a higher term, nothing sent, catching up, a detour.  Then
  * comes what this leg is: a write, a message, a missing reply.  What is left is the node's own
@@ -216,7 +227,7 @@ static const char *ordinary_words(inquiry *q, const wait_clause *c)
         return wait_format(q, "a message %s was lost", way_of(q, ends_of(q, c)));
     if (leg->transit == TRACE_TRANSIT_FLYING && leg->send)
         return wait_format(q, "%s %s", wait_name(q, own),
-                           wait_exchanges(q, own, c->nodes, !c->is_beside_fault));
+                           wait_exchanges(q, own, running_nodes(q, c), !c->is_beside_fault));
     const bool awaits_other_node = leg->send || leg->voter != leg->leader;
     if (awaits_other_node)
         return wait_format(q, "%s %s not replied", names, wait_verb(c->nodes, "has", "have"));

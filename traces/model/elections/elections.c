@@ -29,13 +29,23 @@ void trace_elections_free(trace_elections *a)
     free(a);
 }
 
-/* The model has not taken the delivery yet. */
-static void read_contact(trace_elections *a, const trace_call *call, const trace_event *e)
+/* Whether the delivery brings a leader's request.  A forged one belongs to no call, but its
+ * receiver cannot tell it from a real one. */
+static bool is_from_leader(const trace *t, const trace_call *call, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
-    if (call->campaign || call->request.end != e || m->kind.seems_reply ||
-        is_timeout_now(e, SIM_EVENT_DELIVER) ||
-        (m->head.term < a->nodes[m->head.to - 1].term && !m->term_unknown))
+    if (call)
+        return !call->campaign && call->request.end == e && !m->kind.seems_reply &&
+               !is_timeout_now(e, SIM_EVENT_DELIVER);
+    return trace_send_of(t, e)->as->message.forged && m->head.from && m->head.to && !m->reply &&
+           (m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_SNAPSHOT);
+}
+
+/* The model has not taken the delivery yet. */
+static void read_contact(trace_elections *a, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->head.term < a->nodes[m->head.to - 1].term && !m->term_unknown)
         return;
     trace_elector *follower = &a->electors[m->head.to].shown;
     follower->heard = e;
@@ -51,8 +61,8 @@ bool trace_elections_step(trace_elections *a)
     const trace_event *e = &a->t->events[seq];
     trace_call *call =
         sim_event_is_message(e->kind) ? trace_calls_read(a->calls, a->model, e) : NULL;
-    if (call && e->kind == SIM_EVENT_DELIVER)
-        read_contact(a, call, e);
+    if (e->kind == SIM_EVENT_DELIVER && is_from_leader(a->t, call, e))
+        read_contact(a, e);
     trace_model_step(a->model);
     if (call)
         campaigns_read_call(a, call, e);

@@ -127,6 +127,9 @@ static trace_call_message missing_message(const search *s, const trace_office *o
             break;
         const trace_call_message message =
             needs_reply ? *trace_last_message(call) : call->request;
+        if (!needs_reply && message.end && message.end->kind == SIM_EVENT_DROP &&
+            message.end < s->since)
+            break; /* a forged message has been a contact since */
         if (!message.end)
             oldest_in_flight = message;
         else if (!trace_message_arrived(message))

@@ -45,8 +45,15 @@ typedef struct fault_change { /* the faults of one kind that an event begins, or
     bool ends;
     sim_set nodes;                /* that have them; of links, the senders */
     sim_set links[SIM_NODES_MAX]; /* [id - 1] has the receivers of that sender */
-    const char *type;             /* of the messages that the last of them holds, or NULL */
+    const char *type;             /* of the messages that they hold, or NULL */
 } fault_change;
+
+/* What a `release` that ends several different holds has selected, or NULL for all messages. */
+static const char *released_type(const episode_survey *s, const trace_event *e)
+{
+    const char *selected = trace_command_messages(s->t, e);
+    return *selected ? selected : NULL;
+}
 
 /* Adds what the event changes on the link to `peer`, or with peer 0 on the node itself. */
 static void collect_change(const episode_survey *s, const trace_event *e, sim_id node,
@@ -58,9 +65,12 @@ static void collect_change(const episode_survey *s, const trace_event *e, sim_id
         const trace_event *changed_by = change->ends ? faults[i].ended : faults[i].set;
         if (changed_by != e)
             continue;
+        if (!change->nodes)
+            change->type = faults[i].type;
+        else if (!is_same_text(change->type, faults[i].type))
+            change->type = released_type(s, e);
         change->nodes |= sim_one(node);
         change->links[node - 1] |= sim_one(peer);
-        change->type = faults[i].type;
     }
 }
 
@@ -159,9 +169,13 @@ static bool read_lasting_fault(episode_survey *s, const trace_event *e)
 static bool is_tampering(const episode_survey *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_HOLD && e->as->message.released) {
-        /* `release #7` names a message.  The end of a wider hold is told at its command. */
+        /* `release #7` or `hold #7` names it.  The end of a wider hold is told at its command.
+         */
         const trace_event *command = e->cause ? &s->t->events[e->cause - 1] : NULL;
-        return command && trace_command_messages(s->t, command)[0] == '#';
+        if (command && trace_command_messages(s->t, command)[0] == '#')
+            return true;
+        return find_change(s, e,
+                           &(fault_change){.kind = TRACE_FAULT_MESSAGE_HELD, .ends = true});
     }
     const bool is_delayed = e->kind == SIM_EVENT_HOLD && e->as->message.due;
     return is_delayed || e->kind == SIM_EVENT_DUPLICATE ||
