@@ -57,6 +57,22 @@ def test_a_follower_gets_requests_unless_that_is_turned_off(t, line, last):
     result.expect(last, "n2 last 1" if last else "1 passed")
 
 
+@pytest.mark.parametrize(
+    ("at_follower", "election", "outcome"),
+    [
+        ("pass", "elect n1", "refused"),
+        ("pass", "", "pending"),
+        ("self.send(self.raft.leader, raft.RequestVoteReply(0, False))", "elect n1", "pending"),
+        ("self.raft.store.log.append(raft.Entry(1, command))", "elect n1", "pending"),
+    ],
+)
+def test_only_a_follower_that_drops_a_command_has_refused_it(t, at_follower, election, outcome):
+    says = 'return None if self.raft.role == "leader" else "not_leader"'
+    template(t, "python", ("main.py", says, f'if self.raft.role != "leader": {at_follower}'))
+    start = f'cluster 3\noption waive "only_leader_appends"\n{election}\n'
+    run(t, PYTHON, f'{start}propose n2 "add 1" as w\nexpect w {outcome}\n').expect(0)
+
+
 def test_votes_with_other_names_are_a_mistake_or_not_judged(t):
     renames = "class Ballot(NamedTuple):\n    term: int\n    yes: bool\n\nRequestVoteReply = Ballot"
     reply = "class RequestVoteReply(NamedTuple):\n    term: int\n    vote_granted: bool"

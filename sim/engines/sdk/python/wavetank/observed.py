@@ -180,6 +180,7 @@ class Adapter:
 
     def propose(self, command: bytes) -> str | None:
         """Passes a client's command on. It is UTF-8 text, and must reach the log unchanged.
+        A follower that knows its leader, and neither stores nor sends anything, has refused it.
         If the library answers its caller, write propose_with_ticket(ticket, command) instead."""
         raise _missing("propose(self, command)")
 
@@ -495,7 +496,19 @@ class _Host(wavetank.Server):
         """The library has not waited for this, because its writes are synchronous."""
 
     def propose(self, data: bytes) -> str | None:
-        return self.call("propose", data)
+        reason = self.call("propose", data)
+        if reason is None and self.attempt(self.has_dropped_command):
+            return "not_leader"
+        return reason
+
+    def has_dropped_command(self) -> bool:
+        """Whether a follower has neither stored nor forwarded the command that it just got. If it
+        knows no leader, or has wake(), it may have kept the command for later."""
+        memory = self.memory()
+        if memory.role == "leader" or not memory.leader or hasattr(self.adapter, "wake"):
+            return False
+        self.disk.follow(self.storage(), _answer())
+        return not _answer().fields["do"]
 
     def call(self, name: str, *arguments: Any) -> str | None:
         """A request, or an optional input."""
