@@ -46,12 +46,17 @@ void load_add_refusal(load_list *list, int code, const char *path, const char *w
     SIM_LIST_ADD(&list->refused, refusal);
 }
 
+static bool are_equal(const sim_text *a, const sim_text *b)
+{
+    return a->len == b->len && strcmp(a->at, b->at) == 0;
+}
+
 static bool list_has(const load_list *list, const load_name *name)
 {
     for (size_t i = 0; i < list->n; i++)
-        if (strcmp(list->at[i].root.at, name->root.at) == 0 &&
-            strcmp(list->at[i].file.at, name->file.at) == 0 &&
-            (!name->is_trace || strcmp(list->at[i].path.at, name->path.at) == 0))
+        if (are_equal(&list->at[i].file, &name->file) &&
+            are_equal(&list->at[i].root, &name->root) &&
+            (!name->is_trace || are_equal(&list->at[i].path, &name->path)))
             return true;
     return false;
 }
@@ -59,7 +64,7 @@ static bool list_has(const load_list *list, const load_name *name)
 static const load_name *find_short_name(const load_list *list, const load_name *name)
 {
     for (size_t i = 0; i < list->n; i++)
-        if (strcmp(list->at[i].short_name.at, name->short_name.at) == 0)
+        if (are_equal(&list->at[i].short_name, &name->short_name))
             return &list->at[i];
     return NULL;
 }
