@@ -31,3 +31,43 @@ uint64_t sim_hash_bytes(uint64_t seed, const void *data, size_t len)
         h = sim_hash_mix(h, tail_at(p, len));
     return sim_hash_final(h);
 }
+
+/* Each step of a hash waits for a multiplication, so the processor can work on four at once. */
+static void add_rounds(sim_hash_stream *h, const unsigned char *p, size_t rounds)
+{
+    uint64_t lanes[] = {h->lanes[0], h->lanes[1], h->lanes[2], h->lanes[3]};
+    for (; rounds; rounds--, p += SIM_HASH_ROUND_BYTES) {
+        lanes[0] = sim_hash_mix(lanes[0] + 1, word_at(p));
+        lanes[1] = sim_hash_mix(lanes[1] + 1, word_at(p + 8));
+        lanes[2] = sim_hash_mix(lanes[2] + 1, word_at(p + 16));
+        lanes[3] = sim_hash_mix(lanes[3] + 1, word_at(p + 24));
+    }
+    memcpy(h->lanes, lanes, sizeof lanes);
+}
+
+void sim_hash_stream_add(sim_hash_stream *h, const void *data, size_t len)
+{
+    const unsigned char *p = data;
+    const size_t waiting = (size_t)(h->len % SIM_HASH_ROUND_BYTES);
+    const size_t missing = SIM_HASH_ROUND_BYTES - waiting;
+    h->len += len;
+    if (len < missing) {
+        memcpy(h->rest + waiting, p, len);
+        return;
+    }
+    memcpy(h->rest + waiting, p, missing);
+    add_rounds(h, h->rest, 1);
+    p += missing;
+    len -= missing;
+    add_rounds(h, p, len / SIM_HASH_ROUND_BYTES);
+    const size_t left = len % SIM_HASH_ROUND_BYTES;
+    memcpy(h->rest, p + len - left, left);
+}
+
+uint64_t sim_hash_stream_value(const sim_hash_stream *h)
+{
+    uint64_t seed = h->len;
+    for (size_t i = 0; i < SIM_HASH_LANES; i++)
+        seed = sim_hash_mix(seed, h->lanes[i]);
+    return sim_hash_bytes(seed, h->rest, (size_t)(h->len % SIM_HASH_ROUND_BYTES));
+}

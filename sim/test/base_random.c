@@ -52,6 +52,34 @@ START_TEST(hash_tells_lengths_apart)
 }
 END_TEST
 
+static uint64_t hash_in_pieces(const unsigned char *data, size_t len, size_t piece)
+{
+    sim_hash_stream h = {0};
+    for (size_t at = 0; at < len; at += piece)
+        sim_hash_stream_add(&h, data + at, len - at < piece ? len - at : piece);
+    return sim_hash_stream_value(&h);
+}
+
+/* It protects users' files, so no edit may go unnoticed, in any lane or in the rest. */
+START_TEST(stream_hash_notices_every_edit_however_it_is_cut)
+{
+    unsigned char data[100] = {0};
+    const uint64_t before = hash_in_pieces(data, sizeof data, sizeof data);
+    uint64_t after[sizeof data];
+    for (size_t at = 0; at < sizeof data; at++) {
+        data[at] = 1;
+        after[at] = hash_in_pieces(data, sizeof data, sizeof data);
+        for (size_t piece = 1; piece < sizeof data; piece++)
+            ck_assert_uint_eq(hash_in_pieces(data, sizeof data, piece), after[at]);
+        data[at] = 0;
+        ck_assert_uint_ne(after[at], before);
+        for (size_t other = 0; other < at; other++)
+            ck_assert_uint_ne(after[at], after[other]);
+        ck_assert_uint_ne(hash_in_pieces(data, at, sizeof data), before);
+    }
+}
+END_TEST
+
 /* One bit of the input changes about half of the output's. */
 START_TEST(hash_spreads_every_bit)
 {
@@ -169,6 +197,7 @@ static Suite *suite(void)
     tcase_add_test(t, hash_is_what_it_was);
     tcase_add_test(t, hash_does_not_care_where_bytes_are);
     tcase_add_test(t, hash_tells_lengths_apart);
+    tcase_add_test(t, stream_hash_notices_every_edit_however_it_is_cut);
     tcase_add_test(t, hash_spreads_every_bit);
     t = tcase_create("random");
     suite_add_tcase(s, t);

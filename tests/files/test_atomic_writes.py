@@ -86,6 +86,21 @@ def waits():
     return " ".join(line.replace(":", " ") for line in lines if "->" in line)
 
 
+@pytest.mark.slow
+def test_an_edit_during_the_run_is_kept(t):
+    """The run has read the old trace by then, and the edit leaves its size as it is."""
+    t.wavetank("run", t.write("x.scenario", SHORT)).expect(0)
+    edited = t.read(TRACE).replace("elect", "ELECT")
+    t.write("x.scenario", "cluster 3\nadvance 10min\n")
+    with start(t, "run", "x.scenario") as process:
+        worker = int(await_temporary(t, process, 1).name.split("-")[1])
+        os.kill(worker, signal.SIGSTOP)
+        with Path(t.path(TRACE)).open("r+", encoding="utf-8") as trace:
+            trace.write(edited)
+        os.kill(worker, signal.SIGCONT)
+    assert (process.returncode, t.read(TRACE)) == (2, edited)
+
+
 def test_a_second_writer_does_not_disturb_the_first(t):
     t.write("x.scenario", ENDLESS)
     with start(t, "run", "x.scenario") as first:

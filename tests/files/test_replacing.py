@@ -196,6 +196,17 @@ def test_a_named_file_in_the_place_of_a_recorded_one_is_no_edit(t, command, path
 
 
 @pytest.mark.slow
+def test_metadata_that_stays_the_same_gets_a_new_time(t):
+    x = t.scenario("x.scenario", "cluster 3\n")
+    t.wavetank("run", x).expect(0)
+    path = Path(t.path("out/metadata/x.json"))
+    os.utime(path, (1, 1))
+    t.wavetank("run", x).expect(0)
+    assert path.stat().st_mtime > 1
+    t.wavetank("run", t.scenario("x.scenario", "cluster 4\n")).expect(0)
+    assert '"n4"' in path.read_text("utf-8")
+
+
 def test_a_named_file_is_replaced_and_not_recorded(t):
     for output, path in each_output(t, NAMED):
         path.write_text("an earlier result\n")

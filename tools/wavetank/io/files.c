@@ -77,6 +77,13 @@ bool files_is_older(const char *a, const char *b)
                : one.st_mtim.tv_nsec < other.st_mtim.tv_nsec;
 }
 
+bool files_is_unchanged(const struct stat *before, const struct stat *now)
+{
+    return before->st_ino == now->st_ino && before->st_size == now->st_size &&
+           before->st_mtim.tv_sec == now->st_mtim.tv_sec &&
+           before->st_mtim.tv_nsec == now->st_mtim.tv_nsec;
+}
+
 bool files_is_folder(const char *path)
 {
     struct stat st;

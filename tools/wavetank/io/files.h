@@ -12,6 +12,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
 typedef struct files_error {
     char text[1024];
@@ -48,6 +49,7 @@ bool files_is_folder(const char *path);
 bool files_exists(const char *path);
 bool files_are_same(const char *a, const char *b);        /* both exist, and are one file */
 bool files_is_older(const char *a, const char *b); /* both exist, and a was changed before b */
+bool files_is_unchanged(const struct stat *before, const struct stat *now);
 bool files_ends_in(const char *path, const char *suffix); /* in upper or lower case */
 /* Whether there is hardly any room left on the disk of a file or folder. */
 bool files_disk_is_full(const char *path);

@@ -39,6 +39,7 @@ static struct {
     sim_text folder; /* with a slash at its end, unless it is empty */
     sim_text path;
     int fd;
+    struct stat opened;
     uint64_t known_bytes; /* the lines up to here are in the tables */
     sim_pool *pool;
     sim_map paths;       /* of known_path */
@@ -213,26 +214,29 @@ static void forget_lines(void)
 static bool is_open(void)
 {
     struct stat named;
-    struct stat opened;
     return record.fd >= 0 && stat(record.path.at, &named) == 0 &&
-           fstat(record.fd, &opened) == 0 && named.st_dev == opened.st_dev &&
-           named.st_ino == opened.st_ino;
+           named.st_dev == record.opened.st_dev && named.st_ino == record.opened.st_ino;
 }
 
-bool record_lock(const char *folder, bool creates)
+bool record_open(const char *folder, bool creates)
 {
     sim_text_clear(&record.folder);
     files_join(&record.folder, folder, "");
     sim_text_set(&record.path, record.folder.at);
     sim_text_put(&record.path, RECORD_NAME);
-    if (!is_open()) {
-        if (record.fd >= 0)
-            close(record.fd);
-        forget_lines();
-        record.fd = open(record.path.at, O_RDWR | O_CLOEXEC | (creates ? O_CREAT : 0), 0666);
-        if (record.fd < 0)
-            return false;
-    }
+    if (is_open())
+        return true;
+    if (record.fd >= 0)
+        close(record.fd);
+    forget_lines();
+    record.fd = open(record.path.at, O_RDWR | O_CLOEXEC | (creates ? O_CREAT : 0), 0666);
+    return record.fd >= 0 && fstat(record.fd, &record.opened) == 0;
+}
+
+bool record_lock(const char *folder, bool creates)
+{
+    if (!record_open(folder, creates))
+        return false;
     set_lock(record.fd, F_WRLCK, LINES_LOCK, 1);
     const off_t size = lseek(record.fd, 0, SEEK_END);
     if (size >= 0 && (uint64_t)size < record.known_bytes)
@@ -268,25 +272,23 @@ uint64_t record_checksum_with_lf(const char *path)
     FILE *file = fopen(path, "rb");
     if (!file)
         return 0;
-    char piece[PIECE_BYTES];
-    size_t len = 0;
-    uint64_t checksum = 0;
+    sim_hash_stream bytes = {0};
     for (int byte = getc(file), next; byte != EOF; byte = next) {
         next = getc(file);
-        if (byte == '\r' && next == '\n')
-            continue;
-        piece[len++] = (char)byte;
-        if (len == sizeof piece || next == EOF) {
-            checksum = sim_hash_bytes(checksum, piece, len);
-            len = 0;
-        }
+        if (byte != '\r' || next != '\n')
+            sim_hash_stream_add(&bytes, &(char){(char)byte}, 1);
     }
     const bool has_failed = ferror(file);
     (void)fclose(file);
-    return has_failed ? 0 : checksum | 1;
+    return has_failed ? 0 : record_checksum_of(&bytes);
 }
 
 /* ---- also for signal handlers ------------------------------------------------------------ */
+
+uint64_t record_checksum_of(const sim_hash_stream *bytes)
+{
+    return sim_hash_stream_value(bytes) | 1;
+}
 
 uint64_t record_checksum(const char *path)
 {
@@ -294,13 +296,12 @@ uint64_t record_checksum(const char *path)
     if (fd < 0)
         return 0;
     char piece[PIECE_BYTES];
-    uint64_t checksum = 0;
+    sim_hash_stream bytes = {0};
     ssize_t n = 0;
-    /* A regular file fills every piece but the last. */
     while ((n = read(fd, piece, sizeof piece)) > 0)
-        checksum = sim_hash_bytes(checksum, piece, (size_t)n);
+        sim_hash_stream_add(&bytes, piece, (size_t)n);
     close(fd);
-    return n < 0 ? 0 : checksum | 1;
+    return n < 0 ? 0 : record_checksum_of(&bytes);
 }
 
 void record_renew(const char *record_path, uint64_t offset, uint64_t checksum)

@@ -15,6 +15,7 @@
  * Only write.c and unfinished.c use this.  A process has one record open at a time. */
 #ifndef TOOLS_IO_RECORD_H
 #define TOOLS_IO_RECORD_H
+#include "sim/base/hash.h"
 #include "tools/wavetank/io/files.h"
 
 #include <stdint.h>
@@ -26,8 +27,10 @@ typedef struct record_line {
     uint64_t offset; /* in the record's file; 0: the path has no line */
 } record_line;
 
-/* Opens the folder's record, and locks it against other processes.  With `creates`, a missing
- * record is made, but not its folder.  False: errno says why, and nothing is locked. */
+/* Opens the folder's record.  With `creates`, a missing record is made, but not its folder.
+ * False: errno says why. */
+bool record_open(const char *folder, bool creates);
+/* The same, and locks it against other processes. */
 bool record_lock(const char *folder, bool creates);
 void record_unlock(void);
 
@@ -38,7 +41,7 @@ bool record_store(const char *path, record_line *line);
 /* Appends the paths that were ever recorded for this run. */
 void record_list(uint64_t run, files_list *paths);
 
-/* Waits until no other process holds this run in the record that was locked last.  With run 0
+/* Waits until no other process holds this run in the record that was opened last.  With run 0
  * it waits for all runs.  Call it without the lock. */
 void record_hold_run(uint64_t run);
 void record_release_runs(void);
@@ -47,10 +50,11 @@ void record_release_runs(void);
  * ends of a folder that is checked in, and that is no edit. */
 uint64_t record_checksum_with_lf(const char *path);
 
-/* The following two are safe in a signal handler. */
+/* The following are safe in a signal handler. */
 
 /* Of a file's bytes, and never 0.  Returns 0 if the file cannot be read. */
 uint64_t record_checksum(const char *path);
+uint64_t record_checksum_of(const sim_hash_stream *bytes);
 /* Makes this the checksum of the line at that offset of a record's file. */
 void record_renew(const char *record_path, uint64_t offset, uint64_t checksum);
 

@@ -164,13 +164,15 @@ typedef struct occupant { /* of a path */
     record_line line;
 } occupant;
 
-/* It needs the record's lock. */
-static occupant find_occupant(const char *path)
+/* It needs the record's lock.  `known` may be NULL. */
+static occupant find_occupant(const char *path, const files_checksum *known)
 {
     occupant found = {.owner = NO_BYTES, .line = record_find(path)};
-    if (!has_bytes(path))
+    struct stat status;
+    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) || status.st_size == 0)
         return found;
-    found.checksum = record_checksum(path);
+    const bool is_known = known && known->value && files_is_unchanged(&known->status, &status);
+    found.checksum = is_known ? known->value : record_checksum(path);
     if (!found.checksum)
         found.owner = UNREADABLE;
     else if (found.checksum == found.line.checksum || found.checksum == found.line.earlier)
@@ -208,7 +210,7 @@ bool files_may_write(files_origin origin, const char *path, files_error *error)
         return false;
     if (!origin.folder || !record_lock(origin.folder, /*creates=*/false))
         return true;
-    const bool may = can_give_way(path, find_occupant(path).owner, error);
+    const bool may = can_give_way(path, find_occupant(path, NULL).owner, error);
     record_unlock();
     return may;
 }
@@ -255,7 +257,7 @@ bool files_remove(const char *folder, const char *path)
     if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode) ||
         !record_lock(folder, /*creates=*/false))
         return false;
-    const occupant old = find_occupant(path);
+    const occupant old = find_occupant(path, NULL);
     const bool is_gone = old.owner == OURS && unlink(path) == 0;
     if (is_gone)
         record_store(path, &(record_line){.offset = old.line.offset});
@@ -282,10 +284,8 @@ bool files_delete(const char *folder, const char *relative, files_error *error)
 
 void files_hold(files_origin origin)
 {
-    if (record_lock(origin.folder, /*creates=*/false)) {
-        record_unlock();
+    if (record_open(origin.folder, /*creates=*/false))
         record_hold_run(origin.run);
-    }
 }
 
 void files_release(void)
@@ -335,6 +335,8 @@ static FILE *open_temporary(files_stream *s, const struct stat *old)
     FILE *file = fd < 0 ? NULL : fdopen(fd, "wb");
     if (fd >= 0 && !file)
         close(fd);
+    if (file) /* the sinks' callers have a larger buffer */
+        (void)setvbuf(file, NULL, _IONBF, 0);
     return file;
 }
 
@@ -367,6 +369,9 @@ bool files_stream_open(files_stream *s, files_origin origin, const char *path)
     sim_text_put(&s->path, path);
     const presence found = find_target(path, &s->target, &status);
     s->replaces = found == REGULAR;
+    /* This is read before the record is locked, so that parallel jobs do not wait for it. */
+    if (s->replaces && origin.folder)
+        s->old = (files_checksum){record_checksum(path), status};
     if (found == SPECIAL)
         s->file = is_descriptor(s->target.at) ? open_descriptor(path, s->target.at)
                                               : fopen(path, "wb");
@@ -385,7 +390,7 @@ bool files_stream_open(files_stream *s, files_origin origin, const char *path)
 static bool claim(files_stream *s, uint64_t checksum, record_line *line, files_error *error)
 {
     const char *path = s->path.at;
-    occupant old = find_occupant(path);
+    occupant old = find_occupant(path, &s->old);
     s->is_unchanged = old.owner == OURS && old.checksum == checksum;
     if (checksum && old.checksum == checksum)
         old.owner = OURS;
@@ -438,7 +443,10 @@ bool files_stream_open_trace(files_stream *s, files_origin origin, const char *p
 static bool stream_write(void *self, const char *bytes, size_t len)
 {
     files_stream *s = self;
-    return !s->failed && (!len || fwrite(bytes, 1, len, s->file) == len || stream_fail(s));
+    if (s->failed || !len)
+        return !s->failed;
+    sim_hash_stream_add(&s->written, bytes, len);
+    return fwrite(bytes, 1, len, s->file) == len || stream_fail(s);
 }
 
 trace_sink files_stream_sink(files_stream *s)
@@ -448,21 +456,22 @@ trace_sink files_stream_sink(files_stream *s)
 
 /* ext4 starts to write a file to the disk when it is renamed over another, which makes a run of
  * many scenarios several times slower.  Exchanging the two names is as atomic, and does not. */
-static bool put_in_place(const files_stream *s, files_error *error)
+static bool put_in_place(files_stream *s, files_error *error)
 {
 #ifdef RENAME_EXCHANGE
-    if (s->origin.folder && s->replaces &&
-        renameat2(AT_FDCWD, s->temporary.at, AT_FDCWD, s->target.at, RENAME_EXCHANGE) == 0) {
-        unlink(s->temporary.at);
-        return true;
-    }
+    s->has_exchanged =
+        s->origin.folder && s->replaces &&
+        renameat2(AT_FDCWD, s->temporary.at, AT_FDCWD, s->target.at, RENAME_EXCHANGE) == 0;
 #endif
-    return rename(s->temporary.at, s->target.at) == 0 || files_fail(error, "write", s->path.at);
+    return s->has_exchanged || rename(s->temporary.at, s->target.at) == 0 ||
+           files_fail(error, "write", s->path.at);
 }
 
 static bool record_and_put_in_place(files_stream *s, files_error *error)
 {
-    const uint64_t checksum = record_checksum(s->temporary.at);
+    /* After a failed write, only the file tells how much has arrived. */
+    const uint64_t checksum =
+        s->failed ? record_checksum(s->temporary.at) : record_checksum_of(&s->written);
     if (!checksum)
         return files_fail(error, "write", s->path.at);
     if (!lock_record_of(s, error))
@@ -499,13 +508,13 @@ static bool lock_record_above(const char *path)
 
 /* If a named file takes the place of a recorded one, the record follows.  Otherwise the next
  * run would take it for the user's edit. */
-static bool put_named_in_place(const files_stream *s, files_error *error)
+static bool put_named_in_place(files_stream *s, files_error *error)
 {
     char path[PATH_MAX];
     if (!realpath(s->target.at, path) || !lock_record_above(path))
         return put_in_place(s, error);
-    const occupant old = find_occupant(path);
-    record_line line = {.checksum = record_checksum(s->temporary.at),
+    const occupant old = find_occupant(path, NULL);
+    record_line line = {.checksum = record_checksum_of(&s->written),
                         .earlier = old.owner == OURS ? old.checksum : 0,
                         .offset = old.line.offset};
     const bool good = (record_store(path, &line) || files_fail(error, "write", s->path.at)) &&
@@ -525,7 +534,7 @@ static bool keep(files_stream *s)
     if (!is_placed && !s->failed)
         s->error = error;
     s->failed |= !is_placed;
-    return is_placed;
+    return is_placed && !s->has_exchanged;
 }
 
 static bool finish(files_stream *s, bool keeps)
@@ -558,6 +567,18 @@ void files_stream_discard(files_stream *s)
 }
 
 /* ---- whole files ------------------------------------------------------------------------- */
+
+bool files_renew_if_same(const char *folder, const char *path, const char *bytes, size_t len)
+{
+    if (!has_bytes(path) || !record_lock(folder, /*creates=*/false))
+        return false;
+    const occupant old = find_occupant(path, NULL);
+    record_unlock();
+    sim_hash_stream new_bytes = {0};
+    sim_hash_stream_add(&new_bytes, bytes, len);
+    return old.owner == OURS && old.checksum == record_checksum_of(&new_bytes) &&
+           utimensat(AT_FDCWD, path, NULL, 0) == 0;
+}
 
 bool files_write(files_origin origin, const char *path, const char *bytes, size_t len,
                  files_error *error)

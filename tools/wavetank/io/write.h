@@ -23,6 +23,7 @@
  * process, not against a power failure. */
 #ifndef TOOLS_IO_WRITE_H
 #define TOOLS_IO_WRITE_H
+#include "sim/base/hash.h"
 #include "tools/wavetank/io/files.h"
 #include <sys/select.h> /* for sigset_t; WebAssembly has no <signal.h> */
 
@@ -48,6 +49,9 @@ files_origin files_named_or_below(const char *named, const char *folder);
 bool files_may_write(files_origin origin, const char *path, files_error *error);
 bool files_write(files_origin origin, const char *path, const char *bytes, size_t len,
                  files_error *error);
+/* Gives a recorded file a new time if it has these bytes, which takes a fraction of what
+ * replacing it takes.  False: it must be written. */
+bool files_renew_if_same(const char *folder, const char *path, const char *bytes, size_t len);
 /* For a file that belongs to the user at once, such as a template.  It replaces nothing. */
 bool files_create(const char *path, const char *bytes, size_t len, files_error *error);
 /* Appends a line for standard error that names the files which this process has moved aside
@@ -70,14 +74,23 @@ bool files_delete(const char *folder, const char *relative, files_error *error);
 
 /* ---- a file that is written piece by piece ----------------------------------------------- */
 
+/* A file's checksum, which holds as long as the file has this status. */
+typedef struct files_checksum {
+    uint64_t value; /* 0: none */
+    struct stat status;
+} files_checksum;
+
 typedef struct files_stream {
     FILE *file;
     sim_text path;      /* as it was given */
     sim_text target;    /* the same after symbolic links */
     sim_text temporary; /* empty: the target is written through */
     files_origin origin;
-    bool replaces;    /* the target was a regular file */
-    bool keep_if_cut; /* a part is of use */
+    sim_hash_stream written;
+    files_checksum old; /* of the file that it replaces */
+    bool replaces;      /* the target was a regular file */
+    bool has_exchanged; /* the old file has the temporary name now */
+    bool keep_if_cut;   /* a part is of use */
     bool
         is_unchanged; /* after its close: it has replaced a recorded file with the same bytes */
     bool failed;

@@ -307,9 +307,22 @@ void outputs_name(const trace *t, const char *path, sim_text *name)
     }
 }
 
+/* Every run has one, and it is small.  In a repeated run, most stay the same. */
+static bool write_metadata(files_origin origin, const char *path, const trace *t, files_error *error)
+{
+    sim_text text = {0};
+    (void)trace_export_metadata(t, trace_text_sink(&text)); /* this sink cannot fail */
+    const bool good = files_renew_if_same(origin.folder, path, text.at, text.len) ||
+                      files_write(origin, path, text.at, text.len, error);
+    sim_text_free(&text);
+    return good;
+}
+
 static bool write_whole(files_origin origin, const char *path, const outputs_export *is, const trace *t,
                         files_error *error)
 {
+    if (is == &outputs_metadata)
+        return write_metadata(origin, path, t, error);
     files_stream stream;
     if (!files_stream_open(&stream, origin, path)) {
         *error = stream.error;
