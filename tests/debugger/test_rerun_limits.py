@@ -1,8 +1,10 @@
 """`replay` and the debugger do not rerun a scenario until the memory ends."""
 
 import os
+import re
 
 import pytest
+from build_folder import built
 
 LONG = 'cluster 3\nelect n1\nload "add 1" every 1ms\nadvance 10h\n'
 TOO_LONG = "the run has more than 4194304 events"
@@ -39,6 +41,16 @@ def test_a_run_that_now_goes_on_is_a_difference(t):
 def test_a_scenario_gets_the_limit_of_run(t, way):
     t.write("long.scenario", LONG)
     t.wavetank("replay", *way, "long.scenario").expect(2, err=TOO_LONG)
+
+
+@pytest.mark.slow
+def test_a_long_scenario_on_a_library_has_one_trace(t):
+    """The built-in Raft would first make a short attempt, and then run again."""
+    engine = built("tests/engines/styles/styled_plugin.so")
+    t.write("long.scenario", "cluster 3\nelect n1\nadvance 25min\n")
+    result = t.wavetank("replay", "--engine", engine, "long.scenario").expect(0, out=", passed, ")
+    assert int(re.search(r"(\d+) events", result.out)[1]) > 4194304 // 16
+    assert not result.err
 
 
 @pytest.mark.slow
