@@ -57,6 +57,8 @@ static uint32_t judge_steps(void *self, sim *cluster)
     step_watch *watch = self;
     if (!watch->recorder || sim_violation(cluster) || sim_violation_passed(cluster))
         return 0;
+    if (watch->is_full)
+        sim_note_unjudged_steps(cluster);
     trace *passed =
         trace_recorder_finish(watch->recorder, run_ending_name(RUN_END_PASSED), "", 0);
     watch->recorder = NULL;
@@ -75,12 +77,18 @@ static uint32_t judge_steps(void *self, sim *cluster)
     return line;
 }
 
-step_watch *step_watch_begin(const scenario *s, scenario_overrides *over)
+bool step_watch_applies(const scenario *s, const scenario_overrides *over)
 {
     const sim_config *config = scenario_config(s);
     const bool has_bugs = over->bugs_n || (config->bugs && *config->bugs);
-    if (over->ignores_steps || !step_watch_is_needed(config->engine, has_bugs))
+    return !over->ignores_steps && step_watch_is_needed(config->engine, has_bugs);
+}
+
+step_watch *step_watch_begin(const scenario *s, scenario_overrides *over)
+{
+    if (!step_watch_applies(s, over))
         return NULL;
+    const sim_config *config = scenario_config(s);
     step_watch *watch = sim_alloc(sizeof *watch);
     sim_arena arena = {0};
     trace_header header;

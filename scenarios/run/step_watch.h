@@ -21,7 +21,8 @@ typedef struct step_watch step_watch;
 /* False for the built-in Raft without a planted bug, whose runs would take nine times as long.
  */
 bool step_watch_is_needed(const sim_engine *engine, bool has_bugs);
-/* Adds the watch to `over`, which is then good for one run.  NULL if it is not needed. */
+bool step_watch_applies(const scenario *s, const scenario_overrides *over);
+/* Adds the watch to `over`, which is then good for one run.  NULL if it does not apply. */
 step_watch *step_watch_begin(const scenario *s, scenario_overrides *over);
 void step_watch_free(step_watch *watch); /* NULL is fine */
 

@@ -32,6 +32,16 @@ void sim_add_broken_waivers(sim *t, uint64_t waivers)
     t->going_on.broken_waivers |= waivers;
 }
 
+void sim_note_unjudged_steps(sim *t)
+{
+    t->going_on.has_unjudged_steps = true;
+}
+
+bool sim_has_unjudged_steps(const sim *t)
+{
+    return t->going_on.has_unjudged_steps;
+}
+
 void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,
                               const char *deed)
 {

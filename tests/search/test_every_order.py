@@ -39,7 +39,9 @@ def test_a_rule_that_fails_a_plain_run_fails_the_search_too(t):
     needs_bugs(t)
     for options in ((), ("--drops", "1", "--max-states", "5")):
         search(t, UNSAVED_VOTE, *options).expect(1, out="campaigns without saving its own vote")
-    search(t, UNSAVED_VOTE, *WAIVERS).expect(0, out="holds in every order")
+    search(t, UNSAVED_VOTE, *WAIVERS).expect(
+        0, out=["holds in every order", "only the first order was judged by the rules that need"]
+    )
 
 
 def test_an_expected_violation_that_only_a_trace_shows_is_refused(t):

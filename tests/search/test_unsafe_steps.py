@@ -49,6 +49,15 @@ def test_a_scenario_can_waive_or_expect_it(t):
         t.wavetank("run", BUG, x).expect(code)
 
 
+@pytest.mark.slow
+def test_a_run_that_is_too_long_to_judge_says_so(t):
+    caveat = "were judged only in the first million events"
+    text = "cluster 3\nelect n1\nadvance {}\n"
+    t.wavetank("run", BUG, t.scenario("x.scenario", text.format("1s"))).expect(0, not_out=caveat)
+    long = t.scenario("x.scenario", text.format("100min"))
+    t.wavetank("run", "--no-trace", BUG, long).expect(0, out=caveat)
+
+
 def test_no_step_is_accused_after_a_wiped_disk(t):
     text = OLD_VOTE.replace("\n", "\ncrash n1\nrestart n1 wiped\n", 1)
     t.wavetank("run", BUG, t.scenario("x.scenario", text)).expect(0)
