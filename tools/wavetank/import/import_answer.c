@@ -52,7 +52,8 @@ static const char *certainty(const trace_diagnosis *d)
 static void put_section(const trace *t, const trace_diagnosis *d, sim_text *out)
 {
     size_t low = 0;
-    SIM_LOWER_BOUND(low, d->evidence[0]->seq, t->events[low].section < d->evidence[0]->section);
+    SIM_LOWER_BOUND(low, (size_t)d->evidence[0]->seq,
+                    t->events[low].section < d->evidence[0]->section);
     if (t->events[low].kind == SIM_EVENT_SECTION)
         sim_text_format(out, "[%s] ", t->events[low].as->section.title);
 }

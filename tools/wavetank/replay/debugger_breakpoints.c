@@ -450,7 +450,7 @@ static bool pass_stops(debugger *d, stop_range range, uint64_t count)
 {
     const bool backward = range.wants_last;
     bool valid = true;
-    range.reached = sim_alloc(d->trace->events_n + 1);
+    range.reached = sim_alloc((size_t)d->trace->events_n + 1);
     uint64_t *firsts = sim_alloc((d->stops_n + 1) * sizeof *firsts);
     for (size_t i = 0; valid && i < d->stops_n; i++) {
         if (!d->stops[i].condition || d->stops[i].disabled)
