@@ -5,6 +5,7 @@
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/base/shell.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/io/machine_paths.h"
 #include <inttypes.h>
@@ -431,7 +432,7 @@ static void mention_fix(const load *l, sim_text *out)
     if (!n || strcmp(path, "-") == 0 || !files_exists(path) || files_irregular_kind(path))
         return;
     sim_text_put(out, "wavetank: 'wavetank check --fix ");
-    cmd_shell_word(path, out);
+    sim_shell_word(path, out);
     if (l->diags.errors == 1)
         sim_text_put(out, "' corrects this mistake\n");
     else
