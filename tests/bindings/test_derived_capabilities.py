@@ -70,7 +70,10 @@ def test_only_a_follower_that_drops_a_command_has_refused_it(t, at_follower, ele
     says = 'return None if self.raft.role == "leader" else "not_leader"'
     template(t, "python", ("main.py", says, f'if self.raft.role != "leader": {at_follower}'))
     start = f'cluster 3\noption waive "only_leader_appends"\n{election}\n'
-    run(t, PYTHON, f'{start}propose n2 "add 1" as w\nexpect w {outcome}\n').expect(0)
+    start += 'propose n2 "add 1" as w\n'
+    run(t, PYTHON, f"{start}expect w pending\n").expect(0)  # the template sets `forwards`
+    edit(t, "mine/main.py", FORWARDS, "")
+    run(t, PYTHON, f"{start}expect w {outcome}\n").expect(0)
 
 
 def test_votes_with_other_names_are_a_mistake_or_not_judged(t):

@@ -181,6 +181,7 @@ class Adapter:
     def propose(self, command: bytes) -> str | None:
         """Passes a client's command on. It is UTF-8 text, and must reach the log unchanged.
         A follower that knows its leader, and neither stores nor sends anything, has refused it.
+        If yours keeps the command for later, name "propose" in `forwards`.
         If the library answers its caller, write propose_with_ticket(ticket, command) instead."""
         raise _missing("propose(self, command)")
 
@@ -502,8 +503,10 @@ class _Host(wavetank.Server):
         return reason
 
     def has_dropped_command(self) -> bool:
-        """Whether a follower has neither stored nor forwarded the command that it just got. If it
-        knows no leader, or has wake(), it may have kept the command for later."""
+        """Whether a follower has neither stored nor forwarded the command that it just got. It may
+        have kept it for later if it knows no leader, has wake(), or sets `forwards` itself."""
+        if self.adapter.forwards is not wavetank.REQUESTS:
+            return False
         memory = self.memory()
         if memory.role == "leader" or not memory.leader or hasattr(self.adapter, "wake"):
             return False
