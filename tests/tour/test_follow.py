@@ -45,7 +45,9 @@ NEEDS = {
 
 LINKED = ("scenarios", "features", "docs", "tests", "raft", "sim", "bench", "build/engines")
 # Only a command whose output shows one of these may exit with another code than 0.
-FAILURE = re.compile(r"failed|found |worse |safety |crash |stuck |error|wrong|differ|stale|violat|FAIL")
+FAILURE = re.compile(
+    r"failed|found |worse |safety |crash |stuck |error|wrong|differ|stale|violat|FAIL|missing shard"
+)
 END = "=== exit code "
 
 
