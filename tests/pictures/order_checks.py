@@ -69,12 +69,6 @@ def call_of(words):
     return None, False
 
 
-def end_of(e):
-    """A delivery or a loss, in the terms of claims_of()."""
-    call = e["type"].removesuffix("Reply"), e["type"].endswith("Reply")
-    return "arrives" if e["kind"] == "deliver" else "lost", e["from"], e["to"], call
-
-
 def end_of_run(events, footer):
     """A last `advance` may end long after the last event."""
     command = [e for e in events if e["kind"] == "command"][-1]
@@ -177,6 +171,20 @@ class Facts:
         steps = [e for e in self.all[:seq] if e["node"] == node and e["kind"] in LIFECYCLE.values()]
         return bool(steps) and steps[-1]["kind"] == "pause"
 
+    def end_of(self, e):
+        """A delivery or a loss, in the terms of claims_of().  A refused snapshot has the label of
+        a refused append."""
+        call = e["type"].removesuffix("Reply"), e["type"].endswith("Reply")
+        if call == ("InstallSnapshot", True) and self.answers_older_term(self.sends[e["id"]]):
+            call = "AppendEntries", True
+        return "arrives" if e["kind"] == "deliver" else "lost", e["from"], e["to"], call
+
+    def answers_older_term(self, reply):
+        cause = reply
+        while cause["kind"] in ("send", "disk") and cause["cause"]:
+            cause = self.all[cause["cause"] - 1]
+        return cause["kind"] == "deliver" and self.sends[cause["id"]]["term"] < reply["term"]
+
     def deeds(self, first, end, only_drawn=False):
         """What arrives, is lost or is done from one seq to another, in the terms of claims_of()."""
         found = Counter()
@@ -186,7 +194,7 @@ class Facts:
             if only_drawn and e["seq"] not in self.drawn and e["kind"] != "response":
                 continue
             if e["kind"] in ("deliver", "drop"):
-                _, sender, receiver, call = claim = end_of(e)
+                _, sender, receiver, call = claim = self.end_of(e)
                 found[claim] += 1
                 found["term", sender, receiver, call, self.sends[e["id"]]["term"]] += 1
             elif e["kind"] == "commit":
@@ -505,7 +513,7 @@ class Reader:
                 arrows[claim].append(i)
         for e in self.facts.events:
             if e["kind"] in ("deliver", "drop") and e["seq"] in self.facts.drawn:
-                ends[end_of(e)].append(e["seq"])
+                ends[self.facts.end_of(e)].append(e["seq"])
         for claim, seqs in ends.items():
             if len(seqs) == len(arrows[claim]):
                 places |= zip(seqs, arrows[claim], strict=True)
