@@ -104,6 +104,8 @@ def test_a_source_debugger_does_not_enter_another_run(t):
     result = t.wavetank("replay", "--debug", "--at", "100", GUESSED_LOSS)
     if "apt install gdb" in result.err:
         pytest.skip("gdb is not installed")
+    if "no debug information" in result.err:
+        pytest.skip("this build has no debug information")
     result.expect(2, err=["does not reach E100", "version 0.3.0 wrote the trace"])
 
 
