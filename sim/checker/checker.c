@@ -154,6 +154,7 @@ bool sim_check_rare(sim_check *c, const sim_event *n)
         c->at[n->node].active_since = n->seq;
         c->at[n->node].active_members = n->as.config.now;
         c->at[n->node].config_changed = true;
+        check_note_late_members(c, n->node);
         return true;
     case SIM_EVENT_DISK:
         return rare_disk(c, n);

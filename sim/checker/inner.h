@@ -453,6 +453,8 @@ SIM_COLD bool check_reuses_forgotten(sim_check *c, sim_id node, check_rule rule)
 bool check_another_log_has(const sim_check *c, sim_id node, sim_entry_id entry);
 /* Called before the node's role changes. */
 void check_note_last_deed(const sim_check *c, const check_node *n);
+/* Called after the node's active_members have changed. */
+void check_note_late_members(const sim_check *c, sim_id node);
 /* Called before the node's log is read.  Its disk has the term `saved`, and ends at on_disk. */
 void check_review_leaderships(sim_check *c, const sim_event *restart, uint64_t saved,
                               sim_entry_id on_disk);

@@ -8,6 +8,7 @@
  * sim/test/check_excuses.c. */
 #include "sim/base/compare.h"
 #include "sim/checker/inner.h"
+#include "sim/quorum.h"
 
 static uint64_t elected_at(const check_leader *leader)
 {
@@ -76,6 +77,19 @@ void check_note_last_deed(const sim_check *c, const check_node *n)
     if (leader && elected_at(leader) == n->role_seq)
         leader->last_deed_seq =
             sim_max(n->role_seq, sim_max(n->heard_seq, check_seq_of(n->commit_source)));
+}
+
+/* A library may take up a change and elect itself in one step, whose role is reported before
+ * its members.  It has then sent nothing in that term, and its log had the change before. */
+void check_note_late_members(const sim_check *c, sim_id node)
+{
+    const check_node *n = &c->at[node];
+    check_leader *leader = n->role == SIM_LEADER ? check_leader_of(c, n->role_term) : NULL;
+    if (!leader || elected_at(leader) != n->role_seq)
+        return;
+    const sim_membership *m = &n->active_members;
+    if (n->reported_term < n->term && n->config.index <= leader->end.index)
+        leader->needed_no_vote |= sim_is_quorum(sim_one(node), m->voters, m->outgoing, false);
 }
 
 /* At a restart, notes which of the node's leaderships it has forgotten, and which of them never
