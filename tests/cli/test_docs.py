@@ -142,6 +142,25 @@ def test_a_page_starts_with_one_sentence_the_strip_and_the_pictures(t):
 def test_pages_go_where_another_project_wants_them(t):
     write_two(t)
     t.write("project/index.rst", "Their project\n=============\n\n:doc:`raft/splits/split`\n")
+    make(t, "--into", "project", code=2, err=["wavetank.map", "elections/* raft/elections"])
+    t.write("project/wavetank.map", "# page  folder\npartitions/*  raft/splits\nlegend  .\n")
+    make(t, "--into", "project", out=["project/raft/splits/split.rst", "project/legend.rst",
+                                      "project/raft/splits/partitions-split_2.svg"])
+    check(not t.exists("project/matrix.rst"), "nobody asked for it")
+    sphinx(t, "project", "site", "dummy")
+
+
+def test_each_placed_file_is_listed_once(t):
+    t.scenario("scenarios/elect.scenario", 'cluster 3\nsection "Election"\nelect n2\n')
+    t.write("project/wavetank.map", "elect raft\n")
+    listed = make(t, "--into", "project", out="logs-elect.svg").out.splitlines()
+    assert len(listed) == len(set(listed))
+
+
+def test_a_page_of_others_is_moved_aside(t):
+    write_two(t)
+    t.write("project/index.rst", "Ours\n====\n")
+    t.write("project/wavetank.map", "* .\n")
     make(t, "--into", "project", err="project/index.rst to project/index.rst.old")
     check(t.read("project/index.rst.old") == "Ours\n====\n", "it was replaced")
 

@@ -203,7 +203,9 @@ def test_metadata_that_stays_the_same_gets_a_new_time(t):
     os.utime(path, (1, 1))
     t.wavetank("run", x).expect(0)
     assert path.stat().st_mtime > 1
-    t.wavetank("run", t.scenario("x.scenario", "cluster 4\n")).expect(0)
+    with path.open("rb") as reader:
+        t.wavetank("run", t.scenario("x.scenario", "cluster 4\n")).expect(0)
+        assert os.fstat(reader.fileno()).st_nlink == 0, "rewritten in place"
     assert '"n4"' in path.read_text("utf-8")
 
 
@@ -223,7 +225,8 @@ def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
         path.chmod(0o662)
         with path.open("rb") as reader:
             attempt(t, output).expect(0)
-            if not output.is_read and LOGGED not in output.command:
+            is_kept = output.is_read or output.path.startswith("out/metadata/")
+            if not is_kept and LOGGED not in output.command:
                 check(os.fstat(reader.fileno()).st_nlink == 0, f"{output}: rewritten in place")
         check(stat.S_IMODE(path.stat().st_mode) == 0o662, f"{output}: other permissions")
 
