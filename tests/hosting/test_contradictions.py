@@ -535,7 +535,8 @@ def test_a_search_that_has_found_a_hang_makes_no_further_trials(t):
 @pytest.mark.long
 def test_a_clue_is_told_only_if_its_run_fails(t):
     engine = edited_example(t, ('"match": message.index', '"match": message.term'))
-    words = ["run", "--engine", engine, "a.scenario"]
+    # The wrong description makes the commit look unsupported, which would fail both runs.
+    words = ["run", "--engine", engine, "--waive", "commit_without_quorum", "a.scenario"]
     t.scenario("a.scenario", ONE_WRITE)
     t.wavetank(*words).expect(0, not_out="contradiction")
     t.scenario("a.scenario", ONE_WRITE + "expect n1 follower\n")

@@ -11,6 +11,7 @@ from harness import check, needs_bugs
 WRITE = 'cluster 3\nsection "Write"\ntimeout n1\nsettle\npropose n1 "add 1"\nsettle\n'
 NO_CLAIMS = (".message_claim = claim,", "")
 OWN_NAMES = [('"RequestVoteReply"', '"Ballot"'), ('"AppendEntriesReply"', '"Receipt"')]
+NOT_STANDARD = (".reports = reports,", ".reports = reports, .cannot = SIM_CAN_STANDARD_MESSAGES,")
 COMMITS_ALONE = ("if (n > r->servers_n / 2)", "if (n > 0)")
 
 
@@ -54,7 +55,7 @@ def test_the_templates_claims_give_the_quorum_under_any_names(t):
 def test_unknown_supporters_are_left_out(t):
     unreadable = [('"granted"', '"agrees"'), ('"match"', '"upto"')]
     for name, edits in (("types", OWN_NAMES), ("fields", unreadable)):
-        engine = build(t, NO_CLAIMS, *edits, name=name)
+        engine = build(t, NO_CLAIMS, NOT_STANDARD, *edits, name=name)
         text = report(t, engine, WRITE + "expect n1 commit 9\n", 1)
         check("commits 2" in text and not quorums(text), text)
         check('"causes"' not in t.read("out/json/x.trace.jsonl"), "the trace names a quorum")
@@ -68,7 +69,7 @@ def test_a_commit_without_a_majority_is_shown(t):
     """The step is marked, because the messages show that no node has acknowledged the entry.  A
     Ballot without a claim may mean anything, but it has arrived before the entry existed."""
     mark = "<br/>n1 breaks a rule here"
-    for name, edits in ("standard", [NO_CLAIMS]), ("own", [NO_CLAIMS, *OWN_NAMES]):
+    for name, edits in ("standard", [NO_CLAIMS]), ("own", [NO_CLAIMS, NOT_STANDARD, *OWN_NAMES]):
         text = report(t, build(t, COMMITS_ALONE, *edits, name=name), WRITE, 1)
         check(re.search(rf"commits 1(, |<br/>)supported by n1{mark}$", text, re.M), text)
 

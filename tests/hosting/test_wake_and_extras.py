@@ -135,8 +135,9 @@ def test_modes_reach_the_engine_and_others_are_not_applicable(t):
     check({" ".join(c["modes"]) for c in calls(t, "start")} <= {"", "ticks spare"}, t.read("log"))
     run(t, "cluster 1\n", "--engine-log", "log", "--option", "modes=spare ticks").expect(0)
     check(calls(t, "start")[0]["modes"] == ["ticks", "spare"], t.read("log"))
-    lacks = "cannot run in the mode 'tick'; it has ticks spare"
-    run(t, 'cluster 1\noption modes "spare tick"\n').expect(0, out=["1 not applicable", lacks])
+    run(t, 'cluster 1\noption modes "spare tick"\n').expect(2, err="did you mean 'ticks'?")
+    lacks = "cannot run in the mode 'batches'; it has ticks spare"
+    run(t, 'cluster 1\noption modes "spare batches"\n').expect(0, out=["1 not applicable", lacks])
     t.wavetank("run", "x.scenario").expect(0, out=["1 not applicable", "it has no modes"])
     mistakes = {
         'modes "a,b"': "a mode is a word",

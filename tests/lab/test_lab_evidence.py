@@ -47,7 +47,7 @@ CASES = [
         expect message n2 -> n1 RequestVote term 2
         expect n2 follower term 2 vote n1
         settle"""),
-    ("clears vote", None, CLEARS + "settle only n1 n2; expect n2 vote nobody"),
+    ("clears vote", "n2 forgets its vote for n2 in term 1", CLEARS + "settle only n1 n2"),
     ("clears vote", "n2 forgets its vote for n2 in term 1",
      CLEARS + "settle only n1 n2; deliver n3 -> n2 RequestVote"),
     ("unsaved term", "n3 enters term 2, and later restarts in term 1: term 2 was never saved",
