@@ -453,7 +453,7 @@ static readings match_node_conditions(matcher *m, readings from)
 {
     const readings after_one_node = take_word(m, from, is_of_kind, "node");
     readings latest =
-        match_placeholder(m, "NODES", from) | take_word(m, after_one_node, is_keyword, "not");
+        match_placeholder(m, "NODES", from) | match_keywords(m, "not", after_one_node);
     readings to = 0;
     while (latest) {
         latest = match_rows(m, "NODES", latest) | match_comparison(m, latest);
@@ -474,7 +474,7 @@ static readings match_condition(matcher *m, readings from)
         to |= match_rows(m, "", start);
         to |= match_node_conditions(m, start);
         const readings after_request = take_word(m, start, is_of_kind, "request");
-        to |= match_rows(m, "NAME", take_word(m, after_request, is_keyword, "not"));
+        to |= match_rows(m, "NAME", match_keywords(m, "not", after_request));
         if (lang_has_word("await settle", m->command))
             to |= match_placeholder(m, "TYPE", start);
         start = match_keywords(m, "and|or", to) & ~tried;
