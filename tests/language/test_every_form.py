@@ -73,6 +73,13 @@ CONTEXTS = [
     ["cluster 3", 'load bob "add 1" every 10ms'],
     ["cluster 3", "site east n1 n2", "site west n3"],
 ]
+# A fault that never strikes fails the scenario. These lines let it strike.
+SEQUELS = {
+    r"drop \w+ -> alice": 'request alice "add 1" to n1\nsettle\n',
+    r"disk \w+ error write": 'propose n1 "add 1"\nsettle\n',
+    r"disk \w+ error read": "crash n2\nrestart n2\n",
+    r"preempt \w+ at": "timeout n2\nsettle\n",
+}
 
 
 def contexts(row: Row) -> Iterator[list[str]]:
@@ -90,7 +97,9 @@ def find_scenario(t: Case, row: Row, form: str, arguments: list[str]) -> tuple[s
             if not re.search(r"^(with )?cluster ", text, re.M):
                 text += "cluster 3\n"
             text += "advance $length\n" * ("length" in line) + "cut $shape\n" * ("shape" in line)
-            if t.wavetank("run", "--annotate", *arguments, t.write("x.scenario", text)).code == 0:
+            text += "".join(lines for start, lines in SEQUELS.items() if re.match(start, line))
+            ran = t.wavetank("run", "--annotate", *arguments, t.write("x.scenario", text))
+            if ran.code == 0 and "not applicable" not in ran.out + ran.err:
                 return text, line
     text = "\n".join(row.example) + "\n"  # `end` stands in no other place
     assert form in text.splitlines(), f"no scenario has room for: {form}"
