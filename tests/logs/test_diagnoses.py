@@ -105,8 +105,8 @@ STORIES = {
         *campaigns("b", 2),
         *ignores(10.102, "c", "b"),
         *ignores(14.1, "a", "b"),
-        *ignores(14.1, "a", "b"),
-        *higher_term(14.1, "a", "MsgApp", "b", 6),
+        *ignores(14.101, "a", "b"),
+        *higher_term(14.101, "a", "MsgApp", "b", 6),
     ],
     "disk": [
         *election(10.1, "b", 5, "c"),
