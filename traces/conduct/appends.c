@@ -323,13 +323,20 @@ static uint64_t acknowledged_by(const trace_event *reply, const trace_fields *re
     return answer.has_match ? answer.match : request->end;
 }
 
+/* A request may carry the snapshot that its entries follow.  Test: test_lab_habits.py. */
+static bool follows_new_snapshot(const review *r, const server *s, const trace_fields *f)
+{
+    const sim_entry_id snapshot = review_node(r, s->id)->snapshot;
+    return snapshot.index == f->prev.index && snapshot.term == f->prev.term;
+}
+
 static void judge_acceptance(review *r, server *s, const trace_fields *f,
                              const trace_event *reply)
 {
     const reaction *re = &s->reaction;
     const uint64_t acknowledged = acknowledged_by(reply, f);
     if (re->fit == FIT_DIFFERS) {
-        if (!follows_committed_entry(re, f) &&
+        if (!follows_committed_entry(re, f) && !follows_new_snapshot(r, s, f) &&
             (acknowledged >= f->prev.index || reaction_effect(re, SIM_EVENT_APPEND)))
             accuse_of_mismatch(r, s, f);
         return;
