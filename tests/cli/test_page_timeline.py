@@ -154,6 +154,7 @@ def test_so_does_the_page_of_a_library(t):
         pytest.skip("the engine etcd is not built")
     b = stored(t, "--engine", plugin)
     b.prefers("dark")
+    b.wait("!busy && !waiting")  # stored pictures that are too wide are drawn again
     use_selections(t, b)
     assert b.value("shown.engine").startswith("etcd")
 
