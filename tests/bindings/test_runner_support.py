@@ -28,8 +28,9 @@ def test_a_search_replaces_no_file_of_known(t):
     assert usual.read_text("utf-8") == stored
     t.wavetank(*search, "--known", "found").expect(0, out="1 known")
     assert len([*usual.parent.iterdir()]) == 2
-    t.wavetank(*search).expect(1)
-    assert usual.read_text("utf-8") != stored, "without --known, an unedited finding is replaced"
+    t.wavetank(*search).expect(1, out=f"{usual.stem}.2.scenario", err="has another failing run")
+    assert usual.read_text("utf-8") == stored, "without --known, an earlier finding stays too"
+    assert len([*usual.parent.iterdir()]) == 2
 
 
 @pytest.mark.parametrize("kind", ["pipe", "socket"])

@@ -333,7 +333,9 @@ def test_what_an_engine_declines_is_not_applicable(t):
     (result,) = judge(t, engine, *own(t, seeds="1..2", a=ELECTION), code=2)
     check(counts(result) == (0, 0, 1) and not result["causes"], result)
     for more in ([], ["--seeds", "1..2"], ["--every-order"]):
-        t.wavetank("run", "--engine", engine, "own", *more).expect(0, out="1 not applicable")
+        run = "run", "--engine", engine, *more
+        t.wavetank(*run, "own/a.scenario").expect(0, out="1 not applicable")
+        t.wavetank(*run, "own").expect(2, out="1 not applicable", err="nothing was judged")
 
 
 @pytest.mark.slow
