@@ -9,15 +9,23 @@ static bool order_error(trial *a, bool of_reads)
                         "disk n2 error %s", of_reads ? "read" : "write");
 }
 
-/* The library may have stopped, or may wait before it tries again. */
+static bool run_for_recovery(trial *a)
+{
+    if (sim_lifecycle_of(a->t, ERROR_NODE) == SIM_CRASHED)
+        trial_do(a, DO_RESTART, ERROR_NODE);
+    return trial_expect(a, trial_advance(a, RECOVERY_US), "%s", a->error.text);
+}
+
+/* The library may stop, at once or a little later, or may wait before it tries again. */
 static bool recovers(trial *a)
 {
     sim_disk_set(a->t, ERROR_NODE, SIM_DISK_OK, 0);
     trial_record(a, true, "disk n2 ok");
-    if (sim_lifecycle_of(a->t, ERROR_NODE) == SIM_CRASHED)
-        trial_do(a, DO_RESTART, ERROR_NODE);
-    return trial_expect(a, trial_advance(a, RECOVERY_US), "%s", a->error.text) &&
-           trial_shows(a, ERROR_NODE, "5");
+    if (!run_for_recovery(a))
+        return false;
+    if (sim_lifecycle_of(a->t, ERROR_NODE) == SIM_CRASHED && !run_for_recovery(a))
+        return false;
+    return trial_shows(a, ERROR_NODE, "5");
 }
 
 bool try_storage_errors(trial *a)
