@@ -56,7 +56,9 @@ def test_a_scenario_crashes_between_the_snapshot_and_the_log(t, engine):
     command = "run", "--engine", engine, t.scenario("x.scenario", INSTALLS)
     t.wavetank(*command, env=SAFE).expect(0, out="1 passed")
     r = t.wavetank(*command, env=UNSAFE).expect(1, out="entries are missing")
-    assert 'Synced: "L.new". Not synced: "N.new".' in " ".join(r.out.split()), r.story()
+    # Python's sync of the folder has returned too. Go has not reached it, and Rust makes none.
+    unsynced = '"N.new", a folder' if engine.startswith("python3") else '"N.new"'
+    assert f'Synced: "L.new". Not synced: {unsynced}.' in " ".join(r.out.split()), r.story()
 
 
 @pytest.mark.long

@@ -36,6 +36,10 @@ class Files:
                     file.write(pickle.dumps(wanted[name]))
                     os.fsync(file)
                 os.replace(file.name, self.folder / name)
+        if wanted != self.saved:  # a loss of power would undo the last rename
+            folder = os.open(self.folder, os.O_RDONLY)
+            os.fsync(folder)
+            os.close(folder)
         self.saved = wanted
 
 
