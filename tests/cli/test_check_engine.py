@@ -77,8 +77,8 @@ MISTAKES_OF_BEGINNERS = [
     ("disk.term, disk.vote, log", 'disk.term, "", log', "vote kept", "Election Safety is violated"),
     ("for entry in disk.entries]", "for entry in []]", "stop, start",
      "Leader Append-Only is violated"),
-    ("pickle.dumps(message),",
-     'pickle.dumps(message), after="nothing" if message.type == "RequestVoteReply" else "writes",',
+    ('replace(message, after="writes")',
+     'replace(message, after="nothing" if message.type == "RequestVoteReply" else "writes")',
      "slow disk",
      "n2 tells n1 of its vote before its disk has it"),
 ]
