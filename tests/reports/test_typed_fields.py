@@ -98,6 +98,7 @@ def test_a_trace_without_them_has_the_same_explanation(t):
         typed = t.wavetank("replay", "--at", seq, TRACE).expect(0).out
         remove_typed_fields(t)
         check(t.wavetank("replay", "--at", seq, TRACE).expect(0).out == typed, script)
+        Path(t.path(TRACE)).unlink()  # a run replaces no edited trace
 
 
 @pytest.mark.slow
