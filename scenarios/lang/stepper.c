@@ -121,6 +121,11 @@ scenario_stepper *scenario_stepper_new(const scenario *s, sim *t, const volatile
     return lang_run_setup(r) ? r : NULL;
 }
 
+void scenario_stepper_leave_open(scenario_stepper *r)
+{
+    r->is_head = true;
+}
+
 bool scenario_stepper_run(scenario_stepper *r, size_t index)
 {
     return lang_step_run(r, &r->s->steps[index]);

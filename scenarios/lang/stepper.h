@@ -59,6 +59,8 @@ typedef struct lang_run scenario_stepper;
  * the run ends, *out has its result; the caller frees it. */
 scenario_stepper *scenario_stepper_new(const scenario *s, sim *t, const volatile bool *stop,
                                        bool tolerant, scenario_outcome *out);
+/* More lines may follow the last step; see scenario_overrides.is_head. */
+void scenario_stepper_leave_open(scenario_stepper *r);
 /* Carries out a whole step.  False: the run has ended. */
 bool scenario_stepper_run(scenario_stepper *r, size_t index);
 /* Begins a step that the caller carries out.  *nodes: those that it names.  False: it is

@@ -126,3 +126,22 @@ def test_a_message_that_is_dropped_on_arrival_counts_in_a_divided_deliver(t):
     assert re.findall(r"deliver \d+|here", t.read("saved.scenario")) == [
         "deliver 2", "here", "deliver 2",
     ]  # fmt: skip
+
+
+@pytest.mark.parametrize("fault", ["disk n2 error write", "drop n1 -> c1"])
+@pytest.mark.parametrize("is_typed", [True, False])
+def test_a_fault_that_has_not_struck_yet_stays_in_the_branch(t, fault, is_typed):
+    lines = ["elect n1", 'request c1 "add 1" to n1', fault, 'propose n1 "add 2"', "settle"]
+    written = 2 if is_typed else 3
+    t.write("x.scenario", "\n".join(["cluster 3", *lines[:written], ""]))
+    keys = [">", *(f":do {line}" for line in lines[written:]), ":save y.scenario", ""]
+    t.wavetank("replay", "--step", "x.scenario", stdin="\n".join(keys)).expect(0)
+    assert "\n".join(lines) in t.read("y.scenario")
+    assert "tolerant" not in t.read("y.scenario")
+
+
+def test_a_branch_goes_on_while_a_write_is_on_no_disk(t):
+    t.write("x.scenario", 'cluster 1\nelect n1\npropose n1 "add 1"\nsettle\ncrash n1\n')
+    keys = ">\n:do restart n1 wiped\n:do crash n1\n:save y.scenario\n"
+    t.wavetank("replay", "--step", "x.scenario", stdin=keys).expect(0, not_out="diverges")
+    assert "restart n1 wiped\ncrash n1\n" in t.read("y.scenario")

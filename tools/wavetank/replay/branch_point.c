@@ -104,6 +104,8 @@ static bool locate_command(splitter *s)
     scenario_outcome outcome;
     scenario_stepper *stepper =
         scenario_stepper_new(script, cluster, &limit.stops, false, &outcome);
+    if (stepper && s->source->options.over.is_head)
+        scenario_stepper_leave_open(stepper);
     s->in_setup = s->seq <= sim_seq(cluster);
     for (; stepper && s->index < scenario_steps_n(script); s->index++) {
         s->first = sim_seq(cluster) + 1;
@@ -114,7 +116,8 @@ static bool locate_command(splitter *s)
         } else if (!continues || s->last >= s->seq) {
             s->command = scenario_step_at(script, s->index);
             s->violates = sim_violation(cluster) != NULL;
-            s->failed = !continues && !s->violates && outcome.result != SCENARIO_STOPPED;
+            s->failed = !continues && !s->violates && outcome.result != SCENARIO_STOPPED &&
+                        !outcome.has_missed_fault;
             break;
         }
     }
