@@ -29,6 +29,7 @@ class Client:
     every: int = 0
     due: int = 0
     is_overdue: bool = False
+    last_end: int = 0  # of a request of a named load
     intervals: list = field(default_factory=list)
     successes: list = field(default_factory=list)
     cuts: list = field(default_factory=list)  # the events that cut an outage short
@@ -87,6 +88,8 @@ def add_successes(clients, events):
         elif e["kind"] == "client" and e["outcome"] == "served":
             success = Success(e["at_us"], e["seq"], e["began_us"], terms.get(e["to"], 0))
             clients[e["name"]].successes.append(success)
+        if e["kind"] == "client" and not e["outcome"].endswith(("_cut", "_lost")):
+            clients[e["name"]].last_end = e["at_us"]
 
 
 def clients_of(events):
@@ -128,7 +131,10 @@ def service_of(name, c):
     skipped = [i.at for i in c.intervals if i.is_measured and i.is_skipped]
     excused = sum(x <= at < y for x, y in c.excusable_skips() for at in skipped)
     most = len(left - served) + len(skipped)
-    age = max((c.cuts[-1]["at_us"] - at for at in left - served), default=0)
+    waiting = left - served
+    if name and any(at >= c.last_end for at in waiting):  # it may have begun before the section
+        waiting.add(min(i.at for i in c.intervals if i.at >= c.last_end and not i.is_skipped))
+    age = max((c.cuts[-1]["at_us"] - at for at in waiting), default=0)
     return most - excused, most, latencies, age
 
 

@@ -27,7 +27,7 @@ def check_conduct(nodes, events):
             if earlier := attempts.setdefault(name, []):
                 assert answers[earlier[-1]["id"]]["leader"] == e["node"]
             earlier.append(e)
-        elif e["kind"] == "client" and not e["outcome"].endswith("_cut"):
+        elif e["kind"] == "client" and not e["outcome"].endswith(("_cut", "_lost")):
             load = [x for x in loads[e["name"]] if x["at_us"] <= e["began_us"]][-1]
             servers = load["on"].split() if "on" in load else nodes
             asked = attempts.pop(e["name"], [])
