@@ -61,7 +61,7 @@ def cause_of(scenario: Path) -> str:
 
 def count_commands(scenario: Path) -> int:
     """Without the header and the sections' titles."""
-    other = {"scenario", "cluster", "option", "tolerant", "section", "seed", "end"}
+    other = {"scenario", "cluster", "engine", "option", "tolerant", "section", "seed", "end"}
     lines = [line.split() for line in scenario.read_text("utf-8").splitlines()]
     return sum(words[0] not in other and words[0][0] != "#" for words in lines if words)
 
