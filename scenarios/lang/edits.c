@@ -133,6 +133,11 @@ scenario *lang_parse_with_parts(const scenario *s)
     return parse_edited(s, NULL, 0, s->config.engine, true);
 }
 
+void scenario_judge_lost_writes(scenario *edited)
+{
+    edited->judges_lost_writes = true;
+}
+
 scenario_place scenario_place_after(scenario_place at, const scenario_edit *edits, size_t n)
 {
     scenario_place after = at;

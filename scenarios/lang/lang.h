@@ -350,6 +350,7 @@ struct scenario {
     /* It is a rerun with edits, which asks about some line.  So what only the end shows, a lost
      * write or a fault that never struck, does not fail it. */
     bool is_edited;
+    bool judges_lost_writes; /* although it is edited */
     bool tolerant;  /* impossible commands are skipped */
     sim_config config;
     sim_id elected; /* preset elected; 0: none */

@@ -183,6 +183,12 @@ def test_a_repair_says_what_follows_it(t: Case, rest: str, harm: str) -> None:
     assert f"with `resume n3` before line 10{harm}" in found
 
 
+def test_a_repair_says_that_a_write_is_lost_at_the_end(t: Case) -> None:
+    text = f"{LED}{WRITE}settle\npause n3\nnote \"frozen\"\nexpect n3 up\n"
+    found = changes(t, f"{text}crash all\nrestart n1 n2 n3 wiped\ncrash all\n")
+    assert "with `resume n3` before line 7 (but then Committed stays is violated)" in found
+
+
 def shrunk(t: Case, text: str) -> tuple[str, str]:
     """The result of `shrink`, and its report."""
     t.wavetank("shrink", t.write("x.scenario", text)).expect(1, not_out="could not be verified")
