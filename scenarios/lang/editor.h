@@ -149,7 +149,8 @@ typedef struct scenario_edit { /* plain data */
  * Returns NULL if they have a mistake.  The caller frees the result. */
 scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t n,
                           const sim_engine *engine);
-/* An edited scenario asks about some line.  After this, a lost write at its end fails it too. */
+/* An edited scenario asks about some line.  After this, a lost write at its end fails it too.
+ */
 void scenario_judge_lost_writes(scenario *edited);
 /* Where a line is after the edits.  Only insertions move lines. */
 scenario_place scenario_place_after(scenario_place at, const scenario_edit *edits, size_t n);

@@ -171,9 +171,10 @@ def test_a_repair_says_that_it_brings_back_such_a_node(t: Case) -> None:
 
 
 @pytest.mark.parametrize("rest, harm", [
-    ("", " (but then Leader Completeness is violated)"),
+    ("", " (but then Committed stays is violated)"),
+    ("restart n1 n2\n", " (but then Election Safety is violated)"),
     ("expect n1 up\nadvance 1s\ncrash n3\n", " (but then Leader Completeness is violated)"),
-    ("crash n3\n", ""),
+    ("crash n3\nrestart n1 n2\n", ""),
     ("crash n3\nrestart n1 n2\nadvance 9000s\n", " (not checked for later violations)"),
 ])  # fmt: skip
 def test_a_repair_says_what_follows_it(t: Case, rest: str, harm: str) -> None:

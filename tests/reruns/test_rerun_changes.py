@@ -99,10 +99,12 @@ def check_change(t: Case, texts: Texts, name: str, line: int, change: str) -> No
     )
     if "expect violation" in text or "not checked" in change:
         return
-    t.write("changed/x.scenario", f"{text}\nadvance 1s\n")
-    r = t.wavetank("run", "--no-trace", "--keep-going", *files.arguments, path)
     told = re.findall(r"but then (.*) is violated", change)
-    found = re.findall(r'error: (?:Invariant ")?(.*?)"? (?:is )?violated: ', r.out)
+    for more in ("", "\nadvance 1s\n"):
+        t.write("changed/x.scenario", text + more)
+        r = t.wavetank("run", "--no-trace", "--keep-going", *files.arguments, path)
+        if found := re.findall(r'error: (?:Invariant ")?(.*?)"? (?:is )?violated: ', r.out):
+            break
     assert found == told, f"{change}\n{text}\n{r.story()}"
 
 
