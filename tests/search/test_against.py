@@ -142,9 +142,10 @@ def test_a_harmless_or_fatal_edit_is_a_short_difference(t: Case, edit: str, word
 @pytest.mark.long
 @pytest.mark.parametrize(("new", "old"), [("random", ""), ("", "hash_order")])
 def test_an_engine_that_differs_from_itself_is_not_repeatable(t: Case, new: str, old: str) -> None:
-    """Its candidates name a random log, which also breaks a rule."""
+    """Its candidates name a random log, which also breaks two rules."""
     builds = "--engine", edited_engine(new), "--against", edited_engine(old)
-    findings, _ = fuzz(t, *builds, "--seeds=1..3", "--waive=candidate_names_its_log", code=1)
+    waivers = "--waive=candidate_names_its_log", "--waive=outdated_log_is_refused"
+    findings, _ = fuzz(t, *builds, "--seeds=1..3", *waivers, code=1)
     causes = [finding["cause"] for finding in findings]
     assert causes == [f"not repeatable: the {'new' if new else 'old'} build"]
 
