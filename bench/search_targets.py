@@ -169,6 +169,13 @@ def exit_code(*arguments: str) -> int:
     return subprocess.run(command, capture_output=True, check=False).returncode
 
 
+def needs_its_bug(finding: str) -> bool:
+    """A finding names its planted bug.  Without that line, it runs on the fixed library."""
+    fixed = Path(finding).with_name("fixed.txt")
+    fixed.write_text(re.sub(r"(?m)^bug .*\n", "", Path(finding).read_text("utf-8")), "utf-8")
+    return exit_code(finding) == 1 and exit_code(str(fixed)) == 0
+
+
 def find(folder: str, bug: str) -> tuple[list[Json], float]:
     """Runs growing batches of seeds until one has a finding, or PLANTED_RUNS are made."""
     done, seconds = 0, 0.0
@@ -189,14 +196,14 @@ def bugs(folder: str, *names: str) -> list[bool]:
     first_seeds, lengths, wrong = [], [], []
     print(f"{'bug':28}{'CPU s':>6}{'first seed':>12}  commands")
     for bug in names or planted:
-        findings, seconds = find(folder, bug)
+        findings, seconds = find(os.path.join(folder, bug), bug)
         commands = [finding["commands"] for finding in findings]
         seed = findings[0]["first_seed"] if findings else "not found"
         print(f"{bug:28}{seconds:6.2f}{seed:>12} ", *commands, flush=True)
         first_seeds += [min(int(finding["first_seed"]) for finding in findings)] if findings else []
         lengths += commands
         files = [finding["file"] for finding in findings]
-        wrong += [bug for file in files if exit_code("--bug", bug, file) != 1 or exit_code(file)]
+        wrong += [bug for file in files if not needs_its_bug(file)]
     found, quick = len(first_seeds), sum(seed <= PLANTED_QUICK_RUNS for seed in first_seeds)
     total, median = len(names or planted), statistics.median(lengths or [0])
     short = sum(length <= 12 for length in lengths)
