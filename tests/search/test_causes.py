@@ -14,6 +14,7 @@ from fuzz_findings import fuzz
 from go_projects import go
 from harness import check, needs_bugs
 from python_engines import DYING
+from stories import without_engine
 
 ELECTED = "cluster 3\nelect n1\n"
 ACKNOWLEDGED = "        r->next[m->from] = r->match[m->from] + 1;"
@@ -59,7 +60,8 @@ def test_circling_messages_are_a_shrunk_finding(t):
     (finding,), _ = fuzz(t, "--engine", engine, "--seeds", "1..80")
     check(finding["title"] == "messages circle forever" and finding["commands"] <= 6, finding)
     t.wavetank("run", "--no-trace", "--engine", engine, finding["file"]).expect(3)
-    t.wavetank("run", "--no-trace", "--engine", plugin(t, "fixed"), finding["file"]).expect(0)
+    portable = without_engine(t, finding["file"])
+    t.wavetank("run", "--no-trace", "--engine", plugin(t, "fixed"), portable).expect(0)
     found = causes(t, engine, ELECTED, seeds="1..40")
     check(found == [("stuck", "messages circle forever")], found)
 

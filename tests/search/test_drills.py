@@ -16,7 +16,7 @@ from c_templates import plugin
 from faulty_timers import faulty_template
 from fuzz_findings import fuzz
 from harness import PROGRAM
-from stories import without_bugs
+from stories import without_bugs, without_engine
 
 pytestmark = pytest.mark.usefixtures("planted_bugs")
 BUG = "--bug=transfer_takes_writes"
@@ -266,10 +266,10 @@ def test_a_failure_in_a_drill_is_not_hidden_by_an_earlier_difference(t, change, 
     fuzz(t, *builds, plugin(t, "early", early=early), "--found=kept")
     builds += (plugin(t, "broken", early=early, change=change), "--known=kept")
     findings, _ = fuzz(t, *builds, "--junit=j.xml", "--found=kept/more")
-    (failure,) = [f for f in findings if f["title"] == title]
+    failure = next(f for f in findings if f["title"] == title)
     assert failure["shrunk"] and 'type="failed"' in t.read("j.xml")
     t.wavetank(*shlex.split(failure["reproduce"])[1:]).expect(1)
-    t.wavetank("run", "--engine=old/old.so", failure["file"]).expect(0)
+    t.wavetank("run", "--engine=old/old.so", without_engine(t, failure["file"])).expect(0)
     t.wavetank("fuzz", *builds).expect(0, out=f"known  {title}: ", not_err="--known")
 
 
@@ -318,4 +318,4 @@ def test_a_follower_that_begins_a_term_despite_pre_vote_is_a_finding(t):
     findings, _ = fuzz(t, "--seeds=1..740", "--shard=37/37", "--engine", engine)
     assert [f["title"] for f in findings] == ["needless election"]
     assert findings[0]["commands"] <= 8
-    t.wavetank("run", "--option=pre_vote=on", findings[0]["file"]).expect(0)
+    t.wavetank("run", "--option=pre_vote=on", without_engine(t, findings[0]["file"])).expect(0)

@@ -16,7 +16,7 @@ from xml.etree import ElementTree
 
 import pytest
 from harness import PROGRAM, ROOT, check, craft_plugin, needs_bugs
-from stories import commands, without_bugs
+from stories import commands, without_bugs, without_engine
 
 LOST_VOTE = ("--bug", "vote_not_durable")
 PYTHON_ENGINE = f"{shlex.quote(sys.executable)} -B mine/main.py"
@@ -92,7 +92,8 @@ def test_a_frequent_known_bug_hides_no_other(t):
     frequent = ("--bug", "commit_regresses", "--seeds", "1..600")
     fuzz(t, *frequent, "--found", "known")
     t.wavetank("fuzz", *frequent, "--known", "known").expect(0, out="0 new findings, 1 known")
-    (new, old), _ = fuzz(t, *frequent, *LOST_VOTE, "--known", "known", "--junit", "fuzz.xml")
+    rare = *LOST_VOTE, "--waive=candidate_votes_for_itself"  # which leaves one cause
+    (new, old), _ = fuzz(t, *frequent, *rare, "--known", "known", "--junit", "fuzz.xml")
     check(old["known"] and not new["known"] and old["runs"] > 5 * new["runs"], (new, old))
     check(list(scenarios(t, "found")) == [os.path.basename(new["file"])], "only the new one")
     suite = ElementTree.parse(t.path("fuzz.xml")).getroot()
@@ -184,7 +185,8 @@ def test_each_assertion_of_a_plugin_is_a_finding(t):
     check(len(findings) == 2 and all("ssertion" in f["message"] for f in findings), findings)
     t.wavetank("run", "--no-trace", *broken, "found").expect(1, out="0 passed, 2 failed")
     fixed = plugin(t, "fixed", "")
-    t.wavetank("run", "--no-trace", *fixed, "found").expect(0)
+    for finding in findings:
+        t.wavetank("run", "--no-trace", *fixed, without_engine(t, finding["file"])).expect(0)
     fuzz(t, *fixed, "--seeds", "1..500", code=0)
 
 
@@ -233,7 +235,8 @@ def test_the_false_acknowledgment_of_craft_is_found(t):
     findings, _ = fuzz(t, "--engine", craft_plugin(), "--seeds", "1..40")
     files = [f["file"] for f in findings if "acknowledged that" in f["message"]]
     t.wavetank("run", "--no-trace", "--engine", craft_plugin(), files[0]).expect(1)
-    t.wavetank("run", "--no-trace", *files).expect(0)
+    for file in files:
+        t.wavetank("run", "--no-trace", without_engine(t, file)).expect(0)
 
 
 @pytest.mark.slow

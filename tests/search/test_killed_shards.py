@@ -26,12 +26,17 @@ def start(t, shard, folder):
     return subprocess.Popen(command, cwd=t.folder, **PIPES)
 
 
+def without_numbers(files):
+    """A later search keeps NAME.scenario, and writes the same cause to NAME.2.scenario."""
+    return {re.sub(r"\.\d+\.scenario$", ".scenario", name) for name in files}
+
+
 def printed(text):
-    return set(re.findall(r"; see \S*/(\S+\.scenario)\n", text))
+    return without_numbers(re.findall(r"; see \S*/(\S+\.scenario)\n", text))
 
 
 def names(t, folder):
-    return {path.name for path in Path(t.path(folder)).rglob("*.scenario")}
+    return without_numbers(path.name for path in Path(t.path(folder)).rglob("*.scenario"))
 
 
 def merge(t, *options):

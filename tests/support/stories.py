@@ -17,6 +17,11 @@ def commands(text):
     return [line for line in lines if line and not re.match("(scenario|section|prepare) ", line)]
 
 
+def without_engine(t, path):
+    """Writes a copy of a finding that runs on an engine of any name."""
+    return t.write("any.scenario", re.sub(r"(?m)^engine .*\n", "", t.read(path)))
+
+
 def without_bugs(t, path):
     """Writes a copy of a finding without its planted bugs, which stands for the fixed library."""
     return t.write("fixed.scenario", re.sub(r"(?m)^bug .*\n", "", t.read(path)))
