@@ -92,12 +92,14 @@ def test_a_frequent_known_bug_hides_no_other(t):
     frequent = ("--bug", "commit_regresses", "--seeds", "1..600")
     fuzz(t, *frequent, "--found", "known")
     t.wavetank("fuzz", *frequent, "--known", "known").expect(0, out="0 new findings, 1 known")
-    rare = *LOST_VOTE, "--waive=candidate_votes_for_itself"  # which leaves one cause
-    (new, old), _ = fuzz(t, *frequent, *rare, "--known", "known", "--junit", "fuzz.xml")
-    check(old["known"] and not new["known"] and old["runs"] > 5 * new["runs"], (new, old))
-    check(list(scenarios(t, "found")) == [os.path.basename(new["file"])], "only the new one")
+    findings, _ = fuzz(t, *frequent, *LOST_VOTE, "--known", "known", "--junit", "fuzz.xml")
+    harm, step, old = findings  # a second vote after a restart, and the unsaved first one
+    check([f["known"] for f in findings] == [False, False, True], findings)
+    check(old["runs"] > 5 * harm["runs"], findings)
+    new = {os.path.basename(f["file"]) for f in (step, harm)}
+    check(set(scenarios(t, "found")) == new, "only the new ones")
     suite = ElementTree.parse(t.path("fuzz.xml")).getroot()
-    check([suite.get(key) for key in ("tests", "failures", "skipped")] == list("311"), suite.attrib)
+    check([suite.get(key) for key in ("tests", "failures", "skipped")] == list("421"), suite.attrib)
     t.wavetank("fuzz", "--seeds", "1..1", "--known", "known").expect(0, err="shows no finding")
 
 
