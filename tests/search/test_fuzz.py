@@ -100,7 +100,8 @@ def test_a_frequent_known_bug_hides_no_other(t):
     check(set(scenarios(t, "found")) == new, "only the new ones")
     suite = ElementTree.parse(t.path("fuzz.xml")).getroot()
     check([suite.get(key) for key in ("tests", "failures", "skipped")] == list("421"), suite.attrib)
-    t.wavetank("fuzz", "--seeds", "1..1", "--known", "known").expect(0, err="shows no finding")
+    fixed = without_bugs(t, f"known/{next(iter(scenarios(t, 'known')))}")
+    t.wavetank("fuzz", "--seeds", "1..1", "--known", fixed).expect(0, err="shows no finding")
 
 
 @pytest.mark.slow
