@@ -8,6 +8,7 @@ from itertools import pairwise
 from xml.etree import ElementTree
 
 from label_claims import in_flight_claims, node_claims, of_kind, words_in
+from order_checks import cuts_after_each_change, links_of
 from page_data import data_of
 from svg_checks import SVG
 
@@ -262,7 +263,11 @@ def fold_claims(run, words, events):
         links = [e["links"].replace("<->", "↔").replace("->", "→") for e in events]
         yield "kind of links", found[1] == "cut", events[0]["kind"] == "partition"
         if len(run.nodes) < 6 and not found[2].endswith("…"):  # more are told as a range
-            yield "links", single_links(found[2]), single_links(", ".join(links))
+            said, changed = single_links(found[2]), single_links(", ".join(links))
+            if found[1] == "cut" and said != changed:  # it shows the earlier cuts too
+                said = links_of(found[2], run.nodes)
+                changed = cuts_after_each_change(run.events, run.nodes)[events[-1]["seq"]]
+            yield "links", said, changed
     yield from rounds_claims(run, words, events)
     sent = {e["seq"]: of_kind(run.descendants(e), "send") for e in of_kind(events, "timer")}
     # A crash can come between a vote for itself and the requests, which wait for the disk.

@@ -67,8 +67,17 @@ def message_name(send):
     return "heartbeat" if send.get("entries") == [] else send["type"]
 
 
+def was_leader(run, reply):
+    """When the request arrived."""
+    before = run.events[: next(run.deliveries_of(reply), reply)["seq"] - 1]
+    states = [e.get("state", {}) for e in before if e["node"] == reply["from"]]
+    return [None, *(state["role"] for state in states if "role" in state)][-1] == "leader"
+
+
 def reason_of(run, reply):
     """The engine's own reason says which of the three it is, and the follower's log the rest."""
+    if reply["why"] == "it still hears a leader" and was_leader(run, reply):
+        return "it is the leader"
     if reply["type"] != "AppendEntriesReply":
         return re.escape(reply["why"])
     if "later term" in reply["why"]:

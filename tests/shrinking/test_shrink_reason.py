@@ -7,6 +7,7 @@ from harness import Case
 from python_templates import WAITS_FOR_ALL, python_library
 from rerun_cases import CASES, ONE_IS_MISSING
 from rerun_changes import changes_in
+from stories import without_engine
 
 RESULT = "found/x-shrunk.scenario"
 UNVERIFIED = "The reason could not be verified"
@@ -65,7 +66,7 @@ def test_the_result_passes_without_the_bug_of_a_library(t: Case) -> None:
     broken = python_library(t, "broken", WAITS_FOR_ALL)
     assert UNVERIFIED not in shrink(t, ONE_IS_MISSING, *broken)
     t.wavetank("run", *broken, RESULT).expect(1, out="expected w ok")
-    t.wavetank("run", *python_library(t, "fixed", ""), RESULT).expect(0)
+    t.wavetank("run", *python_library(t, "fixed", ""), without_engine(t, RESULT)).expect(0)
 
 
 @pytest.mark.slow

@@ -25,6 +25,8 @@ def check_verdict(t, name):
     if not shutil.which("cc" if language == "c" else "go"):
         pytest.skip(f"there is no compiler for {language}")
     builds = "--engine", template(t.folder, name), "--against", template(t.folder, language)
+    if name == "c_first_uncommitted":  # its adapter shows the changed field as `commit`
+        builds += ("--waive=request_shows_the_commit",)
     seeds = "1..10" if name == "go_renamed_field" else "1..200"
 
     def classes(option, code):
