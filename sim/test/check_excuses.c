@@ -91,6 +91,24 @@ START_TEST(a_sole_voter_may_report_its_members_after_its_role)
 }
 END_TEST
 
+START_TEST(late_members_excuse_no_leader_that_has_sent_its_term)
+{
+    world w = cluster_of(2, 3, 0);
+    vote(&w, 1, 2, 1);
+    sync(&w, 1);
+    if (_i == ILLEGAL)
+        send(&w, 1, 2, 2, (sim_claim){0});
+    write_config(&w, 1, 1, 1, 0);
+    lead(&w, 1, 2);
+    crash(&w, 1);
+    w.at[1].view.voters = 3;
+    restart_wiped(&w, 1);
+    ck_assert(well(&w));
+    lead(&w, 2, 2);
+    judge(&w, _i, "Election Safety");
+}
+END_TEST
+
 START_TEST(a_lost_term_is_free_if_no_message_has_arrived)
 {
     world w = cluster_of(2, 1, 2);
@@ -716,6 +734,7 @@ int main(void)
     const TTest *const pairs[] = {
         a_lost_term_is_free_if_it_needed_no_vote,
         a_sole_voter_may_report_its_members_after_its_role,
+        late_members_excuse_no_leader_that_has_sent_its_term,
         a_lost_term_is_free_if_no_message_has_arrived,
         a_lost_term_is_free_if_no_client_has_got_ok,
         a_lost_term_is_free_if_no_other_log_has_it,

@@ -169,8 +169,8 @@ static bool read_lasting_fault(episode_survey *s, const trace_event *e)
 static bool is_tampering(const episode_survey *s, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_HOLD && e->as->message.released) {
-        /* `release #7` or `hold #7` names it.  The end of a wider hold is told at its command.
-         */
+        /* It counts if `release #7` names this message, or if `hold #7` has held it.  When a
+         * hold of a whole link ends, the episode belongs to the `release` command instead. */
         const trace_event *command = e->cause ? &s->t->events[e->cause - 1] : NULL;
         if (command && trace_command_messages(s->t, command)[0] == '#')
             return true;
