@@ -214,3 +214,23 @@ def test_a_followers_late_term_does_not_count_a_leadership_twice(t: Case) -> Non
         files[f"s{server}.log"] = "".join(lines[first_line:])
     report = imported(t, folder_of(t, "logs", files))
     assert [x["server"] for x in report["leaderships"]] == ["con1", "con3", "con1", "con2"]
+
+
+@pytest.mark.parametrize(
+    ("cluster", "deposed", "first_line"),
+    [("consul-1.7", 1, n) for n in (18, 19, 21)] + [("nomad-1.11", 2, n) for n in (29, 30)],
+)
+def test_a_log_that_begins_as_its_leader_is_deposed_adds_no_leadership(
+    t: Case, cluster: str, deposed: int, first_line: int
+) -> None:
+    """The paused leader wakes up in the time of its successor, and no line has its own term."""
+
+    def leaderships(first: int) -> list[tuple[str, int]]:
+        files = {}
+        for server in 1, 2, 3:
+            lines = (CAPTURED / f"hashicorp-{cluster}-s{server}.log").read_text().splitlines(True)
+            files[f"s{server}.log"] = "".join(lines[first if server == deposed else 0 :])
+        report = imported(t, folder_of(t, "logs", files))
+        return [(x["server"], x.get("term")) for x in report["leaderships"]]
+
+    assert leaderships(first_line) == leaderships(0)

@@ -35,6 +35,7 @@ typedef struct server_history {
 
 /* Leaderships are numbered from 1, because the list moves when it grows.  0 means none. */
 typedef struct succession {
+    const trace_event *end; /* of the events that are read */
     trace_leadership *all;
     size_t n, capacity;
     size_t newest;            /* the number of the one that the followers are compared with */
@@ -240,13 +241,37 @@ static bool fits_newest_without_term(const succession *s, const claim *c)
     return !latest->resigned || (c->is_indirect && may_be_late && leader->seen);
 }
 
+static bool steps_down_promptly(const succession *s, const claim *c)
+{
+    const uint64_t until_us = c->event->at_us + TRACE_PROMPT_US;
+    for (const trace_event *e = c->event; e < s->end && e->at_us <= until_us; e++)
+        if (e->kind == SIM_EVENT_ROLE && e->node_id == c->leader &&
+            e->as->role.to == SIM_FOLLOWER)
+            return true;
+    return false;
+}
+
+/* Whether the claim is about a lower term than the present leader's.  Without a term, that is
+ * so if the claimant's log begins just before it steps down, as after a pause. */
+static bool precedes_newest(const succession *s, const claim *c)
+{
+    const trace_leadership *newest = newest_of(s);
+    if (!newest || newest->ended)
+        return false;
+    if (c->term)
+        return c->term < newest->term;
+    return !s->servers[c->leader].seen && steps_down_promptly(s, c);
+}
+
 /* The known leadership that the claim is about, or NULL. */
 static trace_leadership *find_leadership(const succession *s, const claim *c)
 {
     if (fits_newest_without_term(s, c))
         return newest_of(s);
-    if (!c->term)
-        return NULL;
+    if (!c->term) {
+        trace_leadership *latest = numbered(s, s->servers[c->leader].leadership);
+        return latest && !latest->resigned && precedes_newest(s, c) ? latest : NULL;
+    }
     for (size_t i = s->n; i > s->of_other_clusters && s->n - i < RECENT_MAX; i--) {
         trace_leadership *l = numbered(s, i);
         if (l->leader != c->leader || l->term != c->term)
@@ -305,12 +330,12 @@ static trace_leadership *note_final_term(succession *s, trace_leadership *l, uin
 /* The last leadership of the list is new.  It replaces all before it, with two exceptions: one
  * with a lower term than the present leader's is only reported late, and two leaders of one
  * term both lead. */
-static void take_office(succession *s)
+static void take_office(succession *s, const claim *c)
 {
     trace_leadership *added = numbered(s, s->n);
     const trace_leadership *newest = newest_of(s);
     s->removed = 0;
-    if (newest && !newest->ended && added->term && added->term < newest->term) {
+    if (precedes_newest(s, c)) {
         end_leadership(s, added, TRACE_REPLACED, added->began);
         return;
     }
@@ -337,7 +362,7 @@ static void begin_leadership(succession *s, const claim *c)
         added.stopping = s->servers[c->leader].stopping;
     SIM_APPEND(s->all, s->n, s->capacity, added);
     s->servers[c->leader].leadership = s->n;
-    take_office(s);
+    take_office(s, c);
 }
 
 /* The followers have returned, so the leadership has not ended after all. */
@@ -553,7 +578,9 @@ const trace_event *trace_leadership_place(const trace *t, const trace_leadership
 
 trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *n)
 {
-    succession s = {.nodes_n = (sim_id)t->header.nodes_n, .voters = t->members.voters};
+    succession s = {.end = t->events + seq,
+                    .nodes_n = (sim_id)t->header.nodes_n,
+                    .voters = t->members.voters};
     for (uint64_t i = 0; i < seq; i++) {
         const trace_event *e = &t->events[i];
         if (i && t->imported && e->kind == SIM_EVENT_SECTION) /* another cluster begins */
@@ -565,7 +592,7 @@ trace_leadership *trace_leaderships_until(const trace *t, uint64_t seq, size_t *
     forget_failed_handovers(&s);
     if (t->imported) {
         for (size_t i = 0; i < s.n; i++)
-            find_skipped_terms(&s.all[i], t->events + seq);
+            find_skipped_terms(&s.all[i], s.end);
     }
     *n = s.n;
     return s.all;
