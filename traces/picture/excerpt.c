@@ -2,7 +2,6 @@
  *
  * Of sections that are not drawn, only what outlasts them is read. */
 #include "traces/picture/excerpt.h"
-#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/requests/attempts.h"
 #include "traces/model/event_times.h"
@@ -17,6 +16,7 @@
 #include "traces/picture/load_lifelines.h"
 #include "traces/picture/notes.h"
 #include "traces/picture/refusals.h"
+#include "traces/picture/view.h"
 #include "traces/text/fates.h"
 #include "traces/text/harm.h"
 #include <stdlib.h>
@@ -643,13 +643,6 @@ static void forget_moments(const excerpt *s)
     }
 }
 
-typedef struct view { /* what one diagram shows */
-    const trace_event *section; /* the first event of its first section */
-    uint64_t first, last;
-    uint32_t sections;
-    bool is_figure, hides_logs, hides_time; /* each of its sections */
-} view;
-
 static void begin_view(excerpt *s, const view *v)
 {
     const uint64_t first = v->first;
@@ -752,34 +745,6 @@ void excerpt_skip_to(excerpt *s, uint64_t seq)
         read(s, e, false);
 }
 
-static bool is_preparation(const trace_event *e)
-{
-    return e->kind == SIM_EVENT_SECTION && e->as->section.prepare;
-}
-
-static bool is_shown(const excerpt *s, const trace_event *section)
-{
-    const trace_picture_options *o = &s->options;
-    const uint64_t decisive[] = {s->focus.facts[0], s->focus.facts[1], s->focus.end};
-    for (size_t i = 0; i < 3 && !o->section; i++) {
-        if (decisive[i] && s->t->events[decisive[i] - 1].section == section->section)
-            return true;
-    }
-    for (uint32_t i = 0; i < s->focus.losses_n && !o->section; i++) {
-        if (s->t->events[s->focus.losses[i].seq - 1].section == section->section)
-            return true;
-    }
-    for (const trace_mark *m = s->focus.marks; m < s->focus.marks + s->focus.marks_n; m++) {
-        if (m->rule && !o->section && s->t->events[m->step - 1].section == section->section)
-            return true;
-    }
-    if (section->kind != SIM_EVENT_SECTION && s->sections)
-        return false; /* what stands before the first one */
-    if (o->section)
-        return (section->section || s->sections ? section->section : 1) == o->section;
-    return o->prepare || o->first || o->last || !is_preparation(section);
-}
-
 /* Of a command that could not do what it says only the footer tells. */
 static void say_failure(excerpt *s)
 {
@@ -794,62 +759,16 @@ static void say_failure(excerpt *s)
     new_moment(s, MOMENT_FAILURE, EVERYWHERE, &s->t->events[s->last - 1])->reason = why;
 }
 
-bool excerpt_is_preparation(const excerpt *s, const trace_event *e)
-{
-    return s->is_prepared && e->section <= s->sections && s->is_prepared[e->section];
-}
-
-/* The number of the last event of this event's section. */
-static uint64_t end_of_section(const trace *t, const trace_event *e)
-{
-    uint64_t seq = e->seq;
-    while (seq < t->events_n && t->events[seq].kind != SIM_EVENT_SECTION)
-        seq++;
-    return seq;
-}
-
-static void add_to_view(view *v, const trace_event *section, uint64_t first, uint64_t last)
-{
-    if (!v->sections)
-        *v = (view){section, first, .is_figure = true, .hides_logs = true, .hides_time = true};
-    v->sections++;
-    v->last = last;
-    const bool is_titled = section->kind == SIM_EVENT_SECTION;
-    v->is_figure &= is_titled && section->as->section.figure;
-    v->hides_logs &= is_titled && section->as->section.hides_logs;
-    v->hides_time &= is_titled && section->as->section.hides_time;
-}
-
-/* The next section that is to be drawn, or with `as_one` all from the first to the last. */
-static view find_view(excerpt *s)
-{
-    const trace_picture_options *o = &s->options;
-    view v = {0};
-    for (uint64_t done = trace_model_seq(s->model); done < s->t->events_n;) {
-        const trace_event *section = &s->t->events[done];
-        done = end_of_section(s->t, section);
-        const uint64_t first = sim_max(o->first, section->seq);
-        const uint64_t last = o->last ? sim_min(o->last, done) : done;
-        if (first <= last && is_shown(s, section))
-            add_to_view(&v, section, first, last);
-        else if (v.sections && section->section <= s->sections)
-            s->is_prepared[section->section] = true;
-        if (v.sections && !o->as_one)
-            break;
-    }
-    return v;
-}
-
 bool excerpt_next(excerpt *s)
 {
-    const view v = find_view(s);
+    const view v = view_find_next(s);
     if (!v.sections)
         return false;
     excerpt_skip_to(s, v.first - 1);
     begin_view(s, &v);
     for (uint64_t seq = v.first; seq <= v.last; seq++)
         read(s, &s->t->events[seq - 1], true);
-    const uint64_t end = end_of_section(s->t, &s->t->events[v.last - 1]);
+    const uint64_t end = view_end_of_section(s->t, &s->t->events[v.last - 1]);
     excerpt_skip_to(s, end);
     say_failure(s);
     if (s->last == s->focus.end && !s->t->first_failure)
@@ -861,38 +780,12 @@ bool excerpt_next(excerpt *s)
     return true;
 }
 
-/* Otherwise the clock only jumps to the timers that the script fires. */
-static bool lets_time_flow(sim_verb verb)
-{
-    return verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_NEVER;
-}
-
-/* A trace may have nothing but preparation, or no sections at all. */
-static void count_sections(excerpt *s)
-{
-    bool others = false;
-    s->widest_title = "";
-    s->has_flowing_time = trace_is_recording(s->t) || !*s->t->header.scenario;
-    for (uint64_t i = 0; i < s->t->events_n; i++) {
-        const trace_event *e = &s->t->events[i];
-        s->sections += e->kind == SIM_EVENT_SECTION;
-        s->has_flowing_time |= e->kind == SIM_EVENT_COMMAND && lets_time_flow(trace_verb(e));
-        if (e->kind != SIM_EVENT_SECTION || is_preparation(e))
-            continue;
-        others = true;
-        if (words_width(e->as->section.title, 10, true) >
-            words_width(s->widest_title, 10, true))
-            s->widest_title = e->as->section.title;
-    }
-    s->options.prepare |= !others;
-}
-
 void excerpt_start(excerpt *s, const trace *t, const trace_picture_options *options)
 {
     *s = (excerpt){.t = t, .options = options ? *options : (trace_picture_options){0}};
     s->options.ignores_figures |= s->options.summary;
     s->messages = sim_alloc((size_t)t->events_n * sizeof *s->messages);
-    count_sections(s);
+    view_count_sections(s);
     if (s->options.as_one)
         s->is_prepared = sim_arena_take(&s->kept, ((size_t)s->sections + 1) * sizeof(bool));
     trace_commits_find(t, &s->commits);
