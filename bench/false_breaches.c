@@ -10,6 +10,7 @@
 #include "sim/engines/outside/outside.h"
 #include "traces/conduct/breaches.h"
 #include "traces/faults.h"
+#include "traces/model/event_times.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -39,11 +40,30 @@ static uint64_t events_to_judge(const trace *t)
     return t->events_n;
 }
 
-/* sim/engines/hashicorp/found/remarks/candidate_follows_leader.scenario shows this one. */
+/* Whether the receiver of this message is a candidate because of a transfer. */
+static bool campaigns_for_transfer(const trace *t, const trace_event *delivery)
+{
+    for (const trace_event *e = delivery; e >= t->events; e--) {
+        if (e->kind != SIM_EVENT_ROLE || e->node_id != delivery->node_id)
+            continue;
+        const trace_event *cause = trace_event_numbered(t, e->cause);
+        return e->as->role.to == SIM_CANDIDATE && cause && cause->kind == SIM_EVENT_DELIVER &&
+               sim_is_request(trace_envelope_of(cause)->kind, SIM_RPC_TIMEOUT_NOW);
+    }
+    return false;
+}
+
+/* The scenarios in sim/engines/hashicorp/found/remarks with the names of these rules show them.
+ */
 static bool is_documented(const trace *t, const trace_breach *breach)
 {
-    return is_hashicorp() && strcmp(breach->rule->name, "candidate_follows_leader") == 0 &&
-           trace_envelope_of(&t->events[breach->seq - 1])->rpc == TRACE_RPC_SNAPSHOT;
+    if (!is_hashicorp())
+        return false;
+    const trace_event *e = &t->events[breach->seq - 1];
+    if (strcmp(breach->rule->name, "candidate_follows_leader") == 0)
+        return trace_envelope_of(e)->rpc == TRACE_RPC_SNAPSHOT;
+    return strcmp(breach->rule->name, "leader_restarts_timer") == 0 &&
+           campaigns_for_transfer(t, e);
 }
 
 /* The first breach that is not documented, or NULL. */

@@ -275,6 +275,14 @@ static bool may_abort_transfer(const sim *t, const char *answer)
     return sim_engine_of(t) != &sim_engine_native || strcmp(answer, "change_in_progress") == 0;
 }
 
+/* A server that was removed may have just the snapshot's entries, while a late reply makes the
+ * leader that adds it again believe that it has fewer. */
+static bool may_need_snapshot(const sim *t, sim_id id, uint64_t index)
+{
+    const sim_view *v = sim_view_of(t, id);
+    return v->commit < index || (v->commit == index && !sim_has(search_members(v), id));
+}
+
 /* Some libraries let a server refuse a snapshot whose membership lacks it.  A new server then
  * waits until the application takes a newer snapshot. */
 static bool awaits_newer_snapshot(const sim *t, sim_set present)
@@ -283,8 +291,8 @@ static bool awaits_newer_snapshot(const sim *t, sim_set present)
         const sim_view *v = sim_view_of(t, id);
         const sim_set members = search_members(v) & present;
         for (sim_id other = 0; (other = sim_next(members, other));)
-            if (sim_view_of(t, other)->commit < v->snapshot.index &&
-                v->snapshot.index < v->config_index)
+            if (v->snapshot.index && v->snapshot.index < v->config_index &&
+                may_need_snapshot(t, other, v->snapshot.index))
                 return true;
     }
     return false;

@@ -129,6 +129,7 @@ static void follow_node(search_watch *watch, const sim_event *e)
         if (sim_view_of(watch->cluster, sender)->role == SIM_LEADER) {
             node->leader_seq = e->seq;
             node->leader_at = e->at;
+            node->heard_leader = sender;
         }
     } else if (e->kind == SIM_EVENT_REQUEST && e->as.request.linearizable) {
         node->heard_since_read = 0;

@@ -19,6 +19,7 @@ typedef struct search_node_history {
     uint64_t restart_seq;     /* of its latest restart */
     uint64_t leader_seq;      /* of the latest delivery from a node that led at that time */
     sim_us leader_at;         /* the time of that */
+    sim_id heard_leader;      /* its sender */
     sim_set heard_since_read; /* the senders of its messages since its latest read */
 } search_node_history;
 

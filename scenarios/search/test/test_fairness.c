@@ -54,6 +54,13 @@ static const struct {
 } stalls[] = {
     {"the snapshot is older than the new member",
      SPARE "snapshot n1\nisolate n4\nadd n4 learner\nsettle\nheal\n", true},
+    {"the snapshot ends at the removal of a member that is added again",
+     ELECTED
+     "remove n1\nsettle\ninject n1 -> n2 AppendEntries prev 2@1 commit 2\nsettle\n"
+     "snapshot n2\nexpect n1 n2 commit 2\nisolate n1\nelect n2\nadd n1 learner\nsettle\nheal\n",
+     true},
+    {"the snapshot ends just before the removal of a member",
+     ELECTED "snapshot n1\nisolate n1\nremove n3\nheal\nexpect n2 commit 1\n", false},
     {"the snapshot has the new member",
      SPARE "isolate n4\nadd n4 learner\nsettle\nsnapshot n1\nheal\n", false},
     {"an old member is behind the snapshot", ELECTED "isolate n3\n" WRITE "snapshot n1\nheal\n",
