@@ -3,6 +3,7 @@
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 from harness import ROOT
@@ -70,6 +71,26 @@ def check_syncs(t, engine, **env):
 @pytest.mark.slow
 def test_python(t):
     check_engine(t, f"python3 -S {TINY}/tiny.py", PYTHONPATH=f"{SDK}/python")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "opening",
+    [
+        'open(os.open(self.path, FLAGS), "ab", buffering=0)',
+        'os.fdopen(os.open(self.path, FLAGS), "ab")',
+        'open(self.path, "a", opener=lambda path, _: os.open(path, FLAGS))',
+    ],
+)
+def test_python_sees_a_file_object_write_with_o_sync(t, opening):
+    source = Path(TINY, "tiny.py").read_text("utf-8")
+    source = source.replace('open(self.path, "ab", buffering=0)', opening)
+    if '"ab"' not in opening:
+        source = source.replace('file.write(b"x")', 'file.write("x")')
+    for flag, code in ("os.O_SYNC", 0), ("os.O_DSYNC", 0), ("0", 1):
+        flags = f"os.O_WRONLY | os.O_CREAT | os.O_APPEND | {flag}"
+        t.write("tiny.py", source.replace("FLAGS", flags))
+        run(t, "python3 -S tiny.py", RESTARTS, NO_SYNC="1", PYTHONPATH=f"{SDK}/python").expect(code)
 
 
 @pytest.mark.slow

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import fcntl
+import functools
+import io
 import mmap
 import os
 import sys
@@ -32,6 +34,16 @@ def _seen_write(real: Callable[..., Any]) -> Callable[..., Any]:
     return write
 
 
+def _seen_open(real: Callable[..., Any], /, *arguments: Any, **named: Any) -> Any:
+    """A file object writes in C, unless its raw file has a `write` of its own."""
+    file = real(*arguments, **named)
+    binary = getattr(file, "buffer", file)
+    raw = getattr(binary, "raw", binary)
+    if fcntl.fcntl(raw, fcntl.F_GETFL) & os.O_SYNC:
+        raw.write = functools.partial(os.write, raw.fileno())
+    return file
+
+
 class _SeenMap(mmap.mmap):
     def __init__(self, fileno: int, *_: Any, **__: Any) -> None:
         self._file = os.fstat(fileno) if fileno >= 0 else None
@@ -45,6 +57,8 @@ class _SeenMap(mmap.mmap):
 def install() -> None:
     """Leaves alone what the adapter has replaced itself."""
     seen: list[tuple[str, Any, Any]] = [("mmap", _SeenMap.__base__, _SeenMap)]
+    if isinstance(io.open, BuiltinFunctionType):
+        seen.append(("open", io.open, functools.partial(_seen_open, io.open)))
     for name in ("fsync", "fdatasync", "write", "writev", "pwrite", "pwritev"):
         if isinstance(real := getattr(os, name, None), BuiltinFunctionType):
             seen.append((name, real, (_seen_sync if "sync" in name else _seen_write)(real)))
