@@ -136,6 +136,25 @@ def test_a_leader_that_always_holds_its_lock_during_a_call_is_only_too_slow(t):
         expect n1 snapshot 2@2 commit 2
     """)
     t.wavetank("run", "--engine", built, "blocked.scenario").expect(0)
+    # In n2's last step, a handler that has waited writes the entry that the new request follows.
+    t.scenario("waited.scenario", """
+        cluster 5
+        timeout n2
+        deliver n2 -> n3 RequestVote
+        deliver n2 -> n1 RequestVote
+        elect n3
+        heartbeat n3
+        timeout n1
+        deliver n1 -> n2 RequestVote
+        settle only n1 n3 n4
+        drop all
+        heartbeat n1
+        expect n2 last 1@1
+        settle
+        expect n2 last 2@3
+    """)
+    for options in [], ["--no-trace"]:
+        t.wavetank("run", *options, "--engine", built, "waited.scenario").expect(0)
 
 
 def test_a_deadlock_on_a_mutex_is_reported_with_its_place(t):
@@ -256,6 +275,7 @@ def test_each_known_release_is_repeatable(t, release):
     t.scenario("stop.scenario", """
         cluster 3
         option modes "shuffle"
+        tolerant
         elect n1
         preempt n1 at "raft.go:1" in "Raft.Propose" before "r.mu.Lock()"
         preempt n1 at "raft.go:1" in "Raft.Propose" before "r.appendOwn(command)"

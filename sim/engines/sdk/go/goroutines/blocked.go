@@ -25,17 +25,21 @@ func Blocked(isShown func(function string) bool) string {
 	}), "\n")
 }
 
-// reportBlockedHandler reads the stacks, which is slow, only in a run that keeps logs. The trace
-// already shows a handler that waits for the scenario.
+// reportBlockedHandler reports in every run, because the rules excuse a node whose handler waits.
+// It reads the stacks, which is slow, only in a run that keeps logs. The trace already shows a
+// handler that waits for the scenario.
 func (s *server) reportBlockedHandler(a *wavetank.Answer) {
-	if !s.n.Log || s.n.serving > 0 && s.isHeldUp() {
+	if s.n.serving > 0 && s.isHeldUp() {
 		return
 	}
 	place := ""
 	if s.n.serving > 0 {
-		places := waitingPlaces(isUsersFunction, func(stack string, _ bool) bool {
-			return strings.Contains(stack, "/goroutines.listen")
-		})
+		var places []string
+		if s.n.Log {
+			places = waitingPlaces(isUsersFunction, func(stack string, _ bool) bool {
+				return strings.Contains(stack, "/goroutines.listen")
+			})
+		}
 		place = append(places, "at an unknown place")[0]
 	}
 	if place != s.blockedAt {
