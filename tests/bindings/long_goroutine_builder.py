@@ -106,7 +106,7 @@ NEVER_STOPS = {
 @pytest.mark.parametrize("case", NEVER_STOPS)
 def test_no_goroutine_stops_below(t, case):
     build(t, [CALL], NEVER_STOPS[case])
-    run(t).expect(0, err="warning: no thread of n1 stopped at raft.go:109")
+    run(t).expect(1, out="no thread of n1 stopped at raft.go:109", not_out="Log Matching")
 
 
 def test_a_library_in_the_adapters_package_keeps_its_points_beside_another_package(t):
@@ -145,7 +145,7 @@ def test_the_statement_that_a_trace_names_works_as_a_place(t, literal):
 
 def test_go_test_follows_a_race_into_another_file_and_skips_it_when_its_place_is_gone(t):
     racy(t)
-    t.write("mine/found/late.scenario", 'scenario "Late"\n' + LATE)
+    t.write("mine/found/late.scenario", 'scenario "Late"\ntolerant\n' + LATE)
     Path(t.path(RAFT)).rename(t.path("mine/raft/node.go"))
     only = ("test", "-vet=off", "-v", "-run", "TestRaft/found")
     assert "--- FAIL: TestRaft/found/late" in go(t, "mine", *only, code=1)

@@ -45,7 +45,7 @@ def test_a_finding_outlives_edits_and_passes_after_the_fix(t):
 
 def test_a_stop_names_its_goroutine_and_none_happens_inside_a_lock(t):
     engine(t)
-    run(t, f"""cluster 3
+    run(t, f"""cluster 3; tolerant
         preempt n1 at "election.go:1" in "Raft.campaign" before "r.mu.Lock()"
         preempt n1 at "election.go:1" in "Raft.campaign" before "r.sees(reply.Term)"
         elect n1; {STOP_PROPOSE}; propose n1 "add 1" as write; advance 1s; expect n1 last 1
@@ -63,7 +63,7 @@ def test_neither_status_nor_a_callback_of_the_adapter_stops(t):
     engine(t, (RAFT, "// Stop ends", "func Peer(name string) string { return name }\n// Stop ends"),
            (MAIN, "Call: n.Call,", "Call: func(to string, request, reply any) error {\n"
             "return n.Call(raft.Peer(to), request, reply) },\n"))
-    run(t, """cluster 3; preempt n1 at "raft.go:1" in "Raft.Status" before "r.mu.Lock()"
+    run(t, """cluster 3; tolerant; preempt n1 at "raft.go:1" in "Raft.Status" before "r.mu.Lock()"
         preempt n1 at "raft.go:1" in "Peer" before "return name"; elect n1""",
         "--engine-log", "calls").expect(0)
     assert not stops(t) and "no_place" not in t.read("calls")
