@@ -35,7 +35,7 @@ def requests_of(run):
             elif name not in waiting:
                 waiting[name] = e["seq"]
                 found[e["seq"]] = name, None, "unanswered"
-        elif e["kind"] == "client" and "cut" not in e["outcome"]:
+        elif e["kind"] == "client" and not e["outcome"].startswith(("request_", "answer_")):
             words = {"timeout": "timed out", "down": "found the node down", "served": "ok"}
             words |= {"unknown": "outcome unknown"} if cause["kind"] != "response" else {}
             outcome = words.get(e["outcome"]) or outcome_of(cause)

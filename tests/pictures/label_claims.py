@@ -69,7 +69,10 @@ def message_name(send):
 
 def was_leader(run, reply):
     """When the request arrived."""
-    before = run.events[: next(run.deliveries_of(reply), reply)["seq"] - 1]
+    asked = reply["type"].removesuffix("Reply"), reply["to"], reply["from"]
+    deliveries = (e for e in reversed(run.events[: reply["seq"]]) if e["kind"] == "deliver")
+    request = next(e for e in deliveries if (e["type"], e["from"], e["to"]) == asked)
+    before = run.events[: request["seq"] - 1]
     states = [e.get("state", {}) for e in before if e["node"] == reply["from"]]
     return [None, *(state["role"] for state in states if "role" in state)][-1] == "leader"
 

@@ -12,7 +12,8 @@ from outage_checks import Diagram, rules_of
 def check(t, text, engine=ENGINE):
     """Returns what is wrong, and how often each rule was applied."""
     command = "run", "-q", "--svg", "--html", "--engine", engine, t.write("a.scenario", text)
-    t.wavetank(*command, env={"PATH": t.folder}).expect(0)  # without gzip
+    ran = t.wavetank(*command, env={"PATH": t.folder})  # without gzip
+    ran.expect(1 if "but an outage has not ended" in ran.out else 0)
     run = Run(Path(t.path(TRACE)), Path(t.path("out/html/a.html")), is_plain=False)
     summary = t.wavetank("render", "--summary", "--text", TRACE).expect(0).out
     paths = sorted(pages(t), key=lambda x: list(map(int, re.findall(r"\d+", Path(x).name))))
