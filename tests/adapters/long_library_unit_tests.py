@@ -1,8 +1,8 @@
 """Stopping points do not change what a library does: its own unit tests still pass.
 
-tests/long/library-unit-tests runs this file. The tests have the engine's runtime, with two
-exceptions. They have Go's own clock, because no simulator moves a virtual one. And they have Go's
-time slices, because etcd's rafttest waits for a leader in a loop that never sleeps."""
+tests/long/library-unit-tests runs this file. The tests have the engine's runtime, but Go's own
+clock, because no simulator moves a virtual one. That runtime has no time slices, so the loop in
+which etcd's rafttest waits for a leader gets a sleep."""
 
 import json
 import os
@@ -12,13 +12,13 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from go_projects import BINDING, go
+from go_projects import BINDING, go, replace
 from harness import ROOT
 
 PROXY = {"GOPROXY": ""}
 RUNNER = """package main
 
-import ("encoding/json"; "os"; "path/filepath"; "strings"; "wavetank/goroutines/overlay")
+import ("os"; "path/filepath"; "wavetank/goroutines/overlay")
 
 func must[T any](value T, err error) T { if err != nil { panic(err) }; return value }
 
@@ -31,13 +31,6 @@ func main() {
         path := filepath.Join(os.Args[1], "src", name)
         must(0, files.Add(path, string(must(os.ReadFile(path)))))
     }
-    var changed struct{ Replace map[string]string }
-    description := strings.TrimPrefix(must(files.Command("env")).Args[2], "-overlay=")
-    must(0, json.Unmarshal(must(os.ReadFile(description)), &changed))
-    scheduler := filepath.Join(os.Args[1], "src/runtime/proc.go")
-    const retake = "func retake(now int64) uint32 {"
-    must(0, files.Add(scheduler, strings.Replace(
-        string(must(os.ReadFile(changed.Replace[scheduler]))), retake+" return 0;", retake, 1)))
     must(0, files.AddPoints("-test", "./..."))
     command := must(files.Command("test", os.Args[2:]...))
     command.Stdout, command.Stderr = os.Stdout, os.Stderr
@@ -79,6 +72,9 @@ def test_the_librarys_own_tests_pass(t, adapter, module, left_out, count_min):
                     copy_function=shutil.copyfile)
     for folder in [library, *library.rglob("*/")]:  # the module cache is read-only
         folder.chmod(0o700)
+    if adapter == "etcd":
+        loop = "\t\tl = make(map[uint64]struct{})\n"
+        replace(t, "library/rafttest/node_test.go", loop, f"time.Sleep(time.Millisecond)\n{loop}")
     go(t, "library", "list", "-deps", "-test", "./...", **PROXY)  # downloads what the tests need
     listing = go(t, "library", "list", "-f", "{{if .TestGoFiles}}{{.Name}} {{.Dir}}{{end}}",
                  "./...")
