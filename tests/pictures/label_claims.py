@@ -115,6 +115,8 @@ def field_claims(words, sends):
     elif message_name(sends[0]) == "read index" and (found := words.take(RANGES)):
         yield "read index", numbers(found[0]), {e["index"] for e in sends}
     elif "Snapshot" in sends[0]["type"]:
+        if found := words.take(rf"({TERMS})(?= \d+@)"):
+            yield "terms", numbers(found[0]), {e["term"] for e in sends}
         if found := words.take(rf"({POINTS}) bytes ({RANGES}) of (\d+)"):
             yield "snapshot", set(found[1].split(", ")), {e["last"] for e in sends}
             covered = {n for e in sends for n in range(e["offset"], e["offset"] + e["bytes"] + 1)}
