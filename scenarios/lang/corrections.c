@@ -1,6 +1,7 @@
 /* corrections.c - see corrections.h. */
 #include "scenarios/lang/corrections.h"
 #include "sim/base/input.h"
+#include "sim/base/word_matching.h"
 
 #include <string.h>
 
@@ -28,6 +29,30 @@ static size_t offset_of(const row *r, uint32_t column)
     for (; column > 1 && offset < r->len; column--)
         offset += sim_text_step(r->at + offset, r->len - offset);
     return offset;
+}
+
+static const char declarations[] = "cluster spare learner site define include let with app";
+
+bool scenario_declares(const char *command)
+{
+    return sim_has_word(declarations, command, strlen(command));
+}
+
+static bool is_in_declaration(const scenario_diagnostic *mistake)
+{
+    const char *line = mistake->source ? mistake->source + strspn(mistake->source, " \t") : "";
+    return mistake->may_be_declaration ||
+           sim_has_word(declarations, line, strcspn(line, " \t"));
+}
+
+void scenario_correct_declarations_first(scenario_diagnostics *mistakes)
+{
+    bool has_wrong_declaration = false;
+    for (uint32_t i = 0; i < mistakes->n; i++)
+        has_wrong_declaration |= is_in_declaration(&mistakes->at[i]);
+    for (uint32_t i = 0; has_wrong_declaration && i < mistakes->n; i++)
+        if (!is_in_declaration(&mistakes->at[i]))
+            mistakes->at[i].correction = (scenario_correction){0};
 }
 
 bool scenario_can_correct(const scenario_diagnostic *mistake, const char *path)

@@ -8,6 +8,12 @@
 #define SCENARIOS_LANG_CORRECTIONS_H
 #include "scenarios/lang/scenario.h"
 
+/* Whether the command decides what words mean in other lines, as `cluster` and `define` do. */
+bool scenario_declares(const char *command);
+/* After `define stop(x)`, the line `stop n2` only seems to be a mistake.  So while a
+ * declaration is wrong, this takes the corrections from all other mistakes. */
+void scenario_correct_declarations_first(scenario_diagnostics *mistakes);
+
 /* Whether the mistake has a correction in this file, and not in one that the file includes. */
 bool scenario_can_correct(const scenario_diagnostic *mistake, const char *path);
 

@@ -1,4 +1,4 @@
-"""`check --fix` and the editor write a hint's line, but only if it is certain."""
+"""`check --fix` and the editor write a hint's line, but only if it has one reading."""
 
 import os
 import re
@@ -14,26 +14,43 @@ CERTAIN = {
     "kill n2": "crash n2",
     "setle": "settle",
     "transfer n1 n2": "transfer n1 -> n2",
-    "read n1 as r": 'read n1 "get" as r',
-    "deliver AppendEntries n1 -> n2": "deliver n1 -> n2 AppendEntries",
-    "deliver until snapshot": "settle until InstallSnapshot",
-    "expect n1 leader && n2 follower": "expect n1 leader and n2 follower",
+    "step down n1": "step_down n1",
+    "Crash n2": "crash n2",
+    "wait_for n1 leader within 2 seconds": "await n1 leader within 2s",
+    "link n1 -> n2 loss 10 percent": "link n1 -> n2 loss 10%",
+    "cut n1 => n2": "cut n1 -> n2",
+    "cut n1↔n2": "cut n1 <-> n2",
+    "deliver n1 to n2": "deliver n1 -> n2",
+    "propose n1 add 5 as w2": 'propose n1 "add 5" as w2',
+    "expect n2.voted_for == n1": "expect n2 vote n1",
     "expect n3.last_index < n1.last_index": "expect n3 last < n1 last",
     "expect n1.term = n2.term": "expect n1 term == n2 term",
-    "assert n1 term greater than 0": "expect n1 term > 0",
-    "expect w1 returns 5": 'expect w1 ok "5"',
-    'expect w1 == "committed"': "expect w1 committed",
-    'expect w1 == "5"': 'expect w1 ok "5"',
     "expect n1.state = n2.state": "expect n1 state == n2 state",
-    "expect n1.state == 5 && n2.state == 5": 'expect n1 state "5" and n2 state "5"',
-    "expect n1.state == 5 || w1 ok 5": 'expect n1 state "5" or w1 ok "5"',
-    "expect n1.state == n2.state == n3.state": (
-        "expect n1 state == n2 state and n2 state == n3 state"
-    ),
-    "expect (n1 leader) and (n2 follower)": "expect n1 leader and n2 follower",
-    "add n3 as learner": "add n3 learner",
+    "assert n1.state == 5 and w1 ok 5": 'expect n1 state "5" and w1 ok "5"',
 }
 UNCERTAIN = [
+    "partition n1, n2 vs n3",
+    "partition n1, n2 / n3",
+    "partition n1, n2, n3",
+    "partition n1 | n2,n3",
+    "isolate n2, n3",
+    "heal n2, n3",
+    "cut n1 n2",
+    "cut n1 to n2",
+    "deliver all n1 -> n2",
+    "deliver2",
+    "deliver AppendEntries n1 -> n2",
+    "backup n2",
+    "read n1 as r",
+    "crash 2",
+    "stop n2",
+    "advance 5m",
+    "note n1 is down",
+    "add n3 as learner",
+    "expect n1 is leader",
+    "expect n1 leader && n2 follower",
+    "expect n1 term greater than 0",
+    "expect (n1 leader) and (n2 follower)",
     "expect one leader",
     "expect exactly 1 leader",
     "expect only n1 leader",
@@ -43,7 +60,6 @@ UNCERTAIN = [
     "expect n1 log length 2",
     "expect eventually n2 leader",
     "await n2 leader",
-    "expect n1.voters == 2",
     "kill",
     "crash n2 for 2s",
     "expect n1 learnerz",
@@ -91,7 +107,7 @@ def test_an_uncertain_line_stays_and_is_reported(t, line):
 @pytest.mark.parametrize("end", ["\n", "\r\n", "\r"])
 @pytest.mark.parametrize("mark", ["", "\ufeff"])
 def test_all_other_bytes_stay(t, end, mark):
-    before = ["  cluster 3 # é", "", "\tsleep   2s\t# ✓ sleep 2s", "add learner n4", "kill n2"]
+    before = ["  cluster 3 # é", "", "\tsleep   2s\t# ✓ sleep 2s", "add n4 learner", "kill n2"]
     after = [
         before[0],
         "  spare n4",
@@ -117,6 +133,23 @@ def test_each_spare_is_inserted_once_and_in_order(t):
         "cluster ann bob\nadd bop\n",
     ):
         assert fix(t, text)[1].count("spare") <= ("n65" in text)
+
+
+DEFINED = "cluster 3\n{}\n  shutdown $x\nend\nelect n1\nkill n2\n"
+
+
+@pytest.mark.parametrize(("text", "wanted"), [
+    ("cluster s1, s2, s3\nexpect leader s1\n", "cluster s1 s2 s3\nexpect leader s1\n"),
+    ("cluster 3\nspare n4, n5\nadd n4\nkill n1\n", "cluster 3\nspare n4 n5\nadd n4\ncrash n1\n"),
+    ("cluster 3\nsapre n4\nadd n4\n", "cluster 3\nspare n4\nadd n4\n"),
+    (DEFINED.format("defien kill x"), DEFINED.format("define kill x")),
+    (DEFINED.format("define kill(x)"), None),
+    ('include "missing.inc"\ncluster 3\nkill n2\n', None),
+    ('pull "part.inc"\ncluster 3\nkill n2\n', None),
+    ("cluster 3\nspare n4\nadd n44\n", None),
+])  # fmt: skip
+def test_declarations_are_corrected_first_and_nothing_else_while_one_is_wrong(t, text, wanted):
+    assert fix(t, text)[1] == (wanted or text)
 
 
 def test_a_block_keeps_its_variables(t):
@@ -155,7 +188,7 @@ def test_a_refused_run_mentions_it_if_it_would_help(t):
 
 def test_a_refused_picture_is_drawn_after_the_suggested_command(t):
     name, right = "my split.scenario", f"{START}partition n1 | n2 n3\nadvance 1s\n"
-    t.write(name, f"{START}partiton n1 | n2,n3\nsleep 1s\n")
+    t.write(name, f"{START}partiton n1 | n2 n3\nsleep 1s\n")
     refused = t.wavetank("render", name, "-o", "fixed.svg").expect(2)
     assert not t.exists("fixed.svg")
     suggested = re.search(r"'wavetank (.*)' corrects 2", refused.err)[1]

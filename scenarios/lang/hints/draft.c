@@ -29,7 +29,7 @@ bool draft_is_filler(const draft *d, uint32_t at)
 {
     return draft_is(
         d, at,
-        "= , a an the is are was be been becomes become became to-be should must will "
+        "= , ; a an the is are was be been becomes become became to-be should must will "
         "has have gets get equals equal-to exactly of in on at by with for that then do "
         "now currently again still also it its exists elected node nodes server servers "
         "member peer replica cluster size network net link links partition partitions site "

@@ -354,7 +354,7 @@ static bool cancel_not(filling *f)
             f->is_used[i] = true;
         }
     }
-    if (draft_has(d, "and or ,") || nots > 1 || (nots && nodes > 1))
+    if (draft_has(d, "and or , ;") || nots > 1 || (nots && nodes > 1))
         f->out->doubts_n++;
     return nots > 0;
 }
@@ -468,10 +468,8 @@ bool draft_fill(mender *m, const draft *d, const lang_guess *guess, draft_lead l
         if (!f.is_used[i] && !may_go)
             out->doubts_n++;
     }
-    if (d->n <= 1) { /* for a single word, each line is as good as another */
-        out->is_uncertain |= out->is_example;
+    if (d->n <= 1) /* for a single word, each line is as good as another */
         out->is_example = false;
-    }
     return true;
 }
 

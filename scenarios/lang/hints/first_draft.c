@@ -21,8 +21,8 @@ static size_t length_of_piece(const char *at)
     return len;
 }
 
-/* Brackets and colons vanish, and so does a dot at the start of a piece.  A "," is added where
- * two groups may part. */
+/* Brackets and colons vanish, and so does a dot at the start of a piece.  A "," or ";" is added
+ * where two groups may part. */
 void draft_add_pieces(mender *m, const char *word, int *brackets, draft *out)
 {
     const bool is_flag = strncmp(word, "--", 2) == 0 && word[2];
@@ -38,7 +38,7 @@ void draft_add_pieces(mender *m, const char *word, int *brackets, draft *out)
             /* `n1,n2` and `[n1, n2]` are one group, but `n1 n2, n3` and `n1;n2` may be two. */
             const bool is_inner_comma = *at == ',' && at[1];
             if (!*brackets && !is_inner_comma)
-                draft_append(m, out, ",");
+                draft_append(m, out, *at == ',' ? "," : ";");
         } else if (strchr("<>=!", *at)) {
             len = strspn(at, "<>=!");
             const bool is_double_equals = len == 2 && at[0] == '=' && at[1] == '=';
@@ -82,9 +82,9 @@ const char *draft_unit_of(const char *word)
     static const struct {
         const char *words, *unit;
     } units[] = {
-        {"s sec secs second seconds", "s"},   {"ms msec millis millisecond milliseconds", "ms"},
-        {"m min mins minute minutes", "min"}, {"h hr hour hours", "h"},
-        {"us micros microseconds", "us"},     {"% percent pct", "%"},
+        {"s sec secs second seconds", "s"}, {"ms msec millis millisecond milliseconds", "ms"},
+        {"min mins minute minutes", "min"}, {"h hr hour hours", "h"},
+        {"us micros microseconds", "us"},   {"% percent pct", "%"},
     };
     for (size_t i = 0; i < sizeof units / sizeof *units; i++)
         if (lang_lists_word(units[i].words, word, NULL))
@@ -301,7 +301,7 @@ static void spell_out_assignment(mender *m, draft *d)
 static void mend_values(mender *m, draft *d)
 {
     for (uint32_t i = d->n; i-- > 1;) {
-        if (draft_is(d, i, ", = | in over and or option"))
+        if (draft_is(d, i, ", ; = | in over and or option"))
             *d = draft_replace(m, d, i, 1, "");
         else if (draft_is(d, i, "true yes false no"))
             *d = draft_replace(m, d, i, 1, draft_is(d, i, "true yes") ? "on" : "off");
@@ -320,7 +320,7 @@ static draft split_line(mender *m)
         const char *before = i && !t[-1].quoted ? t[-1].text : "";
         /* After `[n1 n2]` or `n1,n2`, a blank parts two groups. */
         const bool follows_group =
-            *before && !brackets && !draft_is(&d, d.n - 1, ", |") &&
+            *before && !brackets && !draft_is(&d, d.n - 1, ", ; |") &&
             (strchr(")]}", before[strlen(before) - 1]) || strchr(before, ','));
         if (source->dollar) {
             draft_add(

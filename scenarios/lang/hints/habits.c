@@ -16,14 +16,14 @@ static const char digits[] = "0123456789";
 static const struct {
     const char *words, *sign;
 } signs[] = {
-    {", from / - -- vs versus against and", "|"},
+    {", ; from / - -- vs versus against and", "|"},
     {"to => > towards", "->"},
-    {"and from <> - -- , with", "<->"},
+    {"and from <> - -- with", "<->"},
     {"min minimum atleast", "at least"},
     {"max maximum atmost", "at most"},
     {"greater-than more-than higher-than greater more higher above over", ">"},
     {"less-than fewer-than lower-than less fewer lower below under", "<"},
-    {"&& & , but", "and"},
+    {"&& & , ; but", "and"},
     {"! no isn't isnt", "not"},
     {"!= not except excluding besides but different-from different-than", "other than"},
     {"in after timeout for during before max up-to", "within"},
@@ -42,6 +42,16 @@ static bool takes_groups(const draft_verdict *v)
     return v->command && strstr(v->command->forms, " | ");
 }
 
+/* A comma or an `and` parts groups only if the author's line has no other such word. */
+static bool parts_groups(const mender *m, const char *word)
+{
+    if (!lang_lists_word(", and", word, NULL))
+        return true;
+    const char *other = *word == ',' ? "and" : ",";
+    return !draft_has(m->written, other) &&
+           !draft_has(m->written, "| ; from / - -- vs versus against");
+}
+
 /* Whether the sign could be meant where the parser has stopped. */
 static bool may_mean_sign(const mender *m, const draft *d, const draft_verdict *v,
                           const char *sign)
@@ -50,11 +60,8 @@ static bool may_mean_sign(const mender *m, const draft *d, const draft_verdict *
         return false; /* that is an interval */
     if (strcmp(sign, "<->") == 0)
         return draft_is_node(m, d, v->at - 1);
-    if (strcmp(sign, "|") == 0) {
-        /* If another word parts the groups, these only join the nodes of one. */
-        const bool joins_nodes = draft_is(d, v->at, ", and") && draft_has(d, "| from");
-        return takes_groups(v) && !joins_nodes;
-    }
+    if (strcmp(sign, "|") == 0)
+        return takes_groups(v) && parts_groups(m, draft_text(d, v->at));
     return true;
 }
 
@@ -225,7 +232,7 @@ bool draft_use_equals(mender *m, const draft *d, const draft_verdict *v, uint32_
 bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t choice,
                      draft *out)
 {
-    if (choice || !v->command || d->has_similar_name)
+    if (choice || !v->command || d->has_similar_name || m->parser->cluster_doubtful)
         return false;
     if (v->command->ops->classes & SCENARIO_NAMES_NODES) /* it gives the names */
         return false;
@@ -240,14 +247,13 @@ bool draft_name_node(mender *m, const draft *d, const draft_verdict *v, uint32_t
                                "candidates voters learners members messages") ||
                       (d->n == 3 && draft_is(d, 0, "site"))))
         return false; /* that is a count */
-    if (!stem_len && v->at + 1 == d->n &&
-        (v->command->ops->role == SCENARIO_ROLE_REQUEST ||
-         v->command->ops->role == SCENARIO_ROLE_CHECKED_WAIT))
-        return false; /* that is rather the value to write, or the time */
+    if (!stem_len && v->at + 1 == d->n && v->command->ops->role == SCENARIO_ROLE_REQUEST)
+        return false; /* that is rather the value to write */
+    if (!stem_len && v->at > 1 && draft_takes_condition(v))
+        return false; /* `config 3` may be a count, and `leader 5` a term or a time */
     if (stem_len && (word.written || !lang_lists_word("n s r node server peer", stem, NULL)))
         return false;
     *out = draft_replace(m, d, v->at, 1, draft_converts(m, word.token.text, name));
-    out->is_uncertain |= !stem_len && draft_takes_condition(v); /* `voters 2` may be a count */
     if (word.written)
         out->words[v->at].written =
             draft_converts(m, word.written, lang_format(&m->arena, "n%s", word.written));

@@ -133,7 +133,7 @@ static const char *take_interval(mender *m, draft *d, bool is_load)
 {
     enum { SECOND_US = 1000000 };
     const draft before = *d;
-    sim_us period = take_period(m, d, "per , a every each interval period"); /* "," was a "/" */
+    sim_us period = take_period(m, d, "per ; a every each interval period"); /* ";" was a "/" */
     const bool has_rate_word = take(m, d, "rate rps qps tps hz");
     if (!period && !has_rate_word && !is_load)
         return NULL;

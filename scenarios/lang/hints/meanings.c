@@ -223,6 +223,8 @@ static uint32_t place_of(const draft *d, const char *word)
  * `any of n2 n3 leader` nor `no n2 n3 leader` has a line with the same list of nodes. */
 static bool keeps_quantifiers(const mender *m, const draft *written, const draft *mended)
 {
+    if (draft_is(mended, 0, "deliver") && draft_has(written, "all"))
+        return false; /* it delivers one message */
     const uint32_t group = first_group(m, mended);
     if (group == mended->n || !draft_is(mended, 0, "expect await never settle") ||
         draft_has(mended, "-> <->")) /* one message on any of these links is enough */
@@ -285,7 +287,7 @@ const char *draft_difference(const mender *m, const draft *written, const draft 
                "tightly than 'or'";
     if (denies_only_answer(written, mended))
         return "this also holds if the request is pending, or has another result";
-    if (!keeps_quantifiers(m, written, mended))
+    if (!keeps_quantifiers(m, written, mended) && !draft_is(mended, 0, "deliver"))
         return "a list of nodes means all of them, and 'not' denies only that; otherwise give "
                "each "
                "node its own condition, with 'and' or 'or' between them";

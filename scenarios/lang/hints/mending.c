@@ -10,6 +10,7 @@
  * show_examples() looks for a command that the words are about.  find_hint() chooses between
  * all that and the parser's own hint. */
 #include "scenarios/lang/hints/mending.h"
+#include "scenarios/lang/corrections.h"
 
 #include <assert.h>
 #include <string.h>
@@ -120,7 +121,7 @@ static bool use_similar_name(mender *m, const draft *d, const draft_verdict *v, 
         return false;
     *out = draft_replace(m, d, v->at, 1, v->similar);
     out->has_similar_name = true;
-    out->is_uncertain |= v->has_rival || draft_is_node(m, out, v->at);
+    out->is_uncertain |= v->has_rival;
     const bool respells_command = v->at == 0;
     return !(respells_command && is_late(m, out));
 }
@@ -587,6 +588,9 @@ void lang_mend(lang_parser *p, uint32_t first)
         lang_line_at_hand(p)->bad = true; /* its other rounds would say the same */
     }
     const draft meant = found->n ? found->at[0] : draft_of_tokens(p);
+    /* Before the first action, a word that resembles nothing may stand for any declaration. */
+    mistake->may_be_declaration = scenario_declares(draft_text(&meant, 0)) ||
+                                  (!p->command && !found->n && !p->s->steps_n);
     if (m.written && mistake->hint)
         mistake->hint =
             sim_arena_string(&p->diags->arena, draft_with_advice(&m, &meant, mistake->hint));
