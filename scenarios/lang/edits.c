@@ -104,7 +104,7 @@ static scenario *parse_edited(const scenario *s, const scenario_edit *edits, siz
     for (uint32_t i = 0; i < s->files_n; i++)
         write_edited_file(s, i, edits, n, &files.texts[i]);
     scenario_diagnostics mistakes = {.is_lenient = true};
-    const scenario_loader loader = {read_edited, &files};
+    const scenario_loader loader = {.read = read_edited, .self = &files};
     lang_parser *p =
         lang_parser_new(s->files[0].path, files.texts[0].at, files.texts[0].len, &mistakes);
     p->loader = &loader;

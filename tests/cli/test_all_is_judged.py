@@ -17,17 +17,35 @@ def is_repeatable(option):
     return "repeatable" in option.help or "several times" in option.help
 
 
+def chooses_what_is_judged(subcommand, option):
+    if option.name == "--for":
+        return subcommand == "fuzz"
+    return (
+        option.name[2:]
+        in (
+            "seed seeds engine against golden shard drops crashes since until group format "
+            "scenarios into map"
+        ).split()
+    )
+
+
 @pytest.mark.slow
-def test_no_subcommand_drops_a_repeated_option(t):
+def test_a_repeated_option_is_refused_only_if_it_chooses_what_is_judged(t):
     rows = [(name, o) for name in subcommands() for o in options(name) if o.value]
     assert len(rows) > 60
     for name, option in rows:
         done = t.wavetank(name, option.name, "a=1", option.name, "b=2", "--help")
-        if is_repeatable(option):
+        if is_repeatable(option) or not chooses_what_is_judged(name, option):
             done.expect(0)
         else:
             done.expect(2, err=f"{option.name} is given twice, as 'a=1' and as 'b=2'")
         t.wavetank(name, option.name, "a=1", option.name, "a=1", "--help").expect(0)
+
+
+def test_the_last_value_of_any_other_option_counts(t):
+    t.write("good.scenario", PASSES)
+    t.wavetank("run", "-j2", "-j1", "-o", "first", "-o", "last", "good.scenario").expect(0)
+    assert t.exists("last/json/good.trace.jsonl") and not t.exists("first")
 
 
 def test_two_values_for_one_name_are_refused(t):

@@ -103,7 +103,7 @@ static uint64_t run(const scenario *s)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     halves h = split((const char *)data, size);
-    const scenario_loader loader = {read_half, &h};
+    const scenario_loader loader = {.read = read_half, .self = &h};
     scenario_diagnostics d = {0};
     scenario *s = scenario_parse("fuzz.scenario", h.text, h.len, &loader, NULL, &d);
     show(&d);

@@ -48,7 +48,7 @@ static uint64_t compare(const char *path)
     run r;
     read_text(path, &text);
     scenario *s =
-        scenario_parse(path, text.at, text.len, &(scenario_loader){read_included, &file},
+        scenario_parse(path, text.at, text.len, &(scenario_loader){.read = read_included, .self = &file},
                        &(scenario_features){0}, &mistakes);
     ck_assert_msg(!mistakes.errors, "%s: %s", path, mistakes.errors ? mistakes.at[0].text : "");
     const run_options options = {.write = memory_sink_of(&written), .record = TRACE_WHOLE};

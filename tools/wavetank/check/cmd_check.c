@@ -5,7 +5,7 @@
 #include "tools/wavetank/check/fix.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/load/load.h"
-#include "tools/wavetank/load/outside.h"
+#include "tools/wavetank/load/given_engines.h"
 #include "tools/wavetank/load/waivers.h"
 #include <inttypes.h>
 #include <string.h>
@@ -26,6 +26,7 @@ static const cmd_option options[] = {
 typedef struct checks {
     feature_registry *registry; /* NULL: none was found */
     sim_text features;          /* the folder that --features named, from the root */
+    given_engines *engines;
     bool quiet, fixes;
     uint64_t files, bad, corrected;
 } checks;
@@ -40,7 +41,7 @@ static int check_scenario(checks *c, const char *path)
     load l;
     load_scenario(&l, path, c->registry);
     if (l.scenario)
-        outside_note_use(scenario_config(l.scenario)->engine);
+        given_engines_note_use(c->engines, scenario_config(l.scenario)->engine);
     const int code = load_print_mistakes(&l);
     load_free(&l);
     return code;
@@ -156,29 +157,11 @@ static int check_path(checks *c, const char *path)
     return code;
 }
 
-static int action(const cmd_args *args)
+static int check_paths(const cmd_args *args, given_engines *engines)
 {
-    if (args->rest_n == 0 && (!args->value[ENGINE] || args->value[FIX]))
-        return cmd_mistake("for example: wavetank check scenarios features",
-                           "check: name files or folders");
-    if (args->value[WAIVE] && args->rest_n)
-        return cmd_mistake("a trace has the waivers of its run, and a scenario has 'option waive'",
-                           "check: --waive needs --engine, and no path");
-    const char *engines[CMD_GIVEN_MAX];
-    if (args->rest_n == 0 && cmd_values(args, ENGINE, engines) > 1)
-        return cmd_mistake("run the command once for each",
-                           "check: --engine is given twice, as '%s' and as '%s'", engines[0],
-                           engines[1]);
-    check_waivers waived;
-    if (!waivers_given("check", args, WAIVE, &waived))
-        return CMD_USAGE;
-    const int given = outside_given("check", args, ENGINE);
-    if (given != CMD_OK || args->rest_n == 0)
-        return given ? given
-                     : check_engine(sim_engine_used(), args->value[ENGINE], args->value[QUIET],
-                                    waived);
     files_error error;
     checks c = {.registry = load_registry_on_demand(args->value[FEATURES], NULL, &error),
+                .engines = engines,
                 .quiet = args->value[QUIET] != NULL,
                 .fixes = args->value[FIX] != NULL};
     if (!c.registry) {
@@ -194,7 +177,7 @@ static int action(const cmd_args *args)
         cmd_worsen(&code, check_path(&c, path.at));
         sim_text_free(&path);
     }
-    cmd_worsen(&code, outside_refuse_unused("check"));
+    cmd_worsen(&code, given_engines_refuse_unused(engines, "check"));
     if (!c.quiet) {
         printf("%" PRIu64 " file%s checked, ", c.files, sim_plural(c.files));
         if (c.fixes)
@@ -204,6 +187,33 @@ static int action(const cmd_args *args)
     if (c.registry)
         feature_registry_free(c.registry);
     sim_text_free(&c.features);
+    return code;
+}
+
+static int action(const cmd_args *args)
+{
+    if (args->rest_n == 0 && (!args->value[ENGINE] || args->value[FIX]))
+        return cmd_mistake("for example: wavetank check scenarios features",
+                           "check: name files or folders");
+    if (args->value[WAIVE] && args->rest_n)
+        return cmd_mistake("a trace has the waivers of its run, and a scenario has 'option waive'",
+                           "check: --waive needs --engine, and no path");
+    const char *names[CMD_GIVEN_MAX];
+    if (args->rest_n == 0 && cmd_values(args, ENGINE, names) > 1)
+        return cmd_mistake("run the command once for each",
+                           "check: --engine is given twice, as '%s' and as '%s'", names[0],
+                           names[1]);
+    check_waivers waived;
+    if (!waivers_given("check", args, WAIVE, &waived))
+        return CMD_USAGE;
+    given_engines engines = {0};
+    int code = given_engines_load(&engines, "check", args, ENGINE, NULL);
+    if (code == CMD_OK && args->rest_n)
+        code = check_paths(args, &engines);
+    else if (code == CMD_OK)
+        code = check_engine(given_engines_last(&engines), args->value[ENGINE], args->value[QUIET],
+                            waived);
+    given_engines_free(&engines);
     return code;
 }
 

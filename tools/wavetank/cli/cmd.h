@@ -31,9 +31,10 @@ enum cmd_exit {
 
 enum { CMD_OPTIONS_MAX = 64, CMD_GIVEN_MAX = 256 };
 
-/* How often an option may have a value.  The parser refuses one that would be dropped. */
+/* What it means if an option gets a value several times. */
 typedef enum cmd_repeats {
-    CMD_ONCE,
+    CMD_LAST_COUNTS,   /* so a script can set a default, as in `run -j2 "$@"` */
+    CMD_ONCE,          /* it chooses what is judged, so a second value is refused */
     CMD_REPEATABLE,    /* the subcommand uses all of cmd_values() */
     CMD_ONCE_PER_NAME, /* the same, for values of the form NAME=VALUE */
 } cmd_repeats;

@@ -73,7 +73,7 @@ static bool is_scenario_for_file(const cmd_option *o, const char *value)
 /* The earlier value of option k whose place this one would take, or NULL. */
 static const char *rival_of(const cmd_option *o, int k, const char *value, const cmd_args *args)
 {
-    if (o->repeats == CMD_REPEATABLE)
+    if (o->repeats == CMD_REPEATABLE || o->repeats == CMD_LAST_COUNTS)
         return NULL;
     const size_t name_len = o->repeats == CMD_ONCE_PER_NAME ? strcspn(value, "=") + 1 : 0;
     for (int i = 0; i < args->given_n; i++)

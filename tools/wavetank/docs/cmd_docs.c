@@ -7,7 +7,7 @@
 #include "scenarios/lang/roles.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
-#include "tools/wavetank/load/outside.h"
+#include "tools/wavetank/load/given_engines.h"
 #include "tools/wavetank/docs/markdown.h"
 #include "tools/wavetank/docs/pages.h"
 #include "tools/wavetank/load/shared_trace.h"
@@ -24,9 +24,11 @@ static const cmd_option options[] = {
     [FROM] = {"from", 0, "PATH",
               "generate pages from these stored traces; may be given several times",
               .repeats = CMD_REPEATABLE},
-    [INTO] = {"into", 0, "DIR", "also copy the pages into another project's documentation"},
+    [INTO] = {"into", 0, "DIR", "also copy the pages into another project's documentation",
+              .repeats = CMD_ONCE},
     [MAP] = {"map", 0, "FILE",
-             "the file that assigns pages to its folders (default: wavetank.map there)"},
+             "the file that assigns pages to its folders (default: wavetank.map there)",
+             .repeats = CMD_ONCE},
     [CHECK] = {"check", 0, NULL, "only report which pages are missing or stale"},
     [PLAYGROUND] = {"playground", 0, "URL",
                     "link each scenario to the playground at this address"},
@@ -56,7 +58,7 @@ typedef struct docs {
     files_list places; /* of all pages, the shared ones too */
     sim_text before;   /* docs.made as it was */
     uint64_t program;  /* a hash of it */
-    sim_text engines;  /* the options, as run_settings.foreign needs them */
+    given_engines *engines;
     bool has_command;  /* an engine is a command, which can depend on any file */
     bool check, quiet;
     size_t written, outdated; /* outdated: missing or stale */
@@ -157,11 +159,11 @@ static uint64_t *run_for_digests(const docs *d)
 {
     const size_t n = d->scenarios.n;
     uint64_t *digests = sim_alloc((n + 1) * sizeof *digests);
-    if (!d->engines.len || !n)
+    if (!d->engines->n || !n)
         return digests;
     const run_settings settings = {.outputs = &(outputs){0},
                                    .features = d->features,
-                                   .foreign = d->engines.at,
+                                   .foreign = d->engines->options.at,
                                    .skips_reruns = true,
                                    .skips_repetition = true};
     run_result *results = sim_alloc(n * sizeof *results);
@@ -175,8 +177,11 @@ static uint64_t *run_for_digests(const docs *d)
 static void find_scenarios(docs *d, char **paths, int n)
 {
     cmd_worsen(&d->code, load_find(paths, n, &d->scenarios));
-    outside_note_uses(&d->scenarios);
-    cmd_worsen(&d->code, outside_refuse_unused("docs"));
+    given_engines_note_uses(d->engines, &d->scenarios);
+    if (given_engines_refuse_unused(d->engines, "docs") != CMD_OK) {
+        cmd_worsen(&d->code, CMD_USAGE);
+        return;
+    }
     uint64_t *digests = run_for_digests(d);
     for (size_t i = 0; i < d->scenarios.n; i++) {
         const load_name *name = &d->scenarios.at[i];
@@ -304,7 +309,7 @@ static void run_stale(docs *d, const outputs *made)
     run_settings settings = {.out = d->pages.out,
                              .outputs = made,
                              .features = d->features,
-                             .foreign = d->engines.at};
+                             .foreign = d->engines->options.at};
     run_result *results = sim_alloc((d->stale.n + 1) * sizeof *results);
     if (d->stale.n)
         run_all(&settings, &d->stale, os_cores(), results, NULL, add_run, d);
@@ -517,14 +522,11 @@ static void hash_engine(docs *d, const char *what)
     sim_text_free(&bytes);
 }
 
-static void take_engines(docs *d, const cmd_args *args)
+static void hash_engines(docs *d)
 {
-    const char *given[CMD_GIVEN_MAX];
-    const uint32_t n = cmd_values(args, ENGINE, given);
-    for (uint32_t i = 0; i < n; i++)
-        hash_engine(d, outside_resolved(given[i]));
-    d->program = hash_text(d->program, trace_or_empty(sim_engine_used()->version));
-    outside_put_given(args, ENGINE, &d->engines);
+    for (uint32_t i = 0; i < d->engines->n; i++)
+        hash_engine(d, outside_resolved(d->engines->at[i].what));
+    d->program = hash_text(d->program, trace_or_empty(given_engines_last(d->engines)->version));
 }
 
 static void read_keys(docs *d)
@@ -547,31 +549,18 @@ static void docs_free(docs *d)
     files_list_free(&d->traces);
     files_list_free(&d->places);
     sim_text_free(&d->before);
-    sim_text_free(&d->engines);
     if (d->features)
         feature_registry_free(d->features);
 }
 
-static int action(const cmd_args *args)
+static int generate(const cmd_args *args, given_engines *engines)
 {
     const char *traces[CMD_GIVEN_MAX];
     const uint32_t traces_n = cmd_values(args, FROM, traces);
-    if (!args->rest_n && !traces_n)
-        return cmd_mistake(
-            "for example: wavetank docs scenarios",
-            "docs: name a scenario, a folder of scenarios, or traces with --from");
-    if (args->value[MAP] && !args->value[INTO])
-        return cmd_mistake("for example: --into ../project/docs --map wavetank.map",
-                           "docs: --map wants --into DIR beside it");
-    if (args->value[ENGINE] && !args->rest_n)
-        return cmd_mistake("a stored trace names its own engine",
-                           "docs: --engine needs scenarios to run");
-    const int given = outside_given("docs", args, ENGINE);
-    if (given != CMD_OK)
-        return given;
     files_error error;
     docs d = {.pages = {.out = args->value[OUT] ? args->value[OUT] : "out",
                         .playground = args->value[PLAYGROUND]},
+              .engines = engines,
               .check = args->value[CHECK] != NULL,
               .quiet = args->value[QUIET] != NULL};
     d.features = load_registry(args->value[FEATURES], NULL, &error);
@@ -587,7 +576,7 @@ static int action(const cmd_args *args)
         load_print_feature_problems(d.features);
     cmd_catch_interrupt();
     hash_program(&d);
-    take_engines(&d, args);
+    hash_engines(&d);
     read_keys(&d);
     if (args->rest_n)
         find_scenarios(&d, args->rest, args->rest_n);
@@ -606,6 +595,26 @@ static int action(const cmd_args *args)
         cmd_worsen(&d.code, CMD_INTERRUPTED);
     docs_free(&d);
     return d.code;
+}
+
+static int action(const cmd_args *args)
+{
+    if (!args->rest_n && !args->value[FROM])
+        return cmd_mistake(
+            "for example: wavetank docs scenarios",
+            "docs: name a scenario, a folder of scenarios, or traces with --from");
+    if (args->value[MAP] && !args->value[INTO])
+        return cmd_mistake("for example: --into ../project/docs --map wavetank.map",
+                           "docs: --map wants --into DIR beside it");
+    if (args->value[ENGINE] && !args->rest_n)
+        return cmd_mistake("a stored trace names its own engine",
+                           "docs: --engine needs scenarios to run");
+    given_engines engines = {0};
+    int code = given_engines_load(&engines, "docs", args, ENGINE, NULL);
+    if (code == CMD_OK)
+        code = generate(args, &engines);
+    given_engines_free(&engines);
+    return code;
 }
 
 const cmd cmd_docs = {

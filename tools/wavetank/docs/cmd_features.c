@@ -13,7 +13,8 @@ static const cmd_option options[] = {
     [CSV] = {"csv", 0, NULL, "the matrix as CSV: feature,scenario,relation"},
     [FEATURES] = {"features", 0, "DIR",
                   "the folder of features (default: located automatically)"},
-    [SCENARIOS] = {"scenarios", 0, "DIR", "the scenarios (default: beside the features)"},
+    [SCENARIOS] = {"scenarios", 0, "DIR", "the scenarios (default: beside the features)",
+                   .repeats = CMD_ONCE},
     {0},
 };
 

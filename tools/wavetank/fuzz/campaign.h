@@ -58,6 +58,7 @@ typedef struct campaign {
     const char *folder;
     bool searches;        /* false: it only shrinks the given examples */
     const uint64_t *seed; /* that replaces the one of a given file; or NULL */
+    bool keeps_going;     /* a given file runs past its failed expectations */
     bool json;
     bool allows_differences, allows_transient;
     bool sharded; /* it keeps a record for --merge */
@@ -130,10 +131,10 @@ static inline not_judged_set campaign_not_judged(const campaign *c)
 
 /* ---- campaign_inputs.c ------------------------------------------------------------------- */
 
-/* Reads --engine and --bug, given their positions in the table of options.  `mixed_with` is the
- * old build of a mixed cluster, or NULL. */
-int campaign_read_subject(campaign *c, const char *command, const cmd_args *args, int engine,
-                          int bug, const char *mixed_with);
+/* Takes the engine and the planted bugs.  `timeout` is the value of --engine-timeout, or NULL.
+ */
+struct input_settings;
+int campaign_take_subject(campaign *c, const struct input_settings *given, const char *timeout);
 /* After that: reads --against, for a mixed search if space.mixing is set. */
 int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const char *command);
 /* Reads a scenario file as flat text, and runs it. */

@@ -15,30 +15,17 @@
 #include "tools/wavetank/fuzz/search_worker.h"
 #include "tools/wavetank/fuzz/time_budget.h"
 #include "tools/wavetank/io/write_scenario.h"
-#include "tools/wavetank/load/bugs.h"
-#include "tools/wavetank/load/load.h"
-#include "tools/wavetank/load/mixed_builds.h"
-#include "tools/wavetank/load/outside.h"
+#include "tools/wavetank/load/input_settings.h"
 #include "tools/wavetank/replay/source_debuggers.h"
 #include "traces/model/node_options.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* The options of tools/wavetank/load/outside.h begin with --engine, and this is their third. */
-static int timeout_option(int engine_option)
+static void put_timeout(const char *timeout, sim_text *out)
 {
-    return engine_option + 2;
-}
-
-/* Appends " --NAME VALUE" for each time that the option was given, quoted for a shell. */
-static void repeat_option(const cmd_args *args, int option, const char *name, sim_text *out)
-{
-    const char *values[CMD_GIVEN_MAX];
-    for (uint32_t i = 0, n = cmd_values(args, option, values); i < n; i++) {
-        sim_text_format(out, " --%s ", name);
-        cmd_shell_word(values[i], out);
-    }
+    if (timeout)
+        sim_text_format(out, " --engine-timeout %s", timeout);
 }
 
 /* Notes what a search can and cannot do with this engine, for the summary. */
@@ -57,28 +44,19 @@ static void note_abilities(campaign *c, const sim_engine *used)
         snprintf(c->sometimes[c->sometimes_n++], sizeof *c->sometimes, "%s", *name);
 }
 
-int campaign_read_subject(campaign *c, const char *command, const cmd_args *args, int engine,
-                          int bug, const char *mixed_with)
+int campaign_take_subject(campaign *c, const input_settings *given, const char *timeout)
 {
-    bugs_list bugs;
-    mixed_builds_prepare(mixed_with);
-    int code = outside_given(command, args, engine);
-    if (code == CMD_OK)
-        code = mixed_builds_use(command, mixed_with);
-    if (code != CMD_OK)
-        return code;
-    if (!bugs_given(command, args, bug, &bugs))
-        return CMD_USAGE;
+    const char *command = given->command;
     const sim_engine *used = sim_engine_used();
-    for (uint32_t i = 0; i < bugs.n; i++) {
-        c->bugs[i] = sim_engine_bug(used, bugs.names[i]);
+    const bugs_list *bugs = &given->bugs;
+    for (uint32_t i = 0; i < bugs->n; i++) {
+        c->bugs[i] = sim_engine_bug(used, bugs->names[i]);
         if (!c->bugs[i])
             return cmd_mistake(NULL, "%s: the engine '%s' has no bug '%s' to plant", command,
-                               used->name, bugs.names[i]);
+                               used->name, bugs->names[i]);
         files_list_add(&c->bug_names, c->bugs[i]);
     }
     sim_text_set(&c->engine_names[BUILD_NEW], used->name);
-    const char *timeout = args->value[timeout_option(engine)];
     uint64_t timeout_s = 0;
     if (timeout)
         sim_parse_u64(timeout, strlen(timeout), &timeout_s);
@@ -86,11 +64,12 @@ int campaign_read_subject(campaign *c, const char *command, const cmd_args *args
     c->began = cmd_wall_us();
     c->space.bugs = c->bugs;
     note_abilities(c, used);
-    sim_text_put(&c->subject, "");
-    repeat_option(args, engine, "engine", &c->subject);
-    mixed_builds_put_option(mixed_with, &c->subject);
-    repeat_option(args, timeout_option(engine), "engine-timeout", &c->subject);
-    repeat_option(args, bug, "bug", &c->subject);
+    sim_text_put(&c->subject, trace_or_empty(given->engines.options.at));
+    put_timeout(timeout, &c->subject);
+    for (uint32_t i = 0; i < bugs->n; i++) {
+        sim_text_put(&c->subject, " --bug ");
+        cmd_shell_word(bugs->names[i], &c->subject);
+    }
     return CMD_OK;
 }
 
@@ -113,7 +92,7 @@ int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const
         code = builds_compare_with(command, c->bugs);
     sim_text_put(&c->old_subject, " --engine ");
     cmd_shell_word(command, &c->old_subject);
-    repeat_option(args, timeout_option(engine), "engine-timeout", &c->old_subject);
+    put_timeout(args->value[engine + OUTSIDE_TIMEOUT], &c->old_subject);
     if (code == CMD_OK && !c->space.mixing) {
         builds_list_lost(&c->lost);
         sim_text_set(&c->engine_names[BUILD_OLD], builds_engine(BUILD_OLD)->name);
@@ -159,8 +138,10 @@ static int judge(const campaign *c, const char *path, const char *text, search_v
     cmd_catch_interrupt();
     pool_describe_calls("running", path);
     if (!cmd_interrupted)
-        worker_judge_isolated(&(search_trial){.text = text, .bugs = c->bugs, .grades = true},
-                              verdict);
+        worker_judge_isolated(
+            &(search_trial){
+                .text = text, .bugs = c->bugs, .grades = true, .keep_going = c->keeps_going},
+            verdict);
     pool_describe_calls(NULL, NULL);
     if (cmd_interrupted) {
         *verdict = (search_verdict){0};

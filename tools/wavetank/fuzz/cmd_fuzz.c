@@ -2,7 +2,7 @@
 #include "sim/os/os.h"
 #include "tools/wavetank/check/adapter_mistake.h"
 #include "tools/wavetank/fuzz/campaign.h"
-#include "tools/wavetank/load/outside.h"
+#include "tools/wavetank/load/input_settings.h"
 #include "tools/wavetank/load/waivers.h"
 
 #include <string.h>
@@ -28,9 +28,12 @@ enum {
 };
 
 static const cmd_option options[] = {
-    [FOR] = {"for", 0, "DURATION", "search this long (default without --seeds: 10s)"},
-    [SEEDS] = {"seeds", 0, "A..B", "make one run for each of these seeds (default: from 1 on)"},
-    [SHARD] = {"shard", 0, "I/N", "run only the I-th of N parts of the seeds, counted from 1"},
+    [FOR] = {"for", 0, "DURATION", "search this long (default without --seeds: 10s)",
+             .repeats = CMD_ONCE},
+    [SEEDS] = {"seeds", 0, "A..B", "make one run for each of these seeds (default: from 1 on)",
+               .repeats = CMD_ONCE},
+    [SHARD] = {"shard", 0, "I/N", "run only the I-th of N parts of the seeds, counted from 1",
+               .repeats = CMD_ONCE},
     [JOBS] = {"jobs", 'j', "N", "processes at a time (default: one for each core)"},
     [FOUND] = {"found", 0, "DIR", "write the failing scenarios here (default: found)"},
     [KNOWN] = {"known", 0, "DIR",
@@ -42,7 +45,8 @@ static const cmd_option options[] = {
     [JUNIT] = {"junit", 0, "FILE", "write the failures as JUnit XML"},
     [BUG] = {"bug", 0, "NAME", "put this planted bug into the built-in Raft; repeatable",
              .repeats = CMD_REPEATABLE},
-    [AGAINST] = {"against", 0, "WHAT", "compare your Raft with this older build of it"},
+    [AGAINST] = {"against", 0, "WHAT", "compare your Raft with this older build of it",
+                 .repeats = CMD_ONCE},
     [MIXED] = {"mixed", 0, NULL, "with --against: upgrade the nodes of one cluster one by one"},
     [ROLLBACK] = {"rollback", 0, NULL, "as --mixed, and nodes also go back to the old build"},
     [ALLOW] = {"allow-differences", 0, NULL,
@@ -53,6 +57,19 @@ static const cmd_option options[] = {
     OUTSIDE_OPTIONS(ENGINE),
     {0},
 };
+
+static int read_subject(campaign *c, const cmd_args *args)
+{
+    input_settings given = {.command = "fuzz"};
+    int code = given_engines_load(&given.engines, "fuzz", args, ENGINE,
+                                  c->space.mixing ? args->value[AGAINST] : NULL);
+    if (code == CMD_OK && !bugs_given("fuzz", args, BUG, &given.bugs))
+        code = CMD_USAGE;
+    if (code == CMD_OK)
+        code = campaign_take_subject(c, &given, args->value[ENGINE + OUTSIDE_TIMEOUT]);
+    input_settings_free(&given);
+    return code;
+}
 
 static bool parse_shard(const char *text, campaign *c)
 {
@@ -95,8 +112,7 @@ static int read_options(campaign *c, const cmd_args *args)
         return CMD_USAGE;
     if (args->value[AGAINST])
         builds_prepare();
-    int code = campaign_read_subject(c, "fuzz", args, ENGINE, BUG,
-                                     c->space.mixing ? args->value[AGAINST] : NULL);
+    int code = read_subject(c, args);
     if (code == CMD_OK && args->value[AGAINST])
         code = campaign_read_old_build(c, args, ENGINE, args->value[AGAINST]);
     const char *known[CMD_GIVEN_MAX];

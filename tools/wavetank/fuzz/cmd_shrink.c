@@ -7,27 +7,16 @@
 #include "tools/wavetank/fuzz/service.h"
 #include "tools/wavetank/io/files.h"
 #include "tools/wavetank/load/input.h"
-#include "tools/wavetank/load/mixed_builds.h"
-#include "tools/wavetank/load/outside.h"
-#include "tools/wavetank/load/waivers.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-enum { SEED, FOUND, JSON, BUG, OPTION, WAIVE, AGAINST, ENGINE };
+enum { FOUND, JSON, SETTINGS };
 
 static const cmd_option options[] = {
-    [SEED] = {"seed", 's', "N", "use this seed instead of the scenario's own"},
     [FOUND] = {"found", 0, "DIR", "write the short scenario here (default: found)"},
     [JSON] = {"json", 0, NULL, "print the result as a line of JSON"},
-    [BUG] = {"bug", 0, "NAME",
-             "plant this bug in addition to the scenario's own; may be given several times",
-             .repeats = CMD_REPEATABLE},
-    [OPTION] = {"option", 0, "NAME=VALUE", "override an option of the scenario; repeatable",
-                .repeats = CMD_ONCE_PER_NAME},
-    [WAIVE] = WAIVE_OPTION,
-    [AGAINST] = MIXED_BUILDS_OPTION,
-    OUTSIDE_OPTIONS(ENGINE),
+    INPUT_OPTIONS(SETTINGS, 's'),
     {0},
 };
 
@@ -78,7 +67,9 @@ static void count_seeds(void *data)
            cmd_wall_us() < end) {
         sim_text_clear(&seeded);
         search_write_with_seed(text, search_other_seed(own, count->tried), &seeded);
-        count->judge(&(search_trial){.text = seeded.at, .bugs = c->bugs}, &verdict);
+        count->judge(
+            &(search_trial){.text = seeded.at, .bugs = c->bugs, .keep_going = c->keeps_going},
+            &verdict);
         count->tried += !cmd_interrupted;
         count->failing += !cmd_interrupted && strcmp(verdict.cause, f->cause.at) == 0;
     }
@@ -115,11 +106,26 @@ static void warn_of_titles(const finding *f)
     scenario_editor_free(&result);
 }
 
+/* --keep-going matters only if it leads to something worse than a failed expectation. */
+static int judge_original(campaign *c, const char *path, sim_text *text,
+                          search_verdict *verdict)
+{
+    const int code = campaign_judge_file(c, path, text, verdict);
+    if (code != CMD_OK || !c->keeps_going)
+        return code;
+    if (search_is_finding(verdict->result)) {
+        sim_text_put(&c->subject, " --keep-going");
+        return CMD_OK;
+    }
+    c->keeps_going = false;
+    return campaign_judge_file(c, path, text, verdict);
+}
+
 static int shrink(campaign *c, const char *path)
 {
     sim_text text = {0};
     search_verdict verdict;
-    int code = campaign_judge_file(c, path, &text, &verdict);
+    int code = judge_original(c, path, &text, &verdict);
     if (code == CMD_OK && verdict.result == VERDICT_NOT_APPLICABLE)
         code = cmd_mistake(NULL, "shrink: %s is not applicable: %s", path, verdict.message);
     if (code == CMD_OK && verdict.result == VERDICT_PASSED)
@@ -156,6 +162,7 @@ static int shrink(campaign *c, const char *path)
 /* Without --engine, a trace is shrunk on the engine that has made it. */
 static int take_engine_of_trace(const trace_header *header, cmd_args *args)
 {
+    enum { ENGINE = SETTINGS + INPUT_ENGINE };
     const char *adapter = args->value[ENGINE] ? NULL : outside_adapter_of_trace(header);
     if (!adapter)
         return CMD_OK;
@@ -166,31 +173,43 @@ static int take_engine_of_trace(const trace_header *header, cmd_args *args)
     return CMD_OK;
 }
 
-/* Loads the engine, and gives the scenario the settings of its trace and of --option. */
-static int read_subject(campaign *c, const char *path, const cmd_args *given)
+/* Gives the scenario the options, and all settings of its trace `t`, which may be NULL.  The
+ * campaign has the seed and the bugs of the command line. */
+static int keep_settings(campaign *c, const char *path, const trace *t,
+                         const input_settings *given)
 {
-    cmd_args args = *given;
+    scenario_overrides over = {.options = given->over.options,
+                               .options_n = given->over.options_n - (given->waived != 0),
+                               .keep_going = given->over.keep_going};
+    sim_arena arena = {0};
+    if (t)
+        over = input_overrides_of_trace(&t->header, &over, &arena);
+    c->keeps_going = over.keep_going;
+    const int code = t || over.options_n ? input_keep_settings(path, &over) : CMD_OK;
+    sim_arena_free(&arena);
+    return code;
+}
+
+static int read_subject(campaign *c, const char *path, const cmd_args *typed,
+                        input_settings *given)
+{
+    cmd_args args = *typed;
     int code = CMD_OK;
     const trace *t = input_is_trace(path) ? input_keep_trace(path, &code) : NULL;
     if (t)
         code = take_engine_of_trace(&t->header, &args);
     if (code == CMD_OK)
-        code = campaign_read_subject(c, "shrink", &args, ENGINE, BUG, args.value[AGAINST]);
-    if (code == CMD_OK && t && !given->value[ENGINE] && !outside_of_trace(path, &t->header))
-        code = CMD_USAGE;
-    const char *overridden[CMD_GIVEN_MAX];
-    scenario_overrides over = {.options = overridden,
-                               .options_n = cmd_values(&args, OPTION, overridden)};
-    if (code == CMD_OK && over.options_n)
-        code = input_check_options("shrink", &over);
-    if (code != CMD_OK || !(t || over.options_n))
+        code = input_settings_read(given, &args, SETTINGS);
+    if (code == CMD_OK)
+        code = campaign_take_subject(c, given,
+                                     args.value[SETTINGS + INPUT_ENGINE + OUTSIDE_TIMEOUT]);
+    if (code != CMD_OK)
         return code;
-    sim_arena arena = {0};
-    if (t)
-        over = input_overrides_of_trace(&t->header, &over, &arena);
-    code = input_keep_settings(path, &over);
-    sim_arena_free(&arena);
-    return code;
+    if (t && !typed->value[SETTINGS + INPUT_ENGINE] && !outside_of_trace(path, &t->header))
+        return CMD_USAGE;
+    c->seed = given->over.seed;
+    c->space.waived = given->waived;
+    return keep_settings(c, path, t, given);
 }
 
 static int action(const cmd_args *args)
@@ -198,21 +217,17 @@ static int action(const cmd_args *args)
     if (args->rest_n != 1)
         return cmd_mistake("for example: wavetank shrink long.scenario",
                            "shrink: name one failing scenario or trace");
-    uint64_t seed = 0;
-    if (args->value[SEED] && !cmd_number("seed", args->value[SEED], 0, UINT64_MAX, &seed))
-        return CMD_USAGE;
+    input_settings given = {.command = "shrink"};
     campaign c = {.folder = args->value[FOUND] ? args->value[FOUND] : "found",
-                  .seed = args->value[SEED] ? &seed : NULL,
                   .json = args->value[JSON] != NULL,
                   .jobs = 1};
-    if (!waivers_given("shrink", args, WAIVE, &c.space.waived))
-        return CMD_USAGE;
     cmd_catch_interrupt(); /* an engine may take a while to start */
     sim_text path = load_locate(args->rest[0]);
-    int code = read_subject(&c, path.at, args);
+    int code = read_subject(&c, path.at, args, &given);
     if (code == CMD_OK)
         code = shrink(&c, path.at);
     campaign_free(&c);
+    input_settings_free(&given);
     sim_text_free(&path);
     return cmd_interrupted ? CMD_INTERRUPTED : code;
 }

@@ -13,7 +13,7 @@ enum {
 };
 
 typedef struct shrink_task {
-    bool isolate, compares;
+    bool isolate, compares, keeps_going;
     build_side side;
     const char *title; /* of the finding */
     bool has_begun;
@@ -32,9 +32,12 @@ static bool is_late(void *self)
 
 static shrink_task *current_task; /* a judge has no argument for it */
 
-static void judge_trial(const search_trial *trial, search_verdict *out)
+static void judge_trial(const search_trial *wanted, search_verdict *out)
 {
     shrink_task *task = current_task;
+    search_trial own = *wanted;
+    own.keep_going |= task->keeps_going;
+    const search_trial *trial = &own;
     search_judge_fn *judge = worker_judge_of(task->compares, task->isolate);
     if (task->compares) /* each build's play gets its own second look */
         judge(trial, out);
@@ -95,6 +98,7 @@ void worker_shrink(const campaign *c, const pool_message *message, worker_messag
     const bool is_old = order->side == BUILD_OLD;
     shrink_task task = {.isolate = isolate,
                         .compares = order->compares,
+                        .keeps_going = c->keeps_going,
                         .side = order->side,
                         .title = message->texts[TEXT_TITLE].at,
                         .hurry_at = cmd_wall_us() + time_budget_hurry_us(c->budget_s)};

@@ -3,7 +3,7 @@
 #include "sim/engine.h"
 #include "tools/wavetank/cli/guess.h"
 #include "tools/wavetank/io/files.h"
-#include "tools/wavetank/load/outside.h"
+#include "tools/wavetank/load/given_engines.h"
 #include <string.h>
 
 enum { ENGINE };
@@ -54,10 +54,12 @@ static const char *const *find_part(const char *name)
 
 static int action(const cmd_args *args)
 {
-    const int given = outside_given("explain", args, ENGINE);
+    given_engines engines = {0};
+    const int given = given_engines_load(&engines, "explain", args, ENGINE, NULL);
+    const sim_engine *engine = given_engines_last(&engines);
+    given_engines_free(&engines);
     if (given != CMD_OK)
         return given;
-    const sim_engine *engine = sim_engine_used();
     if (!engine->explain) {
         cmd_message("explain: the engine '%s' does not explain itself", engine->name);
         return CMD_FAILED;

@@ -3,7 +3,6 @@
  * A user's engine can end its process, so it runs in a worker, which hands the trace over in a
  * file without a name. */
 #include "scenarios/lang/roles.h"
-#include "sim/builds.h"
 #include "tools/wavetank/io/worker_pool.h"
 #include "tools/wavetank/load/input.h"
 #include "tools/wavetank/load/outside.h"
@@ -135,13 +134,37 @@ trace *input_run_loaded(const input_settings *s, load *l, const load_name *input
     return t;
 }
 
+/* The option that names a build which has had no part in the trace, or NULL. */
+static const char *unused_engine_option(const input_settings *s, const trace_header *header)
+{
+    if (s->engines.old && !header->against && !s->reruns_traces)
+        return "against";
+    for (uint32_t i = 0; i < s->engines.given_n; i++)
+        if (outside_has_made(s->engines.at[i].engine, header))
+            return NULL;
+    return s->engines.given_n ? "engine" : NULL;
+}
+
+int input_check_engine(const input_settings *s, const char *path, const trace_header *header)
+{
+    const char *option = s->has_scenarios ? NULL : unused_engine_option(s, header);
+    if (!option)
+        return CMD_OK;
+    return cmd_mistake("`wavetank run` takes a trace with another engine, and writes a new one",
+                       "%s: --%s does not apply to %s, which is a finished run of '%s'",
+                       s->command, option, path, header->engine);
+}
+
 static trace *read_trace(const input_settings *s, const char *path, int *code)
 {
     int own = CMD_OK;
     trace *t =
         s->is_shared ? shared_trace_load(path, NULL, &own) : load_typed_trace(path, &own);
-    if (t && s->engine)
-        outside_mention_other_engine(path, &t->header);
+    if (t && input_check_engine(s, path, &t->header) != CMD_OK) {
+        own = CMD_USAGE;
+        trace_free(t);
+        t = NULL;
+    }
     cmd_worsen(code, own);
     return t;
 }
@@ -157,10 +180,9 @@ trace *input_run(const input_settings *s, const load_name *input, files_list *re
     trace *t = NULL;
     if (!load_scenario(&l, path, s->features))
         cmd_worsen(code, load_print_mistakes(&l));
-    else if (scenario_uses_builds(l.scenario) && !sim_builds_of(sim_engine_used()))
-        cmd_worsen(code,
-                   cmd_mistake("give both builds: --engine NEW --against OLD, to run or replay",
-                               "%s: " SCENARIO_NEEDS_BUILDS, path));
+    else if (scenario_uses_builds(l.scenario) && !s->engines.old)
+        cmd_worsen(code, cmd_mistake("give both builds: --engine NEW --against OLD",
+                                     "%s: " SCENARIO_NEEDS_BUILDS, path));
     else
         t = input_run_loaded(s, &l, input, code);
     for (size_t i = 0; read && i < l.read.n; i++)

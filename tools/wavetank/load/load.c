@@ -112,12 +112,9 @@ static bool list_combinations(const char *path, const char *text, const char *wa
                               const sim_engine *engine, const scenario_overrides *over,
                               files_list *out)
 {
-    const sim_engine *used = sim_engine_used();
     const char *ending = load_ending_of(path);
     load l;
-    sim_engine_use(engine);
-    const bool valid = load_text(&l, path, text, (scenario_features){0});
-    sim_engine_use(used);
+    const bool valid = load_text_on(&l, path, text, (scenario_features){0}, engine);
     for (uint32_t i = 0; valid && i < scenario_combinations_n(l.scenario); i++) {
         sim_text name = {0}, whole = {0};
         scenario_combination_name(l.scenario, i, NULL, &name);
@@ -266,7 +263,8 @@ void load_name_free(load_name *n)
 typedef struct reader {
     const trace_header *header; /* the texts stand there; NULL: on disk */
     sim_text resolved, text;
-    const char *mark; /* where the path names a combination, or NULL */
+    const char *mark;         /* where the path names a combination, or NULL */
+    const sim_engine *engine; /* as in scenario_loader */
     files_list *read;
     files_error error;
 } reader;
@@ -318,7 +316,7 @@ static bool read_include(void *self, const char *from, const char *path, const c
 static void parse(load *l, const char *path, const char *text, size_t len, reader *r,
                   scenario_features features)
 {
-    scenario_loader loader = {read_include, r};
+    scenario_loader loader = {read_include, r, r->engine};
     sim_text name = {0};
     if (r->mark)
         sim_text_add(&name, r->mark + 1, (size_t)(load_ending_of(r->mark) - r->mark - 1));
@@ -362,9 +360,10 @@ const trace_header *load_kept_header(const char *path)
 }
 
 /* text: NULL for that of the header. */
-static bool parse_header(load *l, const trace_header *header, const char *text)
+static bool parse_header(load *l, const trace_header *header, const char *text,
+                         const sim_engine *engine)
 {
-    reader r = {.header = header, .mark = combination_mark(header->scenario)};
+    reader r = {.header = header, .mark = combination_mark(header->scenario), .engine = engine};
     const trace_source *s = &header->source[0];
     l->diags.is_lenient = true;
     sim_text_add(&l->text, text ? text : s->text, text ? strlen(text) : s->len);
@@ -372,10 +371,11 @@ static bool parse_header(load *l, const trace_header *header, const char *text)
     return l->diags.errors == 0;
 }
 
-bool load_text(load *l, const char *path, const char *text, scenario_features features)
+bool load_text_on(load *l, const char *path, const char *text, scenario_features features,
+                  const sim_engine *engine)
 {
     *l = (load){0};
-    reader r = {.mark = load_combination_mark(path), .read = &l->read};
+    reader r = {.mark = load_combination_mark(path), .engine = engine, .read = &l->read};
     sim_text file = {0};
     load_source_path(path, &file);
     files_list_add(&l->read, file.at);
@@ -384,7 +384,7 @@ bool load_text(load *l, const char *path, const char *text, scenario_features fe
         text = stand_in->text.at;
     if (stand_in && stand_in->header) {
         sim_text_free(&file);
-        return parse_header(l, stand_in->header, text);
+        return parse_header(l, stand_in->header, text, engine);
     }
     if (text)
         sim_text_put(&l->text, text);
@@ -400,15 +400,17 @@ bool load_text(load *l, const char *path, const char *text, scenario_features fe
     return l->scenario && l->diags.errors == 0;
 }
 
+bool load_text(load *l, const char *path, const char *text, scenario_features features)
+{
+    return load_text_on(l, path, text, features, NULL);
+}
+
 bool load_suits_core(const char *path, const char *text, scenario_features features)
 {
-    const sim_engine *used = sim_engine_used();
-    if (used == &sim_engine_native)
+    if (sim_engine_used() == &sim_engine_native)
         return false;
     load l;
-    sim_engine_use(&sim_engine_native);
-    const bool is_sound = load_text(&l, path, text, features);
-    sim_engine_use(used);
+    const bool is_sound = load_text_on(&l, path, text, features, &sim_engine_native);
     load_free(&l);
     return is_sound;
 }
@@ -420,7 +422,7 @@ bool load_from_header(load *l, const trace_header *header)
         snprintf(l->error.text, sizeof l->error.text, "its header holds no scenario");
         return false;
     }
-    return parse_header(l, header, NULL);
+    return parse_header(l, header, NULL, NULL);
 }
 
 static void mention_fix(const load *l, sim_text *out)

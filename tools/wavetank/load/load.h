@@ -143,6 +143,9 @@ void load_include_path(const char *from, const char *path, sim_text *out);
 bool load_scenario(load *l, const char *path, feature_registry *registry);
 /* The same, but a text that is not NULL stands for the file. */
 bool load_text(load *l, const char *path, const char *text, scenario_features features);
+/* The same, with this engine for a scenario that names none. */
+bool load_text_on(load *l, const char *path, const char *text, scenario_features features,
+                  const sim_engine *engine);
 /* For a scenario with mistakes: whether it has none with the built-in core.  It then only asks
  * for something that the engine in use cannot do. */
 bool load_suits_core(const char *path, const char *text, scenario_features features);

@@ -10,12 +10,6 @@
 
 static const sim_engine *new_build; /* as it was before it was mixed */
 
-void mixed_builds_prepare(const char *old)
-{
-    if (old)
-        os_separate_libraries();
-}
-
 int mixed_builds_use(const char *command, const char *old)
 {
     if (!old)

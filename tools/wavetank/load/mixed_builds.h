@@ -5,18 +5,11 @@
 #include "tools/wavetank/cli/cmd.h"
 #include "traces/trace.h"
 
-/* The row of the option, for the subcommands that run a given scenario. */
-#define MIXED_BUILDS_OPTION                                                                    \
-    {                                                                                          \
-        "against", 0, "WHAT", "the old build of the engine, for nodes with 'build old'"        \
-    }
-
 /* In these functions, `old` is the value of --against.  If it is NULL, they do nothing. */
 
-/* Call this before the new build is loaded, so that two plug-ins will share no library. */
-void mixed_builds_prepare(const char *old);
 /* Loads or starts the old build, and mixes it with the engine in use.  The result takes the
- * place of that engine.  Returns an exit code, and has reported any problem. */
+ * place of that engine.  os_separate_libraries() comes before both builds.  Returns an exit
+ * code, and has reported any problem. */
 int mixed_builds_use(const char *command, const char *old);
 /* Appends " --against ./old". */
 void mixed_builds_put_option(const char *old, sim_text *out);

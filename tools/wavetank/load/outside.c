@@ -100,13 +100,17 @@ void outside_switch(const sim_engine *engine)
     sim_engine_use(&sim_engine_native);
     if (used != &sim_engine_native)
         sim_engine_forget(used);
+    const sim_engine *namesake = sim_engine_find(engine->name);
+    if (namesake && namesake != engine)
+        sim_engine_forget(namesake);
     const bool is_known = sim_engine_use(engine);
     assert(is_known); /* its name was free when it was loaded */
 }
 
 int outside_read_settings(const char *command, const cmd_args *args, int option)
 {
-    const char *log = args->value[option + 1], *timeout = args->value[option + 2];
+    const char *log = args->value[option + OUTSIDE_LOG];
+    const char *timeout = args->value[option + OUTSIDE_TIMEOUT];
     uint64_t timeout_s = OUTSIDE_TIMEOUT_S;
     sim_error error;
     if (timeout && !cmd_number("engine-timeout", timeout, 1, 1000000, &timeout_s))
@@ -153,64 +157,6 @@ int outside_use_option(const char *command, const char *option, const char *what
                        error.text);
 }
 
-static struct {
-    const char *what;
-    const sim_engine *engine;
-    bool is_used;
-} loaded[CMD_GIVEN_MAX];
-static uint32_t loaded_n;
-
-void outside_note_use(const sim_engine *engine)
-{
-    for (uint32_t i = 0; i < loaded_n; i++)
-        loaded[i].is_used |= loaded[i].engine == engine;
-}
-
-void outside_note_uses(const load_list *list)
-{
-    for (size_t i = 0; loaded_n > 1 && i < list->n; i++) {
-        load file;
-        (void)load_scenario(&file, list->at[i].path.at, NULL);
-        if (file.scenario)
-            outside_note_use(scenario_config(file.scenario)->engine);
-        load_free(&file);
-    }
-}
-
-int outside_refuse_unused(const char *command)
-{
-    for (uint32_t i = 0; loaded_n > 1 && i < loaded_n; i++)
-        if (!loaded[i].is_used)
-            return cmd_mistake("give one --engine at a time; a scenario without an `engine` line "
-                               "uses only the last",
-                               "%s: no scenario would run on --engine %s", command,
-                               loaded[i].what);
-    return CMD_OK;
-}
-
-int outside_given(const char *command, const cmd_args *args, int option)
-{
-    int code = outside_read_settings(command, args, option);
-    const char *given[CMD_GIVEN_MAX];
-    const uint32_t n = cmd_values(args, option, given);
-    for (loaded_n = 0; loaded_n < n && code == CMD_OK; loaded_n++) {
-        code = outside_use_option(command, "engine", given[loaded_n]);
-        loaded[loaded_n].what = given[loaded_n];
-        loaded[loaded_n].engine = sim_engine_used();
-    }
-    return code;
-}
-
-void outside_put_given(const cmd_args *args, int option, sim_text *out)
-{
-    const char *given[CMD_GIVEN_MAX];
-    const uint32_t n = cmd_values(args, option, given);
-    for (uint32_t i = 0; i < n; i++) {
-        sim_text_put(out, " --engine ");
-        cmd_shell_word(given[i], out);
-    }
-}
-
 /* "craft" of "craft 0.15". */
 static sim_text engine_name_of(const trace_header *header)
 {
@@ -235,13 +181,12 @@ int outside_load_adapter_of_trace(const char *command, const trace_header *heade
     return adapter ? outside_use_option(command, "engine", adapter) : CMD_OK;
 }
 
-void outside_mention_other_engine(const char *path, const trace_header *header)
+bool outside_has_made(const sim_engine *engine, const trace_header *header)
 {
     sim_text name = engine_name_of(header);
-    if (strcmp(name.at, sim_engine_used()->name) != 0)
-        cmd_message("--engine does not apply to %s, which is a finished run of '%s'", path,
-                    name.at);
+    const bool has_made = strcmp(name.at, engine->name) == 0;
     sim_text_free(&name);
+    return has_made;
 }
 
 bool outside_of_trace(const char *path, const trace_header *header)

@@ -391,7 +391,7 @@ json_t *lsp_analyze(const lsp_document *document, const lsp_document *all, lsp_d
     sim_text folder = {0};
     feature_registry *registry = load_registry_on_demand(
         lsp_features_folder(document, &folder) ? folder.at : NULL, NULL, &a.error);
-    a.loader = (scenario_loader){read_include, &a};
+    a.loader = (scenario_loader){.read = read_include, .self = &a};
     a.features = load_features(registry);
     analyze(&a);
     if (registry)

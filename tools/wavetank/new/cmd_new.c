@@ -1,10 +1,10 @@
 /* cmd_new.c - `wavetank new`: a commented scenario to start from, or a Raft of your own. */
 #include "sim/os/os.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/new/lab_solution.h"
-#include "tools/wavetank/new/libdir.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/new/binding.h"
+#include "tools/wavetank/new/lab_solution.h"
+#include "tools/wavetank/new/libdir.h"
 #include "tools/wavetank/new/upgrade.h"
 #include <ctype.h>
 #include <errno.h>
@@ -17,7 +17,8 @@ enum { ENGINE, FROM, FIELD, UPGRADE };
 static const cmd_option options[] = {
     [ENGINE] = {"engine", 0, "LANGUAGE",
                 "write a folder with a Raft of your own: c, go, goroutines, java, python, "
-                "rust or lab"},
+                "rust or lab",
+                .repeats = CMD_ONCE},
     [FROM] = {"from", 0, "PATH", "for lab: the solution's repository, src or raft folder"},
     [FIELD] = {"field", 0, "ROLE=NAME",
                "for lab: an unusual name, such as votedFor=ballot; repeatable",

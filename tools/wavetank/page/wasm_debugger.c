@@ -61,7 +61,7 @@ bool load_from_header(load *l, const trace_header *header)
         return false;
     const trace_source *source = &header->source[0];
     trace_header copy = *header;
-    const scenario_loader loader = {read_include, &copy};
+    const scenario_loader loader = {.read = read_include, .self = &copy};
     l->scenario = scenario_parse_combination(source->path, last_combination.at, source->text,
                                              source->len, &loader, NULL, &l->diags);
     return l->diags.errors == 0;

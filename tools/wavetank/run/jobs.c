@@ -127,7 +127,7 @@ static run_settings settings_of(const batch *b, const task *t)
     }
     const matrix_row *row = b->list->at[t->scenario].row;
     if (row) {
-        settings.foreign = row->engine->option;
+        settings.foreign = row->engine->options;
         outside_switch(row->engine->engine);
     }
     if (row && row->over)

@@ -2,77 +2,25 @@
 #include "tools/wavetank/run/matrix.h"
 #include "sim/base/memory.h"
 #include "tools/wavetank/load/input.h"
-#include "tools/wavetank/load/mixed_builds.h"
-#include "tools/wavetank/load/outside.h"
 
 #include <string.h>
 
-static const matrix_engine core = {&sim_engine_native, "native", NULL};
+static const given_engine core = {.engine = &sim_engine_native, .label = "native"};
 
 /* ---- engines ----------------------------------------------------------------------------- */
 
-static int add_engine(matrix *m, const char *what)
-{
-    outside_switch(&sim_engine_native);
-    const int code = outside_use_option("run", "engine", what);
-    if (code != CMD_OK)
-        return code;
-    sim_text words = sim_text_of(" --engine ");
-    cmd_shell_word(what, &words);
-    m->engines[m->engines_n++] = (matrix_engine){sim_engine_used(), sim_engine_used()->name,
-                                                 sim_arena_keep(&m->arena, &words)};
-    return CMD_OK;
-}
-
-static int mix_engine(matrix *m, const char *old)
-{
-    const int code = mixed_builds_use("run", old);
-    if (!old || code != CMD_OK)
-        return code;
-    sim_text words = sim_text_of(trace_or_empty(m->engines->option));
-    mixed_builds_put_option(old, &words);
-    m->engines->engine = sim_engine_used();
-    m->engines->option = sim_arena_keep(&m->arena, &words);
-    return CMD_OK;
-}
-
-int matrix_load_engines(matrix *m, const cmd_args *args, int option, const char *old)
-{
-    const char *given[CMD_GIVEN_MAX];
-    const uint32_t n = cmd_values(args, option, given);
-    uint32_t plugins = 0;
-    for (uint32_t i = 0; i < n; i++)
-        plugins += outside_names_plugin(given[i]);
-    if (plugins > 1)
-        os_separate_libraries();
-    int code = outside_read_settings("run", args, option);
-    for (uint32_t i = 0; i < n && code == CMD_OK; i++) {
-        code = add_engine(m, given[i]);
-        for (uint32_t k = 0; k < i && code == CMD_OK; k++) {
-            if (strcmp(given[k], given[i]) == 0)
-                code = cmd_mistake(NULL, "run: --engine %s is given twice", given[i]);
-            if (strcmp(m->engines[k].engine->name, m->engines[i].engine->name) != 0)
-                continue;
-            m->engines[k].label = given[k];
-            m->engines[i].label = given[i];
-        }
-    }
-    m->given_n = m->engines_n;
-    return code == CMD_OK ? mix_engine(m, old) : code;
-}
-
 /* NULL: it is missing, and that was reported. */
-static const matrix_engine *engine_of_trace(matrix *m, const char *path)
+static const given_engine *engine_of_trace(matrix *m, const char *path)
 {
     const trace_header *header = load_kept_header(path);
     const size_t len = strcspn(header->engine, " ");
-    const matrix_engine *found = NULL;
-    for (const matrix_engine *e = m->engines; e < m->engines + m->engines_n; e++)
+    const given_engine *found = NULL;
+    for (const given_engine *e = m->engines->at; e < m->engines->at + m->engines->n; e++)
         if (strlen(e->label) == len && strncmp(e->label, header->engine, len) == 0)
             found = e;
     const char *adapter = found ? NULL : outside_adapter_of_trace(header);
-    if (adapter && add_engine(m, adapter) == CMD_OK)
-        found = &m->engines[m->engines_n - 1];
+    if (adapter && given_engines_add(m->engines, "run", adapter) == CMD_OK)
+        found = &m->engines->at[m->engines->n - 1];
     if (!found)
         found = &core;
     outside_switch(found->engine);
@@ -83,7 +31,7 @@ static const matrix_engine *engine_of_trace(matrix *m, const char *path)
 
 /* Returns the engine that the scenario names, or NULL.  The title stays NULL if none of the
  * engines can read it. */
-static const sim_engine *read_scenario(matrix *m, const matrix_engine *engines, uint32_t n,
+static const sim_engine *read_scenario(matrix *m, const given_engine *engines, uint32_t n,
                                        const char *path, matrix_row *row)
 {
     const sim_engine *named = NULL;
@@ -91,8 +39,8 @@ static const sim_engine *read_scenario(matrix *m, const matrix_engine *engines, 
     for (uint32_t i = 0; !is_loaded && i <= n; i++) {
         load file;
         sim_text setup = {0};
-        outside_switch(i < n ? engines[i].engine : &sim_engine_native);
-        is_loaded = load_scenario(&file, path, NULL);
+        is_loaded = load_text_on(&file, path, NULL, (scenario_features){0},
+                                 i < n ? engines[i].engine : &sim_engine_native);
         if (is_loaded) {
             row->title = sim_arena_string(&m->arena, scenario_title(file.scenario));
             row->combination = sim_arena_string(&m->arena, scenario_combination(file.scenario));
@@ -128,12 +76,12 @@ static const char *as_part_of_file_name(matrix *m, const char *name)
 /* What is known of an entry before it is repeated. */
 typedef struct entry {
     matrix_row row;
-    const matrix_engine *only; /* its one engine; NULL: each given one that `named` allows */
-    const char *named;         /* by its `engine` line, or NULL */
+    const given_engine *only; /* its one engine; NULL: each given one that `named` allows */
+    const char *named;        /* by its `engine` line, or NULL */
     bool is_refused;
 } entry;
 
-static bool runs_on(const entry *e, const matrix_engine *engine)
+static bool runs_on(const entry *e, const given_engine *engine)
 {
     return !e->named || strcmp(e->named, engine->engine->name) == 0;
 }
@@ -143,12 +91,13 @@ static entry read_entry(matrix *m, const load_name *name, const scenario_overrid
     const char *path = name->path.at;
     entry e = {
         .row = {.combination = "", .run = sim_arena_string(&m->arena, name->short_name.at)}};
-    if (name->is_trace && !m->given_n) {
+    if (name->is_trace && !m->engines->given_n) {
         e.only = engine_of_trace(m, path);
         e.is_refused = !e.only;
     }
-    const sim_engine *named = e.only ? read_scenario(m, e.only, 1, path, &e.row)
-                                     : read_scenario(m, m->engines, m->given_n, path, &e.row);
+    const sim_engine *named =
+        e.only ? read_scenario(m, e.only, 1, path, &e.row)
+               : read_scenario(m, m->engines->at, m->engines->given_n, path, &e.row);
     e.named = named ? named->name : NULL;
     if (name->is_trace) {
         scenario_overrides *own = sim_arena_take(&m->arena, sizeof *own);
@@ -157,10 +106,10 @@ static entry read_entry(matrix *m, const load_name *name, const scenario_overrid
     }
     m->has_mistakes |= !e.row.title || e.is_refused;
     uint32_t engines_n = 0;
-    const matrix_engine *first = &core;
-    for (uint32_t i = m->given_n; i-- > 0;) {
-        if (runs_on(&e, &m->engines[i])) {
-            first = &m->engines[i];
+    const given_engine *first = &core;
+    for (uint32_t i = m->engines->given_n; i-- > 0;) {
+        if (runs_on(&e, &m->engines->at[i])) {
+            first = &m->engines->at[i];
             engines_n++;
         }
     }
@@ -172,9 +121,9 @@ static entry read_entry(matrix *m, const load_name *name, const scenario_overrid
 /* Each engine needs its own trace, so with several the name becomes "cut@etcd".  Two builds
  * with one name also get their positions, as in "cut@etcd.2". */
 static void add_row(matrix *m, const load_name *name, const entry *e,
-                    const matrix_engine *engine, load_list *to)
+                    const given_engine *engine, load_list *to)
 {
-    const bool names_engine = m->given_n > 1 && (!e->only || m->is_compared);
+    const bool names_engine = m->engines->given_n > 1 && (!e->only || m->is_compared);
     matrix_row *row = &m->rows[to->n];
     *row = e->row;
     row->engine = engine;
@@ -190,7 +139,7 @@ static void add_row(matrix *m, const load_name *name, const entry *e,
         const char *part = as_part_of_file_name(m, engine->engine->name);
         sim_text_format(&added.short_name, "@%s", part);
         if (strcmp(part, engine->label) != 0)
-            sim_text_format(&added.short_name, ".%td", engine - m->engines + 1);
+            sim_text_format(&added.short_name, ".%td", engine - m->engines->at + 1);
     }
     SIM_LIST_ADD(to, added);
 }
@@ -211,7 +160,8 @@ void matrix_expand(matrix *m, const scenario_overrides *over, load_list *list)
     const sim_engine *used = sim_engine_used();
     load_list all = {.refused = list->refused};
     entry *entries = sim_arena_take(&m->arena, (list->n + 1) * sizeof *entries);
-    m->rows = sim_arena_take(&m->arena, (list->n + 1) * (m->given_n + 1) * sizeof *m->rows);
+    m->rows =
+        sim_arena_take(&m->arena, (list->n + 1) * (m->engines->given_n + 1) * sizeof *m->rows);
     m->has_mistakes = false;
     for (size_t first = 0, end; first < list->n; first = end) {
         end = end_of_group(m, list, first);
@@ -222,8 +172,8 @@ void matrix_expand(matrix *m, const scenario_overrides *over, load_list *list)
             else if (entries[i].only)
                 add_row(m, &list->at[i], &entries[i], entries[i].only, &all);
         }
-        for (const matrix_engine *engine = m->engines; engine < m->engines + m->given_n;
-             engine++)
+        for (const given_engine *engine = m->engines->at;
+             engine < m->engines->at + m->engines->given_n; engine++)
             for (size_t i = first; i < end; i++)
                 if (!entries[i].only && runs_on(&entries[i], engine))
                     add_row(m, &list->at[i], &entries[i], engine, &all);
@@ -237,7 +187,7 @@ void matrix_expand(matrix *m, const scenario_overrides *over, load_list *list)
 /* ---- engines that judge nothing ---------------------------------------------------------- */
 
 /* results: NULL before the runs. */
-static bool has_row(const matrix_engine *engine, const load_list *list,
+static bool has_row(const given_engine *engine, const load_list *list,
                     const run_result *results)
 {
     for (size_t i = 0; i < list->n; i++)
@@ -249,9 +199,9 @@ static bool has_row(const matrix_engine *engine, const load_list *list,
 
 void matrix_refuse_unused(const matrix *m, load_list *list)
 {
-    if (m->given_n < 2 || m->has_mistakes || !list->n)
+    if (m->engines->given_n < 2 || m->has_mistakes || !list->n)
         return;
-    for (const matrix_engine *e = m->engines; e < m->engines + m->given_n; e++)
+    for (const given_engine *e = m->engines->at; e < m->engines->at + m->engines->given_n; e++)
         if (!has_row(e, list, NULL))
             load_refuse(list, CMD_USAGE, "run", "each has an `engine` line that names another",
                         "run: no scenario would run on --engine %s", e->label);
@@ -259,8 +209,8 @@ void matrix_refuse_unused(const matrix *m, load_list *list)
 
 void matrix_refuse_unjudged(const matrix *m, load_list *list, const run_result *results)
 {
-    for (const matrix_engine *e = m->engines; m->given_n > 1 && e < m->engines + m->given_n;
-         e++)
+    for (const given_engine *e = m->engines->at;
+         m->engines->given_n > 1 && e < m->engines->at + m->engines->given_n; e++)
         if (has_row(e, list, NULL) && !has_row(e, list, results))
             load_refuse(list, CMD_USAGE, "run", "choose another engine, or other scenarios",
                         "run: no scenario was applicable to --engine %s", e->label);

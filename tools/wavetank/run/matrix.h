@@ -5,17 +5,12 @@
  * the engine that has made it. */
 #ifndef TOOLS_RUN_MATRIX_H
 #define TOOLS_RUN_MATRIX_H
+#include "tools/wavetank/load/given_engines.h"
 #include "tools/wavetank/run/jobs.h"
-
-typedef struct matrix_engine {
-    const sim_engine *engine;
-    const char *label;  /* its name, or its argument if another engine has that name too */
-    const char *option; /* as in run_settings.foreign */
-} matrix_engine;
 
 /* One entry of the list of scenarios. */
 typedef struct matrix_row {
-    const matrix_engine *engine;
+    const given_engine *engine;
     const char *run;         /* its name with the combination, but without the engine */
     const char *combination; /* or "" */
     const char *title;
@@ -25,18 +20,14 @@ typedef struct matrix_row {
 } matrix_row;
 
 typedef struct matrix {
-    /* First those of --engine, and then the bundled adapters that traces need. */
-    matrix_engine engines[CMD_GIVEN_MAX];
-    uint32_t given_n, engines_n;
+    given_engines *engines;
+    bool changes_runs; /* a trace's run can come out differently because of the options */
     bool is_compared;  /* --measure: the engines of one combination stand side by side */
     matrix_row *rows;  /* in the order of the expanded list */
     bool has_mistakes; /* a scenario could not be read, so its engines are unknown */
     sim_arena arena;
 } matrix;
 
-/* Loads the engines of --engine, which may share a name, and mixes the only one with the build
- * `old` of --against, unless that is NULL.  Returns an exit code. */
-int matrix_load_engines(matrix *m, const cmd_args *args, int option, const char *old);
 /* Repeats each entry for each of its engines, and gives it a row.  A trace whose engine is
  * missing becomes a refusal of the list. */
 void matrix_expand(matrix *m, const scenario_overrides *over, load_list *list);

@@ -35,10 +35,10 @@ static measure_series series_of(const run_settings *s, size_t i, const run_resul
 {
     measure_plan *plan = s->measure;
     const matrix_row *row = &plan->matrix->rows[i];
-    const char *engine = plan->matrix->given_n > 1 ? row->engine->label : "";
+    const char *engine = plan->matrix->engines->given_n > 1 ? row->engine->label : "";
     run_settings alone = *s;
     alone.over.seed = NULL;
-    alone.foreign = row->engine->option;
+    alone.foreign = row->engine->options;
     sim_text command = {0};
     cmd_shell_word(os_program_name(), &command);
     sim_text_put(&command, " run ");
